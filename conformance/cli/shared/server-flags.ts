@@ -1,7 +1,6 @@
 /** Tunes V8 for `lockstep node`. */
 
-import { readdirSync } from 'node:fs';
-import { availableParallelism, getPriority, setPriority } from 'node:os';
+import { availableParallelism } from 'node:os';
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 
 /** Optimizes a function after it has run this much bytecode. The flag only exists up to Node.js 20, because later versions count calls instead. */
@@ -21,29 +20,6 @@ export const ALLOCATE_YOUNG = '--no-allocation-site-pretenuring';
 /** With few cores, a parallel collection of young objects may have to wait for a helper thread that is not running. */
 export const SCAVENGE_ALONE = '--no-parallel-scavenge';
 const FEW_CORES = 2;
-
-/** Node starts one thread for timers, and then V8's four helpers (WorkerThreadsTaskRunner in its node_platform.cc). */
-const HELPERS = { from: 2, to: 6 } as const;
-/** How much to add to their nice value, and the highest value that Linux has. */
-const NICER = { by: 10, most: 19 } as const;
-
-/**
- * Lowers the priority of the threads in which V8 optimizes code and marks objects. With few cores they would keep the server's thread waiting, above all
- * after a start. Only Linux has a priority for each thread.
- */
-export function lowerHelpers(): void {
-  if (process.platform !== 'linux' || /v8[-_]pool[-_]size/.test(`${process.execArgv} ${process.env.NODE_OPTIONS}`)) return;
-  try {
-    // Ids ascend in the order of creation, but wrap around.
-    const place = (id: number): number => (id - process.pid) >>> 0;
-    const threads = readdirSync('/proc/self/task')
-      .map(Number)
-      .sort((a, b) => place(a) - place(b));
-    for (const id of threads.slice(HELPERS.from, HELPERS.to)) setPriority(id, Math.min(NICER.most, getPriority(id) + NICER.by));
-  } catch {
-    // A sandbox may forbid this, and the server works without it.
-  }
-}
 
 const MIB = 2 ** 20;
 /**
@@ -81,7 +57,6 @@ export class ServerFlags {
   loaded(): void {
     this.isLoading = false;
     for (const flag of [...OPTIMIZE_EARLY, ALLOCATE_YOUNG]) setFlagsFromString(flag);
-    if (availableParallelism() <= FEW_CORES) lowerHelpers();
   }
 
   close(): void {

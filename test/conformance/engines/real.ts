@@ -4,7 +4,6 @@
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { getPriority } from 'node:os';
 import type { TestContext } from 'vitest';
 import type { Engine } from '../../../conformance/engines/engine.ts';
 import { openEngine } from '../../../conformance/engines/launch/open.ts';
@@ -72,11 +71,6 @@ const TOOLCHAINS = { go: ['go', 'version'], rust: ['cargo', '--version'], python
 export function realToolchain(ctx: TestContext, language: keyof typeof TOOLCHAINS): void {
   const [program, argument] = TOOLCHAINS[language];
   if (spawnSync(program, [argument]).status !== 0) lacks(ctx, `no ${program}`);
-}
-
-/** Linux, where each thread has a priority, and this process is not at the lowest one yet. */
-export function realThreadPriorities(ctx: TestContext): void {
-  if (process.platform !== 'linux' || getPriority() >= 19) lacks(ctx, 'no priorities for threads');
 }
 
 function lacks(ctx: TestContext, why: string): never {
