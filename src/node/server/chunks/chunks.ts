@@ -1,3 +1,4 @@
+import { isAscii } from 'node:buffer';
 import { createHash } from 'node:crypto';
 import type { ChunkStore, Done } from '../world/world.ts';
 import type { Chunk } from './manifest.ts';
@@ -12,6 +13,21 @@ export class ChunkError extends Error {
 
 /** Runs background work, unless the server has stopped. An exception stops the server. */
 export type Guard = (f: () => void) => void;
+
+const LINE_BREAK = 10;
+
+/** Decodes one line at a time, because a whole chunk as a string would stay in memory until the next full garbage collection. */
+function* linesIn({ buffer, byteOffset, length }: Uint8Array): Generator<string, undefined> {
+  const text = Buffer.from(buffer, byteOffset, length);
+  // Decoding Latin-1 is a mere copy.
+  const encoding = isAscii(text) ? 'latin1' : 'utf8';
+  let from = 0;
+  for (let to = text.indexOf(LINE_BREAK); to >= 0; to = text.indexOf(LINE_BREAK, from)) {
+    yield text.toString(encoding, from, to);
+    from = to + 1;
+  }
+  yield text.toString(encoding, from);
+}
 
 /** The chunks of one group on this server's disk. A chunk's name is a hash of its bytes, which are verified whenever they are read or received. */
 export class Chunks {
@@ -67,8 +83,8 @@ export class Chunks {
     );
   }
 
-  lines(name: string, done: (lines: readonly string[]) => void): void {
-    const split = this.checked((text: string) => done(text.split('\n')));
+  lines(name: string, done: (lines: Iterable<string>) => void): void {
+    const split = this.checked((text: Uint8Array) => done(linesIn(text)));
     this.bytes(name, (bytes) => this.store.expand(bytes, split));
   }
 

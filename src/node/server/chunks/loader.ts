@@ -30,7 +30,7 @@ interface Parts {
 interface Portion {
   readonly chunk?: Chunk;
   readonly from?: number;
-  lines?: readonly string[];
+  lines?: Iterable<string>;
 }
 
 /**

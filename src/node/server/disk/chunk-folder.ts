@@ -1,24 +1,11 @@
-import { isAscii } from 'node:buffer';
 import { readdirSync, rmSync } from 'node:fs';
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
-import { brotliCompress, brotliDecompress, constants } from 'node:zlib';
 import type { ChunkStore, Done } from '../world/world.ts';
+import { compress, expand } from './compression.ts';
 import { makeFile } from './files.ts';
 
 const PREFIX = 'chunk-';
-
-/**
- * Brotli's fastest level. JSON inflates binary values, and compression takes that back. The large buffer saves round trips to the thread pool, and a small
- * window expands faster.
- */
-const OPTIONS = { params: { [constants.BROTLI_PARAM_QUALITY]: 0, [constants.BROTLI_PARAM_LGWIN]: 18 }, chunkSize: 2 ** 19 };
-
-/** Most chunks expand into one buffer of this many bytes, which saves copying them. */
-const EXPANDED = 1.25 * 2 ** 20;
-
-const [compress, expand] = [promisify(brotliCompress), promisify(brotliDecompress)];
 
 /** Runs jobs one after another, so that they leave threads of the pool for the log's writes. */
 class Queue {
@@ -74,15 +61,11 @@ export class ChunkFolder implements ChunkStore {
   }
 
   compress(text: Uint8Array, done: Done<Uint8Array>): void {
-    this.codec.add(() => compress(text, OPTIONS), done);
+    this.codec.add(() => compress(text), done);
   }
 
-  expand(bytes: Uint8Array, done: Done<string>): void {
-    this.codec.add(async () => {
-      const plain = await expand(bytes, { chunkSize: EXPANDED });
-      // Decoding Latin-1 is a mere copy.
-      return plain.toString(isAscii(plain) ? 'latin1' : 'utf8');
-    }, done);
+  expand(bytes: Uint8Array, done: Done<Uint8Array>): void {
+    this.codec.add(() => expand(bytes), done);
   }
 
   async close(): Promise<void> {

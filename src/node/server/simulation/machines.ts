@@ -344,7 +344,7 @@ export class Machines<P extends Process> {
       read: (name, done) => onDisk(() => chunks.get(name) ?? new Error('no such file'), done),
       remove: (name, done) => onDisk(() => void chunks.delete(name), done),
       compress: (text, done) => this.events.push(this.time, run, () => done(Buffer.from(text))),
-      expand: (bytes, done) => this.events.push(this.time, run, () => done(Buffer.from(bytes).toString())),
+      expand: (bytes, done) => this.events.push(this.time, run, () => done(bytes)),
     };
   }
 

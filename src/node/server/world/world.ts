@@ -28,7 +28,7 @@ export interface ChunkStore {
   remove(name: string, done: Done<void>): void;
   /** Encodes UTF-8 text for a chunk, into new bytes. All servers of a cluster must use the same encoding. */
   compress(text: Uint8Array, done: Done<Uint8Array>): void;
-  expand(bytes: Uint8Array, done: Done<string>): void;
+  expand(bytes: Uint8Array, done: Done<Uint8Array>): void;
 }
 
 /** Cancels a timer. */

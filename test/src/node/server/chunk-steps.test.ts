@@ -1,8 +1,9 @@
 import { expect, it } from 'vitest';
-import type { Chunks } from '../../../../src/node/server/chunks/chunks.ts';
+import { Chunks } from '../../../../src/node/server/chunks/chunks.ts';
 import { load } from '../../../../src/node/server/chunks/loader.ts';
 import type { Manifest } from '../../../../src/node/server/chunks/manifest.ts';
 import { ChunkWriter } from '../../../../src/node/server/chunks/writer.ts';
+import type { ChunkStore } from '../../../../src/node/server/world/world.ts';
 
 /** A clock that only the work under test advances, and the steps that wait for their turn. */
 function slowMachine() {
@@ -53,4 +54,21 @@ it('writing a snapshot rests three times as long as it has worked, unless it is 
   writer.hurry(2 ** 22);
   machine.waiting[0]?.run();
   expect(machine.waiting.map(({ delay }) => delay)).toEqual([36, 0]);
+});
+
+it.each([[['']], [['a', '', 'b', '']], [['é€', '😀']]])('a chunk gives back the lines %j', (lines) => {
+  const files = new Map();
+  const store: ChunkStore = {
+    names: () => [],
+    write: (name, bytes, done) => done(void files.set(name, bytes)),
+    read: (name, done) => done(files.get(name)),
+    remove: () => {},
+    // The text does not begin at the start of its buffer.
+    compress: (text, done) => done(Buffer.concat([Buffer.from('\n'), text])),
+    expand: (bytes, done) => done(bytes.subarray(1)),
+  };
+  const chunks = new Chunks(store, 0, (run) => run());
+  const found: string[] = [];
+  chunks.write(Buffer.from(lines.join('\n')), 0, ({ name }) => chunks.lines(name, (all) => found.push(...all)));
+  expect(found).toEqual(lines);
 });

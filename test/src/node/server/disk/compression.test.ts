@@ -1,0 +1,35 @@
+import { createHash } from 'node:crypto';
+import { brotliCompressSync, brotliDecompressSync } from 'node:zlib';
+import { expect, it } from 'vitest';
+import { compress, expand } from '../../../../../src/node/server/disk/compression.ts';
+
+const noise = (length: number): Buffer => createHash('shake256', { outputLength: length }).update('seed').digest();
+
+it.each([
+  ['repeated text', Buffer.from('{"name":"value"}\n'.repeat(60_000)), 0.05],
+  ['binary values in JSON', Buffer.from(JSON.stringify(noise(500_000).toString('latin1'))), 0.8],
+  ['hexadecimal numbers', Buffer.from(noise(500_000).toString('hex')), 0.6],
+])('compresses %s', async (_, text, share) => {
+  const bytes = await compress(text);
+  expect(bytes.length).toBeLessThan(share * text.length);
+  expect(text.equals(await expand(bytes))).toBe(true);
+});
+
+it('copies Base64 as it is, behind a byte that Brotli rejects', async () => {
+  const original = noise(750_000).toString('base64');
+  const text = Buffer.from(original);
+  const bytes = await compress(text);
+  // The writer reuses its buffer.
+  text.fill(0);
+  expect(bytes.length).toBe(text.length + 1);
+  expect(Buffer.from(await expand(bytes)).toString() === original).toBe(true);
+  expect(() => brotliDecompressSync(bytes)).toThrow('Decompression failed');
+});
+
+it.each(['', '\x11', 'é\n€'])('restores the short text %j', async (text) => {
+  expect(Buffer.from(await expand(await compress(Buffer.from(text)))).toString()).toBe(text);
+});
+
+it('expands Brotli with other settings', async () => {
+  expect(Buffer.from(await expand(brotliCompressSync('["a","b"]'))).toString()).toBe('["a","b"]');
+});
