@@ -40,8 +40,8 @@ function headOf<V, R>({ machine: { time, sessions }, count }: Counted<V, R>, pie
 }
 
 /** Serializes the application's state lazily, one piece at a time. */
-function* piecesOf<V, O, R>(app: Application<V, O, R>, value: V, isForFiles: boolean = false): Generator<string, undefined> {
-  for (const piece of (isForFiles && app.saveToFiles?.(value)) || app.save(value)) yield textOf(piece);
+function* serialized(pieces: Iterable<unknown>): Generator<string, undefined> {
+  for (const piece of pieces) yield textOf(piece);
   return undefined;
 }
 
@@ -67,15 +67,22 @@ const lengthOf = (texts: readonly string[]): number => texts.reduce((sum, text) 
 
 /** Serializes a state machine as a head and its pieces. */
 export function textsOf<V, O, R>(app: Application<V, O, R>, at: Counted<V, R>): readonly string[] {
-  const pieces = [...piecesOf(app, at.machine.value)];
+  const pieces = [...serialized(app.save(at.machine.value))];
   return [headOf(at, pieces.length), ...pieces];
 }
 
-/** Serializes a state machine lazily, as the lines of a base. The first call of `next` already starts `Application.save`. */
-export function* linesOf<V, O, R>(app: Application<V, O, R>, at: Counted<V, R>): Generator<string, undefined> {
-  const pieces = piecesOf(app, at.machine.value, true);
+/**
+ * Serializes a state machine lazily, as the lines of a base. The first call of `next` already takes the first piece. The result does not refer to the
+ * state, so the application can free what it has saved.
+ */
+export function linesOf<V, O, R>(app: Application<V, O, R>, at: Counted<V, R>): Generator<string, undefined> {
+  const { value } = at.machine;
+  return headed(headOf(at, 0), serialized(app.saveToFiles?.(value) ?? app.save(value)));
+}
+
+function* headed(head: string, pieces: Generator<string, undefined>): Generator<string, undefined> {
   const first = pieces.next().value;
-  yield headOf(at, 0);
+  yield head;
   if (first !== undefined) yield first;
   return yield* pieces;
 }
@@ -204,7 +211,7 @@ export class SnapshotTexts<V, O, R> {
     if (this.preparation === undefined && batches + this.size < pieces) return undefined;
     this.preparation ??= {
       of: live,
-      source: piecesOf(this.app, live.machine.value),
+      source: serialized(this.app.save(live.machine.value)),
       pieces: [],
       batches: this.batches.length,
       isDone: false,

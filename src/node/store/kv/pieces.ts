@@ -2,9 +2,9 @@ import { asRecord } from '../../../core/assert.ts';
 import type { Loader } from '../../server/application.ts';
 import { decodePart, partsOf, withPart } from './commands/serialize.ts';
 import { StoreBuilder } from './data/builder.ts';
-import { entriesInPage, type FlatPage, flattened, unflattened } from './data/page.ts';
+import { entriesInPage, type FlatPage, flattened, type Page, unflattened } from './data/page.ts';
 import { NEVER, type Store } from './data/store.ts';
-import { hasOnlyStrings, rowOf } from './data/stored.ts';
+import { type Boxed, hasOnlyStrings, rowOf } from './data/stored.ts';
 
 /**
  * The store as the pieces of a snapshot. Earlier releases read the same pieces:
@@ -72,9 +72,10 @@ class Saver {
   }
 }
 
-function* piecesOf(store: Store, keepsPages: boolean): Generator<Piece> {
+/** It does not take the store, which would keep the saved pages in memory until the end. */
+function* piecesOf(pages: Iterable<Page<Boxed>>, revisions: number, keepsPages: boolean): Generator<Piece> {
   const saver = new Saver();
-  for (const page of store.pages()) {
+  for (const page of pages) {
     const flat = keepsPages && page.count >= LEAST_PAGE && hasOnlyStrings(page) ? flattened(page) : undefined;
     if (flat !== undefined) saver.addPage(flat);
     for (const [key, value, due, revision] of flat === undefined ? entriesInPage(page).map(rowOf) : []) {
@@ -88,12 +89,12 @@ function* piecesOf(store: Store, keepsPages: boolean): Generator<Piece> {
     if (saver.isFull) yield* saver.takeAll();
   }
   yield* saver.takeAll();
-  if (store.revision > 0) yield { revisions: store.revision };
+  if (revisions > 0) yield { revisions };
 }
 
-export const save = (store: Store): Iterable<Piece> => piecesOf(store, false);
+export const save = (store: Store): Iterable<Piece> => piecesOf(store.pages(), store.revision, false);
 
-export const saveToFiles = (store: Store): Iterable<Piece> => piecesOf(store, true);
+export const saveToFiles = (store: Store): Iterable<Piece> => piecesOf(store.pages(), store.revision, true);
 
 class StoreLoader implements Loader<Store> {
   private readonly builder: StoreBuilder = new StoreBuilder();

@@ -139,9 +139,18 @@ export function changed<L extends Leaf>(
   return root;
 }
 
-/** Iterates over the leaves in order, starting with the leaf for a position. */
-export function* leavesOf<L extends Leaf>(tree: Tree<L> | undefined, major: number, minor: number): Generator<L, undefined> {
-  if (tree === undefined) return;
-  if (tree.nodes === undefined) yield tree;
-  else for (let n = pairsUpTo(tree.bounds, major, minor); n < tree.nodes.length; n++) yield* leavesOf(tree.nodes[n], major, minor);
+/**
+ * Iterates over the leaves in order, starting with the leaf for a position. It forgets the leaves that it has passed, so those that a later version of
+ * the tree has replaced can be freed.
+ */
+export function leavesOf<L extends Leaf>(tree: Tree<L> | undefined, major: number, minor: number): Generator<L, undefined> {
+  // A generator keeps its arguments, so it must not get the root.
+  return popLeaves(tree === undefined ? [] : [tree], major, minor);
+}
+
+function* popLeaves<L extends Leaf>(stack: Tree<L>[], major: number, minor: number): Generator<L, undefined> {
+  for (let node = stack.pop(); node !== undefined; node = stack.pop()) {
+    if (node.nodes === undefined) yield node;
+    else stack.push(...node.nodes.slice(pairsUpTo(node.bounds, major, minor)).reverse());
+  }
 }
