@@ -13,8 +13,8 @@ const MAX_WASTE = 0.25;
 const MAX_COMMANDS = { busy: 0.25, quiet: 0.06 } as const;
 const COMMAND_COST = 1000;
 const LARGE = 200_000_000;
-/** A server counts as quiet, and can afford more rebuilds, if it has written no commands into chunks for this many milliseconds. */
-const QUIET = 2000;
+/** A server counts as quiet if it has written no commands into chunks for this many milliseconds. It can then afford more rebuilds, and larger chunks. */
+const QUIET = 5000;
 /** A rebuild writes this many characters for each one that is applied, so that it ends before many more commands pile up. */
 const PACE = 8;
 /** The commands of about this many snapshots are kept even if the base includes them, for servers that are slightly behind. */
@@ -134,6 +134,10 @@ export class Builder {
     return this.lengths.pending >= this.threshold || this.pending.length >= MAX_VALUES;
   }
 
+  private isQuiet(): boolean {
+    return this.p.world.now() - this.flushedAt >= QUIET;
+  }
+
   private needsBase(): boolean {
     const { base, lengths, threshold } = this;
     if (base === undefined) return this.isDue();
@@ -141,14 +145,14 @@ export class Builder {
     if (count === 0) return false;
     const needed = base.size === 0 ? lengths.base : (lengths.base * this.live.size()) / base.size;
     if (lengths.base + after - needed >= Math.max(threshold, MAX_WASTE * needed)) return true;
-    const share = this.p.world.now() - this.flushedAt >= QUIET ? MAX_COMMANDS.quiet : MAX_COMMANDS.busy;
+    const share = this.isQuiet() ? MAX_COMMANDS.quiet : MAX_COMMANDS.busy;
     const isSlow = after >= Math.max(share * lengths.base, lengths.base - LARGE) || COMMAND_COST * count >= lengths.base;
     return isSlow && (after >= threshold || this.isDue());
   }
 
   private startRebuild(): void {
     const { live } = this;
-    this.rebuild = { count: live.count(), size: live.size(), writer: new ChunkWriter(this.p, live.lines()) };
+    this.rebuild = { count: live.count(), size: live.size(), writer: new ChunkWriter(this.p, live.lines(), () => this.isQuiet()) };
   }
 
   private cancelRebuild(): void {

@@ -53,13 +53,14 @@ export class Chunks {
   /**
    * Writes lines of UTF-8 as a chunk. The next `keepOnly` must list the chunk, or it is deleted.
    * @param length the number of characters
+   * @param prefersSpeed see `ChunkStore.compress`
    */
-  write(text: Uint8Array, length: number, done: (chunk: Chunk) => void): void {
+  write(text: Uint8Array, length: number, done: (chunk: Chunk) => void, prefersSpeed: boolean = false): void {
     const written = (bytes: Uint8Array): void => {
       const name = this.nameOf(bytes);
       this.keep(name, bytes, () => done({ name, length, bytes: bytes.length }));
     };
-    this.store.compress(text, this.checked(written));
+    this.store.compress(text, this.checked(written), prefersSpeed);
   }
 
   /** Writes a chunk from another server. Returns false if the bytes do not match the name. */

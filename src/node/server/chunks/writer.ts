@@ -60,6 +60,7 @@ class ChunkText {
 export class ChunkWriter {
   private readonly p: WriterParts;
   private readonly source: Iterator<string>;
+  private readonly prefersSpeed: () => boolean;
   /** In the order of the lines. A chunk that is still being written is `undefined`. */
   private readonly all: (Written | undefined)[] = [];
   private text: ChunkText = new ChunkText();
@@ -70,9 +71,12 @@ export class ChunkWriter {
   private debt = 0;
   private state: 'scheduled' | 'waiting' | 'read' | 'cancelled' = 'scheduled';
 
-  /** Takes the first lines at once, because an application may rely on the state not changing before that. */
-  constructor(p: WriterParts, source: Iterator<string>) {
-    [this.p, this.source] = [p, source];
+  /**
+   * Takes the first lines at once, because an application may rely on the state not changing before that.
+   * @param prefersSpeed is asked for each chunk. See `ChunkStore.compress`.
+   */
+  constructor(p: WriterParts, source: Iterator<string>, prefersSpeed: () => boolean = () => false) {
+    [this.p, this.source, this.prefersSpeed] = [p, source, prefersSpeed];
     this.step();
   }
 
@@ -132,13 +136,14 @@ export class ChunkWriter {
     const place = this.all.push(undefined) - 1;
     this.text = this.spare.pop() ?? new ChunkText();
     this.writing += 1;
-    this.p.chunks.write(text.bytes(), text.length, (chunk) => {
+    const written = (chunk: Chunk): void => {
       this.all[place] = { chunk, lines: text.lines };
       text.clear();
       if (this.state !== 'read') this.spare.push(text);
       this.writing -= 1;
       if (this.state === 'waiting') this.schedule();
       else if (this.isDone) this.p.wake();
-    });
+    };
+    this.p.chunks.write(text.bytes(), text.length, written, this.prefersSpeed());
   }
 }

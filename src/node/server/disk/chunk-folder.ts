@@ -60,8 +60,8 @@ export class ChunkFolder implements ChunkStore {
     this.reads.add(() => readFile(join(this.folder, PREFIX + name)), done);
   }
 
-  compress(text: Uint8Array, done: Done<Uint8Array>): void {
-    this.codec.add(() => compress(text), done);
+  compress(text: Uint8Array, done: Done<Uint8Array>, prefersSpeed: boolean = false): void {
+    this.codec.add(() => compress(text, prefersSpeed), done);
   }
 
   expand(bytes: Uint8Array, done: Done<Uint8Array>): void {

@@ -26,9 +26,9 @@ async function isWorthCompressing(text: Uint8Array): Promise<boolean> {
   return sample.length <= SAMPLE.share * SAMPLE.bytes;
 }
 
-/** Returns new bytes. */
-export async function compress(text: Uint8Array): Promise<Uint8Array> {
-  return (await isWorthCompressing(text)) ? toBrotli(text, OPTIONS) : Buffer.concat([Uint8Array.of(PLAIN), text]);
+/** Returns new bytes. Only with `prefersSpeed` can the text stay plain. */
+export async function compress(text: Uint8Array, prefersSpeed: boolean): Promise<Uint8Array> {
+  return !prefersSpeed || (await isWorthCompressing(text)) ? toBrotli(text, OPTIONS) : Buffer.concat([Uint8Array.of(PLAIN), text]);
 }
 
 export async function expand(bytes: Uint8Array): Promise<Uint8Array> {

@@ -26,8 +26,11 @@ export interface ChunkStore {
   write(name: string, bytes: Uint8Array, done: Done<void>): void;
   read(name: string, done: Done<Uint8Array>): void;
   remove(name: string, done: Done<void>): void;
-  /** Encodes UTF-8 text for a chunk, into new bytes. All servers of a cluster must use the same encoding. */
-  compress(text: Uint8Array, done: Done<Uint8Array>): void;
+  /**
+   * Encodes UTF-8 text for a chunk, into new bytes. All servers of a cluster must use the same encoding.
+   * @param prefersSpeed whether a somewhat larger chunk is acceptable if it loads faster
+   */
+  compress(text: Uint8Array, done: Done<Uint8Array>, prefersSpeed?: boolean): void;
   expand(bytes: Uint8Array, done: Done<Uint8Array>): void;
 }
 

@@ -329,7 +329,7 @@ describe('a transfer', () => {
     // A server that has gone quiet rebuilds its base, while the latest commands are in no chunk yet.
     for (let n = 0; n < 12; n++) {
       c.write(23);
-      c.machines.run(2500);
+      c.machines.run(5500);
     }
     const tails = c.sent.flatMap(({ envelope }) =>
       envelope.kind === 'offer' ? [JSON.stringify(envelope).split('....').length / 100] : [],
@@ -340,6 +340,23 @@ describe('a transfer', () => {
 });
 
 describe('the chunks on the disk', () => {
+  it('may stay plain only while the server is quiet', () => {
+    const c = clusterOf('raft');
+    const asked = new Set<boolean | undefined>();
+    c.hooks.store = (_, store) => ({
+      ...store,
+      compress: (text, done, prefersSpeed) => [asked.add(prefersSpeed), store.compress(text, done)],
+    });
+    c.start();
+    c.write(2 * KEYS);
+    expect([...asked]).toEqual([false]);
+    for (let n = 0; n < 4; n++) {
+      c.write(23);
+      c.machines.run(5500);
+    }
+    expect([...asked]).toEqual([false, true]);
+  });
+
   it('are deleted if a crash has left them behind, as soon as no transfer can need them', () => {
     const c = clusterOf('raft');
     const follower = c.start();

@@ -10,7 +10,7 @@ it.each([
   ['binary values in JSON', Buffer.from(JSON.stringify(noise(500_000).toString('latin1'))), 0.8],
   ['hexadecimal numbers', Buffer.from(noise(500_000).toString('hex')), 0.6],
 ])('compresses %s', async (_, text, share) => {
-  const bytes = await compress(text);
+  const bytes = await compress(text, true);
   expect(bytes.length).toBeLessThan(share * text.length);
   expect(text.equals(await expand(bytes))).toBe(true);
 });
@@ -18,7 +18,7 @@ it.each([
 it('copies Base64 as it is, behind a byte that Brotli rejects', async () => {
   const original = noise(750_000).toString('base64');
   const text = Buffer.from(original);
-  const bytes = await compress(text);
+  const bytes = await compress(text, true);
   // The writer reuses its buffer.
   text.fill(0);
   expect(bytes.length).toBe(text.length + 1);
@@ -26,8 +26,13 @@ it('copies Base64 as it is, behind a byte that Brotli rejects', async () => {
   expect(() => brotliDecompressSync(bytes)).toThrow('Decompression failed');
 });
 
+it('compresses Base64 too, unless speed is preferred', async () => {
+  const text = Buffer.from(noise(750_000).toString('base64'));
+  expect((await compress(text, false)).length).toBeLessThan(0.8 * text.length);
+});
+
 it.each(['', '\x11', 'é\n€'])('restores the short text %j', async (text) => {
-  expect(Buffer.from(await expand(await compress(Buffer.from(text)))).toString()).toBe(text);
+  expect(Buffer.from(await expand(await compress(Buffer.from(text), true))).toString()).toBe(text);
 });
 
 it('expands Brotli with other settings', async () => {
