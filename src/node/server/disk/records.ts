@@ -163,29 +163,38 @@ export interface FileContents {
 
 /** Reads `length` bytes, or fewer at the end of the file. */
 export function readAt(fd: number, at: number, length: number): Buffer {
-  const bytes = Buffer.allocUnsafe(length);
+  return readInto(Buffer.allocUnsafe(length), fd, at);
+}
+
+function readInto(bytes: Buffer, fd: number, at: number): Buffer {
   let done = 0;
-  while (done < length) {
-    const n = readSync(fd, bytes, done, length - done, at + done);
+  while (done < bytes.length) {
+    const n = readSync(fd, bytes, done, bytes.length - done, at + done);
     if (n === 0) break;
     done += n;
   }
   return bytes.subarray(0, done);
 }
 
-/** Returns the valid record that starts with this block, if any. @param least the lowest record number to accept */
-function recordAt(
-  fd: number,
-  at: number,
-  block: Buffer,
-  size: number,
-  seed: number,
-  least: number,
-): { head: Head; bytes: Buffer } | undefined {
-  const head = headOf(block);
+/** Like `readAt`, but the bytes are valid only until the next call. */
+type Read = (at: number, length: number) => Buffer;
+
+/** Reads many blocks at once, because a log has thousands of records of one block. */
+function readingAhead(fd: number): Read {
+  const buffer = Buffer.allocUnsafe(64 * BLOCK);
+  let [begin, known]: [number, Buffer] = [0, buffer.subarray(0, 0)];
+  return (at, length) => {
+    if (length > buffer.length) return readAt(fd, at, length);
+    if (at < begin || at + length > begin + known.length) [begin, known] = [at, readInto(buffer, fd, at)];
+    return known.subarray(at - begin, at - begin + length);
+  };
+}
+
+/** Returns the valid record at this offset, if any. @param least the lowest record number to accept */
+function recordAt(read: Read, at: number, size: number, seed: number, least: number): { head: Head; bytes: Buffer } | undefined {
+  const head = headOf(read(at, BLOCK));
   if (head === undefined || head.number < least || at + spaceFor(head.length) > size) return undefined;
-  const space = spaceFor(head.length);
-  const bytes = space === BLOCK ? block : readAt(fd, at, space);
+  const bytes = read(at, spaceFor(head.length));
   return isGood(seed, head, bytes) ? { head, bytes } : undefined;
 }
 
@@ -195,11 +204,13 @@ const EMPTY = Buffer.alloc(BLOCK);
  * Reads the records of a file, in order: spec/storage/LogFile.tla, `Recover` and `Refuse`.
  * @param size the length of the file, in bytes
  * @param seed see `seedOf`
+ * @param take gets each record, and must not keep its bytes
  */
 export function readRecords(fd: number, size: number, seed: number, take: (record: Buffer, at: number) => void): FileContents {
+  const read = readingAhead(fd);
   let [count, last, end, isEnded] = [0, 0, 0, false];
   while (!isEnded) {
-    const record = recordAt(fd, end, readAt(fd, end, BLOCK), size, seed, count);
+    const record = recordAt(read, end, size, seed, count);
     if (record === undefined || record.head.number !== count) break;
     take(record.bytes, end);
     count += 1;
@@ -209,10 +220,9 @@ export function readRecords(fd: number, size: number, seed: number, take: (recor
   const behind: number[] = [];
   let isCorrupt = false;
   for (let at = end; at < size && !isEnded && !isCorrupt; at += BLOCK) {
-    const block = readAt(fd, at, BLOCK);
-    if (block.equals(EMPTY)) continue;
+    if (read(at, BLOCK).equals(EMPTY)) continue;
     behind.push(at);
-    isCorrupt = recordAt(fd, at, block, size, seed, count) !== undefined;
+    isCorrupt = recordAt(read, at, size, seed, count) !== undefined;
   }
   return { count, last, end, isEnded, isCorrupt, behind };
 }
