@@ -174,13 +174,17 @@ function create<V, O, R>(
   });
 }
 
-/** Waits until all groups have loaded their snapshots. The server already votes and stores entries meanwhile. @throws Error if it fails */
+/**
+ * Waits until all groups have loaded the snapshots that were on the disk. The server already votes and stores entries meanwhile. Loading a newer snapshot
+ * from the leader is part of catching up, which goes on after the start.
+ * @throws Error if it fails
+ */
 async function untilLoaded<V, O, R>(server: Embedded<V, O, R>, signal: AbortSignal | undefined): Promise<void> {
   let failure: Error | undefined;
   server.onFailure((error) => {
     failure = error;
   });
-  while (server.status().groups.some(({ snapshot }) => snapshot?.isLoading)) {
+  while (server.status().groups.some(({ snapshot, applied }) => snapshot?.isLoading === true && applied === 0)) {
     if (signal?.aborted === true) throw new Error('stopped before it had loaded its data');
     await sleep(POLL_MS);
     if (failure !== undefined) throw failure;

@@ -3,10 +3,11 @@ import type { Chunks, Guard } from './chunks.ts';
 import type { Chunk, Manifest } from './manifest.ts';
 
 /**
- * A step ends after this many milliseconds. The server handles messages between steps, so shorter steps would mean more turns and disk writes. The limit
- * on characters also divides the work in the simulator, whose clock stands still during a step.
+ * A step ends after this many milliseconds. The server handles messages between steps, so shorter steps would mean more turns and disk writes. A server
+ * that only catches up on commands has clients waiting, and takes short steps. The limit on characters also divides the work in the simulator, whose clock
+ * stands still during a step.
  */
-const STEP = { time: 20, length: 2 ** 19 } as const;
+const STEP = { time: 20, shortTime: 8, length: 2 ** 19 } as const;
 /** This many chunks are read while an earlier one is being loaded. */
 const READ_AHEAD = 2;
 
@@ -79,7 +80,7 @@ export function load(p: Parts, manifest: Manifest, known: number | undefined, re
   const work = loadAll();
 
   const step = (): void => {
-    const end = p.world.now() + STEP.time;
+    const end = p.world.now() + (known === undefined ? STEP.time : STEP.shortTime);
     for (length = 0; length < STEP.length && p.world.now() < end; ) {
       if (work.next().done === true) {
         restorer.finish(manifest.index);

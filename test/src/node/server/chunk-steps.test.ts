@@ -16,7 +16,10 @@ function slowMachine() {
   return { machine, parts: { world, guard: (run: () => void) => run(), chunks: {} as Chunks } };
 }
 
-it('loading a snapshot yields between the slow commands of one log value', () => {
+it.each([
+  ['with its base', undefined, [30, 30, 30, 30, 30, 0]],
+  ['to catch up', 0, [...Array(10).fill(15), 0]],
+])('loading a snapshot %s yields between the slow commands of one log value', (_, known, expected) => {
   const { machine, parts } = slowMachine();
   const manifest = { index: 9, base: { count: 0, chunks: [] }, commands: [], tail: [{ value: 'ten commands', from: 0 }] };
   const events: string[] = [];
@@ -31,14 +34,14 @@ it('loading a snapshot yields between the slow commands of one log value', () =>
     },
     finish: (index: number) => events.push(`finished at ${index}`),
   };
-  load(parts, manifest as unknown as Manifest, 0, restorer, () => events.push('done'));
+  load(parts, manifest as unknown as Manifest, known, restorer, () => events.push('done'));
   const steps: number[] = [];
   for (const { run } of machine.waiting) {
     const began = machine.time;
     run();
     steps.push(machine.time - began);
   }
-  expect(steps).toEqual([30, 30, 30, 30, 30, 0]);
+  expect(steps).toEqual(expected);
   expect(events).toEqual(['finished at 9', 'done']);
 });
 

@@ -5,9 +5,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { Ports } from '../../../../conformance/cluster/nodes.ts';
 import { boundariesFor, checkOptions } from '../../../../src/node/server/options.ts';
+import { startEmbedded } from '../../../../src/node/server/start.ts';
 import { checkHost } from '../../../../src/node/store/access/port.ts';
 import type { KvOp, KvResponse } from '../../../../src/node/store/kv/operations.ts';
 import { type NodeOptions, type RunningNode, startNode } from '../../../../src/node/store/start-node.ts';
+import { type Counters, counters } from '../cluster.ts';
 
 const NAMES = ['n1', 'n2', 'n3'] as const;
 type Name = (typeof NAMES)[number];
@@ -120,6 +122,46 @@ describe('a cluster of servers', () => {
 });
 
 describe('a start', () => {
+  it('waits for the snapshot on its own disk, but not for a newer one that arrives meanwhile', async () => {
+    let [loads, isSlow] = [0, () => false];
+    const loader = () => {
+      const pieces: unknown[] = [];
+      const add = (piece: unknown): boolean => {
+        if (piece !== null) pieces.push(piece);
+        else if (isSlow()) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 20);
+        return true;
+      };
+      const finish = () => {
+        loads += 1;
+        return counters.load(pieces);
+      };
+      return { add, finish };
+    };
+    const app = { ...counters, loader, save: (value: Counters) => [...counters.save(value), ...Array(1000).fill(null)] };
+    const tuning = { heartbeat: 50, election: 2000, snapshotSize: 40_000 };
+    const begin = (self: string) => startEmbedded({ self, peers, data: join(scratch, 'newer', self), tuning }, app);
+    const servers = await Promise.all(NAMES.map(begin));
+    const statusOf = (n: number) => servers[n]?.server.status().groups[0];
+    const write = async (count: number): Promise<void> => {
+      for (let n = 0; n < count; n++) await new Promise((done) => servers[0]?.server.submit({ key: `${n % 5}`.padEnd(2000), n: 1 }, done));
+    };
+    try {
+      while (statusOf(2)?.snapshot?.isChunked !== true) await write(30);
+      await servers[2]?.stop();
+      await write(100);
+      const commit = statusOf(0)?.commit ?? 0;
+      // The first load lasts until the leader's snapshot has arrived, and the second until the start has ended.
+      [loads, isSlow] = [0, () => loads > 0 || (servers[0]?.server.control.reports.of('n3')?.groups[0]?.commit ?? 0) < commit];
+      servers[2] = await begin('n3');
+      isSlow = () => false;
+      expect(loads).toBe(1);
+      await expect.poll(() => statusOf(2)?.applied, { timeout: 60_000 }).toBeGreaterThanOrEqual(statusOf(0)?.applied ?? 0);
+      expect(loads).toBeGreaterThan(1);
+    } finally {
+      await Promise.all(servers.map((server) => server.stop()));
+    }
+  });
+
   it('waits for the others at first, and can be given up', async () => {
     const stopping = new AbortController();
     const said: string[] = [];
