@@ -72,8 +72,8 @@ export function textsOf<V, O, R>(app: Application<V, O, R>, at: Counted<V, R>): 
 }
 
 /**
- * Serializes a state machine lazily, as the lines of a base. The first call of `next` already takes the first piece. The result does not refer to the
- * state, so the application can free what it has saved.
+ * Serializes a state machine lazily, as the lines of a base. The first call of `next` already takes the first piece. Only the application's iterator
+ * refers to the state, so it can free the parts that it has saved.
  */
 export function linesOf<V, O, R>(app: Application<V, O, R>, at: Counted<V, R>): Generator<string, undefined> {
   const { value } = at.machine;

@@ -13,7 +13,7 @@ const MAX_WASTE = 0.25;
 const MAX_COMMANDS = { busy: 0.25, quiet: 0.06 } as const;
 const COMMAND_COST = 1000;
 const LARGE = 200_000_000;
-/** A server counts as quiet if it has written no commands into chunks for this many milliseconds. It can then afford more rebuilds, and larger chunks. */
+/** A server counts as quiet if it has written no commands into chunks for this many milliseconds. It can then afford more rebuilds, and uncompressed chunks. */
 const QUIET = 5000;
 /** A rebuild writes this many characters for each one that is applied, so that it ends before many more commands pile up. */
 const PACE = 8;

@@ -13,7 +13,7 @@ const OPTIONS = { params: { [constants.BROTLI_PARAM_QUALITY]: 0, [constants.BROT
 /** Most chunks expand into one buffer of this many bytes, which saves copying them. */
 const EXPANDED = 1.25 * 2 ** 20;
 
-/** ASCII stays plain if a sample of this many bytes keeps more than this share of its size. Such text is the slowest to expand. */
+/** ASCII stays plain if a sample of this many bytes keeps more than this share of its size. Expanding it would take time and save little. */
 const SAMPLE = { bytes: 2 ** 16, share: 2 / 3 } as const;
 
 const [toBrotli, fromBrotli] = [promisify(brotliCompress), promisify(brotliDecompress)];

@@ -72,7 +72,7 @@ class Saver {
   }
 }
 
-/** It does not take the store, which would keep the saved pages in memory until the end. */
+/** Takes the pages instead of the store, because the store would keep all saved pages in memory until the end. */
 function* piecesOf(pages: Iterable<Page<Boxed>>, revisions: number, keepsPages: boolean): Generator<Piece> {
   const saver = new Saver();
   for (const page of pages) {
