@@ -1,5 +1,6 @@
 import { isAscii } from 'node:buffer';
 import { createHash } from 'node:crypto';
+import { crc32 } from 'node:zlib';
 import type { ChunkStore, Done } from '../world/world.ts';
 import type { Chunk } from './manifest.ts';
 
@@ -29,7 +30,12 @@ function* linesIn({ buffer, byteOffset, length }: Uint8Array): Generator<string,
   yield text.toString(encoding, from);
 }
 
-/** The chunks of one group on this server's disk. A chunk's name is a hash of its bytes, which are verified whenever they are read or received. */
+const checksumOf = (bytes: Uint8Array): string => `-${crc32(bytes).toString(16).padStart(8, '0')}`;
+
+/**
+ * The chunks of one group on this server's disk. A chunk's name has a hash of its bytes, which identifies it, and a CRC-32. Both are verified when a chunk
+ * is received. A read verifies the CRC-32, as the log does, because hashing is slow on processors without SHA instructions.
+ */
 export class Chunks {
   private readonly store: ChunkStore;
   private readonly prefix: string;
@@ -65,7 +71,7 @@ export class Chunks {
 
   /** Writes a chunk from another server. Returns false if the bytes do not match the name. */
   accept(name: string, bytes: Uint8Array, done: () => void): boolean {
-    if (this.nameOf(bytes) !== name) return false;
+    if (!this.matches(name, bytes)) return false;
     this.keep(name, bytes, done);
     return true;
   }
@@ -78,7 +84,8 @@ export class Chunks {
       this.guard(() => {
         if (!this.reading.delete(read)) return;
         if (result instanceof Error) throw new ChunkError(name, `cannot be read (${result.message})`);
-        if (this.nameOf(result) !== name) throw new ChunkError(name, 'has changed on the disk since it was written');
+        if (!name.endsWith(checksumOf(result)) && !this.matches(name, result))
+          throw new ChunkError(name, 'has changed on the disk since it was written');
         done(result);
       }),
     );
@@ -124,7 +131,13 @@ export class Chunks {
   }
 
   private nameOf(bytes: Uint8Array): string {
-    return this.prefix + createHash('sha256').update(bytes).digest('hex').slice(0, 32);
+    return this.prefix + createHash('sha256').update(bytes).digest('hex').slice(0, 32) + checksumOf(bytes);
+  }
+
+  /** A name may lack the CRC-32. */
+  private matches(name: string, bytes: Uint8Array): boolean {
+    const full = this.nameOf(bytes);
+    return name === full || name + checksumOf(bytes) === full;
   }
 
   private checked<T>(done: (result: T) => void): Done<T> {

@@ -8,7 +8,7 @@ import { parsed } from '../../../replica/records.ts';
 
 /** A file with lines of JSON. */
 export interface Chunk {
-  /** The group's number and a hash of the file. */
+  /** The group's number, a hash of the file, and its CRC-32. */
   readonly name: string;
   /** The length of the text, in characters. `bytes` is the size of the compressed file. */
   readonly length: number;
@@ -65,7 +65,7 @@ const { index, list, object, text } = read;
 
 /** Names become file names, so nothing else may pass. */
 export function isChunkName(x: unknown): x is string {
-  return typeof x === 'string' && /^\d{1,4}-[0-9a-f]{32}$/.test(x);
+  return typeof x === 'string' && /^\d{1,4}-[0-9a-f]{32}(-[0-9a-f]{8})?$/.test(x);
 }
 
 const chunk = { name: (x: unknown): string | undefined => (isChunkName(x) ? x : undefined), length: index, bytes: index };

@@ -75,3 +75,25 @@ it.each([[['']], [['a', '', 'b', '']], [['é€', '😀']]])('a chunk gives back
   chunks.write(Buffer.from(lines.join('\n')), 0, ({ name }) => chunks.lines(name, (all) => found.push(...all)));
   expect(found).toEqual(lines);
 });
+
+// The CRC-32 check value, and the start of what `printf 123456789 | sha256sum` prints.
+const [DIGITS, HASH, CRC] = [Buffer.from('123456789'), '0-15e2b0d3c33891ebb0f1ef609ec41942', '-cbf43926'];
+
+function chunksWith(file: Uint8Array) {
+  const store = { names: () => [], read: (_, done) => done(file), write: (_, __, done) => done(undefined) } as Partial<ChunkStore>;
+  return new Chunks(store as ChunkStore, 0, (run) => run());
+}
+
+it.each([HASH + CRC, HASH])('the chunk %s is read and accepted only with its own bytes', (name) => {
+  const other = Buffer.from('123456780');
+  const found: Uint8Array[] = [];
+  chunksWith(DIGITS).bytes(name, (bytes) => found.push(bytes));
+  expect(found).toEqual([DIGITS]);
+  expect(() => chunksWith(other).bytes(name, () => {})).toThrow('has changed on the disk');
+  expect([DIGITS, other].map((bytes) => chunksWith(bytes).accept(name, bytes, () => {}))).toEqual([true, false]);
+});
+
+it('a chunk from another server must match both its hash and its CRC-32', () => {
+  for (const name of [`0-${'0'.repeat(32)}${CRC}`, `${HASH}-00000000`])
+    expect(chunksWith(DIGITS).accept(name, DIGITS, () => {})).toBe(false);
+});
