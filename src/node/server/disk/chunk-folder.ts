@@ -1,11 +1,15 @@
 import { readdirSync, rmSync } from 'node:fs';
-import { readFile, rm } from 'node:fs/promises';
+import { readFile, unlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { ChunkStore, Done } from '../world/world.ts';
 import { compress, expand } from './compression.ts';
 import { makeFile } from './files.ts';
 
 const PREFIX = 'chunk-';
+
+function unlessMissing(error: NodeJS.ErrnoException): void {
+  if (error.code !== 'ENOENT') throw error;
+}
 
 /** Runs jobs one after another, so that they leave threads of the pool for the log's writes. */
 class Queue {
@@ -53,7 +57,7 @@ export class ChunkFolder implements ChunkStore {
   }
 
   remove(name: string, done: Done<void>): void {
-    this.changes.add(() => rm(join(this.folder, PREFIX + name), { force: true }), done);
+    this.changes.add(() => unlink(join(this.folder, PREFIX + name)).catch(unlessMissing), done);
   }
 
   read(name: string, done: Done<Uint8Array>): void {

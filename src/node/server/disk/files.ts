@@ -1,7 +1,8 @@
-import { closeSync, constants, fsync, fsyncSync, openSync, write, writeSync } from 'node:fs';
-import { type FileHandle, open, rename } from 'node:fs/promises';
+import { closeSync, constants, fdatasync, fsync, fsyncSync, open, openSync, write, writeSync } from 'node:fs';
+import { rename } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { promisify } from 'node:util';
 
 /** Durable file writes. */
 
@@ -50,37 +51,37 @@ export async function makeFile(
   size = 0,
 ): Promise<void> {
   const temporary = join(folder, `${name}.new`);
-  const file = await open(temporary, 'w');
+  // Each asynchronous call waits for a round of the event loop, which is long on a busy server. So the calls that need no disk are synchronous.
+  const fd = await promisify(open)(temporary, 'w');
   try {
     let [length, synced] = [0, 0];
     const add = async (bytes: Uint8Array): Promise<void> => {
-      length += await writeAll(file, bytes);
+      length += await writeAll(fd, bytes);
       if (length - synced < PORTION) return;
       synced = length;
       const began = performance.now();
-      await file.datasync();
+      await promisify(fdatasync)(fd);
       // Pause for as long as the sync took, to leave the disk to other writes.
       await sleep(performance.now() - began);
     };
     for await (const bytes of portions) await add(bytes);
     const zeros = Buffer.alloc(Math.min(PORTION, Math.max(0, size - length)));
     while (length < size) await add(zeros.subarray(0, size - length));
-    await file.datasync();
+    if (length === 0 || synced < length) await promisify(fdatasync)(fd);
   } finally {
-    await file.close();
+    closeSync(fd);
   }
   await rename(temporary, join(folder, name));
-  // `syncFolder` would block the server.
-  const names = await open(folder);
+  const names = openSync(folder, 'r');
   try {
-    await names.sync();
+    await promisify(fsync)(names);
   } finally {
-    await names.close();
+    closeSync(names);
   }
 }
 
-async function writeAll(file: FileHandle, bytes: Uint8Array): Promise<number> {
-  for (let done = 0; done < bytes.length; ) done += (await file.write(bytes, done)).bytesWritten;
+async function writeAll(fd: number, bytes: Uint8Array): Promise<number> {
+  for (let done = 0; done < bytes.length; ) done += (await promisify(write)(fd, bytes, done)).bytesWritten;
   return bytes.length;
 }
 

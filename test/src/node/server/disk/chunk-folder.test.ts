@@ -1,5 +1,5 @@
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { type FileHandle, open } from 'node:fs/promises';
+import fs, { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
@@ -12,6 +12,7 @@ beforeEach(() => {
 });
 afterEach(() => {
   vi.restoreAllMocks();
+  syncBuiltinESMExports();
   rmSync(folder, { recursive: true });
 });
 
@@ -20,16 +21,18 @@ const chunkFiles = (): string[] => readdirSync(folder).filter((file) => file.sta
 
 it('raises the format, syncs a chunk, names it and syncs the folder, before it reports the write', async () => {
   const data = await opened();
-  const handle = await open(folder);
-  await handle.close();
   const steps: string[] = [];
-  for (const call of ['datasync', 'sync'] as const)
-    vi.spyOn(Object.getPrototypeOf(handle) as FileHandle, call).mockImplementation(async () => {
-      await new Promise(setImmediate);
-      steps.push(`${call} with ${chunkFiles()} in format ${readIdentity(folder)?.format}`);
+  for (const call of ['fdatasync', 'fsync'] as const)
+    vi.spyOn(fs, call).mockImplementation((fd, done) => {
+      setImmediate(() => {
+        const target = fs.fstatSync(fd).isDirectory() ? 'folder' : 'file';
+        steps.push(`${call} of the ${target} with ${chunkFiles()} in format ${readIdentity(folder)?.format}`);
+        done(null);
+      });
     });
+  syncBuiltinESMExports();
   expect(await new Promise((done) => data.chunks.write('0-a', Buffer.from('x'), done))).toBeUndefined();
-  expect(steps).toEqual(['datasync with chunk-0-a.new in format 2', 'sync with chunk-0-a in format 2']);
+  expect(steps).toEqual(['fdatasync of the file with chunk-0-a.new in format 2', 'fsync of the folder with chunk-0-a in format 2']);
   await data.close();
 });
 
@@ -38,5 +41,15 @@ it('deletes a chunk that a crash has left unfinished', async () => {
   for (const file of ['chunk-0-a', 'chunk-0-b.new']) writeFileSync(join(folder, file), 'x');
   const data = await opened();
   expect([data.chunks.names(), chunkFiles()]).toEqual([['0-a'], ['chunk-0-a']]);
+  await data.close();
+});
+
+it('removes a chunk, also if it is already gone, and reports any other failure', async () => {
+  const data = await opened();
+  const removed = (name: string) => new Promise((done) => data.chunks.remove(name, done));
+  await new Promise((done) => data.chunks.write('0-a', Buffer.from('x'), done));
+  expect([await removed('0-a'), await removed('0-a'), chunkFiles()]).toEqual([undefined, undefined, []]);
+  fs.mkdirSync(join(folder, 'chunk-0-b'));
+  expect(await removed('0-b')).toBeInstanceOf(Error);
   await data.close();
 });
