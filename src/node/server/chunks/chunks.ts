@@ -63,7 +63,7 @@ export class Chunks {
    */
   write(text: Uint8Array, length: number, done: (chunk: Chunk) => void, prefersSpeed: boolean = false): void {
     const written = (bytes: Uint8Array): void => {
-      const name = this.nameOf(bytes);
+      const name = this.hashOf(bytes) + checksumOf(bytes);
       this.keep(name, bytes, () => done({ name, length, bytes: bytes.length }));
     };
     this.store.compress(text, this.checked(written), prefersSpeed);
@@ -130,14 +130,14 @@ export class Chunks {
     this.store.write(name, bytes, this.checked(written));
   }
 
-  private nameOf(bytes: Uint8Array): string {
-    return this.prefix + createHash('sha256').update(bytes).digest('hex').slice(0, 32) + checksumOf(bytes);
+  private hashOf(bytes: Uint8Array): string {
+    return this.prefix + createHash('sha256').update(bytes).digest('hex').slice(0, 32);
   }
 
-  /** A name may lack the CRC-32. */
+  /** Existing data folders may have names without the CRC-32. */
   private matches(name: string, bytes: Uint8Array): boolean {
-    const full = this.nameOf(bytes);
-    return name === full || name + checksumOf(bytes) === full;
+    const hash = this.hashOf(bytes);
+    return name === hash || name === hash + checksumOf(bytes);
   }
 
   private checked<T>(done: (result: T) => void): Done<T> {

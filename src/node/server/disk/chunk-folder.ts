@@ -57,6 +57,7 @@ export class ChunkFolder implements ChunkStore {
   }
 
   remove(name: string, done: Done<void>): void {
+    // `rm` would first examine the file, which takes more rounds of the event loop.
     this.changes.add(() => unlink(join(this.folder, PREFIX + name)).catch(unlessMissing), done);
   }
 

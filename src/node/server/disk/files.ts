@@ -51,7 +51,6 @@ export async function makeFile(
   size = 0,
 ): Promise<void> {
   const temporary = join(folder, `${name}.new`);
-  // Each asynchronous call waits for a round of the event loop, which is long on a busy server. So the calls that need no disk are synchronous.
   const fd = await promisify(open)(temporary, 'w');
   try {
     let [length, synced] = [0, 0];
@@ -69,6 +68,7 @@ export async function makeFile(
     while (length < size) await add(zeros.subarray(0, size - length));
     if (length === 0 || synced < length) await promisify(fdatasync)(fd);
   } finally {
+    // Closing, and opening the folder, are synchronous, because each asynchronous call waits for a round of a busy server's event loop.
     closeSync(fd);
   }
   await rename(temporary, join(folder, name));

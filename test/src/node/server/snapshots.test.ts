@@ -425,9 +425,11 @@ describe('the chunks on the disk', () => {
     });
     c.machines.boot(follower);
     c.machines.run(100);
-    expect(c.failures).toEqual([expect.stringMatching(/^the snapshot is damaged: chunk-0-\S+ has changed on the disk/)]);
+    expect(c.failures).toEqual([
+      expect.stringMatching(/^the snapshot is damaged: chunk-0-[0-9a-f]{32}-[0-9a-f]{8} has changed on the disk/),
+    ]);
     c.hooks.store = (_, store) => ({ ...store, names: () => store.names().slice(1) });
-    expect(() => c.machines.boot(follower)).toThrow(/chunk-0-\S+ is missing/);
+    expect(() => c.machines.boot(follower)).toThrow(/chunk-0-[0-9a-f]{32}-[0-9a-f]{8} is missing/);
   });
 
   it('are not offered to a server that is not known to understand them', () => {
