@@ -13,6 +13,8 @@ const RESERVED = 2 ** 31;
  * much.
  */
 afterAll(() => {
+  // Vitest keeps the calls of a restored spy, and with them the buffers of every search that the spy has seen.
+  vi.clearAllMocks();
   if (process.memoryUsage().arrayBuffers < RESERVED) return;
   setFlagsFromString('--expose-gc');
   const collect: unknown = runInNewContext('gc');
