@@ -1,7 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
-import { OPTIMIZE_LATER_STILL } from './conformance/engines/threads.ts';
 import manifest from './package.json' with { type: 'json' };
 
 /**
@@ -49,7 +48,7 @@ export default defineConfig({
           exclude: [...REPLACING],
           // The engine is loaded once for each worker, not once for each of some 200 files.
           isolate: false,
-          execArgv: ['--import', 'tsx', OPTIMIZE_LATER_STILL],
+          execArgv: ['--import', 'tsx'],
           experimental: { viteModuleRunner: false, nodeLoader: false },
         },
       },

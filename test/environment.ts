@@ -1,6 +1,10 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { afterAll, vi } from 'vitest';
+import { CONFORM_FLAGS } from '../conformance/engines/threads.ts';
+
+// Like `conform`, the tests compile many small models. The flags are set for each file, because a command under test may change them.
+for (const flag of CONFORM_FLAGS) setFlagsFromString(flag);
 
 /** Test files share their workers. What one has put into the environment must not reach the next, which may look at it before its first test. */
 afterAll(() => void vi.unstubAllEnvs());

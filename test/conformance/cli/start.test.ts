@@ -1,10 +1,10 @@
 import { spawnSync } from 'node:child_process';
 import { expect, it } from 'vitest';
 import { ALLOCATE_YOUNG, LOADING, OPTIMIZE_EARLY, SCAVENGE_ALONE } from '../../../conformance/cli/shared/server-flags.ts';
-import { CONFORM } from '../../../conformance/cli/start.ts';
+import { CONFORM_FLAGS } from '../../../conformance/engines/threads.ts';
 
 // V8 ignores an unknown flag, so the command would only be slower.
-it.each([CONFORM, ALLOCATE_YOUNG, SCAVENGE_ALONE, ...LOADING, ...OPTIMIZE_EARLY])(
+it.each([CONFORM_FLAGS.join(' '), ALLOCATE_YOUNG, SCAVENGE_ALONE, ...LOADING, ...OPTIMIZE_EARLY])(
   'passes only flags that this version of V8 knows: %s',
   (flags) => {
     const { status, stderr } = spawnSync(process.execPath, [...flags.split(' '), '--eval', '0'], { encoding: 'utf8' });
