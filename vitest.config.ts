@@ -48,7 +48,7 @@ export default defineConfig({
           exclude: [...REPLACING],
           // The engine is loaded once for each worker, not once for each of some 200 files.
           isolate: false,
-          execArgv: ['--import', 'tsx'],
+          execArgv: ['--import', new URL('./test/register.mjs', import.meta.url).href],
           experimental: { viteModuleRunner: false, nodeLoader: false },
         },
       },
