@@ -22,7 +22,7 @@ function countSteps() {
   const steps = readFileSync(stepsFile, 'utf8')
     .split('\n')
     .filter((line) => line !== '');
-  for (const [name = '', verdict] of steps.map((line) => line.split('\t'))) count(verdict === 'passed', `step ${name}`);
+  for (const [name = '', verdict] of steps.map((line) => line.split('\t'))) count(verdict === 'passed', `step ${name} (${verdict})`);
   if (steps.length === 0) count(false, 'no step ran');
 }
 

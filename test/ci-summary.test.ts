@@ -74,6 +74,10 @@ describe('the summary of a run', () => {
     expect(summary(twoSteps, tests, '0')).toEqual(['3 passed, 1 failed', 1]);
   });
 
+  it('names a step that reached the time limit', () => {
+    expect(output('tests\ttimed out\t9\n', undefined, '1')).toMatch(/^FAILED step tests \(timed out\)$/m);
+  });
+
   it('says aloud what was skipped', () => {
     expect(output(twoSteps, [file('passed', test('passed'), lacking, lacking)], '0')).toMatch(/^SKIPPED 2 tests: no TLC;/m);
   });
