@@ -49,11 +49,12 @@ export default defineConfig({
           // The engine is loaded once for each worker, not once for each of some 200 files.
           isolate: false,
           execArgv: ['--import', new URL('./test/register.mjs', import.meta.url).href],
-          experimental: { viteModuleRunner: false, nodeLoader: false },
+          // Vitest can only measure the coverage of TypeScript that it has compiled itself.
+          experimental: { viteModuleRunner: process.argv.includes('--coverage'), nodeLoader: false },
         },
       },
       { extends: true, test: { name: 'alone', include: [...REPLACING] } },
     ],
-    coverage: { include: ['src/**', 'conformance/**'], reportsDirectory: 'coverage' },
+    coverage: { include: ['{src,conformance}/**/*.{ts,tsx}'], reportsDirectory: 'coverage' },
   },
 });
