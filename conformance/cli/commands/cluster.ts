@@ -191,11 +191,11 @@ export class Session {
     return EXIT.internal;
   }
 
-  /** The error with which a node exited: the text after its last timestamped line, or else the end of its log. */
+  /** The error with which a node exited: the text after its last timestamped line (plain or JSON), or else the end of its log. */
   private lastWords(name: string): string {
     const said = readFileSync(join(this.folder.path, `${name}.log`), 'utf8').trimEnd();
     const lines = said.split('\n');
-    const end = lines.slice(lines.findLastIndex((line) => /^\d{4}-\d\d-\d\dT/.test(line)) + 1).join('\n');
+    const end = lines.slice(lines.findLastIndex((line) => /^(\{"time":")?\d{4}-\d\d-\d\dT/.test(line)) + 1).join('\n');
     return (end === '' ? said : end).slice(-1000);
   }
 }

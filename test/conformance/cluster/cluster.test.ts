@@ -163,6 +163,8 @@ describe('a cluster', { timeout: 120_000 }, () => {
     const first = new Running('--data', folder.path, '--protocol', protocol);
     await first.ready();
     await first.end();
+    // The log of a killed node ends with an event, which is not part of the next error.
+    folder.write({ 'n2.log': `${folder.read('n2.log')}${/^\{.*\n/m.exec(folder.read('n2.log'))?.[0] ?? expect.fail('no event')}` });
     rmSync(join(folder.path, 'n2'), { recursive: true });
     const second = new Running('--data', folder.path);
     const { nodes, down } = await second.ready();
