@@ -1,6 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
-import { defineConfig } from 'vitest/config';
+import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
 import manifest from './package.json' with { type: 'json' };
 
 /**
@@ -8,11 +8,11 @@ import manifest from './package.json' with { type: 'json' };
  * by Node.js itself: in what vitest makes of a module each use of an import is a call of a getter, and the engine takes twice as long.
  */
 const REPLACING: readonly string[] = [
-  ...['bindings-page', 'crosscheck', 'replay-project'].map((name) => `test/conformance/cli/${name}.test.ts`),
-  ...['init', 'init-from'].map((name) => `test/conformance/init/${name}.test.ts`),
-  ...['programs', 'stored'].map((name) => `test/compat/${name}.test.ts`),
+  ...['bindings-page', 'crosscheck', 'replay-project'].map((name) => `test/conformance/cli/${name}`),
+  ...['init', 'init-from'].map((name) => `test/conformance/init/${name}`),
+  ...['programs', 'stored'].map((name) => `test/compat/${name}`),
   // This file uses V8's debugger, and is much slower in a worker that it shares with other files.
-  'test/conformance/traces/recorded.test.ts',
+  'test/conformance/traces/recorded',
 ];
 
 /** Projects of users import the parts of this package by its name, as package.json has them; in tests these are the sources. */
@@ -24,37 +24,50 @@ function sourceOf(built: string): string {
   return fileURLToPath(new URL(built.replace('./dist/', './').replace(/\.js$/, '.ts'), import.meta.url));
 }
 
+/** The projects for the test files with this suffix. docs/development.md describes the two tiers. */
+function tier(name: string, suffix: string, exclude: readonly string[]): readonly TestProjectInlineConfiguration[] {
+  const isolated = REPLACING.map((path) => `${path}${suffix}`);
+  return [
+    {
+      extends: true,
+      test: {
+        name,
+        include: [`test/**/*${suffix}`],
+        exclude: [...exclude, ...isolated],
+        // The engine is loaded once for each worker, not once for each file.
+        isolate: false,
+        execArgv: ['--import', new URL('./test/register.mjs', import.meta.url).href],
+        // Vitest can only measure the coverage of TypeScript that it has compiled itself.
+        experimental: { viteModuleRunner: process.argv.includes('--coverage'), nodeLoader: false },
+      },
+    },
+    { extends: true, test: { name: `${name}-isolated`, include: isolated } },
+  ];
+}
+
 export default defineConfig({
   resolve: {
     alias: parts.map(([name, replacement]) => ({ find: new RegExp(`^${name}$`), replacement })),
   },
   test: {
-    // For what does not end: a busy machine may need a minute for what takes ten seconds.
-    testTimeout: 240_000,
-    hookTimeout: 240_000,
+    // These limits only end a hang. Tests set none of their own.
+    testTimeout: 600_000,
+    hookTimeout: 600_000,
+    expect: { poll: { timeout: 240_000, interval: 20 } },
     // The default leaves one processor to a browser that there is not.
     maxWorkers: availableParallelism(),
-    // Printed commands are then the same wherever the tests run. test/conformance/cli/terminal.test.ts tests the other forms.
-    env: { LOCKSTEP_COMMAND: 'lockstep' },
+    env: {
+      // Printed commands are then the same wherever the tests run. test/conformance/cli/terminal.test.ts tests the other forms.
+      LOCKSTEP_COMMAND: 'lockstep',
+      LOCKSTEP_BUILT: '1',
+      // Extra certificates can double the start-up time of Node.js, and the tests start hundreds of processes that need none.
+      NODE_EXTRA_CA_CERTS: '',
+    },
+    globalSetup: 'test/build.mjs',
     unstubEnvs: true,
     unstubGlobals: true,
     setupFiles: ['test/seed.ts', 'test/environment.ts'],
-    projects: [
-      {
-        extends: true,
-        test: {
-          name: 'together',
-          include: ['test/**/*.test.ts'],
-          exclude: [...REPLACING],
-          // The engine is loaded once for each worker, not once for each of some 200 files.
-          isolate: false,
-          execArgv: ['--import', new URL('./test/register.mjs', import.meta.url).href],
-          // Vitest can only measure the coverage of TypeScript that it has compiled itself.
-          experimental: { viteModuleRunner: process.argv.includes('--coverage'), nodeLoader: false },
-        },
-      },
-      { extends: true, test: { name: 'alone', include: [...REPLACING] } },
-    ],
+    projects: [...tier('fast', '.test.ts', ['**/*.slow.test.ts']), ...tier('slow', '.slow.test.ts', [])],
     coverage: { include: ['{src,conformance}/**/*.{ts,tsx}'], reportsDirectory: 'coverage' },
   },
 });

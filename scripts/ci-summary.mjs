@@ -1,11 +1,11 @@
 /**
- * The end of .ci/run: counts the steps, vitest's own report and the models of spec/, and prints `N passed, N failed` as its last line.
+ * The end of .ci/run: counts the steps, the reports of both tiers of tests and the models of spec/, and prints `N passed, N failed` as its last line.
  * Plain JavaScript without dependencies, because it must also speak when the installation failed.
- * Usage: node scripts/ci-summary.mjs STEPS_FILE VITEST_JSON VITEST_EXIT_CODE MODELS_JUNIT
+ * Usage: node scripts/ci-summary.mjs STEPS_FILE MODELS_JUNIT FAST_VITEST_JSON SLOW_VITEST_JSON
  */
 import { readFileSync } from 'node:fs';
 
-const [stepsFile = '', reportFile = '', testsExit = '1', modelsFile = ''] = process.argv.slice(2);
+const [stepsFile = '', modelsFile = '', fastFile = '', slowFile = ''] = process.argv.slice(2);
 const failures = [];
 let passed = 0;
 /** How many tests were skipped, by the reason that they give themselves: the program that they need is not there. @type {Map<string, number>} */
@@ -28,15 +28,15 @@ function countSteps() {
 
 /**
  * Every test of every file; a file that could not be loaded has no tests, and counts as one failure. A test that did not run is not a pass:
- * one that says why (see test/conformance/engines/real.ts) is counted apart, any other is a failure.
+ * one that says why (see test/conformance/engines/real.ts) is counted apart if its tier may skip, any other is a failure.
+ * @param {string} reportFile @param {boolean} maySkip
  */
-function countTests() {
-  const before = failures.length;
+function countTests(reportFile, maySkip) {
   const start = passed;
   const report = JSON.parse(readFileSync(reportFile, 'utf8'));
   for (const file of report.testResults) {
     for (const test of file.assertionResults) {
-      const why = test.status === 'skipped' ? test.meta?.skipped : undefined;
+      const why = maySkip && test.status === 'skipped' ? test.meta?.skipped : undefined;
       if (typeof why === 'string') skipped.set(why, (skipped.get(why) ?? 0) + 1);
       else count(test.status === 'passed', `${file.name}: ${test.fullName} (${test.status})`);
     }
@@ -46,7 +46,6 @@ function countTests() {
     if (silent) count(false, `${file.name}: ${file.message || file.status}`);
   }
   if (passed === start) count(false, 'no test passed');
-  if (testsExit !== '0' && failures.length === before) count(false, `the test command ended with exit code ${testsExit}`);
 }
 
 /** The JUnit report of `lockstep check spec/`. A passed model has no child element. Models that were left out, and warnings, do not count. */
@@ -57,7 +56,7 @@ function countModels() {
   if (checked.length === 0) count(false, 'no model was checked');
 }
 
-for (const part of [countSteps, countTests, countModels]) {
+for (const part of [countSteps, () => countTests(fastFile, false), () => countTests(slowFile, true), countModels]) {
   try {
     part();
   } catch (error) {

@@ -29,56 +29,62 @@ function writeModels(...findings: readonly Finding[]): void {
 
 type Files = readonly object[] | string | undefined;
 
-function ran(steps: string | undefined, files: Files, exit: string): { readonly stdout: string; readonly status: number | null } {
-  if (steps !== undefined) writeFileSync(join(dir, 'steps'), steps);
-  if (files !== undefined) writeFileSync(join(dir, 'report'), typeof files === 'string' ? files : JSON.stringify({ testResults: files }));
-  return spawnSync(process.execPath, [script, join(dir, 'steps'), join(dir, 'report'), exit, join(dir, 'models')], { encoding: 'utf8' });
+const passing = [file('passed', test('passed'))];
+
+function ran(steps: string, slow: Files, fast: Files = passing): { readonly stdout: string; readonly status: number | null } {
+  writeFileSync(join(dir, 'steps'), steps);
+  for (const [name, files] of Object.entries({ fast, slow }))
+    if (files !== undefined) writeFileSync(join(dir, name), typeof files === 'string' ? files : JSON.stringify({ testResults: files }));
+  return spawnSync(process.execPath, [script, 'steps', 'models', 'fast', 'slow'], { cwd: dir, encoding: 'utf8' });
 }
 
-function output(steps: string | undefined, files: Files, exit: string): string {
-  return ran(steps, files, exit).stdout;
+function output(steps: string, slow: Files): string {
+  return ran(steps, slow).stdout;
 }
 
-function summary(steps: string | undefined, files: Files, exit: string): readonly [last: string, status: number | null] {
-  const { stdout, status } = ran(steps, files, exit);
+function summary(steps: string, slow: Files, fast?: Files): readonly [last: string, status: number | null] {
+  const { stdout, status } = ran(steps, slow, fast);
   return [stdout.trimEnd().split('\n').at(-1) ?? '', status];
 }
 
 describe('the summary of a run', () => {
-  const cases: readonly (readonly [string, string | undefined, readonly object[] | string | undefined, string, string, number])[] = [
-    ['all passed', twoSteps, [file('passed', test('passed'), test('passed'))], '0', '5 passed, 0 failed', 0],
-    ['a failed step', 'lint\tfailed\t1\n', [file('passed', test('passed'))], '0', '2 passed, 1 failed', 1],
-    ['a failed test', twoSteps, [file('failed', test('passed'), test('failed'))], '1', '4 passed, 1 failed', 1],
-    ['a skipped test', twoSteps, [file('passed', test('passed'), test('pending'))], '0', '4 passed, 1 failed', 1],
-    ['a test that was skipped without a reason', twoSteps, [file('passed', test('passed'), test('skipped'))], '0', '4 passed, 1 failed', 1],
-    ['a test that was skipped for want of a program', twoSteps, [file('passed', test('passed'), lacking)], '0', '4 passed, 0 failed', 0],
-    ['nothing but skipped tests', twoSteps, [file('passed', lacking)], '0', '3 passed, 1 failed', 1],
-    ['a file that did not load', twoSteps, [file('failed'), file('passed', test('passed'))], '1', '4 passed, 1 failed', 1],
-    ['no test at all', twoSteps, [], '0', '3 passed, 1 failed', 1],
-    ['an error outside of the tests', twoSteps, [file('passed', test('passed'))], '1', '4 passed, 1 failed', 1],
-    ['no report', twoSteps, undefined, '0', '3 passed, 1 failed', 1],
-    ['a truncated report', twoSteps, '{"testRes', '0', '3 passed, 1 failed', 1],
-    ['no steps', '', [file('passed', test('passed'))], '0', '2 passed, 1 failed', 1],
+  const cases: readonly (readonly [string, string, Files, string, number])[] = [
+    ['all passed', twoSteps, [file('passed', test('passed'), test('passed'))], '6 passed, 0 failed', 0],
+    ['a failed step', 'lint\tfailed\t1\n', [file('passed', test('passed'))], '3 passed, 1 failed', 1],
+    ['a failed test', twoSteps, [file('failed', test('passed'), test('failed'))], '5 passed, 1 failed', 1],
+    ['a skipped test', twoSteps, [file('passed', test('passed'), test('pending'))], '5 passed, 1 failed', 1],
+    ['a test that was skipped without a reason', twoSteps, [file('passed', test('passed'), test('skipped'))], '5 passed, 1 failed', 1],
+    ['a test that was skipped for want of a program', twoSteps, [file('passed', test('passed'), lacking)], '5 passed, 0 failed', 0],
+    ['nothing but skipped tests', twoSteps, [file('passed', lacking)], '4 passed, 1 failed', 1],
+    ['a file that did not load', twoSteps, [file('failed'), file('passed', test('passed'))], '5 passed, 1 failed', 1],
+    ['no test at all', twoSteps, [], '4 passed, 1 failed', 1],
+    ['an error outside of the tests', `${twoSteps}slow-tests\tfailed\t1\n`, [file('passed', test('passed'))], '5 passed, 1 failed', 1],
+    ['no report', twoSteps, undefined, '4 passed, 1 failed', 1],
+    ['a truncated report', twoSteps, '{"testRes', '4 passed, 1 failed', 1],
+    ['no steps', '', [file('passed', test('passed'))], '3 passed, 1 failed', 1],
   ];
 
-  it.each(cases)('%s', (_, steps, files, exit, last, status) => {
-    expect(summary(steps, files, exit)).toEqual([last, status]);
+  it.each(cases)('%s', (_, steps, files, last, status) => {
+    expect(summary(steps, files)).toEqual([last, status]);
+  });
+
+  it.each([lacking, test('failed')])('counts a fast test as a failure if it is $status', (one) => {
+    expect(summary(twoSteps, passing, [file('passed', test('passed'), one)])).toEqual(['5 passed, 1 failed', 1]);
   });
 
   it('counts a model that failed, and fails without models', () => {
-    const tests = [file('passed', test('passed'))];
     const problem = { rule: 'unexpected', message: 'a > b' } as const;
     writeModels(...(['failed', 'error', 'noted'] as const).map((verdict) => problemFinding(model, verdict, problem)));
-    expect(output(twoSteps, tests, '0')).toMatch(/^FAILED model spec\/raft\/A.cfg\n3 passed, 2 failed$/m);
+    expect(output(twoSteps, passing)).toMatch(/^FAILED model spec\/raft\/A.cfg\n4 passed, 2 failed$/m);
     writeModels();
-    expect(summary(twoSteps, tests, '0')).toEqual(['3 passed, 1 failed', 1]);
+    expect(summary(twoSteps, passing)).toEqual(['4 passed, 1 failed', 1]);
   });
 
   it('names a step that reached the time limit', () => {
-    expect(output('tests\ttimed out\t9\n', undefined, '1')).toMatch(/^FAILED step tests \(timed out\)$/m);
+    expect(output('tests\ttimed out\t9\n', undefined)).toMatch(/^FAILED step tests \(timed out\)$/m);
   });
 
   it('says aloud what was skipped', () => {
-    expect(output(twoSteps, [file('passed', test('passed'), lacking, lacking)], '0')).toMatch(/^SKIPPED 2 tests: no TLC;/m);
+    expect(output(twoSteps, [file('passed', test('passed'), lacking, lacking)])).toMatch(/^SKIPPED 2 tests: no TLC;/m);
   });
 });

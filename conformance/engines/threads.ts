@@ -106,8 +106,8 @@ export function stackOverflow(error: unknown): boolean {
 }
 
 /**
- * Set this variable when the build is up to date. Threads and processes then run the built code, which loads three times as fast. That matters in
- * .ci/run, where the tests start hundreds of them.
+ * Set this variable when the build is up to date. Threads and processes then run the built code, which loads three times as fast. The tests set it,
+ * because they start hundreds of them.
  */
 const IS_BUILT = 'LOCKSTEP_BUILT';
 

@@ -1,0 +1,216 @@
+/** One end-to-end test of each command, in a process of the built program. Options and errors are tested with each part. */
+import { execFileSync, spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdirSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { Ports } from '../conformance/cluster/nodes.ts';
+import { packageRoot } from '../conformance/project/folder.ts';
+import { Folder, spec } from './conformance/cli/support.ts';
+import { LOCKSTEP } from './processes.ts';
+
+let folder: Folder;
+const stops: (() => Promise<unknown>)[] = [];
+beforeEach(() => {
+  folder = new Folder();
+});
+afterEach(async () => {
+  await Promise.all(stops.splice(0).map((stop) => stop()));
+  folder.remove();
+});
+
+/** Runs a command, and checks its exit code. @returns its stdout */
+function lockstep(line: string, code = 0, env = process.env): string {
+  const { status, stdout, stderr } = spawnSync(process.execPath, [...LOCKSTEP, ...line.split(' ')], {
+    cwd: folder.path,
+    env,
+    encoding: 'utf8',
+  });
+  expect(status, stdout + stderr).toBe(code);
+  return stdout;
+}
+
+/** Starts a command that serves until it is stopped. `stop` returns the exit code. */
+function serve(line: string) {
+  const child = spawn(process.execPath, [...LOCKSTEP, ...line.split(' ')], { cwd: folder.path });
+  const ended = once(child, 'close');
+  let stderr = '';
+  child.stderr.on('data', (text) => {
+    stderr += text;
+  });
+  const stop = async (signal: NodeJS.Signals = 'SIGTERM') => {
+    child.kill(signal);
+    return (await ended)[0];
+  };
+  stops.push(stop);
+  const printed = once(createInterface(child.stdout), 'line');
+  const firstLine = async () => (await Promise.race([printed, ended.then(() => expect.fail(stderr))]))[0];
+  return { firstLine, stop };
+}
+
+async function put(port: number, value: string): Promise<void> {
+  const request = { method: 'PUT', headers: { 'content-type': 'application/json' }, body: JSON.stringify({ value }) };
+  await expect.poll(async () => (await fetch(`http://127.0.0.1:${port}/kv/key`, request)).status).toBe(200);
+}
+
+async function expectValue(port: number, value: string): Promise<void> {
+  await expect.poll(async () => (await fetch(`http://127.0.0.1:${port}/kv/key`)).json()).toEqual({ value });
+}
+
+function writeClock(): void {
+  folder.write(spec('Clock', "Init == x = 0\nNext == x' = (x + 1) % 3\nEarly == x < 2"));
+  folder.write({ 'Early.cfg': 'INIT Init\nNEXT Next\nINVARIANT Early\n' });
+}
+
+function createProject(): void {
+  lockstep('init .');
+  mkdirSync(join(folder.path, 'node_modules'));
+  symlinkSync(packageRoot(), join(folder.path, 'node_modules/lockstep-consensus'), 'junction');
+}
+
+function plantBug(): void {
+  folder.write({ 'src/counter.ts': folder.read('src/counter.ts').replace('> limit', '>= limit') });
+}
+
+const tested: string[] = [];
+
+function commandTest(commands: readonly string[], title: string, body: () => void | Promise<void>): void {
+  tested.push(...commands);
+  it(`${commands.join(', ')}: ${title}`, body);
+}
+
+it('has a test for every command in the help', () => {
+  expect(tested.toSorted()).toEqual(
+    lockstep('--help')
+      .match(/(?<=^ {2})(?!help|lockstep)[a-z]+(?= )/gm)
+      ?.toSorted(),
+  );
+});
+
+commandTest(['check'], 'a correct model passes, and a violated invariant fails', () => {
+  writeClock();
+  expect(JSON.parse(lockstep('check Clock.tla --json'))).toMatchObject({ verdict: 'ok', distinct: 3 });
+  expect(JSON.parse(lockstep('check Clock.tla --config Early.cfg --json', 12))).toMatchObject({ property: 'Early' });
+});
+
+commandTest(['tlc'], "a violation is reported in TLC's format", () => {
+  writeClock();
+  expect(lockstep('tlc -config Early.cfg Clock.tla', 12)).toContain('Error: Invariant Early is violated.');
+});
+
+commandTest(['crosscheck'], 'a result that differs from the expected verdict fails', () => {
+  writeClock();
+  folder.write({ 'Early.cfg': `\\* expect: holds\n${folder.read('Early.cfg')}` });
+  expect(lockstep('crosscheck Clock.tla --config Early.cfg --engines embedded', 20)).toContain('embedded says safety');
+});
+
+commandTest(['pcal'], 'the translation is written into the module', () => {
+  folder.write({
+    'Add.tla':
+      '---- MODULE Add ----\nEXTENDS Naturals\n(* --algorithm Add\nvariable x = 0;\nbegin A: x := x + 1;\nend algorithm *)\n====\n',
+  });
+  lockstep('pcal Add.tla');
+  expect(folder.read('Add.tla')).toContain("x' = x + 1");
+});
+
+commandTest(['codegen'], 'the types of the variables are written', () => {
+  folder.write({ 'Typed.tla': "---- MODULE Typed ----\nVARIABLE\n  \\* @type: Bool;\n  on\nInit == on = TRUE\nNext == on' = ~on\n====\n" });
+  folder.write({ 'Typed.cfg': 'INIT Init\nNEXT Next\n' });
+  lockstep('codegen Typed.tla --out typed.ts');
+  expect(folder.read('typed.ts')).toContain('readonly on: boolean');
+});
+
+commandTest(['merge'], 'the shards of a run are reported together', () => {
+  writeClock();
+  for (const shard of ['1/2', '2/2']) lockstep(`check Clock.tla --simulate 3 --depth 5 --seed 1 --shard ${shard}`);
+  expect(lockstep('merge')).toMatch(/2 random behaviours.*1 random behaviour/s);
+});
+
+commandTest(['init', 'conform'], 'a new project conforms until a bug is planted', () => {
+  createProject();
+  expect(lockstep('conform')).toContain('IDENTICAL Proved');
+  plantBug();
+  expect(lockstep('conform', 20)).toMatch(/The specification takes Add\(\d\) here, the code does not/);
+});
+
+commandTest(['replay'], "the code follows the checker's traces until a bug is planted", () => {
+  createProject();
+  lockstep('check spec/Counter.tla --simulate 3 --depth 50 --seed 1 --trace-out traces');
+  expect(lockstep('replay traces')).toContain('3 traces');
+  plantBug();
+  expect(lockstep('replay traces', 20)).toContain('>= limit');
+});
+
+commandTest(['review'], 'a changed guard is reported with its action', () => {
+  createProject();
+  const git = (...args: readonly string[]) =>
+    execFileSync('git', ['-c', 'user.name=Test', '-c', 'user.email=test@example.org', ...args], { cwd: folder.path, stdio: 'pipe' });
+  git('init');
+  git('add', '--all');
+  git('commit', '--message', 'Begin');
+  plantBug();
+  expect(lockstep('review HEAD --workers 1 --seconds 600 --mutant-seconds 0 --exit-code', 20)).toMatch(/^Add.* no longer possible/m);
+});
+
+commandTest(['mutate'], 'one mutant is killed, and another survives a model that is too small', () => {
+  const { mutants } = JSON.parse(lockstep('mutate paxos --only X2,X5 --model small --verdicts-only --workers 1 --json', 22));
+  expect(mutants).toMatchObject([
+    { id: 'X2', verdict: 'survived' },
+    // --verdicts-only skips the search for the violated property.
+    { id: 'X5', verdict: 'killed', depth: 3, violation: null },
+  ]);
+});
+
+commandTest(['simulate', 'validate'], 'the logs of a simulated cluster are valid until a term is changed', () => {
+  lockstep('simulate raft --seed 1 --seeds 1 --steps 100 --validate 0 --trace logs');
+  const logs = folder.list().filter((name) => name.endsWith('.ndjson'));
+  const [first = ''] = logs;
+  expect(JSON.parse(lockstep(`validate ${logs.join(' ')} --json`))).toMatchObject({ verdict: 'explained' });
+  folder.write({ [first]: folder.read(first).replace('"currentTerm":1', '"currentTerm":7') });
+  expect(lockstep(`validate ${logs.join(' ')}`, 20)).toContain('currentTerm');
+});
+
+commandTest(['node'], 'an acknowledged write survives kill -9', async () => {
+  const [peer, http = 0] = await new Ports().any(2);
+  const line = `node --name n1 --peers n1=127.0.0.1:${peer} --data data --resp-port 0 --http-port ${http}`;
+  const first = serve(line);
+  await put(http, 'kept');
+  await first.stop('SIGKILL');
+  const second = serve(line);
+  await expectValue(http, 'kept');
+  expect(await second.stop()).toBe(0);
+});
+
+commandTest(['cluster', 'backup', 'restore'], 'a backup brings back an overwritten value', async () => {
+  const { firstLine, stop } = serve('cluster --resp-port 0 --json');
+  const [{ httpPort: one }, { httpPort: other }] = JSON.parse(await firstLine()).nodes;
+  await put(one, 'old');
+  lockstep(`backup 127.0.0.1:${other} --output backup.gz`);
+  await put(one, 'new');
+  await expectValue(other, 'new');
+  lockstep(`restore backup.gz 127.0.0.1:${one} --overwrite`);
+  await expectValue(other, 'old');
+  expect(await stop()).toBe(0);
+});
+
+commandTest(['explore'], 'the page is served with its script and data', async () => {
+  const { firstLine, stop } = serve('explore --port 0');
+  const url = await firstLine();
+  const [script] = /(?<=src=")[^"]+\.js/.exec(await (await fetch(url)).text()) ?? expect.fail('The page has no script');
+  for (const path of [script, 'specifications.json.gz', 'code.json.gz']) {
+    const response = await fetch(new URL(path, url));
+    expect([response.status, (await response.arrayBuffer()).byteLength > 0], path).toEqual([200, true]);
+  }
+  expect(await stop()).toBe(0);
+});
+
+commandTest(['engines'], 'missing engines are reported', () => {
+  expect(lockstep('engines doctor', 0, { LOCKSTEP_ENGINES: folder.path })).toContain(
+    'Works: embedded engine. Missing: Java, TLC, Apalache.',
+  );
+});
+
+commandTest(['completion'], 'the script for bash is printed', () => {
+  expect(lockstep('completion bash')).toMatch(/^complete .*_lockstep lockstep$/m);
+});

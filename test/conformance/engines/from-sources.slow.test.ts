@@ -1,0 +1,12 @@
+/** The other tests start the built program. Scripts of this repository also start it from the TypeScript sources. */
+import { execFileSync } from 'node:child_process';
+import { expect, it, vi } from 'vitest';
+import { nodeArgs } from '../../../conformance/engines/threads.ts';
+
+it('starts a process and its threads from the sources if the build may be stale', () => {
+  vi.stubEnv('LOCKSTEP_BUILT', undefined);
+  const program = nodeArgs(new URL('../../../conformance/cli/main.ts', import.meta.url));
+  expect(program.at(-1)).toMatch(/main\.ts$/);
+  const args = ['simulate', 'raft', '--seed', '1', '--seeds', '1', '--steps', '200', '--validate', '0', '--json'];
+  expect(JSON.parse(execFileSync(process.execPath, [...program, ...args], { encoding: 'utf8' }))).toMatchObject({ verdict: 'ok' });
+});
