@@ -2,23 +2,17 @@
 import { fileURLToPath } from 'node:url';
 import { EXIT } from '../conformance/cli/shared/host.ts';
 import { alignColumns, counted, duration } from '../conformance/text/format.ts';
-import { allChecks, type Check, protocolOf } from './nightly/checks.ts';
+import { allChecks, type Check } from './nightly/checks.ts';
+import { jobsOf, selected } from './nightly/jobs.ts';
 import { type Options, optionsOf } from './nightly/options.ts';
 import { failureLines, type Result, repeatLine, runChecks } from './nightly/run.ts';
 
 const PROGRAM = fileURLToPath(new URL('../dist/conformance/cli/main.js', import.meta.url));
 
-function selected(options: Options): readonly Check[] {
-  const { part, protocol, only } = options;
-  const fits = (wanted: string | undefined, actual: string): boolean => wanted === undefined || wanted === actual;
-  return allChecks(options).filter((check) => fits(part, check.part) && fits(protocol, protocolOf(check)) && fits(only, check.name));
-}
-
 /** The nightly workflow starts one job for each element of `jobs`. */
 function listText(checks: readonly Check[], { json }: Options): string {
   const rows = checks.map(({ part, name, args }) => ({ part, name, repeat: repeatLine(args) }));
-  const jobs = new Map(checks.map((check) => [`${check.part} ${protocolOf(check)}`, { part: check.part, protocol: protocolOf(check) }]));
-  if (json === true) return JSON.stringify({ jobs: [...jobs.values()], checks: rows });
+  if (json === true) return JSON.stringify({ jobs: jobsOf(checks), checks: rows });
   const cells = rows.map(({ part, name, repeat }) => [part, name, repeat]);
   return [...alignColumns(cells, () => false), counted(checks.length, 'check')].join('\n');
 }
@@ -62,7 +56,7 @@ function report(results: readonly Result[], options: Options): number {
 }
 
 async function main(options: Options): Promise<number> {
-  const checks = selected(options);
+  const checks = selected(allChecks(options), options);
   if (checks.length === 0) {
     console.error('No check matches these options. To see all checks: npm run nightly -- --list');
     return EXIT.usage;

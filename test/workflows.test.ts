@@ -4,7 +4,13 @@ import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
+import { modelsNamed } from '../conformance/crosscheck/models-node.ts';
 import { issuesOf } from '../conformance/engines/package.ts';
+import { shareOf } from '../conformance/shards/index.ts';
+import { sumOf } from '../conformance/text/format.ts';
+import { modelsOf } from '../scripts/models/manifest.ts';
+import { allChecks, protocolOf } from '../scripts/nightly/checks.ts';
+import { jobsOf, selected } from '../scripts/nightly/jobs.ts';
 import { optionsOf } from '../scripts/nightly/options.ts';
 import { Folder } from './conformance/cli/support.ts';
 
@@ -12,6 +18,7 @@ interface Step {
   readonly uses?: string;
   readonly run?: string;
   readonly if?: string;
+  readonly 'timeout-minutes'?: number;
   readonly env?: Readonly<Record<string, string>>;
   readonly with?: Readonly<Record<string, unknown>>;
 }
@@ -23,6 +30,7 @@ interface Job {
   readonly strategy?: {
     readonly matrix: {
       readonly node?: readonly string[];
+      readonly shard?: readonly number[];
       readonly include?: string;
     };
   };
@@ -113,7 +121,7 @@ describe('what is called', () => {
   const scripts: Readonly<Record<string, string>> = JSON.parse(read('package.json')).scripts;
 
   it('is a script of the package', () => {
-    const called = lines.flatMap((line) => [...line.matchAll(/npm run (?:-s )?([\w-]+)/g)].map(([, name]) => name ?? ''));
+    const called = lines.flatMap((line) => [...line.matchAll(/npm run (?:-s )?([\w:-]+)/g)].map(([, name]) => name ?? ''));
     expect(called.length).toBeGreaterThan(0);
     expect(called.filter((name) => scripts[name] === undefined)).toEqual([]);
     for (const file of lines.flatMap((line) => /^(?:sudo )?(\.ci\/.*)/.exec(line)?.[1] ?? [])) expect(read(file)).toMatch(/^#!/);
@@ -155,7 +163,28 @@ describe('the action of this repository', () => {
   });
 });
 
+/** For models without a recorded time. TLC generated 5,400 states a second in pull-raft/catchup, on one shared core. */
+const TLC_STATES_PER_SECOND = 4000;
+
+function tlcMinutes(models: readonly { readonly name: string }[]): number {
+  const entries = models.flatMap((model) =>
+    modelsOf(protocolOf(model)).filter(({ name }) => model.name === `${protocolOf(model)}/${name}`),
+  );
+  expect(entries.length).toBeGreaterThan(0);
+  return sumOf(entries, ({ tlcSeconds, generated = 0 }) => tlcSeconds ?? generated / TLC_STATES_PER_SECOND) / 60;
+}
+
 describe('the engines', () => {
+  it('have enough shards that TLC needs at most a third of the time limit in each', () => {
+    const job = workflows.find(([name]) => name === 'ci.yml')?.[1].jobs.engines ?? expect.fail('There is no job');
+    const shards = job.strategy?.matrix.shard ?? expect.fail('The job has no shards');
+    expect(commands(job)).toContain('npm run -s lockstep -- crosscheck --shard "$SHARD"');
+    expect(shards).toEqual(shards.map((_, i) => i + 1));
+    const models = modelsNamed(root, [], {});
+    for (const index of shards)
+      expect(3 * tlcMinutes(shareOf(models, { index, count: shards.length }))).toBeLessThan(job['timeout-minutes'] ?? 0);
+  });
+
   it('are kept by the hash of the file that pins them', () => {
     const keys = jobs.flatMap(([, job]) =>
       job.steps.flatMap(({ uses, with: options }) => (uses?.startsWith('actions/cache@') ? [String(options?.key)] : [])),
@@ -175,14 +204,30 @@ describe('the nights', () => {
     expect(Object.keys(nightly?.on ?? {}).sort()).toEqual(['schedule', 'workflow_dispatch']);
   });
 
-  it('run one job for each part and protocol that `npm run nightly` lists', () => {
+  it('run each job that `npm run nightly` lists', () => {
     const { list, run } = nightly?.jobs ?? {};
     expect(list?.steps.at(-1)?.run).toContain('npm run -s nightly -- --list --json');
     expect(run?.strategy).toEqual({
       'fail-fast': false,
       matrix: { include: expect.stringContaining('fromJSON(needs.list.outputs.jobs)') },
     });
-    expect(run?.steps.map((step) => step.run)).toContain('npm run -s nightly -- --part "$PART" --protocol "$PROTOCOL"');
+    expect(run?.steps.map((step) => step.run)).toContain('npm run -s nightly -- --part "$PART" --protocol "$PROTOCOL" --shard "$SHARD"');
+  });
+
+  const checks = allChecks(optionsOf([]));
+  const shares = jobsOf(checks).map(({ part, protocol, shard }) =>
+    selected(checks, optionsOf(['--part', part, '--protocol', protocol, '--shard', shard])),
+  );
+
+  it("run every check in exactly one job, within GitHub's limit of 256 jobs", () => {
+    expect([shares.flat().length, new Set(shares.flat()).size]).toEqual([checks.length, checks.length]);
+    expect(shares.filter((share) => share.length === 0)).toEqual([]);
+    expect(shares.length).toBeLessThanOrEqual(256);
+  });
+
+  it('give TLC no more work in a job than fits the time limit', () => {
+    const limit = nightly?.jobs.run?.steps.find(({ run }) => run?.includes('nightly'))?.['timeout-minutes'] ?? 0;
+    for (const share of shares.filter(([first]) => first?.part === 'tlc')) expect(tlcMinutes(share)).toBeLessThan(limit);
   });
 
   it('upload the folder in which failures are kept', () => {

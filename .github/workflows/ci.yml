@@ -76,8 +76,13 @@ jobs:
 
   engines:
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 120
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12]
     env:
+      SHARD: ${{ matrix.shard }}/${{ strategy.job-total }}
       LOCKSTEP_ENGINES: ${{ github.workspace }}/.ci/engines
     steps:
       - uses: actions/checkout@v5
@@ -99,4 +104,11 @@ jobs:
       # What the cache holds is verified like what is downloaded.
       - run: npm run -s lockstep -- engines install all
       - run: npm run -s lockstep -- engines doctor
-      - run: npm run -s lockstep -- crosscheck
+      - run: npm run -s lockstep -- crosscheck --shard "$SHARD"
+      # The job "ci" has neither engine, so it skips these tests.
+      - if: ${{ !cancelled() && matrix.shard == 1 }}
+        run: |
+          TLA2TOOLS_JAR=$(echo "$LOCKSTEP_ENGINES"/tlc-*/tla2tools.jar)
+          APALACHE_HOME=$(echo "$LOCKSTEP_ENGINES"/apalache-*)
+          export TLA2TOOLS_JAR APALACHE_HOME
+          git grep -lE 'real(Tlc|Apalache)' -- '*.slow.test.ts' | xargs npm run test:slow --

@@ -35,7 +35,7 @@ jobs:
 
   run:
     needs: list
-    name: ${{ matrix.part }} ${{ matrix.protocol }}
+    name: ${{ matrix.part }} ${{ matrix.protocol }} ${{ matrix.shard }}
     runs-on: ubuntu-latest
     timeout-minutes: 360
     strategy:
@@ -45,6 +45,7 @@ jobs:
     env:
       PART: ${{ matrix.part }}
       PROTOCOL: ${{ matrix.protocol }}
+      SHARD: ${{ matrix.shard }}
       NEEDS_ENGINES: ${{ matrix.part == 'tlc' || matrix.part == 'apalache' }}
       LOCKSTEP_ENGINES: ${{ github.workspace }}/.ci/engines
     steps:
@@ -74,11 +75,11 @@ jobs:
       - run: npm run -s lockstep -- engines install all
         if: env.NEEDS_ENGINES == 'true'
       # This limit is below the job's, so that failures are still uploaded.
-      - run: npm run -s nightly -- --part "$PART" --protocol "$PROTOCOL"
+      - run: npm run -s nightly -- --part "$PART" --protocol "$PROTOCOL" --shard "$SHARD"
         timeout-minutes: 345
       - uses: actions/upload-artifact@v6
         if: ${{ !cancelled() }}
         with:
-          name: failures-${{ matrix.part }}-${{ matrix.protocol }}
+          name: failures-${{ matrix.part }}-${{ matrix.protocol }}-${{ strategy.job-index }}
           path: nightly-failures
           if-no-files-found: ignore

@@ -111,14 +111,24 @@ function simulation(protocol: string, { seed, seeds }: Settings): Check {
   return { part: 'simulate', name: protocol, seed, args, judge: bySimulation };
 }
 
+/** A protocol that servers run has up to a thousand generated mutants, so they are split into this many checks. */
+const MUTANT_SHARDS = 4;
+
 /** The mutants of the catalogues are left out, because every push runs them. */
 function mutationChecks(): readonly Check[] {
   const protocols = new Set(catalogues.map(({ protocol }) => protocolOf({ name: protocol })));
-  return [...protocols].flatMap((protocol) =>
-    ['generated', 'specification'].map(
-      (kind): Check => ({ part: 'mutate', name: `${protocol}/${kind}`, args: ['mutate', protocol, `--${kind}`], judge: byExitCode }),
-    ),
-  );
+  return [...protocols].flatMap((protocol) => {
+    const check = (name: string, ...options: readonly string[]): Check => ({
+      part: 'mutate',
+      name: `${protocol}/${name}`,
+      args: ['mutate', protocol, ...options],
+      judge: byExitCode,
+    });
+    const generated = PROTOCOLS.some((name) => name === protocol)
+      ? Array.from({ length: MUTANT_SHARDS }, (_, i) => check(`generated/${i + 1}`, '--generated', '--shard', `${i + 1}/${MUTANT_SHARDS}`))
+      : [check('generated', '--generated')];
+    return [...generated, check('specification', '--specification')];
+  });
 }
 
 function apalacheCheck(subject: Subject): readonly Check[] {

@@ -2,6 +2,9 @@
 import { resolve } from 'node:path';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { MAX_SEED } from '../../conformance/checker/index.ts';
+import { shardFrom } from '../../conformance/cli/shared/shards.ts';
+import type { Shard } from '../../conformance/shards/index.ts';
+import { messageOf } from '../../conformance/text/message.ts';
 import { folders } from '../models/manifest.ts';
 import { PARTS, type Part, SEEDS, type Settings, seedOfDay, WALKS } from './checks.ts';
 
@@ -9,6 +12,7 @@ export interface Options extends Settings {
   readonly part?: Part;
   readonly protocol?: string;
   readonly only?: string;
+  readonly shard?: Shard;
   readonly out: string;
   readonly timeLimit: number;
   readonly workers?: number;
@@ -38,6 +42,14 @@ function wholeNumber(min: number, max: number): (text: string) => number {
   };
 }
 
+function shard(text: string): Shard {
+  try {
+    return shardFrom(text);
+  } catch (error) {
+    throw new InvalidArgumentError(messageOf(error));
+  }
+}
+
 /** Exits the process after --help or a usage error. */
 export function optionsOf(argv: readonly string[]): Options {
   const count = wholeNumber(1, 1_000_000);
@@ -46,6 +58,7 @@ export function optionsOf(argv: readonly string[]): Options {
     .addOption(new Option('--part <name>', 'run only this part').choices(PARTS))
     .addOption(new Option('--protocol <name>', 'run only the checks of this folder of spec/').choices(folders))
     .option('--only <name>', 'run only the checks with this name, such as raft/deep')
+    .option('--shard <i/n>', 'split the selected checks into n shards, and run shard i', shard)
     .option('--list', 'print the selected checks instead of running them')
     .addOption(
       new Option('--seed <n>', 'the seed of the random walks, and the first seed of the simulations')

@@ -10,6 +10,7 @@ import { walkModels } from '../../scripts/models/walks.ts';
 import { allChecks, type Check, type Part, protocolOf, SEEDS, seedOfDay } from '../../scripts/nightly/checks.ts';
 import { byExitCode, byModelRecord, type Judge } from '../../scripts/nightly/judge.ts';
 import { type Result, type RunOptions, runChecks } from '../../scripts/nightly/run.ts';
+import { LOCKSTEP } from '../processes.ts';
 
 const checks = allChecks({ seed: 7000, seeds: SEEDS, walks: 10 });
 const namesOf = (part: Part): readonly string[] => checks.filter((check) => check.part === part).map(({ name }) => name);
@@ -42,7 +43,10 @@ describe('the list of checks', () => {
 
   it('has both kinds of mutants for every protocol with a binding', () => {
     const protocols = new Set(bindings.map(({ protocol }) => protocol));
-    expect(namesOf('mutate')).toEqual([...protocols].flatMap((protocol) => [`${protocol}/generated`, `${protocol}/specification`]));
+    const kinds = new Set(namesOf('mutate').map((name) => name.replace(/\/\d+$/, '')));
+    expect([...kinds]).toEqual([...protocols].flatMap((protocol) => [`${protocol}/generated`, `${protocol}/specification`]));
+    const shards = checks.filter(({ name }) => name.startsWith('raft/generated')).map(({ args }) => args.slice(-2).join(' '));
+    expect(shards).toEqual(['--shard 1/4', '--shard 2/4', '--shard 3/4', '--shard 4/4']);
   });
 
   it('has unique names, each under a protocol that --protocol accepts', () => {
@@ -95,12 +99,12 @@ describe('a run', () => {
   });
   afterEach(() => rmSync(out, { recursive: true }));
 
-  const real = process.env.LOCKSTEP_BUILT === '1' ? ['dist/conformance/cli/main.js'] : ['--import', 'tsx', 'conformance/cli/main.ts'];
   const mock = (script: string): readonly string[] => ['-e', script, '--'];
 
   async function run(some: readonly Check[], options: Partial<RunOptions>): Promise<readonly Result[]> {
     const results: Result[] = [];
-    for await (const result of runChecks(some, { program: real, out, timeLimit: 200, ...options }, () => undefined)) results.push(result);
+    for await (const result of runChecks(some, { program: LOCKSTEP, out, timeLimit: 200, ...options }, () => undefined))
+      results.push(result);
     return results;
   }
 

@@ -10,10 +10,12 @@ import { lockstepCommand, shellLine } from '../../engines/command-line.ts';
 import { ENGINE_NAMES, type Engine, type EngineName } from '../../engines/engine.ts';
 import { isUserProject } from '../../project/folder.ts';
 import { type Colors, colorsFor } from '../../report/colors.ts';
+import { type Shard, shareOf } from '../../shards/index.ts';
 import { alignColumns, counted, duration, grouped, joinBlocks, roundSeconds, sumOf } from '../../text/format.ts';
 import { progressText, statusLine, stopwatch } from '../print/progress.ts';
 import { EXIT, type Host } from '../shared/host.ts';
 import { jsonOption, libraryOption, positiveInteger, threadCount } from '../shared/options.ts';
+import { shardOption } from '../shared/shards.ts';
 
 interface CrosscheckFlags {
   readonly engines?: readonly EngineName[];
@@ -24,6 +26,7 @@ interface CrosscheckFlags {
   readonly bound: number;
   readonly timeLimit?: number;
   readonly graphs?: boolean;
+  readonly shard?: Shard;
   readonly json?: boolean;
 }
 
@@ -64,6 +67,7 @@ export function registerCrosscheck(program: Command, host: Host): void {
     .option('--bound <n>', 'longest behaviour that Apalache checks, in steps', positiveInteger('--bound'), BOUND)
     .option('--graphs', "also compare the whole state graph with TLC's, unless the model violates a property or is too large")
     .option('--time-limit <s>', 'time limit in seconds for each engine on each model', positiveInteger('--time-limit'))
+    .addOption(shardOption('split the models into n shards, and check shard i; each shard has its own verdict, and is not merged'))
     .addOption(jsonOption())
     .action(async (models: readonly string[], flags: CrosscheckFlags) => host.exit(await run(host, models, flags)));
 }
@@ -83,7 +87,9 @@ export async function run(host: Host, names: readonly string[], flags: Crosschec
     throw usageError(
       `Name the specification to check: ${lockstepCommand()} crosscheck SPEC.tla. To check Lockstep's own: ${lockstepCommand()} crosscheck all`,
     );
-  const named = modelsNamed(io.cwd, names, flags);
+  // The split comes before the filter below, so that it does not depend on the engines of a machine.
+  const named = shareOf(modelsNamed(io.cwd, names, flags), flags.shard);
+  if (named.length === 0) throw usageError('This shard is empty, because --shard names more shards than there are models');
   const { engines, absent } = await openEngines(flags.engines);
   // Runs that need Apalache are skipped without it. Its absence is reported below.
   const symbolic = engines.some(({ name }) => name === 'apalache');

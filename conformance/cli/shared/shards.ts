@@ -27,14 +27,14 @@ export function keepShare({ io, argv }: Host, shard: Shard, found: unknown): voi
   io.err(`Share ${shard.index} of ${shard.count} is in ${writeShare(io.cwd, argv, shard, found)}\n`);
 }
 
-export function shardOption(): Option {
-  return new Option(
-    '--shard <i/n>',
-    `split the work into n shards, run shard i, and save its result in ${SHARDS}/ for lockstep merge`,
-  ).argParser(shardFrom);
+export function shardOption(
+  description: string = `split the work into n shards, run shard i, and save its result in ${SHARDS}/ for lockstep merge`,
+): Option {
+  return new Option('--shard <i/n>', description).argParser(shardFrom);
 }
 
-function shardFrom(text: string): Shard {
+/** @throws TlaError `usage` */
+export function shardFrom(text: string): Shard {
   const [, index, count] = /^(\d+)\/(\d+)$/.exec(text)?.map(Number) ?? [];
   if (index === undefined || count === undefined || index < 1 || index > count)
     throw usageError(`--shard needs the number of the share and the total, as in 2/4, not ${JSON.stringify(text)}`);

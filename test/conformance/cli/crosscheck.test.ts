@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { TlaError } from '../../../conformance/checker/index.ts';
+import { modelsNamed } from '../../../conformance/crosscheck/models-node.ts';
 import type { EngineName, Question } from '../../../conformance/engines/engine.ts';
 import { EngineFailure } from '../../../conformance/engines/engine.ts';
 import type { Opened } from '../../../conformance/engines/launch/open.ts';
@@ -194,13 +195,20 @@ describe('lockstep crosscheck', () => {
     expect(usual).not.toContain('paxos/large');
     expect(asked.every((path) => /spec[/\\]paxos[/\\]MC(Paxos|DuellingProposers|UnrolledDuel)(Bug|Deep)?\.tla$/.test(path))).toBe(true);
     expect(await names('paxos', '--size', 'large')).toEqual(['paxos/large', 'paxos/refinement']);
-    const all = await names('all', '--size', 'all');
+    const shards = [await names('paxos', '--shard', '1/2'), await names('paxos', '--shard', '2/2')];
+    expect(shards.flat().toSorted()).toEqual(usual.toSorted());
+    expect(await folder.run(['crosscheck', 'S.tla', '--shard', '2/2'])).toMatchObject({
+      code: 1,
+      err: expect.stringContaining('is empty'),
+    });
+    // The command writes its partial report again after each model, which is slow for hundreds of instant answers.
+    const all = modelsNamed(folder.path, ['all'], { size: 'all' }).map(({ name }) => name);
     expect(new Set(all.map((name) => name.split('/')[0]))).toEqual(
       new Set(['bridge', 'client', 'consensus', 'multi-paxos', 'paxos', 'pull-raft', 'raft', 'storage']),
     );
     // Too large to be explored: they are for walks.
     expect(all.some((name) => /walks$/.test(name))).toBe(false);
-    expect((await names('all')).length).toBeGreaterThan(100);
+    expect((await names('all', '--shard', '1/10')).length).toBeGreaterThan(10);
   });
 
   it('asks Apalache for the runs that the manifests record of it, and compares them with the record', async () => {
