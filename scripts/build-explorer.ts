@@ -6,7 +6,9 @@ import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { setFlagsFromString } from 'node:v8';
 import { gzipSync } from 'node:zlib';
+import { OPTIMIZE_LATER_STILL } from '../conformance/engines/threads.ts';
 import { withLock } from './build/lock.ts';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..');
@@ -44,6 +46,7 @@ function texts(paths: readonly string[]): string {
 }
 
 async function buildPage(): Promise<void> {
+  setFlagsFromString(OPTIMIZE_LATER_STILL);
   // To load these takes longer than to see that nothing has changed.
   const { build } = await import('vite');
   const { catalogues } = await import('../conformance/bindings/mutants.ts');

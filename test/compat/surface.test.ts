@@ -82,19 +82,18 @@ it('the comparison finds what breaks a program, and nothing else', () => {
 it.each(RELEASES)('every program that was written against %s has what it imports', (release) => {
   const record = filesOf(gunzipSync(readFileSync(`${root}test/compat/surface/${release}.gz`)).toString());
   const old = new Map([...record].map(([path, text]) => [released + path, text]));
-  /** Declarations are written from the sources, which are always there. */
-  const sourceOf = (types: string): string => types.replace('./dist/', root).replace(/\.d\.ts$/, '.ts');
+  const builtOf = (types: string): string => types.replace('./', root);
   /** In both releases the model checker was in the folder tla-to-ts, and the entry point for vitest was in cli. */
   const recordOf = (types: string): string =>
     types.replace('./dist/', released).replace('/checker/', '/tla-to-ts/').replace('/vitest/index', '/cli/vitest');
   const parts = new Map([...partsOf(root)].filter(([path]) => !UNRELEASED.includes(path)));
   const program = programOf(
-    [...parts.values()].flatMap((types) => [sourceOf(types), recordOf(types)]),
+    [...parts.values()].flatMap((types) => [builtOf(types), recordOf(types)]),
     old,
   );
   const comparison = new Comparison(program.getTypeChecker());
   const problems = [...parts].flatMap(([path, types]) =>
-    comparison.of(moduleAt(program, recordOf(types)), moduleAt(program, sourceOf(types)), path),
+    comparison.of(moduleAt(program, recordOf(types)), moduleAt(program, builtOf(types)), path),
   );
   expect([...new Set(problems)]).toEqual([]);
 });

@@ -38,6 +38,9 @@ export function filesOf(record: string): ReadonlyMap<string, string> {
   );
 }
 
+/** The files on disk, which all programs share. */
+const parsed = new Map<string, ts.SourceFile | undefined>();
+
 /** A program of files, of which some are nowhere but here: `unwritten`, by their paths. */
 export function programOf(files: readonly string[], unwritten: ReadonlyMap<string, string> = new Map()): ts.Program {
   const host = ts.createCompilerHost(COMPILER_OPTIONS);
@@ -49,7 +52,9 @@ export function programOf(files: readonly string[], unwritten: ReadonlyMap<strin
   host.readFile = (path) => unwritten.get(path) ?? readFile(path);
   host.getSourceFile = (path, version, ...rest) => {
     const text = unwritten.get(path);
-    return text === undefined ? getSourceFile(path, version, ...rest) : ts.createSourceFile(path, text, version);
+    if (text !== undefined) return ts.createSourceFile(path, text, version);
+    if (!parsed.has(path)) parsed.set(path, getSourceFile(path, version, ...rest));
+    return parsed.get(path);
   };
   return ts.createProgram(files, COMPILER_OPTIONS, host);
 }

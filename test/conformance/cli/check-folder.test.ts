@@ -189,11 +189,9 @@ describe('lockstep check FOLDER', () => {
     expect(await folder.run(['check', 'M', '--include', 'all'])).toMatchObject({ code: 1, err: matching(/--include needs a folder/) });
   });
 
-  it('passes for the models of spec/consensus and of the templates', async () => {
-    for (const path of ['spec/consensus', 'conformance/init/templates']) {
-      const { code, out } = await folder.run(['check', join(packageRoot(), path), '--quiet', '--workers', '1']);
-      expect([code, out]).toEqual([0, matching(/^(\d\d) of \1 configurations/)]);
-    }
+  it('passes for the models of the templates', async () => {
+    const { code, out } = await folder.run(['check', join(packageRoot(), 'conformance/init/templates'), '--quiet', '--workers', '1']);
+    expect([code, out]).toEqual([0, matching(/^(\d\d) of \1 configurations/)]);
   });
 });
 

@@ -1,4 +1,4 @@
-/** Compiles a project as whoever wrote it would; the package that it imports is the sources here. */
+/** Compiles a project as whoever wrote it would, against the built declarations of this package. */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -17,11 +17,11 @@ export function compiled(root: string): { readonly files: readonly string[]; rea
       noUnusedParameters: true,
       typeRoots: [own('node_modules/@types')],
       paths: {
-        'lockstep-consensus': [own('src/node/library/index.ts')],
-        'lockstep-consensus/replica': [own('src/replica/index.ts')],
-        'lockstep-consensus/conformance': [own('conformance/index.ts')],
-        'lockstep-consensus/live': [own('conformance/adapters/index.ts')],
-        'lockstep-consensus/vitest': [own('conformance/vitest/index.ts')],
+        'lockstep-consensus': [own('dist/src/node/library/index.d.ts')],
+        'lockstep-consensus/replica': [own('dist/src/replica/index.d.ts')],
+        'lockstep-consensus/conformance': [own('dist/conformance/index.d.ts')],
+        'lockstep-consensus/live': [own('dist/conformance/adapters/index.d.ts')],
+        'lockstep-consensus/vitest': [own('dist/conformance/vitest/index.d.ts')],
         vitest: [own('node_modules/vitest/dist/index.d.ts')],
       },
     },

@@ -2,11 +2,12 @@
 import { spawnSync } from 'node:child_process';
 import { chmodSync, existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { Command } from 'commander';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { BETWEEN, NAMES } from '../../../conformance/cli/commands/completion.ts';
 import { addAllCommands } from '../../../conformance/cli/run.ts';
+import { shellWords } from '../../../conformance/text/escape.ts';
+import { LOCKSTEP } from '../../processes.ts';
 import { Folder } from './support.ts';
 
 let folder: Folder;
@@ -73,9 +74,7 @@ describe('what can stand at the end of a line', () => {
 
 describe('in bash', () => {
   it('the script completes, and runs nothing of what was typed', () => {
-    const main = fileURLToPath(new URL('../../../conformance/cli/main.ts', import.meta.url));
-    const loader = fileURLToPath(import.meta.resolve('tsx'));
-    folder.write({ lockstep: `#!/bin/sh\nexec '${process.execPath}' --import '${loader}' '${main}' "$@"\n`, 'a b.tla': '', 'c.txt': '' });
+    folder.write({ lockstep: `#!/bin/sh\nexec ${shellWords([process.execPath, ...LOCKSTEP])} "$@"\n`, 'a b.tla': '', 'c.txt': '' });
     chmodSync(join(folder.path, 'lockstep'), 0o755);
     const script = `source <(lockstep completion bash)
 try() { COMP_WORDS=("$@"); COMP_CWORD=$(($# - 1)); _lockstep; (IFS='|'; echo "\${COMPREPLY[*]}"); }

@@ -121,10 +121,10 @@ describe('identical', () => {
 
   test('the text is short, unless more is asked for', async () => {
     const binding = write();
-    const short = await folder.run(['conform', binding]);
+    const short = await folder.run(['conform', binding, '--workers', '1']);
     expect(short.out.split('\n')).toHaveLength(7);
     expect(short.out).toContain('\nMore: --verbose ');
-    const long = await folder.run(['conform', binding, '--verbose']);
+    const long = await folder.run(['conform', binding, '--workers', '1', '--verbose']);
     expect(long.out).toMatch(/\naction +count\/default\nUp +7\nDown +4\n/);
     expect(long.out).not.toContain('More: ');
   });
@@ -132,9 +132,9 @@ describe('identical', () => {
   test('many models have a line for each protocol', async () => {
     const models = Array.from({ length: 13 }, (_, i) => `{ name: 'm${i}', config: 'Count.cfg', size: 'default' }`).join();
     const binding = write(CODE, BINDING.replace(/models: \[[^\]]*\]/, `models: [${models}]`));
-    const short = await folder.run(['conform', binding]);
+    const short = await folder.run(['conform', binding, '--workers', '1']);
     expect(short.out).toMatch(/^protocol {2}verdict +models +states +transitions +time\ncount +identical +13 +65 +143 +[\d.]+ s\n\n/);
-    const long = await folder.run(['conform', binding, '--verbose']);
+    const long = await folder.run(['conform', binding, '--workers', '1', '--verbose']);
     expect(long.out).toMatch(/\ncount\/m12 +identical +5 +11 +3 /);
     expect(long.out).toContain('\ncount/m12: Bounds: Max = 4.\n');
   });

@@ -1,6 +1,7 @@
 /**
  * The real programs, for the tests that run them. A test without its program is skipped and says why: vitest shows it, and the summary of
  * continuous integration counts it apart, never as passed. This is the one place where a test may be skipped.
+ * Only the slow tests may use it, which .dependency-cruiser.cjs enforces.
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
@@ -36,24 +37,24 @@ export function realApalache(ctx: TestContext): string {
 
 /** Redis's own clients, `redis-cli` and `redis-benchmark`, are in PATH. */
 export function realRedisTools(ctx: TestContext): void {
-  for (const program of ['redis-cli', 'redis-benchmark']) if (spawnSync(program, ['--version']).status !== 0) lacks(ctx, `no ${program}`);
+  for (const program of ['redis-cli', 'redis-benchmark']) if (!succeeds(program, '--version')) lacks(ctx, `no ${program}`);
 }
 
 /** A Python with redis-py: that of PYTHON, the one in PATH, or that of the system. */
 export function realRedisPy(ctx: TestContext): string {
   const named = process.env.PYTHON;
   const pythons = named === undefined ? ['python3', '/usr/bin/python3'] : [named];
-  return pythons.find((python) => spawnSync(python, ['-c', 'import redis']).status === 0) ?? lacks(ctx, 'no redis-py');
+  return pythons.find((python) => succeeds(python, '-c', 'import redis')) ?? lacks(ctx, 'no redis-py');
 }
 
 /** A Python that can open a pseudo-terminal. */
 export function realPython(ctx: TestContext): string {
-  return spawnSync('python3', ['-c', 'import pty']).status === 0 ? 'python3' : lacks(ctx, 'no Python');
+  return succeeds('python3', '-c', 'import pty') ? 'python3' : lacks(ctx, 'no Python');
 }
 
 /** `redis-server` is in PATH. */
 export function realRedis(ctx: TestContext): void {
-  if (spawnSync('redis-server', ['--version']).status !== 0) lacks(ctx, 'no redis-server');
+  if (!succeeds('redis-server', '--version')) lacks(ctx, 'no redis-server');
 }
 
 /** The path of Chromium: that of CHROMIUM_PATH, or where systems put it. */
@@ -70,7 +71,16 @@ const TOOLCHAINS = { go: ['go', 'version'], rust: ['cargo', '--version'], python
 /** The toolchain of a language is in PATH. */
 export function realToolchain(ctx: TestContext, language: keyof typeof TOOLCHAINS): void {
   const [program, argument] = TOOLCHAINS[language];
-  if (spawnSync(program, [argument]).status !== 0) lacks(ctx, `no ${program}`);
+  if (!succeeds(program, argument)) lacks(ctx, `no ${program}`);
+}
+
+const probes = new Map<string, boolean>();
+
+/** The answer is cached, because property tests ask in every run. */
+function succeeds(program: string, ...args: readonly string[]): boolean {
+  const key = [program, ...args].join(' ');
+  if (!probes.has(key)) probes.set(key, spawnSync(program, args).status === 0);
+  return probes.get(key) === true;
 }
 
 function lacks(ctx: TestContext, why: string): never {

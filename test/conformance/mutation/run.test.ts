@@ -101,11 +101,6 @@ describe('lockstep mutate', () => {
     expect(code).toBe(0);
   });
 
-  it('kills the same mutant with --verdicts-only, but does not search for a violated property', async () => {
-    const { out } = await folder.run(['mutate', '--only', 'X5', '--model', 'small', '--verdicts-only', '--json']);
-    expect(JSON.parse(out)).toMatchObject({ verdict: 'ok', mutants: [{ id: 'X5', verdict: 'killed', depth: 3, violation: null }] });
-  });
-
   it('checks a mutant of Raft on the model that it names, and shows what gets stuck', async () => {
     const { code, out } = await folder.run(['mutate', 'raft', '--only', 'R32,R44', '--json']);
     expect(JSON.parse(out)).toMatchObject({

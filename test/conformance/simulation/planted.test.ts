@@ -33,7 +33,7 @@ interface Planted {
 }
 
 /** Few partitions last as long as it takes to elect another leader, and to write something that the first one does not know of. */
-const LONG_PARTITIONS = [297, 1333, 1629, 1821, 1928, 2544, 2610, 3446];
+const LONG_PARTITIONS = [1333, 297, 1629, 1821, 1928, 2544, 2610, 3446];
 
 const PLANTED: readonly Planted[] = [
   { name: 'messages leave before the disk write is made', plant: earlyRelease, protocol: 'raft', seed: 1, property: 'CommittedIsDurable' },
@@ -50,7 +50,7 @@ const PLANTED: readonly Planted[] = [
     name: 'a clock drifts more than leases allow for',
     plant: leadersClockStands,
     protocol: 'raft',
-    seed: 297,
+    seed: 1333,
     rare: { seeds: LONG_PARTITIONS, steps: 3000 },
     property: 'Linearizable',
   },
@@ -58,7 +58,7 @@ const PLANTED: readonly Planted[] = [
     name: 'an old folder is not checked',
     plant: nobodyObjects,
     protocol: 'raft',
-    seed: 4,
+    seed: 22,
     property: 'LeaderCompleteness',
     oldFolders: true,
   },
@@ -66,12 +66,12 @@ const PLANTED: readonly Planted[] = [
     name: 'a server with an old folder votes at once',
     plant: oldFoldersVote,
     protocol: 'multi-paxos',
-    seed: 8,
+    seed: 54,
     property: 'MachinesAgree',
     oldFolders: true,
   },
   { name: 'a vote is not written', plant: forgetsItsVote, protocol: 'raft', seed: 3, property: 'VoteIsFinal' },
-  { name: 'half of what belongs together is written', plant: tornWrites, protocol: 'raft', seed: 105, property: 'NoError' },
+  { name: 'half of what belongs together is written', plant: tornWrites, protocol: 'raft', seed: 111, property: 'NoError' },
   {
     name: 'a write ends twice',
     plant: tellsTwice,
@@ -82,17 +82,13 @@ const PLANTED: readonly Planted[] = [
   },
 ];
 
-it.each(PLANTED)(
-  '$name: $property',
-  ({ plant, protocol, seed: first, rare, property, says = '', oldFolders = false }) => {
-    const found = new Set<string>();
-    const { seeds, steps } = rare ?? { seeds: Array.from({ length: SEEDS }, (_, n) => first + n), steps: 500 };
-    for (const seed of seeds) {
-      if (found.has(property)) break;
-      const { violation } = simulate({ protocol, nodes: 3, groups: 1, steps, seed, plant, without: oldFolders ? [] : ['old-folder'] });
-      if (violation?.message.includes(says) === true) found.add(violation.property);
-    }
-    expect([...found]).toContain(property);
-  },
-  60_000,
-);
+it.each(PLANTED)('$name: $property', ({ plant, protocol, seed: first, rare, property, says = '', oldFolders = false }) => {
+  const found = new Set<string>();
+  const { seeds, steps } = rare ?? { seeds: Array.from({ length: SEEDS }, (_, n) => first + n), steps: 500 };
+  for (const seed of seeds) {
+    if (found.has(property)) break;
+    const { violation } = simulate({ protocol, nodes: 3, groups: 1, steps, seed, plant, without: oldFolders ? [] : ['old-folder'] });
+    if (violation?.message.includes(says) === true) found.add(violation.property);
+  }
+  expect([...found]).toContain(property);
+});

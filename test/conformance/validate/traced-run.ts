@@ -13,7 +13,10 @@ export function tracedRun(options: Pick<RunOptions, 'protocol' | 'seed' | 'steps
     groups: 1,
     // No trace specification allows a disk to go back.
     without: ['old-folder'],
-    trace: (server, text) => void logs.set(server, [...(logs.get(server) ?? []), ...text.trimEnd().split('\n')]),
+    trace: (server, text) => {
+      if (!logs.has(server)) logs.set(server, []);
+      logs.get(server)?.push(...text.trimEnd().split('\n'));
+    },
   });
   if (violation !== undefined) throw new Error(`seed ${options.seed}: ${violation.message}`);
   return logs;
