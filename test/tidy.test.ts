@@ -51,6 +51,15 @@ const planted: Readonly<Record<string, Planted>> = {
     ],
     good: [['src/core/a.ts', '// the option is named ts-ignore\n/** @returns a word */']],
   },
+  'no test has its own timeout': {
+    bad: [
+      ['test/a.test.ts', "it('a', () => {}, 1000);"],
+      ['test/a.test.ts', "describe.each([1])('a', { timeout: 1000 }, () => {});"],
+      ['test/a.test.ts', 'await expect.poll(read, { timeout: 1000 }).toBe(1);'],
+      ['test/a.test.ts', 'await vi.waitFor(read);'],
+    ],
+    good: [['test/a.test.ts', "it('a', () => expect.poll(() => member.read({ timeout: 50 })).toBe(1));"]],
+  },
   'no test is skipped or run alone': {
     bad: [
       ['test/a.test.ts', "it.skip('a', () => {});"],

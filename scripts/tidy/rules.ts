@@ -110,6 +110,20 @@ function checkSkipped(file: TidyFile): readonly string[] {
   });
 }
 
+/** A test's own limit fails on a slow host. `vi.waitFor` always has one, because it ignores vitest.config.ts. */
+function checkTimeouts(file: TidyFile): readonly string[] {
+  const isLimit = (argument: ts.Expression): boolean =>
+    ts.isNumericLiteral(argument) ||
+    (ts.isObjectLiteralExpression(argument) && argument.properties.some(({ name }) => name?.getText() === 'timeout'));
+  return walk(file, (node, report) => {
+    if (!ts.isCallExpression(node)) return;
+    const callee = node.expression.getText();
+    const takesLimit = /^(it|test|describe|(before|after)(All|Each))\b|^expect\s*\.poll$/.test(callee);
+    if (/^vi\.(waitFor|waitUntil|setConfig)$/.test(callee) || (takesLimit && node.arguments.some(isLimit)))
+      report(node, 'a timeout of its own: wait with expect.poll, and leave the limits to vitest.config.ts');
+  });
+}
+
 /** Names through which code reaches the world outside of its arguments. */
 const IMPURE: ReadonlySet<string> = new Set(
   (
@@ -202,6 +216,7 @@ export const RULES: readonly Rule[] = [
   { name: 'no silencing cast', applies: (path) => isCode(path) && !isTest(path) && !CAST_HELPERS.includes(path), check: checkCasts },
   { name: 'no comment silences a tool', applies: isCode, check: checkSilencers },
   { name: 'no test is skipped or run alone', applies: isTest, check: checkSkipped },
+  { name: 'no test has its own timeout', applies: isTest, check: checkTimeouts },
   { name: 'nothing is left unfinished', applies: everywhere, check: (file) => grep(file, UNFINISHED, 'unfinished') },
   { name: 'src is pure', applies: isPure, check: checkPurity },
   { name: 'src has no class and no promise', applies: isFunctional, check: checkNoClassNoPromise },

@@ -68,7 +68,7 @@ describe('the commands of the documents', () => {
 
 describe('docs/cli.md', () => {
   // All commands are loaded for it, with all that they need.
-  it('is what the program says: npm run cli-reference', { timeout: 240_000 }, async () => {
+  it('is what the program says: npm run cli-reference', async () => {
     expect(read('docs/cli.md')).toBe(await reference());
   });
 });

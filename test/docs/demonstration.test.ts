@@ -58,7 +58,7 @@ test('without the guard, the "See it" command shows the step that only the code 
   const browser = await chromium.launch({ executablePath: realChromium(ctx), args: ['--no-sandbox'], timeout: 120_000 });
   ctx.onTestFinished(() => browser.close());
   const page = await browser.newPage();
-  const shown = () => expect.poll(() => page.locator('body').textContent(), { timeout: 60_000 });
+  const shown = () => expect.poll(() => page.locator('body').textContent());
   await page.goto(address);
   await shown().toContain('3 of 3 Phase1b(a1, 1)');
   await shown().toMatch(/ReceivePromise p2, a1, 1\s*code only/);

@@ -3,6 +3,7 @@
  * time, each runs with one protocol.
  */
 import { spawnSync } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
 import { appendFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
@@ -19,7 +20,7 @@ const NAMES = ['a', 'b', 'c'];
 
 const project = new Project();
 beforeAll(async () => {
-  await project.install();
+  project.install();
   project.write(files);
   await project.run(['init', 'my-list', '--example', 'replicated-list']);
 });
@@ -29,17 +30,28 @@ afterAll(() => project.remove());
 async function leaderOf(terminals: readonly Terminal[]): Promise<Terminal> {
   const find = () => terminals.find(({ role }) => role === 'leader');
   let leader = find();
-  await expect.poll(() => (leader = find()), { timeout: 60_000 }).toBeDefined();
+  await expect.poll(() => (leader = find())).toBeDefined();
   return leader ?? expect.fail();
 }
 
-/** Types a line into the leader, again if it refuses: a replica that was just elected may lose to a second candidate. */
-async function askLeader(terminals: readonly Terminal[], line: string): Promise<string> {
-  let answer = '';
-  const ask = async () => (answer = await (await leaderOf(terminals)).ask(line));
-  await expect.poll(ask, { timeout: 60_000 }).not.toMatch(/^refused/);
-  return answer;
+/** Types lines into the leader, and returns its answers. It starts again after a change of leader, so the lines must be safe to repeat. */
+async function askLeader(terminals: readonly Terminal[], ...lines: readonly string[]): Promise<readonly string[]> {
+  const leader = await leaderOf(terminals);
+  const { output } = leader;
+  const begin = output.length;
+  const isDeposed = (): boolean => output.slice(begin).some((line) => /^refused|\(process \d+\)/.test(line));
+  // Late answers to an earlier attempt arrive before the answer to this command.
+  const marker = randomUUID();
+  leader.type(`done ${marker}`);
+  await expect.poll(() => isDeposed() || output.at(-1)?.startsWith(marker)).toBe(true);
+  const first = output.length;
+  if (!isDeposed()) for (const line of lines) leader.type(line);
+  await expect.poll(() => isDeposed() || output.length >= first + lines.length).toBe(true);
+  return isDeposed() ? askLeader(terminals, ...lines) : output.slice(first);
 }
+
+/** The item is removed first, so that a retry cannot add it twice. */
+const addOnce = async (terminals: readonly Terminal[], item: string) => (await askLeader(terminals, `done ${item}`, `add ${item}`))[1];
 
 test('the TypeScript examples pass a strict type check', () => {
   const { files: checked, complaints } = compiled(project.path);
@@ -76,7 +88,7 @@ test("the page's test and the tests of the new project pass", () => {
 
 test("the README's example prints what it says, and ends", async () => {
   const { cwd } = await project.place('readme.mjs', example('readme.mjs'), 'pull-raft');
-  const ran = spawnSync(process.execPath, ['readme.mjs'], { cwd, encoding: 'utf8', timeout: 60_000 });
+  const ran = spawnSync(process.execPath, ['readme.mjs'], { cwd, encoding: 'utf8', timeout: 600_000 });
   expect(ran).toMatchObject({ status: 0, stdout: `${/console\.log.* \/\/ (.*)/.exec(example('readme.mjs'))?.[1]}\n` });
 });
 
@@ -100,25 +112,24 @@ test('the easy level survives kill -9 of the leader, and takes a fourth member',
 test('the low level survives kill -9 and a torn write, and its trace logs pass validate', async () => {
   const { start, cwd } = await project.place('raw-todo.ts', example('raw-todo.ts'), 'raft');
   const first = NAMES.map((name) => start(name));
-  expect(await askLeader(first, 'list')).toBe('[]');
-  expect(await askLeader(first, 'add milk')).toBe("[ 'milk' ]");
+  expect(await askLeader(first, 'list')).toEqual(['[]']);
+  expect(await addOnce(first, 'milk')).toBe("[ 'milk' ]");
 
   const leader = await leaderOf(first);
   await leader.kill();
   appendFileSync(join(cwd, `${leader.name}.store`), '[{"key":"log/9","val');
   const others = first.filter((terminal) => terminal !== leader);
-  expect(await askLeader(others, 'list')).toBe("[ 'milk' ]");
-  const next = await leaderOf(others);
+  expect(await askLeader(others, 'list')).toEqual(["[ 'milk' ]"]);
   // Enough commands for a snapshot, which the old leader then needs.
-  const answers = await Promise.all(Array.from({ length: 110 }, () => next.ask('done tea')));
+  const answers = await askLeader(others, ...Array(110).fill('done tea'));
   expect(new Set(answers)).toEqual(new Set(['tea is not on the list']));
-  expect(await next.ask('add bread')).toBe("[ 'milk', 'bread' ]");
+  expect(await addOnce(others, 'bread')).toBe("[ 'milk', 'bread' ]");
   start(leader.name);
-  await expect.poll(() => readFileSync(join(cwd, `${leader.name}.store`), 'utf8'), { timeout: 60_000 }).toMatch(/"snapshot\/.*bread/s);
+  await expect.poll(() => readFileSync(join(cwd, `${leader.name}.store`), 'utf8')).toMatch(/"snapshot\/.*bread/s);
 
   await project.killAll();
   const again = NAMES.map((name) => start(name));
-  expect(await askLeader(again, 'list')).toBe("[ 'milk', 'bread' ]");
+  expect(await askLeader(again, 'list')).toEqual(["[ 'milk', 'bread' ]"]);
   await project.killAll();
   const { code, out, err } = await project.run(['validate', ...NAMES.map((name) => join(cwd, `${name}.ndjson`))]);
   expect(code, out + err).toBe(0);

@@ -1,11 +1,10 @@
 /** A reader's project, with the library installed, and the terminals in which its programs run. */
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { build } from 'rolldown';
 import { Ports } from '../../conformance/cluster/nodes.ts';
 import { Folder } from '../conformance/cli/support.ts';
 
@@ -15,6 +14,8 @@ const own = (path: string): string => fileURLToPath(new URL(`../../${path}`, imp
 export class Terminal {
   readonly name: string;
   role = '';
+  /** Every line that it has printed. */
+  readonly output: string[] = [];
   private readonly child: ChildProcessWithoutNullStreams;
   private readonly ended: Promise<unknown>;
   private readonly waiting: ((line: string) => void)[] = [];
@@ -28,14 +29,19 @@ export class Terminal {
       this.errors += text;
     });
     createInterface({ input: this.child.stdout }).on('line', (line) => {
+      this.output.push(line);
       const role = /^\w+ \(process \d+\): (\w+)$/.exec(line)?.[1];
       if (role === undefined) this.waiting.shift()?.(line);
       else this.role = role;
     });
   }
 
-  ask(line: string): Promise<string> {
+  type(line: string): void {
     this.child.stdin.write(`${line}\n`);
+  }
+
+  ask(line: string): Promise<string> {
+    this.type(line);
     const answer = new Promise<string>((resolve) => this.waiting.push(resolve));
     return Promise.race([answer, this.ended.then(() => `${this.name} has ended: ${this.errors}`)]);
   }
@@ -57,15 +63,11 @@ interface Placed {
 export class Project extends Folder {
   private readonly terminals: Terminal[] = [];
 
-  /** Bundles the library from the sources, so that the tests need no build. scripts/package-check.ts covers the real package. */
-  async install(): Promise<void> {
-    const library = 'node_modules/lockstep-consensus';
-    const input = { index: own('src/node/library/index.ts'), replica: own('src/replica/index.ts') };
-    await build({ input, platform: 'node', output: { dir: join(this.path, library) } });
-    this.write({
-      'package.json': JSON.stringify({ type: 'module' }),
-      [`${library}/package.json`]: JSON.stringify({ type: 'module', exports: { '.': './index.js', './replica': './replica.js' } }),
-    });
+  /** Links the built package. scripts/package-check.ts covers a real installation. */
+  install(): void {
+    this.write({ 'package.json': JSON.stringify({ type: 'module' }) });
+    mkdirSync(join(this.path, 'node_modules'));
+    symlinkSync(own(''), join(this.path, 'node_modules/lockstep-consensus'));
     for (const tool of ['tsx', 'vitest']) symlinkSync(own(`node_modules/${tool}`), join(this.path, 'node_modules', tool));
   }
 

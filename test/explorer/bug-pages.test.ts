@@ -111,7 +111,7 @@ describe('in a browser', () => {
 
   it('one click leads from the start page to a working explorer at the broken state', async (ctx) => {
     const tab = await (await browser(ctx)).newPage({ reducedMotion: 'reduce', viewport: { width: 390, height: 800 } });
-    tab.setDefaultTimeout(60_000);
+    tab.setDefaultTimeout(240_000);
     const errors: string[] = [];
     tab.on('pageerror', (error) => errors.push(error.message));
     await tab.goto(urlOf('index.html'));
@@ -133,9 +133,9 @@ describe('in a browser', () => {
     expect(await tab.evaluate('document.documentElement.scrollWidth')).toBe(390);
 
     await tab.getByRole('button', { name: 'First wrong step' }).click();
-    await expect.poll(() => picture.allTextContents(), { timeout: 60_000 }).not.toEqual(broken);
+    await expect.poll(() => picture.allTextContents()).not.toEqual(broken);
     await tab.getByRole('button', { name: 'Broken state' }).click();
-    await expect.poll(() => picture.allTextContents(), { timeout: 60_000 }).toEqual(broken);
+    await expect.poll(() => picture.allTextContents()).toEqual(broken);
 
     // Another subject must not appear under this bug's title.
     await tab.locator('a.home').click();

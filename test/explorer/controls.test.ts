@@ -1,6 +1,6 @@
 /** The explorer's player, keys, history and Share button, and long logs, in a real browser. */
 import type { Page } from 'playwright-core';
-import { afterAll, describe, expect, it, vi } from 'vitest';
+import { afterAll, describe, expect, it } from 'vitest';
 import { Folder } from '../conformance/cli/support.ts';
 import { tracedRun } from '../conformance/validate/traced-run.ts';
 import { drop, Explorer } from './browser.ts';
@@ -11,16 +11,13 @@ folder.write({
   'Tick.cfg': 'INIT Init\nNEXT Next\n',
 });
 const explorer = new Explorer(folder.path, 'Tick.tla');
-vi.setConfig({ testTimeout: 300_000 });
 afterAll(async () => {
   await explorer.close();
   folder.remove();
   expect(explorer.complaints).toEqual([]);
 });
 
-/** The page computes in a worker, and the machine may be busy. */
-const soon = <T>(read: () => T) => expect.poll(read, { timeout: 60_000 });
-const position = (page: Page) => soon(() => page.locator('.player .count').textContent());
+const position = (page: Page) => expect.poll(() => page.locator('.player .count').textContent());
 const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true });
 
 it('keeps the servers in view on a phone during Walk and Play', async (ctx) => {
@@ -122,7 +119,7 @@ it('opens all lines of long logs', async (ctx) => {
   await page.getByRole('slider').fill('500');
   await position(page).toBe(`500 of ${steps}`);
   await page.locator('.step').click();
-  await soon(() => page.locator('[aria-current=step]').textContent()).toMatch(/^501[A-Z]/);
+  await expect.poll(() => page.locator('[aria-current=step]').textContent()).toMatch(/^501[A-Z]/);
   // A walk must not cut off the remaining lines.
   await page.keyboard.press('r');
   await position(page).toBe(`511 of ${steps}`);
@@ -156,7 +153,7 @@ describe('Share', () => {
       expect(await clipboard(page)).toBe('');
     }
     await shareWith('https://example.org/explorer/');
-    await soon(() => clipboard(page)).toMatch(/^https:\/\/example\.org\/explorer\/#spec\//);
+    await expect.poll(() => clipboard(page)).toMatch(/^https:\/\/example\.org\/explorer\/#spec\//);
     const other = await explorer.open(ctx, new URL(await clipboard(page)).hash);
     await position(other).toBe('1 of 1');
     expect(await other.locator('h1').textContent()).toBe('Tick');

@@ -4,7 +4,7 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import type { AxeResults } from 'axe-core';
 import type { Page } from 'playwright-core';
-import { afterAll, describe, expect, it, vi } from 'vitest';
+import { afterAll, describe, expect, it } from 'vitest';
 import { pageFolder } from '../../conformance/explorer/open/serve-node.ts';
 import { Folder } from '../conformance/cli/support.ts';
 import { tracedRun } from '../conformance/validate/traced-run.ts';
@@ -25,7 +25,6 @@ const CONFIG = 'INIT Init\nNEXT Next\nINVARIANT Small\n';
 const folder = new Folder();
 folder.write({ 'Tick.tla': TICK, 'Tick.cfg': CONFIG });
 const explorer = new Explorer(folder.path, 'Tick.tla');
-vi.setConfig({ testTimeout: 300_000 });
 afterAll(async () => {
   await explorer.close();
   folder.remove();
@@ -34,8 +33,6 @@ afterAll(async () => {
 /** s1 is elected in term 1. */
 const ELECTION = '0.0.0.2.1.2.3.4.5.4';
 
-/** The page computes in a worker, and the machine may be busy. */
-const soon = <T>(read: () => T) => expect.poll(read, { timeout: 60_000 });
 const rows = (page: Page) => page.locator('.events li');
 /** The button of a step, which is named as the path names it. */
 const step = (page: Page, name: string) =>
@@ -53,19 +50,19 @@ describe('a path', () => {
       .toEqual([expect.stringContaining('Initial'), expect.stringContaining('Timeout(s1)'), expect.stringContaining('UpdateTerm(s2, 1)')]);
     await page.getByRole('button', { name: 'Step back' }).click();
     await step(page, 'UpdateTerm(s3, 1)').click();
-    await soon(() => rows(page).last().textContent()).toContain('UpdateTerm(s3, 1)');
+    await expect.poll(() => rows(page).last().textContent()).toContain('UpdateTerm(s3, 1)');
     await page.locator('.forks button').click();
-    await soon(() => rows(page).last().textContent()).toContain('UpdateTerm(s2, 1)');
+    await expect.poll(() => rows(page).last().textContent()).toContain('UpdateTerm(s2, 1)');
   });
 
   it('is in the address: who opens it sees the same', async (ctx) => {
     const page = await explorer.open(ctx, '#raft/replication');
     await page.getByRole('button', { name: 'Walk' }).click();
-    await soon(() => rows(page).count()).toBe(11);
+    await expect.poll(() => rows(page).count()).toBe(11);
     await page.getByRole('button', { name: 'Step back' }).click();
-    await soon(() => page.locator('[aria-current=step]').textContent()).toMatch(/^9/);
+    await expect.poll(() => page.locator('[aria-current=step]').textContent()).toMatch(/^9/);
     const other = await explorer.open(ctx, new URL(page.url()).hash);
-    await soon(() => shown(other)).toBe(await shown(page));
+    await expect.poll(() => shown(other)).toBe(await shown(page));
     expect(await other.getByRole('alert').count()).toBe(0);
     const stale = await explorer.open(ctx, new URL(page.url()).hash.replace(/state=\w+/, 'state=0123456789abcdef'));
     expect(await stale.getByRole('alert').textContent()).toContain('the specification has changed since');
@@ -75,35 +72,35 @@ describe('a path', () => {
     const page = await explorer.open(ctx);
     await page.keyboard.press('j');
     await page.keyboard.press('Enter');
-    await soon(() => rows(page).count()).toBe(2);
+    await expect.poll(() => rows(page).count()).toBe(2);
     await page.keyboard.press('h');
-    await soon(() => page.locator('[aria-current=step]').textContent()).toContain('Initial');
+    await expect.poll(() => page.locator('[aria-current=step]').textContent()).toContain('Initial');
     await page.keyboard.press('l');
-    await soon(() => page.locator('[aria-current=step]').textContent()).toContain('Up');
+    await expect.poll(() => page.locator('[aria-current=step]').textContent()).toContain('Up');
     await page.keyboard.press('?');
-    await soon(() => page.getByRole('dialog', { name: 'Keyboard shortcuts' }).isVisible()).toBe(true);
+    await expect.poll(() => page.getByRole('dialog', { name: 'Keyboard shortcuts' }).isVisible()).toBe(true);
     await page.keyboard.press('Escape');
-    await soon(() => page.getByRole('dialog').count()).toBe(0);
+    await expect.poll(() => page.getByRole('dialog').count()).toBe(0);
   });
 
   it('is undone by the way back of the browser', async (ctx) => {
     const page = await explorer.open(ctx, '#raft/replication');
     await step(page, 'Timeout(s1)').click();
-    await soon(() => page.locator('.player output').textContent()).toContain('1 of 1');
+    await expect.poll(() => page.locator('.player output').textContent()).toContain('1 of 1');
     await step(page, 'UpdateTerm(s2, 1)').click();
-    await soon(() => page.locator('.player output').textContent()).toContain('2 of 2');
+    await expect.poll(() => page.locator('.player output').textContent()).toContain('2 of 2');
     await page.goBack();
-    await soon(() => page.locator('.player output').textContent()).toContain('1 of 1');
+    await expect.poll(() => page.locator('.player output').textContent()).toContain('1 of 1');
     expect(await page.locator('.server').first().textContent()).toContain('Candidate');
   });
 
   it('is played, and dragged along its line', async (ctx) => {
     const page = await explorer.open(ctx, `#raft/replication?path=${ELECTION}&at=0`);
     await page.getByRole('button', { name: 'Play' }).click();
-    await soon(() => page.locator('.player output').textContent()).toContain('9 of 9');
+    await expect.poll(() => page.locator('.player output').textContent()).toContain('9 of 9');
     expect(await page.locator('.marks li').allTextContents()).toEqual([expect.stringContaining('s1 leads term 1')]);
     await page.getByRole('slider', { name: 'Step' }).fill('2');
-    await soon(() => page.locator('.player output').textContent()).toContain('2 of 9');
+    await expect.poll(() => page.locator('.player output').textContent()).toContain('2 of 9');
   });
 });
 
@@ -119,7 +116,7 @@ describe('the logs', () => {
     await page.keyboard.press('/');
     await page.getByRole('textbox').fill('snapshot[s1].lastIncludedIndex = 1 /\\ Len(log[s1]) = 1 /\\ Len(log[s2]) = 2');
     await page.getByRole('button', { name: 'Search', exact: true }).last().click();
-    await soon(() => page.locator('.snapshot').count()).toBe(1);
+    await expect.poll(() => page.locator('.snapshot').count()).toBe(1);
     const [first, second] = await entries(page);
     expect(first?.[0]).toBe('1: snapshot');
     // The same entry in the same column.
@@ -148,11 +145,11 @@ describe('a failure', () => {
     );
     expect(await page.locator('.flight').count()).toBe(0);
     await page.getByRole('button', { name: /^show \d+ messages$/ }).click();
-    await soon(() => page.locator('.flight').count()).toBeGreaterThan(0);
+    await expect.poll(() => page.locator('.flight').count()).toBeGreaterThan(0);
     expect(lost?.x).toBe(committed?.x);
     expect(top?.y).toBeLessThan(committed?.y ?? 0);
     await page.keyboard.press('g');
-    await soon(() => page.locator('.failure, [data-involved=true], [data-absent]').count()).toBe(0);
+    await expect.poll(() => page.locator('.failure, [data-involved=true], [data-absent]').count()).toBe(0);
   });
 
   it('draws two leaders of one term as rivals', async (ctx) => {
@@ -176,17 +173,17 @@ describe('a message in flight', () => {
     const flying = page.locator('.stage .flight');
     const labels = () => page.locator('.stage .flight .for-readers').allTextContents();
     await step(page, 'Timeout(s1)').click();
-    await soon(() => flying.count()).toBe(2);
+    await expect.poll(() => flying.count()).toBe(2);
     await page.getByRole('button', { name: 'RequestVoteRequest from s1 to s3' }).click();
     await page.getByRole('button', { name: 'Drop', exact: true }).click();
-    await soon(() => flying.count()).toBe(1);
+    await expect.poll(() => flying.count()).toBe(1);
     await page.getByRole('button', { name: 'RequestVoteRequest from s1 to s2' }).click();
     await page.getByRole('button', { name: 'Duplicate', exact: true }).click();
-    await soon(labels).toEqual(['RequestVoteRequest from s1 to s2, 2 copies']);
+    await expect.poll(labels).toEqual(['RequestVoteRequest from s1 to s2, 2 copies']);
     await page.locator('.handling').getByRole('button', { name: 'UpdateTerm', exact: true }).click();
     await page.getByRole('button', { name: 'Deliver', exact: true }).click();
-    await soon(() => rows(page).last().textContent()).toContain('HandleRequestVoteRequest(s2, s1)');
-    await soon(labels).toEqual(['RequestVoteResponse from s2 to s1', 'RequestVoteRequest from s1 to s2']);
+    await expect.poll(() => rows(page).last().textContent()).toContain('HandleRequestVoteRequest(s2, s1)');
+    await expect.poll(labels).toEqual(['RequestVoteResponse from s2 to s1', 'RequestVoteRequest from s1 to s2']);
   });
 });
 
@@ -196,10 +193,10 @@ describe('a search', () => {
     await page.keyboard.press('/');
     await page.getByRole('textbox').fill('x = unknown');
     await page.getByRole('button', { name: 'Search', exact: true }).last().click();
-    await soon(() => page.locator('dialog .bad').textContent()).toMatch(/line 1/);
+    await expect.poll(() => page.locator('dialog .bad').textContent()).toMatch(/line 1/);
     await page.getByLabel('A violated invariant').check();
     await page.getByRole('button', { name: 'Search', exact: true }).last().click();
-    await soon(() => rows(page).count()).toBe(4);
+    await expect.poll(() => rows(page).count()).toBe(4);
     expect(await page.locator('.properties').textContent()).toContain('Small is violated');
   });
 });
@@ -219,7 +216,7 @@ describe('a story', () => {
       for (let at = 2; at <= count; at++) {
         // A click of the mouse waits for the page to stand still, each time.
         await next.press('Enter');
-        await soon(() => told.locator('.story .count').textContent()).toBe(`${at} of ${count}`);
+        await expect.poll(() => told.locator('.story .count').textContent()).toBe(`${at} of ${count}`);
         expect(await told.locator('.story p[aria-live]').textContent()).not.toBe('');
       }
       expect(await told.locator('.story').textContent()).toContain('The end');
@@ -243,9 +240,9 @@ describe('a file that is dropped', () => {
   it.for(Object.entries(traces))('is followed: %s', async ([name, text], ctx) => {
     const page = await explorer.open(ctx);
     await drop(page, { name, text });
-    await soon(() => rows(page).count()).toBe(states.length);
+    await expect.poll(() => rows(page).count()).toBe(states.length);
     await page.getByRole('button', { name: 'To the end' }).click();
-    await soon(() => page.locator('.variable').textContent()).toContain('1 → 2');
+    await expect.poll(() => page.locator('.variable').textContent()).toContain('1 → 2');
   });
 
   it('may be of a cluster: its logs are opened where they go wrong', async (ctx) => {
@@ -255,22 +252,24 @@ describe('a file that is dropped', () => {
     }));
     const page = await explorer.open(ctx, '');
     await drop(page, ...logs);
-    await soon(() => page.getByRole('alert').textContent()).toMatch(/explains all [\d,]+ lines/);
+    await expect.poll(() => page.getByRole('alert').textContent()).toMatch(/explains all [\d,]+ lines/);
     await page.getByRole('button', { name: 'Step forward' }).click();
-    await soon(() => page.locator('[aria-current=step]').textContent()).toContain('Restart');
+    await expect.poll(() => page.locator('[aria-current=step]').textContent()).toContain('Restart');
     const broken = logs.map(({ name, text }) => ({ name, text: text.replace('"state":"Leader"', '"state":"Follower"') }));
     await drop(page, ...broken);
-    await soon(() => page.getByRole('alert').textContent()).toMatch(/n\d\.ndjson:\d+: the specification and the log disagree on state/);
+    await expect
+      .poll(() => page.getByRole('alert').textContent())
+      .toMatch(/n\d\.ndjson:\d+: the specification and the log disagree on state/);
     expect(await page.locator('.steps').textContent()).toContain('the log has "Follower", the specification "Leader"');
     const link = new URL(page.url()).hash;
     const other = await explorer.open(ctx, link);
-    await soon(() => other.getByRole('alert').textContent()).toContain('drop n1.ndjson, n2.ndjson, n3.ndjson');
+    await expect.poll(() => other.getByRole('alert').textContent()).toContain('drop n1.ndjson, n2.ndjson, n3.ndjson');
   });
 
   it('and is broken gives a clear message', async (ctx) => {
     const page = await explorer.open(ctx);
     await drop(page, { name: 'broken.itf.json', text: '{"vars": ["x"], "states": [{"x": ' });
-    await soon(() => page.getByRole('alert').textContent()).toMatch(/broken\.itf\.json.*ends/);
+    await expect.poll(() => page.getByRole('alert').textContent()).toMatch(/broken\.itf\.json.*ends/);
   });
 
   it('is shown by the command that a failure comes with', async (ctx) => {
@@ -278,7 +277,7 @@ describe('a file that is dropped', () => {
     const [, words = ''] = /^See it: lockstep explore (.*) --open$/m.exec(out) ?? [];
     const shown = new Explorer(folder.path, ...words.split(' '));
     const page = await shown.open(ctx);
-    await soon(() => rows(page).allTextContents()).toHaveLength(4);
+    await expect.poll(() => rows(page).allTextContents()).toHaveLength(4);
     expect(await page.locator('.panels').textContent()).toContain('Small is violated');
     await shown.close();
   });
@@ -287,10 +286,10 @@ describe('a file that is dropped', () => {
     const page = await explorer.open(ctx, '');
     await drop(page, { name: 'Other.tla', text: TICK.replace('Tick', 'Other') }, { name: 'Other.cfg', text: CONFIG });
     await step(page, 'Up').click();
-    await soon(() => page.locator('[aria-current=step]').textContent()).toContain('Up');
+    await expect.poll(() => page.locator('[aria-current=step]').textContent()).toContain('Up');
     const other = await explorer.open(ctx, new URL(page.url()).hash);
     expect(await other.locator('h1').textContent()).toBe('Other');
-    await soon(() => shown(other)).toBe(await shown(page));
+    await expect.poll(() => shown(other)).toBe(await shown(page));
   });
 });
 
@@ -299,18 +298,18 @@ describe('a specification that is typed', () => {
     const page = await explorer.open(ctx, '#check');
     const run = page.getByRole('button', { name: 'Check', exact: true });
     await run.click();
-    await soon(() => page.locator('.verdict').textContent()).toContain(
-      'Alone does not hold after 4 steps, on a shortest path. Bounds: none.States: 9 distinct, 13 generated, depth 5',
-    );
+    await expect
+      .poll(() => page.locator('.verdict').textContent())
+      .toContain('Alone does not hold after 4 steps, on a shortest path. Bounds: none.States: 9 distinct, 13 generated, depth 5');
     await page.getByRole('textbox', { name: 'Module' }).fill(TICK.replace('x = 0', 'x = y'));
     await page.getByRole('textbox', { name: 'Configuration' }).fill(CONFIG);
     await run.click();
-    await soon(() => page.locator('.verdict').textContent()).toMatch(/Tick\.tla:4:13: .*y.*\n4 \| Init == x = y\n {16}\^/);
+    await expect.poll(() => page.locator('.verdict').textContent()).toMatch(/Tick\.tla:4:13: .*y.*\n4 \| Init == x = y\n {16}\^/);
     await page.getByRole('textbox', { name: 'Module' }).fill(TICK);
     await run.click();
-    await soon(() => page.locator('.verdict').textContent()).toContain('Small does not hold after 3 steps');
+    await expect.poll(() => page.locator('.verdict').textContent()).toContain('Small does not hold after 3 steps');
     await page.getByRole('button', { name: 'See how it happens' }).click();
-    await soon(() => rows(page).count()).toBe(4);
+    await expect.poll(() => rows(page).count()).toBe(4);
   });
 });
 

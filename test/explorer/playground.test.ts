@@ -1,7 +1,7 @@
 /** The playground in a real browser: reloads, links, drafts, and the way to a counterexample. */
 import { createHash } from 'node:crypto';
 import type { Page } from 'playwright-core';
-import { afterAll, expect, it, vi } from 'vitest';
+import { afterAll, expect, it } from 'vitest';
 import { Folder } from '../conformance/cli/support.ts';
 import { Explorer } from './browser.ts';
 
@@ -20,13 +20,11 @@ const CONFIG = 'INVARIANT Small\n';
 
 const folder = new Folder();
 const explorer = new Explorer(folder.path);
-vi.setConfig({ testTimeout: 300_000 });
 afterAll(async () => {
   await explorer.close();
   folder.remove();
 });
 
-const soon = <T>(read: () => T) => expect.poll(read, { timeout: 60_000 });
 const box = (page: Page, name: string) => page.getByRole('textbox', { name, exact: true });
 const click = (page: Page, name: string): Promise<void> => page.getByRole('button', { name, exact: true }).click();
 const texts = (page: Page): Promise<string[]> => Promise.all([box(page, 'Module').inputValue(), box(page, 'Configuration').inputValue()]);
@@ -49,7 +47,7 @@ it('keeps a text across a reload and a link, and the link destroys no draft', as
   const own = '---- MODULE Own ----\n====\n';
   await type(reader, own, '');
   await reader.goto(link);
-  await soon(() => texts(reader)).toEqual([MODULE, CONFIG]);
+  await expect.poll(() => texts(reader)).toEqual([MODULE, CONFIG]);
   await click(reader, 'Check');
   expect(await reader.locator('.claim').textContent()).toBe(
     'Violated for Pair: Small does not hold after 2 steps, on a shortest path. Bounds: none.',
@@ -60,7 +58,7 @@ it('keeps a text across a reload and a link, and the link destroys no draft', as
   );
   expect(await reader.locator('.failure mark').allTextContents()).toEqual(['count[i] < 2']);
   expect(await reader.locator('[data-involved="true"] dt').allTextContents()).toEqual(['count']);
-  await soon(() => reader.locator('[data-read="true"]').allTextContents()).toEqual(['q1 → 2']);
+  await expect.poll(() => reader.locator('[data-read="true"]').allTextContents()).toEqual(['q1 → 2']);
   await reader.goBack();
   await box(reader, 'Configuration').fill('INVARIANT Other');
   expect(await reader.locator('.verdict').count()).toBe(0);
@@ -68,7 +66,7 @@ it('keeps a text across a reload and a link, and the link destroys no draft', as
   expect(await texts(reader)).toEqual([MODULE, 'INVARIANT Other']);
   const draft = await reader.locator('option', { hasText: 'Own,' }).getAttribute('value');
   await reader.getByRole('combobox').selectOption(draft);
-  await soon(() => texts(reader)).toEqual([own, '']);
+  await expect.poll(() => texts(reader)).toEqual([own, '']);
 
   await reader.goto(link.slice(0, -20));
   expect(await reader.getByRole('alert').textContent()).toContain('This link is incomplete');

@@ -9,7 +9,6 @@ import { Explorer } from './browser.ts';
 const folder = new Folder();
 const project = new Folder(join(folder.path, 'project'));
 const HOSTED = 'https://example.org/explorer/';
-const PATIENT = { timeout: 60_000 };
 
 function git(...args: readonly string[]): void {
   execFileSync('git', ['-c', 'user.name=Somebody', '-c', 'user.email=somebody@example.org', ...args], {
@@ -37,7 +36,7 @@ async function linksAfter(edits: readonly Edit[], ...flags: readonly string[]): 
 }
 
 async function shows(page: Page, headline: RegExp): Promise<void> {
-  await expect.poll(() => page.locator('.failure').allTextContents(), PATIENT).toEqual([expect.stringMatching(headline)]);
+  await expect.poll(() => page.locator('.failure').allTextContents()).toEqual([expect.stringMatching(headline)]);
 }
 
 it('a link from review says what differs', async (ctx) => {
@@ -66,7 +65,7 @@ it('a link from review says what differs', async (ctx) => {
   await shows(page, /^The code takes the step Add\(\d\), which the specification does not allow.*now, count: \d+ -> 11/);
   // The source arrives after the headline.
   const falseGuards = page.locator('.source [data-guard=fails]');
-  await expect.poll(() => falseGuards.allTextContents(), PATIENT).toContainEqual(expect.stringContaining('count + k <= Limit'));
+  await expect.poll(() => falseGuards.allTextContents()).toContainEqual(expect.stringContaining('count + k <= Limit'));
 
   const [changed, disagreeing] = await hosted(looserSpec);
   await follow(changed);

@@ -28,7 +28,7 @@ async function undefinedIn(folder: string, name: string, wanted: readonly string
   return wanted.filter((operator) => resolved.lookup(operator) === undefined);
 }
 
-/** Runs that take more CPU seconds are not made, unless it is asked for: APALACHE_SECONDS=1000 npx vitest run test/spec/apalache.test.ts */
+/** Runs that take more CPU seconds are not made, unless it is asked for: APALACHE_SECONDS=1000 npm run test:slow -- spec/apalache --testTimeout 0 */
 const PATIENCE = Number(process.env.APALACHE_SECONDS ?? 20);
 
 const withRuns = folders.filter((folder) => apalacheOf(folder).length > 0);
@@ -51,24 +51,20 @@ describe.each(withRuns)('spec/%s under Apalache', (folder) => {
   });
 
   const quick = runs.filter((run) => run.cpuSeconds <= PATIENCE);
-  it.for(quick.map((run) => [run.name, run] as const))(
-    '%s says what it is recorded to say',
-    { timeout: 1_200_000 },
-    async ([, run], ctx) => {
-      realApalache(ctx);
-      const { module, args, result } = run;
-      const ran = await new Folder(root).run([
-        ...['check', `${folder}/${module}.tla`, '--engine', 'apalache', '--json', '--length', String(args.length)],
-        ...['--cinit', args.cinit, '--init', args.init, '--next', args.next, '--inv', args.inv.join(',')],
-        ...(args.features === undefined ? [] : ['--features', args.features.join(',')]),
-        ...(args.noDeadlock === true ? ['--no-deadlock'] : []),
-      ]);
-      const { verdict, property, bound }: Partial<Record<'verdict' | 'property' | 'bound', unknown>> = JSON.parse(ran.out);
-      expect([ran.err, verdict]).toEqual(['', result]);
-      if (result === 'ok') expect(bound).toBe(args.length);
-      else expect(args.inv).toContain(property);
-    },
-  );
+  it.for(quick.map((run) => [run.name, run] as const))('%s says what it is recorded to say', async ([, run], ctx) => {
+    realApalache(ctx);
+    const { module, args, result } = run;
+    const ran = await new Folder(root).run([
+      ...['check', `${folder}/${module}.tla`, '--engine', 'apalache', '--json', '--length', String(args.length)],
+      ...['--cinit', args.cinit, '--init', args.init, '--next', args.next, '--inv', args.inv.join(',')],
+      ...(args.features === undefined ? [] : ['--features', args.features.join(',')]),
+      ...(args.noDeadlock === true ? ['--no-deadlock'] : []),
+    ]);
+    const { verdict, property, bound }: Partial<Record<'verdict' | 'property' | 'bound', unknown>> = JSON.parse(ran.out);
+    expect([ran.err, verdict]).toEqual(['', result]);
+    if (result === 'ok') expect(bound).toBe(args.length);
+    else expect(args.inv).toContain(property);
+  });
 });
 
 describe('an inductive invariant', () => {

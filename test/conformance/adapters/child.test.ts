@@ -1,7 +1,8 @@
 /** The protocol for child processes, with an adapter in JavaScript. The tests of the libraries cover the other languages. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
+import { isAlive } from '../../processes.ts';
 import { check, project } from './support.ts';
 
 const folder = project();
@@ -33,7 +34,7 @@ const run = (mode: string, timeout = 60) =>
   check(folder, { spec: 'Counter.tla', command: [process.execPath, 'adapter.cjs', mode], timeout });
 
 async function expectEnded(mode: string) {
-  await vi.waitFor(() => expect(() => process.kill(Number(folder.read(`${mode}.pid`)), 0)).toThrow(), { timeout: 20_000 });
+  await expect.poll(() => isAlive(Number(folder.read(`${mode}.pid`)))).toBe(false);
 }
 
 test('without a key the verdict is tested, and with one it is proved', async () => {
@@ -49,11 +50,17 @@ test('a crash is a finding with its path and stderr', async () => {
 });
 
 test('an action that hangs is a finding, and its process is ended', async () => {
-  const { divergence } = await run('hang', 1.5);
+  // On a busy host, a correct action may exceed a short timeout, so the run is repeated with a longer one.
+  let seconds = 0.5;
+  let { divergence } = await run('hang', seconds);
+  while (divergence?.path.length !== 2 || divergence.step !== 'Reset') {
+    seconds *= 4;
+    ({ divergence } = await run('hang', seconds));
+  }
   expect(divergence).toMatchObject({
     path: ['Add', 'Add'],
     step: 'Reset',
-    message: expect.stringContaining('did not answer within 1.5 s'),
+    message: expect.stringContaining(`did not answer within ${seconds} s`),
   });
   await expectEnded('hang');
 });

@@ -30,7 +30,7 @@ it('lists the same deviations in the specification, the binding and the manual',
   expect(specified.filter((name) => !new RegExp(`^\\| [^|]*\`${name}\``, 'm').test(page))).toEqual([]);
 });
 
-it('explains every step of etcd in the default models, and counts every deviation', { timeout: 600_000 }, async (ctx) => {
+it('explains every step of etcd in the default models, and counts every deviation', async (ctx) => {
   realToolchain(ctx, 'go');
   const { code, out, err } = await new Folder(root).run(['conform', join(adapter, 'binding.json'), '--workers', '1', '--json']);
   expect(code, err).toBe(0);

@@ -85,7 +85,7 @@ function isAlive(name: string): boolean {
 async function expectReaped(names: readonly string[] = ['server', 'worker']): Promise<void> {
   expect(['server', 'worker'].filter(started)).toEqual(names);
   const hasFolder = (name: string): boolean => existsSync(folder.read(`${name}.args`).split(' ')[0] ?? '');
-  await expect.poll(() => names.filter((name) => isAlive(name) || hasFolder(name)), { timeout: 20_000 }).toEqual([]);
+  await expect.poll(() => names.filter((name) => isAlive(name) || hasFolder(name))).toEqual([]);
 }
 
 function check(script: Script, ...flags: readonly string[]): Promise<Ran> {
@@ -164,7 +164,7 @@ describe('a distributed search', () => {
     const main = nodeArgs(new URL('../../../conformance/cli/main.ts', import.meta.url));
     const command = spawn(process.execPath, [...main, ...small('ok'), ...DISTRIBUTED], { stdio: 'ignore' });
     try {
-      await expect.poll(() => isAlive('worker') && isAlive('server'), { timeout: 40_000 }).toBe(true);
+      await expect.poll(() => isAlive('worker') && isAlive('server')).toBe(true);
     } finally {
       command.kill('SIGKILL');
     }
@@ -218,7 +218,7 @@ Low == x[1] + x[2] < 12\nSmall == x[3] < 5\nDefined == 1 \\div (5 - x[1]) < 2`;
     ['safety', 'INVARIANT Low'],
     ['deadlock', ''],
     ['error', 'INVARIANT Defined'],
-  ] as const)('the result %s is the same as in a local run', { timeout: 180_000 }, async ([verdict, config], ctx) => {
+  ] as const)('the result %s is the same as in a local run', async ([verdict, config], ctx) => {
     await realTlc174(ctx);
     // The configuration beside the module has the same name, and must not reach the workers.
     folder.write({ ...spec('spec/M', ''), 'spec/M.tla': spec('M', body)['M.tla'] ?? '', 'M.cfg': `INIT Init NEXT Next ${config}` });

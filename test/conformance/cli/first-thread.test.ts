@@ -57,7 +57,7 @@ describe('a command line', () => {
 });
 
 /** Runs a command in the first thread. @returns its exit code, or that it has to begin anew, and what it wrote */
-async function tried(argv: readonly string[], moment?: number): Promise<{ readonly ended: unknown; readonly said: readonly string[] }> {
+async function tried(argv: readonly string[], moment = 600_000): Promise<{ readonly ended: unknown; readonly said: readonly string[] }> {
   const said: string[] = [];
   const thread = new FirstThread((to, text) => void said.push(`${to}: ${text}`), moment);
   return { ended: await thread.run(run, argv, { ...terminal, live: false }), said };
@@ -77,7 +77,7 @@ describe('a command in the first thread', () => {
 
   it('hears a signal while it searches', async () => {
     const said: string[] = [];
-    const thread = new FirstThread((_, text) => void said.push(text));
+    const thread = new FirstThread((_, text) => void said.push(text), 600_000);
     setTimeout(() => thread.stop(), 300);
     expect(await thread.run(run, ['check', 'Many'], { ...terminal, live: false })).toBe(21);
     expect(said.join('')).toMatch(/interrupted/);
@@ -89,9 +89,9 @@ it('a computation without end is ended, and its result is given back otherwise',
     for (;;);
   };
   expect(() => within(20, endless)).toThrow(/timed out/);
-  expect(within(1000, () => 7)).toBe(7);
+  expect(within(600_000, () => 7)).toBe(7);
   expect(() =>
-    within(1000, () => {
+    within(600_000, () => {
       throw new RangeError('its own');
     }),
   ).toThrow(new RangeError('its own'));
@@ -101,12 +101,11 @@ it('starts a check again with the large stack if its text is nested too deeply f
   writeFileSync(join(place, 'Nested.tla'), `---- MODULE Nested ----\nASSUME ${'('.repeat(20_000)}TRUE${')'.repeat(20_000)}\n====\n`);
   writeFileSync(join(place, 'Nested.cfg'), '');
   const said: string[] = [];
-  const thread = new FirstThread((_, text) => void said.push(text));
+  const thread = new FirstThread((_, text) => void said.push(text), 600_000);
   const ended = await thread.run(run, ['check', 'Nested'], { cwd: place, columns: 100, colors: false, isRead: false, live: false });
   expect({ ended, said }).toEqual({ ended: { written: 0 }, said: [] });
 });
 
-/** With LOCKSTEP_BUILT=1, as it was built; from the sources, all commands run in one thread. */
 describe('the process of a command', () => {
   const command = nodeArgs(new URL('../../../conformance/cli/main.ts', import.meta.url));
 
@@ -125,7 +124,7 @@ describe('the process of a command', () => {
   });
 
   // The first are heard while it is loaded or tried, the last by the thread's own.
-  it.each([150, 250, 350, 500, 1500])('ends at Ctrl-C after %i ms, whatever it does', { timeout: 60_000 }, async (ms) => {
+  it.each([150, 250, 350, 500, 1500])('ends at Ctrl-C after %i ms, whatever it does', async (ms) => {
     const child = spawn(process.execPath, [...command, 'check', 'Endless'], { cwd: place, stdio: 'ignore' });
     setTimeout(() => child.kill('SIGINT'), ms);
     const [code, signal]: readonly unknown[] = await once(child, 'exit');

@@ -3,29 +3,27 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { realApalache, realTlc } from '../engines/real.ts';
 import { Folder } from './support.ts';
 
-const slow = { timeout: 600_000 };
-
 let folder: Folder;
 beforeEach(() => {
   folder = new Folder();
 });
 afterEach(() => folder.remove());
 
-it.for(['paxos', 'multi-paxos', 'raft', 'pull-raft'])('the code of %s follows what TLC generates', slow, async (protocol, ctx) => {
+it.for(['paxos', 'multi-paxos', 'raft', 'pull-raft'])('the code of %s follows what TLC generates', async (protocol, ctx) => {
   await realTlc(ctx);
   const { code, out } = await folder.run(['replay', protocol, '--engine', 'tlc', '--walks', '3', '--seed', '1']);
   expect(out).toMatch(/^IDENTICAL 3 traces/m);
   expect(code).toBe(0);
 });
 
-it.for(['paxos', 'raft', 'pull-raft'])('the code of %s follows what Apalache generates', slow, async (protocol, ctx) => {
+it.for(['paxos', 'raft', 'pull-raft'])('the code of %s follows what Apalache generates', async (protocol, ctx) => {
   realApalache(ctx);
   const { code, out } = await folder.run(['replay', protocol, '--engine', 'apalache', '--walks', '1', '--depth', '4']);
   expect(out).toMatch(/^IDENTICAL 1 trace/m);
   expect(code).toBe(0);
 });
 
-it('names the other engines for MultiPaxos, which Apalache cannot read', slow, async (ctx) => {
+it('names the other engines for MultiPaxos, which Apalache cannot read', async (ctx) => {
   realApalache(ctx);
   const { code, err } = await folder.run(['replay', 'multi-paxos', '--engine', 'apalache']);
   expect(err).toContain('Apalache cannot run MCMultiPaxos.tla; use --engine tlc or --engine embedded');

@@ -74,7 +74,10 @@ function edit(edits: readonly Edit[]): void {
 /** @param args the binding's file, and further options */
 async function reviewed(args: string, ...edits: readonly Edit[]): Promise<string> {
   edit(edits);
-  const { out, err } = await folder.run(['review', '--binding', ...args.split(' '), '--workers', '1']).finally(() => git('checkout', '.'));
+  const limits = ['--seconds', '600', '--mutant-seconds', '600'];
+  const { out, err } = await folder
+    .run(['review', ...limits, '--binding', ...args.split(' '), '--workers', '1'])
+    .finally(() => git('checkout', '.'));
   return out || err;
 }
 

@@ -30,8 +30,9 @@ async function reviewed(file: string, right: string, wrong: string, ...more: rea
   const before = project.read(file);
   expect(before).toContain(right);
   project.write({ [file]: before.replace(right, wrong) });
+  const mutantLimit = more.includes('--slips') ? [] : ['--mutant-seconds', '600'];
   try {
-    return await project.run(['review', '--workers', '1', ...more]);
+    return await project.run(['review', '--workers', '1', '--seconds', '600', ...mutantLimit, ...more]);
   } finally {
     project.write({ [file]: before });
   }
@@ -61,7 +62,7 @@ describe('a change of the code', () => {
     const mutants = async (seconds: string): Promise<readonly unknown[]> =>
       JSON.parse((await reviewed('src/counter.ts', 's.count + k > limit', 'limit < k + s.count', '--json', option, seconds)).out).slips;
     expect(await mutants('0')).toEqual([]);
-    expect(await mutants('30')).not.toEqual([]);
+    expect(await mutants('600')).not.toEqual([]);
   });
 
   test('is not called none where a model was explored in part', async () => {

@@ -9,7 +9,7 @@ it('gives a thread one share of the seeds after another, to the last', async () 
   const { code, out } = await folder.run(['simulate', 'raft', '--seeds', '11', '--steps', '100', '--workers', '1', '--json']);
   expect(JSON.parse(out)).toMatchObject({ verdict: 'ok', complete: true, protocols: [{ protocol: 'raft', seeds: 11, validated: 1 }] });
   expect(code).toBe(0);
-}, 180_000);
+});
 
 it('refuses what it does not know', async () => {
   expect((await folder.run(['simulate', 'zab'])).code).toBe(1);

@@ -16,7 +16,6 @@ afterAll(() => folder.remove());
 
 const cwd = folder.path;
 const LOCKSTEP = shellWords([process.execPath, ...nodeArgs(new URL('../../../conformance/cli/main.ts', import.meta.url))]);
-const PATIENT = { timeout: 120_000, interval: 20 };
 
 describe('live displays', () => {
   it('cluster redraws one table in place, at 80 columns and after the window shrinks', async (ctx) => {
@@ -25,7 +24,7 @@ describe('live displays', () => {
     const afterRedraws = async (): Promise<number> => {
       const before = headers(terminal.erased);
       const seen = (): number => headers([...terminal.erased, ...terminal.screen.split('\n')]);
-      await expect.poll(seen, PATIENT).toBeGreaterThan(before + 3);
+      await expect.poll(seen).toBeGreaterThan(before + 3);
       await terminal.shows(/q quits/);
       return headers(terminal.screen.split('\n'));
     };
@@ -44,7 +43,7 @@ describe('live displays', () => {
   it('the progress line of conform has only whole parts at 80 columns', async (ctx) => {
     const terminal = new Terminal(ctx, `exec ${LOCKSTEP} conform raft --workers 2`, { cwd });
     // From the second line on, two models run, and their names do not fit beside the long form of the count.
-    await expect.poll(() => terminal.erased.length, PATIENT).toBeGreaterThan(2);
+    await expect.poll(() => terminal.erased.length).toBeGreaterThan(2);
     const part = /about \d+ \w+ left|raft\S+ (starts|[\d,]+ states?(, [\d,]+\/s)?)/.source;
     const whole = new RegExp(`^(\\d+ of \\d+ models|\\d+/\\d+) done( · (${part}))* · [\\d.]+ s$`);
     expect(terminal.erased.filter((line) => !whole.test(line))).toEqual([]);

@@ -43,7 +43,7 @@ export class Terminal {
   }
 
   async shows(pattern: RegExp): Promise<void> {
-    await expect.poll(() => this.screen, { timeout: 120_000, interval: 20 }).toMatch(pattern);
+    await expect.poll(() => this.screen).toMatch(pattern);
   }
 
   type(keys: string): void {

@@ -8,6 +8,7 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { run } from '../../../conformance/cli/run.ts';
 import { PROTOCOLS } from '../../../src/replica/protocols/index.ts';
+import { isAlive } from '../../processes.ts';
 import { command, RawClient } from '../../src/node/store/resp/client.ts';
 import { Folder } from '../cli/support.ts';
 import { realRedisTools } from '../engines/real.ts';
@@ -18,14 +19,6 @@ interface Ready {
   readonly nodes: readonly { readonly name: string; readonly pid: number; readonly respPort: number; readonly httpPort: number }[];
   readonly down: readonly { readonly name: string; readonly why: string; readonly said: string }[];
 }
-
-const isAlive = (pid: number): boolean => {
-  try {
-    return process.kill(pid, 0);
-  } catch {
-    return false;
-  }
-};
 
 /** The command in this process, until it is told to end. */
 class Running {
@@ -73,14 +66,14 @@ async function ask(port: number | undefined, words: readonly string[], answer: s
   client.close();
 }
 
-describe.each(PROTOCOLS)('a cluster of processes with %s', { timeout: 120_000 }, (protocol) => {
+describe.each(PROTOCOLS)('a cluster of processes with %s', (protocol) => {
   let cluster: Running;
   let ready: Ready;
 
   beforeAll(async () => {
     cluster = new Running('--protocol', protocol);
     ready = await cluster.ready();
-  }, 120_000);
+  });
   afterAll(() => cluster.end());
 
   it('serves clients of Redis, and HTTP, at each node', async () => {
@@ -126,7 +119,7 @@ describe.each(PROTOCOLS)('a cluster of processes with %s', { timeout: 120_000 },
   });
 });
 
-describe('a cluster', { timeout: 120_000 }, () => {
+describe('a cluster', () => {
   it('is found again with its data', async () => {
     const folder = new Folder();
     const data = join(folder.path, 'data');

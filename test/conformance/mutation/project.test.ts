@@ -102,7 +102,7 @@ test('judges the mutants of every file that the binding imports, and changes non
   expect(leftOut).toEqual({ noProgram: 0, notRun: [{ file: 'src/counter.ts', function: 'Counter.unused', mutants: 1 }] });
   expect(code).toBe(22);
   expect(git('status', '--short')).toBe('?? src/full.cjs\n');
-}, 90_000);
+});
 
 test('finds the binding, and with --since mutates only changed lines and new files', async () => {
   folder.write({ 'src/counter.ts': FILES['src/counter.ts'].replace('> 100', '> 99') });

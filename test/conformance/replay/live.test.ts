@@ -1,9 +1,10 @@
 /** Replays on live systems: objects, async code, races, networks and child processes. */
 import { join } from 'node:path';
-import { describe, expect, test, vi } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { liveBinding } from '../../../conformance/adapters/index.ts';
 import { moduleAddress } from '../../../conformance/engines/threads.ts';
 import { expectRefusal, expectReplay, replayTests } from '../../../conformance/vitest/index.ts';
+import { isAlive } from '../../processes.ts';
 import { counter, project } from '../adapters/support.ts';
 
 const folder = project();
@@ -86,8 +87,7 @@ require('node:readline').createInterface({ input: process.stdin }).on('line', (l
 });
 
 async function expectAllEnded(): Promise<void> {
-  for (const pid of folder.read('pids').trim().split('\n'))
-    await vi.waitFor(() => expect(() => process.kill(Number(pid), 0)).toThrow(), { timeout: 20_000 });
+  for (const pid of folder.read('pids').trim().split('\n')) await expect.poll(() => isAlive(Number(pid))).toBe(false);
 }
 
 async function modelOf(...argv: readonly string[]) {

@@ -26,17 +26,17 @@ describe('several machines say what one says', () => {
   it('of models, also where there are more machines than models', async () => {
     const [alone, merged] = await both(['conform', 'storage/page-store', '--model', 'small'], 2);
     expect(merged).toEqual(alone);
-  }, 60_000);
+  });
 
   it('of mutants', async () => {
     const [alone, merged] = await both(['mutate', 'storage/page-store', '--only', 'S10,S11,S12'], 2);
     expect(merged).toEqual(alone);
-  }, 120_000);
+  });
 
   it('of simulated clusters', async () => {
     const [alone, merged] = await both(['simulate', 'raft', '--seeds', '11', '--steps', '100', '--validate', '0'], 2);
     expect(merged).toEqual(alone);
-  }, 120_000);
+  });
 });
 
 it('random walks are others on each machine, and as many as were asked for', async () => {
@@ -47,7 +47,7 @@ it('random walks are others on each machine, and as many as were asked for', asy
   expect(out).toContain('41 random walks');
   expect(out).toContain('--seed 7 --shard I/2, with I from 1 to 2');
   expect(randomShare(5, 7, { index: 1, count: 2 }).seed).not.toBe(randomShare(5, 7, { index: 2, count: 2 }).seed);
-}, 60_000);
+});
 
 it('a share that is missing is an error that names it', async () => {
   await folder.run(['conform', 'storage/page-store', '--model', 'small', '--shard', '2/3']);
@@ -56,7 +56,7 @@ it('a share that is missing is an error that names it', async () => {
   expect(code).toBe(1);
   expect((await folder.run(['merge', 'elsewhere'])).err).toContain('there is no such file or folder');
   expect((await folder.run(['conform', '--shard', '3/2'])).err).toContain('--shard needs the number of the share');
-}, 60_000);
+});
 
 it('the shares are all there is, each thing once, and have its order again', () => {
   const property = fc.property(fc.nat(20), fc.integer({ min: 1, max: 6 }), (length, count) => {

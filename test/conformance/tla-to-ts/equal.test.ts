@@ -56,7 +56,7 @@ describe.each(all)('the types of %s', (name, spec) => {
     expect(changes).toBeGreaterThan(0);
   });
 
-  it('are what was recorded', { timeout: 300_000 }, async (ctx) => {
+  it('are what was recorded', async (ctx) => {
     const { folder, rows } = spec;
     const { outcome } = await apalache(realApalache(ctx)).typecheck(join(SPEC, folder, `${name}.tla`), {
       ...(rows ? {} : { features: ['no-rows'] }),

@@ -60,7 +60,7 @@ beforeAll(async () => {
   const [first = []] = logs.values();
   const header = new ProcessLog({ name: '', lines: first }, 0).header.groups[0];
   spec = new Specification(findSpec(process.cwd(), 'spec/raft/TraceRaftLease.tla', {}), header ?? {});
-}, 60_000);
+});
 
 describe.each([
   ['early', false],

@@ -28,11 +28,11 @@ describe.each(PROTOCOLS)('logs of %s', (protocol) => {
     expect(results[0]).toMatchObject({ verdict: 'explained', at: undefined });
     expect(results[1]).toEqual(results[0]);
     expect(results[0]?.events).toBeGreaterThan(300);
-  }, 120_000);
+  });
 
   it('are explained where what is of no use any more is dropped again and again', () => {
     const logs = tracedRun({ protocol, seed: 2, steps: 1000 });
     expect([...logs.values()].flat().filter((line) => line.includes('"TakeSnapshot"')).length).toBeGreaterThan(20);
     expect(validated(logs, files, { garbage: 3000, messages: 300 })).toMatchObject({ verdict: 'explained', at: undefined });
-  }, 120_000);
+  });
 });

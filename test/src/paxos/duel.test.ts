@@ -156,7 +156,7 @@ describe('section 2.4: two proposers, each of which keeps issuing proposals with
     const turns = [play({ state: start(c), base: 0, taken: [] }, duel.toTheLoop)];
     for (let n = 0; n < TURNS; n++) turns.push(play(turns[n] ?? { state: start(c), base: 0, taken: [] }, duel.loop));
     places = turns;
-  }, 120_000);
+  });
 
   const turns = Array.from({ length: TURNS }, (_, n) => n + 1);
   const place = (n: number): Place => places[n] ?? { state: start(c), base: 0, taken: [] };

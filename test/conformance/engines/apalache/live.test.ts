@@ -13,15 +13,14 @@ import { realApalache } from '../real.ts';
 import { CASES, FIXTURES, outcomeOf } from './cases.ts';
 import { temporaryFolder } from './support.ts';
 
-const slow = { timeout: 300_000 };
 const LIFT = join(FIXTURES, 'Lift.tla');
 
 describe('a real Apalache', () => {
-  it.for(Object.entries(CASES))('says what was recorded: %s', slow, async ([, asked], ctx) => {
+  it.for(Object.entries(CASES))('says what was recorded: %s', async ([, asked], ctx) => {
     expect(await outcomeOf(apalache(realApalache(ctx)), asked)).toMatchObject(asked.outcome);
   });
 
-  it('tells the types of constants and variables', slow, async (ctx) => {
+  it('tells the types of constants and variables', async (ctx) => {
     const { outcome } = await apalache(realApalache(ctx)).typecheck(LIFT);
     const { constants, variables } = declaredTypes(outcome.kind === 'ok' ? outcome.json : '');
     expect([...constants, ...variables].sort()).toEqual([
@@ -41,13 +40,13 @@ async function lock(path: string, config: string, more: Partial<Question> = {}):
 }
 
 describe('the engine', () => {
-  it('finds no violation within a bound, and says what it did not look at', slow, async (ctx) => {
+  it('finds no violation within a bound, and says what it did not look at', async (ctx) => {
     const answer = await lock(realApalache(ctx), 'CONSTANT Careless = FALSE INVARIANTS AtMostOne KnownOnly PROPERTY Freed');
     expect(answer).toMatchObject({ engine: 'apalache', verdict: 'ok', bound: 3, depth: 3, complete: false, trace: undefined });
     expect(answer.message).toBe('no violation within 3 steps; not checked: PROPERTY Freed');
   });
 
-  it('finds a violation, and its trace has the model values of the configuration', slow, async (ctx) => {
+  it('finds a violation, and its trace has the model values of the configuration', async (ctx) => {
     const answer = await lock(realApalache(ctx), 'CONSTANT Careless = TRUE INVARIANTS KnownOnly AtMostOne');
     expect(answer).toMatchObject({
       verdict: 'safety',
@@ -63,13 +62,13 @@ describe('the engine', () => {
     expect(['{c1, c2}', '{c2, c1}']).toContain(texts[2]?.[0]);
   });
 
-  it('does not call a violation one where the configuration may exclude it', slow, async (ctx) => {
+  it('does not call a violation one where the configuration may exclude it', async (ctx) => {
     const answer = await lock(realApalache(ctx), 'CONSTANT Careless = FALSE INVARIANT NeverFirst CONSTRAINT Small');
     expect(answer).toMatchObject({ verdict: 'incomplete', complete: false });
     expect(answer.message).toBe('a violation of NeverFirst was found, but perhaps outside the model: not checked: CONSTRAINT Small');
   });
 
-  it('goes through random behaviours', slow, async (ctx) => {
+  it('goes through random behaviours', async (ctx) => {
     const simulate = { runs: 2, depth: 2, seed: 1 };
     const answer = await lock(realApalache(ctx), 'CONSTANT Careless = FALSE INVARIANT AtMostOne', { simulate });
     expect(answer).toMatchObject({ verdict: 'ok', complete: false, bound: 2 });
@@ -77,12 +76,12 @@ describe('the engine', () => {
     expect(answer.seed).toBeUndefined();
   });
 
-  it('ends at its time limit', slow, async (ctx) => {
+  it('ends at its time limit', async (ctx) => {
     const answer = await lock(realApalache(ctx), 'CONSTANT Careless = FALSE INVARIANT AtMostOne', { timeLimit: 0.5 });
     expect(answer).toMatchObject({ verdict: 'incomplete', message: 'time limit reached', complete: false });
   });
 
-  it('tells where a type is wrong', slow, async (ctx) => {
+  it('tells where a type is wrong', async (ctx) => {
     const config = join(temporaryFolder(), 'Typo.cfg');
     writeFileSync(config, 'INIT Init\nNEXT Next\n');
     const engine = await apalacheEngine(realApalache(ctx));
@@ -95,7 +94,7 @@ describe('the engine', () => {
 describe('the explorer', () => {
   const state = (floor: number): ItfValues => ({ floor: { '#bigint': String(floor) } });
 
-  it('validates traces step by step', slow, async (ctx) => {
+  it('validates traces step by step', async (ctx) => {
     const spec = { sources: [readFileSync(LIFT, 'utf8')] };
     await withExplorer(realApalache(ctx), { cinit: 'ConstInit' }, async (explorer) => {
       const validate = (floors: readonly (number | undefined)[]) =>
@@ -117,7 +116,7 @@ describe('the explorer', () => {
     });
   });
 
-  it('reads the traces of other engines', slow, async (ctx) => {
+  it('reads the traces of other engines', async (ctx) => {
     const spec = { sources: [SHAPES] };
     const state = { who: 'a', held: { a: 1 }, pair: [1, 'x'], seat: [true], log: ['b'] };
     await withExplorer(realApalache(ctx), {}, async (explorer) => {
@@ -126,7 +125,7 @@ describe('the explorer', () => {
     });
   });
 
-  it('has the methods of the server', slow, async (ctx) => {
+  it('has the methods of the server', async (ctx) => {
     await withExplorer(realApalache(ctx), { cinit: 'ConstInit' }, async (explorer) => {
       const session = await explorer.loadSpec({ sources: [readFileSync(LIFT, 'utf8')], invariants: ['StaysLow'], exports: ['View'] });
       expect(session.parameters).toMatchObject({
@@ -189,7 +188,7 @@ Next == UNCHANGED <<who, held, pair, seat, log>>
 `;
 
 describe('compacting', () => {
-  it('keeps the state that was reached, and nothing of the way', slow, async (ctx) => {
+  it('keeps the state that was reached, and nothing of the way', async (ctx) => {
     await withExplorer(realApalache(ctx), {}, async (explorer) => {
       const session = await explorer.loadSpec({ sources: [TICK] });
       for (let i = 0; i < 4; i++) {
@@ -215,20 +214,15 @@ function processesOf(folder: string): readonly string[] {
   });
 }
 
-async function soon(condition: () => boolean): Promise<boolean> {
-  for (let i = 0; i < 600 && !condition(); i++) await new Promise((resolve) => setTimeout(resolve, 100));
-  return condition();
-}
-
-it('nothing is left of it when its parent is killed', slow, async (ctx) => {
+it('nothing is left of it when its parent is killed', async (ctx) => {
   const path = realApalache(ctx);
   const program = fileURLToPath(new URL('./parent.ts', import.meta.url));
   const parent = spawn(process.execPath, ['--import', 'tsx', program, path], { stdio: ['ignore', 'pipe', 'inherit'] });
   let folder = '';
   if (parent.stdout !== null) createInterface({ input: parent.stdout }).on('line', (line) => (folder = line));
-  expect(await soon(() => folder !== '')).toBe(true);
+  await expect.poll(() => folder !== '').toBe(true);
   // The guard and Java.
   expect([existsSync(folder), processesOf(folder).length]).toEqual([true, 2]);
   parent.kill('SIGKILL');
-  expect(await soon(() => !existsSync(folder) && processesOf(folder).length === 0)).toBe(true);
+  await expect.poll(() => !existsSync(folder) && processesOf(folder).length === 0).toBe(true);
 });

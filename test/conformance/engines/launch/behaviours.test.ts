@@ -9,8 +9,6 @@ import { readTraces } from '../../../../conformance/engines/trace-files.ts';
 import { temporaryFolder } from '../apalache/support.ts';
 import { realApalache, realTlc } from '../real.ts';
 
-const slow = { timeout: 300_000 };
-
 /** Apalache needs its older record types for `r`, and a type for the empty set of the configuration. */
 const MODULE = `---- MODULE Climb ----
 EXTENDS Integers
@@ -42,7 +40,7 @@ async function lengths(asked: BehaviourRequest): Promise<readonly number[]> {
 }
 
 describe.each(['embedded', 'tlc'] as const)('%s', (engine) => {
-  it('generates behaviours that depend on the seed alone', slow, async (ctx) => {
+  it('generates behaviours that depend on the seed alone', async (ctx) => {
     if (engine === 'tlc') await realTlc(ctx);
     const values = async (seed: number): Promise<string> => {
       const { files } = await generateBehaviours({ ...request(engine), seed });
@@ -54,12 +52,12 @@ describe.each(['embedded', 'tlc'] as const)('%s', (engine) => {
     expect(await values(2)).not.toBe(first);
   });
 
-  it('ends a behaviour at a deadlock, and goes on with the next', slow, async (ctx) => {
+  it('ends a behaviour at a deadlock, and goes on with the next', async (ctx) => {
     if (engine === 'tlc') await realTlc(ctx);
     expect(await lengths(request(engine, 'CONSTANT Top = 1'))).toEqual([1, 1, 1]);
   });
 
-  it('keeps the counterexample of a violation', slow, async (ctx) => {
+  it('keeps the counterexample of a violation', async (ctx) => {
     if (engine === 'tlc') await realTlc(ctx);
     const { files, answer } = await generateBehaviours(request(engine, 'CONSTANT Top = 99 INVARIANT Low'));
     expect(answer.property).toBe('Low');
@@ -68,17 +66,17 @@ describe.each(['embedded', 'tlc'] as const)('%s', (engine) => {
 });
 
 describe('apalache', () => {
-  it('generates behaviours, whatever the invariants say', slow, async (ctx) => {
+  it('generates behaviours, whatever the invariants say', async (ctx) => {
     realApalache(ctx);
     expect(await lengths(request('apalache', 'CONSTANT Top = 99 INVARIANT Low'))).toEqual([6, 6, 6]);
   });
 
-  it('ends a behaviour at a deadlock', slow, async (ctx) => {
+  it('ends a behaviour at a deadlock', async (ctx) => {
     realApalache(ctx);
     expect(await lengths(request('apalache', 'CONSTANT Top = 1'))).toEqual([1, 1, 1]);
   });
 
-  it('names the other engines for a module without types', slow, async (ctx) => {
+  it('names the other engines for a module without types', async (ctx) => {
     realApalache(ctx);
     const untyped = request('apalache', undefined, MODULE.replace(/.*@type.*\n/g, ''));
     await expect(generateBehaviours(untyped)).rejects.toThrow(/^Apalache cannot run Climb\.tla; use --engine tlc or --engine embedded/);

@@ -6,25 +6,11 @@ import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { CannotStart, runProgram, withScratch } from '../../../../conformance/engines/process/guarded.ts';
+import { isAlive } from '../../../processes.ts';
 
 /** A program of Node's, from its text. */
 const node = (text: string, ...args: readonly string[]) => ({ program: process.execPath, args: ['-e', text, '--', ...args] });
 const FOREVER = 'setInterval(() => {}, 1000)';
-
-function alive(pid: number): boolean {
-  try {
-    process.kill(pid, 0);
-    return true;
-  } catch {
-    return false;
-  }
-}
-
-/** Waits for what must become true soon. @returns whether it did */
-async function soon(condition: () => boolean): Promise<boolean> {
-  for (let i = 0; i < 200 && !condition(); i++) await new Promise((resolve) => setTimeout(resolve, 50));
-  return condition();
-}
 
 describe('a program', () => {
   it('is given its arguments as they are, and its output and exit code come back', async () => {
@@ -73,7 +59,7 @@ describe('a program', () => {
     const ended = await withScratch((scratch) => scratch.run(node(text), { onLine: (line) => (started = Number(line)) }));
     expect(ended.exit).toBe(3);
     expect(started).toBeGreaterThan(0);
-    expect(await soon(() => !alive(started))).toBe(true);
+    await expect.poll(() => !isAlive(started)).toBe(true);
   });
 });
 
@@ -107,7 +93,7 @@ async function startParent(): Promise<{ readonly parent: ChildProcess; readonly 
   });
   const lines: string[] = [];
   if (parent.stdout !== null) createInterface({ input: parent.stdout }).on('line', (line) => lines.push(line));
-  expect(await soon(() => lines.length === 2)).toBe(true);
+  await expect.poll(() => lines.length === 2).toBe(true);
   const [folder = '', pids = ''] = lines;
   return { parent, folder, pids: pids.split(' ').map(Number) };
 }
@@ -115,8 +101,8 @@ async function startParent(): Promise<{ readonly parent: ChildProcess; readonly 
 describe('when the process that started it is killed', () => {
   it.each(['SIGKILL', 'SIGTERM', 'SIGINT'] as const)('by %s, nothing is left', async (signal) => {
     const { parent, folder, pids } = await startParent();
-    expect([existsSync(folder), ...pids.map(alive)]).toEqual([true, true, true]);
+    expect([existsSync(folder), ...pids.map(isAlive)]).toEqual([true, true, true]);
     parent.kill(signal);
-    expect(await soon(() => !existsSync(folder) && !pids.some(alive))).toBe(true);
+    await expect.poll(() => !existsSync(folder) && !pids.some(isAlive)).toBe(true);
   });
 });

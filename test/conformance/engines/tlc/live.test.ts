@@ -30,12 +30,6 @@ function lasting({ version: _, seconds: _s, trace, error, ...rest }: Answer): ob
   return { ...rest, error: error?.render(), states, loop: itf?.loop, back: back?.name };
 }
 
-/** Waits for what must become true soon. @returns whether it did */
-async function soon(condition: () => boolean): Promise<boolean> {
-  for (let i = 0; i < 600 && !condition(); i++) await new Promise((resolve) => setTimeout(resolve, 50));
-  return condition();
-}
-
 /** The processes whose command line has this text. */
 function processesWith(text: string): readonly string[] {
   return execFileSync('ps', ['-eo', 'pid,args'], { encoding: 'utf8' })
@@ -72,7 +66,7 @@ describe('a real TLC', () => {
     await expect(tlcEngine({ java: java?.program ?? '', classPath: folder })).rejects.toThrow(EngineFailure);
   });
 
-  it('leaves nothing behind when who asked is killed', { timeout: 120_000 }, async (ctx) => {
+  it('leaves nothing behind when who asked is killed', async (ctx) => {
     await realTlc(ctx);
     const parent = spawn(
       process.execPath,
@@ -80,10 +74,10 @@ describe('a real TLC', () => {
       { stdio: ['ignore', 'pipe', 'inherit'], env: { ...process.env, TMPDIR: folder } },
     );
     // The folder of the search stands in Java's command line.
-    expect(await soon(() => processesWith(`-Djava.io.tmpdir=${folder}`).length > 0)).toBe(true);
-    expect(await soon(() => readdirSync(folder, { recursive: true, encoding: 'utf8' }).some((f) => f.includes('meta')))).toBe(true);
+    await expect.poll(() => processesWith(`-Djava.io.tmpdir=${folder}`).length > 0).toBe(true);
+    await expect.poll(() => readdirSync(folder, { recursive: true, encoding: 'utf8' }).some((f) => f.includes('meta'))).toBe(true);
     parent.kill('SIGKILL');
     const left = (): readonly string[] => readdirSync(folder).filter((name) => name.startsWith('lockstep-'));
-    expect(await soon(() => processesWith(`-Djava.io.tmpdir=${folder}`).length === 0 && left().length === 0)).toBe(true);
+    await expect.poll(() => processesWith(`-Djava.io.tmpdir=${folder}`).length === 0 && left().length === 0).toBe(true);
   });
 });

@@ -32,6 +32,7 @@ function pinned(bytes: Buffer, more: Partial<PinnedTool> = {}): PinnedTool {
 
 /** What is in the folder besides the installed tool. */
 const leftovers = (): readonly string[] => readdirSync(folder).filter((name) => name !== 'tlc-1');
+const received = (): number => Math.max(0, ...leftovers().map((name) => statSync(join(folder, name)).size));
 const target = (): string => join(folder, 'tlc-1');
 
 interface Attempt {
@@ -136,7 +137,7 @@ describe('a download', () => {
 
 describe('an interrupted download', () => {
   it('goes on at once where the server knows ranges', async () => {
-    serve((request, response, n) => (n < 2 ? dying(jar, 60_000) : ranged(jar))(request, response, n));
+    serve((request, response, n) => (n < 2 ? dying(jar, 60_000, received) : ranged(jar))(request, response, n));
     const { done, notes } = await install(pinned(jar));
     expect(done).toBe('installed');
     expect(server.ranges).toEqual(['', 'bytes=60000-', 'bytes=120000-']);
@@ -145,14 +146,14 @@ describe('an interrupted download', () => {
   });
 
   it('starts again where it knows none', async () => {
-    serve((request, response, n) => (n === 0 ? dying(jar, 60_000) : whole(jar))(request, response, n));
+    serve((request, response, n) => (n === 0 ? dying(jar, 60_000, received) : whole(jar))(request, response, n));
     expect((await install(pinned(jar))).done).toBe('installed');
     expect(server.ranges).toEqual(['', 'bytes=60000-']);
   });
 
   it('is gone on with by the next command', async () => {
     serve((request, response, n) =>
-      (n === 0 ? dying(jar, 60_000) : (_: unknown, r: typeof response) => void r.destroy())(request, response, n),
+      (n === 0 ? dying(jar, 60_000, received) : (_: unknown, r: typeof response) => void r.destroy())(request, response, n),
     );
     expect(await refusal(pinned(jar))).toContain('60000 bytes are kept; run the same command to resume');
     expect(existsSync(target())).toBe(false);

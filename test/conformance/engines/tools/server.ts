@@ -58,9 +58,9 @@ export const ranged =
     response.end(bytes.subarray(from));
   };
 
-/** Says that all of it comes, sends so many bytes of it from the place asked for, and dies. */
+/** Announces the whole file, sends `count` bytes of the requested range, and closes the connection once the client has `received` them. */
 export const dying =
-  (bytes: Buffer, count: number): Behaviour =>
+  (bytes: Buffer, count: number, received: () => number): Behaviour =>
   (request, response) => {
     const from = Number(/^bytes=(\d+)-$/.exec(request.headers.range ?? '')?.[1] ?? 0);
     if (from === 0) response.writeHead(200, { 'content-length': bytes.length });
@@ -69,6 +69,7 @@ export const dying =
         'content-length': bytes.length - from,
         'content-range': `bytes ${from}-${bytes.length - 1}/${bytes.length}`,
       });
-    // The client shares this process: on a busy machine it needs a while to take what was sent.
-    response.write(bytes.subarray(from, from + count), () => setTimeout(() => response.destroy(), 200));
+    response.write(bytes.subarray(from, from + count));
+    const poll = setInterval(() => received() >= from + count && response.destroy(), 5);
+    response.on('close', () => clearInterval(poll));
   };

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { Ports } from '../../../../conformance/cluster/nodes.ts';
 import { type Member, PROTOCOLS, type ReplicateOptions, replicate } from '../../../../src/node/library/index.ts';
+import { useLoopClock } from '../loop-clock.ts';
 
 type Options = ReplicateOptions<string[], string, number>;
 
@@ -12,6 +13,7 @@ let scratch = '';
 let at: Record<string, string> = {};
 let running: Member<string[], string, number>[] = [];
 
+useLoopClock();
 beforeEach(async () => {
   scratch = mkdtempSync(join(tmpdir(), 'lockstep-library-'));
   const ports = await new Ports().any(6);
@@ -98,7 +100,7 @@ it('a member that is left over from an earlier cluster stops nobody', async () =
   const [fresh] = await Promise.all([start('a', { members, log }), start('b', { members, log })]);
   await fresh.submit('x');
   await start('d', { members });
-  await expect.poll(() => warnings.filter((text) => text.includes('another cluster')).length, { timeout: 20_000 }).toBe(2);
+  await expect.poll(() => warnings.filter((text) => text.includes('another cluster')).length).toBe(2);
   expect(await fresh.submit('y')).toBe(1);
 });
 

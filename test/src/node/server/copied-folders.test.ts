@@ -3,13 +3,10 @@ import { once } from 'node:events';
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { Ports } from '../../../../conformance/cluster/nodes.ts';
+import { LOCKSTEP } from '../../../processes.ts';
 import { NAMES } from '../cluster.ts';
-
-const PROGRAM = process.env.LOCKSTEP_BUILT === '1' ? ['dist/conformance/cli/main.js'] : ['--import', 'tsx', 'conformance/cli/main.ts'];
-const PATIENTLY = { timeout: 60_000, interval: 100 };
 
 it('two real servers whose folders are replaced with old copies catch up from the third', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'lockstep-copies-'));
@@ -20,7 +17,7 @@ it('two real servers whose folders are replaced with old copies catch up from th
   let log = '';
   const start = (name: string): void => {
     const options = ['--name', name, '--peers', peers, '--data', join(folder, name), '--http-port', portOf(name), '--groups', '2'];
-    const child = spawn(process.execPath, [...PROGRAM, 'node', ...options], { stdio: ['ignore', 'ignore', 'pipe'] });
+    const child = spawn(process.execPath, [...LOCKSTEP, 'node', ...options], { stdio: ['ignore', 'ignore', 'pipe'] });
     child.stderr.on('data', (text) => {
       log += text;
     });
@@ -35,9 +32,10 @@ it('two real servers whose folders are replaced with old copies catch up from th
     rmSync(folder, { recursive: true, force: true });
   });
   const ask = (name: string, path: string, init?: RequestInit): Promise<Response> => fetch(`http://127.0.0.1:${portOf(name)}${path}`, init);
+  const get = async (name: string, path: string): Promise<unknown> => (await ask(name, path)).json();
   const put = async (value: string): Promise<void> => {
     const init = { method: 'PUT', headers: { 'content-type': 'application/json' }, body: JSON.stringify({ value }) };
-    for (const key of ['0', 'z']) await vi.waitFor(async () => expect((await ask('n3', `/kv/${key}`, init)).ok).toBe(true), PATIENTLY);
+    for (const key of ['0', 'z']) await expect.poll(async () => (await ask('n3', `/kv/${key}`, init)).ok).toBe(true);
   };
   const victims = ['n1', 'n2'];
 
@@ -50,8 +48,9 @@ it('two real servers whose folders are replaced with old copies catch up from th
     running.get(name)?.kill('SIGCONT');
   }
   await put('new');
-  // Followers hear of each other's writes only through reports, which are sent a few times a second.
-  await sleep(1000);
+  // Followers hear of each other's writes only through reports.
+  const reported = { lag: NAMES.map(() => ({ entries: 0 })) };
+  await expect.poll(() => get('n3', '/status')).toMatchObject({ groups: [reported, reported] });
   await put('newer');
   await Promise.all(victims.map(kill));
   for (const name of victims) {
@@ -60,11 +59,10 @@ it('two real servers whose folders are replaced with old copies catch up from th
   }
   start('n1');
   const waiting = { recovery: { state: 'waiting', waitingFor: ['n2'], noticedBy: 'n3' } };
-  await vi.waitFor(async () => expect(await (await ask('n1', '/status')).json()).toMatchObject({ groups: [waiting, waiting] }), PATIENTLY);
+  await expect.poll(() => get('n1', '/status')).toMatchObject({ groups: [waiting, waiting] });
   start('n2');
 
-  await vi.waitFor(() => expect(log).toContain('"event":"rollback-recovered"'), PATIENTLY);
-  for (const key of ['0', 'z'])
-    await vi.waitFor(async () => expect(await (await ask('n1', `/kv/${key}`)).json()).toEqual({ value: 'newer' }), PATIENTLY);
+  await expect.poll(() => log).toContain('"event":"rollback-recovered"');
+  for (const key of ['0', 'z']) await expect.poll(() => get('n1', `/kv/${key}`)).toEqual({ value: 'newer' });
   expect([...running.values()].map(({ exitCode }) => exitCode)).toEqual([null, null, null]);
 });

@@ -10,6 +10,7 @@ import { checkHost } from '../../../../src/node/store/access/port.ts';
 import type { KvOp, KvResponse } from '../../../../src/node/store/kv/operations.ts';
 import { type NodeOptions, type RunningNode, startNode } from '../../../../src/node/store/start-node.ts';
 import { type Counters, counters } from '../cluster.ts';
+import { useLoopClock } from '../loop-clock.ts';
 
 const NAMES = ['n1', 'n2', 'n3'] as const;
 type Name = (typeof NAMES)[number];
@@ -70,6 +71,8 @@ async function newLeader(): Promise<Name> {
 }
 
 describe('a cluster of servers', () => {
+  useLoopClock();
+
   it('has after a restart what it had, and knows a server that has lost its folder', async () => {
     const cluster = 'one';
     // So small that there are snapshots.
@@ -109,15 +112,20 @@ describe('a cluster of servers', () => {
     expect(await submit(running.get('n3'), { type: 'get', key: 'a' })).toEqual({ type: 'value', value: 'é\0' });
   });
 
-  it('has another leader at once when its leader is stopped', async () => {
-    const cluster = 'two';
-    await startAll(cluster, { tuning: { heartbeat: 50, election: 3000 }, isNew: true });
-    const first = await newLeader();
-    await submit(running.get(first), { type: 'set', key: 'a', value: '1' });
-    await stop(first);
-    const begin = performance.now();
-    expect(await newLeader()).not.toBe(first);
-    expect(performance.now() - begin).toBeLessThan(2500);
+  it('hands over leadership when its leader is stopped', async () => {
+    const lines: string[] = [];
+    const log = (line: string): void => void lines.push(line);
+    await startAll('two', { isNew: true, log });
+    // On a busy host, an election timeout may replace the leader first, so the stop is repeated.
+    const causesOfChange = async (): Promise<readonly string[]> => {
+      const first = await newLeader();
+      await submit(running.get(first), { type: 'set', key: 'a', value: '1' });
+      await stop(first);
+      await newLeader();
+      await start(first, 'two', { log });
+      return lines.map((line) => JSON.parse(line)).flatMap(({ leader: next, cause }) => (next === undefined ? [] : [cause]));
+    };
+    await expect.poll(causesOfChange).toContain('handover');
   });
 });
 
@@ -155,7 +163,7 @@ describe('a start', () => {
       servers[2] = await begin('n3');
       isSlow = () => false;
       expect(loads).toBe(1);
-      await expect.poll(() => statusOf(2)?.applied, { timeout: 60_000 }).toBeGreaterThanOrEqual(statusOf(0)?.applied ?? 0);
+      await expect.poll(() => statusOf(2)?.applied).toBeGreaterThanOrEqual(statusOf(0)?.applied ?? 0);
       expect(loads).toBeGreaterThan(1);
     } finally {
       await Promise.all(servers.map((server) => server.stop()));

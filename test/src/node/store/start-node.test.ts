@@ -7,6 +7,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { Ports } from '../../../../conformance/cluster/nodes.ts';
 import { type RunningNode, startNode } from '../../../../src/node/store/start-node.ts';
+import { useLoopClock } from '../loop-clock.ts';
 import { command, RawClient } from './resp/client.ts';
 
 const scratch = mkdtempSync(join(tmpdir(), 'lockstep-node-'));
@@ -17,11 +18,13 @@ const fetchAt = ({ httpPort }: RunningNode, path: string, init?: RequestInit): P
   fetch(`http://127.0.0.1:${httpPort}${path}`, init);
 const readDoc = (path: string): string => readFileSync(new URL(`../../../../docs/${path}`, import.meta.url), 'utf8');
 
-function leaderAndFollower(): readonly [RunningNode, RunningNode] {
+async function leaderAndFollower(): Promise<readonly [RunningNode, RunningNode]> {
   const leads = ({ server }: RunningNode): boolean => server.status().groups[0]?.role === 'leader';
+  await expect.poll(() => nodes.filter(leads).length).toBe(1);
   return [nodes.find(leads), nodes.find((node) => !leads(node))] as [RunningNode, RunningNode];
 }
 
+useLoopClock();
 beforeAll(async () => {
   const ports = await new Ports().any(3);
   const peers = Object.fromEntries(ports.map((port, n) => [`n${n + 1}`, `127.0.0.1:${port}`]));
@@ -36,7 +39,7 @@ afterAll(async () => {
 });
 
 it('every metric that the alert rules and the manual name has a sample', async () => {
-  const [, node] = leaderAndFollower();
+  const [, node] = await leaderAndFollower();
   const rules: readonly { readonly alert: string; readonly expr: string }[] = parse(readDoc('deploy/alerts.yaml')).groups[0].rules;
   const table = /^\| subject \|[^#]*?\n\n/m.exec(readDoc('operating.md'))?.[0] ?? '';
   const inManual = table.split('\n').flatMap((row) => row.split('|')[3]?.match(/(?<=`)\w+(?=`)/g) ?? []);
@@ -52,13 +55,14 @@ it('every metric that the alert rules and the manual name has a sample', async (
 });
 
 it('/ready needs no password', async () => {
-  const [node] = leaderAndFollower();
+  const [node] = await leaderAndFollower();
   const headers = { authorization: `Basic ${btoa('nobody:wrong')}` };
-  expect([(await fetchAt(node, '/status', { headers })).status, (await fetchAt(node, '/ready', { headers })).status]).toEqual([401, 200]);
+  expect((await fetchAt(node, '/status', { headers })).status).toBe(401);
+  await expect.poll(async () => (await fetchAt(node, '/ready', { headers })).status).toBe(200);
 });
 
 it('a stopping leader finishes what it has accepted, refuses the rest, and leaves a cluster that is not ready', async () => {
-  const [leader, other] = leaderAndFollower();
+  const [leader, other] = await leaderAndFollower();
   const connect = (): Promise<RawClient> => RawClient.to(leader.respPort);
   const [pipeline, script, blocked, multi] = await Promise.all([connect(), connect(), connect(), connect()]);
   const refused = '-CLUSTERDOWN it was not executed: this server is stopping\r\n';
@@ -82,10 +86,12 @@ it('a stopping leader finishes what it has accepted, refuses the rest, and leave
   await stopped;
 
   const { self } = leader.server.status();
-  const ready = await fetchAt(other, '/ready');
-  expect([ready.status, await ready.json()]).toEqual([503, { ready: false, reasons: [`${self} does not answer`] }]);
+  const readiness = () => fetchAt(other, '/ready').then(async (ready) => [ready.status, await ready.json()]);
+  await expect.poll(readiness).toEqual([503, { ready: false, reasons: [`${self} does not answer`] }]);
   expect([(await fetchAt(other, '/kv/never')).status, await (await fetchAt(other, '/kv/0')).json()]).toEqual([404, { value: '5' }]);
   const status = await (await fetchAt(other, '/status')).json();
   expect(status).toMatchObject({ groups: [{ leadership: { cause: 'handover' } }, {}] });
-  expect(lines.map((line) => JSON.parse(line))).toContainEqual(expect.objectContaining({ event: 'peer-down', peer: self }));
+  await expect
+    .poll(() => lines.map((line) => JSON.parse(line)))
+    .toContainEqual(expect.objectContaining({ event: 'peer-down', peer: self }));
 });

@@ -55,13 +55,9 @@ async function side(
   return { peers, party, port, received, broken };
 }
 
-/** Waits for something that must come. */
-async function until(what: () => boolean): Promise<void> {
-  const end = performance.now() + 20_000;
-  while (!what()) {
-    if (performance.now() > end) throw new Error(`it never came: ${what}`);
-    await sleep(5);
-  }
+/** Unlike `expect.poll`, this does not advance fake timers. */
+async function until(holds: () => boolean): Promise<void> {
+  while (!holds()) await sleep(5);
 }
 
 const envelope = (m: unknown): Envelope => ({ kind: 'protocol', group: 0, m });
@@ -287,19 +283,20 @@ describe('whoever connects', () => {
   });
 
   it('and says nothing does no harm, however many there are', async () => {
+    vi.useFakeTimers({ toFake: ['performance'] });
     const b = await side('b', {});
     const silent = Array.from({ length: MAX_STRANGERS + 100 }, () => strange(b.port, ''));
-    const since: number[] = [];
-    for (const [n, { socket }] of silent.entries()) socket.on('connect', () => (since[n] = performance.now()));
+    const open = (): number => silent.filter(({ socket }) => !socket.closed).length;
     const a = await side('a', { b: b.port });
     a.peers.dial(a.party);
     await until(() => a.peers.isThere('b'));
     a.peers.send('b', [envelope(1)]);
     await until(() => b.received.length === 1);
-    // Some were too many, the others have taken too long.
-    const ages = await Promise.all(silent.map(async ({ ended }, n) => ended.then(() => performance.now() - (since[n] ?? 0))));
-    expect(Math.min(...ages)).toBeLessThan(0.8 * TIMES.handshake);
-    expect(Math.max(...ages)).toBeGreaterThan(0.8 * TIMES.handshake);
+    // The clock stands still, so only the limit on their number can close connections.
+    await until(() => open() <= MAX_STRANGERS);
+    expect(open()).toBeGreaterThan(0);
+    vi.advanceTimersByTime(TIMES.handshake);
+    await until(() => open() === 0);
     expect(a.peers.isThere('b')).toBe(true);
   });
 });

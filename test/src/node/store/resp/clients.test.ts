@@ -79,9 +79,9 @@ describe('clients of a cluster', () => {
     );
     const counted = await Promise.all(Array.from({ length: 50 }, () => client.incr('count')));
     expect(counted).toEqual(Array.from({ length: 50 }, (_, n) => n + 1));
-    expect(await client.pipeline().set('a', '1', 'EX', 100).ttl('a').get('z').exec()).toEqual([
+    expect(await client.pipeline().set('a', '1', 'EX', 50_000).ttl('a').get('z').exec()).toEqual([
       [null, 'OK'],
-      [null, 100],
+      [null, expect.toSatisfy((ttl: number) => about(ttl) === 50_000)],
       [null, null],
     ]);
     await client.watch('count');
@@ -152,7 +152,7 @@ def add(pipe):
     pipe.set('count', count + 10, keepttl=True)
     pipe.get('count')
 print(one.transaction(add, 'count'), tries, other.ttl('count') > 40000)
-with one.pipeline() as pipe: print(pipe.set('a', 1).incr('a').expire('a', 10).get('b').execute())
+with one.pipeline() as pipe: print(pipe.set('a', 1).incr('a').expire('a', 50000).get('b').execute())
 with one.pipeline(transaction=False) as pipe: print(pipe.set('b', 1).set('z', 2).mget('z', 'b').execute())
 print(sorted(other.scan_iter(count=1)))
 `;

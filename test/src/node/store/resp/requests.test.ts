@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { type Limits, type Oversized, type Request, RequestReader } from '../../../../../src/node/store/resp/requests.ts';
 
 const LIMITS: Limits = { words: 10, request: 300 };
@@ -98,14 +98,25 @@ describe('the requests of a connection', () => {
     expect(reader.held).toBe(0);
   });
 
-  it('take a time that grows with their length, whatever comes one byte at a time', () => {
+  it.each([
+    ['many words', encoded(Array.from({ length: 1000 }, () => 'word'))],
+    ['a long word', encoded(['x'.repeat(10_000)])],
+    ['a long line', `set ${' '.repeat(10_000)}a\r\n`],
+  ])('are not parsed or copied again for every byte that arrives: %s', (_, text) => {
     const reader = new RequestReader({ words: 100_000, request: 10_000_000 });
-    const many = Array.from({ length: 20_000 }, () => 'word');
-    const text = [encoded(many), encoded(['x'.repeat(200_000)]), `set ${' '.repeat(60_000)}"a`].join('');
-    const begin = process.cpuUsage();
-    let count = 0;
-    for (const c of text) count += reader.push(c).length;
-    expect(count).toBe(2);
-    expect(process.cpuUsage(begin).user).toBeLessThan(5_000_000);
+    const inner = reader as unknown as { text: string; keep(known: number): void };
+    const keep = inner.keep.bind(reader);
+    let parsed = 0;
+    // Every attempt to parse the buffered text ends with `keep`.
+    inner.keep = (known) => {
+      parsed += inner.text.length;
+      keep(known);
+    };
+    const copies = vi.spyOn(Buffer, 'from');
+    onTestFinished(() => copies.mockRestore());
+    expect([...text].flatMap((c) => reader.push(c))).toHaveLength(1);
+    expect(copies.mock.calls.length).toBeLessThan(text.length);
+    expect(parsed).toBeGreaterThanOrEqual(text.length);
+    expect(parsed).toBeLessThan(3 * text.length);
   });
 });
