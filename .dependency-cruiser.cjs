@@ -219,6 +219,13 @@ module.exports = {
       to: { path: '^(test|scripts)/' },
     },
     {
+      name: 'fast-tests-need-only-node',
+      comment: 'A test that needs another program may be skipped, so it belongs in a file NAME.slow.test.ts.',
+      severity: 'error',
+      from: { path: '^test/.*\\.test\\.ts$', pathNot: '\\.slow\\.test\\.ts$' },
+      to: { path: '^test/conformance/engines/real\\.ts$', reachable: true },
+    },
+    {
       name: 'no-dev-dependency',
       comment:
         'What is shipped needs only what is installed with it, or is bundled (scripts/build/bundle.ts). Mutants are made with the compiler, which is asked for when it is needed; the page is shipped with what it needs in it; the projects that `lockstep init` writes have dependencies of their own.',

@@ -4,13 +4,12 @@ import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config
 import manifest from './package.json' with { type: 'json' };
 
 /**
- * These put a module in the place of another one, or import this package by its name, so vitest has to load their modules. All others are loaded
+ * These put a module in the place of another one, or load a project that imports this package by its name, so vitest has to load their modules. All others are loaded
  * by Node.js itself: in what vitest makes of a module each use of an import is a call of a getter, and the engine takes twice as long.
  */
 const REPLACING: readonly string[] = [
   ...['bindings-page', 'crosscheck', 'replay-project'].map((name) => `test/conformance/cli/${name}`),
   ...['init', 'init-from'].map((name) => `test/conformance/init/${name}`),
-  ...['programs', 'stored'].map((name) => `test/compat/${name}`),
   // This file uses V8's debugger, and is much slower in a worker that it shares with other files.
   'test/conformance/traces/recorded',
 ];
@@ -57,7 +56,7 @@ export default defineConfig({
     // The default leaves one processor to a browser that there is not.
     maxWorkers: availableParallelism(),
     env: {
-      // Printed commands are then the same wherever the tests run. test/conformance/cli/terminal.test.ts tests the other forms.
+      // Printed commands are then the same wherever the tests run. test/conformance/cli/terminal.slow.test.ts tests the other forms.
       LOCKSTEP_COMMAND: 'lockstep',
       LOCKSTEP_BUILT: '1',
       // Extra certificates can double the start-up time of Node.js, and the tests start hundreds of processes that need none.

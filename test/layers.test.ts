@@ -13,6 +13,7 @@ const config = join(root, '.dependency-cruiser.cjs');
 /** The rule, then the import that breaks it: from a file, of a module. */
 const planted: readonly (readonly [rule: string, from: string, to: string])[] = [
   ['no-circular', 'src/core/round.ts', './trip.ts'],
+  ['fast-tests-need-only-node', 'test/a.test.ts', './conformance/engines/real.ts'],
   ['not-resolvable', 'conformance/report/lost.ts', './nowhere.ts'],
   ['src-knows-no-checker', 'src/system/a.ts', '../../conformance/itf/index.ts'],
   ['core-imports-nothing-of-src', 'src/core/a.ts', '../paxos/index.ts'],
@@ -89,6 +90,7 @@ function write(path: string, text: string): void {
 /** The rules are read with the config's own paths, so the planted tree has the repository's shape. */
 beforeAll(() => {
   tree = mkdtempSync(join(tmpdir(), 'lockstep-layers-'));
+  write('test/conformance/engines/real.ts', '');
   const dirs = [
     'src/core',
     'src/paxos',

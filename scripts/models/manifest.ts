@@ -23,7 +23,7 @@ export interface ModelEntry extends Counts {
 }
 
 /**
- * A recorded run of Apalache. If Apalache is installed, test/spec/apalache.test.ts repeats the runs that take up to 20 CPU seconds, or up to
+ * A recorded run of Apalache. If Apalache is installed, test/spec/apalache.slow.test.ts repeats the runs that take up to 20 CPU seconds, or up to
  * `APALACHE_SECONDS`.
  *
  * Apalache accepts a range `a .. b` only if both ends are constants, unless it needs just one value of the range. It cannot enumerate `Seq(S)`.

@@ -1,4 +1,4 @@
-/** Started by supervise.test.ts: a process that stands by a thread, which tells one result, and ends when it is asked to, or never, or not quite. */
+/** Started by supervise.slow.test.ts: a process that stands by a thread, which tells one result, and ends when it is asked to, or never, or not quite. */
 import { Worker } from 'node:worker_threads';
 import type { LastWords } from '../../../conformance/cli/shared/host.ts';
 import { supervise } from '../../../conformance/cli/start.ts';

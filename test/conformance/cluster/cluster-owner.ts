@@ -1,4 +1,4 @@
-/** Started by cluster.test.ts, to be killed: it has two processes that run for ever, and a temporary folder. */
+/** Started by cluster.slow.test.ts, to be killed: it has two processes that run for ever, and a temporary folder. */
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Nodes } from '../../../conformance/cluster/nodes.ts';

@@ -47,7 +47,7 @@ async function compare(project: string, options: ExpectOptions): ReturnType<type
   return expectLockstep(binding, { root, ...options });
 }
 
-test('every example is tested here, in replay-project.test.ts or in test/docs/library.test.ts', () => {
+test('every example is tested here, in replay-project.slow.test.ts or in test/docs/library.slow.test.ts', () => {
   expect(Object.keys(EXAMPLES).sort()).toEqual([...examples, 'replay', 'replicated-list'].sort());
 });
 

@@ -8,7 +8,7 @@ import { testsIn, titles, uncalled, unnamed } from '../titles.ts';
 /** Tests of what the papers do not speak of, each with what that is. */
 const BESIDE: Readonly<Record<string, string>> = {
   'decode.test.ts': 'what comes from the network',
-  'decode-mutants.test.ts': 'what comes from the network, with something wrong inside',
+  'decode-mutants.slow.test.ts': 'what comes from the network, with something wrong inside',
   'history.test.ts': 'the history variables of the specification',
   'members.test.ts': 'members that change, of which another paper speaks',
   'names.test.ts': 'code and specification side by side',

@@ -9,7 +9,7 @@ const BESIDE: Readonly<Record<string, string>> = {
   'decode.test.ts': 'what comes from the network',
   'history.test.ts': 'the history variables of the specification',
   'names.test.ts': 'code and specification side by side',
-  'progress.test.ts': 'the properties that mutants break',
+  'progress.slow.test.ts': 'the properties that mutants break',
   'titles.test.ts': 'these titles',
 };
 

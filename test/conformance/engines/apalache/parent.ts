@@ -1,4 +1,4 @@
-/** Started by live.test.ts: runs Apalache on what takes it long, and says where its scratch folder is. */
+/** Started by live.slow.test.ts: runs Apalache on what takes it long, and says where its scratch folder is. */
 import { apalache } from '../../../../conformance/engines/apalache/index.ts';
 import { FIXTURES } from './cases.ts';
 

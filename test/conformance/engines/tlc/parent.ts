@@ -1,4 +1,4 @@
-/** Started by live.test.ts: asks TLC about a model without end. */
+/** Started by live.slow.test.ts: asks TLC about a model without end. */
 import { openEngine } from '../../../../conformance/engines/launch/open.ts';
 
 const [spec = '', config = ''] = process.argv.slice(2);

@@ -5,7 +5,6 @@
 
 import { describe, expect, it } from 'vitest';
 import { Heap, loadModel, simulateModel } from '../../conformance/checker/index.ts';
-import { THRESHOLDS } from '../../conformance/checker/values/thresholds.ts';
 import { shellLine } from '../../conformance/engines/command-line.ts';
 import { packageRoot } from '../../conformance/project/folder.ts';
 import { loadSpec } from '../../conformance/project/spec-files.ts';
@@ -19,7 +18,7 @@ describe('random behaviours', () => {
   it.each(walkModels().map((one) => [one.name, one] as const))('of %s violate no property', async (_, walkModel) => {
     const { spec, config, depth, rare } = walkModel;
     // The step cache costs more than it saves in so few steps.
-    const heap = new Heap(undefined, { ...THRESHOLDS, cachedEdges: 0 });
+    const heap = new Heap(undefined, { ...Heap.thresholdsOf(new Heap()), cachedEdges: 0 });
     const { model } = await loadSpec(packageRoot(), spec, { config }, (...sources) => loadModel(...sources, heap));
     expect(model.invariants.length, `${config} lists no invariant`).toBeGreaterThan(0);
     const [runs, seed] = [Math.ceil(STEPS / depth), SEED];

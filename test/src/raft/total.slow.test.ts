@@ -10,7 +10,7 @@
  * | matchIndex does not go back on a leader, nor does a leader's log     | a leader hears from no other leader in its term |
  * | nextIndex stays above matchIndex, if it was                         | only a leader has reads, or a transferee       |
  *
- * The right column is checked in walks.test.ts, from where systems start.
+ * The right column is checked in walks.slow.test.ts, from where systems start.
  */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';

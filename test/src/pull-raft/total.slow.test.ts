@@ -11,7 +11,7 @@
  * | nobody learns of its own position from others                       | only a primary has reads                       |
  * | only a term, an answer of a source and a vote change who is what    | who has a cursor has a sync source             |
  *
- * The right column is checked in walks.test.ts, from where systems start.
+ * The right column is checked in walks.slow.test.ts, from where systems start.
  */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';

@@ -69,7 +69,7 @@ test('every block of code on the page is a file, and the examples are short', ()
 });
 
 test('the commands of the page are the ones that the tests below run', () => {
-  expect(page.commands.filter((command) => command.test === 'test/docs/library.test.ts').map(({ line }) => line)).toEqual([
+  expect(page.commands.filter((command) => command.test === 'test/docs/library.slow.test.ts').map(({ line }) => line)).toEqual([
     'node --import tsx todo.ts a',
     'node --import tsx todo.ts d 127.0.0.1:7004',
     'node --import tsx raw-todo.ts a',

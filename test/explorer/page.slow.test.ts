@@ -340,7 +340,7 @@ describe('the page', () => {
 
   it('weighs less than 2.5 MB', () => {
     const built = pageFolder(() => {});
-    // No page loads the bugs' preview images. bug-pages.test.ts limits their size.
+    // No page loads the bugs' preview images. bug-pages.slow.test.ts limits their size.
     const paths = readdirSync(built, { recursive: true, encoding: 'utf8' }).filter((path) => !path.startsWith('previews'));
     const files = paths.map((path) => statSync(join(built, path)));
     const weight = files.filter((file) => file.isFile()).reduce((sum, { size }) => sum + size, 0);
