@@ -4,7 +4,7 @@
  */
 
 import { describe, expect, it } from 'vitest';
-import { Heap, loadModel, simulateModel } from '../../conformance/checker/index.ts';
+import { simulateModel } from '../../conformance/checker/index.ts';
 import { shellLine } from '../../conformance/engines/command-line.ts';
 import { packageRoot } from '../../conformance/project/folder.ts';
 import { loadSpec } from '../../conformance/project/spec-files.ts';
@@ -17,9 +17,7 @@ const STEPS = 900;
 describe('random behaviours', () => {
   it.each(walkModels().map((one) => [one.name, one] as const))('of %s violate no property', async (_, walkModel) => {
     const { spec, config, depth, rare } = walkModel;
-    // The step cache costs more than it saves in so few steps.
-    const heap = new Heap(undefined, { ...Heap.thresholdsOf(new Heap()), cachedEdges: 0 });
-    const { model } = await loadSpec(packageRoot(), spec, { config }, (...sources) => loadModel(...sources, heap));
+    const { model } = await loadSpec(packageRoot(), spec, { config });
     expect(model.invariants.length, `${config} lists no invariant`).toBeGreaterThan(0);
     const [runs, seed] = [Math.ceil(STEPS / depth), SEED];
     const { verdict, property, lengths } = simulateModel(model, { runs, depth, seed, rare });
