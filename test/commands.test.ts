@@ -26,6 +26,8 @@ function lockstep(line: string, code = 0, env = process.env): string {
     cwd: folder.path,
     env,
     encoding: 'utf8',
+    // Vitest cannot end a synchronous call that hangs.
+    timeout: 600_000,
   });
   expect(status, stdout + stderr).toBe(code);
   return stdout;
@@ -55,7 +57,14 @@ async function put(port: number, value: string): Promise<void> {
 }
 
 async function expectValue(port: number, value: string): Promise<void> {
-  await expect.poll(async () => (await fetch(`http://127.0.0.1:${port}/kv/key`)).json()).toEqual({ value });
+  // Only an unavailable server is asked again, because a retry would hide a stale value.
+  let response: Response | undefined;
+  const status = async (): Promise<number> => {
+    response = await fetch(`http://127.0.0.1:${port}/kv/key`);
+    return response.status;
+  };
+  await expect.poll(status).toBeLessThan(500);
+  expect(await response?.json()).toEqual({ value });
 }
 
 function writeClock(): void {

@@ -53,7 +53,7 @@ test('an action that hangs is a finding, and its process is ended', async () => 
   // On a busy host, a correct action may exceed a short timeout, so the run is repeated with a longer one.
   let seconds = 0.5;
   let { divergence } = await run('hang', seconds);
-  while (divergence?.path.length !== 2 || divergence.step !== 'Reset') {
+  while (seconds < 30 && (divergence?.path.length !== 2 || divergence.step !== 'Reset')) {
     seconds *= 4;
     ({ divergence } = await run('hang', seconds));
   }

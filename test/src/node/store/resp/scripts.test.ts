@@ -125,10 +125,7 @@ describe('scripts', () => {
       say(n === 0 ? client : third, script),
     );
     expect(await say(other, 'set a 1', 'get a')).toBe('+OK $1 1');
-    // On a busy host, the short script may reach the limit too.
-    let counted = ended;
-    while (counted === ended) counted = await say(other, COUNT);
-    expect([counted, ...(await Promise.all(endless))]).toEqual([':2', ended, ended]);
+    expect(await Promise.all([say(other, COUNT), ...endless])).toEqual([':2', ended, ended]);
     for (const one of [client, other, third]) one?.close();
     await strict.close();
   });
