@@ -10,7 +10,7 @@ export interface Job {
   readonly shard: string;
 }
 
-/** GitHub ends a job after six hours. The walks of one model can take an hour, whereas TLC needs seconds for most models. */
+/** GitHub ends a job after six hours. The walks of one model take up to an estimated hour, whereas TLC needs seconds for most models. */
 const CHECKS_PER_JOB: Readonly<Record<Part, number>> = { check: 6, conform: 6, simulate: 1, mutate: 1, tlc: 50, apalache: 10 };
 
 export function selected(
