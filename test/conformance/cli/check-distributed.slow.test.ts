@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { chmodSync, existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { nodeArgs } from '../../../conformance/engines/threads.ts';
+import { LOCKSTEP } from '../../processes.ts';
 import { realTlc174 } from '../engines/real.ts';
 import { linesOf, RECORDED, SPECS } from '../engines/tlc/recorded.ts';
 import { Folder, type Ran, spec } from './support.ts';
@@ -161,8 +161,7 @@ describe('a distributed search', () => {
 
   it('leaves nothing behind if the command is killed', async () => {
     pretend({});
-    const main = nodeArgs(new URL('../../../conformance/cli/main.ts', import.meta.url));
-    const command = spawn(process.execPath, [...main, ...small('ok'), ...DISTRIBUTED], { stdio: 'ignore' });
+    const command = spawn(process.execPath, [...LOCKSTEP, ...small('ok'), ...DISTRIBUTED], { stdio: 'ignore' });
     try {
       await expect.poll(() => isAlive('worker') && isAlive('server')).toBe(true);
     } finally {

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { FirstThread, placeFor, within } from '../../../conformance/cli/first-thread.ts';
 import { run } from '../../../conformance/cli/run.ts';
-import { nodeArgs } from '../../../conformance/engines/threads.ts';
+import { LOCKSTEP } from '../../processes.ts';
 
 const ROOM = 2 ** 31;
 const place = mkdtempSync(join(tmpdir(), 'lockstep-small-'));
@@ -107,11 +107,9 @@ it('starts a check again with the large stack if its text is nested too deeply f
 });
 
 describe('the process of a command', () => {
-  const command = nodeArgs(new URL('../../../conformance/cli/main.ts', import.meta.url));
-
   it('says its version, a verdict, and an error once', () => {
     const says = (...args: readonly string[]): readonly unknown[] => {
-      const { status, stdout, stderr } = spawnSync(process.execPath, [...command, ...args], { cwd: place, encoding: 'utf8' });
+      const { status, stdout, stderr } = spawnSync(process.execPath, [...LOCKSTEP, ...args], { cwd: place, encoding: 'utf8' });
       return [status, stdout.split('\n')[0], stderr.split('\n')[0]];
     };
     expect(says('--version')).toEqual([0, expect.stringMatching(/^\d+\.\d+\.\d+$/), '']);
@@ -125,7 +123,7 @@ describe('the process of a command', () => {
 
   // The first are heard while it is loaded or tried, the last by the thread's own.
   it.each([150, 250, 350, 500, 1500])('ends at Ctrl-C after %i ms, whatever it does', async (ms) => {
-    const child = spawn(process.execPath, [...command, 'check', 'Endless'], { cwd: place, stdio: 'ignore' });
+    const child = spawn(process.execPath, [...LOCKSTEP, 'check', 'Endless'], { cwd: place, stdio: 'ignore' });
     setTimeout(() => child.kill('SIGINT'), ms);
     const [code, signal]: readonly unknown[] = await once(child, 'exit');
     // Node.js itself has to start before anything can be heard.

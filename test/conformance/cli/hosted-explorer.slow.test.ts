@@ -3,9 +3,9 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest';
-import { nodeArgs } from '../../../conformance/engines/threads.ts';
 import { packageRoot } from '../../../conformance/project/folder.ts';
 import { hostedExplorer } from '../../../conformance/project/settings.ts';
+import { LOCKSTEP } from '../../processes.ts';
 import { Folder, spec } from './support.ts';
 
 const folder = new Folder();
@@ -59,8 +59,7 @@ it.for([['check', 'M.tla'], ['conform'], ['review', 'HEAD', '--workers', '1', '-
 it("mutate uses the project's setting", async () => {
   set(HOSTED);
   // Mutants run in child processes, which inherit the current folder, so the command needs its own process.
-  const main = nodeArgs(new URL('../../../conformance/cli/main.ts', import.meta.url));
-  const out = execFileSync(process.execPath, [...main, 'mutate', 'paxos', '--only', 'X5', '--model', 'small', '--json'], {
+  const out = execFileSync(process.execPath, [...LOCKSTEP, 'mutate', 'paxos', '--only', 'X5', '--model', 'small', '--json'], {
     cwd: project.path,
     encoding: 'utf8',
   });

@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from 'vitest';
 import { contents } from '../../../conformance/backup/file.ts';
-import { nodeArgs } from '../../../conformance/engines/threads.ts';
 import { findTraces } from '../../../conformance/engines/trace-files.ts';
 import { openTraces } from '../../../conformance/traces/index.ts';
 import { backupOf, type Row, readBackup } from '../../../src/node/store/backup/backup.ts';
+import { LOCKSTEP } from '../../processes.ts';
 import { SAVED } from '../text/saved.ts';
 import { Folder, spec } from './support.ts';
 
@@ -157,10 +157,13 @@ describe('a backup', () => {
 });
 
 describe('a pipe', () => {
-  const main = nodeArgs(new URL('../../../conformance/cli/main.ts', import.meta.url));
   const shell = (line: string, input = ''): unknown =>
     JSON.parse(
-      execFileSync('bash', ['-c', `"$@" ${line} --json`, 'bash', process.execPath, ...main], { cwd: folder.path, input, encoding: 'utf8' }),
+      execFileSync('bash', ['-c', `"$@" ${line} --json`, 'bash', process.execPath, ...LOCKSTEP], {
+        cwd: folder.path,
+        input,
+        encoding: 'utf8',
+      }),
     );
 
   it('holds a log that is too large to keep in memory, for several threads', () => {

@@ -5,9 +5,9 @@ import { delimiter, dirname, join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { fitted } from '../../../conformance/cli/print/layout.ts';
 import { lockstepCommandIn } from '../../../conformance/engines/command-line.ts';
-import { nodeArgs } from '../../../conformance/engines/threads.ts';
 import { packageRoot } from '../../../conformance/project/folder.ts';
 import { shellWords } from '../../../conformance/text/escape.ts';
+import { LOCKSTEP } from '../../processes.ts';
 import { Folder, spec } from './support.ts';
 import { Terminal } from './terminal.ts';
 
@@ -15,11 +15,11 @@ const folder = new Folder();
 afterAll(() => folder.remove());
 
 const cwd = folder.path;
-const LOCKSTEP = shellWords([process.execPath, ...nodeArgs(new URL('../../../conformance/cli/main.ts', import.meta.url))]);
+const COMMAND = shellWords([process.execPath, ...LOCKSTEP]);
 
 describe('live displays', () => {
   it('cluster redraws one table in place, at 80 columns and after the window shrinks', async (ctx) => {
-    const terminal = new Terminal(ctx, `exec ${LOCKSTEP} cluster --nodes 1 --resp-port 0`, { cwd });
+    const terminal = new Terminal(ctx, `exec ${COMMAND} cluster --nodes 1 --resp-port 0`, { cwd });
     const headers = (lines: readonly string[]): number => lines.filter((line) => /^node +redis/.test(line)).length;
     const afterRedraws = async (): Promise<number> => {
       const before = headers(terminal.erased);
@@ -41,7 +41,7 @@ describe('live displays', () => {
   });
 
   it('the progress line of conform has only whole parts at 80 columns', async (ctx) => {
-    const terminal = new Terminal(ctx, `exec ${LOCKSTEP} conform raft --workers 2`, { cwd });
+    const terminal = new Terminal(ctx, `exec ${COMMAND} conform raft --workers 2`, { cwd });
     // From the second line on, two models run, and their names do not fit beside the long form of the count.
     await expect.poll(() => terminal.erased.length).toBeGreaterThan(2);
     const part = /about \d+ \w+ left|raft\S+ (starts|[\d,]+ states?(, [\d,]+\/s)?)/.source;
@@ -85,7 +85,7 @@ describe('printed commands', () => {
     { start: shellWords(['node', program]), cwd, first: {}, PATH: pathWith(join(cwd, 'other')) },
   ])('start with $start, which repeats the run', async ({ start, cwd: place, first, PATH }, ctx) => {
     const env = { LOCKSTEP_COMMAND: '', npm_config_user_agent: undefined, npm_config_yes: 'false', PATH };
-    const before = new Terminal(ctx, `${LOCKSTEP} check M.tla`, { cwd: place, columns: 300, env: { ...env, ...first } });
+    const before = new Terminal(ctx, `${COMMAND} check M.tla`, { cwd: place, columns: 300, env: { ...env, ...first } });
     await before.ended;
     expect(before.screen).toContain(`\nSee it: ${start} explore M.tla --at `);
     const [, repeat] = /^Repeat: (.*)$/m.exec(before.screen) ?? [];

@@ -4,8 +4,8 @@ import { renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import { nodeArgs } from '../../../conformance/engines/threads.ts';
 import { isInLockstep } from '../../../conformance/project/folder.ts';
+import { LOCKSTEP } from '../../processes.ts';
 import { doorProject } from '../report/door.ts';
 
 describe('without an argument', () => {
@@ -18,8 +18,7 @@ describe('without an argument', () => {
   test('conform loads a binding in TypeScript on every supported Node', () => {
     const folder = doorProject(['binding.mjs', 'const types =', 'const types: string[] =']);
     renameSync(join(folder.path, 'binding.mjs'), join(folder.path, 'binding.mts'));
-    const program = nodeArgs(new URL('../../../conformance/cli/main.ts', import.meta.url));
-    const { stdout } = spawnSync(process.execPath, [...program, 'conform'], { cwd: folder.path, encoding: 'utf8' });
+    const { stdout } = spawnSync(process.execPath, [...LOCKSTEP, 'conform'], { cwd: folder.path, encoding: 'utf8' });
     expect(stdout).toContain('Proved for door/key:');
   });
 

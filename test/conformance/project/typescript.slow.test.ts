@@ -1,8 +1,8 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { nodeArgs } from '../../../conformance/engines/threads.ts';
 import { importCompiled } from '../../../conformance/project/typescript.ts';
+import { LOCKSTEP } from '../../processes.ts';
 import { Folder, spec } from '../cli/support.ts';
 
 let folder: Folder;
@@ -45,8 +45,7 @@ test.each([
   ['{}', '2'],
 ])('the command loads a binding with the package.json %s and %s workers', (manifest, workers) => {
   folder.write({ ...COUNTER, 'package.json': manifest });
-  const program = nodeArgs(new URL('../../../conformance/cli/main.ts', import.meta.url));
-  const command = [...program, 'conform', './binding.ts', '--workers', workers];
+  const command = [...LOCKSTEP, 'conform', './binding.ts', '--workers', workers];
   const { status, stdout, stderr } = spawnSync(process.execPath, command, { cwd: folder.path, encoding: 'utf8' });
   // A busy machine adds progress lines.
   expect({ status, stderr: stderr.replace(/^\.\.\. .*\n/gm, '') }).toEqual({ status: 0, stderr: '' });

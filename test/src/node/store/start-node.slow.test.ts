@@ -87,6 +87,7 @@ it('a stopping leader finishes what it has accepted, refuses the rest, and leave
 
   const { self } = leader.server.status();
   const readiness = () => fetchAt(other, '/ready').then(async (ready) => [ready.status, await ready.json()]);
+  expect((await fetchAt(other, '/ready')).status).toBe(503);
   await expect.poll(readiness).toEqual([503, { ready: false, reasons: [`${self} does not answer`] }]);
   expect([(await fetchAt(other, '/kv/never')).status, await (await fetchAt(other, '/kv/0')).json()]).toEqual([404, { value: '5' }]);
   const status = await (await fetchAt(other, '/status')).json();

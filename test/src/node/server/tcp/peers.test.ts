@@ -294,8 +294,11 @@ describe('whoever connects', () => {
     await until(() => b.received.length === 1);
     // The clock stands still, so only the limit on their number can close connections.
     await until(() => open() <= MAX_STRANGERS);
+    vi.advanceTimersByTime(TIMES.handshake - 1);
+    // Timers fire in order, so the listener has looked at its connections by then.
+    for (let beats = 0; beats < 2; beats++) await sleep(TIMES.beat);
     expect(open()).toBeGreaterThan(0);
-    vi.advanceTimersByTime(TIMES.handshake);
+    vi.advanceTimersByTime(1);
     await until(() => open() === 0);
     expect(a.peers.isThere('b')).toBe(true);
   });

@@ -1,4 +1,5 @@
-import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { Listening } from '../../../../../src/node/store/access/port.ts';
 import { accessOf } from '../../../../../src/node/store/access/users.ts';
 import { keyStore } from '../../../../../src/node/store/kv/key-store.ts';
@@ -25,11 +26,12 @@ async function say(client: RawClient | undefined, ...commands: readonly (string 
   return ((await client?.until(END)) ?? '').slice(0, -END.length).replaceAll('\r\n', ' ').trimEnd();
 }
 
+const SCRIPT_LIMIT = 3_600_000;
 const COUNT = ['eval', "return redis.call('incr', KEYS[1])", '1', 'a'];
 const ENDLESS = ['eval', 'while true do pcall(function() while true do end end) end', '0'];
 
 beforeAll(async () => {
-  listening = await serveResp(server, { host: '127.0.0.1', port: 0, access: accessOf(USERS), scriptLimit: 60_000 });
+  listening = await serveResp(server, { host: '127.0.0.1', port: 0, access: accessOf(USERS), scriptLimit: SCRIPT_LIMIT });
   for (let n = 0; n < 10; n++) clients.push(await RawClient.to(listening.port));
   return async () => {
     for (const client of clients) client.close();
@@ -116,18 +118,21 @@ describe('scripts', () => {
       ).toBe(`:${2 * n + 2}`);
   });
 
-  it('that do not end are ended, and only other scripts wait for that', async () => {
-    const strict = await serveResp(server, { host: '127.0.0.1', port: 0, scriptLimit: 1000 });
-    const [client, other, third] = await Promise.all([1, 2, 3].map(() => RawClient.to(strict.port)));
-    const ended = '-ERR a script may run for 1 seconds; this one was stopped';
-    // A search for a pattern is one step to Lua.
-    const endless = [ENDLESS, ['eval', "return ('a'):rep(40):find(('a?'):rep(40) .. ('a'):rep(40))", '0']].map((script, n) =>
-      say(n === 0 ? client : third, script),
-    );
+  it.each([
+    ['a loop', ENDLESS],
+    ['a pattern search, which is one step to Lua,', ['eval', "return ('a'):rep(40):find(('a?'):rep(40) .. ('a'):rep(40))", '0']],
+  ])('are stopped if %s exceeds the time limit, and only other scripts wait for that', async (_, script) => {
+    const [client, other] = clients;
+    const timers = vi.spyOn(globalThis, 'setTimeout');
+    onTestFinished(() => timers.mockRestore());
+    const timeLimit = () => timers.mock.calls.find(([, delay]) => delay === SCRIPT_LIMIT)?.[0];
+    const endless = say(client, script);
+    await expect.poll(timeLimit).toBeDefined();
     expect(await say(other, 'set a 1', 'get a')).toBe('+OK $1 1');
-    expect(await Promise.all([say(other, COUNT), ...endless])).toEqual([':2', ended, ended]);
-    for (const one of [client, other, third]) one?.close();
-    await strict.close();
+    const waiting = say(other, COUNT);
+    expect(await Promise.race([endless, waiting, sleep(100, 'no answer')])).toBe('no answer');
+    timeLimit()?.();
+    expect(await Promise.all([endless, waiting])).toEqual(['-ERR a script may run for 3600 seconds; this one was stopped', ':2']);
   });
 
   it('are ended by SCRIPT KILL', async () => {
