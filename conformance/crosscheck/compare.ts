@@ -46,7 +46,7 @@ interface Claim {
   readonly trace: number | undefined;
   /** The number of steps within which a bounded engine found no violation. */
   readonly bound: number | undefined;
-  /** True if a bounded engine skipped some properties, so it may have missed a violation. */
+  /** True if the engine skipped some properties, so it may have missed a violation. */
   readonly partial: boolean;
 }
 
@@ -92,13 +92,18 @@ export function outcomeOf(answer: Answer, capabilities: Capabilities): Outcome {
   return { kind: 'answer', answer, bounded };
 }
 
+/** Whether a search checked every requested formula. Deadlock does not count, because Apalache never rules it out. */
+export function coversProperties({ complete, unchecked }: Partial<Pick<Answer, 'complete' | 'unchecked'>>): boolean {
+  return complete === true || unchecked?.join() === 'deadlock';
+}
+
 /** Returns no claim if the engine reached a limit or did not answer. */
 function claimOf(outcome: Outcome): readonly Claim[] {
   if (outcome.kind !== 'answer') return [];
   const { answer, bounded } = outcome;
   const { engine: source, verdict, property, generated, distinct, depth, error, trace, bound } = answer;
-  const partial = verdict === 'ok' && !answer.complete;
-  if (verdict === 'incomplete' || (partial && !bounded)) return [];
+  const partial = verdict === 'ok' && !coversProperties(answer);
+  if (verdict === 'incomplete' || (partial && !bounded && answer.unchecked === undefined)) return [];
   const states = trace?.itf.states.length;
   return [{ source, bounded, verdict, error: error?.errorClass, property, generated, distinct, depth, trace: states, bound, partial }];
 }
@@ -152,6 +157,8 @@ function isFiniteViolation(verdict: Claim['verdict']): boolean {
 /** Returns true if a bounded claim and another claim are precise enough to confirm or contradict each other. */
 function isComparable(bounded: Claim, other: Claim): boolean {
   const decided = bounded.verdict === 'ok' ? bounded.bound !== undefined : isFiniteViolation(bounded.verdict);
+  // Apalache misses a deadlock while any other behaviour can continue.
+  if (bounded.verdict === 'ok' && other.verdict === 'deadlock') return false;
   if (bounded.partial) return decided && other.verdict === 'ok';
   return decided && (other.verdict === 'ok' || (isFiniteViolation(other.verdict) && other.trace !== undefined));
 }
@@ -201,7 +208,7 @@ export interface Run {
 export function compareRun(outcomes: Readonly<Partial<Record<EngineName, Outcome>>>, run: Run): Comparison {
   const outcome = outcomes.apalache;
   const answered = outcome?.kind === 'answer' && outcome.answer.verdict !== 'incomplete';
-  if (!answered || (outcome.answer.verdict === 'ok' && !outcome.answer.complete))
+  if (!answered || (outcome.answer.verdict === 'ok' && !coversProperties(outcome.answer)))
     return { verdict: 'incomplete', differences: [], compared: [] };
   const differences = differencesOf(outcome, run);
   return { verdict: differences.length > 0 ? 'disagree' : 'agree', differences, compared: ['apalache'] };

@@ -168,6 +168,8 @@ export interface Answer {
   readonly depth: number | undefined;
   /** Whether everything requested was checked. A bounded search counts as complete up to `bound`. */
   readonly complete: boolean;
+  /** The requested checks that the verdict `ok` does not cover: `deadlock`, or a kind and a name, as in `property Live`. */
+  readonly unchecked?: readonly string[];
   /** For a bounded search: the number of steps within which the verdict holds. */
   readonly bound?: number;
   readonly seconds: number;
@@ -190,6 +192,11 @@ export interface Answer {
   readonly warnings?: readonly string[];
   /** The exit code of the engine itself, which may differ from ours for the same verdict (docs/adr/0005). */
   readonly exit?: number;
+}
+
+/** Names formulas as `Answer.unchecked` does. */
+export function checksNamed(kind: string, formulas: readonly { readonly name: string }[]): readonly string[] {
+  return [...new Set(formulas.map(({ name }) => `${kind} ${name}`))];
 }
 
 /** An available model checker. */

@@ -10,13 +10,16 @@ export const ENGINE_TITLES: Readonly<Record<Answer['engine'], string>> = { embed
 
 /** The last line, which states the result, the bounds, and the engine if that is TLC or Apalache. */
 export function claimText(answer: Answer, subject: Subject): string {
-  const outcome = answer.verdict === 'ok' ? `${successText(answer, subject)}${vacuityClaim(answer)}` : failureText(answer, subject);
+  const outcome =
+    answer.verdict === 'ok'
+      ? `${successText(answer, subject)}${uncheckedClaim(answer)}${vacuityClaim(answer)}`
+      : failureText(answer, subject);
   return subject.bounds === undefined ? outcome : `${outcome} ${subject.bounds}`;
 }
 
 function successText(answer: Answer, subject: Subject): string {
   const { distinct, bound, complete, runs, seed } = answer;
-  const { module, wanted, steps, deadlock } = subject;
+  const { module, wanted, steps } = subject;
   const own = answer.engine === 'embedded';
   const by = own ? '' : ` by ${ENGINE_TITLES[answer.engine]}`;
   if (steps !== undefined && !complete) {
@@ -25,17 +28,26 @@ function successText(answer: Answer, subject: Subject): string {
     const rest = own ? counted(distinct ?? 0, 'distinct state') : by.trim();
     return `No violation for ${module} in ${many} ${length}, ${rest}. States that they did not reach were not checked.`;
   }
-  if (own && wanted?.behaves === false) {
-    const { length } = wanted.assumptions ?? [];
-    return `Proved for ${module}: ${counted(length, 'assumption')} hold${length === 1 ? 's' : ''}; there is no behaviour to explore.`;
+  if (wanted?.behaves === false) {
+    const length = wanted.assumptions?.length;
+    const assumptions = length === undefined ? 'its assumptions' : counted(length, 'assumption');
+    return `Proved for ${module}${by}: ${assumptions} hold${length === 1 ? 's' : ''}; there is no behaviour to explore.`;
   }
+  if (wanted === undefined)
+    return `No violation for ${module}${by}. Lockstep cannot parse the configuration, so it cannot tell what was checked.`;
   const vacuous = answer.search?.vacuous ?? [];
-  const judged = wanted && { ...wanted, properties: wanted.properties.filter((name) => !vacuous.includes(name)) };
-  const claims = claimsOf(complete ? judged : withoutTemporal(wanted), deadlock);
-  if (bound !== undefined) {
-    const rest = complete ? '' : `; not checked: ${claimsOf(wanted && { ...wanted, invariants: [] }, false)}`;
-    return `No violation for ${module} within ${counted(bound, 'step')},${by}: ${claims || 'nothing was checked'}${rest}.`;
-  }
+  const checked = (kind: string, names: readonly string[]): readonly string[] => names.filter((name) => covers(answer, `${kind} ${name}`));
+  const judged = {
+    ...wanted,
+    invariants: checked('invariant', wanted.invariants),
+    properties: checked('property', wanted.properties).filter((name) => !vacuous.includes(name)),
+    postconditions: checked('postcondition', wanted.postconditions),
+  };
+  const claims = claimsOf(
+    complete || answer.unchecked !== undefined ? judged : { ...judged, properties: [], postconditions: [] },
+    subject.deadlock && covers(answer, 'deadlock'),
+  );
+  if (bound !== undefined) return `No violation for ${module} within ${counted(bound, 'step')},${by}: ${claims || 'nothing was checked'}.`;
   const where =
     distinct === undefined
       ? ''
@@ -43,7 +55,7 @@ function successText(answer: Answer, subject: Subject): string {
   const nothing = vacuous.length === 0 ? '' : ` Not proved, because there is no fair behaviour: ${vacuous.join(', ')}.`;
   if (claims !== '') return `Proved for ${module}${by}${where}: ${claims}.${nothing}`;
   const explored = own ? `${module}${where.slice(1)}` : `${module} with ${ENGINE_TITLES[answer.engine]}${where}`;
-  if (nothing !== '') return `Explored ${explored}.${nothing}`;
+  if (nothing !== '' || answer.unchecked !== undefined) return `Explored ${explored}.${nothing}`;
   return `Explored ${explored}, but proved nothing: the configuration names no invariant or property.`;
 }
 
@@ -87,9 +99,13 @@ function cycleText(trace: Answer['trace']): string {
   return `a cycle of ${counted(trace.itf.states.length - loop, 'step')}`;
 }
 
-/** The part of the configuration that a bounded engine checks. */
-export function withoutTemporal(wanted: Wanted | undefined): Wanted | undefined {
-  return wanted && { ...wanted, properties: [], postconditions: [] };
+/** Whether the verdict `ok` covers a check, which is named as in `Answer.unchecked`. */
+export function covers({ unchecked = [] }: Answer, check: string): boolean {
+  return !unchecked.includes(check);
+}
+
+function uncheckedClaim({ unchecked = [] }: Answer): string {
+  return unchecked.length === 0 ? '' : ` Not checked: ${unchecked.join(', ')}.`;
 }
 
 export function claimsOf(wanted: Wanted | undefined, deadlock: boolean): string {

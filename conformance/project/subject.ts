@@ -72,6 +72,7 @@ export function namedSubject(module: string, files: SpecFiles, config: Config | 
     known ??= { module: orUndefined(() => loadModule(files.spec, files.read)) };
     return known.module;
   };
+  const limits = config === undefined ? [] : limitsOf(config);
   return {
     module,
     spec: files.spec.path,
@@ -87,7 +88,7 @@ export function namedSubject(module: string, files: SpecFiles, config: Config | 
     },
     deadlock: deadlock && config?.checkDeadlock !== false,
     steps,
-    bounds: undefined,
+    bounds: limits.length === 0 ? undefined : `Bounds: the configured constants, ${limits.join(', ')}.`,
     definitionOf: (name) => definitionIn(definitions(), name),
     formulaOf: () => undefined,
   };
@@ -112,20 +113,27 @@ export function boundsText(model: Model): string {
     return text === symbol.name ? [] : [`${symbol.name} = ${truncate(text, VALUE_LENGTH)}`];
   });
   const replaced = [...model.replaced].map(([symbol, by]) => `${symbol.name} <- ${by.name}`);
-  const named = (what: string, items: readonly { readonly name: string }[]): readonly string[] => {
-    const all = [...new Set(names(items))];
-    return all.length === 0 ? [] : [`${what}${all.length === 1 ? '' : 's'} ${all.join(', ')}`];
-  };
   const bounds = [
     // A definition may appear once for each module that uses it.
     ...new Set(values),
     ...replaced,
-    ...named('constraint', model.constraints),
-    ...named('action constraint', model.actionConstraints),
-    ...(model.symmetry === undefined ? [] : [`up to symmetry ${model.symmetry.name}`]),
-    ...(model.view === undefined ? [] : [`up to view ${model.view.name}`]),
+    ...limitsOf(model),
   ];
   return bounds.length === 0 ? 'Bounds: none.' : `Bounds: ${bounds.join(', ')}.`;
+}
+
+/** The constraints and reductions that keep a search from some reachable states. */
+function limitsOf(model: Model | Config): readonly string[] {
+  const named = (what: string, items: readonly { readonly name: string }[]): readonly string[] => {
+    const all = [...new Set(names(items))];
+    return all.length === 0 ? [] : [`${what}${all.length === 1 ? '' : 's'} ${all.join(', ')}`];
+  };
+  return [
+    ...named('constraint', model.constraints),
+    ...named('action constraint', model.actionConstraints),
+    ...[model.symmetry ?? []].flat().map(({ name }) => `up to symmetry ${name}`),
+    ...(model.view === undefined ? [] : [`up to view ${model.view.name}`]),
+  ];
 }
 
 function names(items: readonly { readonly name: string }[]): readonly string[] {

@@ -1,5 +1,5 @@
 /** Decides from the output of a command whether a nightly check passed. */
-import type { Run } from '../../conformance/crosscheck/compare.ts';
+import { coversProperties, type Run } from '../../conformance/crosscheck/compare.ts';
 import type { Expected } from '../../conformance/project/config-model.ts';
 
 export interface Output {
@@ -25,6 +25,7 @@ export interface Judge {
 interface CheckDocument extends Partial<Omit<Expected, 'trace'>> {
   readonly trace?: { readonly states: readonly unknown[] };
   readonly complete?: boolean;
+  readonly unchecked?: readonly string[];
   readonly bound?: number;
 }
 
@@ -69,8 +70,8 @@ export function byApalacheRecord({ result, length, byName }: Run): Judge {
   });
 }
 
-function incompleteness({ verdict, complete }: CheckDocument): Failure | undefined {
-  return verdict === 'ok' && complete !== true ? { reason: 'the check is incomplete' } : undefined;
+function incompleteness(document: CheckDocument): Failure | undefined {
+  return document.verdict === 'ok' && !coversProperties(document) ? { reason: 'the check is incomplete' } : undefined;
 }
 
 /** A command that crashed or reported an error has failed, whatever the manifest expects. */

@@ -3,7 +3,7 @@
 import { hostname } from 'node:os';
 import { basename, dirname, resolve } from 'node:path';
 import { orUndefined, usageError } from '../../checker/common/errors.ts';
-import { parseConfig } from '../../checker/internal.ts';
+import { type Config, parseConfig } from '../../checker/internal.ts';
 import { amended } from '../../engines/apalache/engine.ts';
 import { shellLine } from '../../engines/command-line.ts';
 import type { Answer, ByName, Engine, Question } from '../../engines/engine.ts';
@@ -43,7 +43,8 @@ export async function externalTask(host: Host, spec: string, given: CheckFlags):
     const { engine } = opened;
     const question = questionOf(host, files, flags);
     const { simulate } = question;
-    const said = orUndefined(() => amended(parseConfig(files.config), flags));
+    const parsed = orUndefined(() => amended(parseConfig(files.config), flags));
+    const said = symbolic && parsed !== undefined ? asApalacheReads(parsed) : parsed;
     return {
       engine: { ...engine, check: async (asked) => withShownPlaces(host, await engine.check(asked)) },
       question,
@@ -56,6 +57,12 @@ export async function externalTask(host: Host, spec: string, given: CheckFlags):
     remove();
     throw error;
   }
+}
+
+/** Apalache defaults to Init and Next, and applies no constraint or reduction. */
+function asApalacheReads(config: Config): Config {
+  const behaving = config.specification === undefined && config.init === undefined ? amended(config, { init: 'Init' }) : config;
+  return { ...behaving, constraints: [], actionConstraints: [], symmetry: [], view: undefined };
 }
 
 /** Rewrites the paths in an answer as the user would type them. */

@@ -222,6 +222,7 @@ function outcomeDocument(outcome: Outcome): unknown {
     distinct,
     depth,
     complete,
+    unchecked: outcome.answer.unchecked,
     bound,
     trace: trace?.itf.states.length,
     seconds: roundSeconds(seconds),

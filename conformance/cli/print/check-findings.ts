@@ -3,8 +3,8 @@ import { basename } from 'node:path';
 import { summarizeCoverage } from '../../checker/index.ts';
 import { type CoverageDemand, meetsDemand } from '../../checker/internal.ts';
 import type { Answer, EngineFailure } from '../../engines/engine.ts';
-import { claimText, ENGINE_TITLES, unevaluated, withoutTemporal } from '../../project/claim.ts';
-import type { Subject, Wanted } from '../../project/subject.ts';
+import { claimText, covers, ENGINE_TITLES, unevaluated } from '../../project/claim.ts';
+import type { Subject } from '../../project/subject.ts';
 import { actionText } from '../../report/action.ts';
 import { colorsFor } from '../../report/colors.ts';
 import { coverageTable } from '../../report/coverage.ts';
@@ -94,17 +94,16 @@ function wayOf(trace: NonNullable<Answer['trace']>): SpaceTime {
 function searchFindings(suite: string, answer: Answer, subject: Subject, { bounded, explorer }: CheckReportOptions): readonly Finding[] {
   const { verdict, property, seconds } = answer;
   const search: Item = { name: searchName(subject, bounded), property: undefined };
-  const all = itemsOf(answer, subject, subject.wanted);
-  // An incomplete bounded search has not checked the properties that need infinite behaviours.
-  const items = verdict === 'ok' && bounded && !answer.complete ? itemsOf(answer, subject, withoutTemporal(subject.wanted)) : all;
+  const items = itemsOf(answer, subject);
   const of = (item: Item, time = 0): Pick<Finding, 'suite' | 'name' | 'seconds'> => ({ suite, name: item.name, seconds: time });
   const undecided =
     (message: string) =>
     (item: Item): Finding => ({ ...of(item), verdict: 'undecided', message });
   switch (verdict) {
     case 'ok': {
-      const passedOver = all.filter(({ name }) => !items.some((item) => item.name === name));
-      const passed = [search, ...items].map((item): Finding => ({ ...of(item, item === search ? seconds : 0), verdict: 'passed' }));
+      const checked = items.filter((item) => covers(answer, item === DEADLOCK ? 'deadlock' : item.name));
+      const passedOver = items.filter((item) => !checked.includes(item));
+      const passed = [search, ...checked].map((item): Finding => ({ ...of(item, item === search ? seconds : 0), verdict: 'passed' }));
       return [...passed, ...passedOver.map(undecided(`${ENGINE_TITLES[answer.engine]} did not check it`))];
     }
     case 'incomplete': {
@@ -135,7 +134,7 @@ function searchName({ wanted, steps }: Subject, bounded: boolean): string {
 }
 
 /** The checks of a model. Other engines do not list their assumptions, so only a violated one appears. */
-function itemsOf({ verdict, property }: Answer, { deadlock }: Subject, wanted: Wanted | undefined): readonly Item[] {
+function itemsOf({ verdict, property }: Answer, { deadlock, wanted }: Subject): readonly Item[] {
   const named = (what: string, names: readonly string[]): readonly Item[] =>
     [...new Set(names)].map((name) => ({ name: `${what} ${name}`, property: name }));
   const violated =

@@ -84,6 +84,7 @@ export function answerDocument(answer: Answer, steps: number | undefined, comman
     distinct: answer.distinct ?? null,
     depth: answer.depth ?? null,
     complete,
+    unchecked: answer.unchecked,
     seconds: roundSeconds(answer.seconds),
     ...(search === undefined ? {} : { queue: search.queue, initial: search.initial }),
     property,
@@ -164,7 +165,7 @@ function verdictText(answer: Answer, subject: Subject, columns: number, colors: 
   if (unknown !== undefined) return `${colors.red(colors.bold('ERROR'))} ${unknown}\n${error?.render()}`;
   switch (verdict) {
     case 'ok':
-      return `${colors.green(colors.bold('OK'))} ${search !== undefined && subject.wanted?.behaves === false ? 'every assumption holds' : `no violation ${lookedAt(answer)}${vacuousText(answer, subject)}`}`;
+      return `${colors.green(colors.bold('OK'))} ${subject.wanted?.behaves === false ? 'every assumption holds' : `no violation ${lookedAt(answer)}${vacuousText(answer, subject)}`}`;
     case 'incomplete':
       return `${colors.yellow(colors.bold('INCOMPLETE'))} ${message}`;
     case 'error':

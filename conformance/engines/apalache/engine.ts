@@ -5,7 +5,7 @@ import { basename, dirname, join } from 'node:path';
 import { type ErrorClass, Heap, TlaError } from '../../checker/index.ts';
 import { type CfgName, type CfgValue, type Config, parseConfig } from '../../checker/internal.ts';
 import { type ItfTrace, type Json, readItfTrace, writeItfTrace } from '../../itf/index.ts';
-import { type Answer, type ByName, type Engine, EngineFailure, type Question } from '../engine.ts';
+import { type Answer, type ByName, checksNamed, type Engine, EngineFailure, type Question } from '../engine.ts';
 import { reason } from '../files.ts';
 import { readTextFile } from '../read.ts';
 import { isEmptySet, withTypedEmptySets } from './empty-sets.ts';
@@ -18,8 +18,8 @@ import { unsoundness } from './version.ts';
 interface ApalacheEngineOptions extends LaunchOptions, ByName {}
 
 /**
- * Creates the engine. It checks invariants and deadlock for all behaviours up to a length. It skips temporal properties, because Apalache has no
- * fairness, and the answer's message lists everything that was skipped.
+ * Creates the engine. It checks invariants for all behaviours up to a length. It skips temporal properties, because Apalache has no
+ * fairness, and the answer lists everything that was skipped.
  * @param path the folder of an unpacked release, or the launcher
  * @throws EngineFailure if Apalache does not report its version
  */
@@ -163,7 +163,9 @@ function answerOf(outcome: CheckOutcome, context: Context): Untimed {
 }
 
 function okAnswer({ length, reached }: Extract<CheckOutcome, { readonly kind: 'ok' }>, { version, question, config }: Context): Untimed {
-  const { unchecked } = passedOver(config);
+  // Apalache reports a deadlock only if all behaviours of some length are stuck, so its silence does not rule one out.
+  const deadlock = question.checkDeadlock ?? config.checkDeadlock ?? true;
+  const unchecked = [...passedOver(config).unchecked, ...(deadlock ? ['deadlock'] : [])];
   const random = question.simulate !== undefined;
   const notes = [
     `no violation ${random ? 'in random behaviours of' : 'within'} ${counted(length, 'step')}`,
@@ -172,7 +174,9 @@ function okAnswer({ length, reached }: Extract<CheckOutcome, { readonly kind: 'o
     ...(unchecked.length === 0 ? [] : [`not checked: ${unchecked.join(', ')}`]),
   ];
   const complete = unchecked.length === 0 && !random;
-  return { ...nothing(version), verdict: 'ok', message: notes.join('; '), depth: reached, complete, bound: length };
+  const checks = unchecked.map((check) => check.replace(/^[A-Z]+/, (keyword) => keyword.toLowerCase()));
+  const scope = { ...(random ? {} : { bound: length }), ...(unchecked.length === 0 ? {} : { unchecked: checks }) };
+  return { ...nothing(version), verdict: 'ok', message: notes.join('; '), depth: reached, complete, ...scope };
 }
 
 function counted(n: number, what: string): string {
@@ -375,13 +379,12 @@ export interface PassedOver {
 
 /** Lists the ignored parts. VIEW, SYMMETRY and ALIAS are not listed, because they do not affect the verdict. */
 export function passedOver(config: Config): PassedOver {
-  const list = (keyword: string, names: readonly CfgName[]): readonly string[] => names.map(({ name }) => `${keyword} ${name}`);
   return {
     unchecked: [
-      ...list('PROPERTY', config.properties),
-      ...list('POSTCONDITION', config.postconditions),
-      ...list('_POSSIBLE', config.possible),
+      ...checksNamed('PROPERTY', config.properties),
+      ...checksNamed('POSTCONDITION', config.postconditions),
+      ...checksNamed('_POSSIBLE', config.possible),
     ],
-    widened: [...list('CONSTRAINT', config.constraints), ...list('ACTION_CONSTRAINT', config.actionConstraints)],
+    widened: [...checksNamed('CONSTRAINT', config.constraints), ...checksNamed('ACTION_CONSTRAINT', config.actionConstraints)],
   };
 }

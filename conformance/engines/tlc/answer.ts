@@ -3,13 +3,14 @@
 import { dirname, join } from 'node:path';
 import { orUndefined } from '../../checker/common/errors.ts';
 import { Heap, type Loc, loadModel, type Model, type ModuleReader, type Source, TlaError, type Verdict } from '../../checker/index.ts';
-import { parseConfig, type Reason, reasonsOf } from '../../checker/internal.ts';
+import { type Config, parseConfig, type Reason, reasonsOf } from '../../checker/internal.ts';
 import { type Answer, EngineFailure, type Question } from '../engine.ts';
 import { isRegularFile } from '../files.ts';
 import type { Ended } from '../process/guarded.ts';
 import { readTextFile } from '../read.ts';
 import { readTrace } from './trace.ts';
 import { CLASS, CODE, type Message, type Transcript } from './transcript.ts';
+import { uncheckedByTlc } from './unchecked.ts';
 
 /** A run of TLC that has ended. */
 export interface Run {
@@ -48,7 +49,10 @@ export function answerOf(question: Question, model: Model | undefined, run: Run,
   const invariant = (name: string): Loc | undefined => model?.invariants.find((formula) => formula.name === name)?.x.loc;
   const found = conclude(t, ended.exit ?? -1, { config: sourceOf(question.config), module, invariant });
   if ('nonsense' in found) return fail(found.nonsense);
-  const conclusion = somethingChecked(question, model, t, named(found, model));
+  const config = configIn(question.config);
+  const conclusion = somethingChecked(config, model, t, named(found, model));
+  const gap = conclusion.verdict === 'ok' ? config && uncheckedByTlc(config, model, question.simulate !== undefined) : undefined;
+  if (gap !== undefined) return { ...assembled(question, run, version, conclusion, undefined), ...gap, complete: false };
   try {
     const trace = counterexample(t, conclusion, model);
     const reasons = model === undefined ? [] : reasonsIn(model, conclusion, trace);
@@ -75,9 +79,9 @@ function named(found: Conclusion, model: Model | undefined): Conclusion {
 }
 
 /** A run that checked nothing is incomplete, even if TLC reports success. */
-function somethingChecked(question: Question, model: Model | undefined, t: Transcript, found: Conclusion): Conclusion {
+function somethingChecked(config: Config | undefined, model: Model | undefined, t: Transcript, found: Conclusion): Conclusion {
   if (found.verdict !== 'ok' || t.initial !== 0) return found;
-  if (namesBehaviour(question.config))
+  if (config === undefined || config.specification !== undefined || config.init !== undefined)
     return { verdict: 'incomplete', message: 'nothing was checked: the initial predicate has no solution' };
   if (model === undefined || model.assumes.length > 0) return found;
   return { verdict: 'incomplete', message: 'nothing was checked: there is no specification, no INIT and no assumption' };
@@ -328,11 +332,10 @@ export async function ownModel({ spec, config, libraries }: Question): Promise<M
   return orUndefined(() => loadModel(specSource, configSource, read));
 }
 
-/** Does the configuration name a behaviour, or are there assumptions alone? */
-function namesBehaviour(config: string): boolean {
-  const source = sourceOf(config);
-  const parsed = source === undefined ? undefined : orUndefined(() => parseConfig(source));
-  return parsed === undefined || parsed.specification !== undefined || parsed.init !== undefined;
+/** Parses a configuration. Returns `undefined` if that fails, although TLC may still accept it. */
+function configIn(path: string): Config | undefined {
+  const source = sourceOf(path);
+  return source && orUndefined(() => parseConfig(source));
 }
 
 /** Finds the name of the assumption or property at a location that TLC reports. */

@@ -47,12 +47,22 @@ it("the user's settings do not reach Apalache", async () => {
   expect(env.JVM_ARGS?.match(/-Duser\.home=\S*/g)?.at(-1)).toBe('-Duser.home=.');
 });
 
+it.for([
+  ['', ['deadlock']],
+  ['CHECK_DEADLOCK FALSE', undefined],
+  ['PROPERTY P POSTCONDITION Q _POSSIBLE R CHECK_DEADLOCK FALSE', ['property P', 'postcondition Q', '_POSSIBLE R']],
+] as const)('the JSON lists what Apalache did not check: %s', async ([more, expected]) => {
+  folder.write({ 'Lift.cfg': `INIT A NEXT B INVARIANT I ${more}` });
+  const { complete, unchecked } = JSON.parse((await check('--json')).out);
+  expect([complete, unchecked]).toEqual([expected === undefined, expected]);
+});
+
 describe('what is named on the command line', () => {
   it('is asked for, and no configuration is needed', async () => {
     const ran = await check('--cinit', 'ConstInit', '--inv', 'TypeOK,V!Safe', '--features', 'no-rows');
     expect([ran.code, ran.err]).toEqual([0, '']);
     expect(asked()).toEqual(['--features=no-rows', '--cinit=ConstInit', '--inv=TypeOK,V!Safe', '--length=4']);
-    expect(ran.out).toMatch(/\nNo violation for Lift within 4 steps, by Apalache: invariants TypeOK, V!Safe; no deadlock\.\n$/);
+    expect(ran.out).toMatch(/\nNo violation for Lift within 4 steps, by Apalache: invariants TypeOK, V!Safe\. Not checked: deadlock\.\n$/);
   });
 
   it('takes the place of what the configuration says', async () => {
@@ -61,7 +71,7 @@ describe('what is named on the command line', () => {
     expect([ran.code, ran.err]).toEqual([0, '']);
     expect(calls().map(({ config }) => config)).toEqual(['INIT Start\nNEXT B\nCONSTANT Top = 3\n']);
     expect(asked()).toContain('--inv=K');
-    expect(ran.out).toContain('by Apalache: invariant K; no deadlock.');
+    expect(ran.out).toContain('by Apalache: invariant K. Not checked: deadlock.');
   });
 
   it('is a file for what Apalache knows no option for', async () => {
@@ -102,6 +112,11 @@ describe('what is named on the command line', () => {
 describe('random behaviours', () => {
   const simulate = (...flags: readonly string[]) =>
     folder.run(['check', 'Lift', '--engine', 'apalache', '--cinit', 'ConstInit', '--simulate', '2', '--depth', '3', ...flags]);
+
+  it('prove nothing up to a length', async () => {
+    expect((await simulate()).out).toMatch(/^OK no violation in any state explored\n/);
+    expect(JSON.parse((await simulate('--json')).out)).not.toHaveProperty('bound');
+  });
 
   it('are written to a folder, an example of each run', async () => {
     const ran = await simulate('--trace-out', 'traces');

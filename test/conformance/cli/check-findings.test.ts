@@ -63,6 +63,20 @@ describe('a report of TLC', () => {
     expect(claim).toBe('Proved for MCSmall by TLC, in all 79 reachable states, to depth 7: property Empties.');
   });
 
+  it('claims only the assumptions of a model without behaviour', async () => {
+    expect((await reportOf('Constant')).claim).toBe('Proved for Constant by TLC: its assumptions hold; there is no behaviour to explore.');
+  });
+
+  it('claims nothing if the configuration cannot be parsed', async () => {
+    expect((await reportOf('ok', { wanted: undefined, deadlock: true })).claim).not.toMatch(/Proved|no deadlock/);
+  });
+
+  it('names the constraints and reductions that limit the search', () => {
+    expect(subject('M', 'INIT I NEXT N CONSTRAINT Few VIEW V').bounds).toBe(
+      'Bounds: the configured constants, constraint Few, up to view V.',
+    );
+  });
+
   it('shows the whole way, and an error where it stands', async () => {
     const [lasso] = (await reportOf('lasso')).findings;
     expect(lasso).toMatchObject({
@@ -102,6 +116,7 @@ describe('a report of Apalache', () => {
     distinct: undefined,
     depth: 4,
     complete: false,
+    unchecked: ['property Live', 'postcondition Post', 'deadlock'],
     bound: 4,
     seconds: 2,
     trace: undefined,
@@ -113,8 +128,8 @@ describe('a report of Apalache', () => {
     expect(cases(reported(answer))).toEqual([
       'all behaviours up to a length: passed',
       'invariant Inv: passed',
-      'no deadlock: passed',
       'property Live: undecided',
+      'no deadlock: undecided',
       'postcondition Post: undecided',
     ]);
     expect(reported(answer).findings.at(-1)).toMatchObject({ message: 'Apalache did not check it' });

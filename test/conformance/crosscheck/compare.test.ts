@@ -179,6 +179,12 @@ describe('a bounded engine', () => {
     expect(comparison({ embedded: violation, apalache: partial })).toMatchObject({ verdict: 'incomplete', differences: [], compared: [] });
   });
 
+  it('may miss a deadlock, but not a violated invariant', () => {
+    const apalache: Words = { ...within(9), complete: false, unchecked: ['deadlock'] };
+    expect(comparison({ embedded: { ...violation, verdict: 'deadlock' }, apalache })).toMatchObject({ differences: [], compared: [] });
+    expect(comparison({ embedded: violation, apalache }).verdict).toBe('disagree');
+  });
+
   it('says nothing of liveness with fairness', () => {
     expect(comparison({ embedded: {}, apalache: { ...violation, verdict: 'liveness' } })).toMatchObject({
       verdict: 'incomplete',
