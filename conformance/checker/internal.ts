@@ -37,7 +37,7 @@ export { type FalsePart, falsePartOf, wholePartOf } from './explore/false-part.t
 export { branchesOf, isViolatedByCycles } from './explore/liveness.ts';
 export { type InParts, whole } from './explore/parts.ts';
 export { LostPath, type Reached, traceOf } from './explore/paths.ts';
-export { type CoverageDemand, countedFor, demandOf, meetsDemand, wantsCoverage } from './explore/result.ts';
+export { type CoverageDemand, countedFor, deadAlternatives, demandOf, meetsDemand, wantsCoverage } from './explore/result.ts';
 export { type Crew, type Duty, every, walkAlone } from './explore/simulate.ts';
 // Single steps.
 export {

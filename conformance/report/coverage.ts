@@ -1,5 +1,6 @@
 /** Merges and prints coverage: how often each action was taken, and how often each guard was true and false. */
 import { type ActionCoverage, type CoverageSummary, type GuardCoverage, mergeCoverage, summarizeCoverage } from '../checker/index.ts';
+import { deadAlternatives } from '../checker/internal.ts';
 import { counted, grouped, truncate } from '../text/format.ts';
 import type { Colors } from './colors.ts';
 
@@ -31,15 +32,21 @@ function rowsOf(action: ActionCoverage): readonly Row[] {
   const { name, fired, guards } = action;
   const head: Row = { cells: [name, `fired ${grouped(fired)}`, '', ''], mark: fired === 0 ? 'NEVER FIRED' : '', head: true };
   const own = guards.map((g): Row => {
-    const via = (g.via ?? []).map((v) => ` from ${afterFile(v)}`).reverse();
     const text = g.kind === 'branch' ? `branch: ${g.text}` : g.text;
     return {
-      cells: [`  ${g.at}${via.join('')}`, truncate(text, TEXT_WIDTH), grouped(g.true), grouped(g.false)],
+      cells: [placeText(g), truncate(text, TEXT_WIDTH), grouped(g.true), grouped(g.false)],
       mark: markOf(g),
       head: false,
     };
   });
-  return [head, ...own];
+  const dead = deadAlternatives(action).map(
+    (one): Row => ({ cells: [placeText(one), truncate(one.text, TEXT_WIDTH), '', ''], mark: 'NEVER FIRED', head: false }),
+  );
+  return [head, ...own, ...dead];
+}
+
+function placeText({ at, via = [] }: Pick<GuardCoverage, 'at' | 'via'>): string {
+  return `  ${[at, ...via.map(afterFile).reverse()].join(' from ')}`;
 }
 
 function markOf(g: GuardCoverage): string {
@@ -60,14 +67,19 @@ export function coverageLine(actions: readonly ActionCoverage[], name: string | 
   const of = name === undefined ? 'coverage' : `coverage ${name}`;
   const line = `${of}: ${counted(fired, 'action')} fired of ${summary.actions}, ${counted(guards, 'guard')}, ${both} both true and false`;
   if (full && idle > 0) return `${colors.green(line)}, ${idle} never the only false guard`;
-  return full ? colors.green(line) : colors.yellow(`${colors.bold('COVERAGE NOT FULL')} ${line}${missing(summary)}`);
+  return full
+    ? colors.green(line)
+    : colors.yellow(`${colors.bold('COVERAGE NOT FULL')} ${line}${missing(summary, actions.flatMap(deadAlternatives))}`);
 }
 
-function missing({ actions, fired, guards, both }: CoverageSummary): string {
+function missing({ actions, fired, guards, both }: CoverageSummary, dead: ReturnType<typeof deadAlternatives>): string {
   if (actions === 0) return '; there is no action';
+  const [first] = dead;
+  const example = first && `${dead.length > 1 ? 'first ' : ''}${truncate(first.text, TEXT_WIDTH)} at ${first.at}`;
   const parts = [
     ...(fired < actions ? [`${counted(actions - fired, 'action')} never fired`] : []),
     ...(both < guards ? [`${counted(guards - both, 'guard')} one-sided`] : []),
+    ...(example === undefined ? [] : [`${counted(dead.length, 'alternative')} never fired (${example})`]),
   ];
   return `; ${parts.join(', ')}`;
 }
@@ -126,12 +138,21 @@ export function protocolCoverage(models: readonly CoveredModel[]): readonly Prot
   });
 }
 
-/** For each guard inside a called action, adds the counts from the specification that defines the action. */
+/** For each guard and alternative inside a called action, adds the counts from the specification that defines the action. */
 function withCalled(actions: readonly ActionCoverage[], others: readonly ActionCoverage[]): readonly ActionCoverage[] {
   const keyOf = ({ at, kind }: GuardCoverage, via: readonly string[] = []): string => [...via, at, kind].join(' ');
   const seen = new Map(others.flatMap((action) => action.guards.map((guard) => [keyOf(guard, guard.via), guard] as const)));
+  const fired = new Map(
+    others.flatMap(({ alternatives = [] }) => alternatives.map((one) => [[...(one.via ?? []), one.at].join(), one.fired])),
+  );
   return actions.map((action) => ({
     ...action,
+    ...(action.alternatives && {
+      alternatives: action.alternatives.map((one) => ({
+        ...one,
+        fired: one.fired + ((one.via && fired.get([...one.via.slice(1), one.at].join())) ?? 0),
+      })),
+    }),
     guards: action.guards.map((guard) => {
       const there = guard.via === undefined ? undefined : seen.get(keyOf(guard, guard.via.slice(1)));
       return there === undefined ? guard : { ...guard, true: guard.true + there.true, false: guard.false + there.false };

@@ -3,6 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { stripVTControlCharacters } from 'node:util';
 import { type ActionCoverage, summarizeCoverage } from '../checker/index.ts';
+import { deadAlternatives } from '../checker/internal.ts';
 import type { MutantReport } from '../mutation/verdict.ts';
 import { htmlText, markdownText } from '../text/escape.ts';
 import { counted, duration, grouped, truncate } from '../text/format.ts';
@@ -114,12 +115,17 @@ function guards({ protocol, full, actions }: ProtocolCoverage): Html {
 ${table(`Guards of ${protocol}`, head, actions.map(guardRows))}</details>\n`;
 }
 
-function guardRows({ name, fired, guards: own }: ActionCoverage): Html {
+function guardRows(action: ActionCoverage): Html {
+  const { name, fired, guards: own } = action;
+  const dead = deadAlternatives(action).map(
+    ({ text, at }) =>
+      html`<tr class="guard"><td><code>${text}</code><div class="quiet">${at}</div></td><td class="n">0</td><td></td><td class="open">never taken</td></tr>\n`,
+  );
   const rows = own.map((g) => {
     const unseen = [...(g.true === 0 ? ['true'] : []), ...(g.false === 0 ? ['false'] : [])].join(', ');
     return html`<tr class="guard"><td><code>${g.kind === 'branch' ? `branch: ${g.text}` : g.text}</code><div class="quiet">${g.at}</div></td><td class="n">${grouped(g.true)}</td><td class="n">${grouped(g.false)}</td><td class="open">${unseen === '' ? '' : `never ${unseen}`}</td></tr>\n`;
   });
-  return html`<tr><th scope="row">${name}</th><td class="n">${grouped(fired)}</td><td></td><td class="open">${fired === 0 ? 'never taken' : ''}</td></tr>\n${rows}`;
+  return html`<tr><th scope="row">${name}</th><td class="n">${grouped(fired)}</td><td></td><td class="open">${fired === 0 ? 'never taken' : ''}</td></tr>\n${rows}${dead}`;
 }
 
 function counts({ of, actions }: ActionsExhibit): Html {
@@ -174,6 +180,7 @@ function unseen({ protocol, actions }: ProtocolCoverage): readonly string[] {
       .filter((g) => g.true === 0 || g.false === 0)
       .map((g) => `- ${markdownText(name)}: ${markdownText(g.text)} was never ${g.true === 0 ? 'true' : 'false'} (${markdownText(g.at)})`),
   ]);
+  for (const { text, at } of actions.flatMap(deadAlternatives)) items.push(`- ${markdownText(text)} was never taken (${markdownText(at)})`);
   const mark = summarizeCoverage(actions).full ? '' : '**';
   return [
     `${mark}${markdownText(coverageLine(actions, protocol, colorsFor(false)))}${mark}`,

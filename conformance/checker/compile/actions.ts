@@ -57,7 +57,14 @@ export class ActionCompiler {
   /** Compiles `x` into the block of `ctx`. */
   compile(x: X, ctx: Ctx): void {
     this.large = new LargeActions(this.g, ctx, (y, at, rest) => this.item(y, at, rest));
-    this.item(x, ctx, undefined);
+    if (x === this.counters?.root) this.counted(x, ctx, undefined);
+    else this.item(x, ctx, undefined);
+  }
+
+  /** Compiles an alternative whose steps coverage counts. */
+  private counted(x: X, ctx: Ctx, rest: Rest): void {
+    if (this.counters === undefined) this.item(x, ctx, rest);
+    else this.counters.alternative(x, ctx, () => this.item(x, ctx, rest));
   }
 
   /** Continues with what remains. */
@@ -218,7 +225,7 @@ export class ActionCompiler {
   private cases(x: Arms, from: number, ctx: Ctx, rest: Rest, loc: Loc): void {
     const take = (value: X | undefined, c: Ctx): void => {
       if (value === undefined) this.g.fail(c, 'No condition of this CASE is true, and it has no OTHER', loc);
-      else this.item(value, c, rest);
+      else this.counted(value, c, rest);
     };
     if (this.counters === undefined && x.arms.length > this.g.thresholds.nestedArms) return overArms(this.g, x, ctx, take);
     const arm = x.arms[from];
@@ -247,7 +254,7 @@ export class ActionCompiler {
         );
       case '\\/': {
         const go = x.args.length > 1 ? this.continuations.shared(rest, ctx) : rest;
-        for (const y of x.args) this.inBlock(ctx, (c) => this.alternative(y, c, (at) => this.item(y, at, go)));
+        for (const y of x.args) this.inBlock(ctx, (c) => this.alternative(y, c, (at) => this.counted(y, at, go)));
         return;
       }
       case '=>': {
@@ -256,7 +263,7 @@ export class ActionCompiler {
         return this.fork(
           this.g.bool(a, ctx),
           ctx,
-          (c) => this.item(b, c, go),
+          (c) => this.counted(b, c, go),
           (c) => this.rest(go, c),
           this.counters?.of(a, ctx, 'branch'),
         );

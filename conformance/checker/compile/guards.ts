@@ -5,6 +5,9 @@
  * A guard is a conjunct of an action that is neither an assignment nor UNCHANGED (nor TRUE, FALSE, Assert or a print), also below LET, IF, CASE, \E and in definitions
  * that the action calls. Conjunctions are taken apart, those of a called definition too; any other formula without primes is one
  * guard, however it is made: a disjunction, a quantifier, a call. The condition of an IF, a CASE or an implication around actions is a guard of the kind `branch`.
+ *
+ * An alternative is a disjunct of an action, or a branch of an IF, a CASE or an implication. Its steps are counted too, because it can be dead
+ * although each of its guards is sometimes true.
  */
 import { evaluationError, formatLoc, type Loc, TlaError } from '../common/errors.ts';
 import { writtenText } from '../common/source-text.ts';
@@ -45,6 +48,12 @@ export interface GuardCoverage {
   readonly decides?: Decides;
 }
 
+/** The coverage of one alternative within an action, such as a message handler. */
+export interface AlternativeCoverage extends Pick<GuardCoverage, 'at' | 'via' | 'text'> {
+  /** The successors that the action generated through it. */
+  readonly fired: number;
+}
+
 /** The coverage of one action of the next-state relation, summed over its instances. */
 export interface ActionCoverage {
   readonly name: string;
@@ -52,24 +61,37 @@ export interface ActionCoverage {
   readonly fired: number;
   /** In the order of the text. */
   readonly guards: readonly GuardCoverage[];
+  /** Absent if the action has none. */
+  readonly alternatives?: readonly AlternativeCoverage[];
 }
 
 const DIRECT: GuardPath = { calls: [], whole: false };
 
-interface Entry {
+interface Place {
   readonly loc: Loc;
   readonly calls: readonly Loc[];
-  readonly kind: GuardCoverage['kind'];
   readonly index: number;
+}
+
+interface ActionEntry {
+  readonly fired: number;
+  readonly guards: Map<string, Entry>;
+  readonly alternatives: Map<string, Place>;
+  /** The keys of the alternatives that are whole action instances. */
+  readonly roots: Set<string>;
+}
+
+interface Entry extends Place {
+  readonly kind: GuardCoverage['kind'];
   /** Is it found out whether it decides? */
   readonly tries: boolean;
 }
 
 /** The coverage counters of a program. */
 export class GuardTable {
-  private readonly actions: Map<string, { readonly fired: number; readonly guards: Map<string, Entry> }> = new Map();
+  private readonly actions: Map<string, ActionEntry> = new Map();
   private readonly common: Counting;
-  private readonly analysis: Analysis;
+  private readonly g: Gen;
   private readonly decisive: boolean;
   private readonly slot: number;
   private size = 0;
@@ -79,7 +101,7 @@ export class GuardTable {
   constructor(g: Gen, decisive: boolean) {
     this.decisive = decisive;
     this.slot = g.link.refs.length;
-    this.analysis = g.analysis;
+    this.g = g;
     this.common = counting(g, g.ref('G', undefined), () => this.counts);
   }
 
@@ -87,13 +109,27 @@ export class GuardTable {
   action(name: string, root: X): ActionCounters {
     let known = this.actions.get(name);
     if (known === undefined) {
-      known = { fired: this.next(), guards: new Map() };
+      known = { fired: this.next(), guards: new Map(), alternatives: new Map(), roots: new Set() };
       this.actions.set(name, known);
     }
-    const { guards, fired } = known;
-    const repeatable = this.decisive && !this.analysis.shows(root);
+    const { guards, fired, alternatives, roots } = known;
+    const repeatable = this.decisive && !this.g.analysis.shows(root);
     const step = (out: Out, write: () => void): void => countStep(this.common, fired, out, write);
-    return new ActionCounters(root, step, (loc, calls, kind) => {
+    const alternative: ActionCounters['alternative'] = (x, ctx, write) => {
+      const { calls, whole } = ctx.path ?? DIRECT;
+      const body = belowExists(x);
+      if (whole || isDeadEnd(body) || (body.k === 'prim' && body.op === '\\/')) return write();
+      const key = [...calls, body.loc].map(formatLoc).join(' ');
+      const place = alternatives.get(key) ?? { loc: body.loc, calls, index: this.next() };
+      alternatives.set(key, place);
+      if (x === root) roots.add(key);
+      // The rest of the action runs inside the alternative's code, so all steps in between are its own.
+      const [{ counts }, before] = [this.common, this.g.name('t')];
+      ctx.block.out.line(`const ${before} = ${counts}[${fired}];`);
+      write();
+      ctx.block.out.line(`${counts}[${place.index}] += ${counts}[${fired}] - ${before};`);
+    };
+    return new ActionCounters(root, step, alternative, (loc, calls, kind) => {
       const key = [...calls, loc].map(formatLoc).join(' ') + kind;
       let entry = guards.get(key);
       if (entry === undefined) {
@@ -119,13 +155,17 @@ export class GuardTable {
   /** Converts counts to a coverage report. */
   read(counts: Float64Array): readonly ActionCoverage[] {
     const count = (i: number): number => counts[i] ?? 0;
-    return [...this.actions].map(([name, { fired, guards }]) => ({
+    const listed = ({ alternatives, roots }: ActionEntry): Pick<ActionCoverage, 'alternatives'> => {
+      // A single root is the action itself.
+      const own = [...alternatives].flatMap(([key, place]) => (roots.size === 1 && roots.has(key) ? [] : [place])).sort(inText);
+      return own.length === 0 ? {} : { alternatives: own.map((place) => ({ ...described(place), fired: count(place.index) })) };
+    };
+    return [...this.actions].map(([name, action]) => ({
       name,
-      fired: count(fired),
-      guards: [...guards.values()].sort(inText).map((e) => ({
-        at: formatLoc(e.loc),
-        ...(e.calls.length === 0 ? {} : { via: e.calls.map(formatLoc) }),
-        text: textAt(e.loc),
+      fired: count(action.fired),
+      ...listed(action),
+      guards: [...action.guards.values()].sort(inText).map((e) => ({
+        ...described(e),
         kind: e.kind,
         true: count(e.index),
         false: count(e.index + 1),
@@ -135,16 +175,33 @@ export class GuardTable {
   }
 }
 
+function described({ loc, calls }: Place): Pick<GuardCoverage, 'at' | 'via' | 'text'> {
+  return { at: formatLoc(loc), ...(calls.length === 0 ? {} : { via: calls.map(formatLoc) }), text: textAt(loc) };
+}
+
+/** A branch such as `ELSE FALSE` or `OTHER -> Assert(FALSE, ...)` is not meant to fire. */
+function isDeadEnd(x: X): boolean {
+  return x.k !== 'prim' && neverDecides(x);
+}
+
+/** An alternative must have the same location in all models, whether or not its \E is split into action instances. */
+function belowExists(x: X): X {
+  return x.k === 'quant' && x.q === 'E' ? belowExists(x.body) : x;
+}
+
 /** The coverage counters that the action compiler uses for one action. */
 export class ActionCounters {
   /** Counts a successor, whose code `write` emits. */
   readonly step: (out: Out, write: () => void) => void;
-  private readonly root: X;
+  /** Counts the successors of an alternative, whose code `write` emits. */
+  readonly alternative: (x: X, ctx: Ctx, write: () => void) => void;
+  readonly root: X;
   private readonly counter: (loc: Loc, calls: readonly Loc[], kind: GuardCoverage['kind']) => Counter;
 
-  constructor(root: X, step: ActionCounters['step'], counter: ActionCounters['counter']) {
+  constructor(root: X, step: ActionCounters['step'], alternative: ActionCounters['alternative'], counter: ActionCounters['counter']) {
     this.root = root;
     this.step = step;
+    this.alternative = alternative;
     this.counter = counter;
   }
 
@@ -205,7 +262,7 @@ function isConjunction(analysis: Analysis, x: X): boolean {
   return op.k === 'op' && op.body !== undefined && !op.recursive && isConjunction(analysis, op.body);
 }
 
-function inText(a: Entry, b: Entry): number {
+function inText(a: Place, b: Place): number {
   const [p, q] = [
     [...a.calls, a.loc],
     [...b.calls, b.loc],

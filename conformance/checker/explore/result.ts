@@ -1,7 +1,7 @@
 /** What a check reports, and what it says of the coverage of actions and guards. */
 
 import type { Loc, TlaError } from '../common/errors.ts';
-import type { ActionCoverage, Counted, Decides, GuardCoverage } from '../compile/guards.ts';
+import type { ActionCoverage, AlternativeCoverage, Counted, Decides, GuardCoverage } from '../compile/guards.ts';
 
 /** TLC's verdicts, and `incomplete` for a limit that was reached. */
 export type Verdict = 'ok' | 'assumption' | 'deadlock' | 'safety' | 'liveness' | 'incomplete' | 'error';
@@ -95,18 +95,31 @@ export interface Progress {
 
 /** Adds up the coverage of several models of one specification. Guards are matched by their location. */
 export function mergeCoverage(runs: readonly (readonly ActionCoverage[])[]): readonly ActionCoverage[] {
-  const actions = new Map<string, { fired: number; readonly guards: Map<string, GuardCoverage> }>();
-  for (const { name, fired, guards } of runs.flat()) {
-    const action = actions.get(name) ?? { fired: 0, guards: new Map() };
-    actions.set(name, action);
-    action.fired += fired;
-    for (const guard of guards) {
-      const key = [...(guard.via ?? []), guard.at, guard.kind].join(' ');
-      const known = action.guards.get(key);
-      action.guards.set(key, known === undefined ? guard : sum(known, guard));
-    }
+  const placeOf = ({ via = [], at }: GuardCoverage | AlternativeCoverage): string => [...via, at].join(' ');
+  const both = (a: ActionCoverage, b: ActionCoverage): ActionCoverage => {
+    const all = [...(a.alternatives ?? []), ...(b.alternatives ?? [])];
+    return {
+      name: a.name,
+      fired: a.fired + b.fired,
+      guards: mergedBy([...a.guards, ...b.guards], (guard) => `${placeOf(guard)} ${guard.kind}`, sum),
+      ...(all.length === 0 ? {} : { alternatives: mergedBy(all, placeOf, (p, q) => ({ ...q, fired: p.fired + q.fired })) }),
+    };
+  };
+  return mergedBy(runs.flat(), ({ name }) => name, both);
+}
+
+function mergedBy<T>(items: readonly T[], keyOf: (item: T) => string, merge: (a: T, b: T) => T): readonly T[] {
+  const found = new Map<string, T>();
+  for (const item of items) {
+    const known = found.get(keyOf(item));
+    found.set(keyOf(item), known === undefined ? item : merge(known, item));
   }
-  return [...actions].map(([name, { fired, guards }]) => ({ name, fired, guards: [...guards.values()] }));
+  return [...found.values()];
+}
+
+/** The alternatives that never fired, in an action that did. */
+export function deadAlternatives({ fired, alternatives = [] }: ActionCoverage): readonly AlternativeCoverage[] {
+  return fired === 0 ? [] : alternatives.filter((one) => one.fired === 0);
 }
 
 function sum(a: GuardCoverage, b: GuardCoverage): GuardCoverage {
@@ -127,7 +140,7 @@ export interface CoverageSummary {
   readonly both: number;
   /** Guards that never prevented anything in this run. */
   readonly idle: number;
-  /** Whether there is at least one action, every action fired, and every guard was both true and false. */
+  /** Whether there is at least one action, every action and alternative fired, and every guard was both true and false. */
   readonly full: boolean;
 }
 
@@ -142,7 +155,7 @@ export function summarizeCoverage(actions: readonly ActionCoverage[]): CoverageS
     guards: guards.length,
     both,
     idle: guards.filter((g) => g.decides === 'never').length,
-    full: actions.length > 0 && fired === actions.length && both === guards.length,
+    full: actions.length > 0 && fired === actions.length && both === guards.length && actions.flatMap(deadAlternatives).length === 0,
   };
 }
 

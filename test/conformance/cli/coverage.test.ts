@@ -34,6 +34,29 @@ Next == Up \\/ Back \\/ Lost`;
     expect(out.trimEnd().split('\n').at(-1)).toMatch(/^Proved for M/);
   });
 
+  it.each([
+    ['a handler', 'Next == \\E m \\in {x} : Flip \\/ Pick', 'Pick'],
+    ['a handler whose choice is an assignment', "Next == \\E m \\in {x} : Flip \\/ x' \\in Open", "x' \\in Open"],
+    ['a branch', 'Try == IF x = 0 THEN Flip ELSE Pick\nNext == Flip \\/ Try', 'Pick'],
+    ['an arm', 'Try == CASE x = 0 -> Pick [] OTHER -> Flip\nNext == Flip \\/ Try', 'Pick'],
+    ['a disjunct without a name', "Next == x' = 1 - x \\/ \\E r \\in Open : x' = r", "x' = r"],
+    [
+      'a disjunct that a later conjunct always stops',
+      "Next == (Flip \\/ x' = 2 - Cardinality(Open)) /\\ \\E r \\in {x} : x' < 2 /\\ x' # r",
+      "x' = 2 - Cardinality(Open)",
+    ],
+  ])('requires that %s fires', async (_, next, dead) => {
+    const run = (open: string) => {
+      folder.write(spec('M', `Init == x = 0\nOpen == ${open}\nFlip == x' = 1 - x\nPick == \\E r \\in Open : x' = r\n${next}`, CONFIG));
+      return folder.run(['check', 'M.tla', '--require-coverage']);
+    };
+    expect(await run('{x} \\ {x}')).toMatchObject({
+      code: 21,
+      out: expect.stringContaining(`1 alternative never fired (${dead} at M.tla:`),
+    });
+    expect((await run('{x}')).code).toBe(0);
+  });
+
   it('the document has it, only if it was asked for', async () => {
     folder.write(spec('M', FULL, CONFIG));
     const { out } = await folder.run(['check', 'M.tla', '--coverage', '--json']);
