@@ -16,6 +16,8 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"sync/atomic"
+	"time"
 )
 
 const (
@@ -100,7 +102,31 @@ type session[C, S, A any] struct {
 	world     World
 }
 
+// hasPending is set once a goroutine has outlived the wait for it. Waiting again in every replay would take too long.
+var hasPending atomic.Bool
+
+// settle waits briefly until the number of goroutines is back at its earlier value.
+func settle(before int) {
+	const yields, sleeps = 1000, 100
+	for turn := 0; !hasPending.Load() && runtime.NumGoroutine() > before; turn++ {
+		switch {
+		case turn < yields:
+			runtime.Gosched()
+		case turn < yields+sleeps:
+			time.Sleep(time.Millisecond)
+		default:
+			hasPending.Store(true)
+		}
+	}
+}
+
+func (s *session[C, S, A]) act(system S, action A) {
+	defer settle(runtime.NumGoroutine())
+	s.Act(system, action, &s.world)
+}
+
 func (s *session[C, S, A]) create() S {
+	defer settle(runtime.NumGoroutine())
 	s.world = World{Node: s.world.Node}
 	return s.Create(s.constants(), &s.world)
 }
@@ -119,7 +145,7 @@ func (s *session[C, S, A]) action(text json.RawMessage) func() A {
 
 func (s *session[C, S, A]) record(system S, action A) report {
 	s.world = World{Node: s.world.Node, recording: true}
-	s.Act(system, action, &s.world)
+	s.act(system, action)
 	return s.world.report
 }
 
@@ -146,6 +172,7 @@ type reply struct {
 	Error    string `json:"error,omitempty"`
 	State    *seen  `json:"state,omitempty"`
 	Next     any    `json:"next,omitempty"`
+	Pending  string `json:"pending,omitempty"`
 }
 
 type seen struct {
@@ -170,6 +197,9 @@ func (a Adapter[C, S, A]) serve(in io.Reader, out io.Writer) error {
 		switch {
 		case s != nil:
 			answer.State, answer.Next = s.answer(r)
+			if hasPending.Load() {
+				answer.Pending = "a goroutine"
+			}
 		case r.Lockstep != version:
 			answer.Error = fmt.Sprintf("this library supports version %d, not version %d", version, r.Lockstep)
 		default:
@@ -192,7 +222,7 @@ func (s *session[C, S, A]) answer(r request) (*seen, []seen) {
 	reach := func() S {
 		system := s.create()
 		for _, action := range path {
-			s.Act(system, action(), &s.world)
+			s.act(system, action())
 		}
 		return system
 	}

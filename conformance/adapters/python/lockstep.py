@@ -13,8 +13,10 @@ import json
 import marshal
 import os
 import sys
+import threading
 import traceback
 import types
+import warnings
 from collections.abc import Callable, Collection, Iterable, Mapping, Set
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Generic, TypeVar
@@ -98,7 +100,8 @@ class Adapter(Generic[System]):
         reply("")
         session = _Session(self, hello["constants"])
         for request in requests:
-            reply(session.answer(request))
+            fields = session.answer(request)
+            reply(f'{fields},"pending":"{session.pending}"' if session.pending else fields)
 
     def replay(self, file: str | os.PathLike[str]) -> None:
         """Runs every path in a file from `lockstep conform --export`. Raises AssertionError at the first difference."""
@@ -121,14 +124,20 @@ class Adapter(Generic[System]):
 class _Session(Generic[System]):
     """Runs systems with one set of constants. Each system gets its own copies of constants and actions, because it may change them."""
 
+    waits = True
+
     def __init__(self, adapter: Adapter[System], constants: Constants) -> None:
         self.adapter = adapter
         self.constants = marshal.dumps(constants)
         self.world = World()
+        self.threads = set(threading.enumerate())
+        self.pending = ""
+        """Names work that outlived an action."""
 
     def reach(self, path: Iterable[bytes]) -> System:
         self.world._report = None
         system = self.adapter.create(marshal.loads(self.constants), self.world)
+        self.settle()
         for action in path:
             self.act(system, marshal.loads(action))
         return system
@@ -137,6 +146,19 @@ class _Session(Generic[System]):
         result: Any = self.adapter.act(system, action, self.world)
         if result is not None and hasattr(result, "__await__"):
             _event_loop().run_until_complete(result)
+        self.settle()
+
+    def settle(self) -> None:
+        """Lets the work finish that the code started without waiting for it."""
+        if threading.active_count() > 1:
+            for thread in set(threading.enumerate()) - self.threads:
+                # After a thread that does not end, waiting in every replay would take too long.
+                if _Session.waits and not isinstance(thread, threading.Timer):
+                    thread.join(0.1)
+                    _Session.waits = not thread.is_alive()
+                self.pending = "a thread"
+        if "asyncio" in sys.modules and not _drain(_event_loop()):
+            self.pending = "an asyncio task or timer"
 
     def record(self, system: System, action: Action) -> dict[str, Any]:
         report = self.world._report = {}
@@ -288,7 +310,29 @@ def _describe(error: Exception) -> str:
 def _event_loop() -> asyncio.AbstractEventLoop:
     import asyncio  # slow to load, and few adapters need it
 
-    return asyncio.new_event_loop()
+    # Synchronous code schedules its tasks on the thread's current loop.
+    with warnings.catch_warnings():
+        warnings.simplefilter("ignore", DeprecationWarning)
+        try:
+            return asyncio.get_event_loop()
+        except RuntimeError:
+            asyncio.set_event_loop(asyncio.new_event_loop())
+            return asyncio.get_event_loop()
+
+
+def _drain(loop: Any) -> bool:
+    """Runs the callbacks that are ready. Returns whether the loop is then idle, which only its private fields can tell."""
+    if loop.is_running() or not hasattr(loop, "_ready"):
+        return False
+    for _ in range(1000 if _Session.waits else 1):
+        if not loop._ready:
+            # The loop always watches one socket of its own.
+            has_io = hasattr(loop._selector, "get_map") and len(loop._selector.get_map()) > 1
+            return not has_io and all(timer.cancelled() for timer in loop._scheduled)
+        loop.stop()
+        loop.run_forever()
+    _Session.waits = False
+    return False
 
 
 def deep_key(*skip: str) -> Callable[[object], str]:

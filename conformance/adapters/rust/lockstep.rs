@@ -140,22 +140,64 @@ pub fn serve<S: Adapter>() -> io::Result<()> {
         Err(error) => return reply(&format!(",\"error\":{}", json!(error))),
     };
     reply("")?;
+    let threads = Threads { before: Threads::count(), seen: Cell::new(false), pending: Cell::new(false) };
     for line in lines {
-        reply(&answer::<S>(&constants, &serde_json::from_str(&line?)?))?;
+        let fields = answer::<S>(&constants, &serde_json::from_str(&line?)?, &threads);
+        reply(&if threads.pending.get() { fields + ",\"pending\":\"a thread\"" } else { fields })?;
     }
     Ok(())
 }
 
-fn answer<S: Adapter>(constants: &S::Constants, request: &Request) -> String {
+/// Notices threads that the code does not join. Only Linux lists them.
+struct Threads {
+    before: u64,
+    seen: Cell<bool>,
+    pending: Cell<bool>,
+}
+
+impl Threads {
+    fn count() -> u64 {
+        #[cfg(target_os = "linux")]
+        if let Ok(folder) = std::fs::metadata("/proc/self/task") {
+            return std::os::unix::fs::MetadataExt::nlink(&folder);
+        }
+        0
+    }
+
+    /// Counting costs more than most actions, so replays skip it until the code has started a thread.
+    fn settle_if_seen(&self) {
+        if self.seen.get() {
+            self.settle();
+        }
+    }
+
+    /// Waits briefly for them to end. After a thread that does not end, waiting in every replay would take too long.
+    fn settle(&self) {
+        let mut turn = 0;
+        while !self.pending.get() && Self::count() > self.before {
+            std::thread::sleep(std::time::Duration::from_micros(100));
+            turn += 1;
+            self.seen.set(true);
+            self.pending.set(turn > 1000);
+        }
+    }
+}
+
+fn answer<S: Adapter>(constants: &S::Constants, request: &Request, threads: &Threads) -> String {
     let failed = |error: String| json!({ "error": error }).to_string();
     let observe = |system: &S, report: World| {
+        threads.settle();
         let seen = Seen { variables: system.read(), key: system.key(), actions: system.actions(constants), report };
         serde_json::to_string(&seen).map_err(|error| format!("cannot encode the variables or actions: {error}"))
     };
     let reach = |path: &[S::Action]| {
         let mut world = World::new(&request.node, false);
         let mut system = S::create(constants, &world);
-        path.iter().for_each(|action| system.act(action, &mut world));
+        threads.settle_if_seen();
+        for action in path {
+            system.act(action, &mut world);
+            threads.settle_if_seen();
+        }
         system
     };
     let fields = attempt(|| {

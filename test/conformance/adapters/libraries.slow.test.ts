@@ -98,6 +98,21 @@ describe.each(LANGUAGES)('%s', (language) => {
     ]);
   });
 
+  it('reports a thread that outlives its action', (ctx) => {
+    realToolchain(ctx, language);
+    const isSeen = language !== 'rust' || process.platform === 'linux';
+    const [, reply] = ask([HELLO, { path: [], next: [{ type: 'Leak' }] }]);
+    expect(reply).toMatchObject(isSeen ? { pending: language === 'go' ? 'a goroutine' : 'a thread' } : {});
+  });
+
+  if (language === 'python')
+    it("runs the event loop's callbacks, and reports its timers", (ctx) => {
+      realToolchain(ctx, language);
+      const [, soon, later] = ask([HELLO, ...['Soon', 'Later'].map((type) => ({ path: [{ type }], next: [] }))]);
+      expect(soon).toEqual({ lockstep: 1, state: { variables: { x: 1, y: 0 } }, next: [] });
+      expect(later).toMatchObject({ pending: 'an asyncio task or timer' });
+    });
+
   it('refuses another version of the protocol', (ctx) => {
     realToolchain(ctx, language);
     expect(ask([{ ...HELLO, lockstep: 2 }])).toEqual([{ lockstep: 1, error: 'this library supports version 1, not version 2' }]);

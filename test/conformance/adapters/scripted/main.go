@@ -42,6 +42,8 @@ func act(s *system, a action, world *lockstep.World) {
 	switch a.Type {
 	case "Name":
 		s.variables["x"] = world.Node
+	case "Leak":
+		go func() { select {} }()
 	case "Fail":
 		panic("planted")
 	}

@@ -1,9 +1,11 @@
 """An adapter that does what each action says. With arguments, it replays those files and prints the failures."""
 
+import asyncio
 import dataclasses
 import json
 import os
 import sys
+import threading
 
 from lockstep import Action, Adapter, World
 
@@ -25,6 +27,12 @@ def act(system: System, action: Action, world: World) -> None:
         world.send(to, message, payload)
     if action["type"] == "Name":
         system.variables["x"] = world.node
+    if action["type"] == "Leak":
+        threading.Thread(target=threading.Event().wait, daemon=True).start()
+    if action["type"] == "Soon":
+        asyncio.get_event_loop().call_soon(system.variables.update, {"x": 1})
+    if action["type"] == "Later":
+        asyncio.get_event_loop().call_later(1e6, print)
     if action["type"] == "Fail":
         raise ValueError("planted")
 

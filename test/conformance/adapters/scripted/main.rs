@@ -49,6 +49,7 @@ impl Adapter for System {
         action.send.iter().for_each(|(to, message, payload)| world.send(to, message, payload));
         match action.r#type.as_str() {
             "Name" => self.variables["x"] = json!(world.node),
+            "Leak" => drop(std::thread::spawn(|| std::thread::sleep(std::time::Duration::MAX))),
             "Fail" => panic!("planted"),
             _ => {}
         }
