@@ -4,8 +4,8 @@
  */
 import { Random } from '../checker/internal.ts';
 import type { Waiting } from '../lockstep/waiting.ts';
-import { isFailure, type Reply } from './contract.ts';
-import { type Edge, edgesFrom, edgesTo, type Graph, merged, type Route } from './graph.ts';
+import { isFailure, isFields, isList, type Json, type Observation, type Reply } from './contract.ts';
+import { type Edge, edgesFrom, edgesTo, type Graph, type Local, merged, type Route } from './graph.ts';
 
 /** The most paths to try if the system has no key, and if it has one. */
 const PATHS = { withoutKey: 3000, withKey: 300 } as const;
@@ -56,8 +56,26 @@ function* firstSurprise(graph: Graph, paths: readonly Path[]): Waiting<Path | un
 function isAsRecorded(graph: Graph, { state, next: [tried] }: Reply, edge: Edge | undefined): boolean {
   if (edge?.to === undefined) return true;
   if (tried === undefined || isFailure(tried.seen) || !graph.matches(state, edge.from) || !graph.matches(tried.seen, edge.to)) return false;
-  const sent = new Set(tried.seen.sent?.map((one) => graph.messageFor(one)));
-  return sent.size === new Set(edge.sent).size && edge.sent.every((message) => sent.has(message));
+  return reportsSame(graph, tried.seen, edge) && listsSameActions(tried.seen, merged(edge.to));
+}
+
+/** True if an action sent the recorded messages, and reported the recorded steps. */
+export function reportsSame(graph: Graph, seen: Observation, edge: Edge): boolean {
+  const sent = new Set(seen.sent?.map((one) => graph.messageFor(one)));
+  const isSent = sent.size === new Set(edge.sent).size && edge.sent.every((message) => sent.has(message));
+  return isSent && unordered(seen.steps) === unordered(edge.steps) && unordered(seen.owed) === unordered(edge.owed);
+}
+
+export function listsSameActions({ actions }: Observation, { seen }: Local): boolean {
+  return unordered(actions) === unordered(seen.actions);
+}
+
+/** Encodes JSON without its order, because any array may stand for a set. */
+function unordered(json: Json | undefined): string {
+  if (isList(json)) return `[${json.map(unordered).sort()}]`;
+  if (!isFields(json)) return JSON.stringify(json ?? null);
+  const fields = Object.entries(json).map(([name, value]) => `${name}:${unordered(value)}`);
+  return `{${fields.sort()}}`;
 }
 
 /** Cuts the path after its first surprise, and then drops steps for as long as a surprise remains. */

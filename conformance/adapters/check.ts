@@ -1,4 +1,4 @@
-/** Checks one model of a live system: it starts the system, runs the search, tests the key, and says how much the result shows. */
+/** Checks one model of a live system: it starts the system, runs the search, confirms a difference or tests the key, and says how much the result shows. */
 import { TlaError, usageError } from '../checker/common/errors.ts';
 import type { Program } from '../checker/internal.ts';
 import type { Binding } from '../lockstep/binding.ts';
@@ -7,6 +7,7 @@ import type { LiveSummary, LockstepResult } from '../lockstep/result.ts';
 import { finished, type Waiting } from '../lockstep/waiting.ts';
 import { audit } from './audit.ts';
 import { type LiveBinding, startedBinding } from './binding.ts';
+import { confirm, unconfirmed } from './confirm.ts';
 import { BACKGROUND } from './contract.ts';
 import { Export } from './export.ts';
 import { type Edge, type Route, Unfinished } from './graph.ts';
@@ -34,11 +35,20 @@ export interface LiveResult {
 export function checkLive(program: Program, binding: LiveBinding, options: LiveCheck): Promise<LiveResult> {
   if (options.exportAs !== undefined && binding.live.hasRaces)
     throw usageError('--export cannot be combined with `concurrency`, because only Lockstep can replay the order of the awaits');
-  return finished(checked(program, binding, options, undefined));
+  return finished(checked(program, binding, options, [], false));
 }
 
-/** @param apart a path on which an earlier search of this model had merged states that differ */
-function* checked(program: Program, binding: LiveBinding, options: LiveCheck, apart: Route | undefined): Waiting<LiveResult> {
+/** The check ends as incomplete if its differences are still false after this many searches. */
+const MAX_SEARCHES = 8;
+
+/** @param apart the paths on which earlier searches of this model had merged states that differ */
+function* checked(
+  program: Program,
+  binding: LiveBinding,
+  options: LiveCheck,
+  apart: readonly Route[],
+  isAudited: boolean,
+): Waiting<LiveResult> {
   const live = new LiveModel(program, binding.live, { ...options, apart });
   let surprise: Route | undefined;
   try {
@@ -46,15 +56,22 @@ function* checked(program: Program, binding: LiveBinding, options: LiveCheck, ap
     const search = (): Waiting<LockstepResult> => options.search(startedBinding(binding, live));
     let result = yield* search();
     if (result.verdict === 'identical' && binding.live.hasRaces) result = yield* withRacesJudged(live, result, search);
-    if (result.verdict === 'identical' && apart === undefined) surprise = yield* audit(live.graph, options.onProgress);
-    if (surprise === undefined) return { result: summarized(live, result, apart), paths: pathsOf(live, result, options.exportAs) };
+    if (result.divergence !== undefined) {
+      surprise = yield* confirm(live, result.divergence);
+      if (surprise !== undefined && apart.length + 1 >= MAX_SEARCHES) throw unconfirmed(result.divergence);
+    } else if (result.verdict === 'identical' && !isAudited) {
+      surprise = yield* audit(live.graph, options.onProgress);
+      isAudited = true;
+    }
+    if (surprise === undefined)
+      return { result: summarized(live, result, apart.length > 0), paths: pathsOf(live, result, options.exportAs) };
   } catch (error) {
     if (!(error instanceof Unfinished)) throw error;
     return { result: options.stopped(yield* reasonOf(live, error)), paths: undefined };
   } finally {
     live.close();
   }
-  return yield* checked(program, binding, options, surprise);
+  return yield* checked(program, binding, options, [...apart, surprise], isAudited);
 }
 
 function* withRacesJudged({ graph }: LiveModel, result: LockstepResult, search: () => Waiting<LockstepResult>): Waiting<LockstepResult> {
@@ -99,15 +116,19 @@ function pathsOf(live: LiveModel, { verdict, divergence }: LockstepResult, name:
 const NO_KEY = 'the binding has no `key`, so states with equal variables were treated as one';
 const KEY_IS_WRONG = 'two states with the same key behaved differently, so the key does not identify the whole state';
 
-function summarized(live: LiveModel, result: LockstepResult, apart: Route | undefined): LockstepResult {
+function summarized(live: LiveModel, result: LockstepResult, isKeyWrong: boolean): LockstepResult {
   const { variables, steps, description, reported } = live;
   const taken = new Map(steps.names.map((name) => [name, description.relation === 'identical' ? (result.actions.get(name) ?? 0) : 0]));
   for (const { steps: names, count } of result.sequences ?? []) for (const name of names) taken.set(name, (taken.get(name) ?? 0) + count);
-  const unproved = apart !== undefined ? KEY_IS_WRONG : variables.hasKeys ? live.graph.options.driver.gap : NO_KEY;
+  const { pending, gap } = live.graph.options.driver;
+  const reasons = [pending, live.uncompared, isKeyWrong ? KEY_IS_WRONG : undefined, variables.hasKeys ? gap : NO_KEY];
+  const unproved = reasons.filter((reason) => reason !== undefined).join(', and ') || undefined;
   const summary: LiveSummary = {
     ...variables.summary(),
     ...(unproved === undefined ? {} : { unproved }),
-    ...(apart === undefined ? {} : { isPathLonger: true }),
+    ...(isKeyWrong ? { isPathLonger: true } : {}),
+    ...(pending === undefined ? {} : { pending }),
+    limits: live.limits(),
     neverTaken: steps.names.filter((name) => taken.get(name) === 0),
     deviations: Object.fromEntries(description.deviations.map((name) => [name, taken.get(name) ?? 0])),
   };
@@ -118,6 +139,7 @@ function summarized(live: LiveModel, result: LockstepResult, apart: Route | unde
     actions,
     complete: result.complete && unproved === undefined,
     live: summary,
+    ...(unproved === undefined ? {} : { unproved }),
     ...(live.isOneWay ? { oneWay: true } : {}),
   };
 }

@@ -31,6 +31,7 @@ const OUTPUT_LENGTH = 1500;
 const MAX_LINE = 1 << 28;
 
 export class ChildDriver implements Driver {
+  pending: string | undefined;
   private readonly command: readonly string[];
   private readonly setting: Setting;
   private child: Child | undefined;
@@ -89,7 +90,11 @@ export class ChildDriver implements Driver {
       this.setting.timeout,
     );
     if (failure !== undefined) this.stop();
-    const replies = requests.slice(0, lines.length).map((request, i) => replyOf(this.parse(lines[i] ?? ''), request));
+    const replies = requests.slice(0, lines.length).map((request, i) => {
+      const reply = this.parse(lines[i] ?? '');
+      if (reply.pending) this.pending ??= `the code leaves ${oneLine(truncate(String(reply.pending), 200))} running after an action`;
+      return replyOf(reply, request);
+    });
     return { replies, failure };
   }
 

@@ -67,6 +67,8 @@ export interface Request {
   readonly node: string | undefined;
   readonly path: readonly Action[];
   readonly next: readonly Action[];
+  /** Asks a driver that can see pending work to wait longer for it. */
+  readonly isPatient?: boolean;
 }
 
 /** The result of one action. */
@@ -87,6 +89,8 @@ export interface Reply {
 export interface Driver {
   /** The reason why the system may have states or steps that the runner has not seen. */
   readonly gap?: string | undefined;
+  /** Describes work that was still running when an action returned. */
+  readonly pending?: string | undefined;
   /** Answers the requests in order. After a crash it answers fewer, but always the first. */
   run(requests: readonly Request[]): Waiting<readonly Reply[]>;
   /** Names a field in which the systems differ after the two paths, if the driver can look inside them. */

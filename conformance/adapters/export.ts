@@ -2,7 +2,7 @@
 import type { Divergence } from '../lockstep/result.ts';
 import { type Fields, type Json, VERSION } from './contract.ts';
 import { type Edge, edgesFrom, edgesTo, type Local, type Message, merged } from './graph.ts';
-import type { Global, LiveModel } from './model.ts';
+import { edgesOf, type LiveModel } from './model.ts';
 
 /** A path goes on to further transitions until it has this many steps. */
 const MAX_STEPS = 100;
@@ -99,10 +99,4 @@ export class Export {
     const start = initial ?? (root && this.patterns(root, root.values, undefined));
     return JSON.stringify({ model: this.model, constants, node: variables.nodes[node], initial: start, steps });
   }
-}
-
-function edgesOf(global: Global): readonly Edge[] {
-  const edges: Edge[] = [];
-  for (let via = global.via; via !== undefined; via = via[0].via) edges.push(via[1]);
-  return edges.reverse();
 }

@@ -29,7 +29,7 @@ export interface Local {
   /** The action that first led here. */
   readonly via: Edge | undefined;
   readonly depth: number;
-  /** The position on the path whose states are kept apart from all others, or -1. */
+  /** Identifies a state that is kept apart from all others. It is -1 for the other states. */
   readonly apart: number;
   /** The values of the variables that `read` returns, once the specification has shown what the JSON means. */
   values: readonly number[] | undefined;
@@ -95,8 +95,8 @@ export interface GraphOptions {
   validate(seen: Observation): void;
   /** True if these variables are those of a recorded state. */
   fits(variables: Fields, local: Local): boolean;
-  /** A path whose states must not be merged with others, because a test has shown that they differ. */
-  readonly apart: Route | undefined;
+  /** The paths whose states must not be merged with others, because a test has shown that they differ. */
+  readonly apart: readonly Route[];
 }
 
 const NO_MESSAGES: readonly Message[] = [];
@@ -111,9 +111,19 @@ export class Graph {
   failure: Failure | undefined;
   private readonly locals: Map<string, Local> = new Map();
   private readonly messages: Map<string, Message> = new Map();
+  /** The states that are kept apart, by their predecessor and action. An initial state has the number of its node. */
+  private readonly apart: Map<string, number> = new Map();
 
   constructor(options: GraphOptions) {
     this.options = options;
+    for (const { node, path } of options.apart) {
+      let at = node;
+      for (const action of path) {
+        const step = JSON.stringify([at, action]);
+        at = this.apart.get(step) ?? options.nodes.length + this.apart.size;
+        this.apart.set(step, at);
+      }
+    }
   }
 
   *start(): Waiting<void> {
@@ -123,7 +133,7 @@ export class Graph {
       const [reply] = yield* driver.run([{ node: nodes[node], path: [], next: [] }]);
       const state = reply?.state ?? { error: 'no reply' };
       if (isFailure(state)) this.failure = state;
-      else this.roots.push(this.localFor(node, state, undefined, apart?.node === node ? 0 : -1));
+      else this.roots.push(this.localFor(node, state, undefined, apart.some((route) => route.node === node) ? node : -1));
     }
   }
 
@@ -195,8 +205,8 @@ export class Graph {
       owed,
       calls,
     };
-    const isApart = from.apart >= 0 && JSON.stringify(this.options.apart?.path[from.apart]) === JSON.stringify(action);
-    if (!isFailure(seen)) edge.to = this.localFor(from.node, seen, edge, isApart ? from.apart + 1 : -1);
+    const apart = from.apart < 0 ? undefined : this.apart.get(JSON.stringify([from.apart, action]));
+    if (!isFailure(seen)) edge.to = this.localFor(from.node, seen, edge, apart ?? -1);
     return edge;
   }
 

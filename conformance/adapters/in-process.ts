@@ -1,6 +1,5 @@
-/** Runs a JavaScript system in this thread. It waits only if the code returns a promise. */
+/** Runs a JavaScript system in this thread. It waits only if the code starts asynchronous work. */
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { setImmediate } from 'node:timers/promises';
 import { TlaError } from '../checker/common/errors.ts';
 import { typedAs } from '../lockstep/cast.ts';
 import { errorText } from '../lockstep/misfit.ts';
@@ -72,6 +71,10 @@ export class InProcess<S, A, C> implements Driver {
     if (adapter.concurrency !== undefined) this.gap = `only groups of up to ${adapter.concurrency} overlapping calls were tried`;
   }
 
+  get pending(): string | undefined {
+    return this.tracker.pending;
+  }
+
   *run(requests: readonly Request[]): Waiting<readonly Reply[]> {
     const replies: Reply[] = [];
     for (const request of requests) {
@@ -97,7 +100,7 @@ export class InProcess<S, A, C> implements Driver {
     let base: Instance<S>;
     let state: Observation;
     try {
-      base = yield* this.replay(request.node, request.path);
+      base = yield* this.replay(request.node, request.path, request.isPatient);
       state = yield* this.observe(base, {});
     } catch (error) {
       return { state: failure(error), next: [] };
@@ -121,7 +124,7 @@ export class InProcess<S, A, C> implements Driver {
   /** Runs one action on a new system. It appends the action's other combinations of choices to `variants`. */
   private *attempt({ node, path }: Request, base: Instance<S>, action: Action, variants: Action[]): Waiting<Tried> {
     try {
-      const instance = this.adapter.copy === undefined ? yield* this.replay(node, path) : this.copied(base);
+      const instance = this.adapter.copy === undefined ? yield* this.replay(node, path) : yield* this.copied(base);
       const { effects, text } = yield* this.step(instance, action);
       const [given, { options }] = [choicesOf(action), instance.around];
       const made = options.map((_, i) => given[i] ?? 0);
@@ -134,19 +137,19 @@ export class InProcess<S, A, C> implements Driver {
     }
   }
 
-  private copied(base: Instance<S>): Instance<S> {
-    const copy = { ...base, system: this.adapter.copy?.(base.system) ?? base.system };
+  private *copied(base: Instance<S>): Waiting<Instance<S>> {
+    const copy = { ...base, system: yield* this.perform(base.work, () => this.adapter.copy?.(base.system) ?? base.system, 'create') };
     if (this.keyOf(copy) === this.keyOf(base)) return copy;
     const where = firstDifference(base.system, copy.system, (x) => this.unwrap(base, x)) ?? 'its key';
     throw new TlaError('config', `\`copy\` is not faithful: the copy differs in ${where}. It must also keep the objects that fields share`);
   }
 
-  private *replay(node: string | undefined, path: readonly Action[]): Waiting<Instance<S>> {
+  private *replay(node: string | undefined, path: readonly Action[], isPatient: boolean = false): Waiting<Instance<S>> {
     const { concurrency } = this.adapter;
     const scheduler = concurrency === undefined ? undefined : new Scheduler(concurrency, this.currentTask);
     const around = new Surroundings(node ?? '', scheduler);
     this.worlds.add(around.world);
-    const work = new Work();
+    const work = new Work(isPatient);
     // The code gets copies, because it may keep and change them.
     const create = (): S | Promise<S> => this.adapter.create(typedAs(toJson(this.setting.constants, 'constants')), around.world);
     const instance = { system: yield* this.perform(work, create, 'create'), around, scheduler, work };
@@ -168,17 +171,11 @@ export class InProcess<S, A, C> implements Driver {
     return { effects: { ...effects, calls }, text };
   }
 
-  /** Calls the code, and waits for its result and for the promises that it has started. */
+  /** Calls the code, and waits for its result and for the work that it has started. */
   private *perform<T>(work: Work, code: () => T | PromiseLike<T>, what: Caller): Waiting<T> {
     const made = this.tracker.run(work, code);
     const result = isPromise(made) ? yield* this.inTime(made, what) : made;
-    if (!work.hasTasks) return result;
-    yield* awaited(setImmediate());
-    work.hasTasks = false;
-    if (work.dropTimers()) this.gap ??= 'the code leaves a real timer running, whose effect was not compared; give it `world.setTimeout`';
-    const { failure } = work;
-    work.failure = undefined;
-    if (failure !== undefined) throw failure.error;
+    yield* this.tracker.settle(work, this.setting.timeout);
     return result;
   }
 

@@ -33,7 +33,7 @@ export interface ModelOptions {
   readonly root: string;
   /** Stops the check if the system seems to have infinitely many states. */
   readonly detectsGrowth?: boolean;
-  readonly apart?: Route | undefined;
+  readonly apart?: readonly Route[];
 }
 
 /** A state of the whole system. */
@@ -58,6 +58,8 @@ export interface Move {
 /** The actions of this many states run at once, which saves round trips to a child process. */
 const BATCH = 128;
 
+const NAME_IT = "use the specification's names for the action and its fields, or report the step and its values with `world.took`";
+
 const REFUSED: Move = { to: undefined, steps: NO_STEPS };
 
 export class LiveModel implements Running<number, Edge> {
@@ -72,6 +74,10 @@ export class LiveModel implements Running<number, Edge> {
   readonly globals: Global[] = [];
   /** Whether the code has reported steps, and whether it has reported owed steps. */
   readonly reported: { steps: boolean; owed: boolean } = { steps: false, owed: false };
+  /** Describes the first field of an action that was not compared with the specification. */
+  uncompared: string | undefined;
+  /** The actions and parameters that were allowed to match anything. */
+  private readonly wildcards: Set<string> = new Set();
   private readonly merger: Merger;
   private readonly ids: Map<string, number> = new Map();
   /** The runner asks about the same state several times in a row. */
@@ -83,7 +89,7 @@ export class LiveModel implements Running<number, Edge> {
   private readonly table: Record<string, (edge: Edge, from: number) => readonly SpecStep[]> = Object.create(null);
 
   /** @throws TlaError */
-  constructor(program: Program, description: Description, { root, detectsGrowth = false, apart }: ModelOptions) {
+  constructor(program: Program, description: Description, { root, detectsGrowth = false, apart = [] }: ModelOptions) {
     const { model } = program;
     this.description = description;
     this.values = new Values(model);
@@ -118,6 +124,21 @@ export class LiveModel implements Running<number, Edge> {
   /** True if the code chooses its own steps and owes none, so that a skipped step would go unnoticed. */
   get isOneWay(): boolean {
     return this.description.relation === 'refines' && this.reported.steps && !this.reported.owed;
+  }
+
+  /** What the comparison takes on trust, as clauses for the verdict. */
+  limits(): readonly string[] {
+    const { description, variables, wildcards } = this;
+    return [
+      ...wildcards,
+      ...(description.hasRaces ? ['the variables are not compared while calls overlap'] : []),
+      ...(variables.hasNetwork ? ['a reported step may be explained by another message, and is not verified if it changes nothing'] : []),
+      ...(description.command === undefined ? [] : ['work that outlives an action is noticed only if the adapter reports it']),
+    ];
+  }
+
+  allowed(s: number, edge: Edge): readonly State[] | undefined {
+    return this.move(s, edge).allowed?.flatMap(({ steps, state }) => (steps.length === 0 ? [] : [state]));
   }
 
   at(s: number): Global {
@@ -233,33 +254,48 @@ export class LiveModel implements Running<number, Edge> {
     const stay: Run = { steps: NO_STEPS, state: from.state };
     if (to.seen.isBusy === true && edge.steps === undefined) return this.arrive(from, edge, to, sent, stay);
     const fits = ({ state }: Run): boolean => this.variables.describes(state, from.state, to, sent);
-    const isOwn = edge.steps === undefined && edge.calls === undefined && !this.steps.has(edge.type);
+    const isOwn = edge.steps === undefined && edge.calls === undefined && !this.steps.defines(edge.type);
     if (isOwn && fits(stay)) return this.arrive(from, edge, to, sent, stay);
     const allowed = this.runsOf(from.state, edge);
     const run = this.only(allowed.filter(fits), edge);
-    if (run !== undefined) return this.arrive(from, edge, to, sent, run);
-    // The runner reports this refusal when it finds that only the specification takes the step. Another choice could hide that.
-    if (this.description.relation === 'identical' && !(CHOICES in edge.action) && fits(stay))
-      return { ...this.arrive(from, edge, to, sent, stay), allowed };
+    if (run !== undefined) {
+      this.noteLimits(edge, run, allowed.length);
+      return this.arrive(from, edge, to, sent, run);
+    }
+    // The runner reports this refusal when it finds that only the specification takes the step. Another choice or action could hide that.
+    const isAlone = !(CHOICES in edge.action) && edge.from.own?.every(({ action }) => this.steps.isPlain(action)) === true;
+    if (this.description.relation === 'identical' && isAlone && fits(stay)) return { ...this.arrive(from, edge, to, sent, stay), allowed };
     const nearest = this.nearest(allowed, from.state, to, sent);
     const state = this.variables.converted(nearest?.state ?? from.state, from.state, to, sent);
     const steps = nearest === undefined || nearest.steps.length === 0 || isOwn ? this.claimOf(edge) : nearest.steps;
     return { ...this.arrive(from, edge, to, sent, { steps, state }), allowed };
   }
 
+  private noteLimits({ action, steps, calls }: Edge, run: Run, results: number): void {
+    this.uncompared ??= run.uncompared && `${run.uncompared} was not compared; ${NAME_IT}`;
+    if (run.steps.length === 0) return;
+    if (steps !== undefined && results > 1) this.wildcards.add('a reported step may have any result that fits the reported values');
+    for (const one of steps ?? calls?.map((call) => call.action) ?? [action]) {
+      if (!this.steps.defines(one.type)) this.wildcards.add(`${one.type} may take any step`);
+      for (const name of this.steps.omitted(one)) this.wildcards.add(`${one.type} may have any ${name}`);
+    }
+  }
+
   /** What the specification allows for an action. @throws TlaError */
   private runsOf(state: State, { action, steps, owed, calls }: Edge): readonly Run[] {
     if (this.description.relation === 'identical' && (steps !== undefined || owed !== undefined))
       throw new TlaError('config', "The code reports its steps, which needs relation: 'refines' in the binding");
-    this.reported.steps ||= steps !== undefined || (calls === undefined && !this.steps.has(action.type));
-    if (steps !== undefined) return this.steps.inOrder(state, steps);
+    this.reported.steps ||= steps !== undefined || (calls === undefined && !this.steps.defines(action.type));
+    if (steps !== undefined) return this.steps.inOrder(state, steps, action);
     return calls === undefined ? this.steps.after(state, action) : this.steps.inAnyOrder(state, calls);
   }
 
   /** The steps to name in a report if the specification cannot explain an action. */
   private claimOf({ action, steps, calls }: Edge): readonly SpecStep[] {
     const actions: readonly Action[] = steps ?? calls?.map((call) => call.action) ?? [action];
-    return actions.filter(({ type }) => this.steps.has(type)).map((one) => this.steps.claimed(one));
+    return actions
+      .filter(({ type }) => this.steps.has(type) || (calls === undefined && this.steps.defines(type)))
+      .map((one) => this.steps.claimed(one));
   }
 
   /** The run that is closest to the code's result. */
@@ -312,6 +348,13 @@ export class LiveModel implements Running<number, Edge> {
     const alone = this.idOf({ locals: [], messages: [], state, via: undefined });
     return steps.map(({ name, parameters }) => ({ name, parameters, in: alone }));
   }
+}
+
+/** The actions that first led to a state. */
+export function edgesOf(global: Global): readonly Edge[] {
+  const edges: Edge[] = [];
+  for (let via = global.via; via !== undefined; via = via[0].via) edges.push(via[1]);
+  return edges.reverse();
 }
 
 function errorOf({ error, cause }: Failure): unknown {

@@ -10,6 +10,7 @@ import { suggestion } from '../lockstep/misfit.ts';
 import { Recent } from '../lockstep/recent.ts';
 import { type Action, BACKGROUND, type Call } from './contract.ts';
 import type { Values } from './values.ts';
+import { fieldName, Witnesses } from './witnesses.ts';
 
 /** The values of all variables. */
 export type State = readonly number[];
@@ -27,6 +28,8 @@ export interface Step extends SpecStep {
 export interface Run {
   readonly steps: readonly SpecStep[];
   readonly state: State;
+  /** Describes a field of an action that played no part in finding this run. */
+  readonly uncompared?: string | undefined;
 }
 
 export const NO_STEPS: readonly SpecStep[] = [];
@@ -40,6 +43,7 @@ export class Steps {
   readonly offered: Set<string> = new Set();
   private readonly program: Program;
   private readonly values: Values;
+  private readonly witnesses: Witnesses;
   private readonly byName: Map<string, Step[]> = new Map();
   private readonly byText: Map<string, readonly Step[]> = new Map();
   private readonly byObject: Recent<readonly Step[]> = new Recent(1 << 16);
@@ -49,12 +53,13 @@ export class Steps {
   constructor(program: Program, values: Values) {
     this.program = program;
     this.values = values;
+    this.witnesses = new Witnesses(program.model);
     const steps = new Map<string, Step & { readonly instances: number[] }>();
     program.instances.forEach(({ name, parameters }, i) => {
       const identity = `${name} ${parameters.map((p) => p.value).join()}`;
       const known = steps.get(identity);
       if (known !== undefined) return void known.instances.push(i);
-      const fields = parameters.map((p) => [p.name === 'type' ? 'type_' : p.name, values.toJson(p.value)] as const);
+      const fields = parameters.map((p) => [fieldName(p.name), values.toJson(p.value)] as const);
       const bare = { name, parameters: parameters.map((p) => tlaValue(p.value)) };
       const step = { ...bare, instances: [i], action: { type: name, ...Object.fromEntries(fields) }, alone: [bare] };
       steps.set(identity, step);
@@ -69,6 +74,28 @@ export class Steps {
 
   has(name: string): boolean {
     return this.byName.has(name);
+  }
+
+  /** True for a step, and for an action that a step calls, such as `Handle` in `\E m \in msgs : Handle(m)`. */
+  defines(name: string): boolean {
+    return this.has(name) || (name !== BACKGROUND && this.witnesses.has(name));
+  }
+
+  /** True if the label of a step expresses the whole action. */
+  isPlain(action: Action): boolean {
+    return this.has(action.type) && this.choicesOf(action).length === 0;
+  }
+
+  /** The fields of an action that are not parameters of its step. */
+  private choicesOf(action: Action): readonly string[] {
+    const example = this.named(action)[0] ?? this.byName.get(action.type)?.[0];
+    return fieldsOf(action).filter((name) => example?.action[name] === undefined);
+  }
+
+  /** The parameters of its step that an action leaves open. */
+  omitted(action: Action): readonly string[] {
+    const [example] = this.named(action);
+    return example === undefined ? [] : parameterNames(example).filter((name) => action[name] === undefined);
   }
 
   initialStates(): readonly State[] {
@@ -110,7 +137,7 @@ export class Steps {
   /** The step to name in a report if an action has no explanation. */
   claimed(action: Action): SpecStep {
     const [example] = this.byName.get(action.type) ?? [];
-    const parameters = (example === undefined ? [] : parameterNames(example)).map((name, i) =>
+    const parameters = (example === undefined ? fieldsOf(action) : parameterNames(example)).map((name, i) =>
       tlaValue(this.values.toValue(action[name], example?.parameters[i])),
     );
     return this.named(action)[0] ?? { name: action.type, parameters };
@@ -131,35 +158,57 @@ export class Steps {
           },
           () => program.position(),
         );
-        for (const state of this.found) out.push({ steps: run.steps.length === 0 ? step.alone : [...run.steps, step], state });
+        for (const state of this.found)
+          out.push({ uncompared: run.uncompared, steps: run.steps.length === 0 ? step.alone : [...run.steps, step], state });
       }
     }
-    if (out.length > MAX_RUNS) throw new TlaError('usage', `One action of the code has more than ${MAX_RUNS} possible explanations`);
-    return distinct(out);
+    return bounded(out);
   }
 
-  /** The runs that consist of the reported steps, in their order. */
-  inOrder(from: State, actions: readonly Action[]): readonly Run[] {
+  /** Extends a run by the results that the specification gives for the values of all fields of an action. */
+  private taken(run: Run, action: Action): readonly Run[] {
+    const all = this.extend([run], this.has(action.type) ? this.named(action) : this.all);
+    if (all.length === 0 || this.isPlain(action)) return all;
+    const [names, choices] = [fieldsOf(action), this.choicesOf(action)];
+    const fitting = this.witnesses
+      .of(run.state, action.type, names)
+      ?.filter(({ values }) => names.every((name, i) => values[i] === undefined || this.values.fits(action[name], values[i])));
+    if (fitting === undefined) return all.map((next) => doubted(next, action, choices[0]));
+    return all.flatMap((next) => {
+      const unbound = fitting
+        .filter(({ state }) => state.every((value, i) => value === next.state[i]))
+        .map(({ values }) => choices.find((name) => values[names.indexOf(name)] === undefined));
+      return unbound.length === 0 ? [] : [unbound.includes(undefined) ? next : doubted(next, action, unbound[0])];
+    });
+  }
+
+  /** The runs that consist of the steps that the action `cause` has reported, in their order. @throws TlaError */
+  inOrder(from: State, actions: readonly Action[], cause: Action): readonly Run[] {
     let runs: readonly Run[] = [{ steps: NO_STEPS, state: from }];
-    for (const action of actions) runs = this.extend(runs, this.reported(action));
+    for (const action of actions) {
+      const binds = (name: string): boolean => this.witnesses.binds(action.type, name);
+      if (!this.defines(action.type) || !this.choicesOf(action).every(binds)) this.reported(action);
+      // The step could then be explained by another value than the one that the code was given.
+      const dropped = fieldsOf(cause).find((name) => action[name] === undefined && binds(name));
+      runs = bounded(runs.flatMap((run) => this.taken(doubted(run, cause, dropped), action)));
+    }
     return runs;
   }
 
   /**
-   * The runs that one action may stand for. An action with the name of a step takes that step, and may do nothing only if the step is
-   * disabled. Any other action takes no step or any one step.
+   * The runs that one action may stand for. An action that the specification defines takes that step, and may do nothing only if the step
+   * is disabled. Any other action takes no step or any one step.
    */
   private once(run: Run, action: Action): readonly Run[] {
-    if (!this.has(action.type)) {
+    if (!this.defines(action.type)) {
       // Otherwise, a call whose work is done twice would pass as two calls.
       const free = action.type === BACKGROUND ? this.all.filter(({ name }) => !this.offered.has(name)) : this.all;
-      return [run, ...this.extend([run], free)];
+      return [run, ...this.extend([doubted(run, action, fieldsOf(action)[0])], free)];
     }
-    const steps = this.named(action);
-    const taken = this.extend([run], steps);
-    // An action with fields of its own stands for only one of the step's choices.
-    const isPartial = Object.keys(action).some((name) => !name.startsWith('#') && steps[0]?.action[name] === undefined);
-    return taken.length === 0 || isPartial ? [...taken, run] : taken;
+    const own = this.taken({ steps: run.steps, state: run.state }, action);
+    // A field that is not compared may stand for a choice that is disabled.
+    const refusal = own.every(({ uncompared }) => uncompared !== undefined) ? [{ ...run, uncompared: own[0]?.uncompared }] : [];
+    return [...own, ...refusal].map((next) => ({ ...next, uncompared: run.uncompared ?? next.uncompared }));
   }
 
   /** The runs in which overlapping calls take effect one after another, in any order that respects which calls had already returned. */
@@ -184,6 +233,21 @@ export class Steps {
 
 function parameterNames({ action }: Step): readonly string[] {
   return Object.keys(action).slice(1);
+}
+
+/** Fields that begin with # belong to the runner. */
+function fieldsOf(action: Action): readonly string[] {
+  return Object.keys(action).filter((name) => name !== 'type' && !name.startsWith('#'));
+}
+
+function doubted(run: Run, { type }: Action, field: string | undefined): Run {
+  return field === undefined ? run : { ...run, uncompared: `the field ${field} of ${type}` };
+}
+
+/** @throws TlaError */
+function bounded(runs: readonly Run[]): readonly Run[] {
+  if (runs.length > MAX_RUNS) throw new TlaError('usage', `One action of the code has more than ${MAX_RUNS} possible explanations`);
+  return distinct(runs);
 }
 
 /** Keeps the first run to each state. */

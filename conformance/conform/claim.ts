@@ -2,15 +2,16 @@
 import type { Relation } from '../lockstep/binding.ts';
 import type { Colors } from '../report/colors.ts';
 import { counted, grouped, sumOf } from '../text/format.ts';
-import { liveClaims } from './live-claim.ts';
-import type { ConformReport, ModelReport, Task } from './result.ts';
+import { limitClaims } from './limits.ts';
+import { type ConformReport, type ModelReport, type Task, violationOf } from './result.ts';
 
 /** The word for a successful check of each relation. */
 const WORDS: Readonly<Record<Relation, string>> = { identical: 'identical', refines: 'refines' };
 
-/** The word for a model that has passed. A live system that leaves out choices of the specification only refines it. */
+/** The word for a model's verdict. A live system that leaves out choices of the specification only refines it. */
 export function wordOf({ relation, result }: ModelReport): string {
-  return result.live?.unproved !== undefined ? 'tested' : WORDS[result.choices === undefined ? relation : 'refines'];
+  if (result.verdict !== 'identical') return result.violation === undefined ? result.verdict : 'violated';
+  return result.unproved !== undefined ? 'tested' : WORDS[result.choices === undefined ? relation : 'refines'];
 }
 
 export function claim(report: ConformReport, colors: Colors): string {
@@ -23,6 +24,8 @@ export function claim(report: ConformReport, colors: Colors): string {
     const what = models.some((m) => m.divergence !== undefined) ? sides : 'A trace was rejected';
     return `${colors.red(colors.bold('DIVERGENT'))} ${what}: ${message}.`;
   }
+  if (violationOf(report) !== undefined)
+    return `${colors.red(colors.bold('VIOLATED'))} ${message} in the specification, on a path that the code takes too. ${bounds}`;
   if (verdict === 'incomplete')
     return `${colors.yellow(colors.bold('INCOMPLETE'))} Not proved: ${message}; ${states} states and ${transitions} transitions compared without a difference. ${bounds}`;
   const all = models.filter((m) => m.walked === undefined);
@@ -39,7 +42,7 @@ export function claim(report: ConformReport, colors: Colors): string {
     return first === undefined ? [] : [`${colors.green(colors.bold(wordOf(first).toUpperCase()))} ${shownText(first, own, report.task)}`];
   });
   const walked = models.filter((m) => m.walked !== undefined);
-  return [...shown, ...(walked.length === 0 ? [] : [walkedText(walked)]), ...liveClaims(models), bounds].join(' ');
+  return [...shown, ...(walked.length === 0 ? [] : [walkedText(walked)]), ...limitClaims(report), bounds].join(' ');
 }
 
 /** The claim for the models that are too large to search. */
@@ -49,7 +52,12 @@ function walkedText(models: readonly ModelReport[]): string {
     'random walk',
   );
   const compared = `${total(models, (r) => r.states)} states and ${total(models, (r) => r.transitions)} transitions`;
-  return `Tested, not proved, for ${namesOf(models)}: no difference in ${walks}, ${compared}.`;
+  return `Tested, not proved, for ${namesOf(models)}: no difference in ${walks}, ${compared}.${oneWayText(models)}`;
+}
+
+function oneWayText(models: readonly ModelReport[]): string {
+  const isOneWay = models.some(({ result }) => result.oneWay === true);
+  return isOneWay ? ' The check is one-way: the binding lists no owed steps, so a skipped step is not detected.' : '';
 }
 
 /** With up to this many models, the claim lists each name and its bounds. */
@@ -75,16 +83,17 @@ export function total(models: readonly ModelReport[], f: (r: ModelReport['result
 }
 
 /** The claim for a group of models that are all compared in the same way. */
-function shownText({ relation, result: { oneWay, live, choices } }: ModelReport, models: readonly ModelReport[], task: Task): string {
+function shownText({ relation, result: { oneWay, choices } }: ModelReport, models: readonly ModelReport[], task: Task): string {
   const names = namesOf(models);
   const [states, steps] = [total(models, (r) => r.states), total(models, (r) => r.transitions)];
   const composite = relation === 'refines';
   const owed = oneWay === true ? '' : ', and no owed step is skipped';
-  const limit = oneWay === true ? ' The check is one-way: the binding lists no owed steps, so a skipped step is not detected.' : '';
+  const limit = oneWayText(models);
+  const unproved = [...new Set(models.flatMap(({ result }) => result.unproved ?? []))].join(', and ');
   switch (task.mode) {
     case 'exhaustive':
-      if (live?.unproved !== undefined)
-        return `Tested, not proved, for ${names}: no difference in ${states} states and ${steps} transitions, but ${live.unproved}.${limit}`;
+      if (unproved !== '')
+        return `Tested, not proved, for ${names}: no difference in ${states} states and ${steps} transitions, but ${unproved}.${limit}`;
       if (choices !== undefined && !composite)
         return `Proved for ${names}: the code takes exactly the enabled actions, each with a result that the specification allows, in all ${states} reachable states, ${steps} transitions.`;
       return composite

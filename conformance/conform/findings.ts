@@ -15,7 +15,7 @@ import {
   type Report,
   type TraceStep,
 } from '../report/finding.ts';
-import { claim } from './claim.ts';
+import { claim, wordOf } from './claim.ts';
 import { type ConformReport, detailsOf, type ModelReport } from './result.ts';
 
 /** Converts a report to findings. @param coverageRequired the coverage below which the run fails */
@@ -34,22 +34,17 @@ function exhibitsOf({ models, coverage = [] }: ConformReport): Exhibits {
   const counted = coverage.some((c) => c.actions.length > 0);
   return {
     ...NO_EXHIBITS,
-    models: models.map(({ name, binding, result, bounds }) => ({
-      name,
-      of: binding,
-      verdict: result.verdict,
-      good: result.verdict === 'identical',
-      states: result.states,
-      steps: result.transitions,
-      depth: result.depth,
-      seconds: result.seconds,
-      bounds,
-      levels: result.levels ?? [],
-    })),
+    models: models.map(modelExhibit),
     coverage: counted ? coverage : [],
     actions: counted ? [] : models.map((m) => ({ of: m.name, actions: [...m.result.actions].map(([name, count]) => ({ name, count })) })),
     ways: models.flatMap(({ name, way }) => (way === undefined ? [] : [{ title: name, way }])),
   };
+}
+
+function modelExhibit(model: ModelReport): Exhibits['models'][number] {
+  const { name, binding, result, bounds } = model;
+  const { verdict, states, transitions: steps, depth, seconds, levels = [] } = result;
+  return { name, of: binding, verdict: wordOf(model), good: verdict === 'identical', states, steps, depth, seconds, bounds, levels };
 }
 
 function modelFinding(model: ModelReport): Finding {
@@ -57,6 +52,11 @@ function modelFinding(model: ModelReport): Finding {
   const of = { suite: binding, name, seconds: result.seconds };
   const whole = specOf(model);
   const text = stripVTControlCharacters(detailsOf(model)).trimEnd();
+  if (result.violation !== undefined) {
+    const { kind, source } = result.violation;
+    const rule = kind === 'assumption' ? kind : 'safety';
+    return problemFinding(of, 'failed', { rule, message: result.message ?? '', places: [parsePlace(source)], details: text });
+  }
   switch (result.verdict) {
     case 'identical':
       return { ...of, verdict: 'passed' };

@@ -1,5 +1,6 @@
 /** Runs one job of `lockstep conform`, which compares a model or replays traces. Jobs and outcomes are plain data, so that they can pass between threads. */
 
+import { join, resolve, sep } from 'node:path';
 import { isLive } from '../adapters/binding.ts';
 import type { LiveResult } from '../adapters/check.ts';
 import type { Counted } from '../checker/internal.ts';
@@ -9,6 +10,7 @@ import type { LockstepProgress } from '../lockstep/result.ts';
 import { DEFAULT_SEED } from '../lockstep/search.ts';
 import { withPlaces } from '../project/binding-errors.ts';
 import { type Catalogue, expectedStates, pathsOf, type Selected, selectModels, shownPath } from '../project/catalogue.ts';
+import { packageRoot } from '../project/folder.ts';
 import { refuseMisspelledOverrides } from '../project/overrides.ts';
 import { loadSpec } from '../project/spec-files.ts';
 import { catalogueFor } from './load.ts';
@@ -104,7 +106,8 @@ export async function compare(
   const listener = { progress: (p: LockstepProgress) => watcher.progress(p, soFar(p)), warn: (text: string) => watcher.warn(text) };
   const states = task.mode === 'exhaustive' ? Math.min(expectedStates(catalogue, selected), task.maxStates ?? Number.POSITIVE_INFINITY) : 0;
   const { binding, name } = selected;
-  const options = { coverage, states, rare: selected.model.walks?.rare };
+  const isShipped = resolve(cwd, paths.config).startsWith(join(packageRoot(), 'spec', sep));
+  const options = { coverage, states, isShipped, rare: selected.model.walks?.rare };
   let found: LiveResult;
   try {
     found = isLive(binding)

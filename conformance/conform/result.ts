@@ -135,13 +135,18 @@ export function overallVerdict(
       verdict: 'divergent',
       message: `${divergent.name}: ${divergent.result.message ?? divergent.divergence?.message}`,
     };
-  const incomplete = models.find((m) => m.result.verdict === 'incomplete');
+  const incomplete = models.find((m) => m.result.violation !== undefined) ?? models.find((m) => m.result.verdict === 'incomplete');
   if (incomplete !== undefined) return { verdict: 'incomplete', message: `${incomplete.name}: ${incomplete.result.message}` };
   const unread = task?.mode === 'replay' ? task.leftOut.find(({ holdsTrace }) => holdsTrace) : undefined;
   if (unread !== undefined) return { verdict: 'incomplete', message: `the trace ${unread.path} was not replayed` };
   if (models.length === 0) return { verdict: 'incomplete', message: 'no model was checked' };
   if (never.length > 0) return { verdict: 'incomplete', message: `never taken, so not compared: ${never.join(', ')}` };
   return { verdict: 'identical', message: undefined };
+}
+
+/** The violation that decides a run. A difference between the sides takes precedence. */
+export function violationOf({ verdict, models }: ConformReport): LockstepResult['violation'] {
+  return verdict === 'incomplete' ? models.find((m) => m.result.violation !== undefined)?.result.violation : undefined;
 }
 
 /** The actions that no model of their binding took. */
@@ -173,12 +178,18 @@ function mergeReports(reports: readonly [ModelReport, ...ModelReport[]]): ModelR
   const worst =
     reports.find((r) => r.divergence !== undefined) ??
     reports.find((r) => r.result.verdict === 'divergent') ??
+    reports.find((r) => r.result.violation !== undefined) ??
     reports.find((r) => r.result.verdict === 'incomplete') ??
     first;
   const results = reports.map((r) => r.result);
   const coverage = results.flatMap((r) => (r.coverage === undefined ? [] : [r.coverage]));
   const actions = new Map<string, number>();
   for (const result of results) for (const [name, n] of result.actions) actions.set(name, (actions.get(name) ?? 0) + n);
+  const { properties, violation } = worst.result;
+  const { live } = first.result;
+  const unproved = results.find((r) => r.unproved !== undefined)?.unproved;
+  const limits = [...new Set(results.flatMap((r) => r.live?.limits ?? []))];
+  const sharedSteps = [...new Set(results.flatMap((r) => r.sharedSteps ?? []))];
   const result: ModelReport['result'] = {
     verdict: worst.result.verdict,
     message: worst.result.message,
@@ -189,7 +200,11 @@ function mergeReports(reports: readonly [ModelReport, ...ModelReport[]]): ModelR
     seconds: results.reduce((sum, r) => sum + r.seconds, 0),
     actions,
     ...(first.result.oneWay === undefined ? {} : { oneWay: true }),
-    ...(first.result.live === undefined ? {} : { live: first.result.live }),
+    ...(live && { live: { ...live, limits } }),
+    ...(properties && { properties }),
+    ...(violation && { violation }),
+    ...(unproved === undefined ? {} : { unproved }),
+    ...(sharedSteps.length === 0 ? {} : { sharedSteps }),
     ...(coverage.length === 0 ? {} : { coverage: mergeCoverage(coverage) }),
   };
   return { ...worst, result, traces: reports.flatMap((r) => r.traces) };

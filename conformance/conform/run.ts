@@ -10,7 +10,8 @@ import { endOf, linkInFiles, linkInProtocol, linkText, machineFor, wordsFor } fr
 import { stepDifference } from '../explorer/open/step-difference.ts';
 import { writeItfTrace } from '../itf/index.ts';
 import { type Binding, titleOf } from '../lockstep/binding.ts';
-import { lockstepWaiting } from '../lockstep/exhaustive.ts';
+import { lockstepWaiting, type OnPair } from '../lockstep/exhaustive.ts';
+import { NOTHING } from '../lockstep/initial.ts';
 import type { Divergence, LockstepProgress, LockstepResult, PathStep } from '../lockstep/result.ts';
 import { atOnce, type Waiting } from '../lockstep/waiting.ts';
 import { type WalkOptions, walksWaiting } from '../lockstep/walk.ts';
@@ -33,6 +34,8 @@ import {
   type SpaceTime,
   spaceTime,
 } from '../report/index.ts';
+import { Inspection } from './inspection.ts';
+import { uncheckedProperties } from './properties.ts';
 import type { ModelReport, Search, Task } from './result.ts';
 
 /** The message of a result when the user has stopped the run. */
@@ -67,33 +70,47 @@ interface RunOptions extends Pick<WalkOptions, 'rare'> {
   readonly coverage: Counted;
   /** An estimate of the model's size. */
   readonly states: number;
+  /** True for one of Lockstep's own models. CI checks their properties with `check`, so they are not evaluated again. */
+  readonly isShipped: boolean;
 }
 
 /** The search or the walks that a task asks for. It remembers its progress, so that it can end with a partial result. */
 class Run {
   private readonly task: Search;
   private readonly listener: Listener;
-  private readonly rare: WalkOptions['rare'];
+  private readonly model: Model;
+  private readonly options: RunOptions;
   private last: LockstepProgress | undefined;
   private program: Program | undefined;
 
-  constructor(task: Search, listener: Listener, rare: WalkOptions['rare']) {
+  constructor(model: Model, task: Search, listener: Listener, options: RunOptions) {
     this.task = task;
     this.listener = listener;
-    this.rare = rare;
+    this.model = model;
+    this.options = options;
   }
 
-  search<S, A extends Tagged>(program: Program, binding: Binding<S, A>): Waiting<LockstepResult> {
-    const { task, listener, rare } = this;
+  *search<S, A extends Tagged>(program: Program, binding: Binding<S, A>): Waiting<LockstepResult> {
+    const { task, listener } = this;
+    const { rare, isShipped } = this.options;
     this.program = program;
     const onProgress = (p: LockstepProgress): void => {
       this.last = p;
       listener.progress(p);
     };
     const callbacks = { onProgress, onWarning: (text: string) => listener.warn(text) };
-    if (task.mode === 'simulate')
-      return walksWaiting(program, binding, { walks: task.walks, depth: task.depth, seed: task.seed, rare, ...callbacks });
-    return lockstepWaiting(program, binding, { ...callbacks, ...(task.maxStates === undefined ? {} : { maxStates: task.maxStates }) });
+    const inspection = new Inspection<S, A>(this.model, binding.relation ?? 'identical', !isShipped);
+    const onPair: OnPair<S, A> = (pair, path, around) => inspection.visit({ pair, path, ...around });
+    const search =
+      task.mode === 'simulate'
+        ? walksWaiting(program, binding, { walks: task.walks, depth: task.depth, seed: task.seed, rare, ...callbacks }, onPair)
+        : lockstepWaiting(
+            program,
+            binding,
+            { ...callbacks, ...(task.maxStates === undefined ? {} : { maxStates: task.maxStates }) },
+            onPair,
+          );
+    return inspection.judged(yield* search);
   }
 
   repeatProgress(): void {
@@ -116,9 +133,10 @@ export function runModel<S, A extends Tagged, V extends string>(
   binding: Binding<S, A, V>,
   task: Search,
   listener: Listener,
-  { coverage, states, rare }: RunOptions,
+  options: RunOptions,
 ): LockstepResult {
-  const run = new Run(task, listener, rare);
+  const { coverage, states } = options;
+  const run = new Run(model, task, listener, options);
   const checked = withoutProperties(model);
   const kept = (): KeptProgram =>
     states > MANY_STATES && binding.relation !== 'refines'
@@ -138,9 +156,10 @@ export async function runLive(
   binding: LiveBinding,
   task: Search,
   listener: Listener,
-  { coverage, rare, root, exportAs }: RunOptions & Pick<LiveCheck, 'root' | 'exportAs'>,
+  options: RunOptions & Pick<LiveCheck, 'root' | 'exportAs'>,
 ): Promise<LiveResult> {
-  const run = new Run(task, listener, rare);
+  const { coverage, root, exportAs } = options;
+  const run = new Run(model, task, listener, options);
   const { result, paths } = await KeptProgram.ofValues(withoutProperties(model), { coverage })
     .run((program) =>
       checkLive(program, binding, {
@@ -201,9 +220,10 @@ export function reportOf(
   { name, binding }: Selected,
   spec: string,
   model: Model,
-  { divergence: _, ...result }: LockstepResult,
+  { divergence: _, ...found }: LockstepResult,
 ): ModelReport {
   const relation = binding.relation ?? 'identical';
+  const result = { properties: uncheckedProperties(model), ...found };
   return { ...emptyReport(name, ''), spec, binding: titleOf(binding), relation, result, bounds: boundsText(model) };
 }
 
@@ -233,16 +253,26 @@ interface Explanation {
   readonly way?: SpaceTime;
 }
 
-/** Explains the divergence of a result. The explanation is empty if there is no divergence. */
-export function explain(context: Context, { divergence, live }: LockstepResult, codeGuard?: string): Explanation {
+/** Explains the divergence or the violation of a result. The explanation is empty if there is neither. */
+export function explain(context: Context, { divergence, live, violation, message = '' }: LockstepResult, codeGuard?: string): Explanation {
   const { task } = context;
+  if (violation !== undefined) {
+    const places = { code: undefined, notes: [`spec: ${violation.source}`], shortest: false };
+    const details = divergenceText(
+      reportModel(context.model),
+      { ...NOTHING, message, path: violation.path },
+      places,
+      styleFor(context.colors),
+    );
+    return { details, divergence: undefined, trace: undefined };
+  }
   if (divergence === undefined) return { details: '', divergence: undefined, trace: undefined };
   const code = codeOf(context, divergence);
   const explorer = explorerOf(context, divergence.path, stepDifference(reportModel(context.model), divergence));
   const guards = refusingGuards(context.model, divergence);
   const places = {
     code,
-    notes: [...sourceNotes(context, divergence), ...seeText(explorer)],
+    notes: [...sourceNotes(context, divergence), ...(live?.pending === undefined ? [] : [`note: ${live.pending}`]), ...seeText(explorer)],
     guards,
     codeGuard,
     shortest: task.mode === 'exhaustive' && live?.isPathLonger !== true,

@@ -10,6 +10,7 @@ import { compileProgram, loadValues, type OpSym, type Program, successorsOf } fr
 import type { HelperCall } from './binding.ts';
 import { mentions, miscalled } from './fit.ts';
 import { errorText } from './misfit.ts';
+import type { PairCheck } from './pair.ts';
 import type { Divergence, HelperDifference, PathStep } from './result.ts';
 import { type CodeSuccessor, callText, type LeftOut, type Mismatch, type Pair, type Sides, STUTTER } from './sides.ts';
 import { explicit } from './tla.ts';
@@ -24,6 +25,18 @@ export function pathStep<S, A extends Tagged>(sides: Sides<S, A>, c: Pair<S> | C
   if (c.label === STUTTER)
     return { action: undefined, label: sides.running === undefined ? c.action.type : sides.actionText(c.action), values };
   return { action: sides.action(c.label), label: sides.labelText(c.label), values };
+}
+
+/** Like `divergenceOf`, at the end of a path. */
+export function divergenceAfter<S, A extends Tagged>(
+  sides: Sides<S, A>,
+  pair: Pair<S>,
+  path: readonly (Pair<S> | CodeSuccessor<S, A>)[],
+  { mismatches, successors }: PairCheck<S, A>,
+): Divergence {
+  const steps = path.map((one) => pathStep(sides, one));
+  const found = divergenceOf(sides, pair, steps, mismatches, successors);
+  return sides.running === undefined ? found : { ...found, codeActions: path.flatMap((one) => ('action' in one ? [one.action] : [])) };
 }
 
 /** Builds the divergence for one pair from its most informative mismatch. @throws BindingError if the binding is at fault */
@@ -54,12 +67,12 @@ function reportOf<S, A extends Tagged>(
   if (m.kind === 'broken') return brokenRule(sides, pair, path, m);
   const label = labelOf(sides, pair, m);
   const found = label < 0 ? [] : successorsOf(sides.program, pair.values);
-  const spec =
-    m.kind === 'not-a-stutter' ? [pair.values] : found.filter((s) => sides.labelOfInstance[s.instance] === label).map((s) => s.values);
-  const code = successors
-    .filter((c) => (m.kind === 'not-a-stutter' ? c === m.successor : label >= 0 && c.label === label))
-    .map((c) => c.values);
-  const isOwn = sides.running !== undefined && sides.relation === 'refines';
+  const allowed = m.kind === 'code-only' ? sides.running?.allowed(pair.state, m.successor.action) : undefined;
+  const labelled = found.filter((s) => sides.labelOfInstance[s.instance] === label).map((s) => s.values);
+  const spec = m.kind === 'not-a-stutter' ? [pair.values] : (allowed ?? labelled);
+  const isSingle = 'successor' in m && (m.kind === 'not-a-stutter' || allowed !== undefined);
+  const code = (isSingle ? [m.successor] : successors.filter((c) => label >= 0 && c.label === label)).map((c) => c.values);
+  const isOwn = allowed !== undefined || (sides.running !== undefined && sides.relation === 'refines');
   const step = label >= 0 && !isOwn ? sides.labelText(label) : m.kind === 'no-such-step' ? m.text : ownText(sides, m);
   const action = actionTypeOf(m) ?? boundTo(sides, pair, label);
   const isUnwritten = code.length === 0 && action !== undefined && sides.unwritten.has(action);

@@ -2,11 +2,11 @@
 import type { Tagged } from '../../src/core/index.ts';
 import { type Program, Visited } from '../checker/internal.ts';
 import type { Binding } from './binding.ts';
-import { divergenceOf, pathStep } from './divergence.ts';
+import { divergenceAfter } from './divergence.ts';
 import { Growth } from './growth.ts';
 import { initialPairsUpTo } from './initial.ts';
 import { type PairCheck, pairCheck } from './pair.ts';
-import { type Divergence, type LockstepProgress, type LockstepResult, type PathStep, Tally } from './result.ts';
+import { type Divergence, type LockstepProgress, type LockstepResult, Tally } from './result.ts';
 import { type CodeSuccessor, type Pair, pairA, pairB, Sides, STUTTER } from './sides.ts';
 import { atOnce, type Waiting } from './waiting.ts';
 
@@ -21,8 +21,15 @@ export interface LockstepOptions {
 /** A path from an initial pair. Every later pair includes the action that reached it. */
 export type PairPath<S, A> = readonly (Pair<S> | CodeSuccessor<S, A>)[];
 
+/** The surroundings of a pair at which both sides agree. */
+export interface Around<S, A extends Tagged> {
+  readonly sides: Sides<S, A>;
+  readonly successors: readonly CodeSuccessor<S, A>[];
+  readonly isInitial: boolean;
+}
+
 /** Called for each pair at which both sides agree, with a function that returns the path to it. */
-export type OnPair<S, A> = (pair: Pair<S>, path: () => PairPath<S, A>) => void;
+export type OnPair<S, A extends Tagged> = (pair: Pair<S>, path: () => PairPath<S, A>, around: Around<S, A>) => void;
 
 /** Checks one model exhaustively. @throws LayoutMismatch (see `withProgram`), TlaError */
 export function lockstep<S, A extends Tagged>(
@@ -130,12 +137,15 @@ class Exhaustive<S, A extends Tagged> {
       if (!comparison.compare(pair)) {
         // A corrupted state has no path.
         this.sides.purity.verify(pair);
-        const path = this.pathTo(this.expanding);
-        return this.result('divergent', false, divergenceOf(this.sides, pair, path, comparison.mismatches, comparison.successors));
+        return this.result('divergent', false, divergenceAfter(this.sides, pair, this.pairsTo(this.expanding), comparison));
       }
       this.tally.transitions += comparison.transitions;
       this.count(comparison.successors);
-      this.onPair?.(pair, () => this.pairsTo(this.expanding));
+      this.onPair?.(pair, () => this.pairsTo(this.expanding), {
+        sides: this.sides,
+        successors: comparison.successors,
+        isInitial: first === 0,
+      });
       if (visited.count > limit) return this.result('incomplete', false, undefined, `the limit of ${limit} states was reached`);
       // An explicit limit already guarantees that the search ends. A live system has limits of its own.
       if (options.maxStates === undefined && running === undefined && this.growth.isDue(visited.count)) {
@@ -182,10 +192,6 @@ class Exhaustive<S, A extends Tagged> {
       divergence,
       message,
     });
-  }
-
-  private pathTo(pair: number): readonly PathStep[] {
-    return this.pairsTo(pair).map((p) => pathStep(this.sides, p));
   }
 
   /** Reconstructs the path to a pair by running the code along the recorded fingerprints. */

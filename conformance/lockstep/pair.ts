@@ -106,7 +106,7 @@ class Comparison<S, A extends Tagged> implements Sink, PairCheck<S, A> {
       } else if (!c.matched) this.mismatches.push({ kind: 'code-only', successor: c });
     }
     if (sides.running !== undefined) this.mismatches = this.mismatches.filter((m) => !this.isChoice(pair, m));
-    this.mismatches.push(...brokenRules(sides, pair, this.successors, refused));
+    this.mismatches.push(...wrongArguments(sides, pair, this.successors), ...brokenRules(sides, pair, this.successors, refused));
     return this.mismatches.length === 0;
   }
 
@@ -120,6 +120,18 @@ class Comparison<S, A extends Tagged> implements Sink, PairCheck<S, A> {
     sides.choices?.record(sides.action(label)?.name ?? '', sides.labelText(label), m.values, taken.values);
     return true;
   }
+}
+
+/** Finds the steps of a live system that match a label, but only with other arguments than those of the action. */
+function wrongArguments<S, A extends Tagged>(
+  { running }: Sides<S, A>,
+  from: Pair<S>,
+  successors: readonly CodeSuccessor<S, A>[],
+): readonly Mismatch<S, A>[] {
+  if (running === undefined) return none();
+  const wrong = successors.filter((c) => c.matched && running.allowed(from.state, c.action) !== undefined);
+  for (const c of wrong) c.matched = false;
+  return wrong.map((successor) => ({ kind: 'code-only', successor }));
 }
 
 /** The check fails with an error if one step of a sequence leads to more states than this. */
@@ -159,6 +171,7 @@ class RefinementCheck<S, A extends Tagged> implements PairCheck<S, A> {
     this.loaded = undefined;
     sides.program.setSink(this.collector);
     for (const c of this.successors) this.checkClaim(pair, c);
+    this.mismatches.push(...wrongArguments(sides, pair, this.successors));
     if (sides.refinement.owed !== undefined) this.checkOwed(pair, refused);
     this.mismatches.push(...brokenRules(sides, pair, this.successors, refused));
     for (const c of this.successors) if (c.matched && c.label !== STUTTER && this.satisfiesConstraints(pair, c)) this.onMatch?.(c);

@@ -59,6 +59,8 @@ export interface Divergence {
   readonly helper?: HelperDifference;
   /** The code's own state at the end of the path. */
   readonly codeState: unknown;
+  /** The actions of a live system along the path. */
+  readonly codeActions?: readonly unknown[];
   /** The location of the specification's action, and the type of the code's action that is bound to it. */
   readonly source: { readonly spec: string | undefined; readonly action: string | undefined } | undefined;
 }
@@ -75,14 +77,33 @@ export interface LiveSummary {
   readonly compared: readonly string[];
   /** The variables that only the specification has. */
   readonly notCompared: readonly string[];
-  /** The reason why the code may have states that the search did not tell apart. */
+  /** The reason why the code may have behaviour that the search did not compare. */
   readonly unproved?: string;
+  /** Describes work that was still running when an action returned. */
+  readonly pending?: string;
+  /** What the comparison takes on trust. */
+  readonly limits: readonly string[];
   /** Set if a test of the key has led to the divergence, so that a shorter path may exist. */
   readonly isPathLonger?: true;
   /** The specification's actions that the code never took. */
   readonly neverTaken: readonly string[];
   /** How often the code took each of the binding's `deviations`. */
   readonly deviations: Readonly<Record<string, number>>;
+}
+
+/** The configuration's properties, in the form `invariant TypeOK`. */
+export interface PropertySummary {
+  readonly checked: readonly string[];
+  readonly notChecked: readonly string[];
+}
+
+/** A property that is false at the end of a path that both sides take. */
+export interface Violation {
+  readonly kind: 'assumption' | 'invariant' | 'property';
+  readonly name: string;
+  /** The location of its definition. */
+  readonly source: string;
+  readonly path: readonly PathStep[];
 }
 
 export interface LockstepResult {
@@ -110,6 +131,14 @@ export interface LockstepResult {
   readonly levels?: readonly number[];
   readonly live?: LiveSummary;
   readonly choices?: readonly UntakenChoice[];
+  /** Set by `conform` and `expectLockstep`, as are the following fields. `lockstep` and `walks` check no properties. */
+  readonly properties?: PropertySummary;
+  /** With a violation, the verdict is `incomplete`. */
+  readonly violation?: Violation;
+  /** The steps that several actions of pure code are bound to in one state, so that their results are compared as a set. */
+  readonly sharedSteps?: readonly string[];
+  /** The reason why a search without a difference is no proof. */
+  readonly unproved?: string;
 }
 
 /** The progress of a running check. */

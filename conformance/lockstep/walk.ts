@@ -2,7 +2,7 @@
 import type { Tagged } from '../../src/core/index.ts';
 import { type Program, Random, Visited } from '../checker/internal.ts';
 import type { Binding } from './binding.ts';
-import { divergenceOf, pathStep } from './divergence.ts';
+import { divergenceAfter } from './divergence.ts';
 import type { OnPair } from './exhaustive.ts';
 import { initialPairs } from './initial.ts';
 import { type PairCheck, pairCheck } from './pair.ts';
@@ -98,13 +98,10 @@ class Walks<S, A extends Tagged> {
       this.depth = Math.max(this.depth, path.length);
       this.within = [];
       if (sides.running?.isPrepared(at.state) === false) yield* sides.running.prepare([at.state]);
-      if (!comparison.compare(at)) {
-        const trace = path.map((p) => pathStep(sides, p));
-        return divergenceOf(sides, at, trace, comparison.mismatches, comparison.successors);
-      }
+      if (!comparison.compare(at)) return divergenceAfter(sides, at, path, comparison);
       this.count(at);
       const next = path.length > options.depth ? undefined : this.choose(at, swarm);
-      this.onPair?.(at, () => [...path]);
+      this.onPair?.(at, () => [...path], { sides, successors: comparison.successors, isInitial: path.length === 1 });
       if (next === undefined) return undefined;
       path.push(next);
       at = next;

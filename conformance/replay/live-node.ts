@@ -3,6 +3,7 @@
  * that change no variable, such as the completion of an await, are added only if the code cannot follow the trace without them.
  */
 import { type LiveBinding, startedBinding } from '../adapters/binding.ts';
+import { confirm, unconfirmed } from '../adapters/confirm.ts';
 import { type Action, type Driver, isFailure, type Reply, type Request } from '../adapters/contract.ts';
 import { type Edge, Unfinished } from '../adapters/graph.ts';
 import { digest } from '../adapters/key.ts';
@@ -59,8 +60,10 @@ export class LiveReplayer {
     // The trace of a race lists every step. Following it exactly finds the same divergence, and not another one nearby.
     const exact = yield* replayed(merged, trace, { ...FREELY, isExact: true });
     const last = exact.divergence === undefined ? yield* replayed(merged, trace, FREELY) : exact;
+    if (last.divergence === undefined) return last;
     // A model tests owed steps only once, so the next trace would miss this divergence.
-    if (last.divergence !== undefined) this.merged = undefined;
+    this.merged = undefined;
+    if ((yield* confirm(merged.model, last.divergence)) !== undefined) throw unconfirmed(last.divergence);
     return last;
   }
 
@@ -78,6 +81,9 @@ export class LiveReplayer {
             ? replies
             : requests.flatMap((request, i) => keyedByPath(request, replies[i], binding.live.network !== undefined));
         },
+        get pending() {
+          return shared.pending;
+        },
         close: () => shared.close(),
       };
     };
@@ -94,7 +100,8 @@ interface Started {
 
 function* replayed({ model, replayer }: Started, trace: NamedTrace, following: Following): Waiting<ReplayResult> {
   const result = yield* replayer.run([trace], following);
-  const live = { ...model.variables.summary(), neverTaken: [], deviations: {} };
+  const doubts = [model.graph.options.driver.pending, model.uncompared].filter((doubt) => doubt !== undefined);
+  const live = { ...model.variables.summary(), limits: [...doubts, ...model.limits()], neverTaken: [], deviations: {} };
   return { ...result, live, ...(model.isOneWay ? { oneWay: true } : {}) };
 }
 

@@ -46,13 +46,15 @@ export interface ExpectOptions {
 export interface Compared {
   readonly states: number;
   readonly transitions: number;
+  /** False if some model was only tested. `claim` then gives the reason. */
+  readonly proved?: boolean;
   /** A sentence that states the result and its bounds. */
   readonly claim: string;
 }
 
 /**
  * Expects that code and specification take the same steps in every reachable state of a model. Otherwise it throws an error with the report of
- * `lockstep conform`: a shortest path, the difference, and the locations in both sources. It also throws if a limit ends the check early.
+ * `lockstep conform`: a shortest path, the difference, and the locations in both sources. It also throws if an invariant fails, or if a limit ends the check early.
  */
 export async function expectLockstep<S, A extends Tagged, V extends string>(
   binding: AnyBinding | Binding<S, A, V>,
@@ -78,6 +80,7 @@ export async function expectLockstep<S, A extends Tagged, V extends string>(
     models,
     task,
     never,
+    outside: coverage === 'none' ? neverTaken(models) : [],
     coverage: coverage === 'guards' ? protocolCoverage(models) : undefined,
     command: '',
   };
@@ -87,6 +90,7 @@ export async function expectLockstep<S, A extends Tagged, V extends string>(
   return {
     states: sum((m) => m.result.states),
     transitions: sum((m) => m.result.transitions),
+    proved: models.every((m) => m.result.complete),
     claim: claim(report, colorsFor(false)),
   };
 }
@@ -102,8 +106,8 @@ function problemText(report: ConformReport): string | undefined {
   const problems = problemsOf(conformReport(report, verdict !== 'divergent'));
   if (problems.length === 0) return undefined;
   const texts = problems.map(({ names, problem: { rule, message, details } }) => {
-    // The report of a divergence begins with its message.
-    const text = rule === 'divergence' && details !== '' ? details : `${message}\n${details}`;
+    // The report of a divergence or a violation begins with its message.
+    const text = ['divergence', 'safety', 'assumption'].includes(rule) && details !== '' ? details : `${message}\n${details}`;
     return `${names.join(', ')}: ${text.trimEnd()}`;
   });
   return [...texts, ...(task.mode === 'simulate' ? [`To repeat the walks, use the seed ${task.seed}.`] : [])].join('\n\n');

@@ -26,6 +26,10 @@ export function conformDocument(report: ConformReport): unknown {
       ...(result.oneWay === undefined ? {} : { oneWay: true }),
       live: result.live,
       choices: result.choices,
+      unproved: result.unproved,
+      sharedSteps: result.sharedSteps,
+      properties: result.properties,
+      violation: result.violation && { ...result.violation, path: result.violation.path.slice(1).map(({ label }) => label ?? null) },
       seconds: roundSeconds(result.seconds),
       message: result.message,
       divergence,
@@ -69,7 +73,6 @@ export function conformText(report: ConformReport, { colors, columns, reading, v
       ? [actionTable(report, columns, colors), ...models.map((m) => sequenceTable(m, columns, colors))]
       : []),
     coverageText(report, colors, full || guards),
-    outsideText(report),
     leftOutText(task),
     verbose && models.length > MAX_LISTED_MODELS ? models.map((m) => paragraph(`${m.name}: ${m.bounds}`, reading)).join('\n') : '',
     `${full ? '' : 'More: --verbose prints each model and action, and --report DIR writes a page.\n'}Repeat: ${command}\n${paragraph(claim(report, colors), reading)}`,
@@ -80,16 +83,6 @@ export function conformText(report: ConformReport, { colors, columns, reading, v
 function leftOutText(task: Task): string {
   if (task.mode !== 'replay' || task.leftOut.length === 0) return '';
   return ['Left out:', ...task.leftOut.map(({ path, reason }) => `  ${path}: ${reason}`)].join('\n');
-}
-
-/** The line about the actions outside a named model shows this many names. */
-const MAX_NAMES = 3;
-
-function outsideText({ outside = [], verdict }: ConformReport): string {
-  if (outside.length === 0 || verdict !== 'identical') return '';
-  const names = outside.slice(0, MAX_NAMES).map((action) => action.slice(action.indexOf(': ') + 2));
-  const more = outside.length > MAX_NAMES ? ` and ${outside.length - MAX_NAMES} more` : '';
-  return `Not compared: ${counted(outside.length, 'action')} never taken in this model (${names.join(', ')}${more}).`;
 }
 
 /** A table of guards for each protocol with missing coverage, or for all if `tables` is set. The other protocols get one line each. */
@@ -107,8 +100,7 @@ function modelTable({ models, task }: ConformReport, colors: Colors): string {
   const rows = models.map((model) => {
     const { name, result, walked } = model;
     const { verdict, states, transitions, depth, seconds, message } = result;
-    const word = verdict === 'identical' ? wordOf(model) : verdict;
-    const cells = [name, word, grouped(states), grouped(transitions), String(depth), duration(seconds)];
+    const cells = [name, wordOf(model), grouped(states), grouped(transitions), String(depth), duration(seconds)];
     return { cells, verdict, note: verdict === 'incomplete' ? `  ${message}` : walked === undefined ? '' : '  random walks' };
   });
   return table(['model', 'verdict', 'states', stepsOf(task), 'depth', 'time'], rows, colors);

@@ -82,7 +82,7 @@ test('without reported steps, a delivery may take any one step, and the check is
       actions: (s) => (s.vote ? [] : [{ type: 'Ask' }]),
     });
   };
-  expect((await silent(undefined)).claim).toMatch(/^REFINES Proved .* The check is one-way/);
+  expect((await silent(undefined)).claim).toMatch(/^TESTED .* the field message of Receive was not compared.* The check is one-way/);
   expect((await silent('votes twice')).verdict).toBe('divergent');
 });
 

@@ -250,26 +250,6 @@ test.each<[object, string]>([
   await expect(check(folder, { ...counter, ...more })).rejects.toThrow(message);
 });
 
-describe('work that an action does not await', () => {
-  const withLater = (later: (c: Counter) => unknown) =>
-    check(folder, { ...counter, act: (c, a) => void [counter.act(c, a), c.x === 2 && later(c)] });
-
-  test('finishes before the variables are read', async () => {
-    const { divergence } = await withLater((c) => Promise.resolve().then(() => Object.assign(c, { x: 0 })));
-    expect(divergence).toMatchObject({ path: ['Add'], differences: [{ path: 'x', spec: '2', code: '0' }] });
-  });
-
-  test('is a finding if it fails', async () => {
-    const { divergence } = await withLater(() => Promise.reject(new Error('disk full')));
-    expect(divergence).toMatchObject({ path: ['Add'], message: 'the code raised an error in Add: disk full' });
-  });
-
-  test('prevents a proof if it waits for a real timer', async () => {
-    expect((await withLater(() => setTimeout(1e6))).claim).toMatch(/^TESTED .* leaves a real timer running/);
-    expect((await withLater(() => clearTimeout(globalThis.setTimeout(() => {}, 1e6)))).claim).toContain('Proved');
-  });
-});
-
 test('a read that fills a cache prevents a proof', async () => {
   const { claim } = await check(folder, { ...counter, read: (c) => ({ x: Object.assign(c, { cached: c.x }).cached }) });
   expect(claim).toMatch(/^TESTED .* `read` changes the system/);

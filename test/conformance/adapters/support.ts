@@ -9,7 +9,7 @@ import { selectModels } from '../../../conformance/project/catalogue.ts';
 import { colorsFor } from '../../../conformance/report/colors.ts';
 import { Folder } from '../cli/support.ts';
 
-function module(name: string, body: string, constants = '', more = ''): Record<string, string> {
+export function module(name: string, body: string, constants = '', more = ''): Record<string, string> {
   return {
     [`${name}.tla`]: `---- MODULE ${name} ----\nEXTENDS Integers, Sequences, FiniteSets\n${body}\n====\n`,
     [`${name}.cfg`]: `${constants && `CONSTANTS ${constants}\n`}INIT Init\nNEXT Next\n${more}`,

@@ -80,11 +80,13 @@ describe('a name that does not exist', () => {
 });
 
 describe('a named model', () => {
-  test('gets a verdict about its own actions, and one line about the others', async () => {
+  test('gets a verdict about its own actions, which names the others', async () => {
     const folder = doorProject();
     const { code, out } = await folder.run(['conform', '--model', 'no_key', '--reporter', 'junit=out.xml']);
     expect(code).toBe(0);
-    expect(out.split('\n').filter((line) => line.includes('Lock'))).toEqual(['Not compared: 1 action never taken in this model (Lock).']);
+    expect(out.split('\n').filter((line) => line.includes('Lock'))).toEqual([
+      expect.stringMatching(/^IDENTICAL .* Never taken, so not compared: Lock\./),
+    ]);
     expect(folder.read('out.xml')).not.toContain('every action is taken');
     const document = JSON.parse((await folder.run(['conform', '--model', 'no_key', '--json'])).out);
     expect(document).toMatchObject({ verdict: 'identical', neverTaken: ['door: Lock'], models: [{ bounds: 'Bounds: Keys = 0.' }] });

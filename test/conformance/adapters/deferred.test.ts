@@ -1,0 +1,85 @@
+import { pbkdf2, randomBytes } from 'node:crypto';
+import { readFile, readFileSync } from 'node:fs';
+import { readFile as read } from 'node:fs/promises';
+import { setImmediate, setTimeout } from 'node:timers/promises';
+import { promisify } from 'node:util';
+import { gzip, gzipSync } from 'node:zlib';
+import { expect, test } from 'vitest';
+import { check, module, project } from './support.ts';
+
+const folder = project();
+folder.write(module('Once', "VARIABLE x\nInit == x = 0\nSet == x = 0 /\\ x' = 1\nNext == Set"));
+const file = `${folder.path}/Once.tla`;
+
+/** `prepare` runs in `create`, and its result is the action. The action must get `add` called exactly once. */
+function checked(prepare: (add: () => void) => () => unknown) {
+  const create = () => {
+    const s = { x: 0, isSet: false };
+    return { s, set: prepare(() => void s.x++) };
+  };
+  const act = ({ s, set }: ReturnType<typeof create>) => !s.isSet && Object.assign(s, { isSet: true }) && set();
+  return check(folder, { spec: 'Once.tla', timeout: 1e5, create, act, read: ({ s }) => ({ x: s.x }), key: ({ s }) => s });
+}
+
+const waiter = (add: () => void, outcome: 0 | 1) => {
+  let wake = () => {};
+  new Promise<void>((...settle) => {
+    wake = settle[outcome];
+  }).then(add, add);
+  return wake;
+};
+
+test.each<[string, Parameters<typeof checked>[0], RegExp]>([
+  ['a new promise', (add) => () => Promise.resolve().then(add), /^IDENTICAL Proved/],
+  ['an earlier promise that resolves', (add) => waiter(add, 0), /^IDENTICAL Proved/],
+  ['an earlier promise that rejects', (add) => waiter(add, 1), /^IDENTICAL Proved/],
+  ['nextTick', (add) => () => process.nextTick(() => queueMicrotask(add)), /^IDENTICAL Proved/],
+  ['a chain of immediates', (add) => () => setImmediate().then(setImmediate).then(setImmediate).then(add), /^IDENTICAL Proved/],
+  ['a timer without delay', (add) => () => setTimeout(0).then(add), /^TESTED .* a real timer/],
+  ['a file read', (add) => () => read(file).then(add), /^TESTED .* a file operation/],
+  ['a file read with a callback', (add) => () => readFile(file, add), /^TESTED .* a file operation/],
+  ['cryptography', (add) => () => pbkdf2('a', 'b', 1000, 8, 'sha1', add), /^TESTED .*PBKDF2/],
+  ['compression', (add) => () => gzip('a', add), /^TESTED .*ZLIB/],
+])('%s finishes before the variables are read', async (_, prepare, claim) => {
+  const unawaited = (isWrong: boolean) =>
+    checked((add) => {
+      const start = prepare(add);
+      return () => void [start(), isWrong && add()];
+    });
+  expect((await unawaited(false)).claim).toMatch(claim);
+  expect((await unawaited(true)).divergence?.differences).toMatchObject([{ path: 'x', spec: '1', code: '2' }]);
+});
+
+test.each<[string, () => unknown]>([
+  ['a cleared timer', () => clearTimeout(globalThis.setTimeout(() => {}, 1e6))],
+  ['synchronous work', () => [readFileSync(file), randomBytes(4), gzipSync('a')]],
+  ['awaited work', () => Promise.all([read(file), setTimeout(2), promisify(gzip)('a')])],
+])('%s allows a proof', async (_, work) => {
+  expect((await checked((add) => () => [add(), work()][1])).claim).toMatch(/^IDENTICAL Proved/);
+});
+
+test.each<[string, () => unknown]>([
+  ['a real timer', () => setTimeout(1e6)],
+  ['MESSAGEPORT', () => new MessageChannel().port1.unref()],
+])('%s that stays open prevents a proof', async (name, work) => {
+  expect((await checked((add) => () => void [add(), work()])).claim).toMatch(new RegExp(`^TESTED .*${name}`));
+});
+
+test('a promise that nothing handles is a finding', async () => {
+  const { divergence } = await checked(() => () => void Promise.reject(new Error('disk full')));
+  expect(divergence?.message).toBe('the code raised an error in Set: disk full');
+});
+
+test('code that is right once its timer has fired is neither blamed nor proved', async () => {
+  const { claim } = await checked((add) => () => void setTimeout(50).then(add));
+  expect(claim).toMatch(/^(INCOMPLETE|TESTED) /);
+});
+
+test('work that an adapter reports prevents a proof', async () => {
+  const script = `require('readline').createInterface(process.stdin).on('line', (line) => {
+    const { path = [], next = [] } = JSON.parse(line), seen = (x) => ({ variables: { x }, key: '' });
+    console.log(JSON.stringify({ lockstep: 1, state: seen(Math.min(path.length, 1)), next: next.map(() => seen(1)), pending: 'a fiber' }));
+  })`;
+  const { claim } = await check(folder, { spec: 'Once.tla', timeout: 1e5, command: [process.execPath, '-e', script] });
+  expect(claim).toMatch(/^TESTED .* leaves a fiber running/);
+});
