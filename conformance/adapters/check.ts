@@ -104,7 +104,9 @@ function* reasonOf({ graph }: LiveModel, { message, advice, between }: Unfinishe
   } catch {
     // A system that is not deterministic may fail on this replay too. The message is useful without the field.
   }
-  return `${message}${field === undefined ? '' : `. They differ in ${field}`}. ${advice}`;
+  const { pending = '' } = driver;
+  const note = advice.includes(pending) ? '' : `. Also, ${pending}`;
+  return `${message}${field === undefined ? '' : `. They differ in ${field}`}. ${advice}${note}`;
 }
 
 function pathsOf(live: LiveModel, { verdict, divergence }: LockstepResult, name: string | undefined): readonly string[] | undefined {

@@ -2,7 +2,7 @@
  * Notices work that an action starts and does not await, such as `void this.save()`. The runner would otherwise read the variables
  * before that work has changed them, and never see its errors.
  */
-import { type AsyncHook, AsyncLocalStorage, AsyncResource, createHook } from 'node:async_hooks';
+import { type AsyncHook, AsyncLocalStorage, AsyncResource, createHook, executionAsyncResource } from 'node:async_hooks';
 import { setImmediate, setTimeout } from 'node:timers/promises';
 import { awaited, type Waiting } from '../lockstep/waiting.ts';
 
@@ -52,20 +52,26 @@ export class Tracker {
   private readonly current: AsyncLocalStorage<Work> = new AsyncLocalStorage();
   private readonly hook: AsyncHook = createHook({
     init: (id, type, _trigger, object) => {
-      const work = this.noticed();
+      const work = this.noticed() ?? (this.isWaking && OPERATION.test(type) ? this.running : undefined);
       if (work !== undefined && !MICROTASK.test(type) && !PASSIVE.test(type) && !(object instanceof AsyncResource))
         work.open.set(id, { type, object });
     },
-    promiseResolve: () => this.noticed(),
+    promiseResolve: () => {
+      if (this.noticed() !== undefined) this.isWaking = true;
+    },
     before: (id) => {
+      this.isWaking &&= executionAsyncResource() instanceof Promise;
       const work = this.running;
       const resource = work?.open.get(id);
       if (work === undefined || resource === undefined || isHandle(resource)) return;
+      this.isWaking = true;
       work.late?.push(resource);
       if (resource.type !== 'Timeout' && resource.type !== 'ZLIB') work.open.delete(id);
     },
   });
   private running: Work | undefined;
+  /** True while callbacks run that the code has caused. They may belong to a loop that a module has started, and so lack its context. */
+  private isWaking = false;
   /** Set once some work has not ended, because waiting for it in every replay would take too long. */
   private hasGivenUp = false;
 

@@ -65,6 +65,19 @@ test.each<[string, () => unknown]>([
   expect((await checked((add) => () => void [add(), work()])).claim).toMatch(new RegExp(`^TESTED .*${name}`));
 });
 
+test('a file read is noticed in a loop that is older than the system', async () => {
+  let submit = (_: () => void) => {};
+  void (async () => {
+    for (;;) {
+      const job = await new Promise<() => void>((resolve) => {
+        submit = resolve;
+      });
+      readFile(file, job);
+    }
+  })();
+  expect((await checked((add) => () => submit(add))).claim).toMatch(/^TESTED .* a file operation/);
+});
+
 test('a promise that nothing handles is a finding', async () => {
   const { divergence } = await checked(() => () => void Promise.reject(new Error('disk full')));
   expect(divergence?.message).toBe('the code raised an error in Set: disk full');
