@@ -60,35 +60,16 @@ export function unpackError(packed: PackedError): Error {
   return error;
 }
 
-/**
- * Sends a job to a thread, and waits for its answer. The thread can then take another job.
- * @param take handles each message, and returns the answer or `undefined` to keep waiting. If it throws, the promise is rejected.
- * @returns `undefined` if the thread exits before it answers
- */
-function askThread<Message, Answer>(
-  thread: Worker,
-  job: unknown,
-  take: (message: Message) => Answer | undefined,
-): Promise<Answer | undefined> {
-  return new Promise((resolve, reject) => {
-    // `removeAllListeners` would also remove listeners that the worker needs internally.
-    const done = (settle: () => void): void => {
-      thread.off('message', onMessage).off('error', onError).off('exit', onExit);
-      settle();
-    };
-    const onMessage = (message: Message): void => {
-      try {
-        const answer = take(message);
-        if (answer !== undefined) done(() => resolve(answer));
-      } catch (error) {
-        done(() => reject(error));
-      }
-    };
-    const onError = (error: unknown): void => done(() => reject(error));
-    const onExit = (): void => done(() => resolve(undefined));
-    thread.on('message', onMessage).on('error', onError).on('exit', onExit);
-    thread.postMessage(job);
-  });
+/** A thread of a pool exited, or crashed outside its job's function. */
+export class ThreadDied extends Error {
+  /** The number of the thread's last job. */
+  readonly job: number;
+
+  constructor(job: number, how: string) {
+    super(`the thread ${how}`);
+    this.name = 'ThreadDied';
+    this.job = job;
+  }
 }
 
 /** Whether an error means that memory ran out, which is reported as a limit and not as a bug. */
@@ -167,7 +148,8 @@ const LOOK = 50;
 
 /**
  * Runs jobs in order on a pool of threads. Threads are reused, because their code is already compiled.
- * @returns the answers in the order of the jobs, with `undefined` for a job whose thread exited early
+ * @returns the answers in the order of the jobs, with `undefined` for a job that `endsAtOnce` has cancelled
+ * @throws ThreadDied, or Node's error if a thread runs out of memory
  */
 export async function inThreads<Job, Message, Answer>(
   jobs: readonly Job[],
@@ -183,14 +165,35 @@ export async function inThreads<Job, Message, Answer>(
     Atomics.store(stop, 0, 1);
     if (pool.endsAtOnce === true) void end();
   }, LOOK);
-  const work = async (): Promise<void> => {
-    const thread = startThread(pool.program, { stop } satisfies PoolStart);
-    threads.add(thread);
-    for (const [n, job] of waiting) {
-      answers[n] = await askThread(thread, job, (message: Message) => pool.take(message, n));
-      if (pool.endsAtOnce === true && Atomics.load(stop, 0) !== 0) return;
-    }
-  };
+  const isCancelled = (): boolean => pool.endsAtOnce === true && Atomics.load(stop, 0) !== 0;
+  const work = (): Promise<void> =>
+    new Promise((resolve, reject) => {
+      const thread = startThread(pool.program, { stop } satisfies PoolStart);
+      threads.add(thread);
+      let current = 0;
+      const startNext = (): void => {
+        const next = waiting.next();
+        if (next.done === true || isCancelled()) return resolve();
+        current = next.value[0];
+        thread.postMessage(next.value[1]);
+      };
+      // The listeners stay for the thread's whole life, so that it cannot die unnoticed between two jobs.
+      thread.on('error', (error: unknown) =>
+        reject(threadOutOfMemory(error) ? error : new ThreadDied(current, `crashed: ${String(error)}`)),
+      );
+      thread.on('exit', (code) =>
+        isCancelled() ? resolve() : reject(new ThreadDied(current, `exited with code ${code} before it finished`)),
+      );
+      thread.on('message', (message: Message) => {
+        try {
+          answers[current] ??= pool.take(message, current);
+          if (answers[current] !== undefined) startNext();
+        } catch (error) {
+          reject(error);
+        }
+      });
+      startNext();
+    });
   try {
     await Promise.all(Array.from({ length: Math.min(pool.size, jobs.length) }, work));
   } finally {

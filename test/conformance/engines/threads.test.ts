@@ -8,12 +8,15 @@ const program = new URL(
     import { parentPort, threadId, workerData } from "node:worker_threads";
     parentPort.on("message", (job) => {
       parentPort.postMessage({ k: "begun" });
+      if (job === "exit") process.exit(0);
+      if (job === "throw") throw new Error("broken");
       if (job === "for ever") for (;;);
       if (job === "until stopped") {
         while (Atomics.load(workerData.stop, 0) === 0);
         job = "stopped";
       }
       parentPort.postMessage({ k: "done", job, thread: threadId });
+      if (job === "answer and exit") process.exit(3);
     });`)}`,
 );
 
@@ -57,4 +60,14 @@ it.each([
   };
   const answers = await inThreads([job], pool({ take, endsAtOnce, interrupted: () => hasBegun }));
   expect(answers.map((found) => found?.job)).toEqual([answer]);
+});
+
+it.each([
+  { jobs: ['a', 'exit'], message: 'the thread exited with code 0 before it finished' },
+  { jobs: ['a', 'exit', 'b'], message: 'the thread exited with code 0 before it finished' },
+  { jobs: ['answer and exit', 'b'], message: 'the thread exited with code 3 before it finished' },
+  { jobs: ['a', 'throw', 'b'], message: 'the thread crashed: Error: broken' },
+])('fails if a thread dies: $jobs', async ({ jobs, message }) => {
+  for (const endsAtOnce of [false, true])
+    await expect(inThreads(jobs, pool({ size: 1, endsAtOnce }))).rejects.toMatchObject({ job: 1, message });
 });
