@@ -27,7 +27,7 @@ export const RULES = {
   liveness: 'An infinite behaviour violates a temporal property.',
   unexpected: 'A model did not give the result that its configuration or its manifest expects.',
   divergence: 'Specification and code do not take the same steps.',
-  changed: 'A step was added, was removed, or leads to a different state.',
+  changed: 'A step was added, was removed, or leads to a different state, or a model checks something else.',
   incomplete: 'The run ended before it had checked everything. States that it did not reach were not checked.',
   coverage: 'An action was never taken, or a guard was never true or never false.',
   vacuity: 'A property holds, but all or a part of it was never tested.',

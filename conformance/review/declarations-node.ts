@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import { armOf, memberName } from '../mutation/forms.ts';
 import type { BindingName, Compiler, ExportDeclaration, ImportDeclaration, Node, SourceFile } from '../mutation/sources-node.ts';
-import { filesFor } from './versions-node.ts';
+import type { Version } from './versions-node.ts';
 
 /** A top-level function, class or variable. */
 export interface Declaration {
@@ -50,13 +50,15 @@ export class Declarations {
    * @param ts the compiler; without it, each file counts as one declaration
    * @param texts the source of each module, by path
    * @param read a cache of parsed modules, which is shared between versions because most modules are the same
+   * @param imports the resolved specifiers; any other specifier is taken as a relative path
    */
-  constructor(ts: Compiler | undefined, texts: ReadonlyMap<string, string>, read: Map<string, Module>) {
+  constructor(ts: Compiler | undefined, texts: Version['texts'], read: Map<string, Module>, imports: Version['imports'] = new Map()) {
     this.modules = new Map(
       [...texts].map(([path, text]) => {
-        const key = `${path}\n${text}`;
+        const files = imports.get(path) ?? new Map<string, string>();
+        const key = `${path}\n${[...files]}\n${text}`;
         const module =
-          read.get(key) ?? (ts === undefined || path.endsWith('.json') ? whole(path, text) : new Reader(ts, path, text).read());
+          read.get(key) ?? (ts === undefined || path.endsWith('.json') ? whole(path, text) : new Reader(ts, path, text, files).read());
         read.set(key, module);
         return [path, module];
       }),
@@ -72,8 +74,7 @@ export class Declarations {
     const found = new Map<string, Declaration>();
     const seen = new Set<string>();
     const waiting = this.isParsed ? [...roots] : [...this.modules.keys()].map((file) => ({ file, name: file }));
-    for (let wanted = waiting.pop(); wanted !== undefined; wanted = waiting.pop()) {
-      const next = { ...wanted, file: filesFor(wanted.file).find((file) => this.modules.has(file)) ?? wanted.file };
+    for (let next = waiting.pop(); next !== undefined; next = waiting.pop()) {
       const key = `${next.file} ${next.name}`;
       if (seen.has(key)) continue;
       seen.add(key);
@@ -127,13 +128,15 @@ class Reader {
   private readonly ts: Compiler;
   private readonly path: string;
   private readonly file: SourceFile;
+  private readonly files: ReadonlyMap<string, string>;
   private readonly imported: Map<string, Name> = new Map();
   private readonly reexports: Map<string, Name> = new Map();
   private readonly whole: string[] = [];
   private readonly declarations: Map<string, Declaration> = new Map();
   private readonly nodes: Map<string, Node[]> = new Map();
 
-  constructor(ts: Compiler, path: string, text: string) {
+  constructor(ts: Compiler, path: string, text: string, files: ReadonlyMap<string, string>) {
+    this.files = files;
     this.ts = ts;
     this.path = path;
     this.file = ts.createSourceFile(path, text, ts.ScriptTarget.ES2023, true);
@@ -198,7 +201,7 @@ class Reader {
     const { ts } = this;
     const { moduleSpecifier: module } = statement;
     const from = module !== undefined && ts.isStringLiteral(module) ? module.text : undefined;
-    const file = from === undefined ? this.path : from.startsWith('.') ? posix.join(posix.dirname(this.path), from) : from;
+    const file = from === undefined ? this.path : (this.files.get(from) ?? posix.join(posix.dirname(this.path), from));
     if (ts.isExportDeclaration(statement)) {
       const { exportClause: clause, isTypeOnly } = statement;
       if (isTypeOnly) return;

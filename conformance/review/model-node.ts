@@ -1,11 +1,13 @@
 /** Explores one model in both versions, and finds the steps that differ. Jobs and results are plain data, because this runs in a thread. */
 
+import { createHash } from 'node:crypto';
 import { dirname, join } from 'node:path';
 import type { Tagged } from '../../src/core/index.ts';
 import { isLive, startedBinding } from '../adapters/binding.ts';
 import { LiveModel } from '../adapters/model.ts';
 import { type ActionLabel, checkModel, Heap, loadModule, type Model, type ModuleReader, type Source } from '../checker/index.ts';
 import { buildModel, type Config, KeptProgram, parseConfig, withoutProperties } from '../checker/internal.ts';
+import { makeModel } from '../engines/embedded/load.ts';
 import { isFile } from '../engines/files.ts';
 import type { Workplace } from '../engines/threads.ts';
 import { endOf, type StateLink } from '../explorer/open/links-node.ts';
@@ -17,9 +19,10 @@ import type { Divergence, LockstepProgress, LockstepResult } from '../lockstep/r
 import { callText, Sides } from '../lockstep/sides.ts';
 import { finished } from '../lockstep/waiting.ts';
 import { conformLive } from '../mutation/conform-node.ts';
-import { bindingsIn } from '../project/catalogue.ts';
-import { findModule, findSpec, loadSpec, NO_PROPERTIES } from '../project/spec-files.ts';
+import { bindingsIn, modelsOf } from '../project/catalogue.ts';
+import { findModule, findSpec, NO_PROPERTIES } from '../project/spec-files.ts';
 import { type DivergenceDocument, divergenceDocument } from '../report/documents.ts';
+import { readsData } from './checks-node.ts';
 import { differenceOf, type ExampleContext, type ShownExample, shownExample, shownInitial, wayTo } from './examples-node.ts';
 import {
   actionOf,
@@ -37,6 +40,7 @@ import {
 } from './graph.ts';
 import { reviewLink, type Target } from './links-node.ts';
 import { importBindings } from './versions-node.ts';
+import { sharedInput, startWatching, type Watched } from './watch-node.ts';
 
 /** A version whose modules are ready to be loaded. */
 export interface LoadedVersion {
@@ -47,6 +51,7 @@ export interface LoadedVersion {
 }
 
 export interface ModelJob {
+  readonly cwd: string;
   /** The folder that the binding's paths are relative to, as the user would type it. */
   readonly folder: string;
   readonly before: LoadedVersion;
@@ -54,8 +59,12 @@ export interface ModelJob {
   /** The title, such as `raft/step`. */
   readonly binding: string;
   readonly model: string;
-  /** The sides that differ between the versions. */
-  readonly compares: { readonly code: boolean; readonly spec: boolean };
+  /** The parts that may differ between the versions. `checks` are the properties and the bounds. */
+  readonly compares: { readonly code: boolean; readonly spec: boolean; readonly checks: boolean };
+  /** Undefined for Lockstep's own protocols, which read no files. */
+  readonly watched: Watched | undefined;
+  /** The reason why equal steps would not show that the code is unchanged, if that is known in advance. */
+  readonly doubt: string | undefined;
   /** The folder in which a child process runs the new version. Undefined if that version is not checked out. */
   readonly checkedOut: string | undefined;
   readonly maxStates: number;
@@ -89,9 +98,11 @@ export interface ModelReview {
   /** Whether all reachable states were explored. */
   readonly complete: boolean;
   readonly changes: readonly ModelChange[];
+  /** Identifies the steps of each version's code, for a comparison with another thread. */
+  readonly digests: { readonly before?: string | undefined; readonly after?: string | undefined };
   /** The actions that the version under review takes. */
   readonly taken: readonly string[];
-  /** A property that the new specification violates. It is only checked if the specification's steps have changed. */
+  /** A property that the new specification violates. It is only checked if the specification's steps, properties or bounds have changed. */
   readonly violated: Violated | undefined;
   /** The number of states in which the new code and the new specification differ. */
   readonly refuted: number;
@@ -123,6 +134,7 @@ export function emptyReview(name: string, binding: string): ModelReview {
     ...counts,
     complete: false,
     changes: [],
+    digests: {},
     taken: [],
     violated: undefined,
     difference: undefined,
@@ -136,7 +148,8 @@ export function emptyReview(name: string, binding: string): ModelReview {
 export async function work(job: ModelJob, { mention, isStopped }: Workplace<number>): Promise<ModelReview> {
   const started = performance.now();
   const seconds = (): number => (performance.now() - started) / 1000;
-  const [before, after] = [await bindingOf(job.before, job.binding), await bindingOf(job.after, job.binding)];
+  if (job.watched !== undefined) await startWatching();
+  const [before, after] = [await bindingOf(job.before, job), await bindingOf(job.after, job)];
   const bound = after?.models.find(({ name }) => name === job.model);
   if (after === undefined || bound === undefined) throw new Error(`internal: there is no model ${job.binding}/${job.model}`);
   const name = `${job.binding}/${job.model}`;
@@ -149,38 +162,50 @@ export async function work(job: ModelJob, { mention, isStopped }: Workplace<numb
   if (!onProgress(0)) return unread('the time limit was reached');
   if (before === undefined) return unread('the binding is new');
   try {
-    const found = await new Versions(job, ...boundAlike(job, before, after, bound.config), onProgress).compare();
-    const isSpecChanged = found.changes.some(({ side }) => side !== 'code');
-    const maxStates = Math.max(MIN_STATE_LIMIT, MAX_GROWTH * found.states);
     const config = join(dirname(after.spec), bound.config);
-    const violated = isSpecChanged ? await violatedIn(job, after, config, maxStates, onProgress) : undefined;
-    return { ...nothing, ...found, violated, seconds: seconds() };
+    const both = boundAlike(job, before, after, bound.config);
+    for (const { model } of both) if (readsData(model.module)) model.run.outside = (await newModel(job, after, config)).run.outside;
+    const found = { ...nothing, ...(await new Versions(job, ...both, onProgress).compare()) };
+    const isChecked = job.compares.checks || found.changes.some(({ side }) => side !== 'code');
+    const maxStates = Math.max(MIN_STATE_LIMIT, MAX_GROWTH * found.states);
+    const { violated, unchecked } = isChecked ? await checkProperties(job, after, config, maxStates, onProgress) : {};
+    const leftOut = found.leftOut ?? job.doubt ?? (job.watched && (await sharedInput(job.watched))) ?? unchecked;
+    return { ...found, violated, leftOut, complete: found.complete && leftOut === undefined, seconds: seconds() };
   } catch (error) {
     if (error instanceof OldVersionError) return unread(`the earlier version does not run: ${error.message}`);
     throw error;
   }
 }
 
-/** The first invariant or action property that the specification violates. Liveness is left to `lockstep check`. */
-async function violatedIn(
+/** Loads the new model with its properties. As in `conform`, the paths of data files start at the current folder. */
+async function newModel({ after: { home }, cwd }: ModelJob, { spec }: AnyBinding, config: string): Promise<Model> {
+  const files = findSpec(home, spec, { config });
+  return (await makeModel(cwd, files.spec, files.config, files.read)).model;
+}
+
+/** Finds the first invariant or action property that the specification violates. Liveness is left to `lockstep check`. */
+async function checkProperties(
   job: ModelJob,
   binding: AnyBinding,
   config: string,
   maxStates: number,
   onProgress: (states: number) => boolean,
-): Promise<Violated | undefined> {
-  const { model } = await loadSpec(job.after.home, binding.spec, { config });
+): Promise<{ readonly violated?: Violated; readonly unchecked?: string }> {
+  const model = await newModel(job, binding, config);
   const { heap } = model;
   const { verdict, property, trace } = checkModel(
     { ...model, liveness: [], postconditions: [] },
     { checkDeadlock: false, maxStates, onProgress: ({ distinct }) => void onProgress(distinct) },
   );
-  if (verdict !== 'safety') return undefined;
+  if (verdict === 'ok') return {};
+  if (verdict !== 'safety') return { unchecked: `the check of the properties ended with the verdict "${verdict}"; run lockstep check` };
   const argumentsOf = ({ parameters }: ActionLabel): readonly string[] => parameters.map((p) => heap.toText(p.value));
   const path = (trace?.states ?? []).flatMap(({ action }) => (action === undefined ? [] : callText(action.name, argumentsOf(action))));
   const way = (trace?.states ?? []).map(({ values }) => values);
   const program = KeptProgram.ofValues(withoutProperties(model));
-  return { property: property ?? '', path, link: reviewLink(job, { binding, program, find: (machine) => endOf(machine, way) }) };
+  return {
+    violated: { property: property ?? '', path, link: reviewLink(job, { binding, program, find: (machine) => endOf(machine, way) }) },
+  };
 }
 
 /** The old version cannot be loaded or run with the current engine and bounds. */
@@ -198,8 +223,11 @@ function blameOldVersion(error: unknown): never {
   throw new OldVersionError(error instanceof Error ? error.message : String(error));
 }
 
-export async function bindingOf({ url }: LoadedVersion, title: string): Promise<AnyBinding | undefined> {
-  return bindingsIn(await importBindings(url)).find((binding) => titleOf(binding) === title);
+/** The binding of a job in one version. If the model has its own module, that becomes the binding's specification. */
+async function bindingOf({ url }: LoadedVersion, job: ModelJob): Promise<AnyBinding | undefined> {
+  const bindings = bindingsIn(await importBindings(url)).filter((binding) => titleOf(binding) === job.binding);
+  const found = modelsOf({ bindings, root: '' }).find(({ model }) => model.name === job.model);
+  return found === undefined ? bindings[0] : { ...found.binding, spec: found.model.spec ?? found.binding.spec };
 }
 
 /** Thrown to end a search when the time is up. */
@@ -232,13 +260,13 @@ function boundAlike(job: ModelJob, before: AnyBinding, after: AnyBinding, config
   modelOf(now, new Heap());
   const known = before.models.find(({ name }) => name === job.model) ?? { config };
   const old = inOldVersion(() => partsOf(job.before.home, before.spec, join(dirname(before.spec), known.config)));
-  const today = { ...now.config, ...constantsOf(now.config, old) };
+  const today = { ...now.config, ...constantsOf(now.config, old), ...behaviourOf(old.config) };
   // A root module that declares no variables only adds bounds, so it can also extend the old specification.
   const isFrame = loadModule(now.root, now.read).variables.every(({ loc }) => loc.source.path !== now.root.path);
   const ways: readonly (() => readonly [Bound, Bound])[] = [
     () => made({ ...old, config: today }, now),
     ...(isFrame ? [() => made({ ...old, root: now.root, config: today }, now)] : []),
-    () => made(old, { ...now, config: { ...old.config, ...constantsOf(old.config, now) } }),
+    () => made(old, { ...now, config: { ...old.config, ...constantsOf(old.config, now), ...behaviourOf(now.config) } }),
   ];
   return inOldVersion(() => firstOf(ways));
 }
@@ -268,6 +296,11 @@ function partsOf(home: string, spec: string, config: string): Parts {
     read: files.read,
     config: { ...parseConfig(source), ...NO_PROPERTIES },
   };
+}
+
+/** Each version keeps its own initial states and steps, because these are not bounds. */
+function behaviourOf({ specification, init, next }: Config): Partial<Config> {
+  return (specification ?? next) === undefined ? {} : { specification, init, next };
 }
 
 /** The constants of a configuration, plus the constants that only the other version sets. */
@@ -335,6 +368,7 @@ class Versions {
       states: own?.states.length ?? 0,
       complete: own !== undefined && !isChildChanged && !isCut && graphs.every((graph) => graph.complete),
       changes,
+      digests: { before: this.digest(pairs.find(([side]) => side !== 'specification')?.[1]), after: this.digest(own) },
       refuted: Math.max(found, Number(divergence !== undefined)),
       difference: divergence && { ...divergenceDocument(after.model, divergence, undefined), link: this.divergenceLink(divergence) },
       leftOut:
@@ -403,6 +437,21 @@ class Versions {
   private taken({ steps }: Graph): readonly string[] {
     const labels = new Set(steps.flatMap((some) => some?.map((step) => partsOfStep(step).label) ?? []));
     return [...new Set([...labels].map((label) => actionOf(this.labels.texts[label] ?? '')))];
+  }
+
+  /** Uses the numbers of the states, because the ids of values and labels differ between threads. */
+  private digest(graph: Graph | undefined): string | undefined {
+    if (graph === undefined || this.job.watched === undefined) return undefined;
+    const numbers = new Map(graph.states.map((state, n) => [state, n]));
+    const hash = createHash('sha256');
+    for (const steps of graph.steps)
+      hash.update(
+        `${steps
+          ?.map(partsOfStep)
+          .map(({ label, to }) => `${this.labels.texts[label]} ${numbers.get(to)}`)
+          .sort()}\n`,
+      );
+    return hash.digest('hex');
   }
 
   private telling(): ExampleContext {

@@ -9,7 +9,7 @@ import { type Asked, generateAll, survey } from '../mutation/survey-node.ts';
 import { INTERRUPTED, type MutantReport } from '../mutation/verdict.ts';
 import type { Declaration } from './declarations-node.ts';
 import type { LoadedVersion } from './model-node.ts';
-import { type Version, writeModules } from './versions-node.ts';
+import { loadable, type Version } from './versions-node.ts';
 
 /** The result for one mutant. */
 export interface Slip {
@@ -36,7 +36,6 @@ export interface SlipOptions {
   readonly version: Version & { readonly loaded: LoadedVersion };
   /** The root of the repository, from which packages are looked up. */
   readonly packages: string;
-  readonly folder: string;
   readonly isChanged: Changed;
   /** The declarations that are new or have changed. */
   readonly changed: readonly Declaration[];
@@ -71,11 +70,10 @@ export async function slipsOf(options: SlipOptions): Promise<Slips> {
   const { version, isChanged, bindings, workers, program } = options;
   if (bindings.size === 0 || (await loadCompiler(options.packages).catch(() => undefined)) === undefined) return NO_SLIPS;
   const { home, entry } = version;
-  const folder = join(options.folder, 'slips');
-  await writeModules(version, options.packages, folder, true);
+  const { folder } = await loadable(version, true);
   const inRepository = (file: string): string => posix.join(home, file);
   // Only Lockstep's own protocols are known to be pure.
-  const isPure = home === '';
+  const isPure = version.isOwn;
   const isMutated = (file: string): boolean => isCode(version, inRepository(file)) && isChanged(inRepository(file), 1, Infinity);
   if (![...version.texts.keys()].some((file) => isMutated(posix.relative(home, file))))
     return { ...NO_SLIPS, notes: withoutMutants(options, []) };
@@ -124,8 +122,8 @@ export async function slipsOf(options: SlipOptions): Promise<Slips> {
 }
 
 /** Whether a file may contain code. In Lockstep's repository the bindings have a folder of their own. */
-function isCode({ home }: Version, file: string): boolean {
-  return home !== '' || !file.startsWith('conformance/');
+function isCode({ isOwn }: Version, file: string): boolean {
+  return !isOwn || !file.startsWith('conformance/');
 }
 
 /** Names the changed declarations for which there is no mutant. */

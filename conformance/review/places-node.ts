@@ -54,11 +54,9 @@ export interface Definitions {
   readonly steps: ReadonlyMap<string, string>;
   /** The constants that the steps depend on. Constants that only occur in constraints are left out. */
   readonly constants: ReadonlySet<string>;
-  /** The files of the specification, relative to the root of the repository. */
-  readonly files: ReadonlySet<string>;
 }
 
-const NOTHING: Definitions = { pieces: new Map(), steps: new Map(), constants: new Set(), files: new Set() };
+const NOTHING: Definitions = { pieces: new Map(), steps: new Map(), constants: new Set() };
 
 /**
  * Reads the definitions of a specification. The result is empty if it cannot be loaded.
@@ -87,7 +85,6 @@ export function definitionsOf(home: string, spec: string, path: string, folder: 
     // If a name is defined twice, the definition that the steps use wins, because it comes last.
     pieces: new Map(all.map((definition) => [definition.name, pieceOf(definition, folder)])),
     steps: new Map([...steps].filter(isWritten).map((one) => [`${one.module} ${one.name}`, pieceOf(one, folder).meaning])),
-    files: new Set(all.map(({ loc }) => posix.join(folder, loc.source.path))),
   };
 }
 

@@ -1,22 +1,26 @@
 /** Runs a review: finds the models that a change affects, compares both versions in each, and tries mutants in the changed lines. */
 
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { usageError } from '../checker/common/errors.ts';
-import { workInThreads } from '../engines/threads.ts';
 import { titleOf } from '../lockstep/binding.ts';
 import { BINDING_FILES } from '../project/folder.ts';
-import { emptyReview, isChild, type ModelChange, type ModelJob, type ModelReview } from './model-node.ts';
+import type { CheckChange } from './checks-node.ts';
+import { compareModels } from './compare-node.ts';
+import { emptyReview, isChild, type ModelChange, type ModelReview } from './model-node.ts';
 import { NO_SLIPS, type Slip, type SlipOptions, type Slips, slipsOf } from './mutants-node.ts';
 import { type Apart, apartOf, type Counterpart, type Side } from './places-node.ts';
 import { type Plan, type PlanOptions, planned } from './plan-node.ts';
-import { Repository } from './versions-node.ts';
+import { Repository } from './repository-node.ts';
 
 export interface Review {
   /** The two versions, as the user named them. */
   readonly names: readonly [before: string, after: string];
   readonly models: readonly ModelReview[];
+  readonly checks: readonly CheckChange[];
+  /** The models that the change may affect, but that were not selected. */
+  readonly notRun: readonly string[];
   readonly counterparts: readonly Counterpart[];
   /** Changed files that no model runs. */
   readonly besides: readonly string[];
@@ -67,16 +71,16 @@ export function changesOf({ models }: Review): readonly ActionChange[] {
 }
 
 /**
- * `unchanged` means that both versions take the same steps. `changed` means that they differ, but the new code matches the new specification.
+ * `unchanged` means that both versions take the same steps. `changed` means that steps or checks differ, but the new code matches the new specification.
  * `refuted` means that the new code does not match it. `violated` means that the specification violates a property. `incomplete` means that a
  * limit was reached or a model could not run.
  */
 export type ReviewVerdict = 'unchanged' | 'changed' | 'refuted' | 'violated' | 'incomplete';
 
-export function verdictOf({ models }: Review): ReviewVerdict {
+export function verdictOf({ models, checks }: Review): ReviewVerdict {
   if (models.some((model) => model.refuted > 0)) return 'refuted';
   if (models.some((model) => model.violated !== undefined)) return 'violated';
-  if (models.some((model) => model.changes.length > 0)) return 'changed';
+  if (models.some((model) => model.changes.length > 0) || checks.some(({ mayWeaken }) => mayWeaken)) return 'changed';
   return models.some((model) => !model.complete) ? 'incomplete' : 'unchanged';
 }
 
@@ -107,9 +111,10 @@ export async function runReview(request: ReviewRequest, watcher: ReviewWatcher):
   const repository = new Repository(cwd);
   const range = repository.range(request.change);
   const entry = entryOf(repository, cwd, request.binding);
-  const folder = mkdtempSync(join(tmpdir(), 'lockstep-review-'));
+  const folder = realpathSync(mkdtempSync(join(tmpdir(), 'lockstep-review-')));
   try {
     const plan = await planned(repository, {
+      cwd,
       entry,
       range,
       folder,
@@ -118,21 +123,16 @@ export async function runReview(request: ReviewRequest, watcher: ReviewWatcher):
       explored,
       until: Date.now() + request.seconds * 1000,
     });
-    const { jobs } = plan;
-    watcher.onPlanned(jobs.length);
-    const answers = await workInThreads<ModelJob, number, ModelReview>(jobs, {
-      module: new URL('./model-node.ts', import.meta.url),
-      size: workers,
-      interrupted: watcher.interrupted,
-      hear: (states, job) => watcher.onModelProgress(`${jobs[job]?.binding}/${jobs[job]?.model}`, states),
-      heed: watcher.onModel,
-    });
-    const models = answers.flatMap((answer) => answer ?? []);
+    watcher.onPlanned(plan.jobs.length);
+    const { interrupted, onModel: heed, onModelProgress: onProgress } = watcher;
+    const models = await compareModels(plan, { size: workers, interrupted, heed, onProgress });
     const here = (side: Side | undefined): Side | undefined => side && { ...side, file: repository.fromHere(side.file) };
-    const { slips, others, notes } = await trySlips(request, watcher, plan, models, { packages: repository.root, folder });
+    const { slips, others, notes } = await trySlips(request, watcher, plan, models, repository.root);
     return {
       names: range.names,
       models: [...models, ...uncompared(plan, model)],
+      checks: plan.checks,
+      notRun: plan.notRun,
       counterparts: plan.counterparts.map((one) => ({ ...one, code: here(one.code), specification: here(one.specification) })),
       besides: plan.besides.map((file) => repository.fromHere(file)),
       slips: slips.map((slip) => ({ ...slip, file: repository.fromHere(slip.file) })),
@@ -151,7 +151,7 @@ async function trySlips(
   { interrupted, onSlipProgress: onProgress }: ReviewWatcher,
   { after: version, isChanged, changed }: Plan,
   models: readonly ModelReview[],
-  folders: Pick<SlipOptions, 'packages' | 'folder'>,
+  packages: string,
 ): Promise<Slips> {
   if (seconds === 0) return NO_SLIPS;
   if (models.some((model) => model.refuted > 0))
@@ -160,7 +160,7 @@ async function trySlips(
   const children = version.bindings.filter(({ binding }) => isChild(binding)).map(({ binding }) => titleOf(binding));
   for (const { binding, name } of models.filter((model) => !children.includes(model.binding)))
     bindings.set(binding, [...(bindings.get(binding) ?? []), name.slice(binding.length + 1)]);
-  return slipsOf({ ...folders, version, isChanged, changed, bindings, known, program, workers, seconds, interrupted, onProgress });
+  return slipsOf({ packages, version, isChanged, changed, bindings, known, program, workers, seconds, interrupted, onProgress });
 }
 
 const BINDINGS: readonly string[] = ['conformance/bindings/index.ts', ...BINDING_FILES];
@@ -181,7 +181,7 @@ function entryOf(repository: Repository, cwd: string, given: string | undefined)
  */
 function uncompared({ leftOut, jobs }: Plan, model: string | undefined): readonly ModelReview[] {
   if (model !== undefined && jobs.length > 0) return [];
-  const unread = `changed, but lacks ${model === undefined ? 'a default model' : `the model ${model}`}`;
+  const unread = `the change may affect it, but not in ${model === undefined ? 'a default model' : `the model ${model}`}`;
   return leftOut.map((binding) => ({ ...emptyReview(binding, binding), unread }));
 }
 

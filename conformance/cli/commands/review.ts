@@ -80,7 +80,7 @@ export function registerReview(program: Command, host: Host): void {
     )
     .option(
       '--exit-code',
-      `exit with ${EXIT.divergence} if a step changed or the code differs from the specification, ${EXIT.safety} if a property is violated, and ${EXIT.incomplete} if the review is incomplete (default: exit with 0 in these cases)`,
+      `exit with ${EXIT.divergence} if a step or a check changed or the code differs from the specification, ${EXIT.safety} if a property is violated, and ${EXIT.incomplete} if the review is incomplete (default: exit with 0 in these cases)`,
     )
     .addOption(reporterOption())
     .addOption(reportOption())

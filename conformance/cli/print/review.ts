@@ -4,8 +4,9 @@ import { linkText } from '../../explorer/open/links-node.ts';
 import { type Colors, colorsFor } from '../../report/colors.ts';
 import { type Exhibits, type Finding, NO_EXHIBITS, type Place, problemFinding, type Report, seeText } from '../../report/finding.ts';
 import { seeMarkdown } from '../../report/github.ts';
+import type { CheckChange } from '../../review/checks-node.ts';
 import type { Outcome } from '../../review/examples-node.ts';
-import type { ModelChange } from '../../review/model-node.ts';
+import type { ModelChange, ModelReview } from '../../review/model-node.ts';
 import type { Counterpart, Side } from '../../review/places-node.ts';
 import { type ActionChange, changesOf, type Review, verdictOf } from '../../review/run-node.ts';
 import { htmlLine, markdownBlock, markdownCode, markdownText } from '../../text/escape.ts';
@@ -27,6 +28,7 @@ export function reviewText(review: Review, colors: Colors): string {
   const parts = [
     ...changes.map((change, i) => (i < IN_FULL ? changeText(review, change, colors) : headline(change, colors))),
     ...failuresOf(review).map((failure) => failureText(failure, linkOf(review, failure), colors)),
+    titled('Changed checks', review.checks.map(checkText), colors),
     titled('Changed definitions', counterpartLines(review, colors), colors),
     titled('Mutants of the changed lines', slipLines(review), colors),
     titled('Features that no model combines', apartLines(review), colors),
@@ -131,6 +133,16 @@ function failureText({ title, model, path }: Failure, link: string | undefined, 
   return [colors.red(title), ...lines.map((line) => `  ${line}`)].join('\n');
 }
 
+function checkText({ subject, change, before, after, models }: CheckChange): string {
+  const values = [...new Set([before, after])].filter((value) => value !== null).join(' -> ');
+  const what = `was ${change}${values === '' ? '' : ` (${values})`}`;
+  return subject === 'model' ? `A model ${what}: ${models.join(', ')}` : `${subject} ${what} in ${firstFew(models)}`;
+}
+
+function firstFew(names: readonly string[]): string {
+  return [names.slice(0, 3).join(', '), ...more(names.length - 3)].join(' ');
+}
+
 function titled(title: string, lines: readonly string[], colors: Colors): string {
   return lines.length === 0 ? '' : [colors.bold(title), ...lines.map((line) => `  ${line}`)].join('\n');
 }
@@ -219,17 +231,29 @@ function unread({ models }: Review): readonly string[] {
 
 /** The last line, which states the result and its bounds. */
 export function claim(review: Review, colors: Colors = colorsFor(false)): string {
+  const { checks, models, notRun } = review;
+  const edited = checks.filter(({ mayWeaken }) => mayWeaken).flatMap((one) => (one.subject === 'model' ? one.models : one.subject));
+  return [
+    outcomeText(review, colors),
+    ...(edited.length === 0 ? [] : [`The checks changed: ${firstFew([...new Set(edited)])}.`]),
+    ...(verdictOf(review) === 'changed' && models.some((model) => !model.complete) ? ['The comparison is incomplete.'] : []),
+    ...(notRun.length === 0 ? [] : [`Not run: ${firstFew(notRun)}.`]),
+  ].join(' ');
+}
+
+function outcomeText(review: Review, colors: Colors): string {
   const { models, names } = review;
   const compared = models.filter((model) => model.unread === undefined);
   const [states, transitions] = [sumOf(compared, (m) => m.states), sumOf(compared, (m) => m.transitions)];
   const extent = `${counted(compared.length, 'model')}, ${counted(states, 'state')}, ${counted(transitions, 'transition')}`;
-  if (models.length === 0) return `${colors.green('UNCHANGED')} No model runs anything that changed between ${names.join(' and ')}.`;
   switch (verdictOf(review)) {
     case 'unchanged':
+      if (models.length === 0) return `${colors.green('UNCHANGED')} No model runs anything that changed between ${names.join(' and ')}.`;
       if (models.some((model) => model.unproved !== undefined))
         return `${colors.green('UNCHANGED')} No change was found in ${extent}. This is a test, not a proof.`;
       return `${colors.green('UNCHANGED')} No reachable transition changed: ${extent}. The result holds only within the bounds of these models.`;
     case 'changed':
+      if (compared.length === 0 && changesOf(review).length === 0) return `${colors.yellow('CHANGED')} No steps were compared.`;
       if (compared.length === 0) return `${colors.yellow('CHANGED')} ${actions(review)}; the code was not compared.`;
       return `${colors.yellow('CHANGED')} ${actions(review)}; specification and code agree in ${extent}.`;
     case 'refuted': {
@@ -238,7 +262,7 @@ export function claim(review: Review, colors: Colors = colorsFor(false)): string
       return `${colors.red('REFUTED')} ${actions(review)}, and code and specification take different steps ${where}.${broken(review)}`;
     }
     case 'violated':
-      return `${colors.red('VIOLATED')} ${actions(review)}, in both code and specification.${broken(review)}`;
+      return `${colors.red('VIOLATED')} ${actions(review)}${changesOf(review).length === 0 ? '' : ', in both code and specification'}.${broken(review)}`;
     case 'incomplete':
       return `${colors.yellow('INCOMPLETE')} No change was found in the explored part of the models: ${extent}.`;
   }
@@ -278,6 +302,7 @@ export function reviewMarkdown(review: Review): string {
   const parts = [
     MARK,
     `### ${markdownText(claim(review))}`,
+    ...(review.checks.length === 0 ? [] : [details('Changed checks', list(review.checks.map(checkText)), true)]),
     ...told,
     ...failuresOf(review).flatMap((failure) => {
       const link = linkOf(review, failure);
@@ -310,7 +335,7 @@ function details(title: string, body: string, isOpen: boolean): string {
 
 /** The JSON document. */
 export function reviewDocument(review: Review): unknown {
-  const { names, models, counterparts, slips, moreSlips, apart, besides, notes, seconds, command } = review;
+  const { names, models, checks, notRun, counterparts, slips, moreSlips, apart, besides, notes, seconds, command } = review;
   const linked = ({ link, ...rest }: Pick<ActionChange, 'link'>): object => ({ ...rest, explorer: linkOf(review, { link }) ?? null });
   return {
     verdict: verdictOf(review),
@@ -350,6 +375,8 @@ export function reviewDocument(review: Review): unknown {
         };
       },
     ),
+    checks,
+    notRun,
     counterparts,
     slips,
     moreSlips,
@@ -379,22 +406,52 @@ export function reviewReport(review: Review, isFailure: boolean): Report {
       explorer: linkOf(review, change),
     });
   });
+  const checks = review.checks
+    .filter(({ mayWeaken }) => mayWeaken)
+    .map((one) =>
+      problemFinding({ suite: 'checks', name: one.subject, seconds: 0 }, verdict, { rule: 'changed', message: checkText(one) }),
+    );
   const compared = review.models.map((model): Finding => {
     const of = { suite: model.binding, name: model.name, seconds: model.seconds };
+    const [failure] = failuresOf(only(review, model));
+    if (failure !== undefined)
+      return problemFinding(of, verdict, { rule: model.difference === undefined ? 'safety' : 'divergence', message: failure.title });
     if (model.unread !== undefined) return problemFinding(of, 'error', { rule: 'incomplete', message: model.unread });
     return model.complete
       ? { ...of, verdict: 'passed' }
       : problemFinding(of, 'error', { rule: 'incomplete', message: model.leftOut ?? 'a limit was reached' });
   });
-  return { findings: [...findings, ...compared], claim: claim(review), command: review.command, exhibits: () => exhibitsOf(review) };
+  return {
+    findings: [...findings, ...checks, ...compared],
+    claim: claim(review),
+    command: review.command,
+    exhibits: () => exhibitsOf(review),
+  };
+}
+
+/** The part of a review that concerns one model. */
+function only(review: Review, model: ModelReview): Review {
+  return { ...review, models: [model], checks: review.checks.filter(({ models }) => models.includes(model.name)) };
 }
 
 function exhibitsOf(review: Review): Exhibits {
   return {
     ...NO_EXHIBITS,
-    models: review.models.map(({ name, binding, states, transitions, depth, seconds, changes }) => {
-      const verdict = changes.length === 0 ? 'unchanged' : 'changed';
-      return { name, of: binding, verdict, good: changes.length === 0, states, steps: transitions, depth, seconds, bounds: '', levels: [] };
+    models: review.models.map((model) => {
+      const { name, binding, states, transitions, depth, seconds } = model;
+      const verdict = verdictOf(only(review, model));
+      return {
+        name,
+        of: binding,
+        verdict,
+        good: verdict === 'unchanged',
+        states,
+        steps: transitions,
+        depth,
+        seconds,
+        bounds: '',
+        levels: [],
+      };
     }),
     ways: changesOf(review).map(({ action, kind, model, example }) => ({ title: `${action} ${KINDS[kind]} (${model})`, way: example.way })),
   };

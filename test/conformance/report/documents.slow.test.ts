@@ -70,8 +70,9 @@ describe('review', () => {
 
   test('does not call a change unchanged when it has no model to run', async () => {
     const { code, text } = await reviewed(SPEC_ONLY, ['binding.mjs', "size: 'default'", "size: 'large'"]);
-    expect(code).toBe(21);
-    expect(text).toContain('Not compared: door: changed, but lacks a default model');
+    expect(code).toBe(20);
+    expect(text).toContain('size was changed (default -> large)');
+    expect(text).toContain('Not compared: door: the change may affect it, but not in a default model');
   });
 
   test('notices a new initial state on both sides', async () => {
