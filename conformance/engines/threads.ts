@@ -141,6 +141,8 @@ export interface Pool<Message, Answer> {
   interrupted(): boolean;
   /** Set it if the threads do not poll `stop`. They are then terminated on interruption, and no more jobs are started. */
   readonly endsAtOnce?: boolean;
+  /** Once this returns true, the threads that still have a job count as dead. */
+  readonly isStuck?: (() => boolean) | undefined;
 }
 
 /** Milliseconds between two polls of `interrupted`. */
@@ -161,6 +163,7 @@ export async function inThreads<Job, Message, Answer>(
   const threads = new Set<Worker>();
   const end = (): Promise<unknown> => Promise.all([...threads].map((thread) => thread.terminate()));
   const look = setInterval(() => {
+    if (pool.isStuck?.() === true) void end();
     if (Atomics.load(stop, 0) !== 0 || !pool.interrupted()) return;
     Atomics.store(stop, 0, 1);
     if (pool.endsAtOnce === true) void end();
@@ -182,7 +185,11 @@ export async function inThreads<Job, Message, Answer>(
         reject(threadOutOfMemory(error) ? error : new ThreadDied(current, `crashed: ${String(error)}`)),
       );
       thread.on('exit', (code) =>
-        isCancelled() ? resolve() : reject(new ThreadDied(current, `exited with code ${code} before it finished`)),
+        isCancelled()
+          ? resolve()
+          : reject(
+              new ThreadDied(current, pool.isStuck?.() === true ? 'stopped responding' : `exited with code ${code} before it finished`),
+            ),
       );
       thread.on('message', (message: Message) => {
         try {
@@ -219,7 +226,7 @@ export type Said<Word, Answer> =
   | { readonly k: 'failed'; readonly error: PackedError };
 
 /** Jobs that are done by the function `work` of a module. */
-export interface Duty<Word, Answer> extends Pick<Pool<never, never>, 'size' | 'interrupted' | 'endsAtOnce'> {
+export interface Duty<Word, Answer> extends Pick<Pool<never, never>, 'size' | 'interrupted' | 'endsAtOnce' | 'isStuck'> {
   /** The module's source file. Its `work(job, workplace)` returns the answer. Jobs and answers must be plain data. */
   readonly module: URL;
   /** Receives the messages about the job with this number. */
@@ -230,7 +237,7 @@ export interface Duty<Word, Answer> extends Pick<Pool<never, never>, 'size' | 'i
 
 /** Like `inThreads`, for a module's `work` function. @throws the error that `work` throws */
 export function workInThreads<Job, Word, Answer>(jobs: readonly Job[], duty: Duty<Word, Answer>): Promise<readonly (Answer | undefined)[]> {
-  const { size, endsAtOnce = false } = duty;
+  const { size, isStuck, endsAtOnce = false } = duty;
   const module = moduleAddress(duty.module);
   return inThreads(
     jobs.map((job) => ({ module, job })),
@@ -238,6 +245,7 @@ export function workInThreads<Job, Word, Answer>(jobs: readonly Job[], duty: Dut
       program: new URL('./job-thread.ts', import.meta.url),
       size,
       endsAtOnce,
+      isStuck,
       interrupted: () => duty.interrupted(),
       take(said: Said<Word, Answer>, job): Answer | undefined {
         if (said.k === 'failed') throw unpackError(said.error);

@@ -49,7 +49,7 @@ export type Checks = ReadonlyMap<string, ModelChecks | undefined>;
 interface Loaded {
   readonly module: ResolvedModule;
   readonly paths: readonly string[];
-  readonly hashes: Map<string, string>;
+  readonly hashes: Map<string, string | undefined>;
 }
 
 export function checksOf(bindings: readonly AnyBinding[], home: string): Checks {
@@ -81,10 +81,14 @@ export function readsData(module: ResolvedModule): boolean {
   return ['Json', 'IOUtils', 'CSV', '_TLCTrace', '_JsonTrace'].some((name) => module.has(name));
 }
 
-function hashOf({ module, hashes }: Loaded, name: string): string {
-  const hash = hashes.get(name) ?? fingerprintOf(module.lookup(name)).hash;
-  hashes.set(name, hash);
-  return hash;
+/** Computes a fingerprint once for all models of a specification. */
+function cached({ hashes }: Loaded, key: string, compute: () => string | undefined): string | undefined {
+  if (!hashes.has(key)) hashes.set(key, compute());
+  return hashes.get(key);
+}
+
+function hashOf(loaded: Loaded, name: string): string | undefined {
+  return cached(loaded, name, () => fingerprintOf(loaded.module.lookup(name)).hash);
 }
 
 function bindingSettings({ binding, model }: Selected): readonly Entry[] {
@@ -118,14 +122,15 @@ function configSettings(config: Config, loaded: Loaded): readonly Entry[] {
   const constant = ({ name, module: within, args }: Omit<Config['assignments'][number], 'value'>): string =>
     `CONSTANT ${within === undefined ? '' : `${within}!`}${name}${args === undefined ? '' : `(${args.map(valueText).join(', ')})`}`;
   const specification = config.specification && module.lookup(config.specification.name);
+  const body = specification?.k === 'op' ? specification.body : undefined;
   return [
     ...Object.entries(formulas).flatMap(([kind, all]) => all.map(({ name }): Entry => [`${kind} ${name}`, { hash: hashOf(loaded, name) }])),
     ...config.assignments.map((one): Entry => [constant(one), { value: valueText(one.value) }]),
     ...config.replacements.map((one): Entry => [constant(one), { value: one.by, hash: hashOf(loaded, one.by) }]),
     ...module.variables.map(({ name }): Entry => [`VARIABLE ${name}`, { hash: '' }]),
-    ['ASSUME', { hash: module.assumes.length === 0 ? undefined : fingerprintOf(module.assumes).hash }],
+    ['ASSUME', { hash: module.assumes.length === 0 ? undefined : cached(loaded, 'ASSUME', () => fingerprintOf(module.assumes).hash) }],
     ['CHECK_DEADLOCK', { value: config.checkDeadlock === false ? 'FALSE' : 'TRUE' }],
-    ['fairness', { hash: specification?.k === 'op' ? specification.body && fairnessOf(specification.body) : undefined }],
+    ['fairness', { hash: body && cached(loaded, `fairness ${specification?.name}`, () => fairnessOf(body)) }],
   ];
 }
 

@@ -42,16 +42,24 @@ function confirmed(model: ModelReview, alone: ModelReview, digest: string | unde
   };
 }
 
+/** After the time limit, the threads may be silent for this long, because not every phase of a model reports progress. */
+const SILENCE_MS = 60_000;
+
 async function run(jobs: readonly ModelJob[], { onProgress, ...threads }: Threads): Promise<readonly ModelReview[]> {
   const nameOf = (job: number): string => `${jobs[job]?.binding}/${jobs[job]?.model}`;
+  let heard = Date.now();
   const answers = await workInThreads<ModelJob, number, ModelReview>(jobs, {
     ...threads,
     module: new URL('./model-node.ts', import.meta.url),
-    hear: (states, job) => onProgress(nameOf(job), states),
+    hear(states, job) {
+      heard = Date.now();
+      onProgress(nameOf(job), states);
+    },
+    isStuck: () => jobs.every(({ until }) => Date.now() > Math.max(until, heard) + SILENCE_MS),
   }).catch((error: unknown) => {
     if (!(error instanceof ThreadDied)) throw error;
     throw usageError(
-      `${nameOf(error.job)} was not compared, because ${error.message}. Look for process.exit or an uncaught error in the code`,
+      `${nameOf(error.job)} was not compared, because ${error.message}. Look for process.exit, an uncaught error or an endless loop in the code`,
     );
   });
   return answers.map((answer, job) => {

@@ -339,6 +339,8 @@ class Versions {
   /** The variables that both versions have. */
   private readonly variables: readonly string[];
   private readonly programs: Map<Model, KeptProgram> = new Map();
+  /** The variables that each version's live system has reported. */
+  private readonly reported: Map<Bound, ReadonlySet<string>> = new Map();
 
   constructor(job: ModelJob, before: Bound, after: Bound, onProgress: (states: number) => boolean) {
     this.limit = job.maxStates;
@@ -374,9 +376,17 @@ class Versions {
       leftOut:
         (isCut ? checked?.message : undefined) ??
         graphs.find((graph) => graph.stopped !== undefined)?.stopped ??
-        (isChildChanged ? ONLY_NEW : undefined),
+        (isChildChanged ? ONLY_NEW : this.unreported()),
       unproved: checked?.live?.unproved,
     };
+  }
+
+  /** The specification supplies any variable that `read` leaves out, so the steps stay the same when the binding drops a variable. */
+  private unreported(): string | undefined {
+    const [old, now] = [this.reported.get(this.before), this.reported.get(this.after)];
+    const dropped = this.variables.filter((name) => old?.has(name) !== false && now?.has(name) === false);
+    const isKnown = old !== undefined || !isLive(this.before.binding);
+    return isKnown && dropped.length > 0 ? `the binding no longer reads ${dropped.join(', ')} from the code` : undefined;
   }
 
   /** Compares only the specifications. */
@@ -475,7 +485,12 @@ class Versions {
       const live = new LiveModel(program, binding.live, { root: this.root(), detectsGrowth: true });
       try {
         await finished(live.prepare([]));
-        return await use(new Sides(program, startedBinding(binding, live)));
+        const result = await use(new Sides(program, startedBinding(binding, live)));
+        this.reported.set(
+          version,
+          new Set(live.globals.flatMap(({ locals }) => locals.flatMap(({ seen }) => Object.keys(seen.variables)))),
+        );
+        return result;
       } finally {
         live.close();
       }

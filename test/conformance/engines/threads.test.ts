@@ -71,3 +71,7 @@ it.each([
   for (const endsAtOnce of [false, true])
     await expect(inThreads(jobs, pool({ size: 1, endsAtOnce }))).rejects.toMatchObject({ job: 1, message });
 });
+
+it('ends a thread that is stuck', async () => {
+  await expect(inThreads(['for ever'], pool({ isStuck: () => true }))).rejects.toThrow('the thread stopped responding');
+});

@@ -133,3 +133,13 @@ test('a model with its own module runs, and the last line names a model that doe
   dial.edit(['binding.js', 'models: [', `models: [${models}`]).commit();
   expect(review(dial.edit(['stride.js', '1', '5']))).toMatch(/^REFUTED .* in 1 of 2 models. Not run: Dial\/huge/m);
 });
+
+test('a binding that stops reading a variable is not unchanged', () => {
+  const dial = new Dial().edit(
+    ['Dial.tla', 'VARIABLE x', 'VARIABLE x, y'],
+    ['Dial.tla', 'Init ==', 'Init == y = 0 /\\'],
+    ['Dial.tla', 'Turn ==', "Turn == y' = y /\\"],
+    ['binding.js', '=> ({ x })', '=> ({ x, y: 0 })'],
+  );
+  expect(review(dial.commit().edit(['binding.js', ', y: 0', '']))).toMatch(/no longer reads y from the code.*\nINCOMPLETE/s);
+});
