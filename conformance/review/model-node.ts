@@ -374,7 +374,7 @@ class Versions {
       refuted: Math.max(found, Number(divergence !== undefined)),
       difference: divergence && { ...divergenceDocument(after.model, divergence, undefined), link: this.divergenceLink(divergence) },
       leftOut:
-        (isCut ? checked?.message : undefined) ??
+        (isCut ? checked?.message : checked?.live?.pending) ??
         graphs.find((graph) => graph.stopped !== undefined)?.stopped ??
         (isChildChanged ? ONLY_NEW : this.unreported()),
       unproved: checked?.live?.unproved,

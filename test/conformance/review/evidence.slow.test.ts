@@ -143,3 +143,8 @@ test('a binding that stops reading a variable is not unchanged', () => {
   );
   expect(review(dial.commit().edit(['binding.js', ', y: 0', '']))).toMatch(/no longer reads y from the code.*\nINCOMPLETE/s);
 });
+
+test('code that leaves work pending is not unchanged', () => {
+  const dial = new Dial().commit().edit(['binding.js', 'act(dial) {', 'act(dial) { setTimeout(() => dial.x++, 1e9);']);
+  expect(review(dial)).toMatch(/Partly compared: Dial\/one.*\nINCOMPLETE/s);
+});
