@@ -48,8 +48,10 @@ export class Behaviours {
     const { messages } = this;
     this.first ??= trace;
     const shown = aliased(this.model, trace);
+    // After a breadth-first search, TLC prints the last state in full, and every state of an infinite behaviour.
+    const isWhole = (i: number): boolean => this.mode === 'search' && (trace.loop !== undefined || i === shown.states.length - 1);
     for (const [i, { values }] of shown.states.entries()) {
-      const previous = this.differences ? shown.states[i - 1]?.values : undefined;
+      const previous = this.differences && !isWhole(i) ? shown.states[i - 1]?.values : undefined;
       messages.state(i + 1, `${this.heading(trace, i)}\n${this.text(values, shown.variables, previous)}`);
     }
     if (trace.loop === undefined) return;

@@ -1,5 +1,5 @@
 /** `-dumpTrace`: writes a counterexample to files in TLC's formats. */
-import { basename, dirname } from 'node:path';
+import { basename, dirname, extname } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import type { Model, Trace } from '../../checker/index.ts';
 import {
@@ -51,7 +51,7 @@ export function writeTraces({ traces }: TlcCommand, trace: Trace, behaviours: Be
     writeWhole(
       cwd,
       file,
-      format === 'tlc' ? traceBytes(behaviours.model, trace) : writer.text(format, basename(file), { states, steps: all }),
+      format === 'tlc' ? traceBytes(behaviours.model, trace) : writer.text(format, basename(file, extname(file)), { states, steps: all }),
     );
     messages.plain(`"CounterExample written: ${file}"`);
   }

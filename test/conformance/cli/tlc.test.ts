@@ -148,7 +148,17 @@ describe('lockstep tlc', () => {
     ]);
     const violated = read((await tlc('-tool', '-difftrace', '-config', 'Short.cfg', 'Gate.tla')).out);
     expect([violated.wrong, violated.success, violated.problems.map(({ code }) => code)]).toEqual([undefined, false, [2110]]);
-    expect(violated.states.map(({ text }) => text.trim().split('\n').length)).toEqual([2, 1, 2, 3]);
+    expect(violated.states.map(({ text }) => text.trim().split('\n').length)).toEqual([2, 1, 2, 4]);
+  });
+
+  it('prints an infinite behaviour in full, even with -difftrace', async () => {
+    const states = async (...more: readonly string[]) => read((await tlc('-tool', ...more, '-config', 'Shut.cfg', 'Gate.tla')).out).states;
+    expect(await states('-difftrace')).toEqual(await states());
+  });
+
+  it.each(['tla', 'tlcplain', 'tlcTESpec', 'tlcaction'])('names the module of -dumpTrace %s after its file', async (format) => {
+    await tlc('-dumpTrace', format, 'out/Jam.tla', '-config', 'Short.cfg', 'Gate.tla');
+    expect(readFileSync(join(folder.path, 'out', 'Jam.tla'), 'utf8')).toMatch(/^---- MODULE Jam ----\n/);
   });
 
   it('tells the specification how it is run', async () => {
