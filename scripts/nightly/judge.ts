@@ -57,7 +57,9 @@ export function byModelRecord(expected: Expected): Judge {
     const differences = fields
       .filter((field) => expected[field] !== undefined && found[field] !== expected[field])
       .map((field) => `${field} is ${found[field] ?? 'missing'}, but the manifest has ${expected[field]}`);
-    return differences.length > 0 ? { reason: differences.join('; ') } : incompleteness(document);
+    if (differences.length > 0) return { reason: differences.join('; ') };
+    // The part `check` covers the temporal properties that TLC cannot confirm.
+    return document.unchecked === undefined ? incompleteness(document) : undefined;
   });
 }
 

@@ -13,7 +13,7 @@ export interface BehaviourRequest extends Pick<Question, 'spec' | 'config' | 'li
   readonly engine: EngineName;
   /** The number of behaviours. */
   readonly runs: number;
-  /** The most steps of one behaviour. TLC counts stuttering steps, but leaves them out of its files. */
+  /** The most steps of one behaviour. After 1.7.4, TLC counts stuttering steps, but leaves them out of its files. */
   readonly depth: number;
   /** Apalache takes no seed, so its behaviours differ from run to run. */
   readonly seed: number;

@@ -1,15 +1,13 @@
 /** Converts a run of TLC to an `Answer`. */
 
-import { dirname, join } from 'node:path';
 import { orUndefined } from '../../checker/common/errors.ts';
-import { Heap, type Loc, loadModel, type Model, type ModuleReader, type Source, TlaError, type Verdict } from '../../checker/index.ts';
+import { Heap, type Loc, loadModel, type Model, type Source, TlaError, type Verdict } from '../../checker/index.ts';
 import { type Config, parseConfig, type Reason, reasonsOf } from '../../checker/internal.ts';
 import { type Answer, EngineFailure, type Question } from '../engine.ts';
-import { isRegularFile } from '../files.ts';
 import type { Ended } from '../process/guarded.ts';
-import { readTextFile } from '../read.ts';
+import { moduleReader, sourceOf } from '../sources.ts';
 import { readTrace } from './trace.ts';
-import { CLASS, CODE, type Message, type Transcript } from './transcript.ts';
+import { CLASS, CODE, isRelease174, type Message, type Transcript } from './transcript.ts';
 import { uncheckedByTlc } from './unchecked.ts';
 
 /** A run of TLC that has ended. */
@@ -47,12 +45,13 @@ export function answerOf(question: Question, model: Model | undefined, run: Run,
     return path === undefined || path.startsWith(scratch) ? undefined : sourceOf(path);
   };
   const invariant = (name: string): Loc | undefined => model?.invariants.find((formula) => formula.name === name)?.x.loc;
-  const found = conclude(t, ended.exit ?? -1, { config: sourceOf(question.config), module, invariant });
+  const found = conclude(t, ended.exit ?? -1, question.simulate !== undefined, { config: sourceOf(question.config), module, invariant });
   if ('nonsense' in found) return fail(found.nonsense);
   const config = configIn(question.config);
-  const conclusion = somethingChecked(config, model, t, named(found, model));
+  const conclusion = somethingChecked(config, model, t, named(found, model, config));
   const gap = conclusion.verdict === 'ok' ? config && uncheckedByTlc(config, model, question.simulate !== undefined) : undefined;
-  if (gap !== undefined) return { ...assembled(question, run, version, conclusion, undefined), ...gap, complete: false };
+  if (gap !== undefined)
+    return { ...assembled(question, run, version, conclusion, undefined), ...gap, complete: false, warnings: [...t.warnings, gap.message] };
   try {
     const trace = counterexample(t, conclusion, model);
     const reasons = model === undefined ? [] : reasonsIn(model, conclusion, trace);
@@ -71,18 +70,24 @@ function reasonsIn(model: Model, { verdict, property, error }: Conclusion, trace
   return reasonsOf(model, { verdict, property, error, states: states.map(({ values }) => values) });
 }
 
-/** Adds the property's name if TLC reported only its location. */
-function named(found: Conclusion, model: Model | undefined): Conclusion {
+/** Adds the property's name if TLC reported only its location, or if the configuration has only one property. */
+function named(found: Conclusion, model: Model | undefined, config: Config | undefined): Conclusion {
+  const [only, other] = new Set(config?.properties.map(({ name }) => name));
+  if (found.verdict === 'liveness' && found.property === undefined && only !== undefined && other === undefined)
+    return { ...found, property: only, message: `Temporal property ${only} was violated` };
   const name = nameAt(model, found.place);
   if (name === undefined) return found;
   return { ...found, property: name, message: found.message?.replace(/line \d+, col \d+ to .*? of module \w+/, name) };
 }
 
+const NO_INITIAL: Conclusion = { verdict: 'incomplete', message: 'nothing was checked: the initial predicate has no solution' };
+
 /** A run that checked nothing is incomplete, even if TLC reports success. */
 function somethingChecked(config: Config | undefined, model: Model | undefined, t: Transcript, found: Conclusion): Conclusion {
   if (found.verdict !== 'ok' || t.initial !== 0) return found;
-  if (config === undefined || config.specification !== undefined || config.init !== undefined)
-    return { verdict: 'incomplete', message: 'nothing was checked: the initial predicate has no solution' };
+  if (t.initialGenerated !== 0)
+    return { verdict: 'incomplete', message: 'nothing was checked: no initial state satisfies the constraints' };
+  if (config === undefined || config.specification !== undefined || config.init !== undefined) return NO_INITIAL;
   if (model === undefined || model.assumes.length > 0) return found;
   return { verdict: 'incomplete', message: 'nothing was checked: there is no specification, no INIT and no assumption' };
 }
@@ -99,8 +104,10 @@ function counterexample(t: Transcript, { state, message }: Conclusion, model: Mo
 function assembled(question: Question, run: Run, version: string, found: Conclusion, trace: Answer['trace']): Answer {
   const { transcript: t, ended } = run;
   const { verdict, property, message, error } = found;
-  const { simulate, seed } = question;
-  const last = verdict === 'incomplete' && t.stats === undefined ? t.progress : undefined;
+  const { simulate, seed, workers = 1 } = question;
+  const last = (verdict === 'incomplete' || simulate !== undefined) && t.stats === undefined ? t.progress : undefined;
+  // Release 1.7.4 does not count behaviours. Each of its workers makes the requested number.
+  const runs = t.simulated?.runs ?? (verdict === 'ok' && isRelease174(t) ? simulate && simulate.runs * workers : undefined);
   const counts = t.stats ?? (simulate === undefined ? last : undefined);
   return {
     engine: 'tlc',
@@ -111,13 +118,14 @@ function assembled(question: Question, run: Run, version: string, found: Conclus
     error,
     generated: counts?.generated ?? t.simulated?.generated ?? last?.generated,
     distinct: counts?.distinct,
-    depth: t.depth ?? (simulate === undefined ? last?.depth : undefined),
+    // Release 1.7.4 reports depth 1 even without a state.
+    depth: t.depth !== undefined && counts?.distinct === 0 ? 0 : (t.depth ?? (simulate === undefined ? last?.depth : undefined)),
     complete: verdict === 'ok' && simulate === undefined,
     seconds: ended.seconds,
     trace,
     ...(t.actions === undefined ? {} : { actions: t.actions }),
     ...(simulate === undefined ? (seed === undefined ? {} : { seed }) : { seed: simulate.seed }),
-    ...(t.simulated?.runs === undefined ? {} : { runs: t.simulated.runs }),
+    ...(runs === undefined ? {} : { runs }),
     warnings: t.warnings,
     ...(ended.exit === undefined ? {} : { exit: ended.exit }),
   };
@@ -193,20 +201,25 @@ const UNSUPPORTED: ReadonlySet<number> = new Set([2156, 2213, 2214, 2249, 2251, 
 /** Errors in the configuration file, wrapped into an exception. */
 const isConfig = (code: number | undefined): boolean => code !== undefined && code >= 5001 && code <= 5006;
 
-function conclude(t: Transcript, exit: number, texts: Texts): Conclusion | Nonsense {
+/** Matches the keywords of a configuration that release 1.7.4 lacks. */
+const NEWER_KEYWORD = /^\s*(POSTCONDITIONS?|ALIAS|_POSSIBLE|_PERIODIC)\b/m;
+
+function conclude(t: Transcript, exit: number, random: boolean, texts: Texts): Conclusion | Nonsense {
   if (t.wrong !== undefined) return { nonsense: t.wrong };
   const [problem] = t.problems;
-  if (problem === undefined) return exit === EXIT.ok ? success(t) : { nonsense: `it ended with exit code ${exit} and named no error` };
+  if (problem === undefined)
+    return exit === EXIT.ok ? success(t, random) : { nonsense: `it ended with exit code ${exit} and named no error` };
   if (!t.finished) return { nonsense: `its output ends before it is finished, after ${firstLine(problem.text)}` };
   if (t.success || exit === EXIT.ok) return { nonsense: `it says both that all is well and that ${firstLine(problem.text)}` };
   const violation = VIOLATIONS.get(problem.code);
   return violation === undefined ? failed(t, problem, exit, texts) : violated(t, problem, violation, exit, texts);
 }
 
-function success(t: Transcript): Conclusion | Nonsense {
+function success(t: Transcript, random: boolean): Conclusion | Nonsense {
   if (!t.finished) return { nonsense: 'its output ends before it is finished' };
   if (t.states.length > 0) return { nonsense: 'it shows a counterexample and names no error' };
-  if (t.simulated !== undefined) return { verdict: 'ok' };
+  // Release 1.7.4 prints the statistics of a simulation only after an error.
+  if (t.simulated !== undefined || (random && t.simulating)) return { verdict: 'ok' };
   if (!t.success) return { nonsense: 'it is finished without a verdict' };
   if (t.stats === undefined || t.depth === undefined) return { nonsense: 'it says that all is well without any statistics' };
   if (t.stats.queue > 0) return { nonsense: `it says that all is well with ${t.stats.queue} states left on its queue` };
@@ -235,7 +248,17 @@ function failed(t: Transcript, problem: Message, exit: number, texts: Texts): Co
   };
   const [text = '', state] = ownWords(problem.text).split(/\nWhile working on the initial state:\n/);
   if (exit === EXIT.parse) return { verdict: 'error', ...parserError(t.parser, texts) };
+  if (isRelease174(t) && (exit === EXIT.config || isConfig(problem.inner))) {
+    const [, keyword] = NEWER_KEYWORD.exec(texts.config?.text ?? '') ?? [];
+    if (keyword !== undefined)
+      return error(
+        'unsupported',
+        `TLC 1.7.4 does not support ${keyword}; use the embedded engine, or set TLA2TOOLS_JAR to a newer TLC`,
+        configPlace(text, texts),
+      );
+  }
   if (exit === EXIT.config || isConfig(problem.inner)) return error('config', text, configPlace(text, texts));
+  if (problem.code === CODE.noInitial) return NO_INITIAL;
   if (OUT_OF_MEMORY.has(problem.code)) return { verdict: 'incomplete', message: 'out of memory' };
   if (UNSUPPORTED.has(problem.code)) return error('unsupported', text);
   const { words, place } = judged(text, texts);
@@ -312,24 +335,16 @@ function parserError(lines: readonly string[], texts: Texts): { readonly message
   }
   const [, where = '', message] = /^(line \d+, col \d+ to line \d+, col \d+ of module \w+)\n+([^\n]+)/m.exec(text) ?? [];
   if (message !== undefined) return make(message.trim(), placeIn(where, texts));
-  const routine = /^(Fatal errors while parsing|In module |Unknown location|\*\*\* |Residual stack trace|Semantic errors:|\s*$)/;
+  const routine =
+    /^(Fatal errors while parsing|tla2sany\.semantic\.AbortException|In module |Unknown location|\*\*\* |Residual stack trace|Semantic errors:|\s*$)/;
   return make(lines.find((l) => !routine.test(l))?.trim() ?? 'The specification cannot be parsed', undefined);
 }
 
-/** Reads a source file. Returns `undefined` if the path is not a file. */
-function sourceOf(path: string): Source | undefined {
-  return isRegularFile(path) ? { path, text: readTextFile(path) } : undefined;
-}
-
 /** Loads the model with our own engine, to get variable order and formula names. Returns `undefined` if that fails, although TLC may still accept the model. */
-export async function ownModel({ spec, config, libraries }: Question): Promise<Model | undefined> {
-  const [specSource, configSource] = [sourceOf(spec), sourceOf(config)];
+export async function ownModel(question: Question): Promise<Model | undefined> {
+  const [specSource, configSource] = [sourceOf(question.spec), sourceOf(question.config)];
   if (specSource === undefined || configSource === undefined) return undefined;
-  const read: ModuleReader = (name, from) =>
-    [...new Set([dirname(from.path), dirname(spec), ...libraries])]
-      .map((folder) => sourceOf(join(folder, `${name}.tla`)))
-      .find((found) => found !== undefined);
-  return orUndefined(() => loadModel(specSource, configSource, read));
+  return orUndefined(() => loadModel(specSource, configSource, moduleReader(question)));
 }
 
 /** Parses a configuration. Returns `undefined` if that fails, although TLC may still accept it. */

@@ -10,9 +10,9 @@ import { lockstepCommand } from '../command-line.ts';
 import { type Answer, EngineFailure, type Question, type ServerAddress } from '../engine.ts';
 import { withScratch } from '../process/guarded.ts';
 import { answerOf } from './answer.ts';
-import { type Installed, isRelease174, runTlc } from './run.ts';
+import { type Installed, runTlc } from './run.ts';
 import { runServer, type ServerRun, workerCommand } from './server.ts';
-import type { Transcript } from './transcript.ts';
+import { isRelease174, type Transcript } from './transcript.ts';
 
 /** @throws TlaError `usage` if the distributed mode cannot check the model; EngineFailure */
 export async function checkDistributed(tlc: Installed, asked: Question, address: ServerAddress, model: Model | undefined): Promise<Answer> {

@@ -62,7 +62,9 @@ async function check(tlc: Installed, question: Question): Promise<Answer> {
     withScratch(async (scratch) => {
       const run = await runTlc(tlc, scratch, question);
       const answer = answerOf(question, model, run, tlc.version, scratch.folder);
-      return question.graph === true && answer.complete ? { ...answer, graph: await graphIn(scratch.folder) } : answer;
+      return question.graph === true && answer.verdict === 'ok' && question.simulate === undefined
+        ? { ...answer, graph: await graphIn(scratch.folder) }
+        : answer;
     }),
   );
 }

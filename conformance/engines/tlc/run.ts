@@ -5,7 +5,7 @@ import { basename, delimiter, dirname, join, relative } from 'node:path';
 import type { Question } from '../engine.ts';
 import type { Scratch } from '../process/guarded.ts';
 import type { Run } from './answer.ts';
-import { MessageReader, Transcript } from './transcript.ts';
+import { isRelease174, MessageReader, Transcript } from './transcript.ts';
 
 export interface TlcOptions {
   /** The path of the Java executable. */
@@ -92,7 +92,8 @@ function argumentsOf(tlc: Installed, question: Question, scratch: string): reado
           '-simulate',
           `num=${simulate.runs}${simulate.folder === undefined ? '' : `,file=${join(simulate.folder, 'behaviour')}`}`,
           '-depth',
-          String(simulate.depth),
+          // Release 1.7.4 leaves the last step of a behaviour out of its file.
+          String(simulate.depth + (simulate.folder !== undefined && isRelease174(tlc) ? 1 : 0)),
         ];
   return [
     ...javaOptions(tlc, scratch, libraries),
@@ -123,8 +124,4 @@ function configArgument(tlc: Installed, { spec, config }: Question): string {
   if (config.endsWith('.tla')) return basename(config);
   // Release 1.7.4 finds an absolute path only inside the specification's folder.
   return isRelease174(tlc) ? relative(realpathSync(dirname(spec)), config) : config;
-}
-
-export function isRelease174({ version }: Installed): boolean {
-  return version.startsWith('2.19 ');
 }

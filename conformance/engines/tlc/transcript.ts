@@ -42,6 +42,7 @@ export class Transcript implements Listener {
   started = false;
   finished = false;
   success = false;
+  simulating = false;
   stats: { readonly generated: number; readonly distinct: number; readonly queue: number } | undefined;
   depth: number | undefined;
   /** The number of distinct initial states. */
@@ -108,6 +109,9 @@ export class Transcript implements Listener {
         return;
       case CODE.starting:
         this.started = true;
+        return;
+      case CODE.simulationMode:
+        this.simulating = true;
         return;
       case CODE.finished:
         this.finished = true;
@@ -182,6 +186,7 @@ export class Transcript implements Listener {
       }
       case CODE.progressSimulation: {
         const [runs = -1, generated = 0] = this.numbers(message, SIMULATION_PROGRESS);
+        this.simulating = true;
         this.runs = runs < 0 ? undefined : runs;
         // A simulation reports no other counts.
         this.progress = { generated, distinct: 0, depth: 0, queue: 0, seconds: this.seconds() };
@@ -216,6 +221,10 @@ export class Transcript implements Listener {
   }
 }
 
+export function isRelease174({ version }: Pick<Transcript, 'version'>): boolean {
+  return version?.startsWith('2.19 ') === true;
+}
+
 function integer(text: string): number {
   return Number(text.replaceAll(',', ''));
 }
@@ -236,10 +245,12 @@ export const CODE = {
   actionProperty: 2112,
   deadlock: 2114,
   temporal: 2116,
+  noInitial: 2118,
   behaviour: 2121,
   backToState: 2122,
   starting: 2185,
   finished: 2186,
+  simulationMode: 2188,
   initial: 2190,
   initialOfMany: 2191,
   success: 2193,

@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { type Answer, EngineFailure } from '../../../../conformance/engines/engine.ts';
 import { tlcEngine } from '../../../../conformance/engines/tlc/index.ts';
+import { isRelease174 } from '../../../../conformance/engines/tlc/transcript.ts';
 import { locateJava } from '../../../../conformance/engines/tools/locate.ts';
 import { realTlc } from '../real.ts';
 import { answerTo, linesOf, modelOf, questionOf, RECORDED, SPECS } from './recorded.ts';
@@ -30,6 +31,23 @@ function lasting({ version: _, seconds: _s, trace, error, ...rest }: Answer): ob
   return { ...rest, error: error?.render(), states, loop: itf?.loop, back: back?.name };
 }
 
+/** Release 1.7.4 prints no arguments of actions, and words two errors differently. */
+function as174(line: string): string {
+  return line
+    .replace(/^(\d+: <\w+)\(.*?\)/, '$1')
+    .replace('variable is not defined', 'variable is not assigned')
+    .replace('Attempted to access index 3 of tuple', 'Attempted to apply tuple')
+    .replace('which is out of bounds', 'to integer 3 which is out of domain');
+}
+
+/** The fields that release 1.7.4 does not report, by recording. */
+const MISSING_IN_174: Readonly<Record<string, object>> = {
+  ...Object.fromEntries(['stuttering', 'lasso', 'assert', 'evaluation', 'typed', 'halving'].map((name) => [name, { depth: undefined }])),
+  'property-initial': { warnings: [] },
+  'simulate-deadlock': { runs: undefined },
+};
+const WITH_POSTCONDITION = ['ends', 'post'];
+
 /** The processes whose command line has this text. */
 function processesWith(text: string): readonly string[] {
   return execFileSync('ps', ['-eo', 'pid,args'], { encoding: 'utf8' })
@@ -40,7 +58,14 @@ function processesWith(text: string): readonly string[] {
 describe('a real TLC', () => {
   it.for(RECORDED.map((r) => [r.name, r] as const))('answers as it was recorded: %s', async ([, r], ctx) => {
     const tlc = await realTlc(ctx);
-    expect(lasting(await tlc.check(questionOf(r)))).toEqual(lasting(answerTo(linesOf(r), r.exit, questionOf(r), await modelOf(r))));
+    const [answer, old] = [await tlc.check(questionOf(r)), isRelease174(tlc)];
+    if (old && WITH_POSTCONDITION.includes(r.name)) {
+      expect(answer).toMatchObject({ verdict: 'error', error: { errorClass: 'unsupported', loc: { line: 3 } } });
+      expect(answer.message).toMatch(/^TLC 1\.7\.4 does not support POSTCONDITION/);
+      return;
+    }
+    const recorded = answerTo(old ? linesOf(r).map(as174) : linesOf(r), r.exit, questionOf(r), await modelOf(r));
+    expect(lasting(answer)).toEqual({ ...lasting(recorded), ...(old ? MISSING_IN_174[r.name] : {}) });
   });
 
   it('writes random behaviours to a folder', async (ctx) => {

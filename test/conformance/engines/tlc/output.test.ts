@@ -106,7 +106,7 @@ describe('the last release without action parameters (1.7.4; its form, not its o
     expect(safety).toMatchObject({ verdict: 'safety', property: 'Few', version: '2.19 of 08 August 2024 (rev: 5a47802)' });
     expect(safety.trace?.itf.states[1]?.action).toEqual({ name: 'Step', parameters: [] });
     // Which one it does not tell.
-    expect(await answer('lasso', (lines) => lines.map(old))).toMatchObject({ verdict: 'liveness', property: undefined });
+    expect(await answer('lasso', (lines) => lines.map(old))).toMatchObject({ verdict: 'liveness', property: 'Settles' });
   });
 });
 
@@ -229,3 +229,23 @@ function damage(lines: readonly string[], how: string, at: number): readonly str
       return lines.toSpliced(at, 1).toSpliced(Math.floor(at / 2), 0, line);
   }
 }
+
+describe('a simulation by release 1.7.4, which prints no statistics', () => {
+  const pinned = (lines: readonly string[]): readonly string[] =>
+    lines
+      .join('\n')
+      .replace(/TLC2 Version .*/, 'TLC2 Version 2.19 of 08 August 2024')
+      .replace(/Progress\(\d+\)/g, 'Progress(-1)')
+      .replace(/@!@!@STARTMSG 2210[\s\S]*?ENDMSG 2210 @!@!@\n/, '')
+      .split('\n');
+
+  it('succeeds with the requested number of behaviours', async () => {
+    expect(await answer('simulate', pinned)).toMatchObject({ verdict: 'ok', complete: false, runs: 5 });
+  });
+
+  it('is no success if it is cut short, exits with an error, or answers a search', async () => {
+    await expect(answer('simulate', (lines) => pinned(lines).slice(0, -3))).rejects.toThrow(EngineFailure);
+    await expect(answer('simulate', pinned, 255)).rejects.toThrow(EngineFailure);
+    await expect(answer('ok', () => pinned(linesOf(recorded('simulate'))))).rejects.toThrow(EngineFailure);
+  });
+});

@@ -14,13 +14,15 @@ Moves == [][Next]_owner
 Returns == \A s \in S : []<>(owner = s)
 Swaps == Permutations(S)
 Held == owner \in S
+Spec == Init /\ Moves /\ WF_owner(Next)
 ====`;
-const ALL = 'INIT Init NEXT Next PROPERTIES Held Moves Returns';
+const ALL = 'SPECIFICATION Spec PROPERTIES Held Moves Returns';
 
 it.for([
   ['a search', '', false, undefined],
   ['a search with symmetry', 'SYMMETRY Swaps', false, ['property Returns']],
   ['a search with a view', 'VIEW Held', false, ['property Returns']],
+  ['a search with a constraint and fairness', 'CONSTRAINT Held', false, ['property Returns']],
   ['a simulation', '', true, ['property Held', 'property Returns']],
 ] as const)('%s', ([, more, random, expected]) => {
   const config = { path: 'Token.cfg', text: `CONSTANT S = {a, b} ${ALL} ${more}` };
@@ -29,7 +31,7 @@ it.for([
 });
 
 it.for([
-  ['INVARIANT Held', ['invariant Held']],
+  [ALL, undefined],
   [`${ALL} VIEW Held`, ['property Held', 'property Moves', 'property Returns']],
 ] as const)('a model that only TLC can load: %s', ([config, expected]) => {
   expect(uncheckedByTlc(parseConfig({ path: 'Token.cfg', text: config }), undefined, false)?.unchecked).toEqual(expected);
