@@ -168,7 +168,7 @@ export interface Answer {
   readonly depth: number | undefined;
   /** Whether everything requested was checked. A bounded search counts as complete up to `bound`. */
   readonly complete: boolean;
-  /** The requested checks that the verdict `ok` does not cover: `deadlock`, or a kind and a name, as in `property Live`. */
+  /** The requested checks that the verdict `ok` does not cover: `deadlock`, `assertions`, or a kind and a name, as in `property Live`. */
   readonly unchecked?: readonly string[];
   /** For a bounded search: the number of steps within which the verdict holds. */
   readonly bound?: number;

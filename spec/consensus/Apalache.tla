@@ -13,4 +13,8 @@ LOCAL INSTANCE Sequences
 ApaFoldSeqLeft(op(_, _), start, s) ==
     LET fold[k \in 0 .. Len(s)] == IF k = 0 THEN start ELSE op(fold[k - 1], s[k])
     IN  fold[Len(s)]
+
+\* The sequence <<Op(1), ..., Op(n)>>.
+\* @type: (Int, Int => a) => Seq(a);
+MkSeq(n, Op(_)) == [k \in 1 .. n |-> Op(k)]
 =============================================================================

@@ -3,13 +3,37 @@
 (* What a bounded model of MultiPaxos needs and a .cfg file cannot say.    *)
 (***************************************************************************)
 EXTENDS MultiPaxos, TLC
+LOCAL INSTANCE Apalache
 
-CONSTANTS r1, r2, r3, v1, v2    \* the replicas and the commands, by name
-CONSTANT MaxHeartbeats          \* how many heartbeats may be sent that say something new
+\* The replicas and the commands, by name.
+CONSTANTS
+    \* @type: REPLICA;
+    r1,
+    \* @type: REPLICA;
+    r2,
+    \* @type: REPLICA;
+    r3,
+    \* @type: VALUE;
+    v1,
+    \* @type: VALUE;
+    v2
+
+CONSTANT
+    \* @type: Int;
+    MaxHeartbeats    \* how many heartbeats may be sent that say something new
+
+\* Apalache replaces each operator X by OVERRIDE_X. It needs constant bounds, and no slot is above MaxSlot.
+OVERRIDE_Span(first, last) == {s \in 1 .. MaxSlot : first <= s /\ s <= last}
+OVERRIDE_OwnBallots(i) == {b \in 1 .. MaxBallot : b > maxBal[i] /\ Owner(b) = i}
+\* @type: (Int, Int => a) => Seq(a);
+OVERRIDE_Tabulate(n, Element(_)) == SubSeq(MkSeq(MaxSlot, Element), 1, n)
 
 \* Who may lead. A replica that is not named here only accepts and learns.
+\* @type: Seq(REPLICA);
 OneLeads == <<r1>>
+\* @type: Seq(REPLICA);
 TwoLead == <<r1, r2>>
+\* @type: Seq(REPLICA);
 ThreeLead == <<r1, r2, r3>>
 
 \* Each leader has a command of its own.
@@ -26,7 +50,7 @@ ThirdAnswers == \A m \in msgs : m.type \in {"1b", "2b"} => m.from = r3
 
 \* A leader may send heartbeats at any time, and each may come at any time from then on: models bound how often they say something new.
 HeartbeatsBound ==
-    Cardinality({<<m.bal, m.commit, m.round>> : m \in {n \in msgs : n.type = "Heartbeat"}}) <= MaxHeartbeats
+    Cardinality({[bal |-> m.bal, commit |-> m.commit, round |-> m.round] : m \in {n \in msgs : n.type = "Heartbeat"}}) <= MaxHeartbeats
 
 \* Only the heartbeats that say all there is to say: they confirm a read, and every slot is decided.
 LastHeartbeats == \A m \in msgs : m.type = "Heartbeat" => m.round > 0 /\ m.commit = MaxSlot
@@ -55,6 +79,7 @@ TopRound == IF TopBallot < FirstByName THEN TopBallot \div Len(Order) ELSE 1 + (
 \* The owner of the highest ballot has given it up, or has no further promise to expect.
 IsStalled ==
     LET i == Owner(TopBallot)
+        \* @type: $message => Bool;
         helps(m) == \/ m.type = "1a" /\ m.bal = TopBallot /\ maxBal[m.to] < m.bal /\ m.first > Base(m.to)
                     \/ m.type = "1b" /\ m.bal = TopBallot /\ m.from \notin promised[i]
     IN  phase[i] = "idle" \/ (phase[i] = "prepare" /\ ~ \E m \in msgs : helps(m))

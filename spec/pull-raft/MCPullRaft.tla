@@ -101,6 +101,7 @@ IsLed ==
         /\ state[i] = "Primary" \/ CanWin(i)
 
 \* True if message m can tell its receiver something new.
+\* @type: $message => Bool;
 IsNews(m) ==
     CASE m.type \in {"PullEntriesResponse", "SnapshotResponse"} -> m.index = LastIndex(m.to) /\ syncSource[m.to] = m.from
       [] m.type = "HeartbeatRequest" -> state[m.from] = "Primary" \/ reading[m.to].batch # {}

@@ -240,8 +240,12 @@ FailStop == [][~ Serves => acked' = acked /\ phase' \in {phase, "idle"}]_vars
 \* A server does not go down by itself between transactions: nothing is written then.
 FailsOnlyWriting == [][status' = "failed" => phase # "idle"]_vars
 
+\* The last transaction, as the server and the clients know it.
+\* @type: <<Int, Int>>;
+txnVars == <<txn, acked>>
+
 \* A running server moves to the next transaction only, and acknowledges that transaction.
-CommitsInOrder == [][Serves /\ Serves' => txn' = txn + 1 /\ acked' = txn']_<<txn, acked>>
+CommitsInOrder == [][Serves /\ Serves' => txn' = txn + 1 /\ acked' = txn']_txnVars
 
 \* The server takes every step that it can. Nothing forces a fault to happen.
 FairSpec == Spec /\ WF_vars(WriteData \/ SyncData \/ WriteMeta \/ SyncMeta \/ Ack \/ Recover \/ Refuse)

@@ -67,6 +67,21 @@ describe.each(withRuns)('spec/%s under Apalache', (folder) => {
   });
 });
 
+const TEMPLATES = '../conformance/init/templates';
+
+it.for([
+  [`${TEMPLATES}/counter/spec/Counter.tla`],
+  [`${TEMPLATES}/bounded-queue/spec/BoundedQueue.tla`],
+  [`${TEMPLATES}/replay/spec/Election.tla`],
+  [`${TEMPLATES}/two-phase-commit/spec/TwoPhaseCommit.tla`],
+  ['storage/MCPageStore.tla'],
+  ['multi-paxos/MCMultiPaxos.tla', '--config', 'multi-paxos/models/MCMultiPaxos_small.cfg', '--features', 'no-rows', '--inv', 'Agreement'],
+])('Apalache checks %s', async (args, ctx) => {
+  realApalache(ctx);
+  const { out } = await new Folder(root).run(['check', ...args, '--engine', 'apalache', '--length', '2', '--json']);
+  expect(JSON.parse(out)).toMatchObject({ verdict: 'ok', bound: 2 });
+});
+
 describe('an inductive invariant', () => {
   const all = withRuns.flatMap((folder) => apalacheOf(folder));
   const modules = [...new Set(all.filter((run) => run.args.inv.includes('IndInv')).map((run) => run.module))];

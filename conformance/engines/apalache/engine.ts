@@ -7,11 +7,12 @@ import { type CfgName, type CfgValue, type Config, parseConfig } from '../../che
 import { type ItfTrace, type Json, readItfTrace, writeItfTrace } from '../../itf/index.ts';
 import { type Answer, type ByName, checksNamed, type Engine, EngineFailure, type Question } from '../engine.ts';
 import { reason } from '../files.ts';
+import { withScratch } from '../process/guarded.ts';
 import { readTextFile } from '../read.ts';
-import { isEmptySet, withTypedEmptySets } from './empty-sets.ts';
 import { type Apalache, apalache, type LaunchOptions, type Result, type RunOptions } from './index.ts';
 import { type CheckOptions, DEFAULT_LENGTH } from './options.ts';
 import type { ApalacheTrace, CheckOutcome, Complaint, Refusal } from './outcome.ts';
+import { isEmptySet, stageConstants, stageModules } from './staging.ts';
 import { type DeclaredTypes, declaredTypes } from './types.ts';
 import { unsoundness } from './version.ts';
 
@@ -44,10 +45,10 @@ async function ask(program: Apalache, version: string, options: ByName, question
   const seconds = (): number => (performance.now() - started) / 1000;
   try {
     const config = amended(parseConfig({ path: question.config, text: configOf(question, engine) }), engine);
-    const { outcome, renamed } = await run(program, engine, question, config, seconds);
+    const { outcome, renamed, asserts } = await withScratch(({ folder }) => run(program, folder, engine, question, config, seconds));
     const folder = question.simulate?.folder;
     const kept = folder === undefined ? {} : { kept: keepBehaviours(folder, outcome, renamed) };
-    return { ...answerOf(outcome, { version, question, renamed, config }), ...kept, seconds: seconds() };
+    return { ...answerOf(outcome, { version, question, renamed, config, asserts }), ...kept, seconds: seconds() };
   } catch (error) {
     if (!(error instanceof TlaError)) throw error;
     return { ...nothing(version), verdict: 'error', message: error.message, error, seconds: seconds() };
@@ -67,12 +68,16 @@ function configOf({ config: path }: Question, { cinit, init, next, inv, features
 
 async function run(
   program: Apalache,
-  { cinit, inv, features }: ByName,
+  folder: string,
+  byName: ByName,
   question: Question,
   config: Config,
   seconds: () => number,
-): Promise<{ readonly outcome: CheckOutcome; readonly renamed: Renamed }> {
-  const { spec, libraries, timeLimit, interrupted, simulate } = question;
+): Promise<{ readonly outcome: CheckOutcome; readonly renamed: Renamed; readonly asserts: boolean }> {
+  const { cinit, inv, features } = byName;
+  const { timeLimit, interrupted, simulate } = question;
+  const staged = stageModules(folder, question, config, byName);
+  const { spec, libraries, asserts } = staged;
   // Apalache before 0.57 ignores CHECK_DEADLOCK, but all versions obey the command-line option.
   const checkDeadlock = question.checkDeadlock ?? config.checkDeadlock;
   const options = (): RunOptions => ({
@@ -84,11 +89,11 @@ async function run(
   // The constants' types determine how model values are written for Apalache.
   const needsTypes = hasModelValues(config) || config.assignments.some(isEmptySet);
   const typed = needsTypes ? await program.typecheck(spec, { libraries, ...featured, ...options() }) : undefined;
-  if (typed !== undefined && typed.outcome.kind !== 'ok') return { outcome: typed.outcome, renamed: none };
+  if (typed !== undefined && typed.outcome.kind !== 'ok') return { outcome: typed.outcome, renamed: none, asserts };
   // Action invariants are allowed only on the command line, so named invariants are not written into the configuration.
   const file = inv === undefined ? config : { ...config, invariants: [] };
   const types = typed?.outcome.kind === 'ok' ? declaredTypes(typed.outcome.json) : undefined;
-  const wrapped = withTypedEmptySets({ spec, libraries, config: file }, types);
+  const wrapped = stageConstants(folder, staged, file, types);
   const { text, renamed } = configText(wrapped.config, types);
   const common: CheckOptions & RunOptions = {
     ...(text === '' ? {} : { config: { text } }),
@@ -100,15 +105,11 @@ async function run(
     ...(inv === undefined ? {} : { inv }),
     ...options(),
   };
-  try {
-    const result: Result<CheckOutcome> =
-      simulate === undefined
-        ? await program.check(wrapped.spec, common)
-        : await program.simulate(wrapped.spec, { ...common, maxRun: simulate.runs, outputTraces: simulate.folder !== undefined });
-    return { outcome: result.outcome, renamed };
-  } finally {
-    wrapped.remove();
-  }
+  const result: Result<CheckOutcome> =
+    simulate === undefined
+      ? await program.check(wrapped.spec, common)
+      : await program.simulate(wrapped.spec, { ...common, maxRun: simulate.runs, outputTraces: simulate.folder !== undefined });
+  return { outcome: result.outcome, renamed, asserts };
 }
 
 interface Context {
@@ -116,6 +117,8 @@ interface Context {
   readonly question: Question;
   readonly renamed: Renamed;
   readonly config: Config;
+  /** Whether the model calls `Assert`. Apalache treats it as a guard, so a failure only disables the step. */
+  readonly asserts: boolean;
 }
 
 type Untimed = Omit<Answer, 'seconds'>;
@@ -162,10 +165,13 @@ function answerOf(outcome: CheckOutcome, context: Context): Untimed {
   }
 }
 
-function okAnswer({ length, reached }: Extract<CheckOutcome, { readonly kind: 'ok' }>, { version, question, config }: Context): Untimed {
+function okAnswer(
+  { length, reached }: Extract<CheckOutcome, { readonly kind: 'ok' }>,
+  { version, question, config, asserts }: Context,
+): Untimed {
   // Apalache reports a deadlock only if all behaviours of some length are stuck, so its silence does not rule one out.
   const deadlock = question.checkDeadlock ?? config.checkDeadlock ?? true;
-  const unchecked = [...passedOver(config).unchecked, ...(deadlock ? ['deadlock'] : [])];
+  const unchecked = [...passedOver(config).unchecked, ...(asserts ? ['assertions'] : []), ...(deadlock ? ['deadlock'] : [])];
   const random = question.simulate !== undefined;
   const notes = [
     `no violation ${random ? 'in random behaviours of' : 'within'} ${counted(length, 'step')}`,

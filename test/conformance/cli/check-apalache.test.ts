@@ -57,6 +57,11 @@ it.for([
   expect([complete, unchecked]).toEqual([expected === undefined, expected]);
 });
 
+it('assertions count as not checked, because Apalache treats them as guards', async () => {
+  folder.write({ 'Lift.tla': '---- MODULE Lift ----\nEXTENDS TLC\nNext == Assert(FALSE, "stuck")\n====\n' });
+  expect((await check('--inv', 'Safe', '--no-deadlock')).out).toMatch(/ Not checked: assertions\.\n$/);
+});
+
 describe('what is named on the command line', () => {
   it('is asked for, and no configuration is needed', async () => {
     const ran = await check('--cinit', 'ConstInit', '--inv', 'TypeOK,V!Safe', '--features', 'no-rows');

@@ -16,16 +16,9 @@ it.for(['paxos', 'multi-paxos', 'raft', 'pull-raft'])('the code of %s follows wh
   expect(code).toBe(0);
 });
 
-it.for(['paxos', 'raft', 'pull-raft'])('the code of %s follows what Apalache generates', async (protocol, ctx) => {
+it.for(['paxos', 'multi-paxos', 'raft', 'pull-raft'])('the code of %s follows what Apalache generates', async (protocol, ctx) => {
   realApalache(ctx);
   const { code, out } = await folder.run(['replay', protocol, '--engine', 'apalache', '--walks', '1', '--depth', '4']);
   expect(out).toMatch(/^IDENTICAL 1 trace/m);
   expect(code).toBe(0);
-});
-
-it('names the other engines for MultiPaxos, which Apalache cannot read', async (ctx) => {
-  realApalache(ctx);
-  const { code, err } = await folder.run(['replay', 'multi-paxos', '--engine', 'apalache']);
-  expect(err).toContain('Apalache cannot run MCMultiPaxos.tla; use --engine tlc or --engine embedded');
-  expect(code).not.toBe(0);
 });

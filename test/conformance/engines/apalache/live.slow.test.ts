@@ -43,7 +43,7 @@ describe('the engine', () => {
   it('finds no violation within a bound, and says what it did not look at', async (ctx) => {
     const answer = await lock(realApalache(ctx), 'CONSTANT Careless = FALSE INVARIANTS AtMostOne KnownOnly PROPERTY Freed');
     expect(answer).toMatchObject({ engine: 'apalache', verdict: 'ok', bound: 3, depth: 3, complete: false, trace: undefined });
-    expect(answer.message).toBe('no violation within 3 steps; not checked: PROPERTY Freed');
+    expect(answer.message).toBe('no violation within 3 steps; not checked: PROPERTY Freed, deadlock');
   });
 
   it('finds a violation, and its trace has the model values of the configuration', async (ctx) => {
@@ -71,8 +71,9 @@ describe('the engine', () => {
   it('goes through random behaviours', async (ctx) => {
     const simulate = { runs: 2, depth: 2, seed: 1 };
     const answer = await lock(realApalache(ctx), 'CONSTANT Careless = FALSE INVARIANT AtMostOne', { simulate });
-    expect(answer).toMatchObject({ verdict: 'ok', complete: false, bound: 2 });
-    expect(answer.message).toBe('no violation in random behaviours of 2 steps; Apalache takes no seed');
+    expect(answer).toMatchObject({ verdict: 'ok', complete: false });
+    expect(answer.bound).toBeUndefined();
+    expect(answer.message).toBe('no violation in random behaviours of 2 steps; Apalache takes no seed; not checked: deadlock');
     expect(answer.seed).toBeUndefined();
   });
 

@@ -61,8 +61,8 @@ Next ==
     \/ \E p \in Producer : Put(p)
     \/ Take
 
-\* Every process that can take a step eventually does.
-Spec == Init /\ [][Next]_vars /\ WF_vars(Take) /\ \A p \in Producer : WF_vars(Put(p))
+\* The consumer and the producers keep taking steps while they can.
+Spec == Init /\ [][Next]_vars /\ WF_vars(Take) /\ WF_vars(\E p \in Producer : Put(p))
 
 -----------------------------------------------------------------------------
 
@@ -70,7 +70,10 @@ Spec == Init /\ [][Next]_vars /\ WF_vars(Take) /\ \A p \in Producer : WF_vars(Pu
 Bounded == Len(queue) <= Capacity
 
 \* The items of p that are in the queue, in their order.
-ItemsOf(p) == SelectSeq(queue, LAMBDA item : item.from = p)
+ItemsOf(p) ==
+    LET \* @type: $item => Bool;
+        IsOwn(item) == item.from = p
+    IN  SelectSeq(queue, IsOwn)
 
 \* For each producer, the queue holds the items put and not yet taken, in order: nothing is lost, duplicated or reordered.
 InOrder ==

@@ -1,0 +1,84 @@
+/** Writes a model to a temporary folder, in a form that Apalache accepts. */
+import { writeFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { orUndefined } from '../../checker/common/errors.ts';
+import { loadModule, type Source } from '../../checker/index.ts';
+import type { Config, ResolvedModule } from '../../checker/internal.ts';
+import type { ByName, Question } from '../engine.ts';
+import { moduleReader, sourceOf } from '../sources.ts';
+import type { DeclaredTypes } from './types.ts';
+import { withoutUnused, wordsOf } from './unused.ts';
+
+interface Staged extends Pick<Question, 'spec' | 'libraries'> {
+  /** Undefined if our own parser rejects the module. Apalache then gets the user's files. */
+  readonly module: ResolvedModule | undefined;
+}
+
+/** Copies the modules, without the definitions that this run does not use. `asserts` tells whether the rest calls `Assert`. */
+export function stageModules(
+  folder: string,
+  question: Question,
+  config: Config,
+  { cinit = '' }: ByName,
+): Staged & { readonly asserts: boolean } {
+  const { spec, libraries } = question;
+  const root = sourceOf(spec);
+  const find = moduleReader(question);
+  const sources = new Map<string, Source>(root && [[spec, root]]);
+  const read: typeof find = (name, from) => {
+    const found = find(name, from);
+    if (found !== undefined) sources.set(found.path, found);
+    return found;
+  };
+  const module = root && orUndefined(() => loadModule(root, read));
+  const { specification, init, next, invariants, assignments, replacements } = config;
+  const named = [specification, init, next, ...invariants, ...assignments, ...replacements].flatMap((one) => one?.name ?? []);
+  const copies = module && orUndefined(() => withoutUnused([...sources.values()], [cinit, ...named, ...replacements.map(({ by }) => by)]));
+  const asserts = (copies ?? [...sources.values()]).some(({ text }) => wordsOf(text).includes('Assert'));
+  if (copies === undefined) return { spec, libraries, module, asserts };
+  for (const { path, text } of copies) writeFileSync(join(folder, basename(path)), text);
+  return { spec: join(folder, basename(spec)), libraries: [dirname(spec), ...libraries], module, asserts };
+}
+
+const MODULE = 'LockstepConstants';
+
+export function isEmptySet({ value, args, module }: Config['assignments'][number]): boolean {
+  return value.k === 'set' && value.items.length === 0 && args === undefined && module === undefined;
+}
+
+/**
+ * Extends the specification with definitions for the constants that Apalache handles badly in a configuration. It cannot give `{}` the type of a
+ * constant, and it refuses `1..N` unless `N` is replaced by a literal.
+ */
+export function stageConstants(
+  folder: string,
+  staged: Staged,
+  config: Config,
+  types: DeclaredTypes | undefined,
+): Staged & { readonly config: Config } {
+  const { spec, libraries, module } = staged;
+  const empty = config.assignments.filter((assignment) => isEmptySet(assignment) && types?.constants.has(assignment.name));
+  const isOpen = (name: string): boolean =>
+    module?.constants.some((c) => c.name === name) === true && module.lookup(`OVERRIDE_${name}`) === undefined;
+  const definitions = [
+    ...empty.map(({ name }) => `\\* @type: ${types?.constants.get(name)};\n${MODULE}_${name} == {}\n`),
+    // The specification may lack the unary minus.
+    ...config.assignments.flatMap(({ name, value }) =>
+      value.k === 'num' && value.value >= 0 && isOpen(name) ? [`OVERRIDE_${name} == ${value.value}\n`] : [],
+    ),
+  ];
+  if (definitions.length === 0) return { ...staged, config };
+  const path = join(folder, `${MODULE}.tla`);
+  writeFileSync(path, `---- MODULE ${MODULE} ----\nEXTENDS ${basename(spec, '.tla')}\n${definitions.join('')}====\n`);
+  const replacements = empty.map(({ name, loc }) => ({ name, loc, by: `${MODULE}_${name}`, module: undefined }));
+  return {
+    spec: path,
+    libraries: [dirname(spec), ...libraries],
+    module,
+    config: {
+      ...config,
+      assignments: config.assignments.filter((assignment) => !empty.includes(assignment)),
+      replacements: [...config.replacements, ...replacements],
+    },
+  };
+}
