@@ -5,6 +5,9 @@ import { TlaError } from '../../checker/common/errors.ts';
 import { writeItfTrace } from '../../itf/index.ts';
 import type { Answer, Engine, EngineName, Question } from '../engine.ts';
 import { makeFolder, writeWhole } from '../files.ts';
+import { withScratch } from '../process/guarded.ts';
+import { withinConstraints } from '../tlc/constrained.ts';
+import { isRelease174 } from '../tlc/transcript.ts';
 import type { Environment } from '../tools/locate.ts';
 import { findTraces } from '../trace-files.ts';
 import { openEngine } from './open.ts';
@@ -46,7 +49,7 @@ export async function generateBehaviours(request: BehaviourRequest): Promise<Beh
     checkDeadlock: false,
     simulate: { runs, depth, seed, folder },
   };
-  const answer = await (name === 'apalache' ? askApalache(opened.engine, question) : opened.engine.check(question));
+  const answer = await ask(opened.engine, question);
   if (answer.error !== undefined) throw name === 'apalache' ? withAdvice(answer.error, model.spec) : answer.error;
   // TLC writes no file for the behaviour in which it finds a violation.
   if (name === 'tlc' && answer.trace !== undefined)
@@ -54,6 +57,12 @@ export async function generateBehaviours(request: BehaviourRequest): Promise<Beh
   if (model.interrupted?.() === true) return { files: [], answer };
   if (readdirSync(folder).length === 0) throw new TlaError('usage', `${TITLES[name]} generated no behaviour: ${answer.message}`);
   return { files: findTraces(folder, [folder]).files, answer };
+}
+
+function ask(engine: Engine, question: Question): Promise<Answer> {
+  if (engine.name === 'apalache') return askApalache(engine, question);
+  if (engine.name !== 'tlc' || !isRelease174(engine)) return engine.check(question);
+  return withScratch(async ({ folder }) => engine.check(await withinConstraints(question, folder)));
 }
 
 /** Invariants are left out, because they take most of Apalache's time and it cannot encode many of them. */

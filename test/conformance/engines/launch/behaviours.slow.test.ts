@@ -23,6 +23,7 @@ VARIABLE
 Init == r = [x |-> 0]
 Next == r.x < Top /\\ \\E d \\in {1, 2, 3} \\ Banned : r' = [x |-> r.x + d]
 Low == r.x < 4
+Even == r.x % 2 = 0
 ====
 `;
 
@@ -63,6 +64,11 @@ describe.each(['embedded', 'tlc'] as const)('%s', (engine) => {
     expect(answer.property).toBe('Low');
     expect(readTraces(files).traces.map(({ trace }) => trace.lines.length)).toEqual([answer.trace?.itf.states.length]);
   });
+});
+
+it('TLC takes another step if one leaves the constraints', async (ctx) => {
+  await realTlc(ctx);
+  expect(await lengths(request('tlc', 'CONSTANT Top = 99 CONSTRAINT Even'))).toEqual([6, 6, 6]);
 });
 
 describe('apalache', () => {
