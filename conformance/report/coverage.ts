@@ -145,12 +145,17 @@ function withCalled(actions: readonly ActionCoverage[], others: readonly ActionC
   const fired = new Map(
     others.flatMap(({ alternatives = [] }) => alternatives.map((one) => [[...(one.via ?? []), one.at].join(), one.fired])),
   );
+  // The name alone is not enough, because another specification may define a different action with that name.
+  const calledBy = ({ at, text }: Pick<GuardCoverage, 'at' | 'text'>, { guards }: ActionCoverage): ActionCoverage | undefined => {
+    const inside = guards.flatMap((g) => (g.via?.[0] === at ? [keyOf(g, g.via.slice(1))] : []));
+    return others.find((other) => other.name === text.split('(')[0] && other.guards.some((g) => inside.includes(keyOf(g, g.via))));
+  };
   return actions.map((action) => ({
     ...action,
     ...(action.alternatives && {
       alternatives: action.alternatives.map((one) => ({
         ...one,
-        fired: one.fired + ((one.via && fired.get([...one.via.slice(1), one.at].join())) ?? 0),
+        fired: one.fired + ((one.via && fired.get([...one.via.slice(1), one.at].join())) ?? calledBy(one, action)?.fired ?? 0),
       })),
     }),
     guards: action.guards.map((guard) => {

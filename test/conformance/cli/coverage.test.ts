@@ -210,3 +210,17 @@ describe('the coverage of a protocol', () => {
     expect(found.map(([, full]) => full)).toEqual([true, false, true]);
   });
 });
+
+test.each([
+  ['Base.tla:2:1', true],
+  ['Other.tla:2:1', false],
+])('an alternative gets the count of an action only if it calls that definition: %s', (at, full) => {
+  const guard = { at: 'Base.tla:2:1', text: 'x > 0', kind: 'guard', true: 1, false: 1 } as const;
+  const call = { at: 'More.tla:5:1', text: 'Down(i)', fired: 0 };
+  const caller = { name: 'Rest', fired: 1, guards: [{ ...guard, via: [call.at] }], alternatives: [call] };
+  const [more] = protocolCoverage([
+    { binding: 'p/more', spec: 'More.tla', result: { coverage: [caller] } },
+    { binding: 'p', spec: 'Base.tla', result: { coverage: [{ name: 'Down', fired: 1, guards: [{ ...guard, at }] }] } },
+  ]);
+  expect(more?.full).toBe(full);
+});
