@@ -14,7 +14,9 @@ const mayImport = {
   semantics: ['values', 'syntax', 'modules'],
   compile: ['values', 'syntax', 'modules', 'semantics'],
   vacuity: ['values', 'syntax', 'modules', 'semantics', 'compile'],
-  explore: ['values', 'syntax', 'modules', 'semantics', 'compile', 'vacuity'],
+  reference: ['semantics'],
+  audit: ['values', 'semantics', 'compile', 'reference'],
+  explore: ['values', 'syntax', 'modules', 'semantics', 'compile', 'vacuity', 'reference', 'audit'],
 };
 
 const phaseRules = Object.entries(mayImport).map(([phase, earlier]) => ({
@@ -118,6 +120,13 @@ module.exports = {
       to: { path: `${phases}/`, pathNot: `${phases}/(index|internal|common/errors)\\.ts$` },
     },
     ...phaseRules,
+    {
+      name: 'reference-is-independent',
+      comment: 'The reference interpreter shares only resolved syntax with the compiler, or one fault could mislead both.',
+      severity: 'error',
+      from: { path: `${phases}/reference/` },
+      to: { path: `${phases}/semantics/`, pathNot: `${phases}/semantics/(ir|chains)\\.ts$` },
+    },
     {
       name: 'errors-first',
       comment: 'The error type of the engine imports nothing.',

@@ -40,3 +40,4 @@ export interface GrammarFiles {
 
 /** Does nothing. It exists for programs that were written when the parser had to be loaded first. @deprecated */
 export async function loadGrammarFrom(_files: () => Promise<GrammarFiles>): Promise<void> {}
+export { AuditFailure, type AuditMode, type AuditSummary } from './audit/opinion.ts';

@@ -99,3 +99,5 @@ export { imageOf, locked, reserve, restoreValues, type SharedValues, type Values
 export { spread } from './values/storage.ts';
 export type { Thresholds } from './values/thresholds.ts';
 export { type PackedValues, unpackValues, ValuePacker } from './values/transfer.ts';
+export { type Audit, auditOf } from './audit/audit.ts';
+export { mergeAudits } from './audit/opinion.ts';

@@ -13,7 +13,7 @@ import { CLEAR, EXIT, type Io, type LastWords } from './shared/host.ts';
  * so list a new option here if it only reads.
  */
 const RESTARTABLE_OPTIONS: ReadonlySet<string> = new Set(
-  ['config', 'max-states', 'max-depth', 'no-deadlock', 'seed', 'init', 'next', 'spec', 'invariant', 'inv', 'property', 'constant']
+  ['config', 'max-states', 'max-depth', 'no-deadlock', 'seed', 'init', 'next', 'spec', 'invariant', 'inv', 'property', 'constant', 'audit']
     .concat('library', 'skip-java', 'coverage', 'require-coverage', 'require-decisive', 'fail-on-vacuity', 'json', 'whole-states', 'quiet')
     .map((name) => `--${name}`),
 );

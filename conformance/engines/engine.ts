@@ -3,7 +3,7 @@
  * can be printed and compared uniformly.
  */
 
-import type { CheckResult, Heap, Model, Progress, Source, TlaError } from '../checker/index.ts';
+import type { AuditMode, CheckResult, Heap, Model, Progress, Source, TlaError } from '../checker/index.ts';
 import type { Counted, InParts, Reason } from '../checker/internal.ts';
 import type { ItfAction, ItfTrace } from '../itf/index.ts';
 
@@ -105,6 +105,8 @@ export interface Question {
   readonly coverage?: Counted;
   /** Embedded engine only: warns about properties that hold without being tested. */
   readonly vacuity?: boolean;
+  /** How many states the reference interpreter evaluates again (embedded engine only). Default: `sample`. */
+  readonly audit?: AuditMode | undefined;
   /** TLC only: also returns the state graph, which is kept in memory. */
   readonly graph?: boolean;
   /** TLC only: searches with TLC's server and `workers` local worker threads. Workers on other machines may join. */
@@ -127,7 +129,7 @@ export interface Question {
 /** The statistics that only the embedded engine reports. */
 export type SearchDetails = Pick<
   CheckResult,
-  'queue' | 'initial' | 'memory' | 'collisionProbability' | 'coverage' | 'levels' | 'vacuous' | 'vacuity'
+  'queue' | 'initial' | 'memory' | 'collisionProbability' | 'coverage' | 'levels' | 'vacuous' | 'vacuity' | 'audit'
 >;
 
 export interface DotNode {

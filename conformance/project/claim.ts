@@ -1,5 +1,5 @@
 /** States what a check has shown, and within which bounds. The command and the explorer's playground both use these sentences. */
-import { formatLoc, type Loc, type VacuityWarning } from '../checker/index.ts';
+import { type AuditSummary, formatLoc, type Loc, type VacuityWarning } from '../checker/index.ts';
 import { algorithmPlaces } from '../checker/internal.ts';
 import type { Answer } from '../engines/engine.ts';
 import { counted, grouped } from '../text/format.ts';
@@ -14,7 +14,21 @@ export function claimText(answer: Answer, subject: Subject): string {
     answer.verdict === 'ok'
       ? `${successText(answer, subject)}${uncheckedClaim(answer)}${vacuityClaim(answer)}`
       : failureText(answer, subject);
-  return subject.bounds === undefined ? outcome : `${outcome} ${subject.bounds}`;
+  const hasVerdict = answer.engine === 'embedded' && answer.verdict !== 'error' && answer.verdict !== 'incomplete';
+  return [outcome, subject.bounds, hasVerdict && auditText(answer.search?.audit)].filter(Boolean).join(' ');
+}
+
+/** The last line names only this many formulas that were not audited. The JSON has all. */
+const MAX_UNEVALUATED = 4;
+
+/** Says what the reference interpreter has evaluated again, and what it could not. */
+export function auditText(audit: AuditSummary | undefined): string {
+  if (audit === undefined) return 'Not audited.';
+  const { states, confirmed, unevaluated: open } = audit;
+  const named = open.slice(0, MAX_UNEVALUATED).map(({ name, reason }) => `${name} (${reason})`);
+  const more = open.length > named.length ? ` and ${open.length - named.length} more` : '';
+  const except = open.length === 0 ? '' : `; could not evaluate ${named.join(', ')}${more}`;
+  return `Audited ${counted(states, 'state')}${confirmed === true ? ' and the counterexample' : ''}${except}.`;
 }
 
 function successText(answer: Answer, subject: Subject): string {

@@ -158,7 +158,7 @@ export class Original {
     const maxDepth = Math.max(MIN_DEPTH, DEPTH_FACTOR * depth);
     const layout = this.graph?.layout ?? this.layout;
     return budget.run(
-      checkInParts(model, { layout, maxStates, maxDepth, seed, budget, onProgress: ({ distinct }) => onStates?.(distinct) }),
+      checkInParts(model, { layout, maxStates, maxDepth, seed, budget, audit: 'off', onProgress: ({ distinct }) => onStates?.(distinct) }),
     );
   }
 

@@ -147,6 +147,7 @@ function checkOriginal(setup: ModelSetup, mutants: ReadonlySet<string>, watcher:
   const started = performance.now();
   const model = loadSetup(setup);
   const parts = checkInParts(model, {
+    audit: 'off',
     seed: setup.seed,
     onProgress: ({ distinct }) =>
       watcher.onProgress(`checking ${setup.name} without mutants: ${counted(distinct, 'state')}`, () => NOTHING),

@@ -1,5 +1,8 @@
 /** Model checking: assumptions, then the search, on a layout that is learned from a sample of the states. */
 
+import { auditOf } from '../audit/audit.ts';
+import type { AuditMode } from '../audit/opinion.ts';
+import { confirmed } from './confirm.ts';
 import { TlaError } from '../common/errors.ts';
 import { hasEffects } from '../compile/analysis.ts';
 import { drawConstants } from '../compile/evaluate.ts';
@@ -41,6 +44,8 @@ export interface CheckOptions {
   readonly coverage?: Counted;
   /** Warn about properties that hold without being tested (`CheckResult.vacuity`). */
   readonly vacuity?: boolean;
+  /** How many states the reference interpreter evaluates again. Default: `sample`. A disagreement throws `AuditFailure`. */
+  readonly audit?: AuditMode | undefined;
   /** The seed for RandomElement and the other random operators. Default: 0. */
   readonly seed?: number;
   /** The size at which large formulas are split (see `ProgramOptions`). The result is the same. */
@@ -84,10 +89,11 @@ export function* checkInParts(model: Model, options: CheckOptions = {}, explore?
   const checkDeadlock = options.checkDeadlock ?? model.checkDeadlock;
   model.run.start({ mode: 'bfs', checkDeadlock, seed: options.seed ?? 0 });
   const early = withoutSearch(model, seconds, options.onPrint);
-  if (early !== undefined) return early;
+  if (early !== undefined) return confirmed(model, early, options.audit);
   options.onSearch?.();
   const watch = options.vacuity === true ? new Watch(model) : undefined;
-  const result = yield* (joinsStates(model) ? withAllStates : explored)(model, { ...options, checkDeadlock, watch }, explore, seconds);
+  const found = yield* (joinsStates(model) ? withAllStates : explored)(model, { ...options, checkDeadlock, watch }, explore, seconds);
+  const result = confirmed(model, found, options.audit);
   if (watch === undefined || result.verdict !== 'ok' || result.distinct === 0) return result;
   return { ...result, vacuity: vacuityWarnings(model, result.complete ? watch : undefined) };
 }
@@ -176,7 +182,7 @@ function* explored(model: Model, options: Settings, explore: Explore | undefined
     model.run.restore();
     try {
       const program = compileProgram(model, layout, { ...options, temporal: model.liveness.length > 0 });
-      return withPostconditions(model, yield* searched(program, search, explore, seconds), seconds, options.onPrint);
+      return withPostconditions(model, yield* searched(program, search, options.audit, explore, seconds), seconds, options.onPrint);
     } catch (e) {
       if (!(e instanceof LayoutMismatch)) throw e;
       layout = widened(layout, e);
@@ -195,7 +201,7 @@ function* firstStates(model: Model, options: CheckOptions, search: SearchOptions
   const onPrint = (text: string): void => void said.push(() => options.onPrint?.(text));
   const onInitial: SearchOptions['onInitial'] = (found) => void said.push(() => options.onInitial?.(found));
   const program = compileProgram(model, samples.plain, { ...options, ...samples.compiled, onPrint, temporal: model.liveness.length > 0 });
-  const result = yield* searched(program, { ...search, ...samples.options, onInitial }, undefined, seconds);
+  const result = yield* searched(program, { ...search, ...samples.options, onInitial }, options.audit, undefined, seconds);
   if (result.verdict === 'incomplete' && result.message === undefined) {
     samples.walk(program);
     return samples.layout();
@@ -205,10 +211,14 @@ function* firstStates(model: Model, options: CheckOptions, search: SearchOptions
 }
 
 /** Searches, and judges what was found. @throws LayoutMismatch */
-function* searched(program: Program, search: SearchOptions, explore: Explore | undefined, seconds: () => number): InParts<CheckResult> {
-  if (program.temporal !== undefined)
-    return { ...(yield* withLiveness(program, program.temporal, search, (found) => resultOf(program, found, 0))), seconds: seconds() };
-  return resultOf(program, explore === undefined ? yield* breadthFirst(program, search) : explore(program, search), seconds());
+function* searched(program: Program, options: SearchOptions, mode: AuditMode | undefined, explore: Explore | undefined, seconds: () => number): InParts<CheckResult> {
+  const audit = auditOf(program, mode, options.onViolation === undefined && options.witness?.violation === undefined);
+  const search = { ...options, audit };
+  const result =
+    program.temporal === undefined
+      ? resultOf(program, explore === undefined ? yield* breadthFirst(program, search) : explore(program, search), 0)
+      : yield* withLiveness(program, program.temporal, search, (found) => resultOf(program, found, 0));
+  return { ...result, seconds: seconds(), ...(audit && { audit: audit.summary }) };
 }
 
 function firstLayout(model: Model, permutations: readonly Permutation[], wanted: CheckOptions['layout']): Layout {

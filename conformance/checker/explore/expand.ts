@@ -3,6 +3,7 @@
  * itself. The search decides where states are recorded, where they wait, and which thread expands them.
  */
 
+import type { Audit } from '../audit/audit.ts';
 import { evaluationError, type TlaError } from '../common/errors.ts';
 import { constraintsShow } from '../compile/analysis.ts';
 import { stateFingerprint } from '../compile/java-values.ts';
@@ -82,6 +83,8 @@ export interface ExpandOptions {
   readonly witness?: Witness | undefined;
   /** If given, it records which parts of the properties were tested. */
   readonly watch?: Watch | undefined;
+  /** The audit of the same program. */
+  readonly audit?: Audit | undefined;
   /** Stop, incomplete, in the middle of a state's successors or of the initial states, when more states than this were found. */
   readonly enough?: number;
   /** Stop, incomplete, when the initial predicate or the steps from one state alone have found more states than this. */
@@ -130,6 +133,7 @@ export class Expander implements Sink {
   private readonly maxStates: number;
   private readonly isWitnessed: boolean;
   private readonly observer: Observer | undefined;
+  private readonly audit: Audit | undefined;
   private successors = 0;
   /** The count of distinct states beyond which the state at hand is not expanded further. */
   private most = Infinity;
@@ -149,6 +153,7 @@ export class Expander implements Sink {
     this.canonical = permutations.length > 0 || view !== undefined ? new Canonical(program, permutations, isExhaustive) : undefined;
     this.steps = program.impliedActions.length > 0;
     this.observer = options.watch?.observer(program);
+    this.audit = options.audit;
     this.isWitnessed = options.witness?.step !== undefined;
     // As in TLC, constraints are evaluated for known states, too. Where that does not show, it is left out.
     const isWatched = this.isWitnessed || constraintsShow(model);
@@ -168,6 +173,7 @@ export class Expander implements Sink {
     this.b = fpB;
     if (this.action >= 0) {
       this.successors += 1;
+      this.audit?.sample.step(this.action);
       this.taken[this.action] = (this.taken[this.action] as number) + 1;
     } else this.initial += 1;
     this.n = -1;
@@ -270,6 +276,7 @@ export class Expander implements Sink {
     this.most = this.distinct + this.maxStates;
     try {
       this.program.init();
+      this.audit?.initial();
       return undefined;
     } catch (e) {
       return this.stopFor(e);
@@ -292,6 +299,7 @@ export class Expander implements Sink {
       options.graph?.begin();
       program.next();
       options.graph?.end();
+      if (this.audit?.wants(level, this.generated) === true) this.audit.current();
     } catch (e) {
       return this.stopFor(e);
     }

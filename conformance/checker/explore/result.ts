@@ -1,5 +1,6 @@
 /** What a check reports, and what it says of the coverage of actions and guards. */
 
+import type { AuditSummary } from '../audit/opinion.ts';
 import type { Loc, TlaError } from '../common/errors.ts';
 import type { ActionCoverage, AlternativeCoverage, Counted, Decides, GuardCoverage } from '../compile/guards.ts';
 
@@ -83,6 +84,8 @@ export interface CheckResult {
   readonly vacuous?: readonly string[];
   /** The vacuity warnings, if they were requested and the verdict is `ok`. */
   readonly vacuity?: readonly VacuityWarning[];
+  /** What the reference interpreter evaluated again. It is absent if the audit was off. */
+  readonly audit?: AuditSummary;
 }
 
 export interface Progress {

@@ -3,6 +3,9 @@
  * on every state that is generated, not only on those that the behaviour goes through.
  */
 
+import { type Audit, auditOf } from '../audit/audit.ts';
+import type { AuditMode } from '../audit/opinion.ts';
+import { confirmed } from './confirm.ts';
 import { hasEffects, usesChance, usesRegisters } from '../compile/analysis.ts';
 import type { Counted } from '../compile/guards.ts';
 import type { Program } from '../compile/program.ts';
@@ -10,9 +13,9 @@ import type { Model } from '../semantics/model.ts';
 import type { Statistics } from '../semantics/run.ts';
 import { emptyResult, withoutSearch, withPostconditions } from './check.ts';
 import type { CheckResult, Coverage, Progress, Trace } from './result.ts';
-import { withProgram } from './stepper.ts';
+import { loadValues, withProgram } from './stepper.ts';
 import { Visited } from './visited.ts';
-import { isLast, labelled, type Run, Transcript, Walker, type WalkOptions } from './walker.ts';
+import { isLast, isSampled, labelled, type Run, Transcript, Walker, type WalkOptions } from './walker.ts';
 
 export interface SimulateOptions {
   /** The number of behaviours. */
@@ -36,6 +39,8 @@ export interface SimulateOptions {
   readonly onPrint?: (text: string) => void;
   /** Count how often each guard of an action is true and false. */
   readonly coverage?: Counted;
+  /** As in `CheckOptions`. */
+  readonly audit?: AuditMode | undefined;
 }
 
 /** The result of a simulation. `ok` means only that no violation was found, so `complete` is false unless there was nothing to explore. */
@@ -84,7 +89,7 @@ export function simulateModel(model: Model, options: SimulateOptions, gather: Ga
   if (!ordered) model.heap.sealNames();
   model.run.start({ mode: 'simulate', checkDeadlock, seed, depth, traces: runs });
   const early = withoutSearch(model, seconds, options.onPrint);
-  if (early !== undefined) return { ...early, simulation: { runs: 0, depth, seed }, behaviours: [] };
+  if (early !== undefined) return { ...confirmed(model, early, options.audit), simulation: { runs: 0, depth, seed }, behaviours: [] };
   const transcript = new Transcript(options.onPrint ?? (() => {}));
   const result = withProgram(
     model,
@@ -99,7 +104,7 @@ export function simulateModel(model: Model, options: SimulateOptions, gather: Ga
     },
     { coverage: options.coverage, temporal: model.liveness.length > 0 && 'walks', onPrint: (text) => transcript.print(text) },
   );
-  return withPostconditions(model, result, seconds, options.onPrint);
+  return confirmed(model, withPostconditions(model, result, seconds, options.onPrint), options.audit);
 }
 
 /** How often the clock is read, in steps. */
@@ -159,6 +164,7 @@ class Simulation {
   private readonly started: number;
   private readonly walker: Walker;
   private readonly crew: Crew;
+  private readonly audit: Audit | undefined;
   /** Behaviours of a round, at most. */
   private readonly round: number;
   private readonly known: Visited = new Visited();
@@ -184,7 +190,8 @@ class Simulation {
     this.found = new Float64Array(program.instances.length);
     this.guards = new Float64Array(program.guardCounts?.length ?? 0);
     const { depth, seed, rare, keep = false, checkDeadlock = program.model.checkDeadlock, skipsInitial = false } = options;
-    const walkOptions = { depth, seed, rare, keep, checkDeadlock, skipsInitial };
+    this.audit = auditOf(program, options.audit);
+    const walkOptions = { depth, seed, rare, keep, checkDeadlock, skipsInitial, audit: this.audit?.mode };
     const { known } = this;
     this.walker = new Walker(program, walkOptions, known, transcript);
     this.round = gather === undefined ? 1 : ROUND;
@@ -235,6 +242,20 @@ class Simulation {
       if (fresh && instance >= 0) found[instance] = (found[instance] ?? 0) + 1;
     }
     if (this.options.keep === true && run.states.length > 0) this.behaviours.push(this.trace(run));
+    if (this.audit !== undefined && run.end === undefined) this.auditRun(this.audit, run);
+  }
+
+  /** This thread audits the behaviours of all threads, so that their number does not change the sample. */
+  private auditRun(audit: Audit, { index, states, instances }: Run): void {
+    if (index === 0) audit.initial();
+    // The last state was not expanded.
+    states.slice(0, -1).forEach((values, i) => {
+      audit.sample.step(instances[i + 1] ?? 0);
+      const isCandidate = audit.mode === 'all' || isSampled(index) || audit.sample.fresh.length > 0;
+      if (!isCandidate || !audit.wants(i + 1, this.generated)) return;
+      loadValues(this.program, values);
+      audit.current();
+    });
   }
 
   private report(): void {
@@ -282,6 +303,7 @@ class Simulation {
       trace: last?.end?.trace ?? (last?.end === undefined || last.states.length === 0 ? undefined : this.trace(last)),
       simulation: { runs, depth: options.depth, seed: options.seed },
       behaviours: this.behaviours,
+      ...(this.audit && { audit: this.audit.summary }),
       lengths: this.lengths(Math.max(1, last?.end === undefined ? runs : runs - 1)),
       ...(coverage === undefined ? {} : { coverage }),
     };

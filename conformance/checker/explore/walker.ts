@@ -1,5 +1,6 @@
 /** Random behaviours, one after another. Each tells what it did, so that several threads can share them out and put their findings together. */
 
+import type { AuditMode } from '../audit/opinion.ts';
 import { evaluationError, type TlaError } from '../common/errors.ts';
 import { LayoutMismatch } from '../compile/layout.ts';
 import type { Predicate, Program, Sink } from '../compile/program.ts';
@@ -25,6 +26,13 @@ export interface WalkOptions {
   readonly skipsInitial: boolean;
   /** The names of the actions to take seldom. */
   readonly rare?: readonly string[] | undefined;
+  /** Also returns the states of the behaviours that this audit needs. */
+  readonly audit?: AuditMode | undefined;
+}
+
+/** Whether a sample may take any state of this behaviour. From the others, it takes only the first step of each action. */
+export function isSampled(index: number): boolean {
+  return index < 16 || index % 16 === 0;
 }
 
 /** Rare actions compete with the others in one of this many steps. */
@@ -152,6 +160,7 @@ export class Walker implements Sink {
   /** The initial states. As in TLC they are generated once. */
   private start: { readonly rows: Frontier; readonly candidates: readonly Candidate[]; readonly count: number } | undefined;
   private instances: number[] = [];
+  private readonly everTaken: Set<number> = new Set();
   /** The action that led to the state that is being judged, which is not yet one of the behaviour. */
   private judged = -1;
   private states: number[][] = [];
@@ -249,7 +258,10 @@ export class Walker implements Sink {
     this.fresh = 0;
     if (outcome === undefined) return undefined;
     const { generated, initial, taken, instances, options, program } = this;
-    const told = options.keep || outcome.end !== undefined;
+    const before = this.everTaken.size;
+    for (const instance of instances) this.everTaken.add(instance);
+    const isAudited = options.audit === 'all' || (options.audit === 'sample' && (isSampled(index) || this.everTaken.size > before));
+    const told = options.keep || outcome.end !== undefined || isAudited;
     return {
       index,
       generated,

@@ -187,6 +187,11 @@ export abstract class HeapScalars extends HeapTrees {
     this.sealed = true;
   }
 
+  /** The number that orders a string or model value. Names with the same number are in alphabetical order. */
+  static rankOf(heap: HeapScalars, text: string): number {
+    return heap.ranks[heap.nameIndex.get(text) ?? -1] ?? SEALED_RANK;
+  }
+
   str(text: string): Id {
     const known = this.strIds.get(text);
     if (known !== undefined) return known;

@@ -70,7 +70,7 @@ function rowOf(job: Job, { subject, command, warnings: before = [] }: Task, answ
   const wrong = found && (wrongVerdict(expectation, found) ?? wrongCounts(recorded, counts));
   const vacuity = vacuityFindings('', answer, subject, false).flatMap((finding) => ('problem' in finding ? [finding.problem] : []));
   const row: Row = {
-    ...{ ...about(job), command, counts, seconds: 0, bounds: subject.bounds },
+    ...{ ...about(job), command, counts, seconds: 0, bounds: subject.bounds, audit: answer.search?.audit },
     ...(found && { found: briefText(found) }),
     status: 'passed',
     exit: EXIT.ok,

@@ -2,7 +2,7 @@
 
 import { resolve } from 'node:path';
 import { usageError } from '../../checker/common/errors.ts';
-import { type Model, usesChance } from '../../checker/index.ts';
+import { type AuditMode, type Model, usesChance } from '../../checker/index.ts';
 import { countedFor, joinsStates } from '../../checker/internal.ts';
 import { shellLine } from '../../engines/command-line.ts';
 import { whyAlone, whyInOrder } from '../../engines/embedded/check.ts';
@@ -59,6 +59,7 @@ export interface CheckFlags extends SpecOptions, ByName, Parts {
   readonly requireCoverage?: boolean;
   readonly requireDecisive?: boolean;
   readonly failOnVacuity?: boolean;
+  readonly audit?: AuditMode;
   readonly json?: boolean;
   readonly wholeStates?: boolean;
   readonly quiet?: boolean;
@@ -120,6 +121,7 @@ export function refuseOptions(flags: CheckFlags): void {
     own('--checkpoint', checkpoint !== undefined),
     own('--resume', flags.resume === true),
     own('--shard', flags.shard !== undefined),
+    own('--audit', flags.audit !== undefined),
     own('--rare', flags.rare !== undefined),
     own('--allow-io', flags.allowIo === true),
     own('--skip-java', flags.skipJava === true),
@@ -167,6 +169,7 @@ export async function embeddedTask(host: Caller, spec: string, flags: CheckFlags
     seed,
     coverage: countedFor(flags),
     vacuity: true,
+    audit: flags.audit,
     ...(flags.deadlock ? {} : { checkDeadlock: false }),
     ...(maxDepth === undefined ? {} : { maxDepth }),
     ...(maxStates === undefined ? {} : { maxStates }),

@@ -25,7 +25,7 @@ import { readingWidth } from '../print/layout.ts';
 import { progressLine } from '../print/progress.ts';
 import { EXIT, type Host } from '../shared/host.ts';
 import {
-  byteCount,
+  auditOption, byteCount,
   hostName,
   jsonOption,
   libraryOption,
@@ -141,6 +141,7 @@ export function registerCheck(program: Command, host: Host): void {
     .option('--require-coverage', `exit with ${EXIT.incomplete} unless every action was taken and every guard was both true and false`)
     .option('--require-decisive', 'like --require-coverage, but each guard must also be the only false guard of its action in some state')
     .option('--fail-on-vacuity', `exit with ${EXIT.incomplete} if a property holds vacuously, such as P => Q where P is never true`)
+    .addOption(auditOption())
     .addOption(
       new Option('--include <which>', 'with a folder: also check the slow configurations, or all that are left out').choices([
         'slow',

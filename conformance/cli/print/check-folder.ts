@@ -1,5 +1,8 @@
 /** Prints the results of `lockstep check FOLDER` as text, as JSON and as findings. */
 import { basename, dirname } from 'node:path';
+import type { AuditSummary } from '../../checker/index.ts';
+import { mergeAudits } from '../../checker/internal.ts';
+import { auditText } from '../../project/claim.ts';
 import type { Counts } from '../../project/config-model.ts';
 import type { Mark } from '../../project/expectation.ts';
 import type { Colors } from '../../report/colors.ts';
@@ -27,6 +30,7 @@ export interface Row {
   /** The command that checks only this model. */
   readonly command?: string;
   readonly bounds?: string | undefined;
+  readonly audit?: AuditSummary | undefined;
   /** For a model that did not pass: the document that `check --json` prints, and the diagram of its counterexample. */
   readonly document?: object;
   readonly ways?: Exhibits['ways'];
@@ -153,7 +157,9 @@ function folderClaim({ folder, rows, leftOut, share, seconds }: FolderRun): stri
   const figures = [states, duration(seconds), ...(warnings === 0 ? [] : [counted(warnings, 'warning')])].join(', ');
   const passed = `${grouped(having('passed'))} of ${counted(rows.length, 'configuration')} in ${where} ended as expected`;
   const start = rows.some((row) => row.problem?.message === INTERRUPTED) ? 'Interrupted: ' : '';
-  return `${start}${passed}${failures === '' ? '' : `; ${failures}`} (${figures}).${rest}`;
+  const audits = rows.flatMap(({ audit }) => audit ?? []);
+  const audited = auditText(audits.length === 0 ? undefined : mergeAudits(audits));
+  return `${start}${passed}${failures === '' ? '' : `; ${failures}`} (${figures}).${rest} ${audited}`;
 }
 
 export function folderDocument(run: FolderRun): object {
@@ -163,7 +169,7 @@ export function folderDocument(run: FolderRun): object {
     ...{ config, spec, status, expected, found, ...counts, seconds: roundSeconds(time) },
     ...{ message: problem?.message, details: problem?.details, places: problem?.places },
     warnings: warnings.map(({ rule, message, places }) => ({ rule, message, places })),
-    ...{ bounds: row.bounds, command: row.command, check: row.document },
+    ...{ bounds: row.bounds, audit: row.audit, command: row.command, check: row.document },
   }));
   const verdict = exit === EXIT.ok ? 'ok' : exit === EXIT.divergence ? 'unexpected' : exit === EXIT.incomplete ? 'incomplete' : 'error';
   return { verdict, folder, share, models, leftOut, foreign, seconds: roundSeconds(seconds), message: folderClaim(run), command };

@@ -96,6 +96,7 @@ export function answerDocument(answer: Answer, steps: number | undefined, comman
     ...(search?.coverage === undefined ? {} : { coverage: { actions: search.coverage } }),
     vacuous: search?.vacuous,
     vacuity: search?.vacuity?.map(vacuityDocument),
+    audit: search?.audit,
     ...(search === undefined ? {} : { memory: search.memory, collisionProbability: search.collisionProbability }),
     ...(trace === undefined ? {} : { trace: traceDocument(answer, trace) }),
     ...(steps === undefined || seed === undefined ? {} : { simulation: { runs: answer.runs ?? null, depth: steps, seed } }),

@@ -75,6 +75,11 @@ export function repeated(read: (text: string) => string): (text: string, before:
   return (text, before = []) => [...before, read(text)];
 }
 
+export function auditOption(): Option {
+  const description = 'the states that the reference interpreter evaluates again, as a second opinion (default: sample)';
+  return new Option('--audit <which>', description).choices(['sample', 'all', 'off']);
+}
+
 export function jsonOption(): Option {
   return new Option('--json', 'print one JSON document on stdout, and everything else on stderr');
 }

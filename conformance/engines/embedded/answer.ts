@@ -9,7 +9,7 @@ type Untimed = Omit<Answer, 'version' | 'seconds'>;
 export function answerOf(found: CheckResult | SimulateResult, model: Model): Untimed {
   const result = nothingChecked(model, found);
   const { verdict, property, message, error, generated, distinct, depth, complete, actions } = result;
-  const { queue, initial, memory, collisionProbability, coverage, levels, vacuous, vacuity } = result;
+  const { queue, initial, memory, collisionProbability, coverage, levels, vacuous, vacuity, audit } = result;
   // The reasons need the real variables, so they are computed before ALIAS is applied.
   const reasons = reasonsOf(model, { ...result, states: (result.trace?.states ?? []).map(({ values }) => values) });
   const trace = result.trace && aliased(model, result.trace);
@@ -36,6 +36,7 @@ export function answerOf(found: CheckResult | SimulateResult, model: Model): Unt
       ...(levels === undefined ? {} : { levels }),
       ...(vacuous === undefined ? {} : { vacuous }),
       ...(vacuity === undefined ? {} : { vacuity }),
+      ...(audit === undefined ? {} : { audit }),
     },
   };
 }

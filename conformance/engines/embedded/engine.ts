@@ -88,6 +88,7 @@ function* explore(
   const common = {
     onProgress,
     coverage,
+    audit: question.audit,
     ...(onPrint === undefined ? {} : { onPrint }),
     ...(checkDeadlock === undefined ? {} : { checkDeadlock }),
   };

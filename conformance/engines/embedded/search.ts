@@ -93,6 +93,7 @@ export class ParallelSearch implements Explored {
       control: new SharedArrayBuffer(CONTROL_BYTES),
       tallies: new SharedArrayBuffer(tallyBytes(program, workers)),
       witnesses: options.watch?.share(),
+      audited: options.audit?.sample.share(),
     };
     if (setup.resume !== undefined) options.watch?.restore(setup.resume.witnesses);
     if (heap.gate === undefined) throw new Error('internal: the values are not shared');
@@ -194,6 +195,7 @@ export class ParallelSearch implements Explored {
         maxDepth,
         isExhaustive: this.isExhaustive,
         coverage,
+        audit: options.audit?.mode ?? 'off',
       };
       return startHelper(new URL('./thread.ts', import.meta.url), start);
     });
@@ -222,6 +224,7 @@ export class ParallelSearch implements Explored {
     if (message.k === 'print') this.setup.onPrint(message.text);
     else if (message.k === 'done') {
       this.reports.push(message.report);
+      if (message.report.audit !== undefined) this.options.audit?.add(message.report.audit);
       for (const [about, text] of message.report.warnings) this.program.model.run.warn(about, text);
     } else if (message.k === 'mismatch') this.failure ??= new LayoutMismatch(message.variable);
     else this.failure ??= unpackError(message.error);

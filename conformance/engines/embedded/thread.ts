@@ -1,7 +1,7 @@
 /** A helper thread of a search. It loads the model again over the shared values, and works until the search is over. */
 import { type MessagePort, workerData } from 'node:worker_threads';
 import { Heap } from '../../checker/index.ts';
-import { compileProgram, type Gate, LayoutMismatch, type Program, permutationsOf, Watch } from '../../checker/internal.ts';
+import { type Audit, auditOf, compileProgram, type Gate, LayoutMismatch, type Program, permutationsOf, Watch } from '../../checker/internal.ts';
 import { packError } from '../threads.ts';
 import { modelAgain } from './load.ts';
 import {
@@ -72,14 +72,16 @@ function join(gate: Gate): void {
 function work(program: Program): WorkerMessage {
   if (heap.gate === undefined) throw new Error('internal: the values are not shared');
   const watch = shared.witnesses && new Watch(program.model, shared.witnesses);
-  const options = { ...start, watch, permutations: permutationsOf(program.model), onProgress: undefined };
+  const audit = auditOf(program, start.audit);
+  if (audit !== undefined && shared.audited !== undefined) audit.sample.marks = shared.audited;
+  const options = { ...start, audit, watch, permutations: permutationsOf(program.model), onProgress: undefined };
   if (!isInside) join(heap.gate);
   const worker = new SearchWorker(program, options, shared, heap.gate, start.index);
   Atomics.add(control, READY, 1);
   Atomics.notify(control, READY);
   try {
     worker.run(() => {});
-    return { k: 'done', report: reportOf(program, worker) };
+    return { k: 'done', report: reportOf(program, worker, audit) };
   } catch (error) {
     // The search must stop, because this thread's block is lost.
     Atomics.compareExchange(control, STOPPED, 0, start.index + 1);
@@ -90,6 +92,6 @@ function work(program: Program): WorkerMessage {
   }
 }
 
-function reportOf(program: Program, { stop }: SearchWorker): WorkerReport {
-  return { stop: packStop(stop), coverage: program.coverage(), warnings: program.model.run.warnings };
+function reportOf(program: Program, { stop }: SearchWorker, audit: Audit | undefined): WorkerReport {
+  return { stop: packStop(stop), coverage: program.coverage(), audit: audit?.summary, warnings: program.model.run.warnings };
 }

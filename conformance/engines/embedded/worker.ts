@@ -1,7 +1,7 @@
 /** The work of each thread in a parallel search: take a block of states, expand them, and queue the new ones. */
 
 import { TlaError } from '../../checker/common/errors.ts';
-import { type ActionCoverage, Heap } from '../../checker/index.ts';
+import { type ActionCoverage, type AuditMode, type AuditSummary, Heap } from '../../checker/index.ts';
 import {
   type Counted,
   Expander,
@@ -31,6 +31,8 @@ export interface SharedSearch {
   readonly tallies: SharedArrayBuffer;
   /** The statuses of a `Watch`, if vacuity warnings were requested. */
   readonly witnesses: Uint8Array | undefined;
+  /** The levels and actions that the audit has seen. */
+  readonly audited: Int32Array | undefined;
 }
 
 /** Indexes of shared counters. `STOPPED` holds 1 plus the index of the thread that stopped the search, and the others count helper threads. */
@@ -199,6 +201,7 @@ export interface WorkerStart {
   readonly maxDepth: number;
   readonly isExhaustive: boolean;
   readonly coverage: Counted;
+  readonly audit: AuditMode;
 }
 
 /** A message from a search thread. */
@@ -212,6 +215,7 @@ export type WorkerMessage =
 export interface WorkerReport {
   readonly stop: PackedStop | undefined;
   readonly coverage: readonly ActionCoverage[] | undefined;
+  readonly audit: AuditSummary | undefined;
   readonly warnings: ReadonlyMap<string, string>;
 }
 

@@ -1,0 +1,155 @@
+/** Compares the compiled program of a running search with the reference interpreter. */
+import { evaluationError } from '../common/errors.ts';
+import { analysisOf } from '../compile/analysis.ts';
+import type { Predicate, Program } from '../compile/program.ts';
+import type { State, Step } from '../reference/names.ts';
+import { NoValue } from '../reference/values.ts';
+import type { Named } from '../semantics/model.ts';
+import { type AuditMode, type AuditSummary, mergeAudits, Opinion } from './opinion.ts';
+import { Sample } from './sample.ts';
+
+/** In a sample, this many steps of a state have their constraints and properties audited, and also the first step of each action. */
+const SAMPLED_STEPS = 3;
+
+/** @param hasPassed whether the search has found the properties true wherever it calls the audit */
+export function auditOf(program: Program, mode: AuditMode = 'sample', hasPassed = true): Audit | undefined {
+  return mode === 'off' ? undefined : new Audit(program, mode, hasPassed);
+}
+
+/** Each method throws `AuditFailure` at a disagreement. */
+export class Audit {
+  readonly mode: 'sample' | 'all';
+  readonly sample: Sample;
+  private readonly program: Program;
+  private readonly opinion: Opinion;
+  private readonly hasPassed: boolean;
+  private readonly others: AuditSummary[] = [];
+  private states = 0;
+
+  constructor(program: Program, mode: 'sample' | 'all', hasPassed: boolean) {
+    this.program = program;
+    this.mode = mode;
+    this.hasPassed = hasPassed;
+    this.sample = new Sample(program.instances);
+    this.opinion = new Opinion(program.model, mode);
+  }
+
+  get summary(): AuditSummary {
+    return mergeAudits([{ states: this.states, unevaluated: this.opinion.unevaluated }, ...this.others]);
+  }
+
+  /** Adds the audit of another thread. */
+  add(summary: AuditSummary): void {
+    this.others.push(summary);
+  }
+
+  /** Whether to audit the state whose steps `sample` has just seen. @param generated the states that the search has generated so far */
+  wants(level: number, generated: number): boolean {
+    return this.mode === 'all' || this.sample.includes(level, generated, this.opinion.u.work);
+  }
+
+  /** Audits the initial states. */
+  initial(): void {
+    this.compare(this.program.model.init, undefined, this.program.init);
+  }
+
+  /** Audits the program's current state: its invariants, its successors, and the steps to them. */
+  current(): void {
+    const { program, opinion } = this;
+    const { answers } = opinion;
+    const now = opinion.state(program.readS());
+    if (now !== undefined) {
+      if (this.hasPassed) for (const invariant of program.invariants) opinion.expect(invariant, true, { now, next: undefined });
+      this.compare(program.model.next, now, program.next);
+    }
+    this.sample.fresh.length = 0;
+    if (opinion.answers > answers) this.states += 1;
+  }
+
+  /** Demands that both sides generate the same set of states. */
+  private compare(formula: Named | undefined, now: State, generate: () => void): void {
+    const { program, opinion, sample } = this;
+    if (formula === undefined || !this.isRepeatable(formula)) return;
+    const expected = new Map<string, State>();
+    const add = (state: State): boolean => {
+expected.set(opinion.key(state), state);
+return false;
+};
+    const outcome = opinion.ask(formula, () => opinion.interpreter.someState(formula.x, now ?? 'start', add));
+    if (outcome instanceof NoValue) opinion.disagree(formula, 'no error', outcome, { now, next: undefined });
+    if (outcome === undefined && now === undefined) return;
+    const stepTo = (state: State): Step => (now === undefined ? { now: state, next: undefined } : { now, next: state });
+    const found = new Set<string>();
+    const fresh = new Set(sample.fresh);
+    const stride = this.mode === 'all' ? 1 : Math.ceil((expected.size + 1) / SAMPLED_STEPS);
+    let isComparable = outcome !== undefined;
+    this.repeat(generate, (instance) => {
+      const next = opinion.state(program.readT());
+      isComparable &&= next !== undefined;
+      if (next === undefined) return;
+      const key = opinion.key(next);
+      if (isComparable && !expected.has(key)) opinion.disagree(formula, 'TRUE', 'FALSE', stepTo(next));
+      const isFresh = fresh.delete(instance);
+      if (isFresh || (!found.has(key) && (found.size + this.states) % stride === 0)) this.step(now, next, isFresh);
+      found.add(key);
+    });
+    for (const [key, state] of expected) if (isComparable && !found.has(key)) opinion.disagree(formula, 'FALSE', 'TRUE', stepTo(state));
+  }
+
+  /** Audits the formulas that the search evaluates for the program's next state. */
+  private step(now: State, next: State, isFresh: boolean): void {
+    const { program, opinion } = this;
+    const { model, view } = program;
+    const there = { now: next, next: undefined };
+    const holds = (step: Step) => (predicate: Predicate): boolean => {
+      const value = this.compiled(predicate, predicate.holds);
+      if (value !== undefined) opinion.expect(predicate, value, step);
+      return value === true;
+    };
+    const isKept = program.constraints.every(holds(there)) && (now === undefined || program.actionConstraints.every(holds({ now, next })));
+    if (isKept && model.view !== undefined && view !== undefined) {
+      const id = this.compiled(model.view, view);
+      const value = id === undefined ? undefined : opinion.ask(model.view, () => opinion.value(id));
+      if (value !== undefined && !(value instanceof NoValue)) opinion.expect(model.view, value, there);
+    }
+    if (!this.hasPassed) return;
+    // A state outside the constraints never becomes the current one.
+    if (!isKept || isFresh) program.invariants.every(holds(there));
+    if (now === undefined) program.impliedInits.every(holds(there));
+    else for (const property of program.impliedActions) opinion.expect(property, true, { now, next });
+  }
+
+  /** Evaluates a compiled formula again. It may fail here, because the search does not need it in every step. */
+  private compiled<T>(formula: Named, evaluate: () => T): T | undefined {
+    const { heap } = this.program.model;
+    const { sp } = heap;
+    try {
+      return this.isRepeatable(formula) ? evaluate() : undefined;
+    } catch (error) {
+      if (evaluationError(error) === undefined) throw error;
+      heap.sp = sp;
+      return undefined;
+    }
+  }
+
+  private isRepeatable(formula: Named): boolean {
+    const depends = analysisOf(this.program.model).dependsOnRun(formula.x);
+    if (depends) this.opinion.skip(formula, 'registers, chance or I/O');
+    return !depends;
+  }
+
+  /** Generates states again, without a trace in the output or the coverage. */
+  private repeat(generate: () => void, take: (instance: number) => void): void {
+    const { program } = this;
+    const { sink } = program.state;
+    const counts = program.guardCounts?.slice();
+    const own = { action: -1, steps: false, offer: () => true, take: (): void => take(own.action) };
+    program.setSink(own);
+    try {
+      program.model.run.aside(generate);
+    } finally {
+      program.setSink(sink);
+      if (counts !== undefined) program.guardCounts?.set(counts);
+    }
+  }
+}

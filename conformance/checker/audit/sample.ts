@@ -1,0 +1,51 @@
+/** Chooses the states to audit. It counts work instead of time, so that one thread always chooses the same states. */
+import type { ActionInstance } from '../compile/split.ts';
+
+/** The interpreter's work that every run may spend, and the generated states that pay for each further unit. */
+const FREE_WORK = 30_000;
+const STATES_PER_UNIT = 20;
+/** Beyond this depth, the audited levels are further and further apart. */
+const DENSE_LEVELS = 64;
+
+export class Sample {
+  /** The next level to audit, and then 1 for each action instance that has been audited. Threads may share it, because a race only adds a state. */
+  marks: Int32Array;
+  /** The action instances that first took a step in the current state. */
+  readonly fresh: number[] = [];
+  private readonly instances: readonly ActionInstance[];
+  private seen = 0;
+  private due = 0;
+
+  constructor(instances: readonly ActionInstance[]) {
+    this.instances = instances;
+    this.marks = new Int32Array(1 + instances.length);
+  }
+
+  share(): Int32Array {
+    this.marks = new Int32Array(new SharedArrayBuffer(this.marks.byteLength));
+    return this.marks;
+  }
+
+  /** Notes a step from the current state. */
+  step(instance: number): void {
+    if (this.marks[1 + instance] === 0) this.mark(instance);
+  }
+
+  /** The instances of an action share their code, so one stands for all. */
+  private mark(instance: number): void {
+    this.fresh.push(instance);
+    this.instances.forEach(({ x }, i) => {
+      if (x === this.instances[instance]?.x) this.marks[1 + i] = 1;
+    });
+  }
+
+  /** Whether the current state has a new action or starts a level, or else whether the run has paid for another state. */
+  includes(level: number, generated: number, work: number): boolean {
+    this.seen += 1;
+    if (level >= (this.marks[0] ?? 0)) this.marks[0] = level + 1 + Math.floor(level / DENSE_LEVELS);
+    else if (this.fresh.length === 0 && (this.seen < this.due || work > FREE_WORK + generated / STATES_PER_UNIT)) return false;
+    // The gaps grow, or the first states would use up the free work.
+    this.due = this.seen + Math.min(this.seen / 16, 1000);
+    return true;
+  }
+}

@@ -1,0 +1,96 @@
+/** Confirms the verdict of a finished run with the reference interpreter: its assumptions, and its counterexample or error. */
+import { type AuditMode, actionProperties, mergeAudits, Opinion } from '../audit/opinion.ts';
+import { NO_STEP, type State, type Step } from '../reference/names.ts';
+import { holdsOnLasso } from '../reference/temporal.ts';
+import { NoValue } from '../reference/values.ts';
+import type { Model, Named } from '../semantics/model.ts';
+import type { CheckResult } from './result.ts';
+
+/** Returns the result with its audit completed. @throws AuditFailure */
+export function confirmed<R extends CheckResult>(model: Model, result: R, mode: AuditMode = 'sample'): R {
+  if (mode === 'off') return result;
+  const { verdict, property, error } = result;
+  const opinion = new Opinion(model, mode);
+  const failed = verdict === 'assumption' ? model.assumes.find(({ name }) => name === property) : undefined;
+  for (const assumption of model.assumes) {
+    if (assumption !== failed || error === undefined) opinion.expect(assumption, assumption !== failed, NO_STEP);
+    if (assumption === failed) break;
+  }
+  if (verdict === 'ok') {
+    for (const formula of model.liveness) opinion.skip(formula, 'a temporal property');
+    for (const formula of model.postconditions) opinion.skip(formula, 'a postcondition');
+  }
+  if (verdict === 'error' && mode === 'all') confirmError(model, result);
+  const isViolation = verdict === 'safety' || verdict === 'liveness' || verdict === 'deadlock';
+  const open = isViolation ? confirmCounterexample(model, result, new Opinion(model, mode)) : [];
+  const audit = mergeAudits([...(result.audit === undefined ? [] : [result.audit]), { states: 0, unevaluated: [...opinion.unevaluated, ...open] }]);
+  return { ...result, audit: isViolation ? { ...audit, confirmed: open.length === 0 && result.trace !== undefined } : audit };
+}
+
+/** @returns what the interpreter could not evaluate */
+function confirmCounterexample(model: Model, { verdict, property, trace }: CheckResult, opinion: Opinion): Opinion['unevaluated'] {
+  const { init, next } = model;
+  const { interpreter } = opinion;
+  const states = trace?.states.map(({ values }) => opinion.state(values)) ?? [];
+  if (trace === undefined || init === undefined || next === undefined || states.includes(undefined)) return opinion.unevaluated;
+  const demand = (formula: Named, claim: boolean, step: Step, evaluate: () => boolean): void => {
+    const found = opinion.ask(formula, evaluate);
+    if (found !== undefined && found !== claim) opinion.disagree(formula, opinion.u.show(claim), found instanceof NoValue ? found : opinion.u.show(found), step);
+  };
+  const last = { now: states.at(-1), next: undefined };
+  // Under a VIEW, a cycle may return to a state that only looks like an earlier one.
+  const isClosed = trace.loop === undefined || model.view === undefined;
+  const loop = (isClosed ? trace.loop : undefined) ?? states.length - 1;
+  [...states, states[loop]].forEach((state, i) => {
+    const before = states[i - 1];
+    const key = opinion.key(state);
+    if (before !== undefined && opinion.key(before) === key) return;
+    const [formula, step] = before === undefined ? [init, { now: state, next: undefined }] : [next, { now: before, next: state }];
+    demand(formula, true, step, () => interpreter.someState(formula.x, before ?? 'start', (found) => opinion.key(found) === key));
+  });
+  if (verdict === 'deadlock') {
+    demand({ ...next, name: `ENABLED ${next.name}` }, false, last, () => interpreter.someState(next.x, last.now, () => true));
+    return opinion.unevaluated;
+  }
+  // A property may have several parts, and one of them must be false.
+  const partsOf = (formulas: readonly Named[], holds: (formula: Named) => boolean) =>
+    formulas.filter(({ name }) => name === property).map((formula) => ({ formula, holds: () => holds(formula) }));
+  const at = (step: Step) => ({ x }: Named): boolean => interpreter.holds(x, undefined, step);
+  const step = states.length > 1 ? { now: states.at(-2), next: last.now } : last;
+  const parts = [
+    ...partsOf(model.invariants, at(last)),
+    ...partsOf(states.length > 1 ? actionProperties(model) : model.impliedInits, at(step)),
+    ...partsOf(model.liveness, ({ x }) => holdsOnLasso(interpreter, x, states, loop)),
+  ];
+  const formula = parts[0]?.formula ?? next;
+  if (isClosed) demand(formula, false, step, () => parts.every(({ holds }) => holds()));
+  else opinion.skip(formula, 'a cycle under a VIEW');
+  if (isClosed && verdict === 'liveness')
+    for (const x of model.fairness) demand({ name: 'the fairness condition', x }, true, last, () => holdsOnLasso(interpreter, x, states, loop));
+  return opinion.unevaluated;
+}
+
+/** Demands that something near the end of the trace has no value, if all parts of the expressions are evaluated. */
+function confirmError(model: Model, { error, trace }: CheckResult): void {
+  const { init, next, view } = model;
+  // The interpreter knows neither the engine's limits nor the other places where an error can arise.
+  const isLimit = error?.errorClass !== 'evaluation' || /too (large|deep|many)/.test(error.message);
+  if (isLimit || init === undefined || next === undefined || model.liveness.length + (model.possible?.length ?? 0) > 0 || model.symmetry !== undefined) return;
+  const opinion = new Opinion(model, 'all', 'eager');
+  const { interpreter, u } = opinion;
+  const evaluateAll = (from: State): void => {
+    const ofStates = [...model.constraints, ...model.invariants, ...(from === undefined ? model.impliedInits : [])];
+    const ofSteps = from === undefined ? [] : [...model.actionConstraints, ...actionProperties(model)];
+    interpreter.someState((from === undefined ? init : next).x, from ?? 'start', (state) => {
+      opinion.key(state);
+      for (const { x } of ofStates) interpreter.holds(x, undefined, { now: state, next: undefined });
+      if (view !== undefined) u.show(interpreter.value(view.x, undefined, { now: state, next: undefined }));
+      for (const { x } of ofSteps) interpreter.holds(x, undefined, { now: from, next: state });
+      return false;
+    });
+  };
+  const states = [undefined, ...(trace?.states.slice(-2).map(({ values }) => opinion.state(values)) ?? [])].slice(-2);
+  const outcome = opinion.ask(next, () => states.map(evaluateAll));
+  if (Array.isArray(outcome) && opinion.unevaluated.length === 0)
+    opinion.disagree({ name: 'an expression', x: { ...next.x, loc: error.loc ?? next.x.loc } }, error.message, 'no error', { now: states.at(-1), next: undefined });
+}

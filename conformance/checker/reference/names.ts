@@ -1,0 +1,138 @@
+/** What names mean to the reference interpreter. An argument stays an expression, so that a prime on the parameter reaches it. */
+import { nth } from '../common/cast.ts';
+import { asWritten } from '../semantics/chains.ts';
+import { type Arg, type Callee, calledBy, forEachChild, type OpSym, type VarSym, type X, type XOf } from '../semantics/ir.ts';
+import type { Value } from './values.ts';
+
+/** The variables that have a value, as a list. */
+export type State = { readonly variable: VarSym; readonly value: Value; readonly rest: State; readonly size: number } | undefined;
+
+export const assign = (rest: State, variable: VarSym, value: Value): State => ({ variable, value, rest, size: (rest?.size ?? 0) + 1 });
+
+export function valueIn(state: State, variable: VarSym): Value | undefined {
+  for (let at = state; at !== undefined; at = at.rest) if (at.variable === variable) return at.value;
+  return undefined;
+}
+
+/** The states that unprimed and primed variables refer to. */
+export interface Step {
+  readonly now: State;
+  readonly next: State;
+}
+
+export const NO_STEP: Step = { now: undefined, next: undefined };
+
+/** An expression with the meaning of its names. */
+export interface Term {
+  readonly x: X;
+  readonly env: Env;
+  /** Whether it reads no variable. */
+  readonly isConstant?: boolean;
+  /** Its value in one step. Without this, a recursion would evaluate its arguments exponentially often. */
+  known?: Step & { readonly value: Value };
+}
+
+interface Operator {
+  readonly op: Callee;
+  readonly env: Env;
+}
+
+type Meaning = { readonly value: Value } | Term | Operator;
+
+/** The local names, starting with the innermost. */
+export type Env = { readonly sym: Callee; readonly meaning: Meaning; readonly outer: Env } | undefined;
+
+export const bind = (outer: Env, sym: Callee, value: Value): Env => ({ sym, meaning: { value }, outer });
+
+/** The definitions of a LET see each other. */
+export function bindLet({ defs }: XOf<'let'>, outer: Env): Env {
+  const meanings = defs.map((op) => (op.params.length === 0 && op.body !== undefined ? { x: op.body, env: outer } : { op, env: outer }));
+  const env = defs.reduce<Env>((rest, sym, i) => ({ sym, meaning: nth(meanings, i), outer: rest }), outer);
+  for (const meaning of meanings) meaning.env = env;
+  return env;
+}
+
+/** The values and replacements that a configuration gives. See `Model` for the three kinds of replacement. */
+export interface Configuration {
+  readonly values: ReadonlyMap<Callee, Value>;
+  readonly replaced: ReadonlyMap<Callee, OpSym>;
+  readonly replacedIn: ReadonlyMap<string, OpSym>;
+  readonly replacedWithin: ReadonlyMap<string, OpSym>;
+}
+
+export class Names {
+  private readonly config: Configuration;
+  private readonly globals: Map<Callee, Meaning> = new Map();
+
+  constructor(config: Configuration) {
+    this.config = config;
+  }
+
+  meaningOf(sym: Callee, env: Env): Meaning {
+    if (sym.k === 'param' || (sym.k === 'op' && sym.captures)) {
+      for (let at = env; at !== undefined; at = at.outer) if (at.sym === sym) return at.meaning;
+      // A LAMBDA is defined where it stands.
+      return { op: sym, env };
+    }
+    let meaning = this.globals.get(sym);
+    if (meaning === undefined) this.globals.set(sym, (meaning = this.global(sym)));
+    return meaning;
+  }
+
+  /** The expression behind a name or a call. It is undefined for values, built-in operators and all other expressions. */
+  unfold(x: X, env: Env): Term | undefined {
+    const sym = x.k === 'call' ? x.op : x.k === 'ref' ? x.sym : undefined;
+    return sym === undefined || sym.k === 'var' ? undefined : this.enter(this.meaningOf(sym, env), x, env);
+  }
+
+  /** Like `unfold`, for a name or call whose symbol has this meaning. */
+  enter(meaning: Meaning, x: X, env: Env): Term | undefined {
+    if (!('op' in meaning)) return 'x' in meaning ? meaning : undefined;
+    const { op } = meaning;
+    if (op.k !== 'op' || op.native !== undefined || op.body === undefined) return undefined;
+    // The replacement of an associative operator need not be associative.
+    const call = x.k === 'call' && x.op !== op ? asWritten(x) : x;
+    const args = call.k === 'call' ? call.args : [];
+    return { x: op.body, env: op.params.reduce<Env>((outer, sym, i) => ({ sym, meaning: this.argument(nth(args, i), env), outer }), meaning.env) };
+  }
+
+  /** Unfolds as long as that is possible. */
+  behind(x: X, env: Env): Term {
+    const inner = x.k === 'let' ? { x: x.body, env: bindLet(x, env) } : this.unfold(x, env);
+    return inner === undefined ? { x, env } : this.behind(inner.x, inner.env);
+  }
+
+  private argument(arg: Arg, env: Env): Meaning {
+    return arg.k === 'opArg' ? this.meaningOf(arg.op, env) : { x: arg, env };
+  }
+
+  private replacement(sym: Callee): Callee {
+    const { replaced, replacedIn, replacedWithin } = this.config;
+    if (sym.k !== 'op') return replaced.get(sym) ?? sym;
+    const name = `${sym.module}!${sym.name}`;
+    return replaced.get(sym) ?? replacedIn.get(name) ?? (sym.outside ? undefined : replacedWithin.get(name)) ?? sym;
+  }
+
+  private global(sym: Callee): Meaning {
+    const op = this.replacement(sym);
+    const value = this.config.values.get(op);
+    if (value !== undefined) return { value };
+    if (op.k !== 'op' || op.native !== undefined || op.body === undefined || op.params.length > 0) return { op, env: undefined };
+    return { x: op.body, env: undefined, isConstant: !this.readsVariable(op.body, new Set()) };
+  }
+
+  private readsVariable(x: X, seen: Set<Callee>): boolean {
+    const reads = (sym: Callee | VarSym): boolean => {
+      if (sym.k === 'var') return true;
+      if (seen.has(sym)) return false;
+      seen.add(sym);
+      const op = this.replacement(sym);
+      return op.k === 'op' && op.body !== undefined && this.readsVariable(op.body, seen);
+    };
+    let found = x.k === 'ref' && reads(x.sym);
+    forEachChild(x, (child) => {
+      found ||= this.readsVariable(child, seen);
+    });
+    return found || calledBy(x).some(reads);
+  }
+}
