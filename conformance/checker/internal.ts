@@ -3,6 +3,8 @@
  * `common/errors.ts`, which has no imports and so loads quickly.
  */
 
+export { type Audit, auditOf } from './audit/audit.ts';
+export { mergeAudits } from './audit/opinion.ts';
 // The text of expressions.
 export { codeOf, writtenText } from './common/source-text.ts';
 // The compiler.
@@ -99,5 +101,3 @@ export { imageOf, locked, reserve, restoreValues, type SharedValues, type Values
 export { spread } from './values/storage.ts';
 export type { Thresholds } from './values/thresholds.ts';
 export { type PackedValues, unpackValues, ValuePacker } from './values/transfer.ts';
-export { type Audit, auditOf } from './audit/audit.ts';
-export { mergeAudits } from './audit/opinion.ts';

@@ -72,9 +72,9 @@ export class Audit {
     if (formula === undefined || !this.isRepeatable(formula)) return;
     const expected = new Map<string, State>();
     const add = (state: State): boolean => {
-expected.set(opinion.key(state), state);
-return false;
-};
+      expected.set(opinion.key(state), state);
+      return false;
+    };
     const outcome = opinion.ask(formula, () => opinion.interpreter.someState(formula.x, now ?? 'start', add));
     if (outcome instanceof NoValue) opinion.disagree(formula, 'no error', outcome, { now, next: undefined });
     if (outcome === undefined && now === undefined) return;
@@ -101,11 +101,13 @@ return false;
     const { program, opinion } = this;
     const { model, view } = program;
     const there = { now: next, next: undefined };
-    const holds = (step: Step) => (predicate: Predicate): boolean => {
-      const value = this.compiled(predicate, predicate.holds);
-      if (value !== undefined) opinion.expect(predicate, value, step);
-      return value === true;
-    };
+    const holds =
+      (step: Step) =>
+      (predicate: Predicate): boolean => {
+        const value = this.compiled(predicate, predicate.holds);
+        if (value !== undefined) opinion.expect(predicate, value, step);
+        return value === true;
+      };
     const isKept = program.constraints.every(holds(there)) && (now === undefined || program.actionConstraints.every(holds({ now, next })));
     if (isKept && model.view !== undefined && view !== undefined) {
       const id = this.compiled(model.view, view);

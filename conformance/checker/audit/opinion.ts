@@ -108,7 +108,10 @@ export class Opinion {
 
   /** A text that identifies a complete state. */
   key(state: State): string {
-    return this.interpreter.valuesOf(state).map((value) => this.text(value)).join(' | ');
+    return this.interpreter
+      .valuesOf(state)
+      .map((value) => this.text(value))
+      .join(' | ');
   }
 
   /** Converts the values of the variables. It returns undefined, with a note, if one of them is a set that the heap has not listed. */
@@ -126,14 +129,15 @@ export class Opinion {
     let value = this.converted.get(id);
     if (value !== undefined) return value;
     if (this.converted.size > MAX_CONVERTED) this.converted.clear();
-    this.converted.set(id, (value = this.convert(id)));
+    value = this.convert(id);
+    this.converted.set(id, value);
     return value;
   }
 
   private text(value: Value): string {
     if (typeof value !== 'object') return this.u.show(value);
-    let text = this.texts.get(value);
-    if (text === undefined) this.texts.set(value, (text = this.u.show(value)));
+    const text = this.texts.get(value) ?? this.u.show(value);
+    this.texts.set(value, text);
     return text;
   }
 

@@ -3,6 +3,7 @@
  * as one generated state, follow TLC: every disjunct and every witness of \E leads to a state of its own, and once all
  * variables have a value the rest of the action is an ordinary predicate.
  */
+import { nth } from '../common/cast.ts';
 import { type Loc, TlaError } from '../common/errors.ts';
 import type { OpSym, ParamSym, VarSym, X } from '../semantics/ir.ts';
 import { type Closure, type Code, type Ctx, type Env, lookup, type Mode } from './code.ts';
@@ -14,8 +15,9 @@ import { type ActionCounters, type Counter, isWholeGuard } from './guards.ts';
 import { closureCall, definitionCall, isLargeCall, type LargeCall } from './large.ts';
 import { LargeActions, onlyTests } from './large-actions.ts';
 import { bindArgs, follow, functionBehind, refusePart, targetOf, variableOf } from './names.ts';
-import { branchesOrAssigns, mayBranch } from './possible.ts';
-import { actionsGiven, type Parts, Recursion, withParameters } from './recursion.ts';
+import { branchesOrAssigns } from './possible.ts';
+import { actionsGiven, type Parts, Recursion } from './recursion.ts';
+import { passed, passingOf, receive } from './recursive-definitions.ts';
 import { before, Continuations, type Item, jump, later, type Rest } from './rest.ts';
 import { bindElement, forEach, forEachBinding, memberOf } from './sets.ts';
 import { isRecorded } from './state.ts';
@@ -361,19 +363,19 @@ export class ActionCompiler {
       const found = lookup(ctx.env, op);
       if (found?.binding.k === 'operator') {
         const { op: bound, env: outer } = found.binding;
-        if (bound.k === 'op' && bound.body !== undefined)
+        if (bound.k === 'op' && bound.body !== undefined && bound.native === undefined)
           return this.item(bound.body, { ...ctx, env: bindArgs(g, bound, x.args, outer, ctx) }, rest);
       }
       return this.predicate(x, from, rest);
     }
-    if (op.k !== 'op' || op.body === undefined || g.model.values.has(op)) return this.predicate(x, from, rest);
+    if (op.k !== 'op' || op.body === undefined || op.native !== undefined || g.model.values.has(op)) return this.predicate(x, from, rest);
     if (op.recursive) return this.recursive(op, x, from, rest);
     const captured = op.captures ? lookup(ctx.env, op) : undefined;
     if (captured?.binding.k === 'closure') return this.closure(x, captured.binding, from, ctx, rest);
-    if (captured?.binding.k === 'function') return this.predicate(x, from, rest);
+    if (captured?.binding.k === 'recursive') return this.predicate(x, from, rest);
     g.site = g.usersPlace(x.loc);
     if (this.isRepeatedTest(x, op.body, ctx)) return this.predicate(x, from, rest);
-    if (isLargeCall(g, op, captured?.at) && this.large?.isRepeated(op.body) === true)
+    if (isLargeCall(g, op, captured?.at) && !this.recursion.isOpen && this.large?.isRepeated(op.body) === true)
       return this.repeated(definitionCall(g, op, x.args, captured?.at, ctx, true), from, rest);
     this.item(op.body, { ...ctx, env: bindArgs(g, op, x.args, captured?.at, ctx) }, rest);
   }
@@ -381,7 +383,7 @@ export class ActionCompiler {
   /** `x` names an argument or a LET definition. `ctx` is `from` with the call added to the path of guards. */
   private closure(x: X, c: Closure, from: Ctx, ctx: Ctx, rest: Rest): void {
     if (this.isRepeatedTest(x, c.x, ctx)) return this.predicate(x, from, rest);
-    if (this.g.isLarge(c.x) && this.large?.isRepeated(c.x) === true) return this.repeated(closureCall(c), from, rest);
+    if (this.g.isLarge(c.x) && !this.recursion.isOpen && this.large?.isRepeated(c.x) === true) return this.repeated(closureCall(c), from, rest);
     this.item(c.x, { ...ctx, env: c.env }, rest);
   }
 
@@ -401,13 +403,12 @@ export class ActionCompiler {
     const { g } = this;
     const { body } = op;
     const local = op.captures ? lookup(ctx.env, op) : undefined;
-    if (body === undefined || (op.captures && local?.binding.k !== 'function') || x.args.some((a) => a.k === 'opArg'))
-      return this.predicate(x, ctx, rest);
+    if (body === undefined || !branchesOrAssigns(g, x, ctx)) return this.predicate(x, ctx, rest);
     const { env, given, values } = actionsGiven(g, op, x.args, local?.at, ctx, this.init);
-    if (!branchesOrAssigns(this.g, body, { ...ctx, env })) return this.predicate(x, ctx, rest);
-    const params = [...values.keys()];
-    const args = [...values.values()].map((a) => g.tmpJs(ctx, g.any(a, ctx)));
-    this.followed(op, { body, params, args, env, given }, ctx, rest);
+    const all = passingOf(g, op, x.args, ctx.env, ctx);
+    const pick = <T>(items: readonly T[]): readonly T[] => values.map((i) => nth(items, i));
+    const args = passed(g, pick(x.args), pick(all), ctx).map((js) => g.tmpJs(ctx, js));
+    this.followed(op, { body, params: pick(op.params), passing: pick(all), args, env, given }, ctx, rest);
   }
 
   /** The same for the application of a function, `f[e]` or `[x \in S |-> P][e]`: TLC follows its body. */
@@ -418,14 +419,11 @@ export class ActionCompiler {
     const { fn, bound, sym, env } = found;
     const { self } = fn;
     const isRecursive = self !== undefined && g.analysis.isSelfRecursive(self);
-    const isFollowed = isRecursive
-      ? !g.analysis.hasPrime(fn.body) && mayBranch(g.analysis, fn.body)
-      : branchesOrAssigns(this.g, fn.body, { ...ctx, env });
-    if (!isFollowed) return this.predicate(x, ctx, rest);
+    if (!branchesOrAssigns(g, fn.body, { ...ctx, env })) return this.predicate(x, ctx, rest);
     const argument = g.tmp(ctx, { js: g.id(x.arg, ctx), rep: 'id' });
     const test = memberOf(g, argument, bound.set, { ...ctx, env });
     if (test.js !== 'true') ctx.block.out.line(`if (!${test.js}) outside(${argument.js}, ${g.loc(x.loc)});`);
-    if (isRecursive) this.followed(self, { body: fn.body, params: bound.syms, args: [argument.js], env }, ctx, rest);
+    if (isRecursive) this.followed(self, { body: fn.body, params: bound.syms, passing: ['value'], args: [argument.js], env }, ctx, rest);
     else this.item(fn.body, g.bind({ ...ctx, env }, sym, argument), rest);
   }
 
@@ -435,17 +433,28 @@ export class ActionCompiler {
     {
       body,
       params,
+      passing,
       args,
       env,
       given,
-    }: Pick<Parts, 'args' | 'given'> & { readonly body: X; readonly params: readonly ParamSym[]; readonly env: Env | undefined },
+    }: Pick<Parts, 'args' | 'given' | 'passing'> & {
+      readonly body: X;
+      readonly params: readonly ParamSym[];
+      readonly env: Env | undefined;
+    },
     ctx: Ctx,
     rest: Rest,
   ): void {
     this.recursion.call(op, ctx, {
       args,
       given,
-      body: (names, inner, end) => this.item(body, withParameters(this.g, params, names, { ...inner, env }), jump(end)),
+      passing,
+      env,
+      body: (inner, end) => {
+        const received = receive(this.g, params, passing, env);
+        this.item(body, { ...inner, env: received.env }, jump(end));
+        return received.names;
+      },
       then: (after) => this.rest(rest, after),
     });
   }

@@ -89,6 +89,7 @@ export class Analysis {
   private readonly infos: WeakMap<X, Info> = new WeakMap();
   private readonly sizes: WeakMap<X, number> = new WeakMap();
   private readonly primes: WeakMap<X, boolean> = new WeakMap();
+  private readonly searching: WeakMap<X, boolean> = new WeakMap();
   private readonly choices: WeakMap<X, boolean> = new WeakMap();
   private readonly recursions: WeakMap<X, boolean> = new WeakMap();
   private readonly intervals: WeakMap<X, boolean> = new WeakMap();
@@ -249,6 +250,11 @@ export class Analysis {
     return this.deep(x, this.primes, isAction);
   }
 
+  /** Whether it contains ENABLED or a composition, which search for other states. */
+  searches(x: X): boolean {
+    return this.deep(x, this.searching, (y) => y.k === 'prim' && (y.op === 'ENABLED' || y.op === '\\cdot'));
+  }
+
   /** Whether evaluating it iterates over a set. */
   loops(x: X): boolean {
     return this.deep(x, this.loopSets, (y) => {
@@ -340,13 +346,20 @@ export class Analysis {
   strictParams(op: OpSym): ReadonlySet<number> {
     const known = this.strict.get(op);
     if (known !== undefined) return known;
-    // Recursive calls count as strict while the answer is computed: the greatest fixpoint is wanted, and one round is sound
-    // because a call that never returns evaluates nothing afterwards.
-    this.strict.set(op, new Set(op.params.map((_, i) => i)));
-    const { body } = op;
-    const out = new Set(op.params.flatMap((p, i) => (body !== undefined && this.forces(body, p) ? [i] : [])));
-    this.strict.set(op, out);
-    return out;
+    // Recursive calls count as strict at first. Each round drops the parameters that depended on a dropped one.
+    const { body, params } = op;
+    for (let assumed = new Set(params.keys()); ; ) {
+      this.strict.set(op, assumed);
+      const { size } = this.strict;
+      const strict = new Set(params.flatMap((p, i) => (assumed.has(i) && body !== undefined && this.forces(body, p) ? [i] : [])));
+      if (strict.size === assumed.size || !op.recursive) {
+        this.strict.set(op, strict);
+        return strict;
+      }
+      // The answers for the operators that it calls may rest on the wrong assumption.
+      for (const other of [...this.strict.keys()].slice(size)) this.strict.delete(other);
+      assumed = strict;
+    }
   }
 
   /** Does evaluating `x` always evaluate the parameter `p`? */
@@ -360,6 +373,7 @@ export class Analysis {
       case 'case':
         return any(x.arms.slice(0, 1).map((a) => a.guard));
       case 'prim':
+        if (isAction(x)) return false;
         return any(x.op === '/\\' || x.op === '\\/' || x.op === '=>' ? x.args.slice(0, 1) : x.args);
       case 'call':
         return this.callForces(x, p);

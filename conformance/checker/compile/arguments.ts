@@ -1,20 +1,23 @@
 /** Questions about an expression together with the arguments that its parameters stand for. Each is answered once for each argument. */
 import type { X } from '../semantics/ir.ts';
 import type { Analysis } from './analysis.ts';
-import { type Binding, type Env, lookup } from './code.ts';
+import { type Binding, type Env, hasTwoStates, lookup } from './code.ts';
 
 type Question<T> = (analysis: Analysis, x: X, env: Env | undefined) => T;
 
-/** Makes a question from the answer for an expression alone, and a way to join it with the answer for an argument. */
-function question<T>(own: (analysis: Analysis, x: X) => T, join: (a: T, b: T) => T): Question<T> {
+/**
+ * Makes a question from the answer for an expression alone, and a way to join it with the answer for an argument.
+ * @param ofPassed the answer for an argument of a recursion that has another meaning under a prime
+ */
+function question<T>(own: (analysis: Analysis, x: X) => T, join: (a: T, b: T) => T, ofPassed?: (binding: Binding) => T): Question<T> {
   const known = new WeakMap<Binding, T>();
   const ask: Question<T> = (analysis, x, env) => {
     let answer = own(analysis, x);
     for (const sym of analysis.parameters(x)) {
       const binding = lookup(env, sym)?.binding;
+      if (binding !== undefined && ofPassed !== undefined && hasTwoStates(binding)) answer = join(answer, ofPassed(binding));
       if (binding?.k !== 'closure' && binding?.k !== 'operator') continue;
-      const body = binding.k === 'closure' ? binding.x : binding.op.k === 'op' ? binding.op.body : undefined;
-      if (body === undefined) continue;
+      const body: X = binding.k === 'closure' ? binding.x : { k: 'call', op: binding.op, args: [], loc: x.loc };
       const ofArgument = known.get(binding) ?? ask(analysis, body, binding.env);
       known.set(binding, ofArgument);
       answer = join(answer, ofArgument);
@@ -27,10 +30,18 @@ function question<T>(own: (analysis: Analysis, x: X) => T, join: (a: T, b: T) =>
 const or = (a: boolean, b: boolean): boolean => a || b;
 
 /** Whether an expression contains a prime. */
-export const primed: Question<boolean> = question((analysis, x) => analysis.hasPrime(x), or);
+export const primed: Question<boolean> = question(
+  (analysis, x) => analysis.hasPrime(x),
+  or,
+  ({ k }) => k === 'function',
+);
 
 /** Whether an expression reads a variable. */
-export const readsState: Question<boolean> = question((analysis, x) => analysis.varies(x), or);
+export const readsState: Question<boolean> = question(
+  (analysis, x) => analysis.varies(x),
+  or,
+  () => true,
+);
 
 /** Whether a conjunct may lead to more than one state. If in doubt, the answer is true. */
 export const branches: Question<boolean> = question((analysis, x) => analysis.recurses(x) || analysis.hasChoice(x), or);

@@ -135,14 +135,21 @@ export interface OperatorBinding extends Home {
   readonly env: Env | undefined;
 }
 
-/** A recursive definition of a LET, emitted as a JavaScript function in its block. */
-export interface FunctionBinding {
-  readonly k: 'function';
-  readonly js: string;
-  readonly isFcn: boolean;
+/** A recursive definition of a LET. Its functions are declared when they are first needed. */
+interface RecursiveBinding extends Home {
+  readonly k: 'recursive';
 }
 
-export type Binding = { readonly k: 'code'; readonly code: Code } | Closure | OperatorBinding | FunctionBinding;
+/** A value, or an operator that was passed as a JavaScript function. If a prime changes its meaning, `next` is its JavaScript under a prime. */
+type Evaluated = ({ readonly k: 'code'; readonly code: Code } | { readonly k: 'function'; readonly js: string }) & {
+  readonly next?: string | undefined;
+};
+
+export type Binding = Evaluated | Closure | OperatorBinding | RecursiveBinding;
+
+export function hasTwoStates(binding: Binding | undefined): boolean {
+  return (binding?.k === 'code' || binding?.k === 'function') && binding.next !== undefined;
+}
 
 /** The bindings of parameters and bound variables, as a linked list that starts with the innermost. */
 export interface Env {

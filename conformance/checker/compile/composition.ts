@@ -15,10 +15,10 @@ import {
   type XOf,
 } from '../semantics/ir.ts';
 import { primed } from './arguments.ts';
-import { assignedKey, type Code, type Ctx, type Env, lookup, type Mode, Out } from './code.ts';
+import { assignedKey, type Code, type Ctx, type Env, hasTwoStates, lookup, type Mode, Out } from './code.ts';
 import type { Gen } from './gen.ts';
 import { GrowingMap } from './growing-map.ts';
-import { type Passed, parameterEnv, passedSymbols } from './names.ts';
+import { type Passed, parameterEnv, passedSymbols, RECURSION_AROUND_SEARCH } from './names.ts';
 import { link } from './runtime.ts';
 import { bindElement } from './sets.ts';
 import { readVariable } from './state.ts';
@@ -241,6 +241,7 @@ export function enclosed(g: Gen, action: X, ctx: Ctx, everywhere: boolean): Encl
     }
     if (binding?.k === 'closure' && (all || isReadNext(g, body, sym) || primed(g.analysis, binding.x, binding.env)))
       return close(binding.x, binding.env, true);
+    if (everywhere && hasTwoStates(binding)) throw g.unsupported(RECURSION_AROUND_SEARCH, action.loc);
     keep(sym, from);
     return undefined;
   };
@@ -253,12 +254,13 @@ export function enclosed(g: Gen, action: X, ctx: Ctx, everywhere: boolean): Encl
 
 /** The expression with the definitions of the LETs around it that it uses. */
 function withDefinitions(g: Gen, x: X, env: Env | undefined): X {
-  const defs = new Set<OpSym>();
+  const [defs, seen] = [new Set<OpSym>(), new Set<OpSym>()];
   const visit = (y: X): void => {
     for (const sym of g.analysis.free(y)) {
-      if (sym.k !== 'op' || sym.body === undefined || defs.has(sym)) continue;
+      if (sym.k !== 'op' || sym.body === undefined || seen.has(sym)) continue;
+      seen.add(sym);
       const kind = lookup(env, sym)?.binding.k;
-      if (kind !== 'closure' && kind !== 'operator') continue;
+      if (kind !== 'closure' && kind !== 'operator' && kind !== 'recursive') continue;
       // A definition comes after the definitions that it uses.
       visit(sym.body);
       defs.add(sym);

@@ -6,11 +6,11 @@ import { linked } from '../common/cast.ts';
 import { type Loc, TlaError } from '../common/errors.ts';
 import type { OwnAction, X, XOf } from '../semantics/ir.ts';
 import { ActionCompiler } from './actions.ts';
-import type { Code, Ctx } from './code.ts';
+import { type Code, type Ctx, hasTwoStates, lookup } from './code.ts';
 import { enclosed } from './composition.ts';
 import { type Gen, NO_VALUE_YET } from './gen.ts';
 import { plainLayout } from './layout.ts';
-import { parameterEnv, passedSymbols } from './names.ts';
+import { parameterEnv, passedSymbols, RECURSION_AROUND_SEARCH } from './names.ts';
 import { link } from './runtime.ts';
 import { stateCode } from './state-code.ts';
 
@@ -24,17 +24,17 @@ interface Finder {
 export function genEnabled(g: Gen, x: XOf<'prim'>, from: Ctx): Code {
   const [given] = x.args;
   const isOpen = from.mode === 'T' && !from.frozen;
-  if (given === undefined || (isOpen && !isComplete(g, from))) throw g.unsupported('ENABLED of a state that is not complete', x.loc);
+  if (given === undefined || (isOpen && !isComplete(g, from))) return g.refuse(from, 'ENABLED of a state that is not complete', x.loc);
   if (x.own !== undefined) return genOwnEnabled(g, x.own, from, x.loc);
   const { mode } = from;
   const { x: action, ctx } = enclosed(g, given, from, false);
   const { symbols, values } = passedSymbols(g, action, ctx, 'ENABLED');
-  const key = `enabled ${mode} ${g.ordinal(action)}`;
+  const key = `enabled ${mode} ${g.ordinal(action)} ${symbols.map((sym) => hasTwoStates(lookup(ctx.env, sym)?.binding))}`;
   let name = g.functions.get(key);
   if (name === undefined) {
     name = g.name('enabled');
     g.functions.set(key, name);
-    const finder = g.ref('N', finderOf(g.fork(), action, symbols));
+    const finder = g.ref('N', finderOf(g.fork(), action, symbols, ctx));
     const parameters = values.map((_, i) => `p${i}`).join(', ');
     g.link.globals.line(
       `let ${name}r = new Int32Array(64);\nfunction ${name}(${parameters}) { const n = Z.length('${mode}'); if (n > ${name}r.length) ${name}r = new Int32Array(n * 2); Z.store('${mode}', ${name}r, 0); ${finder}.load(${name}r, 0, 0, 0); return ${finder}.find(${parameters}); }`,
@@ -57,7 +57,7 @@ export function genOwnEnabled(g: Gen, own: OwnAction, ctx: Ctx, loc: Loc): Code 
   let name = g.functions.get(key);
   if (name === undefined) {
     const model = { ...g.model, module: { ...g.model.module, variables } };
-    const { load, find } = finderOf(g.fork(model, plainLayout({ variables })), action, symbols);
+    const { load, find } = finderOf(g.fork(model, plainLayout({ variables })), action, symbols, ctx);
     const row = new Int32Array(variables.length);
     const [r, l, f] = [g.ref('N', row), g.ref('N', load), g.ref('N', find)];
     const parameters = values.map((_, i) => `p${i}`);
@@ -72,10 +72,13 @@ export function genOwnEnabled(g: Gen, own: OwnAction, ctx: Ctx, loc: Loc): Code 
   return { js: g.at(loc, `${name}(${[...state, ...values].join(', ')})`), rep: 'bool' };
 }
 
-function finderOf(inner: Gen, action: X, symbols: ReturnType<Gen['analysis']['free']>): Finder {
+function finderOf(inner: Gen, action: X, symbols: ReturnType<Gen['analysis']['free']>, outer: Ctx): Finder {
   stateCode(inner);
   const names = symbols.map((_, i) => `p${i}`);
-  const ctx = { ...inner.root('S', false), env: parameterEnv(symbols) };
+  const env = parameterEnv(symbols, (sym) =>
+    hasTwoStates(lookup(outer.env, sym)?.binding) ? inner.refusal(RECURSION_AROUND_SEARCH, action.loc) : undefined,
+  );
+  const ctx = { ...inner.root('S', false), env };
   const flag = compileEnabled(
     inner,
     action.k === 'angleAction' ? action.action : action,

@@ -15,6 +15,7 @@ import { FUNCTIONS, genEndlessFunction, genEndlessSet, isEndless } from './funct
 import { Gen, type Handler, type Handlers } from './gen.ts';
 import { type Layout, plainLayout } from './layout.ts';
 import { memoized } from './memo.ts';
+import { genRecursiveApply } from './recursive-definitions.ts';
 import { link } from './runtime.ts';
 import { forEach, genMember, genUnionOfPowers, memberOf, SETS } from './sets.ts';
 import { keysOf, pathOf, segmentName } from './state.ts';
@@ -45,14 +46,12 @@ function genSubseteq(g: Gen, x: XOf<'prim'>, ctx: Ctx): Code {
   const [a, b] = [arg(x, 0), arg(x, 1)];
   if (keysOf(g, a, ctx) === undefined && keysOf(g, b, ctx) === undefined)
     return bool(g.at(x.loc, `H.subseteq(${g.any(a, ctx)}, ${g.any(b, ctx)})`));
-  const t = g.name('q');
+  const [t, label] = [g.name('q'), g.name('L')];
   const scope = g.branch(ctx);
   forEach(g, a, scope, (e, inner) => {
-    inner.block.out.line(`if (!${memberOf(g, e, b, inner).js}) { ${t} = false; break; }`);
+    inner.block.out.line(`if (!${memberOf(g, e, b, inner).js}) { ${t} = false; break ${label}; }`);
   });
-  const { out } = ctx.block;
-  out.line(`let ${t} = true;`);
-  out.parts.push(scope.block.out);
+  ctx.block.out.parts.push(`let ${t} = true;\n${label}: {`, scope.block.out, '}');
   return bool(t);
 }
 
@@ -204,6 +203,7 @@ const PLAIN: Handlers = {
   ...SETS,
   ...FUNCTIONS,
   fcn: (g, x, ctx) => (isEndless(g, x.bounds) ? genEndlessFunction(g, x, ctx) : FUNCTIONS.fcn(g, x, ctx)),
+  fcnApply: (g, x, ctx) => genRecursiveApply(g, x, ctx) ?? FUNCTIONS.fcnApply(g, x, ctx),
   setFilter: (g, x, ctx) => (isEndless(g, [x.bound]) ? genEndlessSet(g, x, ctx) : SETS.setFilter(g, x, ctx)),
   prim: (g, x, ctx) => {
     if (x.op === '\\cdot') return genComposed(g, x, ctx, compileAction);

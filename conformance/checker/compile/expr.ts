@@ -9,7 +9,6 @@ import { force } from './closures.ts';
 import { type Binding, type Code, type Ctx, type Env, konst, lookup, type Placeholder } from './code.ts';
 import { equalInPlace } from './compare.ts';
 import { armsOf, overArms } from './flat.ts';
-import { genFcnCall, genPassedCall, genRecursiveCall } from './functions.ts';
 import type { Gen, Handlers } from './gen.ts';
 import { callLarge, isLargeCall } from './large.ts';
 import { bindArgs, unfold } from './names.ts';
@@ -17,6 +16,7 @@ import { NATIVES } from './natives.ts';
 import { shared } from './natives-support.ts';
 import { outlined } from './outline.ts';
 import { Source } from './reads.ts';
+import { genPassedCall, genRecursiveCall, genRecursiveFunction, isRecursiveFunction } from './recursive-definitions.ts';
 import { isShared, pathOf, readVariable } from './state.ts';
 import { attempt } from './tentative.ts';
 
@@ -192,9 +192,9 @@ export function genRef(g: Gen, x: XOf<'ref'>, ctx: Ctx): Code {
   const found = lookup(ctx.env, sym);
   if (found === undefined) throw new Error(`internal: ${sym.name} is not bound (${x.loc.line}:${x.loc.col})`);
   const { binding } = found;
-  if (binding.k === 'code') return binding.code;
+  if (binding.k === 'code') return ctx.mode === 'T' && binding.next !== undefined ? { ...binding.code, js: binding.next } : binding.code;
   if (binding.k === 'closure') return force(g, binding, ctx);
-  if (binding.k === 'function') throw new Error('internal: a function stands for a value');
+  if (binding.k !== 'operator') throw new Error('internal: a function stands for a value');
   return genCallee(g, binding.op, [], binding.env, ctx, x);
 }
 
@@ -213,7 +213,7 @@ function genCallee(g: Gen, callee: Callee, args: readonly Arg[], env: Env | unde
   if (op.k === 'param') {
     const found = lookup(env, op);
     if (found?.binding.k === 'operator') return genCallee(g, found.binding.op, args, found.binding.env, ctx, x);
-    if (found?.binding.k === 'function') return genPassedCall(g, found.binding.js, args, ctx, x.loc);
+    if (found?.binding.k === 'function') return genPassedCall(g, found.binding, args, ctx, x.loc);
     throw new Error(`internal: operator parameter ${op.name} is not bound`);
   }
   if (op.native !== undefined) {
@@ -226,9 +226,8 @@ function genCallee(g: Gen, callee: Callee, args: readonly Arg[], env: Env | unde
   const captured = op.captures ? lookup(env, op) : undefined;
   if (captured?.binding.k === 'closure') return force(g, captured.binding, ctx);
   if (captured?.binding.k === 'code') return captured.binding.code;
-  if (op.recursive || captured?.binding.k === 'function') return genRecursiveCall(g, op, args, env, ctx, x);
-  if (op.body?.k === 'fcn' && op.body.self !== undefined && g.analysis.isSelfRecursive(op))
-    return genFcnCall(g, op, undefined, env, ctx, x.loc);
+  if (isRecursiveFunction(g, op)) return genRecursiveFunction(g, op, env, ctx, x.loc);
+  if (op.recursive) return genRecursiveCall(g, op, args, env, ctx, x.loc);
   if (op.body === undefined) throw new Error(`internal: ${op.name} has no body`);
   const kept = sharedFunction(g, op, ctx);
   if (kept !== undefined) return kept;
@@ -285,23 +284,20 @@ export function genLet(g: Gen, x: XOf<'let'>, ctx: Ctx): Code {
   return g.gen(x.body, bindLet(g, x, ctx));
 }
 
-/** Binds the definitions of a LET. Each sees the earlier ones, and a recursive definition sees all of them. */
+/** Binds the definitions of a LET. RECURSIVE ones come first, because the others may use them before their definition. */
 export function bindLet(g: Gen, x: XOf<'let'>, ctx: Ctx): Ctx {
   let { env } = ctx;
   const definitions = new Map<OpSym, Env>();
   const whole = { definitions, outer: env };
-  for (const d of x.defs) {
-    const binding = localBinding(g, d, env, ctx);
-    env = { sym: d, binding, outer: env, let: whole };
+  for (const d of [...x.defs].sort((a, b) => Number(b.recursive) - Number(a.recursive))) {
+    env = { sym: d, binding: localBinding(g, d, env, ctx), outer: env, let: whole };
     definitions.set(d, env);
-    if (binding.k === 'function') genRecursiveCall(g, d, 'define', env, { ...ctx, env }, x);
   }
   return { ...ctx, env };
 }
 
 function localBinding(g: Gen, d: OpSym, env: Env | undefined, ctx: Ctx): Binding {
-  const isFcn = g.analysis.isSelfRecursive(d);
-  if (d.recursive || isFcn) return { k: 'function', js: g.name('r'), isFcn };
+  if (d.recursive || isRecursiveFunction(g, d)) return { k: 'recursive', ...g.home(ctx) };
   return d.params.length === 0 && d.body !== undefined ? g.closure(d.body, env, ctx) : g.operator(d, env, ctx);
 }
 

@@ -380,6 +380,19 @@ export class Gen {
     return where;
   }
 
+  /** JavaScript that refuses a construct when it is reached. */
+  refusal(feature: string, loc: Loc): string {
+    const refuse = (): never => {
+      throw this.unsupported(feature, loc);
+    };
+    return `${this.ref('refuse', refuse)}()`;
+  }
+
+  refuse(ctx: Ctx, feature: string, loc: Loc): Code {
+    ctx.block.out.line(`${this.refusal(feature, loc)};`);
+    return konst(FALSE);
+  }
+
   unsupported(feature: string, loc: Loc): TlaError {
     return new TlaError('unsupported', `${feature} is not supported by the embedded engine yet`, loc, feature);
   }

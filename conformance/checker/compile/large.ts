@@ -90,15 +90,17 @@ function isValue(g: Gen, op: OpSym, param: ParamSym, x: X, ctx: Ctx, isAction: b
 
 /** JavaScript for the arguments that are passed at run time. An argument that may not be needed is not evaluated yet. */
 export function passedArguments(g: Gen, { passed }: LargeCall, ctx: Ctx): readonly string[] {
-  return passed.map(({ arg, isStrict }) => {
-    if (isStrict) return g.tmpJs(ctx, g.any(arg, ctx));
-    const inner = g.loop(ctx);
-    const js = g.any(arg, inner);
-    // A parameter that is passed on stays the same function, so that results can be found by it.
-    const plain = /^(?:FORCE\((\w+)\)|(-?\w+))$/.exec(js);
-    if (plain !== null && inner.block.out.empty) return plain[1] ?? js;
-    return `LAZY(() => {\n${inner.block.out}\nreturn ${js};\n})`;
-  });
+  return passed.map(({ arg, isStrict }) => (isStrict ? g.tmpJs(ctx, g.any(arg, ctx)) : lazily(g, arg, ctx)));
+}
+
+/** JavaScript for a value, or for a function that computes it. `FORCE` takes either. */
+export function lazily(g: Gen, x: X, ctx: Ctx): string {
+  const inner = g.loop(ctx);
+  const js = g.any(x, inner);
+  // A parameter that is passed on stays the same function, so that results can be found by it.
+  const plain = /^(?:FORCE\((\w+)\)|(-?\w+|I\(\w+\)))$/.exec(js);
+  if (plain !== null && inner.block.out.empty) return plain[1] ?? js;
+  return `LAZY(() => {\n${inner.block.out}\nreturn ${js};\n})`;
 }
 
 /** The context of a function's body. It reuses no value of the code around it, because that code may run after a call. */

@@ -44,6 +44,8 @@ export function operatorBinding(g: Gen, callee: Callee, ctx: Ctx): OperatorBindi
   return g.operator(op, ctx.env, ctx);
 }
 
+export const RECURSION_AROUND_SEARCH = 'ENABLED, or a composition, that needs the next value of an argument of a recursive operator';
+
 /** Symbols with the code of their values. */
 export interface Passed {
   readonly symbols: readonly (ParamSym | OpSym)[];
@@ -65,9 +67,9 @@ export function passedSymbols(g: Gen, action: X, ctx: Ctx, what: string): Passed
 }
 
 /** Binds the symbols from `passedSymbols` to the parameters p0, p1, ... of a function. */
-export function parameterEnv(symbols: Passed['symbols']): Env | undefined {
+export function parameterEnv(symbols: Passed['symbols'], nextOf?: (sym: ParamSym | OpSym) => string | undefined): Env | undefined {
   return symbols.reduce<Env | undefined>(
-    (outer, sym, i) => ({ sym, binding: { k: 'code', code: { js: `p${i}`, rep: 'id' } }, outer }),
+    (outer, sym, i) => ({ sym, binding: { k: 'code', code: { js: `p${i}`, rep: 'id' }, next: nextOf?.(sym) }, outer }),
     undefined,
   );
 }
@@ -205,7 +207,7 @@ export function functionBehind(g: Gen, x: X, ctx: Ctx): FunctionBehind | undefin
   if (x.k === 'fcn') return unary(x, ctx.env);
   const op = x.k === 'call' && x.args.length === 0 ? g.analysis.target(x.op) : undefined;
   const local = op?.k === 'op' && op.captures ? lookup(ctx.env, op) : undefined;
-  if (op?.k === 'op' && op.body?.k === 'fcn' && local?.binding.k === 'function') return unary(op.body, local.at);
+  if (op?.k === 'op' && op.body?.k === 'fcn' && local?.binding.k === 'recursive') return unary(op.body, local.at);
   const next = follow(g, x, ctx);
   return next === undefined ? undefined : functionBehind(g, next.x, next.ctx);
 }

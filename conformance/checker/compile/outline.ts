@@ -104,7 +104,7 @@ class Surroundings {
     const { g, inner } = this;
     switch (binding.k) {
       case 'code':
-        return this.passed(binding.code);
+        return binding.next === undefined ? this.passed(binding.code) : undefined;
       case 'closure':
         return this.closure(binding);
       case 'operator': {
@@ -118,6 +118,7 @@ class Surroundings {
         return env === 'not possible' ? undefined : g.operator(op, env, inner);
       }
       case 'function':
+      case 'recursive':
         return undefined;
     }
   }

@@ -2,7 +2,7 @@
 import type { OpSym, X, XOf } from '../semantics/ir.ts';
 import type { Model } from '../semantics/model.ts';
 import type { Analysis } from './analysis.ts';
-import { primed, readsState } from './arguments.ts';
+import { branches, primed, readsState } from './arguments.ts';
 import type { Ctx } from './code.ts';
 import type { Gen } from './gen.ts';
 
@@ -103,13 +103,13 @@ class Reader {
 
 /** Whether a conjunct may branch or assign a variable, as opposed to only testing known values. */
 export function branchesOrAssigns({ analysis, layout }: Gen, x: X, ctx: Ctx): boolean {
-  if (mayBranch(analysis, x)) return true;
+  if (branches(analysis, x, ctx.env) && mayBranch(analysis, x)) return true;
   if (ctx.initial === true) return readsState(analysis, x, ctx.env);
   return ctx.assigned.size < layout.shapes.length && primed(analysis, x, ctx.env);
 }
 
 /** Whether a conjunct may lead to more than one state. `seen` contains the definitions that were already visited. */
-export function mayBranch(analysis: Analysis, x: X, seen: Set<OpSym> = new Set()): boolean {
+function mayBranch(analysis: Analysis, x: X, seen: Set<OpSym> = new Set()): boolean {
   const into = (y: X): boolean => mayBranch(analysis, y, seen);
   const intoDefinition = (op: OpSym, body: X): boolean => {
     if (seen.has(op)) return false;
@@ -129,8 +129,11 @@ export function mayBranch(analysis: Analysis, x: X, seen: Set<OpSym> = new Set()
       return into(x.body);
     case 'call': {
       const op = analysis.target(x.op);
-      return op.k === 'op' && op.body !== undefined && intoDefinition(op, op.body);
+      return op.k !== 'op' || (op.native === undefined && op.body !== undefined && intoDefinition(op, op.body));
     }
+    case 'ref':
+      // The argument may be a disjunction.
+      return x.sym.k === 'param';
     case 'fcnApply': {
       if (x.fn.k === 'fcn') return into(x.fn.body);
       const op = x.fn.k === 'call' ? analysis.target(x.fn.op) : undefined;

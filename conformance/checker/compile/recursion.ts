@@ -3,11 +3,12 @@
  * last argument for every way in which it holds. Which variables have a value by then may differ from way to way, and what follows is compiled for each.
  */
 import { nth } from '../common/cast.ts';
-import type { Arg, OpSym, ParamSym, VarSym, X } from '../semantics/ir.ts';
+import { type Arg, bodyOf, forEachChild, type OpSym, type ParamSym, type VarSym, type X } from '../semantics/ir.ts';
 import { primed, readsState } from './arguments.ts';
 import { type Assigned, assignedKey, type Binding, type Ctx, type Env, lookup, Out } from './code.ts';
 import type { Gen } from './gen.ts';
-import { follow, variableOf } from './names.ts';
+import { closureOf, follow, operatorBinding, variableOf } from './names.ts';
+import type { Passing } from './recursive-definitions.ts';
 
 /** A definition, for the variables that have a value when it is entered. */
 interface Variant {
@@ -31,15 +32,20 @@ interface Written {
   readonly ctx: Ctx;
   /** They are known in this block, and in those within it. */
   readonly home: Ctx['block'];
+  /** The arguments that stay expressions, other than variables. What they use is known where the functions stand. */
+  readonly given: readonly Binding[];
 }
 
 /** How the parts of a call are compiled. */
 export interface Parts {
   readonly args: readonly string[];
+  readonly passing: readonly Passing[];
+  /** The names around the definition. */
+  readonly env: Env | undefined;
   /** The arguments that are actions. Each combination of them gets its own function. */
   readonly given?: ReadonlyMap<ParamSym, Binding> | undefined;
-  /** Emits the body, given JavaScript names for its parameters. `end` returns the code to run where the body holds. */
-  readonly body: (names: readonly string[], inner: Ctx, end: (at: Ctx) => string) => void;
+  /** Emits the body, and returns the JavaScript names of its parameters. `end` returns the code to run where the body holds. */
+  readonly body: (inner: Ctx, end: (at: Ctx) => string) => readonly string[];
   /** Emits the code after the call. */
   readonly then: (after: Ctx) => void;
 }
@@ -54,24 +60,26 @@ export class Recursion {
   private outermost: Written | undefined;
   private sites: Site[] = [];
   private nested = 0;
-  /** The actions that the outermost call is given. What they use is known where the functions stand. */
-  private readonly given: Binding[] = [];
 
   constructor(g: Gen) {
     this.g = g;
   }
 
+  /** While this holds, code is still to be added to earlier output, which therefore must not become text. */
+  get isOpen(): boolean {
+    return this.outermost !== undefined;
+  }
+
   call(op: OpSym, from: Ctx, parts: Parts): void {
     const isOutermost = this.outermost === undefined;
-    for (const action of parts.given?.values() ?? []) {
-      if (this.position(action) >= 0) continue;
-      if (!isOutermost && variableGiven(action) === undefined)
-        throw this.g.unsupported('A recursive action that gives itself another action', op.loc);
-      this.given.push(action);
-    }
     // What comes later in the block of the call is not there yet where this is written.
     const ctx = asItIs(from);
-    const written = this.known.get(op)?.find(({ home }) => isWithin(from.block, home)) ?? this.begin(op, from, ctx);
+    const given = [...(parts.given?.values() ?? [])].filter((binding) => variableGiven(binding) === undefined);
+    // Each use of a LET has its own definitions.
+    const local = op.captures ? lookup(parts.env, op)?.binding : undefined;
+    if (local !== undefined) given.push(local);
+    const fits = (one: Written): boolean => isWithin(from.block, one.home) && given.every((binding) => one.given.includes(binding));
+    const written = this.known.get(op)?.find(fits) ?? this.begin(op, from, ctx, given);
     const variant = this.variant(written, ctx, parts);
     const out = new Out();
     const then = (assigned: Assigned): Out => {
@@ -90,38 +98,31 @@ export class Recursion {
     this.outermost = undefined;
     this.sites = [];
     this.nested = 0;
-    this.given.length = 0;
   }
 
-  private position(action: Binding): number {
-    const v = variableGiven(action);
-    return this.given.findIndex((one) => one === action || (v !== undefined && variableGiven(one) === v));
-  }
-
-  /** Functions stand where the outermost call does, but for those of a LET, which use what stands around it. */
-  private begin(op: OpSym, from: Ctx, ctx: Ctx): Written {
+  /** Functions stand where the outermost call does, unless they use what stands around this call. */
+  private begin(op: OpSym, from: Ctx, ctx: Ctx, given: readonly Binding[]): Written {
     const { outermost } = this;
-    const here = outermost === undefined || op.captures;
+    const here = outermost === undefined || given.length > 0 || !isWithin(from.block, outermost.home);
     this.nested += 1;
-    if (this.nested > MAX_NESTED) throw this.g.unsupported('A recursive action that defines recursive actions', op.loc);
+    if (this.nested > MAX_NESTED) throw this.g.unsupported('A recursive action that gives itself another action, or defines one,', op.loc);
     const home = here ? from.block : outermost.home;
-    const written: Written = { variants: new Map(), out: new Out(), ctx: here ? ctx : outermost.ctx, home };
+    const written: Written = { variants: new Map(), out: new Out(), ctx: here ? ctx : outermost.ctx, home, given };
     (here ? from.block.out : outermost.out).parts.push(written.out);
     this.known.set(op, [...(this.known.get(op) ?? []), written]);
     this.outermost ??= written;
     return written;
   }
 
-  private variant({ variants, out, ctx }: Written, { assigned }: Ctx, { args, body, given }: Parts): Variant {
-    const actions = [...(given?.values() ?? [])].map((action) => this.position(action));
-    const key = [assignedKey({ ...ctx, assigned }), ...actions].join(' ');
+  private variant({ variants, out, ctx, given: fixed }: Written, { assigned }: Ctx, { passing, body, given }: Parts): Variant {
+    const actions = [...(given ?? [])].map(([{ name }, binding]) => `${name}=${variableGiven(binding)?.name ?? fixed.indexOf(binding)}`);
+    const key = [assignedKey({ ...ctx, assigned }), ...actions, ...passing].join(' ');
     const known = variants.get(key);
     if (known !== undefined) return known;
     const variant: Variant = { name: this.g.name('g'), ends: new Map() };
     variants.set(key, variant);
-    const names = args.map(() => this.g.name('p'));
     const inner = this.g.loop({ ...ctx, assigned });
-    body(names, inner, (at) => {
+    const names = body(inner, (at) => {
       const end = assignedKey(at);
       if (!variant.ends.has(end)) variant.ends.set(end, at.assigned);
       return `k(${[...variant.ends.keys()].indexOf(end)});`;
@@ -139,8 +140,8 @@ function variableGiven(binding: Binding): VarSym | undefined {
 }
 
 /**
- * Splits the arguments of a recursive action into actions, which are bound as expressions, and values. In an initial predicate (`init`), an
- * argument that names a variable is also bound as an expression, because in `Init == Start(x, 3)` the variable has no value yet.
+ * Splits the arguments of a recursive action into those that stay expressions, because they may assign or be assigned, and the positions of
+ * the others.
  */
 export function actionsGiven(
   g: Gen,
@@ -149,26 +150,39 @@ export function actionsGiven(
   from: Env | undefined,
   ctx: Ctx,
   init: boolean,
-): { readonly env: Env | undefined; readonly given: ReadonlyMap<ParamSym, Binding>; readonly values: ReadonlyMap<ParamSym, X> } {
-  const [given, values] = [new Map<ParamSym, Binding>(), new Map<ParamSym, X>()];
-  // Once all variables have a value, there is nothing but values.
+): { readonly env: Env | undefined; readonly given: ReadonlyMap<ParamSym, Binding>; readonly values: readonly number[] } {
+  const given = new Map<ParamSym, Binding>();
+  // Once all variables have a value, nothing can assign.
   const isOpen = ctx.assigned.size < g.layout.shapes.length;
+  const bindingOf = (a: Arg, i: number): Binding | undefined => {
+    const isFixed = passesOn(bodyOf(op), op, i);
+    if (a.k === 'opArg') return isFixed ? operatorBinding(g, a.op, ctx) : undefined;
+    const v = variableOf(g, a, ctx);
+    if (v !== undefined) return g.closure({ k: 'ref', sym: v, loc: a.loc }, undefined, ctx);
+    const assigns = isOpen && (init ? readsState : primed)(g.analysis, a, ctx.env) && isFormula(g, a, ctx);
+    return assigns || isFixed ? closureOf(g, a, ctx) : undefined;
+  };
   let env = from;
-  op.params.forEach((sym, i) => {
-    const a = nth(args, i);
-    if (a.k === 'opArg') return;
-    const assigns = init ? readsState(g.analysis, a, ctx.env) : primed(g.analysis, a, ctx.env);
-    if (!isOpen || !assigns || !(isFormula(g, a, ctx) || (init && variableOf(g, a, ctx) !== undefined))) {
-      values.set(sym, a);
-      return;
-    }
-    const known = a.k === 'ref' && a.sym.k === 'param' ? lookup(ctx.env, a.sym)?.binding : undefined;
-    const v = init ? variableOf(g, a, ctx) : undefined;
-    const binding = known ?? (v === undefined ? g.closure(a, ctx.env, ctx) : g.closure({ k: 'ref', sym: v, loc: a.loc }, undefined, ctx));
+  const values = op.params.flatMap((sym, i) => {
+    const binding = bindingOf(nth(args, i), i);
+    if (binding === undefined) return [i];
     given.set(sym, binding);
     env = { sym, binding, outer: env };
+    return [];
   });
   return { env, given, values };
+}
+
+/** Whether each call of `op` in `x`, and in the definitions that `x` uses, passes parameter `i` on as it is. */
+function passesOn(x: X, op: OpSym, i: number, seen: Set<OpSym> = new Set([op])): boolean {
+  let holds = true;
+  forEachChild(x, (child) => {
+    holds &&= passesOn(child, op, i, seen);
+  });
+  if (!holds || x.k !== 'call' || x.op.k !== 'op') return holds;
+  const a = x.args[i];
+  if (x.op === op) return (a?.k === 'opArg' ? a.op : a?.k === 'ref' && a.sym) === op.params[i];
+  return seen.has(x.op) || x.op.body === undefined || passesOn(x.op.body, op, i, seen.add(x.op));
 }
 
 const FORMULAS: ReadonlySet<string> = new Set(['/\\', '\\/', '=>', '=', '\\in', 'UNCHANGED', '\\cdot']);
@@ -190,11 +204,6 @@ function isFormula(g: Gen, x: X, inner: Ctx): boolean {
     default:
       return x.k === 'quant' || x.k === 'boxAction' || x.k === 'angleAction';
   }
-}
-
-/** The context with JavaScript names for parameters. */
-export function withParameters(g: Gen, params: readonly ParamSym[], names: readonly string[], ctx: Ctx): Ctx {
-  return params.reduce((c, p, i) => g.bind(c, p, { js: nth(names, i), rep: 'id', lazy: true }), ctx);
 }
 
 /** Writes what follows each call, until no more ends are found. */

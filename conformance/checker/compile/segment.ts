@@ -122,7 +122,7 @@ export class Segment {
     if (this.reads.isOn) return this.reads.ask(this.inCurrent, key);
     const element = this.element(key);
     // A key that cannot be compared with the others is an error.
-    if (element === NONE && this.isFunction) this.placeOf(this.s, this.sn, key);
+    if (element === NONE) this.placeOf(this.s, this.sn, key);
     return this.valueOf(element);
   }
 
@@ -347,7 +347,7 @@ export class Segment {
     for (let i = 0; i < heap.size(set); i++) {
       const key = heap.elem(set, i);
       // This finds a key that cannot be compared with the others.
-      if (this.isFunction) this.get(key);
+      if (this.isFunction || !isAdded) this.getNext(key);
       this.change(key, isAdded ? key : NONE);
     }
     return true;
@@ -388,8 +388,8 @@ export class Segment {
     if (this.inCurrent.numbers.size === 0) return 0;
     // Building an index for this would cost more than it saves.
     if (!this.isIndexed) return -1;
-    // A key that is absent from an empty bag may not be comparable with the keys of the next one.
-    if (this.isFunction && this.sn === 0 && n > 0) return -1;
+    // A key that is absent from an empty segment may not be comparable with the keys of the next one.
+    if (this.sn === 0 && n > 0) return -1;
     const { s, sn } = this;
     let bits = 0;
     let i = 0;

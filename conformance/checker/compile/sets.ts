@@ -136,7 +136,7 @@ function overValue(g: Gen, set: X, ctx: Ctx, body: (element: Code, ctx: Ctx) => 
   const e = g.name('e');
   const { out } = ctx.block;
   const value = g.tmp(ctx, { js: c.rep === 'id' ? c.js : g.toId(c), rep: 'id' }).js;
-  if (c.lazy === true && !isFinal(g, set)) {
+  if (c.lazy === true) {
     // Sets in lazy form are enumerated one by one: they may be huge and the loop may end early.
     const k = g.name('c');
     out.line(`for (let ${k} = ${g.at(set.loc, `H.cursor(${value})`)}, ${e} = ${k}.next(); ${e} !== -2; ${e} = ${k}.next()) {`);
@@ -150,10 +150,6 @@ function overValue(g: Gen, set: X, ctx: Ctx, body: (element: Code, ctx: Ctx) => 
   body({ js: e, rep: 'id' }, inner);
   out.parts.push(inner.block.out);
   out.line('}');
-}
-
-function isFinal(g: Gen, x: X): boolean {
-  return g.analysis.size(x) === 0;
 }
 
 /**

@@ -55,7 +55,7 @@ export function splitActions(
     if (x.k === 'quant' && x.q === 'E') return exists(x, at);
     if (x.k === 'call') {
       const op = g.analysis.target(x.op);
-      if (op.k === 'op' && op.body !== undefined && !op.recursive && !op.captures && !g.model.values.has(op)) return call(x, op, at);
+      if (op.k === 'op' && !op.captures && g.analysis.inlined(x.op) !== undefined) return call(x, op, at);
     }
     leaf(x, at);
   };

@@ -11,7 +11,7 @@ const NAMES = `var S = Z.S, T = Z.T, C = Z.changed, L = Z.reads;
 function getS(k) { return L.isOn ? L.current(k) : S[k]; }
 function getT(k) { return L.isOn ? L.next(k) : T[k]; }
 function copySlots(a, o, q, n) { for (let k = 0; k < n; k++) T[q + k] = a[o + k]; }
-function sameSlots(a, o, b, q, n) { for (let k = 0; k < n; k++) if (a[o + k] !== b[q + k]) return false; return true; }`;
+function sameSlots(a, o, b, q, n) { for (let k = 0; k < n; k++) if (!H.eq(a[o + k], b[q + k])) return false; return true; }`;
 
 /** Gives a generator its buffers, and declares their names. */
 export function stateCode(g: Gen, buffers: Buffers = new Buffers(g.heap, g.layout)): Buffers {

@@ -1,6 +1,7 @@
 /** Assignments in generated code. A value goes into its slots without being built, where its shape allows. */
 import { nth } from '../common/cast.ts';
 import type { ExceptUpdate, VarSym, X, XOf } from '../semantics/ir.ts';
+import { K_STR } from '../values/heap.ts';
 import type { Code, Ctx } from './code.ts';
 import { bindLet } from './expr.ts';
 import { genUpdate } from './functions.ts';
@@ -141,7 +142,7 @@ function storeUpdate(g: Gen, to: Path, u: ExceptUpdate, from: number, ctx: Ctx):
   }
   if (shape.k === 'rec') {
     const key = selector.k === 'field' ? g.heap.str(selector.name) : g.gen(selector.arg, ctx).konst;
-    if (key === undefined) throw new LayoutMismatch(to.v.index);
+    if (key === undefined || g.heap.kind(key) !== K_STR) throw new LayoutMismatch(to.v.index);
     const found = elementsOf(shape).find((e) => e.key === key);
     if (found === undefined) {
       out.line(`unchanged(${key}, ${g.loc(u.loc)});`);

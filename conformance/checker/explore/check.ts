@@ -2,7 +2,6 @@
 
 import { auditOf } from '../audit/audit.ts';
 import type { AuditMode } from '../audit/opinion.ts';
-import { confirmed } from './confirm.ts';
 import { TlaError } from '../common/errors.ts';
 import { hasEffects } from '../compile/analysis.ts';
 import { drawConstants } from '../compile/evaluate.ts';
@@ -18,6 +17,7 @@ import { type Model, type Named, withoutProperties } from '../semantics/model.ts
 import { Watch } from '../vacuity/watch.ts';
 import type { Permutation } from '../values/heap.ts';
 import { type Explored, Search, type SearchOptions } from './bfs.ts';
+import { confirmed } from './confirm.ts';
 import type { Witness } from './expand.ts';
 import { type InParts, whole } from './parts.ts';
 import { LostPath } from './paths.ts';
@@ -211,7 +211,13 @@ function* firstStates(model: Model, options: CheckOptions, search: SearchOptions
 }
 
 /** Searches, and judges what was found. @throws LayoutMismatch */
-function* searched(program: Program, options: SearchOptions, mode: AuditMode | undefined, explore: Explore | undefined, seconds: () => number): InParts<CheckResult> {
+function* searched(
+  program: Program,
+  options: SearchOptions,
+  mode: AuditMode | undefined,
+  explore: Explore | undefined,
+  seconds: () => number,
+): InParts<CheckResult> {
   const audit = auditOf(program, mode, options.onViolation === undefined && options.witness?.violation === undefined);
   const search = { ...options, audit };
   const result =

@@ -23,7 +23,10 @@ export function confirmed<R extends CheckResult>(model: Model, result: R, mode: 
   if (verdict === 'error' && mode === 'all') confirmError(model, result);
   const isViolation = verdict === 'safety' || verdict === 'liveness' || verdict === 'deadlock';
   const open = isViolation ? confirmCounterexample(model, result, new Opinion(model, mode)) : [];
-  const audit = mergeAudits([...(result.audit === undefined ? [] : [result.audit]), { states: 0, unevaluated: [...opinion.unevaluated, ...open] }]);
+  const audit = mergeAudits([
+    ...(result.audit === undefined ? [] : [result.audit]),
+    { states: 0, unevaluated: [...opinion.unevaluated, ...open] },
+  ]);
   return { ...result, audit: isViolation ? { ...audit, confirmed: open.length === 0 && result.trace !== undefined } : audit };
 }
 
@@ -35,7 +38,8 @@ function confirmCounterexample(model: Model, { verdict, property, trace }: Check
   if (trace === undefined || init === undefined || next === undefined || states.includes(undefined)) return opinion.unevaluated;
   const demand = (formula: Named, claim: boolean, step: Step, evaluate: () => boolean): void => {
     const found = opinion.ask(formula, evaluate);
-    if (found !== undefined && found !== claim) opinion.disagree(formula, opinion.u.show(claim), found instanceof NoValue ? found : opinion.u.show(found), step);
+    if (found !== undefined && found !== claim)
+      opinion.disagree(formula, opinion.u.show(claim), found instanceof NoValue ? found : opinion.u.show(found), step);
   };
   const last = { now: states.at(-1), next: undefined };
   // Under a VIEW, a cycle may return to a state that only looks like an earlier one.
@@ -55,7 +59,10 @@ function confirmCounterexample(model: Model, { verdict, property, trace }: Check
   // A property may have several parts, and one of them must be false.
   const partsOf = (formulas: readonly Named[], holds: (formula: Named) => boolean) =>
     formulas.filter(({ name }) => name === property).map((formula) => ({ formula, holds: () => holds(formula) }));
-  const at = (step: Step) => ({ x }: Named): boolean => interpreter.holds(x, undefined, step);
+  const at =
+    (step: Step) =>
+    ({ x }: Named): boolean =>
+      interpreter.holds(x, undefined, step);
   const step = states.length > 1 ? { now: states.at(-2), next: last.now } : last;
   const parts = [
     ...partsOf(model.invariants, at(last)),
@@ -66,7 +73,8 @@ function confirmCounterexample(model: Model, { verdict, property, trace }: Check
   if (isClosed) demand(formula, false, step, () => parts.every(({ holds }) => holds()));
   else opinion.skip(formula, 'a cycle under a VIEW');
   if (isClosed && verdict === 'liveness')
-    for (const x of model.fairness) demand({ name: 'the fairness condition', x }, true, last, () => holdsOnLasso(interpreter, x, states, loop));
+    for (const x of model.fairness)
+      demand({ name: 'the fairness condition', x }, true, last, () => holdsOnLasso(interpreter, x, states, loop));
   return opinion.unevaluated;
 }
 
@@ -75,7 +83,14 @@ function confirmError(model: Model, { error, trace }: CheckResult): void {
   const { init, next, view } = model;
   // The interpreter knows neither the engine's limits nor the other places where an error can arise.
   const isLimit = error?.errorClass !== 'evaluation' || /too (large|deep|many)/.test(error.message);
-  if (isLimit || init === undefined || next === undefined || model.liveness.length + (model.possible?.length ?? 0) > 0 || model.symmetry !== undefined) return;
+  if (
+    isLimit ||
+    init === undefined ||
+    next === undefined ||
+    model.liveness.length + (model.possible?.length ?? 0) > 0 ||
+    model.symmetry !== undefined
+  )
+    return;
   const opinion = new Opinion(model, 'all', 'eager');
   const { interpreter, u } = opinion;
   const evaluateAll = (from: State): void => {
@@ -92,5 +107,8 @@ function confirmError(model: Model, { error, trace }: CheckResult): void {
   const states = [undefined, ...(trace?.states.slice(-2).map(({ values }) => opinion.state(values)) ?? [])].slice(-2);
   const outcome = opinion.ask(next, () => states.map(evaluateAll));
   if (Array.isArray(outcome) && opinion.unevaluated.length === 0)
-    opinion.disagree({ name: 'an expression', x: { ...next.x, loc: error.loc ?? next.x.loc } }, error.message, 'no error', { now: states.at(-1), next: undefined });
+    opinion.disagree({ name: 'an expression', x: { ...next.x, loc: error.loc ?? next.x.loc } }, error.message, 'no error', {
+      now: states.at(-1),
+      next: undefined,
+    });
 }

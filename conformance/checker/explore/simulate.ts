@@ -5,13 +5,13 @@
 
 import { type Audit, auditOf } from '../audit/audit.ts';
 import type { AuditMode } from '../audit/opinion.ts';
-import { confirmed } from './confirm.ts';
 import { hasEffects, usesChance, usesRegisters } from '../compile/analysis.ts';
 import type { Counted } from '../compile/guards.ts';
 import type { Program } from '../compile/program.ts';
 import type { Model } from '../semantics/model.ts';
 import type { Statistics } from '../semantics/run.ts';
 import { emptyResult, withoutSearch, withPostconditions } from './check.ts';
+import { confirmed } from './confirm.ts';
 import type { CheckResult, Coverage, Progress, Trace } from './result.ts';
 import { loadValues, withProgram } from './stepper.ts';
 import { Visited } from './visited.ts';

@@ -50,7 +50,8 @@ export function* withLiveness(
   if (found !== undefined) {
     const { name } = found;
     const isPath = !('prefix' in found.behaviour);
-    const shown = isPath || result.complete ? counterexampleOfTlc(program, search, { ...options, graph, audit: undefined }, isPath) : undefined;
+    const shown =
+      isPath || result.complete ? counterexampleOfTlc(program, search, { ...options, graph, audit: undefined }, isPath) : undefined;
     const behaviour = shown === undefined ? found.behaviour : isPath ? shown.prefix : shown;
     if (joiningView(program.model) !== undefined && 'prefix' in behaviour) {
       // Where states count as one, it has to be possible to go round more than once.

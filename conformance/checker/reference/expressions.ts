@@ -7,7 +7,21 @@ import type { Arg, Binder, Callee, ExceptUpdate, ParamSym, X, XOf } from '../sem
 import { type Argument, LIBRARY, STRING } from './library.ts';
 import { bind, bindLet, type Configuration, type Env, Names, NO_STEP, type Step, type Term, valueIn } from './names.ts';
 import { filter, functions, intersection, isSubset, type Operand, product, subsets, union } from './sets.ts';
-import { asBoolean, asFunction, asSet, domainOf, type FunctionValue, fail, giveUp, int32, isFiniteSet, once, sequence, type Universe, type Value } from './values.ts';
+import {
+  asBoolean,
+  asFunction,
+  asSet,
+  domainOf,
+  type FunctionValue,
+  fail,
+  giveUp,
+  int32,
+  isFiniteSet,
+  once,
+  sequence,
+  type Universe,
+  type Value,
+} from './values.ts';
 
 /** `x, y \in S` is short for `x \in S, y \in S`. */
 const separate = (bounds: readonly Binder[]): readonly Binder[] =>
@@ -85,15 +99,24 @@ export abstract class Evaluator {
       case 'setMap':
         return u.set(this.members(x, env, step).map((member) => this.value(member.x, member.env, step)));
       case 'setFilter':
-        return filter(u, asSet(this.value(x.bound.set, env, step)), (item) => this.holds(x.body, this.bindPattern(env, x.bound, item), step));
+        return filter(u, asSet(this.value(x.bound.set, env, step)), (item) =>
+          this.holds(x.body, this.bindPattern(env, x.bound, item), step),
+        );
       case 'times':
-        return product(u, x.items.map((item) => this.operand(item, env, step)));
+        return product(
+          u,
+          x.items.map((item) => this.operand(item, env, step)),
+        );
       case 'fcnSet':
         return functions(u, this.operand(x.from, env, step), this.operand(x.to, env, step));
       case 'recordSet': {
         const names: readonly Value[] = x.fields.map(({ name }) => name);
         const ranges = x.fields.map(({ value }) => this.operand(value, env, step));
-        return functions(u, once(() => u.set(names)), (name) => nth(ranges, names.indexOf(name))());
+        return functions(
+          u,
+          once(() => u.set(names)),
+          (name) => nth(ranges, names.indexOf(name))(),
+        );
       }
       default:
         return fail('a temporal formula or an unbounded quantifier has no value');
@@ -151,8 +174,15 @@ export abstract class Evaluator {
       case 'UNION': {
         // The members may be too large to be put in order.
         const { x, env: inner } = this.names.behind(a, env);
-        if (x.k === 'setEnum' || x.k === 'setMap') return union(u, this.members(x, inner, step).map((part) => this.operand(part.x, part.env, step)));
-        return union(u, u.list(set(a)()).map((part) => () => part));
+        if (x.k === 'setEnum' || x.k === 'setMap')
+          return union(
+            u,
+            this.members(x, inner, step).map((part) => this.operand(part.x, part.env, step)),
+          );
+        return union(
+          u,
+          u.list(set(a)()).map((part) => () => part),
+        );
       }
       case 'DOMAIN':
         return domainOf(asFunction(this.value(a, env, step)));
@@ -209,7 +239,9 @@ export abstract class Evaluator {
   protected isUnchanged(x: X, env: Env, step: Step): boolean {
     const term = this.names.behind(x, env);
     if (term.x.k === 'tuple' && !this.u.isEager) return term.x.items.every((item) => this.isUnchanged(item, term.env, step));
-    return this.u.equal(this.value(x, env, { now: step.next, next: undefined }), this.value(x, env, step));
+    const [before, after] = [this.value(x, env, step), this.value(x, env, { now: step.next, next: undefined })];
+    // A value that has changed its type has changed, although the two cannot be compared.
+    return this.u.isEager ? this.u.equal(after, before) : before === after || this.u.show(before) === this.u.show(after);
   }
 
   private call(sym: Callee, x: X, env: Env, step: Step): Value {
@@ -287,7 +319,7 @@ export abstract class Evaluator {
     const part = u.find(f, key);
     if (part === undefined) return f;
     const value = this.update(part, update, i + 1, env, step);
-    if (f.k === 'lazyFunction') return { ...f, at: (other) => (u.equal(other, key) ? value : f.at(other)) };
+    if (f.k === 'lazyFunction') return { ...f, at: (other: Value) => (u.equal(other, key) ? value : f.at(other)) };
     const position = u.indexOf(f.keys, key);
     return { ...f, values: f.values.map((other, n) => (n === position ? value : other)) };
   }

@@ -106,7 +106,13 @@ export class Interpreter extends Evaluator {
     const b = x.args[1] ?? x;
     switch (x.op) {
       case '/\\':
-        return this.solveAll(x.args.map((arg) => ({ x: arg, env })), 0, goal, built, then);
+        return this.solveAll(
+          x.args.map((arg) => ({ x: arg, env })),
+          0,
+          goal,
+          built,
+          then,
+        );
       case '\\/':
         return x.args.some((arg) => this.solve(arg, env, goal, built, then));
       case '=>':
@@ -115,7 +121,14 @@ export class Interpreter extends Evaluator {
         return built === undefined ? this.compose(x, env, goal, then) : giveUp('\\cdot');
       case 'UNCHANGED': {
         const { x: kept, env: inner } = this.names.behind(a, env);
-        if (kept.k === 'tuple') return this.solveAll(kept.items.map((item) => ({ x: unchanged(item), env: inner })), 0, goal, built, then);
+        if (kept.k === 'tuple')
+          return this.solveAll(
+            kept.items.map((item) => ({ x: unchanged(item), env: inner })),
+            0,
+            goal,
+            built,
+            then,
+          );
         const variable = this.unassigned(kept, inner, true, built);
         return variable && then(assign(built, variable, this.value(kept, inner, step)));
       }

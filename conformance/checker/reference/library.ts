@@ -1,15 +1,38 @@
 /** The built-in operators of the reference interpreter. It gives up on the others, which depend on the run, on files or on chance. */
 import { nth } from '../common/cast.ts';
 import { filter, infinite, interval, sequences, subsets } from './sets.ts';
-import { asBoolean, asFunction, asNumber, asSet, domainOf, fail, giveUp, int32, isFiniteSet, kindOf, once, sequence, type Table, type Universe, type Value } from './values.ts';
+import {
+  asBoolean,
+  asFunction,
+  asNumber,
+  asSet,
+  domainOf,
+  fail,
+  giveUp,
+  int32,
+  isFiniteSet,
+  kindOf,
+  once,
+  sequence,
+  type Table,
+  type Universe,
+  type Value,
+} from './values.ts';
 
 /** An argument. A value is an operator without parameters. */
 export type Argument = (...values: readonly Value[]) => Value;
 type BuiltIn = (u: Universe, a: Argument, b: Argument, c: Argument, d: Argument) => Value;
 
-const arithmetic = (f: (a: number, b: number) => number): BuiltIn => (_, a, b) => int32(f(asNumber(a()), asNumber(b())));
-const comparison = (f: (a: number, b: number) => boolean): BuiltIn => (_, a, b) => f(asNumber(a()), asNumber(b()));
-const bitwise = (f: (a: number, b: number) => number): BuiltIn => arithmetic((a, b) => (a < 0 || b < 0 ? giveUp('negative bits') : f(a, b)));
+const arithmetic =
+  (f: (a: number, b: number) => number): BuiltIn =>
+  (_, a, b) =>
+    int32(f(asNumber(a()), asNumber(b())));
+const comparison =
+  (f: (a: number, b: number) => boolean): BuiltIn =>
+  (_, a, b) =>
+    f(asNumber(a()), asNumber(b()));
+const bitwise = (f: (a: number, b: number) => number): BuiltIn =>
+  arithmetic((a, b) => (a < 0 || b < 0 ? giveUp('negative bits') : f(a, b)));
 const sum = (numbers: readonly Value[]): number => int32(numbers.reduce<number>((total, n) => total + asNumber(n), 0));
 
 const NAT = infinite((value) => asNumber(value) >= 0);
@@ -33,7 +56,12 @@ function concat(u: Universe, s: Value, t: Value): Value {
 function orders(u: Universe, items: readonly Value[]): readonly (readonly Value[])[] {
   u.spend(items.length + 1);
   if (items.length === 0) return [[]];
-  return items.flatMap((first, i) => orders(u, items.filter((_, j) => j !== i)).map((rest) => [first, ...rest]));
+  return items.flatMap((first, i) =>
+    orders(
+      u,
+      items.filter((_, j) => j !== i),
+    ).map((rest) => [first, ...rest]),
+  );
 }
 
 /** An insertion sort, as in TLC. That decides the result if `before` is not a strict total order. */
@@ -52,10 +80,12 @@ const foldLeft = (items: readonly Value[], op: Argument, base: Argument): Value 
 const keysOf = (u: Universe, all: readonly Value[]): Value => u.set(all.flatMap((f) => u.list(domainOf(asFunction(f)))));
 const only = (items: readonly Value[]): Value => (items.length === 1 ? nth(items, 0) : fail('exactly one element must fit'));
 
-const isBag = (u: Universe, b: Value): boolean => kindOf(b) === 'function' && u.table(b).values.every((n) => typeof n === 'number' && n > 0);
+const isBag = (u: Universe, b: Value): boolean =>
+  kindOf(b) === 'function' && u.table(b).values.every((n) => typeof n === 'number' && n > 0);
 const asBag = (u: Universe, b: Value): Table => (isBag(u, b) ? u.table(b) : fail('a bag is needed'));
 const copies = (u: Universe, item: Value, bag: Value): number => asNumber(u.find(bag, item) ?? 0);
-const bagSum = (u: Universe, bags: readonly Value[]): Table => u.tabulate(keysOf(u, bags), (item) => sum(bags.map((bag) => copies(u, item, bag))));
+const bagSum = (u: Universe, bags: readonly Value[]): Table =>
+  u.tabulate(keysOf(u, bags), (item) => sum(bags.map((bag) => copies(u, item, bag))));
 
 function bagDifference(u: Universe, a: Value, b: Value): Table {
   u.table(b).values.forEach(asNumber);
@@ -116,7 +146,11 @@ export const LIBRARY: Readonly<Record<string, BuiltIn>> = {
   'Bags!BagCardinality': (u, b) => sum(asBag(u, b()).values),
   'Bags!BagOfAll': (u, f, b) => grouped(u, u.table(b()).keys, f, (group) => sum(group.map((item) => copies(u, item, b())))),
   'BagsExt!FoldBag': (u, op, base, b) =>
-    foldLeft(asBag(u, b()).keys.flatMap((item) => u.list(interval(u, 1, copies(u, item, b()))).map(() => item)), op, base),
+    foldLeft(
+      asBag(u, b()).keys.flatMap((item) => u.list(interval(u, 1, copies(u, item, b()))).map(() => item)),
+      op,
+      base,
+    ),
 
   'Bitwise!&': bitwise((a, b) => a & b),
   'Bitwise!|': bitwise((a, b) => a | b),
@@ -127,14 +161,29 @@ export const LIBRARY: Readonly<Record<string, BuiltIn>> = {
   'FiniteSetsExt!FoldSet': (u, op, base, set) => fold(u.list(set()), op, base),
   'FiniteSetsExt!Quantify': (u, set, test) => u.list(set()).filter((item) => asBoolean(test(item))).length,
   'FiniteSetsExt!ChooseUnique': (u, set, test) => only(u.list(set()).filter((item) => asBoolean(test(item)))),
-  'FiniteSetsExt!kSubset': (u, k, set) => filter(u, subsets(u, once(() => asSet(set()))), (part) => u.list(part).length === asNumber(k())),
+  'FiniteSetsExt!kSubset': (u, k, set) =>
+    filter(
+      u,
+      subsets(
+        u,
+        once(() => asSet(set())),
+      ),
+      (part) => u.list(part).length === asNumber(k()),
+    ),
   'FiniteSetsExt!Max': (u, set) => u.list(set()).map(asNumber).at(-1) ?? fail('an empty set has no maximum'),
   'FiniteSetsExt!Min': (u, set) => u.list(set()).map(asNumber).at(0) ?? fail('an empty set has no minimum'),
   'Functions!IsInjective': (u, f) =>
-    kindOf(f()) === 'set' ? giveUp('IsInjective of a set') : u.table(f()).values.every((a, i, all) => all.slice(0, i).every((b) => !u.equal(a, b))),
+    kindOf(f()) === 'set'
+      ? giveUp('IsInjective of a set')
+      : u.table(f()).values.every((a, i, all) => all.slice(0, i).every((b) => !u.equal(a, b))),
   'Functions!AntiFunction': (u, f) => grouped(u, u.table(f()).keys, (key) => u.apply(f(), key), only),
   'Functions!FoldFunction': (u, op, base, f) => fold(u.table(f()).values, op, base),
-  'Functions!FoldFunctionOnSet': (u, op, base, f, set) => fold(u.list(set()).map((key) => u.apply(f(), key)), op, base),
+  'Functions!FoldFunctionOnSet': (u, op, base, f, set) =>
+    fold(
+      u.list(set()).map((key) => u.apply(f(), key)),
+      op,
+      base,
+    ),
   'SequencesExt!SetToSeq': (u, set) => sequence(u.list(set())),
   'SequencesExt!SetToSeqs': (u, set) => u.set(orders(u, u.list(set())).map(sequence)),
   'SequencesExt!FoldLeft': (u, op, base, s) => foldLeft(u.items(s()), op, base),

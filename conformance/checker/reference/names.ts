@@ -74,8 +74,10 @@ export class Names {
       // A LAMBDA is defined where it stands.
       return { op: sym, env };
     }
-    let meaning = this.globals.get(sym);
-    if (meaning === undefined) this.globals.set(sym, (meaning = this.global(sym)));
+    const known = this.globals.get(sym);
+    if (known !== undefined) return known;
+    const meaning = this.global(sym);
+    this.globals.set(sym, meaning);
     return meaning;
   }
 
@@ -93,7 +95,10 @@ export class Names {
     // The replacement of an associative operator need not be associative.
     const call = x.k === 'call' && x.op !== op ? asWritten(x) : x;
     const args = call.k === 'call' ? call.args : [];
-    return { x: op.body, env: op.params.reduce<Env>((outer, sym, i) => ({ sym, meaning: this.argument(nth(args, i), env), outer }), meaning.env) };
+    return {
+      x: op.body,
+      env: op.params.reduce<Env>((outer, sym, i) => ({ sym, meaning: this.argument(nth(args, i), env), outer }), meaning.env),
+    };
   }
 
   /** Unfolds as long as that is possible. */

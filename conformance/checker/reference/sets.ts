@@ -1,6 +1,23 @@
 /** The sets that the reference interpreter describes by rules. */
 import { nth } from '../common/cast.ts';
-import { asNumber, asSet, attempt, domainOf, giveUp, isFiniteSet, isSequence, isUntyped, type LazySet, NoValue, once, type SetValue, sequence, type Table, type Universe, type Value } from './values.ts';
+import {
+  asNumber,
+  asSet,
+  attempt,
+  domainOf,
+  giveUp,
+  isFiniteSet,
+  isSequence,
+  isUntyped,
+  type LazySet,
+  NoValue,
+  once,
+  type SetValue,
+  sequence,
+  type Table,
+  type Universe,
+  type Value,
+} from './values.ts';
 
 /** A set that is evaluated when it is needed. */
 export type Operand = () => SetValue;
@@ -10,7 +27,11 @@ function lazySet(has: LazySet['has'], generate: LazySet['generate'], isFiniteNow
 }
 
 export function infinite(has: LazySet['has']): LazySet {
-  return lazySet((value) => !isUntyped(value) && has(value), () => giveUp('an infinite set'), () => false);
+  return lazySet(
+    (value) => !isUntyped(value) && has(value),
+    () => giveUp('an infinite set'),
+    () => false,
+  );
 }
 
 export function interval(u: Universe, low: number, high: number): LazySet {
@@ -19,7 +40,11 @@ export function interval(u: Universe, low: number, high: number): LazySet {
     u.spend(length);
     return Array.from({ length }, (_, i) => low + i);
   };
-  return lazySet((value) => !isUntyped(value) && asNumber(value) >= low && asNumber(value) <= high, generate, () => true);
+  return lazySet(
+    (value) => !isUntyped(value) && asNumber(value) >= low && asNumber(value) <= high,
+    generate,
+    () => true,
+  );
 }
 
 /** All ways to take one item from each list. */
@@ -36,8 +61,15 @@ export function isSubset(u: Universe, part: Value, whole: () => Value): boolean 
 
 export function subsets(u: Universe, base: Operand): LazySet {
   const generate = (): readonly Value[] =>
-    combinations(u, u.list(base()).map((item) => [[], [item]])).map((chosen) => ({ k: 'set', items: chosen.flat() }));
-  return lazySet((value) => isSubset(u, value, base), generate, () => isFiniteSet(base()));
+    combinations(
+      u,
+      u.list(base()).map((item) => [[], [item]]),
+    ).map((chosen) => ({ k: 'set', items: chosen.flat() }));
+  return lazySet(
+    (value) => isSubset(u, value, base),
+    generate,
+    () => isFiniteSet(base()),
+  );
 }
 
 /** The functions that map each key of the domain into its own range. This covers `[S -> T]`, sets of records, and products. */
@@ -51,13 +83,20 @@ export function functions(u: Universe, domain: Operand, range: (key: Value) => S
   };
   const generate = (): readonly Table[] => {
     const keys = u.list(domain());
-    return combinations(u, keys.map((key) => u.list(range(key)))).map((values) => ({ k: 'table', keys, values }));
+    return combinations(
+      u,
+      keys.map((key) => u.list(range(key))),
+    ).map((values) => ({ k: 'table', keys, values }));
   };
   return lazySet(has, generate, () => isFiniteSet(domain()) && u.list(domain()).every((key) => isFiniteSet(range(key))));
 }
 
 export function product(u: Universe, factors: readonly Operand[]): LazySet {
-  return functions(u, () => domainOf(sequence(factors.map(() => true))), (i) => nth(factors, asNumber(i) - 1)());
+  return functions(
+    u,
+    () => domainOf(sequence(factors.map(() => true))),
+    (i) => nth(factors, asNumber(i) - 1)(),
+  );
 }
 
 export function sequences(u: Universe, base: Value): LazySet {
@@ -75,15 +114,30 @@ export function filter(u: Universe, base: SetValue, test: (value: Value) => bool
   function* generate(): Iterable<Value> {
     for (const item of u.elements(base)) if (test(item)) yield item;
   }
-  return evaluated(u, lazySet((value) => u.has(base, value) && test(value), generate, () => isFiniteSet(base)));
+  return evaluated(
+    u,
+    lazySet(
+      (value) => u.has(base, value) && test(value),
+      generate,
+      () => isFiniteSet(base),
+    ),
+  );
 }
 
 export function intersection(u: Universe, a: SetValue, b: Operand): LazySet {
   const generate = (): readonly Value[] => {
+    if (a.k === 'set' && a.items.length === 0) return [];
     const [listed, other] = a.k !== 'set' && (b().k === 'set' || !isFiniteSet(a)) ? [b(), a] : [a, b()];
     return u.list(listed).filter((item) => u.has(other, item));
   };
-  return evaluated(u, lazySet((value) => u.has(a, value) && u.has(b(), value), generate, () => isFiniteSet(a) || isFiniteSet(b())));
+  return evaluated(
+    u,
+    lazySet(
+      (value) => u.has(a, value) && u.has(b(), value),
+      generate,
+      () => isFiniteSet(a) || isFiniteSet(b()),
+    ),
+  );
 }
 
 export function union(u: Universe, parts: readonly (() => Value)[]): LazySet {
@@ -101,5 +155,8 @@ export function union(u: Universe, parts: readonly (() => Value)[]): LazySet {
     return isFound;
   };
   const generate = (): readonly Value[] => parts.flatMap((part) => u.list(part()));
-  return evaluated(u, lazySet(has, generate, () => parts.every((part) => isFiniteSet(asSet(part())))));
+  return evaluated(
+    u,
+    lazySet(has, generate, () => parts.every((part) => isFiniteSet(asSet(part())))),
+  );
 }

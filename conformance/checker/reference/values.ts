@@ -152,7 +152,9 @@ export class Universe {
   /** The elements of a set, in order. */
   list(value: Value): readonly Value[] {
     const set = asSet(value);
-    return set.k === 'set' ? set.items : (set.items ??= this.list(this.set(set.generate())));
+    if (set.k === 'set') return set.items;
+    set.items ??= this.list(this.set(set.generate()));
+    return set.items;
   }
 
   /** Like `list`, for a loop that may end before it reaches an element that has no value. */

@@ -307,15 +307,33 @@ export function withArguments(x: X, argumentOf: (sym: ParamSym) => Arg | undefin
 // Levels of expressions (Specifying Systems, 17.2): 0 constant, 1 state, 2 action, 3 temporal; parameters count as 0.
 
 const levels = new WeakMap<X, number>();
+/** Marks an expression whose level is being computed. */
+const OPEN = -1;
+let depth = 0;
+/** The expressions that were finished after a recursion met an open one. Their levels may be too low, so they are not kept. */
+let provisional: X[] | undefined;
 
 /** The level of an expression. Parameters count as constants; LET definitions and called operators are entered. */
 export function levelOf(x: X): number {
   const known = levels.get(x);
-  if (known !== undefined) return known;
-  levels.set(x, 0); // a recursive definition sees 0 for itself and takes its level from the rest of its body
-  const level = compute(x);
-  levels.set(x, level);
-  return level;
+  if (known === OPEN) provisional ??= [];
+  // A recursive definition sees 0 for itself, and takes its level from the rest of its body.
+  if (known !== undefined) return Math.max(known, 0);
+  levels.set(x, OPEN);
+  depth += 1;
+  let level = 0;
+  try {
+    level = compute(x);
+    return level;
+  } finally {
+    levels.set(x, level);
+    depth -= 1;
+    if (depth > 0) provisional?.push(x);
+    else {
+      for (const part of provisional ?? []) if ((levels.get(part) ?? 0) < level) levels.delete(part);
+      provisional = undefined;
+    }
+  }
 }
 
 /** Parameters whose argument gives its level to the call: all but those that stand under ENABLED only. */

@@ -24,7 +24,17 @@ import { about, errorRow, type Job } from './check-folder-job.ts';
 import type { CheckFlags } from './check-task.ts';
 
 /** The options of `check` that apply to each model of a folder. */
-const FOR_EACH_MODEL: readonly string[] = ['maxStates', 'maxDepth', 'deadlock', 'seed', 'library', 'skipJava', 'allowIo', 'failOnVacuity', 'audit'];
+const FOR_EACH_MODEL: readonly string[] = [
+  'maxStates',
+  'maxDepth',
+  'deadlock',
+  'seed',
+  'library',
+  'skipJava',
+  'allowIo',
+  'failOnVacuity',
+  'audit',
+];
 /** The options that apply to the run as a whole. All other options are refused. */
 const FOR_THE_RUN: readonly string[] = ['workers', 'memory', 'timeLimit', 'include', 'shard', 'json', 'reporter', 'report', 'quiet'];
 

@@ -25,7 +25,8 @@ import { readingWidth } from '../print/layout.ts';
 import { progressLine } from '../print/progress.ts';
 import { EXIT, type Host } from '../shared/host.ts';
 import {
-  auditOption, byteCount,
+  auditOption,
+  byteCount,
   hostName,
   jsonOption,
   libraryOption,

@@ -104,7 +104,7 @@ function sequence(t: Tape, of: Type, part: Part): string {
     `ReplaceAll(${s()}, ${e()}, ${e()})`,
     `InsertAt(${s()}, 1, ${e()})`,
     `RemoveAt(Cons(${e()}, ${s()}), 1)`,
-    `Front(Snoc(${s()}, ${e()}))`,
+    `Front(Snoc(${e()}, ${s()}))`,
     `RemoveFirst(${s()}, ${e()})`,
     `RemoveFirstMatch(${s()}, ${test(t, of, part)})`,
     `FlattenSeq(${part(seqOf(seqOf(of)))})`,

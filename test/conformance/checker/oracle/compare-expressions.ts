@@ -5,28 +5,28 @@ import { evaluateDefinition } from '../../../../conformance/checker/evaluate.ts'
 import { Heap, loadModule } from '../../../../conformance/checker/index.ts';
 import type { ResolvedModule } from '../../../../conformance/checker/semantics/ir.ts';
 import { THRESHOLDS, type Thresholds } from '../../../../conformance/checker/values/thresholds.ts';
-import { COMMUNITY_MODULES } from './community.ts';
-import { Interpreter, type Reading } from './evaluate.ts';
-import { DEFINITIONS, EMPTY, Writer } from './expressions.ts';
+import { Opinion } from '../../../../conformance/checker/audit/opinion.ts';
+import { NO_STEP } from '../../../../conformance/checker/reference/names.ts';
+import { NoValue, type Reading } from '../../../../conformance/checker/reference/values.ts';
+import { buildModel } from '../../../../conformance/checker/semantics/model.ts';
+import { parseConfig } from '../../../../conformance/checker/syntax/config.ts';
+import { moduleHead, Writer, withoutUnused } from './expressions.ts';
+import { EMPTY } from './scope.ts';
 import type { Tape } from './tape.ts';
 import { isOverLimit, withLowLimits } from './thresholds.ts';
 import { randomType } from './types.ts';
-import { OracleError, OutOfReach, Universe } from './values.ts';
 
-/** A text, `error`, or undefined where the oracle gave up. */
+/** A text, `error`, or undefined if the interpreter gave up. */
 type Outcome = string | undefined;
 
-function ofOracle(module: ResolvedModule, reading: Reading): Outcome {
+/** Evaluates the definition `Value` with the reference interpreter. */
+export function interpreted(module: ResolvedModule, reading: Reading): Outcome {
   const op = module.lookup('Value');
   if (op?.k !== 'op' || op.body === undefined) throw new Error('Value is not defined');
-  const u = new Universe(module.names);
-  try {
-    return u.show(new Interpreter(u, reading).eval(op.body, undefined, { now: [], next: [] }));
-  } catch (e) {
-    if (e instanceof OracleError) return 'error';
-    if (e instanceof OutOfReach || e instanceof RangeError) return undefined;
-    throw e;
-  }
+  const x = op.body;
+  const opinion = new Opinion(buildModel(module, parseConfig({ path: 'M.cfg', text: '' }), new Heap()), 'sample', reading);
+  const text = opinion.ask({ name: 'Value', x }, () => opinion.u.show(opinion.interpreter.value(x, undefined, NO_STEP)));
+  return text instanceof NoValue ? 'error' : text;
 }
 
 const REFUSED = 'refused';
@@ -45,19 +45,20 @@ function ofEngine(module: ResolvedModule, heap: Heap): string {
 
 /** The engine's results, first with the real thresholds, and the oracle's results with eager and with lazy evaluation. */
 export function compareExpression(
-  expression: string,
+  text: string,
   thresholds: Thresholds,
 ): { readonly engine: readonly string[]; readonly oracle: readonly Outcome[] } {
-  const text = `---- MODULE M ----\nEXTENDS Integers, Sequences, FiniteSets, TLC, ${COMMUNITY_MODULES}\n${DEFINITIONS}\nValue == <<${expression}>>\n====\n`;
   const module = loadModule({ path: 'M.tla', text }, () => undefined);
   const withTrees = new Heap(undefined, thresholds);
   withTrees.lists = true;
   const heaps = [new Heap(), withTrees, new Heap(undefined, withLowLimits(thresholds))];
   const engine = heaps.map((heap) => ofEngine(module, heap)).filter((result) => result !== REFUSED);
-  return { engine, oracle: [ofOracle(module, 'eager'), ofOracle(module, 'lazy')] };
+  return { engine, oracle: [interpreted(module, 'eager'), interpreted(module, 'lazy')] };
 }
 
-/** A random expression. */
+/** A module that defines `Value` as a random expression. */
 export function randomExpression(t: Tape): string {
-  return new Writer(t, true).expr(randomType(t, 2), 3 + t.below(3), EMPTY);
+  const writer = new Writer(t, true);
+  const expression = writer.expr(randomType(t, 2), 2 + t.below(3), EMPTY);
+  return withoutUnused(`${moduleHead(writer.hasCommunity)}${writer.definitions.join('\n')}\nValue == <<${expression}>>\n====\n`, 'Value');
 }

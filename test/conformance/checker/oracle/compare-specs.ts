@@ -1,67 +1,79 @@
-/** One random specification, loaded for the engine and for the oracle. */
-
-import { Heap, type Model } from '../../../../conformance/checker/index.ts';
-import type { ResolvedModule } from '../../../../conformance/checker/semantics/ir.ts';
+/** Runs one generated specification in the engine and in the reference interpreter. */
+import { Opinion } from '../../../../conformance/checker/audit/opinion.ts';
+import { type AuditMode, checkModel, Heap, type Model, TlaError } from '../../../../conformance/checker/index.ts';
+import { OutOfReach, type Reading } from '../../../../conformance/checker/reference/values.ts';
 import { THRESHOLDS, type Thresholds } from '../../../../conformance/checker/values/thresholds.ts';
 import { modelAgain } from '../../../../conformance/engines/embedded/load.ts';
 import type { ModelSources } from '../../../../conformance/engines/engine.ts';
-import type { Reading } from './evaluate.ts';
-import { ActionInterpreter, type Answer, explore, OracleSteps } from './explore.ts';
-import { PROCESSES, type Specification } from './specs.ts';
-import { OracleError, OutOfReach, Universe, type Value } from './values.ts';
+import { type Answer, explore } from './explore.ts';
+import type { Specification } from './specs.ts';
 
-/** The counts of a search that ended with an error are not compared, because they depend on the order of evaluation. */
-export function answerText({ verdict, generated, distinct, depth }: Omit<Answer, 'verdict'> & { readonly verdict: string }): string {
-  return verdict === 'error' ? verdict : `${verdict} ${generated} ${distinct} ${depth}`;
-}
+/** The refusals that a generated specification may meet, each with the words in which the manual lists it. */
+export const REFUSALS: readonly (readonly [message: RegExp, manual: string])[] = [
+  [/^ENABLED of an action that reads the next value/, 'reads a primed variable without assigning it'],
+  [/^ENABLED of a state that is not complete/, 'in a state whose variables are not all assigned yet'],
+  [/needs the next value of an argument of a recursive operator/, 'inside a `RECURSIVE` operator'],
+  [/^Action composition whose second action/, 'may assign different variables in different cases'],
+  [/within another use of its own definition/, 'within another use of its own definition'],
+];
 
-/** @returns undefined if the work is too large for the oracle */
-function withinReach<T>(work: () => T): T | undefined {
-  try {
-    return work();
-  } catch (error) {
-    if (error instanceof OutOfReach || error instanceof RangeError) return undefined;
-    throw error;
-  }
+export function isListedRefusal(error: unknown): boolean {
+  return error instanceof TlaError && error.errorClass === 'unsupported' && REFUSALS.some(([message]) => message.test(error.message));
 }
 
 export class Subject {
   readonly spec: Specification;
   readonly sources: ModelSources;
-  private readonly module: ResolvedModule;
-  private readonly steps: OracleSteps;
 
   constructor(spec: Specification, config: string = spec.config) {
     this.spec = spec;
     this.sources = { cwd: '.', spec: { path: 'M.tla', text: spec.text }, config: { path: 'M.cfg', text: config }, modules: new Map() };
-    this.module = this.model().module;
-    this.steps = new OracleSteps(this.interpreter('eager'), this.module);
   }
 
-  /** A new model for the engine. */
   model(thresholds: Thresholds = THRESHOLDS): Model {
     return modelAgain(this.sources, new Heap(undefined, thresholds));
   }
 
-  /** The oracle's answers with eager and with lazy evaluation. The engine must give one of them. */
-  answers(): readonly string[] | undefined {
-    const answer = (reading: Reading): string => answerText(explore(this.interpreter(reading), this.module, this.spec.question));
-    return withinReach(() => [answer('eager'), answer('lazy')]);
+  /** The counts after an error depend on the order of evaluation, and the interpreter does not count the states inside a composition. */
+  text({ verdict, generated, distinct, depth }: Answer): string {
+    return verdict === 'error' ? verdict : `${verdict} ${this.spec.text.includes('\\cdot') ? '' : generated} ${distinct} ${depth}`;
   }
 
-  /** The oracle's successors of a state, or its initial states. Undefined if it has no answer, or eager evaluation fails. */
-  successors(state: string | undefined): readonly string[] | undefined {
+  /** The results of the interpreter's own search in both readings. The engine must give one of them. Undefined if the search is too large. */
+  answers(): readonly string[] | undefined {
+    const model = this.model();
+    const answer = (reading: Reading): string => {
+      const opinion = new Opinion(model, 'all', reading);
+      opinion.u.limit = 3_000_000;
+      return this.text(explore(opinion, model));
+    };
     try {
-      return withinReach(() => this.steps.from(state));
+      return [answer('eager'), answer('lazy')];
     } catch (error) {
-      if (error instanceof OracleError) return undefined;
+      if (error instanceof OutOfReach) return undefined;
       throw error;
     }
   }
 
-  private interpreter(reading: Reading): ActionInterpreter {
-    const u = new Universe([...PROCESSES, ...this.module.names]);
-    const processes = PROCESSES.map((v): Value => ({ k: 'model', v }));
-    return new ActionInterpreter(u, reading, new Map([['P', u.set(processes)]]));
+  /**
+   * Audits the first states. A random property is often violated early, so the search starts again without it.
+   * @returns the last verdict, `refused`, or `unevaluated` if the interpreter gave up on something
+   * @throws at a disagreement, and at a refusal that the manual does not list
+   */
+  audited(thresholds: Thresholds, audit: AuditMode = 'all'): string {
+    try {
+      for (let model = this.model(thresholds); ; ) {
+        const options = { audit, maxStates: 30, ...(thresholds.inlinedRest === 0 && { heavy: 1 }), coverage: thresholds.cachedEdges === 0 && 'decisive' } as const;
+        const { verdict, property, error, audit: summary } = checkModel(model, options);
+        if (error !== undefined && error.errorClass !== 'evaluation') throw error;
+        if (summary?.unevaluated.length !== 0) return 'unevaluated';
+        if (verdict !== 'safety') return verdict;
+        const isOther = ({ name }: { name: string }) => name !== property;
+        model = { ...model, invariants: model.invariants.filter(isOther), impliedActions: model.impliedActions.filter(isOther) };
+      }
+    } catch (error) {
+      if (isListedRefusal(error)) return 'refused';
+      throw error;
+    }
   }
 }

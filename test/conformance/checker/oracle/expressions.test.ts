@@ -9,7 +9,7 @@ describe('random expressions', () => {
   it('have the value that the definitions say', () => {
     const seen = { values: 0, errors: 0, unknown: 0 };
     fc.assert(
-      fc.property(tapes(160).map(randomExpression), lowThresholds, (expression, thresholds) => {
+      fc.property(tapes(600).map(randomExpression), lowThresholds, (expression, thresholds) => {
         const { engine, oracle } = compareExpression(expression, thresholds);
         if (oracle.includes(undefined)) seen.unknown += 1;
         else {

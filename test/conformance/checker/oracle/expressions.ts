@@ -1,17 +1,12 @@
 /** Random expressions of a given type, as text. Nearly all have a value; some divide by zero, overflow, or leave a domain. */
-import { communityCall } from './community.ts';
+import { COMMUNITY_MODULES, communityCall } from './community.ts';
+import { definedAndUsed } from './definitions.ts';
+import { EMPTY, extend, primable, type Scope } from './scope.ts';
 import type { Tape } from './tape.ts';
-import { BOOL, DOMAINS, type Domain, INT, KEYS, PROC, randomType, STR, same, seqOf, setOf, type Type } from './types.ts';
-
-/** What may be named. */
-export interface Scope {
-  readonly names: readonly { readonly text: string; readonly type: Type }[];
-}
-
-export const EMPTY: Scope = { names: [] };
+import { BOOL, DOMAINS, type Domain, INT, KEYS, nearType, PROC, randomType, STR, same, seqOf, setOf, type Type } from './types.ts';
 
 /** Definitions that every random expression may use. */
-export const DEFINITIONS = `
+const DEFINITIONS = `
 Inc(n) == n + 1
 Twice(F(_), n) == F(F(n))
 Pick(c, n, m) == IF c THEN n ELSE m
@@ -20,17 +15,50 @@ Sum(S) == IF S = {} THEN 0 ELSE LET x == CHOOSE x \\in S : TRUE IN x + Sum(S \\ 
 RECURSIVE Flat(_)
 Flat(s) == IF s = <<>> THEN <<>> ELSE Head(s) \\o Flat(Tail(s))
 Fib[n \\in 0 .. 6] == IF n < 2 THEN n ELSE Fib[n - 1] + Fib[n - 2]
+---- MODULE Box ----
+VARIABLE box
+Get == box
+After == box'
+RECURSIVE Down(_)
+Down(n) == IF n = 0 THEN box ELSE Down(n - 1)
+down[n \\in 0 .. 1] == IF n = 0 THEN box ELSE down[n - 1]
+====
+At(c) == INSTANCE Box WITH box <- c
 `;
+
+/** The start of a module. Only some modules use the community's, because they take long to load and TLC does not include them. */
+export function moduleHead(hasCommunity: boolean): string {
+  const more = hasCommunity ? `, ${COMMUNITY_MODULES}` : '\nRange(f) == {f[x] : x \\in DOMAIN f}';
+  return `---- MODULE M ----\nEXTENDS Integers, Sequences, FiniteSets, TLC${more}${DEFINITIONS}`;
+}
+
+/** Drops the one-line definitions that the rest does not mention, which makes a module faster to load and a failure easier to read. */
+export function withoutUnused(text: string, roots: string): string {
+  let used = roots;
+  const kept = text.split('\n').reverse().filter((line) => {
+    const [, name] = /^(?:RECURSIVE )?([A-Z]\w*)(?:.* == |\([_, ]+\)$)/.exec(line) ?? [];
+    if (name !== undefined && name !== 'RECURSIVE' && !new RegExp(`\\b${name}\\b`).test(used)) return false;
+    used += `\n${line}`;
+    return true;
+  });
+  return kept.reverse().join('\n');
+}
 
 /** Writes expressions with what a tape says. */
 export class Writer {
+  /** The definitions that the expressions so far need at the top of the module. */
+  readonly definitions: string[] = [];
+  readonly hasCommunity: boolean;
   private readonly t: Tape;
-  /** May an expression fail? In a specification one that does ends the search. */
+  /** Whether expressions often fail. That is rare in a specification, because it ends the search. */
   private readonly mayFail: boolean;
+  private readonly hasSlips: boolean;
 
   constructor(t: Tape, mayFail: boolean) {
     this.t = t;
     this.mayFail = mayFail;
+    this.hasCommunity = t.rarely(mayFail ? 2 : 5);
+    this.hasSlips = t.rarely(4);
   }
 
   /** Now and then, where failing is allowed. */
@@ -38,14 +66,48 @@ export class Writer {
     return this.mayFail ? this.t.rarely(n) : this.t.rarely(40 * n);
   }
 
+  /** The type, or rarely a wrong one. */
+  slipped(type: Type, rarity = 60): Type {
+    return this.hasSlips && this.t.rarely(rarity) ? nearType(this.t, type) : type;
+  }
+
+  /** Mostly the type of a name or of its elements, so that expressions depend on the state. */
+  someType(s: Scope): Type {
+    const { type } = s.names[this.t.below(s.names.length + 1)] ?? { type: randomType(this.t, 1) };
+    return 'of' in type && !this.t.rarely(3) ? type.of : type;
+  }
+
   /** An expression of this type. `depth` bounds how deep it is nested. */
-  expr(type: Type, depth: number, s: Scope): string {
+  expr(wanted: Type, depth: number, s: Scope): string {
     const { t } = this;
-    const named = s.names.filter((n) => same(n.type, type));
-    const name = named[t.below(named.length + 1)];
-    if (name !== undefined && (depth <= 0 || t.below(3) === 0)) return name.text;
-    if (depth <= 0 || t.below(6) === 0) return this.literal(type, s, depth);
-    return t.below(3) < 2 ? this.own(type, depth - 1, s) : this.general(type, depth - 1, s);
+    const type = this.slipped(wanted);
+    if (s.hasPrimes && t.rarely(depth > 0 ? 8 : 2)) return `((${this.expr(type, depth, primable(s))})')`;
+    const named = s.names.flatMap((name) => this.parts(() => name.text, name.type, type, depth < 0 ? EMPTY : s));
+    const name = t.below(5) === 0 ? undefined : named[t.rarely(3) ? named.length - 1 : t.below(named.length || 1)];
+    if (name !== undefined && (depth <= 0 || t.below(3) === 0)) return name();
+    if (depth <= 0 || t.below(8) === 0) return this.literal(type, s, depth);
+    return t.below(5) < 3 ? this.own(type, depth - 1, s) : this.general(type, depth - 1, s);
+  }
+
+  /** The ways to get a value of the wanted type out of an expression. */
+  private parts(text: () => string, type: Type, wanted: Type, s: Scope): readonly (() => string)[] {
+    const into = (selector: () => string, part: Type) => this.parts(() => text() + selector(), part, wanted, s);
+    if (same(type, wanted)) return [text];
+    switch (type.k) {
+      case 'fn':
+        return into(() => `[${this.key(type.domain, -1, s)}]`, type.to);
+      case 'rec':
+        return [...into(() => '.a', type.a), ...into(() => '.b', type.b)];
+      case 'tuple':
+        return [...into(() => '[1]', type.first), ...into(() => '[2]', type.second)];
+      case 'set':
+      case 'seq':
+        return this.parts(() => `${type.k === 'set' ? 'Cardinality' : 'Len'}(${text()})`, INT, wanted, s);
+      case 'int':
+        return wanted.k === 'bool' ? [() => `(${text()} ${this.t.of(['<', '=', '<='])} 1)`] : [];
+      default:
+        return [];
+    }
   }
 
   /** A value written out. */
@@ -78,22 +140,12 @@ export class Writer {
   private general(type: Type, depth: number, s: Scope): string {
     const { t } = this;
     const e = (p: Type): string => this.expr(p, depth, s);
-    switch (t.below(14)) {
+    switch (t.below(20)) {
       case 0:
         return `(IF ${e(BOOL)} THEN ${e(type)} ELSE ${e(type)})`;
       case 1: {
         const other = this.risk(4) ? '' : ` [] OTHER -> ${e(type)}`;
         return `(CASE ${e(BOOL)} -> ${e(type)} [] ${e(BOOL)} -> ${e(type)}${other})`;
-      }
-      case 2: {
-        const [name, of] = [t.name('v'), randomType(t, 1)];
-        return `(LET ${name} == ${e(of)} IN ${this.expr(type, depth, extend(s, name, of))})`;
-      }
-      case 3: {
-        const [name, p, of] = [t.name('Op'), t.name('p'), randomType(t, 1)];
-        const body = this.expr(type, depth, extend(s, p, of));
-        const scope = { names: [...s.names, { text: `${name}(${e(of)})`, type }] };
-        return `(LET ${name}(${p}) == ${body} IN ${this.expr(type, depth, scope)})`;
       }
       case 4: {
         const x = t.name('x');
@@ -113,43 +165,39 @@ export class Writer {
         const sequence = e(seqOf(type));
         return !this.risk(3) ? `(${sequence} \\o <<${e(type)}>>)[1]` : `${sequence}[${e(INT)}]`;
       }
-      case 10:
-        return this.recursive(type, depth, s);
-      case 11:
-        return this.fold(type, depth, s);
-      case 12:
-        return communityCall(t, type, (p, ...bound) =>
-          this.expr(
-            p,
-            Math.min(depth, 2),
-            bound.reduce((scope, [name, of]) => extend(scope, name, of), s),
-          ),
-        );
+      case 2:
+        return `At(${this.expr(type, depth, primable(s))})!${t.of(['Get', 'Down(1)', 'down[1]', s.hasPrimes ? 'After' : 'Get'])}`;
+      case 3:
+        return this.endless(type, depth, s);
       default:
-        return `(IF ${e(BOOL)} THEN ${e(type)} ELSE ${e(type)})`;
+        return this.hasCommunity && t.rarely(2) ? this.community(type, depth, s) : definedAndUsed(t, this, type, depth, s);
     }
   }
 
-  /** A recursive function, or operator, of a number. */
-  private recursive(type: Type, depth: number, s: Scope): string {
+  /** Applies a function with an infinite domain, or with a tuple pattern. */
+  private endless(type: Type, depth: number, s: Scope): string {
     const { t } = this;
-    const [f, n] = [t.name('f'), t.name('n')];
-    const base = this.expr(type, depth, s);
-    const isFunction = t.below(2) === 0;
-    const before = isFunction ? `${f}[${n} - 1]` : `${f}(${n} - 1)`;
-    const step = this.expr(type, depth, { names: [...s.names, { text: n, type: INT }, { text: before, type }, { text: before, type }] });
-    const body = `IF ${n} <= 0 THEN ${base} ELSE ${step}`;
-    const argument = t.of(['2', '1', '3']);
-    if (isFunction) return `(LET ${f}[${n} \\in 0 .. 3] == ${body} IN ${f}[${argument}])`;
-    return `(LET RECURSIVE ${f}(_) ${f}(${n}) == ${body} IN ${f}(${argument}))`;
+    const [x, y] = [t.name('x'), t.name('y')];
+    const [body, key] = [this.expr(type, depth, extend(s, x, INT)), this.expr(INT, 0, s)];
+    return t.one(
+      () => `[${x} \\in Int |-> ${body}][${key}]`,
+      () => `[[${x} \\in Int |-> ${body}] EXCEPT ![1] = ${this.except(type, 0, s)}][${key}]`,
+      () => `[${x}, ${y} \\in ${t.of(['Int', `{0, ${key}}`])} |-> ${body}][${key}, 0]`,
+      () => {
+        const tuple = `<<${key}, 0${this.slipped(INT, 3) === INT ? '' : ', 0'}>>`;
+        return `[<<${x}, ${y}>> \\in {${tuple}} |-> ${body}][${tuple}]`;
+      },
+    );
   }
 
-  /** A fold over a set or a sequence of numbers, by an operator that is passed on. */
-  private fold(type: Type, depth: number, s: Scope): string {
-    const { t } = this;
-    const [apply, F, x, v] = [t.name('Apply'), t.name('F'), t.name('x'), t.name('v')];
-    const body = this.expr(type, depth, extend(s, v, type));
-    return `(LET ${apply}(${F}(_), ${x}) == ${F}(${F}(${x})) IN ${apply}(LAMBDA ${v} : ${body}, ${this.expr(type, depth, s)}))`;
+  /** The arguments are written only for the call that is chosen. */
+  private community(type: Type, depth: number, s: Scope): string {
+    const holes: (() => string)[] = [];
+    const call = communityCall(this.t, type, (part, ...bound) => {
+      const scope = bound.reduce((inner, [name, of]) => extend(inner, name, of, !s.hasPrimes), s);
+      return `§${holes.push(() => this.expr(part, Math.min(depth, 2), scope)) - 1}§`;
+    });
+    return call.replace(/§(\d+)§/g, (_, n) => holes[n]?.() ?? '');
   }
 
   /** A set that is not empty, nearly always. */
@@ -217,7 +265,7 @@ export class Writer {
 
   /** The new value in an EXCEPT, which may use the old one. */
   private except(type: Type, depth: number, s: Scope): string {
-    return this.expr(type, depth, extend({ names: s.names.filter((n) => n.text !== '@') }, '@', type));
+    return this.expr(type, depth, extend({ ...s, names: s.names.filter((n) => !/(?<!@)@(?!@)/.test(n.text)) }, '@', type));
   }
 
   private integer(depth: number, s: Scope): string {
@@ -236,9 +284,9 @@ export class Writer {
       case 4:
         return `(-${n()})`;
       case 5:
-        return `Cardinality(${e(setOf(randomType(t, 1)))})`;
+        return `Cardinality(${e(setOf(this.someType(s)))})`;
       case 6:
-        return `Len(${e(seqOf(randomType(t, 1)))})`;
+        return `Len(${e(seqOf(this.someType(s)))})`;
       case 7:
         return `Sum(${e(setOf(INT))})`;
       case 8:
@@ -260,38 +308,40 @@ export class Writer {
 
   private lambda(s: Scope, depth: number): string {
     const l = this.t.name('l');
-    return `${l} : ${this.expr(INT, depth, extend(s, l, INT))}`;
+    return `${l} : ${this.expr(INT, depth, extend(s, l, INT, !s.hasPrimes))}`;
   }
 
   private truth(depth: number, s: Scope): string {
     const { t } = this;
     const e = (p: Type): string => this.expr(p, depth, s);
     const p = (): string => e(BOOL);
+    if (s.hasPrimes && t.rarely(8)) return `(UNCHANGED (${this.expr(this.someType(s), depth, primable(s))}))`;
+    if (s.enabled !== undefined && t.rarely(12)) return s.enabled(primable(s));
     switch (t.below(13)) {
       case 0:
         return `(${p()} ${t.of(['/\\', '\\/', '=>', '<=>'])} ${p()})`;
       case 1:
         return `(~${p()})`;
       case 2: {
-        const type = randomType(t, 2);
-        return `(${e(type)} ${t.of(['=', '#'])} ${e(type)})`;
+        const type = this.someType(s);
+        return `(${e(this.slipped(type, 8))} ${t.of(['=', '#'])} ${e(type)})`;
       }
       case 3:
         return `(${e(INT)} ${t.of(['<', '>', '<=', '>='])} ${e(INT)})`;
       case 4: {
-        const type = randomType(t, 1);
-        return `(${e(type)} ${t.of(['\\in', '\\notin'])} ${e(setOf(type))})`;
+        const type = this.someType(s);
+        return `(${e(this.slipped(type, 4))} ${t.of(['\\in', '\\notin'])} ${e(setOf(type))})`;
       }
       case 5: {
-        const type = setOf(randomType(t, 1));
+        const type = setOf(this.someType(s));
         return `(${e(type)} \\subseteq ${e(type)})`;
       }
       case 6:
       case 7:
         return this.quantifier(depth, s);
       case 8: {
-        const type = randomType(t, 2);
-        return `(${e(type)} \\in ${this.universe(type, false)})`;
+        const type = this.someType(s);
+        return `(${e(type)} \\in ${this.universe(this.slipped(type, 8))})`;
       }
       case 9:
         return `(${p()} /\\ ${p()} /\\ ${p()})`;
@@ -304,12 +354,12 @@ export class Writer {
     }
   }
 
-  /** A set, possibly infinite, of the values of a type. The engine knows no filtered infinite set but right under \in. */
-  private universe(type: Type, inner = true): string {
+  /** A set, possibly infinite, of the values of a type. */
+  private universe(type: Type): string {
     const { t } = this;
     switch (type.k) {
       case 'int':
-        if (!inner && t.rarely(3)) return '{u \\in Nat : u % 2 = 0}';
+        if (t.rarely(5)) return '{u \\in Nat : u % 2 = 0}';
         return t.of(['Int', 'Nat', '(0 .. 3)', '(Nat \\ {1})', '(Nat \\cup {-1})']);
       case 'bool':
         return 'BOOLEAN';
@@ -334,7 +384,7 @@ export class Writer {
     const { t } = this;
     const q = t.of(['\\E', '\\A']);
     const [x, y] = [t.name('x'), t.name('y')];
-    const of = randomType(t, 1);
+    const of = this.someType(s);
     const set = this.small(of, depth, s);
     switch (t.below(4)) {
       case 0:
@@ -370,8 +420,8 @@ export class Writer {
         return `{${x} \\in ${e(setOf(of))} : ${this.expr(BOOL, depth, extend(s, x, of))}}`;
       }
       case 3: {
-        const [x, from] = [t.name('x'), randomType(t, 1)];
-        return `{${this.expr(of, depth, extend(s, x, from))} : ${x} \\in ${this.small(from, depth, s)}}`;
+        const [x, from] = [t.name('x'), this.someType(s)];
+        return `{(${this.expr(of, depth, extend(s, x, from))}) : ${x} \\in ${this.small(from, depth, s)}}`;
       }
       case 4: {
         const [x, y] = [t.name('x'), t.name('y')];
@@ -444,7 +494,7 @@ export class Writer {
       case 7:
         return `[${self()} EXCEPT ![${t.of(['1', '2'])}] = ${this.except(of, depth, s)}]`;
       default:
-        if (of.k === 'int') return `SortSeq(${self()}, ${t.of(['<', '>'])})`;
+        if (of.k === 'int') return `SortSeq(${self()}, ${t.of(['<', '>', '<='])})`;
         return `Flat(${e(seqOf(seqOf(of)))})`;
     }
   }
@@ -472,7 +522,3 @@ export class Writer {
   }
 }
 
-/** The scope with one more name. */
-export function extend(s: Scope, text: string, type: Type): Scope {
-  return { names: [...s.names, { text, type }] };
-}

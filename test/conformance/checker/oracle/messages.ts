@@ -28,17 +28,12 @@ class MessageWriter {
     this.t = t;
   }
 
-  /** Writes only the chosen alternative, so that the others use up no tape. */
-  private one(...choices: readonly [() => string, ...(() => string)[]]): string {
-    return this.t.of(choices)();
-  }
-
   private field({ messages }: Names, field: string, otherwise: string): string {
     return this.t.of([otherwise, ...messages.map((m) => `${m}.${field}`)]);
   }
 
   private number(s: Names): string {
-    return this.one(
+    return this.t.one(
       () => this.field(s, 'v', this.t.of(['0', '1'])),
       () => `at[${this.field(s, 'to', s.p)}]`,
       () => `(1 - at[${s.p}])`,
@@ -47,6 +42,8 @@ class MessageWriter {
   }
 
   private message(s: Names): string {
+    if (this.t.rarely(40)) return `Msg("a", ${s.p}, "1")`;
+    if (this.t.rarely(8)) return 'Msg("a", CHOOSE q \\in P : TRUE, 0)';
     return this.t.of([`Msg(${this.t.of(['"a"', '"b"'])}, ${this.field(s, 'to', s.p)}, ${this.number(s)})`, ...s.messages]);
   }
 
@@ -66,10 +63,12 @@ class MessageWriter {
       const [head, inner] = this.over(quantifier, s, prime);
       return `(${head} ${depth > 0 ? this.test(inner, depth - 1, prime) : `at${prime}[${s.p}] = ${this.number(inner)}`})`;
     };
-    return this.one(
+    return this.t.one(
       () => `at${prime}[${s.p}] ${this.t.of(['<=', '>=', '='])} ${this.number(s)}`,
       () => `${this.message(s)} ${this.t.of(['\\notin', '\\in'])} ${this.t.of(['DOMAIN bag', 'set'])}${prime}`,
       () => `CopiesIn(${this.message(s)}, bag${prime}) < 2`,
+      () => `{${this.message(s)}} \\subseteq ${this.t.of(['set', 'DOMAIN bag'])}${prime}`,
+      () => `${this.t.of(['set', 'DOMAIN bag'])}${prime} ${this.t.of(['\\subseteq', '\\in SUBSET'])} [type : {"a", "b"}, to : P, v : {${this.number(s)}}]`,
       () => quantified('A'),
       () => quantified('E'),
       () => this.t.of(prime === '' ? ['set = {}', 'Busy < 2'] : ['UNCHANGED bag', "set' # set", "Busy' = Busy"]),
@@ -105,7 +104,7 @@ class MessageWriter {
       const [head, inner] = this.over('E', s);
       return `(${head} ${this.action(inner, depth - 1)})`;
     };
-    return this.one(
+    return this.t.one(
       step,
       receive,
       receive,
@@ -125,7 +124,7 @@ class MessageWriter {
 Send(p) == bag' = Add(bag, ${this.message(s)}) /\\ set' = set \\cup {${this.message(s)}} /\\ UNCHANGED at
 Other(p) == ${this.action(s, 3)}
 Next == \\E p \\in P : n < 3 /\\ n' = n + 1 /\\ (Send(p) \\/ Other(p))
-Inv == n < 3 \\/ \\E p \\in P : ${this.test(s, 1)}
+Inv == ${t.of(['n < 3 \\/ \\E', '\\A'])} p \\in P : ${this.test(s, 1)}
 Bound == n < 2 \\/ \\E p \\in P : ${this.test(s, 1)}
 Kept == n < 1 \\/ \\E p \\in P : ${this.test(s, 1, "'")}
 Fair == Init /\\ [][Next]_vars /\\ \\A p \\in P : WF_vars(n < 3 /\\ n' = n + 1 /\\ Other(p))
@@ -145,7 +144,6 @@ Live == <>(\\A p \\in P : ${this.test(s, 0)})
       text,
       config: `${lines.join('\n')}\n`,
       temporalConfig: `${constants}\nSPECIFICATION Fair\nPROPERTY Live\n`,
-      question: { init: 'Init', next: 'Next', invariants, steps: [], constraints, actionConstraints, view, symmetry, checkDeadlock: false },
     };
   }
 }

@@ -4,13 +4,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import { learnLayout } from '../../../../conformance/checker/explore/sampling.ts';
-import { type CheckResult, checkModel, type Model } from '../../../../conformance/checker/index.ts';
-import { initialStatesOf, KeptProgram, successorsOf } from '../../../../conformance/checker/internal.ts';
+import { type CheckResult, checkModel, type Model, TlaError } from '../../../../conformance/checker/index.ts';
+import { auditOf, initialStatesOf, KeptProgram, successorsOf } from '../../../../conformance/checker/internal.ts';
 import { THRESHOLDS, type Thresholds } from '../../../../conformance/checker/values/thresholds.ts';
 import { checkInParallel, type ParallelOptions } from '../../../../conformance/engines/embedded/check.ts';
 import { hasCheckpoint } from '../../../../conformance/engines/embedded/checkpoint.ts';
 import { simulateInParallel } from '../../../../conformance/engines/embedded/simulate.ts';
-import { answerText, Subject } from './compare-specs.ts';
+import { Subject } from './compare-specs.ts';
 import { isOverLimit, withLowLimits } from './thresholds.ts';
 
 export interface Trial {
@@ -33,29 +33,19 @@ function stateText({ heap }: Model, values: readonly number[]): string {
   return values.map((value) => heap.toText(value)).join(' | ');
 }
 
-/** Asserts that the states are a behaviour of the specification. */
-function expectBehaviour({ subject, count }: Trial, states: readonly string[]): void {
-  for (const [i, state] of states.entries()) {
-    const successors = subject.successors(states[i - 1]);
-    if (successors === undefined) return;
-    expect(successors).toContain(state);
-    count('steps of behaviours');
-  }
-}
-
-function expectResult(trial: Trial, model: Model, result: CheckResult): void {
-  expect(trial.answers, result.message).toContain(answerText(result));
-  if (result.verdict !== 'error') expectBehaviour(trial, result.trace?.states.map(({ values }) => stateText(model, values)) ?? []);
+function expectResult({ subject, answers }: Trial, result: CheckResult): void {
+  if (result.error?.errorClass === 'unsupported') throw result.error;
+  expect(answers, result.message).toContain(subject.text(result));
 }
 
 export const atRealThresholds: Mode = (trial) => {
   const model = trial.subject.model();
-  expectResult(trial, model, checkModel(model, { maxStates: MAX_STATES, layout: 'plain' }));
+  expectResult(trial, checkModel(model, { maxStates: MAX_STATES, layout: 'plain' }));
 };
 
 export const oneThread: Mode = (trial) => {
   const model = trial.subject.model(trial.thresholds);
-  expectResult(trial, model, checkModel(model, { maxStates: MAX_STATES, heavy: 1, vacuity: true }));
+  expectResult(trial, checkModel(model, { maxStates: MAX_STATES, heavy: 1, vacuity: true }));
 };
 
 /** Compares nothing, but counts whether the other modes get to see a bag. */
@@ -67,7 +57,7 @@ export const beyondLimits: Mode = (trial) => {
   const model = trial.subject.model(withLowLimits(trial.thresholds));
   const result = checkModel(model, { maxStates: MAX_STATES });
   if (isOverLimit(result.message)) return;
-  expectResult(trial, model, result);
+  expectResult(trial, result);
   trial.count('answers with low limits');
 };
 
@@ -76,15 +66,14 @@ export const beyondLimits: Mode = (trial) => {
  * others that a random VIEW or SYMMETRY wrongly calls equal. Then each level gets one block, which is never split.
  */
 function sharedThresholds({ subject, thresholds, answers }: Trial): Thresholds {
-  const { view, symmetry } = subject.spec.question;
-  const isAnyOrder = view === undefined && symmetry === undefined && answers.every((answer) => answer.startsWith('ok'));
+  const isAnyOrder = !/VIEW|SYMMETRY/.test(subject.spec.config) && answers.every((answer) => answer.startsWith('ok'));
   return isAnyOrder ? thresholds : { ...thresholds, queueBlock: 2 ** 16, splitRows: Infinity };
 }
 
 function searchShared(trial: Trial, options: ParallelOptions): CheckResult {
   const model = trial.subject.model(sharedThresholds(trial));
   const result = checkInParallel(model, trial.subject.sources, { maxStates: MAX_STATES, alone: 0, ...options });
-  expectResult(trial, model, result);
+  expectResult(trial, result);
   return result;
 }
 
@@ -123,11 +112,12 @@ export const resumed: Mode = (trial) => {
 
 function simulation(trial: Trial, thresholds: Thresholds, workers: number): { readonly answer: string; readonly behaviours: string[][] } {
   const model = trial.subject.model(thresholds);
-  const result = simulateInParallel(model, trial.subject.sources, { runs: 8, depth: 4, seed: 1, keep: true, workers, alone: 0 });
-  return { answer: answerText(result), behaviours: result.behaviours.map(({ states }) => states.map((s) => stateText(model, s.values))) };
+  const result = simulateInParallel(model, trial.subject.sources, { runs: 8, depth: 4, seed: 1, keep: true, workers, alone: 0, audit: 'all' });
+  for (let n = 0; n < (result.audit?.states ?? 0); n++) trial.count('steps of behaviours');
+  return { answer: trial.subject.text(result), behaviours: result.behaviours.map(({ states }) => states.map((s) => stateText(model, s.values))) };
 }
 
-/** The oracle judges the behaviours. Their choice and the counts must be the same as with the plain layout. */
+/** The audit checks the behaviours. Their choice and the counts must be the same as with the plain layout. */
 export function simulated(workers: number): Mode {
   return (trial) => {
     if (trial.answers.includes('error')) return;
@@ -136,28 +126,32 @@ export function simulated(workers: number): Mode {
     // Behaviours go on where the search has stopped, and may meet an error there that only one order of evaluation raises.
     if (trial.answers.every((answer) => answer.startsWith('ok')) || ![found.answer, plain.answer].includes('error'))
       expect(found).toEqual(plain);
-    if (found.answer !== 'error') for (const states of found.behaviours) expectBehaviour(trial, states);
   };
 }
 
-/** Compares the successors of the first states, and asserts that equal states have equal ids, as `conform` and `replay` assume. */
-function expectSteps({ subject, count }: Trial, kept: KeptProgram): void {
-  kept.run((program) => {
-    const known = new Map<string | undefined, readonly number[] | undefined>([[undefined, undefined]]);
-    let expanded = 0;
-    for (const [state, values] of known) {
-      const expected = subject.successors(state);
-      if (expected === undefined || ++expanded > 12) return;
-      const found = values === undefined ? initialStatesOf(program) : successorsOf(program, values).map((step) => step.values);
-      expect(found.map((next) => stateText(kept.model, next))).toEqual(expected);
-      for (const next of found) {
-        const text = stateText(kept.model, next);
-        expect(next).toEqual(known.get(text) ?? next);
-        known.set(text, next);
+/** Audits the first states, and asserts that equal states have equal ids, as `conform` and `replay` assume. */
+function expectSteps({ count }: Trial, kept: KeptProgram): void {
+  try {
+    kept.run((program) => {
+      const audit = auditOf(program, 'all', false);
+      const known = new Map(initialStatesOf(program).map((values) => [stateText(kept.model, values), values]));
+      audit?.initial();
+      let expanded = 0;
+      for (const values of known.values()) {
+        if (++expanded > 12) return;
+        for (const { values: next } of successorsOf(program, values)) {
+          const text = stateText(kept.model, next);
+          expect(next).toEqual(known.get(text) ?? next);
+          known.set(text, next);
+        }
+        audit?.current();
+        count('stepped states');
       }
-      count('stepped states');
-    }
-  });
+    });
+  } catch (error) {
+    // These steps ignore constraints and violations, so they may reach an error that the search does not.
+    if (!(error instanceof TlaError && error.errorClass === 'evaluation')) throw error;
+  }
 }
 
 /** As in `conform` and `replay`. */
@@ -170,7 +164,7 @@ export const steppedWithTrees: Mode = (trial) => {
   expectSteps(trial, KeptProgram.ofValues(model));
 };
 
-/** The oracle knows no temporal logic, so the plain layout gives the verdict, and the oracle judges the counterexample's steps. */
+/** The plain layout gives the verdict, and the audit confirms a counterexample. */
 export const temporal: Mode = (trial) => {
   const subject = new Subject(trial.subject.spec, trial.subject.spec.temporalConfig);
   const plain = checkModel(subject.model(), { maxStates: 100, layout: 'plain' });
@@ -178,7 +172,6 @@ export const temporal: Mode = (trial) => {
   const model = subject.model(trial.thresholds);
   const result = checkModel(model, { maxStates: 100 });
   expect(result.verdict).toBe(plain.verdict);
-  if (result.verdict === 'ok') expect(answerText(result)).toBe(answerText(plain));
-  expectBehaviour(trial, result.trace?.states.map(({ values }) => stateText(model, values)) ?? []);
+  if (result.verdict === 'ok') expect(trial.subject.text(result)).toBe(trial.subject.text(plain));
   trial.count(`temporal ${result.verdict}`);
 };

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { TlaError } from '../../../../conformance/checker/index.ts';
 import { SEED } from '../../../seed.ts';
-import { Subject } from './compare-specs.ts';
+import { isListedRefusal, Subject } from './compare-specs.ts';
 import { randomMessageSpecification } from './messages.ts';
 import * as modes from './modes.ts';
 import { randomSpecification } from './specs.ts';
@@ -52,7 +52,7 @@ describe('random specifications agree with the oracle', () => {
     const count = (what: string): void => {
       seen[what] = (seen[what] ?? 0) + 1;
     };
-    const specifications = tapes(600).map(row.hasMessages ? randomMessageSpecification : randomSpecification);
+    const specifications = tapes(4000).map(row.hasMessages ? randomMessageSpecification : randomSpecification);
     const property = fc.property(specifications, row.hasMessages ? withSegments : lowThresholds, (spec, thresholds) => {
       const subject = new Subject(spec);
       const answers = subject.answers();
@@ -61,8 +61,7 @@ describe('random specifications agree with the oracle', () => {
       try {
         for (const mode of row.modes) mode({ subject, thresholds, answers, count });
       } catch (error) {
-        // A refusal by name is no wrong answer.
-        if (error instanceof TlaError && error.errorClass === 'unsupported') return count('skipped');
+        if (isListedRefusal(error)) return count('skipped');
         throw new Error(`${spec.text}\n${spec.config}`, { cause: error });
       }
     });

@@ -1,10 +1,9 @@
 /** Random small specifications: variables of several types, actions with parameters, and what a configuration can ask for. */
-import { COMMUNITY_MODULES } from './community.ts';
-import type { Question } from './explore.ts';
-import { DEFINITIONS, EMPTY, extend, type Scope, Writer } from './expressions.ts';
+import { nth } from '../../../../conformance/checker/common/cast.ts';
+import { moduleHead, Writer, withoutUnused } from './expressions.ts';
+import { EMPTY, extend, type Scope } from './scope.ts';
 import type { Tape } from './tape.ts';
 import { BOOL, DOMAINS, INT, PROC, randomType, STR, same, type Type } from './types.ts';
-import { nth } from './values.ts';
 
 interface Variable {
   readonly name: string;
@@ -16,7 +15,6 @@ export interface Specification {
   readonly config: string;
   /** Another configuration, which asks for a temporal property. */
   readonly temporalConfig: string;
-  readonly question: Question;
 }
 
 /** The elements of the constant P. */
@@ -58,6 +56,8 @@ In(v, S) == v \\in S
 Keep(v) == UNCHANGED v
 RECURSIVE Later(_, _)
 Later(n, A) == IF n = 0 THEN A ELSE Later(n - 1, A)
+RECURSIVE Each(_, _)
+Each(Op(_), n) == Op(n) \\/ (n > 0 /\\ Each(Op, n - 1))
 ---- MODULE Cell ----
 VARIABLE cell
 Write(e) == cell' = e
@@ -73,7 +73,7 @@ class SpecWriter {
   private readonly t: Tape;
   private readonly w: Writer;
   private readonly variables: readonly Variable[];
-  private readonly definitions: string[] = [];
+  private readonly definitions: string[];
   /** The actions so far, without parameters. */
   private readonly steps: string[] = [];
   /** What every predicate of a state may name. */
@@ -83,16 +83,25 @@ class SpecWriter {
     this.t = t;
     this.w = new Writer(t, false);
     this.variables = Array.from({ length: 1 + t.below(4) }, (_, i) => ({ name: `w${i + 1}`, type: t.of(VARIABLE_TYPES) }));
-    this.state = this.variables.reduce((s, v) => extend(s, v.name, v.type), EMPTY);
+    this.definitions = this.w.definitions;
+    const names = this.variables.map(({ name, type }) => ({ text: name, type, isPrimable: true, isGlobal: true }));
+    const enabled = (s: Scope): string => {
+      const v = nth(this.variables, t.below(this.variables.length));
+      const inner = { names: s.names.filter(({ text }) => !text.includes('@')) };
+      const action = this.assignment(v, inner);
+      return `(ENABLED ${t.one(() => `<<${action}>>_${v.name}`, () => `(${action} /\\ ${v.name}' # ${this.w.expr(v.type, 1, inner)})`)})`;
+    };
+    this.state = { names, enabled };
   }
 
   /** A value of a type that has few: so the models stay small. */
-  private bounded(type: Type, depth: number, s: Scope): string {
+  private bounded(wanted: Type, depth: number, s: Scope): string {
     const { t } = this;
+    const type = this.w.slipped(wanted);
     const part = (p: Type): string => this.bounded(p, depth - 1, s);
     switch (type.k) {
       case 'int':
-        return `(${this.w.expr(INT, depth, s)} % 3)`;
+        return `((${this.w.expr(INT, depth, s)}${t.of(['', ' + 1'])}) % 3)`;
       case 'bool':
       case 'str':
       case 'proc':
@@ -202,8 +211,11 @@ class SpecWriter {
   private assignment(v: Variable, s: Scope): string {
     const { t } = this;
     const { name, type } = v;
-    const equation = (scope: Scope = s): string => `${name}' = ${this.changed(v, scope)}`;
-    switch (t.below(18)) {
+    const equation = (scope: Scope = s): string => `${name}' = (${this.changed(v, scope)})`;
+    switch (t.below(20)) {
+      case 9:
+      case 10:
+        return this.nested(v, s);
       case 14:
         return t.of([`Put(${name}, ${this.changed(v, s)})`, `C${name}!Write(${this.changed(v, s)})`]);
       case 15:
@@ -212,7 +224,7 @@ class SpecWriter {
         return t.of([`Keep(${name})`, `C${name}!Same`, `C${name}!Choose(${this.choices(type, s)})`]);
       case 17: {
         const x = t.name('z');
-        return `Apply(LAMBDA ${x} : ${equation(extend(s, x, INT))}, ${this.w.expr(INT, 1, s)})`;
+        return `Apply(LAMBDA ${x} : ${equation(extend(s, x, INT, !s.hasPrimes))}, ${this.w.expr(INT, 1, s)})`;
       }
       case 1:
         return `UNCHANGED ${name}`;
@@ -228,15 +240,32 @@ class SpecWriter {
       }
       case 6: {
         const [x, of] = [t.name('y'), randomType(t, 1)];
-        return `(LET ${x} == ${this.w.expr(of, 2, s)} IN ${equation(extend(s, x, of))})`;
+        return `(LET ${x} == ${this.w.expr(of, 2, s)} IN ${equation(extend(s, x, of, !s.hasPrimes))})`;
       }
       case 7:
-        return `${name}' = IF ${this.w.expr(BOOL, 2, s)} THEN ${this.changed(v, s)} ELSE ${name}`;
+        return `${name}' = (IF ${this.w.expr(BOOL, 2, s)} THEN ${this.changed(v, s)} ELSE ${name})`;
       case 8:
         return `(CASE ${this.w.expr(BOOL, 1, s)} -> ${equation()} [] OTHER -> ${name}' = ${name})`;
       default:
         return equation();
     }
+  }
+
+  /** An assignment inside a recursion, a function or a universal quantifier. */
+  private nested(v: Variable, s: Scope): string {
+    const { t } = this;
+    const [f, n] = [t.name('f'), t.name('n')];
+    const inner = () => this.assignment(v, extend(s, n, INT, false));
+    return t.one(
+      () => `Later(1, ${this.assignment(v, s)})`,
+      () => `Each(LAMBDA ${n} : ${inner()}, 1)`,
+      () => `(LET RECURSIVE ${f}(_) ${f}(${n}) == (${n} > 0 /\\ ${f}(${n} - 1)) \\/ ${inner()} IN ${f}(1))`,
+      () => `(LET ${f}[${n} \\in 0 .. 1] == IF ${n} > 0 THEN ${f}[0] ELSE ${inner()} IN ${f}[1])`,
+      () => `[${n} \\in 0 .. 1 |-> ${inner()}][1]`,
+      () => `(\\A ${n} \\in {1, ${this.bounded(INT, 0, s)}} : ${n} = 1 => ${inner()})`,
+      () => `(\\E <<${n}, ${f}>> \\in ${this.choices(INT, s)} \\X {0} : ${inner()})`,
+      () => `(\\E ${n} \\in ${this.w.expr({ k: 'set', of: INT }, 1, s)} : ${inner()})`,
+    );
   }
 
   /** One action: guards, then a value for every variable in any order, now and then a test of what came out. */
@@ -248,15 +277,16 @@ class SpecWriter {
     }));
     let s = params.reduce((scope, p) => extend(scope, p.name, p.type), this.state);
     const conjuncts: string[] = [];
-    for (let n = t.below(3); n > 0; n--) conjuncts.push(`(${this.w.expr(BOOL, 1, s)} \\/ ${this.w.expr(BOOL, 1 + t.below(2), s)})`);
+    for (let n = t.below(2); n > 0; n--) conjuncts.push(`(${this.w.expr(BOOL, 1, s)} \\/ ${this.w.expr(BOOL, 1 + t.below(2), s)})`);
     const rest = [...this.variables];
     while (rest.length > 0) {
       const [v] = rest.splice(t.below(rest.length), 1);
       if (v === undefined) break;
       conjuncts.push(this.assignment(v, s));
-      if (!t.rarely(4)) continue;
-      s = extend(s, `${v.name}'`, v.type);
-      if (t.rarely(3)) conjuncts.push(this.w.expr(BOOL, 2, s));
+      if (rest.length > 0 && !t.rarely(2)) continue;
+      const isAssigned = (text: string) => rest.length === 0 || this.variables.some((one) => one.name === text && !rest.includes(one));
+      s = { ...s, hasPrimes: true, names: s.names.map((n) => ({ ...n, isPrimable: !n.isGlobal || isAssigned(n.text) })) };
+      if (t.rarely(5)) conjuncts.push(this.w.expr(BOOL, 2, s));
     }
     const name = `A${i}`;
     const args = params.length === 0 ? '' : `(${params.map((p) => p.name).join(', ')})`;
@@ -292,7 +322,8 @@ class SpecWriter {
       this.definitions.push(
         `${name}${param && '(z)'} == ${this.w.expr(type, 3, param === '' ? this.state : extend(this.state, 'z', INT))}`,
       );
-      this.state = extend(this.state, param === '' ? name : `${name}(${t.of(['0', '1'])})`, type);
+      const text = param === '' ? name : `${name}(${t.of(['0', '1'])})`;
+      this.state = { ...this.state, names: [...this.state.names, { text, type, isPrimable: true, isGlobal: true }] };
       return name;
     });
     const init = this.variables.map((v) =>
@@ -315,8 +346,7 @@ class SpecWriter {
 
   /** A predicate of a step. */
   private ofStep(): string {
-    const next = this.variables.reduce((s, v) => extend(s, `${v.name}'`, v.type), this.state);
-    return `(${this.w.expr(BOOL, 3, next)} \\/ ${this.w.expr(BOOL, 2, next)})`;
+    return this.w.expr(BOOL, 2 + this.t.below(2), { ...this.state, hasPrimes: true });
   }
 
   /** What is asked of the specification. */
@@ -325,17 +355,17 @@ class SpecWriter {
     const names = this.variables.map((v) => v.name).join(', ');
     this.definitions.push('Spec == Init /\\ [][Next]_vars', 'Perms == Permutations(P)');
     const predicate = (name: string): string => {
-      const enabled = (): string => `ENABLED ${t.of(['Next', ...this.steps])}`;
+      const enabled = (): string => `(ENABLED ${t.of(['Next', ...this.steps])})`;
       const part = (): string => (t.rarely(8) ? enabled() : t.rarely(12) ? this.ofCell() : this.w.expr(BOOL, 3, this.state));
-      this.definitions.push(`${name} == ${t.below(3) === 0 ? part() : `(${part()} \\/ ${part()} \\/ ${part()})`}`);
+      this.definitions.push(`${name} == ${t.below(2) === 0 ? part() : `(${part()} ${t.of(['\\/', '\\/', '/\\'])} ${part()})`}`);
       return name;
     };
     const some = (n: number, name: string): readonly string[] => (t.rarely(n) ? [predicate(name)] : []);
     const invariants = some(2, 'Inv');
     const constraints = some(4, 'Bound');
-    const actionConstraints = t.rarely(6) ? ['Kept'] : [];
-    if (actionConstraints.length > 0) this.definitions.push(`Kept == ${this.ofStep()}`);
-    const steps = t.rarely(4) ? ['Rule'] : [];
+    const actionConstraints = t.rarely(3) ? ['Kept'] : [];
+    if (actionConstraints.length > 0) this.definitions.push(`Kept == ${this.ofStep()} \\/ ${this.ofStep()}`);
+    const steps = t.rarely(3) ? ['Rule'] : [];
     if (steps.length > 0) {
       const sub = t.of(['vars', t.of(this.variables.length === 1 ? ['w1'] : ['w1', 'w2'])]);
       this.definitions.push(`Rule == [][${this.ofStep()}]_${sub}`);
@@ -344,7 +374,7 @@ class SpecWriter {
     const symmetry = view === undefined && steps.length === 0 && t.rarely(3) ? 'Perms' : undefined;
     if (view !== undefined)
       this.definitions.push(`View == <<${this.w.expr(randomType(t, 1), 2, this.state)}, ${helpers > 0 ? 'w1' : 'vars'}>>`);
-    const checkDeadlock = t.below(2) === 1;
+    const checkDeadlock = t.rarely(4);
     const [p, q] = [predicate('First'), predicate('Second')];
     this.definitions.push(`Fair == Spec /\\ WF_vars(Next)`, `Live == ${t.of([`[]<>${p}`, `<>[]${p}`, `${p} ~> ${q}`])}`);
     const cells = this.variables.map((v) => `C${v.name} == INSTANCE Cell WITH cell <- ${v.name}`).join('\n');
@@ -359,12 +389,11 @@ class SpecWriter {
       ...(symmetry === undefined ? [] : [`SYMMETRY ${symmetry}`]),
       `CHECK_DEADLOCK ${checkDeadlock ? 'TRUE' : 'FALSE'}`,
     ];
-    const text = `---- MODULE M ----\nEXTENDS Integers, Sequences, FiniteSets, TLC, ${COMMUNITY_MODULES}\nCONSTANT P\nVARIABLES ${names}\n${DEFINITIONS}${ACTIONS}${cells}\n${this.definitions.join('\n\n')}\n====\n`;
+    const text = `${moduleHead(this.w.hasCommunity)}CONSTANT P\nVARIABLES ${names}${ACTIONS}${cells}\n${this.definitions.join('\n')}\n====\n`;
     return {
-      text,
+      text: withoutUnused(text, `${lines.join(' ')} Fair Live`),
       config: `${lines.join('\n')}\n`,
       temporalConfig: `${lines[0]}\nSPECIFICATION Fair\nPROPERTY Live\nCHECK_DEADLOCK FALSE\n`,
-      question: { init: 'Init', next: 'Next', invariants, steps, constraints, actionConstraints, view, symmetry, checkDeadlock },
     };
   }
 }

@@ -31,6 +31,11 @@ export class Tape {
     return choices[this.below(choices.length)] ?? choices[0];
   }
 
+  /** Like `of`, but writes only the chosen alternative, so that the others use up no tape. */
+  one<T>(...choices: readonly [() => T, ...(() => T)[]]): T {
+    return this.of(choices)();
+  }
+
   /** True once in `n` times. */
   rarely(n: number): boolean {
     return this.below(n) === n - 1;
@@ -45,6 +50,6 @@ export class Tape {
 
 /** Tapes of up to `length` numbers. */
 export function tapes(length: number): fc.Arbitrary<Tape> {
-  const numbers = fc.array(fc.nat({ max: 5039 }), { minLength: Math.floor(length / 4), maxLength: length, size: 'max' });
-  return numbers.map((n) => new Tape(n));
+  const numbers = fc.array(fc.nat({ max: 5039 }), { minLength: Math.floor(length / 2), maxLength: length, size: 'max' });
+  return fc.noBias(numbers).map((n) => new Tape(n));
 }

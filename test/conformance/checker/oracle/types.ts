@@ -66,3 +66,13 @@ export function randomType(t: Tape, depth: number): Type {
       return { k: 'tuple', first: part(), second: part() };
   }
 }
+
+/** A type that a slip of the pen could give instead: mostly the same, with one wrong part. */
+export function nearType(t: Tape, type: Type): Type {
+  if (t.rarely(4)) return 'of' in type ? { k: type.k === 'set' ? 'seq' : 'set', of: type.of } : setOf(type);
+  if ('of' in type) return { ...type, of: nearType(t, type.of) };
+  if (type.k === 'fn') return t.rarely(3) ? { ...type, domain: t.of(['words', 'pair']) } : { ...type, to: nearType(t, type.to) };
+  if (type.k === 'rec') return { ...type, a: nearType(t, type.a) };
+  if (type.k === 'tuple') return { ...type, second: nearType(t, type.second) };
+  return type.k === 'int' ? STR : INT;
+}
