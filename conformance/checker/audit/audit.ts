@@ -66,6 +66,12 @@ export class Audit {
     if (opinion.answers > answers) this.states += 1;
   }
 
+  /** Audits the value that other compiled code gave a formula, in a state or in a step. */
+  formula(formula: Named, value: boolean, state: readonly number[], successor: readonly number[] = state): void {
+    const [now, next] = [state, successor].map((values) => this.opinion.state(values));
+    if (now !== undefined && next !== undefined) this.opinion.expect(formula, value, { now, next });
+  }
+
   /** Demands that both sides generate the same set of states. */
   private compare(formula: Named | undefined, now: State, generate: () => void): void {
     const { program, opinion, sample } = this;
@@ -76,14 +82,13 @@ export class Audit {
       return false;
     };
     const outcome = opinion.ask(formula, () => opinion.interpreter.someState(formula.x, now ?? 'start', add));
-    if (outcome instanceof NoValue) opinion.disagree(formula, 'no error', outcome, { now, next: undefined });
-    if (outcome === undefined && now === undefined) return;
+    if (outcome === undefined && (now === undefined || !this.hasPassed)) return;
     const stepTo = (state: State): Step => (now === undefined ? { now: state, next: undefined } : { now, next: state });
     const found = new Set<string>();
     const fresh = new Set(sample.fresh);
     const stride = this.mode === 'all' ? 1 : Math.ceil((expected.size + 1) / SAMPLED_STEPS);
-    let isComparable = outcome !== undefined;
-    this.repeat(generate, (instance) => {
+    let isComparable = outcome === false;
+    const take = (instance: number): void => {
       const next = opinion.state(program.readT());
       isComparable &&= next !== undefined;
       if (next === undefined) return;
@@ -92,7 +97,9 @@ export class Audit {
       const isFresh = fresh.delete(instance);
       if (isFresh || (!found.has(key) && (found.size + this.states) % stride === 0)) this.step(now, next, isFresh);
       found.add(key);
-    });
+    };
+    if (this.compiled(formula, () => this.repeat(generate, take)) === undefined) return opinion.skip(formula, 'an evaluation error');
+    if (outcome instanceof NoValue) opinion.disagree(formula, 'no error', outcome, { now, next: undefined });
     for (const [key, state] of expected) if (isComparable && !found.has(key)) opinion.disagree(formula, 'FALSE', 'TRUE', stepTo(state));
   }
 
@@ -121,7 +128,7 @@ export class Audit {
     else for (const property of program.impliedActions) opinion.expect(property, true, { now, next });
   }
 
-  /** Evaluates a compiled formula again. It may fail here, because the search does not need it in every step. */
+  /** Evaluates a compiled formula again. It may fail here, because a run does not need every formula in every step. */
   private compiled<T>(formula: Named, evaluate: () => T): T | undefined {
     const { heap } = this.program.model;
     const { sp } = heap;
@@ -141,7 +148,7 @@ export class Audit {
   }
 
   /** Generates states again, without a trace in the output or the coverage. */
-  private repeat(generate: () => void, take: (instance: number) => void): void {
+  private repeat(generate: () => void, take: (instance: number) => void): true {
     const { program } = this;
     const { sink } = program.state;
     const counts = program.guardCounts?.slice();
@@ -149,6 +156,7 @@ export class Audit {
     program.setSink(own);
     try {
       program.model.run.aside(generate);
+      return true;
     } finally {
       program.setSink(sink);
       if (counts !== undefined) program.guardCounts?.set(counts);

@@ -35,10 +35,6 @@ const MAX_CONVERTED = 100_000;
 /** Longer values are cut off in a report. */
 const MAX_TEXT = 400;
 
-export function actionProperties({ impliedActions }: Model): readonly Named[] {
-  return impliedActions.map(({ name, action, sub }) => ({ name, x: { k: 'boxAction', action, sub, loc: action.loc } }));
-}
-
 export class Opinion {
   readonly interpreter: Interpreter;
   readonly u: Universe;

@@ -20,8 +20,22 @@ interface Finder {
   readonly find: (...parameters: readonly number[]) => boolean;
 }
 
+/** The searches that are being compiled. Each is a new program, so a recursion through ENABLED would never end. */
+const open: X[] = [];
+const MAX_NESTED = 3;
+
 /** Compiles `ENABLED A`. The parameters and bound variables that A uses are passed to it as arguments. */
 export function genEnabled(g: Gen, x: XOf<'prim'>, from: Ctx): Code {
+  if (open.filter((outer) => outer === x).length >= MAX_NESTED) return g.refuse(from, 'ENABLED within another use of its own definition', x.loc);
+  open.push(x);
+  try {
+    return genSearch(g, x, from);
+  } finally {
+    open.pop();
+  }
+}
+
+function genSearch(g: Gen, x: XOf<'prim'>, from: Ctx): Code {
   const [given] = x.args;
   const isOpen = from.mode === 'T' && !from.frozen;
   if (given === undefined || (isOpen && !isComplete(g, from))) return g.refuse(from, 'ENABLED of a state that is not complete', x.loc);

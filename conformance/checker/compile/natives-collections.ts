@@ -292,14 +292,14 @@ function bagCup(heap: Heap, a: number, b: number): number {
 }
 
 function bagDiff(heap: Heap, a: number, b: number): number {
-  const less = copiesOf(heap, b, 'second', '(-)', 'function');
-  const rest = [...copiesOf(heap, a, 'first', '(-)', 'function')].map(([e, n]) => [e, n - (less.get(e) ?? 0)] as const);
+  copiesOf(heap, b, 'second', '(-)', 'function');
+  const rest = [...copiesOf(heap, a, 'first', '(-)', 'function')].map(([e, n]) => [e, n - copiesIn(heap, e, b)] as const);
   return bagOf(heap, new Map(rest.filter(([, n]) => n > 0)));
 }
 
 function sqSubseteq(heap: Heap, a: number, b: number): boolean {
-  const more = copiesOf(heap, b, 'second', '\\sqsubseteq', 'function');
-  return [...copiesOf(heap, a, 'first', '\\sqsubseteq', 'function')].every(([e, n]) => n <= (more.get(e) ?? 0));
+  copiesOf(heap, b, 'second', '\\sqsubseteq', 'function');
+  return [...copiesOf(heap, a, 'first', '\\sqsubseteq', 'function')].every(([e, n]) => n <= copiesIn(heap, e, b));
 }
 
 /** The sum of a set of bags. A single element is returned as it is, whatever it may be. */

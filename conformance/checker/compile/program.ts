@@ -2,7 +2,7 @@
 import { linked, nth } from '../common/cast.ts';
 import { type Loc, TlaError, withPlace } from '../common/errors.ts';
 import { bodyOf, levelOf, type OpSym, variableIn, withoutValue, type X } from '../semantics/ir.ts';
-import type { Model, Named } from '../semantics/model.ts';
+import { actionProperties, type Model, type Named } from '../semantics/model.ts';
 import { K_LAZY } from '../values/heap.ts';
 import { ActionCompiler } from './actions.ts';
 import { anyChanged } from './arguments.ts';
@@ -123,9 +123,7 @@ export function compileProgram(model: Model, layout: Layout, options: ProgramOpt
   const instances = nextCode(g, guards, options.isWanted);
   const predicates = (items: readonly Named[], prefix: string, mode: Mode): void =>
     items.forEach((p, i) => parts.set(`${prefix}${i}`, predicate(g, p.x, mode)));
-  const boxed = model.impliedActions.map(
-    (a): Named => ({ name: a.name, x: { k: 'boxAction', action: a.action, sub: a.sub, loc: a.action.loc } }),
-  );
+  const boxed = actionProperties(model);
   model.invariants.forEach((p, i) =>
     parts.set(
       `inv${i}`,

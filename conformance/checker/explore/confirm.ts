@@ -1,9 +1,9 @@
 /** Confirms the verdict of a finished run with the reference interpreter: its assumptions, and its counterexample or error. */
-import { type AuditMode, actionProperties, mergeAudits, Opinion } from '../audit/opinion.ts';
+import { type AuditMode, mergeAudits, Opinion } from '../audit/opinion.ts';
 import { NO_STEP, type State, type Step } from '../reference/names.ts';
 import { holdsOnLasso } from '../reference/temporal.ts';
 import { NoValue } from '../reference/values.ts';
-import type { Model, Named } from '../semantics/model.ts';
+import { actionProperties, type Model, type Named } from '../semantics/model.ts';
 import type { CheckResult } from './result.ts';
 
 /** Returns the result with its audit completed. @throws AuditFailure */

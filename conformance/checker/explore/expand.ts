@@ -207,6 +207,8 @@ export class Expander implements Sink {
       n = this.record();
       this.n = n;
     }
+    // Measuring a state puts its messages in order, which fails if a new one cannot be compared with the others.
+    if (!inModel) program.rowLength();
     if (this.isWitnessed && inModel) this.witnessed(n);
     // As TLC does, invariants are checked on states outside of the constraints too, but these are not explored.
     if (n !== -1) this.check(n);

@@ -126,6 +126,11 @@ function upTo<T extends Named | undefined>(level: 0 | 1, part: T, what: string):
   throw new TlaError('config', `The ${what} ${part.name} ${level === 0 ? 'is not constant' : 'is about more than one state'}`, part.x.loc);
 }
 
+/** The formula `[A]_v` of each action property. */
+export function actionProperties({ impliedActions }: Model): readonly Named[] {
+  return impliedActions.map(({ name, action, sub }) => ({ name, x: { k: 'boxAction', action, sub, loc: action.loc } }));
+}
+
 /** Removes all properties from a model, for callers that only need its steps. */
 export function withoutProperties(model: Model): Model {
   return { ...model, invariants: [], impliedInits: [], impliedActions: [], liveness: [], possible: [] };

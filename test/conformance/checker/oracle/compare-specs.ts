@@ -12,7 +12,7 @@ import type { Specification } from './specs.ts';
 export const REFUSALS: readonly (readonly [message: RegExp, manual: string])[] = [
   [/^ENABLED of an action that reads the next value/, 'reads a primed variable without assigning it'],
   [/^ENABLED of a state that is not complete/, 'in a state whose variables are not all assigned yet'],
-  [/needs the next value of an argument of a recursive operator/, 'inside a `RECURSIVE` operator'],
+  [/needs the next value of an argument of a recursive operator|takes operators, or local definitions, from around it/, 'inside a `RECURSIVE` operator'],
   [/^Action composition whose second action/, 'may assign different variables in different cases'],
   [/within another use of its own definition/, 'within another use of its own definition'],
 ];

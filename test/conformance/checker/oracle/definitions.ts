@@ -39,7 +39,8 @@ export function definedAndUsed(t: Tape, w: Writer, type: Type, depth: number, ou
     () => [`RECURSIVE ${f}(_) ${g}(${p}) == ${f}(${p} - 1) ${f}(${n}) == ${recursion(inside, `${g}(${n})`)}`, `${t.of([f, g])}(${times})`],
     () => {
       const bounds = t.of([`${n} \\in 0 .. 2, ${p} \\in BOOLEAN`, `<<${n}, ${p}>> \\in (0 .. 2) \\X BOOLEAN`]);
-      return [`${f}[${bounds}] == ${recursion(inside, `${f}[${n} - 1, ~${p}]`)}`, `${t.of([f, `(${f} @@ <<>>)`])}[${times}, TRUE]`];
+      const key = (parts: string) => (bounds.startsWith('<<') ? `<<${parts}>>` : parts);
+      return [`${f}[${bounds}] == ${recursion(inside, `${f}[${key(`${n} - 1, ~${p}`)}]`)}`, `${t.of([f, `(${f} @@ <<>>)`])}[${key(`${times}, TRUE`)}]`];
     },
     () => {
       const applied = extend(extend(inside, p, type, false), `${F}(${p})`, type, false);

@@ -1,5 +1,6 @@
 /** A breadth-first search with the reference interpreter. It checks what the audit does not: counts, depths, VIEW and SYMMETRY. */
-import { actionProperties, type Opinion } from '../../../../conformance/checker/audit/opinion.ts';
+import type { Opinion } from '../../../../conformance/checker/audit/opinion.ts';
+import { actionProperties } from '../../../../conformance/checker/semantics/model.ts';
 import type { Model } from '../../../../conformance/checker/index.ts';
 import { NO_STEP, type State, type Step } from '../../../../conformance/checker/reference/names.ts';
 import { attempt, giveUp, kindOf, NoValue, sequence, type Universe, type Value } from '../../../../conformance/checker/reference/values.ts';

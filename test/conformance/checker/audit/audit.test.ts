@@ -1,0 +1,101 @@
+/** The audit, against a compiler in which `*` is broken on purpose. */
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { NATIVES } from '../../../../conformance/checker/compile/natives.ts';
+import { value } from '../../../../conformance/checker/compile/natives-support.ts';
+import { AuditFailure, checkModel, loadModel, simulateModel } from '../../../../conformance/checker/index.ts';
+
+/** Makes the compiled `a * b` return `a`. */
+function breakMultiplication(): void {
+  const right = NATIVES['Naturals!*'];
+  const wrong: typeof right = (g, args, ctx) => g.gen(value(args, 0), ctx);
+  Object.assign(NATIVES, { 'Naturals!*': wrong });
+  onTestFinished(() => void Object.assign(NATIVES, { 'Naturals!*': right }));
+}
+
+function model({ init = 'x = 0', next = "x' = (x + 1) % 4", P = 'TRUE', config = '', more = '' }) {
+  const spec = 'Init /\\ [][Next]_x /\\ WF_x(Next)';
+  const text = `---- MODULE M ----\nEXTENDS Integers, TLC\nVARIABLE x\n${more}\nInit == ${init}\nNext == ${next}\nP == ${P}\nSpec == ${spec}\n====`;
+  return loadModel({ path: 'M.tla', text }, { path: 'M.cfg', text: `SPECIFICATION Spec\n${config}` }, () => undefined);
+}
+
+describe('a fault in the compiler gives no verdict', () => {
+  it.each([
+    ['loses an initial state', { init: 'x \\in 0 .. 1 * 2' }],
+    ['adds an initial state', { init: 'x \\in 0 .. 1 * 0' }],
+    ['loses a successor', { next: "x' \\in 0 .. 1 * 2" }],
+    ['adds a successor', { next: "x' \\in 0 .. 1 * 0" }],
+    ['hides a violated invariant', { P: 'x * 2 < 5', config: 'INVARIANT P' }],
+    ['hides a violation outside the constraints', { P: 'x * 2 < 5', more: 'C == x < 3', config: 'INVARIANT P CONSTRAINT C' }],
+    ['hides a violated action property', { P: "[][x' * 2 < 5]_x", config: 'PROPERTY P' }],
+    ['hides a violated initial property', { P: 'x + 1 * 2 = 1', config: 'PROPERTY P' }],
+    ['hides an evaluation error', { next: `x' = x * "a"` }],
+    ['hides a false assumption', { more: 'ASSUME 1 * 2 = 1' }],
+    ['narrows a constraint', { P: 'x < 1 * 3', config: 'CONSTRAINT P' }],
+    ['narrows an action constraint', { P: "x' < 1 * 3", config: 'ACTION_CONSTRAINT P' }],
+    ['merges states in a view', { P: '1 * x', config: 'VIEW P' }],
+    ['invents a violated invariant', { P: 'x < 1 * 9', config: 'INVARIANT P' }],
+    ['invents a step to a violation', { next: "x' = 1 * 0", P: 'x = 0', config: 'INVARIANT P' }],
+    ['invents a deadlock', { next: "1 * 0 = x /\\ x' = x" }],
+    ['invents a violated temporal property', { P: '[]<>(x = 9 * 0)', config: 'PROPERTY P' }],
+  ])('if it %s', (_, parts) => {
+    expect(checkModel(model(parts)).audit).toBeDefined();
+    breakMultiplication();
+    expect(() => checkModel(model(parts))).toThrow(AuditFailure);
+    expect(checkModel(model(parts), { audit: 'off' }).audit).toBeUndefined();
+  });
+
+  it('if it invents an error, when all states are audited', () => {
+    breakMultiplication();
+    expect(() => checkModel(model({ next: "x' = <<0>>[(0 - 1) * (0 - 1)]" }), { audit: 'all' })).toThrow(/interpreter: no error/);
+  });
+
+  it('in a simulation', () => {
+    breakMultiplication();
+    expect(() => simulateModel(model({ P: 'x * 2 < 5', config: 'INVARIANT P' }), { runs: 1, depth: 5, seed: 0 })).toThrow(AuditFailure);
+  });
+
+  it('and the report names the formula, both answers and the state', () => {
+    breakMultiplication();
+    expect(() => checkModel(model({ P: 'x * 2 < 5', config: 'INVARIANT P' }))).toThrow(/P \(M.tla:7:1\).*\n.*TRUE\n.*FALSE\n {2}x = 3$/);
+  });
+});
+
+describe('a sample of 8,191 states', () => {
+  const tree = "IF x < 4095 THEN x' \\in {x + x + 1, x + x + 2} ELSE x' = x";
+
+  it('is small, and `all` covers every state', () => {
+    expect(checkModel(model({ next: tree })).audit?.states).toBeLessThan(300);
+    expect(checkModel(model({ next: tree }), { audit: 'all' }).audit).toEqual({ states: 8191, unevaluated: [] });
+  });
+
+  it.each([
+    ['an action that fires in one state', `(${tree}) \\/ (x = 7001 /\\ x' = 1 * 2)`],
+    ['a level of one state', `IF x = 8190 THEN x' = -1 ELSE IF x = -1 THEN x' = 1 * 2 ELSE ${tree}`],
+  ])('includes %s', (_, next) => {
+    breakMultiplication();
+    expect(() => checkModel(model({ next }))).toThrow(AuditFailure);
+  });
+});
+
+it.each([
+  ['TLCGet', { P: 'TLCGet("level") < 9', config: 'INVARIANT P' }],
+  ['too much work', { P: '\\E s \\in SUBSET (0 .. 19) : x \\notin s', config: 'INVARIANT P' }],
+  ['a temporal property', { P: '[]<>(x = 0)', config: 'PROPERTY P' }],
+])('the result says that the interpreter could not evaluate %s', (reason, parts) => {
+  expect(checkModel(model(parts))).toMatchObject({ verdict: 'ok', audit: { states: 4, unevaluated: [{ name: 'P', reason }] } });
+});
+
+it('a counterexample counts as confirmed only if the interpreter could follow it', () => {
+  const confirmed = (next: string) => checkModel(model({ next, P: 'x = 0', config: 'INVARIANT P' })).audit?.confirmed;
+  expect([confirmed("x' = 1"), confirmed("x' = RandomElement({1})")]).toEqual([true, false]);
+});
+
+it('the audit changes neither output nor coverage', () => {
+  const observed = (audit: 'all' | 'off') => {
+    const printed: string[] = [];
+    const next = "x < 3 /\\ PrintT(x) /\\ x' = x + 1";
+    const { coverage, generated } = checkModel(model({ next }), { audit, coverage: true, onPrint: (text) => printed.push(text) });
+    return { printed, coverage, generated };
+  };
+  expect(observed('all')).toEqual({ ...observed('off'), printed: ['0', '1', '2'] });
+});

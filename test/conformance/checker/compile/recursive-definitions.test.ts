@@ -1,0 +1,51 @@
+/** Recursion together with primes. The audit is off, so that these test the compiler alone. */
+import { expect, it } from 'vitest';
+import { checkModel, loadModel } from '../../../../conformance/checker/index.ts';
+
+const DEFINITIONS = String.raw`
+RECURSIVE Now(_), After(_), Primed(_, _), With(_, _, _), Put(_, _, _), Later(_, _)
+Now(n) == IF n = 0 THEN x ELSE Now(n - 1)
+After(n) == IF n = 0 THEN x' ELSE After(n - 1)
+Primed(n, e) == IF n = 0 THEN e' ELSE Primed(n - 1, e + 0)
+With(F(_), n, e) == IF n = 0 THEN F(e) ELSE With(F, n - 1, e)
+Put(n, v, e) == IF n = 0 THEN v' = e ELSE Put(n - 1, v, e)
+Later(n, A) == IF n = 0 THEN A ELSE Later(n - 1, A)
+now[n \in 0 .. 1] == IF n = 0 THEN x ELSE now[n - 1]
+after[n \in 0 .. 1] == IF n = 0 THEN x' ELSE after[n - 1]`;
+
+function check(next: string, rule = 'TRUE') {
+  const formulas = `Init == x = 0 /\\ y = 0\nNext == ${next}\nSame == x = y\nRule == [][${rule}]_x`;
+  const text = `---- MODULE M ----\nEXTENDS Integers\nVARIABLES x, y${DEFINITIONS}\n${formulas}\n====`;
+  const config = 'INIT Init NEXT Next INVARIANT Same PROPERTY Rule';
+  return checkModel(loadModel({ path: 'M.tla', text }, { path: 'M.cfg', text: config }, () => undefined), { audit: 'off' });
+}
+
+it.each([
+  "Now(1)'",
+  'After(1)',
+  "now[1]'",
+  "now'[1]",
+  'after[1]',
+  'Primed(2, x)',
+  "With(LAMBDA v : v', 1, x)",
+  "LET RECURSIVE R(_) R(n) == IF n = 0 THEN x ELSE R(n - 1) IN R(1) + R(1)' - x",
+  "LET f[n \\in 0 .. 1] == IF n = 0 THEN x ELSE f[n - 1] IN f[1] + f[1]' - x",
+  "LET RECURSIVE R(_) first == R(1) R(n) == IF n = 0 THEN x' ELSE R(n - 1) IN first",
+])('%s is the next value of x, in an action and in a property', (e) => {
+  expect(check(`x' \\in 0 .. 2 /\\ y' = (${e})`, `x' = (${e})`)).toMatchObject({ verdict: 'ok', distinct: 3, generated: 10 });
+  expect(check(`x' \\in 0 .. 2 /\\ y' = x'`, `(${e}) < 2`)).toMatchObject({ verdict: 'safety', property: 'Rule' });
+});
+
+it.each([
+  'Put(1, x, 1 - x) /\\ Put(2, y, 1 - x)',
+  "Later(1, x' = 1 - x) /\\ Later(1, Later(1, y' = x'))",
+  "With(LAMBDA v : x' = v /\\ y' = v, 1, 1 - x)",
+  "LET f[n \\in 0 .. 1] == IF n = 0 THEN x' ELSE f[0] IN x' \\in {0, 1} /\\ y' = f[1]",
+])('the action %s assigns both variables', (next) => {
+  expect(check(next)).toMatchObject({ verdict: 'ok', distinct: 2 });
+});
+
+it('refuses an action that reaches ENABLED as an argument of a recursion', () => {
+  const rule = "LET RECURSIVE Can(_, _) Can(n, A) == IF n = 0 THEN ENABLED A ELSE Can(n - 1, A) IN ~Can(1, x' = 5)";
+  expect(check("x' = 1 /\\ y' = 1", rule).error?.errorClass).toBe('unsupported');
+});

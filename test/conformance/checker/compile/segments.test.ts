@@ -1,0 +1,37 @@
+/** Invariants in a model that is large enough to store its messages as a segment and its functions as slots. The audit is off. */
+import { expect, it } from 'vitest';
+import { checkModel, loadModel } from '../../../../conformance/checker/index.ts';
+
+function verdictOf(formula: string, action = 'FALSE'): string {
+  const text = String.raw`---- MODULE M ----
+EXTENDS Integers, FiniteSets, Bags, TLC
+VARIABLES sent, numbers, words
+Note(n) == [from |-> n]
+Done == Cardinality(sent) = 8
+Init == sent = {} /\ numbers = [i \in 1 .. 2 |-> 0] /\ words = [i \in 1 .. 2 |-> "0"]
+Next == UNCHANGED <<numbers, words>> /\ ((Done /\ ${action}) \/ \E n \in 1 .. 8 : sent' = sent \cup {Note(n)})
+Inv == Done => ${formula}
+====`;
+  const model = loadModel({ path: 'M.tla', text }, { path: 'M.cfg', text: 'INIT Init NEXT Next INVARIANT Inv' }, () => undefined);
+  return checkModel(model, { audit: 'off' }).verdict;
+}
+
+it.each([
+  ['\\A i \\in 1 .. 2 : {Note(1)} \\subseteq sent', 'ok'],
+  ['\\A i \\in 1 .. 2 : {Note(9)} \\subseteq sent', 'safety'],
+  ['Note(9) \\notin sent', 'ok'],
+  ['Note("1") \\notin sent', 'error'],
+  ['numbers # words', 'error'],
+  ['IsABag(SetToBag(sent) (-) SetToBag({Note("1")}))', 'error'],
+  ['[<<a, b>> \\in {<<1, 2, 3>>} |-> a] # <<>>', 'error'],
+])('%s gives the verdict %s', (formula, verdict) => {
+  expect(verdictOf(formula)).toBe(verdict);
+});
+
+it('removing a message of the wrong type is an error', () => {
+  expect(verdictOf('TRUE', `sent' = sent \\ {Note("1")}`)).toBe('error');
+});
+
+it('a built-in operator means the same as a guard and as a value', () => {
+  expect(verdictOf('~BagIn(1, numbers)', "BagIn(1, numbers) /\\ sent' = 0")).toBe('ok');
+});
