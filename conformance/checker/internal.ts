@@ -27,7 +27,7 @@ export {
 export { json } from './compile/natives-json.ts';
 export { recordOf, setOf } from './compile/natives-support.ts';
 export { decisiveVariables } from './compile/possible.ts';
-export { compileProgram, type Predicate, type Program, type Sink } from './compile/program.ts';
+export { compileProgram, loadValues, type Predicate, type Program, type Sink } from './compile/program.ts';
 export { type ActionInstance, placeOfAction } from './compile/split.ts';
 // The parts of a search and of a random walk.
 export { type Explored, reachedNextLevel, Search, type SearchOptions } from './explore/bfs.ts';
@@ -48,7 +48,6 @@ export {
   initialStatesOf,
   initUpTo,
   KeptProgram,
-  loadValues,
   Steps,
   successorsOf,
   withProgram,
@@ -76,7 +75,7 @@ export {
   type X,
   type XOf,
 } from './semantics/ir.ts';
-export { buildModel, hasBehaviour, withoutProperties } from './semantics/model.ts';
+export { actionProperties, buildModel, hasBehaviour, withoutProperties } from './semantics/model.ts';
 export type { RunOptions } from './semantics/run.ts';
 export type { CfgName, CfgValue, Config } from './syntax/ast.ts';
 export { cfgTokens, configInModuleFile, parseConfig } from './syntax/config.ts';

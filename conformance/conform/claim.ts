@@ -1,5 +1,6 @@
 /** The last line of `lockstep conform`, which states what was proved and within which bounds. */
 import type { Relation } from '../lockstep/binding.ts';
+import { auditText } from '../project/claim.ts';
 import type { Colors } from '../report/colors.ts';
 import { counted, grouped, sumOf } from '../text/format.ts';
 import { limitClaims } from './limits.ts';
@@ -42,7 +43,8 @@ export function claim(report: ConformReport, colors: Colors): string {
     return first === undefined ? [] : [`${colors.green(colors.bold(wordOf(first).toUpperCase()))} ${shownText(first, own, report.task)}`];
   });
   const walked = models.filter((m) => m.walked !== undefined);
-  return [...shown, ...(walked.length === 0 ? [] : [walkedText(walked)]), ...limitClaims(report), bounds].join(' ');
+  const audited = auditText(...models.map(({ result }) => result.audit));
+  return [...shown, ...(walked.length === 0 ? [] : [walkedText(walked)]), ...limitClaims(report), audited, bounds].join(' ');
 }
 
 /** The claim for the models that are too large to search. */

@@ -4,7 +4,7 @@ import type { Action } from '../adapters/contract.ts';
 import { Values } from '../adapters/values.ts';
 import { Witnesses } from '../adapters/witnesses.ts';
 import { formatLoc, type Model } from '../checker/index.ts';
-import { Visited } from '../checker/internal.ts';
+import { type Audit, Visited } from '../checker/internal.ts';
 import type { Relation } from '../lockstep/binding.ts';
 import { typedAs } from '../lockstep/cast.ts';
 import { pathStep } from '../lockstep/divergence.ts';
@@ -30,17 +30,21 @@ export class Inspection<S, A extends Tagged> {
   /** For each label, the last visit in which the code took it. */
   private readonly takenIn: number[] = [];
   private visits = 0;
+  private readonly audit: Audit | undefined;
+  private steps = 0;
 
   /** @param isThorough if false, nothing is evaluated, and the result only lists what was not checked */
-  constructor(model: Model, relation: Relation, isThorough: boolean) {
-    this.properties = isThorough ? new Properties(model, relation) : undefined;
+  constructor(model: Model, relation: Relation, isThorough: boolean, audit: Audit | undefined) {
+    this.audit = audit;
+    this.properties = isThorough ? new Properties(model, relation, audit) : undefined;
     this.witnesses = isThorough ? new Witnesses(model) : undefined;
     this.values = new Values(model);
   }
 
   /** The search goes on after a violation, so that it does not hide a difference. */
   visit(at: Agreed<S, A>): void {
-    if (this.properties !== undefined) this.violation ??= this.violationAt(at, this.properties);
+    const isAudited = this.audit !== undefined && this.sample(at, this.audit);
+    if (this.properties !== undefined) this.violation ??= this.violationAt(at, this.properties, isAudited);
     if (at.sides.running !== undefined) return;
     this.visits += 1;
     for (const c of at.successors) {
@@ -51,9 +55,23 @@ export class Inspection<S, A extends Tagged> {
     if (this.witnesses !== undefined) for (const c of at.successors) this.unproved ??= this.wrongChoice(at, c, this.witnesses);
   }
 
+  /** Audits the specification's state if the sample includes it. @returns whether it does */
+  private sample({ sides, pair, successors, depth }: Agreed<S, A>, audit: Audit): boolean {
+    for (const { claim } of successors) for (const { label } of claim.steps) for (const i of sides.instancesOf(label)) audit.sample.step(i);
+    this.steps += successors.length;
+    const isWanted = audit.wants(depth, this.steps);
+    if (isWanted) audit.state(pair.values);
+    return isWanted;
+  }
+
   /** Adds the findings to the result of the search. */
-  judged(result: LockstepResult): LockstepResult {
-    const { properties, violation, unproved } = this;
+  judged(found: LockstepResult): LockstepResult {
+    const { properties, violation, unproved, audit } = this;
+    // A search that ended at once may have had too many initial states.
+    if (found.states > 0 || found.verdict === 'divergent') audit?.initial();
+    // A difference must not be the compiler's fault.
+    for (const { values } of (found.divergence ?? violation)?.path ?? []) audit?.state(values);
+    const result = { ...found, ...(audit && { audit: audit.summary }) };
     if (result.verdict === 'divergent') return result;
     const message = violation === undefined ? properties?.error : `${propertyTitle(violation)} does not hold`;
     if (message !== undefined) return { ...result, verdict: 'incomplete', complete: false, message, ...(violation && { violation }) };
@@ -66,11 +84,15 @@ export class Inspection<S, A extends Tagged> {
   }
 
   /** As in `check`, the states just outside the constraints count too. */
-  private violationAt({ sides, pair, successors, isInitial, path }: Agreed<S, A>, properties: Properties): Violation | undefined {
+  private violationAt(
+    { sides, pair, successors, depth, path }: Agreed<S, A>,
+    properties: Properties,
+    isAudited: boolean,
+  ): Violation | undefined {
     const inState = (to: Pair<S>): ReturnType<Properties['violated']> =>
-      this.seen.add(to.fpA, to.fpB, -1) < 0 ? undefined : properties.violated('state', pair, to);
-    for (const to of [...(isInitial ? [pair] : []), ...successors.filter(({ label }) => label !== STUTTER)]) {
-      const found = properties.violated(to === pair ? 'start' : 'step', pair, to) ?? inState(to);
+      this.seen.add(to.fpA, to.fpB, -1) < 0 ? undefined : properties.violated('state', pair, to, isAudited);
+    for (const to of [...(depth === 1 ? [pair] : []), ...successors.filter(({ label }) => label !== STUTTER)]) {
+      const found = properties.violated(to === pair ? 'start' : 'step', pair, to, isAudited) ?? inState(to);
       if (found === undefined) continue;
       const { kind, name, x } = found;
       const source = formatLoc(sides.program.model.module.lookup(name)?.loc ?? x.loc);

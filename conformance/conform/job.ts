@@ -107,7 +107,7 @@ export async function compare(
   const states = task.mode === 'exhaustive' ? Math.min(expectedStates(catalogue, selected), task.maxStates ?? Number.POSITIVE_INFINITY) : 0;
   const { binding, name } = selected;
   const isShipped = resolve(cwd, paths.config).startsWith(join(packageRoot(), 'spec', sep));
-  const options = { coverage, states, isShipped, rare: selected.model.walks?.rare };
+  const options = { coverage, states, isShipped, audit: asked.audit, rare: selected.model.walks?.rare };
   let found: LiveResult;
   try {
     found = isLive(binding)

@@ -1,7 +1,17 @@
 /** Checks the configuration's properties on the compared states, because code that matches a wrong specification is wrong too. */
 import { withPlace } from '../checker/common/errors.ts';
 import { type Model, TlaError } from '../checker/index.ts';
-import { Analysis, compileProgram, loadValues, type Program, plainLayout, withoutProperties, type X } from '../checker/internal.ts';
+import {
+  Analysis,
+  type Audit,
+  actionProperties,
+  compileProgram,
+  loadValues,
+  type Program,
+  plainLayout,
+  withoutProperties,
+  type X,
+} from '../checker/internal.ts';
 import type { Relation } from '../lockstep/binding.ts';
 import type { PropertySummary, Violation } from '../lockstep/result.ts';
 
@@ -18,15 +28,11 @@ interface Property {
 function propertiesOf(model: Model): readonly Property[] {
   const of = (kind: Property['kind'], scope: Property['scope'], all: Model['invariants']): readonly Property[] =>
     all.map(({ name, x }) => ({ kind, scope, name, x }));
-  const steps = model.impliedActions.map(({ name, action, sub }) => ({
-    name,
-    x: { k: 'boxAction', action, sub, loc: action.loc } as const,
-  }));
   return [
     ...of('assumption', 'start', model.assumes),
     ...of('invariant', 'state', model.invariants),
     ...of('property', 'start', model.impliedInits),
-    ...of('property', 'step', steps),
+    ...of('property', 'step', actionProperties(model)),
     ...of('property', 'behaviour', [...model.liveness, ...model.postconditions]),
   ];
 }
@@ -52,10 +58,12 @@ export class Properties {
   error: string | undefined;
   /** A program of its own leaves the state of the comparison alone. */
   private readonly program: Program;
+  private readonly audit: Audit | undefined;
   private readonly checked: readonly Property[];
   private readonly compiled: Map<Property, () => boolean> = new Map();
 
-  constructor(model: Model, relation: Relation) {
+  constructor(model: Model, relation: Relation, audit: Audit | undefined) {
+    this.audit = audit;
     const analysis = new Analysis(model);
     // With `refines`, a step of the code may be several steps, which an action property need not allow.
     const isChecked = ({ scope, x }: Property): boolean =>
@@ -68,12 +76,22 @@ export class Properties {
   }
 
   /** The first property of this scope that is false in the state `to`, or of the step to it. */
-  violated(scope: Property['scope'], from: { readonly values: State }, to: { readonly values: State }): Property | undefined {
+  violated(
+    scope: Property['scope'],
+    from: { readonly values: State },
+    to: { readonly values: State },
+    isAudited: boolean,
+  ): Property | undefined {
     const own = this.checked.filter((property) => property.scope === scope);
     if (own.length === 0 || this.error !== undefined) return undefined;
     loadValues(this.program, from.values);
     this.program.assign(to.values);
-    return own.find((property) => this.isFalse(property));
+    return own.find((property) => {
+      const isFalse = this.isFalse(property);
+      if ((isFalse || isAudited) && this.error === undefined)
+        this.audit?.formula(property, !isFalse, (scope === 'step' ? from : to).values, to.values);
+      return isFalse;
+    });
   }
 
   private isFalse(property: Property): boolean {

@@ -42,7 +42,9 @@ export async function replayFiles(
     last = {
       index,
       catalogue,
-      session: await Session.open({ catalogue, cwd, model, config: task.config, coverage }, (text) => watcher.warn(text)),
+      session: await Session.open({ catalogue, cwd, model, config: task.config, coverage, audit: task.audit }, (text) =>
+        watcher.warn(text),
+      ),
     };
   }
   const { catalogue, session } = last;

@@ -1,6 +1,8 @@
 /** The tasks and results of `lockstep conform`. All of them are plain data, because they pass between threads. */
 
+import type { AuditMode } from '../checker/index.ts';
 import { mergeCoverage } from '../checker/index.ts';
+import { mergeAudits } from '../checker/internal.ts';
 import type { LeftOut } from '../engines/trace-files.ts';
 import type { Relation } from '../lockstep/binding.ts';
 import type { LockstepResult } from '../lockstep/result.ts';
@@ -12,21 +14,25 @@ import type { Changes, DivergenceDocument } from '../report/documents.ts';
 import type { SpaceTime } from '../report/index.ts';
 import { counted } from '../text/format.ts';
 
+interface Audited {
+  readonly audit?: AuditMode | undefined;
+}
+
 /** The kind of check to run on a model. */
 export type Task =
-  | { readonly mode: 'exhaustive'; readonly maxStates: number | undefined }
+  | (Audited & { readonly mode: 'exhaustive'; readonly maxStates: number | undefined })
   | Walking
   /** Replays the traces in some files. The thread that replays a file also reads it. */
   | Replaying;
 
-export interface Walking {
+export interface Walking extends Audited {
   readonly mode: 'simulate';
   readonly walks: number;
   readonly depth: number;
   readonly seed: number;
 }
 
-export interface Replaying {
+export interface Replaying extends Audited {
   readonly mode: 'replay';
   readonly files: readonly string[];
   /** The entries of folders that are not replayed. */
@@ -187,6 +193,7 @@ function mergeReports(reports: readonly [ModelReport, ...ModelReport[]]): ModelR
   for (const result of results) for (const [name, n] of result.actions) actions.set(name, (actions.get(name) ?? 0) + n);
   const { properties, violation } = worst.result;
   const { live } = first.result;
+  const audits = results.flatMap(({ audit }) => audit ?? []);
   const unproved = results.find((r) => r.unproved !== undefined)?.unproved;
   const limits = [...new Set(results.flatMap((r) => r.live?.limits ?? []))];
   const sharedSteps = [...new Set(results.flatMap((r) => r.sharedSteps ?? []))];
@@ -202,6 +209,7 @@ function mergeReports(reports: readonly [ModelReport, ...ModelReport[]]): ModelR
     ...(first.result.oneWay === undefined ? {} : { oneWay: true }),
     ...(live && { live: { ...live, limits } }),
     ...(properties && { properties }),
+    ...(audits.length === 0 ? {} : { audit: mergeAudits(audits) }),
     ...(violation && { violation }),
     ...(unproved === undefined ? {} : { unproved }),
     ...(sharedSteps.length === 0 ? {} : { sharedSteps }),

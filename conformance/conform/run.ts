@@ -2,8 +2,8 @@
 import type { Tagged } from '../../src/core/index.ts';
 import type { LiveBinding } from '../adapters/binding.ts';
 import { checkLive, type LiveCheck, type LiveResult } from '../adapters/check.ts';
-import { type Model, TlaError } from '../checker/index.ts';
-import { type Counted, compileProgram, KeptProgram, type Program, plainLayout, withoutProperties } from '../checker/internal.ts';
+import { type AuditMode, type Model, TlaError } from '../checker/index.ts';
+import { auditOf, type Counted, compileProgram, KeptProgram, type Program, plainLayout, withoutProperties } from '../checker/internal.ts';
 import { Interrupted, outOfMemory, stackOverflow } from '../engines/threads.ts';
 import type { StepDifference } from '../explorer/api/difference.ts';
 import { endOf, linkInFiles, linkInProtocol, linkText, machineFor, wordsFor } from '../explorer/open/links-node.ts';
@@ -72,6 +72,7 @@ interface RunOptions extends Pick<WalkOptions, 'rare'> {
   readonly states: number;
   /** True for one of Lockstep's own models. CI checks their properties with `check`, so they are not evaluated again. */
   readonly isShipped: boolean;
+  readonly audit?: AuditMode | undefined;
 }
 
 /** The search or the walks that a task asks for. It remembers its progress, so that it can end with a partial result. */
@@ -99,7 +100,12 @@ class Run {
       listener.progress(p);
     };
     const callbacks = { onProgress, onWarning: (text: string) => listener.warn(text) };
-    const inspection = new Inspection<S, A>(this.model, binding.relation ?? 'identical', !isShipped);
+    const inspection = new Inspection<S, A>(
+      this.model,
+      binding.relation ?? 'identical',
+      !isShipped,
+      auditOf(program, this.options.audit, false),
+    );
     const onPair: OnPair<S, A> = (pair, path, around) => inspection.visit({ pair, path, ...around });
     const search =
       task.mode === 'simulate'

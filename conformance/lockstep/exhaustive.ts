@@ -25,7 +25,8 @@ export type PairPath<S, A> = readonly (Pair<S> | CodeSuccessor<S, A>)[];
 export interface Around<S, A extends Tagged> {
   readonly sides: Sides<S, A>;
   readonly successors: readonly CodeSuccessor<S, A>[];
-  readonly isInitial: boolean;
+  /** The number of states on the path to the pair. */
+  readonly depth: number;
 }
 
 /** Called for each pair at which both sides agree, with a function that returns the path to it. */
@@ -144,7 +145,7 @@ class Exhaustive<S, A extends Tagged> {
       this.onPair?.(pair, () => this.pairsTo(this.expanding), {
         sides: this.sides,
         successors: comparison.successors,
-        isInitial: first === 0,
+        depth: this.depth,
       });
       if (visited.count > limit) return this.result('incomplete', false, undefined, `the limit of ${limit} states was reached`);
       // An explicit limit already guarantees that the search ends. A live system has limits of its own.

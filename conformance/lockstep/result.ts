@@ -1,6 +1,6 @@
 /** The results of the lockstep check, and the counters that produce them. */
 import type { Tagged } from '../../src/core/index.ts';
-import type { ActionCoverage, ActionLabel } from '../checker/index.ts';
+import type { ActionCoverage, ActionLabel, AuditSummary } from '../checker/index.ts';
 import type { UntakenChoice } from './choices.ts';
 import { type CodeSuccessor, type Label, type Mismatch, type Sides, STUTTER } from './sides.ts';
 
@@ -139,6 +139,8 @@ export interface LockstepResult {
   readonly sharedSteps?: readonly string[];
   /** The reason why a search without a difference is no proof. */
   readonly unproved?: string;
+  /** What the reference interpreter evaluated again. */
+  readonly audit?: AuditSummary;
 }
 
 /** The progress of a running check. */

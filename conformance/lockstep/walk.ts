@@ -101,7 +101,7 @@ class Walks<S, A extends Tagged> {
       if (!comparison.compare(at)) return divergenceAfter(sides, at, path, comparison);
       this.count(at);
       const next = path.length > options.depth ? undefined : this.choose(at, swarm);
-      this.onPair?.(at, () => [...path], { sides, successors: comparison.successors, isInitial: path.length === 1 });
+      this.onPair?.(at, () => [...path], { sides, successors: comparison.successors, depth: path.length });
       if (next === undefined) return undefined;
       path.push(next);
       at = next;

@@ -1,6 +1,6 @@
 /** States what a check has shown, and within which bounds. The command and the explorer's playground both use these sentences. */
 import { type AuditSummary, formatLoc, type Loc, type VacuityWarning } from '../checker/index.ts';
-import { algorithmPlaces } from '../checker/internal.ts';
+import { algorithmPlaces, mergeAudits } from '../checker/internal.ts';
 import type { Answer } from '../engines/engine.ts';
 import { counted, grouped } from '../text/format.ts';
 import type { Subject, Wanted } from './subject.ts';
@@ -22,9 +22,11 @@ export function claimText(answer: Answer, subject: Subject): string {
 const MAX_UNEVALUATED = 4;
 
 /** Says what the reference interpreter has evaluated again, and what it could not. */
-export function auditText(audit: AuditSummary | undefined): string {
-  if (audit === undefined) return 'Not audited.';
-  const { states, confirmed, unevaluated: open } = audit;
+export function auditText(...runs: readonly (AuditSummary | undefined)[]): string {
+  const audits = runs.filter((audit) => audit !== undefined);
+  if (audits.length === 0) return 'Not audited.';
+  const { states, unevaluated: open } = mergeAudits(audits);
+  const confirmed = runs.length === 1 && runs[0]?.confirmed;
   const named = open.slice(0, MAX_UNEVALUATED).map(({ name, reason }) => `${name} (${reason})`);
   const more = open.length > named.length ? ` and ${open.length - named.length} more` : '';
   const except = open.length === 0 ? '' : `; could not evaluate ${named.join(', ')}${more}`;

@@ -2,8 +2,8 @@
 
 import type { Tagged } from '../../src/core/index.ts';
 import { isLive } from '../adapters/binding.ts';
-import type { ActionCoverage, Model } from '../checker/index.ts';
-import { type Counted, KeptProgram, type Program, withoutProperties } from '../checker/internal.ts';
+import type { ActionCoverage, AuditMode, Model } from '../checker/index.ts';
+import { type Audit, auditOf, type Counted, KeptProgram, type Program, withoutProperties } from '../checker/internal.ts';
 import { KnownTexts } from '../itf/index.ts';
 import { finished } from '../lockstep/waiting.ts';
 import type { Selected } from '../project/catalogue.ts';
@@ -54,11 +54,15 @@ export class ReplayModel {
   private readonly compared: () => Program;
   private readonly replayer: () => Pick<Replayer<unknown, Tagged>, 'run'>;
   private live: LiveReplayer | undefined;
+  private readonly audit: () => Audit | undefined;
+  /** The action instances that have been tried, which pay for the audit. */
+  private steps = 0;
   private readonly root: string;
   private readonly reading: TraceModel;
 
   /** @param root the binding's folder */
-  constructor(about: Configured, coverage: Counted, root: string) {
+  constructor(about: Configured, coverage: Counted, root: string, mode?: AuditMode) {
+    this.audit = once(() => auditOf(this.compared(), mode, false));
     this.root = root;
     const { model, changed, selected } = about;
     this.about = about;
@@ -79,12 +83,31 @@ export class ReplayModel {
     return trace.decode(this.reading);
   }
 
-  replay(trace: NamedTrace): Promise<ReplayResult> {
+  async replay(trace: NamedTrace): Promise<ReplayResult> {
     const { model, selected } = this.about;
     model.run.restore();
-    if (!isLive(selected.binding)) return finished(this.replayer().run([trace]));
-    this.live ??= new LiveReplayer(this.compared(), selected.binding, this.root);
-    return this.live.run(trace);
+    if (isLive(selected.binding)) this.live ??= new LiveReplayer(this.compared(), selected.binding, this.root);
+    const result = await (this.live?.run(trace) ?? finished(this.replayer().run([trace])));
+    const audit = this.audit();
+    if (audit === undefined) return result;
+    const before = audit.summary.states;
+    if (result.verdict === 'identical') this.sample(trace.trace, audit);
+    else for (const { values } of (result.divergence ?? result.traces[0]?.failure)?.path.slice(-1) ?? []) audit.state(values);
+    return { ...result, audit: { ...audit.summary, states: audit.summary.states - before } };
+  }
+
+  /** Audits some states of a trace that has values for all variables. */
+  private sample({ vars, states }: RecordedTrace, audit: Audit): void {
+    const { instances, model } = this.compared();
+    const positions = model.module.variables.map(({ name }) => vars.indexOf(name));
+    states.forEach((state, i) => {
+      const values = positions.flatMap((position) => state.values[position] ?? []);
+      if (values.length < positions.length) return;
+      const instance = instances.findIndex(({ name }) => name === states[i + 1]?.action?.name);
+      if (instance >= 0) audit.sample.step(instance);
+      this.steps += instances.length;
+      if (audit.wants(i + 1, this.steps)) audit.state(values);
+    });
   }
 
   /** Ends the child process of a live binding. */

@@ -2,6 +2,7 @@
 
 import { basename } from 'node:path';
 import { orUndefined, usageError } from '../checker/common/errors.ts';
+import type { AuditMode } from '../checker/index.ts';
 import { type ActionLabel, type Model, TlaError } from '../checker/index.ts';
 import type { Counted } from '../checker/internal.ts';
 import type { TraceInFile } from '../engines/trace-files.ts';
@@ -22,6 +23,7 @@ export interface Wanted {
   readonly model: string | undefined;
   readonly config: string | undefined;
   readonly coverage: Counted;
+  readonly audit?: AuditMode | undefined;
 }
 
 /** A trace that was replayed on a model. */
@@ -95,7 +97,7 @@ export class Session {
   private add(configs: Configs, own: readonly Selected[]): void {
     const { model, config, coverage, catalogue } = this.wanted;
     const load = (about: Configured): ReplayModel => {
-      const loaded = new ReplayModel(about, coverage, catalogue.root);
+      const loaded = new ReplayModel(about, coverage, catalogue.root, this.wanted.audit);
       this.loaded.push(loaded);
       return loaded;
     };

@@ -1,7 +1,7 @@
 /** Compares the compiled program of a running search with the reference interpreter. */
 import { evaluationError } from '../common/errors.ts';
 import { analysisOf } from '../compile/analysis.ts';
-import type { Predicate, Program } from '../compile/program.ts';
+import { loadValues, type Predicate, type Program } from '../compile/program.ts';
 import type { State, Step } from '../reference/names.ts';
 import { NoValue } from '../reference/values.ts';
 import type { Named } from '../semantics/model.ts';
@@ -66,8 +66,14 @@ export class Audit {
     if (opinion.answers > answers) this.states += 1;
   }
 
+  /** Makes a state the program's current one, and audits it. */
+  state(values: readonly number[]): void {
+    loadValues(this.program, values);
+    this.current();
+  }
+
   /** Audits the value that other compiled code gave a formula, in a state or in a step. */
-  formula(formula: Named, value: boolean, state: readonly number[], successor: readonly number[] = state): void {
+  formula(formula: Named, value: boolean, state: readonly number[], successor: readonly number[]): void {
     const [now, next] = [state, successor].map((values) => this.opinion.state(values));
     if (now !== undefined && next !== undefined) this.opinion.expect(formula, value, { now, next });
   }

@@ -383,7 +383,8 @@ export class ActionCompiler {
   /** `x` names an argument or a LET definition. `ctx` is `from` with the call added to the path of guards. */
   private closure(x: X, c: Closure, from: Ctx, ctx: Ctx, rest: Rest): void {
     if (this.isRepeatedTest(x, c.x, ctx)) return this.predicate(x, from, rest);
-    if (this.g.isLarge(c.x) && !this.recursion.isOpen && this.large?.isRepeated(c.x) === true) return this.repeated(closureCall(c), from, rest);
+    if (this.g.isLarge(c.x) && !this.recursion.isOpen && this.large?.isRepeated(c.x) === true)
+      return this.repeated(closureCall(c), from, rest);
     this.item(c.x, { ...ctx, env: c.env }, rest);
   }
 

@@ -215,6 +215,8 @@ export function overElements(
  * where a parameter stands for an expression about the state: `A'` is its next value, so the expression itself has to be in the action.
  */
 
+export const WITHIN_ITSELF = 'ENABLED, or a composition, of an action within another use of its own definition';
+
 /** An action with the context that binds its free names. */
 export interface Enclosed {
   readonly x: X;
@@ -228,8 +230,7 @@ export function enclosed(g: Gen, action: X, ctx: Ctx, everywhere: boolean): Encl
     const found = lookup(from, sym);
     const here = lookup(env, sym);
     if (found === undefined || here?.binding === found.binding) return;
-    if (here !== undefined)
-      throw g.unsupported('ENABLED, or a composition, of an action within another use of its own definition', action.loc);
+    if (here !== undefined) throw g.unsupported(WITHIN_ITSELF, action.loc);
     env = { sym, binding: found.binding, outer: env };
   };
   const argumentOf = (body: X, sym: ParamSym, from: Env | undefined, all: boolean): Arg | undefined => {
@@ -261,6 +262,7 @@ function withDefinitions(g: Gen, x: X, env: Env | undefined): X {
       seen.add(sym);
       const kind = lookup(env, sym)?.binding.k;
       if (kind !== 'closure' && kind !== 'operator' && kind !== 'recursive') continue;
+      if (kind === 'recursive' && g.analysis.searches(sym.body)) throw g.unsupported(WITHIN_ITSELF, x.loc);
       // A definition comes after the definitions that it uses.
       visit(sym.body);
       defs.add(sym);

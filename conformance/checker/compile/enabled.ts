@@ -7,7 +7,7 @@ import { type Loc, TlaError } from '../common/errors.ts';
 import type { OwnAction, X, XOf } from '../semantics/ir.ts';
 import { ActionCompiler } from './actions.ts';
 import { type Code, type Ctx, hasTwoStates, lookup } from './code.ts';
-import { enclosed } from './composition.ts';
+import { enclosed, WITHIN_ITSELF } from './composition.ts';
 import { type Gen, NO_VALUE_YET } from './gen.ts';
 import { plainLayout } from './layout.ts';
 import { parameterEnv, passedSymbols, RECURSION_AROUND_SEARCH } from './names.ts';
@@ -26,7 +26,7 @@ const MAX_NESTED = 3;
 
 /** Compiles `ENABLED A`. The parameters and bound variables that A uses are passed to it as arguments. */
 export function genEnabled(g: Gen, x: XOf<'prim'>, from: Ctx): Code {
-  if (open.filter((outer) => outer === x).length >= MAX_NESTED) return g.refuse(from, 'ENABLED within another use of its own definition', x.loc);
+  if (open.filter((outer) => outer === x).length >= MAX_NESTED) return g.refuse(from, WITHIN_ITSELF, x.loc);
   open.push(x);
   try {
     return genSearch(g, x, from);

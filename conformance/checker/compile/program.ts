@@ -186,6 +186,13 @@ export function compileProgram(model: Model, layout: Layout, options: ProgramOpt
   };
 }
 
+/** Sets the program's current state to these values. */
+export function loadValues(program: Program, values: readonly number[]): void {
+  program.assign(values);
+  program.hash();
+  program.advance(program.hashA(), program.hashB());
+}
+
 /** What has to hold of the states and steps that are explored. As in TLC, predicates that are counted come after the constraints. */
 function boundsOf({ constraints, actionConstraints, possible = [] }: Model): Readonly<Record<'ofStates' | 'ofSteps', readonly Named[]>> {
   const isOfSteps = ({ x }: Named): boolean => levelOf(x) > 1;

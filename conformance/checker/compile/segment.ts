@@ -131,7 +131,10 @@ export class Segment {
     if (reads.isOn && !reads.isBuilding) return reads.ask(this.inNext, key);
     if (this.isRelative) {
       const at = this.changeOf(key);
-      return at < this.changed ? this.valueOf(this.changes[at + 1] as number) : this.get(key);
+      if (at < this.changed) return this.valueOf(this.changes[at + 1] as number);
+      // The key must be comparable with the new ones too.
+      for (let c = 0; c < this.changed; c += 2) if (this.changes[c + 1] !== NONE) this.compare(this.changes[c] as number, key);
+      return this.get(key);
     }
     const value = this.valueNext();
     const at = heap.posIn(this.isFunction ? heap.domain(value) : value, key);

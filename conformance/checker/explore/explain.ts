@@ -6,13 +6,12 @@ import { writtenText } from '../common/source-text.ts';
 import { Analysis } from '../compile/analysis.ts';
 import type { Budget } from '../compile/gen.ts';
 import { plainLayout } from '../compile/layout.ts';
-import { compileProgram } from '../compile/program.ts';
+import { compileProgram, loadValues } from '../compile/program.ts';
 import { type Arg, type Binder, bodyOf, type ConstSym, type OpSym, type ParamSym, type X, type XOf } from '../semantics/ir.ts';
 import { type Model, type Named, withoutProperties } from '../semantics/model.ts';
 import { FALSE, type Heap, type Id, K_FN, K_LONG, K_REC, K_SEQ, K_SET } from '../values/heap.ts';
 import { selectorText } from '../values/paths.ts';
 import type { CheckResult } from './result.ts';
-import { loadValues } from './stepper.ts';
 
 /** A part of a violated formula. */
 export interface Reason {

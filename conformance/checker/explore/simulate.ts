@@ -13,7 +13,7 @@ import type { Statistics } from '../semantics/run.ts';
 import { emptyResult, withoutSearch, withPostconditions } from './check.ts';
 import { confirmed } from './confirm.ts';
 import type { CheckResult, Coverage, Progress, Trace } from './result.ts';
-import { loadValues, withProgram } from './stepper.ts';
+import { withProgram } from './stepper.ts';
 import { Visited } from './visited.ts';
 import { isLast, isSampled, labelled, type Run, Transcript, Walker, type WalkOptions } from './walker.ts';
 
@@ -252,9 +252,7 @@ class Simulation {
     states.slice(0, -1).forEach((values, i) => {
       audit.sample.step(instances[i + 1] ?? 0);
       const isCandidate = audit.mode === 'all' || isSampled(index) || audit.sample.fresh.length > 0;
-      if (!isCandidate || !audit.wants(i + 1, this.generated)) return;
-      loadValues(this.program, values);
-      audit.current();
+      if (isCandidate && audit.wants(i + 1, this.generated)) audit.state(values);
     });
   }
 

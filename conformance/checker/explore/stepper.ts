@@ -6,7 +6,7 @@
 import { evaluationError, TlaError } from '../common/errors.ts';
 import { createGen, evaluateConstant } from '../compile/evaluate.ts';
 import { type Layout, LayoutMismatch, plainLayout, widened } from '../compile/layout.ts';
-import { compileProgram, type Program, type ProgramOptions, type Sink } from '../compile/program.ts';
+import { compileProgram, loadValues, type Program, type ProgramOptions, type Sink } from '../compile/program.ts';
 import type { ActionInstance } from '../compile/split.ts';
 import type { X } from '../semantics/ir.ts';
 import { type Model, type Named, withoutProperties } from '../semantics/model.ts';
@@ -95,13 +95,6 @@ export class Collector implements Sink {
   take(): void {
     this.found.push({ instance: this.action, label: labelOf(this.program, this.action), values: this.program.readT() });
   }
-}
-
-/** Sets the program's current state to these values. */
-export function loadValues(program: Program, values: readonly number[]): void {
-  program.assign(values);
-  program.hash();
-  program.advance(program.hashA(), program.hashB());
 }
 
 /** The successors of a state given by its values. The program's sink is replaced. */

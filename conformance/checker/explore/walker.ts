@@ -4,6 +4,7 @@ import type { AuditMode } from '../audit/opinion.ts';
 import { evaluationError, type TlaError } from '../common/errors.ts';
 import { LayoutMismatch } from '../compile/layout.ts';
 import type { Predicate, Program, Sink } from '../compile/program.ts';
+import { loadValues } from '../compile/program.ts';
 import type { Temporal } from '../compile/temporal.ts';
 import type { StepTaken } from '../semantics/run.ts';
 import { Random } from '../values/chance.ts';
@@ -12,7 +13,7 @@ import { FairBehaviours, violationWithin } from './liveness.ts';
 import { whole } from './parts.ts';
 import { lassoTrace } from './paths.ts';
 import type { Trace, Verdict } from './result.ts';
-import { labelOf, loadValues } from './stepper.ts';
+import { labelOf } from './stepper.ts';
 import { Frontier, Visited } from './visited.ts';
 
 export interface WalkOptions {

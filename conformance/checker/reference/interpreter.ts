@@ -158,6 +158,7 @@ export class Interpreter extends Evaluator {
   private application(x: XOf<'fcnApply'>, env: Env, step: Step): Term | undefined {
     const f = this.names.behind(x.fn, env);
     if (f.x.k !== 'fcn') return undefined;
+    if (this.u.isEager) this.value(x.fn, env, step);
     const key = this.value(x.arg, env, step);
     const { domain, envOf } = this.signature(f.x, f.env, step);
     return this.u.has(domain, key) ? { x: f.x.body, env: envOf(key) } : undefined;

@@ -141,7 +141,10 @@ export const LIBRARY: Readonly<Record<string, BuiltIn>> = {
   'Bags!CopiesIn': (u, item, b) => copies(u, item(), b()),
   'Bags!(+)': (u, a, b) => bagSum(u, [asBag(u, a()), asBag(u, b())]),
   'Bags!(-)': (u, a, b) => bagDifference(u, a(), b()),
-  'Bags!\\sqsubseteq': (u, a, b) => u.isEager ? bagDifference(u, a(), b()).keys.length === 0 : u.table(a()).keys.every((item) => copies(u, item, a()) <= copies(u, item, b())),
+  'Bags!\\sqsubseteq': (u, a, b) =>
+    u.isEager
+      ? bagDifference(u, a(), b()).keys.length === 0
+      : u.table(a()).keys.every((item) => copies(u, item, a()) <= copies(u, item, b())),
   'Bags!BagUnion': (u, set) => (u.list(set()).length === 1 ? only(u.list(set())) : bagSum(u, u.list(set()))),
   'Bags!BagCardinality': (u, b) => sum(asBag(u, b()).values),
   'Bags!BagOfAll': (u, f, b) => grouped(u, u.table(b()).keys, f, (group) => sum(group.map((item) => copies(u, item, b())))),

@@ -2,10 +2,9 @@
 import { evaluationError, type Loc } from '../common/errors.ts';
 import { assignments } from '../compile/intervals.ts';
 import { plainLayout } from '../compile/layout.ts';
-import { compileProgram, type Predicate, type Program, type Sink } from '../compile/program.ts';
+import { compileProgram, loadValues, type Predicate, type Program, type Sink } from '../compile/program.ts';
 import type { ActionInstance } from '../compile/split.ts';
 import type { Trace } from '../explore/result.ts';
-import { loadValues } from '../explore/stepper.ts';
 import type { Model } from '../semantics/model.ts';
 
 export interface Failure {

@@ -1,7 +1,6 @@
 /** Prints the results of `lockstep check FOLDER` as text, as JSON and as findings. */
 import { basename, dirname } from 'node:path';
 import type { AuditSummary } from '../../checker/index.ts';
-import { mergeAudits } from '../../checker/internal.ts';
 import { auditText } from '../../project/claim.ts';
 import type { Counts } from '../../project/config-model.ts';
 import type { Mark } from '../../project/expectation.ts';
@@ -157,8 +156,7 @@ function folderClaim({ folder, rows, leftOut, share, seconds }: FolderRun): stri
   const figures = [states, duration(seconds), ...(warnings === 0 ? [] : [counted(warnings, 'warning')])].join(', ');
   const passed = `${grouped(having('passed'))} of ${counted(rows.length, 'configuration')} in ${where} ended as expected`;
   const start = rows.some((row) => row.problem?.message === INTERRUPTED) ? 'Interrupted: ' : '';
-  const audits = rows.flatMap(({ audit }) => audit ?? []);
-  const audited = auditText(audits.length === 0 ? undefined : mergeAudits(audits));
+  const audited = auditText(...rows.map(({ audit }) => audit));
   return `${start}${passed}${failures === '' ? '' : `; ${failures}`} (${figures}).${rest} ${audited}`;
 }
 

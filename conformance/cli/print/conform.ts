@@ -29,6 +29,7 @@ export function conformDocument(report: ConformReport): unknown {
       unproved: result.unproved,
       sharedSteps: result.sharedSteps,
       properties: result.properties,
+      audit: result.audit,
       violation: result.violation && { ...result.violation, path: result.violation.path.slice(1).map(({ label }) => label ?? null) },
       seconds: roundSeconds(result.seconds),
       message: result.message,

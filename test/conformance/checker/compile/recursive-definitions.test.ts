@@ -17,7 +17,10 @@ function check(next: string, rule = 'TRUE') {
   const formulas = `Init == x = 0 /\\ y = 0\nNext == ${next}\nSame == x = y\nRule == [][${rule}]_x`;
   const text = `---- MODULE M ----\nEXTENDS Integers\nVARIABLES x, y${DEFINITIONS}\n${formulas}\n====`;
   const config = 'INIT Init NEXT Next INVARIANT Same PROPERTY Rule';
-  return checkModel(loadModel({ path: 'M.tla', text }, { path: 'M.cfg', text: config }, () => undefined), { audit: 'off' });
+  return checkModel(
+    loadModel({ path: 'M.tla', text }, { path: 'M.cfg', text: config }, () => undefined),
+    { audit: 'off' },
+  );
 }
 
 it.each([

@@ -1,15 +1,15 @@
 /** One constant expression, compiled by the engine and evaluated by the oracle. */
 
+import { Opinion } from '../../../../conformance/checker/audit/opinion.ts';
 import { TlaError } from '../../../../conformance/checker/common/errors.ts';
 import { evaluateDefinition } from '../../../../conformance/checker/evaluate.ts';
 import { Heap, loadModule } from '../../../../conformance/checker/index.ts';
-import type { ResolvedModule } from '../../../../conformance/checker/semantics/ir.ts';
-import { THRESHOLDS, type Thresholds } from '../../../../conformance/checker/values/thresholds.ts';
-import { Opinion } from '../../../../conformance/checker/audit/opinion.ts';
 import { NO_STEP } from '../../../../conformance/checker/reference/names.ts';
 import { NoValue, type Reading } from '../../../../conformance/checker/reference/values.ts';
+import type { ResolvedModule } from '../../../../conformance/checker/semantics/ir.ts';
 import { buildModel } from '../../../../conformance/checker/semantics/model.ts';
 import { parseConfig } from '../../../../conformance/checker/syntax/config.ts';
+import { THRESHOLDS, type Thresholds } from '../../../../conformance/checker/values/thresholds.ts';
 import { moduleHead, Writer, withoutUnused } from './expressions.ts';
 import { EMPTY } from './scope.ts';
 import type { Tape } from './tape.ts';

@@ -12,7 +12,10 @@ import type { Specification } from './specs.ts';
 export const REFUSALS: readonly (readonly [message: RegExp, manual: string])[] = [
   [/^ENABLED of an action that reads the next value/, 'reads a primed variable without assigning it'],
   [/^ENABLED of a state that is not complete/, 'in a state whose variables are not all assigned yet'],
-  [/needs the next value of an argument of a recursive operator|takes operators, or local definitions, from around it/, 'inside a `RECURSIVE` operator'],
+  [
+    /needs the next value of an argument of a recursive operator|takes operators, or local definitions, from around it/,
+    'inside a `RECURSIVE` operator',
+  ],
   [/^Action composition whose second action/, 'may assign different variables in different cases'],
   [/within another use of its own definition/, 'within another use of its own definition'],
 ];
@@ -63,7 +66,12 @@ export class Subject {
   audited(thresholds: Thresholds, audit: AuditMode = 'all'): string {
     try {
       for (let model = this.model(thresholds); ; ) {
-        const options = { audit, maxStates: 30, ...(thresholds.inlinedRest === 0 && { heavy: 1 }), coverage: thresholds.cachedEdges === 0 && 'decisive' } as const;
+        const options = {
+          audit,
+          maxStates: 30,
+          ...(thresholds.inlinedRest === 0 && { heavy: 1 }),
+          coverage: thresholds.cachedEdges === 0 && 'decisive',
+        } as const;
         const { verdict, property, error, audit: summary } = checkModel(model, options);
         if (error !== undefined && error.errorClass !== 'evaluation') throw error;
         if (summary?.unevaluated.length !== 0) return 'unevaluated';

@@ -20,7 +20,12 @@ export function definedAndUsed(t: Tape, w: Writer, type: Type, depth: number, ou
   const of = t.rarely(2) ? w.someType(outer) : type;
   const argument = (kind: Type) => w.expr(kind, depth - 1, ofArguments);
   const withP = (kind: Type) => extend(inside, p, kind, !ofArguments.hasPrimes);
-  const body = (s: Scope, ...calls: string[]) => w.expr(type, depth, calls.reduce((at, call) => extend(at, call, type, !around.hasPrimes), s));
+  const body = (s: Scope, ...calls: string[]) =>
+    w.expr(
+      type,
+      depth,
+      calls.reduce((at, call) => extend(at, call, type, !around.hasPrimes), s),
+    );
   const recursion = (s: Scope, call: string) =>
     `IF ${n} <= 0 THEN ${body(s)} ELSE ${t.rarely(2) ? call : body(extend(s, n, INT, !around.hasPrimes), call, call)}`;
   const lambda = () => `LAMBDA ${g} : ${w.expr(type, depth, extend(ofArguments, g, type, !around.hasPrimes))}`;
@@ -34,13 +39,19 @@ export function definedAndUsed(t: Tape, w: Writer, type: Type, depth: number, ou
     () => [`${f}(${F}(_), ${p}) == ${body(withP(type), `${F}(${p})`, `${F}(${F}(${p}))`)}`, `${f}(${lambda()}, ${argument(type)})`],
     () => {
       const next = t.rarely(2) ? p : w.expr(of, 1, primable(withP(of)));
-      return [`RECURSIVE ${f}(_, _) ${f}(${n}, ${p}) == ${recursion(withP(of), `${f}(${n} - 1, ${next})`)}`, `${f}(${times}, ${argument(of)})`];
+      return [
+        `RECURSIVE ${f}(_, _) ${f}(${n}, ${p}) == ${recursion(withP(of), `${f}(${n} - 1, ${next})`)}`,
+        `${f}(${times}, ${argument(of)})`,
+      ];
     },
     () => [`RECURSIVE ${f}(_) ${g}(${p}) == ${f}(${p} - 1) ${f}(${n}) == ${recursion(inside, `${g}(${n})`)}`, `${t.of([f, g])}(${times})`],
     () => {
       const bounds = t.of([`${n} \\in 0 .. 2, ${p} \\in BOOLEAN`, `<<${n}, ${p}>> \\in (0 .. 2) \\X BOOLEAN`]);
       const key = (parts: string) => (bounds.startsWith('<<') ? `<<${parts}>>` : parts);
-      return [`${f}[${bounds}] == ${recursion(inside, `${f}[${key(`${n} - 1, ~${p}`)}]`)}`, `${t.of([f, `(${f} @@ <<>>)`])}[${key(`${times}, TRUE`)}]`];
+      return [
+        `${f}[${bounds}] == ${recursion(inside, `${f}[${key(`${n} - 1, ~${p}`)}]`)}`,
+        `${t.of([f, `(${f} @@ <<>>)`])}[${key(`${times}, TRUE`)}]`,
+      ];
     },
     () => {
       const applied = extend(extend(inside, p, type, false), `${F}(${p})`, type, false);

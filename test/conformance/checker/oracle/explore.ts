@@ -1,10 +1,10 @@
 /** A breadth-first search with the reference interpreter. It checks what the audit does not: counts, depths, VIEW and SYMMETRY. */
 import type { Opinion } from '../../../../conformance/checker/audit/opinion.ts';
-import { actionProperties } from '../../../../conformance/checker/semantics/model.ts';
 import type { Model } from '../../../../conformance/checker/index.ts';
 import { NO_STEP, type State, type Step } from '../../../../conformance/checker/reference/names.ts';
 import { attempt, giveUp, kindOf, NoValue, sequence, type Universe, type Value } from '../../../../conformance/checker/reference/values.ts';
 import type { Named } from '../../../../conformance/checker/semantics/ir.ts';
+import { actionProperties } from '../../../../conformance/checker/semantics/model.ts';
 
 export interface Answer {
   verdict: string;
@@ -46,7 +46,10 @@ export function explore(opinion: Opinion, model: Model): Answer {
   const violates = (from: State, state: State): boolean => {
     opinion.key(state);
     if (++answer.generated > MAX_STEPS || seen.size > MAX_STATES) giveUp('too many states');
-    const [there, step] = [{ now: state, next: undefined }, { now: from, next: state }];
+    const [there, step] = [
+      { now: state, next: undefined },
+      { now: from, next: state },
+    ];
     const isKept = all(model.constraints, there) && (from === undefined || all(model.actionConstraints, step));
     const isNew = isKept && seen.add(identity(state)).size > answer.distinct;
     answer.distinct = seen.size;

@@ -35,12 +35,15 @@ export function moduleHead(hasCommunity: boolean): string {
 /** Drops the one-line definitions that the rest does not mention, which makes a module faster to load and a failure easier to read. */
 export function withoutUnused(text: string, roots: string): string {
   let used = roots;
-  const kept = text.split('\n').reverse().filter((line) => {
-    const [, name] = /^(?:RECURSIVE )?([A-Z]\w*)(?:.* == |\([_, ]+\)$)/.exec(line) ?? [];
-    if (name !== undefined && name !== 'RECURSIVE' && !new RegExp(`\\b${name}\\b`).test(used)) return false;
-    used += `\n${line}`;
-    return true;
-  });
+  const kept = text
+    .split('\n')
+    .reverse()
+    .filter((line) => {
+      const [, name] = /^(?:RECURSIVE )?([A-Z]\w*)(?:.* == |\([_, ]+\)$)/.exec(line) ?? [];
+      if (name !== undefined && name !== 'RECURSIVE' && !new RegExp(`\\b${name}\\b`).test(used)) return false;
+      used += `\n${line}`;
+      return true;
+    });
   return kept.reverse().join('\n');
 }
 
@@ -355,7 +358,7 @@ export class Writer {
   }
 
   /** A set, possibly infinite, of the values of a type. */
-  private universe(type: Type): string {
+  universe(type: Type): string {
     const { t } = this;
     switch (type.k) {
       case 'int':
@@ -521,4 +524,3 @@ export class Writer {
     }
   }
 }
-

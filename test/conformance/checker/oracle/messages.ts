@@ -68,7 +68,8 @@ class MessageWriter {
       () => `${this.message(s)} ${this.t.of(['\\notin', '\\in'])} ${this.t.of(['DOMAIN bag', 'set'])}${prime}`,
       () => `CopiesIn(${this.message(s)}, bag${prime}) < 2`,
       () => `{${this.message(s)}} \\subseteq ${this.t.of(['set', 'DOMAIN bag'])}${prime}`,
-      () => `${this.t.of(['set', 'DOMAIN bag'])}${prime} ${this.t.of(['\\subseteq', '\\in SUBSET'])} [type : {"a", "b"}, to : P, v : {${this.number(s)}}]`,
+      () =>
+        `${this.t.of(['set', 'DOMAIN bag'])}${prime} ${this.t.of(['\\subseteq', '\\in SUBSET'])} [type : {"a", "b"}, to : P, v : {${this.number(s)}}]`,
       () => quantified('A'),
       () => quantified('E'),
       () => this.t.of(prime === '' ? ['set = {}', 'Busy < 2'] : ['UNCHANGED bag', "set' # set", "Busy' = Busy"]),

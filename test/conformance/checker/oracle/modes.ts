@@ -112,9 +112,20 @@ export const resumed: Mode = (trial) => {
 
 function simulation(trial: Trial, thresholds: Thresholds, workers: number): { readonly answer: string; readonly behaviours: string[][] } {
   const model = trial.subject.model(thresholds);
-  const result = simulateInParallel(model, trial.subject.sources, { runs: 8, depth: 4, seed: 1, keep: true, workers, alone: 0, audit: 'all' });
+  const result = simulateInParallel(model, trial.subject.sources, {
+    runs: 8,
+    depth: 4,
+    seed: 1,
+    keep: true,
+    workers,
+    alone: 0,
+    audit: 'all',
+  });
   for (let n = 0; n < (result.audit?.states ?? 0); n++) trial.count('steps of behaviours');
-  return { answer: trial.subject.text(result), behaviours: result.behaviours.map(({ states }) => states.map((s) => stateText(model, s.values))) };
+  return {
+    answer: trial.subject.text(result),
+    behaviours: result.behaviours.map(({ states }) => states.map((s) => stateText(model, s.values))),
+  };
 }
 
 /** The audit checks the behaviours. Their choice and the counts must be the same as with the plain layout. */

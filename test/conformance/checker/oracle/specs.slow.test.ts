@@ -1,7 +1,6 @@
 /** Random specifications, in every mode of the engine and with low thresholds, against the oracle. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { TlaError } from '../../../../conformance/checker/index.ts';
 import { SEED } from '../../../seed.ts';
 import { isListedRefusal, Subject } from './compare-specs.ts';
 import { randomMessageSpecification } from './messages.ts';

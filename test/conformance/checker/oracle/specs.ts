@@ -89,7 +89,10 @@ class SpecWriter {
       const v = nth(this.variables, t.below(this.variables.length));
       const inner = { names: s.names.filter(({ text }) => !text.includes('@')) };
       const action = this.assignment(v, inner);
-      return `(ENABLED ${t.one(() => `<<${action}>>_${v.name}`, () => `(${action} /\\ ${v.name}' # ${this.w.expr(v.type, 1, inner)})`)})`;
+      return `(ENABLED ${t.one(
+        () => `<<${action}>>_${v.name}`,
+        () => `(${action} /\\ ${v.name}' # ${this.w.expr(v.type, 1, inner)})`,
+      )})`;
     };
     this.state = { names, enabled };
   }
@@ -344,9 +347,42 @@ class SpecWriter {
     return t.of([`C${name}!Holds(${e})`, `C${name}!Free(${e})`, `C${name}!Can(${name}' = ${e})`]);
   }
 
+  /** The usual forms of invariants, which the compiler takes apart. */
+  private typical(s: Scope = this.state, depth = 2): string {
+    const { t, w } = this;
+    const { name, type } = nth(this.variables, t.below(this.variables.length));
+    const x = t.name('x');
+    const inner = (scope = s) => (depth > 0 ? this.typical(scope, depth - 1) : w.expr(BOOL, 1, scope));
+    return t.one(
+      () => `(${name} \\in ${w.universe(type)})`,
+      () => (type.k === 'set' ? `(${name} \\subseteq ${w.universe(type.of)})` : `Do(${inner()})`),
+      () => `(${inner()} /\\ ${inner()})`,
+      () => `(${w.expr(BOOL, 1, s)} => ${inner()})`,
+      () =>
+        type.k === 'set' ? `(\\A ${x} \\in ${name} : ${inner(extend(s, x, type.of))})` : `(\\A ${x} \\in P : ${inner(extend(s, x, PROC))})`,
+    );
+  }
+
   /** A predicate of a step. */
   private ofStep(): string {
+    // Actions as predicates are what a refinement consists of.
+    if (this.t.rarely(3)) return this.t.of(['Next', ...this.steps]);
     return this.w.expr(BOOL, 2 + this.t.below(2), { ...this.state, hasPrimes: true });
+  }
+
+  private temporal(p: string, q: string, depth: number): string {
+    const { t } = this;
+    const step = t.of(['Next', ...this.steps]);
+    const simple = t.of([`[]<>${p}`, `<>[]${q}`, `${p} ~> ${q}`, `<>${p}`, `[](${p} => []${q})`, `[]<><<${step}>>_vars`, `WF_w1(${step})`]);
+    if (depth === 0 || t.below(2) === 0) return `(${simple})`;
+    const other = this.temporal(q, p, depth - 1);
+    return t.of([
+      `(${simple}) => ${other}`,
+      `~${other}`,
+      `Either(${simple}, ${other})`,
+      `\\E q \\in P : ${other}`,
+      `IF ${p} THEN ${simple} ELSE ${other}`,
+    ]);
   }
 
   /** What is asked of the specification. */
@@ -356,7 +392,8 @@ class SpecWriter {
     this.definitions.push('Spec == Init /\\ [][Next]_vars', 'Perms == Permutations(P)');
     const predicate = (name: string): string => {
       const enabled = (): string => `(ENABLED ${t.of(['Next', ...this.steps])})`;
-      const part = (): string => (t.rarely(8) ? enabled() : t.rarely(12) ? this.ofCell() : this.w.expr(BOOL, 3, this.state));
+      const part = (): string =>
+        t.rarely(8) ? enabled() : t.rarely(12) ? this.ofCell() : t.rarely(4) ? this.typical() : this.w.expr(BOOL, 3, this.state);
       this.definitions.push(`${name} == ${t.below(2) === 0 ? part() : `(${part()} ${t.of(['\\/', '\\/', '/\\'])} ${part()})`}`);
       return name;
     };
@@ -376,7 +413,10 @@ class SpecWriter {
       this.definitions.push(`View == <<${this.w.expr(randomType(t, 1), 2, this.state)}, ${helpers > 0 ? 'w1' : 'vars'}>>`);
     const checkDeadlock = t.rarely(4);
     const [p, q] = [predicate('First'), predicate('Second')];
-    this.definitions.push(`Fair == Spec /\\ WF_vars(Next)`, `Live == ${t.of([`[]<>${p}`, `<>[]${p}`, `${p} ~> ${q}`])}`);
+    this.definitions.push(
+      `Fair == Spec /\\ ${t.of(['', '\\A q \\in P : '])}${t.of(['WF', 'SF'])}_${t.of(['vars', 'w1'])}(${t.of(['Next', ...this.steps])})`,
+      `Live == ${this.temporal(p, q, 1)}`,
+    );
     const cells = this.variables.map((v) => `C${v.name} == INSTANCE Cell WITH cell <- ${v.name}`).join('\n');
     const lines = [
       `CONSTANT P = {${PROCESSES.join(', ')}}`,
