@@ -51,6 +51,8 @@ export class Audit {
   /** Audits the initial states. */
   initial(): void {
     this.compare(this.program.model.init, undefined, this.program.init);
+    // Many initial states must not use up the work for the sample.
+    this.opinion.u.work = 0;
   }
 
   /** Audits the program's current state: its invariants, its successors, and the steps to them. */

@@ -234,7 +234,7 @@ export class Writer {
   }
 
   /** What is written for one type only. */
-  private own(type: Type, depth: number, s: Scope): string {
+  own(type: Type, depth: number, s: Scope): string {
     switch (type.k) {
       case 'int':
         return this.integer(depth, s);
@@ -320,7 +320,7 @@ export class Writer {
     const p = (): string => e(BOOL);
     if (s.hasPrimes && t.rarely(8)) return `(UNCHANGED (${this.expr(this.someType(s), depth, primable(s))}))`;
     if (s.enabled !== undefined && t.rarely(12)) return s.enabled(primable(s));
-    switch (t.below(13)) {
+    switch (t.rarely(8) ? 4 : t.below(13)) {
       case 0:
         return `(${p()} ${t.of(['/\\', '\\/', '=>', '<=>'])} ${p()})`;
       case 1:
@@ -333,7 +333,7 @@ export class Writer {
         return `(${e(INT)} ${t.of(['<', '>', '<=', '>='])} ${e(INT)})`;
       case 4: {
         const type = this.someType(s);
-        return `(${e(this.slipped(type, 4))} ${t.of(['\\in', '\\notin'])} ${e(setOf(type))})`;
+        return `(${e(this.slipped(type, 4))} ${t.of(['\\in', '\\notin'])} ${t.rarely(3) ? e(setOf(type)) : this.set(type, depth, s)})`;
       }
       case 5: {
         const type = setOf(this.someType(s));
@@ -413,7 +413,7 @@ export class Writer {
   private set(of: Type, depth: number, s: Scope): string {
     const { t } = this;
     const e = (p: Type): string => this.expr(p, depth, s);
-    switch (t.below(9)) {
+    switch (t.rarely(4) ? 1 : t.below(9)) {
       case 0:
         return `{${Array.from({ length: 1 + t.below(3) }, () => e(of)).join(', ')}}`;
       case 1:

@@ -319,16 +319,15 @@ class SpecWriter {
 
   write(): Specification {
     const { t } = this;
-    const helpers = Array.from({ length: t.below(3) }, (_, i) => {
+    for (let i = t.below(3); i > 0; i--) {
       const type = randomType(t, 1);
-      const [name, param] = [`Def${i + 1}`, t.below(2) === 0 ? '' : 'z'];
+      const [name, param] = [`Def${i}`, t.below(2) === 0 ? '' : 'z'];
       this.definitions.push(
         `${name}${param && '(z)'} == ${this.w.expr(type, 3, param === '' ? this.state : extend(this.state, 'z', INT))}`,
       );
       const text = param === '' ? name : `${name}(${t.of(['0', '1'])})`;
       this.state = { ...this.state, names: [...this.state.names, { text, type, isPrimable: true, isGlobal: true }] };
-      return name;
-    });
+    }
     const init = this.variables.map((v) =>
       t.rarely(3) ? `${v.name} \\in ${this.choices(v.type, EMPTY)}` : `${v.name} = ${this.bounded(v.type, 1, EMPTY)}`,
     );
@@ -336,7 +335,7 @@ class SpecWriter {
     this.definitions.push(`vars == <<${this.variables.map((v) => v.name).join(', ')}>>`);
     const actions = Array.from({ length: 1 + t.below(3) }, (_, i) => this.action(i + 1));
     this.definitions.push(`Next ==\n${actions.map((a) => `  \\/ ${a}`).join('\n')}`);
-    return this.configured(helpers.length);
+    return this.configured();
   }
 
   /** A predicate of the state that an instance defines. */
@@ -386,7 +385,7 @@ class SpecWriter {
   }
 
   /** What is asked of the specification. */
-  private configured(helpers: number): Specification {
+  private configured(): Specification {
     const { t } = this;
     const names = this.variables.map((v) => v.name).join(', ');
     this.definitions.push('Spec == Init /\\ [][Next]_vars', 'Perms == Permutations(P)');
@@ -407,10 +406,12 @@ class SpecWriter {
       const sub = t.of(['vars', t.of(this.variables.length === 1 ? ['w1'] : ['w1', 'w2'])]);
       this.definitions.push(`Rule == [][${this.ofStep()}]_${sub}`);
     }
-    const view = t.rarely(6) ? 'View' : undefined;
+    // The audit compares a view's whole value, so no difference inside it is lost.
+    const probe = (): string => this.w.own(t.rarely(2) ? BOOL : this.w.someType(this.state), 1, this.state);
+    const view = t.rarely(2) ? 'View' : undefined;
     const symmetry = view === undefined && steps.length === 0 && t.rarely(3) ? 'Perms' : undefined;
     if (view !== undefined)
-      this.definitions.push(`View == <<${this.w.expr(randomType(t, 1), 2, this.state)}, ${helpers > 0 ? 'w1' : 'vars'}>>`);
+      this.definitions.push(`View == <<${probe()}, ${probe()}, ${probe()}, ${t.rarely(4) ? 'w1' : 'vars'}>>`);
     const checkDeadlock = t.rarely(4);
     const [p, q] = [predicate('First'), predicate('Second')];
     this.definitions.push(
