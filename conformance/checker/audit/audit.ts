@@ -25,6 +25,7 @@ export class Audit {
   private readonly hasPassed: boolean;
   private readonly others: AuditSummary[] = [];
   private states = 0;
+  private seesAllFound = false;
 
   constructor(program: Program, mode: 'sample' | 'all', hasPassed: boolean) {
     this.program = program;
@@ -55,13 +56,25 @@ export class Audit {
     this.opinion.u.work = 0;
   }
 
+  /** With `all`, audits the invariants of the next state at once, because a search may stop before it expands that state. */
+  found(): void {
+    if (this.mode !== 'all' || this.program.invariants.length === 0) return;
+    this.seesAllFound = true;
+    this.invariants(this.opinion.state(this.program.readT()));
+  }
+
+  private invariants(now: State): void {
+    if (now === undefined || !this.hasPassed) return;
+    for (const invariant of this.program.invariants) this.opinion.expect(invariant, true, { now, next: undefined });
+  }
+
   /** Audits the program's current state: its invariants, its successors, and the steps to them. */
   current(): void {
     const { program, opinion } = this;
     const { answers } = opinion;
     const now = opinion.state(program.readS());
     if (now !== undefined) {
-      if (this.hasPassed) for (const invariant of program.invariants) opinion.expect(invariant, true, { now, next: undefined });
+      if (!this.seesAllFound) this.invariants(now);
       this.compare(program.model.next, now, program.next);
     }
     this.sample.fresh.length = 0;

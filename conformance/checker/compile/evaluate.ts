@@ -87,8 +87,14 @@ const PRIMITIVES: Readonly<Record<string, Primitive>> = {
   UNION: (g, x, ctx) => {
     const sets = arg(x, 0);
     if (sets.k !== 'setEnum' || sets.items.length === 0) return genUnionOfPowers(g, sets, ctx) ?? bigUnion(g, x, ctx);
+    // A single member must be a set too.
     return g.gen(
-      balanced(sets.items, (a, b) => ({ k: 'prim', op: '\\cup', args: [a, b], loc: x.loc })),
+      balanced(sets.items.length === 1 ? [...sets.items, { ...sets, items: [] }] : sets.items, (a, b) => ({
+        k: 'prim',
+        op: '\\cup',
+        args: [a, b],
+        loc: x.loc,
+      })),
       ctx,
     );
   },

@@ -82,15 +82,10 @@ function confirmCounterexample(model: Model, { verdict, property, trace }: Check
 function confirmError(model: Model, { error, trace }: CheckResult): void {
   const { init, next, view } = model;
   // The interpreter knows neither the engine's limits nor the other places where an error can arise.
-  const isLimit = error?.errorClass !== 'evaluation' || /too (large|deep|many)/.test(error.message);
-  if (
-    isLimit ||
-    init === undefined ||
-    next === undefined ||
-    model.liveness.length + (model.possible?.length ?? 0) > 0 ||
-    model.symmetry !== undefined
-  )
-    return;
+  const isLimit = error?.errorClass !== 'evaluation' || /too (large|deep|many)|infinite|Cannot list/.test(error.message);
+  const mayBeElsewhere =
+    model.liveness.length + (model.possible?.length ?? 0) > 0 || (model.symmetry !== undefined && error?.message.includes('compare'));
+  if (isLimit || mayBeElsewhere || init === undefined || next === undefined) return;
   const opinion = new Opinion(model, 'all', 'eager');
   const { interpreter, u } = opinion;
   const evaluateAll = (from: State): void => {

@@ -255,6 +255,7 @@ export class Expander implements Sink {
       const implied = firstFalse(this.program.impliedInits);
       if (implied !== undefined) this.halt('safety', `Property ${implied.name} is violated by the initial state`, implied.name, n);
     }
+    this.audit?.found();
     this.observer?.state(this.action < 0, n >= 0);
   }
 

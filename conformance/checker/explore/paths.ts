@@ -88,6 +88,8 @@ class Replayer implements Sink {
     canonical?.compute();
     const { a, b } = canonical ?? { a: this.a, b: this.b };
     if (a !== this.wantA || b !== this.wantB || !all(program.constraints)) return;
+    // A forbidden step may lead to another state with the same view.
+    if (canonical !== undefined && this.action >= 0 && !all(program.actionConstraints)) return;
     const row = new Int32Array(program.rowLength());
     program.store(row, 0);
     this.hit = { row, values: program.readT(), action: this.action, fpA: this.a, fpB: this.b };

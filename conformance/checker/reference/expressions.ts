@@ -17,6 +17,7 @@ import {
   giveUp,
   int32,
   isFiniteSet,
+  kindOf,
   once,
   sequence,
   type Universe,
@@ -26,6 +27,8 @@ import {
 /** `x, y \in S` is short for `x \in S, y \in S`. */
 const separate = (bounds: readonly Binder[]): readonly Binder[] =>
   bounds.flatMap((bound) => (bound.tuple || bound.syms.length === 1 ? bound : bound.syms.map((sym) => ({ ...bound, syms: [sym] }))));
+
+export const UNASSIGNED = 'has no value yet';
 
 export abstract class Evaluator {
   readonly u: Universe;
@@ -53,7 +56,7 @@ export abstract class Evaluator {
       case 'bool':
         return x.value;
       case 'ref':
-        return x.sym.k === 'var' ? (valueIn(step.now, x.sym) ?? fail(`${x.sym.name} has no value yet`)) : this.call(x.sym, x, env, step);
+        return x.sym.k === 'var' ? (valueIn(step.now, x.sym) ?? fail(`${x.sym.name} ${UNASSIGNED}`)) : this.call(x.sym, x, env, step);
       case 'call':
         return this.call(x.op, x, env, step);
       case 'prim':
@@ -108,7 +111,7 @@ export abstract class Evaluator {
           x.items.map((item) => this.operand(item, env, step)),
         );
       case 'fcnSet':
-        return functions(u, this.operand(x.from, env, step), this.operand(x.to, env, step));
+        return functions(u, this.argument(x.from, env, step), this.operand(x.to, env, step));
       case 'recordSet': {
         const names: readonly Value[] = x.fields.map(({ name }) => name);
         const ranges = x.fields.map(({ value }) => this.operand(value, env, step));
@@ -317,6 +320,7 @@ export abstract class Evaluator {
     const f = asFunction(old);
     const key = selector.k === 'field' ? selector.name : this.value(selector.arg, env, step);
     const part = u.find(f, key);
+    if (part === undefined && u.isEager && f.k === 'table' && kindOf(key) !== kindOf(f.keys[0] ?? 1)) fail('a key has the wrong type');
     if (part === undefined) return f;
     const value = this.update(part, update, i + 1, env, step);
     if (f.k === 'lazyFunction') return { ...f, at: (other: Value) => (u.equal(other, key) ? value : f.at(other)) };

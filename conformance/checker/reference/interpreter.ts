@@ -4,10 +4,10 @@
  */
 import { nth } from '../common/cast.ts';
 import type { VarSym, X, XOf } from '../semantics/ir.ts';
-import { Evaluator } from './expressions.ts';
+import { Evaluator, UNASSIGNED } from './expressions.ts';
 import { assign, bindLet, type Configuration, type Env, type State, type Step, type Term, valueIn } from './names.ts';
 import { subsets } from './sets.ts';
-import { asSet, fail, giveUp, type Universe, type Value } from './values.ts';
+import { asSet, attempt, fail, giveUp, NoValue, type Universe, type Value } from './values.ts';
 
 /** Goes on with the variables that are assigned so far. @returns true to end the search */
 type Continue = (built: State) => boolean;
@@ -158,7 +158,9 @@ export class Interpreter extends Evaluator {
   private application(x: XOf<'fcnApply'>, env: Env, step: Step): Term | undefined {
     const f = this.names.behind(x.fn, env);
     if (f.x.k !== 'fcn') return undefined;
-    if (this.u.isEager) this.value(x.fn, env, step);
+    // The whole function may be computed, unless its body assigns variables.
+    const whole = this.u.isEager && attempt(() => this.value(x.fn, env, step));
+    if (whole instanceof NoValue && !whole.message.endsWith(UNASSIGNED)) throw whole;
     const key = this.value(x.arg, env, step);
     const { domain, envOf } = this.signature(f.x, f.env, step);
     return this.u.has(domain, key) ? { x: f.x.body, env: envOf(key) } : undefined;

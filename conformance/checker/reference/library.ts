@@ -123,7 +123,11 @@ export const LIBRARY: Readonly<Record<string, BuiltIn>> = {
   'Sequences!SubSeq': (u, s, from, to) => subSeq(u, s(), asNumber(from()), asNumber(to())),
   'Sequences!SelectSeq': (u, s, test) => sequence(u.items(s()).filter((item) => asBoolean(test(item)))),
   'FiniteSets!Cardinality': (u, set) => u.list(set()).length,
-  'FiniteSets!IsFiniteSet': (_, set) => isFiniteSet(asSet(set())) || (set() !== NAT && set() !== INT && giveUp('an infinite set')),
+  // TLC also calls a function finite.
+  'FiniteSets!IsFiniteSet': (u, set) =>
+    kindOf(set()) === 'function'
+      ? isFiniteSet(domainOf(u.table(set())))
+      : isFiniteSet(asSet(set())) || (set() !== NAT && set() !== INT && giveUp('an infinite set')),
 
   'TLC!:>': (_, key, value) => ({ k: 'table', keys: [key()], values: [value()] }),
   'TLC!@@': (u, f, g) => u.tabulate(keysOf(u, [f(), g()]), (key) => u.find(f(), key) ?? u.apply(g(), key)),

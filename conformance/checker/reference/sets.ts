@@ -73,7 +73,7 @@ export function subsets(u: Universe, base: Operand): LazySet {
 }
 
 /** The functions that map each key of the domain into its own range. This covers `[S -> T]`, sets of records, and products. */
-export function functions(u: Universe, domain: Operand, range: (key: Value) => SetValue): LazySet {
+export function functions(u: Universe, domain: () => Value, range: (key: Value) => SetValue): LazySet {
   const has = (value: Value): boolean => {
     if (isUntyped(value)) return false;
     const f = u.table(value);
@@ -83,12 +83,13 @@ export function functions(u: Universe, domain: Operand, range: (key: Value) => S
   };
   const generate = (): readonly Table[] => {
     const keys = u.list(domain());
+    if (!u.isEager && keys.some((key) => attempt(() => u.list(range(key)).length) === 0)) return [];
     return combinations(
       u,
       keys.map((key) => u.list(range(key))),
     ).map((values) => ({ k: 'table', keys, values }));
   };
-  return lazySet(has, generate, () => isFiniteSet(domain()) && u.list(domain()).every((key) => isFiniteSet(range(key))));
+  return lazySet(has, generate, () => isFiniteSet(asSet(domain())) && u.list(domain()).every((key) => isFiniteSet(range(key))));
 }
 
 export function product(u: Universe, factors: readonly Operand[]): LazySet {
@@ -126,7 +127,7 @@ export function filter(u: Universe, base: SetValue, test: (value: Value) => bool
 
 export function intersection(u: Universe, a: SetValue, b: Operand): LazySet {
   const generate = (): readonly Value[] => {
-    if (a.k === 'set' && a.items.length === 0) return [];
+    if (attempt(b) instanceof NoValue && u.list(a).length === 0) return [];
     const [listed, other] = a.k !== 'set' && (b().k === 'set' || !isFiniteSet(a)) ? [b(), a] : [a, b()];
     return u.list(listed).filter((item) => u.has(other, item));
   };

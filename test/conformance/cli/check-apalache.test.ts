@@ -121,6 +121,8 @@ describe('random behaviours', () => {
   it('prove nothing up to a length', async () => {
     expect((await simulate()).out).toMatch(/^OK no violation in any state explored\n/);
     expect(JSON.parse((await simulate('--json')).out)).not.toHaveProperty('bound');
+    const { complete, unchecked } = JSON.parse((await simulate('--json', '--no-deadlock')).out);
+    expect([complete, unchecked]).toEqual([false, undefined]);
   });
 
   it('are written to a folder, an example of each run', async () => {

@@ -47,6 +47,11 @@ describe('what differs', () => {
     expect(d.source).toEqual({ spec: 'spec/Toy.tla:16:1', action: 'Reset' });
   });
 
+  test('two actions that swap their results, so that only the labels differ', () => {
+    const d = divergenceIn({ next: (s, a) => next(s, a.type === 'Increment' ? { ...a, n: a.n === 'n1' ? 'n2' : 'n1' } : a) });
+    expect(d).toMatchObject({ step: { label: 'Increment(n1)' }, path: [{ label: undefined }] });
+  });
+
   test('a step that the code has in excess', () => {
     const d = divergenceIn({
       next: (s, a) => (a.type === 'Reset' && s.count[a.n] === 1 ? { ...s, count: { ...s.count, [a.n]: 0 } } : next(s, a)),

@@ -49,6 +49,12 @@ describe('a fault in the compiler gives no verdict', () => {
     expect(() => checkModel(model({ next: "x' = <<0>>[(0 - 1) * (0 - 1)]" }), { audit: 'all' })).toThrow(/interpreter: no error/);
   });
 
+  it('if it hides a violation in a state that is never expanded, when all states are audited', () => {
+    breakMultiplication();
+    const parts = { next: "x' \\in 1 .. 5", P: 'x * 2 < 5', config: 'INVARIANT P' };
+    expect(() => checkModel(model(parts), { audit: 'all' })).toThrow(/x = 3/);
+  });
+
   it('in a simulation', () => {
     breakMultiplication();
     expect(() => simulateModel(model({ P: 'x * 2 < 5', config: 'INVARIANT P' }), { runs: 1, depth: 5, seed: 0 })).toThrow(AuditFailure);
@@ -98,4 +104,10 @@ it('the audit changes neither output nor coverage', () => {
     return { printed, coverage, generated };
   };
   expect(observed('all')).toEqual({ ...observed('off'), printed: ['0', '1', '2'] });
+});
+
+it('a counterexample under a view takes no step that an action constraint forbids', () => {
+  const more = "View == (x + 1) \\div 2\nKept == x' % 2 = 0";
+  const viewed = model({ next: "x' \\in {x + 1, x + 2}", P: 'x # 4', more, config: 'INVARIANT P VIEW View ACTION_CONSTRAINT Kept' });
+  expect(checkModel(viewed).trace?.states.map(({ values: [x = 0] }) => viewed.heap.toText(x))).toEqual(['0', '2', '4']);
 });

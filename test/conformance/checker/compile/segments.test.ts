@@ -21,6 +21,7 @@ it.each([
   ['\\A i \\in 1 .. 2 : {Note(9)} \\subseteq sent', 'safety'],
   ['Note(9) \\notin sent', 'ok'],
   ['Note("1") \\notin sent', 'error'],
+  ['UNION {1} = 1', 'error'],
   ['numbers # words', 'error'],
   ['IsABag(SetToBag(sent) (-) SetToBag({Note("1")}))', 'error'],
   ['[<<a, b>> \\in {<<1, 2, 3>>} |-> a] # <<>>', 'error'],

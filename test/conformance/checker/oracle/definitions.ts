@@ -11,7 +11,7 @@ interface Writer {
 }
 
 export function definedAndUsed(t: Tape, w: Writer, type: Type, depth: number, outer: Scope): string {
-  const isGlobal = t.rarely(3);
+  const isGlobal = t.rarely(2);
   // Either the definition may contain primes, or its uses may be primed.
   const around = t.rarely(2) ? primable(outer) : outer;
   const ofArguments = t.rarely(2) ? primable(around) : around;

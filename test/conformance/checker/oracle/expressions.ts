@@ -148,7 +148,7 @@ export class Writer {
         return `(IF ${e(BOOL)} THEN ${e(type)} ELSE ${e(type)})`;
       case 1: {
         const other = this.risk(4) ? '' : ` [] OTHER -> ${e(type)}`;
-        return `(CASE ${e(BOOL)} -> ${e(type)} [] ${e(BOOL)} -> ${e(type)}${other})`;
+        return `(CASE ${t.rarely(3) ? 'FALSE' : e(BOOL)} -> ${e(type)} [] ${e(BOOL)} -> ${e(type)}${other})`;
       }
       case 4: {
         const x = t.name('x');
@@ -362,7 +362,7 @@ export class Writer {
     const { t } = this;
     switch (type.k) {
       case 'int':
-        if (t.rarely(5)) return '{u \\in Nat : u % 2 = 0}';
+        if (t.rarely(5)) return '{even \\in Nat : even % 2 = 0}';
         return t.of(['Int', 'Nat', '(0 .. 3)', '(Nat \\ {1})', '(Nat \\cup {-1})']);
       case 'bool':
         return 'BOOLEAN';

@@ -53,7 +53,7 @@ class MessageWriter {
     const m = t.name('m');
     const tests = [`${m}.type = ${t.of(['"a"', '"b"'])}`, `${m}.to ${t.of(['=', '#'])} ${s.p}`, `${m}.v = ${this.number(s)}`];
     const premise = tests.filter(() => t.below(2) === 0).join(' /\\ ') || 'TRUE';
-    const head = `\\${quantifier} ${m} \\in ${t.of(['DOMAIN bag', 'set'])}${prime} : ${premise} ${quantifier === 'E' ? '/\\' : '=>'}`;
+    const head = `\\${quantifier} ${m} \\in ${t.of(['DOMAIN bag', 'set'])}${prime} : ${premise} ${quantifier === 'E' || t.rarely(4) ? '/\\' : '=>'}`;
     return [head, { ...s, messages: [...s.messages, m] }];
   }
 

@@ -1,5 +1,6 @@
 /** Random small specifications: variables of several types, actions with parameters, and what a configuration can ask for. */
 import { nth } from '../../../../conformance/checker/common/cast.ts';
+import { definedAndUsed } from './definitions.ts';
 import { moduleHead, Writer, withoutUnused } from './expressions.ts';
 import { EMPTY, extend, type Scope } from './scope.ts';
 import type { Tape } from './tape.ts';
@@ -364,9 +365,18 @@ class SpecWriter {
 
   /** A predicate of a step. */
   private ofStep(): string {
-    // Actions as predicates are what a refinement consists of.
-    if (this.t.rarely(3)) return this.t.of(['Next', ...this.steps]);
-    return this.w.expr(BOOL, 2 + this.t.below(2), { ...this.state, hasPrimes: true });
+    const { t, w } = this;
+    const s = { ...this.state, hasPrimes: true };
+    const v = nth(this.variables, t.below(this.variables.length));
+    const defined = () => `(${definedAndUsed(t, w, v.type, 0, s)} ${t.of(['#', '='])} ${v.name}${t.of(['', "'"])})`;
+    return t.one(
+      () => w.expr(BOOL, 2 + t.below(2), s),
+      defined,
+      defined,
+      // A refinement uses actions as predicates.
+      () => t.of(['Next', ...this.steps]),
+      () => `(${v.name}' ${t.of(['#', '='])} (${this.changed(v, this.state)}))`,
+    );
   }
 
   private temporal(p: string, q: string, depth: number): string {
@@ -399,9 +409,9 @@ class SpecWriter {
     const some = (n: number, name: string): readonly string[] => (t.rarely(n) ? [predicate(name)] : []);
     const invariants = some(2, 'Inv');
     const constraints = some(4, 'Bound');
-    const actionConstraints = t.rarely(3) ? ['Kept'] : [];
+    const actionConstraints = t.rarely(2) ? ['Kept'] : [];
     if (actionConstraints.length > 0) this.definitions.push(`Kept == ${this.ofStep()} \\/ ${this.ofStep()}`);
-    const steps = t.rarely(3) ? ['Rule'] : [];
+    const steps = t.rarely(2) ? ['Rule'] : [];
     if (steps.length > 0) {
       const sub = t.of(['vars', t.of(this.variables.length === 1 ? ['w1'] : ['w1', 'w2'])]);
       this.definitions.push(`Rule == [][${this.ofStep()}]_${sub}`);
@@ -410,8 +420,7 @@ class SpecWriter {
     const probe = (): string => this.w.own(t.rarely(2) ? BOOL : this.w.someType(this.state), 1, this.state);
     const view = t.rarely(2) ? 'View' : undefined;
     const symmetry = view === undefined && steps.length === 0 && t.rarely(3) ? 'Perms' : undefined;
-    if (view !== undefined)
-      this.definitions.push(`View == <<${probe()}, ${probe()}, ${probe()}, ${t.rarely(4) ? 'w1' : 'vars'}>>`);
+    if (view !== undefined) this.definitions.push(`View == <<${probe()}, ${probe()}, ${probe()}, ${t.rarely(4) ? 'w1' : 'vars'}>>`);
     const checkDeadlock = t.rarely(4);
     const [p, q] = [predicate('First'), predicate('Second')];
     this.definitions.push(
@@ -439,7 +448,25 @@ class SpecWriter {
   }
 }
 
-/** A random specification. */
+/** Any state may follow any state, and the value of each generated expression decides something, so that no wrong value goes unnoticed. */
+function denseSpecification(t: Tape): Specification {
+  const w = new Writer(t, false);
+  const names = ['u', 'v'].map((text) => ({ text, type: INT, isPrimable: true, isGlobal: true }));
+  const term = () => definedAndUsed(t, w, INT, t.below(2), { names, hasPrimes: true });
+  const isOdd = () => `(${term()} + ${term()} + ${term()}) % 2 = 1`;
+  const formulas = String.raw`Init == u \in 0 .. 1 /\ v \in 0 .. 2
+Next == u' \in 0 .. 1 /\ v' \in 0 .. 2 /\ ${isOdd()}
+Kept == ${isOdd()}
+Fair == Init /\ [][Next]_<<u, v>> /\ WF_u(Next)
+Live == []<><<Kept>>_v`;
+  const text = `${moduleHead(w.hasCommunity)}VARIABLES u, v\n${w.definitions.join('\n')}\n${formulas}\n====\n`;
+  return {
+    text: withoutUnused(text, 'Fair Live'),
+    config: 'INIT Init\nNEXT Next\nACTION_CONSTRAINT Kept\nCHECK_DEADLOCK FALSE\n',
+    temporalConfig: 'SPECIFICATION Fair\nPROPERTY Live\nCHECK_DEADLOCK FALSE\n',
+  };
+}
+
 export function randomSpecification(t: Tape): Specification {
-  return new SpecWriter(t).write();
+  return t.rarely(4) ? denseSpecification(t) : new SpecWriter(t).write();
 }
