@@ -1,7 +1,7 @@
 /** Compares the compiled program of a running search with the reference interpreter. */
 import { evaluationError } from '../common/errors.ts';
 import { analysisOf } from '../compile/analysis.ts';
-import { loadValues, type Predicate, type Program } from '../compile/program.ts';
+import { loadValues, type Predicate, type Program, type Sink } from '../compile/program.ts';
 import type { State, Step } from '../reference/names.ts';
 import { NoValue } from '../reference/values.ts';
 import type { Named } from '../semantics/model.ts';
@@ -14,6 +14,25 @@ const SAMPLED_STEPS = 3;
 /** @param hasPassed whether the search has found the properties true wherever it calls the audit */
 export function auditOf(program: Program, mode: AuditMode = 'sample', hasPassed = true): Audit | undefined {
   return mode === 'off' ? undefined : new Audit(program, mode, hasPassed);
+}
+
+/** Takes every generated state. With new closures as methods, V8 would stop inlining the search's own sink. */
+class Repeater implements Sink {
+  action = -1;
+  readonly steps = false;
+  private readonly onState: (instance: number) => void;
+
+  constructor(onState: (instance: number) => void) {
+    this.onState = onState;
+  }
+
+  offer(): boolean {
+    return true;
+  }
+
+  take(): void {
+    this.onState(this.action);
+  }
 }
 
 /** Each method throws `AuditFailure` at a disagreement. */
@@ -173,8 +192,7 @@ export class Audit {
     const { program } = this;
     const { sink } = program.state;
     const counts = program.guardCounts?.slice();
-    const own = { action: -1, steps: false, offer: () => true, take: (): void => take(own.action) };
-    program.setSink(own);
+    program.setSink(new Repeater(take));
     try {
       program.model.run.aside(generate);
       return true;

@@ -31,7 +31,9 @@ export class AuditFailure extends Error {
 
 /** The most work for one question. A unit is about one operator or comparison. */
 const MAX_WORK = { sample: 400_000, all: 20_000_000 };
-const MAX_CONVERTED = 100_000;
+/** Converted values are kept for this much work, which bounds their memory. */
+const KEPT_WORK = 2_000_000;
+const STATES = 'some states';
 /** Longer values are cut off in a report. */
 const MAX_TEXT = 400;
 
@@ -45,6 +47,7 @@ export class Opinion {
   private readonly obstacles: Map<string, string> = new Map();
   private readonly abandoned: Set<X> = new Set();
   private readonly converted: Map<number, Value> = new Map();
+  private clearedAt = 0;
   private readonly texts: WeakMap<object, string> = new WeakMap();
 
   constructor(model: Model, mode: 'sample' | 'all', reading: Reading = 'lazy') {
@@ -110,21 +113,31 @@ export class Opinion {
       .join(' | ');
   }
 
-  /** Converts the values of the variables. It returns undefined, with a note, if one of them is a set that the heap has not listed. */
+  /** Converts the values of the variables. It returns undefined, with a note, if they are too large to write out. */
   state(ids: readonly number[]): State {
+    const { u } = this;
+    if (this.mode === 'sample' && this.obstacles.has(STATES)) return undefined;
+    u.limit = u.work + MAX_WORK[this.mode];
     try {
-      return this.interpreter.stateOf(ids.map((id) => this.value(id)));
+      const state = this.interpreter.stateOf(ids.map((id) => this.value(id)));
+      this.key(state);
+      return state;
     } catch (error) {
       if (!(error instanceof OutOfReach || isStackOverflow(error))) throw error;
-      this.obstacles.set('some states', 'too large a value');
+      this.obstacles.set(STATES, 'too large a value');
       return undefined;
+    } finally {
+      u.limit = Infinity;
     }
   }
 
   value(id: number): Value {
     let value = this.converted.get(id);
     if (value !== undefined) return value;
-    if (this.converted.size > MAX_CONVERTED) this.converted.clear();
+    if (this.u.work > this.clearedAt + KEPT_WORK) {
+      this.converted.clear();
+      this.clearedAt = this.u.work;
+    }
     value = this.convert(id);
     this.converted.set(id, value);
     return value;

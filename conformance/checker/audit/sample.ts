@@ -6,6 +6,8 @@ const FREE_WORK = 30_000;
 const STATES_PER_UNIT = 20;
 /** Beyond this depth, the audited levels are further and further apart. */
 const DENSE_LEVELS = 64;
+/** After this much work that the run has not paid for, each audited level is half as deep again as the last. */
+const DENSE_WORK = 1_000_000;
 
 export class Sample {
   /** The next level to audit, and then 1 for each action instance that has been audited. Threads may share it, because a race only adds a state. */
@@ -42,8 +44,9 @@ export class Sample {
   /** Whether the current state has a new action or starts a level, or else whether the run has paid for another state. */
   includes(level: number, generated: number, work: number): boolean {
     this.seen += 1;
-    if (level >= (this.marks[0] ?? 0)) this.marks[0] = level + 1 + Math.floor(level / DENSE_LEVELS);
-    else if (this.fresh.length === 0 && (this.seen < this.due || work > FREE_WORK + generated / STATES_PER_UNIT)) return false;
+    const unpaid = work - generated / STATES_PER_UNIT;
+    if (level >= (this.marks[0] ?? 0)) this.marks[0] = level + 1 + Math.floor(level / (unpaid > DENSE_WORK ? 2 : DENSE_LEVELS));
+    else if (this.fresh.length === 0 && (this.seen < this.due || unpaid > FREE_WORK)) return false;
     // The gaps grow, or the first states would use up the free work.
     this.due = this.seen + Math.min(this.seen / 16, 1000);
     return true;

@@ -18,7 +18,7 @@ import { memoized } from './memo.ts';
 import { genRecursiveApply } from './recursive-definitions.ts';
 import { link } from './runtime.ts';
 import { forEach, genMember, genUnionOfPowers, memberOf, SETS } from './sets.ts';
-import { keysOf, pathOf, segmentName } from './state.ts';
+import { domainOfPath, keysOf, segmentName } from './state.ts';
 
 type Primitive = (g: Gen, x: XOf<'prim'>, ctx: Ctx) => Code;
 
@@ -56,9 +56,8 @@ function genSubseteq(g: Gen, x: XOf<'prim'>, ctx: Ctx): Code {
 }
 
 function genDomain(g: Gen, x: XOf<'prim'>, ctx: Ctx): Code {
-  const path = pathOf(g, arg(x, 0), ctx);
-  if (path?.shape.k === 'fn') return konst(path.shape.dom);
-  if (path?.shape.k === 'rec') return konst(path.shape.shape);
+  const known = domainOfPath(g, arg(x, 0), ctx);
+  if (known !== undefined) return konst(known);
   const f = g.gen(arg(x, 0), ctx);
   // Of a function over a set that cannot be listed it is that set.
   if (f.lazy === true) return { js: g.at(x.loc, `H.domain(${f.js})`), rep: 'id', lazy: true };

@@ -18,7 +18,7 @@ import { applyOperator, bool, certainText, id, int, library, method, type Native
 import { GRAPH_VIZ, STATISTICS, TLC_EXT_TOOLS, TLC_EXT_TRACE, VECTOR_CLOCKS } from './natives-tools.ts';
 import { BITWISE, COMBINATORICS, IO_UTILS, SVG, TLC_EXT } from './natives-values.ts';
 import { forEach } from './sets.ts';
-import { keysOf, pathOf, segmentMethod } from './state.ts';
+import { keysOf, segmentMethod } from './state.ts';
 
 /** What is printed need not be listed: TLC writes `Seq(Nat)` as it is. */
 function printed(g: Gen, x: X, ctx: Ctx): string {
@@ -114,8 +114,6 @@ function cardinality(g: Gen, args: readonly Arg[], ctx: Ctx, loc: Loc): Code {
 }
 
 function len(g: Gen, args: readonly Arg[], ctx: Ctx, loc: Loc): Code {
-  const path = pathOf(g, value(args, 0), ctx);
-  if (path?.shape.k === 'fn' && g.heap.isSeq(g.heap.norm(path.shape.dom))) return int(String(path.shape.keys.length));
   return int(g.at(loc, `H.len(${g.id(value(args, 0), ctx)})`));
 }
 

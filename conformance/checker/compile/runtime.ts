@@ -1,5 +1,5 @@
 /** What generated code calls besides the heap (checked arithmetic, conversions, errors), and how its text becomes a function. */
-import { linked } from '../common/cast.ts';
+import { linked, nth } from '../common/cast.ts';
 import { formatLoc, type Loc, TlaError } from '../common/errors.ts';
 import type { Run } from '../semantics/run.ts';
 import { FALSE, Heap, TRUE } from '../values/heap.ts';
@@ -186,6 +186,18 @@ function arithmetic(heap: Heap, fail: Fail): Pick<Runtime, 'I' | 'N' | 'B' | 'OV
   };
 }
 
+/** A longer sequence is merged, because insertion takes quadratic time. */
+const MAX_INSERTED = 1000;
+
+/** TLC's method. Another one may give another result if `before` is not a total order. */
+function insertionSort(items: number[], before: (a: number, b: number) => boolean): void {
+  items.forEach((item, i) => {
+    let at = i;
+    for (; at > 0 && before(item, nth(items, at - 1)); at--) items[at] = nth(items, at - 1);
+    items[at] = item;
+  });
+}
+
 function sequences(heap: Heap, fail: Fail): Pick<Runtime, 'AT' | 'CAT' | 'TUPLE' | 'SORT'> {
   const I = (n: number): number => (n >= -1073741824 && n <= 1073741823 ? (n << 1) | 1 : heap.int(n));
   return {
@@ -200,7 +212,8 @@ function sequences(heap: Heap, fail: Fail): Pick<Runtime, 'AT' | 'CAT' | 'TUPLE'
     },
     SORT: (s, before) => {
       const items = Array.from({ length: heap.len(s) }, (_, i) => heap.at(s, i + 1));
-      items.sort((a, b) => (before(a, b) ? -1 : before(b, a) ? 1 : 0));
+      if (items.length <= MAX_INSERTED) insertionSort(items, before);
+      else items.sort((a, b) => (before(a, b) ? -1 : before(b, a) ? 1 : 0));
       const base = heap.begin();
       for (const i of items) heap.push(i);
       return heap.seqFrom(base);

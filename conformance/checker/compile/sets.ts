@@ -8,7 +8,7 @@ import { filtered, type Wanted } from './filter.ts';
 import type { Gen, Handlers } from './gen.ts';
 import { memberOfKnown } from './membership.ts';
 import { isPower, unfold, unfoldCalls } from './names.ts';
-import { elementsOf, isBag, keyAt, keysOf, type Path, pathOf, readPath, segmentMethod } from './state.ts';
+import { domainOfPath, elementsOf, isBag, keyAt, keysOf, type Path, pathOf, readPath, segmentMethod } from './state.ts';
 import { RUN_ALL } from './step-cache.ts';
 
 const bool = (js: string): Code => ({ js, rep: 'bool' });
@@ -31,8 +31,8 @@ export function forEach(g: Gen, set: X, ctx: Ctx, body: (element: Code, ctx: Ctx
   }
   if (x.k === 'setFilter' && !x.bound.tuple) return overFilter(g, x, at, ctx, body, loop);
   if (x.k === 'prim' && x.op === 'DOMAIN') {
-    const p = pathOf(g, nth(x.args, 0), at);
-    if (p?.shape.k === 'fn') return overConstant(g, p.shape.dom, set.loc, ctx, body);
+    const domain = domainOfPath(g, nth(x.args, 0), at);
+    if (domain !== undefined) return overConstant(g, domain, set.loc, ctx, body);
   }
   const path = keysOf(g, x, at);
   if (path !== undefined) return overSegment(g, path, ctx, body, loop);

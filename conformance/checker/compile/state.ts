@@ -57,6 +57,15 @@ export function readPath(g: Gen, p: Path): Code {
   return { js: `${boxFunction(g, p.shape)}(${slotsOf(p)})`, rep: 'id' };
 }
 
+/** The constant domain of a function or record that is stored in slots. */
+export function domainOfPath(g: Gen, x: X, ctx: Ctx): number | undefined {
+  const p = pathOf(g, x, ctx);
+  if (p?.shape.k !== 'fn' && p?.shape.k !== 'rec') return undefined;
+  // An index on the way may be outside its own domain.
+  g.tmpJs(ctx, p.offset);
+  return p.shape.k === 'fn' ? p.shape.dom : p.shape.shape;
+}
+
 /** Whether code may run while reads are recorded for a cache. */
 export function isRecorded(g: Gen, ctx: Ctx): boolean {
   return g.cache !== undefined && ctx.unrecorded !== true;

@@ -1,4 +1,4 @@
-/** The built-in operators of the reference interpreter. It gives up on the others, which depend on the run, on files or on chance. */
+/** The built-in operators of the reference interpreter. It gives up on the others, most of which depend on the run, on files or on chance. */
 import { nth } from '../common/cast.ts';
 import { filter, infinite, interval, sequences, subsets } from './sets.ts';
 import {

@@ -45,7 +45,9 @@ describe('what people read', () => {
     folder.write(Object.fromEntries(Object.entries(files).map(([name, text]) => [name, text.replace('VARIABLE x', 'VARIABLE x, net')])));
     const { out } = await folder.run(['check', 'M.tla'], { columns: 80, isRead: true });
     expect(out).toContain('* net + "a" -> "b" Vote [term |-> 1]');
-    expect(out).toMatch(/^Violated for M: Few does not hold after 1 step, on a shortest path\. Bounds:\nnone\.$/m);
+    expect(out).toMatch(
+      /^Violated for M: Few does not hold after 1 step, on a shortest path\. Bounds:\nnone\. Audited 0 states and the counterexample\.$/m,
+    );
   });
 
   it('has of a large value what changed within it, unless whole states are asked for', async () => {
@@ -108,7 +110,7 @@ describe('what people read', () => {
     );
     const { out } = await folder.run(['check', 'M.tla', '--quiet']);
     expect(out).toBe(
-      'OK no violation in any reachable state\n\nProved for M, in all 2 reachable states, to depth 2: invariant Small; no deadlock. Bounds: N = 2, S = {a, b}, Op <- Three, constraint Small.\n',
+      'OK no violation in any reachable state\n\nProved for M, in all 2 reachable states, to depth 2: invariant Small; no deadlock. Bounds: N = 2, S = {a, b}, Op <- Three, constraint Small. Audited 2 states.\n',
     );
   });
 });

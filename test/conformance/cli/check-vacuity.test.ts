@@ -29,7 +29,9 @@ describe('check', () => {
     const { code, out } = await check(...args);
     expect(code).toBe(0);
     expect(out).toContain(`\nWarning ${NEVER}\nWarning ${LEADS}\n`);
-    expect(out).toMatch(/\nProved for Light, .* But Never, Leads may hold vacuously \(2 warnings\)\. Bounds: none\.\n$/);
+    expect(out).toMatch(
+      /\nProved for Light, .* But Never, Leads may hold vacuously \(2 warnings\)\. Bounds: none\. Audited \d+ states; could not evaluate Leads \(a temporal property\)\.\n$/,
+    );
   });
 
   it('fails with --fail-on-vacuity, and says why even with --quiet', async () => {

@@ -29,7 +29,7 @@ describe('a verdict', () => {
       'INIT Init\nNEXT Next\nINVARIANT Small\n',
       0,
       'ok',
-      /Proved for M, in all 2 reachable states, to depth 2: invariant Small; no deadlock\. Bounds: none\.$/,
+      /Proved for M, in all 2 reachable states, to depth 2: invariant Small; no deadlock\. Bounds: none\. Audited 2 states\.$/,
     ],
     [
       'assumption',
@@ -435,4 +435,13 @@ describe('progress', () => {
     });
     expect(text).toBe('');
   });
+});
+
+it('--audit chooses the audited states, and the JSON and the last line count them', async () => {
+  folder.write(spec('M', "Init == x = 0\nNext == x' = (x + 1) % 500", 'INIT Init\nNEXT Next\n'));
+  const out = async (...flags: readonly string[]) => (await folder.run(['check', 'M.tla', ...flags])).out;
+  expect(JSON.parse(await out('--json')).audit.states).toBeLessThan(300);
+  expect(JSON.parse(await out('--json', '--audit', 'all', '--workers', '2')).audit).toEqual({ states: 500, unevaluated: [] });
+  expect(await out('--simulate', '2', '--depth', '100', '--audit', 'all')).toMatch(/ Audited 200 states\.\n$/);
+  expect(await out('--audit', 'off')).toMatch(/ Not audited\.\n$/);
 });

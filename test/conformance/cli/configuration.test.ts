@@ -34,7 +34,7 @@ describe('without a configuration', () => {
 
   it('Init and Next are what is checked', async () => {
     expect(await claim(...constants, '--invariant', 'TypeOK')).toBe(
-      'Proved for M, in all 4 reachable states, to depth 4: invariant TypeOK; no deadlock. Bounds: N = 3, S = {a, "b"}.',
+      'Proved for M, in all 4 reachable states, to depth 4: invariant TypeOK; no deadlock. Bounds: N = 3, S = {a, "b"}. Audited 4 states.',
     );
   });
 
@@ -88,7 +88,7 @@ INVARIANT TypeOK
 
   it('what is named takes the place of the same, and the rest stays', async () => {
     expect(await claim()).toMatch(/Small does not hold/);
-    expect(await claim('--invariant', 'TypeOK')).toMatch(/: invariant TypeOK; no deadlock\. Bounds: N = 3, S = \{a\}\.$/);
+    expect(await claim('--invariant', 'TypeOK')).toMatch(/: invariant TypeOK; no deadlock\. Bounds: N = 3, S = \{a\}\. Audited/);
     expect(await claim('--constant', 'N=1')).toMatch(/in all 2 reachable states.*: invariants TypeOK, Small; no deadlock/);
     expect(await claim('--constant', 'N=1', '--init', 'Other')).toMatch(/in all 2 reachable states/);
     expect(await claim('--constant', 'N=1', '--spec', 'Spec', '--property', 'Live')).toMatch(/: invariants TypeOK, Small; property Live;/);
@@ -96,8 +96,8 @@ INVARIANT TypeOK
 
   it('a value takes the place of an operator, too', async () => {
     folder.write({ 'M.tla': module.replace('====', 'Three == 3\n===='), 'M.cfg': config.replace('N = 3', 'N <- Three') });
-    expect(await claim('--constant', 'N=1')).toMatch(/in all 2 reachable states.* Bounds: S = \{a\}, N = 1\.$/);
-    expect(await claim('--constant', 'S <- Three', '--inv', 'TypeOK')).toMatch(/Bounds: N <- Three, S <- Three\.$/);
+    expect(await claim('--constant', 'N=1')).toMatch(/in all 2 reachable states.* Bounds: S = \{a\}, N = 1\. Audited/);
+    expect(await claim('--constant', 'S <- Three', '--inv', 'TypeOK')).toMatch(/Bounds: N <- Three, S <- Three\. Audited/);
   });
 
   it('an error has its place', async () => {

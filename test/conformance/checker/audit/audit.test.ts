@@ -1,8 +1,11 @@
 /** The audit, against a compiler in which `*` is broken on purpose. */
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { liveBinding } from '../../../../conformance/adapters/index.ts';
 import { NATIVES } from '../../../../conformance/checker/compile/natives.ts';
 import { value } from '../../../../conformance/checker/compile/natives-support.ts';
 import { AuditFailure, checkModel, loadModel, simulateModel } from '../../../../conformance/checker/index.ts';
+import { expectLockstep } from '../../../../conformance/vitest/index.ts';
+import { Folder, spec } from '../../cli/support.ts';
 
 /** Makes the compiled `a * b` return `a`. */
 function breakMultiplication(): void {
@@ -60,6 +63,28 @@ describe('a fault in the compiler gives no verdict', () => {
     expect(() => simulateModel(model({ P: 'x * 2 < 5', config: 'INVARIANT P' }), { runs: 1, depth: 5, seed: 0 })).toThrow(AuditFailure);
   });
 
+  it.each([
+    ['makes the specification match wrong code', '1 * 2', 'TRUE'],
+    ['makes the specification differ from correct code', '(2 * 0) + 1', 'TRUE'],
+    ['hides a violated invariant from the runner', '1', 'x * 2 < 2'],
+  ])('if it %s', async (_, next, invariant) => {
+    const folder = new Folder();
+    onTestFinished(() => folder.remove());
+    folder.write(
+      spec('M', `Init == x = 0\nSet == x' = ${next}\nNext == Set\nInv == ${invariant}`, 'INIT Init\nNEXT Next\nINVARIANT Inv\n'),
+    );
+    const actions = () => [{ type: 'Set' }];
+    const binding = liveBinding({
+      spec: 'M.tla',
+      create: () => ({ x: 0 }),
+      actions,
+      act: (s) => Object.assign(s, { x: 1 }),
+      read: (s) => s,
+    });
+    breakMultiplication();
+    await expect(expectLockstep(binding, { root: folder.path })).rejects.toThrow('reference interpreter disagree');
+  });
+
   it('and the report names the formula, both answers and the state', () => {
     breakMultiplication();
     expect(() => checkModel(model({ P: 'x * 2 < 5', config: 'INVARIANT P' }))).toThrow(/P \(M.tla:7:1\).*\n.*TRUE\n.*FALSE\n {2}x = 3$/);
@@ -89,6 +114,11 @@ it.each([
   ['a temporal property', { P: '[]<>(x = 0)', config: 'PROPERTY P' }],
 ])('the result says that the interpreter could not evaluate %s', (reason, parts) => {
   expect(checkModel(model(parts))).toMatchObject({ verdict: 'ok', audit: { states: 4, unevaluated: [{ name: 'P', reason }] } });
+});
+
+it('gives up on a state whose text would be exponentially long', () => {
+  const { verdict, audit } = checkModel(model({ init: 'x = <<0>>', next: "x' = IF x[1] < 60 THEN <<x[1] + 1, x, x>> ELSE x" }));
+  expect([verdict, audit?.unevaluated]).toEqual(['ok', expect.arrayContaining([{ name: 'some states', reason: 'too large a value' }])]);
 });
 
 it('a counterexample counts as confirmed only if the interpreter could follow it', () => {

@@ -5,11 +5,11 @@ import { checkModel, loadModel } from '../../../../conformance/checker/index.ts'
 function verdictOf(formula: string, action = 'FALSE'): string {
   const text = String.raw`---- MODULE M ----
 EXTENDS Integers, FiniteSets, Bags, TLC
-VARIABLES sent, numbers, words
+VARIABLES sent, numbers, words, nested
 Note(n) == [from |-> n]
 Done == Cardinality(sent) = 8
-Init == sent = {} /\ numbers = [i \in 1 .. 2 |-> 0] /\ words = [i \in 1 .. 2 |-> "0"]
-Next == UNCHANGED <<numbers, words>> /\ ((Done /\ ${action}) \/ \E n \in 1 .. 8 : sent' = sent \cup {Note(n)})
+Init == sent = {} /\ numbers = [i \in 1 .. 2 |-> 0] /\ words = [i \in 1 .. 2 |-> "0"] /\ nested = <<numbers, numbers>>
+Next == UNCHANGED <<numbers, words, nested>> /\ ((Done /\ ${action}) \/ \E n \in 1 .. 8 : sent' = sent \cup {Note(n)})
 Inv == Done => ${formula}
 ====`;
   const model = loadModel({ path: 'M.tla', text }, { path: 'M.cfg', text: 'INIT Init NEXT Next INVARIANT Inv' }, () => undefined);
@@ -22,6 +22,9 @@ it.each([
   ['Note(9) \\notin sent', 'ok'],
   ['Note("1") \\notin sent', 'error'],
   ['UNION {1} = 1', 'error'],
+  ['DOMAIN nested[3] = {1, 2}', 'error'],
+  ['\\A i \\in DOMAIN nested[3] : TRUE', 'error'],
+  ['SortSeq(<<2, 3, 9, 1>>, LAMBDA a, b : a + 2 = b) = <<2, 3, 9, 1>>', 'ok'],
   ['numbers # words', 'error'],
   ['IsABag(SetToBag(sent) (-) SetToBag({Note("1")}))', 'error'],
   ['[<<a, b>> \\in {<<1, 2, 3>>} |-> a] # <<>>', 'error'],

@@ -8,6 +8,8 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { TlaError } from '../../../../conformance/checker/common/errors.ts';
 import { evaluateExpression } from '../../../../conformance/checker/evaluate.ts';
+import { loadModule } from '../../../../conformance/checker/index.ts';
+import { interpreted } from '../oracle/compare-expressions.ts';
 import { DEVIATIONS } from './deviations.ts';
 
 interface Answer {
@@ -74,6 +76,23 @@ describe('the comparison', () => {
     const known = new Set(groups.flatMap(([name, group]) => group.answers.map((a) => `${name}: ${a.expression}`)));
     expect([...DEVIATIONS.keys()].filter((key) => !known.has(key))).toEqual([]);
   });
+});
+
+it("the reference interpreter gives TLC's values too, where it can evaluate them", () => {
+  const outcomes = groups.flatMap(([name, { extends: modules, definitions, answers }]) =>
+    answers.flatMap(({ expression, value }) => {
+      if (value === undefined || DEVIATIONS.has(`${name}: ${expression}`)) return [];
+      const text = `---- MODULE Expression ----\nEXTENDS ${[...new Set([...modules, 'TLC'])]}\n${definitions.join('\n')}\nValue == ${expression}\n====`;
+      const found = interpreted(
+        loadModule({ path: 'Expression.tla', text }, () => undefined),
+        'lazy',
+      );
+      return found === undefined ? [] : { expression, isRight: comparable(found) === comparable(value) };
+    }),
+  );
+  expect(outcomes.length).toBeGreaterThan(900);
+  // The order of computed strings comes from the compiled run, and there is none here.
+  expect(outcomes.flatMap(({ expression, isRight }) => (isRight ? [] : expression))).toEqual(['{"unseen" \\o "b", "unseen" \\o "a"}']);
 });
 
 describe.each(groups)('%s', (name, group) => {
