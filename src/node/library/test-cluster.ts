@@ -61,6 +61,22 @@ const POLL = 10;
 /** The maximum number of events before the simulation yields to the test's own code. */
 const SLICE = 10_000;
 
+/** The environment of a member on a simulated machine. `lockstep simulate` uses it too. @param kill ends the member's process */
+export function simulatedHost<S>(server: Host<S>['server'], world: World, track: () => () => void, kill: () => void): Host<S> {
+  return {
+    server,
+    after: world.after,
+    soon: world.soon,
+    afterCallers: world.soon,
+    track,
+    whyNotAt: () => undefined,
+    stop: async (halt) => {
+      halt();
+      kill();
+    },
+  };
+}
+
 class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
   private readonly options: Options<S, C>;
   private readonly members: readonly string[];
@@ -164,18 +180,10 @@ class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
     const settings = { ...settingsFor(given, { members: this.members.join(',') }, `${name}.${++this.starts}`), acceptsUnlisted: true };
     const prepared = prepare(options);
     const server = withProtocol(protocol, (runnable) => createEmbedded(settings, runnable, prepared.app, world));
-    const host: Host<S> = {
-      server,
-      after: world.after,
-      soon: world.soon,
-      afterCallers: world.soon,
-      track: () => this.track(),
-      whyNotAt: () => undefined,
-      stop: async (halt) => {
-        halt();
-        if (machines.process(name) === server) machines.crash(name);
-      },
+    const kill = (): void => {
+      if (machines.process(name) === server) machines.crash(name);
     };
+    const host = simulatedHost(server, world, () => this.track(), kill);
     const handle = new MemberHandle<S, C, R>(name, prepared, host, options.timeout);
     // `settle` reports failures, so they need not end the process.
     handle.on('error', () => {});

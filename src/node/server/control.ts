@@ -17,6 +17,7 @@ export interface Controlled {
     readonly gateway: Pick<Group<unknown, never, never>['gateway'], 'pending' | 'refuseUnsent'>;
     readonly loop: Pick<Group<unknown, never, never>['loop'], 'view' | 'status' | 'hears'>;
     readonly snapshots: { readonly isLoading: boolean };
+    readonly machine: Pick<Group<unknown, unknown, unknown>['machine'], 'applied' | 'current'>;
   };
   readonly history: History;
 }

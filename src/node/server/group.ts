@@ -92,6 +92,11 @@ export class Group<V, O, R> {
     this.snapshots = new Snapshots(p, { loop: this.loop, loaded: () => this.show(), touchLog });
   }
 
+  /** The simulator compares this state machine, with its sessions, with a replay of the log. */
+  get machine(): Parts<V, O, R>['machine'] {
+    return this.p.machine;
+  }
+
   private get view(): View {
     return this.loop.view;
   }
