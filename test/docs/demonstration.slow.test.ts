@@ -40,7 +40,7 @@ test('without the guard, the "See it" command shows the step that only the code 
   copySources();
   const compare = () =>
     spawnSync(inReadme(/^npm ci && (npm run lockstep -- conform .*)$/m), { shell: true, cwd: clone.path, env, encoding: 'utf8' });
-  expect(compare().stdout).toContain(`${inReadme(/```text\n(IDENTICAL [^`]*)\n```/).replaceAll('\n', ' ')}\n`);
+  expect(compare().stdout).toContain(`${inReadme(/```text\n(IDENTICAL .*?)\n```/s).replaceAll('\n', ' ')}\n`);
   const file = inReadme(/Delete the guard `.*?` from `(.*?)`/);
   clone.write({ [file]: clone.read(file).replace(`  ${inReadme(/Delete the guard `(.*?)`/)}\n`, '') });
   const compared = compare();

@@ -300,7 +300,9 @@ describe('a specification that is typed', () => {
     await run.click();
     await expect
       .poll(() => page.locator('.verdict').textContent())
-      .toContain('Alone does not hold after 4 steps, on a shortest path. Bounds: none.States: 9 distinct, 13 generated, depth 5');
+      .toContain(
+        'Alone does not hold after 4 steps, on a shortest path. Bounds: none. Audited 6 states and the counterexample.States: 9 distinct, 13 generated, depth 5',
+      );
     await page.getByRole('textbox', { name: 'Module' }).fill(TICK.replace('x = 0', 'x = y'));
     await page.getByRole('textbox', { name: 'Configuration' }).fill(CONFIG);
     await run.click();

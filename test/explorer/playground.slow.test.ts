@@ -50,7 +50,7 @@ it('keeps a text across a reload and a link, and the link destroys no draft', as
   await expect.poll(() => texts(reader)).toEqual([MODULE, CONFIG]);
   await click(reader, 'Check');
   expect(await reader.locator('.claim').textContent()).toBe(
-    'Violated for Pair: Small does not hold after 2 steps, on a shortest path. Bounds: none.',
+    'Violated for Pair: Small does not hold after 2 steps, on a shortest path. Bounds: none. Audited 1 state and the counterexample.',
   );
   await click(reader, 'See how it happens');
   expect(await reader.locator('.failure h2').textContent()).toBe(

@@ -150,8 +150,9 @@ describe('many traces', () => {
   });
 
   test('the report is the same with any number of threads', async () => {
-    const one = await json('--traces', 'many', '--workers', '1');
-    const two = await json('--traces', 'many', '--workers', '2');
+    // Each thread draws its own sample for the audit, so only a full audit has a fixed size.
+    const one = await json('--traces', 'many', '--workers', '1', '--audit', 'all');
+    const two = await json('--traces', 'many', '--workers', '2', '--audit', 'all');
     const plain = ({ models, ...rest }: Document): unknown => ({ ...rest, command: '', models: models.map((m) => ({ ...m, seconds: 0 })) });
     expect(one.code).toBe(20);
     expect(two.code).toBe(20);

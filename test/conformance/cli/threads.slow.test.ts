@@ -192,7 +192,7 @@ describe('a binding whose steps are several of the specification', () => {
       'IDENTICAL Proved for a/m: specification and code take the same steps in all 5 reachable states, 8 transitions. ' +
         'REFINES Proved for a/step/m: every step of the code is a sequence of steps of the specification, in all 3 reachable states, ' +
         '5 steps of the code. The check is one-way: the binding lists no owed steps, so a skipped step is not detected. ' +
-        'a/m: Bounds: Max = 4. a/step/m: Bounds: Max = 4.',
+        'Not checked (use `lockstep check`): deadlock. Audited 8 states. a/m: Bounds: Max = 4. a/step/m: Bounds: Max = 4.',
     );
     const { out: json } = await folder.run(['conform', `b${runs}.mjs`, '--model', 'a/step/m', '--json']);
     const sequences = [
@@ -236,7 +236,8 @@ describe('many models', () => {
     expect(code).toBe(0);
     expect(out.trimEnd().split('\n').at(-1)).toBe(
       'IDENTICAL Proved for a (1 model), b (1 model), c (1 model), d (1 model), e (1 model): specification and ' +
-        'code take the same steps in all 25 reachable states, 40 transitions. --verbose prints the bounds of each model. To check one model, add --model a/m',
+        'code take the same steps in all 25 reachable states, 40 transitions. Not checked (use `lockstep check`): deadlock. ' +
+        'Audited 25 states. --verbose prints the bounds of each model. To check one model, add --model a/m',
     );
   });
 });
