@@ -176,7 +176,7 @@ export function positionOf(g: Gen, shape: Extract<Shape, { k: 'fn' }>, a: Code, 
     if (i >= 0) return String(i);
   }
   if (a.pos !== undefined && a.pos.set === shape.dom) return a.pos.js;
-  const known = a.instance && instancePosition(g, shape.dom, a.instance);
+  const known = a.instance && instancePosition(g, shape, a.instance);
   if (known !== undefined) return known;
   const lo = shape.keys[0];
   const n = shape.keys.length;
@@ -192,10 +192,16 @@ export function positionOf(g: Gen, shape: Extract<Shape, { k: 'fn' }>, a: Code, 
 }
 
 /** The same for a parameter of an action; undefined where an instance's value is not in the domain. */
-function instancePosition(g: Gen, dom: number, { js, values, positions, head }: Instances): string | undefined {
+function instancePosition(
+  g: Gen,
+  { dom, keys }: Extract<Shape, { k: 'fn' }>,
+  { js, values, positions, head }: Instances,
+): string | undefined {
   const known = positions.get(dom);
   if (known !== undefined) return known;
-  const table = values.map((v) => g.heap.posIn(dom, v));
+  // Comparing the values could fail, even if a guard keeps the action from ever using them as keys.
+  const places = new Map(keys.map((key, i) => [key, i]));
+  const table = values.map((v) => places.get(v) ?? -1);
   if (table.some((i) => i < 0)) return undefined;
   const name = g.name('q');
   head.line(`const ${name} = ${g.ref('Q', Int32Array.from(table))}[${js}];`);

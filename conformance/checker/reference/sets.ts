@@ -81,15 +81,21 @@ export function functions(u: Universe, domain: () => Value, range: (key: Value) 
     if (u.isEager) for (const key of f.keys) if (u.has(domain(), key)) u.has(range(key), u.apply(f, key));
     return u.equal(domainOf(f), domain()) && f.keys.every((key, i) => u.has(range(key), nth(f.values, i)));
   };
+  const hasEmptyRange = (): boolean => !u.isEager && u.list(domain()).some((key) => attempt(() => u.list(range(key)).length) === 0);
   const generate = (): readonly Table[] => {
     const keys = u.list(domain());
-    if (!u.isEager && keys.some((key) => attempt(() => u.list(range(key)).length) === 0)) return [];
+    if (hasEmptyRange()) return [];
     return combinations(
       u,
       keys.map((key) => u.list(range(key))),
     ).map((values) => ({ k: 'table', keys, values }));
   };
-  return lazySet(has, generate, () => isFiniteSet(asSet(domain())) && u.list(domain()).every((key) => isFiniteSet(range(key))));
+  const hasFiniteRanges = (): boolean => u.list(domain()).every((key) => isFiniteSet(range(key)));
+  return lazySet(
+    has,
+    generate,
+    () => isFiniteSet(asSet(domain())) && ((attempt(hasFiniteRanges) instanceof NoValue && hasEmptyRange()) || hasFiniteRanges()),
+  );
 }
 
 export function product(u: Universe, factors: readonly Operand[]): LazySet {

@@ -39,3 +39,15 @@ it('removing a message of the wrong type is an error', () => {
 it('a built-in operator means the same as a guard and as a value', () => {
   expect(verdictOf('~BagIn(1, numbers)', "BagIn(1, numbers) /\\ sent' = 0")).toBe('ok');
 });
+
+it('a guard keeps a parameter of the wrong type from being used as a key', () => {
+  const text = String.raw`---- MODULE M ----
+EXTENDS Integers
+VARIABLE f
+Init == f = [a |-> 0, b |-> 0]
+Look(k) == f.a < 0 /\ f[k] = 0 /\ UNCHANGED f
+Next == (\E k \in {{}, {1}} : Look(k)) \/ \E k \in {"a", "b"} : f' = [f EXCEPT ![k] = (@ + 1) % 40]
+====`;
+  const model = loadModel({ path: 'M.tla', text }, { path: 'M.cfg', text: 'INIT Init NEXT Next' }, () => undefined);
+  expect(checkModel(model)).toMatchObject({ verdict: 'ok', distinct: 1600 });
+});
