@@ -1,5 +1,6 @@
 import { cpSync, existsSync, readdirSync, readFileSync, renameSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
+import { isLockFile } from '../../../src/node/server/disk/folder-lock.ts';
 import { MARK, MarkFile } from '../../../src/node/server/disk/high-water-mark.ts';
 import { BLOCK, encodeRecord, HEAD, headOf, seedOf, spaceFor } from '../../../src/node/server/disk/records.ts';
 import type { Random } from '../../../src/replica/random.ts';
@@ -162,7 +163,7 @@ const DAMAGES: readonly Damage[] = [
     return `${file} is gone`;
   }),
   refused(({ folder }) => {
-    for (const file of readdirSync(folder)) rmSync(join(folder, file));
+    for (const file of readdirSync(folder)) rmSync(join(folder, file), { recursive: true });
     return 'its folder is empty';
   }),
   {
@@ -264,7 +265,7 @@ export const corrupt: Fault = {
     const folder = cluster.dataOf(server);
     const [copy, older] = [`${folder}.copy`, `${folder}.older`];
     await cluster.end(server);
-    cpSync(folder, copy, { recursive: true });
+    cpSync(folder, copy, { recursive: true, filter: (path) => !isLockFile(basename(path)) });
     const { what, expected } = damage(folder, random, existsSync(older) ? older : undefined);
     say(`${cluster.name(server)} is killed, and ${what}`);
     await notice(cluster, server, what, expected);

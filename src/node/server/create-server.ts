@@ -197,7 +197,9 @@ class LockstepServer<V, O, R> implements Embedded<V, O, R> {
       ...g.status(),
       ...this.rollbacks.status(n),
     }));
-    return { self, protocol: this.protocol, members, groups, ...(this.versions && { format: this.versions.status() }), ...this.counts };
+    const clusterId = this.world.clusterId?.();
+    const optional = { ...(clusterId !== undefined && { clusterId }), ...(this.versions && { format: this.versions.status() }) };
+    return { self, protocol: this.protocol, members, groups, ...optional, ...this.counts };
   }
 
   receive(from: string, envelopes: readonly Envelope[]): void {
@@ -389,6 +391,8 @@ class LockstepServer<V, O, R> implements Embedded<V, O, R> {
   }
 
   private turn(): void {
+    const { role, term, voters } = this.first().loop.view;
+    if (role === 'leader' && this.state === 'running') this.world.leads?.(term, voters);
     if (this.state !== 'running') return;
     assert(this.phase === 'scheduled', 'two turns at once');
     this.counts.turns += 1;

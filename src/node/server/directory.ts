@@ -1,17 +1,19 @@
 import { read } from '../../core/index.ts';
 import { whyNoName } from '../../replica/names.ts';
+import { disagreeOn, hasLostFolder, isSameCluster, newClusterId, type Roster } from './cluster-identity.ts';
 import type { DataFolder } from './disk/data-folder.ts';
-import { type Listed, readAddresses, StoreError } from './disk/identity.ts';
+import { type Listed, readAddresses, StoreError, unpackPeers } from './disk/identity.ts';
 import { addressOf } from './options.ts';
 import { FrameError } from './tcp/frames.ts';
 import type { Visitor } from './tcp/handshake.ts';
 import type { Peers } from './tcp/peers.ts';
 
 /**
- * Tracks the address and the data folder id of every other server.
+ * Tracks the cluster's id, and the address and the data folder id of every other server. Servers exchange directories on each new connection and after
+ * each change, before any other message. So no message from another cluster is handled (./cluster-identity.ts).
  *
- * An open directory also accepts members that were not listed at the start. Servers then exchange directories on each new connection and after each
- * change, before any other message. So a server has stored a member's address before it learns of that member (docs/adr/0030-the-library.md).
+ * An open directory also accepts members that were not listed at the start. A server has stored a member's address before it learns of that member
+ * (docs/adr/0030-the-library.md).
  */
 
 /** The components to notify of changes. */
@@ -20,10 +22,27 @@ interface Users {
   readonly server: { meet(name: string): void; fail(error: Error): void };
 }
 
+/** The state of a server's latest connection to this one. */
+interface Visit {
+  readonly folder: string;
+  /** Whether the server is known to belong to this cluster. */
+  isChecked: boolean;
+  /** A directory that arrived before this server had joined. */
+  early?: { readonly roster: Roster; readonly addresses: Readonly<Record<string, Listed>> };
+  refusal?: { readonly why: string; readonly until: number };
+}
+
+/** After its directory was rejected, a server's handshakes fail for this many milliseconds. That tells it the reason, and slows its attempts. */
+const REFUSAL_MS = 10_000;
+
 const readStores = read.record(read.name);
 
 function lostFolder(name: string): string {
   return `${name} has taken part before, and has lost what it knew: start it under another name, add that as a member, and remove ${name}`;
+}
+
+function otherCluster(name: string, self: string): string {
+  return `the folder of ${name} belongs to another cluster than the folder of ${self}: check the data folders and the addresses of both`;
 }
 
 function isAddress(text: string): boolean {
@@ -37,13 +56,10 @@ function isAddress(text: string): boolean {
 export class Directory {
   readonly isOpen: boolean;
   private readonly store: DataFolder;
-  /** The addresses from the options. They override addresses learned from other servers. */
+  /** The addresses from the options. Only a later change of address overrides one. */
   private readonly given: Readonly<Record<string, string>>;
-  /** The folder id that each connected server has announced. */
-  private readonly visitors: Map<string, string> = new Map();
+  private readonly visits: Map<string, Visit> = new Map();
   private users: Users | undefined;
-  /** A fatal error that occurred before the server was created. */
-  private fatal: Error | undefined;
 
   constructor(store: DataFolder, given: Readonly<Record<string, string>>, isOpen: boolean) {
     [this.store, this.given, this.isOpen] = [store, given, isOpen];
@@ -55,41 +71,57 @@ export class Directory {
     // The options of a later start may no longer list a first member.
     for (const [name, address] of Object.entries(this.isOpen ? this.given : {}))
       if (name !== this.store.identity.name && this.listed(name) === undefined) this.store.list(name, { address, version: 0 });
-    for (const [name, { address }] of Object.entries(this.store.identity.addresses ?? {})) this.use(name, address);
-    if (this.fatal !== undefined) server.fail(this.fatal);
+    for (const name of Object.keys(this.store.identity.addresses ?? {})) this.use(name, read.text(read.peek(this.given, name)));
+    for (const visit of this.visits.values()) if (visit.early !== undefined) this.take(visit, visit.early.roster, visit.early.addresses);
   }
 
   addressOf(name: string): string | undefined {
-    return read.text(read.peek(this.given, name)) ?? this.listed(name)?.address;
+    const given = read.text(read.peek(this.given, name));
+    return given === undefined || given === read.peek(this.store.identity.replaced, name) ? this.listed(name)?.address : given;
+  }
+
+  /** See `World.leads`. Waiting for a majority ensures that any two servers that create an id know a common folder. */
+  leads(term: number, voters: readonly string[]): void {
+    if (this.store.identity.clusterId !== undefined) return;
+    const { folders } = this.roster();
+    if (2 * voters.filter((name) => Object.hasOwn(folders, name)).length > voters.length) this.learn({}, newClusterId(term));
   }
 
   /** Returns a refusal if the visitor may not connect. An open directory lets unknown servers connect, because their directory may show that they are members. */
-  meet({ name, store: theirs, joined }: Visitor): string | undefined {
+  meet({ name, store: folder, joined, clusterId }: Visitor): string | undefined {
     const { identity } = this.store;
-    const isKnown = this.addressOf(name) !== undefined;
-    if (!isKnown && !this.isOpen) return `${identity.name} was not told of ${name}`;
-    if ((read.peek(identity.peers, name) ?? theirs) !== theirs) return lostFolder(name);
-    if (joined) this.visitors.set(name, theirs);
-    if (joined && isKnown) this.remember(name, theirs);
+    if (this.addressOf(name) === undefined && !this.isOpen) return `${identity.name} was not told of ${name}`;
+    if ((read.peek(identity.peers, name) ?? folder) !== folder)
+      return clusterId && clusterId !== identity.clusterId ? otherCluster(name, identity.name) : lostFolder(name);
+    const { folder: before, refusal } = this.visits.get(name) ?? {};
+    if (before === folder && refusal !== undefined && performance.now() < refusal.until) return refusal.why;
+    // An earlier release with a fixed list of servers sends no directory that could be checked.
+    if (joined) this.visits.set(name, { folder, isChecked: clusterId === undefined && !this.isOpen });
+    else this.visits.delete(name);
+    this.admits(name);
     return undefined;
   }
 
-  /** Whether messages from this connected server are accepted. Its folder id is stored before its first message is handled. */
+  /** Whether messages from this connected server are accepted. Its folder id is stored before its first message is handled. @throws FrameError */
   admits(name: string): boolean {
-    const theirs = this.visitors.get(name);
-    return theirs !== undefined && this.addressOf(name) !== undefined && this.remember(name, theirs);
+    const visit = this.visits.get(name);
+    if (visit?.refusal !== undefined) throw new FrameError(`a list of members that shows that ${visit.refusal.why}`);
+    if (visit?.isChecked !== true || this.addressOf(name) === undefined) return false;
+    if (!Object.hasOwn(this.store.identity.peers, name)) this.learn({ [name]: visit.folder });
+    return this.store.identity.peers[name] === visit.folder;
   }
 
-  /** Records the address at which the leader has accepted a member. */
+  /** Records a member's new address, and tells the other servers. */
   introduce(name: string, address: string): void {
     const known = this.listed(name);
-    if (known?.address !== address && isAddress(address)) this.list(name, { address, version: (known?.version ?? 0) + 1 });
+    const isNew = known?.address !== address || this.addressOf(name) !== address;
+    if (isNew && isAddress(address)) this.list(name, { address, version: (known?.version ?? 0) + 1 });
   }
 
   /** The directory as JSON, for other servers. */
   text(): string {
-    const { addresses = {}, peers } = this.store.identity;
-    return JSON.stringify({ addresses, folders: peers });
+    const { addresses = {}, peers, clusterId } = this.store.identity;
+    return JSON.stringify({ addresses, folders: peers, clusterId });
   }
 
   /** Merges another server's directory into this one. @throws FrameError */
@@ -97,22 +129,42 @@ export class Directory {
     const [addresses, folders] = [readAddresses(read.peek(data, 'addresses')), readStores(read.peek(data, 'folders'))];
     const isSound = Object.entries(addresses ?? {}).every(([name, { address }]) => whyNoName(name) === undefined && isAddress(address));
     if (addresses === undefined || folders === undefined || !isSound) throw new FrameError('what is no directory');
-    const { name: self, store: own, peers } = this.store.identity;
-    if ((folders[self] ?? own) !== own) {
-      // A server that is wrong about the other members, too, is left over from an earlier cluster.
-      if (Object.entries(peers).some(([name, folder]) => name !== from && folders[name] !== folder))
-        throw new FrameError('the members of another cluster: its folder is not of this one');
-      return this.fail(new StoreError(lostFolder(self)));
+    const visit = this.visits.get(from);
+    if (visit === undefined) return;
+    const stored = unpackPeers(folders);
+    const clusterId = read.name(read.peek(data, 'clusterId')) ?? stored.clusterId;
+    const roster = { name: from, clusterId, folders: { ...stored.peers, [from]: visit.folder } };
+    // A first start that fails must not tie the folder to the cluster of a visitor.
+    if (this.users === undefined) visit.early = { roster, addresses };
+    else this.take(visit, roster, addresses);
+    this.admits(from);
+  }
+
+  private take(visit: Visit, theirs: Roster, addresses: Readonly<Record<string, Listed>>): void {
+    const own = this.roster();
+    const isLost = hasLostFolder(own, theirs);
+    const firstMembers = this.store.identity.agreed.members?.split(',') ?? [];
+    const isForeign = !isLost && !isSameCluster(own, theirs, firstMembers);
+    if (isForeign || disagreeOn(own.name, own, theirs)) {
+      const why = isForeign ? otherCluster(theirs.name, own.name) : lostFolder(own.name);
+      visit.refusal = { why, until: performance.now() + REFUSAL_MS };
+      const doubt = `If ${own.name} has never lost its folder, stop ${theirs.name}, which then belongs to another cluster`;
+      if (isLost && this.isOpen) this.users?.server.fail(new StoreError(`${why}. ${doubt}`));
+      return;
     }
-    try {
-      for (const [name, folder] of Object.entries(folders)) if (name !== self) this.remember(name, folder);
-      for (const [name, theirs] of Object.entries(addresses)) {
-        const { version, address } = this.listed(name) ?? { version: 0, address: '' };
-        if (theirs.version > version || (theirs.version === version && theirs.address > address)) this.list(name, theirs);
-      }
-    } catch (error) {
-      this.fail(new Error(`the directory cannot be written: ${error}`, { cause: error }));
+    visit.isChecked = true;
+    // A server that was never added may still start again with a new folder.
+    const isListed = this.addressOf(theirs.name) !== undefined;
+    this.learn(Object.fromEntries(Object.entries(theirs.folders).filter(([name]) => isListed || name !== theirs.name)), theirs.clusterId);
+    for (const [name, listed] of Object.entries(this.isOpen ? addresses : {})) {
+      const { version, address } = this.listed(name) ?? { version: 0, address: '' };
+      if (listed.version > version || (listed.version === version && listed.address > address)) this.list(name, listed);
     }
+  }
+
+  private roster(): Roster {
+    const { name, store, peers, clusterId } = this.store.identity;
+    return { name, clusterId, folders: { ...peers, [name]: store } };
   }
 
   private listed(name: string): Listed | undefined {
@@ -120,27 +172,33 @@ export class Directory {
     return Object.hasOwn(addresses, name) ? addresses[name] : undefined;
   }
 
-  /** Stores a server's folder id. Returns false if a different id is already stored. */
-  private remember(name: string, folder: string): boolean {
-    const before = this.store.identity;
-    const isSame = this.store.knows(name, folder);
-    if (this.store.identity !== before) this.users?.peers.announce();
-    return isSame;
+  private learn(folders: Readonly<Record<string, string>>, clusterId?: string): void {
+    this.write(() => this.store.learn(folders, clusterId) && this.users?.peers.announce());
   }
 
+  /** Version 0 is another server's option, which says nothing about the route from this server. */
   private list(name: string, listed: Listed): void {
-    this.store.list(name, listed);
-    this.use(name, listed.address);
-    this.users?.peers.announce();
+    const before = this.addressOf(name);
+    this.write(() => {
+      this.store.list(name, listed, listed.version > 0 ? read.text(read.peek(this.given, name)) : undefined);
+      this.use(name, before);
+      this.users?.peers.announce();
+    });
   }
 
-  private use(name: string, address: string): void {
-    if (!Object.hasOwn(this.given, name)) this.users?.peers.add(name, addressOf(address));
+  /** @param dialled the address of the current connection */
+  private use(name: string, dialled: string | undefined): void {
+    const address = this.addressOf(name);
+    if (address !== undefined && address !== dialled && name !== this.store.identity.name) this.users?.peers.add(name, addressOf(address));
     this.users?.server.meet(name);
   }
 
-  private fail(error: Error): void {
-    this.fatal = error;
-    this.users?.server.fail(error);
+  private write(change: () => void): void {
+    try {
+      change();
+    } catch (error) {
+      if (this.users === undefined) throw error;
+      this.users.server.fail(new Error(`the directory cannot be written: ${error}`, { cause: error }));
+    }
   }
 }

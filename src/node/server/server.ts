@@ -110,6 +110,8 @@ export interface FormatStatus {
 export interface Status {
   readonly self: string;
   readonly protocol: string;
+  /** The cluster's unique id. It is absent until this server has learned it from a leader that supports ids. */
+  readonly clusterId?: string;
   readonly members: readonly string[];
   readonly groups: readonly GroupStatus[];
   /** Absent if the application has no log formats. */

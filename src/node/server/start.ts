@@ -119,7 +119,7 @@ function connect(
     party,
     others: Object.fromEntries(others),
     ...(tls === undefined ? {} : { tls }),
-    ...(directory.isOpen && { directory }),
+    directory,
     meet: (visitor) => directory.meet(visitor),
     receive: (from, envelopes) => (directory.admits(from) ? server()?.receive(from, envelopes) : undefined),
     broken: (who, why) => (wasRemoved(who) ? undefined : broken(who, why)),
@@ -255,13 +255,14 @@ export async function startEmbedded<V, O, R>(
     const store = await openDataFolder(
       options.data,
       { name: self, asked, defaults: { ...defaults, ...first }, isComplete: first !== undefined },
-      (reason) => emit({ level: 'warn', event: 'disk-repaired', reason }),
+      (reason, event) => emit({ level: 'warn', event, reason }),
     );
     closing.add(() => store.close());
     const { store: id, agreed } = store.identity;
     checkProtocol(options, agreed);
     checkMembers(options, firstMembers ?? [], store.identity);
-    const party: Party = { self, store: id, joined: true, agreed, ...(key === undefined ? {} : { key: keyFrom(key) }) };
+    const clusterId = (): string => store.identity.clusterId ?? '';
+    const party: Party = { self, store: id, joined: true, agreed, clusterId, ...(key === undefined ? {} : { key: keyFrom(key) }) };
     const directory = new Directory(store, addresses, first !== undefined);
     let running: Embedded<V, O, R> | undefined;
     const problems = new ConnectionProblems(emit, (name) => Object.hasOwn(addresses, name) || directory.addressOf(name) !== undefined);
@@ -294,6 +295,8 @@ export async function startEmbedded<V, O, R>(
       chunks: store.chunks,
       upgraded: () => store.raiseFormat(),
       introduce: (name, address) => directory.introduce(name, address),
+      leads: (term, voters) => directory.leads(term, voters),
+      clusterId: () => store.identity.clusterId,
     };
     const server = create(app, options, settings, store, world, trace);
     running = server;

@@ -1,66 +1,14 @@
-import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, rmSync, statSync } from 'node:fs';
-import { createConnection, createServer, type Server } from 'node:net';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { type Draft, produce } from '../../../core/index.ts';
 import { ChunkFolder } from './chunk-folder.ts';
 import { syncFolder } from './files.ts';
+import { lockFolder } from './folder-lock.ts';
 import { foreignFiles } from './foreign-files.ts';
 import { FILE, FORMAT, type Identity, type Listed, newIdentity, readIdentity, StoreError, writeIdentity } from './identity.ts';
 import { LogDisk } from './log-disk.ts';
 
 /** A server's data folder, with its identity and its records. Only one process can open it at a time. */
-
-/**
- * Returns the socket name that serves as the folder's lock, because Node has no file locks. The system releases the name when the process dies. On Linux
- * it is an abstract socket, which all processes in the same network namespace can see.
- */
-function nameFor(folder: string): string {
-  const { dev, ino } = statSync(folder, { bigint: true });
-  const name = `lockstep-${createHash('sha256').update(`${dev} ${ino}`).digest('hex').slice(0, 32)}`;
-  switch (process.platform) {
-    case 'linux':
-      return `\0${name}`;
-    case 'win32':
-      return `\\\\.\\pipe\\${name}`;
-    default:
-      return join(tmpdir(), name);
-  }
-}
-
-/** Listens on a socket name. Returns `undefined` if the name is taken. */
-function listen(path: string): Promise<Server | undefined> {
-  return new Promise((resolve, reject) => {
-    const server = createServer((socket) => socket.destroy());
-    server.once('error', (error) => ('code' in error && error.code === 'EADDRINUSE' ? resolve(undefined) : reject(error)));
-    server.listen({ path }, () => resolve(server));
-  });
-}
-
-function isAnswered(path: string): Promise<boolean> {
-  return new Promise((resolve) => {
-    const socket = createConnection({ path }, () => resolve(true));
-    socket.on('error', () => resolve(false)).on('connect', () => socket.destroy());
-  });
-}
-
-/**
- * Locks a folder, and returns a function that unlocks it.
- * @throws StoreError if another server holds the lock, in this or another process
- */
-async function lockFolder(folder: string): Promise<() => Promise<void>> {
-  const path = nameFor(folder);
-  let server = await listen(path);
-  // If the socket is a file, a killed process may have left it behind.
-  if (server === undefined && path.startsWith(tmpdir()) && !(await isAnswered(path))) {
-    rmSync(path, { force: true });
-    server = await listen(path);
-  }
-  if (server === undefined) throw new StoreError(`${folder} is in use by another server`);
-  const held = server.unref();
-  return () => new Promise((done) => held.close(() => done()));
-}
 
 type Agreed = Readonly<Record<string, string>>;
 
@@ -107,20 +55,21 @@ export class DataFolder {
       });
   }
 
-  /** Stores another server's folder id. Returns false if a different id is stored, which means that the server has lost its data. */
-  knows(name: string, store: string): boolean {
-    const before = this.known.peers[name];
-    if (before === undefined)
-      this.change((known) => {
-        known.peers[name] = store;
-      });
-    return before === undefined || before === store;
+  /** Stores the folder ids of the servers that had none, and the cluster's id if it is greater. Returns whether anything was new. */
+  learn(folders: Readonly<Record<string, string>>, clusterId = ''): boolean {
+    const before = this.known;
+    this.change((known) => {
+      for (const [name, id] of Object.entries(folders)) if (name !== known.name) known.peers[name] ??= id;
+      if (clusterId > (known.clusterId ?? '')) known.clusterId = clusterId;
+    });
+    return this.known !== before;
   }
 
-  /** Stores the address of a member. */
-  list(name: string, listed: Listed): void {
+  /** Stores the address of a member. @param replaced the address in the options, if the new address overrides it */
+  list(name: string, listed: Listed, replaced?: string): void {
     this.change((known) => {
       known.addresses = { ...known.addresses, [name]: listed };
+      if (replaced !== undefined) known.replaced = { ...known.replaced, [name]: replaced };
     });
   }
 
@@ -133,7 +82,7 @@ export class DataFolder {
 
   private change(recipe: (known: Draft<Identity>) => void): void {
     const identity = produce(this.known, recipe);
-    writeIdentity(this.folder, identity);
+    if (identity !== this.known) writeIdentity(this.folder, identity);
     this.known = identity;
   }
 }
@@ -165,9 +114,9 @@ function makeFolder(folder: string): void {
  * Opens or creates a server's data folder.
  * @throws StoreError if it belongs to another server or cluster, cannot be read, or is in use
  */
-export async function openDataFolder(folder: string, owner: Owner, say?: (message: string) => void): Promise<DataFolder> {
+export async function openDataFolder(folder: string, owner: Owner, warn?: (reason: string, event: string) => void): Promise<DataFolder> {
   makeFolder(folder);
-  const unlock = await lockFolder(folder);
+  const unlock = await lockFolder(folder, (reason) => warn?.(reason, 'weak-lock'));
   try {
     // A server that was killed during its first start may have left an unfinished identity file.
     const [foreign] = existsSync(join(folder, FILE)) ? [] : foreignFiles(folder).filter((file) => file !== `${FILE}.new`);
@@ -176,7 +125,7 @@ export async function openDataFolder(folder: string, owner: Owner, say?: (messag
         `${folder} has files but no ${FILE} (it contains ${JSON.stringify(foreign)}): it is not the folder of a server, or has lost the file that names its owner`,
       );
     const identity = recognize(folder, owner);
-    const disk = new LogDisk(folder, identity.store, undefined, say);
+    const disk = new LogDisk(folder, identity.store, undefined, (reason) => warn?.(reason, 'disk-repaired'));
     if (!identity.joined) await disk.begin();
     return new DataFolder(folder, identity, disk, unlock);
   } catch (error) {

@@ -29,6 +29,28 @@ export interface Identity {
   readonly peers: Readonly<Record<string, string>>;
   /** Where the other members listen, in a cluster that takes members at run time (../directory.ts). */
   readonly addresses?: Readonly<Record<string, Listed>>;
+  /** The cluster's unique id (../cluster-identity.ts). */
+  readonly clusterId?: string;
+  /** The addresses in this server's options that a change of address has made obsolete, by server name. */
+  readonly replaced?: Readonly<Record<string, string>>;
+}
+
+/**
+ * Earlier releases reject new fields, but must open the folder if an upgrade is rolled back. So the file stores the later fields in `peers`, under keys
+ * with a comma, which no name contains.
+ */
+const [CLUSTER_ID, REPLACED] = [',cluster-id', ',replaced,'];
+
+/** Separates the folder ids in a stored `peers` from the other fields. */
+export function unpackPeers(stored: Readonly<Record<string, string>>): Pick<Identity, 'peers' | 'clusterId' | 'replaced'> {
+  const { [CLUSTER_ID]: clusterId, ...others } = stored;
+  const entries = Object.entries(others);
+  const replaced = entries.flatMap(([key, address]) => (key.startsWith(REPLACED) ? [[key.slice(REPLACED.length), address]] : []));
+  return {
+    peers: Object.fromEntries(entries.filter(([key]) => !key.startsWith(REPLACED))),
+    ...(clusterId !== undefined && { clusterId }),
+    ...(replaced.length > 0 && { replaced: Object.fromEntries(replaced) }),
+  };
 }
 
 /** The address of a server. A correction has a higher version. */
@@ -95,12 +117,13 @@ export function readIdentity(folder: string): Identity | undefined {
   if ((format !== 1 && format !== FORMAT) || !hasValidSeal(written) || !read.all(found))
     throw new StoreError(`${path} is damaged, or is not a lockstep file`);
   const [server, store, joined, agreed, peers] = found;
-  return { format, name: server, store, joined, agreed, peers, ...(addresses && { addresses }) };
+  return { format, name: server, store, joined, agreed, ...unpackPeers(peers), ...(addresses && { addresses }) };
 }
 
 /** @throws Error if the write fails */
-export function writeIdentity(folder: string, identity: Identity): void {
-  const said = JSON.stringify(identity, undefined, 2);
+export function writeIdentity(folder: string, { clusterId, replaced = {}, ...identity }: Identity): void {
+  const obsolete = Object.fromEntries(Object.entries(replaced).map(([name, address]) => [REPLACED + name, address]));
+  const said = JSON.stringify({ ...identity, peers: { ...identity.peers, [CLUSTER_ID]: clusterId, ...obsolete } }, undefined, 2);
   writeDurably(folder, FILE, `${said}\n${sealOf(said)}\n`);
 }
 

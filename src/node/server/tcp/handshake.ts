@@ -25,6 +25,8 @@ export interface Party {
   readonly joined: boolean;
   /** The cluster-wide settings, by the names that operators use. */
   readonly agreed: Readonly<Record<string, string>>;
+  /** Returns the cluster's id, or '' if it has none yet. A party with this function exchanges directories (../directory.ts). */
+  readonly clusterId?: () => string;
   /** The cluster's key. */
   readonly key?: Uint8Array;
 }
@@ -40,6 +42,8 @@ export interface Visitor {
   readonly name: string;
   readonly store: string;
   readonly joined: boolean;
+  /** See `Party.clusterId`. Earlier releases send none. */
+  readonly clusterId?: string | undefined;
 }
 
 interface Say {
@@ -54,7 +58,10 @@ type Accepted =
   | { readonly type: 'refuse'; readonly text: string; readonly why: string };
 
 /** The dialer's next step in the handshake. */
-export type Dialed = Say | { readonly type: 'met'; readonly session: Session } | { readonly type: 'refused'; readonly why: string };
+export type Dialed =
+  | Say
+  | { readonly type: 'met'; readonly session: Session; readonly wantsDirectory: boolean }
+  | { readonly type: 'refused'; readonly why: string };
 
 const { flag, index, name, peek, record, text } = read;
 
@@ -121,7 +128,7 @@ export class Acceptor {
     const why = difference(from, agreed, this.party);
     if (why !== undefined) return refuse(why);
     this.hello = body;
-    this.visitor = { name: from, store, joined };
+    this.visitor = { name: from, store, joined, clusterId: text(peek(said, 'clusterId')) };
     const shown = key === undefined ? {} : { proof: proof(key, 'acceptor', body, this.nonce).toString('hex') };
     return { type: 'say', text: JSON.stringify({ nonce: this.nonce.toString('hex'), ...shown }) };
   }
@@ -134,7 +141,8 @@ export class Acceptor {
     if (visitor === undefined) throw new FrameError('what is no hello');
     const why = this.meet(visitor);
     if (why !== undefined) return refuse(why);
-    return { type: 'met', text: JSON.stringify({ welcome: true }), session: sessionOf(key, 'acceptor', [hello, this.nonce]), visitor };
+    const welcome = JSON.stringify({ welcome: true, wantsDirectory: this.party.clusterId !== undefined });
+    return { type: 'met', text: welcome, session: sessionOf(key, 'acceptor', [hello, this.nonce]), visitor };
   }
 }
 
@@ -149,7 +157,8 @@ export class Dialer {
     const { self, store, joined, agreed, key } = party;
     [this.party, this.to] = [party, to];
     const nonce = randomBytes(16).toString('hex');
-    this.hello = JSON.stringify({ lockstep: VERSION, from: self, to, store, joined, keyed: key !== undefined, agreed, nonce });
+    const clusterId = party.clusterId?.();
+    this.hello = JSON.stringify({ lockstep: VERSION, from: self, to, store, joined, keyed: key !== undefined, agreed, clusterId, nonce });
   }
 
   /** Handles the acceptor's next message. @throws FrameError if it is invalid */
@@ -161,7 +170,7 @@ export class Dialer {
     const hello = Buffer.from(this.hello);
     if (this.nonce !== undefined) {
       if (flag(peek(said, 'welcome')) !== true) throw new FrameError('what is no welcome');
-      return { type: 'met', session: sessionOf(key, 'dialer', [hello, this.nonce]) };
+      return { type: 'met', session: sessionOf(key, 'dialer', [hello, this.nonce]), wantsDirectory: peek(said, 'wantsDirectory') === true };
     }
     this.nonce = Buffer.from(text(peek(said, 'nonce')) ?? '', 'hex');
     if (this.nonce.length !== 16) throw new FrameError('what is no answer to a hello');

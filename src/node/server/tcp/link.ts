@@ -29,7 +29,7 @@ export interface LinkOptions {
   readonly address: Address;
   readonly tls?: SecureContext;
   /** The handshake has succeeded. */
-  met(): void;
+  met(wantsDirectory: boolean): void;
   /** The peer has refused this server, or failed to authenticate. The link will retry. */
   refused(why: string): void;
   /** A connection has ended because something was wrong with it. */
@@ -115,7 +115,7 @@ export class Link {
         clearTimeout(this.timer);
         this.isMet = true;
         this.pause = TIMES.firstPause;
-        return this.options.met();
+        return this.options.met(next.wantsDirectory);
       case 'refused':
         this.pause = TIMES.lastPause;
         connection.end();

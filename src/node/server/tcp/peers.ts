@@ -22,7 +22,7 @@ interface PeersOptions {
   meet(visitor: Visitor): string | undefined;
   receive(from: string, envelopes: readonly Envelope[]): void;
   /** The directory that servers exchange before any message (see ../directory.ts). `text` returns a JSON object. */
-  readonly directory?: { text(): string; merge(from: string, data: unknown): void };
+  readonly directory?: { readonly isOpen: boolean; text(): string; merge(from: string, data: unknown): void };
   /** Reports a problem with a connection. `who` is a name or an address. */
   broken(who: string, why: string): void;
 }
@@ -42,8 +42,10 @@ export class Peers {
   private readonly listener: Listener;
   private readonly links: Map<string, Link> = new Map();
   private readonly senders: Map<string, Sender> = new Map();
-  /** The servers that were added after the start. */
+  /** The servers that were added or have moved after the start. */
   private readonly added: Map<string, Address> = new Map();
+  /** The servers that would reject a directory, because they run an earlier release with a fixed list of servers. */
+  private readonly withoutDirectory: Set<string> = new Set();
   /** The servers that have not been sent the newest directory. */
   private readonly uninformed: Set<string> = new Set();
   /** Creates the link to one server. It is set by `dial`. */
@@ -72,7 +74,6 @@ export class Peers {
   /** Connects to all other servers. */
   dial(party: Party): void {
     this.connect = this.link(party, { refused: (to, why) => this.options.broken(to, why), met: () => {} });
-    for (const [name, address] of this.added) this.connect(name, address);
   }
 
   /** Connects to a new server, or to a known server at a new address. */
@@ -143,16 +144,19 @@ export class Peers {
   /** Sends the directory if it is due. If the link is full, it drops other messages too, so none can overtake the directory. */
   private inform(to: string): void {
     const [link, { directory }] = [this.links.get(to), this.options];
-    if (directory !== undefined && link?.isFull() === false && this.uninformed.delete(to)) link.send(directory.text());
+    if (directory === undefined || this.withoutDirectory.has(to)) return;
+    if (link?.isFull() === false && this.uninformed.delete(to)) link.send(directory.text());
   }
 
-  /** Connects to the servers that were listed at the start. Returns a function that connects to one more. */
+  /** Connects to the known servers. Returns a function that connects to one more. */
   private link(party: Party, told: Told): (to: string, address: Address) => void {
     this.hangUp();
     const { others, tls, broken } = this.options;
     const secure = tls === undefined ? {} : { tls: createSecureContext(tls) };
     const connect = (to: string, address: Address): void => {
-      const met = (): void => {
+      const met = (wantsDirectory: boolean): void => {
+        if (wantsDirectory || this.options.directory?.isOpen === true) this.withoutDirectory.delete(to);
+        else this.withoutDirectory.add(to);
         this.uninformed.add(to);
         this.inform(to);
         told.met();
@@ -170,7 +174,7 @@ export class Peers {
       this.links.set(to, link);
       this.senders.set(to, new Sender(link));
     };
-    for (const [to, address] of Object.entries(others)) connect(to, address);
+    for (const [to, address] of new Map([...Object.entries(others), ...this.added])) connect(to, address);
     return connect;
   }
 

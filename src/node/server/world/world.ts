@@ -60,6 +60,9 @@ export interface World {
   upgraded?(): void;
   /** The leader has accepted a new member that listens at this address. Called before any message about that member is sent. */
   introduce?(name: string, address: string): void;
+  /** Called before each turn of the first group's leader, so that a cluster without an id gets one. */
+  leads?(term: number, voters: readonly string[]): void;
+  clusterId?(): string | undefined;
   /** Reports a fatal error. The server does nothing more, and its process must exit. */
   fail(error: Error): void;
 }

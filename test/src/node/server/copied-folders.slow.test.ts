@@ -44,7 +44,7 @@ it('two real servers whose folders are replaced with old copies catch up from th
   for (const name of victims) {
     // A paused server's folder does not change while it is copied.
     running.get(name)?.kill('SIGSTOP');
-    cpSync(join(folder, name), join(folder, `${name}.copy`), { recursive: true });
+    cpSync(join(folder, name), join(folder, `${name}.copy`), { recursive: true, filter: (path) => !path.endsWith('/lock') });
     running.get(name)?.kill('SIGCONT');
   }
   await put('new');

@@ -103,8 +103,7 @@ describe('a cluster of servers', () => {
     // Whoever says that it is new all the same is heard by nobody.
     const said: string[] = [];
     await start('n3', cluster, { groups: 2, isNew: true, log: (line) => line.includes('connection-problem') && said.push(line) });
-    while (said.length < 2) await sleep(10);
-    expect(said.sort()).toEqual(['n1', 'n2'].map((name) => expect.stringContaining(`${name}: n3 has taken part before`)));
+    for (const name of ['n1', 'n2']) await expect.poll(() => said.join()).toContain(`${name}: n3 has taken part before`);
     await stop('n3');
     rmSync(folder, { recursive: true });
     cpSync(`${folder}-kept`, folder, { recursive: true });

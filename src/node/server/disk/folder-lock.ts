@@ -1,0 +1,168 @@
+import { createHash, randomBytes } from 'node:crypto';
+import * as fs from 'node:fs';
+import { createConnection, createServer, type Server } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { read } from '../../../core/index.ts';
+import { messageOf } from '../world/errors.ts';
+import { StoreError } from './identity.ts';
+
+/**
+ * The lock of a data folder. Node has no file locks, so the holder listens on a Unix socket in the subfolder `lock`. The kernel accepts connections to
+ * that socket from any container, even while the holder is paused, and refuses them once the holder has died.
+ *
+ * A server prepares a subfolder with its socket, and renames it to `lock`. That succeeds only if `lock` is missing or empty, so only one server wins. No
+ * name of a socket is used twice, so deleting a dead socket cannot hit a live one.
+ */
+
+const LOCK = 'lock';
+/** The size of a socket's address on Linux. Longer paths are cut off without an error. */
+const ADDRESS_BYTES = 108;
+/** A folder with a path of this length leaves room for the socket's name, also on macOS. */
+const SHORT_PATH = 60;
+/** The errors of a file system that cannot store sockets. */
+const UNSUPPORTED = ['EPERM', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS', 'EINVAL'];
+
+/** Whether an entry of a data folder belongs to the lock. */
+export function isLockFile(name: string): boolean {
+  return /^lock(-[0-9a-f]{16})?$/.test(name);
+}
+
+const hasCode = (error: unknown, ...codes: readonly string[]): boolean => codes.some((code) => code === read.peek(error, 'code'));
+const inUse = (folder: string): StoreError => new StoreError(`${folder} is in use by another server`);
+
+/** Returns `undefined` if another process has deleted the file, or does not let this one see it. */
+function ifPossible<T>(access: () => T): T | undefined {
+  try {
+    return access();
+  } catch {
+    return undefined;
+  }
+}
+
+function listen(path: string): Promise<Server> {
+  return new Promise((resolve, reject) => {
+    const server = createServer((socket) => socket.destroy()).on('error', reject);
+    // Without `exclusive`, the workers of `node:cluster` would share one socket.
+    server.listen({ path, exclusive: true }, () => resolve(server.unref()));
+  });
+}
+
+/** A paused holder's queue of connections may be full, which gives EAGAIN. */
+function isAlive(path: string): Promise<boolean> {
+  return new Promise((resolve, reject) => {
+    const socket = createConnection({ path }, () => resolve(true)).on('connect', () => socket.destroy());
+    socket.on('error', (error) => {
+      if (hasCode(error, 'EAGAIN')) resolve(true);
+      else if (hasCode(error, 'ECONNREFUSED', 'ENOENT', 'ENOTSOCK')) resolve(false);
+      else reject(error);
+    });
+  });
+}
+
+/** Calls `use` with a path to the folder that fits into a socket's address. */
+async function withShortPath(folder: string, use: (path: string) => Promise<void>): Promise<void> {
+  if (Buffer.byteLength(folder) <= SHORT_PATH) return use(folder);
+  if (fs.existsSync('/proc/self/fd')) {
+    const fd = fs.openSync(folder, 'r');
+    return use(`/proc/self/fd/${fd}`).finally(() => fs.closeSync(fd));
+  }
+  const link = `/tmp/lockstep-${randomBytes(8).toString('hex')}`;
+  fs.symlinkSync(folder, link);
+  return use(link).finally(() => fs.unlinkSync(link));
+}
+
+/** Whether Linux lists this abstract socket in the network namespace of any visible process. */
+function isListed(name: string): boolean {
+  const pids = ifPossible(() => fs.readdirSync('/proc').filter((entry) => /^\d+$/.test(entry))) ?? [];
+  const namespaces = new Map([...pids, 'self'].map((pid) => [ifPossible(() => fs.readlinkSync(`/proc/${pid}/ns/net`)), pid]));
+  return [...namespaces.values()].some((pid) => ifPossible(() => fs.readFileSync(`/proc/${pid}/net/unix`, 'latin1'))?.includes(`@${name}`));
+}
+
+class FolderLock {
+  /** The path as the user gave it. */
+  private readonly shown: string;
+  private readonly folder: string;
+  private readonly id: string = randomBytes(8).toString('hex');
+  private readonly sockets: Server[] = [];
+
+  constructor(folder: string) {
+    [this.shown, this.folder] = [folder, resolve(folder)];
+  }
+
+  async take(warn: (message: string) => void): Promise<void> {
+    try {
+      await withShortPath(this.folder, (path) => this.takeInside(path));
+    } catch (error) {
+      if (read.peek(error, 'syscall') !== 'listen' || !hasCode(error, ...UNSUPPORTED)) throw error;
+      warn(`${this.shown} cannot store a socket (${messageOf(error)}), so its lock may miss other containers: do not share the folder`);
+    }
+    await this.takeOutside();
+  }
+
+  async release(): Promise<void> {
+    for (const socket of this.sockets.splice(0).reverse()) await new Promise((done) => socket.close(done));
+    // A leftover does no harm, and the next holder may already own `lock`.
+    await fs.promises.unlink(join(this.folder, LOCK, this.id)).catch(() => {});
+    for (const name of [LOCK, `${LOCK}-${this.id}`]) await fs.promises.rmdir(join(this.folder, name)).catch(() => {});
+  }
+
+  private async takeInside(folder: string): Promise<void> {
+    const [lock, own] = [join(folder, LOCK), join(folder, `${LOCK}-${this.id}`)];
+    for (const name of ifPossible(() => fs.readdirSync(lock)) ?? []) {
+      if (!/^[0-9a-f]{16}$/.test(name)) throw new Error(`${LOCK}/${name} is not a file of a server, so move it away`);
+      if (await isAlive(join(lock, name))) throw inUse(this.shown);
+      fs.rmSync(join(lock, name), { force: true });
+    }
+    fs.mkdirSync(own);
+    try {
+      // The next server may run as another user. Whoever may write to the folder must be able to test and delete the socket.
+      const mode = fs.statSync(folder).mode & 0o777;
+      ifPossible(() => fs.chmodSync(own, mode | 0o700));
+      this.sockets.push(await listen(join(own, this.id)));
+      ifPossible(() => fs.chmodSync(join(own, this.id), 0o777));
+      fs.renameSync(own, lock);
+    } catch (error) {
+      const hasLost = hasCode(error, 'ENOTEMPTY', 'EEXIST') || !fs.existsSync(own);
+      fs.rmSync(own, { recursive: true, force: true });
+      throw hasLost ? inUse(this.shown) : error;
+    }
+    // A winner deletes the preparations of the others, because they may have been killed.
+    if (!fs.existsSync(join(lock, this.id))) throw inUse(this.shown);
+    for (const name of fs.readdirSync(folder))
+      if (name !== LOCK && isLockFile(name)) ifPossible(() => fs.rmSync(join(folder, name), { recursive: true }));
+  }
+
+  /** Also takes the lock of earlier releases, which is a socket outside the folder. */
+  private async takeOutside(): Promise<void> {
+    const { dev, ino } = fs.statSync(this.folder, { bigint: true });
+    const name = `lockstep-${createHash('sha256').update(`${dev} ${ino}`).digest('hex').slice(0, 32)}`;
+    if (process.platform !== 'linux') {
+      const path = join(tmpdir(), name);
+      if (!(await isAlive(path))) fs.rmSync(path, { force: true });
+      return void this.sockets.push(await listen(path));
+    }
+    if (isListed(name)) throw inUse(this.shown);
+    this.sockets.push(await listen(`\0${name}`));
+    // Node 20 pads an abstract name with zeros, and later versions do not. On Node 20, this second name is therefore taken by the first.
+    const padded = await listen(`\0${name}`.padEnd(ADDRESS_BYTES, '\0')).catch(() => undefined);
+    if (padded !== undefined) this.sockets.push(padded);
+  }
+}
+
+/**
+ * Locks a folder, and returns a function that unlocks it.
+ * @throws StoreError if another server holds the lock, in this or another process
+ */
+export async function lockFolder(folder: string, warn: (message: string) => void = () => {}): Promise<() => Promise<void>> {
+  if (process.platform === 'win32') throw new StoreError('a server cannot make its writes durable on Windows: run it on Linux or macOS');
+  const lock = new FolderLock(folder);
+  try {
+    await lock.take(warn);
+    return () => lock.release();
+  } catch (error) {
+    await lock.release();
+    if (error instanceof StoreError) throw error;
+    throw hasCode(error, 'EADDRINUSE') ? inUse(folder) : new StoreError(`${folder} cannot be locked: ${messageOf(error)}`);
+  }
+}
