@@ -133,7 +133,7 @@ ConfigHandleStepUpRequest(i, j) ==
 \* A primary that has removed itself does not count itself.
 ConfigLoseQuorum(i, heard) ==
     /\ CheckQuorum
-    /\ state[i] = "Primary"
+    /\ state[i] \in {"Primary", "DryRunCandidate"}
     /\ ~ IsQuorumOf(i, heard \cup {i})
     /\ Resign(i)
     /\ UNCHANGED <<base, configVars>>

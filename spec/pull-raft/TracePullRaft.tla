@@ -29,6 +29,23 @@ TraceRestart(i) ==
     /\ heldBy' = [heldBy EXCEPT ![i] = {}]
     /\ UNCHANGED <<msgs, historyVars, config>>
 
+\* Members of earlier releases number the rounds of each term from 1, and repeat the round of any heartbeat. Their logs stay valid.
+EarlierStartReadRound(i) ==
+    /\ reading[i].queue # {} /\ reading[i].batch = {}
+    /\ reading' = [reading EXCEPT ![i] = [queue |-> {}, batch |-> @.queue, round |-> @.round + 1, acks |-> {i}]]
+    /\ UNCHANGED <<durableVars, electionVars, sourceVars, positionVars, msgs, historyVars>>
+
+EarlierHandleHeartbeatRequest(i, j) ==
+    /\ \E m \in msgs :
+        /\ m.type = "HeartbeatRequest" /\ m.to = i /\ m.from = j
+        /\ m.term < currentTerm[i] /\ m.round > 0
+        /\ LearnByHeartbeat(i, j, m)
+        /\ Send(HeartbeatResponse(i, j, m.round))
+    /\ UNCHANGED <<durableVars, electionVars, sourceVars, reading, historyVars>>
+
+\* Later releases mark the lines of these two actions, so their logs must follow the current rules.
+IsEarlier(line) == "revised" \notin DOMAIN line
+
 \* The action that a line names, for those that have nothing to do with snapshots, nor with who the members are.
 PullRaftStep(i, line) ==
     LET named == line.action IN
@@ -45,10 +62,10 @@ PullRaftStep(i, line) ==
       [] named = "UpdatePosition" -> UpdatePosition(i)
       [] named = "HandleUpdatePositionRequest" -> HandleUpdatePositionRequest(i, line.j)
       [] named = "Heartbeat" -> Heartbeat(i, line.j)
-      [] named = "HandleHeartbeatRequest" -> HandleHeartbeatRequest(i, line.j)
+      [] named = "HandleHeartbeatRequest" -> HandleHeartbeatRequest(i, line.j) \/ (IsEarlier(line) /\ EarlierHandleHeartbeatRequest(i, line.j))
       [] named = "HandleHeartbeatResponse" -> HandleHeartbeatResponse(i, line.j)
       [] named = "ClientRead" -> ClientRead(i, line.r)
-      [] named = "StartReadRound" -> StartReadRound(i)
+      [] named = "StartReadRound" -> StartReadRound(i) \/ (IsEarlier(line) /\ EarlierStartReadRound(i))
 
 \* Those that have to do with snapshots.
 SyncStep(i, line) ==

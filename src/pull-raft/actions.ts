@@ -344,11 +344,12 @@ export function Heartbeat(c: PullRaftConfig, i: string, s: PullRaftState, j: str
 
 /**
  * PullRaft!HandleHeartbeatRequest, the paper, and SERVER-27123. The member learns from the heartbeat. Its response describes its state
- * before that.
+ * before that. It confirms no round of an older term, because the sender may be primary again, and may use the same number for a later round.
  */
 export function HandleHeartbeatRequest(i: string, s: PullRaftState, m: HeartbeatRequest): PullRaftOutcome {
   if (m.term > s.currentTerm) return undefined;
-  return { state: LearnByHeartbeat(s, m), send: [heartbeatResponse(i, s, m.from, m.round)] };
+  const round = m.term === s.currentTerm ? m.round : 0;
+  return { state: LearnByHeartbeat(s, m), send: [heartbeatResponse(i, s, m.from, round)] };
 }
 
 /**
@@ -423,11 +424,12 @@ export function Restart(c: PullRaftConfig, d: PullRaftDurable, i?: string): Pull
 
 /**
  * PullRaft!LoseQuorum, thesis 6.2, as in MongoDB. During the last election timeout, the primary has heard only from the members in `heard`.
- * They are not a majority, so it steps down, and its heartbeats no longer prevent an election. It keeps its term and its vote.
+ * They are not a majority, so it steps down, and its heartbeats no longer prevent an election. It keeps its term and its vote. A member
+ * gives up a dry run that has found no majority in the same way.
  */
 export function LoseQuorum(c: PullRaftConfig, i: string, s: PullRaftState, heard: readonly string[]): PullRaftOutcome {
   if (c.checkQuorum !== true) return undefined;
-  if (s.state !== 'Primary') return undefined;
+  if (s.state !== 'Primary' && s.state !== 'DryRunCandidate') return undefined;
   if (IsQuorum(c, [...heard, i])) return undefined;
-  return { state: { ...s, state: 'Secondary', reading: NoReading }, send: none() };
+  return { state: { ...s, state: 'Secondary', reading: NoReading, votesGranted: none() }, send: none() };
 }

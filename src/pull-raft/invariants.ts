@@ -46,7 +46,7 @@ function setsOf(c: PullRaftModelConfig): Sets {
     isTerm,
     isServer,
     isIndex,
-    isRound: upTo(c.reads.length),
+    isRound: upTo(c.distinctRounds === true ? 2 ** 30 + 1024 * (c.reads.length + 1) : c.reads.length),
     isPosition: (x) => x !== undefined && isTerm(x.term) && isIndex(x.index),
     isEntry: (x) => isTerm(x.term) && (x.value === undefined || c.values.includes(x.value)),
     isRead: (x) => c.reads.includes(x),
@@ -238,15 +238,17 @@ const Requested: Partial<Readonly<Record<PullRaftMessage['type'], PullRaftMessag
   HeartbeatResponse: 'HeartbeatRequest',
 };
 
-/** Every response answers a request from its receiver, and its term is at least the request's term. */
+/** Every response answers a request from its receiver, and its term is at least the request's term. It confirms only a round of its own term. */
 export const ResponsesHaveRequests: Invariant = (_, s) => {
   // Index the oldest term by type, sender and receiver, because a long walk sends too many messages for a nested search.
   const asked = new Map<string, Term>();
   for (const m of s.network) {
     const key = `${m.type} ${m.from} ${m.to}`;
     asked.set(key, Math.min(m.term, asked.get(key) ?? m.term));
+    if (m.type === 'HeartbeatRequest') asked.set(`${key} ${m.term} ${m.round}`, m.term);
   }
   return s.network.every((m) => {
+    if (m.type === 'HeartbeatResponse' && m.round > 0) return asked.has(`HeartbeatRequest ${m.to} ${m.from} ${m.term} ${m.round}`);
     const type = Requested[m.type];
     return type === undefined || (asked.get(`${type} ${m.to} ${m.from}`) ?? Number.POSITIVE_INFINITY) <= m.term;
   });

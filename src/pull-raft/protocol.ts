@@ -39,7 +39,7 @@ export function step(constants: PullRaftConfig, i: string, s: PullRaftState, inp
     .with({ type: 'HandleHeartbeatRequest' }, ({ m }) => actions.HandleHeartbeatRequest(i, s, m))
     .with({ type: 'HandleHeartbeatResponse' }, ({ m }) => actions.HandleHeartbeatResponse(s, m))
     .with({ type: 'ClientRead' }, ({ r }) => reads.ClientRead(s, r))
-    .with({ type: 'StartReadRound' }, () => reads.StartReadRound(i, s))
+    .with({ type: 'StartReadRound' }, () => reads.StartReadRound(i, s, c))
     .with({ type: 'AnswerReads' }, () => reads.AnswerReads(c, i, s))
     .with({ type: 'StepDown' }, ({ j }) => actions.StepDown(c, i, s, j))
     .with({ type: 'HandleStepUpRequest' }, ({ m }) => actions.HandleStepUpRequest(c, i, s, m))

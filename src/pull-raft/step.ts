@@ -207,8 +207,8 @@ function receiveReport(c: PullRaftConfig, i: string, m: UpdatePositionRequest): 
 }
 
 /**
- * Handles a heartbeat. If it is in the member's term, its sender is the primary, so the member pulls from it. A member whose log has
- * diverged from the primary's could wait forever for more entries, so it compares the logs again.
+ * Handles a heartbeat. If it is in the member's term, its sender is the primary, so the member ends its dry run and pulls from it. A member
+ * whose log has diverged from the primary's could wait forever for more entries, so it compares the logs again.
  */
 function receiveHeartbeat(c: PullRaftConfig, i: string, m: HeartbeatRequest): Course {
   return andThen(take(c, i, { type: 'HandleHeartbeatRequest', m }), (run) => {
@@ -216,7 +216,8 @@ function receiveHeartbeat(c: PullRaftConfig, i: string, m: HeartbeatRequest): Co
     if (m.term !== state.currentTerm) return run;
     const isForked = m.position.term > LastTerm(state) && m.position.index <= LastIndex(state);
     const known = state.primary === m.from ? run : { ...run, state: { ...state, primary: m.from } };
-    return inTurn(follow(c, i, m.from), isForked ? take(c, i, { type: 'PullEntries' }) : ignore)(known);
+    const endDryRun = state.state === 'DryRunCandidate' ? take(c, i, { type: 'LoseQuorum', heard: none() }) : ignore;
+    return inTurn(endDryRun, follow(c, i, m.from), isForked ? take(c, i, { type: 'PullEntries' }) : ignore)(known);
   });
 }
 

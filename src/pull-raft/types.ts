@@ -120,6 +120,8 @@ export interface PullRaftConfig {
   readonly cursor: boolean;
   /** A primary steps down when a `QuorumTimeout` says that it has heard from no majority. The default is false. */
   readonly checkQuorum?: boolean;
+  /** Rounds of reads have different numbers in different terms. A primary needs this while some members run an earlier release. The default is false. */
+  readonly distinctRounds?: boolean;
   /** `MaxEntries`: the maximum number of new entries in one response. The default is no limit. */
   readonly maxEntries?: number;
   /** `MaxRetained`: how many of the entries that a snapshot covers are kept with it. The default is 0. Older releases reject such snapshots. */

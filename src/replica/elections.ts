@@ -65,8 +65,6 @@ const SPREAD = 0.5;
 const TURN = 1 / 16;
 /** How many failed elections are retried quickly. After that the full timeout applies, because the other servers may be down or slow. */
 const QUICK_RETRIES = 1;
-/** A former leader that still hears nobody runs for election only once in this many election timeouts. See `Timers.backOff`. */
-const BACK_OFF = 20;
 
 /**
  * Decides when a server runs for election. Timeouts are random, so that candidates rarely collide (Raft, section 5.2). After a collision, or a leader's
@@ -102,11 +100,6 @@ class ElectionTimer {
   hurry(now: number, place: number): void {
     this.heardAt = now - this.least;
     this.deadline = Math.min(this.deadline, now + this.turn(place));
-  }
-
-  /** Puts the next election off for a long time. */
-  postpone(now: number): void {
-    this.deadline = now + BACK_OFF * this.least;
   }
 
   /** Puts the next election off for one timeout. The leader's silence still counts. */
@@ -151,8 +144,8 @@ export class Timers {
   private tickedAt: number;
   /** The deadline of a leadership transfer. */
   private transferEnds: number | undefined;
-  /** Whether `backOff` was called, and no message has arrived since. */
-  private isBackingOff = false;
+  /** When this server last heard from a leader, or voted. */
+  private ledAt: number = Number.NEGATIVE_INFINITY;
 
   constructor({ self, heartbeat, election }: Timing, clock: Clock, view: View) {
     [this.self, this.heartbeat, this.election, this.clock] = [self, heartbeat, election, clock];
@@ -173,6 +166,7 @@ export class Timers {
     const paused = now - this.tickedAt - period;
     if (paused > Math.min(this.heartbeat, this.election / 10)) {
       this.timer.shift(paused);
+      this.ledAt += paused;
       this.contact.begin(now);
     }
     this.tickedAt = now;
@@ -183,8 +177,7 @@ export class Timers {
     }
     if (view.role === 'leader') this.timer.heard(now);
     else if (this.timer.left(now) <= 0) {
-      if (this.isBackingOff) this.timer.postpone(now);
-      else this.timer.campaigned(now, this.placeIn(view));
+      this.timer.campaigned(now, this.placeIn(view));
       events.push({ type: 'ElectionTimeout' });
     }
     return events;
@@ -198,17 +191,17 @@ export class Timers {
   /** Records a message from another server. */
   heard(from: string): void {
     this.contact.heard(from, this.clock.now());
-    if (this.isBackingOff) this.restart();
-    this.isBackingOff = false;
   }
 
-  /**
-   * Makes elections rare until the next message arrives. Without PreVote, a former leader that can send but not receive would otherwise depose every new
-   * leader. It must still run sometimes, because the others may not know yet that they are voters.
-   */
-  backOff(): void {
-    this.isBackingOff = true;
-    this.timer.postpone(this.clock.now());
+  /** Records a message from the leader, or a vote for a candidate. Either restarts the election timer. */
+  led(): void {
+    this.ledAt = this.clock.now();
+    this.restart();
+  }
+
+  /** Whether this server leads, or has recently heard from a leader other than `rival`. If so, `rival` should not run for election. */
+  hasLeader({ role, leader }: View, rival: string): boolean {
+    return role === 'leader' || (leader !== undefined && leader !== rival && this.clock.now() - this.ledAt < this.election);
   }
 
   /** Whether a message from `server` arrived within the last election timeout. */
@@ -236,6 +229,7 @@ export class Timers {
 
   /** Brings the election forward, because there is no working leader. */
   hurry(view: View): void {
+    this.ledAt = Number.NEGATIVE_INFINITY;
     this.timer.hurry(this.clock.now(), this.placeIn(view));
   }
 

@@ -6,6 +6,7 @@ import { Flow } from './flow.ts';
 import { admits, type Limits, NO_LIMITS } from './limits.ts';
 import { Mail } from './mail.ts';
 import { Outsiders } from './outsiders.ts';
+import { decodePoll, Poll, type PollMessage } from './poll.ts';
 import { Reads } from './reads.ts';
 import type { Change } from './records.ts';
 import type { Handled, Outgoing, Replica } from './replica.ts';
@@ -88,6 +89,7 @@ export class Loop<T> {
   private readonly timers: Timers;
   private readonly leaseClock: LeaseClock;
   private readonly outsiders: Outsiders;
+  private readonly poll: Poll = new Poll();
   private readonly reads: Reads<Reader<T>> = new Reads();
   /** Ticks and messages wait for the next turn, so a leader never counts an acknowledgement before its own write of the entry is durable. */
   private events: Queued[] = [];
@@ -267,7 +269,7 @@ export class Loop<T> {
       if (event.type === 'Receive') this.deliver(event);
       else if (event.type === 'Forget') replica.forget(event.server);
       else if (event.type === 'Resign') this.collect(replica.checkQuorum([]));
-      else if (event.type === 'ElectionTimeout' && !(this.limits.takesPart && this.limits.mayCampaign)) continue;
+      else if (event.type === 'ElectionTimeout') this.timeOut();
       else if (event.type !== 'HeartbeatTimeout') this.handle(event);
       else {
         isBeat = true;
@@ -275,6 +277,7 @@ export class Loop<T> {
         this.flow.beat();
       }
     }
+    this.campaignIfSupported();
     this.look();
     if (isBeat && this.current.role === 'leader') this.checkQuorum();
     if (this.current.leader !== undefined) this.remover = undefined;
@@ -323,6 +326,8 @@ export class Loop<T> {
   /** Handles a message, unless the limits forbid it. @throws DivergedError if it replaces a committed entry, before that reaches the disk */
   private deliver(event: Extract<Queued, { readonly type: 'Receive' }>): void {
     const { replica, limits } = this;
+    const polled = decodePoll(event.m);
+    if (polled !== undefined) return this.deliverPoll(event.from, polled);
     const { term, commit } = this.current;
     const isFree = limits.takesPart && limits.candidates === 'all' && limits.floor < term;
     if (!isFree && !admits(limits, replica.view().term, event.from, replica.terms(event.m))) return;
@@ -335,21 +340,56 @@ export class Loop<T> {
       throw new DivergedError(`the leader lacks the committed entry ${commit}, so other servers must have lost data`);
   }
 
+  private get mayCampaign(): boolean {
+    return this.limits.takesPart && this.limits.mayCampaign;
+  }
+
+  private timeOut(): void {
+    this.poll.close();
+    if (!this.mayCampaign) return;
+    const others = this.replica.toPoll();
+    if (others === undefined) return void this.handle({ type: 'ElectionTimeout' });
+    const question = this.poll.open(this.timing.self, this.replica.view().term);
+    for (const to of others) this.sendPoll(to, question);
+  }
+
+  private deliverPoll(from: string, m: PollMessage): void {
+    if (m.type === 'Support') return this.poll.count(from, m);
+    const view = this.replica.view();
+    // A replica that is already in a later term cannot follow this leader, so it needs the election.
+    const isNeeded = m.term > view.term || !this.timers.hasLeader(view, from);
+    if (isNeeded && this.limits.takesPart) this.sendPoll(from, { ...m, type: 'Support' });
+  }
+
+  private sendPoll(to: string, m: PollMessage): void {
+    this.notices.push({ from: this.timing.self, to, body: { kind: 'protocol', m } });
+  }
+
+  private campaignIfSupported(): void {
+    const { poll } = this;
+    if (!poll.isOpen || !this.replica.wouldElect(poll.supporters)) return;
+    poll.close();
+    if (this.mayCampaign) this.handle({ type: 'ElectionTimeout' });
+  }
+
   private handle(event: ReplicaEvent<unknown> | NewVoters): Handled {
     return this.collect(this.replica.handle(event));
   }
 
   private collect(handled: Handled): Handled {
-    for (const message of handled.send) this.outgoing.push(message);
+    for (const message of handled.send)
+      if (message.invitesElection !== true || !this.timers.hasLeader(this.replica.view(), message.to)) this.outgoing.push(message);
+    if (this.poll.isOpen && (handled.restartsTimer || this.replica.view().role === 'leader')) this.poll.close();
     // A candidate's vote for itself does not restart its timer.
-    if (handled.restartsTimer && this.replica.view().role !== 'candidate') this.timers.restart();
+    if (handled.restartsTimer && this.replica.view().role !== 'candidate') this.timers.led();
     for (const { read, index } of handled.reads) this.reads.confirmed(read, index);
     return handled;
   }
 
   /** Refreshes the view, and reacts to its changes. */
   private look(): void {
-    const [before, after] = [this.current, this.replica.view()];
+    const [before, view] = [this.current, this.replica.view()];
+    const after: View = this.poll.isOpen ? { ...view, role: 'candidate', leader: undefined } : view;
     if (after === before) return;
     assert(after.term >= before.term, 'the term of a replica has gone back');
     assert(after.commit >= before.commit, 'fewer entries are committed than before');
@@ -368,7 +408,6 @@ export class Loop<T> {
   private checkQuorum(): void {
     const heard = this.timers.heardVoters(this.current);
     if (heard === undefined || !this.collect(this.replica.checkQuorum(heard)).taken) return;
-    if (!this.replica.hasPreVote) this.timers.backOff();
     const from = this.timing.self;
     for (const to of electors(this.current)) if (to !== from) this.notices.push({ from, to, body: { kind: 'deaf' } });
     this.look();

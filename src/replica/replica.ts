@@ -28,6 +28,8 @@ export interface Outgoing {
   readonly isEarly: boolean;
   /** See `Runnable.missed`. */
   readonly missed?: number | undefined;
+  /** See `Runnable.invitesElection`. */
+  readonly invitesElection?: boolean | undefined;
 }
 
 /** The effects of an event. Only early messages may be sent before the changes are durable. */
@@ -59,6 +61,10 @@ export interface Replica {
   readonly snapshotPath: readonly string[] | undefined;
   /** See `Runnable.hasPreVote`. */
   readonly hasPreVote: boolean;
+  /** The servers to poll before an election. Returns `undefined` if the protocol needs no poll, or the replica may not run. */
+  toPoll(): readonly string[] | undefined;
+  /** See `Runnable.poll`. */
+  wouldElect(supporters: readonly string[]): boolean;
   /** See `Runnable.followers`. Returns `undefined` if the protocol sends entries by itself. */
   followers(): readonly Follower[] | undefined;
   /** See `Recoverable` for these three. */
@@ -179,6 +185,15 @@ class ProtocolReplica<C, S, M, I extends Tagged, D> implements Replica {
     this.p.tracer?.unlisted?.(this.p.group, server);
   }
 
+  toPoll(): readonly string[] | undefined {
+    const { runnable, self } = this.p;
+    return runnable.poll?.mayRun(this.config, self, this.state) === true ? this.servers.filter((name) => name !== self) : undefined;
+  }
+
+  wouldElect(supporters: readonly string[]): boolean {
+    return this.p.runnable.poll?.wouldElect(this.config, this.state, supporters) === true;
+  }
+
   followers(): readonly Follower[] | undefined {
     return this.p.runnable.followers?.(this.p.self, this.state);
   }
@@ -268,7 +283,7 @@ class ProtocolReplica<C, S, M, I extends Tagged, D> implements Replica {
     if (to === undefined) return undefined;
     const replaceable = runnable.isQuestion?.(m) === true ? 'question' : runnable.replaceable(m);
     const isEarly = runnable.leavesEarly?.(m, this.writtenState, this.state) === true;
-    return { to, m, replaceable, isEarly, missed: runnable.missed?.(m, this.state) };
+    return { to, m, replaceable, isEarly, missed: runnable.missed?.(m, this.state), invitesElection: runnable.invitesElection?.(m) };
   }
 }
 

@@ -148,8 +148,15 @@ const RULES: Readonly<Record<string, Rule>> = {
     return taken.every((input) => input.type !== 'StepDown' || isRemoved || (a.type === 'TransferLeadership' && input.j === a.j));
   },
   /** A primary checks its majority only when that timer expires, and counts exactly the members that it has heard. */
-  CountsWhomItHeard: (_, { a, taken }) =>
+  CountsWhomItHeard: (_, { a, before, taken }) =>
+    before.state !== 'Primary' ||
     taken.every((input) => input.type !== 'LoseQuorum' || (a.type === 'QuorumTimeout' && compare(input.heard, a.heard) === 0)),
+  /** A member gives up its dry run when it hears from the primary, and for no other message. */
+  EndsDryRuns: (c, handled) => {
+    const { a, before } = handled;
+    if (a.type !== 'Receive' || before.state !== 'DryRunCandidate' || c.checkQuorum !== true) return true;
+    return took(handled, 'LoseQuorum') === (a.m.type === 'HeartbeatRequest' && isOfPrimary(a.m, before));
+  },
 };
 
 /** The properties of a binding of running members: the common rules, and `more`. */

@@ -192,6 +192,13 @@ export interface Runnable<C, S, M, I extends Tagged, D> {
    * timeout without sending its messages, so that the replica supports the first candidate.
    */
   readonly hasPreVote?: boolean;
+  /** Whether the message grants a pre-vote. The loop drops it while the replica hears a leader. */
+  invitesElection?(m: M): boolean;
+  /** For a protocol without a pre-vote: the loop polls the other servers before each `ElectionTimeout` (../poll.ts). */
+  readonly poll?: {
+    mayRun(c: C, self: string, state: S): boolean;
+    wouldElect(c: C, state: S, supporters: readonly string[]): boolean;
+  };
   /** Without this, a replica whose disk is old still waits for the other voters, but then votes before it has caught up. */
   readonly recovery?: Recoverable<S>;
   /** Whether the step resets the election timer, because the replica heard from a leader, voted, or ran for election (Raft, section 5.2). */

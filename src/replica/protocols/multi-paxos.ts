@@ -22,8 +22,10 @@ import {
   VoteOf,
   VotersAt,
 } from '../../multi-paxos/index.ts';
+import { IsPrepareQuorum } from '../../multi-paxos/log.ts';
 import { whyNotNow } from '../../multi-paxos/members.ts';
 import { sharedDurable } from '../../multi-paxos/protocol.ts';
+import { mayRunForElection } from '../../multi-paxos/step.ts';
 import type { NewVoters, Recoverable, ReplicaEvent, Role, Runnable, View, Weight } from '../contract/runnable.ts';
 
 /** Adapts src/multi-paxos to the replica loop. */
@@ -191,6 +193,10 @@ export const multiPaxos: Runnable<MultiPaxosConfig, MultiPaxosState, MultiPaxosM
     const { lastIncludedIndex: slot = 0, ...rest } = asRecord(Object(snapshot));
     const durable = decodeDurable({ ...meta, votes: log, ...(slot !== 0 && { snapshot: { slot, machine, ...rest } }) });
     return durable !== undefined && first === Base(durable) + 1 ? durable : undefined;
+  },
+  poll: {
+    mayRun: (c, self, s) => s.phase !== 'lead' && mayRunForElection(c, self, s),
+    wouldElect: (c, s, supporters) => Electorates(c, s).every((voters) => IsPrepareQuorum(c, supporters, voters)),
   },
   recovery,
   restartsTimer,

@@ -99,6 +99,7 @@ export const pullRaft: Runnable<PullRaftConfig, RunningMember, PullRaftMessage, 
     dryRun: true,
     cursor: true,
     checkQuorum: true,
+    distinctRounds: true,
     maxEntries: MAX_ENTRIES,
   }),
   init: runningProtocol.init,
@@ -134,6 +135,7 @@ export const pullRaft: Runnable<PullRaftConfig, RunningMember, PullRaftMessage, 
     if (m.type === 'PullEntriesResponse' && m.snapshot !== undefined) return 'snapshot';
     return m.type === 'HeartbeatRequest' ? 'light' : undefined;
   },
+  invitesElection: (m) => m.type === 'RequestVoteResponse' && m.dryRun && m.voteGranted,
   isQuestion: (m) => m.type === 'PullEntriesRequest',
   view: (c, self, s) => ({
     role: roleOf(c, self, s),

@@ -149,7 +149,7 @@ describe('thesis 6.4: linearizable reads', () => {
     expect(p.state.history.asked.r1).toBe(3);
     p.act({ type: 'StartReadRound', i: 's1' });
     const m = p.answer(p.send({ type: 'Heartbeat', i: 's1', j: 's3' }));
-    expect(m).toMatchObject({ term: 2, round: 1 });
+    expect(m).toMatchObject({ term: 2, round: 0 });
     expect(p.drops(m)).toBe(true);
     expect(p.may({ type: 'AnswerReads', i: 's1' })).toBe(false);
     p.deliver(m);

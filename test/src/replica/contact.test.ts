@@ -79,18 +79,15 @@ it.each(clusters)('a leader of %s steps down in its own term when it hears no ma
   expect(cluster.failed).toEqual([]);
 });
 
-it('a former leader of MultiPaxos that hears nobody rarely disturbs its successor', () => {
+it('a former leader of MultiPaxos that hears nobody never disturbs its successor', () => {
   const cluster = threeServers(multiPaxos);
   cluster.run(2000);
   const deaf = cluster.leader() ?? '';
   const term = (): number => cluster.servers.get(deaf)?.status().groups[0]?.term ?? 0;
   const before = term();
   for (const other of NAMES) if (other !== deaf) cluster.delays.set(`${other} ${deaf}`, Number.POSITIVE_INFINITY);
-  cluster.run(19 * ELECTION);
+  cluster.run(38 * ELECTION);
   expect(term()).toBe(before);
-  // Each ballot that it starts is one round higher.
-  cluster.run(19 * ELECTION);
-  expect(term()).toBe(before + NAMES.length);
   expect(cluster.failed).toEqual([]);
 });
 

@@ -1,0 +1,50 @@
+import { read } from '../core/index.ts';
+
+/**
+ * A pre-vote (Ongaro's dissertation, 9.6) for a protocol that has none. A replica runs for election only after a quorum has said that it hears no leader
+ * either. So a replica that was cut off keeps its term, and does not depose the leader when it returns. A poll only delays a timeout, which the
+ * specifications allow at any time.
+ */
+
+/** These travel like messages of the protocol, so that releases without polls ignore them. Such releases run for election without asking. */
+export interface PollMessage {
+  readonly type: 'Poll' | 'Support';
+  readonly id: number;
+  /** The term of the replica that polls. */
+  readonly term: number;
+}
+
+export function decodePoll(x: unknown): PollMessage | undefined {
+  const type = read.peek(x, 'type');
+  if (type !== 'Poll' && type !== 'Support') return undefined;
+  const [id, term] = [read.index(read.peek(x, 'id')), read.index(read.peek(x, 'term'))];
+  return id === undefined || term === undefined ? undefined : { type, id, term };
+}
+
+/** A replica's own poll. */
+export class Poll {
+  /** Empty unless the poll is open. It includes the replica itself. */
+  supporters: readonly string[] = [];
+  private question: PollMessage = { type: 'Poll', id: 0, term: 0 };
+
+  get isOpen(): boolean {
+    return this.supporters.length > 0;
+  }
+
+  /** @returns the message for the other servers */
+  open(self: string, term: number): PollMessage {
+    this.supporters = [self];
+    this.question = { type: 'Poll', id: this.question.id + 1, term };
+    return this.question;
+  }
+
+  /** Counts a reply, unless it answers an earlier poll. */
+  count(from: string, { id, term }: PollMessage): void {
+    const isCurrent = this.isOpen && id === this.question.id && term === this.question.term;
+    if (isCurrent && !this.supporters.includes(from)) this.supporters = [...this.supporters, from];
+  }
+
+  close(): void {
+    this.supporters = [];
+  }
+}
