@@ -20,6 +20,8 @@ const LOCK = 'lock';
 const ADDRESS_BYTES = 108;
 /** A folder with a path of this length leaves room for the socket's name, also on macOS. */
 const SHORT_PATH = 60;
+/** The flag of macOS that locks a file as it is opened. Node does not export it. */
+const O_EXLOCK = 0x20;
 /** The errors of a file system that cannot store sockets. */
 const UNSUPPORTED = ['EPERM', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS', 'EINVAL'];
 
@@ -85,12 +87,15 @@ class FolderLock {
   private readonly folder: string;
   private readonly id: string = randomBytes(8).toString('hex');
   private readonly sockets: Server[] = [];
+  private fd: number | undefined;
 
   constructor(folder: string) {
     [this.shown, this.folder] = [folder, resolve(folder)];
   }
 
   async take(warn: (message: string) => void): Promise<void> {
+    // On macOS, a paused holder whose queue of connections is full would look dead.
+    if (process.platform === 'darwin') this.fd = fs.openSync(this.folder, O_EXLOCK | fs.constants.O_NONBLOCK);
     try {
       await withShortPath(this.folder, (path) => this.takeInside(path));
     } catch (error) {
@@ -105,6 +110,8 @@ class FolderLock {
     // A leftover does no harm, and the next holder may already own `lock`.
     await fs.promises.unlink(join(this.folder, LOCK, this.id)).catch(() => {});
     for (const name of [LOCK, `${LOCK}-${this.id}`]) await fs.promises.rmdir(join(this.folder, name)).catch(() => {});
+    if (this.fd !== undefined) fs.closeSync(this.fd);
+    this.fd = undefined;
   }
 
   private async takeInside(folder: string): Promise<void> {
@@ -163,6 +170,6 @@ export async function lockFolder(folder: string, warn: (message: string) => void
   } catch (error) {
     await lock.release();
     if (error instanceof StoreError) throw error;
-    throw hasCode(error, 'EADDRINUSE') ? inUse(folder) : new StoreError(`${folder} cannot be locked: ${messageOf(error)}`);
+    throw hasCode(error, 'EADDRINUSE', 'EAGAIN') ? inUse(folder) : new StoreError(`${folder} cannot be locked: ${messageOf(error)}`);
   }
 }

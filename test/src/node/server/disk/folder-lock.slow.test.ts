@@ -1,0 +1,96 @@
+import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { once } from 'node:events';
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { buildSync } from 'esbuild';
+import { afterAll, expect, it, type TestContext } from 'vitest';
+import { lockFolder } from '../../../../../src/node/server/disk/folder-lock.ts';
+
+const scratch = mkdtempSync(join(tmpdir(), 'lockstep-lock-'));
+const outfile = join(scratch, 'lock.cjs');
+const source = fileURLToPath(new URL('../../../../../src/node/server/disk/folder-lock.ts', import.meta.url));
+buildSync({ entryPoints: [source], bundle: true, platform: 'node', outfile });
+const children: ChildProcess[] = [];
+
+afterAll(() => {
+  for (const child of children) child.kill('SIGKILL');
+  rmSync(scratch, { recursive: true, force: true });
+});
+
+const IN_USE = 'is in use by another server';
+const newFolder = (name = 'data'): string => mkdtempSync(join(scratch, name));
+const locking = (folder: string): string =>
+  `require(${JSON.stringify(outfile)}).lockFolder(${JSON.stringify(folder)}).then(() => 'held', String).then(console.log)`;
+
+/** Runs a script that stays alive, and returns its first line. */
+async function run(script: string, prefix: readonly string[] = []) {
+  const [program = '', ...args] = [...prefix, process.execPath, '-e', `process.stdin.resume(); ${script}`];
+  const child = spawn(program, args);
+  children.push(child);
+  const closed = once(child, 'close');
+  const said = String(await Promise.race([once(child.stdout, 'data'), closed])).trim();
+  return { child, said, kill: () => child.kill('SIGKILL') && closed };
+}
+
+function container(ctx: TestContext): readonly string[] {
+  const options = ['--map-root-user', '--net', '--pid', '--mount-proc', '--kill-child'];
+  if (spawnSync('unshare', [...options, 'true']).status !== 0) ctx.skip('unshare is missing or not permitted');
+  return ['unshare', ...options];
+}
+
+it.for([4, 200])(
+  'a folder with a name of %i letters is locked against another container until its holder is killed',
+  async (length, ctx) => {
+    const [folder, prefix] = [newFolder('x'.repeat(length)), container(ctx)];
+    const holder = await run(locking(folder), prefix);
+    expect([holder.said, (await run(locking(folder), prefix)).said]).toEqual(['held', expect.stringContaining(IN_USE)]);
+    await holder.kill();
+    await expect.poll(async () => (await run(locking(folder), prefix)).said).toBe('held');
+  },
+);
+
+it('a paused holder keeps its socket in the folder, however many servers try to start', async () => {
+  const folder = newFolder();
+  (await run(locking(folder))).child.kill('SIGSTOP');
+  const before = readdirSync(join(folder, 'lock'));
+  // This overflows the socket's queue of connections.
+  for (let n = 0; n < 600; n++) await expect(lockFolder(folder)).rejects.toThrow(IN_USE);
+  expect(readdirSync(join(folder, 'lock'))).toEqual(before);
+});
+
+it('one of many simultaneous starts gets the folder of a killed server, and leaves it clean', async () => {
+  const folder = newFolder('ü'.repeat(100));
+  await (await run(locking(folder))).kill();
+  mkdirSync(join(folder, 'lock-0123456789abcdef'));
+  const results = await Promise.all(Array.from({ length: 20 }, () => lockFolder(folder).catch(String)));
+  expect(results.filter((result) => typeof result === 'string')).toEqual(Array(19).fill(expect.stringContaining(IN_USE)));
+  for (const result of results) if (typeof result === 'function') await result();
+  expect(readdirSync(folder)).toEqual([]);
+});
+
+it('an earlier release and this one keep each other out', async (ctx) => {
+  const folder = newFolder();
+  const { dev, ino } = statSync(folder, { bigint: true });
+  const name = `lockstep-${createHash('sha256').update(`${dev} ${ino}`).digest('hex').slice(0, 32)}`;
+  const path = JSON.stringify(process.platform === 'linux' ? `\0${name}` : join(tmpdir(), name));
+  const earlier = `net.createServer().on('error', (e) => console.log(e.code)).listen(${path}, () => console.log('held'))`;
+  const unlock = await lockFolder(folder);
+  expect((await run(earlier)).said).toBe('EADDRINUSE');
+  await unlock();
+  for (const isInContainer of [false, true]) {
+    const holder = await run(earlier, isInContainer ? container(ctx) : []);
+    await expect(lockFolder(folder)).rejects.toThrow(IN_USE);
+    await holder.kill();
+  }
+});
+
+it("a user's file in a subfolder named lock is reported, and not deleted", async () => {
+  const folder = newFolder();
+  mkdirSync(join(folder, 'lock'));
+  writeFileSync(join(folder, 'lock', 'notes'), '');
+  await expect(lockFolder(folder)).rejects.toThrow('lock/notes is not a file of a server');
+  expect(readdirSync(join(folder, 'lock'))).toEqual(['notes']);
+});
