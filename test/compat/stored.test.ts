@@ -3,13 +3,13 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { Redis } from 'ioredis';
-import { type KvOp, PROTOCOLS, type RunningNode, startNode } from 'lockstep-consensus/node';
+import { type KvOp, PROTOCOLS, type RunningNode } from 'lockstep-consensus/node';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Folder } from '../conformance/cli/support.ts';
 import { RELEASES } from './releases.ts';
 import { type Contents, contentsOf } from './stored/contents.ts';
 import { unpack } from './stored/pack.ts';
-import { freePorts, NAMES, submit, untilLed } from './stored/servers.ts';
+import { NAMES, submit, withServers } from './stored/servers.ts';
 
 const scratch = mkdtempSync(join(tmpdir(), 'lockstep-stored-'));
 
@@ -30,25 +30,6 @@ const VALUES: Readonly<Record<string, string | null>> = {
   year: '2026',
   zebra: String.fromCharCode(...Array.from({ length: 256 }, (_, n) => n)),
 };
-
-const tuning = { heartbeat: 50, election: 300 };
-
-/** Runs servers on the folders `names` below `data`, and stops them afterwards. */
-async function withServers(data: string, names: readonly string[], use: (nodes: readonly RunningNode[]) => Promise<void>): Promise<void> {
-  // The first members stay among the peers when they have left.
-  const known = names.length === 1 ? names : [...new Set([...NAMES, ...names])];
-  const ports = await freePorts(known.length);
-  const peers = Object.fromEntries(known.map((name, n) => [name, `127.0.0.1:${ports[n]}`]));
-  const nodes = await Promise.all(
-    names.map((self) => startNode({ self, peers, data: join(data, self), respPort: 0, httpPort: 0, tuning })),
-  );
-  try {
-    await untilLed(nodes);
-    await use(nodes);
-  } finally {
-    await Promise.all(nodes.map((node) => node.stop()));
-  }
-}
 
 async function contentsAt(node: RunningNode | undefined): Promise<Contents> {
   const redis = new Redis({ port: node?.respPort ?? 0, host: '127.0.0.1', protocol: 2 });

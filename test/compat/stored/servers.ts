@@ -1,8 +1,9 @@
 /** Three servers in one process. */
 import { once } from 'node:events';
 import { createServer } from 'node:net';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { KvOp, KvResponse, RunningNode } from 'lockstep-consensus/node';
+import { type KvOp, type KvResponse, type RunningNode, startNode } from 'lockstep-consensus/node';
 
 export const NAMES: readonly string[] = ['n1', 'n2', 'n3'];
 
@@ -22,6 +23,29 @@ export async function freePorts(count: number): Promise<readonly number[]> {
 export async function untilLed(nodes: readonly RunningNode[]): Promise<void> {
   const isLed = (group: number): boolean => nodes.some((node) => node.server.status().groups[group]?.role === 'leader');
   while (!nodes[0]?.server.status().groups.every(({ group }) => isLed(group))) await sleep(10);
+}
+
+const tuning = { heartbeat: 50, election: 300 };
+
+/** Runs servers on the folders `names` below `data`, and stops them afterwards. */
+export async function withServers(
+  data: string,
+  names: readonly string[],
+  use: (nodes: readonly RunningNode[]) => Promise<void>,
+): Promise<void> {
+  // The first members stay among the peers when they have left.
+  const known = names.length === 1 ? names : [...new Set([...NAMES, ...names])];
+  const ports = await freePorts(known.length);
+  const peers = Object.fromEntries(known.map((name, n) => [name, `127.0.0.1:${ports[n]}`]));
+  const nodes = await Promise.all(
+    names.map((self) => startNode({ self, peers, data: join(data, self), respPort: 0, httpPort: 0, tuning })),
+  );
+  try {
+    await untilLed(nodes);
+    await use(nodes);
+  } finally {
+    await Promise.all(nodes.map((node) => node.stop()));
+  }
 }
 
 export async function submit(node: RunningNode | undefined, op: KvOp): Promise<KvResponse> {
