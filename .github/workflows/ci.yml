@@ -41,6 +41,23 @@ jobs:
       - run: sudo .ci/redis
       - run: .ci/run
 
+  # The job "ci" covers Linux. This job runs the fast tier, and the slow tests that depend most on the system's files and sockets.
+  macos:
+    runs-on: macos-latest
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: "22"
+          cache: npm
+      - run: npm ci
+      - run: npm run test:slow -- test/src/node/server test/src/node/library test/compat/stored test/scripts/user-bundles
+      - if: ${{ !cancelled() }}
+        run: npm run test
+
   conform:
     runs-on: ubuntu-latest
     timeout-minutes: 20

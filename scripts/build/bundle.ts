@@ -142,6 +142,8 @@ function declarationOf(path: string, text: string | undefined): string {
 
 /** The address of `dist/`, in each file that asks for it. */
 const DIST = '__dist';
+/** The module with rolldown's own helpers. */
+const HELPERS = /rolldown\/runtime/;
 
 /**
  * In a file with many modules, each has the address that it would have alone: what it names from there (threads, styles, package.json) is where it
@@ -152,7 +154,7 @@ export function ownAddresses(root: string, isGiven = false): Plugin {
   return {
     name: 'own-addresses',
     transform: {
-      filter: { code: 'import.meta.url' },
+      filter: { code: 'import.meta.url', id: { exclude: HELPERS } },
       handler(code, id) {
         asking.add(id);
         const path = relative(root, id).replaceAll('\\', '/').replace(/\.ts$/, '.js');
@@ -163,10 +165,27 @@ export function ownAddresses(root: string, isGiven = false): Plugin {
     intro({ fileName, moduleIds }) {
       if (isGiven || !moduleIds.some((id) => asking.has(id))) return '';
       const up = posix.relative(posix.dirname(fileName), '') || '.';
-      return `const ${DIST} = new URL('${up}/', import.meta.url).href;`;
+      // A user's CommonJS bundle has no `import.meta.url`. It must still load, because most programs need none of the package's files.
+      return `const ${DIST} = new URL('${up}/', import.meta.url ?? 'file:///dev/null/bundle/chunks/').href;`;
     },
   };
 }
+
+/**
+ * Defines `require` in the files whose CommonJS packages call it. Rolldown would define it among its helpers, which every entry point loads, so that none
+ * would run in a browser or in a CommonJS bundle.
+ */
+const localRequire: Plugin = {
+  name: 'local-require',
+  transform: {
+    filter: { id: HELPERS },
+    handler: (code) => ({ code: code.replace(/import \{ createRequire \} from ['"]node:module['"];/, ''), map: null }),
+  },
+  intro({ modules }) {
+    const isNeeded = Object.entries(modules).some(([id, { code }]) => id.includes('node_modules') && /\brequire\(/.test(code ?? ''));
+    return isNeeded ? "import { createRequire as __requireAt } from 'node:module'; const require = __requireAt(import.meta.url);" : '';
+  },
+};
 
 /** The command line, and the modules that read its files and write its reports. They stay out of the chunks that the library loads. */
 const ofCommandLine = (path: string): boolean =>
@@ -182,10 +201,14 @@ function groupsOf(root: string, modules: ReadonlyMap<string, string>): CodeSplit
   );
   // What a server shares with `check` counts as basic, so that a server starts without loading the checker.
   const isBasic = (path: string): boolean => command?.has(path) === true || (check?.has(path) === true && server?.has(path) === true);
+  // These entry points run in a browser, so their modules must not share a file with a module that needs Node.
+  const portable = new Set(['', 'checker/', 'itf/'].flatMap((part) => [...loadedWith(modules, `conformance/${part}index.ts`)]));
   const groups: Readonly<Record<string, (path: string) => boolean>> = {
+    'portable-basics': (path) => isBasic(path) && portable.has(path),
     basics: (path) => isBasic(path) && !ofCommandLine(path),
     // Before all that takes a name from a door of the engine: a group brings with it whatever its modules import, and that is all behind the door.
     engine: (path) => path.startsWith('conformance/checker/'),
+    'portable-search': (path) => path.startsWith('conformance/itf/') || (check?.has(path) === true && portable.has(path)),
     command: isBasic,
     search: (path) => check?.has(path) === true && !ofCommandLine(path),
     check: (path) => check?.has(path) === true,
@@ -215,12 +238,13 @@ export async function bundle(
     // What users install stays outside. Every command loads the others, which from a dozen files of their own would take twice as long. The compiler is
     // a tool of developers, which may not be there.
     external: [...packages, 'typescript'],
-    plugins: [ownAddresses(root)],
+    plugins: [ownAddresses(root), localRequire],
     // Specifications become functions.
     checks: { eval: false },
   });
   const { output } = await build.generate({
     format: 'esm',
+    polyfillRequire: false,
     sourcemap: true,
     sourcemapExcludeSources: true,
     entryFileNames: '[name].js',

@@ -1,5 +1,5 @@
 import { createHash, randomInt } from 'node:crypto';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import type { Version } from '../replies.ts';
 import { type Chunk, Lua } from './lua.ts';
@@ -79,6 +79,8 @@ export class Interpreter {
    * @param hasBudget whether to stop a script with `TooSlow` after a few milliseconds, or before a long operation
    */
   constructor(call: (words: readonly string[], version: Version) => string, hasBudget: boolean) {
+    if (!existsSync(PROGRAM))
+      throw new Error('scripts need the Lua files of lockstep-consensus: mark that package as external in your bundler');
     const chunks = [...LIBRARIES, ...(hasBudget ? [BUDGET] : []), REDIS];
     this.lua = new Lua(
       PROGRAM,
