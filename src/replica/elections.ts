@@ -16,6 +16,7 @@ export interface Timing {
   readonly heartbeat: number;
   readonly election: number;
   readonly leaseReads?: boolean;
+  readonly acceptQuorum?: number;
 }
 
 /** Lists the voters, including the outgoing voters of a change in progress. */
@@ -54,8 +55,9 @@ class Contact {
     return now - this.since >= this.patience;
   }
 
-  hears(server: string, now: number): boolean {
-    return now - (this.heardAt.get(server) ?? Number.NEGATIVE_INFINITY) < this.patience;
+  hears(server: string, now: number, since: number): boolean {
+    const at = this.heardAt.get(server) ?? Number.NEGATIVE_INFINITY;
+    return at > since && now - at < this.patience;
   }
 }
 
@@ -204,9 +206,9 @@ export class Timers {
     return role === 'leader' || (leader !== undefined && leader !== rival && this.clock.now() - this.ledAt < this.election);
   }
 
-  /** Whether a message from `server` arrived within the last election timeout. */
-  hears(server: string): boolean {
-    return this.contact.hears(server, this.clock.now());
+  /** Whether a message from `server` arrived within the last election timeout, and after `since`. */
+  hears(server: string, since: number = Number.NEGATIVE_INFINITY): boolean {
+    return this.contact.hears(server, this.clock.now(), since);
   }
 
   /** The other voters that a leader has heard during the last election timeout, or `undefined` if it is too early to judge. */

@@ -4,6 +4,7 @@ import { DivergedError } from './diverged.ts';
 import { type Clock, electors, LeaseClock, membersOf, Timers, type Timing } from './elections.ts';
 import { Flow } from './flow.ts';
 import { admits, type Limits, NO_LIMITS } from './limits.ts';
+import { type ClusterChange, votersAfter, whyNoQuorum } from './live-quorum.ts';
 import { Mail } from './mail.ts';
 import { Outsiders } from './outsiders.ts';
 import { decodePoll, Poll, type PollMessage } from './poll.ts';
@@ -44,8 +45,7 @@ export interface Acceptance {
   readonly index: number;
 }
 
-/** A change of the members or of the leader. */
-export type ClusterChange = Extract<ReplicaEvent<never>, { readonly j: string }> | NewVoters;
+export type { ClusterChange };
 
 /** A committed entry. It has no value if it is the protocol's own, such as a no-op or a change of members. */
 export interface Committed {
@@ -222,7 +222,19 @@ export class Loop<T> {
     return this.refusal('it is new, is handing over, or has too many entries that are not committed');
   }
 
-  change(change: ClusterChange): Acceptance | Refusal {
+  /** Explains why this leader would hear no quorum during or after a change. @param since only later messages count */
+  whyNoQuorum(change: ClusterChange, since?: number): string | undefined {
+    const { role, voters } = this.current;
+    const after = role === 'leader' && change.force !== true ? votersAfter(change, voters) : undefined;
+    const isUp = (name: string): boolean => name === this.timing.self || this.timers.hears(name, since);
+    const stages = after === undefined ? [] : this.replica.stages(change, after);
+    return stages.map((stage) => whyNoQuorum(stage, isUp, this.timing.acceptQuorum)).findLast((why) => why !== undefined);
+  }
+
+  change(wanted: ClusterChange): Acceptance | Refusal {
+    const danger = this.whyNoQuorum(wanted);
+    if (danger !== undefined) return this.refusal(danger);
+    const { force: _, ...change } = wanted;
     if (!this.handle(change).taken) return this.refusal(this.replica.whyRefused(change) ?? 'its protocol does not support this change');
     if (change.type === 'TransferLeadership') this.timers.handsOver();
     return this.accepted();

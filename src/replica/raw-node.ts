@@ -65,7 +65,10 @@ export interface RawNode {
   propose(value: string): Acceptance | Refusal;
   /** Asks for a linearizable read. The id comes back in `reads` or `refusedReads`. */
   read(id: string): void;
-  /** Changes the members or the leader, if this replica leads. Add a member with `AddLearner`, and with `AddServer` once it has caught up. */
+  /**
+   * Changes the members or the leader, if this replica leads. Add a member with `AddLearner`, and with `AddServer` once it has caught up. Without `force`,
+   * a majority of the new voters must have been heard within the last election timeout.
+   */
   change(change: ClusterChange): Acceptance | Refusal;
   /**
    * Compacts the log. `state` is the application's state after the value at `index`, which must be the last value that `ready` has returned.

@@ -52,6 +52,8 @@ export interface Replica {
   checkQuorum(heard: readonly string[]): Handled;
   /** See `Runnable.whyRefused`. */
   whyRefused(event: ReplicaEvent<never> | NewVoters): string | undefined;
+  /** The sets of voters through which a change leads to the voters `to`. There are none if the protocol refuses the change. */
+  stages(change: ReplicaEvent<never> | NewVoters, to: readonly string[]): readonly (readonly string[])[];
   /** See `Runnable.whyUnsettled`. */
   whyUnsettled(): string | undefined;
   /** From now on the replica exchanges messages with this server, if it accepts servers that were not listed. */
@@ -170,6 +172,14 @@ class ProtocolReplica<C, S, M, I extends Tagged, D> implements Replica {
     if (event.type === 'ChangeVoters') return runnable.newVoters?.whyRefused(this.state, event, this.config, self);
     const config = event.type === 'AddLearner' && this.isNew(event.j) ? this.configWith(event.j) : this.config;
     return runnable.whyRefused?.(self, this.state, event, config);
+  }
+
+  stages(change: ReplicaEvent<never> | NewVoters, to: readonly string[]): readonly (readonly string[])[] {
+    const [{ runnable, self }, { config, state }] = [this.p, this];
+    const trial =
+      change.type === 'ChangeVoters' ? runnable.newVoters?.step(config, self, state, change) : runnable.step(config, self, state, change);
+    if (trial === undefined || trial.taken.length === 0) return [];
+    return runnable.newVoters?.stages?.(this.view().voters, to) ?? [to];
   }
 
   whyUnsettled(): string | undefined {

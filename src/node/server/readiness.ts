@@ -1,3 +1,4 @@
+import { quorumSize } from '../../replica/live-quorum.ts';
 import type { Control } from './control.ts';
 import type { Heard } from './inquiries.ts';
 import type { GroupStatus, Status } from './server.ts';
@@ -30,7 +31,7 @@ function whyNoLeader({ recovery }: GroupStatus): string {
 
 function whyNoSpare({ voters, outgoing }: GroupStatus, acceptQuorum: number | undefined): string | undefined {
   if (outgoing !== undefined) return 'a change of voters is in progress';
-  const needed = acceptQuorum === undefined ? Math.floor(voters.length / 2) + 1 : Math.max(acceptQuorum, voters.length + 1 - acceptQuorum);
+  const needed = quorumSize(voters.length, acceptQuorum);
   return needed < voters.length ? undefined : `a quorum needs ${needed} of ${voters.length} voters, so none can be spared`;
 }
 

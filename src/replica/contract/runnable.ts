@@ -169,6 +169,8 @@ export interface Runnable<C, S, M, I extends Tagged, D> {
   readonly newVoters?: {
     step(c: C, self: string, state: S, change: NewVoters): Taken<S, M, I>;
     whyRefused(state: S, change: NewVoters, c: C, self: string): string;
+    /** The sets of voters on the way, including the last. It is absent if the protocol goes there directly. */
+    stages?(from: readonly string[], to: readonly string[]): readonly (readonly string[])[];
   };
   /** Whether the message requests entries. Identical requests are rate-limited, because each may cause the same large reply. */
   isQuestion?(m: M): boolean;

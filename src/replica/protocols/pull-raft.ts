@@ -20,6 +20,7 @@ import {
 } from '../../pull-raft/index.ts';
 import { LastTerm, NoPosition } from '../../pull-raft/log.ts';
 import { sharedDurable } from '../../pull-raft/protocol.ts';
+import { nextMembers } from '../../pull-raft/step.ts';
 import type { Recoverable, Role, Runnable, View } from '../contract/runnable.ts';
 
 /** Adapts src/pull-raft/step.ts to the replica loop. */
@@ -30,6 +31,11 @@ const MAX_ENTRIES = 16;
 /** A member without a vote is shown as a learner, unless it is still primary. */
 function roleOf(c: PullRaftConfig, self: string, s: RunningMember): Role {
   return s.state === 'Primary' || ConfigOf(c, s).voters.includes(self) ? ROLES[s.state] : 'learner';
+}
+
+function stages(from: readonly string[], to: readonly string[]): readonly (readonly string[])[] {
+  const { voters } = nextMembers({ voters: from, learners: [] }, { voters: to, learners: [] });
+  return voters === to ? [to] : [voters, ...stages(voters, to)];
 }
 
 const ROLES: Readonly<Record<RunningMember['state'], Role>> = {
@@ -118,6 +124,7 @@ export const pullRaft: Runnable<PullRaftConfig, RunningMember, PullRaftMessage, 
   checkQuorum: (c, i, s, heard) => step(c, i, s, { type: 'QuorumTimeout', heard }),
   newVoters: {
     step: step,
+    stages,
     whyRefused: (s, change, c, self) => whyRefused(c, self, s, change) ?? 'it makes no sense',
   },
   whyRefused: (self, s, event, c) => {

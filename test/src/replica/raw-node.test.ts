@@ -196,3 +196,17 @@ it('a replica that is misused says how', () => {
   expect(() => node.ready()).toThrow('call advance()');
   expect(() => node.snapshot(1, '')).toThrow('the state after index 2');
 });
+
+it.each(PROTOCOLS)('with %s and one of three voters down, the leader removes the other follower only by force', (protocol) => {
+  const cluster = new Cluster(protocol);
+  cluster.run(2500);
+  const leader = cluster.leader()?.node;
+  const [down = '', j = ''] = ['a', 'b', 'c'].filter((name) => name !== leader?.status().leader);
+  cluster.machines.delete(down);
+  cluster.run(1100);
+  expect(leader?.change({ type: 'RemoveServer', j })).toMatchObject({
+    accepted: false,
+    reason: expect.stringContaining(`not hear ${down}`),
+  });
+  expect(leader?.change({ type: 'RemoveServer', j, force: true })).toMatchObject({ accepted: true });
+});
