@@ -15,7 +15,8 @@ export interface Queued {
 const MAX_COMMANDS = 1000;
 const MAX_LENGTH = 2 ** 20;
 
-type Send = (commands: readonly unknown[], done: (result: Result<readonly Outcome[]>) => void) => Withdraw;
+/** Returns `undefined` if it cannot send yet. Call `resume` when that may have changed. */
+type Send = (commands: readonly unknown[], done: (result: Result<readonly Outcome[]>) => void) => Withdraw | undefined;
 
 /** Decides when the next batch is sent. */
 export interface Scheduler {
@@ -50,6 +51,10 @@ export class CommandQueue {
   add(command: Queued): void {
     this.waiting.add(command);
     this.schedule();
+  }
+
+  resume(): void {
+    if (!this.isEmpty) this.schedule();
   }
 
   /** Removes a command, which then gets no answer. Returns whether it may still be applied. */
@@ -99,5 +104,6 @@ export class CommandQueue {
       // With a later schedule, the leader's own next commands would just miss the entry that it appends for the other members.
       this.schedule('afterCallers');
     });
+    if (flight.withdraw === undefined) this.flight = undefined;
   }
 }

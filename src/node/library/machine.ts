@@ -1,14 +1,10 @@
 import { asGiven } from '../../core/assert.ts';
-import { assert } from '../../core/index.ts';
-import { parsed } from '../../replica/records.ts';
-import type { Application, Loader } from '../server/application.ts';
 import { type Copied, cloneJson, type Fault, firstDifference, frozenCopy, jsonCopy } from '../server/json.ts';
-import { OptionError } from '../server/options.ts';
 import { messageOf } from '../server/world/errors.ts';
+import type { Steps } from '../server/world/steps.ts';
 import { InvalidValueError, RejectedError } from './errors.ts';
-import { Joiner, split } from './pieces.ts';
 
-/** Adapts a user's state machine to the server's `Application` interface. */
+/** A user's state machine, and the execution of its commands. */
 
 /** Converts values that JSON cannot hold, such as a Map or a Date, to JSON data and back. */
 export interface Codec<T> {
@@ -28,8 +24,24 @@ export type ResultOf<F> = F extends (...args: never) => infer N ? ResultIn<N> : 
 
 type ResultIn<N> = N extends { readonly result: infer R } ? R : 'result' extends keyof N ? N['result' & keyof N] : undefined;
 
+/** The options that govern changes to a state machine's code. */
+export interface Evolving<S> {
+  /** Raise it by one whenever `apply` gives another state or result for an old command, or the state changes its form. Default: 1. */
+  readonly version?: number;
+  /** The state machine of the version before. It applies all commands until every member has the new version. */
+  readonly previous?: Evolving<unknown> & {
+    readonly initial: unknown;
+    readonly apply: Apply<never, never, unknown>;
+    readonly codec?: unknown;
+  };
+  /** Converts the state of `previous`. Like `apply`, it must depend on its argument alone. Default: the state stays as it is. */
+  readonly migrate?: (state: never) => S;
+  /** With false, this member does not notice that it applies commands differently, and deletes its stored digests. Default: true. */
+  readonly digests?: boolean;
+}
+
 /** A state machine to replicate. `S` is the type of its state, `C` of its commands, and `R` of their results. */
-export interface StateMachine<S, C, R = undefined> {
+export interface StateMachine<S, C, R = undefined> extends Evolving<S> {
   /** The state before the first command. All members adopt the value of the member that submits that command, and ignore this option afterwards. */
   readonly initial: S;
   /**
@@ -49,7 +61,7 @@ export interface StateMachine<S, C, R = undefined> {
 }
 
 /** A `StateMachine` whose result type the compiler infers from `F`, the type of `apply`. */
-export interface Inferred<S, C, F> {
+export interface Inferred<S, C, F> extends Evolving<NoInfer<S>> {
   readonly initial: S;
   /** See `StateMachine.apply`. */
   readonly apply: F & Apply<S, C>;
@@ -62,6 +74,8 @@ export type Machine<S, C> = StateMachine<S, C, unknown>;
 /** Wraps the state. Each command creates a new box, so a change is visible even if `apply` changes the state in place. */
 export interface Box<S> {
   readonly state: S;
+  /** The version of the state machine that the state belongs to. Default: 1. */
+  readonly version?: number;
   /** No command was applied yet, so this is the member's own initial state, which the log will replace. */
   readonly isLocal?: true;
 }
@@ -75,20 +89,13 @@ export interface Outcome {
   readonly isApplied?: boolean;
 }
 
-/** The commands in one server operation, preceded by the initial state as JSON. A member sends `null` once it knows that the log contains an initial state. */
-export type Batch = readonly [initial: string | null, ...commands: readonly unknown[]];
-
 /**
  * The maximum JSON length of one command or result. A batch stops when its results reach this total, and the member resends the remaining commands.
  * Replaying a log depends on this number, so it must not change.
  */
 export const MAX_VALUE: number = 2 ** 22;
-const MAX_INITIAL = 2 ** 24;
 
-/** How many commands `checkIgnoredWrites` checks at most. */
-const MAX_RECHECKS = 10;
-
-function decoded<T>(data: unknown, codec: Codec<T> | undefined): T {
+export function decoded<T>(data: unknown, codec: Codec<T> | undefined): T {
   return codec === undefined ? asGiven(data) : codec.decode(data);
 }
 
@@ -122,7 +129,7 @@ export function tooLong(path: string, length: number, limit: number = MAX_VALUE)
 }
 
 /** Runs `apply` again on an unfrozen copy, to detect writes that JavaScript silently ignores outside strict mode. @throws TypeError */
-function checkIgnoredWrites<S, C>(machine: Machine<S, C>, state: S, data: unknown, time: number): void {
+export function checkIgnoredWrites<S, C>(machine: Machine<S, C>, state: S, data: unknown, time: number): void {
   const copy = asGiven<S>(cloneJson(state));
   machine.apply(copy, decoded(cloneJson(data), machine.codec?.command), { time });
   if (JSON.stringify(copy) !== JSON.stringify(state)) throw new TypeError(`apply changes its argument (${FROZEN})`);
@@ -146,24 +153,25 @@ function execute<S, C>(machine: Machine<S, C>, box: Box<S>, data: unknown, time:
     throw new TypeError('apply must return { state } or { state, result }');
   const state = codec?.state === undefined ? frozenCopy(next.state, 'state') : { copy: next.state };
   if (state.fault !== undefined) return [box, { invalid: state.fault }];
-  const after = { state: asGiven<S>(state.copy) };
+  const after = { ...box, state: asGiven<S>(state.copy) };
   if (next.result === undefined) return [after, {}];
   const result = encoded(next.result, codec?.result, 'result');
   return [after, result.fault === undefined ? { result: result.copy } : { invalid: result.fault, isApplied: true }];
 }
 
 /** Applies commands until their results are too long for one answer. @param recheck called for each command that left the state unchanged */
-function executeBatch<S, C>(
+export function* executeBatch<S, C>(
   machine: Machine<S, C>,
   before: Box<S>,
   commands: readonly unknown[],
   time: number,
   recheck: (state: S, data: unknown) => void,
-): { readonly value: Box<S>; readonly response: readonly Outcome[] } {
+): Steps<{ readonly value: Box<S>; readonly response: readonly Outcome[] }> {
   let [value, total] = [before, 0];
   const response: Outcome[] = [];
   for (const data of commands) {
     if (total >= MAX_VALUE) break;
+    yield;
     const [after, outcome] = execute(machine, value, data, time);
     if (after !== value && after.state === value.state) recheck(after.state, data);
     const length = JSON.stringify(outcome.result)?.length ?? 0;
@@ -173,115 +181,4 @@ function executeBatch<S, C>(
     value = after;
   }
   return { value, response };
-}
-
-/** Parses and decodes a state from JSON. */
-function loaded<S>(text: string, codec: Codec<S> | undefined): Box<S> | undefined {
-  const data = parsed(text);
-  if (data === undefined) return undefined;
-  if (codec !== undefined) return { state: decoded(data, codec) };
-  const state = frozenCopy(data, 'state');
-  return state.fault === undefined ? { state: asGiven(state.copy) } : undefined;
-}
-
-/** Splits the encoded state in one go, because it may share objects with the state, which `apply` changes in place. */
-function captured<S>(state: S, codec: Codec<S>): readonly unknown[] {
-  try {
-    return [...split(codec.encode(state), 'encode(state)')];
-  } catch (error) {
-    throw new Error(`the state cannot be saved: ${messageOf(error)}. Correct the codec, and start the member again`, { cause: error });
-  }
-}
-
-/**
- * Saves a state that has a codec, as it is when the first piece is taken. The last step tries `decode`, so that the two pauses do not add up.
- * @throws Error if the state could not be loaded again. The log is still complete at that point.
- */
-function* savedWith<S>(state: S, codec: Codec<S>): Generator<unknown, undefined> {
-  const joiner = new Joiner(false);
-  for (const piece of captured(state, codec)) {
-    joiner.add(piece);
-    yield piece;
-  }
-  codec.decode(joiner.finish());
-}
-
-/** @param init the state of a snapshot without pieces */
-function loaderOf<S>(init: Box<S>, codec: Codec<S> | undefined): Loader<Box<S>> {
-  const joiner = new Joiner(codec === undefined);
-  // Older snapshots contain one JSON string, cut into pieces.
-  const texts: string[] = [];
-  let count = 0;
-  return {
-    add: (piece) => {
-      count += 1;
-      return typeof piece === 'string' ? texts.push(piece) === count : texts.length === 0 && joiner.add(piece);
-    },
-    finish: () => {
-      if (count === 0) return init;
-      if (texts.length > 0) return loaded(texts.join(''), codec);
-      const data = joiner.finish();
-      return data === undefined ? undefined : { state: decoded(data, codec) };
-    },
-  };
-}
-
-/** @throws OptionError */
-function checkMachine<S, C>({ apply, codec = {} }: Machine<S, C>): void {
-  if (typeof apply !== 'function') throw new OptionError('apply must be a function');
-  if (apply.constructor.name === 'AsyncFunction') throw new OptionError('apply must not be async: it gives the next state at once');
-  for (const [name, part] of Object.entries<Codec<unknown> | undefined>(codec)) {
-    const isWhole = part === undefined || (typeof part.encode === 'function' && typeof part.decode === 'function');
-    if (!['state', 'command', 'result'].includes(name) || !isWhole)
-      throw new OptionError(`codec.${name} is wrong: codec takes state, command and result, each as { encode, decode }`);
-  }
-}
-
-/** A user's machine, ready to run. */
-export interface Prepared<S, C> {
-  readonly app: Application<Box<S>, Batch, readonly Outcome[]>;
-  readonly codec: Machine<S, C>['codec'];
-  /** The initial state as JSON. */
-  readonly initial: string;
-}
-
-/** @throws OptionError, InvalidValueError */
-export function prepare<S, C>(machine: Machine<S, C>): Prepared<S, C> {
-  checkMachine(machine);
-  const { codec } = machine;
-  const data = encoded(machine.initial, codec?.state, 'initial');
-  const initial = data.fault === undefined ? JSON.stringify(data.copy) : '';
-  const fault = data.fault ?? tooLong('initial', initial.length, MAX_INITIAL);
-  if (fault !== undefined) throw new InvalidValueError(fault);
-  const begun = (text: string | null): Box<S> => {
-    const box = loaded(text ?? '', codec?.state);
-    assert(box !== undefined, 'the first command in the log has no initial state');
-    return box;
-  };
-  const init: Box<S> = { ...begun(initial), isLocal: true };
-  let rechecks = codec?.state === undefined ? MAX_RECHECKS : 0;
-  const app: Prepared<S, C>['app'] = {
-    machine: {
-      init,
-      execute: (box, [first, ...commands], time = 0) =>
-        executeBatch(machine, box.isLocal ? begun(first) : box, commands, time, (state, command) => {
-          if (rechecks-- > 0) checkIgnoredWrites(machine, state, command, time);
-        }),
-      query: () => [],
-    },
-    isRead: () => false,
-    key: () => '',
-    decode: (x) => (Array.isArray(x) && (x[0] === null || typeof x[0] === 'string') ? [x[0], ...x.slice(1)] : undefined),
-    decodeResponse: (x) => (Array.isArray(x) ? x : undefined),
-    save: ({ state, isLocal }) => {
-      if (isLocal) return [];
-      return codec?.state === undefined ? split(state, 'state') : savedWith(state, codec.state);
-    },
-    load: (pieces) => {
-      const loader = loaderOf(init, codec?.state);
-      return pieces.every(loader.add) ? loader.finish() : undefined;
-    },
-    loader: () => loaderOf(init, codec?.state),
-  };
-  return { app, codec, initial };
 }

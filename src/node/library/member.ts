@@ -6,9 +6,13 @@ import type { Embedded } from '../server/create-server.ts';
 import type { Goal } from '../server/membership.ts';
 import { OptionError } from '../server/options.ts';
 import type { Cancel } from '../server/world/world.ts';
+import { type Batch, batchOf } from './batch.ts';
 import { CommandQueue, type Queued, type Scheduler } from './commands.ts';
 import { AbortError, InvalidValueError, QueryError, RejectedError, StoppedError, TimeoutError } from './errors.ts';
-import { type Batch, type Box, encoded, type Outcome, type Prepared, resultOf, tooLong } from './machine.ts';
+import { type Box, encoded, type Outcome, resultOf, tooLong } from './machine.ts';
+import type { Prepared } from './prepare.ts';
+import { saved } from './saving.ts';
+import { writeSnapshotFile } from './snapshot-file.ts';
 
 /** The promise-based API of one cluster member, on top of the callback-based server. */
 
@@ -45,6 +49,8 @@ export interface Member<S, C, R = undefined> {
   /** This member's copy of the state. It may lack recent commands, even the member's own. Use `read` for an up-to-date state. */
   readonly state: S;
   readonly status: MemberStatus;
+  /** The version of the state machine that this member has reached in the log. It is below the option `version` until every member is upgraded. */
+  readonly version: number;
   /** Applies a command once, on all members, and gives its result. The commands of one member are applied in the order of the calls. */
   submit(command: C, options?: CallOptions): Promise<R>;
   /** A linearizable read. The state includes every command that any member had answered before this call. */
@@ -60,6 +66,10 @@ export interface Member<S, C, R = undefined> {
   removeMember(name: string, options?: CallOptions): Promise<void>;
   /** Makes a member the leader. */
   transferLeadership(name: string, options?: CallOptions): Promise<void>;
+  /** Saves the whole state in this member's folder, and drops the log before it. Gives the index of the snapshot's last entry. */
+  snapshot(options?: CallOptions): Promise<number>;
+  /** Writes the state of a linearizable read to a file for `restore`. The options apply to that read. If the write fails, the system's error is thrown. */
+  exportSnapshot(path: string, options?: CallOptions): Promise<void>;
   /** @returns a function that removes the listener */
   on<E extends keyof MemberEvents<S>>(event: E, listener: (value: MemberEvents<S>[E]) => void): () => void;
   /**
@@ -72,6 +82,8 @@ export interface Member<S, C, R = undefined> {
 /** The environment of a member: a real process or a test cluster. */
 export interface Host<S> extends Scheduler {
   readonly server: Embedded<Box<S>, Batch, readonly Outcome[]>;
+  /** The cluster's name. */
+  readonly cluster?: string;
   after(milliseconds: number, f: () => void): Cancel;
   /** Registers a pending call. Returns a function to call when that call has settled. */
   track?(): () => void;
@@ -92,6 +104,8 @@ interface Waiting {
 /** Settles a call with the return value or the exception of `outcome`. */
 type Settle<T> = (outcome: () => T) => void;
 
+/** Milliseconds until a read is repeated while the digests of members differ. */
+const DISPUTE_RETRY = 50;
 const DEFAULT_TIMEOUT = 10_000;
 /** Timers overflow above this. */
 const MAX_TIMEOUT = 2 ** 31 - 1;
@@ -113,23 +127,29 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
   private readonly host: Host<S>;
   private readonly codec: Prepared<S, C>['codec'];
   private readonly timeout: number;
+  private readonly lineage: Prepared<S, C>['lineage'];
+  /** The version that this member has asked the cluster to migrate to. */
+  private requested = 1;
   private readonly commands: CommandQueue;
   private readonly events = new EventEmitter();
   /** For each pending call, a function that fails it. */
   private readonly open: Set<(error: (mayHaveApplied: boolean) => Error) => void> = new Set();
   /** Reads that arrive during a confirmation round wait here, and are confirmed together in the next round. */
-  private readers: Set<(state: S) => void> = new Set();
-  private reading: Set<(state: S) => void> | undefined;
+  private readers: Set<(box: Box<S>) => void> = new Set();
+  private reading: Set<(box: Box<S>) => void> | undefined;
   private seen: { readonly view: View; readonly box: Box<S> } | undefined;
   private ended: { readonly message: string; readonly cause?: Error } | undefined;
   private stopping: Promise<void> | undefined;
 
-  constructor(name: string, { codec, initial }: Prepared<S, C>, host: Host<S>, timeout: number = DEFAULT_TIMEOUT) {
+  constructor(name: string, { codec, lineage, withInitial }: Prepared<S, C>, host: Host<S>, timeout: number = DEFAULT_TIMEOUT) {
     [this.name, this.codec, this.host, this.timeout] = [name, codec, host, timeout];
+    this.lineage = lineage;
     let isAnswered = false;
     this.commands = new CommandQueue((commands, done) => {
-      const first = this.seen?.box.isLocal === true && !isAnswered ? initial : null;
-      return host.server.enqueue([first, ...commands], (result) => {
+      const version = host.server.format;
+      if (version === undefined) return undefined;
+      const batch = batchOf({ version, initial: null }, commands);
+      return host.server.enqueue(this.seen?.box.isLocal === true && !isAnswered ? withInitial(batch) : batch, (result) => {
         isAnswered ||= result.type === 'done';
         done(result);
       });
@@ -140,7 +160,12 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
   }
 
   get state(): S {
-    return asGiven(this.seen?.box.state);
+    return asGiven(this.seen && this.lineage.preview(this.seen.box));
+  }
+
+  get version(): number {
+    const { isLocal, version = 1 } = this.seen?.box ?? {};
+    return isLocal ? Math.max(this.lineage.oldest, this.host.server.format ?? 1) : version;
   }
 
   get status(): MemberStatus {
@@ -178,15 +203,36 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
   read<T>(query: (state: S) => T, options?: CallOptions): Promise<T>;
   read(first?: CallOptions | ((state: S) => unknown), second?: CallOptions): Promise<unknown> {
     const [query, options = {}] = typeof first === 'function' ? [first, second] : [(state: S) => state, first];
+    return this.look(options, (box) => {
+      try {
+        return query(this.lineage.preview(box));
+      } catch (error) {
+        throw new QueryError(error);
+      }
+    });
+  }
+
+  async snapshot(options: CallOptions = {}): Promise<number> {
+    await this.look(options, () => {});
     return this.call(options, (settle) => {
-      const reader = (state: S): void =>
-        settle(() => {
-          try {
-            return query(state);
-          } catch (error) {
-            throw new QueryError(error);
-          }
-        });
+      const cancel = this.host.server.snapshot((index) => settle(() => index));
+      const giveUp = (): boolean => {
+        cancel();
+        return true;
+      };
+      return { giveUp, reason: () => 'the snapshot is not finished; a large state needs a longer timeout' };
+    });
+  }
+
+  async exportSnapshot(path: string, options: CallOptions = {}): Promise<void> {
+    if (typeof path !== 'string' || path === '') throw new OptionError('exportSnapshot takes the path of a file');
+    return this.look(options, (box) => writeSnapshotFile(path, this.host.cluster ?? '', saved(box, this.lineage)));
+  }
+
+  /** A linearizable read. `use` runs before any further command changes the state. */
+  private look<T>(options: CallOptions, use: (box: Box<S>) => T): Promise<T> {
+    return this.call(options, (settle) => {
+      const reader = (box: Box<S>): void => settle(() => use(box));
       this.readers.add(reader);
       if (this.readers.size === 1) this.host.soon(() => this.confirmReads());
       const giveUp = (): boolean => {
@@ -223,7 +269,7 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
     this.ended ??= { message };
     this.stopping ??= this.host.stop(
       () => this.halt(message),
-      () => this.open.size === 0,
+      () => this.open.size === 0 && this.host.server.digests?.finish() !== false,
     );
     return this.stopping;
   }
@@ -282,10 +328,13 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
     [this.reading, this.readers] = [readers, new Set()];
     this.host.server.look(0, (result) => {
       this.reading = undefined;
-      if (result.type === 'done') for (const reader of readers) reader(result.response.state);
+      const isDisputed = this.host.server.digests?.disputes.holdsClients === true;
+      if (result.type === 'done' && !isDisputed) for (const reader of readers) reader(result.response);
       // The reads are retried until each call's own timeout.
       else this.readers = new Set([...readers, ...this.readers]);
-      if (result.type !== 'stopped') this.host.soon(() => this.confirmReads());
+      if (result.type === 'stopped') return;
+      if (isDisputed) this.host.after(DISPUTE_RETRY, () => this.confirmReads());
+      else this.host.soon(() => this.confirmReads());
     });
   }
 
@@ -313,7 +362,18 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
     this.seen = { view, box };
     if (before === undefined) return;
     if (view.role !== before.view.role || view.leader !== before.view.leader) this.emit('role', this.status);
-    if (box !== before.box) this.emit('state', box.state);
+    if (box !== before.box && this.events.listenerCount('state') > 0) this.emit('state', this.state);
+    this.followVersion(box);
+  }
+
+  /** Sends the commands that waited for the cluster's version. An empty batch makes an idle cluster migrate. */
+  private followVersion({ isLocal, version: current = 1 }: Box<S>): void {
+    const version = this.host.server.format;
+    if (version === undefined || this.lineage.latest === 1) return;
+    this.commands.resume();
+    if (isLocal || version <= Math.max(current, this.requested)) return;
+    this.requested = version;
+    this.host.server.enqueue(batchOf({ version, initial: null }, []), () => {});
   }
 
   /** Listeners run outside the server's turn, so that one that throws does not stop the server. */

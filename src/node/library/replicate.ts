@@ -2,15 +2,16 @@ import { asGiven } from '../../core/assert.ts';
 import { whyNoName } from '../../replica/names.ts';
 import { PROTOCOLS, type ProtocolName, protocolName } from '../../replica/protocols/index.ts';
 import { StoreError } from '../server/disk/identity.ts';
-import { printWarnings } from '../server/events.ts';
+import { eventLog, printWarnings } from '../server/events.ts';
 import { addressOf, OptionError, type ServerOptions } from '../server/options.ts';
 import { startEmbedded } from '../server/start.ts';
 import type { Certificates } from '../server/tcp/peers.ts';
 import { messageOf } from '../server/world/errors.ts';
 import { realTimers } from '../server/world/world.ts';
 import { AbortError } from './errors.ts';
-import { type Apply, type Inferred, type Machine, type Next, prepare, type ResultOf, type StateMachine } from './machine.ts';
+import type { Apply, Inferred, Machine, Next, ResultOf, StateMachine } from './machine.ts';
 import { checkTimeout, type Host, type Member, MemberHandle } from './member.ts';
+import { type Prepared, prepare, type Warn } from './prepare.ts';
 
 /** Starts a member with a folder and TCP connections. */
 
@@ -55,7 +56,7 @@ export interface MemberOptions {
 }
 
 const KNOWN: readonly string[] =
-  'initial apply codec name members address data protocol timeout heartbeat election cluster key tls insecure isNew recoverWithout trace log signal'.split(
+  'initial apply codec version previous migrate digests name members address data protocol timeout heartbeat election cluster key tls insecure isNew recoverWithout trace log signal'.split(
     ' ',
   );
 
@@ -77,7 +78,7 @@ export function checkCommon(names: readonly string[], { protocol = 'raft', timeo
 }
 
 /** @throws OptionError */
-function serverOptions(options: MemberOptions): ServerOptions {
+export function serverOptions(options: MemberOptions): ServerOptions {
   const {
     name,
     members,
@@ -146,12 +147,26 @@ export async function replicate<S, C, R = unknown, F extends Apply<S, C> = Apply
   options: Inferred<S, C, F> & MemberOptions,
 ): Promise<Member<S, C, ResultOf<F>>> {
   const given = serverOptions(options);
-  const prepared = prepare(asGiven<Machine<S, C>>(options));
+  return startMember(options, given, prepare(asGiven<Machine<S, C>>(options), warnerOf(given)));
+}
+
+export function warnerOf({ self, log }: ServerOptions): Warn {
+  const emit = eventLog(self, log);
+  return (event, reason) => emit({ level: 'warn', event, reason });
+}
+
+/** Starts a member whose options are checked. */
+export async function startMember<S, C, R>(
+  options: MemberOptions,
+  given: ServerOptions,
+  prepared: Prepared<S, C>,
+): Promise<Member<S, C, R>> {
   const { server, directory, stop } = await startEmbedded(given, prepared.app, Object.keys(options.members)).catch((error) =>
     explained(error, options.signal),
   );
   const host: Host<S> = {
     server,
+    cluster: given.cluster ?? '',
     ...realTimers,
     // A `nextTick` scheduled from a microtask runs after all other microtasks.
     afterCallers: (f) => queueMicrotask(() => process.nextTick(f)),

@@ -2,13 +2,15 @@ import { setImmediate as yieldToCallers } from 'node:timers/promises';
 import { asGiven } from '../../core/assert.ts';
 import { type ProtocolName, withProtocol } from '../../replica/protocols/index.ts';
 import { createEmbedded } from '../server/create-server.ts';
+import { DivergenceError } from '../server/digests/digester.ts';
 import { firstDifference } from '../server/json.ts';
 import { OptionError, settingsFor } from '../server/options.ts';
 import { Machines } from '../server/simulation/machines.ts';
 import type { World } from '../server/world/world.ts';
 import { InvalidValueError } from './errors.ts';
-import { type Apply, encoded, type Inferred, type Machine, type Next, prepare, type ResultOf } from './machine.ts';
+import { type Apply, encoded, type Inferred, type Machine, type Next, type ResultOf } from './machine.ts';
 import { type Host, type Member, MemberHandle } from './member.ts';
+import { prepare } from './prepare.ts';
 import { checkCommon, checkKeys } from './replicate.ts';
 
 /** Real members on a simulated clock, network and disks, for tests of a user's state machine. */
@@ -45,6 +47,10 @@ export interface TestCluster<S, C, R = undefined> {
   /** Starts a member from its disk. A new name starts with an empty disk, and waits for `addMember`, which takes any address. */
   start(name: string): Member<S, C, R>;
   /**
+   * Deploys other code: members that start from now on run this state machine, and running members keep theirs. Returns this cluster with the new types.
+   */
+  deploy<T, D, F extends Apply<T, D>>(machine: Inferred<T, D, F>): TestCluster<T, D, ResultOf<F>>;
+  /**
    * Waits until all running members have applied all commands, and gives their state.
    * @throws Error if a member has failed, if their states differ, or if they do not catch up in a simulated minute
    * @throws InvalidValueError if the state would not survive its codec
@@ -54,6 +60,7 @@ export interface TestCluster<S, C, R = undefined> {
 
 type Options<S, C> = Machine<S, C> & TestClusterOptions;
 
+const KNOWN = ['initial', 'apply', 'codec', 'version', 'previous', 'migrate', 'digests', 'members', 'protocol', 'seed', 'timeout'];
 const SNAPSHOT_SIZE = 2000;
 /** How long `leader` and `settle` wait, and how often they poll, in simulated milliseconds. */
 const MAX_WAIT = 60_000;
@@ -79,6 +86,10 @@ export function simulatedHost<S>(server: Host<S>['server'], world: World, track:
 
 class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
   private readonly options: Options<S, C>;
+  /** The state machine of the members that start next. */
+  private deployed: Machine<S, C>;
+  /** Each member's latest run, even if it has ended. */
+  private readonly runs: Map<string, { readonly machine: Machine<S, C>; readonly server: Host<S>['server'] }> = new Map();
   private readonly members: readonly string[];
   private readonly machines: Machines<Host<S>['server']>;
   private readonly handles: Map<string, MemberHandle<S, C, R>> = new Map();
@@ -92,9 +103,10 @@ class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
   constructor(options: Options<S, C>) {
     const { members = ['a', 'b', 'c'], seed = 1 } = options;
     if (!Array.isArray(members)) throw new OptionError("members must be a list of names, such as ['a', 'b', 'c']");
-    checkKeys(options, ['initial', 'apply', 'codec', 'members', 'protocol', 'seed', 'timeout']);
+    checkKeys(options, KNOWN);
     checkCommon(members, options);
     [this.options, this.members] = [options, [...new Set(members)].toSorted()];
+    this.deployed = options;
     this.machines = new Machines(seed, [], (name, world) => this.boot(name, world), {
       handled: () => {},
       ended: (name) => this.handles.get(name)?.halt(`${name} has crashed`),
@@ -152,24 +164,54 @@ class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
       }
     }
     this.failures.delete(name);
-    this.machines.boot(name);
+    try {
+      this.machines.boot(name);
+    } catch (error) {
+      this.machines.crash(name);
+      throw error;
+    }
     return this.member(name);
+  }
+
+  deploy<T, D, F extends Apply<T, D>>(machine: Inferred<T, D, F>): TestCluster<T, D, ResultOf<F>> {
+    checkKeys(machine, KNOWN);
+    prepare(asGiven<Machine<T, D>>(machine));
+    this.deployed = asGiven(machine);
+    return asGiven(this);
   }
 
   async settle(): Promise<S> {
     const { leader, members } = await this.until('the members did not catch up', () => {
       const [failure] = this.failures.values();
+      // The states show where the members differ, which digests cannot.
+      if (failure instanceof DivergenceError) this.compare([...this.handles.values()], { cause: failure });
       if (failure !== undefined) throw failure;
       return this.findCaughtUp();
     });
-    for (const { name, state } of members) {
-      const path = firstDifference(leader.state, state, 'state') ?? firstDifference(state, leader.state, 'state');
-      if (path !== undefined)
-        throw new Error(`${leader.name} and ${name} differ at ${path}: apply depends on more than its arguments, or a codec loses data`);
-    }
-    const { fault } = encoded(leader.state, this.options.codec?.state, 'state');
+    this.compare([leader, ...members]);
+    const newest = members.reduce((best, member) => (this.versionOf(member) > this.versionOf(best) ? member : best), leader);
+    const { fault } = encoded(newest.state, this.runs.get(newest.name)?.machine.codec?.state, 'state');
     if (fault !== undefined) throw new InvalidValueError(fault);
-    return leader.state;
+    return newest.state;
+  }
+
+  private versionOf({ name }: Member<S, C, R>): number {
+    return this.runs.get(name)?.machine.version ?? 1;
+  }
+
+  /** @throws Error if members with the same version of the code have different states after the same entry */
+  private compare(members: readonly Member<S, C, R>[], options?: ErrorOptions): void {
+    const placeOf = (member: Member<S, C, R>): string =>
+      `${this.versionOf(member)} ${this.runs.get(member.name)?.server.status().groups[0]?.applied}`;
+    for (const member of members) {
+      const { name, state } = members.find((other) => placeOf(other) === placeOf(member)) ?? member;
+      const path = firstDifference(state, member.state, 'state') ?? firstDifference(member.state, state, 'state');
+      if (path !== undefined)
+        throw new Error(
+          `${name} and ${member.name} differ at ${path}: apply depends on more than its arguments, or a codec loses data`,
+          options,
+        );
+    }
   }
 
   private boot(name: string, world: World): Host<S>['server'] {
@@ -178,7 +220,7 @@ class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
     const peers = Object.fromEntries([...this.members, name].map((server) => [server, '']));
     const given = { self: name, peers, protocol, tuning: { snapshotSize: SNAPSHOT_SIZE } };
     const settings = { ...settingsFor(given, { members: this.members.join(',') }, `${name}.${++this.starts}`), acceptsUnlisted: true };
-    const prepared = prepare(options);
+    const prepared = prepare(this.deployed);
     const server = withProtocol(protocol, (runnable) => createEmbedded(settings, runnable, prepared.app, world));
     const kill = (): void => {
       if (machines.process(name) === server) machines.crash(name);
@@ -189,6 +231,7 @@ class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
     handle.on('error', () => {});
     server.onFailure((error) => this.failures.set(name, error));
     this.handles.set(name, handle);
+    this.runs.set(name, { machine: this.deployed, server });
     return server;
   }
 
@@ -221,7 +264,10 @@ class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
     const { voters, learners } = leader.status;
     const members = this.running().filter(({ name }) => voters.includes(name) || learners.includes(name));
     const isIdle = members.every(({ name }) => this.handles.get(name)?.hasCommands === false);
-    return isIdle && members.every((member) => logOf(member)?.applied === logOf(leader)?.last) ? { leader, members } : undefined;
+    const isMigrated = members.every(({ name, version }) => version >= (this.machines.process(name)?.format ?? Number.POSITIVE_INFINITY));
+    return isIdle && isMigrated && members.every((member) => logOf(member)?.applied === logOf(leader)?.last)
+      ? { leader, members }
+      : undefined;
   }
 
   private async until<T>(failure: string, find: () => T | undefined): Promise<T> {

@@ -1,6 +1,8 @@
 import type { StateMachine } from '../../client/index.ts';
+import type { Digester } from './digests/digester.ts';
 import { firstDifference, jsonFault } from './json.ts';
 import { messageOf } from './world/errors.ts';
+import type { Steps } from './world/steps.ts';
 
 /**
  * An application that a server replicates. `V` is its state, which is immutable, so each command returns a new one. Operations `O` and responses `R`
@@ -39,6 +41,14 @@ export interface Application<V, O, R> {
   readonly formats?: LogFormats<V, O>;
 }
 
+/** An application with the extras that the library uses. */
+export interface EmbeddedApplication<V, O, R> extends Application<V, O, R> {
+  /** Replaces `machine.execute`, so that a long operation does not block the server. */
+  executeInSteps?(value: V, op: O, time: number): Steps<{ readonly value: V; readonly response: R }>;
+  /** Lets servers notice that they execute commands differently. It needs `executeInSteps`, and a server with one group. */
+  readonly digester?: Digester<V, R>;
+}
+
 /** Restores a state from the pieces that `save` gave, in order. The pieces are untrusted data. */
 export interface Loader<V> {
   /** Returns false if the piece is invalid. */
@@ -51,6 +61,8 @@ export interface Loader<V> {
 export interface LogFormats<V, O> {
   /** The newest format that this version supports. */
   readonly latest: number;
+  /** The term for a format in error messages. Default: `log format`. */
+  readonly noun?: string;
   /** The oldest format that has this operation. */
   of(op: O): number;
   /** The oldest format that can hold this value. */

@@ -7,10 +7,14 @@ import { membersOf } from '../../replica/elections.ts';
 import type { Records } from '../../replica/records.ts';
 import { openReplica } from '../../replica/replica.ts';
 import type { Tracer } from '../../replica/trace/tracer.ts';
-import { type Application, ApplyError, UnreadableError, whyNotSend } from './application.ts';
+import { type Application, ApplyError, type EmbeddedApplication, UnreadableError, whyNotSend } from './application.ts';
 import { ChunkError, DiskError } from './chunks/chunks.ts';
 import { Cuts } from './consistent-cuts.ts';
 import { Control } from './control.ts';
+import { DivergenceError } from './digests/digester.ts';
+import type { Digests } from './digests/digests.ts';
+import { Journal } from './digests/journal.ts';
+import { isDigestRecord } from './digests/track.ts';
 import { STOPPING, type Withdraw } from './gateway.ts';
 import { Group, type Parts } from './group.ts';
 import { type Goal, Membership, type Progress } from './membership.ts';
@@ -36,6 +40,11 @@ export interface Cutting<V> {
 /** The extra methods that the library needs from a server with one group. */
 export interface Embedded<V, O, R> extends Server<O, R>, Cutting<V> {
   readonly control: Control;
+  readonly digests: Digests<V, R> | undefined;
+  /** See `Versions.settled`. */
+  readonly format: number | undefined;
+  /** See `Snapshots.request`. */
+  snapshot(done: (index: number) => void): Cancel;
   /** Like `submit`, but without a time limit and without the check that the operation is JSON. */
   enqueue(op: O, done: (result: Result<R>) => void): Withdraw;
   /** See `Membership.pursue`. */
@@ -125,6 +134,18 @@ class LockstepServer<V, O, R> implements Embedded<V, O, R> {
     this.beatAt = world.now() + settings.heartbeat;
     this.tickLater();
     this.versions?.beat();
+  }
+
+  get digests(): Digests<V, R> | undefined {
+    return this.first().digests;
+  }
+
+  get format(): number | undefined {
+    return this.versions?.settled;
+  }
+
+  snapshot(done: (index: number) => void): Cancel {
+    return this.first().snapshots.request(done);
   }
 
   submit(op: O, done: (result: Result<R>) => void): void {
@@ -313,7 +334,8 @@ class LockstepServer<V, O, R> implements Embedded<V, O, R> {
       this.counts.dropped += 1;
     };
     const isProbe = this.versions?.heard(from, envelope) === true;
-    if (this.rollbacks.heard(from, envelope) || isProbe || this.reports.heard(from, envelope)) return;
+    const isDigests = this.digests?.disputes.heard(from, envelope) === true;
+    if (this.rollbacks.heard(from, envelope) || isProbe || isDigests || this.reports.heard(from, envelope)) return;
     if (group === undefined) return drop();
     if (this.control.heard(from, envelope)) return;
     switch (envelope.kind) {
@@ -383,7 +405,7 @@ class LockstepServer<V, O, R> implements Embedded<V, O, R> {
       f();
     } catch (error) {
       if (error instanceof UnreadableError || error instanceof ApplyError || error instanceof ChunkError) return this.fail(error);
-      if (error instanceof DivergedError) return this.fail(error);
+      if (error instanceof DivergedError || error instanceof DivergenceError) return this.fail(error);
       if (error instanceof DiskError) return this.fail(error.cause);
       // The message includes the stack, because the operator has no other way to locate the bug.
       this.fail(new Error(error instanceof Error ? error.stack : String(error), { cause: error }));
@@ -491,7 +513,7 @@ export function createServer<C, S, M, I extends Tagged, D, V, O, R>(
 export function createEmbedded<C, S, M, I extends Tagged, D, V, O, R>(
   given: Settings,
   runnable: Runnable<C, S, M, I, D>,
-  app: Application<V, O, R>,
+  app: EmbeddedApplication<V, O, R>,
   world: World,
   tracer?: Tracer<S, M, I>,
 ): Embedded<V, O, R> {
@@ -503,7 +525,8 @@ export function createEmbedded<C, S, M, I extends Tagged, D, V, O, R>(
   const stray = records.find(([key]) => key.group >= count);
   if (stray !== undefined) throw new Error(`the disk has records of group ${stray[0].group}, but there are only ${count} groups`);
   const own = Array.from({ length: count }, (): (typeof records)[number][] => []);
-  for (const record of records) if (!isFormatRecord(record[0]) && !isLedgerRecord(record[0])) own[record[0].group]?.push(record);
+  for (const record of records)
+    if (!isFormatRecord(record[0]) && !isLedgerRecord(record[0]) && !isDigestRecord(record[0])) own[record[0].group]?.push(record);
   return new LockstepServer(
     settings,
     app,
@@ -513,11 +536,12 @@ export function createEmbedded<C, S, M, I extends Tagged, D, V, O, R>(
     records,
     (parts) =>
       own.map((recordsOfGroup, group) => {
-        const machine = replicated(app, sessionTimeout);
+        const journal = app.digester && new Journal(app.digester, records, world);
+        const machine = replicated(app, sessionTimeout, journal);
         const condense = condenser(app, sessionTimeout);
         const config = (known: readonly string[]): C => runnable.config(members, condense, known, leases, settings.acceptQuorum);
         const replica = openReplica({ runnable, self, group, servers, acceptsUnlisted, config, records: recordsOfGroup, tracer });
-        return new Group({ ...parts, group, machine, replica });
+        return new Group({ ...parts, group, machine, replica, journal });
       }),
   );
 }

@@ -5,12 +5,16 @@ import { type Body, type ClusterChange, Loop, type Message, type Turn } from '..
 import { isMember } from '../../replica/outsiders.ts';
 import type { Replica } from '../../replica/replica.ts';
 import { encodeBatch, encodeEntry } from './batch.ts';
+import { Digests } from './digests/digests.ts';
+import { Disputes } from './digests/disputes.ts';
+import type { Journal } from './digests/journal.ts';
 import { type Admit, Gateway, type Request, type Withdraw } from './gateway.ts';
 import { Commands, LogClock, Origins, Pace } from './leader.ts';
 import type { Position } from './reports.ts';
 import type { GroupStatus, Result } from './server.ts';
 import { type SnapshotParts, Snapshots } from './snapshots.ts';
 import type { Envelope, RefusalEnvelope } from './world/envelope.ts';
+import { runSlice, type Steps } from './world/steps.ts';
 import type { Change } from './world/world.ts';
 
 /**
@@ -31,6 +35,7 @@ type Send = (to: string, envelope: Envelope) => void;
 export interface Parts<V, O, R> extends SnapshotParts<V, O, R> {
   readonly send: Send;
   readonly admit: Admit<O>;
+  readonly journal?: Journal<V, R> | undefined;
 }
 
 /** A client's read that waits for its answer, and the server that it came from. */
@@ -64,6 +69,7 @@ export class Group<V, O, R> {
   readonly replica: Replica;
   readonly snapshots: Snapshots<V, O, R>;
   readonly gateway: Gateway<O, R>;
+  readonly digests: Digests<V, R> | undefined;
   private readonly p: Parts<V, O, R>;
   private asked: Asked[] = [];
   /** Callbacks that answer operators once this turn's write is durable. */
@@ -74,6 +80,10 @@ export class Group<V, O, R> {
   private readonly clock: LogClock;
   /** The work of the turn that is under way. */
   private work: Turn<Reader<O> | Surveyor> | undefined;
+  /** The state machine's unfinished work. The loop hands out no more entries until it is done. */
+  private backlog: Steps | undefined;
+  /** The confirmed reads that wait for the backlog. */
+  private readers: readonly (Reader<O> | Surveyor)[] = [];
   /** Whether a timer has ticked since the state machine last caught up. */
   private isTicked = false;
   /** Client commands are not appended before this time. */
@@ -88,13 +98,25 @@ export class Group<V, O, R> {
     this.pace = new Pace(settings.pipeline, world, p.wake);
     this.clock = new LogClock(world);
     this.gateway = new Gateway(settings.gateway, settings.sessionTimeout / 3, p.admit);
+    this.digests = p.journal && this.digestsOf(p.journal);
     const touchLog = (): void => this.relay(registerRequest(`${settings.gateway.client}.snapshots`), () => {});
-    this.snapshots = new Snapshots(p, { loop: this.loop, loaded: () => this.show(), touchLog });
+    this.snapshots = new Snapshots(p, { loop: this.loop, isBusy: () => this.isBusy, loaded: () => this.show(), touchLog });
   }
 
   /** The simulator compares this state machine, with its sessions, with a replay of the log. */
   get machine(): Parts<V, O, R>['machine'] {
     return this.p.machine;
+  }
+
+  private digestsOf(journal: Journal<V, R>): Digests<V, R> {
+    const { settings, world, machine, app, send } = this.p;
+    const since = Math.max(0, Math.floor(world.time()));
+    const warn = (reason: string): void => app.digester?.warn(reason);
+    return new Digests(journal, new Disputes({ settings, journal, since, voters: () => this.view.voters, send, warn }), machine);
+  }
+
+  private get isBusy(): boolean {
+    return this.backlog !== undefined;
   }
 
   private get view(): View {
@@ -132,7 +154,7 @@ export class Group<V, O, R> {
       const known = request.type === 'CommandRequest' ? machine.tableReply(request) : undefined;
       const key = request.type === 'CommandRequest' ? `${client} ${request.session} ${request.serial}` : client;
       if (known !== undefined) this.answer(from, known);
-      else if (!this.commands.has(key, this.view.last <= this.view.commit))
+      else if (!this.commands.has(key, this.view.last <= this.view.commit && !this.isBusy))
         this.commands.add({ client, key, text: encodeEntry(EntryOf(request, this.clock.time(machine.time()))) });
     }
     wake();
@@ -192,6 +214,7 @@ export class Group<V, O, R> {
   tick(beat: boolean, period: number): void {
     this.isTicked = true;
     this.snapshots.tick();
+    this.digests?.tick(beat);
     this.loop.tick(beat, period);
     this.p.wake();
   }
@@ -201,7 +224,7 @@ export class Group<V, O, R> {
     const { loop, snapshots } = this;
     assert(this.work === undefined, 'a turn begins before the last one has ended');
     this.forward();
-    snapshots.shorten();
+    if (this.digests?.isInDoubt !== true) snapshots.shorten();
     loop.takeEvents();
     snapshots.follow();
     for (const { change, done } of this.asked.splice(0)) {
@@ -213,7 +236,8 @@ export class Group<V, O, R> {
     this.work = loop.ready(this.isApplying());
     for (const { from, client } of this.work.refusedReads) this.refuse(from, client);
     this.post(this.work.sendNow);
-    return this.work.write;
+    const { write } = this.work;
+    return this.digests === undefined ? write : write.concat(this.digests.changes(write.length > 0, snapshots.base));
   }
 
   /** Sends the messages that waited for the write. */
@@ -230,8 +254,8 @@ export class Group<V, O, R> {
     this.work = undefined;
     for (const say of this.decided.splice(0)) say();
     this.snapshots.collect();
-    this.apply(work);
-    if (work.reads.length > 0) this.answerReads(work.reads);
+    this.digests?.advance();
+    this.runMachine(work);
     this.forward();
     this.isTicked &&= this.loop.applied < this.view.commit;
     if (this.hasWork()) this.p.wake();
@@ -293,13 +317,23 @@ export class Group<V, O, R> {
     this.origins.clear();
   }
 
-  private apply({ apply }: Turn<unknown>): void {
+  /** Gives the state machine a slice of time, so that a burst of commands does not delay heartbeats. */
+  private runMachine(work: Turn<Reader<O> | Surveyor>): void {
+    if (work.apply.length > 0) this.backlog = this.apply(work);
+    else if (!this.snapshots.isLoading) this.backlog ??= this.digests?.whenIdle();
+    if (this.backlog !== undefined && runSlice(this.backlog, this.p.world)) this.backlog = undefined;
+    const readers = this.readers.concat(work.reads);
+    this.readers = this.isBusy ? readers : [];
+    if (!this.isBusy && readers.length > 0) this.answerReads(readers);
+  }
+
+  private *apply({ apply }: Turn<unknown>): Steps {
     const { machine } = this.p;
-    const leads = this.view.role === 'leader';
     for (const { index, value } of apply) {
       assert(index === machine.applied() + 1, 'an entry is applied out of order');
       const before = machine.commands();
-      for (const reply of machine.apply(value)) if (leads) this.answer(this.origins.get(reply.client), reply);
+      const replies = yield* machine.applyInSteps(value);
+      if (this.view.role === 'leader') for (const reply of replies) this.answer(this.origins.get(reply.client), reply);
       if (value !== undefined) this.snapshots.applied(value, before);
       this.show();
     }
@@ -307,6 +341,7 @@ export class Group<V, O, R> {
 
   private show(): void {
     const { machine } = this.p;
+    this.digests?.disputes.judge();
     for (const see of this.watchers) see(machine.applied(), machine.value());
   }
 
@@ -347,16 +382,20 @@ export class Group<V, O, R> {
 
   /** Whether to apply committed entries in this turn. Followers apply them in bulk, which is cheaper, because clients wait only for the leader. */
   private isApplying(): boolean {
-    const behind = this.snapshots.isLoading ? 0 : this.view.commit - this.loop.applied;
+    const behind = this.snapshots.isLoading || this.isBusy ? 0 : this.view.commit - this.loop.applied;
     return behind > 0 && (this.view.role === 'leader' || this.isTicked || this.watchers.size > 0 || behind >= MAX_BEHIND);
   }
 
   private hasWork(): boolean {
-    if (this.isApplying() || this.loop.hasWork() || this.asked.length > 0 || this.snapshots.hasWork()) return true;
+    if (this.digests?.journal.hasWork === true) return true;
+    if (this.isBusy || this.isApplying() || this.loop.hasWork() || this.asked.length > 0) return true;
+    if (this.snapshots.hasWork() && this.digests?.isInDoubt !== true) return true;
     return this.view.role === 'leader' ? this.mayAppend() : !this.commands.isEmpty;
   }
 
   private mayAppend(): boolean {
+    // A snapshot needs a moment at which every committed entry is applied.
+    if (this.isBusy || this.digests?.disputes.holdsClients === true) return false;
     return !this.commands.isEmpty && this.p.world.now() >= this.heldUntil && this.pace.mayAppend(this.view.last - this.view.commit);
   }
 

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { asRecord } from '../../core/assert.ts';
+import { messageOf } from './world/errors.ts';
 
 /** Checks that a value survives a round trip through JSON, and locates the first part that does not. */
 
@@ -46,6 +47,18 @@ export function isPlain(x: object): boolean {
 function notJson(x: unknown): NotJson {
   const kind = typeof x === 'object' ? `an instance of ${Object(x).constructor?.name || 'a class'}` : `a ${typeof x}`;
   return new NotJson(`is ${x === undefined || typeof x === 'number' ? x : kind}, which JSON cannot hold`);
+}
+
+/** A getter or a revoked proxy may throw during a walk. A stack overflow is rethrown, because it does not depend on the value alone. */
+function caught(error: unknown, ...keys: readonly (string | number)[]): NotJson {
+  if (error instanceof RangeError && error.message.includes('call stack')) throw error;
+  const found = error instanceof NotJson ? error : new NotJson(`cannot be read: ${messageOf(error)}${draftAdvice(error)}`);
+  found.keys.push(...keys);
+  return found;
+}
+
+function draftAdvice(error: unknown): string {
+  return messageOf(error).includes('revoked') ? '. If it is a draft of immer, take it from the finished state instead' : '';
 }
 
 /** Its constructor returns the given object, so a subclass adds its private fields to that object. */
@@ -138,8 +151,7 @@ class Copier {
         if (this.depth > deepest) deepest = this.depth;
       }
     } catch (error) {
-      if (error instanceof NotJson) error.keys.push(n);
-      throw error;
+      throw caught(error, n);
     }
     this.depth = deepest + 1;
     if (this.freezes) freezeJson(copy, this.depth, undefined);
@@ -151,15 +163,14 @@ class Copier {
     const keys = Object.keys(x);
     let [deepest, hasAllKeys] = [0, true];
     for (const key of keys) {
-      const part = x[key];
-      hasAllKeys &&= part !== undefined;
-      if (part === undefined) continue;
       try {
+        const part = x[key];
+        hasAllKeys &&= part !== undefined;
+        if (part === undefined) continue;
         const value = this.copy(part, level + 1);
         if (this.copies) setField(copy, key, value);
       } catch (error) {
-        if (error instanceof NotJson) error.keys.push(key);
-        throw error;
+        throw caught(error, key);
       }
       if (this.depth > deepest) deepest = this.depth;
     }
@@ -176,8 +187,7 @@ function copied(x: unknown, root: string, mode: Mode): Copied {
   try {
     return { copy: new Copier(mode).copy(x, 0) };
   } catch (error) {
-    if (error instanceof NotJson) return { fault: error.fault(root) };
-    throw error;
+    return { fault: caught(error).fault(root) };
   }
 }
 

@@ -63,6 +63,15 @@ function headLength([head]: readonly string[]): number {
   return isHead(head) ? 1 + (index(peek(parsed(head), 'pieces')) ?? 0) : 0;
 }
 
+/** Divides a whole snapshot into its base, the position of that base, and the batches after it. Returns `undefined` if it has no complete base. */
+export function partsOf(
+  texts: readonly string[],
+): { readonly base: readonly string[]; readonly count: number; readonly batches: readonly string[] } | undefined {
+  const length = headLength(texts);
+  const count = length > 0 && length <= texts.length ? index(peek(parsed(texts[0] ?? ''), 'count')) : undefined;
+  return count === undefined ? undefined : { base: texts.slice(0, length), count, batches: texts.slice(length) };
+}
+
 const lengthOf = (texts: readonly string[]): number => texts.reduce((sum, text) => sum + text.length, 0);
 
 /** Serializes a state machine as a head and its pieces. */
@@ -206,9 +215,9 @@ export class SnapshotTexts<V, O, R> {
   }
 
   /** Serializes the next piece of the state as of the first call. Returns `undefined` when the snapshot needs no more pieces. */
-  prepare(live: Counted<V, R>): string | undefined {
+  prepare(live: Counted<V, R>, needsBase: boolean = false): string | undefined {
     const { pieces, batches } = this.lengths;
-    if (this.preparation === undefined && batches + this.size < pieces) return undefined;
+    if (this.preparation === undefined && !needsBase && batches + this.size < pieces) return undefined;
     this.preparation ??= {
       of: live,
       source: serialized(this.app.save(live.machine.value)),

@@ -3,17 +3,17 @@ import type { MachineAt } from '../../replica/contract/runnable.ts';
 import { membersOf } from '../../replica/elections.ts';
 import type { Loop } from '../../replica/loop.ts';
 import type { Replica } from '../../replica/replica.ts';
-import { type Application, UnreadableError } from './application.ts';
+import { type EmbeddedApplication, UnreadableError } from './application.ts';
 import { Builder } from './chunks/builder.ts';
 import { Chunks, type Guard } from './chunks/chunks.ts';
-import { load } from './chunks/loader.ts';
+import { load, loadPortions } from './chunks/loader.ts';
 import { chunksOf, decodeManifest, encodeManifest, isManifest, type Manifest, total } from './chunks/manifest.ts';
 import { Transfer } from './chunks/transfer.ts';
 import type { Settings, SnapshotStatus } from './server.ts';
-import { linesOf, SnapshotTexts } from './snapshot-format.ts';
+import { linesOf, partsOf, SnapshotTexts } from './snapshot-format.ts';
 import type { Replicated } from './state-machine.ts';
 import type { ChunkEnvelope, FetchEnvelope, OfferEnvelope } from './world/envelope.ts';
-import type { ChunkStore, World } from './world/world.ts';
+import type { Cancel, ChunkStore, World } from './world/world.ts';
 
 /** The most characters in a chunk, unless one line is longer. */
 const MAX_CHUNK = 2 ** 20;
@@ -24,7 +24,7 @@ const MAX_WHOLE = 200_000_000;
 export interface SnapshotParts<V, O, R> {
   readonly group: number;
   readonly settings: Settings;
-  readonly app: Application<V, O, R>;
+  readonly app: EmbeddedApplication<V, O, R>;
   readonly world: World;
   readonly replica: Replica;
   readonly machine: Replicated<O, R, V>;
@@ -42,6 +42,8 @@ export interface SnapshotParts<V, O, R> {
 /** What they need from the group. */
 interface Owner {
   readonly loop: Loop<unknown>;
+  /** Whether the state machine is in the middle of some work, so that it can be neither saved nor replaced. */
+  isBusy(): boolean;
   /** The state machine was replaced. */
   loaded(): void;
   /** Gets some entry appended to the log. */
@@ -67,7 +69,10 @@ export class Snapshots<V, O, R> {
   private texts: SnapshotTexts<V, O, R> | undefined;
   /** The protocol's snapshot, and its manifest if it is one. */
   private held: { readonly at: MachineAt | undefined; readonly manifest?: Manifest } = { at: undefined };
-  private loading: Manifest | undefined;
+  private loading: { readonly manifest?: Manifest } | undefined;
+  private heldBase = 0;
+  /** The callers of `request`, each with the position that the base must reach. */
+  private readonly requests: Map<(index: number) => void, number> = new Map();
   /** The manifests in messages that the protocol has not handled yet. */
   private delivered: Manifest[] = [];
   private hasGarbage = false;
@@ -76,7 +81,7 @@ export class Snapshots<V, O, R> {
   private readonly isStarted: boolean = false;
   private readonly withheld: Set<string> = new Set();
 
-  /** Loads a whole snapshot at once, and starts to load one in chunks. @throws Error if it is damaged */
+  /** Loads the snapshot, or starts to load it in the background. @throws Error if it is damaged */
   constructor(p: SnapshotParts<V, O, R>, owner: Owner) {
     [this.p, this.owner] = [p, owner];
     this.texts = new SnapshotTexts(p.app);
@@ -91,6 +96,18 @@ export class Snapshots<V, O, R> {
   /** Whether the state machine is behind the protocol's snapshot. Entries must not be applied until then. */
   get isLoading(): boolean {
     return this.loading !== undefined;
+  }
+
+  /** The position of the snapshot's base. A restart executes the commands after it again. */
+  get base(): number {
+    return this.heldBase;
+  }
+
+  /** Saves the whole state, even if no snapshot is due. `done` gets the snapshot's index once it is durable. */
+  request(done: (index: number) => void): Cancel {
+    // A snapshot needs a new entry, which `tick` provides.
+    this.requests.set(done, this.p.machine.commands() + 1);
+    return () => void this.requests.delete(done);
   }
 
   /** Whether another turn would make progress. */
@@ -108,10 +125,10 @@ export class Snapshots<V, O, R> {
   /** Compacts the log if a snapshot is due. Call it at the start of a turn. */
   shorten(): void {
     const { texts, disk } = this;
-    if (!this.p.replica.hasSnapshots || this.isLoading) return;
+    if (!this.p.replica.hasSnapshots || this.owner.isBusy() || (this.held.at?.index ?? 0) > this.p.machine.applied()) return;
     if (texts === undefined) return disk && this.shortenToChunks(disk);
     const { snapshotSize, leastSnapshotSize = snapshotSize } = this.p.settings;
-    const isDue = texts.isLong(snapshotSize, leastSnapshotSize);
+    const isDue = this.wantedBase() > 0 || texts.isLong(snapshotSize, leastSnapshotSize);
     if (disk !== undefined && (isDue || this.held.at !== undefined) && this.mayUseChunks(texts)) {
       this.texts = undefined;
       disk.builder.startOver();
@@ -125,13 +142,14 @@ export class Snapshots<V, O, R> {
     this.install();
   }
 
-  /** Deletes unused chunks. Call it when the protocol's state is durable. */
+  /** Answers requests, and deletes unused chunks. Call it when the protocol's state is durable. */
   collect(): void {
+    for (const [done, position] of this.requests) if (position <= this.base && this.requests.delete(done)) done(this.held.at?.index ?? 0);
     if (this.owner.loop.view.commit > this.leftAt) [this.hasGarbage, this.leftAt] = [true, Number.POSITIVE_INFINITY];
     if (!this.hasGarbage || this.disk === undefined) return;
     this.hasGarbage = false;
     const { chunks, builder, transfer } = this.disk;
-    const manifests = [this.held.manifest, this.loading, ...this.delivered].filter((one) => one !== undefined);
+    const manifests = [this.held.manifest, this.loading?.manifest, ...this.delivered].filter((one) => one !== undefined);
     chunks.keepOnly([...manifests.flatMap(chunksOf), ...builder.used(), ...transfer.used()]);
   }
 
@@ -139,6 +157,7 @@ export class Snapshots<V, O, R> {
     const { loop } = this.owner;
     // A leader that is still loading would keep all clients waiting.
     if (this.isLoading) loop.abstain();
+    else if (this.requests.size > 0 && (this.wantedBase() === 0 || loop.applied < loop.view.first)) this.owner.touchLog();
     const transfer = this.disk?.transfer;
     if (transfer?.isReceiving !== true) return;
     this.leftAt = loop.view.last;
@@ -199,6 +218,13 @@ export class Snapshots<V, O, R> {
     return { chunks, builder, transfer: new Transfer({ group, chunks, world, election: settings.election, own, send, transfers }) };
   }
 
+  /** The latest requested position that the state machine has reached, or 0. */
+  private wantedBase(): number {
+    return this.requests.size === 0
+      ? 0
+      : Math.max(0, ...[...this.requests.values()].filter((position) => position <= this.p.machine.commands()));
+  }
+
   private mayUseChunks(texts: SnapshotTexts<V, O, R>): boolean {
     const { settings, knowsChunks } = this.p;
     const { view } = this.owner.loop;
@@ -208,7 +234,7 @@ export class Snapshots<V, O, R> {
   /** A large state is first written one piece per turn, so that the server stays responsive. */
   private shortenToTexts(texts: SnapshotTexts<V, O, R>): void {
     const { replica, machine } = this.p;
-    const piece = texts.prepare(machine.current());
+    const piece = texts.prepare(machine.current(), this.wantedBase() > 0);
     if (piece !== undefined) return replica.keep(piece);
     const at = this.owner.loop.takeSnapshot(() => texts.next(machine.current()));
     if (at !== undefined) texts.begin(at.machine);
@@ -217,7 +243,7 @@ export class Snapshots<V, O, R> {
   private shortenToChunks({ builder, transfer }: OnDisk): void {
     const { loop } = this.owner;
     const { isLending } = transfer;
-    const isRebuilt = builder.work(isLending);
+    const isRebuilt = builder.work(isLending, this.wantedBase());
     if (loop.applied < loop.view.first) {
       // A snapshot needs a new entry. Without one, an idle server would keep both bases.
       if (isRebuilt) this.owner.touchLog();
@@ -227,28 +253,45 @@ export class Snapshots<V, O, R> {
     const at = manifest && loop.takeSnapshot(() => encodeManifest(manifest));
     if (manifest === undefined || at === undefined) return;
     builder.taken();
-    [this.held, this.hasGarbage] = [{ at, manifest }, true];
+    [this.held, this.heldBase, this.hasGarbage] = [{ at, manifest }, manifest.base.count, true];
   }
 
   /** Notices a new snapshot of the protocol. @throws Error unless all its chunks are on the disk */
   private look(): void {
     const at = this.p.replica.machineAt();
     if (at?.index === this.held.at?.index) return;
-    [this.held, this.hasGarbage] = [{ at }, true];
+    [this.held, this.heldBase, this.hasGarbage] = [{ at }, partsOf(at?.machine ?? [])?.count ?? 0, true];
     if (at === undefined || !isManifest(at.machine)) return;
     const manifest = decodeManifest(at.machine);
     if (manifest === undefined || this.disk === undefined) throw new UnreadableError('a snapshot names files that this server cannot read');
     assert(manifest.index === at.index, 'a snapshot has the manifest of another index');
     this.disk.chunks.require(chunksOf(manifest));
-    this.held = { at, manifest };
+    [this.held, this.heldBase] = [{ at, manifest }, manifest.base.count];
   }
 
   private install(): void {
-    const { machine } = this.p;
+    const { machine, app, world, guard, wake } = this.p;
     const { at, manifest } = this.held;
-    if (at === undefined || at.index <= machine.applied() || this.isLoading) return;
+    if (at === undefined || at.index <= machine.applied() || this.isLoading || this.owner.isBusy()) return;
     if (manifest !== undefined && this.disk !== undefined) return this.load(this.disk, manifest);
-    machine.install(at);
+    const parts = app.executeInSteps && partsOf(at.machine);
+    if (parts === undefined || this.disk === undefined) {
+      machine.install(at);
+      return this.installed(at);
+    }
+    const restorer = machine.restorer(false);
+    const portions = [{ lines: parts.base }, { from: parts.count, lines: parts.batches }];
+    this.loading = {};
+    loadPortions({ chunks: this.disk.chunks, world, guard }, portions, restorer, () => {
+      restorer.finish(at.index);
+      this.loading = undefined;
+      this.installed(at);
+      this.install();
+      wake();
+    });
+  }
+
+  private installed(at: MachineAt): void {
     if (this.texts !== undefined) this.texts.begin(at.machine);
     else this.disk?.builder.startOver();
     this.owner.loaded();
@@ -259,7 +302,7 @@ export class Snapshots<V, O, R> {
     // A state that is newer than the base needs only the commands that it lacks.
     const known = machine.commands() >= manifest.base.count ? machine.commands() : undefined;
     const isStart = !this.isStarted;
-    [this.loading, this.texts] = [manifest, undefined];
+    [this.loading, this.texts] = [{ manifest }, undefined];
     load({ chunks, world, guard }, manifest, known, machine.restorer(known !== undefined), () => {
       builder.adopt(manifest);
       this.loading = undefined;

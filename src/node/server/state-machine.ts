@@ -1,18 +1,24 @@
 import {
+  type Applied,
   ApplyEntry,
   type Entry,
   InitMachine,
   type LoggedRequest,
+  type Machine,
   type Reply,
   type SessionConfig,
   TableReplies,
 } from '../../client/index.ts';
+import { asGiven } from '../../core/assert.ts';
 import { assert } from '../../core/index.ts';
 import type { Condense, MachineAt } from '../../replica/contract/runnable.ts';
-import { type Application, ApplyError, UnreadableError } from './application.ts';
+import { type Application, ApplyError, type EmbeddedApplication, UnreadableError } from './application.ts';
 import { decodeBatch } from './batch.ts';
 import type { Restorer } from './chunks/loader.ts';
+import { DivergenceError } from './digests/digester.ts';
+import type { Journal } from './digests/journal.ts';
 import { BaseReader, type Counted, readTexts, textsOf } from './snapshot-format.ts';
+import { runAll, type Steps } from './world/steps.ts';
 
 /**
  * One group's state machine on one server. It applies committed entries to the application, and executes each client command once
@@ -31,6 +37,10 @@ export interface Replicated<O, R, V = unknown> {
    * @throws UnreadableError, ApplyError
    */
   apply(value: string | undefined): readonly Reply<R>[];
+  /** Like `apply`. Until the last step, the state must be neither saved nor replaced, because the application may change it in place. */
+  applyInSteps(value: string | undefined): Steps<readonly Reply<R>[]>;
+  /** For a log with gaps, which may lack registrations and shifts the ids of sessions: from now on, a command is executed whatever its session. */
+  acceptUnknownSessions(): void;
   /** The state with its sessions. Later commands do not change it, unless the application changes its state in place. */
   current(): Counted<V, R>;
   /** Replaces the state with a whole snapshot. @throws Error if the application cannot load it */
@@ -62,42 +72,25 @@ function entriesOf<V, O, R>(app: Application<V, O, R>, value: string, index?: nu
   throw new UnreadableError(`${placeOf(index)} has a command that this version cannot decode`);
 }
 
-/** @param replies collects the replies to clients @param index as in `entriesOf` @throws ApplyError */
-function execute<V, O, R>(
-  config: SessionConfig<V, O, R>,
-  { machine, count }: Counted<V, R>,
-  entries: readonly Entry<O>[],
-  replies: Reply<R>[],
-  index?: number,
-): Counted<V, R> {
-  try {
-    for (const entry of entries) {
-      count += 1;
-      const next = ApplyEntry(config, machine, entry, count);
-      machine = next.machine;
-      if (next.reply !== undefined) replies.push(next.reply);
-    }
-  } catch (error) {
-    throw new ApplyError(placeOf(index), error);
-  }
-  return { machine, count };
-}
-
-/** Restores a state machine from a snapshot. @throws Error if the application cannot load it */
-function machineOf<V, O, R>(app: Application<V, O, R>, config: SessionConfig<V, O, R>, texts: readonly string[]): Counted<V, R> {
-  const { start = { machine: InitMachine(config), count: 0 }, batches } = readTexts(app, texts);
-  return batches.reduce((at, value) => execute(config, at, entriesOf(app, value), []), start);
+/** Makes a command's session exist. The client's serial numbers still filter duplicates. */
+function withSessionOf<V, O, R>(machine: Machine<V, R>, entry: Entry<O>): Machine<V, R> {
+  if (entry.type === 'register') return machine;
+  const known = machine.sessions[entry.client] ?? { lowest: entry.lowest, responses: [] };
+  const session = { ...known, id: entry.session, active: Math.max(machine.time, entry.time) };
+  return { ...machine, sessions: { ...machine.sessions, [entry.client]: session } };
 }
 
 class StateMachine<V, O, R> implements Replicated<O, R, V> {
-  private readonly app: Application<V, O, R>;
+  private readonly app: EmbeddedApplication<V, O, R>;
   private readonly config: SessionConfig<V, O, R>;
   /** The state machine after the entry at index `last`. */
   private live: Counted<V, R>;
   private last = 0;
+  private readonly journal: Journal<V, R> | undefined;
+  private acceptsUnknown = false;
 
-  constructor(app: Application<V, O, R>, timeout: number) {
-    this.app = app;
+  constructor(app: Application<V, O, R>, timeout: number, journal: Journal<V, R> | undefined) {
+    [this.app, this.journal] = [app, journal];
     this.config = configOf(app, timeout);
     this.live = { machine: InitMachine(this.config), count: 0 };
   }
@@ -123,11 +116,19 @@ class StateMachine<V, O, R> implements Replicated<O, R, V> {
   }
 
   apply(value: string | undefined): readonly Reply<R>[] {
+    return runAll(this.applyInSteps(value));
+  }
+
+  *applyInSteps(value: string | undefined): Steps<readonly Reply<R>[]> {
     const entries = value === undefined ? [] : entriesOf(this.app, value, this.last + 1);
     const replies: Reply<R>[] = [];
-    this.live = execute(this.config, this.live, entries, replies, this.last + 1);
+    this.live = yield* this.execute(this.live, entries, replies, this.last + 1);
     this.last += 1;
     return replies;
+  }
+
+  acceptUnknownSessions(): void {
+    this.acceptsUnknown = true;
   }
 
   isEarly(op: O, clock: number): boolean {
@@ -149,11 +150,14 @@ class StateMachine<V, O, R> implements Replicated<O, R, V> {
   }
 
   install({ index, machine }: MachineAt): void {
-    [this.live, this.last] = [machineOf(this.app, this.config, machine), index];
+    const { start = { machine: InitMachine(this.config), count: 0 }, batches } = readTexts(this.app, machine);
+    this.live = batches.reduce((at, value) => runAll(this.execute(at, entriesOf(this.app, value), [])), start);
+    this.last = index;
   }
 
   restorer(fromLive: boolean): Restorer {
-    const { app, config } = this;
+    const { app } = this;
+    const execute = this.execute.bind(this);
     let at = fromLive ? this.live : undefined;
     let reader: BaseReader<V, O, R> | undefined;
     const restored = (): Counted<V, R> => {
@@ -170,7 +174,7 @@ class StateMachine<V, O, R> implements Replicated<O, R, V> {
         const [known, entries] = [restored().count, entriesOf(app, value)];
         assert(from <= known, 'the commands of a snapshot have a gap');
         for (const entry of entries.slice(known - from)) {
-          at = execute(config, restored(), [entry], []);
+          at = yield* execute(restored(), [entry], []);
           yield;
         }
         return from + entries.length;
@@ -180,17 +184,58 @@ class StateMachine<V, O, R> implements Replicated<O, R, V> {
       },
     };
   }
+
+  /** @param replies collects the replies to clients @param index as in `entriesOf` @throws ApplyError */
+  private *execute(
+    { machine, count }: Counted<V, R>,
+    entries: readonly Entry<O>[],
+    replies: Reply<R>[],
+    index?: number,
+  ): Steps<Counted<V, R>> {
+    const hasSteps = this.app.executeInSteps !== undefined;
+    try {
+      for (const entry of entries) {
+        count += 1;
+        if (this.acceptsUnknown) machine = withSessionOf(machine, entry);
+        const next = hasSteps ? yield* this.applyEntry(machine, entry, count) : ApplyEntry(this.config, machine, entry, count);
+        machine = next.machine;
+        if (next.reply !== undefined) replies.push(next.reply);
+      }
+    } catch (error) {
+      throw error instanceof DivergenceError || error instanceof UnreadableError ? error : new ApplyError(placeOf(index), error);
+    }
+    return { machine, count };
+  }
+
+  /** `ApplyEntry` cannot pause. So a dry run shows whether it executes the operation, and a second run gets the finished result. */
+  private *applyEntry(machine: Machine<V, R>, entry: Entry<O>, position: number): Steps<Applied<V, R>> {
+    const { app, config } = this;
+    const applyWith = (execute: typeof app.machine.execute): Applied<V, R> =>
+      ApplyEntry({ ...config, machine: { ...app.machine, execute } }, machine, entry, position);
+    let work: Steps<ReturnType<typeof app.machine.execute>> | undefined;
+    const dry = applyWith((value, op, time = 0) => {
+      work = app.executeInSteps?.(value, op, time);
+      return { value, response: asGiven(undefined) };
+    });
+    const executed = work && (yield* work);
+    if (this.journal !== undefined) yield* this.journal.applied(position, (executed ?? machine).value, executed);
+    return executed === undefined ? dry : applyWith(() => executed);
+  }
 }
 
 /**
  * Creates a state machine in its initial state.
  * @param timeout milliseconds after which a session without a command expires
  */
-export function replicated<V, O, R>(app: Application<V, O, R>, timeout: number): Replicated<O, R, V> {
-  return new StateMachine(app, timeout);
+export function replicated<V, O, R>(app: Application<V, O, R>, timeout: number, journal?: Journal<V, R>): Replicated<O, R, V> {
+  return new StateMachine(app, timeout, journal);
 }
 
 /** Returns a function that compacts a snapshot by replaying all of it. This is slow, so a running server uses its live state instead. */
 export function condenser<V, O, R>(app: Application<V, O, R>, timeout: number): Condense {
-  return (machine) => textsOf(app, machineOf(app, configOf(app, timeout), machine));
+  return (machine) => {
+    const replay = replicated(app, timeout);
+    replay.install({ index: 0, machine });
+    return textsOf(app, replay.current());
+  };
 }

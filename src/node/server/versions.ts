@@ -89,6 +89,13 @@ export class Versions<V, O> {
     return [this.p.formats.latest, this.enabled];
   }
 
+  /** The enabled format. It is `undefined` for a short time after a start, while the newest format may be about to be enabled. */
+  get settled(): number | undefined {
+    const { formats, world } = this.p;
+    const isOpen = this.enabled < formats.latest && world.now() < this.refusesFrom;
+    return isOpen && !this.lacking(formats.latest).some((name) => this.peers.has(name)) ? undefined : this.enabled;
+  }
+
   /** Filters the envelopes for a server. Every protocol tolerates the loss of the filtered messages. */
   outgoing(to: string, envelopes: readonly Envelope[]): readonly Envelope[] {
     // The leader has the entries already, and may need this server's answers before it can answer a probe.
@@ -100,7 +107,7 @@ export class Versions<V, O> {
   /** Probes the servers whose version is unknown or too old, and enables the newest format that all members support. Call it at the start and with each heartbeat. */
   beat(): void {
     const { settings, formats, send } = this.p;
-    for (const to of settings.servers)
+    for (const to of new Set([...settings.servers, ...this.members()]))
       if ((this.peers.get(to) ?? SILENT) === SILENT || this.supportOf(to) < this.enabled)
         send(to, { kind: 'request', group: 0, request: readRequest(this.client, 1, formats.probe) });
     this.update();
@@ -157,9 +164,11 @@ export class Versions<V, O> {
   }
 
   private enable(format: number): void {
-    const { latest } = this.p.formats;
-    if (format > latest)
-      throw new UnreadableError(`the cluster uses log format ${format}, and this version supports formats up to ${latest}`);
+    const { latest, noun } = this.p.formats;
+    if (format > latest) {
+      const own = noun === undefined ? `this version supports formats up to ${latest}` : `this program has ${noun} ${latest}`;
+      throw new UnreadableError(`the cluster uses ${noun ?? 'log format'} ${format}, and ${own}`);
+    }
     this.enabled = Math.max(this.enabled, format);
   }
 

@@ -91,8 +91,9 @@ export class Builder {
   /**
    * Starts and finishes background work. Returns true if the base has changed.
    * @param isLent whether another server is fetching chunks. It would have to start again if the base changed.
+   * @param wanted a base before this position is rebuilt in any case
    */
-  work(isLent: boolean): boolean {
+  work(isLent: boolean, wanted: number = 0): boolean {
     const { lengths, threshold } = this;
     const isHeld = isLent && this.base !== undefined && lengths.commands < 2 * Math.max(lengths.base, SKIPPED * threshold);
     const flushed = this.flush?.isDone === true ? this.flush : undefined;
@@ -101,7 +102,7 @@ export class Builder {
     const awaitsFlush = isWritten && flushed === undefined && lengths.pending >= MAX_TAIL * this.p.chunkLength;
     const isRebuilt = isWritten && !awaitsFlush;
     if (isRebuilt) this.finishRebuild();
-    if (this.rebuild === undefined && !isHeld && this.needsBase()) {
+    if (this.rebuild === undefined && !isHeld && ((this.base?.count ?? 0) < wanted || this.needsBase())) {
       // Writing the commands is not worth it if the whole state is shorter.
       if (this.lengths.base <= this.lengths.pending) this.startOver();
       else this.startRebuild();

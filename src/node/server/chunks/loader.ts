@@ -45,6 +45,15 @@ export function load(p: Parts, manifest: Manifest, known: number | undefined, re
     ...commands.filter(({ to }) => to > (known ?? base.count)).map((chunk) => ({ chunk, from: chunk.from })),
     ...tail.map(({ value, from }) => ({ from, lines: [value] })),
   ];
+  const finish = (): void => {
+    restorer.finish(manifest.index);
+    done();
+  };
+  loadPortions(p, portions, restorer, finish, known === undefined ? STEP.time : STEP.shortTime);
+}
+
+/** Passes all lines to the restorer in the background. @param time the milliseconds of one step */
+export function loadPortions(p: Parts, portions: readonly Portion[], restorer: Restorer, done: () => void, time: number = STEP.time): void {
   let [requested, length, isWaiting] = [0, 0, false];
 
   const readAhead = (current: number): void => {
@@ -80,12 +89,9 @@ export function load(p: Parts, manifest: Manifest, known: number | undefined, re
   const work = loadAll();
 
   const step = (): void => {
-    const end = p.world.now() + (known === undefined ? STEP.time : STEP.shortTime);
+    const end = p.world.now() + time;
     for (length = 0; length < STEP.length && p.world.now() < end; ) {
-      if (work.next().done === true) {
-        restorer.finish(manifest.index);
-        return done();
-      }
+      if (work.next().done === true) return done();
       if (isWaiting) return;
     }
     p.world.soon(() => p.guard(step));

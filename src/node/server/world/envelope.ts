@@ -66,6 +66,8 @@ export interface RefusalEnvelope {
   readonly report?: unknown;
   /** The history of the sender's folder (../rollback/greeting.ts). The envelope's group is `NO_GROUP`. */
   readonly greeting?: unknown;
+  /** The sender's digests (../digests/witness.ts). The envelope's group is `NO_GROUP`. */
+  readonly digests?: unknown;
 }
 
 /** A group that no server has. Every release ignores the envelopes of such a group. */

@@ -9,7 +9,7 @@ import {
   StoppedError,
   TimeoutError,
 } from '../../../../src/node/library/index.ts';
-import { prepare } from '../../../../src/node/library/machine.ts';
+import { prepare } from '../../../../src/node/library/prepare.ts';
 
 const list = { initial: [] as unknown[], apply: (items: unknown[], item: unknown) => ({ state: [...items, item] }) };
 const failure = (call: Promise<unknown>) =>
@@ -323,8 +323,8 @@ it('long results come back in several answers, and one past the limit is reporte
   expect(results.map(Number)).toEqual([...results.keys()]);
   expect(await failure(a.submit(2 ** 22))).toMatchObject({ path: 'result', mayHaveApplied: true });
   expect(await cluster.settle()).toBe(13);
-  const { app, initial } = prepare({ initial: 0, apply: (state: number) => ({ state, result: 'x'.repeat(1_500_000) }) });
-  expect(app.machine.execute(app.machine.init, [initial, 1, 2, 3, 4, 5]).response).toHaveLength(3);
+  const { app } = prepare({ initial: 0, apply: (state: number) => ({ state, result: 'x'.repeat(1_500_000) }) });
+  expect(app.machine.execute(app.machine.init, ['0', 1, 2, 3, 4, 5]).response).toHaveLength(3);
 });
 
 it('a caller may change its result', async () => {

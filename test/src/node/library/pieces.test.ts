@@ -1,7 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { type Codec, prepare } from '../../../../src/node/library/machine.ts';
+import type { Codec } from '../../../../src/node/library/machine.ts';
 import { Joiner, split } from '../../../../src/node/library/pieces.ts';
+import { prepare } from '../../../../src/node/library/prepare.ts';
 import { frozenCopy, jsonFault, MAX_DEPTH } from '../../../../src/node/server/json.ts';
 import '../../../seed.ts';
 

@@ -1,0 +1,45 @@
+import { read } from '../../core/index.ts';
+
+/** The commands in one server operation, after a header. */
+export type Batch = readonly [header: Initial | Header, ...commands: readonly unknown[]];
+
+/**
+ * The initial state as JSON, with a prefix such as `v2:` from version 2 on. Only the log's first batch uses it. A member sends `null` once it knows that
+ * the log contains an initial state.
+ */
+type Initial = string | null;
+
+interface Header {
+  /** The state is migrated to this version before the commands. Releases without versions cannot decode a batch for version 2, so they stop at it. */
+  readonly version: number;
+  readonly initial: Initial;
+}
+
+export function batchOf({ version, initial }: Header, commands: readonly unknown[]): Batch {
+  return [version === 1 ? initial : { version, initial }, ...commands];
+}
+
+export function headerOf([header]: Batch): Header {
+  return isInitial(header) ? { version: 1, initial: header } : header;
+}
+
+function isInitial(x: unknown): x is Initial {
+  return x === null || typeof x === 'string';
+}
+
+/** Validates untrusted data. */
+export function readBatch(x: unknown): Batch | undefined {
+  if (!Array.isArray(x)) return undefined;
+  const [header, ...commands] = x;
+  const isValid = isInitial(header) || (read.index(read.peek(header, 'version')) !== undefined && isInitial(read.peek(header, 'initial')));
+  return isValid ? [header, ...commands] : undefined;
+}
+
+export function encodeInitial(version: number, json: string): string {
+  return version === 1 ? json : `v${version}:${json}`;
+}
+
+export function decodeInitial(initial: string): { readonly version: number; readonly json: string } {
+  const [prefix = '', version = '1'] = /^v(\d+):/.exec(initial) ?? [];
+  return { version: Number(version), json: initial.slice(prefix.length) };
+}

@@ -1,0 +1,128 @@
+import { assert } from '../../core/index.ts';
+import type { EmbeddedApplication } from '../server/application.ts';
+import type { Digester } from '../server/digests/digester.ts';
+import { runAll } from '../server/world/steps.ts';
+import { type Batch, batchOf, decodeInitial, encodeInitial, headerOf, readBatch } from './batch.ts';
+import { digestOf, mix } from './digest.ts';
+import { InvalidValueError } from './errors.ts';
+import { Lineage } from './lineage.ts';
+import { type Box, checkIgnoredWrites, encoded, executeBatch, type Machine, type Outcome, tooLong } from './machine.ts';
+import { loaded, loaderOf, saved } from './saving.ts';
+
+/** Adapts a user's state machine to the server's `Application` interface. */
+
+const MAX_INITIAL = 2 ** 24;
+/** How many commands `checkIgnoredWrites` checks at most. */
+const MAX_RECHECKS = 10;
+
+type App<S> = Required<Omit<EmbeddedApplication<Box<S>, Batch, readonly Outcome[]>, 'isEarly' | 'saveToFiles' | 'size'>>;
+
+/** Logs a warning. */
+export type Warn = (event: string, reason: string) => void;
+
+/** A user's machine, ready to run. */
+export interface Prepared<S, C> {
+  readonly app: App<S>;
+  readonly codec: Machine<S, C>['codec'];
+  readonly lineage: Lineage<S, C>;
+  /** Adds this member's initial state to a batch that has none. */
+  readonly withInitial: (batch: Batch) => Batch;
+}
+
+/** @throws InvalidValueError */
+function initialOf<S, C>({ initial, codec }: Machine<S, C>, version: number): string {
+  const data = encoded(initial, codec?.state, 'initial');
+  const json = data.fault === undefined ? JSON.stringify(data.copy) : '';
+  const fault = data.fault ?? tooLong('initial', json.length, MAX_INITIAL);
+  if (fault !== undefined) throw new InvalidValueError(fault);
+  return encodeInitial(version, json);
+}
+
+function begun<S, C>(initial: string | null | undefined, lineage: Lineage<S, C>): Box<S> {
+  const { version, json } = decodeInitial(initial ?? '');
+  const box = loaded(json, lineage.at(version).codec?.state);
+  assert(box !== undefined, 'the first command in the log has no initial state');
+  return { ...box, version };
+}
+
+function executorOf<S, C>(lineage: Lineage<S, C>, warn: Warn): App<S>['executeInSteps'] {
+  let [rechecks, hasWarned] = [MAX_RECHECKS, false];
+  return function* (before, batch, time) {
+    const { version, initial } = headerOf(batch);
+    const box = lineage.migrated(before.isLocal ? begun(initial, lineage) : before, version);
+    const machine = lineage.at(box.version);
+    const executed = yield* executeBatch(machine, box, batch.slice(1), time, (state, command) => {
+      if (machine.codec?.state === undefined && rechecks-- > 0) checkIgnoredWrites(machine, state, command, time);
+    });
+    // A replay has no caller to tell, and a folder of an earlier release has no digests.
+    const fault = hasWarned ? undefined : executed.response.find(({ invalid, isApplied }) => invalid && !isApplied)?.invalid;
+    if (fault !== undefined) warn('invalid-state', `a command was refused, because ${fault.message}. Further such commands are not logged`);
+    hasWarned ||= fault !== undefined;
+    return executed;
+  };
+}
+
+function digesterOf<S, C>(lineage: Lineage<S, C>, warn: Warn): Digester<Box<S>, readonly Outcome[]> {
+  return {
+    isOn: lineage.at(lineage.latest).digests !== false,
+    *outcome(outcomes, { version }) {
+      const source = lineage.at(version).codec?.result === undefined ? 'plain' : 'encoded';
+      let sum = 0;
+      for (const { result, rejected, invalid, isApplied } of outcomes) {
+        // The wording of a refusal may change.
+        const isRefused = rejected !== undefined || (invalid !== undefined && isApplied !== true);
+        sum = mix(sum, result === undefined ? Number(isRefused) : (yield* digestOf(result, source)).digest);
+      }
+      return sum >>> 0;
+    },
+    *state({ state, version, isLocal }) {
+      if (isLocal) return { digest: 0, cost: 0 };
+      const codec = lineage.at(version).codec?.state;
+      if (codec === undefined) return yield* digestOf(state, 'frozen');
+      try {
+        return yield* digestOf(codec.encode(state), 'encoded');
+      } catch {
+        // A snapshot reports a codec that fails. Without a digest, the corrected codec raises no alarm.
+        return undefined;
+      }
+    },
+    isImmutable: ({ version }) => lineage.at(version).codec?.state === undefined,
+    warn: (reason) => warn('digests-differ', reason),
+  };
+}
+
+/** @throws OptionError, InvalidValueError */
+export function prepare<S, C>(machine: Machine<S, C>, warn: Warn = () => {}): Prepared<S, C> {
+  const lineage = new Lineage(machine);
+  const { latest, oldest } = lineage;
+  const initials = lineage.machines.map((one, n) => initialOf(one, latest - n));
+  const init: Box<S> = { ...begun(initials[0], lineage), isLocal: true };
+  const executeInSteps = executorOf(lineage, warn);
+  const app: App<S> = {
+    machine: { init, execute: (box, batch, time = 0) => runAll(executeInSteps(box, batch, time)), query: () => [] },
+    executeInSteps,
+    digester: digesterOf(lineage, warn),
+    formats: {
+      latest,
+      noun: 'state machine version',
+      of: (batch) => headerOf(batch).version,
+      ofValue: ({ isLocal, version = 1 }) => (isLocal ? 1 : version),
+      probe: [null],
+    },
+    isRead: () => false,
+    key: () => '',
+    decode: readBatch,
+    decodeResponse: (x) => (Array.isArray(x) ? x : undefined),
+    save: (box) => (box.isLocal ? [] : saved(box, lineage)),
+    load: (pieces) => {
+      const loader = loaderOf(init, lineage);
+      return pieces.every(loader.add) ? loader.finish() : undefined;
+    },
+    loader: () => loaderOf(init, lineage),
+  };
+  const withInitial = (batch: Batch): Batch => {
+    const { version, initial } = headerOf(batch);
+    return batchOf({ version, initial: initial ?? initials[latest - Math.max(version, oldest)] ?? null }, batch.slice(1));
+  };
+  return { app, codec: machine.codec, lineage, withInitial };
+}

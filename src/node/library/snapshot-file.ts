@@ -1,0 +1,63 @@
+import { createHash } from 'node:crypto';
+import { createReadStream } from 'node:fs';
+import { basename, dirname } from 'node:path';
+import { createInterface } from 'node:readline';
+import { read } from '../../core/index.ts';
+import { parsed } from '../../replica/records.ts';
+import type { Loader } from '../server/application.ts';
+import { makeFile } from '../server/disk/files.ts';
+import { StoreError } from '../server/disk/identity.ts';
+import type { Salvaged } from '../server/salvage.ts';
+
+/** An exported snapshot, as lines of JSON: a header, the pieces of the state, and a checksum. Every later release must be able to read it. */
+
+const FORMAT = 'lockstep-snapshot';
+const VERSION = 1;
+
+/** Replaces the file atomically. The first piece is taken before this function returns, which fixes the state that is saved. */
+export async function writeSnapshotFile(path: string, cluster: string, pieces: Iterable<unknown>): Promise<void> {
+  const source = pieces[Symbol.iterator]();
+  const first = source.next();
+  const hash = createHash('sha256');
+  const line = (x: unknown): Buffer => {
+    const bytes = Buffer.from(`${JSON.stringify(x).replaceAll('\u2028', '\\u2028').replaceAll('\u2029', '\\u2029')}\n`);
+    hash.update(bytes);
+    return bytes;
+  };
+  function* lines(): Generator<Buffer> {
+    yield line({ format: FORMAT, version: VERSION, cluster });
+    for (let piece = first; piece.done !== true; piece = source.next()) yield line(piece.value);
+    yield line({ sha256: hash.copy().digest('hex') });
+  }
+  await makeFile(dirname(path), basename(path), lines());
+}
+
+function clusterIn(head: unknown, path: string): string {
+  const cluster = read.text(read.peek(head, 'cluster'));
+  if (read.peek(head, 'format') !== FORMAT || cluster === undefined) throw new StoreError(`${path} is not a file from exportSnapshot`);
+  if (read.peek(head, 'version') !== VERSION) throw new StoreError(`${path} was written by a newer version of lockstep`);
+  return cluster;
+}
+
+/** @throws StoreError unless the file is complete and unchanged */
+export async function readSnapshotFile<V>(path: string, loader: Loader<V>): Promise<Salvaged<V>> {
+  const damaged = new StoreError(`${path} is truncated or damaged: restore another copy`);
+  const [hash, input] = [createHash('sha256'), createReadStream(path)];
+  let cluster: string | undefined;
+  let isWhole = false;
+  try {
+    for await (const line of createInterface({ input })) {
+      const data = parsed(line);
+      const checksum = read.text(read.peek(data, 'sha256'));
+      if (cluster === undefined) cluster = clusterIn(data, path);
+      else if (!isWhole && checksum !== undefined && checksum === hash.copy().digest('hex')) isWhole = true;
+      else if (isWhole || !loader.add(data)) throw damaged;
+      hash.update(`${line}\n`);
+    }
+  } finally {
+    input.destroy();
+  }
+  const value = isWhole ? loader.finish() : undefined;
+  if (cluster === undefined || value === undefined) throw damaged;
+  return { cluster, value };
+}

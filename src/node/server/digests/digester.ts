@@ -1,0 +1,32 @@
+import type { Steps } from '../world/steps.ts';
+
+/** A hash, and the number of values that were visited for it. */
+export interface Digest {
+  readonly digest: number;
+  readonly cost: number;
+}
+
+/** An application's part in the comparison of servers. Equal values must give equal digests on every server, also after a snapshot. */
+export interface Digester<V, R> {
+  /** If false, the server takes no digests, and deletes those on its disk. */
+  readonly isOn: boolean;
+  /** @param value the state after the operation */
+  outcome(response: R, value: V): Steps<number>;
+  /** Gives `undefined` if the state cannot be read. */
+  state(value: V): Steps<Digest | undefined>;
+  /** Whether later commands leave this value unchanged. */
+  isImmutable(value: V): boolean;
+  /** Reports that another server differs. */
+  warn(reason: string): void;
+}
+
+/** A member did not apply the committed commands as the other members did, or as it did before a restart. It stops, and keeps its data. */
+export class DivergenceError extends Error {
+  constructor(difference: string) {
+    super(
+      `this member computed ${difference}: apply or a codec has changed, or depends on more than its arguments. ` +
+        'Its data is kept. Start it with the earlier code, and put the change into a new version (see "Digests" in docs/library.md)',
+    );
+    this.name = 'DivergenceError';
+  }
+}

@@ -1,0 +1,131 @@
+import type { Records } from '../../../replica/records.ts';
+import { runSlice, type Steps } from '../world/steps.ts';
+import type { Change, World } from '../world/world.ts';
+import { type Digester, DivergenceError } from './digester.ts';
+import { KINDS, type Kind, Track } from './track.ts';
+
+/**
+ * Takes a server's digests, stores them, and compares them when a restart executes the same commands again (docs/adr/0042-digests-versions-and-restores.md).
+ *
+ * Every outcome gets a digest. Digests of the state are rationed, because their cost grows with the state.
+ */
+
+/** The allowances for digests of the state, in values visited: for each entry, for each millisecond, and the most that time can save up. */
+const ALLOWANCE = { entry: 200, millisecond: 50, saved: 1_000_000 } as const;
+/** Commands wait for this many steps of a digest. The other steps run in the background, if the state is immutable. */
+const FIRST_STEPS = 20;
+/** The digests of this many positions before the snapshot's base are kept, for servers that are behind. */
+const HISTORY = 1024;
+
+export function describe(kind: Kind, position: number): string {
+  return kind === 'outcome' ? `another outcome for a command in batch ${position}` : `another state by the end of batch ${position}`;
+}
+
+export class Journal<V, R> {
+  readonly tracks: Readonly<Record<Kind, Track>>;
+  /** The positions at which other servers took their latest digests of the state. */
+  wanted: readonly number[] = [];
+  private readonly digester: Digester<V, R>;
+  private readonly world: Pick<World, 'now'>;
+  private background: Steps | undefined;
+  /** The position and the cost of this run's latest digest of the state. */
+  private taken = 0;
+  private cost = 0;
+  private saved: { readonly amount: number; readonly at: number };
+  private isDiscarded = false;
+
+  constructor(digester: Digester<V, R>, records: Records, world: Pick<World, 'now'>) {
+    [this.digester, this.world] = [digester, world];
+    this.tracks = { outcome: new Track('outcome', records), state: new Track('state', records) };
+    this.saved = { amount: ALLOWANCE.saved, at: world.now() };
+    if (!digester.isOn) this.discard();
+  }
+
+  get isOn(): boolean {
+    return !this.isDiscarded;
+  }
+
+  get hasWork(): boolean {
+    return this.background !== undefined;
+  }
+
+  /** Whether an earlier run has left digests after this position. */
+  isReplaying(position: number): boolean {
+    return KINDS.some((kind) => position < this.tracks[kind].last);
+  }
+
+  /** Call it after each entry. @param executed absent if the entry executed no operation @throws DivergenceError */
+  *applied(position: number, value: V, executed: { readonly response: R } | undefined): Steps {
+    if (this.isDiscarded) return;
+    if (executed !== undefined) this.record('outcome', position, yield* this.digester.outcome(executed.response, value));
+    if (this.isDue(position)) yield* this.takeState(position, value);
+  }
+
+  /** Returns the work for a digest of a resting state, if it needs one. @param isUrgent whether to ignore the allowance */
+  rested(position: number, value: V, isUrgent: boolean): Steps | undefined {
+    const isNeeded = this.isOn && position > this.taken && !this.isReplaying(position);
+    return isNeeded && (isUrgent || (!this.hasWork && this.credit() >= 0)) ? this.takeState(position, value) : undefined;
+  }
+
+  /** Continues a digest in the background. */
+  work(): void {
+    if (this.background !== undefined && runSlice(this.background, this.world)) this.background = undefined;
+  }
+
+  /** Deletes all digests, and takes no more. */
+  discard(): void {
+    this.isDiscarded = true;
+    for (const kind of KINDS) this.tracks[kind].dropBefore(Number.POSITIVE_INFINITY);
+  }
+
+  /** Returns the changes since the last call. @param base see `Snapshots.base` */
+  changes(base: number): readonly Change[] {
+    for (const kind of KINDS) this.tracks[kind].dropBefore(base - HISTORY);
+    return KINDS.flatMap((kind) => this.tracks[kind].changes());
+  }
+
+  private isDue(position: number): boolean {
+    const { state } = this.tracks;
+    if (position === state.last) return true;
+    if (position < state.last && state.at(position) === undefined) return false;
+    return this.isRegular(position) || (!this.hasWork && this.credit() >= (this.wanted.includes(position) ? 0 : this.cost));
+  }
+
+  /** The interval is a power of two, so servers share some positions even if their costs differ. */
+  private isRegular(position: number): boolean {
+    return position % 2 ** Math.ceil(Math.log2(Math.max(1, this.cost / ALLOWANCE.entry))) === 0;
+  }
+
+  private credit(): number {
+    return Math.min(ALLOWANCE.saved, this.saved.amount + (this.world.now() - this.saved.at) * ALLOWANCE.millisecond);
+  }
+
+  private *takeState(position: number, value: V): Steps {
+    if (this.background !== undefined) yield* this.background;
+    this.taken = position;
+    const work = this.digestState(position, value);
+    // A replay waits for the comparison, so that it serves no read from a wrong state.
+    const mayGoOn = this.digester.isImmutable(value) && position > this.tracks.state.last;
+    for (let n = 1; work.next().done !== true; n++) {
+      if (mayGoOn && n >= FIRST_STEPS) {
+        this.background = work;
+        return;
+      }
+      yield;
+    }
+  }
+
+  private *digestState(position: number, value: V): Steps {
+    const { digest, cost = this.cost } = (yield* this.digester.state(value)) ?? {};
+    if (!this.isRegular(position)) this.saved = { amount: this.credit() - cost, at: this.world.now() };
+    this.cost = cost;
+    if (digest !== undefined) this.record('state', position, digest);
+  }
+
+  private record(kind: Kind, position: number, digest: number): void {
+    const track = this.tracks[kind];
+    if (this.isDiscarded) return;
+    if (position > track.last) track.append([position, digest]);
+    else if ((track.at(position) ?? digest) !== digest) throw new DivergenceError(`${describe(kind, position)} than before its restart`);
+  }
+}

@@ -1,0 +1,90 @@
+import { read } from '../../../core/index.ts';
+import { parsed, type Records } from '../../../replica/records.ts';
+import type { Change, Key } from '../world/world.ts';
+
+/** A digest, and the number of client entries that were applied when it was taken. That position means the same on every server. */
+export type Sample = readonly [position: number, digest: number];
+
+/** A digest covers the outcome of one operation, or the whole state. */
+export const KINDS = ['outcome', 'state'] as const;
+export type Kind = (typeof KINDS)[number];
+
+export const readSamples: read.Reader<readonly Sample[]> = read.list((x): Sample | undefined => {
+  const [position, digest] = read.list(read.index)(x) ?? [];
+  return position === undefined || digest === undefined ? undefined : [position, digest];
+});
+
+/** The index of the first record with digests. Earlier releases ignore these records. */
+const FIRST_RECORD = 1000;
+/** A record covers this many positions. The last record is rewritten with every write, so it must be short. */
+const PAGE = 16;
+
+export function isDigestRecord({ group, part, index }: Key): boolean {
+  return group === 0 && part === 'meta' && index >= FIRST_RECORD;
+}
+
+/** A server's digests of one kind, in the order of their positions, and their records on the disk. */
+export class Track {
+  private readonly offset: number;
+  private readonly samples: Sample[];
+  private readonly changedPages: Set<number> = new Set();
+
+  /** @throws Error if a record is damaged */
+  constructor(kind: Kind, records: Records) {
+    this.offset = FIRST_RECORD + KINDS.indexOf(kind);
+    this.samples = records.flatMap(([key, text]) => {
+      const samples = isDigestRecord(key) && (key.index - this.offset) % KINDS.length === 0 ? readSamples(parsed(text)) : [];
+      if (samples === undefined) throw new Error('a record of digests is damaged');
+      return samples;
+    });
+  }
+
+  /** The position of the latest digest, or 0. */
+  get last(): number {
+    return this.samples.at(-1)?.[0] ?? 0;
+  }
+
+  at(position: number): number | undefined {
+    const sample = this.samples[this.countBefore(position)];
+    return sample?.[0] === position ? sample[1] : undefined;
+  }
+
+  after(position: number, limit: number): readonly Sample[] {
+    const first = this.countBefore(position + 1);
+    return this.samples.slice(first, first + limit);
+  }
+
+  append(sample: Sample): void {
+    this.samples.push(sample);
+    this.touch([sample]);
+  }
+
+  dropBefore(position: number): void {
+    this.touch(this.samples.splice(0, this.countBefore(position)));
+  }
+
+  /** Returns the changes since the last call. */
+  changes(): readonly Change[] {
+    const pages = [...this.changedPages];
+    this.changedPages.clear();
+    return pages.map((page) => {
+      const samples = this.samples.slice(this.countBefore(page * PAGE), this.countBefore((page + 1) * PAGE));
+      const key: Key = { group: 0, part: 'meta', index: this.offset + page * KINDS.length };
+      return { key, value: samples.length === 0 ? undefined : JSON.stringify(samples) };
+    });
+  }
+
+  private touch(samples: readonly Sample[]): void {
+    for (const [position] of samples) this.changedPages.add(Math.floor(position / PAGE));
+  }
+
+  private countBefore(position: number): number {
+    let [low, high] = [0, this.samples.length];
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if ((this.samples[middle]?.[0] ?? position) < position) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+}

@@ -1,0 +1,136 @@
+import { produce } from 'immer';
+import { describe, expect, it } from 'vitest';
+import { digestOf } from '../../../../src/node/library/digest.ts';
+import { createTestCluster, PROTOCOLS, RejectedError } from '../../../../src/node/library/index.ts';
+import { runAll } from '../../../../src/node/server/world/steps.ts';
+import { answerOf, answersOf, NAMES, restart, sum } from './changes.ts';
+
+const STOPPED = 'DivergenceError';
+const reject = (): never => {
+  throw new RejectedError('no');
+};
+/** Differs from `sum` only for the command 7. */
+const deviant = { ...sum, apply: (total: number, n: number) => ({ state: total + (n === 7 ? 0 : n), result: n }) };
+
+describe('after a restart', () => {
+  const original: typeof sum.apply = (total, n) => (n === 0 ? reject() : sum.apply(total, n));
+
+  it.each<[string, typeof sum.apply]>([
+    ['rejects a command', (total, n) => (n === 7 ? reject() : original(total, n))],
+    ['accepts a command', sum.apply],
+    ['gives an invalid state', (total, n) => ({ ...original(total, n), state: Number.NaN })],
+    ['gives another state', (total, n) => original(total + 1, n)],
+    ['gives another result', (total, n) => ({ ...original(total, n), result: -n })],
+  ])('a single member whose apply now %s stops, and keeps its data', async (_, apply) => {
+    const cluster = createTestCluster({ initial: 0, apply: original, members: ['a'] });
+    for (const n of [1, 0, 7, 2]) await Promise.allSettled([cluster.member('a').submit(n)]);
+    for (const [code, answer] of [
+      [apply, STOPPED],
+      [apply, STOPPED],
+      [original, 10],
+    ] as const) {
+      restart(cluster.deploy({ initial: 0, apply: code }), 'a');
+      expect(await answerOf(cluster.member('a'))).toBe(answer);
+    }
+  });
+
+  it('a member with digests: false accepts the changed states, also when digests are on again', async () => {
+    const cluster = createTestCluster({ ...sum, members: ['a'] });
+    for (const n of [7, 2]) await cluster.member('a').submit(n);
+    for (const digests of [false, true]) {
+      restart(cluster.deploy({ ...deviant, digests }), 'a');
+      expect(await cluster.member('a').read()).toBe(2);
+    }
+  });
+
+  it('a member whose codec lost a part of the state in a snapshot stops', async () => {
+    const state = { encode: (n: number) => n, decode: (n: number) => Math.floor(n) };
+    const cluster = createTestCluster({ ...sum, codec: { state }, members: ['a'] });
+    await cluster.member('a').submit(1.5);
+    await cluster.member('a').snapshot();
+    await cluster.advance(300);
+    restart(cluster, 'a');
+    expect(await answerOf(cluster.member('a'))).toBe(STOPPED);
+  });
+});
+
+it.each(PROTOCOLS)('a leader of %s that deviates stops alone, and returns with the right code', async (protocol) => {
+  const cluster = createTestCluster({ ...deviant, protocol });
+  restart(cluster.deploy(sum), 'b', 'c');
+  await cluster.member('a').transferLeadership('a');
+  await cluster.member('b').submit(7);
+  await cluster.advance(500);
+  expect(await answersOf(cluster)).toEqual([STOPPED, 7, 7]);
+  expect(await cluster.start('a').read()).toBe(7);
+});
+
+it('a member that deviates while it catches up answers no read', async () => {
+  const cluster = createTestCluster(sum);
+  await cluster.member('a').submit(1);
+  cluster.crash('c');
+  await cluster.member('a').submit(7);
+  cluster.deploy(deviant).start('c');
+  expect(await answersOf(cluster)).toEqual([8, 8, STOPPED]);
+});
+
+it('without a third opinion, the member that started later stops', async () => {
+  const cluster = createTestCluster(sum);
+  await cluster.member('a').submit(1);
+  cluster.crash('c');
+  restart(cluster.deploy(deviant), 'a');
+  await cluster.member('b').submit(7);
+  await cluster.advance(3000);
+  cluster.deploy(sum).start('c');
+  expect(await answersOf(cluster)).toEqual([STOPPED, 8, 8]);
+});
+
+it('an apply that differs on every member stops them, and a corrected one goes on', async () => {
+  let calls = 0;
+  const cluster = createTestCluster({ ...sum, apply: (_, n: number) => sum.apply(++calls, n) });
+  await cluster.member('a').submit(1);
+  await cluster.advance(1000);
+  expect(await answersOf(cluster)).toEqual([STOPPED, STOPPED, STOPPED]);
+  restart(cluster.deploy(sum), ...NAMES);
+  expect(await answersOf(cluster)).toEqual([1, 1, 1]);
+});
+
+it('another order of keys and another wording of a refusal raise no alarm', async () => {
+  let calls = 0;
+  const cluster = createTestCluster({
+    initial: {},
+    apply(_, n: number) {
+      if (n === 0) throw new RejectedError(`refusal ${++calls}`);
+      const state = ++calls % 2 === 0 ? { x: n, y: 2 } : { y: 2, x: n };
+      return { state, result: state };
+    },
+  });
+  for (const n of [1, 0, 3]) await Promise.allSettled([cluster.member('a').submit(n)]);
+  await cluster.advance(500);
+  restart(cluster, 'b');
+  expect(await answersOf(cluster)).toEqual(NAMES.map(() => ({ x: 3, y: 2 })));
+});
+
+it('digests tell similar values apart, and stay as members have stored them', () => {
+  const long = 'x'.repeat(300);
+  const values = [0, 1, 0.1, '0', '', null, false, [], {}, [[]], [1, 2], [2, 1], { a: 1, b: 2 }, { a: 2, b: 1 }, `${long}a`, `${long}b`];
+  expect(new Set(values.map((x) => runAll(digestOf(x, 'plain')).digest)).size).toBe(values.length);
+  expect([runAll(digestOf(values, 'plain')).digest, runAll(digestOf(values, 'encoded')).digest]).toMatchInlineSnapshot(`
+    [
+      261904212,
+      602788391,
+    ]
+  `);
+});
+
+it.each(['state', 'result'])('a revoked draft in the %s fails only its own call', async (part) => {
+  const apply = (state: object, _: null) => {
+    let draft: unknown;
+    produce({}, (x) => {
+      draft = x;
+    });
+    return { state, [part]: { items: [draft] } };
+  };
+  const a = createTestCluster({ initial: {}, apply, members: ['a'] }).member('a');
+  await expect(a.submit(null)).rejects.toMatchObject({ path: `${part}.items[0]`, mayHaveApplied: part === 'result' });
+  expect(await a.read()).toEqual({});
+});

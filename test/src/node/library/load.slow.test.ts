@@ -1,0 +1,97 @@
+/** Bursts of commands and large states, on the simulated clock. */
+import { expect, it } from 'vitest';
+import { createTestCluster, PROTOCOLS } from '../../../../src/node/library/index.ts';
+import { answersOf, NAMES, restart, sum } from './changes.ts';
+
+const range = (length: number): number[] => Array.from({ length }, (_, n) => n);
+
+it.each(PROTOCOLS)('members of %s pause inside a batch, and snapshots of a state that changes in place stay exact', async (protocol) => {
+  const perMoment = new Map<number, number>();
+  const clock = { now: (): number => 0 };
+  const cluster = createTestCluster({
+    protocol,
+    initial: { count: 0 },
+    apply(state, _: number) {
+      perMoment.set(clock.now(), (perMoment.get(clock.now()) ?? 0) + 1);
+      state.count += 1;
+      return { state };
+    },
+    codec: { state: { encode: ({ count }) => count, decode: (count: number) => ({ count }) } },
+  });
+  clock.now = () => cluster.now;
+  const burst = () => Promise.all(range(6000).map((n) => cluster.member(n % 2 === 0 ? 'a' : 'b').submit(0)));
+  await burst();
+  await cluster.settle();
+  expect(Math.max(...perMoment.values())).toBeLessThanOrEqual(500);
+  cluster.crash('c');
+  await burst();
+  cluster.start('c');
+  await burst();
+  restart(cluster, ...NAMES);
+  expect(await answersOf(cluster)).toEqual(NAMES.map(() => ({ count: 18_000 })));
+});
+
+it('members that all restart with another apply stop, although their state is large', async () => {
+  const machine = (step: number) => ({
+    initial: range(100_000),
+    apply: (items: number[], n: number) => ({ state: items.with(n, n === 14 ? -step : 0) }),
+  });
+  const cluster = createTestCluster(machine(1));
+  for (const n of range(15)) await cluster.member('a').submit(n);
+  await cluster.advance(3000);
+  restart(cluster.deploy(machine(2)), ...NAMES);
+  const answers = await answersOf(cluster);
+  // The last member may lose its majority before it learns which commands are committed.
+  expect(answers.filter((answer) => answer !== 'DivergenceError' && answer !== 'TimeoutError')).toHaveLength(0);
+  expect(answers).toContain('DivergenceError');
+  restart(cluster.deploy(machine(1)), ...NAMES);
+  expect(await cluster.member('b').read((items) => items[14])).toBe(-1);
+});
+
+it.each([10_000, 100_000])('digests and snapshots of %i values encode fewer than 2,000 values per command', async (size) => {
+  let values = 0;
+  const encode = (items: number[]) => {
+    values += items.length;
+    return items;
+  };
+  const codec = { state: { encode, decode: (items: number[]) => items } };
+  const cluster = createTestCluster({ members: ['a'], initial: range(size), apply: (state, _: 0) => ({ state }), codec });
+  for (const _ of range(200)) await cluster.member('a').submit(0);
+  values = 0;
+  for (const _ of range(1000)) await cluster.member('a').submit(0);
+  expect(values / 1000).toBeLessThan(2000);
+});
+
+it('a codec that lists a set in another order after a snapshot raises no alarm', async () => {
+  const cluster = createTestCluster({
+    initial: new Set<number>(),
+    apply: (items, n: number) => ({ state: items.add(n) }),
+    codec: { state: { encode: (items) => [...items], decode: (items: number[]) => new Set(items.toReversed()) } },
+  });
+  for (const n of range(100)) await cluster.member('a').submit(n);
+  restart(cluster, 'b');
+  await cluster.member('b').submit(100);
+  await cluster.advance(3000);
+  expect(await answersOf(cluster)).toEqual(NAMES.map(() => new Set(range(101))));
+});
+
+it.each(PROTOCOLS.flatMap((protocol) => [[protocol, 'running'] as const, [protocol, 'down'] as const]))(
+  'after snapshot(), a member of %s replays no command, with a third member %s',
+  async (protocol, third) => {
+    let calls = 0;
+    const apply: typeof sum.apply = (total, n) => {
+      calls += 1;
+      return sum.apply(total, n);
+    };
+    const cluster = createTestCluster({ initial: 0, apply, protocol });
+    if (third === 'down') cluster.crash('c');
+    for (const name of ['a', 'b', 'a']) {
+      await cluster.member(name).submit(1);
+      const total = await cluster.settle();
+      await cluster.member(name).snapshot();
+      calls = 0;
+      restart(cluster, name);
+      expect([await cluster.member(name).read(), calls]).toEqual([total, 0]);
+    }
+  },
+);

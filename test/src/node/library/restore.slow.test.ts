@@ -1,0 +1,109 @@
+/** New clusters from exported snapshots and from the folders of survivors. */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { Ports } from '../../../../conformance/cluster/nodes.ts';
+import { NoVote } from '../../../../src/multi-paxos/log.ts';
+import { createTestCluster, PROTOCOLS, type ProtocolName, replicate, restore } from '../../../../src/node/library/index.ts';
+import { isDigestRecord } from '../../../../src/node/server/digests/track.ts';
+import { openDataFolder } from '../../../../src/node/server/disk/data-folder.ts';
+import { useLoopClock } from '../loop-clock.ts';
+
+const list = { initial: [] as string[], apply: (items: string[], item: string) => ({ state: [...items, item] }) };
+const running: { stop(): Promise<void> }[] = [];
+let [scratch, ports, logged] = ['', [] as readonly number[], ''];
+
+useLoopClock();
+beforeEach(async () => {
+  [scratch, ports, logged] = [mkdtempSync(join(tmpdir(), 'lockstep-restore-')), await new Ports().any(3), ''];
+});
+afterEach(async () => {
+  await stopAll();
+  rmSync(scratch, { recursive: true, force: true });
+});
+
+const stopAll = () => Promise.all(running.splice(0).map((member) => member.stop()));
+const at = (name: string) => `127.0.0.1:${ports['abc'.indexOf(name)]}`;
+
+async function kept<T extends { stop(): Promise<void> }>(start: Promise<T>): Promise<T> {
+  running.push(await start);
+  return start;
+}
+
+function options(cluster: string, name: string, first = 'a', protocol: ProtocolName = 'raft') {
+  const members = Object.fromEntries([...first].map((one) => [one, at(one)]));
+  const log = (line: string) => {
+    logged += line;
+  };
+  const timing = { heartbeat: 30, election: 300, timeout: 30_000 };
+  return { ...list, ...timing, cluster, name, members, protocol, log, address: at(name), data: join(scratch, cluster, name) };
+}
+
+it.each(PROTOCOLS)('the survivor of %s founds a cluster with all its writes, which old members cannot join', async (protocol) => {
+  const old = (name: string) => kept(replicate(options('old', name, 'abc', protocol)));
+  const [a, b] = await Promise.all([old('a'), old('b'), old('c')]);
+  await b.submit('x');
+  await a.snapshot();
+  await b.submit('y');
+  await a.read();
+  const [source, fresh] = [join(scratch, 'old/a'), options('new', 'a', 'a', protocol)];
+  await expect(restore(source, fresh)).rejects.toThrow('in use');
+  await stopAll();
+  await expect(restore(source, { ...fresh, apply: (state) => ({ state }) })).rejects.toMatchObject({ name: 'DivergenceError' });
+  await (await restore(source, fresh)).stop();
+  const [founder, joiner] = await Promise.all([kept(replicate(fresh)), kept(replicate(options('new', 'b', 'a', protocol))), old('c')]);
+  await founder.addMember('b', at('b'));
+  await expect.poll(() => logged).toContain('c has cluster old');
+  await joiner.submit('z');
+  expect(await joiner.read()).toEqual(['x', 'y', 'z']);
+});
+
+it('a log of MultiPaxos gives the commands after a gap, although it lacks their session and commit', async () => {
+  const old = options('old', 'a', 'a', 'multi-paxos');
+  const a = await replicate(old);
+  for (const item of ['missed', 'x', 'y']) await a.submit(item);
+  await a.stop();
+  const store = await openDataFolder(old.data, { name: 'a', asked: {}, defaults: {} });
+  const records = store.disk.read();
+  const gap = records.findLast(([, value]) => value.includes('missed'))?.[0].index ?? 0;
+  const changes = records.map(([key, value]) => {
+    if (key.part === 'log' && key.index <= gap) return { key, value: JSON.stringify(NoVote) };
+    if (key.part === 'meta' && key.index === 0) return { key, value: JSON.stringify({ ...JSON.parse(value), commit: 0 }) };
+    return { key, value: isDigestRecord(key) ? undefined : value };
+  });
+  await new Promise((done) => store.disk.write(changes, done));
+  await store.close();
+  expect(await (await kept(restore(old.data, options('new', 'a')))).read()).toEqual(['x', 'y']);
+});
+
+it('an exported snapshot is restored and migrated, and wrong sources and options are refused', async () => {
+  const [file, copy, fresh] = [join(scratch, 'snapshot'), join(scratch, 'copy'), options('new', 'a')];
+  const items = ['é\n\u2028\ud800', 'x'.repeat(300_000)];
+  const a = await kept(replicate(options('old', 'a')));
+  for (const item of items) await a.submit(item);
+  await a.exportSnapshot(file);
+  await expect(a.exportSnapshot(join(scratch, 'no/folder'))).rejects.toMatchObject({ code: 'ENOENT' });
+  await a.submit('later');
+  await stopAll();
+  const text = readFileSync(file, 'utf8');
+  for (const damaged of ['', text.replace('xx', 'xy'), text.slice(0, text.lastIndexOf('{')), text + text]) {
+    writeFileSync(copy, damaged);
+    await expect(restore(copy, fresh)).rejects.toThrow('truncated or damaged');
+  }
+  await expect(restore(scratch, fresh)).rejects.toThrow('not the data folder');
+  await expect(restore(file, { ...fresh, cluster: 'old' })).rejects.toThrow('set cluster to a new name');
+  await expect(restore(file, options('new', 'a', 'ab'))).rejects.toThrow('members must list only a');
+  const second = { ...fresh, version: 2, previous: list, migrate: (old: string[]) => [...old, 'migrated'] };
+  await (await restore(file, second)).stop();
+  await expect(restore(file, second)).rejects.toThrow('is not empty');
+  expect(await (await kept(replicate(second))).read()).toEqual([...items, 'migrated']);
+});
+
+it('the snapshot of a cluster without commands contains its initial state', async () => {
+  const file = join(scratch, 'snapshot');
+  await createTestCluster({ ...list, initial: ['first'] })
+    .member('b')
+    .exportSnapshot(file);
+  expect(await (await kept(restore(file, options('new', 'a')))).read()).toEqual(['first']);
+});
