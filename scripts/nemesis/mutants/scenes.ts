@@ -75,7 +75,7 @@ export class Director<Op, Response> {
         };
       },
       ask,
-      change: (leader, change) => machines.tell(leader, (server) => server.change(0, change, () => {})),
+      change: (leader, change) => machines.tell(leader, (server) => server.change(0, { ...change, force: true }, () => {})),
       last: (isSuch) => this.sent.findLast(isSuch),
       repeat: ({ from, to, m }, after) =>
         machines.after(after, () => machines.tell(to, (server) => server.receive(from, [{ kind: 'protocol', group: 0, m }]))),

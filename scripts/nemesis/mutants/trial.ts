@@ -209,7 +209,7 @@ class Cluster<C, S, M, I extends Tagged, D> {
     const leader = this.leader();
     const type = random.pick<Change['type']>(['AddLearner', 'AddServer', 'AddServer', 'RemoveServer', 'TransferLeadership']);
     const change: Change = { type, j: this.servers[random.below(this.servers.length)] ?? '' };
-    if (leader !== undefined) machines.tell(leader, (server) => server.change(0, change, () => {}));
+    if (leader !== undefined) machines.tell(leader, (server) => server.change(0, { ...change, force: true }, () => {}));
     machines.after(random.between(changes / 30, changes), () => this.operate());
   }
 }

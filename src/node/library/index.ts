@@ -5,7 +5,7 @@ export { StoreError } from '../server/disk/identity.ts';
 export { OptionError } from '../server/options.ts';
 export { AbortError, InvalidValueError, QueryError, RejectedError, ReplicationError, StoppedError, TimeoutError } from './errors.ts';
 export type { Apply, Codec, Evolving, Inferred, Next, ResultOf, StateMachine } from './machine.ts';
-export type { CallOptions, Member, MemberEvents, MemberStatus } from './member.ts';
+export type { CallOptions, ChangeOptions, Member, MemberEvents, MemberLag, MemberStatus } from './member.ts';
 export { type MemberOptions, type ReplicateOptions, replicate } from './replicate.ts';
 export { restore } from './restore.ts';
 export { createTestCluster, type TestCluster, type TestClusterOptions } from './test-cluster.ts';

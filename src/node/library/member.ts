@@ -3,6 +3,7 @@ import { asGiven } from '../../core/assert.ts';
 import type { Role, View } from '../../replica/contract/runnable.ts';
 import { whyNoName } from '../../replica/names.ts';
 import type { Embedded } from '../server/create-server.ts';
+import { type Directory, isAddress } from '../server/directory.ts';
 import type { Goal } from '../server/membership.ts';
 import { OptionError } from '../server/options.ts';
 import type { Cancel } from '../server/world/world.ts';
@@ -21,6 +22,21 @@ export interface CallOptions {
   readonly timeout?: number | undefined;
   /** Makes the call fail with `AbortError`. */
   readonly signal?: AbortSignal | undefined;
+}
+
+export interface ChangeOptions extends CallOptions {
+  /** Makes the change even if no majority of the new voters is up. The cluster then stands still until one is. */
+  readonly force?: boolean | undefined;
+}
+
+/** How far a member had come at its latest report. */
+export interface MemberLag {
+  /** The index of the last log entry that it has applied. */
+  readonly applied: number;
+  /** The number of committed entries that it has not applied. */
+  readonly entries: number;
+  /** Milliseconds since the report arrived. A running member reports with every third heartbeat. */
+  readonly reportAge: number;
 }
 
 /** The cluster, as one member knows it. It may be out of date. */
@@ -49,6 +65,12 @@ export interface Member<S, C, R = undefined> {
   /** This member's copy of the state. It may lack recent commands, even the member's own. Use `read` for an up-to-date state. */
   readonly state: S;
   readonly status: MemberStatus;
+  /** The cluster's unique id, once this member has learned it. */
+  readonly clusterId: string | undefined;
+  /** The index of the last log entry that this member has applied. An entry contains any number of commands. */
+  readonly applied: number;
+  /** The lag of every voter and learner, by name. It is `undefined` for a member that has not reported since this one started. */
+  readonly lag: Readonly<Record<string, MemberLag | undefined>>;
   /** The version of the state machine that this member has reached in the log. It is below the option `version` until every member is upgraded. */
   readonly version: number;
   /** Applies a command once, on all members, and gives its result. The commands of one member are applied in the order of the calls. */
@@ -61,9 +83,11 @@ export interface Member<S, C, R = undefined> {
    * Adds a member that listens at `host:port`, and waits until it has caught up and votes. With `learner`, it gets the commands but no vote. After a
    * timeout it may be left as a learner: call this again, or remove it.
    */
-  addMember(name: string, address: string, options?: CallOptions & { readonly learner?: boolean }): Promise<void>;
+  addMember(name: string, address: string, options?: ChangeOptions & { readonly learner?: boolean }): Promise<void>;
   /** Removes a member, which may be the leader or this member. Stop the removed member afterwards. Removing a name that is not a member succeeds. */
-  removeMember(name: string, options?: CallOptions): Promise<void>;
+  removeMember(name: string, options?: ChangeOptions): Promise<void>;
+  /** Makes all members connect to a member at a new `host:port`, and waits until a majority has stored that. Restart that member with the new `address`. */
+  changeAddress(name: string, address: string, options?: CallOptions): Promise<void>;
   /** Makes a member the leader. */
   transferLeadership(name: string, options?: CallOptions): Promise<void>;
   /** Saves the whole state in this member's folder, and drops the log before it. Gives the index of the snapshot's last entry. */
@@ -84,6 +108,9 @@ export interface Host<S> extends Scheduler {
   readonly server: Embedded<Box<S>, Batch, readonly Outcome[]>;
   /** The cluster's name. */
   readonly cluster?: string;
+  /** A test cluster has no addresses and no connections. */
+  readonly directory?: Pick<Directory, 'addressOf' | 'introduce'>;
+  problemWith?(name: string): string | undefined;
   after(milliseconds: number, f: () => void): Cancel;
   /** Registers a pending call. Returns a function to call when that call has settled. */
   track?(): () => void;
@@ -173,6 +200,27 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
     return { role, leader, term, voters: [...voters], learners: [...learners] };
   }
 
+  get clusterId(): string | undefined {
+    return this.host.server.status().clusterId;
+  }
+
+  get applied(): number {
+    return this.host.server.control.groups[0]?.group.position().applied ?? 0;
+  }
+
+  get lag(): Readonly<Record<string, MemberLag | undefined>> {
+    const { control } = this.host.server;
+    const now = control.clock.now();
+    const ageOf = (name: string): number => Math.round(now - (control.reports.of(name)?.at ?? now));
+    const known = new Map(control.lag(0).map(({ server, applied, entries }) => [server, { applied, entries, reportAge: ageOf(server) }]));
+    return Object.fromEntries(this.names.map((name) => [name, known.get(name)]));
+  }
+
+  private get names(): readonly string[] {
+    const { voters, learners } = this.status;
+    return [...voters, ...learners];
+  }
+
   /** Whether any command of this member is still unanswered. */
   get hasCommands(): boolean {
     return !this.commands.isEmpty;
@@ -232,26 +280,45 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
   /** A linearizable read. `use` runs before any further command changes the state. */
   private look<T>(options: CallOptions, use: (box: Box<S>) => T): Promise<T> {
     return this.call(options, (settle) => {
-      const reader = (box: Box<S>): void => settle(() => use(box));
-      this.readers.add(reader);
-      if (this.readers.size === 1) this.host.soon(() => this.confirmReads());
+      const forget = this.addReader((box) => settle(() => use(box)));
       const giveUp = (): boolean => {
-        this.readers.delete(reader);
-        this.reading?.delete(reader);
+        forget();
         return false;
       };
       return { giveUp };
     });
   }
 
-  async addMember(name: string, address: string, options: CallOptions & { readonly learner?: boolean } = {}): Promise<void> {
+  async addMember(name: string, address: string, options: ChangeOptions & { readonly learner?: boolean } = {}): Promise<void> {
     const refusal = whyNoName(name) ?? this.host.whyNotAt(name, address, this.status.voters.includes(name));
     if (refusal !== undefined) throw new RejectedError(refusal);
     return this.pursue({ be: options.learner === true ? 'learner' : 'voter', name, address }, options);
   }
 
-  removeMember(name: string, options: CallOptions = {}): Promise<void> {
+  removeMember(name: string, options: ChangeOptions = {}): Promise<void> {
     return this.pursue({ be: 'removed', name }, options);
+  }
+
+  async changeAddress(name: string, address: string, options: CallOptions = {}): Promise<void> {
+    const { directory } = this.host;
+    if (directory !== undefined && !isAddress(address)) throw new RejectedError(`not HOST:PORT: ${JSON.stringify(address)}`);
+    // This member may not have heard of a recent addition yet.
+    if (!this.names.includes(name)) await this.look(options, () => {});
+    if (!this.names.includes(name)) throw new RejectedError(`${name} is not a member: add it with addMember`);
+    return this.call(options, (settle) => {
+      let forget: () => void;
+      // The address spreads without a leader, because the majority may need the moved member. It travels ahead of the messages that confirm a read.
+      const announce = (): void => {
+        forget = this.addReader(() => ((directory?.addressOf(name) ?? address) === address ? settle(() => {}) : announce()));
+        directory?.introduce(name, address);
+      };
+      forget = this.host.after(0, announce);
+      const giveUp = (): boolean => {
+        forget();
+        return true;
+      };
+      return { giveUp };
+    });
   }
 
   transferLeadership(name: string, options: CallOptions = {}): Promise<void> {
@@ -268,7 +335,7 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
     const message = `${this.name} was stopped`;
     this.ended ??= { message };
     this.stopping ??= this.host.stop(
-      () => this.halt(message),
+      () => this.halt(this.host.server.control.disk.explain(message)),
       () => this.open.size === 0 && this.host.server.digests?.finish() !== false,
     );
     return this.stopping;
@@ -294,8 +361,8 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
       if (signal?.aborted === true) throw new AbortError(false, signal.reason);
       const fail = (error: (mayHaveApplied: boolean) => Error): void => settle(fails(error(waiting.giveUp())));
       const abort = (): void => fail((mayHaveApplied) => new AbortError(mayHaveApplied, signal?.reason));
-      const late = (): void =>
-        fail((mayHaveApplied) => new TimeoutError(`no answer in ${timeout} ms: ${waiting.reason?.() ?? this.whyLate()}`, mayHaveApplied));
+      const why = (): string => this.host.server.control.disk.stall ?? (waiting.reason?.() ?? this.whyLate()) + this.connectionProblems();
+      const late = (): void => fail((mayHaveApplied) => new TimeoutError(`no answer in ${timeout} ms: ${why()}`, mayHaveApplied));
       signal?.addEventListener('abort', abort);
       const cancelTimer = timeout > MAX_TIMEOUT ? undefined : this.host.after(timeout, late);
       const untrack = this.host.track?.();
@@ -315,11 +382,26 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
     });
   }
 
+  private connectionProblems(): string {
+    const problems = this.names.map((name) => [name, this.host.problemWith?.(name)]);
+    return problems.map(([name, why]) => (why === undefined ? '' : `. The connection with ${name} fails: ${why}`)).join('');
+  }
+
   private whyLate(): string {
-    const { leader, voters, learners } = this.status;
-    if (![...voters, ...learners].includes(this.name)) return `${this.name} is not a member; call addMember on one that is`;
+    const { leader, voters } = this.status;
+    if (!this.names.includes(this.name)) return `${this.name} is not a member; call addMember on one that is`;
     const majority = `a majority of ${voters.join(', ')} must be running and connected`;
     return leader === undefined ? `${this.name} knows no leader; ${majority}` : `${leader} was the last leader; ${majority}`;
+  }
+
+  /** Returns a function that withdraws the read. */
+  private addReader(reader: (box: Box<S>) => void): () => void {
+    this.readers.add(reader);
+    if (this.readers.size === 1) this.host.soon(() => this.confirmReads());
+    return () => {
+      this.readers.delete(reader);
+      this.reading?.delete(reader);
+    };
   }
 
   private confirmReads(): void {
@@ -338,12 +420,12 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
     });
   }
 
-  private async pursue(goal: Goal, options: CallOptions): Promise<void> {
+  private async pursue(goal: Goal, options: ChangeOptions): Promise<void> {
     const refusal = whyNoName(goal.name);
     if (refusal !== undefined) throw new RejectedError(refusal);
     return this.call(options, (settle) => {
       let last: string | undefined;
-      const cancel = this.host.server.pursue(goal, ({ state, reason }) => {
+      const cancel = this.host.server.pursue({ ...goal, force: options.force === true }, ({ state, reason }) => {
         last = reason;
         if (state === 'waiting') return;
         cancel();

@@ -161,12 +161,14 @@ export async function startMember<S, C, R>(
   given: ServerOptions,
   prepared: Prepared<S, C>,
 ): Promise<Member<S, C, R>> {
-  const { server, directory, stop } = await startEmbedded(given, prepared.app, Object.keys(options.members)).catch((error) =>
+  const { server, directory, problemWith, stop } = await startEmbedded(given, prepared.app, Object.keys(options.members)).catch((error) =>
     explained(error, options.signal),
   );
   const host: Host<S> = {
     server,
     cluster: given.cluster ?? '',
+    directory,
+    problemWith,
     ...realTimers,
     // A `nextTick` scheduled from a microtask runs after all other microtasks.
     afterCallers: (f) => queueMicrotask(() => process.nextTick(f)),
@@ -178,8 +180,8 @@ export async function startMember<S, C, R>(
       }
       const known = directory.addressOf(name) ?? address;
       if (known !== address && Object.hasOwn(options.members, name))
-        return `members lists ${name} at ${known}: use that address, or a new name`;
-      return hasVote && known !== address ? `${name} is a member already, at ${known}` : undefined;
+        return `members lists ${name} at ${known}: use that address, or a new name, or move it with changeAddress`;
+      return hasVote && known !== address ? `${name} is a member already, at ${known}: move it with changeAddress` : undefined;
     },
     stop,
   };

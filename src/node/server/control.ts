@@ -1,7 +1,10 @@
+import { membersOf } from '../../replica/elections.ts';
+import { DiskWatch } from './disk-watch.ts';
 import type { Group } from './group.ts';
 import { Histogram } from './histogram.ts';
 import { History } from './history.ts';
 import { type Heard, Inquiries, type Standing } from './inquiries.ts';
+import { type Lag, LagMeter } from './lag.ts';
 import type { Reports } from './reports.ts';
 import type { Rollbacks } from './rollbacks.ts';
 import type { Settings } from './server.ts';
@@ -13,13 +16,14 @@ import type { World } from './world/world.ts';
 
 /** One group, with the record of its changes. */
 export interface Controlled {
-  readonly group: Pick<Group<unknown, never, never>, 'status' | 'hold' | 'replica'> & {
+  readonly group: Pick<Group<unknown, never, never>, 'status' | 'position' | 'hold' | 'replica'> & {
     readonly gateway: Pick<Group<unknown, never, never>['gateway'], 'pending' | 'refuseUnsent'>;
     readonly loop: Pick<Group<unknown, never, never>['loop'], 'view' | 'status' | 'hears'>;
     readonly snapshots: { readonly isLoading: boolean };
     readonly machine: Pick<Group<unknown, unknown, unknown>['machine'], 'applied' | 'current'>;
   };
   readonly history: History;
+  readonly meter: LagMeter;
 }
 
 interface Parts {
@@ -38,6 +42,7 @@ export class Control {
   readonly clock: Clock;
   readonly reports: Pick<Reports, 'of'>;
   readonly groups: readonly Controlled[];
+  readonly disk: DiskWatch;
   readonly writeTimes: Histogram = new Histogram();
   /** Set when a planned stop begins. Other servers then neither count on this one nor hand over to it. */
   isStopping = false;
@@ -51,7 +56,12 @@ export class Control {
   constructor(p: Parts) {
     const { settings, world, send } = p;
     [this.p, this.settings, this.clock, this.reports] = [p, settings, world, p.reports];
-    this.groups = p.groups.map((group) => ({ group, history: new History(settings.self, settings.election, world, group.loop.view) }));
+    this.groups = p.groups.map((group) => ({
+      group,
+      history: new History(settings.self, settings.election, world, group.loop.view),
+      meter: new LagMeter(),
+    }));
+    this.disk = new DiskWatch(settings.self, settings.election);
     this.inquiries = new Inquiries({ client: settings.gateway.client, standing: (n) => this.standing(n), send });
   }
 
@@ -86,6 +96,19 @@ export class Control {
     });
   }
 
+  /** The lag of this server, and of the other members that have sent a report since it started. */
+  lag(n: number): readonly Lag[] {
+    const found = this.groups[n];
+    if (found === undefined) return [];
+    const positions = new Map([[this.settings.self, found.group.position()]]);
+    for (const name of membersOf(found.group.loop.status())) {
+      const position = this.reports.of(name)?.groups[n];
+      if (position !== undefined) positions.set(name, position);
+    }
+    const commit = Math.max(...[...positions.values()].map((position) => position.commit));
+    return found.meter.measure(commit, new Map([...positions].map(([name, { applied }]) => [name, applied])), this.clock.now());
+  }
+
   /** Returns the milliseconds of the longest disk write since the last call, including a write that has not ended. */
   takeLongestWrite(): number {
     const longest = Math.max(this.longestWrite, this.writeBegan === undefined ? 0 : this.p.world.now() - this.writeBegan);
@@ -113,6 +136,7 @@ export class Control {
   written(): void {
     const took = this.p.world.now() - (this.writeBegan ?? 0);
     this.writeBegan = undefined;
+    this.disk.written();
     this.longestWrite = Math.max(this.longestWrite, took);
     this.writeTimes.add(took / 1000);
   }

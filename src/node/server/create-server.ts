@@ -85,6 +85,8 @@ class LockstepServer<V, O, R> implements Embedded<V, O, R> {
   private phase: 'idle' | 'scheduled' | 'writing' = 'idle';
   /** While this is set, sending a message does not schedule another turn, because the outbox is about to be flushed. */
   private isReleasing = false;
+  /** Set from a stall of the disk until the next turn, because the groups' roles are out of date. */
+  private isOutdated = false;
   private beatAt: number;
   private cancelTick: Cancel = () => {};
   private counts = { turns: 0, writes: 0, sent: 0, received: 0, dropped: 0 };
@@ -180,11 +182,11 @@ class LockstepServer<V, O, R> implements Embedded<V, O, R> {
   }
 
   cut(done: (result: Result<readonly V[]>) => void): void {
-    if (this.maySurvey(this.groups, done)) this.cuts.take(done);
+    if (this.maySurvey(this.groups, done)) this.cuts.take(this.blamingDisk(done));
   }
 
   look(group: number, done: (result: Result<V>) => void): void {
-    if (this.maySurvey(this.groups.slice(group, group + 1), done)) this.cuts.look(group, done);
+    if (this.maySurvey(this.groups.slice(group, group + 1), done)) this.cuts.look(group, this.blamingDisk(done));
   }
 
   watch(group: number, see: (value: V) => void): () => void {
@@ -215,7 +217,7 @@ class LockstepServer<V, O, R> implements Embedded<V, O, R> {
     const groups = this.groups.map((g, n) => ({
       group: n,
       from: n === 0 ? '' : (boundaries[n - 1] ?? ''),
-      ...g.status(),
+      ...this.shown(g.status()),
       ...this.rollbacks.status(n),
     }));
     const clusterId = this.world.clusterId?.();
@@ -224,7 +226,8 @@ class LockstepServer<V, O, R> implements Embedded<V, O, R> {
   }
 
   receive(from: string, envelopes: readonly Envelope[]): void {
-    if (this.state === 'stopped') return;
+    // During a stall, messages would pile up without a limit.
+    if (this.state === 'stopped' || this.control.disk.isStalled) return;
     this.counts.received += envelopes.length;
     this.guard(() => {
       for (const envelope of envelopes) this.take(from, envelope);
@@ -236,8 +239,10 @@ class LockstepServer<V, O, R> implements Embedded<V, O, R> {
     if (this.state === 'stopped') return this.world.soon(() => this.stopped());
     if (this.state === 'stopping') return;
     this.state = 'stopping';
+    // During a write, the ticks go on to notice a stall.
+    if (this.phase === 'writing') return;
     this.cancelTick();
-    if (this.phase !== 'writing') this.world.soon(() => this.stopped());
+    this.world.soon(() => this.stopped());
   }
 
   onFailure(tell: (error: Error) => void): void {
@@ -273,7 +278,15 @@ class LockstepServer<V, O, R> implements Embedded<V, O, R> {
 
   private show(): void {
     const group = this.first();
-    this.observer(group.loop.status(), group.current().value);
+    this.observer(this.shown(group.loop.status()), group.current().value);
+  }
+
+  private shown<T extends View>(view: T): T {
+    return this.isOutdated ? { ...view, role: view.role === 'learner' ? 'learner' : 'follower', leader: undefined } : view;
+  }
+
+  private blamingDisk<T>(done: (result: Result<T>) => void): (result: Result<T>) => void {
+    return (result) => done(result.type === 'timeout' ? { ...result, message: this.control.disk.stall ?? result.message } : result);
   }
 
   private answerAll(message: string): void {
@@ -321,7 +334,8 @@ class LockstepServer<V, O, R> implements Embedded<V, O, R> {
   private stopped(): void {
     if (this.state !== 'stopped') {
       this.state = 'stopped';
-      this.answerAll('the server was stopped');
+      this.cancelTick();
+      this.answerAll(this.control.disk.explain('the server was stopped'));
       this.world.disk.close();
     }
     for (const done of this.onStopped.splice(0)) done();
@@ -369,6 +383,7 @@ class LockstepServer<V, O, R> implements Embedded<V, O, R> {
   }
 
   private send(to: string, envelope: Envelope): void {
+    if (this.control.disk.isStalled) return;
     this.control.sent(to, envelope);
     const waiting = this.outbox.get(to);
     if (waiting === undefined) this.outbox.set(to, [envelope]);
@@ -418,6 +433,7 @@ class LockstepServer<V, O, R> implements Embedded<V, O, R> {
     if (this.state !== 'running') return;
     assert(this.phase === 'scheduled', 'two turns at once');
     this.counts.turns += 1;
+    this.isOutdated = false;
     let changes: Change[] = [];
     for (const group of this.groups) changes = changes.concat(group.turn());
     changes.push(...(this.versions?.changes() ?? []));
@@ -460,20 +476,37 @@ class LockstepServer<V, O, R> implements Embedded<V, O, R> {
     const { heartbeat, election } = this.settings;
     const now = this.world.now();
     const due = Math.min(election / 10, this.beatAt - now, ...this.groups.map((g) => g.loop.untilElection()));
-    const period = Math.max(1, due);
+    const period = Math.max(1, this.control.disk.isStalled ? heartbeat : due);
     this.cancelTick = this.world.after(period, () => {
       const beat = this.world.now() >= this.beatAt;
       // Missed heartbeats are skipped.
       if (beat) this.beatAt += heartbeat * Math.ceil((this.world.now() - this.beatAt + 1) / heartbeat);
-      this.guard(() => {
-        for (const g of this.groups) g.tick(beat, period);
-        if (!beat) return;
-        this.versions?.beat();
-        this.reports.beat();
-        this.rollbacks.beat();
-      });
-      if (this.state === 'running') this.tickLater();
+      this.guard(() => this.tick(beat, period));
+      if (this.state !== 'stopped') this.tickLater();
     });
+  }
+
+  private tick(beat: boolean, period: number): void {
+    if (this.phase === 'writing') this.control.disk.waiting(period);
+    const { stall } = this.control.disk;
+    if (stall !== undefined) return this.stalled(stall);
+    if (this.state !== 'running') return;
+    for (const g of this.groups) g.tick(beat, period);
+    if (!beat) return;
+    this.versions?.beat();
+    this.reports.beat();
+    this.rollbacks.beat();
+  }
+
+  /** The protocols can step down only in the turn after the write, so the status anticipates that. */
+  private stalled(cause: string): void {
+    if (!this.isOutdated) {
+      this.isOutdated = true;
+      for (const { loop } of this.groups) loop.resign();
+      this.show();
+    }
+    for (const g of this.groups) g.stalled(cause);
+    if (this.state === 'stopping') this.stopped();
   }
 }
 

@@ -45,7 +45,7 @@ function otherCluster(name: string, self: string): string {
   return `the folder of ${name} belongs to another cluster than the folder of ${self}: check the data folders and the addresses of both`;
 }
 
-function isAddress(text: string): boolean {
+export function isAddress(text: string): boolean {
   try {
     return addressOf(text).port > 0;
   } catch {

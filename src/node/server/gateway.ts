@@ -49,9 +49,11 @@ interface Relayed<O, R> extends Waiting<Reply<R>> {
 
 /** The refusal of an operation during a planned stop. */
 export const STOPPING = 'it was not executed: this server is stopping';
-const LATE = 'it was not executed: no server led the group in time';
-const LATE_READ = 'no server led the group in time';
-const UNKNOWN = 'nobody can say whether it was executed: it was sent, and no answer came in time';
+const LATE = {
+  command: 'it was not executed: no server led the group in time',
+  read: 'no server led the group in time',
+  unknown: 'nobody can say whether it was executed: it was sent, and no answer came in time',
+};
 const GONE = 'nobody can say whether it was executed: the session that it was sent under is gone';
 
 /** The key that matches a reply to its request. */
@@ -118,7 +120,10 @@ export class Gateway<O, R> {
   /** Returns the requests to send now. There are none while no leader is known. */
   requests(leader: string | undefined, now: number): readonly Request<O>[] {
     const { retry, patience } = this.settings;
-    if (now - this.gaveUpAt >= patience / 50) this.giveUp(now);
+    if (now - this.gaveUpAt >= patience / 50) {
+      this.gaveUpAt = now;
+      this.giveUp(now, LATE);
+    }
     if (leader !== this.target) {
       this.target = leader;
       this.outgoing = [];
@@ -170,6 +175,12 @@ export class Gateway<O, R> {
   refuseUnsent(message: string): void {
     for (const q of this.queue.splice(0)) q.done({ type: 'timeout', message });
     for (const serial of [...this.waiting.keys()]) this.failed(this.settings.client, serial, message);
+  }
+
+  /** Times out overdue operations while the server takes no turns. */
+  blocked(now: number, cause: string): void {
+    const unknown = `nobody can say whether it was executed: ${cause}`;
+    this.giveUp(now, { read: cause, command: `it was not executed: ${cause}`, unknown });
   }
 
   /** Answers all pending operations with `stopped`. */
@@ -245,24 +256,23 @@ export class Gateway<O, R> {
   }
 
   /** Times out overdue operations. An overdue read is dropped. A command that was sent stays outstanding, because it may have been executed. */
-  private giveUp(now: number): void {
-    this.gaveUpAt = now;
+  private giveUp(now: number, messages: typeof LATE): void {
     const isLate = (w: { readonly deadline: number }): boolean => w.deadline <= now;
     if (this.queue.some(isLate)) {
       const late = this.queue.filter(isLate);
       this.queue = this.queue.filter((q) => !isLate(q));
-      for (const q of late) q.done({ type: 'timeout', message: q.kind === 'read' ? LATE_READ : LATE });
+      for (const q of late) q.done({ type: 'timeout', message: messages[q.kind] });
     }
     for (const [serial, w] of this.waiting) {
       if (!isLate(w)) continue;
       this.waiting.delete(serial);
       if (w.kind === 'read') this.abandon(serial);
-      w.done(w.kind === 'read' ? { type: 'timeout', message: LATE_READ } : { type: 'unknown', message: UNKNOWN });
+      w.done(w.kind === 'read' ? { type: 'timeout', message: messages.read } : { type: 'unknown', message: messages.unknown });
     }
     for (const [key, w] of this.relayed) {
       if (!isLate(w)) continue;
       this.forget(key);
-      w.done({ type: 'unknown', message: UNKNOWN });
+      w.done({ type: 'unknown', message: messages.unknown });
     }
   }
 

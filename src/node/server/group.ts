@@ -11,6 +11,7 @@ import type { Journal } from './digests/journal.ts';
 import { type Admit, Gateway, type Request, type Withdraw } from './gateway.ts';
 import { Commands, LogClock, Origins, Pace } from './leader.ts';
 import type { Position } from './reports.ts';
+import { RollCall } from './roll-call.ts';
 import type { GroupStatus, Result } from './server.ts';
 import { type SnapshotParts, Snapshots } from './snapshots.ts';
 import type { Envelope, RefusalEnvelope } from './world/envelope.ts';
@@ -67,11 +68,14 @@ const NO_MEMBER = 'it was not executed: this server is no longer a member of the
 export class Group<V, O, R> {
   readonly loop: Loop<Reader<O> | Surveyor>;
   readonly replica: Replica;
+  readonly rollCall: RollCall;
   readonly snapshots: Snapshots<V, O, R>;
   readonly gateway: Gateway<O, R>;
   readonly digests: Digests<V, R> | undefined;
   private readonly p: Parts<V, O, R>;
   private asked: Asked[] = [];
+  /** Whether the first change in `asked` waits for the roll call. Messages and ticks then cause the next turn. */
+  private awaitsVoters = false;
   /** Callbacks that answer operators once this turn's write is durable. */
   private decided: (() => void)[] = [];
   private readonly commands: Commands = new Commands();
@@ -95,6 +99,7 @@ export class Group<V, O, R> {
     const { settings, world, replica } = p;
     this.replica = replica;
     this.loop = new Loop(replica, settings, world);
+    this.rollCall = new RollCall(this.loop, settings, world);
     this.pace = new Pace(settings.pipeline, world, p.wake);
     this.clock = new LogClock(world);
     this.gateway = new Gateway(settings.gateway, settings.sessionTimeout / 3, p.admit);
@@ -227,10 +232,7 @@ export class Group<V, O, R> {
     if (this.digests?.isInDoubt !== true) snapshots.shorten();
     loop.takeEvents();
     snapshots.follow();
-    for (const { change, done } of this.asked.splice(0)) {
-      const outcome = loop.change(change);
-      this.decided.push(() => done(outcome.accepted ? undefined : outcome.reason));
-    }
+    this.decide();
     if (this.view.role === 'leader') this.lead();
     else this.giveUpLeading();
     this.work = loop.ready(this.isApplying());
@@ -271,9 +273,14 @@ export class Group<V, O, R> {
 
   /** Answers all pending calls, because the server is stopping. */
   stop(message: string): void {
-    for (const say of this.decided.splice(0)) say();
-    for (const { done } of this.asked.splice(0)) done(message);
+    this.endChanges(message);
     this.gateway.stop(message);
+  }
+
+  /** Replaces `tick` while the disk is stalled. */
+  stalled(cause: string): void {
+    this.endChanges(cause);
+    this.gateway.blocked(this.p.world.now(), cause);
   }
 
   status(): Omit<GroupStatus, 'group' | 'from'> {
@@ -285,6 +292,24 @@ export class Group<V, O, R> {
       sessions: machine.sessions(),
       snapshot: this.snapshots.status(),
     };
+  }
+
+  /** Makes or refuses the operators' changes, in order. */
+  private decide(): void {
+    for (let next = this.asked[0]; next !== undefined; next = this.asked[0]) {
+      const { change, done } = next;
+      const objection = this.rollCall.objection(change);
+      this.awaitsVoters = objection?.isFinal === false;
+      if (this.awaitsVoters) return;
+      this.asked.shift();
+      const outcome = objection === undefined ? this.loop.change(change) : this.loop.refusal(objection.reason);
+      this.decided.push(() => done(outcome.accepted ? undefined : outcome.reason));
+    }
+  }
+
+  private endChanges(refusal: string): void {
+    for (const say of this.decided.splice(0)) say();
+    for (const { done } of this.asked.splice(0)) done(refusal);
   }
 
   private post(messages: readonly Message[]): void {
@@ -388,7 +413,7 @@ export class Group<V, O, R> {
 
   private hasWork(): boolean {
     if (this.digests?.journal.hasWork === true) return true;
-    if (this.isBusy || this.isApplying() || this.loop.hasWork() || this.asked.length > 0) return true;
+    if (this.isBusy || this.isApplying() || this.loop.hasWork() || (this.asked.length > 0 && !this.awaitsVoters)) return true;
     if (this.snapshots.hasWork() && this.digests?.isInDoubt !== true) return true;
     return this.view.role === 'leader' ? this.mayAppend() : !this.commands.isEmpty;
   }

@@ -20,6 +20,8 @@ export interface Goal {
   readonly name: string;
   /** Where a new member listens. */
   readonly address?: string | undefined;
+  /** See `ClusterChange`. */
+  readonly force?: boolean;
 }
 
 const ROLES = ['voter', 'learner', 'removed', 'leader'] as const;
@@ -40,7 +42,7 @@ const MAX_LAG = 128;
 
 interface Parts {
   readonly settings: Settings;
-  readonly group: Pick<Group<unknown, unknown, unknown>, 'survey' | 'hold' | 'replica'> & {
+  readonly group: Pick<Group<unknown, unknown, unknown>, 'survey' | 'hold' | 'replica' | 'rollCall'> & {
     readonly loop: Pick<Group<unknown, unknown, unknown>['loop'], 'view' | 'change' | 'hears'>;
   };
   readonly world: Pick<World, 'after' | 'introduce'>;
@@ -53,7 +55,7 @@ const waiting = (reason: string): Progress => ({ state: 'waiting', reason });
 const impossible = (reason: string): Progress => ({ state: 'impossible', reason });
 
 /** Returns the next change towards a goal, or a report if the goal is reached or impossible. */
-function nextStep({ be, name: j }: Goal, view: View): ClusterChange | Progress {
+function nextStep({ be, name: j, force = false }: Goal, view: View): ClusterChange | Progress {
   const votes = view.voters.includes(j);
   if (be === 'leader') {
     if (view.leader === j) return REACHED;
@@ -61,11 +63,11 @@ function nextStep({ be, name: j }: Goal, view: View): ClusterChange | Progress {
   }
   if (be === 'removed') {
     if (votes && view.voters.length === 1) return impossible(`${j} is the only member with a vote`);
-    return isMember(view, j) ? { type: 'RemoveServer', j } : REACHED;
+    return isMember(view, j) ? { type: 'RemoveServer', j, force } : REACHED;
   }
   if (votes) return be === 'voter' ? REACHED : impossible(`${j} has a vote already`);
   if (!view.learners.includes(j)) return { type: 'AddLearner', j };
-  return be === 'voter' ? { type: 'AddServer', j } : REACHED;
+  return be === 'voter' ? { type: 'AddServer', j, force } : REACHED;
 }
 
 export class Membership {
@@ -109,8 +111,11 @@ export class Membership {
     const { client, serial, op } = request;
     const be = ROLES.find((role) => role === read.peek(op, 'be'));
     const [name, address] = [read.name(read.peek(op, 'name')), read.name(read.peek(op, 'address'))];
+    const force = read.peek(op, 'force') === true;
     if (be !== undefined && name !== undefined)
-      this.consider({ be, name, address }, (progress) => send(from, { kind: 'reply', group: 0, reply: answer(client, serial, progress) }));
+      this.consider({ be, name, address, force }, (progress) =>
+        send(from, { kind: 'reply', group: 0, reply: answer(client, serial, progress) }),
+      );
     return true;
   }
 
@@ -139,19 +144,26 @@ export class Membership {
   }
 
   private step(goal: Goal): Progress {
-    const { settings, group, world, wake } = this.p;
-    const { loop, replica } = group;
+    const { group, world } = this.p;
     const { name, address } = goal;
-    const next = nextStep(goal, loop.view);
-    // A transfer blocks commands, so the leader does not start one to an unreachable server.
-    if ('type' in next && next.type === 'TransferLeadership' && !loop.hears(name)) return waiting(`the leader does not hear ${name}`);
-    const outcome = 'type' in next ? loop.change(next) : undefined;
+    const next = nextStep(goal, group.loop.view);
+    const progress = 'type' in next ? this.attempt(next, name) : next;
     // A wrong address can be corrected as long as the member has no vote.
-    if (address !== undefined && loop.view.learners.includes(name)) world.introduce?.(name, address);
-    if (outcome?.accepted === true) wake();
-    else if ('type' in next && next.type === 'AddServer' && this.isNearlyUpToDate(name)) group.hold(2 * settings.heartbeat);
-    if ('type' in next) return waiting(outcome?.accepted === false ? outcome.reason : 'the change is not committed yet');
-    const unsettled = next === REACHED && goal.be !== 'leader' ? replica.whyUnsettled() : undefined;
-    return unsettled === undefined ? next : waiting(unsettled);
+    if (address !== undefined && group.loop.view.learners.includes(name)) world.introduce?.(name, address);
+    const unsettled = progress === REACHED && goal.be !== 'leader' ? group.replica.whyUnsettled() : undefined;
+    return unsettled === undefined ? progress : waiting(unsettled);
+  }
+
+  private attempt(change: ClusterChange, name: string): Progress {
+    const { settings, group, wake } = this.p;
+    // A transfer blocks commands, so the leader does not start one to an unreachable server.
+    if (change.type === 'TransferLeadership' && !group.loop.hears(name)) return waiting(`the leader does not hear ${name}`);
+    const objection = group.rollCall.objection(change);
+    // An addition keeps waiting, because it has already made a learner, and the new member may still start.
+    if (objection !== undefined) return (objection.isFinal && change.type === 'RemoveServer' ? impossible : waiting)(objection.reason);
+    const outcome = group.loop.change(change);
+    if (outcome.accepted) wake();
+    else if (change.type === 'AddServer' && this.isNearlyUpToDate(name)) group.hold(2 * settings.heartbeat);
+    return waiting(outcome.accepted ? 'the change is not committed yet' : outcome.reason);
   }
 }

@@ -3,7 +3,7 @@ import type { Control, Controlled } from './control.ts';
 import type { Emit, ServerEvent } from './events.ts';
 import type { Latencies } from './histogram.ts';
 import type { Leadership } from './history.ts';
-import { type Lag, LagMeter } from './lag.ts';
+import type { Lag } from './lag.ts';
 import { type Limit, memoryLimits, reserveOf, type Space } from './resources.ts';
 import type { GroupStatus, Status } from './server.ts';
 import { messageOf } from './world/errors.ts';
@@ -55,7 +55,6 @@ const [NEAR, CLEAR] = [0.8, 0.7];
 
 export class Monitor {
   private readonly p: Parts;
-  private readonly meters: readonly LagMeter[];
   private readonly sources: (() => readonly Limit[])[] = [memoryLimits];
   /** The last logged state of each subject. */
   private readonly states: Map<string, string> = new Map();
@@ -71,7 +70,6 @@ export class Monitor {
 
   constructor(p: Parts) {
     this.p = p;
-    this.meters = p.control.groups.map(() => new LagMeter());
     this.timer = setInterval(() => this.look(), LOOK).unref();
     void this.measureSpace();
   }
@@ -89,7 +87,7 @@ export class Monitor {
       const history = control.groups[group.group]?.history;
       return history === undefined
         ? []
-        : [{ ...group, leadership: history.leadership, leaderChanges: history.leaderChanges, lag: this.lagIn(group, now) }];
+        : [{ ...group, leadership: history.leadership, leaderChanges: history.leaderChanges, lag: control.lag(group.group) }];
     });
     const others = [...new Set(groups.flatMap(membersOf))].filter((name) => name !== status.self);
     const peers = others.map((server) => {
@@ -124,19 +122,6 @@ export class Monitor {
     this.isClosed = true;
     clearInterval(this.timer);
     for (const [n, controlled] of this.p.control.groups.entries()) this.logHistory(n, controlled);
-  }
-
-  private lagIn(group: GroupStatus, now: number): readonly Lag[] {
-    const { settings, reports } = this.p.control;
-    const applied = new Map([[settings.self, group.applied]]);
-    let { commit } = group;
-    for (const name of membersOf(group)) {
-      const position = reports.of(name)?.groups[group.group];
-      if (position === undefined) continue;
-      applied.set(name, position.applied);
-      commit = Math.max(commit, position.commit);
-    }
-    return this.meters[group.group]?.measure(commit, applied, now) ?? [];
   }
 
   private look(): void {
@@ -245,6 +230,9 @@ export class Monitor {
   }
 
   private logDiskSpeed(): void {
+    const { stall } = this.p.control.disk;
+    if (stall === undefined) this.states.delete('disk stall');
+    else this.enter('disk stall', { level: 'error', event: 'disk-stalled', reason: stall });
     const took = Math.round(this.p.control.takeLongestWrite());
     if (took >= SLOW_WRITE) {
       this.slowAt = performance.now();

@@ -69,7 +69,7 @@ class Handover {
   }
 
   private leads(): boolean {
-    return this.group.loop.view.role === 'leader' && !this.p.hasFailed();
+    return this.group.loop.view.role === 'leader' && !this.p.hasFailed() && !this.p.control.disk.isStalled;
   }
 
   private others(): readonly string[] {

@@ -137,11 +137,14 @@ export interface Server<O, R> {
   /** Handles a request from a client with its own session. For a command, `group` must be the group of the operation's key. */
   request(group: number, request: SessionRequest<O>, done: (result: Result<Reply<R>>) => void): void;
   groupOf(key: string): number;
-  /** Changes the members or the leader. Only the leader accepts it. `done` receives `undefined` on acceptance, and otherwise the reason. */
-  change(group: number, change: Change | NewVoters, done: (refusal: string | undefined) => void): void;
+  /**
+   * Changes the members or the leader. Only the leader accepts it. Without `force`, a quorum of the new voters must first answer the leader. `done`
+   * receives `undefined` on acceptance, and otherwise the reason.
+   */
+  change(group: number, change: (Change | NewVoters) & { readonly force?: boolean }, done: (refusal: string | undefined) => void): void;
   status(): Status;
   /** Delivers envelopes from another server. */
   receive(from: string, envelopes: readonly Envelope[]): void;
-  /** Stops accepting requests, finishes the pending write, and closes the disk. */
+  /** Stops accepting requests, finishes the pending write unless the disk is stalled, and closes the disk. */
   stop(done: () => void): void;
 }

@@ -60,6 +60,8 @@ export interface RunningServer<O, R> {
 const WAITING_MS = 3000;
 const QUIET_MS = 60_000;
 const POLL_MS = 10;
+/** How long a stop waits for the folder's last writes. */
+const CLOSING_MS = { normal: 10_000, stalled: 1000 } as const;
 
 /** Closes resources in the reverse order of opening. */
 class Closing {
@@ -72,6 +74,20 @@ class Closing {
   async run(): Promise<void> {
     for (const close of this.all.splice(0).reverse()) await close();
   }
+}
+
+/** Stops waiting if the disk does not answer. The lock is held until the writes have ended, because a late write would damage the next server's log. */
+async function closeFolder(store: DataFolder, isStalled: boolean, emit: Emit): Promise<void> {
+  let timer: NodeJS.Timeout | undefined;
+  const late = new Promise<'late'>((resolve) => {
+    timer = setTimeout(resolve, CLOSING_MS[isStalled ? 'stalled' : 'normal'], 'late');
+  });
+  if ((await Promise.race([store.close(), late]).finally(() => clearTimeout(timer))) === 'late')
+    emit({
+      level: 'error',
+      event: 'disk-stalled',
+      reason: 'the server has stopped, but its folder stays locked until the disk finishes its writes',
+    });
 }
 
 /** Logs the problems with connections, and remembers each member's latest one. */
@@ -90,11 +106,9 @@ class ConnectionProblems {
     this.log(`${who}: ${why}`);
   }
 
-  whyUnreachable(name: string): string {
+  recent(name: string): string | undefined {
     const problem = this.latest.get(name);
-    return problem !== undefined && performance.now() - problem.at < WAITING_MS
-      ? problem.why
-      : 'the connection was closed, or cannot be opened';
+    return problem !== undefined && performance.now() - problem.at < WAITING_MS ? problem.why : undefined;
   }
 }
 
@@ -219,6 +233,8 @@ export interface Started<V, O, R> extends RunningServer<O, R> {
   readonly server: Embedded<V, O, R>;
   readonly directory: Directory;
   readonly monitor: Monitor;
+  /** The latest error of the connection with a server, if it is recent. */
+  problemWith(name: string): string | undefined;
   /** See `Clients`. */
   stop(halt?: () => void, isIdle?: () => boolean): Promise<void>;
 }
@@ -257,14 +273,16 @@ export async function startEmbedded<V, O, R>(
       { name: self, asked, defaults: { ...defaults, ...first }, isComplete: first !== undefined },
       (reason, event) => emit({ level: 'warn', event, reason }),
     );
-    closing.add(() => store.close());
+    let running: Embedded<V, O, R> | undefined;
+    closing.add(() => closeFolder(store, running?.control.disk.isStalled === true, emit));
+    // A member shares its thread with the user's program, which must go on if the disk stalls.
+    if (first !== undefined) store.disk.neverBlock();
     const { store: id, agreed } = store.identity;
     checkProtocol(options, agreed);
     checkMembers(options, firstMembers ?? [], store.identity);
     const clusterId = (): string => store.identity.clusterId ?? '';
     const party: Party = { self, store: id, joined: true, agreed, clusterId, ...(key === undefined ? {} : { key: keyFrom(key) }) };
     const directory = new Directory(store, addresses, first !== undefined);
-    let running: Embedded<V, O, R> | undefined;
     const problems = new ConnectionProblems(emit, (name) => Object.hasOwn(addresses, name) || directory.addressOf(name) !== undefined);
     const peers = connect(
       options,
@@ -306,7 +324,8 @@ export async function startEmbedded<V, O, R>(
       status: () => server.status(),
       control: server.control,
       measureSpace: () => spaceOf(options.data),
-      whyUnreachable: (name) => (isConnected(name) ? undefined : problems.whyUnreachable(name)),
+      whyUnreachable: (name) =>
+        isConnected(name) ? undefined : (problems.recent(name) ?? 'the connection was closed, or cannot be opened'),
       emit,
     });
     closing.add(() => monitor.close());
@@ -328,7 +347,7 @@ export async function startEmbedded<V, O, R>(
         });
       return stopping;
     };
-    return { server, directory, monitor, failed, stop };
+    return { server, directory, monitor, problemWith: (name) => problems.recent(name), failed, stop };
   } catch (error) {
     await closing.run();
     throw error instanceof UnreadableError || error instanceof ChunkError ? new StoreError(`${options.data}: ${error.message}`) : error;

@@ -57,6 +57,8 @@ export class TestCluster<O = Add, R = number, V = Counters> {
   readonly sent: Map<string, number> = new Map();
   /** How long a write takes. */
   latency = 1;
+  /** Overrides `latency` for some servers. */
+  readonly latencies: Map<string, number> = new Map();
   /** So much has happened: timers, messages, writes. */
   steps = 0;
   private now = 0;
@@ -147,7 +149,7 @@ export class TestCluster<O = Add, R = number, V = Counters> {
       disk: {
         read: () => [...records.values()].sort(([a], [b]) => a.group - b.group || a.part.localeCompare(b.part) || a.index - b.index),
         write: (changes: readonly Change[], done) => {
-          after(this.latency, () => {
+          after(this.latencies.get(name) ?? this.latency, () => {
             for (const { key, value } of changes) {
               const id = `${key.group}/${key.part}/${key.index}`;
               if (value === undefined) records.delete(id);

@@ -97,6 +97,8 @@ const WEIGHT = 0.1;
  * writes asynchronously, so that the server stays responsive.
  */
 export class Writer {
+  /** Whether writes may be synchronous. If the disk stalls during such a write, the whole process stands still. */
+  mayBlock = true;
   /** The average latency of a short write, in milliseconds. The disk is assumed to be slow at first. */
   private pace = 2 * QUICK;
   private readonly now: () => number;
@@ -114,7 +116,7 @@ export class Writer {
       if (isShort) this.pace += WEIGHT * (this.now() - began - this.pace);
       done(error);
     };
-    if (!isShort || this.pace >= QUICK) return writeDurably(fd, bytes, at, ended);
+    if (!this.mayBlock || !isShort || this.pace >= QUICK) return writeDurably(fd, bytes, at, ended);
     try {
       writeAtOnce(fd, bytes, at);
     } catch (error) {

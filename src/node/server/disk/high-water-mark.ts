@@ -1,7 +1,7 @@
 import { closeSync, existsSync, openSync } from 'node:fs';
 import { join } from 'node:path';
 import { assert } from '../../../core/index.ts';
-import { makeFile, openDurably, writeAtOnce, writeDurably } from './files.ts';
+import { makeFile, openDurably, writeDurably } from './files.ts';
 import { BLOCK, changesIn, encodeRecord, headOf, isGood, readAt, seedOf } from './records.ts';
 
 /**
@@ -30,7 +30,7 @@ export class MarkFile {
   private fd: number | undefined;
   private last: Numbered | undefined;
   private timer: NodeJS.Timeout | undefined;
-  private isWriting = false;
+  private writing: Promise<unknown> | undefined;
 
   constructor(folder: string, store: string) {
     this.folder = folder;
@@ -66,26 +66,26 @@ export class MarkFile {
     this.timer ??= setTimeout(() => {
       this.timer = undefined;
       const mark = reached();
-      if (this.fd === undefined || this.isWriting || mark === undefined) return;
-      this.isWriting = true;
-      // A failed write is harmless, because the previous mark remains valid.
-      writeDurably(this.fd, ...this.next(mark), () => {
-        this.isWriting = false;
-      });
+      if (this.fd !== undefined && this.writing === undefined && mark !== undefined) void this.write(this.fd, mark);
     }, PAUSE).unref();
   }
 
   /** Writes the final mark, and closes the file. */
-  close(reached: Mark | undefined): void {
+  async close(reached: Mark | undefined): Promise<void> {
     clearTimeout(this.timer);
     const { fd } = this;
     this.fd = undefined;
     if (fd === undefined) return;
-    try {
-      if (reached !== undefined) writeAtOnce(fd, ...this.next(reached));
-    } finally {
-      closeSync(fd);
-    }
+    await this.writing;
+    if (reached !== undefined) await this.write(fd, reached);
+    closeSync(fd);
+  }
+
+  /** A failed write is harmless, because the previous mark remains valid. */
+  private async write(fd: number, mark: Mark): Promise<void> {
+    this.writing = new Promise((done) => writeDurably(fd, ...this.next(mark), done));
+    await this.writing;
+    this.writing = undefined;
   }
 
   private get path(): string {

@@ -61,6 +61,8 @@ export class LogDisk implements Disk {
   private work: Promise<void> = Promise.resolve();
   private failure: Error | undefined;
   private isClosed = false;
+  private closing: Promise<void> | undefined;
+  private onWritten: () => void = () => {};
   private readonly mark: MarkFile;
   private readonly writer: Writer = new Writer();
   /** Whether any loaded log comes from a version that writes a mark. */
@@ -126,6 +128,7 @@ export class LogDisk implements Disk {
     this.isWriting = true;
     this.append(current, changes, (error) => {
       this.isWriting = false;
+      this.onWritten();
       done(error);
     });
   }
@@ -134,13 +137,25 @@ export class LogDisk implements Disk {
     void this.closed();
   }
 
-  /** Closes the files, and resolves when that is done. */
-  async closed(): Promise<void> {
-    const isFirst = !this.isClosed;
+  /** Closes the files once all writes have ended. On a stalled disk, that may be never. */
+  closed(): Promise<void> {
     this.isClosed = true;
+    this.closing ??= this.closeFiles();
+    return this.closing;
+  }
+
+  /** See `Writer.mayBlock`. */
+  neverBlock(): void {
+    this.writer.mayBlock = false;
+  }
+
+  private async closeFiles(): Promise<void> {
+    if (this.isWriting)
+      await new Promise<void>((resolve) => {
+        this.onWritten = resolve;
+      });
     await this.work;
-    if (!isFirst) return;
-    this.mark.close(this.reached);
+    await this.mark.close(this.reached);
     if (this.current !== undefined) closeSync(this.current.fd);
   }
 

@@ -46,8 +46,9 @@ const AGAIN = 5;
 
 /** Requests a change, and retries for up to `wait` seconds. An accepted change is not committed yet, which `/status` shows later. */
 export async function change(server: Server<unknown, unknown>, type: (Wanted | NewVoters)['type'], body: unknown): Promise<Answer> {
-  const { group = 0, wait = 0 } = asRecord(Object(body));
-  const wanted = wantedIn(type, body);
+  const { group = 0, wait = 0, force = false } = asRecord(Object(body));
+  if (typeof force !== 'boolean') throw new HttpError(400, 'bad-body', '"force" must be true or false');
+  const wanted = { ...wantedIn(type, body), ...(force && { force }) };
   const known = server.status().groups.length;
   if (typeof group !== 'number' || !Number.isInteger(group) || group < 0 || group >= known)
     throw new HttpError(400, 'bad-body', `"group" must be a number below ${known}`);

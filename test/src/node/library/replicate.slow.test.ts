@@ -1,8 +1,9 @@
 /** Members with real folders and connections. */
-import { mkdtempSync, rmSync } from 'node:fs';
+import fs, { mkdtempSync, rmSync } from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { Ports } from '../../../../conformance/cluster/nodes.ts';
 import { type Member, PROTOCOLS, type ReplicateOptions, replicate } from '../../../../src/node/library/index.ts';
 import { useLoopClock } from '../loop-clock.ts';
@@ -76,6 +77,47 @@ it('a wrong address can be corrected until the member votes', async () => {
   await a.addMember('d', at.d ?? '');
   expect(await d.read()).toEqual(['x']);
   await expect(a.addMember('d', at.f ?? '')).rejects.toThrow(`d is a member already, at ${at.d}`);
+});
+
+it.each(PROTOCOLS)('with %s, a member that the majority needs moves, and the latest change of its address counts', async (protocol) => {
+  const options = { protocol, members: first('ab') };
+  const [a, b] = await Promise.all([start('a', options), start('b', options)]);
+  await expect(a.changeAddress('z', at.e ?? '')).rejects.toThrow('z is not a member');
+  await expect(a.changeAddress('b', 'nowhere')).rejects.toThrow('not HOST:PORT');
+  await b.stop();
+  const moved = await start('b', { ...options, address: at.e });
+  await expect(a.changeAddress('b', at.f ?? '', { timeout: 100 })).rejects.toMatchObject({ name: 'TimeoutError', mayHaveApplied: true });
+  await a.changeAddress('b', at.e ?? '');
+  await a.stop();
+  const again = await start('a', { ...options, address: at.c });
+  await again.changeAddress('a', at.c ?? '');
+  expect(await moved.submit('x')).toBe(0);
+  await Promise.all([again.stop(), moved.stop()]);
+  const members = { ...first('a'), b: at.d ?? '' };
+  const [last] = await Promise.all([start('a', { members, address: at.c }), start('b', { members, address: at.d })]);
+  expect([await last.read(), last.clusterId]).toEqual([['x'], moved.clusterId ?? 'an id']);
+});
+
+it('a member with a stalled disk names the disk and stops, and its folder is locked until the write ends', async () => {
+  const members = first('a');
+  const a = await start('a', { members });
+  // A fast disk must not make the member switch to blocking writes.
+  for (let n = 0; n < 30; n++) await a.submit('x');
+  const { write } = fs;
+  const held: (() => void)[] = [];
+  const stall = vi.spyOn(fs, 'write').mockImplementation((...args) => held.push(() => write(...args)));
+  syncBuiltinESMExports();
+  try {
+    await expect(a.submit('y', { timeout: 1000 })).rejects.toThrow('the disk of a has not finished a write');
+    expect(a.status).toMatchObject({ role: 'follower', leader: undefined });
+    await a.stop();
+    await expect(start('a', { members })).rejects.toThrow('in use by another server');
+  } finally {
+    stall.mockRestore();
+    syncBuiltinESMExports();
+    for (const finish of held) finish();
+  }
+  await expect.poll(async () => (await (await start('a', { members })).read()).length).toBeGreaterThanOrEqual(30);
 });
 
 it.each(['a', 'd'])('%s stops if it comes back without its folder', async (name) => {

@@ -219,7 +219,7 @@ describe('a server that is removed', () => {
     const [out = '', other = ''] = NAMES.filter((name) => name !== leader);
     // Only the leader has the removal in its log. It hears only the server that it would remove, so it steps down.
     cluster.cut.add(other);
-    cluster.servers.get(leader)?.change(0, { type: 'RemoveServer', j: out }, () => {});
+    cluster.servers.get(leader)?.change(0, { type: 'RemoveServer', j: out, force: true }, () => {});
     cluster.run(5000);
     expect(seen(cluster, leader)).toEqual(['candidate', NAMES.filter((name) => name !== out)]);
     expect(seen(cluster, out)).toEqual(['candidate', NAMES]);
