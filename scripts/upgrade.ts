@@ -1,6 +1,7 @@
 /**
  * Upgrades real clusters one server at a time under load, and checks that no acknowledged write is lost: `npm run upgrade-check -- --from CLONE`,
  * where CLONE is a built clone of an earlier release. Runs take turns among the protocols; the seed decides the order, the signals and the leaders.
+ * The clusters run the store, or with `--library` a program that uses `replicate`.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -8,24 +9,25 @@ import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
+import { read } from '../src/core/index.ts';
 import { PROTOCOLS, startNode } from '../src/node/index.ts';
 import { type Random, randomOf } from '../src/replica/random.ts';
 import { Cluster, ELECTION } from './nemesis/cluster/cluster.ts';
 import { until } from './until.ts';
+import { upgradeLibrary } from './upgrade/library.ts';
 import { connect, differing, Load } from './upgrade/load.ts';
+import { identityFaults, type Outcome, type Plan, STAGE } from './upgrade/outcome.ts';
 
 const { values } = parseArgs({
   options: {
     from: { type: 'string' },
     to: { type: 'string', default: fileURLToPath(new URL('..', import.meta.url)) },
+    library: { type: 'boolean', default: false },
     runs: { type: 'string', default: '20' },
     seed: { type: 'string', default: '1' },
     port: { type: 'string', default: '24000' },
   },
 });
-
-/** Milliseconds of load in each stage of the upgrade. */
-const STAGE = 2000;
 
 const programOf = (clone: string): string => resolve(clone, 'dist/conformance/cli/main.js');
 const urlOf = (cluster: Cluster, server: number): string => `http://127.0.0.1:${cluster.httpPort(server)}`;
@@ -85,6 +87,7 @@ async function copyOf(cluster: Cluster, server: number): Promise<string> {
 /** What is wrong with the data after the upgrade. */
 async function faultsIn(cluster: Cluster, load: Load, folder: string): Promise<readonly string[]> {
   const copies = new Set(await Promise.all(cluster.servers.map((server) => copyOf(cluster, server))));
+  const statuses = await Promise.all(cluster.servers.map(async (server) => (await fetch(`${urlOf(cluster, server)}/status`)).json()));
   const peers = { alone: `127.0.0.1:${Number(values.port) - 1}` };
   const node = await startNode({ self: 'alone', peers, data: join(folder, 'reference'), respPort: 0, httpPort: 0 });
   const [actual, reference] = await Promise.all([connect(cluster.respPort(0)), connect(node.respPort)]);
@@ -94,6 +97,7 @@ async function faultsIn(cluster: Cluster, load: Load, folder: string): Promise<r
       ...(load.lost > 0 ? [`${load.lost} acknowledged increments were lost`] : []),
       ...(copies.size > 1 ? ['the servers have different data'] : []),
       ...(wrong.length > 0 ? [`${wrong.length} of ${load.passes.length} passes lost or gained writes`] : []),
+      ...identityFaults(statuses.map((status) => read.peek(status, 'clusterId'))),
     ];
   } finally {
     for (const redis of [actual, reference]) redis.disconnect();
@@ -101,13 +105,10 @@ async function faultsIn(cluster: Cluster, load: Load, folder: string): Promise<r
   }
 }
 
-/** @returns whether the run passed */
-async function run(from: string, seed: number): Promise<boolean> {
-  const protocol = PROTOCOLS[seed % PROTOCOLS.length] ?? 'raft';
-  const folder = mkdtempSync(join(tmpdir(), 'lockstep-upgrade-'));
+async function upgradeStore({ from, protocol, folder, port, random }: Plan): Promise<Outcome> {
   const faults: string[] = [];
   const cluster = new Cluster({
-    ...{ program: programOf(from), protocol, nodes: 3, folder, port: Number(values.port), spares: 0, traces: false },
+    ...{ program: programOf(from), protocol, nodes: 3, folder, port, spares: 0, traces: false },
     args: () => ({ node: [], command: [] }),
     died: (server, how) => void faults.push(`${server} ended with ${how}`),
   });
@@ -116,7 +117,7 @@ async function run(from: string, seed: number): Promise<boolean> {
   const load = new Load(cluster.servers.map((server) => cluster.respPort(server)));
   try {
     for (const server of cluster.servers) await untilServing(cluster, server);
-    await upgrade(cluster, load, randomOf(seed, 'upgrade'));
+    await upgrade(cluster, load, random);
     await load.stop();
     faults.push(...(await faultsIn(cluster, load, folder)));
   } catch (error) {
@@ -124,8 +125,17 @@ async function run(from: string, seed: number): Promise<boolean> {
   }
   await Promise.all([load.stop(), cluster.close()]);
   const acknowledged = load.passes.reduce((sum, pass) => sum + pass.acknowledged.length, load.increments);
-  const outcome = faults.length === 0 ? 'nothing lost' : `FAILED: ${faults.join('; ')}; the data is in ${folder}`;
-  console.log(`seed ${seed}, ${protocol}: ${acknowledged} commands acknowledged, ${load.refused} refused for their format; ${outcome}`);
+  return { summary: `${acknowledged} commands acknowledged, ${load.refused} refused for their format`, faults };
+}
+
+/** @returns whether the run passed */
+async function run(from: string, seed: number): Promise<boolean> {
+  const protocol = PROTOCOLS[seed % PROTOCOLS.length] ?? 'raft';
+  const folder = mkdtempSync(join(tmpdir(), 'lockstep-upgrade-'));
+  const plan = { from, to: values.to, protocol, folder, port: Number(values.port), random: randomOf(seed, 'upgrade') };
+  const { summary, faults } = await (values.library ? upgradeLibrary : upgradeStore)(plan);
+  const outcome = faults.length === 0 ? 'nothing lost, one cluster id' : `FAILED: ${faults.join('; ')}; the data is in ${folder}`;
+  console.log(`seed ${seed}, ${protocol}: ${summary}; ${outcome}`);
   if (faults.length === 0) rmSync(folder, { recursive: true, force: true });
   return faults.length === 0;
 }
