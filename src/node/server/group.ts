@@ -105,7 +105,8 @@ export class Group<V, O, R> {
     this.gateway = new Gateway(settings.gateway, settings.sessionTimeout / 3, p.admit);
     this.digests = p.journal && this.digestsOf(p.journal);
     const touchLog = (): void => this.relay(registerRequest(`${settings.gateway.client}.snapshots`), () => {});
-    this.snapshots = new Snapshots(p, { loop: this.loop, isBusy: () => this.isBusy, loaded: () => this.show(), touchLog });
+    const isConfirmed = (position: number): boolean => this.digests?.disputes.isConfirmed(position) !== false;
+    this.snapshots = new Snapshots(p, { loop: this.loop, isBusy: () => this.isBusy, isConfirmed, loaded: () => this.show(), touchLog });
   }
 
   /** The simulator compares this state machine, with its sessions, with a replay of the log. */

@@ -231,6 +231,11 @@ export class SnapshotTexts<V, O, R> {
     return piece;
   }
 
+  /** The position of the prepared pieces, once they are complete. */
+  get nextBase(): number | undefined {
+    return this.preparation?.isDone === true ? this.preparation.of.count : undefined;
+  }
+
   isPreparing(): boolean {
     return this.preparation?.isDone === false;
   }

@@ -19,6 +19,8 @@ import type { Cancel, ChunkStore, World } from './world/world.ts';
 const MAX_CHUNK = 2 ** 20;
 /** A snapshot in one message may have this many characters, which leaves room for escapes in a frame. A longer one moves to chunks in any case. */
 const MAX_WHOLE = 200_000_000;
+/** A new base waits this many election timeouts for other servers to confirm its state. The limit keeps the log from growing without end. */
+const CONFIRMATION = 2;
 
 /** What the snapshots of a group need from the server. */
 export interface SnapshotParts<V, O, R> {
@@ -44,6 +46,8 @@ interface Owner {
   readonly loop: Loop<unknown>;
   /** Whether the state machine is in the middle of some work, so that it can be neither saved nor replaced. */
   isBusy(): boolean;
+  /** See `Disputes.isConfirmed`. */
+  isConfirmed(position: number): boolean;
   /** The state machine was replaced. */
   loaded(): void;
   /** Gets some entry appended to the log. */
@@ -71,6 +75,7 @@ export class Snapshots<V, O, R> {
   private held: { readonly at: MachineAt | undefined; readonly manifest?: Manifest } = { at: undefined };
   private loading: { readonly manifest?: Manifest } | undefined;
   private heldBase = 0;
+  private unconfirmed: { readonly base: number; readonly until: number } | undefined;
   /** The callers of `request`, each with the position that the base must reach. */
   private readonly requests: Map<(index: number) => void, number> = new Map();
   /** The manifests in messages that the protocol has not handled yet. */
@@ -225,6 +230,14 @@ export class Snapshots<V, O, R> {
       : Math.max(0, ...[...this.requests.values()].filter((position) => position <= this.p.machine.commands()));
   }
 
+  /** A wrong base would replace the commands from which a corrected application could compute the right state. */
+  private awaitsConfirmation(base: number | undefined): boolean {
+    const { world, settings } = this.p;
+    if (base === undefined || this.owner.isConfirmed(base)) return false;
+    if (this.unconfirmed?.base !== base) this.unconfirmed = { base, until: world.now() + CONFIRMATION * settings.election };
+    return world.now() < this.unconfirmed.until;
+  }
+
   private mayUseChunks(texts: SnapshotTexts<V, O, R>): boolean {
     const { settings, knowsChunks } = this.p;
     const { view } = this.owner.loop;
@@ -236,6 +249,7 @@ export class Snapshots<V, O, R> {
     const { replica, machine } = this.p;
     const piece = texts.prepare(machine.current(), this.wantedBase() > 0);
     if (piece !== undefined) return replica.keep(piece);
+    if (this.awaitsConfirmation(texts.nextBase)) return;
     const at = this.owner.loop.takeSnapshot(() => texts.next(machine.current()));
     if (at !== undefined) texts.begin(at.machine);
   }
@@ -243,6 +257,7 @@ export class Snapshots<V, O, R> {
   private shortenToChunks({ builder, transfer }: OnDisk): void {
     const { loop } = this.owner;
     const { isLending } = transfer;
+    if (this.awaitsConfirmation(builder.nextBase)) return;
     const isRebuilt = builder.work(isLending, this.wantedBase());
     if (loop.applied < loop.view.first) {
       // A snapshot needs a new entry. Without one, an idle server would keep both bases.

@@ -61,6 +61,11 @@ export class Builder {
     return this.base && { base: this.base, commands: this.commands };
   }
 
+  /** The position of a new base that is written, but not in use yet. */
+  get nextBase(): number | undefined {
+    return this.rebuild?.writer.isDone === true ? this.rebuild.count : undefined;
+  }
+
   /** All chunks that must not be deleted. */
   used(): readonly Chunk[] {
     const written = [this.flush, this.rebuild?.writer].flatMap((writer) => writer?.written() ?? []);
@@ -103,8 +108,8 @@ export class Builder {
     const isRebuilt = isWritten && !awaitsFlush;
     if (isRebuilt) this.finishRebuild();
     if (this.rebuild === undefined && !isHeld && ((this.base?.count ?? 0) < wanted || this.needsBase())) {
-      // Writing the commands is not worth it if the whole state is shorter.
-      if (this.lengths.base <= this.lengths.pending) this.startOver();
+      // Writing the commands is not worth it if the whole state is shorter. A new base is kept, because no snapshot has used it yet.
+      if (!isRebuilt && this.lengths.base <= this.lengths.pending) this.startOver();
       else this.startRebuild();
     }
     if (this.flush === undefined && (awaitsFlush || this.isDue()))

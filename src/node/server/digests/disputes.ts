@@ -55,6 +55,13 @@ export class Disputes<V, R> {
     return this.defeat !== undefined || this.opponents().some(({ age }) => age <= 2 * this.timeout);
   }
 
+  /** Whether a majority agrees with the state at this position, or all running voters that take digests do. */
+  isConfirmed(position: number): boolean {
+    const asked = this.voting().filter((one) => this.isUp(one) && one.difference === undefined);
+    const { length } = asked.filter((one) => one.confirms({ kind: 'state', position }));
+    return !this.p.journal.isOn || length === asked.length || 2 * (length + 1) > this.p.voters().length;
+  }
+
   /** Call it for every envelope. Returns true if it is a statement. */
   heard(from: string, envelope: Envelope): boolean {
     const statement = envelope.kind === 'refusal' ? readStatement(envelope.digests) : undefined;

@@ -95,3 +95,16 @@ it.each(PROTOCOLS.flatMap((protocol) => [[protocol, 'running'] as const, [protoc
     }
   },
 );
+
+it.each(PROTOCOLS)('a member of %s that deviates under load saves no wrong snapshot, so the right code repairs it', async (protocol) => {
+  const machine = (step: number) => ({ initial: 0, apply: (count: number, text: string) => ({ state: count + (text === '' ? 1 : step) }) });
+  const cluster = createTestCluster({ ...machine(2), protocol });
+  restart(cluster.deploy(machine(1)), 'a', 'b');
+  await cluster.member('a').transferLeadership('a');
+  await cluster.member('a').submit('');
+  for (const _ of range(40)) await cluster.member('a').submit('x'.repeat(2000));
+  await cluster.advance(1000);
+  expect(await answersOf(cluster)).toEqual([41, 41, 'DivergenceError']);
+  cluster.start('c');
+  expect(await answersOf(cluster)).toEqual([41, 41, 41]);
+});
