@@ -37,7 +37,10 @@ export function isSameCluster(a: Roster, b: Roster, firstMembers: readonly strin
   return !haveIds || Object.keys(a.folders).some((name) => agreeOn(name, a, b));
 }
 
-/** Whether the witness knows this server by another folder, and no third server supports this server's side. */
+/**
+ * Whether the witness knows this server by another folder, and this server knows nobody else. Common acquaintances would prove nothing, because an
+ * earlier release copies folder ids from any visitor.
+ */
 export function hasLostFolder(own: Roster, witness: Roster): boolean {
-  return disagreeOn(own.name, own, witness) && Object.keys(own.folders).every((name) => name === own.name || agreeOn(name, own, witness));
+  return disagreeOn(own.name, own, witness) && Object.keys(own.folders).every((name) => name === own.name || name === witness.name);
 }

@@ -22,8 +22,8 @@ it.each([
   expect([isSameCluster(a, b, first), isSameCluster(b, a, first)]).toEqual([expected, expected]);
 });
 
-it('a server believes that it has lost its folder only if it knows no server that the witness does not', () => {
-  expect(['b1', 'b1 c2', 'b1 a1', 'b2'].map((own) => hasLostFolder(roster(own), roster('c2 b2')))).toEqual([true, true, false, false]);
+it('a server believes that it has lost its folder only if it knows no third server', () => {
+  expect(['b1', 'b1 c2', 'b1 a1', 'b2'].map((own) => hasLostFolder(roster(own), roster('c2 b2 a1')))).toEqual([true, true, false, false]);
 });
 
 it('the id from a later term is greater', () => {
