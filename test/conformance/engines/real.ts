@@ -87,3 +87,11 @@ function lacks(ctx: TestContext, why: string): never {
   ctx.task.meta.skipped = why;
   return ctx.skip(`skipped: ${why}`);
 }
+
+/** The command that runs a program in network and process namespaces of its own. */
+export function realContainer(ctx: TestContext): readonly string[] {
+  const options = ['--map-root-user', '--net', '--pid', '--mount-proc', '--kill-child'];
+  return spawnSync('unshare', [...options, 'true']).status === 0
+    ? ['unshare', ...options]
+    : lacks(ctx, 'unshare is missing or not permitted');
+}

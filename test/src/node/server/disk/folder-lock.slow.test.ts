@@ -1,4 +1,4 @@
-import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
+import { type ChildProcess, spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
@@ -6,8 +6,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { buildSync } from 'esbuild';
-import { afterAll, expect, it, type TestContext } from 'vitest';
+import { afterAll, expect, it } from 'vitest';
 import { lockFolder } from '../../../../../src/node/server/disk/folder-lock.ts';
+import { realContainer } from '../../../../conformance/engines/real.ts';
 
 const scratch = mkdtempSync(join(tmpdir(), 'lockstep-lock-'));
 const outfile = join(scratch, 'lock.cjs');
@@ -35,16 +36,10 @@ async function run(script: string, prefix: readonly string[] = []) {
   return { child, said, kill: () => child.kill('SIGKILL') && closed };
 }
 
-function container(ctx: TestContext): readonly string[] {
-  const options = ['--map-root-user', '--net', '--pid', '--mount-proc', '--kill-child'];
-  if (spawnSync('unshare', [...options, 'true']).status !== 0) ctx.skip('unshare is missing or not permitted');
-  return ['unshare', ...options];
-}
-
 it.for([4, 200])(
   'a folder with a name of %i letters is locked against another container until its holder is killed',
   async (length, ctx) => {
-    const [folder, prefix] = [newFolder('x'.repeat(length)), container(ctx)];
+    const [folder, prefix] = [newFolder('x'.repeat(length)), realContainer(ctx)];
     const holder = await run(locking(folder), prefix);
     expect([holder.said, (await run(locking(folder), prefix)).said]).toEqual(['held', expect.stringContaining(IN_USE)]);
     await holder.kill();
@@ -81,7 +76,7 @@ it('an earlier release and this one keep each other out', async (ctx) => {
   expect((await run(earlier)).said).toBe('EADDRINUSE');
   await unlock();
   for (const isInContainer of [false, true]) {
-    const holder = await run(earlier, isInContainer ? container(ctx) : []);
+    const holder = await run(earlier, isInContainer ? realContainer(ctx) : []);
     await expect(lockFolder(folder)).rejects.toThrow(IN_USE);
     await holder.kill();
   }
