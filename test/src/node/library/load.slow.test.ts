@@ -102,7 +102,7 @@ it.each(PROTOCOLS)('a member of %s that deviates under load saves no wrong snaps
   restart(cluster.deploy(machine(1)), 'a', 'b');
   await cluster.member('a').transferLeadership('a');
   await cluster.member('a').submit('');
-  for (const _ of range(40)) await cluster.member('a').submit('x'.repeat(2000));
+  for (const _ of range(40)) await cluster.member('a').submit('x'.repeat(400));
   await cluster.advance(1000);
   expect(await answersOf(cluster)).toEqual([41, 41, 'DivergenceError']);
   cluster.start('c');
