@@ -73,13 +73,14 @@ it('a member that deviates while it catches up answers no read', async () => {
   expect(await answersOf(cluster)).toEqual([8, 8, STOPPED]);
 });
 
-it('without a third opinion, the member that started later stops', async () => {
+it('without a third opinion, reads wait, and the member that started later stops', async () => {
   const cluster = createTestCluster(sum);
   await cluster.member('a').submit(1);
   cluster.crash('c');
   restart(cluster.deploy(deviant), 'a');
   await cluster.member('b').submit(7);
-  await cluster.advance(3000);
+  await cluster.advance(400);
+  expect(await answerOf(cluster.member('a'))).toBe(STOPPED);
   cluster.deploy(sum).start('c');
   expect(await answersOf(cluster)).toEqual([STOPPED, 8, 8]);
 });

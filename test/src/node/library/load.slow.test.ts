@@ -96,15 +96,21 @@ it.each(PROTOCOLS.flatMap((protocol) => [[protocol, 'running'] as const, [protoc
   },
 );
 
-it.each(PROTOCOLS)('a member of %s that deviates under load saves no wrong snapshot, so the right code repairs it', async (protocol) => {
+it.each(PROTOCOLS)('a leader of %s that deviates under load saves no wrong snapshot, so the right code repairs it', async (protocol) => {
   const machine = (step: number) => ({ initial: 0, apply: (count: number, text: string) => ({ state: count + (text === '' ? 1 : step) }) });
-  const cluster = createTestCluster({ ...machine(2), protocol });
+  const cluster = createTestCluster({ ...machine(1000), protocol });
   restart(cluster.deploy(machine(1)), 'a', 'b');
-  await cluster.member('a').transferLeadership('a');
+  await cluster.member('a').transferLeadership('c');
   await cluster.member('a').submit('');
+  await cluster.settle();
   for (const _ of range(40)) await cluster.member('a').submit('x'.repeat(400));
   await cluster.advance(1000);
   expect(await answersOf(cluster)).toEqual([41, 41, 'DivergenceError']);
+  // The leader's snapshot would hide a wrong one.
+  cluster.partition('c');
   cluster.start('c');
+  await cluster.advance(100);
+  expect(cluster.member('c').state).toBeLessThan(1000);
+  cluster.heal();
   expect(await answersOf(cluster)).toEqual([41, 41, 41]);
 });
