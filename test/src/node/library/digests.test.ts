@@ -1,5 +1,5 @@
-import { produce } from 'immer';
 import { describe, expect, it } from 'vitest';
+import { produce } from '../../../../src/core/index.ts';
 import { digestOf } from '../../../../src/node/library/digest.ts';
 import { createTestCluster, PROTOCOLS, RejectedError } from '../../../../src/node/library/index.ts';
 import { runAll } from '../../../../src/node/server/world/steps.ts';
