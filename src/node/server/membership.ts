@@ -75,6 +75,8 @@ export class Membership {
   private readonly client: string;
   private readonly asked: Map<number, (progress: Progress) => void> = new Map();
   private serial = 0;
+  /** The number of changes that this server has made for goals. */
+  private changes = 0;
 
   constructor(p: Parts) {
     this.p = p;
@@ -131,8 +133,11 @@ export class Membership {
   private consider(goal: Goal, tell: (progress: Progress) => void): void {
     const { group } = this.p;
     if (group.loop.view.role !== 'leader') return;
+    const { changes } = this;
     group.survey(() => {
-      if (group.loop.view.role === 'leader') tell(this.step(goal));
+      // Another goal's step in this turn is not on disk yet, even if the only voter has already committed it.
+      if (changes !== this.changes) this.consider(goal, tell);
+      else if (group.loop.view.role === 'leader') tell(this.step(goal));
     });
   }
 
@@ -162,8 +167,10 @@ export class Membership {
     // An addition keeps waiting, because it has already made a learner, and the new member may still start.
     if (objection !== undefined) return (objection.isFinal && change.type === 'RemoveServer' ? impossible : waiting)(objection.reason);
     const outcome = group.loop.change(change);
-    if (outcome.accepted) wake();
-    else if (change.type === 'AddServer' && this.isNearlyUpToDate(name)) group.hold(2 * settings.heartbeat);
+    if (outcome.accepted) {
+      this.changes += 1;
+      wake();
+    } else if (change.type === 'AddServer' && this.isNearlyUpToDate(name)) group.hold(2 * settings.heartbeat);
     return waiting(outcome.accepted ? 'the change is not committed yet' : outcome.reason);
   }
 }

@@ -26,3 +26,19 @@ it.each(PROTOCOLS)('with %s, a learner that is farther away than the voters gets
   expect([state, leader.status().groups[0]?.voters]).toEqual(['reached', servers]);
   expect(written).toBeGreaterThan(200);
 });
+
+it('a removal that leaves one voter survives a crash once it is reported, even to a second caller', () => {
+  const members = ['n1', 'n2'];
+  const cluster = withProtocol('raft', (runnable) => threeServers(runnable, { members, servers: members, acceptsUnlisted: true }));
+  cluster.run(2000);
+  const name = cluster.leader() ?? '';
+  const leader = cluster.servers.get(name) as Embedded<Counters, Add, number>;
+  cluster.latency = 20;
+  const states: string[] = [];
+  for (let n = 0; n < 2; n++) leader.pursue({ be: 'removed', name: name === 'n1' ? 'n2' : 'n1' }, ({ state }) => states.push(state));
+  for (let time = 0; time < 2000 && !states.includes('reached'); time++) cluster.run(1);
+  cluster.crash(name);
+  cluster.boot(name);
+  expect(states).toContain('reached');
+  expect(cluster.servers.get(name)?.status().groups[0]?.voters).toEqual([name]);
+});
