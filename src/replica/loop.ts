@@ -370,7 +370,9 @@ export class Loop<T> {
     const view = this.replica.view();
     // A replica that is already in a later term cannot follow this leader, so it needs the election.
     const isNeeded = m.term > view.term || !this.timers.hasLeader(view, from);
-    if (isNeeded && this.limits.takesPart) this.sendPoll(from, { ...m, type: 'Support' });
+    // A candidate that cannot get this replica's vote would only raise its term, and keep ahead of the one that can win.
+    const { takesPart, candidates } = this.limits;
+    if (isNeeded && takesPart && (candidates === 'all' || candidates.includes(from))) this.sendPoll(from, { ...m, type: 'Support' });
   }
 
   private sendPoll(to: string, m: PollMessage): void {

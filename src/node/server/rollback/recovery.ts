@@ -80,7 +80,7 @@ export function recoveryOf(survey: Survey): Recovery {
   const mayWin = isCurrent(own) && (own.voters.some(isNeededIn) || !own.voters.flat().includes(self));
   // A replica of MultiPaxos ignores leaders below its own ballot. Running for election tells them about it, and it cannot win without votes.
   const isAhead = before.every(({ server, term }) => term < own.term || !voters.includes(server));
-  const mustRevealTerm = isAhead && own.voters.every((set) => quorum(set) > 1);
+  const mustRevealTerm = isAhead && own.voters.every((set) => quorum(set) > 1 || !set.includes(self));
 
   const hasLeadersLog = (leader: Standing): boolean => leader.term >= floor && leader.last !== undefined && leader.last <= commit;
   const isComplete = own.term >= floor && [own, ...answers].some(hasLeadersLog);

@@ -1,0 +1,46 @@
+/** The elections of a server with an old folder, while the servers disagree on the voters. */
+import { expect, it } from 'vitest';
+import { type Answer, recoveryOf } from '../../../../src/node/server/rollback/recovery.ts';
+import { type Limits, NO_LIMITS } from '../../../../src/replica/limits.ts';
+import { Loop } from '../../../../src/replica/loop.ts';
+import { multiPaxos } from '../../../../src/replica/protocols/multi-paxos.ts';
+import { openReplica } from '../../../../src/replica/replica.ts';
+
+function standing(server: string, term: number, index: number, voters: Answer['voters'], isOld = false): Answer {
+  return { server, term, firstTerm: term, rank: [1, index], firstRank: [1, index], voters, isOld };
+}
+
+function limitsOf(own: Answer, ...answers: readonly Answer[]): Limits {
+  return recoveryOf({ self: own.server, own, answers, commit: 0, floor: 0, witness: 'b', gone: [], acceptQuorum: undefined }).limits;
+}
+
+it('a server neither wins with an outdated list of voters, nor votes for a candidate with one', () => {
+  const outdated = [['a', 'c']];
+  const limits = limitsOf(standing('a', 1, 5, outdated, true), standing('b', 1, 9, [['a', 'b']]), standing('c', 1, 4, outdated, true));
+  expect(limits).toMatchObject({ mayWin: false, candidates: ['b'] });
+});
+
+it('a server above the term of the only voter runs for election, unless it could win alone', () => {
+  const leader = standing('b', 3, 9, [['b']]);
+  expect(limitsOf(standing('a', 7, 5, [['b'], ['a', 'b']], true), leader)).toMatchObject({ mayWin: false, mayCampaign: true });
+  expect(limitsOf(standing('a', 7, 5, [['a', 'b'], ['a']], true), leader)).toMatchObject({ mayWin: false, mayCampaign: false });
+});
+
+it('a server supports only the polls of candidates that it may vote for', () => {
+  const servers = ['a', 'b', 'c'];
+  const config = () => multiPaxos.config(servers, (machine) => machine, servers);
+  const replica = openReplica({
+    runnable: multiPaxos,
+    self: 'a',
+    group: 0,
+    servers,
+    acceptsUnlisted: false,
+    config,
+    records: [],
+    tracer: undefined,
+  });
+  const loop = new Loop(replica, { self: 'a', heartbeat: 10, election: 100 }, { now: () => 0, random: () => 0 });
+  loop.limit({ ...NO_LIMITS, candidates: ['c'] });
+  for (const from of ['b', 'c']) loop.receive(from, { kind: 'protocol', m: { type: 'Poll', id: 1, term: 5 } });
+  expect(loop.ready().sendAfterWrite).toMatchObject([{ to: 'c', body: { m: { type: 'Support' } } }]);
+});
