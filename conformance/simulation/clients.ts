@@ -1,19 +1,50 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { Reply } from '../../src/client/index.ts';
+import { asGiven } from '../../src/core/assert.ts';
+import { read } from '../../src/core/index.ts';
 import type { Result, Server, SessionRequest } from '../../src/node/server/server.ts';
 import type { Machines } from '../../src/node/server/simulation/machines.ts';
-import type { KeyOp, KvOp, KvResponse } from '../../src/node/store/kv/operations.ts';
+import type { Store } from '../../src/node/store/kv/data/store.ts';
+import { keyStore } from '../../src/node/store/kv/key-store.ts';
+import type { KeyOp, KvOp, KvResponse, StoreOp } from '../../src/node/store/kv/operations.ts';
 import type { Random } from '../../src/replica/random.ts';
-import type { Operation } from '../linearizability/index.ts';
+import { judgeHistory, violationText } from '../linearizability/index.ts';
+import { keyValueModel } from '../linearizability/key-value.ts';
+import { Violation } from './checks/findings.ts';
+import type { Call, Subject } from './checks/replay.ts';
+import { type Cluster, countRead, deposedIn, type Workload } from './cluster.ts';
+import type { Node } from './servers.ts';
 
-/** Simulated clients and operators. Each client runs one operation at a time, and all operations are recorded in one history. */
+/** Simulated clients of the key-value store. Each client runs one operation at a time, and all operations are recorded in one history. */
 
-export type KvServer = Server<KvOp, KvResponse>;
+/** The limit of the linearizability search, per key. */
+const MAX_CONFIGURATIONS = 50_000;
+
+export function storeSubject(keys: readonly string[]): Subject<Store, StoreOp, KvResponse> {
+  const decode = (x: unknown): StoreOp | undefined => {
+    const op = keyStore.decode(x);
+    return op && withExtras(op, read.peek(x, 'ticket'), read.peek(x, 'padding'));
+  };
+  return {
+    app: () => ({ ...keyStore, decode }),
+    contents: (value) => Object.fromEntries(keys.map((key) => [key, keyStore.machine.query(value, { type: 'get', key })])),
+    tickets: (op) => [Number(read.peek(op, 'ticket'))],
+    results: (response) => [response],
+  };
+}
+
+function withExtras<O>(op: O, ticket: unknown, padding: unknown): O {
+  return { ...op, ticket, padding };
+}
 
 /** A recorded operation. `answer` is set when the answer arrives. */
 interface Asked {
   readonly client: string;
   readonly op: KeyOp;
   readonly asked: number;
+  readonly call: Call;
+  /** The operation with its ticket and its padding. */
+  readonly sent: KeyOp;
   answer?: { readonly at: number; readonly response: KvResponse };
   /** Set if the server has confirmed that the operation was not executed. */
   isVoid?: true;
@@ -22,12 +53,12 @@ interface Asked {
 /** The workload of the clients. */
 interface Work {
   readonly count: number;
-  /** The number of additional read-only clients. Each starts at a different server. */
-  readonly readers?: number;
   /** The keys of each group. */
   readonly keys: readonly (readonly string[])[];
   /** The maximum pause between two operations of a client, in milliseconds. */
   readonly pause: number;
+  /** See `Mix.padding`. */
+  readonly padding: number;
 }
 
 /** The state of a client's own session. */
@@ -43,7 +74,8 @@ interface Client {
   readonly group: number;
   /** If true, the client has its own session and retries until it gets an answer. Otherwise the server retries for it until a timeout. */
   readonly ownsSession: boolean;
-  readonly isReader?: boolean;
+  /** If true, the client leaves after one operation. */
+  readonly isProbe?: boolean;
   session: Session | undefined;
   sessions: number;
   server: string;
@@ -53,32 +85,38 @@ interface Client {
   asked: number;
 }
 
-export class Clients {
+export class Clients implements Workload {
   answered = 0;
   unanswered = 0;
   private readonly record: Asked[] = [];
   private readonly clients: Client[];
-  private readonly machines: Machines<KvServer>;
+  private readonly cluster: Cluster;
+  private readonly machines: Machines<Node>;
   private readonly random: Random;
   private readonly work: Work;
   private moment = 0;
   private values = 0;
   private isOver = false;
 
-  constructor(machines: Machines<KvServer>, work: Work, random: Random) {
-    [this.machines, this.work, this.random] = [machines, work, random];
+  constructor(cluster: Cluster, work: Work, random: Random) {
+    [this.cluster, this.machines, this.work, this.random] = [cluster, cluster.machines, work, random];
     this.clients = Array.from({ length: work.count }, (_, n) => this.client(`c${n + 1}`, n % work.keys.length, n % 3 === 0));
-    const { names } = machines;
-    for (let n = 0; n < (work.readers ?? 0); n++) {
-      const server = names[n % names.length] ?? '';
-      this.clients.push({ ...this.client(`r${n + 1}`, n % work.keys.length, false), server, isReader: true });
-    }
     for (const client of this.clients) this.scheduleNext(client);
   }
 
-  /** The operations that took effect or may have. */
-  get history(): readonly Operation<KeyOp, KvResponse>[] {
-    return this.record.filter((o) => o.isVoid === undefined);
+  judge(): boolean {
+    const history = this.record.filter((o) => o.isVoid === undefined);
+    const { violations, incomplete } = judgeHistory(keyValueModel, history, { limit: MAX_CONFIGURATIONS });
+    const [first] = violations;
+    if (first !== undefined) throw new Violation('safety', 'Linearizable', violationText(first));
+    return incomplete.length === 0;
+  }
+
+  probe(server: string, group: number, kind: 'read' | 'write', key: string = this.anyOp(group).key): void {
+    if (this.isOver || this.machines.process(server) === undefined) return;
+    const client = { ...this.client(`p${this.clients.length + 1}`, group, false), server, isProbe: true };
+    this.clients.push(client);
+    this.begin(client, kind === 'read' ? { type: 'get', key } : { type: 'set', key, value: String(++this.values * 1000) });
   }
 
   /** The number of clients that are waiting for an answer. */
@@ -119,15 +157,16 @@ export class Clients {
   }
 
   private scheduleNext(client: Client): void {
+    if (client.isProbe === true) return;
     this.machines.after(this.random.between(0, this.work.pause), () => {
-      if (this.isOver) return;
-      const op = this.anyOp(client.group);
-      this.begin(client, client.isReader === true ? { type: 'get', key: op.key } : op);
+      if (!this.isOver) this.begin(client, this.anyOp(client.group));
     });
   }
 
   private begin(client: Client, op: KeyOp): void {
-    const asked: Asked = { client: client.name, op, asked: ++this.moment };
+    const call = this.cluster.begin(client.group, client.name);
+    const sent = withExtras(op, call.ticket, ' '.repeat(op.type !== 'get' && call.ticket % 5 === 0 ? this.work.padding : 0));
+    const asked: Asked = { client: client.name, op, asked: ++this.moment, call, sent };
     client.waiting = asked;
     this.record.push(asked);
     this.ask(client, asked);
@@ -160,9 +199,11 @@ export class Clients {
     client.asked += 1;
     const { asked: turn, session } = client;
     const isInTime = (): boolean => client.asked === turn && client.waiting === asked;
-    this.machines.tell(client.server, (server) => {
+    this.machines.tell(client.server, (node) => {
+      const server = asGiven<Server<KvOp, KvResponse>>(node.server);
+      if (asked.op.type === 'get') countRead(this.cluster, client.group, client.server);
       if (!client.ownsSession || asked.op.type === 'get')
-        server.submit(asked.op, (result) => isInTime() && this.onResult(client, asked, result));
+        server.submit(asked.sent, (result) => isInTime() && this.onResult(client, asked, result));
       else server.request(client.group, requestOf(client, asked), (result) => isInTime() && this.onReply(client, asked, session, result));
     });
   }
@@ -196,7 +237,7 @@ export class Clients {
   private onNoAnswer(client: Client, asked: Asked): void {
     if (!client.ownsSession) return this.giveUp(client, asked, false);
     const { machines, random } = this;
-    const withLeader = machines.names.filter((name) => machines.process(name)?.status().groups[client.group]?.leader !== undefined);
+    const withLeader = machines.names.filter((name) => machines.process(name)?.server.status().groups[client.group]?.leader !== undefined);
     client.server = withLeader[random.below(withLeader.length)] ?? this.anyServer();
     this.ask(client, asked);
   }
@@ -205,12 +246,21 @@ export class Clients {
     asked.answer = { at: ++this.moment, response };
     client.waiting = undefined;
     this.answered += 1;
+    const { op, call } = asked;
+    if (op.type === 'get') call.read((contents) => isDeepStrictEqual(read.peek(contents, op.key), response));
+    else {
+      call.wrote((result) => isDeepStrictEqual(result, response));
+      for (const name of deposedIn(this.cluster, client.group)) this.probe(name, client.group, 'read', op.key);
+    }
     this.scheduleNext(client);
   }
 
   /** @param isVoid true if the operation was not executed and never will be */
   private giveUp(client: Client, asked: Asked, isVoid: boolean): void {
-    if (isVoid) asked.isVoid = true;
+    if (isVoid) {
+      asked.isVoid = true;
+      asked.call.refused();
+    }
     client.waiting = undefined;
     client.server = this.anyServer();
     this.unanswered += 1;
@@ -219,51 +269,8 @@ export class Clients {
 }
 
 /** Builds the next request: a registration if the client has no session, and otherwise the command with its serial number. */
-function requestOf({ name, sessions, session }: Client, { op }: Asked): SessionRequest<KvOp> {
+function requestOf({ name, sessions, session }: Client, { sent: op }: Asked): SessionRequest<KvOp> {
   if (session === undefined) return { client: `${name}.${sessions}` };
   const { client, id, serial } = session;
   return { client, command: { session: id, serial, lowest: serial, op } };
-}
-
-const CHANGES = ['AddLearner', 'AddServer', 'RemoveServer', 'TransferLeadership', 'ChangeVoters'] as const;
-
-/** Simulated operators, who change the members and transfer the leadership at random times. A protocol refuses changes that it lacks. */
-export class Operators {
-  private readonly machines: Machines<KvServer>;
-  private readonly pause: number;
-  private readonly groups: number;
-  private readonly random: Random;
-  private readonly say: (text: string) => void;
-  private isOver = false;
-
-  /** @param pause the maximum time between two changes, in milliseconds; 0 disables changes */
-  constructor(machines: Machines<KvServer>, pause: number, groups: number, random: Random, say: (text: string) => void) {
-    [this.machines, this.pause, this.groups, this.random, this.say] = [machines, pause, groups, random, say];
-    if (pause > 0) this.next();
-  }
-
-  end(): void {
-    this.isOver = true;
-  }
-
-  private next(): void {
-    const { machines, random } = this;
-    machines.after(random.between(0, this.pause), () => {
-      if (this.isOver) return;
-      const { names } = machines;
-      const j = names[random.below(names.length)] ?? '';
-      const type = random.pick(CHANGES);
-      const change = type === 'ChangeVoters' ? { type, voters: names.filter(() => random.below(3) > 0) } : { type, j };
-      const group = random.below(this.groups);
-      // Only the leader accepts a change, so every server is asked.
-      for (const name of names) {
-        machines.tell(name, (server) =>
-          server.change(group, change, (refusal) => {
-            if (refusal === undefined) this.say(`${name} takes the change ${type} ${'voters' in change ? change.voters.join(', ') : j}`);
-          }),
-        );
-      }
-      this.next();
-    });
-  }
 }

@@ -1,10 +1,10 @@
 import type { ProtocolName } from '../../src/replica/protocols/index.ts';
+import { type Found, SITUATIONS } from './checks/findings.ts';
 import type { RunReport } from './run.ts';
-import type { Found } from './watch.ts';
 
+export { type Found, SITUATIONS } from './checks/findings.ts';
 /** Runs the servers of src/node in a simulated world, and checks the properties of their specifications. */
 export { minimized, type RunOptions, type RunReport, simulate } from './run.ts';
-export type { Found } from './watch.ts';
 
 /** The totals of many runs of one protocol, as plain data. */
 export interface Tally {
@@ -19,6 +19,8 @@ export interface Tally {
   readonly unanswered: number;
   /** How often each kind of fault happened. */
   readonly faults: Readonly<Record<string, number>>;
+  /** How often each of the `SITUATIONS` occurred, even if it never did. */
+  readonly situations: Readonly<Record<string, number>>;
   /** The number of seeds in which an old folder came back. */
   readonly rolledBack: number;
   /** The number of seeds whose logs were validated against the specification. `explained` counts the actions in those logs. */
@@ -41,7 +43,8 @@ export interface Failure extends Found {
 /** Returns a tally of zero runs. */
 export function emptyTally(protocol: ProtocolName): Tally {
   const none = { seeds: 0, steps: 0, time: 0, elections: 0, committed: 0, answered: 0, unanswered: 0, validated: 0, explained: 0 };
-  return { protocol, ...none, faults: {}, rolledBack: 0, unjudged: [], idle: [], failures: [] };
+  const situations = Object.fromEntries(SITUATIONS.map((name) => [name, 0]));
+  return { protocol, ...none, faults: {}, situations, rolledBack: 0, unjudged: [], idle: [], failures: [] };
 }
 
 /** Returns the tally of one run. @param explained the number of validated actions, or undefined if the logs were not validated */
@@ -54,6 +57,7 @@ export function tallyOf(protocol: ProtocolName, report: RunReport, explained?: n
     validated: explained === undefined ? 0 : 1,
     explained: explained ?? 0,
     faults: Object.fromEntries(report.faults),
+    situations: Object.fromEntries(SITUATIONS.map((name) => [name, report.situations.get(name) ?? 0])),
     rolledBack: report.faults.has('old-folder') ? 1 : 0,
     unjudged: report.isUnjudged ? [seed] : [],
     idle: isIdle ? [seed] : [],
@@ -65,10 +69,17 @@ function sorted(a: readonly number[], b: readonly number[]): readonly number[] {
   return [...a, ...b].sort((x, y) => x - y);
 }
 
+function summed(a: Tally['faults'], b: Tally['faults']): Tally['faults'] {
+  return Object.fromEntries(Object.keys({ ...a, ...b }).map((name) => [name, (a[name] ?? 0) + (b[name] ?? 0)]));
+}
+
+/** The situations that never occurred. */
+export function unreached({ situations }: Tally): readonly string[] {
+  return SITUATIONS.filter((name) => situations[name] === 0);
+}
+
 /** Adds two tallies. The lists of seeds stay sorted. */
 export function added(a: Tally, b: Tally): Tally {
-  const faults: Record<string, number> = { ...a.faults };
-  for (const [kind, n] of Object.entries(b.faults)) faults[kind] = (faults[kind] ?? 0) + n;
   return {
     protocol: a.protocol,
     seeds: a.seeds + b.seeds,
@@ -80,7 +91,8 @@ export function added(a: Tally, b: Tally): Tally {
     unanswered: a.unanswered + b.unanswered,
     validated: a.validated + b.validated,
     explained: a.explained + b.explained,
-    faults,
+    faults: summed(a.faults, b.faults),
+    situations: summed(a.situations, b.situations),
     rolledBack: a.rolledBack + b.rolledBack,
     unjudged: sorted(a.unjudged, b.unjudged),
     idle: sorted(a.idle, b.idle),

@@ -3,8 +3,8 @@ import { isLedgerRecord, Ledger } from '../../src/node/server/rollback/ledger.ts
 import type { Folder, Machines } from '../../src/node/server/simulation/machines.ts';
 import { electors } from '../../src/replica/elections.ts';
 import type { Random } from '../../src/replica/random.ts';
-import type { KvServer } from './clients.ts';
-import type { Watch } from './watch.ts';
+import type { Watch } from './checks/watch.ts';
+import type { Node } from './servers.ts';
 
 /**
  * The fault `old-folder`. An operator copies the folders of running servers, and later puts copies back on some of the servers. No protocol survives
@@ -27,7 +27,7 @@ interface Copy {
 }
 
 interface Parts {
-  readonly machines: Machines<KvServer>;
+  readonly machines: Machines<Node>;
   readonly watch: Watch;
   readonly election: number;
   readonly random: Random;
@@ -72,7 +72,7 @@ export class OldFolders {
     machines.after(0, () => {
       const process = machines.process(server);
       machines.after(IN_TIME * election, () => {
-        const isChecking = process?.status().groups[0]?.recovery?.state === 'checking';
+        const isChecking = process?.server.status().groups[0]?.recovery?.state === 'checking';
         if (isChecking && machines.process(server) === process) machines.crash(server);
       });
     });
@@ -86,7 +86,7 @@ export class OldFolders {
     const isOld =
       machines
         .process(server)
-        ?.status()
+        ?.server.status()
         .groups.some(({ recovery }) => recovery?.noticedBy !== undefined) ?? hadNoticed;
     if (isOld === hadNoticed || (ledgerOf(machines.folder(server)).own.noticedBy !== undefined) !== isOld) return;
     if (isOld) this.victims.set(server, true);
@@ -99,7 +99,7 @@ export class OldFolders {
   private copy(): void {
     const { machines, random } = this.p;
     for (const name of machines.names) {
-      const groups = machines.process(name)?.status().groups;
+      const groups = machines.process(name)?.server.status().groups;
       if (groups === undefined || machines.isWriting(name) || random.chance(0.3)) continue;
       const voters = machines.names.filter((other) => groups.every((view) => electors(view).includes(other)));
       const folder = machines.folder(name);

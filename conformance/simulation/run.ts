@@ -1,32 +1,51 @@
-import type { GroupStatus, Settings } from '../../src/node/server/server.ts';
-import { EPISODES, FAULT_KINDS, type FaultKind, Faults, planOf } from '../../src/node/server/simulation/faults.ts';
+import { setImmediate as runCallbacks } from 'node:timers/promises';
+import { asGiven } from '../../src/core/assert.ts';
+import { assert, type Tagged } from '../../src/core/index.ts';
+import type { GroupStatus } from '../../src/node/server/server.ts';
+import { FAULT_KINDS, type FaultKind, Faults, NOISES } from '../../src/node/server/simulation/faults.ts';
 import { DiskFault, Machines } from '../../src/node/server/simulation/machines.ts';
 import type { World } from '../../src/node/server/world/world.ts';
+import { membersOf } from '../../src/replica/elections.ts';
 import { type ProtocolName, withProtocol } from '../../src/replica/protocols/index.ts';
-import { randomOf } from '../../src/replica/random.ts';
-import { judgeHistory, violationText } from '../linearizability/index.ts';
-import { keyValueModel } from '../linearizability/key-value.ts';
-import { Clients, type KvServer, Operators } from './clients.ts';
+import { type Random, randomOf } from '../../src/replica/random.ts';
+import { Findings, type Found, foundBy, type Situation, Violation } from './checks/findings.ts';
+import { ReadRounds } from './checks/reads.ts';
+import { type Call, Replay, type Subject } from './checks/replay.ts';
+import { PROPERTIES, Watch } from './checks/watch.ts';
+import { Clients, storeSubject } from './clients.ts';
+import { type Cluster, leadersOf, type Workload } from './cluster.ts';
+import { LeaderFaults } from './leaders.ts';
+import { librarySubject, Members } from './members.ts';
+import { type Mix, mixOf } from './mix.ts';
 import { OldFolders } from './old-folders.ts';
-import { type Plant, Servers } from './servers.ts';
-import { type Found, foundBy, PROPERTIES, Violation, Watch } from './watch.ts';
+import { OldMessages } from './old-messages.ts';
+import { Operators } from './operators.ts';
+import { type GroupChecks, type Node, type Plant, Servers } from './servers.ts';
+import { loadMachine, type UserMachine } from './user-machine.ts';
 
 /** One simulated run. Its seed determines the settings, the clients, the operators and the faults. */
 
 export interface RunOptions {
   readonly protocol: ProtocolName;
   readonly seed: number;
-  readonly nodes: number;
+  /** Default: three or five, depending on the seed. */
+  readonly nodes?: number | undefined;
   readonly groups: number;
   /** The number of events that the replicas handle before the faults end. */
   readonly steps: number;
   readonly without?: readonly FaultKind[];
+  /** The absolute path of a user's state machine, for the library's members to run. */
+  readonly machine?: string | undefined;
+  /** Ends the run at the first violation of this property, even if it would otherwise go on. */
+  readonly stopsAt?: string;
   /** Receives a line of text for everything that happens. */
   readonly say?: (text: string) => void;
   /** Receives each server's trace log, in whole lines. docs/trace-log.md describes the format. */
   readonly trace?: (server: string, text: string) => void;
   /** A bug to inject into the servers. */
   readonly plant?: Plant;
+  /** Replaces some of the seed's choices. */
+  readonly mix?: Partial<Mix>;
 }
 
 export interface RunReport {
@@ -41,6 +60,7 @@ export interface RunReport {
   readonly answered: number;
   readonly unanswered: number;
   readonly faults: ReadonlyMap<FaultKind, number>;
+  readonly situations: ReadonlyMap<Situation, number>;
   /** True if the linearizability check reached its limit on some key. */
   readonly isUnjudged: boolean;
   readonly violation: Found | undefined;
@@ -55,190 +75,198 @@ const CLOCK_DRIFT = 15;
 /** The simulated time between two checks for recovery. */
 const POLL_MS = 10;
 /** The clients stop after this many more operations have been answered. */
-const ANSWERS_AFTER_FAULTS = 20;
-/** The limit of the linearizability search, per key. */
-const MAX_CONFIGURATIONS = 50_000;
+const ANSWERS_AFTER_FAULTS = 8;
 
 /** Runs one seed. */
-export function simulate(options: RunOptions): RunReport {
-  const { protocol, seed, nodes, groups, steps, without, say } = options;
-  const drawn = drawSettings(seed);
-  const names = Array.from({ length: nodes }, (_, n) => `n${n + 1}`);
-  const spares = drawn.changes > 0 ? drawn.spares : 0;
-  const members = names.slice(0, Math.max(1, nodes - spares));
-  const watch = new Watch(groups, members, PROPERTIES[protocol]);
-  // Each group has only two keys, because contention finds more bugs.
-  const keys = Array.from({ length: groups }, (_, g) => [0, 1].map((n) => String.fromCharCode(97 + 2 * g + n)));
-  const boundaries = keys.flatMap(([first = ''], g) => (g === 0 ? [] : [first]));
-  const tell = (text: string): void => say?.(`${machines.now.toFixed(2).padStart(10)} ${text}`);
-  const servers = withProtocol(protocol, (runnable, traced) => {
-    const settings = {
-      ...drawn.server,
-      leaseReads: protocol === 'raft' && drawn.leaseReads,
+export async function simulate(options: RunOptions): Promise<RunReport> {
+  const mix = { ...mixOf(options.seed, options.without ?? []), ...options.mix };
+  // The library has only one group.
+  const sample = options.groups === 1 ? mix.machine : undefined;
+  return new Run(options, mix, options.machine === undefined ? sample : await loadMachine(options.machine)).report();
+}
+
+class Run implements Cluster {
+  readonly machines: Machines<Node>;
+  readonly watch: Watch;
+  readonly findings: Findings;
+  private readonly options: RunOptions;
+  private readonly mix: Mix;
+  private readonly random: Random;
+  private readonly subject: Subject<unknown, unknown, unknown>;
+  private readonly groups: readonly GroupChecks[];
+  private readonly servers: Pick<Servers<unknown, unknown, unknown, Tagged, unknown>, 'start' | 'look' | 'rolledBack'>;
+  private readonly workload: Workload;
+  private readonly operators: Operators;
+  private readonly faults: Faults<Node>;
+  private readonly oldFolders: OldFolders;
+  private readonly oldMessages: OldMessages;
+  private readonly leaderFaults: LeaderFaults;
+
+  constructor(options: RunOptions, mix: Mix, user: UserMachine | undefined) {
+    const { protocol, seed, nodes = mix.nodes, groups, plant, trace } = options;
+    const { election, sessionTimeout, gateway } = mix.server;
+    const names = Array.from({ length: nodes }, (_, n) => `n${n + 1}`);
+    const members = names.slice(0, Math.max(1, nodes - mix.spares));
+    // Each group has only two keys, because contention finds more bugs.
+    const keys = Array.from({ length: groups }, (_, g) => [0, 1].map((n) => String.fromCharCode(97 + 2 * g + n)));
+    const boundaries = keys.slice(1).map(([first = '']) => first);
+    const leaseReads = protocol === 'raft' && mix.leaseReads;
+    const findings = new Findings(options.stopsAt);
+    const watch = new Watch(groups, members, PROPERTIES[protocol], findings, (name, group) => this.elected(name, group));
+    const machines = new Machines(seed, names, (name, world) => this.start(name, world), this);
+    [this.options, this.mix, this.findings, this.watch, this.machines] = [options, mix, findings, watch, machines];
+    this.random = randomOf(seed, 'probes');
+    this.subject = asGiven(user === undefined ? storeSubject(keys.flat()) : librarySubject(user));
+    this.groups = keys.map(() => {
+      const rounds = new ReadRounds(findings, leaseReads ? (election * (100 - CLOCK_DRIFT)) / (100 + CLOCK_DRIFT) : 0);
+      return { rounds, replay: new Replay({ subject: this.subject, sessionTimeout, rounds, findings, now: () => machines.now }) };
+    });
+    const common = {
+      ...mix.server,
+      leaseReads,
       clockDrift: CLOCK_DRIFT,
       members,
       servers: names,
       boundaries,
+      acceptsUnlisted: user !== undefined,
     };
-    return new Servers(runnable, traced, settings, watch, { say: say && tell, trace: options.trace }, options.plant);
-  });
-  const start = (self: string, world: World): KvServer => {
-    oldFolders.started(self);
-    return servers.start(self, world);
-  };
-  const machines: Machines<KvServer> = new Machines(seed, names, start, {
-    handled(server) {
-      servers.look(server, machines.isWriting(server));
-      oldFolders.handled(server);
-    },
-    ended(server, error) {
-      tell(`${server} has ended${error === undefined ? '' : `: ${error.message}`}`);
-      // Only a disk fault may make a server stop itself.
-      if (error !== undefined && !(error instanceof DiskFault)) throw error.cause ?? error;
-      servers.ended(server);
-      clients.ended(server);
-      faults.bootLater(server);
-    },
-  });
-  const faults = new Faults(planOf(seed, without), machines, () => leaderOf(machines, 0)?.name, tell);
-  const restored = (server: string): void => {
-    tell(`an old folder of ${server} comes back`);
-    faults.count('old-folder');
-  };
-  const oldFolders = new OldFolders({ machines, watch, election: drawn.server.election, random: randomOf(seed, 'old folders'), restored });
-  if (hasOldFolders(options)) oldFolders.begin();
-  // Read-only clients catch stale reads from a deposed leader. A client that also writes would soon block on a write instead.
-  const readers = protocol === 'raft' && drawn.leaseReads ? nodes : 0;
-  const clients = new Clients(machines, { count: nodes + groups, readers, keys, pause: drawn.pause }, randomOf(seed, 'clients'));
-  const operators = new Operators(machines, drawn.changes, groups, randomOf(seed, 'operators'), tell);
-  let violation: Found | undefined;
-  let isUnjudged = false;
-  try {
-    for (const name of names) machines.boot(name);
-    while ((watch.steps < steps || !hasFaults(faults)) && machines.step(MAX_FAULT_MS));
-    faults.end();
-    operators.end();
-    oldFolders.end();
-    recover(machines, clients, groups);
-    isUnjudged = !judge(clients);
-  } catch (error) {
-    violation = foundBy(error);
+    const parts = { protocol, common, machines, watch, findings, groups: this.groups, plant, trace, say: options.say && this.say };
+    this.servers = withProtocol<Run['servers']>(protocol, (runnable, traced) => new Servers(runnable, traced, parts));
+    this.workload =
+      user === undefined
+        ? new Clients(this, { count: nodes + groups, keys, pause: mix.pause, padding: mix.padding }, randomOf(seed, 'clients'))
+        : new Members(this, { user, pause: mix.pause, timeout: gateway.patience }, randomOf(seed, 'clients'));
+    this.operators = new Operators(this, this.workload, mix.changes, groups, randomOf(seed, 'operators'));
+    this.faults = new Faults(mix.plan, machines, () => leadersOf(machines, 0)[0]?.name, this.say);
+    const { happened, restored } = this;
+    this.oldFolders = new OldFolders({ machines, watch, election, random: randomOf(seed, 'old folders'), restored });
+    this.oldMessages = new OldMessages({ ...mix.messages, machines, election, random: randomOf(seed, 'old messages'), happened });
+    this.leaderFaults = new LeaderFaults({ ...mix.leaders, cluster: this, election, random: randomOf(seed, 'leaders'), happened });
   }
-  const { answered, unanswered } = clients;
-  const { elections, committed } = watch;
-  const counts = { steps: watch.steps, time: machines.now, elections, committed, answered, unanswered };
-  return { seed, ...counts, faults: faults.counts, isUnjudged, violation };
-}
 
-/** Old folders come back with even seeds. Every tenth seed is left out, because its logs are validated by default. */
-function hasOldFolders({ seed, without = [] }: RunOptions): boolean {
-  return seed % 2 === 0 && seed % 10 !== 0 && !without.includes('old-folder');
-}
+  readonly say = (text: string): void => this.options.say?.(`${this.machines.now.toFixed(2).padStart(10)} ${text}`);
 
-function hasFaults({ counts }: Faults<KvServer>): boolean {
-  return EPISODES.some((kind) => counts.has(kind));
-}
+  private readonly happened = (kind: FaultKind, text: string): void => {
+    this.say(text);
+    this.faults.count(kind);
+  };
 
-interface Leader {
-  readonly name: string;
-  readonly term: number;
-  readonly members: readonly string[];
-}
+  private readonly restored = (name: string): void => {
+    this.servers.rolledBack(name);
+    this.happened('old-folder', `an old folder of ${name} comes back`);
+  };
 
-/** Returns a group's leader and the members that it reports. If several servers claim to lead, the highest term wins. */
-function leaderOf(machines: Machines<KvServer>, group: number): Leader | undefined {
-  let found: Leader | undefined;
-  for (const name of machines.names) {
-    const status = machines.process(name)?.status().groups[group];
-    if (status?.role !== 'leader' || (found !== undefined && found.term > status.term)) continue;
-    found = { name, term: status.term, members: [...new Set([...status.voters, ...status.learners, ...(status.outgoing ?? [])])] };
-  }
-  return found;
-}
-
-/** Waits after the faults until every client is answered and all members have caught up with the leader. @throws Violation */
-function recover(machines: Machines<KvServer>, clients: Clients, groups: number): void {
-  const end = machines.now + MAX_RECOVERY_MS;
-  const wait = (what: string, isDone: () => boolean): void => {
-    while (!isDone()) {
-      if (machines.now >= end)
-        throw new Violation('liveness', 'Recovers', `${MAX_RECOVERY_MS / 1000} s after the faults ${what}: ${stateOf(machines)}`);
-      machines.run(POLL_MS);
+  async report(): Promise<RunReport> {
+    const { watch, findings, workload } = this;
+    let violation: Found | undefined;
+    let isUnjudged = false;
+    try {
+      await this.injectFaults();
+      await this.recover();
+      isUnjudged = workload.judge?.() === false;
+    } catch (error) {
+      violation = foundBy(error);
     }
-  };
-  const answered = clients.answered + ANSWERS_AFTER_FAULTS;
-  wait('hardly any client gets an answer', () => clients.answered >= answered);
-  clients.end();
-  wait('clients wait', () => clients.waiting === 0);
-  wait('some servers do not know everything that is committed', () =>
-    Array.from({ length: groups }, (_, g) => g).every((g) => agree(machines, g)),
-  );
-  clients.readAll();
-  wait('clients wait for reads', () => clients.waiting === 0);
+    if (violation?.kind !== 'safety') violation = findings.deferred ?? violation;
+    const { answered, unanswered } = workload;
+    const { steps, elections, committed } = watch;
+    const counts = { steps, time: this.machines.now, elections, committed, answered, unanswered };
+    return { seed: this.options.seed, ...counts, faults: this.faults.counts, situations: findings.situations, isUnjudged, violation };
+  }
+
+  begin(group: number, client: string, caller?: object): Call {
+    const checks = this.groups[group];
+    assert(checks !== undefined, 'a client uses an unknown group');
+    return checks.replay.begin(client, caller);
+  }
+
+  handled(name: string): void {
+    this.servers.look(name);
+    this.oldFolders.handled(name);
+  }
+
+  ended(name: string, error: Error | undefined): void {
+    // Only a disk fault may make a server stop itself.
+    if (error !== undefined && !(error instanceof DiskFault)) throw error;
+    this.say(`${name} has ended${error === undefined ? '' : `: ${error.message}`}`);
+    this.workload.ended(name);
+    this.faults.bootLater(name);
+  }
+
+  private start(name: string, { chunks, ...given }: World): Node {
+    const world = { ...given, ...(this.mix.hasChunks && chunks && { chunks }), send: this.oldMessages.sender(name, given.send) };
+    this.oldFolders.started(name);
+    const node = this.servers.start(name, world, this.subject.app());
+    this.workload.started?.(name, node, world);
+    return node;
+  }
+
+  private elected(name: string, group: number): void {
+    this.oldMessages.elected(name);
+    this.leaderFaults.elected(group);
+    this.operators.elected(group);
+    // A new leader may not know yet what is committed, and its first write makes the state of the old leader stale.
+    for (const kind of ['read', 'write'] as const) if (this.random.chance(0.6)) this.workload.probe(name, group, kind);
+  }
+
+  /** Runs events until the condition holds or the simulated time reaches `end`. */
+  private async advance(end: number, isDone: () => boolean = () => false): Promise<void> {
+    while (!isDone() && this.machines.step(end)) if (this.workload.takeSettled?.() === true) await runCallbacks();
+  }
+
+  private async injectFaults(): Promise<void> {
+    const { machines, faults, watch } = this;
+    if (this.mix.hasOldFolders) this.oldFolders.begin();
+    for (const name of machines.names) machines.boot(name);
+    const hasFaults = (): boolean => [...faults.counts.keys()].some((kind) => !NOISES.some((noise) => noise === kind));
+    await this.advance(MAX_FAULT_MS, () => watch.steps >= this.options.steps && hasFaults());
+    if (this.mix.hasBlackout) {
+      this.happened('crash', 'all machines lose their power');
+      for (const name of machines.names) machines.crash(name);
+    }
+    for (const source of [faults, this.operators, this.oldFolders, this.oldMessages, this.leaderFaults]) source.end();
+  }
+
+  /** Waits after the faults until every client is answered and all members have caught up with the leader. @throws Violation */
+  private async recover(): Promise<void> {
+    const { machines, workload } = this;
+    let time = machines.now;
+    const end = time + MAX_RECOVERY_MS;
+    const wait = async (what: string, isDone: () => boolean): Promise<void> => {
+      do {
+        if (time >= end)
+          throw new Violation('liveness', 'Recovers', `${MAX_RECOVERY_MS / 1000} s after the faults ${what}: ${stateOf(machines)}`);
+        time += POLL_MS;
+        await this.advance(time);
+      } while (!isDone());
+    };
+    const answered = workload.answered + ANSWERS_AFTER_FAULTS;
+    await wait('hardly any client gets an answer', () => workload.answered >= answered);
+    workload.end();
+    await wait('clients wait', () => workload.waiting === 0);
+    await wait('some servers do not know everything that is committed', () => this.groups.every((_, g) => agree(machines, g)));
+    workload.readAll();
+    await wait('clients wait for reads', () => workload.waiting === 0);
+    for (const { replay } of this.groups) replay.checkAnswers();
+  }
 }
 
 /** Returns true if all members of a group agree on the leader and have applied the same entries. */
-function agree(machines: Machines<KvServer>, group: number): boolean {
-  const leader = leaderOf(machines, group);
-  const applied = machines.process(leader?.name ?? '')?.status().groups[group]?.applied;
-  return (
-    leader?.members.every((name) => {
-      const status = machines.process(name)?.status().groups[group];
-      return status?.leader === leader.name && status.applied === applied && status.recovery === undefined;
-    }) ?? false
-  );
+function agree(machines: Machines<Node>, group: number): boolean {
+  const statusOf = (name: string): GroupStatus | undefined => machines.process(name)?.server.status().groups[group];
+  const [leader] = leadersOf(machines, group);
+  if (leader === undefined) return false;
+  const applied = statusOf(leader.name)?.applied;
+  return membersOf(leader)
+    .map(statusOf)
+    .every((status) => status?.leader === leader.name && status.applied === applied && status.recovery === undefined);
 }
 
-function stateOf(machines: Machines<KvServer>): string {
+function stateOf(machines: Machines<Node>): string {
   const textOf = ({ role, term, leader, applied, voters, recovery }: GroupStatus): string =>
     `${role} of term ${term}, leader ${leader ?? 'unknown'}, applied ${applied}, voters ${voters.join(' ')}${recovery ? `, ${recovery.state}` : ''}`;
-  const texts = machines.names.map((name) => `${name}: ${machines.process(name)?.status().groups.map(textOf).join('; ')}`);
+  const texts = machines.names.map((name) => `${name}: ${machines.process(name)?.server.status().groups.map(textOf).join('; ')}`);
   return texts.join('. ');
-}
-
-/** Checks linearizability. Returns false if the search reached its limit. @throws Violation if the history is not linearizable */
-function judge(clients: Clients): boolean {
-  const { violations, incomplete } = judgeHistory(keyValueModel, clients.history, { limit: MAX_CONFIGURATIONS });
-  const [first] = violations;
-  if (first !== undefined) throw new Violation('safety', 'Linearizable', violationText(first));
-  return incomplete.length === 0;
-}
-
-/** The server settings and the workload, which are chosen at random for each seed. */
-interface RandomSettings {
-  readonly server: Pick<Settings, 'heartbeat' | 'election' | 'pipeline' | 'batchSize' | 'snapshotSize' | 'sessionTimeout'> & {
-    readonly gateway: Omit<Settings['gateway'], 'client'>;
-  };
-  /** The maximum pause between two operations of a client, in milliseconds. */
-  readonly pause: number;
-  /** The maximum time between two changes of members or leader, in milliseconds; 0 disables changes. */
-  readonly changes: number;
-  /** The number of servers that start as non-members. Ignored if changes are disabled. */
-  readonly spares: number;
-  /** Whether the leader answers reads under a lease. Ignored except in Raft. */
-  readonly leaseReads: boolean;
-}
-
-/** Chooses the settings for a seed. Many of the limits are small, so that runs reach them often. */
-function drawSettings(seed: number): RandomSettings {
-  const random = randomOf(seed, 'settings');
-  const members = randomOf(seed, 'members');
-  const election = random.pick([150, 300, 600]);
-  return {
-    server: {
-      heartbeat: election / random.pick([2, 3, 6]),
-      election,
-      pipeline: random.pick([1, 1, 2, 8]),
-      batchSize: random.pick([1, 200, 10_000]),
-      snapshotSize: random.pick([200, 1000, 5000, 1_000_000]),
-      sessionTimeout: random.pick([2000, 60_000, 1_000_000]),
-      gateway: { window: random.pick([1, 10, 100]), patience: random.pick([1000, 3000, 10_000]), retry: random.pick([100, 300]) },
-    },
-    pause: random.pick([30, 100, 300, 1000]),
-    changes: random.pick([0, 0, 300, 3000]),
-    spares: members.pick([0, 0, 1]),
-    leaseReads: randomOf(seed, 'leases').pick([false, true]),
-  };
 }
 
 /**

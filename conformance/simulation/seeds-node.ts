@@ -26,6 +26,7 @@ import {
   simulate,
   type Tally,
   tallyOf,
+  unreached,
 } from './index.ts';
 
 /** The options for the trace logs. */
@@ -121,7 +122,7 @@ async function simulateLogged(options: RunOptions, { validate, folder }: LogOpti
   const isValidated = validate > 0 && options.seed % validate === 0;
   if (!isValidated && folder === undefined) return simulate(options);
   const logs = new Map<string, string[]>();
-  const report = simulate({
+  const report = await simulate({
     ...options,
     trace(server, text) {
       const lines = logs.get(server) ?? [];
@@ -168,16 +169,16 @@ export async function storyOf(firsts: readonly RunOptions[], tallies: readonly T
     said.push(text);
     if (said.length > 2 * SHOWN_EVENTS) said.splice(0, SHOWN_EVENTS);
   };
-  const { violation, steps } = await simulateLogged({ ...options, say }, logs);
+  const { violation, steps } = await simulateLogged({ ...options, say, stopsAt: failure.property }, logs);
   const command = commandOf(options, logs);
   // The explorer needs the logs of the run, so the first command writes them.
   const explorer = `${command} --trace ${LOGS}; ${shellLine(['explore', `${LOGS}/${options.protocol}-${options.seed}`, '--open'])}`;
   return { failure: { ...failure, steps, ...violation }, command, explorer, account: said.slice(-SHOWN_EVENTS) };
 }
 
-function commandOf({ protocol, seed, steps, nodes, groups, without = [] }: RunOptions, { validate }: LogOptions): string {
-  const numbers = { seed, steps, nodes, groups, validate };
-  const words = Object.entries(numbers).flatMap(([name, n]) => [`--${name}`, String(n)]);
+function commandOf({ protocol, seed, steps, nodes, groups, machine, without = [] }: RunOptions, { validate }: LogOptions): string {
+  const given = { seed, steps, nodes, groups, validate, machine };
+  const words = Object.entries(given).flatMap(([name, value]) => (value === undefined ? [] : [`--${name}`, String(value)]));
   return shellLine(['simulate', protocol, ...words, ...(without.length === 0 ? [] : ['--without', without.join(',')])]);
 }
 
@@ -199,18 +200,20 @@ export interface SimulationResult {
   readonly tallies: readonly Tally[];
   /** Whether all requested seeds were simulated. */
   readonly complete: boolean;
+  /** Whether every situation must have occurred with every protocol. */
+  readonly requiresCoverage: boolean;
   readonly seconds: number;
   readonly command: string;
   readonly story: Story | undefined;
 }
 
-/** Safety failures take precedence. A protocol whose runs were all idle makes the result incomplete. */
-export function verdictOf(tallies: readonly Tally[], complete: boolean): SimulationVerdict {
+/** Safety failures take precedence. A protocol whose runs were all idle, or missed a required situation, makes the result incomplete. */
+export function verdictOf(tallies: readonly Tally[], complete: boolean, requiresCoverage: boolean): SimulationVerdict {
   const failures = tallies.flatMap((t) => t.failures);
   if (failures.some((f) => f.kind === 'safety')) return 'safety';
   if (failures.some((f) => f.kind === 'divergence')) return 'divergent';
   if (failures.length > 0) return 'liveness';
-  const isIdle = tallies.some((t) => t.seeds === 0 || t.seeds === t.idle.length);
+  const isIdle = tallies.some((t) => t.seeds === 0 || t.seeds === t.idle.length || (requiresCoverage && unreached(t).length > 0));
   return complete && tallies.length > 0 && !isIdle ? 'ok' : 'incomplete';
 }
 
@@ -239,5 +242,6 @@ export function mergeResults(results: readonly SimulationResult[], command: stri
   const stories = results.flatMap(({ story }) => story ?? []);
   const story = stories.find(({ failure }) => failure.kind === 'safety') ?? stories[0];
   const seconds = Math.max(...results.map((one) => one.seconds));
-  return { verdict: verdictOf(tallies, complete), tallies, complete, seconds, command, story };
+  const requiresCoverage = results.some((one) => one.requiresCoverage);
+  return { verdict: verdictOf(tallies, complete, requiresCoverage), tallies, complete, requiresCoverage, seconds, command, story };
 }

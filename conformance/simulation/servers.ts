@@ -1,13 +1,23 @@
-import type { Tagged, Taken } from '../../src/core/index.ts';
+import { asGiven } from '../../src/core/assert.ts';
+import { assert, read, type Tagged, type Taken } from '../../src/core/index.ts';
 import type { Application } from '../../src/node/server/application.ts';
-import { createServer, leaseTimesFor } from '../../src/node/server/create-server.ts';
+import { createEmbedded, type Embedded, leaseTimesFor } from '../../src/node/server/create-server.ts';
 import type { Settings } from '../../src/node/server/server.ts';
+import type { Machines, Process } from '../../src/node/server/simulation/machines.ts';
+import type { Envelope } from '../../src/node/server/world/envelope.ts';
 import type { World } from '../../src/node/server/world/world.ts';
-import { keyStore } from '../../src/node/store/kv/key-store.ts';
-import type { ReplicaEvent, Runnable } from '../../src/replica/contract/runnable.ts';
+import type { NewVoters, ReplicaEvent, Runnable } from '../../src/replica/contract/runnable.ts';
+import type { ProtocolName } from '../../src/replica/protocols/index.ts';
 import { createTracer, type Traced, type Tracer } from '../../src/replica/trace/tracer.ts';
-import type { KvServer } from './clients.ts';
-import { ensure, type Watch } from './watch.ts';
+import { ReplicaDisk } from './checks/disk.ts';
+import type { Rules } from './checks/evidence.ts';
+import { ensure, type Findings } from './checks/findings.ts';
+import { MultiPaxosRules } from './checks/multi-paxos.ts';
+import { PullRaftRules } from './checks/pull-raft.ts';
+import { RaftRules } from './checks/raft.ts';
+import type { Mark, Reader, ReadRounds } from './checks/reads.ts';
+import type { Replay } from './checks/replay.ts';
+import type { Watch } from './checks/watch.ts';
 
 /** A bug that is injected into the servers, to test whether the simulation finds it. */
 export interface Plant {
@@ -17,193 +27,252 @@ export interface Plant {
   protocol?<C, S, M, I extends Tagged, D>(runnable: Runnable<C, S, M, I, D>): Runnable<C, S, M, I, D>;
 }
 
+/** The process on a simulated machine. */
+export interface Node extends Process {
+  readonly server: Embedded<unknown, unknown, unknown>;
+}
+
 /** The settings that all servers of a run share. */
-type Common = Omit<Settings, 'self' | 'gateway'> & { readonly gateway: Omit<Settings['gateway'], 'client'> };
+export type Common = Omit<Settings, 'self' | 'gateway'> & { readonly gateway: Omit<Settings['gateway'], 'client'> };
 
-/** Callbacks for the servers' activity. */
-interface Listeners {
+/** The checks of one group that are the same for all protocols. */
+export interface GroupChecks {
+  readonly rounds: ReadRounds;
+  readonly replay: Replay<unknown, unknown, unknown>;
+}
+
+export interface ServerParts {
+  readonly protocol: ProtocolName;
+  readonly common: Common;
+  readonly machines: Machines<Node>;
+  readonly watch: Watch;
+  readonly findings: Findings;
+  readonly groups: readonly GroupChecks[];
+  readonly plant: Plant | undefined;
   /** Receives a readable line for each step. */
-  readonly say?: ((text: string) => void) | undefined;
+  readonly say: ((text: string) => void) | undefined;
   /** Receives whole lines of a server's trace log. */
-  readonly trace?: ((server: string, text: string) => void) | undefined;
+  readonly trace: ((server: string, text: string) => void) | undefined;
 }
 
-/** One incarnation of a server, from its start to its crash. */
-interface Running<C, S> {
-  readonly number: number;
-  readonly configs: C[];
-  /** The replica states that have changed since the last check, by group. */
-  readonly changed: Map<number, S>;
+/** One group on one incarnation of a server. */
+interface Replica<S, M> extends GroupChecks {
+  readonly self: string;
+  readonly group: number;
+  readonly run: number;
+  readonly rules: Rules<S, M>;
+  readonly disk: ReplicaDisk;
+  readonly clock: Pick<World, 'now'>;
+  state: S;
+  /** The state at the end of the last turn. */
+  turned: S;
+  /** The last state that was found to be on the disk, and the last one that the `Watch` has seen. */
+  written: S;
+  watched: S | undefined;
+  applied: number;
 }
 
-/**
- * Starts servers and reports their replicas' changes to the `Watch`. A change is reported only once it is on disk, because no other
- * server can see it earlier.
- */
+/** An envelope with the simulator's notes, which servers ignore. `elections` counts the group's leaders until it was sent. */
+type Marked = Envelope & { readonly mark?: Mark; readonly elections?: number };
+
+const RULES = { raft: RaftRules, 'pull-raft': PullRaftRules, 'multi-paxos': MultiPaxosRules } as const;
+
+/** Starts servers, and passes their steps, messages and disks to the checks. */
 export class Servers<C, S, M, I extends Tagged, D> {
   private readonly runnable: Runnable<C, S, M, I, D>;
   private readonly traced: Traced<C, S, M, I>;
-  private readonly common: Common;
-  private readonly watch: Watch;
-  private readonly listeners: Listeners;
-  private readonly plant: Plant;
-  private readonly running: Map<string, Running<C, S>> = new Map();
-  private readonly executed: readonly string[][];
+  private readonly p: ServerParts;
+  private readonly config: C;
+  private readonly groups: readonly (GroupChecks & { readonly rules: Rules<S, M> })[];
+  private readonly running: Map<string, readonly Replica<S, M>[]> = new Map();
   private runs = 0;
 
-  constructor(
-    runnable: Runnable<C, S, M, I, D>,
-    traced: Traced<C, S, M, I>,
-    common: Common,
-    watch: Watch,
-    listeners: Listeners,
-    plant: Plant = {},
-  ) {
-    [this.runnable, this.traced, this.common, this.watch, this.listeners, this.plant] = [runnable, traced, common, watch, listeners, plant];
-    this.executed = [...common.boundaries, ''].map(() => []);
+  constructor(runnable: Runnable<C, S, M, I, D>, traced: Traced<C, S, M, I>, p: ServerParts) {
+    [this.runnable, this.traced, this.p] = [runnable, traced, p];
+    this.config = runnable.config(p.common.members, (machine) => machine, p.common.servers, leaseTimesFor(p.common));
+    this.groups = p.groups.map((checks) => ({ ...checks, rules: asGiven<Rules<S, M>>(new RULES[p.protocol](asGiven(this.config))) }));
   }
 
-  start(self: string, world: World): KvServer {
-    const { common, plant } = this;
+  start(self: string, given: World, app: Application<unknown, unknown, unknown>): Node {
+    const { common, plant } = this.p;
     this.runs += 1;
-    const running: Running<C, S> = { number: this.runs, configs: [], changed: new Map() };
-    this.running.set(self, running);
-    const groupOf = (key: string): number => common.boundaries.filter((from) => key >= from).length;
-    const gateway = { ...common.gateway, client: `${self}.${this.runs}` };
-    const watched = this.watched(self, running);
-    return createServer(
-      { ...common, self, gateway },
-      plant.protocol?.(watched) ?? watched,
-      compared(keyStore, this.executed, groupOf),
-      plant.world?.(world) ?? world,
-      this.tracer(self),
+    const replicas: Replica<S, M>[] = [];
+    this.running.set(self, replicas);
+    const send: World['send'] = (to, envelopes) =>
+      given.send(
+        to,
+        envelopes.map((e) => this.leaves(replicas[e.group], to, e)),
+      );
+    const write: World['disk']['write'] = (changes, done) =>
+      given.disk.write(changes, (error) => {
+        // A crash may follow any write, so one write must contain the whole turn.
+        if (error === undefined) for (const replica of replicas) this.checkWritten(replica);
+        done(error);
+      });
+    const world = { ...given, send, disk: { ...given.disk, write } };
+    const server = createEmbedded(
+      { ...common, self, gateway: { ...common.gateway, client: `${self}.${this.runs}` } },
+      plant?.protocol?.(this.runnable) ?? this.runnable,
+      app,
+      plant?.world?.(world) ?? world,
+      this.tracer(self, given, replicas),
     );
+    const receive: Node['receive'] = (from, envelopes) => {
+      for (const e of envelopes) this.arrives(replicas[e.group], from, e);
+      server.receive(from, envelopes);
+    };
+    return { server, receive };
   }
 
-  private tracer(self: string): Tracer<S, M, I> | undefined {
-    const { runnable, traced, common } = this;
-    const { trace } = this.listeners;
-    if (trace === undefined) return undefined;
-    return createTracer({
-      self,
-      config: () => runnable.config(common.members, (machine) => machine, common.servers, leaseTimesFor(common)),
-      groups: common.boundaries.length + 1,
-      traced,
-      act: runnable.act,
-      write: (text) => trace(self, text),
-    });
+  rolledBack(server: string): void {
+    for (const { rules } of this.groups) rules.rolledBack?.(server);
   }
 
-  ended(server: string): void {
-    this.running.delete(server);
-  }
-
-  /** Checks a server's changed replicas, unless a disk write is in progress. @throws Violation */
-  look(server: string, isWriting: boolean): void {
-    const running = this.running.get(server);
-    if (running === undefined || running.changed.size === 0 || isWriting) return;
-    const { runnable } = this;
-    for (const [group, state] of running.changed) {
-      const config = running.configs[group];
-      if (config === undefined) continue;
-      const stored = runnable.stored(runnable.durable(state));
-      this.watch.look(server, group, running.number, runnable.view(config, server, state), stored);
+  /** Checks a server after an event. The `Watch` sees a change only once it is on disk, because no other server can rely on it earlier. @throws Violation */
+  look(name: string): void {
+    const { machines } = this.p;
+    const server = machines.process(name)?.server;
+    if (server === undefined) return;
+    for (const replica of this.running.get(name) ?? []) {
+      if (replica.turned !== replica.watched && !machines.isWriting(name)) this.report(replica);
+      const file = replica.disk.missingFile();
+      ensure(file === undefined, 'StateIsOnDisk', () => `the snapshot on the disk of ${name} lacks its file ${file}`);
+      const machine = server.control.groups[replica.group]?.group.machine;
+      if (machine !== undefined && machine.applied() !== replica.applied) {
+        replica.applied = machine.applied();
+        replica.replay.compare(name, replica.applied, machine.current());
+      }
+      replica.replay.checkAnswers();
     }
-    running.changed.clear();
   }
 
-  /** Wraps a server's protocol so that every new state of a replica is recorded. */
-  private watched(self: string, { configs, changed }: Running<C, S>): Runnable<C, S, M, I, D> {
-    const { runnable, watch } = this;
-    const { say } = this.listeners;
-    const started = (c: C, state: S): S => {
-      changed.set(configs.indexOf(c), state);
-      return state;
-    };
-    const noted = (c: C, before: S, event: string, result: Taken<S, M, I>): Taken<S, M, I> => {
-      const { state, taken } = result;
-      if (taken.length > 0) watch.steps += 1;
-      if (state !== before) changed.set(configs.indexOf(c), state);
-      if (say !== undefined && taken.length > 0) say(`${self} ${event}: ${taken.map((action) => action.type).join(' ')}`);
-      return result;
-    };
-    const { newVoters } = runnable;
+  private report(replica: Replica<S, M>): void {
+    const { runnable, config } = this;
+    const { watch } = this.p;
+    const { self, group, run, turned: state, replay } = replica;
+    this.checkWritten(replica);
+    replica.watched = state;
+    const known = watch.committedIn(group);
+    watch.look(self, group, run, runnable.view(config, self, state), runnable.stored(runnable.durable(state)));
+    for (let k = known + 1; k <= watch.committedIn(group); k++) replay.commit(runnable.value(state, k));
+  }
+
+  private checkWritten(replica: Replica<S, M>): void {
+    const missing = this.unwritten(replica);
+    ensure(missing === undefined, 'StateIsOnDisk', () => `${replica.self} has written a turn, but ${missing} differs on its disk`);
+  }
+
+  /** Names a part of the last turn's state that is not on the disk. */
+  private unwritten(replica: Replica<S, M>): string | undefined {
+    const { turned, written, disk, rules } = replica;
+    if (turned === written) return undefined;
+    const missing = disk.missingVariable(turned, rules.kept) ?? disk.difference(this.runnable.stored(this.runnable.durable(turned)));
+    if (missing === undefined) replica.written = turned;
+    return missing;
+  }
+
+  /** Checks that a message's promises are on the disk, and marks the message. */
+  private leaves(replica: Replica<S, M> | undefined, to: string, e: Envelope): Marked {
+    if (replica === undefined || !('m' in e)) return e;
+    const { self, group, rules, disk, rounds, clock } = replica;
+    const m = asGiven<M>(e.m);
+    const needed = rules.early(m);
+    const term = this.runnable.recovery?.terms(m).term ?? 0;
+    const isCovered = needed !== undefined && disk.reaches(needed) && term <= Number(disk.variable(rules.kept[0] ?? ''));
+    const missing = isCovered ? undefined : this.unwritten(replica);
+    ensure(
+      missing === undefined,
+      'SentIsOnDisk',
+      () => `${self} sends ${read.peek(m, 'type')} to ${to}, but ${missing} differs on its disk`,
+    );
+    rules.sent?.(self, m);
+    return { ...e, mark: rounds.mark(self, to, clock.now()), elections: this.p.watch.leadersOf(group).length };
+  }
+
+  private arrives(replica: Replica<S, M> | undefined, from: string, e: Marked): void {
+    if (replica === undefined || !('m' in e) || e.mark === undefined) return;
+    replica.rounds.received(replica.self, from, this.runnable.recovery?.terms(e.m).term, e.mark);
+    const { elections = 0 } = e;
+    const leaders = this.p.watch.leadersOf(replica.group);
+    if (leaders.length - elections < 2) return;
+    this.p.findings.count('message-held-for-terms');
+    const leader = leaders[elections - 1];
+    if (leader === leaders.at(-1) && (leader === from || leader === replica.self)) this.p.findings.count('message-of-earlier-leadership');
+  }
+
+  /** The server reports every step to its tracer, so the checks listen there. */
+  private tracer(self: string, clock: World, replicas: Replica<S, M>[]): Tracer<S, M, I> {
+    const { runnable, traced, config, groups } = this;
+    const { trace } = this.p;
+    const log =
+      trace &&
+      createTracer({ self, config: () => config, groups: groups.length, traced, act: runnable.act, write: (text) => trace(self, text) });
     return {
-      ...runnable,
-      // A server creates its groups' configurations in order, so the index in `configs` is the group's number.
-      config: (...settings) => {
-        const c = runnable.config(...settings);
-        configs.push(c);
-        return c;
+      restarted: (group, state) => {
+        log?.restarted(group, state);
+        replicas[group] = this.restarted(self, group, clock, state);
       },
-      init: (c, i) => started(c, runnable.init(c, i)),
-      restart: (c, i, durable) => started(c, runnable.restart(c, i, durable)),
-      step: (c, i, state, event) => noted(c, state, eventText(event), runnable.step(c, i, state, event)),
-      ...(newVoters && {
-        newVoters: { ...newVoters, step: (c, i, state, change) => noted(c, state, change.type, newVoters.step(c, i, state, change)) },
-      }),
+      event: (group, before, event, result) => {
+        log?.event(group, before, event, result);
+        this.stepped(replicas[group], before, result, event);
+      },
+      newVoters: (group, before, change, result) => {
+        log?.newVoters?.(group, before, change, result);
+        this.stepped(replicas[group], before, result, change);
+      },
+      timed: (group, before, result) => {
+        log?.timed?.(group, before, result);
+        this.stepped(replicas[group], before, result);
+      },
+      flush: () => {
+        log?.flush();
+        for (const replica of replicas) replica.turned = replica.state;
+      },
     };
+  }
+
+  private restarted(self: string, group: number, clock: World, state: S): Replica<S, M> {
+    const checks = this.groups[group];
+    assert(checks !== undefined, 'a server has an unknown group');
+    const disk = new ReplicaDisk(this.p.machines.disk(self), group);
+    const stored = this.runnable.stored(this.runnable.durable(state));
+    // A restart may raise the rollback id of pull-based Raft, whose own rules check that.
+    const kept = checks.rules.kept.filter((name) => name !== 'rollbackId');
+    const lost = disk.isEmpty ? undefined : (disk.missingVariable(state, kept) ?? disk.difference(stored));
+    ensure(lost === undefined, 'RestartRestores', () => `${self} has restarted, but ${lost} differs from its disk`);
+    if (stored.first > 1) this.p.findings.count('restart-from-snapshot');
+    return { ...checks, self, group, run: this.runs, disk, clock, state, turned: state, written: state, watched: undefined, applied: 0 };
+  }
+
+  /** @param event absent if only time has passed */
+  private stepped(replica: Replica<S, M> | undefined, before: S, result: Taken<S, M, I>, event?: ReplicaEvent<M> | NewVoters): void {
+    const { state: after, send, taken } = result;
+    if (replica === undefined || (taken.length === 0 && after === before)) return;
+    const { self, rules, clock } = replica;
+    // Every turn with leases begins with this action, which changes nothing that is checked.
+    if (taken.length === 1 && taken[0]?.type === 'Elapse') return;
+    replica.state = after;
+    if (event !== undefined && taken.length > 0) this.p.watch.steps += 1;
+    if (taken.length > 0) this.p.say?.(`${self} ${eventText(event)}: ${taken.map((action) => action.type).join(' ')}`);
+    rules.step({ self, before, after, send, received: event?.type === 'Receive' ? event.m : undefined, now: clock.now() });
+    if (event?.type === 'ClientRead') replica.rounds.begin(event.r, this.readerOf(replica, before));
+    for (const m of send) {
+      const answer = this.runnable.readAt(m);
+      if (answer !== undefined)
+        replica.rounds.answer(answer, this.readerOf(replica, before), [rules.electorate(before), rules.electorate(after)]);
+    }
+  }
+
+  private readerOf({ self, group, clock }: Replica<S, M>, state: S): Reader {
+    const { term } = this.runnable.view(this.config, self, state);
+    return { self, term, now: clock.now(), time: this.p.machines.now, committed: this.p.watch.committedIn(group) };
   }
 }
 
 /** Describes an event briefly. For a message, this is its type and sender. */
-function eventText<M>(event: ReplicaEvent<M>): string {
-  if (event.type !== 'Receive') return event.type;
+function eventText<M>(event: ReplicaEvent<M> | NewVoters | undefined): string {
+  if (event?.type !== 'Receive') return event?.type ?? 'Clock';
   const { m } = event;
   if (typeof m !== 'object' || m === null || !('type' in m)) return event.type;
   return `${m.type}${'from' in m ? ` from ${m.from}` : ''}`;
-}
-
-/** An application's value, with the number of commands that it has executed. */
-interface Counted<V> {
-  readonly count: number;
-  readonly value: V;
-}
-
-/**
- * Wraps an application to check that the n-th command of a group and its response are the same on all servers, even across crashes
- * and snapshots.
- * @param executed each group's commands, recorded by the first server to execute them; all servers of a run share this
- * @param groupOf returns the group of a key
- */
-function compared<V, O, R>(
-  app: Application<V, O, R>,
-  executed: readonly string[][],
-  groupOf: (key: string) => number,
-): Application<Counted<V>, O, R> {
-  // Nothing is copied with `...app`, because a member that takes the value would get the wrong one, and the type checker would not notice.
-  const { machine, formats, size, isRead, key, decode, decodeResponse } = app;
-  const saving = (save: (value: V) => Iterable<unknown>) =>
-    function* ({ count, value }: Counted<V>): Generator<unknown> {
-      yield count;
-      yield* save(value);
-    };
-  return {
-    isRead,
-    key,
-    decode,
-    decodeResponse,
-    ...(formats && { formats: { ...formats, ofValue: ({ value }) => formats.ofValue(value) } }),
-    size: ({ value }) => size?.(value) ?? 0,
-    machine: {
-      init: { count: 0, value: machine.init },
-      execute: ({ count, value }, op, time) => {
-        const next = machine.execute(value, op, time);
-        const known = executed[groupOf(app.key(op))] ?? [];
-        const now = JSON.stringify([op, next.response]);
-        const before = known[count];
-        if (before === undefined) known[count] = now;
-        else ensure(before === now, 'MachinesAgree', () => `command ${count + 1} was ${before}, but is ${now} on another server`);
-        return { value: { count: count + 1, value: next.value }, response: next.response };
-      },
-      query: ({ value }, op, time) => machine.query(value, op, time),
-    },
-    isEarly: ({ value }, op, known, time) => app.isEarly?.(value, op, known, time) === true,
-    save: saving(app.save),
-    saveToFiles: saving(app.saveToFiles ?? app.save),
-    load: ([count, ...pieces]) => {
-      const loaded = app.load(pieces);
-      return typeof count === 'number' && loaded !== undefined ? { count, value: loaded } : undefined;
-    },
-  };
 }

@@ -13,8 +13,8 @@ import { nodeHost } from './host.ts';
 const library = await createLibrary(nodeHost);
 const pathTo = (length: number): Path => ({ initial: 0, steps: Array.from({ length }, () => 0) });
 
-function logsOf(protocol: ProtocolName, change: (line: string) => string = (line) => line): readonly TextFile[] {
-  return [...tracedRun({ protocol, seed: 1, steps: 600 })].map(([path, lines]) => ({
+async function logsOf(protocol: ProtocolName, change: (line: string) => string = (line) => line): Promise<readonly TextFile[]> {
+  return [...(await tracedRun({ protocol, seed: 1, steps: 600 }))].map(([path, lines]) => ({
     path: `${path}.ndjson`,
     text: lines.map(change).join('\n'),
   }));
@@ -24,7 +24,7 @@ const open = async (files: readonly TextFile[]): Promise<Session> => library.ope
 
 describe.each(['raft', 'pull-raft', 'multi-paxos'] as const)('logs of %s', (protocol) => {
   it('are followed line by line', async () => {
-    const files = logsOf(protocol);
+    const files = await logsOf(protocol);
     const session = await open(files);
     const { recording, variables } = session.about;
     expect(recording).toMatchObject({ at: 0, summary: expect.stringMatching(/explains all [\d,]+ lines/) });
@@ -49,7 +49,7 @@ describe.each(['raft', 'pull-raft', 'multi-paxos'] as const)('logs of %s', (prot
 describe('a line that no step explains', async () => {
   let planted = '';
   const session = await open(
-    logsOf('raft', (text) => {
+    await logsOf('raft', (text) => {
       const line = JSON.parse(text);
       if (planted !== '' || line.action !== 'BecomeLeader') return text;
       planted = line.seen.state;
@@ -90,15 +90,15 @@ describe('logs with more lines than the page keeps', async () => {
   const limited = (files: readonly TextFile[]) =>
     behaviourOf(files, { spec, config, read: readerOf(texts, librariesOf(texts, path)) }, () => {}, 10);
 
-  it('do not claim to end at the limit', () => {
-    const { events, summary, end } = limited(logsOf('raft'));
+  it('do not claim to end at the limit', async () => {
+    const { events, summary, end } = limited(await logsOf('raft'));
     expect(events).toHaveLength(10);
     expect(summary).toMatch(/explains all [\d,]+ lines.* shows only the first 10 lines/);
     expect(end).toMatch(/The logs continue for [\d,]+ lines/);
   });
 
   it('keep the lines just before a rejected line', async () => {
-    const files = logsOf('raft', (line) => line.replace('"state":"Leader"', '"state":"Follower"'));
+    const files = await logsOf('raft', (line) => line.replace('"AdvanceCommitIndex","seen":{"commitIndex":', '$&9'));
     const whole = await open(files);
     const { events, summary } = limited(files);
     expect(events.map(({ event }) => event.action)).toEqual(whole.about.recording?.actions.slice(-10));
@@ -107,8 +107,8 @@ describe('logs with more lines than the page keeps', async () => {
 });
 
 it('files that are no logs of one cluster are refused', async () => {
-  const [first, second] = logsOf('raft');
-  const [other] = logsOf('multi-paxos');
+  const [first, second] = await logsOf('raft');
+  const [other] = await logsOf('multi-paxos');
   if (first === undefined || second === undefined || other === undefined) throw new Error('there are no logs');
   await expect(open([first, { ...other, path: 'other.ndjson' }])).rejects.toThrow(/n1\.ndjson and other\.ndjson are/);
   await expect(open([second, { path: 'x.ndjson', text: 'no log' }])).rejects.toThrow('x.ndjson is not a trace log');

@@ -246,7 +246,7 @@ describe('a file that is dropped', () => {
   });
 
   it('may be of a cluster: its logs are opened where they go wrong', async (ctx) => {
-    const logs = [...tracedRun({ protocol: 'raft', seed: 1, steps: 300 })].map(([name, lines]) => ({
+    const logs = [...(await tracedRun({ protocol: 'raft', seed: 1, steps: 300 }))].map(([name, lines]) => ({
       name: `${name}.ndjson`,
       text: lines.join('\n'),
     }));

@@ -11,7 +11,7 @@ import { isUserProject } from '../../project/folder.ts';
 import { colorsFor } from '../../report/colors.ts';
 import { type Finding, problemFinding, type Report, seeText } from '../../report/finding.ts';
 import { foundIn, type SavedShare, type Shard } from '../../shards/index.ts';
-import { emptyTally, type RunOptions, type Tally } from '../../simulation/index.ts';
+import { emptyTally, type RunOptions, SITUATIONS, type Tally, unreached } from '../../simulation/index.ts';
 import {
   addTally,
   jobsOf,
@@ -24,6 +24,7 @@ import {
   storyOf,
   verdictOf,
 } from '../../simulation/seeds-node.ts';
+import { loadMachine } from '../../simulation/user-machine.ts';
 import { alignColumns, counted, duration, grouped, joinBlocks, roundSeconds, sumOf } from '../../text/format.ts';
 import { statusLine, stopwatch } from '../print/progress.ts';
 import { EXIT, type Host } from '../shared/host.ts';
@@ -36,7 +37,9 @@ interface Flags {
   readonly seeds?: number;
   readonly seed?: number;
   readonly steps: number;
-  readonly nodes: number;
+  readonly nodes?: number;
+  readonly machine?: string;
+  readonly requireCoverage?: boolean;
   readonly groups: number;
   readonly without: readonly FaultKind[];
   readonly validate: number;
@@ -73,7 +76,8 @@ export function registerSimulate(program: Command, host: Host): void {
     .option('--seeds <n>', `number of seeds (default: ${SEEDS}, or 1 with --seed)`, positiveInteger('--seeds'))
     .option('--seed <n>', 'the first seed (default: 1); the same seed repeats the same run', seedOption)
     .option('--steps <n>', 'number of events that the replicas handle before the faults stop', positiveInteger('--steps'), STEPS)
-    .option('--nodes <n>', 'number of servers', positiveInteger('--nodes'), 3)
+    .option('--nodes <n>', 'number of servers (default: 5 for every third seed, otherwise 3)', positiveInteger('--nodes'))
+    .option('--machine <file>', 'run your own state machine for replicate; the file exports machine and command')
     .option('--groups <n>', 'number of consensus groups that the keys are divided among', positiveInteger('--groups'), 1)
     .option('--without <kinds>', `do not inject these faults; a comma-separated list from ${FAULT_KINDS.join(',')}`, kindList, [])
     .option(
@@ -83,6 +87,7 @@ export function registerSimulate(program: Command, host: Host): void {
       VALIDATE,
     )
     .option('--trace <dir>', "write the servers' trace logs to this folder, one subfolder per run, for lockstep validate")
+    .option('--require-coverage', 'exit with 21 if one of the counted situations never occurred with a protocol')
     .option('--minimize', 'after a failure, search for a smaller run that fails in the same way')
     .option('--workers <n>', 'number of seeds to simulate in parallel (default: one per CPU core)', positiveInteger('--workers'))
     .addOption(shardOption())
@@ -99,18 +104,29 @@ function kindList(text: string): readonly FaultKind[] {
 }
 
 /** The options for the first seed of each protocol. */
-function optionsOf(argument: string, { seed, steps, nodes, groups, without }: Flags): readonly RunOptions[] {
+function optionsOf(argument: string, { seed, steps, nodes, groups, without }: Flags, machine: string | undefined): readonly RunOptions[] {
   const named = protocolName(argument);
   if (named === undefined && argument !== 'all') throw usageError(`There is no protocol ${argument}; there are: ${PROTOCOLS.join(', ')}`);
-  if (nodes > MAX_NODES) throw usageError(`--nodes can be ${MAX_NODES} at most`);
+  if (nodes !== undefined && nodes > MAX_NODES) throw usageError(`--nodes can be ${MAX_NODES} at most`);
   if (groups > MAX_GROUPS) throw usageError(`--groups can be ${MAX_GROUPS} at most`);
-  return (named === undefined ? PROTOCOLS : [named]).map((protocol) => ({ protocol, seed: seed ?? 1, steps, nodes, groups, without }));
+  if (machine !== undefined && groups > 1) throw usageError('--machine needs --groups 1, because replicate has one group');
+  return (named === undefined ? PROTOCOLS : [named]).map((protocol) => ({
+    protocol,
+    seed: seed ?? 1,
+    steps,
+    nodes,
+    groups,
+    without,
+    machine,
+  }));
 }
 
 export async function run(host: Host, argument: string, flags: Flags): Promise<number> {
   const { io } = host;
-  const firsts = optionsOf(argument, flags);
-  if (argument === 'all' && isUserProject(io.cwd))
+  const machine = flags.machine === undefined ? undefined : resolve(io.cwd, flags.machine);
+  const firsts = optionsOf(argument, flags, machine);
+  if (machine !== undefined) await loadMachine(machine);
+  else if (argument === 'all' && isUserProject(io.cwd))
     io.err("Warning: simulate runs Lockstep's own protocols, not the code of this project\n");
   const logs: LogOptions = { validate: flags.validate, ...(flags.trace === undefined ? {} : { folder: resolve(io.cwd, flags.trace) }) };
   const seeds = flags.seeds ?? (flags.seed === undefined ? SEEDS : 1);
@@ -120,7 +136,10 @@ export async function run(host: Host, argument: string, flags: Flags): Promise<n
   const tallies = new Map<string, Tally>(firsts.map(({ protocol }) => [protocol, emptyTally(protocol)]));
   const resultOf = (complete: boolean, story?: Story): SimulationResult => {
     const all = [...tallies.values()];
-    return { verdict: verdictOf(all, complete), tallies: all, complete, seconds: seconds(), command: shellLine(host.argv), story };
+    const requiresCoverage = flags.requireCoverage === true;
+    // Only the merged shards must cover every situation.
+    const verdict = verdictOf(all, complete, requiresCoverage && flags.shard === undefined);
+    return { verdict, tallies: all, complete, requiresCoverage, seconds: seconds(), command: shellLine(host.argv), story };
   };
   const line = statusLine(io, (left) => {
     const [done, steps] = [sumOf([...tallies.values()], (t) => t.seeds), sumOf([...tallies.values()], (t) => t.steps)];
@@ -184,9 +203,16 @@ function simulationText(result: SimulationResult, withColors: boolean): string {
   ]);
   const kinds = [...new Set(tallies.flatMap((t) => Object.keys(t.faults)))].sort();
   const faults = table([['faults', ...tallies.map((t) => t.protocol)], ...kinds.map((kind) => row(kind, (t) => t.faults[kind] ?? 0))]);
+  const situations = table([['situations', ...head.slice(1)], ...SITUATIONS.map((name) => row(name, (t) => t.situations[name] ?? 0))]);
   const bold = ([first = '', ...others]: readonly string[]): readonly string[] => [colors.bold(first), ...others];
   const failure = story === undefined ? [] : storyText(story, withColors);
-  return joinBlocks([bold(runs), bold(faults), failure, [`Repeat: ${command}`, `${claim(result)} (${duration(seconds)})`]]);
+  return joinBlocks([
+    bold(runs),
+    bold(faults),
+    bold(situations),
+    failure,
+    [`Repeat: ${command}`, `${claim(result)} (${duration(seconds)})`],
+  ]);
 }
 
 function storyText({ failure, command, explorer, account }: Story, withColors: boolean): readonly string[] {
@@ -200,10 +226,11 @@ function storyText({ failure, command, explorer, account }: Story, withColors: b
   ];
 }
 
-export function claim({ verdict, tallies, complete }: SimulationResult): string {
+export function claim({ verdict, tallies, complete, requiresCoverage }: SimulationResult): string {
   const [steps, seeds] = [sumOf(tallies, (t) => t.steps), sumOf(tallies, (t) => t.seeds)];
   const [validated, failed] = [sumOf(tallies, (t) => t.validated), sumOf(tallies, (t) => t.failures.length)];
   const bounds = `${counted(steps, 'step')} of ${tallies.map((t) => t.protocol).join(', ')} over ${counted(seeds, 'seed')}`;
+  const missed = tallies.flatMap((t) => (unreached(t).length === 0 ? [] : [`${t.protocol} never reached ${unreached(t).join(', ')}`]));
   switch (verdict) {
     case 'ok':
       return validated === 0
@@ -214,6 +241,7 @@ export function claim({ verdict, tallies, complete }: SimulationResult): string 
     case 'liveness':
       return `Not shown: ${counted(failed, 'seed')} failed, in ${bounds}.`;
     case 'incomplete':
+      if (complete && requiresCoverage && missed.length > 0) return `Not shown: ${missed.join('; ')}, in ${bounds}. Try more seeds.`;
       return complete
         ? `Not shown: a protocol elected no leader, answered no client, or had no fault, in ${bounds}.`
         : `Not shown: the run stopped early, after ${bounds}.`;
@@ -231,8 +259,8 @@ function simulationReport(result: SimulationResult): Report {
       const explorer = details === '' ? undefined : story?.explorer;
       return problemFinding(of, 'failed', { rule: failure.kind, message, details, explorer });
     }
-    const isIdle = tally.seeds === tally.idle.length;
-    return complete && !isIdle ? { ...of, verdict: 'passed' } : problemFinding(of, 'error', { rule: 'incomplete', message: claim(result) });
+    const isShown = result.verdict === 'ok' || verdictOf([tally], complete, result.requiresCoverage) === 'ok';
+    return isShown ? { ...of, verdict: 'passed' } : problemFinding(of, 'error', { rule: 'incomplete', message: claim(result) });
   });
   return { findings, claim: claim(result), command };
 }

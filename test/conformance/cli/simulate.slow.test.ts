@@ -15,3 +15,38 @@ it('refuses what it does not know', async () => {
   expect((await folder.run(['simulate', 'zab'])).code).toBe(1);
   expect((await folder.run(['simulate', 'raft', '--without', 'rain'])).err).toContain('--without needs kinds of faults');
 });
+
+const SHORT = ['simulate', 'raft', '--seed', '1', '--steps', '100', '--workers', '1'];
+
+it('fails for a situation that never occurred only with --require-coverage', async () => {
+  const alone = [...SHORT, '--nodes', '1'];
+  const { code, out } = await folder.run([...alone, '--json']);
+  expect([code, JSON.parse(out).protocols[0].situations['read-at-deposed-leader']]).toEqual([0, 0]);
+  const required = await folder.run([...alone, '--require-coverage']);
+  expect(required.code).toBe(21);
+  expect(required.out).toMatch(/^read-at-deposed-leader +0$/m);
+  expect(required.out).toMatch(/Not shown: raft never reached .*read-at-deposed-leader/);
+});
+
+const LOSSY = 'codec: { state: { encode: () => 0, decode: () => ({ sum: 0 }) } },';
+
+it.each([
+  ['is sound', 'sum + n', '', 0, /^library-call-answered +[1-9]/m],
+  ['uses its own random numbers', 'sum + Math.random()', '', 12, /MachinesAgree.* at state\.sum.*\n.*to repeat it: .*--machine/],
+  ['has a codec that loses data', 'sum + n + 1', LOSSY, 12, /CodecRestores.*state\.sum is different/],
+  ['throws', 'n.missing.field', '', 12, /NoError.*reading 'field'/],
+])("a user's state machine that %s gets its verdict", async (name, next, codec, exit, text) => {
+  const file = `${name}.mjs`;
+  const machine = `{ ${codec} initial: { sum: 0 }, apply: ({ sum }, n) => ({ state: { sum: ${next} } }) }`;
+  folder.write({ [file]: `export const machine = ${machine};\nexport const command = (random) => Math.floor(random() * 9);` });
+  const { code, out } = await folder.run([...SHORT, '--machine', file]);
+  expect([code, out]).toEqual([exit, expect.stringMatching(text)]);
+});
+
+it('names the export that the file of --machine lacks', async () => {
+  folder.write({ 'half.mjs': 'export const machine = { initial: 0, apply: (state) => ({ state }) };' });
+  expect(await folder.run([...SHORT, '--machine', 'half.mjs'])).toMatchObject({
+    code: 1,
+    err: expect.stringContaining('must export `command`'),
+  });
+});

@@ -152,3 +152,42 @@ export const oldFoldersVote: Plant = {
     return { ...runnable, recovery: { ...recovery, terms: (m) => ({ ...recovery.terms(m), election: undefined }) } };
   },
 };
+
+/** Pull-based Raft as it was released: rounds start again in each term, and a heartbeat of an old term is answered with its round. */
+export const confirmsOldRounds: Plant = {
+  protocol: (runnable) => ({
+    ...runnable,
+    config: (...settings) => ({ ...runnable.config(...settings), distinctRounds: false }),
+    step: (c, self, state, event) => {
+      const result = runnable.step(c, self, state, event);
+      const { type, round } = Object(event.type === 'Receive' && event.m);
+      if (type !== 'HeartbeatRequest') return result;
+      return { ...result, send: result.send.map((m) => (Object(m).type === 'HeartbeatResponse' ? { ...m, round } : m)) };
+    },
+  }),
+};
+
+/** A reply of this type counts for the receiver's current term or ballot, however old it is. */
+export const countsOld = (type: string, field: 'term' | 'bal'): Plant => ({
+  protocol: (runnable) => ({
+    ...runnable,
+    step: (c, self, state, event) => {
+      const { term } = runnable.view(c, self, state);
+      const isOld = event.type === 'Receive' && Object(event.m).type === type && Object(event.m)[field] < term;
+      return runnable.step(c, self, state, isOld ? { ...event, m: { ...event.m, [field]: term } } : event);
+    },
+  }),
+});
+
+/** The last entry on the disk is not read at a restart. */
+export const dropsLastEntry: Plant = {
+  protocol: (runnable) => ({ ...runnable, restored: (c, x) => runnable.restored(c, { ...x, log: x.log.slice(0, -1) }) }),
+};
+
+/** The files of a snapshot are deleted as soon as they are written. */
+export const losesChunks: Plant = {
+  world: ({ chunks, ...world }) => ({
+    ...world,
+    ...(chunks && { chunks: { ...chunks, write: (name, bytes, done) => chunks.write(name, bytes, () => chunks.remove(name, done)) } }),
+  }),
+};

@@ -5,7 +5,7 @@ import { ProcessLog } from '../../../conformance/validate/log.ts';
 import type { ValidationResult } from '../../../conformance/validate/result.ts';
 import { Specification } from '../../../conformance/validate/specification.ts';
 import { type Limits, Validator } from '../../../conformance/validate/validator.ts';
-import { type Logs, tracedRun } from './traced-run.ts';
+import { EVENTFUL, type Logs, tracedRun } from './traced-run.ts';
 
 /** One line of a log, as data. */
 type Line = Record<string, unknown> & { seen: Record<string, unknown> };
@@ -55,8 +55,7 @@ const withSeen =
   (line: Line): readonly Line[] => [{ ...line, seen: { ...line.seen, ...more } }];
 
 beforeAll(async () => {
-  // This seed has a line for each planted fault, such as a restart with several entries on the disk.
-  logs = tracedRun({ protocol: 'raft', seed: 5, steps: 1000 });
+  logs = await tracedRun({ protocol: 'raft', seed: 5, steps: 1000, mix: EVENTFUL });
   const [first = []] = logs.values();
   const header = new ProcessLog({ name: '', lines: first }, 0).header.groups[0];
   spec = new Specification(findSpec(process.cwd(), 'spec/raft/TraceRaftLease.tla', {}), header ?? {});
@@ -76,10 +75,10 @@ describe.each([
 
   it('another term', () => {
     const { at } = expectUnexplained(
-      planted(({ action }) => action === 'BecomeCandidate', withSeen({ currentTerm: 7 })),
+      planted(({ action }) => action === 'BecomeCandidate', withSeen({ currentTerm: 700 })),
       /disagree on currentTerm/,
     );
-    expect(at?.differences).toEqual([{ variable: 'currentTerm', log: 7, spec: expect.stringMatching(/^[1-6]$/) }]);
+    expect(at?.differences).toEqual([{ variable: 'currentTerm', log: 700, spec: expect.stringMatching(/^\d\d?$/) }]);
   });
 
   it('a vote that is not shown', () => {

@@ -7,7 +7,7 @@ import type { ValidationResult } from '../../../conformance/validate/result.ts';
 import { Specification, type SpecificationFiles } from '../../../conformance/validate/specification.ts';
 import { type Limits, Validator } from '../../../conformance/validate/validator.ts';
 import { PROTOCOLS } from '../../../src/replica/protocols/index.ts';
-import { type Logs, tracedRun } from './traced-run.ts';
+import { EVENTFUL, type Logs, tracedRun } from './traced-run.ts';
 
 /** What the configurations replace, but for the bounds of models, which a running server has none of. */
 const REPLACED = /^ +(Committable|CommittedBy|Votes|Put|Learned|DecidedByVoters|Electorates|LastAgain) <- .*\n/gm;
@@ -20,8 +20,8 @@ function validated(logs: Logs, files: SpecificationFiles, limits: Partial<Limits
 describe.each(PROTOCOLS)('logs of %s', (protocol) => {
   const files = findSpec(process.cwd(), traceSpecifications[protocol] ?? '', {});
 
-  it('are explained by the definitions of the specification, too', () => {
-    const logs = tracedRun({ protocol, seed: 2, steps: 200 });
+  it('are explained by the definitions of the specification, too', async () => {
+    const logs = await tracedRun({ protocol, seed: 2, steps: 200 });
     const plain = { ...files, config: { ...files.config, text: files.config.text.replace(REPLACED, '') } };
     expect(plain.config.text).not.toBe(files.config.text);
     const results = [files, plain].map((some) => validated(logs, some));
@@ -30,8 +30,8 @@ describe.each(PROTOCOLS)('logs of %s', (protocol) => {
     expect(results[0]?.events).toBeGreaterThan(300);
   });
 
-  it('are explained where what is of no use any more is dropped again and again', () => {
-    const logs = tracedRun({ protocol, seed: 2, steps: 1000 });
+  it('are explained where what is of no use any more is dropped again and again', async () => {
+    const logs = await tracedRun({ protocol, seed: 2, steps: 1000, mix: EVENTFUL });
     expect([...logs.values()].flat().filter((line) => line.includes('"TakeSnapshot"')).length).toBeGreaterThan(20);
     expect(validated(logs, files, { garbage: 3000, messages: 300 })).toMatchObject({ verdict: 'explained', at: undefined });
   });

@@ -9,10 +9,11 @@ import { CALM, type Conditions, type Machines, type Process, type WriteFault } f
 /** Faults that last for the whole run. */
 export const NOISES = ['loss', 'duplication', 'lateness', 'slow-disk', 'drift'] as const;
 /** Faults that start at some moment and end later. */
-export const EPISODES = ['crash', 'crash-at-write', 'disk-error', 'disk-stall', 'pause', 'partition', 'one-way', 'clock-jump'] as const;
-/** All kinds. The simulator itself injects `old-folder`, because that fault depends on what the servers have committed. */
-export const FAULT_KINDS: readonly FaultKind[] = [...EPISODES, ...NOISES, 'old-folder'];
-export type FaultKind = (typeof NOISES)[number] | (typeof EPISODES)[number] | 'old-folder';
+const EPISODES = ['crash', 'crash-at-write', 'disk-error', 'disk-stall', 'pause', 'partition', 'one-way', 'clock-jump'] as const;
+/** Faults that depend on the servers' states. conformance/simulation injects them. */
+const TARGETED = ['old-folder', 'hold', 'replay', 'depose', 're-elect'] as const;
+export const FAULT_KINDS: readonly FaultKind[] = [...EPISODES, ...NOISES, ...TARGETED];
+export type FaultKind = (typeof NOISES)[number] | (typeof EPISODES)[number] | (typeof TARGETED)[number];
 
 /** The faults of one run. */
 export interface Plan {

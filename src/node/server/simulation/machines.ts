@@ -40,10 +40,14 @@ export class Network {
     };
   }
 
+  isCut(from: string, to: string): boolean {
+    return this.cuts.size > 0 && this.cuts.has(`${from}>${to}`);
+  }
+
   /** Returns the delay of each copy of a message, in milliseconds. An empty list means that the message is lost. */
   delays(from: string, to: string): readonly number[] {
     const { loss, duplication } = this.conditions;
-    if (this.cuts.size > 0 && (this.cuts.get(`${from}>${to}`) ?? 0) > 0) return [];
+    if (this.isCut(from, to)) return [];
     if (this.random.chance(loss)) return [];
     return this.random.chance(duplication) ? [this.delay(), this.delay()] : [this.delay()];
   }
@@ -85,6 +89,12 @@ interface Clock {
 export interface Folder {
   readonly records: readonly (readonly [Key, string])[];
   readonly chunks: ReadonlyMap<string, Uint8Array>;
+}
+
+/** A live view of the data that a machine would keep in a crash. */
+export interface DiskContents {
+  record(key: Key): string | undefined;
+  hasChunk(name: string): boolean;
 }
 
 /** The error of a simulated failed write. */
@@ -175,6 +185,11 @@ export class Machines<P extends Process> {
   /** Kills the machine's process. */
   crash(name: string): void {
     this.end(this.machine(name), undefined);
+  }
+
+  disk(name: string): DiskContents {
+    const machine = this.machine(name);
+    return { record: (key) => machine.records.get(key), hasChunk: (file) => machine.chunks.has(file) };
   }
 
   /** Copies the machine's disk at one moment. */
@@ -281,7 +296,7 @@ export class Machines<P extends Process> {
   }
 
   /** Delivers a message to the process that is running when it arrives. */
-  private deliver(from: string, to: string, text: string, delay: number): void {
+  deliver(from: string, to: string, text: string, delay: number): void {
     const machine = this.machines.get(to);
     if (machine === undefined) return;
     this.after(delay, () => {
@@ -377,6 +392,8 @@ export class Machines<P extends Process> {
   }
 }
 
+const idOf = ({ group, part, index }: Key): string => `${group}/${part}/${index}`;
+
 /** The contents of a machine's disk, which survive its processes. */
 class Records {
   private readonly records: Map<string, readonly [Key, string]> = new Map();
@@ -387,10 +404,14 @@ class Records {
     );
   }
 
+  get(key: Key): string | undefined {
+    return this.records.get(idOf(key))?.[1];
+  }
+
   /** Applies the changes atomically, as the real disk does. */
   apply(changes: readonly Change[]): void {
     for (const { key, value } of changes) {
-      const id = `${key.group}/${key.part}/${key.index}`;
+      const id = idOf(key);
       if (value === undefined) this.records.delete(id);
       else this.records.set(id, [key, value]);
     }

@@ -1,8 +1,9 @@
-import { asRecord } from '../../src/core/assert.ts';
-import { compare, read } from '../../src/core/index.ts';
-import type { Stored, View } from '../../src/replica/contract/runnable.ts';
-import type { ProtocolName } from '../../src/replica/protocols/index.ts';
-import { ALPHA } from '../../src/replica/protocols/multi-paxos.ts';
+import { asRecord } from '../../../src/core/assert.ts';
+import { compare, read } from '../../../src/core/index.ts';
+import type { Stored, View } from '../../../src/replica/contract/runnable.ts';
+import type { ProtocolName } from '../../../src/replica/protocols/index.ts';
+import { ALPHA } from '../../../src/replica/protocols/multi-paxos.ts';
+import { ensure, type Findings } from './findings.ts';
 
 /**
  * Checks the specifications' safety properties on running servers. Each check covers only what a step has changed, so it costs about
@@ -43,10 +44,16 @@ interface Configuration {
 interface GroupHistory {
   /** The leader elected in each term. */
   readonly elections: Map<number, string>;
+  /** The same leaders, in the order of their elections. */
+  readonly leaders: string[];
+  /** The voters of each configuration that has taken effect, in order. */
+  readonly configurations: (readonly string[])[];
   /** The committed entries, starting with index 1. `term` is the term of the server that was first seen to commit the entry. */
   readonly committed: { readonly content: unknown; readonly term: number }[];
   /** The voters according to the committed entries, newest first, each with the index from which they apply. */
   voters: readonly { readonly from: number; readonly sets: readonly (readonly string[])[] }[];
+  /** The committed entries that set the voters. */
+  readonly changes: { readonly index: number; readonly sets: readonly (readonly string[])[] }[];
   /** The newest configuration on a disk. */
   config?: Configuration;
   /** Every entry that was ever on a disk, keyed by index and term. `previous` is the preceding entry's term, or -1 if it is unknown. */
@@ -73,15 +80,26 @@ export class Watch {
   /** The number of leaders elected, in all groups. */
   elections = 0;
   private readonly properties: Properties;
+  private readonly findings: Findings;
+  private readonly onElected: (server: string, group: number) => void;
   private readonly groups: readonly GroupHistory[];
   /** The servers whose folders were replaced with old copies, and that have not recovered. */
   private readonly old: Set<string> = new Set();
 
   /** @param members the initial voters */
-  constructor(groups: number, members: readonly string[], properties: Properties) {
-    this.properties = properties;
+  constructor(
+    groups: number,
+    members: readonly string[],
+    properties: Properties,
+    findings: Findings,
+    onElected: (server: string, group: number) => void,
+  ) {
+    [this.properties, this.findings, this.onElected] = [properties, findings, onElected];
     const none = (): GroupHistory => ({
       elections: new Map(),
+      leaders: [],
+      configurations: [members],
+      changes: [],
       committed: [],
       voters: [{ from: 0, sets: [members] }],
       entries: new Map(),
@@ -93,6 +111,25 @@ export class Watch {
   /** The number of committed entries, in all groups. */
   get committed(): number {
     return this.groups.reduce((sum, g) => sum + g.committed.length, 0);
+  }
+
+  committedIn(group: number): number {
+    return this.groups[group]?.committed.length ?? 0;
+  }
+
+  /** See `GroupHistory.leaders`. */
+  leadersOf(group: number): readonly string[] {
+    return this.groups[group]?.leaders ?? [];
+  }
+
+  /** See `GroupHistory.configurations`. */
+  configurationsOf(group: number): readonly (readonly string[])[] {
+    return this.groups[group]?.configurations ?? [];
+  }
+
+  /** The highest term in which a leader was elected. */
+  termOf(group: number): number {
+    return Math.max(0, ...(this.groups[group]?.elections.keys() ?? []));
   }
 
   /**
@@ -135,8 +172,51 @@ export class Watch {
     if (before?.stored.log !== stored.log) this.checkWritten(server, history, before?.stored, stored);
     this.checkCommitted(server, history, before, after);
     if (before?.stored.meta !== stored.meta) this.checkNewConfig(history, this.properties.config?.(stored));
-    if (view.role === 'leader' && (before?.view.role !== 'leader' || before.view.term !== view.term))
+    if (before?.run !== run || before.stored.first !== stored.first) this.checkSnapshot(server, history, stored);
+    if (before?.stored.log !== stored.log || before.view.voters !== view.voters) this.checkVoters(server, history, after);
+    if (before?.run === run && stored.first - 1 > before.view.commit) this.findings.count('snapshot-installed');
+    if (view.role === 'leader' && (before?.view.role !== 'leader' || before.view.term !== view.term)) {
       this.checkElected(server, history, after);
+      this.onElected(server, group);
+    }
+  }
+
+  /** Checks that a snapshot has the term and the voters of the entries that it replaces. */
+  private checkSnapshot(server: string, history: GroupHistory, { snapshot, first }: Stored): void {
+    if (first === 1) return;
+    const { chained, entry, voters } = this.properties;
+    const hasTerm = !chained || read.peek(snapshot, 'lastIncludedTerm') === entry(history.committed[first - 2]?.content).term;
+    const hasVoters = compare(voters?.(snapshot) ?? history.configurations.slice(0, 1), this.votersBefore(history, first)) === 0;
+    ensure(
+      hasTerm && hasVoters,
+      'SnapshotIsCommitted',
+      () => `the snapshot of ${server} at ${first - 1} has the wrong ${hasTerm ? 'voters' : 'term'}`,
+    );
+  }
+
+  /** Checks that a server uses the last configuration in its log. */
+  private checkVoters(server: string, history: GroupHistory, { view, stored: { first, log } }: Seen): void {
+    const { entry, voters } = this.properties;
+    if (voters === undefined) return;
+    let sets: readonly (readonly string[])[] | undefined;
+    for (let k = first + log.length - 1; k > view.commit && sets === undefined; k--) sets = voters(entry(log.at(k - first)).content);
+    const [expected = []] = sets ?? this.votersBefore(history, view.commit + 1);
+    ensure(
+      compare(expected, view.voters) === 0,
+      'VotersFollowLog',
+      () => `${server} takes ${view.voters.join(' ')} for the voters, but its log names ${expected.join(' ')}`,
+    );
+  }
+
+  private votersBefore({ changes, configurations }: GroupHistory, index: number): readonly (readonly string[])[] {
+    return changes.findLast((change) => change.index < index)?.sets ?? configurations.slice(0, 1);
+  }
+
+  private configured({ configurations }: GroupHistory, voters: readonly string[]): void {
+    for (const name of voters)
+      if (configurations.at(-1)?.includes(name) === false && configurations.some((earlier) => earlier.includes(name)))
+        this.findings.count('removed-member-added');
+    configurations.push(voters);
   }
 
   /** Checks the properties that relate two consecutive states of one server. */
@@ -162,14 +242,17 @@ export class Watch {
     if (config === undefined) return;
     if (known !== undefined && (known.term > config.term || (known.term === config.term && known.version >= config.version))) return;
     [history.config, history.voters] = [config, [{ from: 0, sets: [config.voters] }]];
+    this.configured(history, config.voters);
     for (let k = 1; k <= committed.length; k++) this.checkDurable(history, k);
   }
 
   private checkElected(server: string, history: GroupHistory, { view: { term }, stored }: Seen): void {
     const { oneLeader, leaderHasAll } = this.properties;
     const other = history.elections.get(term);
-    ensure(other === undefined || other === server, oneLeader, () => `in term ${term}, ${other} was elected, and then ${server}`);
-    if (other === undefined) this.elections += 1;
+    ensure(other === undefined, oneLeader, () => `in term ${term}, ${other} was elected, and then ${server}`);
+    this.elections += 1;
+    if (history.leaders.at(-1) !== server && history.leaders.includes(server)) this.findings.count('former-leader-elected');
+    history.leaders.push(server);
     history.elections.set(term, server);
     if (leaderHasAll === undefined) return;
     history.committed.forEach((committed, n) => {
@@ -215,10 +298,12 @@ export class Watch {
 
   /** Checks that each committed entry that a server has removed or overwritten is still durable on other servers. */
   private checkOverwritten(history: GroupHistory, old: Stored, { first, log }: Stored): void {
-    const end = Math.min(old.first + old.log.length, history.committed.length + 1);
-    for (let k = Math.max(old.first, first); k < end; k++) {
+    const { entry } = this.properties;
+    for (let k = Math.max(old.first, first); k < old.first + old.log.length; k++) {
       const [before, after] = [old.log.at(k - old.first), log.at(k - first)];
-      if (before !== after && compare(before, after) !== 0) this.checkDurable(history, k);
+      if (before === after || entry(before).content === undefined || compare(entry(before).content, entry(after).content) === 0) continue;
+      this.findings.count('entry-overwritten');
+      if (k <= history.committed.length) this.checkDurable(history, k);
     }
   }
 
@@ -272,41 +357,13 @@ export class Watch {
     for (let k = known + 1; k <= committed.length; k++) {
       const sets = voters?.(committed[k - 1]?.content);
       if (sets === undefined) continue;
+      history.changes.push({ index: k, sets });
+      this.configured(history, sets[0] ?? []);
       history.voters = alpha === undefined ? [{ from: 0, sets }] : [{ from: k + alpha, sets }, ...history.voters];
       if (alpha === undefined) first = 1;
     }
     for (let k = first; k <= committed.length; k++) this.checkDurable(history, k);
   }
-}
-
-/** A violated property, as plain data. */
-export interface Found {
-  /** `divergence` means that the servers' logs are not a behaviour of the specification. */
-  readonly kind: 'safety' | 'divergence' | 'liveness';
-  readonly property: string;
-  readonly message: string;
-}
-
-/** Thrown at the event that broke a property. */
-export class Violation extends Error {
-  readonly found: Found;
-
-  constructor(kind: Found['kind'], property: string, message: string) {
-    super(message);
-    this.name = 'Violation';
-    this.found = { kind, property, message };
-  }
-}
-
-/** Converts an error to a violation. An unexpected exception in a server violates the property `NoError`. */
-export function foundBy(error: unknown): Found {
-  if (error instanceof Violation) return error.found;
-  return { kind: 'safety', property: 'NoError', message: error instanceof Error ? (error.stack ?? error.message) : String(error) };
-}
-
-/** Throws a safety violation if the condition is false. An undefined `property` disables the check. @throws Violation */
-export function ensure(condition: boolean, property: string | undefined, message: () => string): void {
-  if (!condition && property !== undefined) throw new Violation('safety', property, message());
 }
 
 function ofTerm(x: unknown): { readonly term: number; readonly content: unknown } {

@@ -1,0 +1,14 @@
+/** Planted bugs that must do real harm, which takes more seeds. */
+import { expect, it } from 'vitest';
+import { confirmsOldRounds, nobodyObjects, oldFoldersVote } from './plants.ts';
+import { ELECTIONS, OLD_FOLDERS, type Planted, search } from './search.ts';
+
+const PLANTED: readonly Planted[] = [
+  ['a round of an old term confirms a read', /^Linearizable/, confirmsOldRounds, 'pull-raft', ELECTIONS],
+  ['an old folder is not checked', /^(LeaderCompleteness|ElectionSafety|CommittedIsDurable)/, nobodyObjects, 'raft', OLD_FOLDERS],
+  ['a server with an old folder votes at once', /^(LogsAgree|Agreement|CommittedIsDurable)/, oldFoldersVote, 'multi-paxos', OLD_FOLDERS],
+];
+
+it.each(PLANTED)('if %s, a run fails with %s', async (...planted) => {
+  expect(await search(...planted)).toContainEqual(expect.stringMatching(planted[1]));
+});
