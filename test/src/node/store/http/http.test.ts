@@ -123,6 +123,8 @@ describe('operators over HTTP', () => {
     expect(await json('POST', '/members', { change: 'change-voters', servers: ['n1', 'n3'] })).toEqual([202, { taken: true }]);
     expect(server.changes.at(-1)).toEqual({ group: 0, change: { type: 'ChangeVoters', voters: ['n1', 'n3'] } });
     expect(await json('POST', '/members', { change: 'change-voters', server: 'n3' })).toMatchObject([400, { error: 'bad-body' }]);
+    await json('POST', '/members', { change: 'remove-server', server: 'n3', force: true });
+    expect(server.changes.at(-1)).toEqual({ group: 0, change: { type: 'RemoveServer', j: 'n3', force: true } });
     server.refusal = 'n2 leads';
     expect(await json('POST', '/leader', { server: 'n2' })).toEqual([409, { error: 'refused', message: 'n2 leads' }]);
     // A change may wait until the leader takes it.
@@ -136,6 +138,7 @@ describe('operators over HTTP', () => {
       { change: 'add-server', server: 'n3', wait: 'long' },
       { change: 'constructor', server: 'n3' },
       { change: 'add-server' },
+      { change: 'remove-server', server: 'n3', force: 'yes' },
       { change: 'add-server', server: 'n3', group: 1 },
     ])
       expect(await json('POST', '/members', body)).toMatchObject([400, { error: 'bad-body' }]);
