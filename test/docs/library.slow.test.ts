@@ -83,13 +83,13 @@ test('the commands of the page are the ones that the tests below run', () => {
   ]);
 });
 
-test("the page's test and the tests of the new project pass", () => {
+test("the page's tests and the tests of the new project pass", () => {
   const vitest = join(project.path, 'node_modules/vitest/vitest.mjs');
-  const { stdout, stderr } = spawnSync(process.execPath, [vitest, 'run', '--reporter=json', 'stock', 'my-list'], {
+  const { stdout, stderr } = spawnSync(process.execPath, [vitest, 'run', '--reporter=json', 'stock', 'upgrade', 'my-list'], {
     cwd: project.path,
     encoding: 'utf8',
   });
-  expect(JSON.parse(stdout), stdout + stderr).toMatchObject({ success: true, numPassedTests: 10 });
+  expect(JSON.parse(stdout), stdout + stderr).toMatchObject({ success: true, numPassedTests: 11 });
 });
 
 test("the README's example prints what it says, and ends", async () => {
