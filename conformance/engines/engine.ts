@@ -96,6 +96,8 @@ export interface Question {
     readonly seed: number;
     /** Embedded engine only: the names of actions to take seldom. */
     readonly rare?: readonly string[] | undefined;
+    /** Embedded engine only: steers the behaviours to rare situations. */
+    readonly guided?: boolean | undefined;
     /** The absolute path of a folder in which to save each behaviour for `conform` to replay. By default, none is saved. */
     readonly folder?: string;
   };

@@ -5,6 +5,7 @@
 
 import { type Audit, auditOf } from '../audit/audit.ts';
 import type { AuditMode } from '../audit/opinion.ts';
+import { usageError } from '../common/errors.ts';
 import { hasEffects, usesChance, usesRegisters } from '../compile/analysis.ts';
 import type { Counted } from '../compile/guards.ts';
 import type { Program } from '../compile/program.ts';
@@ -26,6 +27,8 @@ export interface SimulateOptions {
   readonly seed: number;
   /** The names of actions to take seldom. Crashes and timeouts, for example, otherwise undo progress as fast as it is made. */
   readonly rare?: readonly string[] | undefined;
+  /** Steers the behaviours to rare situations, in one thread. Each behaviour takes much longer. Default: false. */
+  readonly guided?: boolean | undefined;
   /** Keep the behaviours for the result. */
   readonly keep?: boolean;
   /** No new behaviour starts after this many seconds. Default: no limit. */
@@ -85,6 +88,9 @@ export function simulateModel(model: Model, options: SimulateOptions, gather: Ga
   const { runs, depth, seed } = options;
   const checkDeadlock = options.checkDeadlock ?? model.checkDeadlock;
   const ordered = usesRegisters(model) || usesChance(model) || hasEffects(model);
+  const { guided = false } = options;
+  if (guided && ordered)
+    throw usageError('guided behaviours repeat steps, so the specification must use no registers, random operators or side effects');
   // A behaviour must not depend on those before it: not on the names that they made, either.
   if (!ordered) model.heap.sealNames();
   model.run.start({ mode: 'simulate', checkDeadlock, seed, depth, traces: runs });
@@ -95,7 +101,7 @@ export function simulateModel(model: Model, options: SimulateOptions, gather: Ga
     model,
     (program) => {
       transcript.restart();
-      const simulation = new Simulation(program, options, transcript, started, ordered ? undefined : gather);
+      const simulation = new Simulation(program, options, transcript, started, ordered || guided ? undefined : gather);
       try {
         return simulation.run(runs);
       } finally {
@@ -189,9 +195,9 @@ class Simulation {
     this.taken = new Float64Array(program.instances.length);
     this.found = new Float64Array(program.instances.length);
     this.guards = new Float64Array(program.guardCounts?.length ?? 0);
-    const { depth, seed, rare, keep = false, checkDeadlock = program.model.checkDeadlock, skipsInitial = false } = options;
+    const { depth, seed, rare, guided, keep = false, checkDeadlock = program.model.checkDeadlock, skipsInitial = false } = options;
     this.audit = auditOf(program, options.audit);
-    const walkOptions = { depth, seed, rare, keep, checkDeadlock, skipsInitial, audit: this.audit?.mode };
+    const walkOptions = { depth, seed, rare, guided, keep, checkDeadlock, skipsInitial, audit: this.audit?.mode };
     const { known } = this;
     this.walker = new Walker(program, walkOptions, known, transcript);
     this.round = gather === undefined ? 1 : ROUND;

@@ -9,6 +9,8 @@ import type { Temporal } from '../compile/temporal.ts';
 import type { StepTaken } from '../semantics/run.ts';
 import { Random } from '../values/chance.ts';
 import { BehaviourGraph } from './behaviour-graph.ts';
+import { Guide } from './guided/guide.ts';
+import type { Arrival } from './guided/scout.ts';
 import { FairBehaviours, violationWithin } from './liveness.ts';
 import { whole } from './parts.ts';
 import { lassoTrace } from './paths.ts';
@@ -27,6 +29,8 @@ export interface WalkOptions {
   readonly skipsInitial: boolean;
   /** The names of the actions to take seldom. */
   readonly rare?: readonly string[] | undefined;
+  /** A guide plans the start of each behaviour, which then depends on all earlier ones. */
+  readonly guided?: boolean | undefined;
   /** Also returns the states of the behaviours that this audit needs. */
   readonly audit?: AuditMode | undefined;
 }
@@ -38,6 +42,8 @@ export function isSampled(index: number): boolean {
 
 /** Rare actions compete with the others in one of this many steps. */
 const RARITY = 20;
+/** The random steps of a guided behaviour. */
+const BEYOND_ROUTE = 10;
 
 /** Why a behaviour ended before it reached the maximum length. */
 export interface End {
@@ -127,11 +133,12 @@ class Violation extends Error {
 }
 
 /** A generated state that the behaviour may go to; its row stands in the frontier. */
-interface Candidate {
+interface Candidate extends Arrival {
   readonly offset: number;
-  readonly instance: number;
-  readonly fpA: number;
-  readonly fpB: number;
+}
+
+function planned(candidates: readonly Candidate[], step: Arrival | undefined): Candidate | undefined {
+  return step && candidates.find((c) => c.instance === step.instance && c.fpA === step.fpA && c.fpB === step.fpB);
 }
 
 /** The states of a behaviour, each with the action that led to it. */
@@ -160,6 +167,7 @@ export class Walker implements Sink {
   private candidates: Candidate[] = [];
   /** The initial states. As in TLC they are generated once. */
   private start: { readonly rows: Frontier; readonly candidates: readonly Candidate[]; readonly count: number } | undefined;
+  private guide: Guide | undefined;
   private instances: number[] = [];
   private readonly everTaken: Set<number> = new Set();
   /** The action that led to the state that is being judged, which is not yet one of the behaviour. */
@@ -224,7 +232,6 @@ export class Walker implements Sink {
     }
   }
 
-  /** What TLCGet("action") tells of a state that was reached by this instance; the initial predicate counts as one. */
   /** How often each action was taken on the way to the current state. */
   get actionsTaken(): ReadonlyMap<string, number> {
     const counts = new Map<string, number>();
@@ -235,6 +242,7 @@ export class Walker implements Sink {
     return counts;
   }
 
+  /** The value of TLCGet("action") after this instance. The initial predicate counts as an action. */
   private stepTaken(instance: number): StepTaken | undefined {
     const { init } = this.program.model;
     if (instance >= 0 || init === undefined) return this.program.instances[instance];
@@ -343,8 +351,10 @@ export class Walker implements Sink {
     const { run } = program.model;
     run.behaviour = () => this.states;
     this.initial = start.count;
-    let at = random.pick(start.candidates);
     let { rows } = start;
+    const first = random.pick(start.candidates);
+    const route = options.guided === true && first !== undefined ? this.plan(rows, first) : [];
+    let at = planned(start.candidates, route[0]) ?? first;
     while (at !== undefined) {
       const { offset, instance, fpA, fpB } = at;
       program.load(rows.rows, offset, fpA, fpB);
@@ -358,9 +368,26 @@ export class Walker implements Sink {
       program.next();
       if (this.successors === 0 && options.checkDeadlock) return ended({ verdict: 'deadlock', message: 'Deadlock reached' });
       if (run.ended) break;
-      at = this.choose(at, random);
+      // The guide has tried enough random steps beyond its route.
+      if (route.length > 0 && this.states.length > route.length + BEYOND_ROUTE) break;
+      at = planned(this.candidates, route[this.states.length]) ?? this.choose(at, random);
     }
     return ended();
+  }
+
+  /** Asks the guide for a route. Its excursions count as generated states, but they print nothing and add nothing to the coverage. */
+  private plan({ rows }: Frontier, { offset, ...arrival }: Candidate): readonly Arrival[] {
+    const { program, transcript, options } = this;
+    const initial = { ...arrival, depth: 0, row: rows.slice(offset, offset + program.load(rows, offset, arrival.fpA, arrival.fpB)) };
+    this.guide ??= new Guide(program, initial, options.depth, Random.forRun(options.seed, -1));
+    const [{ held }, { checked }] = [transcript, this.guide];
+    transcript.held = [];
+    const route = this.guide.route(initial);
+    transcript.held = held;
+    this.passed(this.guide.checked - checked);
+    program.guardCounts?.fill(0);
+    program.setSink(this);
+    return route;
   }
 
   private choose(from: Candidate, random: Random): Candidate | undefined {

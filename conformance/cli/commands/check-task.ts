@@ -47,6 +47,7 @@ export interface CheckFlags extends SpecOptions, ByName, Parts {
   readonly shard?: Shard;
   readonly depth?: number;
   readonly rare?: readonly string[];
+  readonly guided?: boolean;
   readonly seed?: number;
   readonly traceOut?: string;
   /** The specification may write files and start programs. */
@@ -106,6 +107,8 @@ export function refuseOptions(flags: CheckFlags): void {
     [simulate !== undefined && memory !== undefined, '--memory bounds a search; random behaviours keep no states that could go to disk'],
     depth,
     [flags.rare !== undefined && simulate === undefined, '--rare needs --simulate'],
+    [flags.guided === true && simulate === undefined, '--guided needs --simulate, for example --simulate 1000'],
+    [flags.guided === true && flags.rare !== undefined, '--rare does not go with --guided, which chooses its own mix of actions'],
     [
       simulate !== undefined && flags.failOnVacuity === true,
       '--fail-on-vacuity needs a search: random behaviours cannot show that a condition is never true',
@@ -123,6 +126,7 @@ export function refuseOptions(flags: CheckFlags): void {
     own('--shard', flags.shard !== undefined),
     own('--audit', flags.audit !== undefined),
     own('--rare', flags.rare !== undefined),
+    own('--guided', flags.guided === true),
     own('--allow-io', flags.allowIo === true),
     own('--skip-java', flags.skipJava === true),
     own('--require-coverage', flags.requireCoverage === true),
@@ -149,7 +153,7 @@ type Caller = Pick<Host, 'argv'> & { readonly io: Pick<Host['io'], 'cwd'> };
 /** Reads the model for the embedded engine. @throws TlaError */
 export async function embeddedTask(host: Caller, spec: string, flags: CheckFlags, load?: ModelLoader): Promise<Task> {
   const { io } = host;
-  const { simulate, depth = DEPTH, rare, traceOut, maxDepth, maxStates, memory, workers, shard } = flags;
+  const { simulate, depth = DEPTH, rare, guided, traceOut, maxDepth, maxStates, memory, workers, shard } = flags;
   const { runs: share, seed } = randomShare(simulate ?? 0, flags.seed, shard);
   const runs = simulate === undefined ? undefined : share;
   if (flags.checkpoint !== undefined) checkWritable(io.cwd, flags.checkpoint);
@@ -175,7 +179,7 @@ export async function embeddedTask(host: Caller, spec: string, flags: CheckFlags
     ...(maxStates === undefined ? {} : { maxStates }),
     ...(memory === undefined ? {} : { memory }),
     ...(flags.checkpoint === undefined ? {} : { checkpoint: { folder: absolute(flags.checkpoint), resume: flags.resume === true } }),
-    ...(runs === undefined ? {} : { simulate: { runs, depth, seed, rare, ...folder } }),
+    ...(runs === undefined ? {} : { simulate: { runs, depth, seed, rare, guided, ...folder } }),
   };
   return {
     engine: embeddedEngine(),
@@ -196,9 +200,10 @@ export function commandLine({ argv }: Caller, seed: number, matters: boolean): s
 }
 
 /** Warnings about options that have no effect on this model. */
-function withoutEffect(model: Model, { workers, memory, checkpoint, simulate, rare = [] }: CheckFlags): readonly string[] {
+function withoutEffect(model: Model, { workers, memory, checkpoint, simulate, guided, rare = [] }: CheckFlags): readonly string[] {
   if (simulate !== undefined) {
-    const why = workers > 1 ? whyInOrder(model) : undefined;
+    const inOrder = guided === true ? 'a guided behaviour builds on all earlier ones; use --shard instead' : whyInOrder(model);
+    const why = workers > 1 ? inOrder : undefined;
     const unknown = rare.filter((name) => model.module.lookup(name) === undefined);
     return [
       ...(why === undefined ? [] : [`--workers has no effect: one thread runs the behaviours, because ${why}`]),

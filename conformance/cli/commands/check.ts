@@ -77,6 +77,7 @@ export function registerCheck(program: Command, host: Host): void {
     .option('--no-deadlock', 'do not report deadlocks (states with no successor)')
     .option('--simulate <n>', 'check this many random behaviours instead of all reachable states', positiveInteger('--simulate'))
     .option('--depth <n>', `with --simulate: steps in each behaviour (default: ${DEPTH})`, positiveInteger('--depth'))
+    .option('--guided', 'with --simulate: steer the behaviours to rare situations, to find bugs that need many steps')
     .option(
       '--rare <names>',
       'with --simulate: take these actions seldom, such as Crash,Timeout, so that behaviours get further',
