@@ -1,8 +1,9 @@
-/** Lists the configurations that the bindings use for random walks. */
+/** Lists the configurations that the bindings use for random walks, and those for guided behaviours. */
 import { posix } from 'node:path';
 import { bindings } from '../../conformance/bindings/index.ts';
 import { DEPTH } from '../../conformance/engines/random.ts';
 import { titleOf } from '../../conformance/lockstep/binding.ts';
+import { folders, modelsOf } from './manifest.ts';
 
 export interface WalkModel {
   /** The model's full name, such as `raft/step/walks`. */
@@ -14,6 +15,7 @@ export interface WalkModel {
   readonly depth: number;
   /** The actions to take seldom. */
   readonly rare: readonly string[];
+  readonly guided?: true;
 }
 
 /** A step binding may name the code's actions, so the names from all of the protocol's bindings are used. */
@@ -38,8 +40,27 @@ export function walkModels(): readonly WalkModel[] {
   return all.filter(({ config }, i) => all.findIndex((other) => other.config === config) === i);
 }
 
+/** These models start in the initial state, and have no constraints that could exclude a bug. */
+export function guidedModels(): readonly WalkModel[] {
+  return folders.flatMap((folder) =>
+    modelsOf(folder)
+      .filter(({ name }) => name.startsWith('guided_'))
+      .map(
+        ({ name, module, config }): WalkModel => ({
+          name: `${folder}/${name}`,
+          spec: `spec/${folder}/${module}.tla`,
+          config: `spec/${folder}/${config}`,
+          depth: 150,
+          rare: [],
+          guided: true,
+        }),
+      ),
+  );
+}
+
 /** The arguments of `lockstep` that check a model's properties in random behaviours. */
-export function simulationArguments({ spec, config, depth, rare }: WalkModel, runs: number, seed: number): readonly string[] {
+export function simulationArguments({ spec, config, depth, rare, guided }: WalkModel, runs: number, seed: number): readonly string[] {
   const args = ['check', spec, '--config', config, '--simulate', String(runs), '--depth', String(depth), '--seed', String(seed)];
+  if (guided === true) return [...args, '--guided'];
   return rare.length === 0 ? args : [...args, '--rare', rare.join(',')];
 }

@@ -11,7 +11,7 @@ import { type BoundModel, titleOf } from '../../conformance/lockstep/binding.ts'
 import { packageRoot } from '../../conformance/project/folder.ts';
 import { PROTOCOLS } from '../../src/replica/protocols/index.ts';
 import { folders } from '../models/manifest.ts';
-import { simulationArguments, type WalkModel, walkModels } from '../models/walks.ts';
+import { guidedModels, simulationArguments, type WalkModel, walkModels } from '../models/walks.ts';
 import { byApalacheRecord, byExitCode, byModelRecord, bySimulation, type Judge } from './judge.ts';
 
 export const PARTS = ['check', 'conform', 'simulate', 'mutate', 'tlc', 'apalache'] as const;
@@ -58,7 +58,7 @@ export function allChecks(settings: Settings): readonly Check[] {
   const small = new Set(modelsNamed(packageRoot(), folders, { size: 'small' }).map(({ name }) => name));
   return [
     ...models.filter(({ name }) => !small.has(name)).map((model) => modelCheck('check', model)),
-    ...walkModels().map((model) => propertyWalks(model, settings)),
+    ...[...walkModels(), ...guidedModels()].map((model) => propertyWalks(model, settings)),
     ...conformChecks(settings),
     ...etcdWalks(settings),
     ...PROTOCOLS.map((protocol) => simulation(protocol, settings)),

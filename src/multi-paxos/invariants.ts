@@ -225,12 +225,14 @@ export const CountedHaveAnswered: Invariant = (c, s) =>
   eachReplica(c, s, ({ maxBal, commit, promised, acks, reading }, i) => {
     const hasSent = (j: string, isAnswer: (m: MultiPaxosMessage) => boolean): boolean =>
       j === i || s.network.some((m) => 'from' in m && m.from === j && 'bal' in m && m.bal === maxBal && isAnswer(m));
+    const wasAsked = (j: string): boolean =>
+      j === i || s.network.some((m) => m.type === 'Heartbeat' && m.to === j && m.bal === maxBal && m.round === reading.round);
     const hasAccepted = (acc: string, slot: Slot): boolean =>
       s.history.cast.some((x) => x.acc === acc && x.slot === slot && x.bal === maxBal);
     return (
       promised.every((j) => hasSent(j, (m) => m.type === '1b')) &&
       acks.every((counted, n) => counted.every((j) => hasAccepted(j, commit + n + 1))) &&
-      reading.acks.every((j) => hasSent(j, (m) => m.type === 'HeartbeatReply' && m.round === reading.round))
+      reading.acks.every((j) => wasAsked(j) && hasSent(j, (m) => m.type === 'HeartbeatReply' && m.round === reading.round))
     );
   });
 

@@ -279,10 +279,13 @@ export const ResponsesHaveRequests: Invariant = (_, s) => {
   for (const m of s.network) {
     const key = `${m.type} ${sender(m)} ${m.to}`;
     asked.set(key, Math.min(m.term, asked.get(key) ?? m.term));
+    if (m.type === 'AppendEntriesRequest') asked.set(`${key} ${m.term} ${m.round}`, m.term);
   }
-  return s.network.every(
-    (m) => !('from' in m) || (asked.get(`${Requested[m.type]} ${m.to} ${m.from}`) ?? Number.POSITIVE_INFINITY) <= m.term,
-  );
+  return s.network.every((m) => {
+    if (!('from' in m)) return true;
+    const round = m.type === 'AppendEntriesResponse' && m.round > 0 ? ` ${m.term} ${m.round}` : '';
+    return (asked.get(`${Requested[m.type]} ${m.to} ${m.from}${round}`) ?? Number.POSITIVE_INFINITY) <= m.term;
+  });
 };
 
 /** True if thesis 4.1 or 4.3 allows the change from `old` to `next`. */
@@ -386,7 +389,7 @@ export const OnlyLeadersCommit: StepProperty = (c, s, t) =>
   compare(s.history.committed, t.history.committed) === 0 ||
   c.servers.some((i) => {
     const [before, after] = [at(s.processes, i), at(t.processes, i)];
-    return before.state === 'Leader' && after.commitIndex > before.commitIndex;
+    return before.state === 'Leader' && after.commitIndex > before.commitIndex && TermAt(after, after.commitIndex) === after.currentTerm;
   });
 
 /** Figure 3: a leader never overwrites or deletes entries in its log. Moving entries into a snapshot is allowed. */

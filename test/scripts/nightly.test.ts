@@ -6,7 +6,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { bindings } from '../../conformance/bindings/index.ts';
 import { titleOf } from '../../conformance/lockstep/binding.ts';
 import { apalacheOf, folders, modelsOf } from '../../scripts/models/manifest.ts';
-import { walkModels } from '../../scripts/models/walks.ts';
+import { guidedModels, walkModels } from '../../scripts/models/walks.ts';
 import { allChecks, type Check, type Part, protocolOf, SEEDS, seedOfDay } from '../../scripts/nightly/checks.ts';
 import { byExitCode, byModelRecord, type Judge } from '../../scripts/nightly/judge.ts';
 import { type Result, type RunOptions, runChecks } from '../../scripts/nightly/run.ts';
@@ -26,7 +26,7 @@ describe('the list of checks', () => {
     folders.flatMap((folder) => modelsOf(folder).flatMap(({ name, size }) => (sizes.includes(size) ? [`${folder}/${name}`] : [])));
 
   it('has every model of the manifests that the tests leave out', () => {
-    expect(namesOf('check')).toEqual([...models(['default', 'large']), ...walkModels().map(({ name }) => name)]);
+    expect(namesOf('check')).toEqual([...models(['default', 'large']), ...[...walkModels(), ...guidedModels()].map(({ name }) => name)]);
   });
 
   it('has every recorded result for TLC and Apalache', () => {
