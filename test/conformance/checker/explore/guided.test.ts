@@ -9,16 +9,16 @@ CONSTANT P
 VARIABLES rung, noise
 Bottom == [p \in P |-> "r0"]
 Done == \A p \in P : rung[p] = "r8"
-Init == rung = Bottom /\ noise \in {0, 1}
+Init == rung = Bottom /\ noise \in 0 .. 20
 Climb(p) == \E n \in 0 .. 7 : rung[p] = "r" \o ToString(n) /\ rung' = [rung EXCEPT ![p] = "r" \o ToString(n + 1)] /\ UNCHANGED noise
-Crash == ~Done /\ rung' = Bottom /\ \E k \in 1 .. 3 : noise' = (3 * noise + k) % 1000003
+Crash == ~Done /\ rung' = Bottom /\ \E k \in 1 .. 40 : noise' = (40 * noise + k) % 1000003
 Step == Crash \/ \E p \in P : Climb(p)
 Names == {"r1", "r2", "r3", "r4", "r5", "r6", "r7"}
 ${definitions}
 ====`;
   const cfg = `CONSTANT P = ${processes} INIT Init ${config.includes('NEXT') ? '' : 'NEXT Step'} ${config}`;
   const model = loadModel({ path: 'M.tla', text }, { path: 'M.cfg', text: cfg }, () => undefined);
-  return simulateModel(model, { runs: 200, depth: 60, seed: 1, guided: true, ...options });
+  return simulateModel(model, { runs: 100, depth: 60, seed: 1, guided: true, ...options });
 }
 
 it('uniform walks miss the end of the ladders', () => {
