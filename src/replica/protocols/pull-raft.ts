@@ -58,10 +58,12 @@ function isFromPrimary(s: RunningMember, input: PullRaftInput): boolean {
 
 /**
  * A primary may send entries while it is still writing them to disk, as PullRaftOnDisk.tla shows. The first entry of its term must already
- * be on its disk. The commit point in the response must be too, because the primary may have counted itself in the majority.
+ * be on its disk. The commit point in the response must be too, because the primary may have counted itself in the majority, and so must
+ * the configuration that defines the majority.
  */
 function leavesEarly(m: PullRaftMessage, written: RunningMember | undefined, s: RunningMember): boolean {
   if (m.type !== 'PullEntriesResponse' || m.snapshot !== undefined || written === undefined || Base(written) !== Base(s)) return false;
+  if (written.config !== s.config) return false;
   return Writable(written) && written.currentTerm === s.currentTerm && m.commitPoint.index <= LastIndex(written);
 }
 

@@ -53,12 +53,13 @@ function isFromLeader(s: RaftState, input: RaftInput): boolean {
  *
  * - Its term and vote are on disk. Otherwise it could crash and lead the same term again with different entries.
  * - The entries that it announces as committed are on disk. A leader that is the only voter commits before it writes.
- * - No new snapshot is being written. A crash would lose it together with later commits, which no order of actions explains.
+ * - No new snapshot or configuration is being written. A crash would lose it with later commits, which no order of actions explains.
  *
  * The leader handles no replies until the write is done, so it cannot count its own copy too early.
  */
 function leavesEarly(m: RaftMessage, written: RaftState | undefined, s: RaftState): boolean {
   if (m.type !== 'AppendEntriesRequest' || written === undefined || Base(written) !== Base(s)) return false;
+  if (Config(written) !== Config(s)) return false;
   return written.currentTerm === s.currentTerm && written.votedFor === s.votedFor && m.leaderCommit <= LastIndex(written);
 }
 

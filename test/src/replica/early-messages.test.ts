@@ -1,0 +1,34 @@
+import { expect, it } from 'vitest';
+import { raft } from '../../../src/replica/protocols/raft.ts';
+import { openReplica } from '../../../src/replica/replica.ts';
+
+it('a Raft leader sends nothing early while it writes a configuration, because its commits may rest on that', () => {
+  const servers = ['a', 'b', 'c'];
+  const config = () => raft.config(['a', 'b'], (machine) => machine, servers);
+  const replica = openReplica({
+    runnable: raft,
+    self: 'a',
+    group: 0,
+    servers,
+    acceptsUnlisted: false,
+    config,
+    records: [],
+    tracer: undefined,
+  });
+  const fromB = (m: object) => replica.handle({ type: 'Receive', m: { to: 'a', from: 'b', term: 1, ...m } });
+  replica.handle({ type: 'ElectionTimeout' });
+  fromB({ type: 'RequestPreVoteResponse', term: 0, voteGranted: true });
+  fromB({ type: 'RequestVoteResponse', voteGranted: true });
+  fromB({ type: 'AppendEntriesResponse', success: true, prevLogIndex: 0, matchIndex: 1, round: 0 });
+  const early = () => replica.handle({ type: 'HeartbeatTimeout' }).send.map(({ isEarly }) => isEarly);
+  const write = (): void => {
+    replica.changes();
+    replica.written();
+  };
+  write();
+  replica.handle({ type: 'AddLearner', j: 'c' });
+  expect(early()).toEqual([false, false]);
+  write();
+  replica.handle({ type: 'ClientRequest', v: 'x' });
+  expect(early()).toEqual([true, true]);
+});
