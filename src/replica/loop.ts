@@ -6,7 +6,7 @@ import { Flow } from './flow.ts';
 import { admits, type Limits, NO_LIMITS } from './limits.ts';
 import { type ClusterChange, votersAfter, whyNoQuorum } from './live-quorum.ts';
 import { Mail } from './mail.ts';
-import { Outsiders } from './outsiders.ts';
+import { isMember, Outsiders } from './outsiders.ts';
 import { decodePoll, Poll, type PollMessage } from './poll.ts';
 import { Reads } from './reads.ts';
 import type { Change } from './records.ts';
@@ -361,7 +361,7 @@ export class Loop<T> {
     if (!this.mayCampaign) return;
     const others = this.replica.toPoll();
     if (others === undefined) return void this.handle({ type: 'ElectionTimeout' });
-    const question = this.poll.open(this.timing.self, this.replica.view().term);
+    const question = this.poll.open(this.timing.self, this.replica.view());
     for (const to of others) this.sendPoll(to, question);
   }
 
@@ -372,7 +372,9 @@ export class Loop<T> {
     const isNeeded = m.term > view.term || !this.timers.hasLeader(view, from);
     // A candidate that cannot get this replica's vote would only raise its term, and keep ahead of the one that can win.
     const { takesPart, candidates } = this.limits;
-    if (isNeeded && takesPart && (candidates === 'all' || candidates.includes(from))) this.sendPoll(from, { ...m, type: 'Support' });
+    const isRemoved = !isMember(view, from) && m.commit <= view.commit && view.leader !== from;
+    if (isNeeded && takesPart && !isRemoved && (candidates === 'all' || candidates.includes(from)))
+      this.sendPoll(from, { ...m, type: 'Support' });
   }
 
   private sendPoll(to: string, m: PollMessage): void {

@@ -10,31 +10,32 @@ import { read } from '../core/index.ts';
 export interface PollMessage {
   readonly type: 'Poll' | 'Support';
   readonly id: number;
-  /** The term of the replica that polls. */
+  /** The term and the commit index of the replica that polls. */
   readonly term: number;
+  readonly commit: number;
 }
 
 export function decodePoll(x: unknown): PollMessage | undefined {
   const type = read.peek(x, 'type');
   if (type !== 'Poll' && type !== 'Support') return undefined;
-  const [id, term] = [read.index(read.peek(x, 'id')), read.index(read.peek(x, 'term'))];
-  return id === undefined || term === undefined ? undefined : { type, id, term };
+  const [id, term, commit] = ['id', 'term', 'commit'].map((name) => read.index(read.peek(x, name)));
+  return id === undefined || term === undefined || commit === undefined ? undefined : { type, id, term, commit };
 }
 
 /** A replica's own poll. */
 export class Poll {
   /** Empty unless the poll is open. It includes the replica itself. */
   supporters: readonly string[] = [];
-  private question: PollMessage = { type: 'Poll', id: 0, term: 0 };
+  private question: PollMessage = { type: 'Poll', id: 0, term: 0, commit: 0 };
 
   get isOpen(): boolean {
     return this.supporters.length > 0;
   }
 
   /** @returns the message for the other servers */
-  open(self: string, term: number): PollMessage {
+  open(self: string, { term, commit }: Pick<PollMessage, 'term' | 'commit'>): PollMessage {
     this.supporters = [self];
-    this.question = { type: 'Poll', id: this.question.id + 1, term };
+    this.question = { type: 'Poll', id: this.question.id + 1, term, commit };
     return this.question;
   }
 

@@ -73,6 +73,8 @@ export interface Replica {
   terms(m: unknown): Terms;
   rank(): Rank;
   forget(server: string): void;
+  /** See `Runnable.electorates`. */
+  electorates(): readonly (readonly string[])[] | undefined;
   /** Writes a piece of the next snapshot ahead of time, with the next changes. */
   keep(text: string): void;
   /** Returns the changes to write. They must be written before the next call. */
@@ -214,6 +216,10 @@ class ProtocolReplica<C, S, M, I extends Tagged, D> implements Replica {
 
   rank(): Rank {
     return this.p.runnable.recovery?.rank(this.state) ?? [0, this.view().last];
+  }
+
+  electorates(): readonly (readonly string[])[] | undefined {
+    return this.p.runnable.electorates?.(this.config, this.state);
   }
 
   forget(server: string): void {

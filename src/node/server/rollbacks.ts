@@ -268,11 +268,19 @@ export class Rollbacks {
 
   private standing({ loop, replica }: Group, n: number): Standing {
     const { term, role, last, voters, outgoing } = loop.view;
-    const rank = replica.rank();
+    const [rank, electorates] = [replica.rank(), replica.electorates()];
     const leads = role === 'leader' && replica.whyUnsettled() === undefined;
     const sets = outgoing === undefined ? [voters] : [voters, outgoing];
     const isOld = this.isOld && this.recoveries[n]?.hasCaughtUp !== true;
-    return { isOld, term, rank, firstRank: this.first[n]?.rank ?? rank, voters: sets, ...(leads && { last }) };
+    return {
+      isOld,
+      term,
+      rank,
+      firstRank: this.first[n]?.rank ?? rank,
+      voters: sets,
+      ...(leads && { last }),
+      ...(electorates && { electorates }),
+    };
   }
 
   /** Greets all servers, or only those that are known to need it. */

@@ -203,6 +203,8 @@ export interface Runnable<C, S, M, I extends Tagged, D> {
   };
   /** Without this, a replica whose disk is old still waits for the other voters, but then votes before it has caught up. */
   readonly recovery?: Recoverable<S>;
+  /** The sets of voters that would elect this replica, for a protocol in which the view's newest voters do not count until they are committed. */
+  electorates?(c: C, state: S): readonly (readonly string[])[];
   /** Whether the step resets the election timer, because the replica heard from a leader, voted, or ran for election (Raft, section 5.2). */
   restartsTimer(before: S, after: S, taken: readonly I[]): boolean;
 }

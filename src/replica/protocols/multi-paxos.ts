@@ -199,5 +199,6 @@ export const multiPaxos: Runnable<MultiPaxosConfig, MultiPaxosState, MultiPaxosM
     wouldElect: (c, s, supporters) => Electorates(c, s).every((voters) => IsPrepareQuorum(c, supporters, voters)),
   },
   recovery,
+  electorates: Electorates,
   restartsTimer,
 };

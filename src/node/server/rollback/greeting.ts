@@ -41,8 +41,8 @@ function readStanding(x: unknown): Standing | undefined {
   const found = [flag(peek(x, 'isOld')), index(peek(x, 'term')), ...ranks, list(list(text))(peek(x, 'voters'))] as const;
   if (!read.all(found)) return undefined;
   const [isOld, term, rank, firstRank, voters] = found;
-  const last = index(peek(x, 'last'));
-  return { isOld, term, rank, firstRank, voters, ...(last !== undefined && { last }) };
+  const [last, electorates] = [index(peek(x, 'last')), list(list(text))(peek(x, 'electorates'))];
+  return { isOld, term, rank, firstRank, voters, ...(last !== undefined && { last }), ...(electorates && { electorates }) };
 }
 
 function readVerdict(x: unknown): Verdict | undefined {

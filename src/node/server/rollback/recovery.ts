@@ -14,6 +14,8 @@ export interface Standing {
   readonly firstRank: Rank;
   /** A decision needs a quorum of each set. There are two during a change of voters. */
   readonly voters: readonly (readonly string[])[];
+  /** See `Runnable.electorates`. Default: `voters`. */
+  readonly electorates?: readonly (readonly string[])[];
   /** The last index of a leader whose log includes all committed entries. Other servers omit it. */
   readonly last?: number;
 }
@@ -75,9 +77,9 @@ export function recoveryOf(survey: Survey): Recovery {
   // A candidate counts votes by its own list of voters. If that list is out of date, a quorum of it may leave out the intact servers.
   const isCurrent = (candidate: Standing): boolean =>
     compare(candidate.voters, newest.voters) === 0 || compare(candidate.rank, newest.rank) >= 0;
-  const candidates = answers.filter((answer) => isCurrent(answer) && answer.voters.some(isNeededIn)).map(({ server }) => server);
+  const candidates = answers.filter((answer) => isCurrent(answer) && electoratesOf(answer).some(isNeededIn)).map(({ server }) => server);
   // A removed server has no vote of its own, and may be the only one that knows the new voters.
-  const mayWin = isCurrent(own) && (own.voters.some(isNeededIn) || !own.voters.flat().includes(self));
+  const mayWin = isCurrent(own) && (electoratesOf(own).some(isNeededIn) || !electoratesOf(own).flat().includes(self));
   // A replica of MultiPaxos ignores leaders below its own ballot. Running for election tells them about it, and it cannot win without votes.
   const isAhead = before.every(({ server, term }) => term < own.term || !voters.includes(server));
   const mustRevealTerm = isAhead && own.voters.every((set) => quorum(set) > 1 || !set.includes(self));
@@ -91,6 +93,11 @@ export function recoveryOf(survey: Survey): Recovery {
     limits: { takesPart, floor, candidates, mayWin, mayCampaign: mayWin || mustRevealTerm },
     hasCaughtUp: takesPart && isComplete,
   };
+}
+
+/** A server is needed only in a set whose votes count. Otherwise old folders could elect a leader without the intact server. */
+function electoratesOf({ electorates, voters }: Standing): Standing['voters'] {
+  return electorates ?? voters;
 }
 
 /** RaftRollback!Outranks. */

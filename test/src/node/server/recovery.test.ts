@@ -20,6 +20,15 @@ it('a server neither wins with an outdated list of voters, nor votes for a candi
   expect(limits).toMatchObject({ mayWin: false, candidates: ['b'] });
 });
 
+it('old folders elect nobody without the intact server, while its removal is not committed in their logs', () => {
+  const [all, rest] = [
+    ['a', 'b', 'c'],
+    ['a', 'c'],
+  ];
+  const old = (server: string, index: number): Answer => ({ ...standing(server, 1, index, [rest, all], true), electorates: [all] });
+  expect(limitsOf(old('a', 4), standing('b', 1, 9, [rest, all]), old('c', 5))).toMatchObject({ mayWin: false, candidates: ['b'] });
+});
+
 it('a server above the term of the only voter runs for election, unless it could win alone', () => {
   const leader = standing('b', 3, 9, [['b']]);
   expect(limitsOf(standing('a', 7, 5, [['b'], ['a', 'b']], true), leader)).toMatchObject({ mayWin: false, mayCampaign: true });
@@ -27,8 +36,8 @@ it('a server above the term of the only voter runs for election, unless it could
 });
 
 it('a server supports only the polls of candidates that it may vote for', () => {
-  const servers = ['a', 'b', 'c'];
-  const config = () => multiPaxos.config(servers, (machine) => machine, servers);
+  const servers = ['a', 'b', 'c', 'removed'];
+  const config = () => multiPaxos.config(['a', 'b', 'c'], (machine) => machine, servers);
   const replica = openReplica({
     runnable: multiPaxos,
     self: 'a',
@@ -40,7 +49,7 @@ it('a server supports only the polls of candidates that it may vote for', () => 
     tracer: undefined,
   });
   const loop = new Loop(replica, { self: 'a', heartbeat: 10, election: 100 }, { now: () => 0, random: () => 0 });
-  loop.limit({ ...NO_LIMITS, candidates: ['c'] });
-  for (const from of ['b', 'c']) loop.receive(from, { kind: 'protocol', m: { type: 'Poll', id: 1, term: 5 } });
+  loop.limit({ ...NO_LIMITS, candidates: ['c', 'removed'] });
+  for (const from of ['b', 'c', 'removed']) loop.receive(from, { kind: 'protocol', m: { type: 'Poll', id: 1, term: 5, commit: 0 } });
   expect(loop.ready().sendAfterWrite).toMatchObject([{ to: 'c', body: { m: { type: 'Support' } } }]);
 });
