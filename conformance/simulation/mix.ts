@@ -48,7 +48,7 @@ export function mixOf(seed: number, without: readonly FaultKind[]): Mix {
       pipeline: random.pick([1, 1, 2, 8]),
       batchSize: random.pick([1, 200, 10_000]),
       snapshotSize: random.pick([200, 1000, 5000, 1_000_000]),
-      sessionTimeout: random.pick([2000, 60_000, 1_000_000]),
+      sessionTimeout: random.pick([2 * election, 5000, 1_000_000]),
       gateway: { window: random.pick([1, 10, 100]), patience: random.pick([1000, 3000, 10_000]), retry: random.pick([100, 300]) },
     },
     hasChunks: random.chance(0.8),

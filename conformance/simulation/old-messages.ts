@@ -144,7 +144,7 @@ export class OldMessages {
     if (chosen !== undefined) this.repeat(back, chosen, 10 * random.next() ** 3);
   }
 
-  /** Repeats some old messages of one type. */
+  /** Repeats several old messages of a frequent type, and single ones of the other types. */
   private burst(link: Link): void {
     const { random, election } = this.p;
     const kept =
@@ -152,6 +152,8 @@ export class OldMessages {
         [...link.sent.values()].flatMap((same) => same.map(() => same)),
         random,
       ) ?? [];
+    const singles = [...link.sent.values()].flatMap((same) => (random.chance(0.5) ? (anyOf(same, random) ?? []) : []));
+    for (const e of singles) this.repeat(link, e, random.between(0, election));
     for (const e of kept) if (random.chance(BURST / kept.length)) this.repeat(link, e, (election / 4) * random.next() ** 2);
   }
 

@@ -86,6 +86,8 @@ export class MultiPaxosRules implements Rules<MultiPaxosState, MultiPaxosMessage
         () => `in slot ${m.slot}, ${self} does not propose the highest vote of the replicas that elected it`,
       );
       ensure(m.slot <= after.commit + ALPHA, 'ProposalIsSafe', () => `${self} proposes in slot ${m.slot}, whose voters it cannot know yet`);
+      this.evidence.give(promiseOf(m.bal), self);
+      this.evidence.decided(self, promiseOf(m.bal), [[VotersAt(this.c, after, m.slot)]]);
     }
   }
 

@@ -71,6 +71,9 @@ export class PullRaftRules implements Rules<RunningMember, PullRaftMessage> {
   }
 
   private says({ self, after }: PullStep, m: PullRaftMessage): void {
+    // A member may pull from a deposed primary, which only this term keeps from counting the report.
+    if (m.type === 'UpdatePositionRequest')
+      ensure(m.term === after.currentTerm, 'ReportHasTerm', () => `${self} reports its position without its term`);
     if (m.type === 'RequestVoteRequest' && !m.dryRun) this.candidacies.set(voteFor(self, m.term), after);
     if (m.type !== 'RequestVoteResponse' || m.dryRun || !m.voteGranted) return;
     const candidate = this.candidacies.get(voteFor(m.to, m.term)) ?? after;

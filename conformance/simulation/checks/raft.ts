@@ -113,6 +113,8 @@ export class RaftRules implements Rules<RaftState, RaftMessage> {
     const votes = votedFor !== undefined && (votedFor !== before.votedFor || term !== before.currentTerm);
     const isFree = now >= (this.promises.get(self) ?? 0) || this.yielded.has(term - 1);
     ensure(!votes || isFree, 'PromiseIsKept', () => `${self} votes in term ${term}, while a leader's lease may rest on its promise`);
+    const remembers = now + (after.promise ?? 0) >= (this.promises.get(self) ?? 0);
+    ensure(remembers, 'PromiseIsKept', () => `${self} has forgotten its promise not to vote`);
     const mayHold = after.state === 'Leader' && !this.yielded.has(term);
     ensure(mayHold || (lease?.left ?? 0) === 0, 'LeaseIsValid', () => `${self} has a lease after it has given up the leadership`);
   }
