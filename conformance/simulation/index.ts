@@ -1,3 +1,4 @@
+import { FAULT_KINDS } from '../../src/node/server/simulation/faults.ts';
 import type { ProtocolName } from '../../src/replica/protocols/index.ts';
 import { type Found, SITUATIONS } from './checks/findings.ts';
 import type { RunReport } from './run.ts';
@@ -56,7 +57,7 @@ export function tallyOf(protocol: ProtocolName, report: RunReport, explained?: n
     ...{ seeds: 1, steps, time, elections, committed, answered, unanswered },
     validated: explained === undefined ? 0 : 1,
     explained: explained ?? 0,
-    faults: Object.fromEntries(report.faults),
+    faults: Object.fromEntries(FAULT_KINDS.map((kind) => [kind, report.faults.get(kind) ?? 0])),
     situations: Object.fromEntries(SITUATIONS.map((name) => [name, report.situations.get(name) ?? 0])),
     rolledBack: report.faults.has('old-folder') ? 1 : 0,
     unjudged: report.isUnjudged ? [seed] : [],

@@ -28,8 +28,8 @@ import { loadMachine, type UserMachine } from './user-machine.ts';
 export interface RunOptions {
   readonly protocol: ProtocolName;
   readonly seed: number;
-  /** Default: three or five, depending on the seed. */
-  readonly nodes?: number | undefined;
+  /** `mixed` is three or five, depending on the seed. */
+  readonly nodes: number | 'mixed';
   readonly groups: number;
   /** The number of events that the replicas handle before the faults end. */
   readonly steps: number;
@@ -103,7 +103,8 @@ class Run implements Cluster {
   private readonly leaderFaults: LeaderFaults;
 
   constructor(options: RunOptions, mix: Mix, user: UserMachine | undefined) {
-    const { protocol, seed, nodes = mix.nodes, groups, plant, trace } = options;
+    const { protocol, seed, groups, plant, trace } = options;
+    const nodes = options.nodes === 'mixed' ? mix.nodes : options.nodes;
     const { election, sessionTimeout, gateway } = mix.server;
     const names = Array.from({ length: nodes }, (_, n) => `n${n + 1}`);
     const members = names.slice(0, Math.max(1, nodes - mix.spares));

@@ -107,7 +107,7 @@ function etcdWalks({ seed, walks }: Settings): readonly Check[] {
 }
 
 function simulation(protocol: string, { seed, seeds }: Settings): Check {
-  const args = ['simulate', protocol, '--seed', String(seed), '--seeds', String(seeds)];
+  const args = ['simulate', protocol, '--seed', String(seed), '--seeds', String(seeds), '--nodes', 'mixed'];
   return { part: 'simulate', name: protocol, seed, args, judge: bySimulation };
 }
 

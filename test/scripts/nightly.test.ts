@@ -58,7 +58,7 @@ describe('the list of checks', () => {
     const first = seedOfDay(new Date('2030-01-01T00:00Z'));
     expect(seedOfDay(new Date('2030-01-01T23:59Z'))).toBe(first);
     expect(seedOfDay(new Date('2030-01-02T00:00Z'))).toBe(first + SEEDS);
-    expect(checkNamed('simulate', 'raft').args).toEqual(['simulate', 'raft', '--seed', '7000', '--seeds', '1000']);
+    expect(checkNamed('simulate', 'raft').args).toEqual(['simulate', 'raft', '--seed', '7000', '--seeds', '1000', '--nodes', 'mixed']);
   });
 });
 

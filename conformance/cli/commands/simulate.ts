@@ -37,7 +37,7 @@ interface Flags {
   readonly seeds?: number;
   readonly seed?: number;
   readonly steps: number;
-  readonly nodes?: number;
+  readonly nodes: number | 'mixed';
   readonly machine?: string;
   readonly requireCoverage?: boolean;
   readonly groups: number;
@@ -76,7 +76,7 @@ export function registerSimulate(program: Command, host: Host): void {
     .option('--seeds <n>', `number of seeds (default: ${SEEDS}, or 1 with --seed)`, positiveInteger('--seeds'))
     .option('--seed <n>', 'the first seed (default: 1); the same seed repeats the same run', seedOption)
     .option('--steps <n>', 'number of events that the replicas handle before the faults stop', positiveInteger('--steps'), STEPS)
-    .option('--nodes <n>', 'number of servers (default: 5 for every third seed, otherwise 3)', positiveInteger('--nodes'))
+    .option('--nodes <n>', 'number of servers, or mixed: 5 in every third seed, otherwise 3', nodeCount, 3)
     .option('--machine <file>', 'run your own state machine for replicate; the file exports machine and command')
     .option('--groups <n>', 'number of consensus groups that the keys are divided among', positiveInteger('--groups'), 1)
     .option('--without <kinds>', `do not inject these faults; a comma-separated list from ${FAULT_KINDS.join(',')}`, kindList, [])
@@ -96,6 +96,10 @@ export function registerSimulate(program: Command, host: Host): void {
     .action(async (protocol: string, flags: Flags) => host.exit(await run(host, protocol, flags)));
 }
 
+function nodeCount(text: string): Flags['nodes'] {
+  return text === 'mixed' ? text : positiveInteger('--nodes')(text);
+}
+
 function kindList(text: string): readonly FaultKind[] {
   const words = text.split(',');
   const kinds = FAULT_KINDS.filter((kind) => words.includes(kind));
@@ -107,7 +111,7 @@ function kindList(text: string): readonly FaultKind[] {
 function optionsOf(argument: string, { seed, steps, nodes, groups, without }: Flags, machine: string | undefined): readonly RunOptions[] {
   const named = protocolName(argument);
   if (named === undefined && argument !== 'all') throw usageError(`There is no protocol ${argument}; there are: ${PROTOCOLS.join(', ')}`);
-  if (nodes !== undefined && nodes > MAX_NODES) throw usageError(`--nodes can be ${MAX_NODES} at most`);
+  if (nodes !== 'mixed' && nodes > MAX_NODES) throw usageError(`--nodes can be ${MAX_NODES} at most`);
   if (groups > MAX_GROUPS) throw usageError(`--groups can be ${MAX_GROUPS} at most`);
   if (machine !== undefined && groups > 1) throw usageError('--machine needs --groups 1, because replicate has one group');
   return (named === undefined ? PROTOCOLS : [named]).map((protocol) => ({

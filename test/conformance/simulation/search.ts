@@ -26,7 +26,7 @@ export type Planted = readonly [name: string, finding: RegExp, plant: Plant, pro
 export async function search(...[, finding, plant, protocol, mix]: Planted): Promise<readonly string[]> {
   const found: string[] = [];
   for (let seed = 1; seed <= SEEDS && !found.some((text) => finding.test(text)); seed++) {
-    const { violation } = await simulate({ protocol, groups: 1, steps: 1000, seed, plant, mix });
+    const { violation } = await simulate({ protocol, nodes: 3, groups: 1, steps: 1000, seed, plant, mix });
     if (violation !== undefined) found.push(`${violation.property}: ${violation.message.split('\n')[0]}`);
   }
   return found;
