@@ -170,7 +170,10 @@ export class Membership {
     if (outcome.accepted) {
       this.changes += 1;
       wake();
-    } else if (change.type === 'AddServer' && this.isNearlyUpToDate(name)) group.hold(2 * settings.heartbeat);
+    } else if (change.type === 'TransferLeadership' || (change.type === 'AddServer' && this.isNearlyUpToDate(name))) {
+      // A successor needs the whole log too, which it never has under steady writes.
+      group.hold(2 * settings.heartbeat);
+    }
     return waiting(outcome.accepted ? 'the change is not committed yet' : outcome.reason);
   }
 }

@@ -114,3 +114,19 @@ it.each(PROTOCOLS)('a leader of %s that deviates under load saves no wrong snaps
   cluster.heal();
   expect(await answersOf(cluster)).toEqual([41, 41, 41]);
 });
+
+it.each(PROTOCOLS)('a leader of %s hands over under steady writes', async (protocol) => {
+  const cluster = createTestCluster({ initial: 0, apply: (count: number, _: null) => ({ state: count + 1 }), protocol });
+  const leader = await cluster.leader();
+  const successor = leader.name === 'a' ? 'b' : 'a';
+  let isDone = false;
+  const writers = ['a', 'b', 'c'].map(async (name) => {
+    while (!isDone) await Promise.race([cluster.member(name).submit(null), cluster.advance(1)]);
+  });
+  await cluster.advance(50);
+  await leader.transferLeadership(successor, { timeout: 1000 }).finally(() => {
+    isDone = true;
+  });
+  await Promise.all(writers);
+  expect((await cluster.leader()).name).toBe(successor);
+});
