@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process';
 import { createHash, randomBytes } from 'node:crypto';
 import * as fs from 'node:fs';
 import { createConnection, createServer, type Server } from 'node:net';
@@ -8,11 +9,11 @@ import { messageOf } from '../world/errors.ts';
 import { StoreError } from './identity.ts';
 
 /**
- * The lock of a data folder. Node has no file locks, so the holder listens on a Unix socket in the subfolder `lock`. The kernel accepts connections to
- * that socket from any container, even while the holder is paused, and refuses them once the holder has died.
+ * The lock of a data folder. The holder keeps a token in the subfolder `lock`. The kernel shows any container whether the token's owner is alive, even if
+ * it is paused. The token is a locked file or, without the program flock, a listening socket. A file is better because some tools cannot copy a socket.
  *
- * A server prepares a subfolder with its socket, and renames it to `lock`. That succeeds only if `lock` is missing or empty, so only one server wins. No
- * name of a socket is used twice, so deleting a dead socket cannot hit a live one.
+ * A server prepares a subfolder with its token, and renames it to `lock`. That succeeds only if `lock` is missing or empty, so only one server wins. No
+ * name of a token is used twice, so deleting a dead token cannot hit a live one.
  */
 
 const LOCK = 'lock';
@@ -62,6 +63,24 @@ function isAlive(path: string): Promise<boolean> {
   });
 }
 
+/**
+ * Node has no file locks. But a lock belongs to the open file, so it outlasts the program that takes it (flock(2)).
+ * @returns 0 for success, and 1 if another process has the lock
+ */
+function flock(fd: number, mode: '-s' | '-x'): number | null | undefined {
+  return ifPossible(() => spawnSync('flock', ['-n', mode, '3'], { stdio: ['ignore', 'ignore', 'ignore', fd] }).status);
+}
+
+async function isHeld(token: string): Promise<boolean> {
+  if (fs.statSync(token, { throwIfNoEntry: false })?.isFile() !== true) return isAlive(token);
+  const fd = ifPossible(() => fs.openSync(token, 'r'));
+  if (fd === undefined) return fs.existsSync(token);
+  const status = flock(fd, '-s');
+  fs.closeSync(fd);
+  if (status === 0 || status === 1) return status === 1;
+  throw new Error(`testing its lock needs the program flock: install that, or delete the subfolder ${LOCK} if no server uses the folder`);
+}
+
 /** Calls `use` with a path to the folder that fits into a socket's address. */
 async function withShortPath(folder: string, use: (path: string) => Promise<void>): Promise<void> {
   if (Buffer.byteLength(folder) <= SHORT_PATH) return use(folder);
@@ -87,7 +106,7 @@ class FolderLock {
   private readonly folder: string;
   private readonly id: string = randomBytes(8).toString('hex');
   private readonly sockets: Server[] = [];
-  private fd: number | undefined;
+  private readonly files: number[] = [];
 
   constructor(folder: string) {
     [this.shown, this.folder] = [folder, resolve(folder)];
@@ -95,7 +114,7 @@ class FolderLock {
 
   async take(warn: (message: string) => void): Promise<void> {
     // On macOS, a paused holder whose queue of connections is full would look dead.
-    if (process.platform === 'darwin') this.fd = fs.openSync(this.folder, O_EXLOCK | fs.constants.O_NONBLOCK);
+    if (process.platform === 'darwin') this.files.push(fs.openSync(this.folder, O_EXLOCK | fs.constants.O_NONBLOCK));
     try {
       await withShortPath(this.folder, (path) => this.takeInside(path));
     } catch (error) {
@@ -110,24 +129,23 @@ class FolderLock {
     // A leftover does no harm, and the next holder may already own `lock`.
     await fs.promises.unlink(join(this.folder, LOCK, this.id)).catch(() => {});
     for (const name of [LOCK, `${LOCK}-${this.id}`]) await fs.promises.rmdir(join(this.folder, name)).catch(() => {});
-    if (this.fd !== undefined) fs.closeSync(this.fd);
-    this.fd = undefined;
+    for (const fd of this.files.splice(0)) fs.closeSync(fd);
   }
 
   private async takeInside(folder: string): Promise<void> {
     const [lock, own] = [join(folder, LOCK), join(folder, `${LOCK}-${this.id}`)];
     for (const name of ifPossible(() => fs.readdirSync(lock)) ?? []) {
       if (!/^[0-9a-f]{16}$/.test(name)) throw new Error(`${LOCK}/${name} is not a file of a server, so move it away`);
-      if (await isAlive(join(lock, name))) throw inUse(this.shown);
+      if (await isHeld(join(lock, name))) throw inUse(this.shown);
       fs.rmSync(join(lock, name), { force: true });
     }
     fs.mkdirSync(own);
     try {
-      // The next server may run as another user. Whoever may write to the folder must be able to test and delete the socket.
+      // The next server may run as another user. Whoever may write to the folder must be able to test and delete the token.
       const mode = fs.statSync(folder).mode & 0o777;
       ifPossible(() => fs.chmodSync(own, mode | 0o700));
-      this.sockets.push(await listen(join(own, this.id)));
-      ifPossible(() => fs.chmodSync(join(own, this.id), 0o777));
+      await this.createToken(join(own, this.id));
+      ifPossible(() => fs.chmodSync(join(own, this.id), 0o666));
       fs.renameSync(own, lock);
     } catch (error) {
       const hasLost = hasCode(error, 'ENOTEMPTY', 'EEXIST') || !fs.existsSync(own);
@@ -138,6 +156,14 @@ class FolderLock {
     if (!fs.existsSync(join(lock, this.id))) throw inUse(this.shown);
     for (const name of fs.readdirSync(folder))
       if (name !== LOCK && isLockFile(name)) ifPossible(() => fs.rmSync(join(folder, name), { recursive: true }));
+  }
+
+  private async createToken(path: string): Promise<void> {
+    const fd = fs.openSync(path, 'wx');
+    if (flock(fd, '-x') === 0) return void this.files.push(fd);
+    fs.closeSync(fd);
+    fs.unlinkSync(path);
+    this.sockets.push(await listen(path));
   }
 
   /** Also takes the lock of earlier releases, which is a socket outside the folder. */

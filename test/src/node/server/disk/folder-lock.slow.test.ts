@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -26,6 +26,8 @@ const newFolder = (name = 'data'): string => mkdtempSync(join(scratch, name));
 const locking = (folder: string): string =>
   `require(${JSON.stringify(outfile)}).lockFolder(${JSON.stringify(folder)}).then(() => 'held', String).then(console.log)`;
 
+const WITHOUT_FLOCK = "process.env.PATH = '/nowhere';";
+
 /** Runs a script that stays alive, and returns its first line. */
 async function run(script: string, prefix: readonly string[] = []) {
   const [program = '', ...args] = [...prefix, process.execPath, '-e', `process.stdin.resume(); ${script}`];
@@ -36,24 +38,36 @@ async function run(script: string, prefix: readonly string[] = []) {
   return { child, said, kill: () => child.kill('SIGKILL') && closed };
 }
 
-it.for([4, 200])(
-  'a folder with a name of %i letters is locked against another container until its holder is killed',
-  async (length, ctx) => {
+it.for([
+  [4, 'a file'],
+  [200, 'a file'],
+  [200, 'a socket'],
+] as const)(
+  'a folder with a name of %i letters is locked by %s against another container until its holder is killed',
+  async ([length, token], ctx) => {
     const [folder, prefix] = [newFolder('x'.repeat(length)), realContainer(ctx)];
-    const holder = await run(locking(folder), prefix);
+    const holder = await run((token === 'a socket' ? WITHOUT_FLOCK : '') + locking(folder), prefix);
     expect([holder.said, (await run(locking(folder), prefix)).said]).toEqual(['held', expect.stringContaining(IN_USE)]);
     await holder.kill();
     await expect.poll(async () => (await run(locking(folder), prefix)).said).toBe('held');
   },
 );
 
-it('a paused holder keeps its socket in the folder, however many servers try to start', async () => {
+it('without flock, a paused holder keeps its socket in the folder, however many servers try to start', async () => {
   const folder = newFolder();
-  (await run(locking(folder))).child.kill('SIGSTOP');
+  (await run(WITHOUT_FLOCK + locking(folder))).child.kill('SIGSTOP');
   const before = readdirSync(join(folder, 'lock'));
   // This overflows the socket's queue of connections.
   for (let n = 0; n < 600; n++) await expect(lockFolder(folder)).rejects.toThrow(IN_USE);
   expect(readdirSync(join(folder, 'lock'))).toEqual(before);
+});
+
+it('a locked folder can be copied, and a server without flock does not guess whether the copy is free', async (ctx) => {
+  const [folder, copy] = [newFolder(), newFolder()];
+  await run(locking(folder), realContainer(ctx));
+  cpSync(folder, copy, { recursive: true });
+  expect((await run(WITHOUT_FLOCK + locking(copy))).said).toContain('needs the program flock');
+  expect((await run(locking(copy))).said).toBe('held');
 });
 
 it('one of many simultaneous starts gets the folder of a killed server, and leaves it clean', async () => {
