@@ -1,4 +1,3 @@
-import { isDeepStrictEqual } from 'node:util';
 import type { Reply } from '../../src/client/index.ts';
 import { asGiven } from '../../src/core/assert.ts';
 import { read } from '../../src/core/index.ts';
@@ -10,6 +9,7 @@ import type { KeyOp, KvOp, KvResponse, StoreOp } from '../../src/node/store/kv/o
 import type { Random } from '../../src/replica/random.ts';
 import { judgeHistory, violationText } from '../linearizability/index.ts';
 import { keyValueModel } from '../linearizability/key-value.ts';
+import { isEqual } from './checks/disk.ts';
 import { Violation } from './checks/findings.ts';
 import type { Call, Subject } from './checks/replay.ts';
 import { type Cluster, countRead, deposedIn, type Workload } from './cluster.ts';
@@ -247,9 +247,9 @@ export class Clients implements Workload {
     client.waiting = undefined;
     this.answered += 1;
     const { op, call } = asked;
-    if (op.type === 'get') call.read((contents) => isDeepStrictEqual(read.peek(contents, op.key), response));
+    if (op.type === 'get') call.read((contents) => isEqual(read.peek(contents, op.key), response));
     else {
-      call.wrote((result) => isDeepStrictEqual(result, response));
+      call.wrote((result) => isEqual(result, response));
       for (const name of deposedIn(this.cluster, client.group)) this.probe(name, client.group, 'read', op.key);
     }
     this.scheduleNext(client);

@@ -1,10 +1,9 @@
-import { setImmediate as runCallbacks } from 'node:timers/promises';
 import { asGiven } from '../../src/core/assert.ts';
 import { assert, type Tagged } from '../../src/core/index.ts';
 import type { GroupStatus } from '../../src/node/server/server.ts';
 import { FAULT_KINDS, type FaultKind, Faults, NOISES } from '../../src/node/server/simulation/faults.ts';
 import { DiskFault, Machines } from '../../src/node/server/simulation/machines.ts';
-import type { World } from '../../src/node/server/world/world.ts';
+import { realTimers, type World } from '../../src/node/server/world/world.ts';
 import { membersOf } from '../../src/replica/elections.ts';
 import { type ProtocolName, withProtocol } from '../../src/replica/protocols/index.ts';
 import { type Random, randomOf } from '../../src/replica/random.ts';
@@ -212,7 +211,7 @@ class Run implements Cluster {
 
   /** Runs events until the condition holds or the simulated time reaches `end`. */
   private async advance(end: number, isDone: () => boolean = () => false): Promise<void> {
-    while (!isDone() && this.machines.step(end)) if (this.workload.takeSettled?.() === true) await runCallbacks();
+    while (!isDone() && this.machines.step(end)) if (this.workload.takeSettled?.() === true) await new Promise<void>(realTimers.soon);
   }
 
   private async injectFaults(): Promise<void> {
@@ -245,22 +244,23 @@ class Run implements Cluster {
     await wait('hardly any client gets an answer', () => workload.answered >= answered);
     workload.end();
     await wait('clients wait', () => workload.waiting === 0);
-    await wait('some servers do not know everything that is committed', () => this.groups.every((_, g) => agree(machines, g)));
+    // The target is fixed, because the renewals of short sessions keep the log growing.
+    const committed = this.groups.map((_, g) => this.watch.committedIn(g));
+    await wait('some servers do not know everything that is committed', () => committed.every((index, g) => agree(machines, g, index)));
     workload.readAll();
     await wait('clients wait for reads', () => workload.waiting === 0);
     for (const { replay } of this.groups) replay.checkAnswers();
   }
 }
 
-/** Returns true if all members of a group agree on the leader and have applied the same entries. */
-function agree(machines: Machines<Node>, group: number): boolean {
+/** Returns true if all members of a group agree on the leader and have applied this index. */
+function agree(machines: Machines<Node>, group: number, index: number): boolean {
   const statusOf = (name: string): GroupStatus | undefined => machines.process(name)?.server.status().groups[group];
   const [leader] = leadersOf(machines, group);
   if (leader === undefined) return false;
-  const applied = statusOf(leader.name)?.applied;
   return membersOf(leader)
     .map(statusOf)
-    .every((status) => status?.leader === leader.name && status.applied === applied && status.recovery === undefined);
+    .every((status) => status?.leader === leader.name && status.applied >= index && status.recovery === undefined);
 }
 
 function stateOf(machines: Machines<Node>): string {

@@ -1,4 +1,3 @@
-import { existsSync } from 'node:fs';
 import { asGiven } from '../../src/core/assert.ts';
 import { RejectedError } from '../../src/node/library/errors.ts';
 import type { Machine } from '../../src/node/library/machine.ts';
@@ -16,7 +15,6 @@ export interface UserMachine<S = unknown, C = unknown> {
 
 /** Imports the file of `--machine`. @throws a usage error */
 export async function loadMachine(file: string): Promise<UserMachine> {
-  if (!existsSync(file)) throw usageError(`--machine: there is no file ${file}`);
   try {
     const { machine, command } = await importFile(file);
     if (typeof machine !== 'object' || machine === null) throw new Error('it must export `machine`, an object with `initial` and `apply`');

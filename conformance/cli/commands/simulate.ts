@@ -1,5 +1,6 @@
 /** `lockstep simulate` runs the servers of src/node in a simulated world, with faults drawn from a seed. */
 
+import { existsSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
@@ -129,6 +130,7 @@ export async function run(host: Host, argument: string, flags: Flags): Promise<n
   const { io } = host;
   const machine = flags.machine === undefined ? undefined : resolve(io.cwd, flags.machine);
   const firsts = optionsOf(argument, flags, machine);
+  if (machine !== undefined && !existsSync(machine)) throw usageError(`--machine: there is no file ${machine}`);
   if (machine !== undefined) await loadMachine(machine);
   else if (argument === 'all' && isUserProject(io.cwd))
     io.err("Warning: simulate runs Lockstep's own protocols, not the code of this project\n");

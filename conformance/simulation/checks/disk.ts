@@ -1,13 +1,17 @@
-import { isDeepStrictEqual } from 'node:util';
 import { read } from '../../../src/core/index.ts';
 import { chunksOf, decodeManifest } from '../../../src/node/server/chunks/manifest.ts';
+import { firstDifference } from '../../../src/node/server/json.ts';
 import type { DiskContents } from '../../../src/node/server/simulation/machines.ts';
 import type { Stored } from '../../../src/replica/contract/runnable.ts';
 import type { Key } from '../../../src/replica/records.ts';
 
+export function isEqual(a: unknown, b: unknown): boolean {
+  return firstDifference(a, b, '') === undefined && firstDifference(b, a, '') === undefined;
+}
+
 /** Whether two JSON texts are equal apart from the order of fields. */
 export function isSameData(a: string | undefined, b: string | undefined): boolean {
-  return a === b || (a !== undefined && b !== undefined && isDeepStrictEqual(JSON.parse(a), JSON.parse(b)));
+  return a === b || (a !== undefined && b !== undefined && isEqual(JSON.parse(a), JSON.parse(b)));
 }
 
 /** Compares a replica's memory with the records that a crash would leave. It shares no code with the server's own reading and writing. */
@@ -72,7 +76,7 @@ export class ReplicaDisk {
 
   private hasSnapshot({ snapshot, machine = [], first }: Stored): boolean {
     const { head, pieces } = this.snapshot();
-    const isWhole = isSameData(JSON.stringify(snapshot), JSON.stringify(head)) && isDeepStrictEqual(pieces, machine);
+    const isWhole = isSameData(JSON.stringify(snapshot), JSON.stringify(head)) && isEqual(pieces, machine);
     return isWhole && this.record('log', first - 1) === undefined;
   }
 
