@@ -9,14 +9,14 @@ import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { read } from '../src/core/index.ts';
-import { PROTOCOLS, startNode } from '../src/node/index.ts';
-import { type Random, randomOf } from '../src/replica/random.ts';
-import { Cluster, ELECTION } from './nemesis/cluster/cluster.ts';
-import { until } from './until.ts';
-import { upgradeLibrary } from './upgrade/library.ts';
-import { connect, differing, Load } from './upgrade/load.ts';
-import { identityFaults, type Outcome, type Plan, STAGE } from './upgrade/outcome.ts';
+import { read } from '../../src/core/index.ts';
+import { PROTOCOLS, startNode } from '../../src/node/index.ts';
+import { type Random, randomOf } from '../../src/replica/random.ts';
+import { Cluster, ELECTION } from '../nemesis/cluster/cluster.ts';
+import { until } from '../until.ts';
+import { upgradeLibrary } from './library.ts';
+import { connect, differing, Load } from './load.ts';
+import { identityFaults, type Outcome, type Plan, STAGE } from './outcome.ts';
 
 const { values } = parseArgs({
   options: {
