@@ -21,7 +21,7 @@ import { identityFaults, type Outcome, type Plan, STAGE } from './outcome.ts';
 const { values } = parseArgs({
   options: {
     from: { type: 'string' },
-    to: { type: 'string', default: fileURLToPath(new URL('..', import.meta.url)) },
+    to: { type: 'string', default: fileURLToPath(new URL('../..', import.meta.url)) },
     library: { type: 'boolean', default: false },
     runs: { type: 'string', default: '20' },
     seed: { type: 'string', default: '1' },

@@ -109,7 +109,7 @@ it('obeys Space and g after a click on any control, but leaves Space to a button
 });
 
 it('opens all lines of long logs', async (ctx) => {
-  const logs = [...(await tracedRun({ protocol: 'raft', seed: 1, steps: 400 }))];
+  const logs = [...(await tracedRun({ protocol: 'raft', seed: 1, steps: 900 }))];
   const page = await explorer.open(ctx, '');
   await drop(page, ...logs.map(([name, lines]) => ({ name: `${name}.ndjson`, text: lines.join('\n') })));
   const summary = String(await page.getByRole('alert').textContent()).replaceAll(',', '');

@@ -1,10 +1,11 @@
-/** Planted bugs that must do real harm, which takes more seeds. */
+/** Planted bugs that take more seeds, mostly because they must do real harm. */
 import { expect, it } from 'vitest';
-import { confirmsOldRounds, nobodyObjects, oldFoldersVote } from './plants.ts';
+import { confirmsOldRounds, countsOld, nobodyObjects, oldFoldersVote } from './plants.ts';
 import { ELECTIONS, OLD_FOLDERS, type Planted, search } from './search.ts';
 
 const PLANTED: readonly Planted[] = [
   ['a round of an old term confirms a read', /^Linearizable/, confirmsOldRounds, 'pull-raft', ELECTIONS],
+  ['an old promise is counted', /^DecidedByQuorum/, countsOld('1b', 'bal'), 'multi-paxos', ELECTIONS],
   ['an old folder is not checked', /^(LeaderCompleteness|ElectionSafety|CommittedIsDurable)/, nobodyObjects, 'raft', OLD_FOLDERS],
   ['a server with an old folder votes at once', /^(LogsAgree|Agreement|CommittedIsDurable)/, oldFoldersVote, 'multi-paxos', OLD_FOLDERS],
 ];

@@ -27,7 +27,6 @@ const PLANTED: readonly Planted[] = [
   ['a leader reads without asking whether it leads', /^ReadIsConfirmed/, readsWithoutRound, 'multi-paxos', CRASHES],
   ['a clock drifts more than leases allow for', /^(LeaseIsValid|Linearizable)/, leadersClockStands, 'raft', ELECTIONS],
   ['an old acknowledgement is counted', /^CountedWasGiven/, countsOld('AppendEntriesResponse', 'term'), 'raft', ELECTIONS],
-  ['an old promise is counted', /^DecidedByQuorum/, countsOld('1b', 'bal'), 'multi-paxos', ELECTIONS],
 ];
 
 it.each(PLANTED)('if %s, a run fails with %s', async (...planted) => {
