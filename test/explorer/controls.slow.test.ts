@@ -1,8 +1,9 @@
 /** The explorer's player, keys, history and Share button, and long logs, in a real browser. */
 import type { Page } from 'playwright-core';
 import { afterAll, describe, expect, it } from 'vitest';
+import { mixOf } from '../../conformance/simulation/mix.ts';
 import { Folder } from '../conformance/cli/support.ts';
-import { tracedRun } from '../conformance/validate/traced-run.ts';
+import { EVENTFUL, tracedRun } from '../conformance/validate/traced-run.ts';
 import { drop, Explorer } from './browser.ts';
 
 const folder = new Folder();
@@ -109,7 +110,9 @@ it('obeys Space and g after a click on any control, but leaves Space to a button
 });
 
 it('opens all lines of long logs', async (ctx) => {
-  const logs = [...(await tracedRun({ protocol: 'raft', seed: 1, steps: 900 }))];
+  // A snapshot could replace the last entry, which the picture must show.
+  const mix = { ...EVENTFUL, server: { ...mixOf(1, []).server, snapshotSize: 2 ** 30 } };
+  const logs = [...(await tracedRun({ protocol: 'raft', seed: 1, steps: 900, mix }))];
   const page = await explorer.open(ctx, '');
   await drop(page, ...logs.map(([name, lines]) => ({ name: `${name}.ndjson`, text: lines.join('\n') })));
   const summary = String(await page.getByRole('alert').textContent()).replaceAll(',', '');

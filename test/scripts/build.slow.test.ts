@@ -61,7 +61,7 @@ it('the command loads only what it needs', async () => {
   const loaded = new Set(['conformance/cli/run.js', 'chunks/node.js']);
   for (const name of loaded) for (const from of imported(name)) if (from.startsWith('.')) loaded.add(posix.join(posix.dirname(name), from));
   expect(loaded).toContain('chunks/command.js');
-  expect(loaded).toContain('chunks/create-server.js');
+  expect([...loaded].filter((name) => String(files.get(name)).includes('LockstepServer'))).toHaveLength(1);
   expect(loaded).not.toContain('chunks/engine.js');
   expect(String(files.get('chunks/engine.js')).length).toBeGreaterThan(100_000);
 });
