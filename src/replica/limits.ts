@@ -18,16 +18,16 @@ export interface Limits {
 
 export const NO_LIMITS: Limits = { takesPart: true, floor: -1, candidates: 'all', mayWin: true, mayCampaign: true };
 
+export function mayVoteFor({ takesPart, candidates }: Limits, candidate: string): boolean {
+  return takesPart && (candidates === 'all' || candidates.includes(candidate));
+}
+
 /** Whether a replica in term `own` may handle a message with these terms. The protocol itself rejects a message from a term before `own`. */
-export function admits(
-  { takesPart, floor, candidates, mayWin }: Limits,
-  own: number,
-  from: string,
-  { term, election, isGrant }: Terms,
-): boolean {
+export function admits(limits: Limits, own: number, from: string, { term, election, isGrant }: Terms): boolean {
+  const { takesPart, floor, mayWin } = limits;
   if (!takesPart) return false;
   if (term === undefined) return true;
   if (election === undefined) return Math.max(own, term) >= floor;
-  const isAllowed = isGrant ? mayWin : candidates === 'all' || candidates.includes(from);
+  const isAllowed = isGrant ? mayWin : mayVoteFor(limits, from);
   return term < own || (isAllowed && election > floor);
 }

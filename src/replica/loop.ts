@@ -3,7 +3,7 @@ import type { MachineAt, NewVoters, ReplicaEvent, View } from './contract/runnab
 import { DivergedError } from './diverged.ts';
 import { type Clock, electors, LeaseClock, membersOf, Timers, type Timing } from './elections.ts';
 import { Flow } from './flow.ts';
-import { admits, type Limits, NO_LIMITS } from './limits.ts';
+import { admits, type Limits, mayVoteFor, NO_LIMITS } from './limits.ts';
 import { type ClusterChange, votersAfter, whyNoQuorum } from './live-quorum.ts';
 import { Mail } from './mail.ts';
 import { isMember, Outsiders } from './outsiders.ts';
@@ -371,10 +371,8 @@ export class Loop<T> {
     // A replica that is already in a later term cannot follow this leader, so it needs the election.
     const isNeeded = m.term > view.term || !this.timers.hasLeader(view, from);
     // A candidate that cannot get this replica's vote would only raise its term, and keep ahead of the one that can win.
-    const { takesPart, candidates } = this.limits;
     const isRemoved = !isMember(view, from) && m.commit <= view.commit && view.leader !== from;
-    if (isNeeded && takesPart && !isRemoved && (candidates === 'all' || candidates.includes(from)))
-      this.sendPoll(from, { ...m, type: 'Support' });
+    if (isNeeded && !isRemoved && mayVoteFor(this.limits, from)) this.sendPoll(from, { ...m, type: 'Support' });
   }
 
   private sendPoll(to: string, m: PollMessage): void {

@@ -90,12 +90,13 @@ export function functions(u: Universe, domain: () => Value, range: (key: Value) 
       keys.map((key) => u.list(range(key))),
     ).map((values) => ({ k: 'table', keys, values }));
   };
-  const hasFiniteRanges = (): boolean => u.list(domain()).every((key) => isFiniteSet(range(key)));
-  return lazySet(
-    has,
-    generate,
-    () => isFiniteSet(asSet(domain())) && ((attempt(hasFiniteRanges) instanceof NoValue && hasEmptyRange()) || hasFiniteRanges()),
-  );
+  const hasFiniteRanges = (): boolean => {
+    const found = attempt(() => u.list(domain()).every((key) => isFiniteSet(range(key))));
+    // An empty range makes the whole set empty, whatever the other ranges are.
+    if (found instanceof NoValue && !hasEmptyRange()) throw found;
+    return found !== false;
+  };
+  return lazySet(has, generate, () => isFiniteSet(asSet(domain())) && hasFiniteRanges());
 }
 
 export function product(u: Universe, factors: readonly Operand[]): LazySet {

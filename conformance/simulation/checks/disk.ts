@@ -1,12 +1,12 @@
 import { read } from '../../../src/core/index.ts';
 import { chunksOf, decodeManifest } from '../../../src/node/server/chunks/manifest.ts';
-import { firstDifference } from '../../../src/node/server/json.ts';
+import { anyDifference } from '../../../src/node/server/json.ts';
 import type { DiskContents } from '../../../src/node/server/simulation/machines.ts';
 import type { Stored } from '../../../src/replica/contract/runnable.ts';
 import type { Key } from '../../../src/replica/records.ts';
 
 export function isEqual(a: unknown, b: unknown): boolean {
-  return firstDifference(a, b, '') === undefined && firstDifference(b, a, '') === undefined;
+  return anyDifference(a, b, '') === undefined;
 }
 
 /** Whether two JSON texts are equal apart from the order of fields. */

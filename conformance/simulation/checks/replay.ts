@@ -1,6 +1,6 @@
 import type { EmbeddedApplication } from '../../../src/node/server/application.ts';
 import { decodeBatch } from '../../../src/node/server/batch.ts';
-import { firstDifference } from '../../../src/node/server/json.ts';
+import { anyDifference } from '../../../src/node/server/json.ts';
 import type { Counted } from '../../../src/node/server/snapshot-format.ts';
 import { type Replicated, replicated } from '../../../src/node/server/state-machine.ts';
 import { isSameData } from './disk.ts';
@@ -90,7 +90,7 @@ export class Replay<V, O, R> {
     const [expected = '', found] = [this.states[index], this.textOf(state)];
     ensure(isSameData(expected, found), 'MachinesAgree', () => {
       const [a, b] = [JSON.parse(expected), JSON.parse(found)];
-      const path = (firstDifference(a, b, '') ?? firstDifference(b, a, '') ?? '').slice(1);
+      const path = (anyDifference(a, b, '') ?? '').slice(1);
       return `after entry ${index}, ${server} differs from a replay of the log at ${path}: apply depends on more than its arguments, or a snapshot loses data`;
     });
   }

@@ -3,7 +3,7 @@ import { asGiven } from '../../core/assert.ts';
 import { type ProtocolName, withProtocol } from '../../replica/protocols/index.ts';
 import { createEmbedded } from '../server/create-server.ts';
 import { DivergenceError } from '../server/digests/digester.ts';
-import { firstDifference } from '../server/json.ts';
+import { anyDifference } from '../server/json.ts';
 import { OptionError, settingsFor } from '../server/options.ts';
 import { Machines } from '../server/simulation/machines.ts';
 import type { World } from '../server/world/world.ts';
@@ -205,7 +205,7 @@ class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
       `${this.versionOf(member)} ${this.runs.get(member.name)?.server.status().groups[0]?.applied}`;
     for (const member of members) {
       const { name, state } = members.find((other) => placeOf(other) === placeOf(member)) ?? member;
-      const path = firstDifference(state, member.state, 'state') ?? firstDifference(member.state, state, 'state');
+      const path = anyDifference(state, member.state, 'state');
       if (path !== undefined)
         throw new Error(
           `${name} and ${member.name} differ at ${path}: apply depends on more than its arguments, or a codec loses data`,

@@ -238,3 +238,8 @@ export function firstDifference(before: unknown, after: unknown, path: string, l
   }
   return undefined;
 }
+
+/** Like `firstDifference`, in both directions. */
+export function anyDifference(a: unknown, b: unknown, path: string): string | undefined {
+  return firstDifference(a, b, path) ?? firstDifference(b, a, path);
+}
