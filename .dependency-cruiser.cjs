@@ -145,14 +145,14 @@ module.exports = {
       name: 'text-imports-nothing',
       comment: 'Decoding and escaping serve every layer, in Node and in the browser.',
       severity: 'error',
-      from: { path: '^conformance/text/' },
+      from: { path: '^conformance/support/text/' },
       to: { path: '.' },
     },
     {
       name: 'itf-above-the-engine-only',
       comment: 'The trace format knows values, not protocols and not the checks.',
       severity: 'error',
-      from: { path: '^conformance/itf/' },
+      from: { path: '^conformance/traces/itf/' },
       to: { path: '^(src|conformance)/', pathNot: [`${phases}/`, '^conformance/(text|itf)/'] },
     },
     {
@@ -185,7 +185,7 @@ module.exports = {
       to: {
         path: `^conformance/(${generic.slice(1, -1)}|engines|conform|vitest|cli)/`,
         // What a binding is, and what values it is made of; and what a list of mutants is.
-        pathNot: ['^conformance/lockstep/(binding|plain|tla)\\.ts$', '^conformance/mutation/catalogue\\.ts$'],
+        pathNot: ['^conformance/runner/compare/(binding|plain|tla)\\.ts$', '^conformance/mutation/code/catalogue\\.ts$'],
       },
     },
     {
@@ -241,7 +241,7 @@ module.exports = {
       severity: 'error',
       from: {
         path: '^(src|conformance)/',
-        pathNot: ['^conformance/mutation/sources-node\\.ts$', '^conformance/explorer/page/', '^conformance/init/templates/'],
+        pathNot: ['^conformance/mutation/code/sources-node\\.ts$', '^conformance/explorer/page/', '^conformance/workflows/init/templates/'],
       },
       to: { dependencyTypes: ['npm-dev', 'npm-no-pkg', 'npm-unknown'], pathNot: '/(commander|get-tsconfig|picocolors)/' },
     },

@@ -8,7 +8,7 @@ import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { setFlagsFromString } from 'node:v8';
 import { gzipSync } from 'node:zlib';
-import { OPTIMIZE_LATER_STILL } from '../conformance/engines/threads.ts';
+import { OPTIMIZE_LATER_STILL } from '../conformance/support/threads.ts';
 import { withLock } from './build/lock.ts';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..');

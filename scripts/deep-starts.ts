@@ -8,12 +8,12 @@ import { startOf } from '../conformance/bindings/common/deep.ts';
 import { bindings } from '../conformance/bindings/index.ts';
 import { loadModule } from '../conformance/checker/index.ts';
 import { constantValue, KeptProgram, type Program, withoutProperties } from '../conformance/checker/internal.ts';
-import type { AnyBinding, Binding, BoundModel } from '../conformance/lockstep/binding.ts';
-import { pairCheck } from '../conformance/lockstep/pair.ts';
-import { Sides } from '../conformance/lockstep/sides.ts';
-import { toPlain } from '../conformance/lockstep/tla.ts';
-import { packageRoot } from '../conformance/project/folder.ts';
-import { findSpec, loadSpec } from '../conformance/project/spec-files.ts';
+import type { AnyBinding, Binding, BoundModel } from '../conformance/runner/compare/binding.ts';
+import { pairCheck } from '../conformance/runner/compare/pair.ts';
+import { Sides } from '../conformance/runner/compare/sides.ts';
+import { toPlain } from '../conformance/runner/compare/tla.ts';
+import { packageRoot } from '../conformance/runner/project/folder.ts';
+import { findSpec, loadSpec } from '../conformance/runner/project/spec-files.ts';
 import type { Tagged } from '../src/core/index.ts';
 
 const root = packageRoot();

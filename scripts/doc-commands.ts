@@ -12,7 +12,7 @@ import { fileURLToPath } from 'node:url';
 import { setFlagsFromString } from 'node:v8';
 import { bindings } from '../conformance/bindings/index.ts';
 import { EXIT } from '../conformance/cli/shared/host.ts';
-import { OPTIMIZE_LATER } from '../conformance/engines/threads.ts';
+import { OPTIMIZE_LATER } from '../conformance/support/threads.ts';
 import { folders, modelsOf } from './models/manifest.ts';
 import { pageCommands } from './site/commands.ts';
 import { markdownFiles } from './site/pages.ts';

@@ -9,7 +9,7 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { catalogues, known } from '../conformance/bindings/mutants.ts';
-import { generateAll, projectOf } from '../conformance/mutation/survey-node.ts';
+import { generateAll, projectOf } from '../conformance/mutation/code/survey-node.ts';
 import { failuresOf, guardsOf, type MutateResult } from './guards/select.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));

@@ -1,7 +1,7 @@
 /** `npm run nightly` runs the checks that are too slow for every push. See docs/development.md. */
 import { fileURLToPath } from 'node:url';
 import { EXIT } from '../conformance/cli/shared/host.ts';
-import { alignColumns, counted, duration } from '../conformance/text/format.ts';
+import { alignColumns, counted, duration } from '../conformance/support/text/format.ts';
 import { allChecks, type Check } from './nightly/checks.ts';
 import { jobsOf, selected } from './nightly/jobs.ts';
 import { type Options, optionsOf } from './nightly/options.ts';

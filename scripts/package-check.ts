@@ -16,7 +16,7 @@ import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { LANGUAGES } from '../conformance/init/language.ts';
+import { LANGUAGES } from '../conformance/workflows/init/language.ts';
 
 /** A user of the package: an empty folder outside of this repository, a cache of npm that is not the developer's, and no more than npm to work with. */
 

@@ -11,7 +11,7 @@ import { join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
 import { resolvePreviews } from '../conformance/explorer/open/previews-node.ts';
-import { hostedExplorer } from '../conformance/project/settings.ts';
+import { hostedExplorer } from '../conformance/runner/project/settings.ts';
 import { siteBase } from './site/pages.ts';
 import { writeSources } from './site/source.ts';
 

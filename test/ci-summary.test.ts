@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { type Finding, problemFinding } from '../conformance/report/finding.ts';
-import { junit } from '../conformance/report/junit.ts';
+import { type Finding, problemFinding } from '../conformance/runner/report/finding.ts';
+import { junit } from '../conformance/runner/report/junit.ts';
 
 const script = fileURLToPath(new URL('../scripts/ci-summary.mjs', import.meta.url));
 const twoSteps = 'lint\tpassed\t1\ntypes\tpassed\t2\n';

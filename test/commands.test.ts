@@ -5,8 +5,8 @@ import { mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { Ports } from '../conformance/cluster/nodes.ts';
-import { packageRoot } from '../conformance/project/folder.ts';
+import { Ports } from '../conformance/clusters/local/nodes.ts';
+import { packageRoot } from '../conformance/runner/project/folder.ts';
 import { Folder, spec } from './conformance/cli/support.ts';
 import { LOCKSTEP } from './processes.ts';
 

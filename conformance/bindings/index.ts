@@ -1,5 +1,5 @@
 /** The bindings of all protocols, in the order in which they are checked. */
-import { type AnyBinding, anyBinding } from '../lockstep/binding.ts';
+import { type AnyBinding, anyBinding } from '../runner/compare/binding.ts';
 import { clientBinding } from './client/binding.ts';
 import { multiPaxosBinding } from './multi-paxos/binding.ts';
 import { multiPaxosExtendedBinding } from './multi-paxos/extended.ts';

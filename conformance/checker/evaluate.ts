@@ -1,9 +1,9 @@
 /** Evaluates single constant expressions without a model. */
 import { linked } from './common/cast.ts';
 import { type Source, TlaError, withPlace } from './common/errors.ts';
-import { createGen } from './compile/evaluate.ts';
-import { plainLayout } from './compile/layout.ts';
-import { link } from './compile/runtime.ts';
+import { link } from './compile/generator/runtime.ts';
+import { createGen } from './compile/program/evaluate.ts';
+import { plainLayout } from './compile/runtime/layout.ts';
 import type { ResolvedModule, X } from './semantics/ir.ts';
 import { levelOf } from './semantics/ir.ts';
 import { buildModel } from './semantics/model.ts';

@@ -8,8 +8,8 @@ import { parseModule, parseModules } from './syntax/parser.ts';
 import { Heap } from './values/heap.ts';
 
 export { caretLines, type ErrorClass, exitCodeOf, formatLoc, type Loc, type Source, TlaError } from './common/errors.ts';
-export { usesChance, usesRegisters } from './compile/analysis.ts';
-export type { ActionCoverage, Decides, GuardCoverage } from './compile/guards.ts';
+export type { ActionCoverage, Decides, GuardCoverage } from './compile/actions/guards.ts';
+export { usesChance, usesRegisters } from './compile/analysis/analysis.ts';
 export { type Evaluated, type EvaluateOptions, evaluateExpression } from './evaluate.ts';
 export type { CheckOptions } from './explore/check.ts';
 export { checkModel } from './explore/check.ts';

@@ -7,12 +7,17 @@ export { type Audit, auditOf } from './audit/audit.ts';
 export { mergeAudits } from './audit/opinion.ts';
 // The text of expressions.
 export { codeOf, writtenText } from './common/source-text.ts';
+export { type Counted, neverDecides } from './compile/actions/guards.ts';
+export { decisiveVariables } from './compile/actions/possible.ts';
+export { type ActionInstance, placeOfAction } from './compile/actions/split.ts';
 // The compiler.
-export { Analysis, hasEffects } from './compile/analysis.ts';
-export { drawConstants } from './compile/evaluate.ts';
-export type { Budget } from './compile/gen.ts';
-export { type Counted, neverDecides } from './compile/guards.ts';
-export { toJavaBytes } from './compile/java-values.ts';
+export { Analysis, hasEffects } from './compile/analysis/analysis.ts';
+export type { Budget } from './compile/generator/gen.ts';
+export { toJavaBytes } from './compile/natives/java-values.ts';
+export { json } from './compile/natives/json.ts';
+export { recordOf, setOf } from './compile/natives/support.ts';
+export { drawConstants } from './compile/program/evaluate.ts';
+export { compileProgram, loadValues, type Predicate, type Program, type Sink } from './compile/program/program.ts';
 export {
   ATOM,
   coversDomains,
@@ -23,12 +28,7 @@ export {
   movedLayout,
   plainLayout,
   widened,
-} from './compile/layout.ts';
-export { json } from './compile/natives-json.ts';
-export { recordOf, setOf } from './compile/natives-support.ts';
-export { decisiveVariables } from './compile/possible.ts';
-export { compileProgram, loadValues, type Predicate, type Program, type Sink } from './compile/program.ts';
-export { type ActionInstance, placeOfAction } from './compile/split.ts';
+} from './compile/runtime/layout.ts';
 // The parts of a search and of a random walk.
 export { type Explored, reachedNextLevel, Search, type SearchOptions } from './explore/bfs.ts';
 export { checkInParts, counterexampleOf, emptyResult, joinsStates, postconditionsAfter, withoutSearch } from './explore/check.ts';

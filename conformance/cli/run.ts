@@ -2,11 +2,11 @@
 
 import { Command, CommanderError, Help } from 'commander';
 import { exitCodeOf, TlaError } from '../checker/common/errors.ts';
-import { lockstepCommand, shellLine } from '../engines/command-line.ts';
-import { packageOf } from '../engines/package.ts';
-import { Interrupted, outOfMemory } from '../engines/threads.ts';
-import { colorsFor } from '../report/colors.ts';
-import { placeAt } from '../report/finding.ts';
+import { colorsFor } from '../runner/report/colors.ts';
+import { placeAt } from '../runner/report/finding.ts';
+import { lockstepCommand, shellLine } from '../support/command-line.ts';
+import { packageOf } from '../support/package.ts';
+import { Interrupted, outOfMemory } from '../support/threads.ts';
 import { escaping } from './print/terminal.ts';
 import { EXIT, errorDocument, type Host, type Io, type LastWords } from './shared/host.ts';
 import { type Failure as ReportedFailure, Reporting } from './shared/reporting.ts';

@@ -5,7 +5,7 @@
 
 import type { AuditMode, CheckResult, Heap, Model, Progress, Source, TlaError } from '../checker/index.ts';
 import type { Counted, InParts, Reason } from '../checker/internal.ts';
-import type { ItfAction, ItfTrace } from '../itf/index.ts';
+import type { ItfAction, ItfTrace } from '../traces/itf/index.ts';
 
 /** The engines, in display order. */
 export const ENGINE_NAMES = ['embedded', 'tlc', 'apalache'] as const;

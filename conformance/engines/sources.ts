@@ -1,9 +1,9 @@
 /** Reads the files of a question for TLC or Apalache, so that our own parser can inspect them. */
 import { dirname, join } from 'node:path';
 import type { ModuleReader, Source } from '../checker/index.ts';
+import { isRegularFile } from '../support/files.ts';
+import { readTextFile } from '../support/read.ts';
 import type { Question } from './engine.ts';
-import { isRegularFile } from './files.ts';
-import { readTextFile } from './read.ts';
 
 /** Reads a source file. Returns `undefined` if the path is not a file. */
 export function sourceOf(path: string): Source | undefined {

@@ -4,8 +4,8 @@ import { readdirSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { TlaError } from '../checker/common/errors.ts';
-import { type NoTrace, type OpenTrace, openTraces, whyNoTrace } from '../traces/index.ts';
-import { keepPipe, orUsageError, readText } from './read.ts';
+import { keepPipe, orUsageError, readText } from '../support/read.ts';
+import { type NoTrace, type OpenTrace, openTraces, whyNoTrace } from '../traces/open.ts';
 
 /** An entry of a folder that is not replayed. */
 export interface LeftOut extends NoTrace {

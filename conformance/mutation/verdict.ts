@@ -1,8 +1,8 @@
 /** The verdicts on single mutants and on a whole run. */
 import type { Mutant } from './catalogue.ts';
-import type { Violation } from './consequence.ts';
-import type { Finding } from './judge.ts';
-import type { SharedFinding } from './shadows.ts';
+import type { Violation } from './code/consequence.ts';
+import type { Finding } from './code/judge.ts';
+import type { SharedFinding } from './code/shadows.ts';
 
 /** The message of a mutant that was still alive when the run was stopped. */
 export const INTERRUPTED = 'interrupted';

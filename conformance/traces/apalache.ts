@@ -2,8 +2,8 @@
  * Reads Apalache's trace formats other than ITF: `violation.tla`, and `violation.json` in its intermediate representation. Neither
  * format names the actions.
  */
-import { type JsonNode, jsonError, parseJson } from '../itf/json.ts';
-import { isAuxiliary } from '../itf/trace.ts';
+import { type JsonNode, jsonError, parseJson } from './itf/json.ts';
+import { isAuxiliary } from './itf/trace.ts';
 import { printedState } from './tlc-text.ts';
 import { type Decoding, type OpenTrace, openStates, splitAtFirstStates, type TraceText, type WrittenState } from './trace.ts';
 import { apalacheCall, decodeTla, type TlaNode, textOfNode, ValueReader } from './value.ts';

@@ -4,7 +4,7 @@
  * TLC versions after 1.7.4 treat the end of a breadth-first counterexample differently. They print the last state in full, and
  * compare the second-to-last state with the state two steps before it.
  */
-import { jsonError } from '../itf/json.ts';
+import { jsonError } from './itf/json.ts';
 import type { TraceText, WrittenState } from './trace.ts';
 import { type TlaNode, textOfNode } from './value.ts';
 

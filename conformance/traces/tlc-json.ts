@@ -6,8 +6,8 @@
 
 import type { Heap } from '../checker/index.ts';
 import { type Id, K_BOOL, K_FN, K_INT, K_MODEL, K_REC, K_SEQ, K_SET, K_STR } from '../checker/internal.ts';
-import { canonicalJson, type JsonNode, jsonError, parseJson, parseJsonLines } from '../itf/json.ts';
-import { functionOf, recordOf, sequenceOf, setOf } from '../itf/values.ts';
+import { canonicalJson, type JsonNode, jsonError, parseJson, parseJsonLines } from './itf/json.ts';
+import { functionOf, recordOf, sequenceOf, setOf } from './itf/values.ts';
 import { type NodeParts, openCounterexample, openSequence } from './tlc-text.ts';
 import {
   type Decoding,

@@ -1,5 +1,5 @@
 /** Reads the traces that TLC writes as TLA+ modules. A file may contain several modules, because users concatenate files. */
-import { jsonError } from '../itf/json.ts';
+import { jsonError } from './itf/json.ts';
 import { openCounterexample, openSequence, printedAction, printedState, TLA_PARTS, tlaText } from './tlc-text.ts';
 import { type OpenTrace, openStates, splitAtFirstStates, type TraceText, type WrittenState } from './trace.ts';
 import { type TlaNode, ValueReader } from './value.ts';

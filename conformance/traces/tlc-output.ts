@@ -1,7 +1,8 @@
 /** Reads the counterexamples in TLC's console output, with or without `-tool`. Apalache's `MC.out` files imitate the output of `-tool`. */
-import { jsonError } from '../itf/json.ts';
+
 import { openApalacheStates } from './apalache.ts';
 import { completed, type PrintedState } from './difftrace.ts';
+import { jsonError } from './itf/json.ts';
 import { printedAction, printedState, tlaText } from './tlc-text.ts';
 import { type OpenTrace, openStates, type TraceText, type WrittenAction, type WrittenLoop } from './trace.ts';
 import { type TlaNode, ValueReader } from './value.ts';

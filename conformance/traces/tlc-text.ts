@@ -1,5 +1,5 @@
 /** Parsers that TLC's formats share: for states and actions as TLA+ text, and for the record or sequence that contains a whole trace. */
-import { jsonError } from '../itf/json.ts';
+import { jsonError } from './itf/json.ts';
 import {
   type Decoding,
   type OpenTrace,

@@ -2,8 +2,8 @@
 
 import type { Heap } from '../checker/index.ts';
 import type { Id } from '../checker/internal.ts';
-import { jsonError, lineAt } from '../itf/json.ts';
-import type { ItfState, ItfTrace, KnownTexts } from '../itf/trace.ts';
+import { jsonError, lineAt } from './itf/json.ts';
+import type { ItfState, ItfTrace, KnownTexts } from './itf/trace.ts';
 
 /** The parts of a model that are needed to decode a trace's values. */
 export interface TraceModel {

@@ -6,9 +6,9 @@
 import { TlaError } from '../checker/common/errors.ts';
 import type { Heap } from '../checker/index.ts';
 import type { Id } from '../checker/internal.ts';
-import { jsonError } from '../itf/json.ts';
-import { decodeName, functionOf, recordOf, sequenceOf, setOf } from '../itf/values.ts';
-import { hasInvalidBytes, NOT_UTF8 } from '../text/decode.ts';
+import { hasInvalidBytes, NOT_UTF8 } from '../support/text/decode.ts';
+import { jsonError } from './itf/json.ts';
+import { decodeName, functionOf, recordOf, sequenceOf, setOf } from './itf/values.ts';
 import type { TraceText } from './trace.ts';
 
 /** A parsed value. `at` is the offset of its first character in the text. */

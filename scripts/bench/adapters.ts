@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { LANGUAGES, type Language } from '../../conformance/init/language.ts';
+import { LANGUAGES, type Language } from '../../conformance/workflows/init/language.ts';
 import { runProcess } from './process.ts';
 import { median } from './runs.ts';
 

@@ -1,7 +1,7 @@
 /** What is measured: this engine, TLC, and `lockstep conform`, each as the program that a user starts. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { delimiter, dirname, join, resolve } from 'node:path';
-import { manifestLibraries } from '../../conformance/project/manifest.ts';
+import { manifestLibraries } from '../../conformance/runner/project/manifest.ts';
 import type { Group, Task } from './models.ts';
 import { type Cost, type Ended, runProcess } from './process.ts';
 

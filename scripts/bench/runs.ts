@@ -1,5 +1,5 @@
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
-import { messageOf } from '../../conformance/text/message.ts';
+import { messageOf } from '../../conformance/support/text/message.ts';
 import { type Engine, enginesOf, type Outcome } from './engines.ts';
 import type { Group, Task } from './models.ts';
 

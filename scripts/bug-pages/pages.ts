@@ -6,8 +6,8 @@ import { runnerImport } from 'vite';
 import { BUG_DATA, type BugPage, descriptionOf, pageFileOf, previewFileOf } from '../../conformance/explorer/api/bug-page.ts';
 import { formatLink, formatSubject } from '../../conformance/explorer/api/link.ts';
 import type { Library } from '../../conformance/explorer/api/types.ts';
-import { xmlAttribute } from '../../conformance/text/escape.ts';
-import { messageOf } from '../../conformance/text/message.ts';
+import { xmlAttribute } from '../../conformance/support/text/escape.ts';
+import { messageOf } from '../../conformance/support/text/message.ts';
 import { builtLibrary } from './library.ts';
 import { type BrokenState, pathOf, type ReportedBug, reportedBugs, storedStates, subjectOf, violates } from './states.ts';
 

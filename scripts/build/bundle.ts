@@ -20,7 +20,7 @@ export interface Sources {
 }
 
 /** What is no part of the program: the page is built on its own, and the projects that `lockstep init` writes are in the package as they are. */
-const APART: readonly string[] = ['conformance/explorer/page/', 'conformance/init/templates/'];
+const APART: readonly string[] = ['conformance/explorer/page/', 'conformance/workflows/init/templates/'];
 
 /** The command without its process. The entry point (`mainModule`) and scripts/doc-commands.ts load it. */
 const COMMAND = 'conformance/cli/run.ts';
@@ -189,7 +189,7 @@ const localRequire: Plugin = {
 
 /** The command line, and the modules that read its files and write its reports. They stay out of the chunks that the library loads. */
 const ofCommandLine = (path: string): boolean =>
-  /^conformance\/((cli|project|shards)\/|report\/(finding|github|junit|coverage|colors|\w+-node)\.ts$)/.test(path);
+  /^conformance\/(cli\/|runner\/project\/|support\/shards|runner\/report\/(finding|github|junit|coverage|colors|\w+-node)\.ts$)/.test(path);
 
 /**
  * Modules that become one file together, by its name: to find and read another file takes as long as to compile many functions. No group needs a later
@@ -202,13 +202,13 @@ function groupsOf(root: string, modules: ReadonlyMap<string, string>): CodeSplit
   // What a server shares with `check` counts as basic, so that a server starts without loading the checker.
   const isBasic = (path: string): boolean => command?.has(path) === true || (check?.has(path) === true && server?.has(path) === true);
   // These entry points run in a browser, so their modules must not share a file with a module that needs Node.
-  const portable = new Set(['', 'checker/', 'itf/'].flatMap((part) => [...loadedWith(modules, `conformance/${part}index.ts`)]));
+  const portable = new Set(['', 'checker/', 'traces/itf/'].flatMap((part) => [...loadedWith(modules, `conformance/${part}index.ts`)]));
   const groups: Readonly<Record<string, (path: string) => boolean>> = {
     'portable-basics': (path) => isBasic(path) && portable.has(path),
     basics: (path) => isBasic(path) && !ofCommandLine(path),
     // Before all that takes a name from a door of the engine: a group brings with it whatever its modules import, and that is all behind the door.
     engine: (path) => path.startsWith('conformance/checker/'),
-    'portable-search': (path) => path.startsWith('conformance/itf/') || (check?.has(path) === true && portable.has(path)),
+    'portable-search': (path) => path.startsWith('conformance/traces/itf/') || (check?.has(path) === true && portable.has(path)),
     command: isBasic,
     search: (path) => check?.has(path) === true && !ofCommandLine(path),
     check: (path) => check?.has(path) === true,

@@ -1,6 +1,6 @@
 /** Selects the mutants that test guards, and explains the ones that fail. */
 import type { KnownMutants } from '../../conformance/mutation/catalogue.ts';
-import type { GeneratedMutant } from '../../conformance/mutation/generate.ts';
+import type { GeneratedMutant } from '../../conformance/mutation/code/generate.ts';
 
 /** The properties and the validation of outside data are not actions. */
 const WITHOUT_ACTIONS = /\/(invariants|progress|decode)\.ts$/;

@@ -2,9 +2,9 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { Counts, Expected } from '../../conformance/project/config-model.ts';
-import type { Mark } from '../../conformance/project/expectation.ts';
-import { type Entry, entriesOf, manifestOf, numberOf } from '../../conformance/project/manifest.ts';
+import type { Counts, Expected } from '../../conformance/runner/project/config-model.ts';
+import type { Mark } from '../../conformance/runner/project/expectation.ts';
+import { type Entry, entriesOf, manifestOf, numberOf } from '../../conformance/runner/project/manifest.ts';
 
 export interface ModelEntry extends Counts {
   readonly name: string;

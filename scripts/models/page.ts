@@ -4,7 +4,7 @@ import { basename, dirname, join, posix } from 'node:path';
 import { bindings } from '../../conformance/bindings/index.ts';
 import { parseConfig } from '../../conformance/checker/internal.ts';
 import { purposeOf } from '../../conformance/explorer/session/catalogue.ts';
-import { isDefault, titleOf } from '../../conformance/lockstep/binding.ts';
+import { isDefault, titleOf } from '../../conformance/runner/compare/binding.ts';
 import type { Coverage } from './features/coverage.ts';
 import { type ApalacheEntry, apalacheOf, type ModelEntry, modelsOf, root } from './manifest.ts';
 

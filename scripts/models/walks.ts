@@ -1,8 +1,8 @@
 /** Lists the configurations that the bindings use for random walks, and those for guided behaviours. */
 import { posix } from 'node:path';
 import { bindings } from '../../conformance/bindings/index.ts';
-import { DEPTH } from '../../conformance/engines/random.ts';
-import { titleOf } from '../../conformance/lockstep/binding.ts';
+import { titleOf } from '../../conformance/runner/compare/binding.ts';
+import { DEPTH } from '../../conformance/support/random.ts';
 import { folders, modelsOf } from './manifest.ts';
 
 export interface WalkModel {

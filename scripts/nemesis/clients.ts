@@ -1,6 +1,6 @@
 /** Clients that keep a record of what they asked and what they were told. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Operation } from '../../conformance/linearizability/index.ts';
+import type { Operation } from '../../conformance/clusters/linearizability/index.ts';
 import type { KeyOp, KeyResponse } from '../../src/node/store/kv/operations.ts';
 import { randomOf } from '../../src/replica/random.ts';
 import { RedisClient, type Reply } from './cluster/redis-client.ts';

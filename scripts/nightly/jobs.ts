@@ -1,5 +1,5 @@
 /** Divides the nightly checks among the jobs of the workflow, and selects the checks of one job. */
-import { shareOf } from '../../conformance/shards/index.ts';
+import { shareOf } from '../../conformance/support/shards.ts';
 import { type Check, type Part, protocolOf } from './checks.ts';
 import type { Options } from './options.ts';
 

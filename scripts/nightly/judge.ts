@@ -1,6 +1,7 @@
 /** Decides from the output of a command whether a nightly check passed. */
-import { coversProperties, type Run } from '../../conformance/crosscheck/compare.ts';
-import type { Expected } from '../../conformance/project/config-model.ts';
+
+import type { Expected } from '../../conformance/runner/project/config-model.ts';
+import { coversProperties, type Run } from '../../conformance/workflows/crosscheck/compare.ts';
 
 export interface Output {
   readonly code: number;

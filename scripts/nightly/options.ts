@@ -3,8 +3,8 @@ import { resolve } from 'node:path';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { MAX_SEED } from '../../conformance/checker/index.ts';
 import { shardFrom } from '../../conformance/cli/shared/shards.ts';
-import type { Shard } from '../../conformance/shards/index.ts';
-import { messageOf } from '../../conformance/text/message.ts';
+import type { Shard } from '../../conformance/support/shards.ts';
+import { messageOf } from '../../conformance/support/text/message.ts';
 import { folders } from '../models/manifest.ts';
 import { PARTS, type Part, SEEDS, type Settings, seedOfDay, WALKS } from './checks.ts';
 

@@ -3,11 +3,11 @@ import { spawn } from 'node:child_process';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { openEngines } from '../../conformance/crosscheck/models-node.ts';
 import type { ToolName } from '../../conformance/engines/tools/locate.ts';
-import { packageRoot } from '../../conformance/project/folder.ts';
-import { shellWords } from '../../conformance/text/escape.ts';
-import { roundSeconds } from '../../conformance/text/format.ts';
+import { packageRoot } from '../../conformance/runner/project/folder.ts';
+import { shellWords } from '../../conformance/support/text/escape.ts';
+import { roundSeconds } from '../../conformance/support/text/format.ts';
+import { openEngines } from '../../conformance/workflows/crosscheck/models-node.ts';
 import type { Check, Part } from './checks.ts';
 import type { Failure, Output } from './judge.ts';
 

@@ -23,7 +23,11 @@ const isFunctional = (path: string): boolean => isPure(path) && !path.startsWith
 const isTest = (path: string): boolean => path.startsWith('test/') && isCode(path);
 
 /** The files that may cast, one for each part: each cast there is explained, and everything else calls it by name. */
-export const CAST_HELPERS: readonly string[] = ['src/core/assert.ts', 'conformance/lockstep/cast.ts', 'conformance/checker/common/cast.ts'];
+export const CAST_HELPERS: readonly string[] = [
+  'src/core/assert.ts',
+  'conformance/runner/compare/cast.ts',
+  'conformance/checker/common/cast.ts',
+];
 
 type Report = (node: ts.Node, message: string) => void;
 

@@ -2,9 +2,9 @@
 import { readFileSync } from 'node:fs';
 import { expect, it, vi } from 'vitest';
 import { pageCommands } from '../../scripts/site/commands.ts';
-import { runIn, TOOLCHAIN_ENV } from '../conformance/adapters/toolchains.ts';
 import { Folder } from '../conformance/cli/support.ts';
 import { realToolchain } from '../conformance/engines/real.ts';
+import { runIn, TOOLCHAIN_ENV } from '../conformance/runner/adapters/toolchains.ts';
 
 const page = readFileSync(new URL('../../docs/other-languages.md', import.meta.url), 'utf8');
 const section = (title: string): string => page.split(/^#+ /m).find((text) => text.startsWith(title)) ?? expect.fail(`No section ${title}`);

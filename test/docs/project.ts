@@ -5,7 +5,7 @@ import { mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { Ports } from '../../conformance/cluster/nodes.ts';
+import { Ports } from '../../conformance/clusters/local/nodes.ts';
 import { Folder } from '../conformance/cli/support.ts';
 
 const own = (path: string): string => fileURLToPath(new URL(`../../${path}`, import.meta.url));

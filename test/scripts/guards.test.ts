@@ -1,8 +1,8 @@
 /** The selection of `npm run guards`, which looks for guards that the code has and the specification lacks. */
 import { expect, it } from 'vitest';
-import { loadCompiler } from '../../conformance/mutation/sources-node.ts';
+import { loadCompiler } from '../../conformance/mutation/code/sources-node.ts';
 import { failuresOf, guardsOf } from '../../scripts/guards/select.ts';
-import { mutantsOf } from '../conformance/mutation/mutants-of.ts';
+import { mutantsOf } from '../conformance/mutation/code/mutants-of.ts';
 
 const ts = await loadCompiler();
 const idsIn = (body: string, file: string = 'src/p/actions.ts'): readonly string[] =>

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { bindings } from '../../conformance/bindings/index.ts';
-import { titleOf } from '../../conformance/lockstep/binding.ts';
+import { titleOf } from '../../conformance/runner/compare/binding.ts';
 import { apalacheOf, folders, modelsOf } from '../../scripts/models/manifest.ts';
 import { guidedModels, walkModels } from '../../scripts/models/walks.ts';
 import { allChecks, type Check, type Part, protocolOf, SEEDS, seedOfDay } from '../../scripts/nightly/checks.ts';

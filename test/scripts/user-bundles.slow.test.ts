@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { type BuildOptions, build } from 'esbuild';
 import { chromium } from 'playwright-core';
 import { afterAll, expect, it } from 'vitest';
-import { Ports } from '../../conformance/cluster/nodes.ts';
+import { Ports } from '../../conformance/clusters/local/nodes.ts';
 import manifest from '../../package.json' with { type: 'json' };
 import { realChromium } from '../conformance/engines/real.ts';
 

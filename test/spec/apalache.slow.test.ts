@@ -67,7 +67,7 @@ describe.each(withRuns)('spec/%s under Apalache', (folder) => {
   });
 });
 
-const TEMPLATES = '../conformance/init/templates';
+const TEMPLATES = '../conformance/workflows/init/templates';
 
 it.for([
   [`${TEMPLATES}/counter/spec/Counter.tla`],

@@ -5,7 +5,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { modelsBelow } from '../../conformance/project/folder-models.ts';
+import { modelsBelow } from '../../conformance/runner/project/folder-models.ts';
 import { folders, modelsOf, root } from '../../scripts/models/manifest.ts';
 
 /** The names that a configuration lists under INVARIANT(S) or PROPERTY, PROPERTIES. */

@@ -7,7 +7,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { loadModule, type ModuleReader } from '../../conformance/checker/index.ts';
-import { findModule } from '../../conformance/project/spec-files.ts';
+import { findModule } from '../../conformance/runner/project/spec-files.ts';
 import { folders, root } from '../../scripts/models/manifest.ts';
 
 /**

@@ -7,8 +7,8 @@ import { join, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { checkModel } from '../../conformance/checker/index.ts';
-import { loadSpec } from '../../conformance/project/spec-files.ts';
-import { actionText } from '../../conformance/report/action.ts';
+import { loadSpec } from '../../conformance/runner/project/spec-files.ts';
+import { actionText } from '../../conformance/runner/report/action.ts';
 import { documents, lineOf, readFrom, relink } from '../../scripts/readme-links.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));

@@ -2,9 +2,9 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { assert, expect, it } from 'vitest';
-import { loadSpec } from '../../conformance/project/spec-files.ts';
-import { Mutants } from '../../conformance/spec-mutation/mutants.ts';
-import { filesOf } from '../../conformance/spec-mutation/original.ts';
+import { Mutants } from '../../conformance/mutation/spec/mutants.ts';
+import { filesOf } from '../../conformance/mutation/spec/original.ts';
+import { loadSpec } from '../../conformance/runner/project/spec-files.ts';
 import { folders, modelsOf, root } from '../../scripts/models/manifest.ts';
 
 const SUFFIX = '.survivors.json';

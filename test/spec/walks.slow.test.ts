@@ -7,9 +7,9 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { loadModel, simulateModel } from '../../conformance/checker/index.ts';
-import { shellLine } from '../../conformance/engines/command-line.ts';
-import { packageRoot } from '../../conformance/project/folder.ts';
-import { loadSpec } from '../../conformance/project/spec-files.ts';
+import { packageRoot } from '../../conformance/runner/project/folder.ts';
+import { loadSpec } from '../../conformance/runner/project/spec-files.ts';
+import { shellLine } from '../../conformance/support/command-line.ts';
 import { guidedModels, simulationArguments, walkModels } from '../../scripts/models/walks.ts';
 import { SEED } from '../seed.ts';
 

@@ -27,11 +27,11 @@ import {
   type Plain,
   type Refinement,
   type SpecStep,
-} from '../../lockstep/binding.ts';
-import { asMap, asName, asNames, asNumber, asNumbers, type Tla, type TlaValue } from '../../lockstep/tla.ts';
-import { rememberingModel } from '../../system/model.ts';
+} from '../../runner/compare/binding.ts';
+import { asMap, asName, asNames, asNumber, asNumbers, type Tla, type TlaValue } from '../../runner/compare/tla.ts';
 import { withDeepModels } from '../common/deep.ts';
 import { historyOf, processesOf } from '../common/systems.ts';
+import { rememberingModel } from '../system/model.ts';
 import { deepModels, runs } from './deep.ts';
 import type { Action, Variable } from './generated.ts';
 import { clientOf, clusterOf } from './processes.ts';

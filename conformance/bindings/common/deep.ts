@@ -4,7 +4,7 @@
  */
 import { compare, type Model, type Tagged } from '../../../src/core/index.ts';
 import { TlaError } from '../../checker/index.ts';
-import type { Binding, BoundModel, Plain } from '../../lockstep/binding.ts';
+import type { Binding, BoundModel, Plain } from '../../runner/compare/binding.ts';
 
 /** Matches the actions that have these fields. A nested object matches in the same way. */
 export type ActionPattern = { readonly type: string; readonly [field: string]: unknown };

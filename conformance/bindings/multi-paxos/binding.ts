@@ -25,11 +25,11 @@ import {
   type Plain,
   type Refinement,
   type SpecStep,
-} from '../../lockstep/binding.ts';
-import { asMap, asName, asNames, asNumber, type Tla, type TlaValue } from '../../lockstep/tla.ts';
-import { rememberingModel } from '../../system/model.ts';
+} from '../../runner/compare/binding.ts';
+import { asMap, asName, asNames, asNumber, type Tla, type TlaValue } from '../../runner/compare/tla.ts';
 import { withDeepModels } from '../common/deep.ts';
 import { asked, type Helper, historyOf, networkOf, perProcess, processesOf } from '../common/systems.ts';
+import { rememberingModel } from '../system/model.ts';
 import { coreDeepModels, coreRuns } from './deep.ts';
 import type { Action, Variable } from './generated.ts';
 import { readActions, readVariables } from './reads.ts';

@@ -10,12 +10,12 @@ import type {
 } from '../../../src/multi-paxos/index.ts';
 import * as code from '../../../src/multi-paxos/index.ts';
 import { observed } from '../../../src/system/index.ts';
-import type { Binding, BoundModel, OwedStep, Refinement } from '../../lockstep/binding.ts';
-import { asNumber } from '../../lockstep/tla.ts';
-import { rememberingModel } from '../../system/model.ts';
-import { rememberingObserver } from '../../system/remember.ts';
+import type { Binding, BoundModel, OwedStep, Refinement } from '../../runner/compare/binding.ts';
+import { asNumber } from '../../runner/compare/tla.ts';
 import { withDeepModels } from '../common/deep.ts';
 import { once, strangersOf } from '../common/systems.ts';
+import { rememberingModel } from '../system/model.ts';
+import { rememberingObserver } from '../system/remember.ts';
 import type { Module, ToSpecStep } from './binding.ts';
 import { stepDeepModels, stepRuns } from './deep.ts';
 import { type ExtendedVariable, extendedConfig, extendedSpecStep, extendedVariables, type Lose, loseStep, lossy } from './extended.ts';

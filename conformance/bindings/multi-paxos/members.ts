@@ -4,10 +4,10 @@ import type { MultiPaxosAction, MultiPaxosModelConfig, ObservedMultiPaxos } from
 import * as code from '../../../src/multi-paxos/index.ts';
 import { multiPaxos as server } from '../../../src/replica/protocols/multi-paxos.ts';
 import { observed } from '../../../src/system/index.ts';
-import type { Abstraction, Binding, BoundModel, Plain, SpecStep } from '../../lockstep/binding.ts';
-import { asMap, asName, asNames, asNumber, type Tla, type TlaValue } from '../../lockstep/tla.ts';
-import { rememberingModel } from '../../system/model.ts';
+import type { Abstraction, Binding, BoundModel, Plain, SpecStep } from '../../runner/compare/binding.ts';
+import { asMap, asName, asNames, asNumber, type Tla, type TlaValue } from '../../runner/compare/tla.ts';
 import { renamed } from '../common/systems.ts';
+import { rememberingModel } from '../system/model.ts';
 import { fileOf, type Module, multiPaxosSpecStep, perReplica, type ToSpecStep } from './binding.ts';
 import { type SnapshotVariable, snapshotsConfig, snapshotsVariables } from './snapshots.ts';
 

@@ -16,8 +16,8 @@ import type {
   Taken,
 } from '../../../src/multi-paxos/index.ts';
 import { actions, Base, Electorates, IsSettled, LastSlot, Newest, Owner, VoteOf } from '../../../src/multi-paxos/index.ts';
-import type { Refinement } from '../../lockstep/binding.ts';
-import { perEvent } from '../../system/remember.ts';
+import type { Refinement } from '../../runner/compare/binding.ts';
+import { perEvent } from '../system/remember.ts';
 import type { Module } from './binding.ts';
 
 /** The first ballot that is assigned by a hash of the replica's name. */

@@ -11,11 +11,11 @@ import type {
 } from '../../../src/multi-paxos/index.ts';
 import * as code from '../../../src/multi-paxos/index.ts';
 import { observed } from '../../../src/system/index.ts';
-import { type Abstraction, type Binding, type BoundModel, ofPart, type Plain, type SpecStep } from '../../lockstep/binding.ts';
-import { asNames, type Tla } from '../../lockstep/tla.ts';
-import { rememberingModel } from '../../system/model.ts';
-import { rememberingObserver } from '../../system/remember.ts';
+import { type Abstraction, type Binding, type BoundModel, ofPart, type Plain, type SpecStep } from '../../runner/compare/binding.ts';
+import { asNames, type Tla } from '../../runner/compare/tla.ts';
 import { networkOf, once, renamed, strangersOf } from '../common/systems.ts';
+import { rememberingModel } from '../system/model.ts';
+import { rememberingObserver } from '../system/remember.ts';
 import {
   encoders,
   excluding,

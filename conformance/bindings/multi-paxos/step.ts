@@ -16,10 +16,10 @@ import type {
 } from '../../../src/multi-paxos/index.ts';
 import * as code from '../../../src/multi-paxos/index.ts';
 import { observed } from '../../../src/system/index.ts';
-import type { Binding, BoundModel, OwedStep, Refinement, SpecStep } from '../../lockstep/binding.ts';
-import { rememberingModel } from '../../system/model.ts';
-import { perEvent, rememberingObserver } from '../../system/remember.ts';
+import type { Binding, BoundModel, OwedStep, Refinement, SpecStep } from '../../runner/compare/binding.ts';
 import { once, strangersOf } from '../common/systems.ts';
+import { rememberingModel } from '../system/model.ts';
+import { perEvent, rememberingObserver } from '../system/remember.ts';
 import {
   excluding,
   multiPaxosConfig,

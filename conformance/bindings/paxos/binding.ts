@@ -11,11 +11,11 @@ import {
   type ProposerState,
   paxos,
 } from '../../../src/paxos/index.ts';
-import { type Abstraction, type Binding, ofPart, type Plain, type Refinement } from '../../lockstep/binding.ts';
-import { asMap, asName, asNames, asNumbers, asSets, type Tla, type TlaValue } from '../../lockstep/tla.ts';
-import { rememberingModel } from '../../system/model.ts';
+import { type Abstraction, type Binding, ofPart, type Plain, type Refinement } from '../../runner/compare/binding.ts';
+import { asMap, asName, asNames, asNumbers, asSets, type Tla, type TlaValue } from '../../runner/compare/tla.ts';
 import { withDeepModels } from '../common/deep.ts';
 import { processesOf } from '../common/systems.ts';
+import { rememberingModel } from '../system/model.ts';
 import { deepModels, runs } from './deep.ts';
 import type { Action, Variable } from './generated.ts';
 

@@ -29,11 +29,11 @@ import {
   type Plain,
   type Refinement,
   type SpecStep,
-} from '../../lockstep/binding.ts';
-import { asMap, asNames, asNumber, asSets, type Tla, type TlaValue } from '../../lockstep/tla.ts';
-import { rememberingModel } from '../../system/model.ts';
+} from '../../runner/compare/binding.ts';
+import { asMap, asNames, asNumber, asSets, type Tla, type TlaValue } from '../../runner/compare/tla.ts';
 import { withDeepModels } from '../common/deep.ts';
 import { asked, type Helper, historyOf, networkOf, perProcess, processesOf } from '../common/systems.ts';
+import { rememberingModel } from '../system/model.ts';
 import type { Action, Variable } from './generated.ts';
 import { coreStepOf } from './names.ts';
 import { readsModels } from './reads.ts';

@@ -1,7 +1,6 @@
 /** Bugs that implementations of pull-based Raft have had or could have, as changes to src/pull-raft. */
 import { mapValues } from '../../../src/core/index.ts';
 import { type CoreAction, invariants, type ObservedPullRaft, progress, stepProperties } from '../../../src/pull-raft/index.ts';
-import type { Plain } from '../../lockstep/binding.ts';
 import {
   type AnySubject,
   anySubject,
@@ -12,6 +11,7 @@ import {
   type Properties,
   type Story,
 } from '../../mutation/catalogue.ts';
+import type { Plain } from '../../runner/compare/binding.ts';
 import { type Code, pullRaftBinding, pullRaftConfig } from './binding.ts';
 import { membersBounds } from './mutants-members.ts';
 import { reconfigBounds } from './mutants-reconfig.ts';

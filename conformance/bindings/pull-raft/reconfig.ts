@@ -1,8 +1,8 @@
 /** Binds src/pull-raft/reconfig.ts to spec/pull-raft/PullLogReconfig.tla, which models membership changes without messages. */
 import { at } from '../../../src/core/index.ts';
 import { reconfig } from '../../../src/pull-raft/index.ts';
-import { type Abstraction, type Binding, ofPart, type Plain, type SpecStep } from '../../lockstep/binding.ts';
-import { asNames, asNumber, asSets, type TlaValue } from '../../lockstep/tla.ts';
+import { type Abstraction, type Binding, ofPart, type Plain, type SpecStep } from '../../runner/compare/binding.ts';
+import { asNames, asNumber, asSets, type TlaValue } from '../../runner/compare/tla.ts';
 
 export type ReconfigVariable = 'currentTerm' | 'state' | 'log' | 'config' | 'elections' | 'committed';
 

@@ -22,9 +22,9 @@ import {
   type RunningMember,
   type Taken,
 } from '../../../src/pull-raft/index.ts';
-import type { OwedStep } from '../../lockstep/binding.ts';
-import { perEvent } from '../../system/remember.ts';
+import type { OwedStep } from '../../runner/compare/binding.ts';
 import { once } from '../common/systems.ts';
+import { perEvent } from '../system/remember.ts';
 import type { Code } from './binding.ts';
 import type { StepOf } from './names.ts';
 

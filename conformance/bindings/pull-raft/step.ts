@@ -15,11 +15,11 @@ import type {
 } from '../../../src/pull-raft/index.ts';
 import * as code from '../../../src/pull-raft/index.ts';
 import { observed } from '../../../src/system/index.ts';
-import type { Binding, BoundModel, Refinement, SpecStep } from '../../lockstep/binding.ts';
-import { rememberingModel } from '../../system/model.ts';
-import { perEvent, rememberingObserver } from '../../system/remember.ts';
+import type { Binding, BoundModel, Refinement, SpecStep } from '../../runner/compare/binding.ts';
 import { withDeepModels } from '../common/deep.ts';
 import { strangersOf } from '../common/systems.ts';
+import { rememberingModel } from '../system/model.ts';
+import { perEvent, rememberingObserver } from '../system/remember.ts';
 import { type Code, pullRaftConfig, pullRaftHelpers, pullRaftVariables } from './binding.ts';
 import type { Variable } from './generated.ts';
 import { coreStepOf, type StepOf } from './names.ts';

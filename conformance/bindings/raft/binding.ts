@@ -22,6 +22,7 @@ import {
   type WaitingRead,
 } from '../../../src/raft/index.ts';
 import { observed } from '../../../src/system/index.ts';
+import type { Story } from '../../mutation/catalogue.ts';
 import {
   type Abstraction,
   type Binding,
@@ -30,12 +31,11 @@ import {
   type Plain,
   type Refinement,
   type SpecStep,
-} from '../../lockstep/binding.ts';
-import { asNames, asNumber, asSets, type Tla, type TlaValue } from '../../lockstep/tla.ts';
-import type { Story } from '../../mutation/catalogue.ts';
-import { rememberingModel } from '../../system/model.ts';
+} from '../../runner/compare/binding.ts';
+import { asNames, asNumber, asSets, type Tla, type TlaValue } from '../../runner/compare/tla.ts';
 import { withDeepModels } from '../common/deep.ts';
 import { asked, type Helper, historyOf, networkOf, perProcess, processesOf, specStepOf } from '../common/systems.ts';
+import { rememberingModel } from '../system/model.ts';
 import { quorumModels } from './check-quorum.ts';
 import { deepModels, runs } from './deep.ts';
 import { ACTIONS, type Action, type Variable } from './generated.ts';

@@ -2,11 +2,11 @@
 import { at, type Model, mapValues, match } from '../../../src/core/index.ts';
 import * as code from '../../../src/raft/index.ts';
 import { observed } from '../../../src/system/index.ts';
-import type { Binding, OwedStep, Refinement } from '../../lockstep/binding.ts';
-import type { Tla } from '../../lockstep/tla.ts';
-import { rememberingModel } from '../../system/model.ts';
-import { rememberingObserver } from '../../system/remember.ts';
+import type { Binding, OwedStep, Refinement } from '../../runner/compare/binding.ts';
+import type { Tla } from '../../runner/compare/tla.ts';
 import { once } from '../common/systems.ts';
+import { rememberingModel } from '../system/model.ts';
+import { rememberingObserver } from '../system/remember.ts';
 import type { StepOf } from './binding.ts';
 import { type Elapse, withClocks } from './clocks.ts';
 import { elapseStep, extendedStepOf, extendedVariables, raftExtendedConfig, ratesOf, type Variable } from './extended.ts';

@@ -2,11 +2,11 @@
 import { type Model, mapOf, mapValues } from '../../../src/core/index.ts';
 import * as code from '../../../src/raft/index.ts';
 import { observed } from '../../../src/system/index.ts';
-import { type Abstraction, type Binding, ofPart, type Plain, type Refinement, type SpecStep } from '../../lockstep/binding.ts';
-import { asNumber, asNumbers, type Tla, type TlaValue } from '../../lockstep/tla.ts';
-import { rememberingModel } from '../../system/model.ts';
+import { type Abstraction, type Binding, ofPart, type Plain, type Refinement, type SpecStep } from '../../runner/compare/binding.ts';
+import { asNumber, asNumbers, type Tla, type TlaValue } from '../../runner/compare/tla.ts';
 import { type ActionPattern, withDeepModels } from '../common/deep.ts';
 import { perProcess, processesOf, renamed } from '../common/systems.ts';
+import { rememberingModel } from '../system/model.ts';
 import { raftConfig, raftStepOf, type StepOf, sourceOf, values } from './binding.ts';
 import { type Elapse, elapsed, withClocks } from './clocks.ts';
 import { extendedDeepModels, extendedModels, extendedRuns } from './extended-models.ts';

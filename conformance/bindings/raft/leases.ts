@@ -12,10 +12,10 @@ import {
   raftLeaseObserver,
 } from '../../../src/raft/index.ts';
 import { observed } from '../../../src/system/index.ts';
-import { type Binding, type BoundModel, ofPart, type Plain, type Refinement, type SpecStep } from '../../lockstep/binding.ts';
-import { asNames, asNumber, asNumbers, type Tla } from '../../lockstep/tla.ts';
-import { rememberingModel } from '../../system/model.ts';
+import { type Binding, type BoundModel, ofPart, type Plain, type Refinement, type SpecStep } from '../../runner/compare/binding.ts';
+import { asNames, asNumber, asNumbers, type Tla } from '../../runner/compare/tla.ts';
 import { networkOf, processesOf, renamed } from '../common/systems.ts';
+import { rememberingModel } from '../system/model.ts';
 import { raftConfig, raftMessages, raftStepOf, raftVariables } from './binding.ts';
 import { quorumLeaseModels } from './check-quorum.ts';
 import { type Elapse, elapsed, withClocks } from './clocks.ts';

@@ -20,11 +20,11 @@ import {
   Voters,
 } from '../../../src/raft/index.ts';
 import { observed } from '../../../src/system/index.ts';
-import type { Binding, BoundModel, OwedStep, Refinement, SpecStep, Stranger } from '../../lockstep/binding.ts';
-import { rememberingModel } from '../../system/model.ts';
-import { perEvent, rememberingObserver } from '../../system/remember.ts';
+import type { Binding, BoundModel, OwedStep, Refinement, SpecStep, Stranger } from '../../runner/compare/binding.ts';
 import { withDeepModels } from '../common/deep.ts';
 import { once, strangersOf } from '../common/systems.ts';
+import { rememberingModel } from '../system/model.ts';
+import { perEvent, rememberingObserver } from '../system/remember.ts';
 import { type RaftCode, raftConfig, raftHelpers, raftStepOf, raftVariables, type StepOf } from './binding.ts';
 import { quorumStepModels } from './check-quorum.ts';
 import { deepStepModels, stepRuns } from './deep.ts';

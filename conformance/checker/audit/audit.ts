@@ -1,7 +1,7 @@
 /** Compares the compiled program of a running search with the reference interpreter. */
 import { evaluationError } from '../common/errors.ts';
-import { analysisOf } from '../compile/analysis.ts';
-import { loadValues, type Predicate, type Program, type Sink } from '../compile/program.ts';
+import { analysisOf } from '../compile/analysis/analysis.ts';
+import { loadValues, type Predicate, type Program, type Sink } from '../compile/program/program.ts';
 import type { State, Step } from '../reference/names.ts';
 import { NoValue } from '../reference/values.ts';
 import type { Named } from '../semantics/model.ts';

@@ -1,5 +1,5 @@
 /** Chooses the states to audit. It counts work instead of time, so that one thread always chooses the same states. */
-import type { ActionInstance } from '../compile/split.ts';
+import type { ActionInstance } from '../compile/actions/split.ts';
 
 /** The interpreter's work that every run may spend, and the generated states that pay for each further unit. */
 const FREE_WORK = 30_000;

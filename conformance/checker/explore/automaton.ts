@@ -3,7 +3,7 @@
  * of the accepting sets infinitely often. The construction is that of R. Gerth, D. Peled, M. Vardi and P. Wolper, "Simple On-the-fly
  * Automatic Verification of Linear Temporal Logic" (1995), for formulas of [] and <>. What says nothing of the future stays whole.
  */
-import type { Formula } from '../compile/temporal.ts';
+import type { Formula } from '../compile/program/temporal.ts';
 
 /** A state of an automaton. */
 export interface Node {

@@ -4,9 +4,9 @@
  */
 
 import { nth } from '../common/cast.ts';
-import { analysisOf } from '../compile/analysis.ts';
-import type { Formula } from '../compile/temporal.ts';
-import type { Atoms, Test } from '../compile/temporal-atoms.ts';
+import { analysisOf } from '../compile/analysis/analysis.ts';
+import type { Formula } from '../compile/program/temporal.ts';
+import type { Atoms, Test } from '../compile/program/temporal-atoms.ts';
 import type { Model } from '../semantics/model.ts';
 import { doubled } from '../values/storage.ts';
 import type { Automaton, Node } from './automaton.ts';

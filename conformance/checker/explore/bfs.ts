@@ -2,8 +2,8 @@
  * Breadth-first search over a compiled model: what TLC's ModelChecker does with one worker, in the same order, with the
  * same counts. It stops at the first violation, whose trace is therefore a shortest one.
  */
-import type { ActionCoverage } from '../compile/guards.ts';
-import { compileProgram, type Program } from '../compile/program.ts';
+import type { ActionCoverage } from '../compile/actions/guards.ts';
+import { compileProgram, type Program } from '../compile/program/program.ts';
 import { withoutProperties } from '../semantics/model.ts';
 import type { Statistics } from '../semantics/run.ts';
 import type { Permutation } from '../values/heap.ts';

@@ -5,9 +5,9 @@
 
 import type { Audit } from '../audit/audit.ts';
 import { evaluationError, type TlaError } from '../common/errors.ts';
-import { constraintsShow } from '../compile/analysis.ts';
-import { stateFingerprint } from '../compile/java-values.ts';
-import type { Predicate, Program, Sink } from '../compile/program.ts';
+import { constraintsShow } from '../compile/analysis/analysis.ts';
+import { stateFingerprint } from '../compile/natives/java-values.ts';
+import type { Predicate, Program, Sink } from '../compile/program/program.ts';
 import type { Observer } from '../vacuity/observer.ts';
 import type { Watch } from '../vacuity/watch.ts';
 import { Heap, type Permutation } from '../values/heap.ts';

@@ -3,10 +3,10 @@
 import { nth } from '../common/cast.ts';
 import { type Loc, orUndefined, TlaError } from '../common/errors.ts';
 import { writtenText } from '../common/source-text.ts';
-import { Analysis } from '../compile/analysis.ts';
-import type { Budget } from '../compile/gen.ts';
-import { plainLayout } from '../compile/layout.ts';
-import { compileProgram, loadValues } from '../compile/program.ts';
+import { Analysis } from '../compile/analysis/analysis.ts';
+import type { Budget } from '../compile/generator/gen.ts';
+import { compileProgram, loadValues } from '../compile/program/program.ts';
+import { plainLayout } from '../compile/runtime/layout.ts';
 import { type Arg, type Binder, bodyOf, type ConstSym, type OpSym, type ParamSym, type X, type XOf } from '../semantics/ir.ts';
 import { type Model, type Named, withoutProperties } from '../semantics/model.ts';
 import { FALSE, type Heap, type Id, K_FN, K_LONG, K_REC, K_SEQ, K_SET } from '../values/heap.ts';

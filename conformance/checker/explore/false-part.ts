@@ -1,7 +1,7 @@
 /** The one part of a violated property that best shows the violation, with the entries of variables that it reads. */
 
 import type { Loc } from '../common/errors.ts';
-import type { Budget } from '../compile/gen.ts';
+import type { Budget } from '../compile/generator/gen.ts';
 import type { X } from '../semantics/ir.ts';
 import type { Model } from '../semantics/model.ts';
 import { FALSE, type Id } from '../values/heap.ts';

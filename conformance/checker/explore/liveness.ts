@@ -3,9 +3,9 @@
  * product of the graph with the automaton of the negated property that fulfils all that must happen infinitely often.
  */
 
-import { plainLayout } from '../compile/layout.ts';
-import { compileProgram } from '../compile/program.ts';
-import type { Formula } from '../compile/temporal.ts';
+import { compileProgram } from '../compile/program/program.ts';
+import type { Formula } from '../compile/program/temporal.ts';
+import { plainLayout } from '../compile/runtime/layout.ts';
 import { type Model, withoutProperties } from '../semantics/model.ts';
 import { automatonOf, branchesIn, decidedEarly, isImmediate } from './automaton.ts';
 import { type BehaviourGraph, type EdgeSet, get, joinWords, set } from './behaviour-graph.ts';

@@ -1,5 +1,5 @@
 /** The states along a path of fingerprints: what a search keeps of a state is enough to find it again. */
-import type { Program, Sink } from '../compile/program.ts';
+import type { Program, Sink } from '../compile/program/program.ts';
 import { all, fingerprintOf, type Stop } from './expand.ts';
 import type { Lasso } from './liveness.ts';
 import type { ActionLabel, Trace } from './result.ts';

@@ -2,7 +2,7 @@
 
 import type { AuditSummary } from '../audit/opinion.ts';
 import type { Loc, TlaError } from '../common/errors.ts';
-import type { ActionCoverage, AlternativeCoverage, Counted, Decides, GuardCoverage } from '../compile/guards.ts';
+import type { ActionCoverage, AlternativeCoverage, Counted, Decides, GuardCoverage } from '../compile/actions/guards.ts';
 
 /** TLC's verdicts, and `incomplete` for a limit that was reached. */
 export type Verdict = 'ok' | 'assumption' | 'deadlock' | 'safety' | 'liveness' | 'incomplete' | 'error';

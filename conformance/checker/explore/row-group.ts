@@ -1,9 +1,9 @@
 /** Applies the permutations of a SYMMETRY to rows, without building the values of flattened variables. */
 import { nth } from '../common/cast.ts';
-import { mixA, mixB } from '../compile/buffers.ts';
-import type { Layout, Shape } from '../compile/layout.ts';
-import type { Program } from '../compile/program.ts';
-import { elementsOf } from '../compile/state.ts';
+import { elementsOf } from '../compile/generator/state.ts';
+import type { Program } from '../compile/program/program.ts';
+import { mixA, mixB } from '../compile/runtime/buffers.ts';
+import type { Layout, Shape } from '../compile/runtime/layout.ts';
 import type { Heap, Permutation } from '../values/heap.ts';
 import type { Terms } from './row-sums.ts';
 

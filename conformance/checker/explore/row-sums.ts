@@ -1,8 +1,8 @@
 /** Sums over the cells of a row, updated from the cells that a step changes. A cell is a slot, or an element of a segment. */
 import { nth } from '../common/cast.ts';
-import type { Buffers } from '../compile/buffers.ts';
-import type { Program } from '../compile/program.ts';
-import type { Segment } from '../compile/segment.ts';
+import type { Program } from '../compile/program/program.ts';
+import type { Buffers } from '../compile/runtime/buffers.ts';
+import type { Segment } from '../compile/runtime/segment.ts';
 import { Heap, NONE } from '../values/heap.ts';
 
 /** Writes what a cell adds to each sum, from `out[at]` on. `cell` is a slot, or for a segment the number of slots plus its variable. */

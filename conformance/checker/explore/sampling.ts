@@ -1,9 +1,9 @@
 /** Learns the layout of states from a sample of them. */
 import { TlaError } from '../common/errors.ts';
-import { analysisOf, hasEffects } from '../compile/analysis.ts';
-import { type Layout, layoutOf, learnShape, plainLayout } from '../compile/layout.ts';
-import { compileProgram, type Program, type ProgramOptions } from '../compile/program.ts';
-import { weightsOf } from '../compile/weights.ts';
+import { analysisOf, hasEffects } from '../compile/analysis/analysis.ts';
+import { weightsOf } from '../compile/analysis/weights.ts';
+import { compileProgram, type Program, type ProgramOptions } from '../compile/program/program.ts';
+import { type Layout, layoutOf, learnShape, plainLayout } from '../compile/runtime/layout.ts';
 import type { X } from '../semantics/ir.ts';
 import { type Model, withoutProperties } from '../semantics/model.ts';
 import { Heap } from '../values/heap.ts';

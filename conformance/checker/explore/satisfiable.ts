@@ -1,5 +1,5 @@
 /** Decides whether a small formula of temporal logic is contradictory, whatever its atoms mean. A formula that is too large counts as satisfiable. */
-import { both, either, type Formula } from '../compile/temporal.ts';
+import { both, either, type Formula } from '../compile/program/temporal.ts';
 import { type Automaton, automatonOf, casesOf, isImmediate } from './automaton.ts';
 
 /** An automaton is exponential in the number of temporal operators, and the search for truth values in the number of atoms. */

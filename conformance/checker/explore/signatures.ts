@@ -3,10 +3,10 @@
  * where it occurs, in which the other permuted values are anonymous. Only the permutations that sort the values by signature are tried.
  */
 import { nth } from '../common/cast.ts';
-import { mixA, mixB } from '../compile/buffers.ts';
-import type { Shape } from '../compile/layout.ts';
-import type { Program } from '../compile/program.ts';
-import { elementsOf } from '../compile/state.ts';
+import { elementsOf } from '../compile/generator/state.ts';
+import type { Program } from '../compile/program/program.ts';
+import { mixA, mixB } from '../compile/runtime/buffers.ts';
+import type { Shape } from '../compile/runtime/layout.ts';
 import { K_FN, K_LONG, K_MODEL, K_REC, K_SEQ, K_SET } from '../values/heap.ts';
 import type { RowGroup } from './row-group.ts';
 import { RowSums } from './row-sums.ts';

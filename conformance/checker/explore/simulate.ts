@@ -6,9 +6,9 @@
 import { type Audit, auditOf } from '../audit/audit.ts';
 import type { AuditMode } from '../audit/opinion.ts';
 import { usageError } from '../common/errors.ts';
-import { hasEffects, usesChance, usesRegisters } from '../compile/analysis.ts';
-import type { Counted } from '../compile/guards.ts';
-import type { Program } from '../compile/program.ts';
+import type { Counted } from '../compile/actions/guards.ts';
+import { hasEffects, usesChance, usesRegisters } from '../compile/analysis/analysis.ts';
+import type { Program } from '../compile/program/program.ts';
 import type { Model } from '../semantics/model.ts';
 import type { Statistics } from '../semantics/run.ts';
 import { emptyResult, withoutSearch, withPostconditions } from './check.ts';

@@ -4,10 +4,10 @@
  */
 
 import { evaluationError, TlaError } from '../common/errors.ts';
-import { createGen, evaluateConstant } from '../compile/evaluate.ts';
-import { type Layout, LayoutMismatch, plainLayout, widened } from '../compile/layout.ts';
-import { compileProgram, loadValues, type Program, type ProgramOptions, type Sink } from '../compile/program.ts';
-import type { ActionInstance } from '../compile/split.ts';
+import type { ActionInstance } from '../compile/actions/split.ts';
+import { createGen, evaluateConstant } from '../compile/program/evaluate.ts';
+import { compileProgram, loadValues, type Program, type ProgramOptions, type Sink } from '../compile/program/program.ts';
+import { type Layout, LayoutMismatch, plainLayout, widened } from '../compile/runtime/layout.ts';
 import type { X } from '../semantics/ir.ts';
 import { type Model, type Named, withoutProperties } from '../semantics/model.ts';
 import { type Heap, K_FN, K_REC, K_STR } from '../values/heap.ts';

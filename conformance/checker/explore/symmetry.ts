@@ -1,10 +1,10 @@
 /** SYMMETRY and VIEW: gives the same fingerprint to the states that TLC counts as one. */
 import { nth } from '../common/cast.ts';
 import { TlaError } from '../common/errors.ts';
-import { type Analysis, analysisOf } from '../compile/analysis.ts';
-import { createGen, evaluateConstant } from '../compile/evaluate.ts';
-import { ATOM, type Layout, layoutOf, plainLayout, type Shape } from '../compile/layout.ts';
-import type { Program } from '../compile/program.ts';
+import { type Analysis, analysisOf } from '../compile/analysis/analysis.ts';
+import { createGen, evaluateConstant } from '../compile/program/evaluate.ts';
+import type { Program } from '../compile/program/program.ts';
+import { ATOM, type Layout, layoutOf, plainLayout, type Shape } from '../compile/runtime/layout.ts';
 import type { X } from '../semantics/ir.ts';
 import type { Model } from '../semantics/model.ts';
 import { Heap, K_MODEL, type Permutation } from '../values/heap.ts';

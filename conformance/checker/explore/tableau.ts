@@ -2,7 +2,7 @@
  * Particle tableaux of temporal formulas (Z. Manna and A. Pnueli, "Temporal Verification of Reactive Systems: Safety", 1995, section 5.5), with their nodes
  * in the order in which TLC has them: it decides which counterexample TLC comes upon first. Verdicts come from `automaton.ts`, whose automata are smaller.
  */
-import type { Formula } from '../compile/temporal.ts';
+import type { Formula } from '../compile/program/temporal.ts';
 
 export interface TableauNode {
   /** The formulas that must hold in a state at this node. */

@@ -1,8 +1,8 @@
 /** The search of a model with temporal properties: it records the graph of states and judges the properties on it. */
 
-import { analysisOf } from '../compile/analysis.ts';
-import type { Program } from '../compile/program.ts';
-import type { Formula, Temporal } from '../compile/temporal.ts';
+import { analysisOf } from '../compile/analysis/analysis.ts';
+import type { Program } from '../compile/program/program.ts';
+import type { Formula, Temporal } from '../compile/program/temporal.ts';
 import type { X } from '../semantics/ir.ts';
 import type { Model } from '../semantics/model.ts';
 import { Heap } from '../values/heap.ts';

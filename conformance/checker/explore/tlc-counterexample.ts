@@ -2,10 +2,10 @@
  * Finds the same counterexample as TLC. A violated temporal property has many counterexamples, and TLC shows the first one that it finds, which depends on
  * its search order and its fingerprints. So this searches the graph again in that order, after `liveness.ts` has found the violation.
  */
-import { hasEffects } from '../compile/analysis.ts';
-import { stateHash } from '../compile/java-values.ts';
-import { compileProgram, type Program } from '../compile/program.ts';
-import type { Formula } from '../compile/temporal.ts';
+import { hasEffects } from '../compile/analysis/analysis.ts';
+import { stateHash } from '../compile/natives/java-values.ts';
+import { compileProgram, type Program } from '../compile/program/program.ts';
+import type { Formula } from '../compile/program/temporal.ts';
 import { withoutProperties } from '../semantics/model.ts';
 import { type Branch, branchesIn, type ErrorModel } from './automaton.ts';
 import type { BehaviourGraph } from './behaviour-graph.ts';

@@ -1,11 +1,11 @@
 /** Turns what a successful check has seen into warnings about properties that hold without testing anything. */
 import { formatLoc, type Loc } from '../common/errors.ts';
 import { writtenText } from '../common/source-text.ts';
-import { createGen } from '../compile/evaluate.ts';
-import type { Gen } from '../compile/gen.ts';
-import { plainLayout } from '../compile/layout.ts';
-import { both, type Formula } from '../compile/temporal.ts';
-import { attempt } from '../compile/tentative.ts';
+import type { Gen } from '../compile/generator/gen.ts';
+import { createGen } from '../compile/program/evaluate.ts';
+import { both, type Formula } from '../compile/program/temporal.ts';
+import { plainLayout } from '../compile/runtime/layout.ts';
+import { attempt } from '../compile/runtime/tentative.ts';
 import { forEachChild, type Named, type X } from '../semantics/ir.ts';
 import type { Model } from '../semantics/model.ts';
 import { Logic } from '../vacuity/logic.ts';

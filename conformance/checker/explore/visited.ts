@@ -1,6 +1,6 @@
 /** The states that a search has reached, as fingerprints, and those that it still has to expand, as rows. */
 
-import type { Program } from '../compile/program.ts';
+import type { Program } from '../compile/program/program.ts';
 import { doubled } from '../values/storage.ts';
 
 const MIN_CAPACITY = 1 << 12;

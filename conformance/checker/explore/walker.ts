@@ -2,10 +2,10 @@
 
 import type { AuditMode } from '../audit/opinion.ts';
 import { evaluationError, type TlaError } from '../common/errors.ts';
-import { LayoutMismatch } from '../compile/layout.ts';
-import type { Predicate, Program, Sink } from '../compile/program.ts';
-import { loadValues } from '../compile/program.ts';
-import type { Temporal } from '../compile/temporal.ts';
+import type { Predicate, Program, Sink } from '../compile/program/program.ts';
+import { loadValues } from '../compile/program/program.ts';
+import type { Temporal } from '../compile/program/temporal.ts';
+import { LayoutMismatch } from '../compile/runtime/layout.ts';
 import type { StepTaken } from '../semantics/run.ts';
 import { Random } from '../values/chance.ts';
 import { BehaviourGraph } from './behaviour-graph.ts';

@@ -1,9 +1,9 @@
 /** Finds the formula that an evaluation error came from. TLC's exit code depends on it, but a search does not record it. */
 import { evaluationError, type Loc } from '../common/errors.ts';
-import { assignments } from '../compile/intervals.ts';
-import { plainLayout } from '../compile/layout.ts';
-import { compileProgram, loadValues, type Predicate, type Program, type Sink } from '../compile/program.ts';
-import type { ActionInstance } from '../compile/split.ts';
+import type { ActionInstance } from '../compile/actions/split.ts';
+import { assignments } from '../compile/natives/intervals.ts';
+import { compileProgram, loadValues, type Predicate, type Program, type Sink } from '../compile/program/program.ts';
+import { plainLayout } from '../compile/runtime/layout.ts';
 import type { Trace } from '../explore/result.ts';
 import type { Model } from '../semantics/model.ts';
 

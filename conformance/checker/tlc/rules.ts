@@ -1,6 +1,6 @@
 /** Checks that `lockstep tlc` adds to those of the engine, because TLC rejects these configurations or warns about them. */
 import { type Loc, orUndefined, TlaError } from '../common/errors.ts';
-import { Analysis } from '../compile/analysis.ts';
+import { Analysis } from '../compile/analysis/analysis.ts';
 import { judged } from '../explore/check.ts';
 import { evaluated } from '../explore/stepper.ts';
 import { levelOf, type OpSym, type X } from '../semantics/ir.ts';

@@ -1,8 +1,8 @@
 /** Prints the values of a state as TLC does, which keeps sets such as `1..3` and `SUBSET S` in the form in which they were assigned. */
 import { orUndefined } from '../common/errors.ts';
-import { createGen } from '../compile/evaluate.ts';
-import { assignments, shortText, textWriter } from '../compile/intervals.ts';
-import { plainLayout } from '../compile/layout.ts';
+import { assignments, shortText, textWriter } from '../compile/natives/intervals.ts';
+import { createGen } from '../compile/program/evaluate.ts';
+import { plainLayout } from '../compile/runtime/layout.ts';
 import { levelOf } from '../semantics/ir.ts';
 import type { Model } from '../semantics/model.ts';
 import { K_LAZY } from '../values/heap.ts';

@@ -1,6 +1,6 @@
 /** Gives expressions keys. Two expressions with the same key have the same value, but two with the same value may have different keys. */
-import type { Gen } from '../compile/gen.ts';
-import { bindingOf, type Scope } from '../compile/temporal-scope.ts';
+import type { Gen } from '../compile/generator/gen.ts';
+import { bindingOf, type Scope } from '../compile/program/temporal-scope.ts';
 import { type Arg, boundBy, type Callee, type ParamSym, type X, type XOf } from '../semantics/ir.ts';
 import { entered } from './scopes.ts';
 

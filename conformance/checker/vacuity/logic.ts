@@ -3,9 +3,9 @@
  * the same text and arguments share an atom.
  */
 import { nth } from '../common/cast.ts';
-import type { Gen } from '../compile/gen.ts';
-import { always, both, either, eventually, type Formula, TemporalCompiler } from '../compile/temporal.ts';
-import { bindingOf, constantIn, type Scope } from '../compile/temporal-scope.ts';
+import type { Gen } from '../compile/generator/gen.ts';
+import { always, both, either, eventually, type Formula, TemporalCompiler } from '../compile/program/temporal.ts';
+import { bindingOf, constantIn, type Scope } from '../compile/program/temporal-scope.ts';
 import type { X, XOf } from '../semantics/ir.ts';
 import { FALSE, TRUE } from '../values/heap.ts';
 import { Keys } from './keys.ts';

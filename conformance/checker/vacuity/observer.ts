@@ -1,9 +1,9 @@
 /** Looks for witnesses during a search. Each one is compiled when it is first needed, and is evaluated only until it is found. */
 import { objectAt } from '../common/cast.ts';
-import { analysisOf } from '../compile/analysis.ts';
-import { LayoutMismatch } from '../compile/layout.ts';
-import type { Program } from '../compile/program.ts';
-import { attempt } from '../compile/tentative.ts';
+import { analysisOf } from '../compile/analysis/analysis.ts';
+import type { Program } from '../compile/program/program.ts';
+import { LayoutMismatch } from '../compile/runtime/layout.ts';
+import { attempt } from '../compile/runtime/tentative.ts';
 import type { X } from '../semantics/ir.ts';
 import { Heap, NONE } from '../values/heap.ts';
 import type { Time, Witness } from './witnesses.ts';

@@ -1,6 +1,6 @@
 /** Looks through the parameters of an expression to their arguments. */
-import type { Analysis } from '../compile/analysis.ts';
-import { bindingOf, type Scope } from '../compile/temporal-scope.ts';
+import type { Analysis } from '../compile/analysis/analysis.ts';
+import { bindingOf, type Scope } from '../compile/program/temporal-scope.ts';
 import type { X } from '../semantics/ir.ts';
 
 /** The argument that a parameter stands for, or else the expression itself. */

@@ -1,7 +1,7 @@
 /** Records which witnesses a check has found, across its searches, threads and checkpoints. */
 import { nth } from '../common/cast.ts';
-import { analysisOf } from '../compile/analysis.ts';
-import type { Program } from '../compile/program.ts';
+import { analysisOf } from '../compile/analysis/analysis.ts';
+import type { Program } from '../compile/program/program.ts';
 import type { Model } from '../semantics/model.ts';
 import { FOUND, Observer, STATUSES, type Status } from './observer.ts';
 import { type Witness, type Witnesses, witnessesOf } from './witnesses.ts';

@@ -2,9 +2,10 @@
  * Finds the parts of the properties that can be vacuous, and derives a witness for each. The witness of `\A x \in S : P => Q` is a state in which
  * P is true for some x. If the search finds none, Q was never tested.
  */
-import type { Analysis } from '../compile/analysis.ts';
-import { decisiveVariables } from '../compile/possible.ts';
-import type { Scope } from '../compile/temporal-scope.ts';
+
+import { decisiveVariables } from '../compile/actions/possible.ts';
+import type { Analysis } from '../compile/analysis/analysis.ts';
+import type { Scope } from '../compile/program/temporal-scope.ts';
 import { isStandardText } from '../modules/index.ts';
 import { levelOf, type Named, type OpSym, type X, type XOf } from '../semantics/ir.ts';
 import type { Model } from '../semantics/model.ts';

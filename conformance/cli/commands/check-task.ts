@@ -4,19 +4,19 @@ import { resolve } from 'node:path';
 import { usageError } from '../../checker/common/errors.ts';
 import { type AuditMode, type Model, usesChance } from '../../checker/index.ts';
 import { countedFor, joinsStates } from '../../checker/internal.ts';
-import { shellLine } from '../../engines/command-line.ts';
 import { whyAlone, whyInOrder } from '../../engines/embedded/check.ts';
 import { allowEffects } from '../../engines/embedded/effects.ts';
 import { embeddedEngine } from '../../engines/embedded/engine.ts';
 import { type ModelLoader, makeModel } from '../../engines/embedded/load.ts';
 import type { ByName, Engine, EngineName, Question } from '../../engines/engine.ts';
-import { checkWritable } from '../../engines/files.ts';
-import { DEPTH } from '../../engines/random.ts';
-import { recordedStates } from '../../project/manifest.ts';
-import { type Parts, refuseMisspelledOverrides } from '../../project/overrides.ts';
-import { findModel, type SpecFiles, type SpecOptions } from '../../project/spec-files.ts';
-import { type Subject, subjectOf } from '../../project/subject.ts';
-import { randomShare, type Shard } from '../../shards/index.ts';
+import { recordedStates } from '../../runner/project/manifest.ts';
+import { type Parts, refuseMisspelledOverrides } from '../../runner/project/overrides.ts';
+import { findModel, type SpecFiles, type SpecOptions } from '../../runner/project/spec-files.ts';
+import { type Subject, subjectOf } from '../../runner/project/subject.ts';
+import { shellLine } from '../../support/command-line.ts';
+import { checkWritable } from '../../support/files.ts';
+import { DEPTH } from '../../support/random.ts';
+import { randomShare, type Shard } from '../../support/shards.ts';
 import type { Host } from '../shared/host.ts';
 
 /** The default port of TLC's server. */

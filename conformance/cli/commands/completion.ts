@@ -100,13 +100,13 @@ export const NAMES: Readonly<Record<string, (before: Operands) => Promise<readon
 
 async function protocols(): Promise<readonly string[]> {
   const { bindings } = await import('../../bindings/index.ts');
-  const { titleOf } = await import('../../lockstep/binding.ts');
+  const { titleOf } = await import('../../runner/compare/binding.ts');
   return [...new Set(bindings.flatMap((b) => [b.protocol, titleOf(b)]))];
 }
 
 async function models(protocol: string | undefined): Promise<readonly string[]> {
   const { bindings } = await import('../../bindings/index.ts');
-  const { titleOf } = await import('../../lockstep/binding.ts');
+  const { titleOf } = await import('../../runner/compare/binding.ts');
   const all = protocol === undefined || protocol === 'all';
   const own = bindings.filter((b) => all || b.protocol === protocol || titleOf(b) === protocol);
   return [...new Set(own.flatMap((b) => b.models.map((model) => (all ? `${titleOf(b)}/${model.name}` : model.name))))];

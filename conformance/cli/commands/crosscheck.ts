@@ -2,16 +2,16 @@
 
 import { type Command, Option } from 'commander';
 import { usageError } from '../../checker/common/errors.ts';
-import type { Difference, Field, Outcome } from '../../crosscheck/compare.ts';
-import { type Absent, modelsNamed, openEngines, repeatArguments, SIZES, type Size } from '../../crosscheck/models-node.ts';
-import { type CrosscheckVerdict, crosscheck, overall, type Report, type Subject } from '../../crosscheck/run.ts';
 import { unsoundness } from '../../engines/apalache/version.ts';
-import { lockstepCommand, shellLine } from '../../engines/command-line.ts';
 import { ENGINE_NAMES, type Engine, type EngineName } from '../../engines/engine.ts';
-import { isUserProject } from '../../project/folder.ts';
-import { type Colors, colorsFor } from '../../report/colors.ts';
-import { type Shard, shareOf } from '../../shards/index.ts';
-import { alignColumns, counted, duration, grouped, joinBlocks, roundSeconds, sumOf } from '../../text/format.ts';
+import { isUserProject } from '../../runner/project/folder.ts';
+import { type Colors, colorsFor } from '../../runner/report/colors.ts';
+import { lockstepCommand, shellLine } from '../../support/command-line.ts';
+import { type Shard, shareOf } from '../../support/shards.ts';
+import { alignColumns, counted, duration, grouped, joinBlocks, roundSeconds, sumOf } from '../../support/text/format.ts';
+import type { Difference, Field, Outcome } from '../../workflows/crosscheck/compare.ts';
+import { type Absent, modelsNamed, openEngines, repeatArguments, SIZES, type Size } from '../../workflows/crosscheck/models-node.ts';
+import { type CrosscheckVerdict, crosscheck, overall, type Report, type Subject } from '../../workflows/crosscheck/run.ts';
 import { progressText, statusLine, stopwatch } from '../print/progress.ts';
 import { EXIT, type Host } from '../shared/host.ts';
 import { jsonOption, libraryOption, positiveInteger, threadCount } from '../shared/options.ts';

@@ -3,13 +3,13 @@
 import { resolve } from 'node:path';
 import { Argument, type Command } from 'commander';
 import { usageError } from '../../checker/common/errors.ts';
-import { lockstepCommand, shellLine } from '../../engines/command-line.ts';
-import { Interrupted } from '../../engines/threads.ts';
 import { examine, type Finding, type Installed, installTool } from '../../engines/tools/doctor.ts';
 import { InstallError } from '../../engines/tools/download.ts';
 import { enginesFolder, pinnedTools, TOOL_NAMES, type ToolName } from '../../engines/tools/locate.ts';
-import { colorsFor } from '../../report/colors.ts';
-import { bytes } from '../../text/format.ts';
+import { colorsFor } from '../../runner/report/colors.ts';
+import { lockstepCommand, shellLine } from '../../support/command-line.ts';
+import { bytes } from '../../support/text/format.ts';
+import { Interrupted } from '../../support/threads.ts';
 import { fitted } from '../print/layout.ts';
 import { CLEAR, EXIT, type Host } from '../shared/host.ts';
 import { jsonOption } from '../shared/options.ts';

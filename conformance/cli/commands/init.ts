@@ -2,9 +2,9 @@
 import { resolve } from 'node:path';
 import { type Command, Option } from 'commander';
 import { usageError } from '../../checker/common/errors.ts';
-import { projectFrom } from '../../init/from-spec.ts';
-import { LANGUAGES, type Language, libraryFor } from '../../init/language.ts';
-import { APPLICATION, EXAMPLES, type Example, filesOf, type ProjectFile, writeProject } from '../../init/project.ts';
+import { projectFrom } from '../../workflows/init/from-spec.ts';
+import { LANGUAGES, type Language, libraryFor } from '../../workflows/init/language.ts';
+import { APPLICATION, EXAMPLES, type Example, filesOf, type ProjectFile, writeProject } from '../../workflows/init/project.ts';
 import { EXIT, type Host } from '../shared/host.ts';
 
 interface InitFlags {

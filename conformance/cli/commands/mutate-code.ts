@@ -2,11 +2,7 @@
 
 import { realpathSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
-import { isLive } from '../../adapters/binding.ts';
 import { usageError } from '../../checker/common/errors.ts';
-import { catalogueFor } from '../../conform/load.ts';
-import { shellLine } from '../../engines/command-line.ts';
-import { type AnyBinding, titleOf } from '../../lockstep/binding.ts';
 import {
   type MutationResult,
   protocolTargets,
@@ -15,10 +11,14 @@ import {
   runGenerated,
   usualModels,
   type Watcher,
-} from '../../mutation/select-node.ts';
-import type { Asked } from '../../mutation/survey-node.ts';
-import { selectModels } from '../../project/catalogue.ts';
-import { typedPath } from '../../project/folder.ts';
+} from '../../mutation/code/select-node.ts';
+import type { Asked } from '../../mutation/code/survey-node.ts';
+import { isLive } from '../../runner/adapters/binding.ts';
+import { type AnyBinding, titleOf } from '../../runner/compare/binding.ts';
+import { catalogueFor } from '../../runner/jobs/load.ts';
+import { selectModels } from '../../runner/project/catalogue.ts';
+import { typedPath } from '../../runner/project/folder.ts';
+import { shellLine } from '../../support/command-line.ts';
 
 const JUDGE = new URL('./mutate-process.ts', import.meta.url);
 

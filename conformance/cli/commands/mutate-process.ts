@@ -2,8 +2,8 @@
 import { catalogues } from '../../bindings/mutants.ts';
 import { endOf, linkInProtocol, linkText, machineFor } from '../../explorer/open/links-node.ts';
 import { protocolNames } from '../../explorer/open/subjects-node.ts';
-import { serveJobs } from '../../mutation/child-node.ts';
-import { hostedExplorer } from '../../project/settings.ts';
+import { serveJobs } from '../../mutation/code/child-node.ts';
+import { hostedExplorer } from '../../runner/project/settings.ts';
 
 serveJobs(catalogues, ({ protocol, id }, model, kept, subject, way) => {
   if (id === undefined || !protocolNames().includes(protocol)) return undefined;

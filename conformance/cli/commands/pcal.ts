@@ -3,8 +3,8 @@
 import type { Command } from 'commander';
 import { usageError } from '../../checker/common/errors.ts';
 import { warningText } from '../../checker/internal.ts';
-import { lockstepCommand, shellLine } from '../../engines/command-line.ts';
-import { isChanged, type TranslatedFile, translateFile, writeTranslation } from '../../project/pluscal.ts';
+import { isChanged, type TranslatedFile, translateFile, writeTranslation } from '../../runner/project/pluscal.ts';
+import { lockstepCommand, shellLine } from '../../support/command-line.ts';
 import { EXIT, type Host } from '../shared/host.ts';
 import { jsonOption } from '../shared/options.ts';
 

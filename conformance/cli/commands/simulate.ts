@@ -7,12 +7,7 @@ import type { Command } from 'commander';
 import { FAULT_KINDS, type FaultKind } from '../../../src/node/server/simulation/faults.ts';
 import { PROTOCOLS, protocolName } from '../../../src/replica/protocols/index.ts';
 import { usageError } from '../../checker/common/errors.ts';
-import { shellLine } from '../../engines/command-line.ts';
-import { isUserProject } from '../../project/folder.ts';
-import { colorsFor } from '../../report/colors.ts';
-import { type Finding, problemFinding, type Report, seeText } from '../../report/finding.ts';
-import { foundIn, type SavedShare, type Shard } from '../../shards/index.ts';
-import { emptyTally, type RunOptions, SITUATIONS, type Tally, unreached } from '../../simulation/index.ts';
+import { emptyTally, type RunOptions, SITUATIONS, type Tally, unreached } from '../../clusters/simulation/index.ts';
 import {
   addTally,
   jobsOf,
@@ -24,9 +19,14 @@ import {
   simulateAll,
   storyOf,
   verdictOf,
-} from '../../simulation/seeds-node.ts';
-import { loadMachine } from '../../simulation/user-machine.ts';
-import { alignColumns, counted, duration, grouped, joinBlocks, roundSeconds, sumOf } from '../../text/format.ts';
+} from '../../clusters/simulation/seeds-node.ts';
+import { loadMachine } from '../../clusters/simulation/user-machine.ts';
+import { isUserProject } from '../../runner/project/folder.ts';
+import { colorsFor } from '../../runner/report/colors.ts';
+import { type Finding, problemFinding, type Report, seeText } from '../../runner/report/finding.ts';
+import { shellLine } from '../../support/command-line.ts';
+import { foundIn, type SavedShare, type Shard } from '../../support/shards.ts';
+import { alignColumns, counted, duration, grouped, joinBlocks, roundSeconds, sumOf } from '../../support/text/format.ts';
 import { statusLine, stopwatch } from '../print/progress.ts';
 import { EXIT, type Host } from '../shared/host.ts';
 import { jsonOption, naturalNumber, positiveInteger } from '../shared/options.ts';

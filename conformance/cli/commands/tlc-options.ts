@@ -5,8 +5,8 @@
 import { dirname, join } from 'node:path';
 import type { Option } from 'commander';
 import { usageError } from '../../checker/common/errors.ts';
-import { lockstepCommand, shellLine } from '../../engines/command-line.ts';
-import { isFile } from '../../engines/files.ts';
+import { lockstepCommand, shellLine } from '../../support/command-line.ts';
+import { isFile } from '../../support/files.ts';
 import type { Host } from '../shared/host.ts';
 
 /** The translation of one option. */

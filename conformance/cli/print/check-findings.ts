@@ -3,11 +3,11 @@ import { basename } from 'node:path';
 import { summarizeCoverage } from '../../checker/index.ts';
 import { type CoverageDemand, meetsDemand } from '../../checker/internal.ts';
 import type { Answer, EngineFailure } from '../../engines/engine.ts';
-import { claimText, covers, ENGINE_TITLES, unevaluated } from '../../project/claim.ts';
-import type { Subject } from '../../project/subject.ts';
-import { actionText } from '../../report/action.ts';
-import { colorsFor } from '../../report/colors.ts';
-import { coverageTable } from '../../report/coverage.ts';
+import { claimText, covers, ENGINE_TITLES, unevaluated } from '../../runner/project/claim.ts';
+import type { Subject } from '../../runner/project/subject.ts';
+import { actionText } from '../../runner/report/action.ts';
+import { colorsFor } from '../../runner/report/colors.ts';
+import { coverageTable } from '../../runner/report/coverage.ts';
 import {
   coverageFinding,
   type Exhibits,
@@ -19,8 +19,8 @@ import {
   problemFinding,
   type Report,
   type TraceStep,
-} from '../../report/finding.ts';
-import { type SpaceTime, spaceTime } from '../../report/index.ts';
+} from '../../runner/report/finding.ts';
+import { type SpaceTime, spaceTime } from '../../runner/report/index.ts';
 import { reasonLines, reasonText, shownTrace } from './check.ts';
 import { vacuityFindings } from './check-vacuity.ts';
 import { traceText } from './trace.ts';

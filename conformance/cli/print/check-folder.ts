@@ -1,13 +1,13 @@
 /** Prints the results of `lockstep check FOLDER` as text, as JSON and as findings. */
 import { basename, dirname } from 'node:path';
 import type { AuditSummary } from '../../checker/index.ts';
-import { auditText } from '../../project/claim.ts';
-import type { Counts } from '../../project/config-model.ts';
-import type { Mark } from '../../project/expectation.ts';
-import type { Colors } from '../../report/colors.ts';
-import { type Exhibits, type Finding, NO_EXHIBITS, type Problem, problemFinding, type Report } from '../../report/finding.ts';
-import { oneLine } from '../../text/escape.ts';
-import { alignColumns, counted, duration, grouped, joinBlocks, roundSeconds, sumOf } from '../../text/format.ts';
+import { auditText } from '../../runner/project/claim.ts';
+import type { Counts } from '../../runner/project/config-model.ts';
+import type { Mark } from '../../runner/project/expectation.ts';
+import type { Colors } from '../../runner/report/colors.ts';
+import { type Exhibits, type Finding, NO_EXHIBITS, type Problem, problemFinding, type Report } from '../../runner/report/finding.ts';
+import { oneLine } from '../../support/text/escape.ts';
+import { alignColumns, counted, duration, grouped, joinBlocks, roundSeconds, sumOf } from '../../support/text/format.ts';
 import { EXIT } from '../shared/host.ts';
 import { paragraph } from './layout.ts';
 

@@ -1,10 +1,17 @@
 /** Prints the result of `lockstep conform` as text and as JSON. */
 
-import { claim, MAX_LISTED_MODELS, total, wordOf } from '../../conform/claim.ts';
-import { type ConformReport, type ConformVerdict, detailsOf, type ModelReport, type Task, type TraceReport } from '../../conform/result.ts';
-import type { Colors } from '../../report/colors.ts';
-import { coverageLine, protocolTable } from '../../report/coverage.ts';
-import { alignColumns, counted, duration, grouped, joinBlocks, roundSeconds } from '../../text/format.ts';
+import { claim, MAX_LISTED_MODELS, total, wordOf } from '../../runner/jobs/claim.ts';
+import {
+  type ConformReport,
+  type ConformVerdict,
+  detailsOf,
+  type ModelReport,
+  type Task,
+  type TraceReport,
+} from '../../runner/jobs/model-report.ts';
+import type { Colors } from '../../runner/report/colors.ts';
+import { coverageLine, protocolTable } from '../../runner/report/coverage.ts';
+import { alignColumns, counted, duration, grouped, joinBlocks, roundSeconds } from '../../support/text/format.ts';
 import { paragraph } from './layout.ts';
 
 export function conformDocument(report: ConformReport): unknown {

@@ -1,10 +1,10 @@
 /** Prints the result of `lockstep mutate` as text and as JSON, and converts it into findings. */
-import type { GeneratedMutant } from '../../mutation/generate.ts';
-import type { MutationResult } from '../../mutation/select-node.ts';
+import type { GeneratedMutant } from '../../mutation/code/generate.ts';
+import type { MutationResult } from '../../mutation/code/select-node.ts';
 import { INTERRUPTED, type MutantReport, type MutationVerdict, scoreOf } from '../../mutation/verdict.ts';
-import { type Colors, colorsFor } from '../../report/colors.ts';
-import { type Finding, NO_EXHIBITS, type Place, problemFinding, type Report, seeText } from '../../report/finding.ts';
-import { counted, duration, joinBlocks, roundSeconds } from '../../text/format.ts';
+import { type Colors, colorsFor } from '../../runner/report/colors.ts';
+import { type Finding, NO_EXHIBITS, type Place, problemFinding, type Report, seeText } from '../../runner/report/finding.ts';
+import { counted, duration, joinBlocks, roundSeconds } from '../../support/text/format.ts';
 import { paragraph } from './layout.ts';
 
 /** The JSON document. @param extra returns further fields for a mutant */

@@ -1,16 +1,16 @@
 /** Prints the result of `lockstep review` as text, as Markdown for a pull request and as JSON, and converts it into findings. */
 
 import { linkText } from '../../explorer/open/links-node.ts';
-import { type Colors, colorsFor } from '../../report/colors.ts';
-import { type Exhibits, type Finding, NO_EXHIBITS, type Place, problemFinding, type Report, seeText } from '../../report/finding.ts';
-import { seeMarkdown } from '../../report/github.ts';
-import type { CheckChange } from '../../review/checks-node.ts';
-import type { Outcome } from '../../review/examples-node.ts';
-import type { ModelChange, ModelReview } from '../../review/model-node.ts';
-import type { Counterpart, Side } from '../../review/places-node.ts';
-import { type ActionChange, changesOf, type Review, verdictOf } from '../../review/run-node.ts';
-import { htmlLine, markdownBlock, markdownCode, markdownText } from '../../text/escape.ts';
-import { counted, duration, joinBlocks, sumOf } from '../../text/format.ts';
+import { type Colors, colorsFor } from '../../runner/report/colors.ts';
+import { type Exhibits, type Finding, NO_EXHIBITS, type Place, problemFinding, type Report, seeText } from '../../runner/report/finding.ts';
+import { seeMarkdown } from '../../runner/report/github.ts';
+import { htmlLine, markdownBlock, markdownCode, markdownText } from '../../support/text/escape.ts';
+import { counted, duration, joinBlocks, sumOf } from '../../support/text/format.ts';
+import type { CheckChange } from '../../workflows/review/checks-node.ts';
+import type { Outcome } from '../../workflows/review/examples-node.ts';
+import type { ModelChange, ModelReview } from '../../workflows/review/model-node.ts';
+import type { Counterpart, Side } from '../../workflows/review/places-node.ts';
+import { type ActionChange, changesOf, type Review, verdictOf } from '../../workflows/review/run-node.ts';
 
 export const KINDS: Readonly<Record<ModelChange['kind'], string>> = {
   appeared: 'is possible where it was not before',

@@ -1,13 +1,14 @@
 /** Prints the mutants of a specification as text and as JSON, and converts them into findings. */
+
+import type { SpecMutant } from '../../mutation/spec/mutants.ts';
+import { DEADLOCK, EVALUATION_ERROR, type Path, type SpecReport } from '../../mutation/spec/report.ts';
+import type { SpecResult } from '../../mutation/spec/run-node.ts';
+import { type PropertyWork, workOf } from '../../mutation/spec/summary.ts';
 import { type MutationVerdict, scoreOf } from '../../mutation/verdict.ts';
-import { type Colors, colorsFor } from '../../report/colors.ts';
-import { type Finding, NO_EXHIBITS, problemFinding, type Report } from '../../report/finding.ts';
-import type { SpecMutant } from '../../spec-mutation/mutants.ts';
-import { DEADLOCK, EVALUATION_ERROR, type Path, type SpecReport } from '../../spec-mutation/report.ts';
-import type { SpecResult } from '../../spec-mutation/run-node.ts';
-import { type PropertyWork, workOf } from '../../spec-mutation/summary.ts';
-import { oneLine } from '../../text/escape.ts';
-import { alignColumns, counted, duration, joinBlocks, roundSeconds, truncate } from '../../text/format.ts';
+import { type Colors, colorsFor } from '../../runner/report/colors.ts';
+import { type Finding, NO_EXHIBITS, problemFinding, type Report } from '../../runner/report/finding.ts';
+import { oneLine } from '../../support/text/escape.ts';
+import { alignColumns, counted, duration, joinBlocks, roundSeconds, truncate } from '../../support/text/format.ts';
 import { paragraph } from './layout.ts';
 
 /** A result, and how it was judged. */

@@ -1,6 +1,6 @@
 /** Escapes everything that a command prints, so that no printer has to remember to escape a user's text. */
-import { withPlainCommands } from '../../engines/command-line.ts';
-import { terminalText } from '../../text/escape.ts';
+import { withPlainCommands } from '../../support/command-line.ts';
+import { terminalText } from '../../support/text/escape.ts';
 import type { Io, LastWords } from '../shared/host.ts';
 
 const ESCAPE = '\u001b';

@@ -2,10 +2,10 @@
 
 import type { Heap, Trace } from '../../checker/index.ts';
 import { K_FN, K_REC, K_SEQ, K_SET } from '../../checker/internal.ts';
-import { actionText } from '../../report/action.ts';
-import type { Colors } from '../../report/colors.ts';
-import { type Difference, differences, messageText } from '../../report/index.ts';
-import { oneLine } from '../../text/escape.ts';
+import { actionText } from '../../runner/report/action.ts';
+import type { Colors } from '../../runner/report/colors.ts';
+import { type Difference, differences, messageText } from '../../runner/report/index.ts';
+import { oneLine } from '../../support/text/escape.ts';
 
 interface TraceStyle {
   readonly colors: Colors;

@@ -2,7 +2,7 @@
 
 import { allOf, type TlaError } from '../../checker/common/errors.ts';
 import type { InParts } from '../../checker/internal.ts';
-import type { Report } from '../../report/finding.ts';
+import type { Report } from '../../runner/report/finding.ts';
 
 export interface Host {
   readonly io: Io;

@@ -2,8 +2,8 @@
 
 import { Option } from 'commander';
 import { usageError } from '../../checker/common/errors.ts';
-import { shellLine } from '../../engines/command-line.ts';
-import { type SavedShare, SHARDS, type Shard, writeShare } from '../../shards/index.ts';
+import { shellLine } from '../../support/command-line.ts';
+import { type SavedShare, SHARDS, type Shard, writeShare } from '../../support/shards.ts';
 import { EXIT, type Host } from './host.ts';
 
 /** The command that repeats a merged run. A random run needs the same number of shards, because the seeds depend on it. */

@@ -3,7 +3,7 @@ import { closeSync, copyFileSync, mkdirSync, openSync, writeFileSync, writeSync 
 import { dirname, join, resolve } from 'node:path';
 import type { CheckOptions } from '../../checker/index.ts';
 import type { ActionInstance } from '../../checker/internal.ts';
-import { reason } from '../../engines/files.ts';
+import { reason } from '../../support/files.ts';
 import type { Behaviours } from './behaviour.ts';
 import { type Dump, type TlcCommand, WrongCommandLine } from './options.ts';
 

@@ -4,7 +4,7 @@ import { basename, resolve } from 'node:path';
 import { allOf, orUndefined } from '../../checker/common/errors.ts';
 import { type Model, type Source, TlaError } from '../../checker/index.ts';
 import { misleadingFields, parseModules, placeOf, translationState } from '../../checker/internal.ts';
-import { shellLine } from '../../engines/command-line.ts';
+import { shellLine } from '../../support/command-line.ts';
 import { CODE } from './codes.ts';
 
 export interface ParserWarning {

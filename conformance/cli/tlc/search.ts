@@ -15,8 +15,8 @@ import {
 import { branchesOf, emptyResult, inTlcOrder, parseConfig, postconditionsAfter } from '../../checker/internal.ts';
 import { checkInParallel, type ParallelOptions, whyAlone } from '../../engines/embedded/check.ts';
 import type { ReadModel } from '../../engines/engine.ts';
-import { checkWritable } from '../../engines/files.ts';
-import { Interrupted, outOfMemory, stackOverflow } from '../../engines/threads.ts';
+import { checkWritable } from '../../support/files.ts';
+import { Interrupted, outOfMemory, stackOverflow } from '../../support/threads.ts';
 import { EXIT, type Host } from '../shared/host.ts';
 import { type Telling, tellFormula, tellVerdict, tellViolation } from './answer.ts';
 import { Behaviours, type Mode } from './behaviour.ts';

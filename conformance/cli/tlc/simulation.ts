@@ -2,8 +2,8 @@
 
 import type { Progress, SimulateResult, Trace } from '../../checker/index.ts';
 import { simulateInParallel } from '../../engines/embedded/simulate.ts';
-import { writeWhole } from '../../engines/files.ts';
-import { Interrupted } from '../../engines/threads.ts';
+import { writeWhole } from '../../support/files.ts';
+import { Interrupted } from '../../support/threads.ts';
 import { type Telling, tellVerdict } from './answer.ts';
 import { CODE } from './codes.ts';
 import { type Messages, moment } from './messages.ts';

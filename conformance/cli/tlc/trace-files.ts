@@ -12,7 +12,7 @@ import {
   spanOf,
   toJavaBytes,
 } from '../../checker/internal.ts';
-import { makeFolder, writeWhole } from '../../engines/files.ts';
+import { makeFolder, writeWhole } from '../../support/files.ts';
 import { type Behaviours, shownParameters } from './behaviour.ts';
 import type { Messages } from './messages.ts';
 import type { TlcCommand, TraceFormat } from './options.ts';

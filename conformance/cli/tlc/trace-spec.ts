@@ -3,7 +3,7 @@ import { mkdirSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
 import type { Trace } from '../../checker/index.ts';
 import type { CfgValue, Config } from '../../checker/internal.ts';
-import { reason, writeWhole } from '../../engines/files.ts';
+import { reason, writeWhole } from '../../support/files.ts';
 import type { Behaviours } from './behaviour.ts';
 import { CODE } from './codes.ts';
 import type { Messages } from './messages.ts';

@@ -3,8 +3,8 @@
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { basename, delimiter, dirname, join, resolve } from 'node:path';
 import { TlaError } from '../../checker/common/errors.ts';
+import { isRegularFile } from '../../support/files.ts';
 import { EngineFailure } from '../engine.ts';
-import { isRegularFile } from '../files.ts';
 import { CannotStart, type Ended, type Limits, type Scratch, withScratch } from '../process/guarded.ts';
 import type { Evidence } from './outcome.ts';
 

@@ -5,7 +5,7 @@ import { constants as system } from 'node:os';
 import { dirname, resolve } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { type Model, TlaError } from '../../checker/index.ts';
-import { reason } from '../files.ts';
+import { reason } from '../../support/files.ts';
 
 type Effects = NonNullable<NonNullable<Model['run']['outside']>['effects']>;
 type OpenOption = Parameters<Effects['write']>[2]['open'][number];

@@ -6,10 +6,10 @@ import { gunzipSync } from 'node:zlib';
 import { allOf, withOthers } from '../../checker/common/errors.ts';
 import { type Heap, loadModel, type Model, type ModuleReader, type Source, TlaError } from '../../checker/index.ts';
 import { algorithmWarnings, translationState, warningText } from '../../checker/internal.ts';
-import { lockstepCommand, shellLine } from '../command-line.ts';
+import { lockstepCommand, shellLine } from '../../support/command-line.ts';
+import { isFile, reason } from '../../support/files.ts';
+import { isPipe, readBytes, readDataFile, readText } from '../../support/read.ts';
 import type { ModelSources } from '../engine.ts';
-import { isFile, reason } from '../files.ts';
-import { isPipe, readBytes, readDataFile, readText } from '../read.ts';
 import { withAlgorithmPlaces } from './algorithm-errors.ts';
 
 /** Looks for a module beside the module that imports it, and then in `folders`. Paths are relative to `cwd`, and are shown as given. */

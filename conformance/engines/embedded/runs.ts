@@ -16,8 +16,8 @@ import {
   type Walker,
   type WalkOptions,
 } from '../../checker/internal.ts';
+import { type PackedError, packError, unpackError } from '../../support/threads.ts';
 import type { ModelSources } from '../engine.ts';
-import { type PackedError, packError, unpackError } from '../threads.ts';
 
 /** The data that a simulation thread starts with. */
 export interface WalkStart {

@@ -15,8 +15,8 @@ import {
   type Stop,
   traceOf,
 } from '../../checker/internal.ts';
+import { dismissHelper, type Helper, hearHelper, startHelper, unpackError } from '../../support/threads.ts';
 import type { ModelSources } from '../engine.ts';
-import { dismissHelper, type Helper, hearHelper, startHelper, unpackError } from '../threads.ts';
 import { type CheckpointHead, restoreCheckpointStates, type SearchParts, saveCheckpoint } from './checkpoint.ts';
 import { reserveQueue } from './queue.ts';
 import { reserveStates } from './states.ts';

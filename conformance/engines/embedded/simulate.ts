@@ -2,8 +2,8 @@
 import { availableParallelism } from 'node:os';
 import { Heap, type Model, type SimulateOptions, type SimulateResult, simulateModel } from '../../checker/index.ts';
 import { type Counted, type Crew, type Duty, every, type Run, walkAlone } from '../../checker/internal.ts';
+import { ALONE, dismissHelper, type Helper, hearHelper, startHelper, unpackError } from '../../support/threads.ts';
 import type { ModelSources } from '../engine.ts';
-import { ALONE, dismissHelper, type Helper, hearHelper, startHelper, unpackError } from '../threads.ts';
 import {
   ANSWERS,
   CONTROL_BYTES,

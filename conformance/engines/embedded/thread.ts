@@ -11,7 +11,7 @@ import {
   permutationsOf,
   Watch,
 } from '../../checker/internal.ts';
-import { packError } from '../threads.ts';
+import { packError } from '../../support/threads.ts';
 import { modelAgain } from './load.ts';
 import {
   JOINED,

@@ -2,7 +2,7 @@
 import { type MessagePort, workerData } from 'node:worker_threads';
 import { Heap } from '../../checker/index.ts';
 import { compileProgram, Transcript, Visited, Walker } from '../../checker/internal.ts';
-import { packError } from '../threads.ts';
+import { packError } from '../../support/threads.ts';
 import { modelAgain } from './load.ts';
 import { ANSWERS, packRuns, type RoundMessage, unpackLayout, type WalkMessage, type WalkStart, workOff } from './runs.ts';
 

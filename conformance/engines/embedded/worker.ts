@@ -15,8 +15,8 @@ import {
   type Tally,
   type Thresholds,
 } from '../../checker/internal.ts';
+import { type PackedError, packError, unpackError } from '../../support/threads.ts';
 import type { ModelSources } from '../engine.ts';
-import { type PackedError, packError, unpackError } from '../threads.ts';
 import { type Block, type SharedQueue, WorkQueue } from './queue.ts';
 import { KnownStates, type SharedStates } from './states.ts';
 

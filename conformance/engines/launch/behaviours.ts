@@ -2,9 +2,9 @@
 import { readdirSync } from 'node:fs';
 import { basename } from 'node:path';
 import { TlaError } from '../../checker/common/errors.ts';
-import { writeItfTrace } from '../../itf/index.ts';
+import { makeFolder, writeWhole } from '../../support/files.ts';
+import { writeItfTrace } from '../../traces/itf/index.ts';
 import type { Answer, Engine, EngineName, Question } from '../engine.ts';
-import { makeFolder, writeWhole } from '../files.ts';
 import { withScratch } from '../process/guarded.ts';
 import { withinConstraints } from '../tlc/constrained.ts';
 import { isRelease174 } from '../tlc/transcript.ts';

@@ -1,8 +1,8 @@
 /** Opens the engines that are installed on this machine. */
 
+import { lockstepCommand } from '../../support/command-line.ts';
 import { apalacheEngine } from '../apalache/engine.ts';
 import { type Apalache, apalache } from '../apalache/index.ts';
-import { lockstepCommand } from '../command-line.ts';
 import { embeddedEngine } from '../embedded/engine.ts';
 import { type ByName, type Engine, EngineFailure, type EngineName } from '../engine.ts';
 import { tlcEngine } from '../tlc/index.ts';

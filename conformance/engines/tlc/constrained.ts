@@ -5,8 +5,8 @@
 import { writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { type Config, cfgTokens, parseConfig } from '../../checker/internal.ts';
+import { readTextFile } from '../../support/read.ts';
 import type { Question } from '../engine.ts';
-import { readTextFile } from '../read.ts';
 import { ownModel } from './answer.ts';
 
 const MODULE = 'LockstepConstrained';

@@ -6,7 +6,7 @@
 import { usageError } from '../../checker/common/errors.ts';
 import { type Model, usesChance, usesRegisters } from '../../checker/index.ts';
 import { Analysis, type X } from '../../checker/internal.ts';
-import { lockstepCommand } from '../command-line.ts';
+import { lockstepCommand } from '../../support/command-line.ts';
 import { type Answer, EngineFailure, type Question, type ServerAddress } from '../engine.ts';
 import { withScratch } from '../process/guarded.ts';
 import { answerOf } from './answer.ts';

@@ -5,7 +5,7 @@ import { createInterface } from 'node:readline';
 import { orUndefined } from '../../checker/common/errors.ts';
 import { type Heap, TlaError } from '../../checker/index.ts';
 import type { Id } from '../../checker/internal.ts';
-import type { ItfAction, ItfState, ItfTrace } from '../../itf/index.ts';
+import type { ItfAction, ItfState, ItfTrace } from '../../traces/itf/index.ts';
 import { printedAction, printedState } from '../../traces/tlc-text.ts';
 import { decodeTla, type TlaNode, type ValueContext, ValueReader } from '../../traces/value.ts';
 import type { DotEdge, DotNode, StateGraph } from '../engine.ts';

@@ -4,12 +4,12 @@ import { randomUUID } from 'node:crypto';
 import { copyFileSync, createReadStream, mkdirSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { checkModel, loadModel, TlaError } from '../../checker/index.ts';
-import { messageOf } from '../../text/message.ts';
+import { lockstepCommand } from '../../support/command-line.ts';
+import { isRegularFile, reason } from '../../support/files.ts';
+import { packageOf } from '../../support/package.ts';
+import { messageOf } from '../../support/text/message.ts';
 import { unsoundness } from '../apalache/version.ts';
-import { lockstepCommand } from '../command-line.ts';
 import type { EngineName } from '../engine.ts';
-import { isRegularFile, reason } from '../files.ts';
-import { packageOf } from '../package.ts';
 import { CannotStart, type Command, runProgram } from '../process/guarded.ts';
 import { type DownloadOptions, download, InstallError, isRunning, mismatch, sha256 } from './download.ts';
 import {

@@ -8,7 +8,7 @@ import { type FileHandle, open } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
-import { messageOf } from '../../text/message.ts';
+import { messageOf } from '../../support/text/message.ts';
 import { InstallError } from './download.ts';
 
 const BLOCK = 512;

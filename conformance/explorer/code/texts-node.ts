@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import type { Catalogue, Mutant } from '../../mutation/catalogue.ts';
+import { type Compiler, importsOf, loadCompiler } from '../../mutation/code/sources-node.ts';
 import { filesOf, mutate, StaleMutant } from '../../mutation/edit.ts';
-import { type Compiler, importsOf, loadCompiler } from '../../mutation/sources-node.ts';
 import type { Texts } from '../api/host.ts';
 import { CORE, type CodeGuard, compiledPath, GUARD, type Listing, type Patch, patchesPath, withListing } from './variant.ts';
 

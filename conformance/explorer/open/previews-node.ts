@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { usageError } from '../../checker/common/errors.ts';
-import { xmlAttribute } from '../../text/escape.ts';
+import { xmlAttribute } from '../../support/text/escape.ts';
 
 /**
  * @param folder a copy of the built explorer

@@ -6,8 +6,8 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { extname, join, relative } from 'node:path';
 import { usageError } from '../../checker/common/errors.ts';
-import { Interrupted } from '../../engines/threads.ts';
-import { packageRoot } from '../../project/folder.ts';
+import { packageRoot } from '../../runner/project/folder.ts';
+import { Interrupted } from '../../support/threads.ts';
 
 /** Opens a URL in the system's default browser. */
 export function openBrowser(address: string, say: (text: string) => void): void {

@@ -4,9 +4,9 @@ import { join, resolve } from 'node:path';
 import { bindings } from '../../bindings/index.ts';
 import { catalogues } from '../../bindings/mutants.ts';
 import { usageError } from '../../checker/common/errors.ts';
-import { isFolder } from '../../engines/files.ts';
-import { readTextFile } from '../../engines/read.ts';
-import { titleOf } from '../../lockstep/binding.ts';
+import { titleOf } from '../../runner/compare/binding.ts';
+import { isFolder } from '../../support/files.ts';
+import { readTextFile } from '../../support/read.ts';
 
 export function protocolNames(): readonly string[] {
   return bindings.filter((b) => b.relation !== 'refines').map(titleOf);

@@ -5,11 +5,11 @@ import { type CheckResult, checkModel, type Heap, TlaError, type Trace } from '.
 import { algorithmWarnings, warningText } from '../../checker/internal.ts';
 import { answerOf, itfTraceOf } from '../../engines/embedded/answer.ts';
 import type { Answer } from '../../engines/engine.ts';
-import { writeItfTrace } from '../../itf/index.ts';
-import { claimText, vacuityLine, vacuityOf } from '../../project/claim.ts';
-import { subjectOf } from '../../project/subject.ts';
-import { counted, grouped } from '../../text/format.ts';
-import { messageOf } from '../../text/message.ts';
+import { claimText, vacuityLine, vacuityOf } from '../../runner/project/claim.ts';
+import { subjectOf } from '../../runner/project/subject.ts';
+import { counted, grouped } from '../../support/text/format.ts';
+import { messageOf } from '../../support/text/message.ts';
+import { writeItfTrace } from '../../traces/itf/index.ts';
 import { cycleLength } from '../api/cycle.ts';
 import type { Checked, Counterexample, SpecSubject } from '../api/types.ts';
 import { modelOf, type SpecTexts, specTexts, withoutStaleTranslation } from './spec.ts';

@@ -5,12 +5,12 @@
 
 import type { Tagged } from '../../../src/core/index.ts';
 import type { Program } from '../../checker/internal.ts';
-import type { Binding } from '../../lockstep/binding.ts';
-import { initialPairs } from '../../lockstep/initial.ts';
-import { type PairCheck, pairCheck } from '../../lockstep/pair.ts';
-import { type CodeSuccessor, callText, type Mismatch, type Pair, pairA, pairB, Sides, STUTTER } from '../../lockstep/sides.ts';
-import { stateDifferences } from '../../report/diff.ts';
-import { messageOf } from '../../text/message.ts';
+import type { Binding } from '../../runner/compare/binding.ts';
+import { initialPairs } from '../../runner/compare/initial.ts';
+import { type PairCheck, pairCheck } from '../../runner/compare/pair.ts';
+import { type CodeSuccessor, callText, type Mismatch, type Pair, pairA, pairB, Sides, STUTTER } from '../../runner/compare/sides.ts';
+import { stateDifferences } from '../../runner/report/diff.ts';
+import { messageOf } from '../../support/text/message.ts';
 import { functionPlace } from '../api/host.ts';
 import type { Guard, Place } from '../api/types.ts';
 import type { Variant } from '../code/variant.ts';

@@ -3,8 +3,8 @@
 import { withPlace } from '../../checker/common/errors.ts';
 import { loadModule, type Model, type ModuleReader, TlaError } from '../../checker/index.ts';
 import { buildModel, type Config, compileProgram, plainLayout } from '../../checker/internal.ts';
-import { KnownTexts } from '../../itf/trace.ts';
-import { openTraces } from '../../traces/index.ts';
+import { KnownTexts } from '../../traces/itf/trace.ts';
+import { openTraces } from '../../traces/open.ts';
 import type { Path, TextFile } from '../api/types.ts';
 import { isWithin, type Machine, type State } from './machine.ts';
 

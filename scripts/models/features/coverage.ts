@@ -1,10 +1,10 @@
 /** Computes which features and settings the default models of `conform` turn on, from the constants that the bindings give to the code. */
 import { dirname, join } from 'node:path';
 import { constantValue } from '../../../conformance/checker/internal.ts';
-import { type AnyBinding, isDefault, titleOf } from '../../../conformance/lockstep/binding.ts';
-import { type Plain, toPlain } from '../../../conformance/lockstep/tla.ts';
-import { packageRoot } from '../../../conformance/project/folder.ts';
-import { loadSpec } from '../../../conformance/project/spec-files.ts';
+import { type AnyBinding, isDefault, titleOf } from '../../../conformance/runner/compare/binding.ts';
+import { type Plain, toPlain } from '../../../conformance/runner/compare/tla.ts';
+import { packageRoot } from '../../../conformance/runner/project/folder.ts';
+import { loadSpec } from '../../../conformance/runner/project/spec-files.ts';
 
 /** A binding, and the function with which it builds the code's settings `C`. */
 interface Source<C> {

@@ -1,11 +1,11 @@
 /** What the two judges say of a trial: the specification of its logs, and the definition of linearizability of its history. */
 import { createHash } from 'node:crypto';
-import { judgeHistory, violationText } from '../../../conformance/linearizability/index.ts';
-import { keyValueModel } from '../../../conformance/linearizability/key-value.ts';
-import { findSpec } from '../../../conformance/project/spec-files.ts';
-import { ProcessLog } from '../../../conformance/validate/log.ts';
-import { Specification } from '../../../conformance/validate/specification.ts';
-import { Validator } from '../../../conformance/validate/validator.ts';
+import { judgeHistory, violationText } from '../../../conformance/clusters/linearizability/index.ts';
+import { keyValueModel } from '../../../conformance/clusters/linearizability/key-value.ts';
+import { findSpec } from '../../../conformance/runner/project/spec-files.ts';
+import { ProcessLog } from '../../../conformance/runner/validate/log.ts';
+import { Specification } from '../../../conformance/runner/validate/specification.ts';
+import { Validator } from '../../../conformance/runner/validate/validator.ts';
 import type { Trial } from './trial.ts';
 
 /** All that the judges are given, in short. */

@@ -4,7 +4,7 @@ import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { catalogues } from '../../../conformance/bindings/mutants.ts';
 import type { Catalogue, Mutant } from '../../../conformance/mutation/catalogue.ts';
-import { readSources, type Sources, writeCopy } from '../../../conformance/mutation/sources-node.ts';
+import { readSources, type Sources, writeCopy } from '../../../conformance/mutation/code/sources-node.ts';
 import type { ProtocolName } from '../../../src/replica/protocols/index.ts';
 import { digestOf } from './judge.ts';
 import type { Finding, Job } from './one.ts';

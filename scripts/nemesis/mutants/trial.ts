@@ -3,7 +3,7 @@
  * loaded with a bug in what it imports, so it judges nothing.
  */
 
-import type { Operation } from '../../../conformance/linearizability/index.ts';
+import type { Operation } from '../../../conformance/clusters/linearizability/index.ts';
 import type { Tagged } from '../../../src/core/index.ts';
 import { createServer } from '../../../src/node/server/create-server.ts';
 import type { Change, Result, Server, Settings } from '../../../src/node/server/server.ts';

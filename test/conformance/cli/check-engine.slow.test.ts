@@ -3,7 +3,7 @@ import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'n
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { linesOf, RECORDED, SPECS } from '../engines/tlc/recorded.ts';
-import { elements, readXml } from '../report/xml.ts';
+import { elements, readXml } from '../runner/report/xml.ts';
 import { Folder, type Ran } from './support.ts';
 
 let folder: Folder;

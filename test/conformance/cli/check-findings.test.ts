@@ -4,8 +4,8 @@ import { describe, expect, it } from 'vitest';
 import { parseConfig } from '../../../conformance/checker/internal.ts';
 import { checkReport } from '../../../conformance/cli/print/check-findings.ts';
 import type { Answer } from '../../../conformance/engines/engine.ts';
-import { namedSubject, type Subject } from '../../../conformance/project/subject.ts';
-import { type Report, wordOf } from '../../../conformance/report/finding.ts';
+import { namedSubject, type Subject } from '../../../conformance/runner/project/subject.ts';
+import { type Report, wordOf } from '../../../conformance/runner/report/finding.ts';
 import { answerTo, linesOf, modelOf, questionOf, RECORDED } from '../engines/tlc/recorded.ts';
 
 /** What another engine was asked. @param config the text of the configuration; undefined: it cannot be read */

@@ -1,8 +1,8 @@
 import { rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { runIsolated } from '../../../conformance/engines/isolated.ts';
-import { packageRoot } from '../../../conformance/project/folder.ts';
+import { packageRoot } from '../../../conformance/runner/project/folder.ts';
+import { runIsolated } from '../../../conformance/support/isolated.ts';
 import { Folder, spec } from './support.ts';
 
 let folder: Folder;
@@ -190,7 +190,13 @@ describe('lockstep check FOLDER', () => {
   });
 
   it('passes for the models of the templates', async () => {
-    const { code, out } = await folder.run(['check', join(packageRoot(), 'conformance/init/templates'), '--quiet', '--workers', '1']);
+    const { code, out } = await folder.run([
+      'check',
+      join(packageRoot(), 'conformance/workflows/init/templates'),
+      '--quiet',
+      '--workers',
+      '1',
+    ]);
     expect([code, out]).toEqual([0, matching(/^(\d\d) of \1 configurations/)]);
   });
 });

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { Heap } from '../../../conformance/checker/index.ts';
 import { type ProgressLine, progressLine } from '../../../conformance/cli/print/progress.ts';
-import { readItfTrace } from '../../../conformance/itf/index.ts';
+import { readItfTrace } from '../../../conformance/traces/itf/index.ts';
 import { Folder, spec } from './support.ts';
 
 let folder: Folder;

@@ -32,7 +32,7 @@ test('a read-only folder is refused', () => {
   mkdirSync(join(folder.path, 'locked'), { mode: 0o555 });
   chmodSync(folder.path, 0o755);
   // Root may write anywhere, so a child process gives up that right.
-  const script = `import { checkWritable } from '${new URL('../../../conformance/engines/files.ts', import.meta.url)}';
+  const script = `import { checkWritable } from '${new URL('../../../conformance/support/files.ts', import.meta.url)}';
     if (process.getuid() === 0) process.setuid(65534);
     for (const path of ['locked/saved', 'locked'])
       try { checkWritable(process.argv[1], path); } catch (error) { console.log(error.message); }`;

@@ -11,7 +11,7 @@ const own = (file: string): string => fileURLToPath(new URL(`../../../${file}`, 
 export function compiled(root: string): { readonly files: readonly string[]; readonly complaints: readonly string[] } {
   const place = mkdtempSync(join(tmpdir(), 'lockstep-compile-'));
   const project = {
-    extends: own('conformance/init/templates/common/tsconfig.json'),
+    extends: own('conformance/workflows/init/templates/common/tsconfig.json'),
     compilerOptions: {
       noUnusedLocals: true,
       noUnusedParameters: true,
@@ -20,8 +20,8 @@ export function compiled(root: string): { readonly files: readonly string[]; rea
         'lockstep-consensus': [own('dist/src/node/library/index.d.ts')],
         'lockstep-consensus/replica': [own('dist/src/replica/index.d.ts')],
         'lockstep-consensus/conformance': [own('dist/conformance/index.d.ts')],
-        'lockstep-consensus/live': [own('dist/conformance/adapters/index.d.ts')],
-        'lockstep-consensus/vitest': [own('dist/conformance/vitest/index.d.ts')],
+        'lockstep-consensus/live': [own('dist/conformance/runner/adapters/index.d.ts')],
+        'lockstep-consensus/vitest': [own('dist/conformance/workflows/vitest/index.d.ts')],
         vitest: [own('node_modules/vitest/dist/index.d.ts')],
       },
     },

@@ -6,7 +6,7 @@ import { Command } from 'commander';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { BETWEEN, NAMES } from '../../../conformance/cli/commands/completion.ts';
 import { addAllCommands } from '../../../conformance/cli/run.ts';
-import { shellWords } from '../../../conformance/text/escape.ts';
+import { shellWords } from '../../../conformance/support/text/escape.ts';
 import { LOCKSTEP } from '../../processes.ts';
 import { Folder } from './support.ts';
 

@@ -1,7 +1,7 @@
 /** `--coverage` and `--require-coverage`: the table, the document, the exit code. */
 import { afterEach, beforeEach, describe, expect, it, test } from 'vitest';
 import type { ActionCoverage } from '../../../conformance/checker/index.ts';
-import { protocolCoverage } from '../../../conformance/report/coverage.ts';
+import { protocolCoverage } from '../../../conformance/runner/report/coverage.ts';
 import { Folder, spec } from './support.ts';
 
 let folder: Folder;

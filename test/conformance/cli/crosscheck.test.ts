@@ -1,10 +1,10 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { TlaError } from '../../../conformance/checker/index.ts';
-import { modelsNamed } from '../../../conformance/crosscheck/models-node.ts';
 import type { EngineName, Question } from '../../../conformance/engines/engine.ts';
 import { EngineFailure } from '../../../conformance/engines/engine.ts';
 import type { Opened } from '../../../conformance/engines/launch/open.ts';
-import { fake, violation, type Words } from '../crosscheck/fakes.ts';
+import { modelsNamed } from '../../../conformance/workflows/crosscheck/models-node.ts';
+import { fake, violation, type Words } from '../workflows/crosscheck/fakes.ts';
 import { Folder, spec } from './support.ts';
 
 /** What is on this machine, for the time of a test. */

@@ -3,8 +3,8 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest';
-import { packageRoot } from '../../../conformance/project/folder.ts';
-import { hostedExplorer } from '../../../conformance/project/settings.ts';
+import { packageRoot } from '../../../conformance/runner/project/folder.ts';
+import { hostedExplorer } from '../../../conformance/runner/project/settings.ts';
 import { LOCKSTEP } from '../../processes.ts';
 import { Folder, spec } from './support.ts';
 

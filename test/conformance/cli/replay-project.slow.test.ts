@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { AnyBinding } from '../../../conformance/index.ts';
-import { expectRefusal, expectReplay, replayTests } from '../../../conformance/vitest/index.ts';
+import { expectRefusal, expectReplay, replayTests } from '../../../conformance/workflows/vitest/index.ts';
 import { Folder } from './support.ts';
 
 let folder: Folder;

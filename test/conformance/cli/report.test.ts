@@ -1,8 +1,8 @@
 /** `--report`: one page and one summary of each command, true from the start of the run, and with nothing in them that a user's text could do. */
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { MutantReport } from '../../../conformance/mutation/verdict.ts';
-import { type Exhibits, NO_EXHIBITS, type Run } from '../../../conformance/report/finding.ts';
-import { page, summary } from '../../../conformance/report/page-node.ts';
+import { type Exhibits, NO_EXHIBITS, type Run } from '../../../conformance/runner/report/finding.ts';
+import { page, summary } from '../../../conformance/runner/report/page-node.ts';
 import { Folder, spec } from './support.ts';
 
 let folder: Folder;

@@ -3,8 +3,8 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { mutationReport } from '../../../conformance/cli/print/mutation.ts';
 import { Reporting } from '../../../conformance/cli/shared/reporting.ts';
 import type { MutantReport } from '../../../conformance/mutation/verdict.ts';
-import type { Finding, Report } from '../../../conformance/report/finding.ts';
-import { type Element, elements, readXml } from '../report/xml.ts';
+import type { Finding, Report } from '../../../conformance/runner/report/finding.ts';
+import { type Element, elements, readXml } from '../runner/report/xml.ts';
 import { Folder, spec } from './support.ts';
 
 let folder: Folder;

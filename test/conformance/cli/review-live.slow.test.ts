@@ -1,7 +1,7 @@
 /** `lockstep review` with live bindings. */
 import { execFileSync } from 'node:child_process';
 import { describe, expect, test } from 'vitest';
-import { project } from '../adapters/support.ts';
+import { project } from '../runner/adapters/support.ts';
 
 const folder = project();
 

@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { parseLink, parseSubject } from '../../../conformance/explorer/api/link.ts';
 import { createLibrary } from '../../../conformance/explorer/session/library.ts';
-import { nodeHost } from '../../explorer/host.ts';
+import { nodeHost } from '../explorer/host.ts';
 import { Folder, type Ran } from './support.ts';
 
 const folder = new Folder();

@@ -4,12 +4,12 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from 'vitest';
-import { contents } from '../../../conformance/backup/file.ts';
+import { contents } from '../../../conformance/clusters/backup/file.ts';
 import { findTraces } from '../../../conformance/engines/trace-files.ts';
-import { openTraces } from '../../../conformance/traces/index.ts';
+import { openTraces } from '../../../conformance/traces/open.ts';
 import { backupOf, type Row, readBackup } from '../../../src/node/store/backup/backup.ts';
 import { LOCKSTEP } from '../../processes.ts';
-import { SAVED } from '../text/saved.ts';
+import { SAVED } from '../support/text/saved.ts';
 import { Folder, spec } from './support.ts';
 
 const folder = new Folder();

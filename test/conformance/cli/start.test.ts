@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { expect, it } from 'vitest';
 import { ALLOCATE_YOUNG, LOADING, OPTIMIZE_EARLY, SCAVENGE_ALONE } from '../../../conformance/cli/shared/server-flags.ts';
-import { CONFORM_FLAGS } from '../../../conformance/engines/threads.ts';
+import { CONFORM_FLAGS } from '../../../conformance/support/threads.ts';
 
 // V8 ignores an unknown flag, so the command would only be slower.
 it.each([CONFORM_FLAGS.join(' '), ALLOCATE_YOUNG, SCAVENGE_ALONE, ...LOADING, ...OPTIMIZE_EARLY])(

@@ -1,7 +1,7 @@
 /** The other tests start the built program. Scripts of this repository also start it from the TypeScript sources. */
 import { execFileSync } from 'node:child_process';
 import { expect, it, vi } from 'vitest';
-import { nodeArgs } from '../../../conformance/engines/threads.ts';
+import { nodeArgs } from '../../../conformance/support/threads.ts';
 
 it('starts a process and its threads from the sources if the build may be stale', () => {
   vi.stubEnv('LOCKSTEP_BUILT', undefined);

@@ -1,7 +1,7 @@
 /** Traces as TLC and Apalache write them: read without loss, or recognised; and nothing that is wrong with them passes. */
 import { describe, expect, test } from 'vitest';
 import { Heap } from '../../../conformance/checker/index.ts';
-import { whyNoTrace } from '../../../conformance/traces/index.ts';
+import { whyNoTrace } from '../../../conformance/traces/open.ts';
 import { only, read, recorded, shown, statesOf } from './support.ts';
 
 function text(name: string): readonly string[] {

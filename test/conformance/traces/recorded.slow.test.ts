@@ -2,8 +2,8 @@
 import { readdirSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { decodeTrace } from '../../../conformance/index.ts';
-import { loadSpec } from '../../../conformance/project/spec-files.ts';
-import { expectRefusal, readTraces, replayTests } from '../../../conformance/vitest/index.ts';
+import { loadSpec } from '../../../conformance/runner/project/spec-files.ts';
+import { expectRefusal, readTraces, replayTests } from '../../../conformance/workflows/vitest/index.ts';
 
 const TRACES = 'test/fixtures/traces';
 

@@ -1,9 +1,9 @@
 /** Reads traces without a model, and shows them as text. */
 import { fileURLToPath } from 'node:url';
 import { Heap } from '../../../conformance/checker/index.ts';
-import { readTextFile } from '../../../conformance/engines/read.ts';
-import { KnownTexts } from '../../../conformance/itf/index.ts';
-import { openTraces, type RecordedTrace } from '../../../conformance/traces/index.ts';
+import { readTextFile } from '../../../conformance/support/read.ts';
+import { KnownTexts } from '../../../conformance/traces/itf/index.ts';
+import { openTraces, type RecordedTrace } from '../../../conformance/traces/open.ts';
 
 export function recorded(name: string, tool: 'tlc' | 'apalache' = 'tlc'): string {
   return readTextFile(fileURLToPath(new URL(`./${tool}/${name}`, import.meta.url)));

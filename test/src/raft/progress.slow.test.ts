@@ -6,9 +6,9 @@ import { raftBinding } from '../../../conformance/bindings/raft/binding.ts';
 import { raftProperties } from '../../../conformance/bindings/raft/mutants.ts';
 import { loadModel, type Model, type Source } from '../../../conformance/checker/index.ts';
 import { constantValue, KeptProgram } from '../../../conformance/checker/internal.ts';
-import { toPlain } from '../../../conformance/lockstep/tla.ts';
-import { consequence } from '../../../conformance/mutation/consequence.ts';
-import { boundsOf } from '../../../conformance/mutation/judge.ts';
+import { consequence } from '../../../conformance/mutation/code/consequence.ts';
+import { boundsOf } from '../../../conformance/mutation/code/judge.ts';
+import { toPlain } from '../../../conformance/runner/compare/tla.ts';
 import { progress } from '../../../src/raft/index.ts';
 
 const spec = fileURLToPath(new URL('../../../spec/', import.meta.url));

@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { traceSpecifications } from '../../../conformance/bindings/traces.ts';
-import { findSpec } from '../../../conformance/project/spec-files.ts';
-import { ProcessLog } from '../../../conformance/validate/log.ts';
-import { Specification } from '../../../conformance/validate/specification.ts';
-import { Validator } from '../../../conformance/validate/validator.ts';
+import { findSpec } from '../../../conformance/runner/project/spec-files.ts';
+import { ProcessLog } from '../../../conformance/runner/validate/log.ts';
+import { Specification } from '../../../conformance/runner/validate/specification.ts';
+import { Validator } from '../../../conformance/runner/validate/validator.ts';
 import { createRawNode, type Message, PROTOCOLS, type ProtocolName, type RawNode, type Ready } from '../../../src/replica/index.ts';
 import { type Random, randomOf } from '../../../src/replica/random.ts';
 

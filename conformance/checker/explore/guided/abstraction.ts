@@ -3,9 +3,9 @@
  * a large model has only some thousands of them. Growing sets, such as the messages, are left out.
  */
 import { nth } from '../../common/cast.ts';
-import { mixA } from '../../compile/buffers.ts';
-import type { Shape } from '../../compile/layout.ts';
-import type { Program } from '../../compile/program.ts';
+import type { Program } from '../../compile/program/program.ts';
+import { mixA } from '../../compile/runtime/buffers.ts';
+import type { Shape } from '../../compile/runtime/layout.ts';
 import { type Heap, K_BOOL, K_INT, K_MODEL, K_REC, K_SEQ, K_SET, K_STR } from '../../values/heap.ts';
 import { keysIn } from './moves.ts';
 import type { Place, Step } from './scout.ts';

@@ -4,7 +4,7 @@
  */
 import { nth } from '../../common/cast.ts';
 import { evaluationError } from '../../common/errors.ts';
-import type { Program } from '../../compile/program.ts';
+import type { Program } from '../../compile/program/program.ts';
 import type { Random } from '../../values/chance.ts';
 import { Abstraction } from './abstraction.ts';
 import { type Move, Moves } from './moves.ts';

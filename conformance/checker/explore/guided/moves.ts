@@ -1,5 +1,5 @@
 /** Describes steps by their action and their processes, so that a sequence of steps can be repeated in another state or by other processes. */
-import type { Program } from '../../compile/program.ts';
+import type { Program } from '../../compile/program/program.ts';
 import type { Random } from '../../values/chance.ts';
 import { type Heap, K_FN, K_REC, K_SEQ } from '../../values/heap.ts';
 

@@ -1,5 +1,5 @@
 /** Takes single steps from any state that it has seen. It evaluates one move and checks one successor, which is far cheaper than expanding the state. */
-import type { Predicate, Program, Sink } from '../../compile/program.ts';
+import type { Predicate, Program, Sink } from '../../compile/program/program.ts';
 import type { Move } from './moves.ts';
 
 /** A state, and the action instance that led to it. That is -1 for an initial state. */

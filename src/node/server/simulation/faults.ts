@@ -10,7 +10,7 @@ import { CALM, type Conditions, type Machines, type Process, type WriteFault } f
 export const NOISES = ['loss', 'duplication', 'lateness', 'slow-disk', 'drift'] as const;
 /** Faults that start at some moment and end later. */
 const EPISODES = ['crash', 'crash-at-write', 'disk-error', 'disk-stall', 'pause', 'partition', 'one-way', 'clock-jump'] as const;
-/** Faults that depend on the servers' states. conformance/simulation injects them. */
+/** Faults that depend on the servers' states. conformance/clusters/simulation injects them. */
 const TARGETED = ['old-folder', 'hold', 'replay', 'depose', 're-elect'] as const;
 export const FAULT_KINDS: readonly FaultKind[] = [...EPISODES, ...NOISES, ...TARGETED];
 export type FaultKind = (typeof NOISES)[number] | (typeof EPISODES)[number] | (typeof TARGETED)[number];

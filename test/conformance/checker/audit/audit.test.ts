@@ -1,10 +1,10 @@
 /** The audit, against a compiler in which `*` is broken on purpose. */
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { liveBinding } from '../../../../conformance/adapters/index.ts';
-import { NATIVES } from '../../../../conformance/checker/compile/natives.ts';
-import { value } from '../../../../conformance/checker/compile/natives-support.ts';
+import { NATIVES } from '../../../../conformance/checker/compile/natives/natives.ts';
+import { value } from '../../../../conformance/checker/compile/natives/support.ts';
 import { AuditFailure, checkModel, loadModel, simulateModel } from '../../../../conformance/checker/index.ts';
-import { expectLockstep } from '../../../../conformance/vitest/index.ts';
+import { liveBinding } from '../../../../conformance/runner/adapters/index.ts';
+import { expectLockstep } from '../../../../conformance/workflows/vitest/index.ts';
 import { Folder, spec } from '../../cli/support.ts';
 
 /** Makes the compiled `a * b` return `a`. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { CallCache } from '../../../../conformance/checker/compile/call-cache.ts';
+import { CallCache } from '../../../../conformance/checker/compile/runtime/call-cache.ts';
 
 describe('results of calls', () => {
   it('are found by all the arguments, and never by others', () => {

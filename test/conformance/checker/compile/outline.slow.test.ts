@@ -2,7 +2,7 @@
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { checkModel, loadModel } from '../../../../conformance/checker/index.ts';
-import { loadSpec } from '../../../../conformance/project/spec-files.ts';
+import { loadSpec } from '../../../../conformance/runner/project/spec-files.ts';
 import { type ModelEntry, modelsOf } from '../../../../scripts/models/manifest.ts';
 
 const root = fileURLToPath(new URL('../../../..', import.meta.url));

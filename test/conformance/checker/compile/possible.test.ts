@@ -3,17 +3,17 @@ import { describe, expect, test } from 'vitest';
 import { multiPaxosStepBinding } from '../../../../conformance/bindings/multi-paxos/step.ts';
 import { pullRaftStepBinding } from '../../../../conformance/bindings/pull-raft/step.ts';
 import { raftStepBinding } from '../../../../conformance/bindings/raft/step.ts';
-import { Analysis } from '../../../../conformance/checker/compile/analysis.ts';
-import { decisiveVariables } from '../../../../conformance/checker/compile/possible.ts';
-import type { Program } from '../../../../conformance/checker/compile/program.ts';
+import { decisiveVariables } from '../../../../conformance/checker/compile/actions/possible.ts';
+import { Analysis } from '../../../../conformance/checker/compile/analysis/analysis.ts';
+import type { Program } from '../../../../conformance/checker/compile/program/program.ts';
 import { withProgram } from '../../../../conformance/checker/explore/stepper.ts';
 import { loadModel } from '../../../../conformance/checker/index.ts';
 import { withoutProperties } from '../../../../conformance/checker/semantics/model.ts';
-import { type AnyBinding, anyBinding, type Binding, lockstep } from '../../../../conformance/lockstep/index.ts';
-import { type Pair, Sides } from '../../../../conformance/lockstep/sides.ts';
-import { loadSpec } from '../../../../conformance/project/spec-files.ts';
+import { type AnyBinding, anyBinding, type Binding, lockstep } from '../../../../conformance/runner/compare/index.ts';
+import { type Pair, Sides } from '../../../../conformance/runner/compare/sides.ts';
+import { loadSpec } from '../../../../conformance/runner/project/spec-files.ts';
 import type { Tagged } from '../../../../src/core/index.ts';
-import { root } from '../../replay/missing-term.ts';
+import { root } from '../../runner/replay/missing-term.ts';
 
 /** The variables that decide on an action of three variables, by their names. */
 function deciding(action: string): readonly string[] | undefined {

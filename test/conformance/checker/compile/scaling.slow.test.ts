@@ -1,8 +1,8 @@
 /** Large specifications take work in proportion to their text. Work is counted in generated code and stored values, not in time. */
 import { describe, expect, it } from 'vitest';
-import { GrowingMap } from '../../../../conformance/checker/compile/growing-map.ts';
-import { plainLayout } from '../../../../conformance/checker/compile/layout.ts';
-import { compileProgram } from '../../../../conformance/checker/compile/program.ts';
+import { GrowingMap } from '../../../../conformance/checker/compile/analysis/growing-map.ts';
+import { compileProgram } from '../../../../conformance/checker/compile/program/program.ts';
+import { plainLayout } from '../../../../conformance/checker/compile/runtime/layout.ts';
 import { checkModel, loadModel, type Model } from '../../../../conformance/checker/index.ts';
 
 interface Parts {

@@ -1,10 +1,10 @@
 /** The caches of steps and values, and the segments of messages, change nothing that a user sees. Each case is compared with the plain evaluation. */
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { Credit } from '../../../../conformance/checker/compile/credit.ts';
-import { DecisionTrees } from '../../../../conformance/checker/compile/decision-trees.ts';
-import { ATOM, type Layout, layoutOf, learnShape } from '../../../../conformance/checker/compile/layout.ts';
-import { sequenceOf } from '../../../../conformance/checker/compile/natives-support.ts';
-import { RUN_ALL, StepCache } from '../../../../conformance/checker/compile/step-cache.ts';
+import { sequenceOf } from '../../../../conformance/checker/compile/natives/support.ts';
+import { Credit } from '../../../../conformance/checker/compile/runtime/credit.ts';
+import { DecisionTrees } from '../../../../conformance/checker/compile/runtime/decision-trees.ts';
+import { ATOM, type Layout, layoutOf, learnShape } from '../../../../conformance/checker/compile/runtime/layout.ts';
+import { RUN_ALL, StepCache } from '../../../../conformance/checker/compile/runtime/step-cache.ts';
 import { checkModel, Heap, type Model } from '../../../../conformance/checker/index.ts';
 import { THRESHOLDS, type Thresholds } from '../../../../conformance/checker/values/thresholds.ts';
 import { modelAgain } from '../../../../conformance/engines/embedded/load.ts';

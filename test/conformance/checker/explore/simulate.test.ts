@@ -9,7 +9,7 @@ import {
   simulateModel,
 } from '../../../../conformance/checker/index.ts';
 import { Random } from '../../../../conformance/checker/values/chance.ts';
-import { TOY_CONFIG, toySpec } from '../../lockstep/toy.ts';
+import { TOY_CONFIG, toySpec } from '../../runner/compare/toy.ts';
 
 function simulate(options: Partial<SimulateOptions> = {}, model: Model = toySpec()): SimulateResult {
   return simulateModel(model, { runs: 10, depth: 20, seed: 1, ...options });

@@ -1,6 +1,6 @@
 /** What an INSTANCE puts in the place of variables is computed once for each state, where it is used, and means what it means where it is written. */
 import { describe, expect, it } from 'vitest';
-import { compileProgram } from '../../../../conformance/checker/compile/program.ts';
+import { compileProgram } from '../../../../conformance/checker/compile/program/program.ts';
 import { learnLayout } from '../../../../conformance/checker/explore/sampling.ts';
 import { checkModel, loadModel, type Model } from '../../../../conformance/checker/index.ts';
 

@@ -1,9 +1,9 @@
 /** The graph that a search records with its shortcuts for atoms, against the graph in which every atom is evaluated for every step. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { plainLayout } from '../../../../conformance/checker/compile/layout.ts';
-import { compileProgram } from '../../../../conformance/checker/compile/program.ts';
-import type { TemporalUse } from '../../../../conformance/checker/compile/temporal.ts';
+import { compileProgram } from '../../../../conformance/checker/compile/program/program.ts';
+import type { TemporalUse } from '../../../../conformance/checker/compile/program/temporal.ts';
+import { plainLayout } from '../../../../conformance/checker/compile/runtime/layout.ts';
 import { BehaviourGraph } from '../../../../conformance/checker/explore/behaviour-graph.ts';
 import { Search } from '../../../../conformance/checker/explore/bfs.ts';
 import { learnLayout } from '../../../../conformance/checker/explore/sampling.ts';

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { TlaError } from '../../../../conformance/checker/common/errors.ts';
-import { NATIVES } from '../../../../conformance/checker/compile/natives.ts';
+import { NATIVES } from '../../../../conformance/checker/compile/natives/natives.ts';
 import { evaluateExpression } from '../../../../conformance/checker/evaluate.ts';
 import { NATIVE_DEFINITIONS, NATIVE_MODULES, STANDARD_SOURCES } from '../../../../conformance/checker/modules/index.ts';
 

@@ -1,8 +1,8 @@
 /** Traces of any tool, made into what Apalache reads. */
 import { describe, expect, it } from 'vitest';
 import { inDialect, typesIn } from '../../../../conformance/engines/apalache/validate.ts';
-import type { Json } from '../../../../conformance/itf/index.ts';
-import { readType } from '../../../../conformance/itf/types.ts';
+import type { Json } from '../../../../conformance/traces/itf/index.ts';
+import { readType } from '../../../../conformance/traces/itf/types.ts';
 
 const int = (n: number): Json => ({ '#bigint': String(n) });
 

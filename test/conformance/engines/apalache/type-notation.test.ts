@@ -1,6 +1,6 @@
 /** Apalache's notation of types, and what cannot be read of it. */
 import { describe, expect, it } from 'vitest';
-import { type ApalacheType, readType } from '../../../../conformance/itf/types.ts';
+import { type ApalacheType, readType } from '../../../../conformance/traces/itf/types.ts';
 
 const Int: ApalacheType = { k: 'Int' };
 const Str: ApalacheType = { k: 'Str' };

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { EngineName } from '../../../../conformance/engines/engine.ts';
 import { type BehaviourRequest, generateBehaviours } from '../../../../conformance/engines/launch/behaviours.ts';
-import { readTextFile } from '../../../../conformance/engines/read.ts';
 import { readTraces } from '../../../../conformance/engines/trace-files.ts';
+import { readTextFile } from '../../../../conformance/support/read.ts';
 import { temporaryFolder } from '../apalache/support.ts';
 import { realApalache, realTlc } from '../real.ts';
 

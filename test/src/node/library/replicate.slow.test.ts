@@ -4,7 +4,7 @@ import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { Ports } from '../../../../conformance/cluster/nodes.ts';
+import { Ports } from '../../../../conformance/clusters/local/nodes.ts';
 import { type Member, PROTOCOLS, type ReplicateOptions, replicate } from '../../../../src/node/library/index.ts';
 import { useLoopClock } from '../loop-clock.ts';
 

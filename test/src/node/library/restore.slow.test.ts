@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { Ports } from '../../../../conformance/cluster/nodes.ts';
+import { Ports } from '../../../../conformance/clusters/local/nodes.ts';
 import { NoVote } from '../../../../src/multi-paxos/log.ts';
 import { createTestCluster, PROTOCOLS, type ProtocolName, replicate, restore } from '../../../../src/node/library/index.ts';
 import { isDigestRecord } from '../../../../src/node/server/digests/track.ts';

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
-import { Ports } from '../../../../conformance/cluster/nodes.ts';
+import { Ports } from '../../../../conformance/clusters/local/nodes.ts';
 import { readIdentity, writeIdentity } from '../../../../src/node/server/disk/identity.ts';
 import { type Started, startEmbedded } from '../../../../src/node/server/start.ts';
 import { type Add, type Counters, counters } from '../cluster.ts';

@@ -4,7 +4,7 @@ import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { Ports } from '../../../../conformance/cluster/nodes.ts';
+import { Ports } from '../../../../conformance/clusters/local/nodes.ts';
 import { LOCKSTEP } from '../../../processes.ts';
 import { NAMES } from '../cluster.ts';
 

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { leaseTimesFor } from '../../../../src/node/server/create-server.ts';
 import type { Result, Settings } from '../../../../src/node/server/server.ts';
 import { raft } from '../../../../src/replica/protocols/raft.ts';
-import { leadersClockStands } from '../../../conformance/simulation/plants.ts';
+import { leadersClockStands } from '../../../conformance/clusters/simulation/plants.ts';
 import { type Add, type TestCluster, threeServers } from '../cluster.ts';
 
 const ELECTION = 300;

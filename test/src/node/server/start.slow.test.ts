@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { Ports } from '../../../../conformance/cluster/nodes.ts';
+import { Ports } from '../../../../conformance/clusters/local/nodes.ts';
 import { boundariesFor, checkOptions } from '../../../../src/node/server/options.ts';
 import { startEmbedded } from '../../../../src/node/server/start.ts';
 import { checkHost } from '../../../../src/node/store/access/port.ts';

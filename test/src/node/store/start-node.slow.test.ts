@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { Ports } from '../../../../conformance/cluster/nodes.ts';
+import { Ports } from '../../../../conformance/clusters/local/nodes.ts';
 import { type RunningNode, startNode } from '../../../../src/node/store/start-node.ts';
 import { useLoopClock } from '../loop-clock.ts';
 import { command, RawClient } from './resp/client.ts';

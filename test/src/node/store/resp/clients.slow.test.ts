@@ -11,7 +11,7 @@ import { Redis } from 'ioredis';
 import { RateLimiterRedis } from 'rate-limiter-flexible';
 import { createClient } from 'redis';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { Ports } from '../../../../../conformance/cluster/nodes.ts';
+import { Ports } from '../../../../../conformance/clusters/local/nodes.ts';
 import { type RunningNode, startNode } from '../../../../../src/node/store/start-node.ts';
 import { realRedisPy, realRedisTools } from '../../../../conformance/engines/real.ts';
 

@@ -1,0 +1,395 @@
+/**
+ * Guard coverage: counters in the code of the actions, for what decides whether a step goes on. Off unless it is asked for; the code
+ * is then the same as if there were no counters.
+ *
+ * A guard is a conjunct of an action that is neither an assignment nor UNCHANGED (nor TRUE, FALSE, Assert or a print), also below LET, IF, CASE, \E and in definitions
+ * that the action calls. Conjunctions are taken apart, those of a called definition too; any other formula without primes is one
+ * guard, however it is made: a disjunction, a quantifier, a call. The condition of an IF, a CASE or an implication around actions is a guard of the kind `branch`.
+ *
+ * An alternative is a disjunct of an action, or a branch of an IF, a CASE or an implication. Its steps are counted too, because it can be dead
+ * although each of its guards is sometimes true.
+ */
+import { evaluationError, formatLoc, type Loc, TlaError } from '../../common/errors.ts';
+import { writtenText } from '../../common/source-text.ts';
+import type { X } from '../../semantics/ir.ts';
+import type { Analysis } from '../analysis/analysis.ts';
+import { primed } from '../generator/arguments.ts';
+import type { Ctx, GuardPath, Out } from '../generator/code.ts';
+import type { Gen } from '../generator/gen.ts';
+
+/**
+ * What a guard prevented when it was the only false conjunct of its action. `alone`: it prevented a step at least once. `error`: it
+ * prevented only evaluation errors. `never`: it prevented nothing, so the action would behave the same without it.
+ */
+export type Decides = 'alone' | 'error' | 'never';
+
+/**
+ * Which coverage to collect. `true` counts how often each guard was true and false. `'decisive'` also finds whether a guard was ever the
+ * only false one, which takes about twice as long.
+ */
+export type Counted = boolean | 'decisive';
+
+/** The coverage of one guard. It is plain data, so it can be sent to another thread. */
+export interface GuardCoverage {
+  /** `file:line:col`. */
+  readonly at: string;
+  /** The calls that lead from the action to the definition with the guard, outermost first. Absent for a guard of the action itself. */
+  readonly via?: readonly string[];
+  /** The source text, on one line. */
+  readonly text: string;
+  readonly kind: 'guard' | 'branch';
+  /**
+   * How often the guard was reached and was true (`false` counts the other outcome). It is evaluated once per expanded state, action
+   * instance and witness of an enclosing \E, so mainly the difference between zero and more matters.
+   */
+  readonly true: number;
+  readonly false: number;
+  /** Absent if it was not requested, for a branch, and in an action with side effects, which must not be evaluated more often than needed. */
+  readonly decides?: Decides;
+}
+
+/** The coverage of one alternative within an action, such as a message handler. */
+export interface AlternativeCoverage extends Pick<GuardCoverage, 'at' | 'via' | 'text'> {
+  /** The successors that the action generated through it. */
+  readonly fired: number;
+}
+
+/** The coverage of one action of the next-state relation, summed over its instances. */
+export interface ActionCoverage {
+  readonly name: string;
+  /** The successors that it generated, known states included. */
+  readonly fired: number;
+  /** In the order of the text. */
+  readonly guards: readonly GuardCoverage[];
+  /** Absent if the action has none. */
+  readonly alternatives?: readonly AlternativeCoverage[];
+}
+
+const DIRECT: GuardPath = { calls: [], whole: false };
+
+interface Place {
+  readonly loc: Loc;
+  readonly calls: readonly Loc[];
+  readonly index: number;
+}
+
+interface ActionEntry {
+  readonly fired: number;
+  readonly guards: Map<string, Entry>;
+  readonly alternatives: Map<string, Place>;
+  /** The keys of the alternatives that are whole action instances. */
+  readonly roots: Set<string>;
+}
+
+interface Entry extends Place {
+  readonly kind: GuardCoverage['kind'];
+  /** Is it found out whether it decides? */
+  readonly tries: boolean;
+}
+
+/** The coverage counters of a program. */
+export class GuardTable {
+  private readonly actions: Map<string, ActionEntry> = new Map();
+  private readonly common: Counting;
+  private readonly g: Gen;
+  private readonly decisive: boolean;
+  private readonly slot: number;
+  private size = 0;
+  /** The counts so far, which the generated code increments. */
+  counts: Float64Array = new Float64Array(0);
+
+  constructor(g: Gen, decisive: boolean) {
+    this.decisive = decisive;
+    this.slot = g.link.refs.length;
+    this.g = g;
+    this.common = counting(g, g.ref('G', undefined), () => this.counts);
+  }
+
+  /** The counters of an action; `root` is where its code starts. */
+  action(name: string, root: X): ActionCounters {
+    let known = this.actions.get(name);
+    if (known === undefined) {
+      known = { fired: this.next(), guards: new Map(), alternatives: new Map(), roots: new Set() };
+      this.actions.set(name, known);
+    }
+    const { guards, fired, alternatives, roots } = known;
+    const repeatable = this.decisive && !this.g.analysis.shows(root);
+    const step = (out: Out, write: () => void): void => countStep(this.common, fired, out, write);
+    const alternative: ActionCounters['alternative'] = (x, ctx, write) => {
+      const { calls, whole } = ctx.path ?? DIRECT;
+      const body = belowExists(x);
+      if (whole || isDeadEnd(body) || (body.k === 'prim' && body.op === '\\/')) return write();
+      const key = [...calls, body.loc].map(formatLoc).join(' ');
+      const place = alternatives.get(key) ?? { loc: body.loc, calls, index: this.next() };
+      alternatives.set(key, place);
+      if (x === root) roots.add(key);
+      // The rest of the action runs inside the alternative's code, so all steps in between are its own.
+      const [{ counts }, before] = [this.common, this.g.name('t')];
+      ctx.block.out.line(`const ${before} = ${counts}[${fired}];`);
+      write();
+      ctx.block.out.line(`${counts}[${place.index}] += ${counts}[${fired}] - ${before};`);
+    };
+    return new ActionCounters(root, step, alternative, (loc, calls, kind) => {
+      const key = [...calls, loc].map(formatLoc).join(' ') + kind;
+      let entry = guards.get(key);
+      if (entry === undefined) {
+        entry = { loc, calls, kind, index: this.size, tries: repeatable && kind === 'guard' };
+        this.size += 4;
+        guards.set(key, entry);
+      }
+      return new Counter(this.common, entry.index, entry.tries);
+    });
+  }
+
+  private next(): number {
+    this.size += 1;
+    return this.size - 1;
+  }
+
+  /** Allocates the counts. Call it after the whole program has been generated. */
+  close(g: Gen): void {
+    this.counts = new Float64Array(this.size);
+    g.link.refs[this.slot] = this.counts;
+  }
+
+  /** Converts counts to a coverage report. */
+  read(counts: Float64Array): readonly ActionCoverage[] {
+    const count = (i: number): number => counts[i] ?? 0;
+    const listed = ({ alternatives, roots }: ActionEntry): Pick<ActionCoverage, 'alternatives'> => {
+      // A single root is the action itself.
+      const own = [...alternatives].flatMap(([key, place]) => (roots.size === 1 && roots.has(key) ? [] : [place])).sort(inText);
+      return own.length === 0 ? {} : { alternatives: own.map((place) => ({ ...described(place), fired: count(place.index) })) };
+    };
+    return [...this.actions].map(([name, action]) => ({
+      name,
+      fired: count(action.fired),
+      ...listed(action),
+      guards: [...action.guards.values()].sort(inText).map((e) => ({
+        ...described(e),
+        kind: e.kind,
+        true: count(e.index),
+        false: count(e.index + 1),
+        ...(e.tries ? { decides: count(e.index + 2) > 0 ? 'alone' : count(e.index + 3) > 0 ? 'error' : 'never' } : {}),
+      })),
+    }));
+  }
+}
+
+function described({ loc, calls }: Place): Pick<GuardCoverage, 'at' | 'via' | 'text'> {
+  return { at: formatLoc(loc), ...(calls.length === 0 ? {} : { via: calls.map(formatLoc) }), text: textAt(loc) };
+}
+
+/** A branch such as `ELSE FALSE` or `OTHER -> Assert(FALSE, ...)` is not meant to fire. */
+function isDeadEnd(x: X): boolean {
+  return x.k !== 'prim' && neverDecides(x);
+}
+
+/** An alternative must have the same location in all models, whether or not its \E is split into action instances. */
+function belowExists(x: X): X {
+  return x.k === 'quant' && x.q === 'E' ? belowExists(x.body) : x;
+}
+
+/** The coverage counters that the action compiler uses for one action. */
+export class ActionCounters {
+  /** Counts a successor, whose code `write` emits. */
+  readonly step: (out: Out, write: () => void) => void;
+  /** Counts the successors of an alternative, whose code `write` emits. */
+  readonly alternative: (x: X, ctx: Ctx, write: () => void) => void;
+  readonly root: X;
+  private readonly counter: (loc: Loc, calls: readonly Loc[], kind: GuardCoverage['kind']) => Counter;
+
+  constructor(root: X, step: ActionCounters['step'], alternative: ActionCounters['alternative'], counter: ActionCounters['counter']) {
+    this.root = root;
+    this.step = step;
+    this.alternative = alternative;
+    this.counter = counter;
+  }
+
+  /** The counter of an expression, or undefined if it is not a guard or is inside one. */
+  of(x: X, ctx: Ctx, kind: GuardCoverage['kind']): Counter | undefined {
+    const path = ctx.path ?? DIRECT;
+    if (path.whole || neverDecides(x)) return undefined;
+    return this.counter(x.loc, path.calls, kind);
+  }
+
+  /** The context of the body of a definition that the action calls. */
+  called(x: X, ctx: Ctx): Ctx {
+    const path = ctx.path ?? DIRECT;
+    return x === this.root ? ctx : { ...ctx, path: { ...path, calls: [...path.calls, x.loc] } };
+  }
+
+  /** The context within one guard. */
+  within(ctx: Ctx): Ctx {
+    return { ...ctx, path: { ...(ctx.path ?? DIRECT), whole: true } };
+  }
+}
+
+/** Operators that are TRUE, or fail. */
+const ALWAYS_TRUE = new Set(['Assert', 'Print', 'PrintT', 'TLCSet'].map((name) => `TLC!${name}`));
+
+/** A conjunct that is there for what it does, or says nothing. */
+export function neverDecides(x: X): boolean {
+  if (x.k === 'call') return x.op.k === 'op' && x.op.native !== undefined && ALWAYS_TRUE.has(x.op.native);
+  return x.k === 'bool' || (x.k === 'prim' && x.op === 'UNCHANGED');
+}
+
+/** Whether coverage counts an expression as a single guard, even if the compiler splits it into parts. */
+export function isWholeGuard(analysis: Analysis, x: X, ctx: Ctx): boolean {
+  if (ctx.path?.whole === true) return false;
+  switch (x.k) {
+    case 'quant':
+    case 'if':
+    case 'case':
+    case 'fcnApply':
+      break;
+    case 'prim':
+      if (x.op !== '\\/' && x.op !== '=>') return false;
+      break;
+    case 'call':
+      if (isConjunction(analysis, x)) return false;
+      break;
+    default:
+      return false;
+  }
+  return !primed(analysis, x, ctx.env);
+}
+
+/** Is it a conjunction, through definitions? */
+function isConjunction(analysis: Analysis, x: X): boolean {
+  if (x.k === 'let') return isConjunction(analysis, x.body);
+  if (x.k !== 'call') return x.k === 'prim' && x.op === '/\\';
+  const op = analysis.target(x.op);
+  return op.k === 'op' && op.body !== undefined && !op.recursive && isConjunction(analysis, op.body);
+}
+
+function inText(a: Place, b: Place): number {
+  const [p, q] = [
+    [...a.calls, a.loc],
+    [...b.calls, b.loc],
+  ];
+  for (let i = 0; i < Math.min(p.length, q.length); i++) {
+    const [s, t] = [p[i], q[i]];
+    if (s === undefined || t === undefined) break;
+    if (s.source.path !== t.source.path) return s.source.path < t.source.path ? -1 : 1;
+    if (s.line !== t.line) return s.line - t.line;
+    if (s.col !== t.col) return s.col - t.col;
+  }
+  return p.length - q.length;
+}
+
+const texts = new WeakMap<Loc, string>();
+
+/** The text of an expression on one line. It is remembered, as the explorer asks for the counts after each step. */
+function textAt(loc: Loc): string {
+  const text = texts.get(loc) ?? writtenText(loc);
+  texts.set(loc, text);
+  return text;
+}
+
+// The code around one guard. It also finds out whether the guard matters: where the guard is false, the rest of the action is tried all the same. If a
+// step comes out, the guard alone prevented it, and needs no more trials.
+
+/** No trial is under way. */
+const NONE = -1;
+
+/** After so many trials of a guard that ended with an error there are no more: to raise them takes most of the time. */
+const ENOUGH_ERRORS = 1000;
+
+/** What the counters of a program share. */
+interface Counting {
+  /** JavaScript: the counts. */
+  readonly counts: string;
+  /** JavaScript: where a trial that is under way counts its steps, or NONE. */
+  readonly trial: string;
+  /** JavaScript: a function that counts an error of a trial. */
+  readonly failed: string;
+}
+
+/** Declares them; `counts` is a name, and `at` gives what it stands for. */
+function counting(g: Gen, counts: string, at: () => Float64Array): Counting {
+  const trial = g.name('W');
+  g.link.globals.line(`let ${trial} = ${NONE};`);
+  const failed = g.ref('F', (error: unknown, index: number): void => {
+    // Anything else is no answer about the guard: another layout is needed, or more memory.
+    if (evaluationError(error) === undefined) throw error;
+    const all = at();
+    all[index] = (all[index] ?? 0) + 1;
+  });
+  return { counts, trial, failed };
+}
+
+/** A statement that counts, except in a trial. */
+function bump({ counts, trial }: Counting, index: number): string {
+  return `if (${trial} === ${NONE}) ${counts}[${index}]++;`;
+}
+
+/** Writes what happens where all guards hold: a step, or the end of a trial. */
+function countStep(common: Counting, index: number, out: Out, step: () => void): void {
+  const { counts, trial } = common;
+  out.line(`if (${trial} !== ${NONE}) ${counts}[${trial}]++;\nelse {\n${counts}[${index}]++;`);
+  step();
+  out.line('}');
+}
+
+/** The four counters of one guard, starting at `index`: true, false, the only false guard, and false where only an error would have followed. */
+export class Counter {
+  /** The statements that count the guard as true and as false. */
+  readonly yes: string;
+  readonly no: string;
+  private readonly common: Counting;
+  private readonly index: number;
+  private readonly tries: boolean;
+
+  constructor(common: Counting, index: number, tries: boolean) {
+    this.common = common;
+    this.index = index;
+    this.tries = tries;
+    this.yes = bump(common, index);
+    this.no = bump(common, index + 1);
+  }
+
+  /** Writes a test, and the rest of the action, which `rest` compiles. */
+  test(g: Gen, js: string, ctx: Ctx, rest: (ctx: Ctx) => void): void {
+    const { out } = ctx.block;
+    const then = g.branch(ctx);
+    try {
+      rest(then);
+    } catch (e) {
+      // What stands behind a constant that is false need not make sense.
+      if (js !== 'false' || !(e instanceof TlaError)) throw e;
+      return out.line(this.no);
+    }
+    const holds = g.name('t');
+    out.line(`const ${holds} = ${js};\nif (${holds}) { ${this.yes} } else { ${this.no} }`);
+    if (this.tries) return this.attempt(g, holds, true, out, then.block.out);
+    out.line(`if (${holds}) {`);
+    out.parts.push(then.block.out);
+    out.line('}');
+  }
+
+  /**
+   * Emits the code after a guard that has already run the rest of the action wherever it held: its count, and a trial run without it.
+   * `rest` compiles the rest of the action.
+   */
+  after(g: Gen, held: string, ctx: Ctx, rest: (ctx: Ctx) => void): void {
+    const { out } = ctx.block;
+    out.line(`if (!${held}) { ${this.no} }`);
+    if (!this.tries) return;
+    const then = g.branch(ctx);
+    rest(then);
+    this.attempt(g, held, false, out, then.block.out);
+  }
+
+  /** The rest of the action as a trial, and, with `also`, where the guard holds. It is there once, or the code would double at each guard. */
+  private attempt(g: Gen, holds: string, also: boolean, out: Out, rest: Out): void {
+    const { counts, trial, failed } = this.common;
+    const alone = this.index + 2;
+    const tries = g.name('t');
+    out.line(
+      `const ${tries} = !${holds} && ${trial} === ${NONE} && ${counts}[${alone}] === 0 && ${counts}[${alone + 1}] < ${ENOUGH_ERRORS};`,
+    );
+    out.line(`if (${also ? `${holds} || ` : ''}${tries}) {\nif (${tries}) ${trial} = ${alone};\ntry {`);
+    out.parts.push(rest);
+    out.line(`} catch (e) {\nif (!${tries}) throw e;\n${failed}(e, ${alone + 1});\n} finally { if (${tries}) ${trial} = ${NONE}; }\n}`);
+  }
+}

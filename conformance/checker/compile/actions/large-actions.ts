@@ -1,0 +1,76 @@
+/** Large definitions within an action. One that is used again and again becomes a function, which calls its last argument for each way in which it holds. */
+import type { X } from '../../semantics/ir.ts';
+import { branches, primed, readsState } from '../generator/arguments.ts';
+import { type Assigned, assignedKey, type Ctx, type Home } from '../generator/code.ts';
+import type { Gen } from '../generator/gen.ts';
+import { bodyContext, type LargeCall, passedArguments } from '../generator/large.ts';
+import { jump, type Rest } from './rest.ts';
+
+/** Whether an expression, including its arguments, only tests known values: it neither branches nor assigns. */
+export function onlyTests(g: Gen, x: X, ctx: Ctx): boolean {
+  const { analysis } = g;
+  const mayAssign = ctx.initial === true ? readsState(analysis, x, ctx.env) : primed(analysis, x, ctx.env);
+  if (mayAssign && ctx.assigned.size < g.layout.shapes.length) return false;
+  return !branches(analysis, x, ctx.env);
+}
+
+interface ActionFunction {
+  readonly name: string;
+  /** The variables that have a value where the definition holds; the function passes on the position in this list. */
+  readonly ends: readonly Assigned[];
+}
+
+export class LargeActions {
+  private readonly g: Gen;
+  private readonly compile: (x: X, ctx: Ctx, rest: Rest) => void;
+  /** The start of the action's code. */
+  private readonly home: Home;
+  private readonly uses: Map<X, number> = new Map();
+  private readonly functions: Map<string, ActionFunction> = new Map();
+
+  constructor(g: Gen, start: Ctx, compile: (x: X, ctx: Ctx, rest: Rest) => void) {
+    this.g = g;
+    this.compile = compile;
+    this.home = g.home(start);
+  }
+
+  /** Counts a use of a definition. The first uses are inlined, because that code is faster. */
+  isRepeated(body: X): boolean {
+    const uses = (this.uses.get(body) ?? 0) + 1;
+    this.uses.set(body, uses);
+    return uses > this.g.thresholds.inlinedAction;
+  }
+
+  /** Writes the call. `then` compiles what follows it. */
+  call(call: LargeCall, ctx: Ctx, then: (after: Ctx) => void): void {
+    const { g } = this;
+    const key = `${call.key}/${assignedKey(ctx)}`;
+    const { name, ends } = this.functions.get(key) ?? this.declare(call, ctx);
+    this.functions.set(key, { name, ends });
+    const { out } = ctx.block;
+    out.line(`${name}(${[...passedArguments(g, call, ctx), '(w) => {'].join(', ')}`);
+    for (const [i, end] of ends.entries()) {
+      const after = g.loop({ ...ctx, assigned: ctx.assigned.extendedAs(end) });
+      then(after);
+      out.parts.push(`if (w === ${i}) {`, after.block.out, '}');
+    }
+    out.line('});');
+  }
+
+  private declare(call: LargeCall, ctx: Ctx): ActionFunction {
+    const { g } = this;
+    const name = g.name('g');
+    const names = call.passed.map(() => g.name('p'));
+    const inner = bodyContext(g, call, names, ctx);
+    const ends = new Map<string, Assigned>();
+    const end = jump((at) => {
+      const key = assignedKey(at);
+      if (!ends.has(key)) ends.set(key, at.assigned);
+      return `${name}k(${[...ends.keys()].indexOf(key)});`;
+    });
+    this.compile(call.body, inner, end);
+    const { slot } = call.home ?? this.home;
+    slot.text += `function ${name}(${[...names, `${name}k`].join(', ')}) {\n${inner.block.out}\n}\n`;
+    return { name, ends: [...ends.values()] };
+  }
+}

@@ -1,0 +1,145 @@
+/** What the text of an action tells: which variables decide whether it is possible, and which conjuncts may lead to more than one state. */
+import type { OpSym, X, XOf } from '../../semantics/ir.ts';
+import type { Model } from '../../semantics/model.ts';
+import type { Analysis } from '../analysis/analysis.ts';
+import { branches, primed, readsState } from '../generator/arguments.ts';
+import type { Ctx } from '../generator/code.ts';
+import type { Gen } from '../generator/gen.ts';
+
+/**
+ * The variables that decide whether an action is enabled, or `undefined` if that cannot be determined or depends on more than variables.
+ * Assignments do not count, because `msgs' = msgs \cup {m}` always succeeds.
+ */
+export function decisiveVariables(model: Model, analysis: Analysis, x: X): readonly number[] | undefined {
+  const reader = new Reader(model, analysis);
+  reader.action(x);
+  return reader.isKnown ? [...reader.read] : undefined;
+}
+
+/** Goes through the conjuncts and branches of an action. */
+class Reader {
+  readonly read: Set<number> = new Set();
+  isKnown = true;
+  private readonly definitions: Map<X, readonly number[]> = new Map();
+  private readonly model: Model;
+  private readonly analysis: Analysis;
+
+  constructor(model: Model, analysis: Analysis) {
+    this.model = model;
+    this.analysis = analysis;
+  }
+
+  /** @returns the variables that get their next values in this part of the action, on some way through it */
+  action(x: X): readonly number[] {
+    switch (x.k) {
+      case 'prim':
+        return this.primitive(x);
+      case 'if':
+        this.guard(x.cond);
+        return [x.then, x.else].flatMap((y) => this.action(y));
+      case 'let':
+        return this.action(x.body);
+      case 'quant':
+        if (x.q === 'A') break;
+        for (const { set } of x.bounds) this.guard(set);
+        return this.action(x.body);
+      case 'call': {
+        const body = this.bodyOf(x);
+        if (body === undefined) break;
+        for (const arg of x.args) if (arg.k !== 'opArg') this.guard(arg);
+        const assigned = this.definitions.get(body) ?? [...new Set(this.action(body))];
+        this.definitions.set(body, assigned);
+        return assigned;
+      }
+      default:
+        break;
+    }
+    return this.guard(x);
+  }
+
+  /** A condition. One on next values is met or not by what they become, and that is not looked at. */
+  private guard(x: X): readonly number[] {
+    if (this.analysis.hasPrime(x) || this.analysis.dependsOnRun(x)) this.isKnown = false;
+    for (const variable of this.analysis.variables(x)) this.read.add(variable);
+    return [];
+  }
+
+  private primitive(x: XOf<'prim'>): readonly number[] {
+    const [a, b] = x.args;
+    if (x.op === '/\\') return this.inTurn(x.args.map((y) => this.action(y)));
+    if (x.op === '\\/') return x.args.flatMap((y) => this.action(y));
+    if (x.op === 'UNCHANGED' && a !== undefined) return this.unchanged(a);
+    const target = x.op === '=' && a?.k === 'prim' && a.op === "'" ? a.args[0] : undefined;
+    const isValue = b !== undefined && !this.analysis.hasPrime(b) && !this.analysis.dependsOnRun(b);
+    return target?.k === 'ref' && target.sym.k === 'var' && isValue ? [target.sym.index] : this.guard(x);
+  }
+
+  /** Where a variable gets a value twice, the second time is a condition. */
+  private inTurn(parts: readonly (readonly number[])[]): readonly number[] {
+    const all = new Set<number>();
+    for (const part of parts) {
+      if (part.some((variable) => all.has(variable))) this.isKnown = false;
+      for (const variable of part) all.add(variable);
+    }
+    return [...all];
+  }
+
+  private unchanged(x: X): readonly number[] {
+    if (x.k === 'tuple') return this.inTurn(x.items.map((y) => this.unchanged(y)));
+    if (x.k === 'ref' && x.sym.k === 'var') return [x.sym.index];
+    const body = x.k === 'call' && x.args.length === 0 ? this.bodyOf(x) : undefined;
+    if (body !== undefined) return this.unchanged(body);
+    this.isKnown = false;
+    return [];
+  }
+
+  /** What a call of a definition of the specification stands for. */
+  private bodyOf(x: XOf<'call'>): X | undefined {
+    const op = this.analysis.target(x.op);
+    if (op.k !== 'op' || op.native !== undefined || op.recursive || this.model.values.has(op)) return undefined;
+    return x.args.some((arg) => arg.k === 'opArg') ? undefined : op.body;
+  }
+}
+
+/** Whether a conjunct may branch or assign a variable, as opposed to only testing known values. */
+export function branchesOrAssigns({ analysis, layout }: Gen, x: X, ctx: Ctx): boolean {
+  if (branches(analysis, x, ctx.env) && mayBranch(analysis, x)) return true;
+  if (ctx.initial === true) return readsState(analysis, x, ctx.env);
+  return ctx.assigned.size < layout.shapes.length && primed(analysis, x, ctx.env);
+}
+
+/** Whether a conjunct may lead to more than one state. `seen` contains the definitions that were already visited. */
+function mayBranch(analysis: Analysis, x: X, seen: Set<OpSym> = new Set()): boolean {
+  const into = (y: X): boolean => mayBranch(analysis, y, seen);
+  const intoDefinition = (op: OpSym, body: X): boolean => {
+    if (seen.has(op)) return false;
+    seen.add(op);
+    return into(body);
+  };
+  switch (x.k) {
+    case 'prim':
+      return x.op === '\\/' || (x.op === '/\\' && x.args.some(into)) || (x.op === '=>' && x.args[1] !== undefined && into(x.args[1]));
+    case 'quant':
+      return x.q === 'E' || into(x.body);
+    case 'if':
+      return into(x.then) || into(x.else);
+    case 'case':
+      return x.arms.some((a) => into(a.value)) || (x.other !== undefined && into(x.other));
+    case 'let':
+      return into(x.body);
+    case 'call': {
+      const op = analysis.target(x.op);
+      return op.k !== 'op' || (op.native === undefined && op.body !== undefined && intoDefinition(op, op.body));
+    }
+    case 'ref':
+      // The argument may be a disjunction.
+      return x.sym.k === 'param';
+    case 'fcnApply': {
+      if (x.fn.k === 'fcn') return into(x.fn.body);
+      const op = x.fn.k === 'call' ? analysis.target(x.fn.op) : undefined;
+      return op?.k === 'op' && op.body?.k === 'fcn' && intoDefinition(op, op.body.body);
+    }
+    default:
+      return false;
+  }
+}

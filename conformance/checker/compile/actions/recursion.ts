@@ -1,0 +1,241 @@
+/**
+ * RECURSIVE operators that give variables their next values, such as `Go(n) == IF n = 0 THEN x' = 0 ELSE Go(n - 1)`. Each becomes a function that calls its
+ * last argument for every way in which it holds. Which variables have a value by then may differ from way to way, and what follows is compiled for each.
+ */
+import { nth } from '../../common/cast.ts';
+import { type Arg, bodyOf, forEachChild, type OpSym, type ParamSym, type VarSym, type X } from '../../semantics/ir.ts';
+import type { Passing } from '../expressions/recursive-definitions.ts';
+import { primed, readsState } from '../generator/arguments.ts';
+import { type Assigned, assignedKey, type Binding, type Ctx, type Env, lookup, Out } from '../generator/code.ts';
+import type { Gen } from '../generator/gen.ts';
+import { closureOf, follow, operatorBinding, variableOf } from '../generator/names.ts';
+
+/** A definition, for the variables that have a value when it is entered. */
+interface Variant {
+  readonly name: string;
+  /** The variables that have a value where it holds, in the order in which such ends were found. */
+  readonly ends: Map<string, Assigned>;
+}
+
+/** A call, and what follows it: written for each end of what is called. */
+interface Site {
+  readonly variant: Variant;
+  readonly out: Out;
+  readonly then: (assigned: Assigned) => Out;
+  written: number;
+}
+
+/** The functions of one operator, and where they are written. */
+interface Written {
+  readonly variants: Map<string, Variant>;
+  readonly out: Out;
+  readonly ctx: Ctx;
+  /** They are known in this block, and in those within it. */
+  readonly home: Ctx['block'];
+  /** The arguments that stay expressions, other than variables. What they use is known where the functions stand. */
+  readonly given: readonly Binding[];
+}
+
+/** How the parts of a call are compiled. */
+export interface Parts {
+  readonly args: readonly string[];
+  readonly passing: readonly Passing[];
+  /** The names around the definition. */
+  readonly env: Env | undefined;
+  /** The arguments that are actions. Each combination of them gets its own function. */
+  readonly given?: ReadonlyMap<ParamSym, Binding> | undefined;
+  /** Emits the body, and returns the JavaScript names of its parameters. `end` returns the code to run where the body holds. */
+  readonly body: (inner: Ctx, end: (at: Ctx) => string) => readonly string[];
+  /** Emits the code after the call. */
+  readonly then: (after: Ctx) => void;
+}
+
+/** More definitions within definitions than this are not written out. */
+const MAX_NESTED = 100;
+
+export class Recursion {
+  private readonly g: Gen;
+  /** The operators that are being followed. */
+  private readonly known: Map<OpSym, readonly Written[]> = new Map();
+  private outermost: Written | undefined;
+  private sites: Site[] = [];
+  private nested = 0;
+
+  constructor(g: Gen) {
+    this.g = g;
+  }
+
+  /** While this holds, code is still to be added to earlier output, which therefore must not become text. */
+  get isOpen(): boolean {
+    return this.outermost !== undefined;
+  }
+
+  call(op: OpSym, from: Ctx, parts: Parts): void {
+    const isOutermost = this.outermost === undefined;
+    // What comes later in the block of the call is not there yet where this is written.
+    const ctx = asItIs(from);
+    const given = [...(parts.given?.values() ?? [])].filter((binding) => variableGiven(binding) === undefined);
+    // Each use of a LET has its own definitions.
+    const local = op.captures ? lookup(parts.env, op)?.binding : undefined;
+    if (local !== undefined) given.push(local);
+    const fits = (one: Written): boolean => isWithin(from.block, one.home) && given.every((binding) => one.given.includes(binding));
+    const written = this.known.get(op)?.find(fits) ?? this.begin(op, from, ctx, given);
+    const variant = this.variant(written, ctx, parts);
+    const out = new Out();
+    const then = (assigned: Assigned): Out => {
+      const after = this.g.loop({ ...ctx, assigned: ctx.assigned.extendedAs(assigned) });
+      parts.then(after);
+      return after.block.out;
+    };
+    this.sites.push({ variant, out, then, written: 0 });
+    from.block.out.line(`${variant.name}(${[...parts.args, '(w) => {'].join(', ')}`);
+    from.block.out.parts.push(out);
+    from.block.out.line('});');
+    if (!isOutermost) return;
+    // Each end may lead to others, of operators that call one another.
+    complete(this.sites);
+    this.known.clear();
+    this.outermost = undefined;
+    this.sites = [];
+    this.nested = 0;
+  }
+
+  /** Functions stand where the outermost call does, unless they use what stands around this call. */
+  private begin(op: OpSym, from: Ctx, ctx: Ctx, given: readonly Binding[]): Written {
+    const { outermost } = this;
+    const here = outermost === undefined || given.length > 0 || !isWithin(from.block, outermost.home);
+    this.nested += 1;
+    if (this.nested > MAX_NESTED) throw this.g.unsupported('A recursive action that gives itself another action, or defines one,', op.loc);
+    const home = here ? from.block : outermost.home;
+    const written: Written = { variants: new Map(), out: new Out(), ctx: here ? ctx : outermost.ctx, home, given };
+    (here ? from.block.out : outermost.out).parts.push(written.out);
+    this.known.set(op, [...(this.known.get(op) ?? []), written]);
+    this.outermost ??= written;
+    return written;
+  }
+
+  private variant({ variants, out, ctx, given: fixed }: Written, { assigned }: Ctx, { passing, body, given }: Parts): Variant {
+    const actions = [...(given ?? [])].map(([{ name }, binding]) => `${name}=${variableGiven(binding)?.name ?? fixed.indexOf(binding)}`);
+    const key = [assignedKey({ ...ctx, assigned }), ...actions, ...passing].join(' ');
+    const known = variants.get(key);
+    if (known !== undefined) return known;
+    const variant: Variant = { name: this.g.name('g'), ends: new Map() };
+    variants.set(key, variant);
+    const inner = this.g.loop({ ...ctx, assigned });
+    const names = body(inner, (at) => {
+      const end = assignedKey(at);
+      if (!variant.ends.has(end)) variant.ends.set(end, at.assigned);
+      return `k(${[...variant.ends.keys()].indexOf(end)});`;
+    });
+    out.line(`const ${variant.name} = (${[...names, 'k'].join(', ')}) => {`);
+    out.parts.push(inner.block.out);
+    out.line('};');
+    return variant;
+  }
+}
+
+/** The variable that a binding stands for: it is known everywhere. */
+function variableGiven(binding: Binding): VarSym | undefined {
+  return binding.k === 'closure' && binding.x.k === 'ref' && binding.x.sym.k === 'var' ? binding.x.sym : undefined;
+}
+
+/**
+ * Splits the arguments of a recursive action into those that stay expressions, because they may assign or be assigned, and the positions of
+ * the others.
+ */
+export function actionsGiven(
+  g: Gen,
+  op: OpSym,
+  args: readonly Arg[],
+  from: Env | undefined,
+  ctx: Ctx,
+  init: boolean,
+): { readonly env: Env | undefined; readonly given: ReadonlyMap<ParamSym, Binding>; readonly values: readonly number[] } {
+  const given = new Map<ParamSym, Binding>();
+  // Once all variables have a value, nothing can assign.
+  const isOpen = ctx.assigned.size < g.layout.shapes.length;
+  const bindingOf = (a: Arg, i: number): Binding | undefined => {
+    const isFixed = passesOn(bodyOf(op), op, i);
+    if (a.k === 'opArg') return isFixed ? operatorBinding(g, a.op, ctx) : undefined;
+    const v = variableOf(g, a, ctx);
+    if (v !== undefined) return g.closure({ k: 'ref', sym: v, loc: a.loc }, undefined, ctx);
+    const assigns = isOpen && (init ? readsState : primed)(g.analysis, a, ctx.env) && isFormula(g, a, ctx);
+    return assigns || isFixed ? closureOf(g, a, ctx) : undefined;
+  };
+  let env = from;
+  const values = op.params.flatMap((sym, i) => {
+    const binding = bindingOf(nth(args, i), i);
+    if (binding === undefined) return [i];
+    given.set(sym, binding);
+    env = { sym, binding, outer: env };
+    return [];
+  });
+  return { env, given, values };
+}
+
+/** Whether each call of `op` in `x`, and in the definitions that `x` uses, passes parameter `i` on as it is. */
+function passesOn(x: X, op: OpSym, i: number, seen: Set<OpSym> = new Set([op])): boolean {
+  let holds = true;
+  forEachChild(x, (child) => {
+    holds &&= passesOn(child, op, i, seen);
+  });
+  if (!holds || x.k !== 'call' || x.op.k !== 'op') return holds;
+  const a = x.args[i];
+  if (x.op === op) return (a?.k === 'opArg' ? a.op : a?.k === 'ref' && a.sym) === op.params[i];
+  return seen.has(x.op) || x.op.body === undefined || passesOn(x.op.body, op, i, seen.add(x.op));
+}
+
+const FORMULAS: ReadonlySet<string> = new Set(['/\\', '\\/', '=>', '=', '\\in', 'UNCHANGED', '\\cdot']);
+
+function isFormula(g: Gen, x: X, inner: Ctx): boolean {
+  const named = x.k === 'let' ? undefined : follow(g, x, inner);
+  if (named !== undefined) return isFormula(g, named.x, named.ctx);
+  switch (x.k) {
+    case 'prim':
+      return FORMULAS.has(x.op);
+    case 'if':
+      return isFormula(g, x.then, inner);
+    case 'let':
+      return isFormula(g, x.body, inner);
+    case 'case':
+      return x.arms.some(({ value }) => isFormula(g, value, inner));
+    case 'call':
+      return x.op.k === 'op' && x.op.body !== undefined && isFormula(g, x.op.body, { ...inner, env: undefined });
+    default:
+      return x.k === 'quant' || x.k === 'boxAction' || x.k === 'angleAction';
+  }
+}
+
+/** Writes what follows each call, until no more ends are found. */
+function complete(sites: readonly Site[]): void {
+  for (let site = unfinished(sites); site !== undefined; site = unfinished(sites)) {
+    const assigned = [...site.variant.ends.values()][site.written];
+    const at = site.written;
+    site.written += 1;
+    if (assigned === undefined) continue;
+    const code = site.then(assigned);
+    site.out.line(`if (w === ${at}) {`);
+    site.out.parts.push(code);
+    site.out.line('}');
+  }
+}
+
+function unfinished(sites: readonly Site[]): Site | undefined {
+  return sites.find(({ variant, written }) => written < variant.ends.size);
+}
+
+/** The context without what will be added to its blocks. */
+function asItIs(ctx: Ctx): Ctx {
+  const copy = (block: Ctx['block']): Ctx['block'] => ({
+    ...block,
+    memo: new Map(block.memo),
+    parent: block.parent && copy(block.parent),
+  });
+  return { ...ctx, block: copy(ctx.block) };
+}
+
+/** A copy of a block writes to the same place. */
+function isWithin(block: Ctx['block'], outer: Ctx['block']): boolean {
+  for (let at: Ctx['block'] | undefined = block; at !== undefined; at = at.parent) if (at.out === outer.out) return true;
+  return false;
+}

@@ -1,0 +1,120 @@
+/** The rest of an action: the conjuncts that remain to be satisfied at a point of it. */
+import type { X } from '../../semantics/ir.ts';
+import { type Assigned, assignedKey, type Ctx, type Env, Out } from '../generator/code.ts';
+import type { Gen } from '../generator/gen.ts';
+import { copyCode } from './state-code.ts';
+
+/** One remaining part of an action: an expression with its environment, a jump to other code, or a line to emit. */
+export type Item =
+  | { readonly k: 'x'; readonly x: X; readonly env: Env | undefined; readonly path: Ctx['path'] }
+  | { readonly k: 'jump'; readonly to: (ctx: Ctx) => string }
+  | { readonly k: 'line'; readonly text: string };
+
+/** A linked list, because a long conjunction would be copied once for each conjunct. */
+export type Rest = { readonly head: Item; readonly tail: Rest } | undefined;
+
+export function later(x: X, { env, path }: Pick<Ctx, 'env' | 'path'>): Item {
+  return { k: 'x', x, env, path };
+}
+
+export function before(items: readonly Item[], rest: Rest): Rest {
+  return items.reduceRight<Rest>((tail, head) => ({ head, tail }), rest);
+}
+
+export function jump(to: (ctx: Ctx) => string): Rest {
+  return { head: { k: 'jump', to }, tail: undefined };
+}
+
+/** A short rest may call definitions; it is copied only while it has at most this many times the nodes after inlining. */
+const GROWTH = 5;
+
+/** A rest, and the place of its functions. */
+interface Site {
+  readonly rest: Rest;
+  readonly ctx: Ctx;
+  readonly out: Out;
+}
+
+/** Does a rest need no other names than the earlier rest that it comes from? */
+function needsNoMore(rest: Rest, earlier: Rest): boolean {
+  const known = new Set<Rest | Env>([undefined]);
+  // A rest usually starts a few conjuncts after the earlier one, so the search is kept short.
+  for (let at = earlier, n = 0; at !== undefined && n < LOOK_AHEAD; at = at.tail, n++)
+    known.add(at).add(at.head.k === 'x' ? at.head.env : undefined);
+  for (let at = rest, n = 0; at !== undefined && !known.has(at); at = at.tail, n++)
+    if (n === LOOK_AHEAD || at.head.k !== 'x' || !known.has(at.head.env)) return false;
+  return true;
+}
+
+const LOOK_AHEAD = 16;
+
+/** Compiles the remaining conjuncts that several branches share into one function. */
+export class Continuations {
+  private readonly g: Gen;
+  private readonly compile: (rest: Rest, ctx: Ctx) => void;
+  /** The rests that are being compiled as functions, the innermost last. */
+  private readonly open: Site[] = [];
+
+  constructor(g: Gen, compile: (rest: Rest, ctx: Ctx) => void) {
+    this.g = g;
+    this.compile = compile;
+  }
+
+  /** The rest for each branch that starts at `ctx`. There is one function for each set of variables that the branches may have assigned. */
+  shared(rest: Rest, ctx: Ctx): Rest {
+    if (this.isShort(rest)) return rest;
+    const { g } = this;
+    const functions = new Map<string, string>();
+    const isJoined = this.open.length >= g.thresholds.separateRests;
+    const outer = this.open.at(-1);
+    // Functions are declared side by side where possible, because V8 takes quadratic time for deeply nested ones.
+    const isBeside = isJoined && outer !== undefined && needsNoMore(rest, outer.rest);
+    const site: Site = isBeside ? { ...outer, rest } : { rest, ctx, out: new Out() };
+    if (!isBeside) ctx.block.out.parts.push(site.out);
+    // The jump is resolved where it is reached, since only there the assigned variables are known.
+    return jump((at) => {
+      const { copies, assigned } = isJoined ? this.written(ctx.assigned, at.assigned) : { copies: '', assigned: at.assigned };
+      const key = assignedKey({ assigned }, ctx.assigned.size);
+      const name = functions.get(key) ?? this.declare(site, assigned);
+      functions.set(key, name);
+      return `${copies}${name}();`;
+    });
+  }
+
+  private isShort(rest: Rest): boolean {
+    const { analysis, weights, thresholds } = this.g;
+    const { inlinedRest } = thresholds;
+    let [size, weight] = [0, 0];
+    for (let at = rest; at !== undefined; at = at.tail) {
+      if (at.head.k !== 'x') continue;
+      size += analysis.size(at.head.x);
+      weight += weights.of(at.head.x);
+      if (size > inlinedRest || weight > GROWTH * inlinedRest) return false;
+    }
+    return true;
+  }
+
+  /**
+   * Copies the variables that a branch left unchanged to the next state, as if it had set them. Otherwise n conjuncts of the form
+   * `IF p THEN x' = e ELSE UNCHANGED x` would need 2^n functions.
+   */
+  private written(start: Assigned, end: Assigned): { readonly copies: string; readonly assigned: Assigned } {
+    const added = end.list(start.size);
+    const unchanged = added.filter(([, where]) => where === 'S').map(([v]) => v);
+    const copies = unchanged.map((v) => `${copyCode(this.g, v)}\n`).join('');
+    return { copies, assigned: unchanged.length === 0 ? end : added.reduce((all, [v]) => all.with(v, 'T'), start) };
+  }
+
+  private declare(site: Site, assigned: Assigned): string {
+    const name = this.g.name('k');
+    const inner = this.g.loop({ ...site.ctx, assigned });
+    this.open.push(site);
+    try {
+      this.compile(site.rest, inner);
+    } finally {
+      this.open.pop();
+    }
+    site.out.parts.push(`const ${name} = () => {`, inner.block.out, '};');
+    return name;
+  }
+}

@@ -1,0 +1,143 @@
+/**
+ * Splits the next-state relation into action instances, as TLC does: through disjunctions, \E over constant sets and
+ * calls with constant arguments, down to what is neither. Each instance has the name of the definition that it was
+ * reached through and the values of that definition's parameters.
+ */
+import type { Loc } from '../../common/errors.ts';
+import { type Binder, bodyOf, type OpSym, type ParamSym, type X } from '../../semantics/ir.ts';
+import type { Heap } from '../../values/heap.ts';
+import { type Env, konst } from '../generator/code.ts';
+import type { Gen } from '../generator/gen.ts';
+
+/** One action instance. */
+export interface ActionInstance {
+  readonly name: string;
+  /** Names and values of the parameters of the definition. */
+  readonly parameters: readonly { readonly name: string; readonly value: number }[];
+  readonly x: X;
+  /** The part of `x` that is the action itself. This is all of `x`, unless the call is inside an \E over an empty set. */
+  readonly root: X;
+  /** The constant values of parameters and bound variables, outermost first. */
+  readonly bindings: readonly { readonly sym: ParamSym; readonly value: number }[];
+  readonly loc: Loc;
+  /** Set if TLC does not look into the call that names this action. TLC then prints this place, and no parameters. */
+  readonly opaqueCall?: Loc | undefined;
+}
+
+/** The location that TLC reports for an action. It excludes the definitions of a leading LET. */
+export function placeOfAction({ x, loc, opaqueCall }: Pick<ActionInstance, 'x' | 'loc' | 'opaqueCall'>): Loc {
+  if (opaqueCall !== undefined) return opaqueCall;
+  return x.k === 'let' ? placeOfAction({ x: x.body, loc: x.body.loc }) : loc;
+}
+
+/** Evaluates an expression under constant bindings; undefined where it is not constant or fails. */
+export type EvaluateIn = (x: X, env: Env | undefined) => number | undefined;
+
+function envOf(bindings: ActionInstance['bindings']): Env | undefined {
+  return bindings.reduce<Env | undefined>((outer, b) => ({ sym: b.sym, binding: { k: 'code', code: konst(b.value) }, outer }), undefined);
+}
+
+/** @param outer the values of the parameters that `next` mentions */
+export function splitActions(
+  g: Gen,
+  next: { name: string; x: X },
+  evaluate: EvaluateIn,
+  outer: ActionInstance['bindings'] = [],
+): readonly ActionInstance[] {
+  const out: ActionInstance[] = [];
+  const known = new Map<X, readonly Disjunct[]>();
+  type At = { name: string; parameters: ActionInstance['parameters']; bindings: ActionInstance['bindings']; calledAt?: Loc };
+  const leaf = (x: X, { name, parameters, bindings }: At, opaqueCall?: Loc): void =>
+    void out.push({ name, parameters, bindings, x, root: x, loc: x.loc, ...(opaqueCall && { opaqueCall }) });
+
+  const visit = (x: X, at: At): void => {
+    if (x.k === 'prim' && x.op === '\\/') return x.args.forEach((a) => visit(a, at));
+    if (x.k === 'quant' && x.q === 'E') return exists(x, at);
+    if (x.k === 'call') {
+      const op = g.analysis.target(x.op);
+      if (op.k === 'op' && !op.captures && g.analysis.inlined(x.op) !== undefined) return call(x, op, at);
+    }
+    leaf(x, at);
+  };
+
+  const call = (x: X & { k: 'call' }, op: OpSym, at: At): void => {
+    const env = envOf(at.bindings);
+    const values = x.args.map((a) => (a.k === 'opArg' || g.analysis.varies(a) ? undefined : evaluate(a, env)));
+    if (values.some((v) => v === undefined)) {
+      // As in TLC, the replacement of a constant operator does not take the name away from the action that calls it.
+      const keepsName = x.op.k === 'const' && at.name !== next.name;
+      return keepsName ? leaf(x, at, at.calledAt) : leaf(x, { ...at, name: op.name, parameters: [] });
+    }
+    const bindings = op.params.map((sym, i) => ({ sym, value: values[i] as number }));
+    const parameters = bindings.slice(op.instanceParams).map((b) => ({ name: b.sym.name, value: b.value }));
+    visit(bodyOf(op), { name: op.name, parameters, bindings: [...at.bindings, ...bindings], calledAt: x.loc });
+  };
+
+  const exists = (x: X & { k: 'quant' }, at: At): void => {
+    // As in TLC the first name changes fastest.
+    const names = x.bounds.flatMap(separate).reverse();
+    let empty = false;
+    const go = (i: number, bindings: ActionInstance['bindings']): boolean => {
+      const b = names[i];
+      if (b === undefined) {
+        visit(x.body, { ...at, bindings });
+        return true;
+      }
+      const set = g.analysis.varies(b.set) ? undefined : evaluate(b.set, envOf(at.bindings));
+      if (set === undefined || !g.heap.isSet(set) || !g.heap.isEnumerable(set)) return false;
+      const explicit = g.heap.norm(set);
+      empty = g.heap.size(explicit) === 0;
+      if (empty) return false;
+      for (let k = 0; k < g.heap.size(explicit); k++) {
+        const bound = boundTo(g.heap, b, g.heap.elem(explicit, k));
+        if (bound === undefined || !go(i + 1, [...bindings, ...bound])) return false;
+      }
+      return true;
+    };
+    const before = out.length;
+    if (go(0, at.bindings)) return;
+    out.length = before;
+    if (empty) nothing(x, at);
+    else leaf(x, at);
+  };
+
+  /** As in TLC a quantifier over an empty set is an action that never happens; it has the names of those that would. */
+  const nothing = (x: X, { calledAt: _, ...at }: At): void => {
+    const parts = known.get(x) ?? disjuncts(x);
+    known.set(x, parts);
+    for (const { x: part, call } of parts) {
+      const op = call === undefined ? undefined : g.analysis.target(call.op);
+      const named = call !== undefined && op?.k === 'op' && op.body !== undefined && !g.model.values.has(op);
+      out.push(
+        named ? { ...at, name: op.name, parameters: [], x: part, root: call, loc: call.loc } : { ...at, x: part, root: part, loc: x.loc },
+      );
+    }
+  };
+
+  visit(next.x, { name: next.name, parameters: [], bindings: outer });
+  return out;
+}
+
+/** `x, y \in S` is `x \in S, y \in S`. */
+export function separate(bound: Binder): readonly Binder[] {
+  return bound.tuple ? [bound] : bound.syms.map((sym) => ({ ...bound, syms: [sym] }));
+}
+
+/** Binds the names of a bound to an element. Returns undefined if they form a tuple pattern that the element does not match. */
+export function boundTo(heap: Heap, { syms, tuple }: Binder, element: number): ActionInstance['bindings'] | undefined {
+  if (tuple && (!heap.isSeq(element) || heap.len(element) !== syms.length)) return undefined;
+  return syms.map((sym, i) => ({ sym, value: tuple ? heap.at(element, i + 1) : element }));
+}
+
+/** A part of a disjunction below \E, with the call that it is, if it is one. */
+interface Disjunct {
+  readonly x: X;
+  readonly call: (X & { readonly k: 'call' }) | undefined;
+}
+
+/** The parts of a disjunction, the quantifiers around it around each of them. */
+function disjuncts(x: X): readonly Disjunct[] {
+  if (x.k === 'prim' && x.op === '\\/') return x.args.flatMap(disjuncts);
+  if (x.k === 'quant' && x.q === 'E') return disjuncts(x.body).map((d) => ({ ...d, x: { ...x, body: d.x } }));
+  return [{ x, call: x.k === 'call' ? x : undefined }];
+}

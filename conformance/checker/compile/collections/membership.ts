@@ -1,0 +1,61 @@
+/** Membership in a set that is known while compiling. */
+import type { X } from '../../semantics/ir.ts';
+import { type Heap, K_MODEL, K_SET, K_STR, L_FCNSET, L_INT, L_NAT, L_PROD, L_RECSET, L_SEQ, L_SUBSET } from '../../values/heap.ts';
+import type { Code, Ctx } from '../generator/code.ts';
+import type { Gen } from '../generator/gen.ts';
+import { unfold } from '../generator/names.ts';
+
+const bool = (js: string): Code => ({ js, rep: 'bool' });
+
+/** Compiles `x \in a..b` for constant bounds, without listing the interval. */
+function memberOfInterval(g: Gen, e: Code, set: X, ctx: Ctx): Code | undefined {
+  const { x } = unfold(g, set, ctx);
+  if (x.k !== 'call' || x.op.k !== 'op' || x.op.native !== 'Naturals!..') return undefined;
+  const [a, b] = x.args.map((one) => (one.k === 'opArg' ? undefined : g.constantOf(one)));
+  if (a === undefined || b === undefined || (a & b & 1) === 0) return undefined;
+  if (e.rep === 'int') return bool(`(${e.js} >= ${a >> 1} && ${e.js} <= ${b >> 1})`);
+  const id = g.tmpJs(ctx, g.toPart(e));
+  return bool(`((${id} & 1) === 1 ? ${id} >= ${a} && ${id} <= ${b} : ${g.at(set.loc, `H.inInterval(${a}, ${b}, ${id})`)})`);
+}
+
+/** The elements of a set literal in source order. TLC compares them in that order, which decides whether a type error occurs. */
+function written(g: Gen, set: X): string | undefined {
+  if (set.k !== 'setEnum') return undefined;
+  const ids = set.items.flatMap((item) => g.constantOf(item) ?? []);
+  return ids.length === set.items.length ? g.ref('K', Int32Array.from(ids)) : undefined;
+}
+
+/** A guard that skips the full comparison for a value of the same kind as the elements, because comparing ids is enough for it. */
+function unlike(heap: Heap, elements: readonly number[], id: string): string {
+  if (elements.every((v) => (v & 1) === 1)) return `(${id} & 1) === 0 && `;
+  if (elements.every((v) => (v & 1) === 0 && heap.kind(v) === K_STR)) return `((${id} & 1) === 1 || H.kind(${id}) !== ${K_STR}) && `;
+  return '';
+}
+
+/** Compiles `e \in x` for a set whose value is known at compile time. */
+export function memberOfKnown(g: Gen, e: Code, set: number, x: X, ctx: Ctx): Code {
+  const interval = memberOfInterval(g, e, x, ctx);
+  if (interval !== undefined) return interval;
+  const { heap } = g;
+  const { loc } = x;
+  const kind = heap.kind(set);
+  if (e.rep === 'int' && kind === L_NAT) return bool(`(${e.js} >= 0)`);
+  if (e.rep === 'int' && kind === L_INT) return bool('true');
+  const id = g.toPart(e);
+  if (kind === K_SET) {
+    const n = heap.size(set);
+    const elements = Array.from({ length: n }, (_, i) => heap.elem(set, i));
+    const scalar = elements.every((v) => (v & 1) === 1 || heap.kind(v) === K_STR || heap.kind(v) === K_MODEL || heap.isBool(v));
+    if (scalar && n <= g.thresholds.unrolled) {
+      const listed = written(g, x);
+      const has = listed === undefined ? `H.has(${set}, ${id})` : `among(${listed}, ${id})`;
+      return bool(`(${elements.map((v) => `${id} === ${v} || `).join('')}${unlike(heap, elements, id)}${g.at(loc, has)})`);
+    }
+  }
+  const structured = kind === L_SUBSET || kind === L_FCNSET || kind === L_RECSET || kind === L_PROD || kind === L_SEQ || kind >= L_SEQ;
+  if (!structured && kind !== K_SET) return bool(g.at(loc, `H.has(${set}, ${id})`));
+  // The same values are tested again and again (messages, logs): the answer is kept for each id.
+  const cache = g.functions.get(`member/${set}`) ?? g.ref('M', { bits: new Uint8Array(1024) });
+  g.functions.set(`member/${set}`, cache);
+  return bool(g.at(loc, `inConst(${cache}, ${set}, ${id})`));
+}

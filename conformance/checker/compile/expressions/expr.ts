@@ -1,0 +1,319 @@
+/** Logic, control, names and calls. Every handler returns code without side effects, and writes before it what must run first. */
+import { nth } from '../../common/cast.ts';
+import type { Loc } from '../../common/errors.ts';
+import { asWritten } from '../../semantics/chains.ts';
+import { type Arg, bodyOf, type Callee, type OpSym, type X, type XOf } from '../../semantics/ir.ts';
+import { NONE, TRUE } from '../../values/heap.ts';
+import { equalInPlace } from '../collections/compare.ts';
+import { anyChanged } from '../generator/arguments.ts';
+import { force } from '../generator/closures.ts';
+import { type Binding, type Code, type Ctx, type Env, konst, lookup, type Placeholder } from '../generator/code.ts';
+import { armsOf, overArms } from '../generator/flat.ts';
+import type { Gen, Handlers } from '../generator/gen.ts';
+import { callLarge, isLargeCall } from '../generator/large.ts';
+import { bindArgs, unfold } from '../generator/names.ts';
+import { outlined } from '../generator/outline.ts';
+import { isShared, pathOf, readVariable } from '../generator/state.ts';
+import { NATIVES } from '../natives/natives.ts';
+import { shared } from '../natives/support.ts';
+import { Source } from '../runtime/reads.ts';
+import { attempt } from '../runtime/tentative.ts';
+import { genPassedCall, genRecursiveCall, genRecursiveFunction, isRecursiveFunction } from './recursive-definitions.ts';
+
+const bool = (js: string): Code => ({ js, rep: 'bool' });
+
+/** Conjunctions (`and`) and disjunctions, evaluated from left to right and no further than needed. */
+function genChain(g: Gen, args: readonly X[], ctx: Ctx, and: boolean): Code {
+  const unit = and ? 'true' : 'false';
+  const zero = and ? 'false' : 'true';
+  let acc = unit;
+  for (let i = 0; i < args.length; i++) {
+    const sub = acc === unit ? ctx : g.branch(ctx);
+    const part = nth(args, i);
+    const c = (and ? undefined : outlined(g, part, sub)) ?? g.bool(part, sub);
+    if (acc === unit) {
+      acc = c;
+    } else if (sub.block.out.empty) {
+      acc = c === unit ? acc : `(${acc} ${and ? '&&' : '||'} ${c})`;
+    } else {
+      const t = g.name('b');
+      // The rest of the chain continues inside of the branch that found no answer yet.
+      ctx.block.out.line(`let ${t} = ${acc};\nif (${and ? t : `!${t}`}) {`);
+      ctx.block.out.parts.push(sub.block.out);
+      ctx.block.out.line(`${t} = ${c};\n}`);
+      acc = t;
+    }
+    if (acc === zero) return bool(zero);
+  }
+  return bool(acc);
+}
+
+/** Picks the representation in which two branches can meet. */
+function meet(codes: readonly Code[]): Code['rep'] {
+  const [first] = codes;
+  return first !== undefined && codes.every((c) => c.rep === first.rep) ? first.rep : 'id';
+}
+
+/** A chain of guarded values: IF and CASE. `otherwise` undefined: `noArm` fails. */
+function genConditional(
+  g: Gen,
+  arms: readonly { guard: X; value: X }[],
+  otherwise: X | undefined,
+  noArm: (ctx: Ctx) => Code,
+  ctx: Ctx,
+): Code {
+  if (arms.length > g.thresholds.nestedArms) return genArms(g, arms, otherwise, noArm, ctx);
+  const [arm, ...rest] = arms;
+  if (arm === undefined) return otherwise === undefined ? noArm(ctx) : g.gen(otherwise, ctx);
+  const cond = g.bool(arm.guard, ctx);
+  if (cond === 'true') return g.gen(arm.value, ctx);
+  if (cond === 'false') return genConditional(g, rest, otherwise, noArm, ctx);
+  const yes = g.branch(ctx);
+  const no = g.branch(ctx);
+  const a = g.gen(arm.value, yes);
+  const b = genConditional(g, rest, otherwise, noArm, no);
+  const rep = meet([a, b]);
+  const lazy = rep === 'id' && ((a.lazy ?? false) || (b.lazy ?? false));
+  const text = (c: Code): string => (rep === 'id' && c.rep !== 'id' ? g.toId(c) : c.js);
+  const marks = lazy ? { lazy } : {};
+  if (yes.block.out.empty && no.block.out.empty) return { js: `(${cond} ? ${text(a)} : ${text(b)})`, rep, ...marks };
+  const t = g.name('v');
+  const { out } = ctx.block;
+  out.line(`let ${t};\nif (${cond}) {`);
+  out.parts.push(yes.block.out);
+  out.line(`${t} = ${text(a)};\n} else {`);
+  out.parts.push(no.block.out);
+  out.line(`${t} = ${text(b)};\n}`);
+  return { js: t, rep, ...marks };
+}
+
+/** The same for many arms. */
+function genArms(g: Gen, arms: XOf<'case'>['arms'], otherwise: X | undefined, noArm: (ctx: Ctx) => Code, ctx: Ctx): Code {
+  const t = g.name('v');
+  const ends: { readonly code: Code; readonly slot: Placeholder }[] = [];
+  ctx.block.out.line(`let ${t};`);
+  overArms(g, { arms, other: otherwise }, ctx, (value, inner) => {
+    ends.push({ code: value === undefined ? noArm(inner) : g.gen(value, inner), slot: inner.block.out.placeholder() });
+  });
+  const rep = meet(ends.map(({ code }) => code));
+  for (const { code, slot } of ends) slot.text = `${t} = ${rep === code.rep ? code.js : g.toId(code)};`;
+  return { js: t, rep, ...(ends.some(({ code }) => code.lazy === true) ? { lazy: true } : {}) };
+}
+
+export function genIf(g: Gen, x: XOf<'if'>, ctx: Ctx): Code {
+  const { arms, other } = armsOf(x);
+  return genConditional(g, arms, other, () => konst(0), ctx);
+}
+
+export function genCase(g: Gen, x: XOf<'case'>, ctx: Ctx): Code {
+  const none = x.none ?? 'No condition of this CASE is true, and it has no OTHER';
+  return genConditional(g, x.arms, x.other, (c) => g.fail(c, none, x.loc), ctx);
+}
+
+/** Compiles `a = b`. As in TLC, comparing values of different types is an error. */
+export function genEq(g: Gen, a: X, b: X, ctx: Ctx, loc: Loc = a.loc): Code {
+  const inPlace = equalInPlace(g, a, b, ctx, loc);
+  if (inPlace !== undefined) return bool(inPlace);
+  const ca = g.gen(a, ctx);
+  const cb = g.gen(b, ctx);
+  if (ca.rep === 'bool' && cb.rep === 'bool') return bool(`(${ca.js} === ${cb.js})`);
+  if (ca.rep === 'int' && cb.rep === 'int') return bool(`(${ca.js} === ${cb.js})`);
+  const smallInt = (c: Code): boolean => c.konst !== undefined && (c.konst & 1) === 1;
+  if (ca.rep === 'int' && smallInt(cb)) return bool(`(${ca.js} === ${(cb.konst ?? 0) >> 1})`);
+  if (cb.rep === 'int' && smallInt(ca)) return bool(`(${cb.js} === ${(ca.konst ?? 0) >> 1})`);
+  // Sets that cannot be enumerated can still be compared with one another (Nat = Int, SUBSET Nat = SUBSET Nat).
+  const operand = (c: Code): string => (c.lazy === true || (c.konst !== undefined && !g.heap.isSettled(c.konst)) ? c.js : g.toId(c));
+  const ta = g.tmp(ctx, { js: operand(ca), rep: 'id' }).js;
+  const tb = g.tmp(ctx, { js: operand(cb), rep: 'id' }).js;
+  const k = ca.konst ?? cb.konst;
+  // An untyped model value can be compared with everything.
+  if (k !== undefined && g.heap.isUntypedModel(k)) return bool(`(${ta} === ${tb})`);
+  return bool(`(${ta} === ${tb} || ${g.at(loc, `H.eq(${ta}, ${tb})`)})`);
+}
+
+export function genNot(g: Gen, x: X, ctx: Ctx): Code {
+  const c = g.bool(x, ctx);
+  return bool(c === 'true' ? 'false' : c === 'false' ? 'true' : `!${c}`);
+}
+
+/** The handlers for the logical operators and `'`. Temporal operators are refused here, because they cannot be evaluated on a state or step. */
+export const LOGIC: Readonly<Record<string, (g: Gen, x: XOf<'prim'>, ctx: Ctx) => Code>> = {
+  '/\\': (g, x, ctx) => genChain(g, x.args, ctx, true),
+  '\\/': (g, x, ctx) => genChain(g, x.args, ctx, false),
+  '~': (g, x, ctx) => genNot(g, arg(x, 0), ctx),
+  '=>': (g, x, ctx) => genChain(g, [{ k: 'prim', op: '~', args: [arg(x, 0)], loc: x.loc }, arg(x, 1)], ctx, false),
+  '<=>': (g, x, ctx) => {
+    const a = g.tmp(ctx, { js: g.bool(arg(x, 0), ctx), rep: 'bool' });
+    return bool(`(${a.js} === ${g.bool(arg(x, 1), ctx)})`);
+  },
+  '=': (g, x, ctx) => genEq(g, arg(x, 0), arg(x, 1), ctx, x.loc),
+  '/=': (g, x, ctx) => bool(`!${genEq(g, arg(x, 0), arg(x, 1), ctx, x.loc).js}`),
+  "'": (g, x, ctx) => g.gen(arg(x, 0), { ...ctx, mode: 'T' }),
+  UNCHANGED: (g, x, ctx) => genUnchanged(g, arg(x, 0), ctx),
+};
+
+/** `UNCHANGED e` as a predicate. */
+export function genUnchanged(g: Gen, x: X, ctx: Ctx): Code {
+  const { x: e, ctx: at } = unfold(g, x, ctx);
+  const here: Ctx = { ...at, block: ctx.block };
+  const next: X = { k: 'prim', op: "'", args: [e], loc: e.loc };
+  const slot = e.k === 'ref' && here.frozen && here.mode === 'S' ? pathOf(g, e, here) : undefined;
+  if (slot?.shape.k === 'atom' && slot.isRecorded) {
+    // A cache then depends on the two values only if they differ.
+    const values = [next, e].map((y) => g.id(y, here)).join(', ');
+    return bool(`(Z.isUnchanged(${slot.offset}, 1) || ${g.at(e.loc, `H.eq(${values})`)})`);
+  }
+  if (e.k !== 'tuple') return genEq(g, next, e, here);
+  return genChain(
+    g,
+    e.items.map((i): X => ({ k: 'prim', op: 'UNCHANGED', args: [i], loc: i.loc })),
+    here,
+    true,
+  );
+}
+
+/** An argument of a primitive. */
+export function arg(x: XOf<'prim'>, i: number): X {
+  return nth(x.args, i);
+}
+
+/** Compiles a reference to a constant, a variable or a parameter. */
+export function genRef(g: Gen, x: XOf<'ref'>, ctx: Ctx): Code {
+  const { sym } = x;
+  if (sym.k === 'var') return readVariable(g, sym, ctx, x.loc);
+  if (sym.k === 'const') {
+    const value = g.model.values.get(sym);
+    if (value !== undefined) return konst(value);
+    const t = g.analysis.target(sym);
+    // As in TLC an operator that stands for a constant is evaluated each time, also where chance is part of it; TLCEval prevents that.
+    if (t.k === 'op') return g.analysis.isDrawn(t) ? g.gen(bodyOf(t), { ...ctx, env: undefined }) : genCallee(g, t, [], undefined, ctx, x);
+    return g.fail(ctx, `The constant ${sym.name} has no value`, x.loc);
+  }
+  const found = lookup(ctx.env, sym);
+  if (found === undefined) throw new Error(`internal: ${sym.name} is not bound (${x.loc.line}:${x.loc.col})`);
+  const { binding } = found;
+  if (binding.k === 'code') return ctx.mode === 'T' && binding.next !== undefined ? { ...binding.code, js: binding.next } : binding.code;
+  if (binding.k === 'closure') return force(g, binding, ctx);
+  if (binding.k !== 'operator') throw new Error('internal: a function stands for a value');
+  return genCallee(g, binding.op, [], binding.env, ctx, x);
+}
+
+export function genCall(g: Gen, x: XOf<'call'>, ctx: Ctx): Code {
+  return genCallee(g, x.op, x.args, ctx.env, ctx, x);
+}
+
+/** A call; `env` is where the callee's surroundings are looked up (the arguments belong to `ctx.env`). */
+function genCallee(g: Gen, callee: Callee, args: readonly Arg[], env: Env | undefined, ctx: Ctx, x: X): Code {
+  const op = g.analysis.target(callee);
+  // The replacement of an associative operator need not be associative.
+  if (op !== callee && asWritten(x) !== x) return g.gen(asWritten(x), ctx);
+  const value = op.k === 'param' ? undefined : g.model.values.get(op);
+  if (value !== undefined) return konst(value);
+  if (op.k === 'const') return g.fail(ctx, `The constant operator ${op.name} has no definition`, x.loc);
+  if (op.k === 'param') {
+    const found = lookup(env, op);
+    if (found?.binding.k === 'operator') return genCallee(g, found.binding.op, args, found.binding.env, ctx, x);
+    if (found?.binding.k === 'function') return genPassedCall(g, found.binding, args, ctx, x.loc);
+    throw new Error(`internal: operator parameter ${op.name} is not bound`);
+  }
+  if (op.native !== undefined) {
+    const native = NATIVES[op.native];
+    if (native === undefined) throw g.unsupported(`Operator ${op.name} of module ${op.module}`, x.loc);
+    return native(g, args.slice(op.instanceParams), ctx, x.loc);
+  }
+  const once = drawn(g, op);
+  if (once !== undefined) return konst(once);
+  const captured = op.captures ? lookup(env, op) : undefined;
+  if (captured?.binding.k === 'closure') return force(g, captured.binding, ctx);
+  if (captured?.binding.k === 'code') return captured.binding.code;
+  if (isRecursiveFunction(g, op)) return genRecursiveFunction(g, op, env, ctx, x.loc);
+  if (op.recursive) return genRecursiveCall(g, op, args, env, ctx, x.loc);
+  if (op.body === undefined) throw new Error(`internal: ${op.name} has no body`);
+  const kept = sharedFunction(g, op, ctx);
+  if (kept !== undefined) return kept;
+  if (isLargeCall(g, op, captured?.at)) return callLarge(g, op, args, captured?.at, ctx);
+  return g.gen(op.body, { ...ctx, env: bindArgs(g, op, args, op.captures ? (captured?.at ?? env) : undefined, ctx) });
+}
+
+/** The value of a parameterless definition that uses random operators, or undefined for other definitions. As in TLC, it is drawn once per run. */
+export function drawn(g: Gen, op: OpSym): number | undefined {
+  return g.analysis.isDrawn(op) ? g.drawn(op, bodyOf(op)) : undefined;
+}
+
+/**
+ * A definition without parameters becomes a function whose value is kept for as long as the state is the same. For the
+ * next state it is not even computed where the variables that it reads did not change.
+ */
+function sharedFunction(g: Gen, op: OpSym, ctx: Ctx): Code | undefined {
+  if (!isShared(g, op, ctx) || op.body === undefined) return undefined;
+  const key = `${g.opKey(op)}/${ctx.mode}`;
+  let name = g.functions.get(key);
+  if (name === undefined) {
+    name = g.name('f');
+    g.functions.set(key, name);
+    const inner = { ...g.root(ctx.mode, true), unrecorded: true };
+    const code = g.gen(op.body, inner);
+    g.functions.set(`${key}/rep`, code.rep);
+    g.functions.set(`${key}/lazy`, String(code.lazy ?? false));
+    const before = ctx.mode === 'T' ? sharedFunction(g, op, { ...ctx, mode: 'S' }) : undefined;
+    const stamp = ctx.mode === 'S' ? 'Z.es' : 'Z.et';
+    const keep = (js: string): string => `${name}v = ${js}; ${name}e = ${stamp}; return ${name}v;`;
+    const skip = before === undefined ? '' : `if (!(${anyChanged(g, op.body)})) { ${keep(before.js)} }`;
+    const asked = asQuestion(g, name, code.rep, stamp);
+    const head = `var ${name}e = -1, ${name}v;\nfunction ${name}() {\n${asked}if (${name}e === ${stamp}) return ${name}v;\n${skip}`;
+    g.link.globals.parts.push(head, inner.block.out, `${keep(code.js)}\n}`);
+  }
+  const known = g.functions.get(`${key}/rep`);
+  const rep: Code['rep'] = known === 'int' || known === 'bool' ? known : 'id';
+  return { js: `${name}()`, rep, ...(g.functions.get(`${key}/lazy`) === 'true' ? { lazy: true } : {}) };
+}
+
+/** A statement that records the value of a shared definition as one read. Caches then depend on that value, and not on what it is made of. */
+function asQuestion(g: Gen, name: string, rep: Code['rep'], stamp: string): string {
+  if (g.cache === undefined) return '';
+  const source = g.name('Q');
+  const value = g.toId({ js: `${name}()`, rep });
+  const first = `${shared(g, 'attempt', attempt)}(${shared(g, 'model', g.model)}, () => ${value})`;
+  // One attempt for each state, or a chain of failing definitions would take exponential time.
+  const answer = `${name}e === ${stamp} ? ${value} : ${source}e === ${stamp} ? ${NONE} : (${source}e = ${stamp}, ${first})`;
+  g.link.globals.line(`var ${source}e = -1, ${source} = new ${shared(g, 'Source', Source)}(() => ${answer});`);
+  return `if (L.isOn && L.ask(${source}, 0) === ${NONE}) L.giveUp();\n`;
+}
+
+export function genLet(g: Gen, x: XOf<'let'>, ctx: Ctx): Code {
+  return g.gen(x.body, bindLet(g, x, ctx));
+}
+
+/** Binds the definitions of a LET. RECURSIVE ones come first, because the others may use them before their definition. */
+export function bindLet(g: Gen, x: XOf<'let'>, ctx: Ctx): Ctx {
+  let { env } = ctx;
+  const definitions = new Map<OpSym, Env>();
+  const whole = { definitions, outer: env };
+  for (const d of [...x.defs].sort((a, b) => Number(b.recursive) - Number(a.recursive))) {
+    env = { sym: d, binding: localBinding(g, d, env, ctx), outer: env, let: whole };
+    definitions.set(d, env);
+  }
+  return { ...ctx, env };
+}
+
+function localBinding(g: Gen, d: OpSym, env: Env | undefined, ctx: Ctx): Binding {
+  if (d.recursive || isRecursiveFunction(g, d)) return { k: 'recursive', ...g.home(ctx) };
+  return d.params.length === 0 && d.body !== undefined ? g.closure(d.body, env, ctx) : g.operator(d, env, ctx);
+}
+
+export const CONTROL: Handlers<'num' | 'str' | 'bool' | 'if' | 'case' | 'let' | 'ref' | 'call'> = {
+  num: (g, x, ctx) => genNumber(g, x, ctx),
+  str: (g, x) => konst(g.heap.str(x.value)),
+  bool: (_g, x) => ({ js: x.value ? 'true' : 'false', rep: 'bool', konst: x.value ? TRUE : 0 }),
+  if: (g, x, ctx) => genIf(g, x, ctx),
+  case: (g, x, ctx) => genCase(g, x, ctx),
+  let: (g, x, ctx) => genLet(g, x, ctx),
+  ref: (g, x, ctx) => genRef(g, x, ctx),
+  call: (g, x, ctx) => genCall(g, x, ctx),
+};
+
+/** Numbers beyond 32 bits are refused as TLC refuses them. */
+function genNumber(g: Gen, x: XOf<'num'>, ctx: Ctx): Code {
+  if (x.value > 2147483647n) return g.fail(ctx, `The number ${x.value} does not fit into 32 bits, the integers of TLC`, x.loc);
+  return konst(g.heap.int(Number(x.value)));
+}

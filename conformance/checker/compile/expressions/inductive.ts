@@ -1,0 +1,195 @@
+/**
+ * Invariants of a state whose predecessor satisfies them. A conjunct still holds if the step changed nothing that it reads. `P(m)` still holds of a
+ * message m that was there before, if P reads nothing else that changed. Only the rest is evaluated.
+ */
+import type { Binder, X, XOf } from '../../semantics/ir.ts';
+import type { Wanted } from '../collections/filter.ts';
+import { bindElement, forEach, memberOf, memberOfSegment, openLoop } from '../collections/sets.ts';
+import { anyChanged } from '../generator/arguments.ts';
+import type { Code, Ctx } from '../generator/code.ts';
+import type { Gen } from '../generator/gen.ts';
+import { bindArgs, follow, unfold } from '../generator/names.ts';
+import { declare } from '../generator/outline.ts';
+import { keysOf, type Path, segmentName } from '../generator/state.ts';
+import { bindLet } from './expr.ts';
+
+/**
+ * Emits a function that checks the invariant `x`. In a state without a predecessor, everything counts as changed.
+ * @param whole emits a function that evaluates `x` as it stands
+ * @returns the name of the function
+ */
+export function inductive(g: Gen, x: X, whole: () => string): string {
+  if (g.analysis.dependsOnRun(x)) return whole();
+  const ctx = { ...g.root('T', true), unrecorded: true };
+  // An invariant that prints does so as in TLC, at least in the initial states.
+  if (g.analysis.shows(x)) ctx.block.out.line(`if (Z.isGiven) return ${whole()}();`);
+  new Induction(g, ctx.block.region).still(x, ctx);
+  return declare(g, 'inv', { ctx, names: [] }, 'true');
+}
+
+/** Each level of `=>` or `\A` may write the formula below it once more, so the depth is limited. */
+const MAX_COPIES = 6;
+
+/** Writes statements that return false where a formula is false. */
+class Induction {
+  private readonly g: Gen;
+  /** The large definitions that were taken apart. That is done once for each, because a chain of them could be exponential. */
+  private readonly entered: Set<X> = new Set();
+
+  /** The region outside of all loops. */
+  private readonly region: number;
+  /** How often the formula at hand was already written as a part of a larger one. */
+  private copies = 0;
+
+  constructor(g: Gen, region: number) {
+    this.region = region;
+    this.g = g;
+  }
+
+  /** All of `x`. */
+  private all(x: X, ctx: Ctx): void {
+    const js = this.g.bool(x, ctx);
+    if (js !== 'true') ctx.block.out.line(`if (!${js}) return false;`);
+  }
+
+  /** `x`, known to have held in the state before, for the same bound values. */
+  still(x: X, ctx: Ctx): void {
+    const changed = anyChanged(this.g, x, ctx.env);
+    if (changed === 'false') return this.when('Z.isGiven', ctx, (c) => this.all(x, c));
+    this.when(changed, ctx, (c) => (this.copies < MAX_COPIES ? this.parts(x, c) : this.all(x, c)));
+  }
+
+  private when(cond: string, ctx: Ctx, body: (ctx: Ctx) => void, otherwise?: (ctx: Ctx) => void): void {
+    const { out } = ctx.block;
+    const block = (write: (ctx: Ctx) => void): void => {
+      const inner = this.g.branch(ctx);
+      write(inner);
+      out.parts.push(inner.block.out);
+    };
+    out.line(`if (${cond}) {`);
+    block(body);
+    if (otherwise !== undefined) {
+      out.line('} else {');
+      this.copies += 1;
+      block(otherwise);
+      this.copies -= 1;
+    }
+    out.line('}');
+  }
+
+  private parts(x: X, ctx: Ctx): void {
+    switch (x.k) {
+      case 'prim':
+        return this.primitive(x, ctx);
+      case 'quant':
+        if (x.q === 'A' && x.bounds.every((b) => !b.tuple)) return this.forall(x, x.bounds.flatMap(single), ctx);
+        break;
+      case 'let':
+        return this.still(x.body, bindLet(this.g, x, ctx));
+      case 'call':
+      case 'ref':
+        return this.named(x, ctx);
+      default:
+        break;
+    }
+    this.all(x, ctx);
+  }
+
+  private primitive(x: XOf<'prim'>, ctx: Ctx): void {
+    const [a, b] = x.args;
+    if (x.op === '/\\') return x.args.forEach((y) => this.still(y, ctx));
+    if (x.op === '=>' && a !== undefined && b !== undefined && this.divides(b, ctx)) {
+      const test = this.g.bool(a, ctx);
+      const changed = anyChanged(this.g, a, ctx.env);
+      return this.when(test, ctx, (c) => {
+        if (changed === 'false') return this.still(b, c);
+        this.when(
+          changed,
+          c,
+          (d) => this.all(b, d),
+          (d) => this.still(b, d),
+        );
+      });
+    }
+    if (x.op === '\\subseteq' && a !== undefined && b !== undefined && this.subset(a, b, ctx)) return;
+    this.all(x, ctx);
+  }
+
+  /** Is there a part of it that could be passed over? */
+  private divides(x: X, ctx: Ctx): boolean {
+    if (x.k === 'quant') return x.q === 'A';
+    if (x.k === 'prim') return x.op === '/\\' || x.op === '=>' || x.op === '\\subseteq';
+    if (x.k === 'let') return this.divides(x.body, ctx);
+    return x.k === 'call' && x.op.k === 'op' && x.op.native === undefined;
+  }
+
+  /** A set of messages that grew is a subset of what does not change. */
+  private subset(a: X, b: X, ctx: Ctx): boolean {
+    const path = keysOf(this.g, a, ctx);
+    if (path?.buffer !== 'T') return false;
+    if (anyChanged(this.g, b, ctx.env) !== 'false') return false;
+    this.overNew(path, ctx, (element, inner) => {
+      const { js } = memberOf(this.g, element, b, inner);
+      inner.block.out.line(`if (!${js}) return false;`);
+    });
+    return true;
+  }
+
+  private named(x: XOf<'call'> | XOf<'ref'>, ctx: Ctx): void {
+    const { g } = this;
+    const next = follow(g, x, ctx);
+    // As a whole it is evaluated once; its parts would be evaluated for each element of the loops around it.
+    if (next !== undefined && x.k === 'call' && ctx.block.region !== this.region && g.analysis.loops(next.x)) return this.all(x, ctx);
+    if (next !== undefined) return this.enters(next.x) ? this.still(next.x, { ...next.ctx, block: ctx.block }) : this.all(x, ctx);
+    if (x.k !== 'call') return this.all(x, ctx);
+    const op = g.analysis.target(x.op);
+    if (op.k !== 'op' || op.body === undefined || op.native !== undefined || op.recursive || op.captures || g.model.values.has(op))
+      return this.all(x, ctx);
+    if (!this.enters(op.body)) return this.all(x, ctx);
+    this.still(op.body, { ...ctx, env: bindArgs(g, op, x.args, undefined, ctx) });
+  }
+
+  private enters(body: X): boolean {
+    if (this.entered.has(body)) return false;
+    if (this.g.isLarge(body)) this.entered.add(body);
+    return true;
+  }
+
+  /** `\A`, bound by bound. */
+  private forall(x: XOf<'quant'>, bounds: readonly Binder[], ctx: Ctx): void {
+    // As everywhere the last name is the outermost loop; bound sets do not see the other names.
+    const bound = bounds.at(-1);
+    if (bound === undefined) return this.still(x.body, ctx);
+    const { g } = this;
+    const more = bounds.slice(0, -1);
+    const rest: X = more.length === 0 ? x.body : { ...x, bounds: more };
+    const at = unfold(g, bound.set, ctx);
+    const path = keysOf(g, at.x, { ...at.ctx, block: ctx.block });
+    const element = (e: Code, inner: Ctx): Ctx => bindElement(g, bound, e, { ...inner, env: ctx.env });
+    if (path?.buffer === 'T') {
+      const old = anyChanged(g, rest, ctx.env) === 'false' ? undefined : (e: Code, inner: Ctx) => this.still(rest, element(e, inner));
+      const [sym] = bound.syms;
+      const wanted = old && sym && { sym, formula: rest, ctx, isPremise: true };
+      return this.overNew(path, ctx, (e, inner) => this.all(rest, element(e, inner)), old, wanted);
+    }
+    const loop = (c: Ctx): void => forEach(g, bound.set, c, (e, inner) => this.still(rest, element(e, inner)));
+    const changed = anyChanged(g, bound.set, ctx.env);
+    if (changed === 'false') return loop(ctx);
+    this.when(changed, ctx, (c) => this.all({ ...x, bounds }, c), loop);
+  }
+
+  /** Runs `added` for the elements of a set variable that were not in it before, and `old` for the others. */
+  private overNew(p: Path, ctx: Ctx, added: (e: Code, ctx: Ctx) => void, old?: (e: Code, ctx: Ctx) => void, wanted?: Wanted): void {
+    const { g } = this;
+    const e = openLoop(g, p, ctx, { wanted });
+    const inner = g.loop(ctx);
+    const element = memberOfSegment(p.v.index, e, inner);
+    this.when(`Z.isGiven || ${segmentName(p.v.index)}.isAdded(${e})`, inner, (c) => added(element, c), old && ((c) => old(element, c)));
+    ctx.block.out.parts.push(inner.block.out, '}');
+  }
+}
+
+/** One binder for each name. */
+function single(b: Binder): readonly Binder[] {
+  return b.syms.map((s) => ({ ...b, syms: [s] }));
+}

@@ -1,0 +1,231 @@
+/**
+ * RECURSIVE operators and recursive functions in expressions. Each becomes one JavaScript function for every way in which it is read: in the
+ * current state, in the next state, or while an action has assigned only some variables.
+ */
+import { nth } from '../../common/cast.ts';
+import type { Loc } from '../../common/errors.ts';
+import { type Arg, bodyOf, type OpArg, type OpSym, type ParamSym, type X, type XOf } from '../../semantics/ir.ts';
+import { deferFunction, genEndlessFunction, isEndless, tabulate, withArgument } from '../collections/functions.ts';
+import { primed, readsState } from '../generator/arguments.ts';
+import { assignedKey, type Binding, type Code, type Ctx, type Env, lookup, NO_CACHES } from '../generator/code.ts';
+import type { Gen } from '../generator/gen.ts';
+import { lazily } from '../generator/large.ts';
+import { RECURSION_AROUND_SEARCH, variableOf } from '../generator/names.ts';
+import { readsAll } from '../generator/state.ts';
+import { CallCache } from '../runtime/call-cache.ts';
+
+/** Stands for the value of a function that is being computed. It is no value's id. */
+const BEGUN = -4;
+
+/** How an argument is passed: as a value, as a function that computes it, or as two such functions, for the current and the next state. */
+export type Passing = 'value' | 'lazy' | 'both';
+
+/** Whether the body of a definition contains a prime, also through the names around it. */
+function hasPrimedBody(g: Gen, op: OpSym, env: Env | undefined): boolean {
+  return primed(g.analysis, bodyOf(op), op.captures ? lookup(env, op)?.at : undefined);
+}
+
+/** Returns the name of the function for a use of `op` in `ctx`. `write` declares it, if that use is the first of its kind. */
+function variant(
+  g: Gen,
+  op: OpSym,
+  env: Env | undefined,
+  ctx: Ctx,
+  kind: string,
+  write: (name: string, inner: Ctx, readsNext: boolean) => void,
+): { name: string; startsEpoch: boolean } {
+  const found = op.captures ? lookup(env, op) : undefined;
+  const local = found?.binding.k === 'recursive' ? found.binding : undefined;
+  const varies = readsState(g.analysis, bodyOf(op), found?.at);
+  const readsNext = varies && (ctx.mode === 'T' || hasPrimedBody(g, op, env));
+  const inEpoch = readsNext && !ctx.frozen;
+  const { mode, frozen } = varies ? ctx : ({ mode: 'S', frozen: true } as const);
+  const key = `recursive ${g.opKey(op)} ${local?.serial}/${kind}/${mode}/${frozen}/${inEpoch && `${assignedKey(ctx)} ${ctx.initial}`}`;
+  let name = g.functions.get(key);
+  if (name === undefined) {
+    name = g.name('O');
+    g.functions.set(key, name);
+    const root = g.root(mode, frozen, inEpoch ? ctx.assigned : undefined);
+    write(name, { ...root, env: found?.at, inEpoch, initial: inEpoch && ctx.initial === true }, readsNext);
+    if (local === undefined) g.link.globals.parts.push(root.block.out);
+    else local.slot.text += `${root.block.out}\n`;
+  }
+  return { name, startsEpoch: inEpoch && ctx.inEpoch !== true };
+}
+
+/** Compiles `f[e]` if `f` names a recursive function. */
+export function genRecursiveApply(g: Gen, x: XOf<'fcnApply'>, ctx: Ctx): Code | undefined {
+  const behind = (fn: X, at: Ctx): Code | undefined => {
+    const binding = fn.k === 'ref' && fn.sym.k === 'param' ? lookup(at.env, fn.sym)?.binding : undefined;
+    if (binding?.k === 'closure') return behind(binding.x, { ...at, env: binding.env });
+    if (fn.k === 'prim' && fn.op === "'") return behind(nth(fn.args, 0), { ...at, mode: 'T' });
+    const op = fn.k === 'call' ? g.analysis.target(fn.op) : undefined;
+    if (op?.k !== 'op' || g.model.values.has(op) || !isRecursiveFunction(g, op)) return undefined;
+    return { js: functionCall(g, op, at.env, at, x.loc)(g.tmpJs(ctx, g.id(x.arg, ctx))), rep: 'id' };
+  };
+  return behind(x.fn, ctx);
+}
+
+/** Whether it has the form `f[x \in S] == e`, where `e` uses `f`. */
+export function isRecursiveFunction(g: Gen, op: OpSym): boolean {
+  return (
+    op.body?.k === 'fcn' &&
+    op.body.self !== undefined &&
+    op.params.length === op.instanceParams &&
+    (op.captures || op.params.length === 0) &&
+    g.analysis.isSelfRecursive(op)
+  );
+}
+
+/** Compiles a recursive function as a whole value. */
+export function genRecursiveFunction(g: Gen, op: OpSym, env: Env | undefined, ctx: Ctx, loc: Loc): Code {
+  const { bounds } = functionOf(op);
+  const call = functionCall(g, op, env, ctx, loc);
+  const at: Ctx = { ...ctx, env: op.captures ? lookup(env, op)?.at : undefined };
+  return isEndless(g, bounds) ? deferFunction(g, bounds, `(a) => ${call('a')}`, at) : tabulate(g, bounds, at, (_, arg) => call(arg));
+}
+
+function functionCall(g: Gen, op: OpSym, env: Env | undefined, ctx: Ctx, loc: Loc): (argument: string) => string {
+  const { name, startsEpoch } = variant(g, op, env, ctx, 'function', (f, root, readsNext) => {
+    const { analysis } = g;
+    const inner = { ...g.loop(root), cached: NO_CACHES };
+    // The values are kept while the states that they depend on stay the same (see large.ts).
+    const isFixed = op.captures || !analysis.varies(bodyOf(op));
+    const stamp = root.inEpoch === true ? 'EPOCH' : isFixed ? '0' : readsNext ? 'Z.es + Z.et' : 'Z.es';
+    const read = stamp.startsWith('Z.') ? readsAll(g, analysis.variables(bodyOf(op)), readsNext) : '';
+    const argument = g.name('a');
+    fcnBody(g, op, inner, `${f}m`, argument, loc);
+    const fresh = stamp === '0' ? '' : `${read} if (${f}e !== ${stamp}) { ${f}m.clear(); ${f}e = ${stamp}; }`;
+    root.block.out.parts.push(`const ${f}m = new Map(); let ${f}e = -1;\nfunction ${f}(${argument}) {\n${fresh}`, inner.block.out, '}');
+  });
+  return (argument) => (startsEpoch ? `(EPOCH++, ${name}(${argument}))` : `${name}(${argument})`);
+}
+
+/** What a recursive function is defined as. */
+function functionOf(op: OpSym): XOf<'fcn'> {
+  if (op.body?.k !== 'fcn') throw new Error(`internal: ${op.name} is not a function`);
+  return op.body;
+}
+
+/**
+ * The body of a memoised function of the argument `a`, a name of its own: functions are nested. Where its values are functions, one may need itself, as in
+ * f[i \in S] == [j \in T |-> IF j = 0 THEN i ELSE f[i][j - 1]]. While such a value is being computed it is asked element by element.
+ */
+function fcnBody(g: Gen, op: OpSym, inner: Ctx, memo: string, a: string, loc: Loc): void {
+  const fn = functionOf(op);
+  const { out } = inner.block;
+  const { body } = fn;
+  const ofFunctions = body.k === 'fcn';
+  out.line(`const known = ${memo}.get(${a}); if (known !== undefined${ofFunctions ? ` && known !== ${BEGUN}` : ''}) return known;`);
+  const at = withArgument(g, fn.bounds, a, inner, loc);
+  if (ofFunctions) {
+    const again = g.branch(at);
+    const { js } = genEndlessFunction(g, body, again);
+    out.line(`if (known === ${BEGUN}) {`);
+    out.parts.push(again.block.out);
+    out.line(`return ${js};\n}\n${memo}.set(${a}, ${BEGUN});\ntry {`);
+  }
+  const value = g.tmpJs(at, g.part(body, at));
+  out.line(`if (!H.isDeferred(${value})) ${memo}.set(${a}, ${value});\nreturn ${value};`);
+  // A cache repeats an evaluation that failed, and it must fail again.
+  if (ofFunctions) out.line(`} catch (error) { ${memo}.delete(${a}); throw error; }`);
+}
+
+/** Decides how the arguments of a recursive operator are passed. One that reads the state has a second value under a prime. */
+export function passingOf(g: Gen, op: OpSym, args: readonly Arg[], env: Env | undefined, ctx: Ctx): readonly Passing[] {
+  const { analysis } = g;
+  const expressionOf = (a: Arg): X => (a.k === 'opArg' ? { k: 'call', op: a.op, args: [], loc: a.loc } : a);
+  const isPrimed = (a: Arg): boolean => primed(analysis, expressionOf(a), ctx.env);
+  // ENABLED gives primes another meaning, which an evaluated argument cannot follow.
+  if (analysis.searches(bodyOf(op)) && args.some(isPrimed)) g.refuse(ctx, RECURSION_AROUND_SEARCH, op.loc);
+  const hasTwoStates = ctx.mode === 'S' && (hasPrimedBody(g, op, env) || args.some((a) => a.k === 'opArg' && isPrimed(a)));
+  const strict = analysis.strictParams(op);
+  return args.map((a, i) =>
+    hasTwoStates && (a.k === 'opArg' || readsState(analysis, a, ctx.env)) ? 'both' : strict.has(i) ? 'value' : 'lazy',
+  );
+}
+
+/** Compiles a call of a RECURSIVE operator. */
+export function genRecursiveCall(g: Gen, op: OpSym, args: readonly Arg[], env: Env | undefined, ctx: Ctx, loc: Loc): Code {
+  const passing = passingOf(g, op, args, env, ctx);
+  const { name, startsEpoch } = variant(g, op, env, ctx, passing.join(), (f, root) => operatorBody(g, op, f, passing, root));
+  return { js: g.at(loc, `${startsEpoch ? 'EPOCH++, ' : ''}${name}(${passed(g, args, passing, ctx).join(', ')})`), rep: 'id', lazy: true };
+}
+
+/** A call of an operator that was passed to a RECURSIVE one. */
+export function genPassedCall(g: Gen, { js, next }: Extract<Binding, { k: 'function' }>, args: readonly Arg[], ctx: Ctx, loc: Loc): Code {
+  const passing = args.map((): Passing => (next !== undefined && ctx.mode === 'S' ? 'both' : 'lazy'));
+  return { js: g.at(loc, `${ctx.mode === 'T' ? (next ?? js) : js}(${passed(g, args, passing, ctx).join(', ')})`), rep: 'id', lazy: true };
+}
+
+/** The JavaScript arguments of a call. */
+export function passed(g: Gen, args: readonly Arg[], passing: readonly Passing[], ctx: Ctx): readonly string[] {
+  const one = (a: Arg, how: Passing, at: Ctx): string => {
+    if (a.k === 'opArg') return operatorFunction(g, a, how, at);
+    const isAtHand = variableOf(g, a, at) !== undefined && (at.mode === 'S' || at.frozen);
+    return how === 'value' || isAtHand ? g.any(a, at) : lazily(g, a, at);
+  };
+  return args.flatMap((a, i) => [one(a, nth(passing, i), ctx), ...(passing[i] === 'both' ? [one(a, 'lazy', { ...ctx, mode: 'T' })] : [])]);
+}
+
+/** Names the JavaScript parameters that receive the arguments from `passed`, and binds the symbols to them. */
+export function receive(
+  g: Gen,
+  params: readonly ParamSym[],
+  passing: readonly Passing[],
+  outer: Env | undefined,
+): { names: readonly string[]; env: Env | undefined } {
+  const names: string[] = [];
+  const env = params.reduce<Env | undefined>((rest, sym, i) => {
+    const js = g.name('p');
+    const next = passing[i] === 'both' ? g.name('p') : undefined;
+    names.push(js, ...(next === undefined ? [] : [next]));
+    if (sym.arity > 0) return { sym, binding: { k: 'function', js, next }, outer: rest };
+    const code: Code = { js: passing[i] === 'value' ? js : `FORCE(${js})`, rep: 'id', lazy: true };
+    return { sym, binding: { k: 'code', code, next: next && `FORCE(${next})` }, outer: rest };
+  }, outer);
+  return { names, env };
+}
+
+/** An operator as a JavaScript function. */
+function operatorFunction(g: Gen, { op, loc }: OpArg, how: Passing, ctx: Ctx): string {
+  const target = g.analysis.target(op);
+  const known = target.k === 'param' ? lookup(ctx.env, target)?.binding : undefined;
+  if (known?.k === 'function' && ctx.mode === 'T') return known.next ?? known.js;
+  if (known?.k === 'function' && (known.next !== undefined) === (how === 'both')) return known.js;
+  const arity = target.k === 'op' ? target.params.length : target.arity;
+  const params = Array.from({ length: arity }, (_, i): ParamSym => ({ k: 'param', name: `v${i}`, arity: 0, loc }));
+  const { names, env } = receive(
+    g,
+    params,
+    params.map(() => (how === 'both' ? how : 'lazy')),
+    ctx.env,
+  );
+  const inner = { ...g.loop(ctx), env };
+  const js = g.any({ k: 'call', op, args: params.map((sym): X => ({ k: 'ref', sym, loc })), loc }, inner);
+  return `(${names.join(', ')}) => {\n${inner.block.out}\nreturn ${js};\n}`;
+}
+
+/** Writes `function name(p1, ...) {...}` to the block of `ctx`. */
+function operatorBody(g: Gen, op: OpSym, name: string, passing: readonly Passing[], ctx: Ctx): void {
+  const inner = g.loop(ctx);
+  const { names, env } = receive(g, op.params, passing, ctx.env);
+  const js = g.any(bodyOf(op), { ...inner, env, recursive: true });
+  const { out } = ctx.block;
+  out.line(`function ${name}(${names.join(', ')}) {`);
+  // An operator that reads no state gives the same result for the same arguments in all states. Arguments that were not evaluated yet are left alone.
+  const keeps = !op.captures && names.length > 0 && op.params.every((p) => p.arity === 0) && g.analysis.isStable(bodyOf(op));
+  const kept = keeps ? g.ref('kept', new CallCache(names.length)) : undefined;
+  if (kept === undefined) {
+    out.parts.push(inner.block.out);
+    out.line(`return ${js};\n}`);
+    return;
+  }
+  const lazy = names.filter((_, i) => passing[i] !== 'value').map((n) => `typeof ${n} === 'number'`);
+  const pushes = names.map((n) => `${kept}.push(${n});`).join(' ');
+  const known = g.name('c');
+  out.line(`const ${known} = ${lazy.length === 0 ? 'true' : `(${lazy.join(' && ')})`};`);
+  out.line(`if (${known}) { ${pushes} const v = ${kept}.find(); if (v !== -2) return v; }`);
+  out.parts.push(inner.block.out);
+  out.line(`const v = ${js};\nif (${known} && !H.isDeferred(v)) { ${pushes} ${kept}.keep(v); }\nreturn v;\n}`);
+}

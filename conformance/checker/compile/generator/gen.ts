@@ -1,0 +1,399 @@
+/** The code generator's core: conversions between representations, temporaries, closures, constants. */
+
+import { handlerFor } from '../../common/cast.ts';
+import { type Loc, TlaError } from '../../common/errors.ts';
+import { isStandardText } from '../../modules/index.ts';
+import type { Callee, OpSym, ParamSym, VarSym, X, XOf } from '../../semantics/ir.ts';
+import type { Model } from '../../semantics/model.ts';
+
+import { FALSE, Heap, K_LAZY, TRUE } from '../../values/heap.ts';
+import type { Thresholds } from '../../values/thresholds.ts';
+import { type Analysis, analysisOf } from '../analysis/analysis.ts';
+import { GrowingMap } from '../analysis/growing-map.ts';
+import { type Weights, weightsOf } from '../analysis/weights.ts';
+import type { Buffers } from '../runtime/buffers.ts';
+import type { Layout } from '../runtime/layout.ts';
+import type { StepCache } from '../runtime/step-cache.ts';
+import {
+  type Assigned,
+  type Closure,
+  type Code,
+  type Ctx,
+  type Env,
+  type Home,
+  isSimple,
+  konst,
+  type OperatorBinding,
+  Out,
+} from './code.ts';
+
+/** Compiles one kind of node. */
+export type Handler<K extends X['k']> = (g: Gen, x: XOf<K>, ctx: Ctx) => Code;
+
+/** Handlers for some kinds of nodes; evaluate.ts puts the whole table together. */
+export type Handlers<K extends X['k'] = X['k']> = { readonly [J in K]: Handler<J> };
+
+/** Part of the error message for a primed variable that an action reads before assigning it. */
+export const NO_VALUE_YET = 'has no value in the next state yet';
+
+/** The error message for a variable that has no value yet in the state being built. */
+export function unset({ name }: VarSym, { initial }: Ctx): string {
+  return `The variable ${name} ${initial === true ? 'has no value yet in the initial state' : NO_VALUE_YET}`;
+}
+
+/** The data that generated code receives when it is linked. */
+export interface Linkage {
+  /** Top-level functions and constants of the generated program. */
+  readonly globals: Out;
+  /** Values that the text refers to as `R[i]`: typed arrays of set elements, caches. */
+  readonly refs: unknown[];
+  /** Locations for evaluation errors. Generated code sets `P = index` before anything that can fail. */
+  readonly locs: Loc[];
+}
+
+/** Limits the work of generated code. */
+export interface Budget {
+  /** Counts a round of a loop, or a recursive call. It throws to stop the evaluation. */
+  spend(): void;
+}
+
+export class Gen {
+  readonly heap: Heap;
+  readonly thresholds: Thresholds;
+  readonly model: Model;
+  readonly layout: Layout;
+  readonly link: Linkage;
+  readonly analysis: Analysis;
+  readonly weights: Weights;
+  /** The calls of the functions that were generated for large definitions and cached expressions, by key. */
+  readonly calls: Map<string, Code> = new Map();
+  /** The names of the global functions generated so far, by key. */
+  readonly functions: Map<string, string> = new Map();
+  /** A disjunct with at least this many nodes, including called operators, gets its own function (`outlined`). */
+  heavy = 150;
+  /** The states that the generated code works on. Constants are evaluated without any. */
+  buffers: Buffers | undefined;
+  /** Set if evaluations are cached. */
+  cache: StepCache | undefined;
+  /** The number of cached expressions so far. */
+  memos = 0;
+  /** If set, each round of a loop counts against it. */
+  budget: Budget | undefined;
+  private readonly handlers: Handlers;
+  private readonly evaluate: (g: Gen, x: X) => number | undefined;
+  private readonly constants: WeakMap<X, { id: number | undefined }>;
+  private readonly setRefs: Map<number, string> = new Map();
+  private readonly locIndex: Map<Loc, number>;
+  private readonly opKeys: Map<OpSym, number> = new Map();
+  private readonly ordinals: Map<X, number> = new Map();
+  private counter = 0;
+  private budgetName: string | undefined;
+  private inRecursiveConstant = false;
+  /** The innermost expression being compiled that the user wrote. */
+  site: Loc | undefined;
+
+  constructor(parts: {
+    heap: Heap;
+    model: Model;
+    layout: Layout;
+    handlers: Handlers;
+    evaluate: (g: Gen, x: X) => number | undefined;
+    constants: WeakMap<X, { id: number | undefined }>;
+    /** The generator whose places this one goes on with. */
+    places?: Gen;
+  }) {
+    this.heap = parts.heap;
+    this.thresholds = Heap.thresholdsOf(parts.heap);
+    this.model = parts.model;
+    this.layout = parts.layout;
+    this.handlers = parts.handlers;
+    this.evaluate = parts.evaluate;
+    this.constants = parts.constants;
+    const { places } = parts;
+    this.link = { globals: new Out(), refs: [], locs: places?.link.locs ?? [] };
+    this.locIndex = places?.locIndex ?? new Map();
+    const same = places?.model === parts.model ? places : undefined;
+    this.analysis = same?.analysis ?? analysisOf(parts.model);
+    this.weights = same?.weights ?? weightsOf(this.analysis);
+  }
+
+  /** A generator over the same heap and constants with an empty output: for evaluating constants while compiling. */
+  fork(model: Model = this.model, layout: Layout = this.layout): Gen {
+    const { heap, handlers, evaluate, constants } = this;
+    const inner = new Gen({ heap, model, layout, handlers, evaluate, constants, places: this });
+    inner.heavy = this.heavy;
+    inner.budget = this.budget;
+    inner.inRecursiveConstant = this.inRecursiveConstant;
+    return inner;
+  }
+
+  name(prefix: string): string {
+    this.counter += 1;
+    return `${prefix}${this.counter}`;
+  }
+
+  /** Compiles an expression in its cheapest representation. */
+  gen(x: X, ctx: Ctx): Code {
+    const known = ctx.recursive === true && this.analysis.recurses(x) ? this.recursiveConstant(x) : this.constantOf(x);
+    const outer = this.site;
+    this.site = this.usersPlace(x.loc);
+    const code = known === undefined ? handlerFor<X, (g: Gen, x: X, ctx: Ctx) => Code>(this.handlers, x)(this, x, ctx) : konst(known);
+    this.site = outer;
+    // The mark survives where the constant is lost, as in a branch of IF.
+    return code.konst !== undefined && this.heap.kind(code.konst) >= K_LAZY ? { ...code, lazy: true } : code;
+  }
+
+  /** The value of a closed constant expression, computed once at compile time. It is undefined for other expressions, or if evaluation fails. */
+  constantOf(x: X): number | undefined {
+    if (x.k === 'ref' && x.sym.k !== 'const') return undefined;
+    if (x.k === 'str') return this.heap.str(x.value);
+    if (x.k === 'num' && x.value < 2 ** 31) return this.heap.int(Number(x.value));
+    if (!this.analysis.isClosedConstant(x)) return undefined;
+    const known = this.constants.get(x);
+    if (known !== undefined) return known.id;
+    // An error here is not the user's yet: the code is compiled as it stands and fails if it is ever reached.
+    const entry: { id: number | undefined } = { id: undefined };
+    this.constants.set(x, entry);
+    entry.id = this.evaluate(this, x);
+    return entry.id;
+  }
+
+  /** A constant call within a recursion. Evaluating it compiles the recursion again, so the constants found in there are not evaluated in turn. */
+  private recursiveConstant(x: X): number | undefined {
+    if (this.inRecursiveConstant) return this.constants.get(x)?.id;
+    this.inRecursiveConstant = true;
+    try {
+      return this.constantOf(x);
+    } finally {
+      this.inRecursiveConstant = false;
+    }
+  }
+
+  /** The value of an expression that is evaluated once per run and cached under `owner`, or undefined if evaluation fails. */
+  drawn(owner: OpSym | X, x: X): number | undefined {
+    const { heap } = this;
+    const { run } = this.model;
+    const isChance = this.analysis.isChance(x);
+    const known = isChance ? run.drawn : run.printed;
+    if (known.has(owner)) return known.get(owner);
+    const value = this.evaluate(this, x);
+    const kept = value === undefined || !heap.isEnumerable(value) ? value : heap.norm(value);
+    if (kept !== undefined || !isChance) known.set(owner, kept);
+    return value;
+  }
+
+  /** Compiles to an interned value that may be stored and compared. Lazy sets are enumerated. */
+  id(x: X, ctx: Ctx): string {
+    return this.toId(this.gen(x, ctx), x.loc);
+  }
+
+  /** Like `id`, for a variable or a part of another value. Sets that cannot be enumerated, such as Nat, are allowed. */
+  part(x: X, ctx: Ctx): string {
+    return this.toPart(this.gen(x, ctx), x.loc);
+  }
+
+  /** An interned value, possibly a set in lazy form. */
+  any(x: X, ctx: Ctx): string {
+    const c = this.gen(x, ctx);
+    return c.rep === 'id' ? c.js : this.toId(c);
+  }
+
+  bool(x: X, ctx: Ctx): string {
+    return this.toBool(this.gen(x, ctx), x.loc);
+  }
+
+  int(x: X, ctx: Ctx, operator?: string): string {
+    return this.toInt(this.gen(x, ctx), x.loc, operator);
+  }
+
+  toId(c: Code, loc: Loc | undefined = this.site): string {
+    if (c.rep === 'int') return /^-?\d+$/.test(c.js) ? String(this.heap.int(Number(c.js))) : `I(${c.js})`;
+    if (c.rep === 'bool') return c.js === 'true' ? String(TRUE) : c.js === 'false' ? String(FALSE) : `(${c.js} ? ${TRUE} : ${FALSE})`;
+    // A constant set that cannot be listed fails only when its elements are asked for.
+    if (c.konst !== undefined)
+      return this.heap.isSettled(c.konst)
+        ? c.js
+        : this.heap.isEnumerable(c.konst)
+          ? String(this.heap.norm(c.konst))
+          : `NORM(${c.js}, ${this.loc(loc)})`;
+    return c.lazy === true ? `NORM(${c.js}, ${this.loc(loc)})` : c.js;
+  }
+
+  toPart(c: Code, loc: Loc | undefined = this.site): string {
+    const isUnlisted = c.konst === undefined ? c.lazy === true : !this.heap.isSettled(c.konst) && !this.heap.isEnumerable(c.konst);
+    return isUnlisted ? `SETTLE(${c.js}, ${this.loc(loc)})` : this.toId(c, loc);
+  }
+
+  toBool(c: Code, loc: Loc): string {
+    if (c.rep === 'bool') return c.js;
+    if (c.konst === TRUE) return 'true';
+    if (c.konst === FALSE) return 'false';
+    return c.rep === 'int' ? `B(I(${c.js}), ${this.loc(loc)})` : `B(${c.js}, ${this.loc(loc)})`;
+  }
+
+  /** @param operator names the operator in the error message if the value is not an integer */
+  toInt(c: Code, loc: Loc, operator?: string): string {
+    if (c.rep === 'int') return c.js;
+    if (c.konst !== undefined && this.heap.isInt(c.konst)) return String(this.heap.intVal(c.konst));
+    return `N(${c.rep === 'bool' ? this.toId(c) : c.js}, ${this.loc(loc)}${operator === undefined ? '' : `, "${operator}"`})`;
+  }
+
+  /** Stores a value in a temporary variable, so that it can be used several times. */
+  tmp(ctx: Ctx, c: Code): Code {
+    if (isSimple(c.js)) return c;
+    const name = this.name('t');
+    ctx.block.out.line(`const ${name} = ${c.js};`);
+    return { ...c, js: name };
+  }
+
+  tmpJs(ctx: Ctx, js: string): string {
+    return this.tmp(ctx, { js, rep: 'id' }).js;
+  }
+
+  /** A nested block in the same region (a branch). */
+  branch(ctx: Ctx): Ctx {
+    return { ...ctx, block: { out: new Out(), parent: ctx.block, region: ctx.block.region, memo: new Map() } };
+  }
+
+  /** The same block with a fresh cache, for code that is repeated with other bindings. */
+  branchInto(ctx: Ctx): Ctx {
+    return { ...ctx, block: { out: ctx.block.out, parent: ctx.block, region: ctx.block.region, memo: new Map() } };
+  }
+
+  /** A nested block that may run any number of times (a loop's or a function's body). */
+  loop(ctx: Ctx): Ctx {
+    this.counter += 1;
+    const block = { out: new Out(), parent: ctx.block, region: this.counter, memo: new Map() };
+    if (this.budget !== undefined) {
+      this.budgetName ??= this.ref('budget', this.budget);
+      block.out.preamble = `${this.budgetName}.spend();`;
+    }
+    return { ...ctx, block };
+  }
+
+  /** A fresh context for a top-level function. */
+  root(mode: Ctx['mode'], frozen: boolean, assigned: Assigned = new GrowingMap()): Ctx {
+    this.counter += 1;
+    return { env: undefined, mode, frozen, assigned, block: { out: new Out(), parent: undefined, region: this.counter, memo: new Map() } };
+  }
+
+  bind(ctx: Ctx, sym: ParamSym, code: Code): Ctx {
+    return { ...ctx, env: { sym, binding: { k: 'code', code }, outer: ctx.env } };
+  }
+
+  /** A closure over `env`, declared in the block of `ctx`. */
+  closure(x: X, env: Env | undefined, ctx: Ctx): Closure {
+    const recurses = ctx.recursive === true && this.analysis.recurses(x);
+    return { k: 'closure', x, env, block: ctx.block, assigned: ctx.assigned, recurses, cells: new Map(), ...this.home(ctx) };
+  }
+
+  /** An operator over `env`, declared in the block of `ctx`. */
+  operator(op: Callee, env: Env | undefined, ctx: Ctx): OperatorBinding {
+    return { k: 'operator', op, env, ...this.home(ctx) };
+  }
+
+  home(ctx: Ctx): Home {
+    this.counter += 1;
+    return { slot: ctx.block.out.placeholder(), serial: this.counter };
+  }
+
+  /** Whether an expression is too large to inline at each use. */
+  isLarge(x: X): boolean {
+    return this.weights.of(x) > this.thresholds.inlinedDefinition;
+  }
+
+  /** The name of a typed array with the elements of a constant set. */
+  elements(set: number): string {
+    const known = this.setRefs.get(set);
+    if (known !== undefined) return known;
+    const n = this.heap.size(set);
+    const name = this.ref(
+      'K',
+      Int32Array.from({ length: n }, (_, i) => this.heap.elem(set, i)),
+    );
+    this.setRefs.set(set, name);
+    return name;
+  }
+
+  /** Hands a value to the generated program under a name. */
+  ref(prefix: string, value: unknown): string {
+    const name = this.name(prefix);
+    this.link.refs.push(value);
+    this.link.globals.line(`const ${name} = R[${this.link.refs.length - 1}];`);
+    return name;
+  }
+
+  /** The index of a location, for error messages. */
+  loc(place: Loc | undefined): number {
+    if (place === undefined) return -1;
+    const loc = this.usersPlace(place);
+    const known = this.locIndex.get(loc);
+    if (known !== undefined) return known;
+    this.link.locs.push(loc);
+    this.locIndex.set(loc, this.link.locs.length - 1);
+    return this.link.locs.length - 1;
+  }
+
+  /** Users cannot open the engine's own modules, so an error inside one is reported where its operator was used. */
+  usersPlace(loc: Loc): Loc {
+    return isStandardText(loc.source.text) ? (this.site ?? loc) : loc;
+  }
+
+  /** `(P = place, js)`: remembers where an evaluation error would be. */
+  at(loc: Loc, js: string): string {
+    return `(P = ${this.loc(loc)}, ${js})`;
+  }
+
+  /** Evaluates operands in advance if one of them calls `at`, because it would overwrite the location of the operator. */
+  operands(ctx: Ctx, operands: readonly string[]): readonly string[] {
+    return operands.some((js) => js.includes('(P = ')) ? operands.map((js) => this.tmpJs(ctx, js)) : operands;
+  }
+
+  /** Code that fails when it is reached. */
+  fail(ctx: Ctx, message: string, loc: Loc): Code {
+    ctx.block.out.line(`fail(${JSON.stringify(message)}, ${this.loc(loc)});`);
+    return konst(FALSE);
+  }
+
+  /** A unique number for an expression. */
+  ordinal(x: X): number {
+    const known = this.ordinals.get(x) ?? this.ordinals.size;
+    this.ordinals.set(x, known);
+    return known;
+  }
+
+  opKey(op: OpSym): number {
+    const known = this.opKeys.get(op);
+    if (known !== undefined) return known;
+    this.opKeys.set(op, this.opKeys.size);
+    return this.opKeys.size - 1;
+  }
+
+  /** The buffer that holds a variable at this point. @throws if TLC would find the variable undefined */
+  buffer(v: VarSym, ctx: Ctx, loc: Loc): Ctx['mode'] | undefined {
+    if (ctx.mode === 'S' || ctx.frozen) return ctx.mode;
+    const where = ctx.assigned.get(v.index);
+    if (where === undefined) {
+      const set = ctx.initial === true ? v.name : `${v.name}'`;
+      this.fail(ctx, `${unset(v, ctx)}. An earlier conjunct must set it, with ${set} = e or ${set} \\in S`, loc);
+    }
+    return where;
+  }
+
+  /** JavaScript that refuses a construct when it is reached. */
+  refusal(feature: string, loc: Loc): string {
+    const refuse = (): never => {
+      throw this.unsupported(feature, loc);
+    };
+    return `${this.ref('refuse', refuse)}()`;
+  }
+
+  refuse(ctx: Ctx, feature: string, loc: Loc): Code {
+    ctx.block.out.line(`${this.refusal(feature, loc)};`);
+    return konst(FALSE);
+  }
+
+  unsupported(feature: string, loc: Loc): TlaError {
+    return new TlaError('unsupported', `${feature} is not supported by the embedded engine yet`, loc, feature);
+  }
+}

@@ -1,0 +1,213 @@
+/** What names stand for: the parameters of a call, the expression behind a definition, the variable that an action assigns. */
+import { nth } from '../../common/cast.ts';
+import type { Arg, Binder, Callee, OpSym, ParamSym, VarSym, X, XOf } from '../../semantics/ir.ts';
+import { primed } from './arguments.ts';
+import { type Closure, type Ctx, type Env, lookup, type OperatorBinding } from './code.ts';
+import { type Gen, unset } from './gen.ts';
+import { isShared } from './state.ts';
+
+/** Binds parameters to arguments that are evaluated where they are used. */
+export function bindArgs(g: Gen, op: OpSym, args: readonly Arg[], env: Env | undefined, ctx: Ctx): Env | undefined {
+  let out = env;
+  op.params.forEach((p, i) => {
+    const a = nth(args, i);
+    out = { sym: p, outer: out, binding: a.k === 'opArg' ? operatorBinding(g, a.op, ctx) : closureOf(g, a, ctx) };
+  });
+  return out;
+}
+
+/** The body of a called operator with its arguments bound, if the call can be inlined. */
+export function inlinedCall(g: Gen, e: X, ctx: Ctx): { readonly x: X; readonly ctx: Ctx } | undefined {
+  const op = e.k === 'call' ? g.analysis.target(e.op) : undefined;
+  const body = op && g.analysis.inlined(op);
+  if (e.k !== 'call' || op?.k !== 'op' || body === undefined || op.captures || g.isLarge(body)) return undefined;
+  return { x: body, ctx: { ...ctx, env: bindArgs(g, op, e.args, undefined, ctx) } };
+}
+
+/** An argument that is an expression; a parameter that is passed on keeps its closure. */
+export function closureOf(g: Gen, arg: X, ctx: Ctx): Closure {
+  return closureBehind(arg, ctx.env) ?? g.closure(arg, ctx.env, ctx);
+}
+
+function closureBehind(x: X, env: Env | undefined): Closure | undefined {
+  const binding = x.k === 'ref' && x.sym.k === 'param' ? lookup(env, x.sym)?.binding : undefined;
+  return binding?.k === 'closure' ? binding : undefined;
+}
+
+/** An operator argument; a parameter that is passed on is looked up at once. */
+export function operatorBinding(g: Gen, callee: Callee, ctx: Ctx): OperatorBinding {
+  const op = g.analysis.target(callee);
+  if (op.k === 'param') {
+    const found = lookup(ctx.env, op);
+    if (found?.binding.k === 'operator') return found.binding;
+  }
+  return g.operator(op, ctx.env, ctx);
+}
+
+export const RECURSION_AROUND_SEARCH = 'ENABLED, or a composition, that needs the next value of an argument of a recursive operator';
+
+/** Symbols with the code of their values. */
+export interface Passed {
+  readonly symbols: readonly (ParamSym | OpSym)[];
+  readonly values: readonly string[];
+}
+
+/** Returns the free parameters and bound variables of an action with their values, so that they can be passed to a separate program. */
+export function passedSymbols(g: Gen, action: X, ctx: Ctx, what: string): Passed {
+  const symbols = g.analysis.free(action);
+  const values = symbols.map((sym) => {
+    if (sym.k !== 'param' || sym.arity > 0)
+      throw g.unsupported(`${what} of an action that takes operators, or local definitions, from around it`, action.loc);
+    const binding = lookup(ctx.env, sym)?.binding;
+    if (binding?.k === 'closure' && primed(g.analysis, binding.x, binding.env))
+      throw g.unsupported(`${what} of an action that is given to an instance`, action.loc);
+    return g.tmpJs(ctx, g.id({ k: 'ref', sym, loc: action.loc }, ctx));
+  });
+  return { symbols, values };
+}
+
+/** Binds the symbols from `passedSymbols` to the parameters p0, p1, ... of a function. */
+export function parameterEnv(symbols: Passed['symbols'], nextOf?: (sym: ParamSym | OpSym) => string | undefined): Env | undefined {
+  return symbols.reduce<Env | undefined>(
+    (outer, sym, i) => ({ sym, binding: { k: 'code', code: { js: `p${i}`, rep: 'id' }, next: nextOf?.(sym) }, outer }),
+    undefined,
+  );
+}
+
+/** Is a definition with this body evaluated as a whole, instead of being taken apart at each use? */
+function isOpaque(g: Gen, body: X): boolean {
+  return g.isLarge(body) && !isVast(g, body) && g.constantOf(body) === undefined;
+}
+
+function isKept(g: Gen, { x, recurses }: Closure): boolean {
+  return isOpaque(g, x) || (recurses && !isVast(g, x));
+}
+
+/** Is it a set that may be far too large to list, so that it must be tested element by element? */
+function isVast(g: Gen, x: X): boolean {
+  if (x.k !== 'setFilter')
+    return isPower(x) || (x.k === 'call' && x.op.k === 'op' && ['Sequences!Seq', 'Naturals!..'].includes(x.op.native ?? ''));
+  const known = g.constantOf(x.bound.set);
+  if (known === undefined) return isVast(g, x.bound.set);
+  return g.heap.isSet(known) && (!g.heap.isEnumerable(known) || g.heap.sizeBound(known) > g.thresholds.listedConstant);
+}
+
+/**
+ * Follows parameters and parameterless definitions to the expression behind a name.
+ * @param evenLarge also unfolds large definitions, for callers that depend on the expression's form
+ */
+export function unfold(g: Gen, x: X, ctx: Ctx, evenLarge = false): { x: X; ctx: Ctx } {
+  let named: ParamSym | OpSym | undefined = x.k === 'ref' && x.sym.k === 'param' ? x.sym : undefined;
+  if (x.k === 'call' && x.args.length === 0) {
+    const op = g.analysis.target(x.op);
+    const body = g.analysis.inlined(x.op);
+    if (op.k !== 'op' || body === undefined || op.params.length > 0 || isShared(g, op, ctx)) return { x, ctx };
+    if (!op.captures) return evenLarge || !isOpaque(g, body) ? unfold(g, body, { ...ctx, env: undefined }, evenLarge) : { x, ctx };
+    named = op;
+  }
+  const binding = named && lookup(ctx.env, named)?.binding;
+  if (binding?.k !== 'closure' || (!evenLarge && isKept(g, binding))) return { x, ctx };
+  return unfold(g, binding.x, { ...ctx, env: binding.env }, evenLarge);
+}
+
+/** Whether the expression is a power set, a product, or a set of functions or records. Testing membership in such a set is much cheaper than listing it. */
+export function isPower(set: X): boolean {
+  return set.k === 'fcnSet' || set.k === 'recordSet' || set.k === 'times' || (set.k === 'prim' && set.op === 'SUBSET');
+}
+
+/**
+ * Like `unfold`, but also unfolds definitions with arguments. Then `x \in S(a)` does not have to build S(a), which may be infinite or a
+ * subset of a very large set.
+ */
+export function unfoldCalls(g: Gen, set: X, ctx: Ctx): { x: X; ctx: Ctx } {
+  const { x, ctx: at } = unfold(g, set, ctx);
+  if (x.k !== 'call') return { x, ctx: at };
+  const op = g.analysis.target(x.op);
+  if (op.k === 'op' && op.body?.k === 'setFilter' && isShared(g, op, at) && isPower(op.body.bound.set))
+    return { x: op.body, ctx: { ...at, env: undefined } };
+  if (x.args.length === 0) return { x, ctx: at };
+  if (op.k !== 'op' || op.body === undefined || op.native !== undefined || op.recursive || op.captures || g.model.values.has(op))
+    return { x, ctx: at };
+  if (isOpaque(g, op.body)) return { x, ctx: at };
+  return unfoldCalls(g, op.body, { ...at, env: bindArgs(g, op, x.args, undefined, { ...at, block: ctx.block }) });
+}
+
+/** The variable that `x'` (or, in an initial predicate, `x`) names. */
+export function targetOf(g: Gen, init: boolean, x: X, ctx: Ctx): VarSym | undefined {
+  if (init) return variableOf(g, x, ctx);
+  if (x.k === 'prim' && x.op === "'" && x.args[0] !== undefined) return variableOf(g, x.args[0], ctx);
+  const next = follow(g, x, ctx);
+  return next === undefined ? undefined : targetOf(g, init, next.x, next.ctx);
+}
+
+/** The variable of which `x` names a part in the state that is being built: `f'[i]`, `r.a'`, or `f[i]` where `isBuilt`. */
+function ownerOf(g: Gen, isBuilt: boolean, x: X, ctx: Ctx, isPart = false): VarSym | undefined {
+  if (x.k === 'dot' || x.k === 'fcnApply') return ownerOf(g, isBuilt, x.k === 'dot' ? x.rec : x.fn, ctx, true);
+  if (x.k === 'prim' && x.op === "'") return ownerOf(g, true, nth(x.args, 0), ctx, isPart);
+  if (x.k === 'ref' && x.sym.k === 'var') return isBuilt && isPart ? x.sym : undefined;
+  const next = follow(g, x, ctx);
+  return next && ownerOf(g, isBuilt, next.x, next.ctx, isPart);
+}
+
+/** Emits an error if a conjunct tries to assign only a part of a variable. */
+export function refusePart(g: Gen, isBuilt: boolean, x: X, ctx: Ctx): void {
+  const v = ownerOf(g, isBuilt, x, ctx);
+  if (v === undefined || ctx.assigned.has(v.index)) return;
+  const { name } = v;
+  const example = ctx.initial === true ? `${name} = [k \\in S |-> e]` : `${name}' = [${name} EXCEPT ![k] = e]`;
+  g.fail(ctx, `${unset(v, ctx)}, and a part of ${name} cannot be set alone. Set all of it, as in ${example}`, x.loc);
+}
+
+/** The variable that an expression refers to, if it is just a variable. */
+export function variableOf(g: Gen, x: X, ctx: Ctx): VarSym | undefined {
+  if (x.k === 'ref' && x.sym.k === 'var') return x.sym;
+  const next = follow(g, x, ctx);
+  return next === undefined ? undefined : variableOf(g, next.x, next.ctx);
+}
+
+/** The expression that a parameter or a parameterless definition refers to. */
+export function follow(g: Gen, x: X, ctx: Ctx): { x: X; ctx: Ctx } | undefined {
+  if (x.k === 'ref' && x.sym.k === 'param') {
+    const found = lookup(ctx.env, x.sym);
+    return found?.binding.k === 'closure' ? { x: found.binding.x, ctx: { ...ctx, env: found.binding.env } } : undefined;
+  }
+  if (x.k === 'let') {
+    // `LET y == x' IN y`
+    const named = x.body.k === 'call' ? x.body.op : undefined;
+    const found = x.defs.find((d) => d === named && d.params.length === 0 && !d.recursive);
+    return found?.body === undefined || g.analysis.free(found.body).some((sym) => x.defs.some((d) => d === sym))
+      ? undefined
+      : { x: found.body, ctx };
+  }
+  if (x.k !== 'call' || x.args.length > 0) return undefined;
+  const op = g.analysis.target(x.op);
+  if (op.k !== 'op' || op.body === undefined || op.recursive || g.model.values.has(op)) return undefined;
+  if (!op.captures) return { x: op.body, ctx: { ...ctx, env: undefined } };
+  const found = lookup(ctx.env, op);
+  return found?.binding.k === 'closure' ? { x: found.binding.x, ctx: { ...ctx, env: found.binding.env } } : undefined;
+}
+
+/** A function of one argument with its surroundings. */
+interface FunctionBehind {
+  readonly fn: XOf<'fcn'>;
+  readonly bound: Binder;
+  readonly sym: ParamSym;
+  readonly env: Env | undefined;
+}
+
+function unary(fn: XOf<'fcn'>, env: Env | undefined): FunctionBehind | undefined {
+  const [bound, ...others] = fn.bounds;
+  const [sym, ...more] = bound?.syms ?? [];
+  if (bound === undefined || sym === undefined || others.length > 0 || more.length > 0 || bound.tuple) return undefined;
+  return { fn, bound, sym, env };
+}
+
+/** The one-argument function that an expression defines or refers to. */
+export function functionBehind(g: Gen, x: X, ctx: Ctx): FunctionBehind | undefined {
+  if (x.k === 'fcn') return unary(x, ctx.env);
+  const op = x.k === 'call' && x.args.length === 0 ? g.analysis.target(x.op) : undefined;
+  const local = op?.k === 'op' && op.captures ? lookup(ctx.env, op) : undefined;
+  if (op?.k === 'op' && op.body?.k === 'fcn' && local?.binding.k === 'recursive') return unary(op.body, local.at);
+  const next = follow(g, x, ctx);
+  return next === undefined ? undefined : functionBehind(g, next.x, next.ctx);
+}

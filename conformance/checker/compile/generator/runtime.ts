@@ -1,0 +1,254 @@
+/** What generated code calls besides the heap (checked arithmetic, conversions, errors), and how its text becomes a function. */
+import { linked, nth } from '../../common/cast.ts';
+import { formatLoc, type Loc, TlaError } from '../../common/errors.ts';
+import type { Run } from '../../semantics/run.ts';
+import { FALSE, Heap, TRUE } from '../../values/heap.ts';
+import { LayoutMismatch } from '../runtime/layout.ts';
+import { type Listing, listing } from '../runtime/listing.ts';
+import type { Gen } from './gen.ts';
+
+/** The functions that generated code sees, by the names that it uses. */
+interface Runtime extends Listing {
+  readonly I: (n: number) => number;
+  readonly N: (id: number, loc: number, operator?: string) => number;
+  readonly B: (id: number, loc: number) => boolean;
+  readonly OV: (n: number, loc: number) => number;
+  readonly MUL: (a: number, b: number, loc: number) => number;
+  readonly DIV: (a: number, b: number, loc: number) => number;
+  readonly MOD: (a: number, b: number, loc: number) => number;
+  readonly POW: (a: number, b: number, loc: number) => number;
+  readonly AT: (f: number, n: number) => number;
+  readonly CAT: (a: number, b: number) => number;
+  readonly TUPLE: (id: number, n: number, loc: number) => void;
+  readonly SORT: (s: number, before: (a: number, b: number) => boolean) => number;
+  readonly UPDATED: (f: number, changes: ReadonlyMap<number, number>) => number;
+  readonly LAZY: (f: () => number) => () => number;
+  readonly FORCE: (p: number | (() => number)) => number;
+  readonly RESULT: (results: Results, args: readonly unknown[]) => Result;
+  readonly inConst: (cache: { bits: Uint8Array }, set: number, id: number) => boolean;
+  readonly KEEP: (table: { of: Int32Array }, at: number, id: number) => void;
+  readonly among: (elements: Int32Array, id: number) => boolean;
+  readonly pos: (dom: number, id: number, loc: number) => number;
+  readonly outside: (id: number, loc: number) => never;
+  readonly mismatch: (variable: number) => never;
+  readonly fail: (message: string, loc: number) => never;
+  readonly unchanged: (key: number, loc: number) => void;
+  readonly assertFailed: (message: number, loc: number) => never;
+  readonly print: (text: string) => void;
+}
+
+const MIN = -2147483648;
+const MAX = 2147483647;
+
+/** Builds the runtime for one program. `locs`: the places that generated code names by index. */
+function createRuntime(heap: Heap, run: Run, locs: readonly Loc[], onPrint: (text: string) => void): Runtime {
+  const fail = (message: string, loc: number): never => {
+    throw new TlaError('evaluation', message, locs[loc]);
+  };
+  return {
+    ...arithmetic(heap, fail),
+    ...sequences(heap, fail),
+    ...listing(heap, locs),
+    LAZY: (f) => {
+      let value: number | undefined;
+      return () => {
+        value ??= f();
+        return value;
+      };
+    },
+    FORCE: (p) => (typeof p === 'number' ? p : p()),
+    RESULT: resultOf,
+    UPDATED: (f, changes) => updated(heap, f, changes),
+    inConst: (cache, set, id) => {
+      if ((id & 1) === 1) return heap.has(set, id);
+      const i = id >> 1;
+      if (i >= cache.bits.length) {
+        const bits = new Uint8Array(Math.max(cache.bits.length * 2, i + 1024));
+        bits.set(cache.bits);
+        cache.bits = bits;
+      }
+      const known = cache.bits[i] as number;
+      if (known !== 0) return known === 1;
+      const answer = heap.has(set, id);
+      cache.bits[i] = answer ? 1 : 2;
+      return answer;
+    },
+    // A table of values; -2: not known.
+    KEEP: (table, at, id) => {
+      if (at < 0 || Heap.isDeferred(heap, id)) return;
+      if (at >= table.of.length) {
+        const larger = new Int32Array(at * 2 + 64).fill(-2);
+        larger.set(table.of);
+        table.of = larger;
+      }
+      table.of[at] = id;
+    },
+    among: (elements, id) => elements.some((one) => heap.eq(one, id)),
+    pos: (dom, id, loc) => {
+      const i = heap.posIn(dom, id);
+      if (i < 0) fail(`${heap.toText(id)} is outside the function's domain ${heap.toText(dom)}`, loc);
+      return i;
+    },
+    outside: (id, loc) => fail(`${heap.toText(id)} is outside the function's domain`, loc),
+    mismatch: (variable) => {
+      throw new LayoutMismatch(variable);
+    },
+    fail,
+    unchanged: unchangedBy(heap, run, locs),
+    assertFailed: (message, loc) => fail(`Assertion failed: ${heap.toText(message)}`, loc),
+    print: (text) => {
+      if (!run.isQuiet) onPrint(text);
+    },
+  };
+}
+
+/** A function with new values for some elements of its domain. */
+function updated(heap: Heap, f: number, changes: ReadonlyMap<number, number>): number {
+  if (!heap.isFn(f)) return [...changes].reduce((result, [key, value]) => heap.except(result, key, value), f);
+  const domain = heap.norm(heap.domain(f));
+  const base = heap.begin();
+  for (let i = 0, n = heap.size(domain); i < n; i++) heap.push(changes.get(heap.elem(domain, i)) ?? heap.fnValue(f, i));
+  return heap.fnFrom(domain, base);
+}
+
+/** The results of a large definition, by its first argument, then by the second, and so on. */
+type Results = Map<unknown, Result>;
+
+interface Result {
+  value: number | boolean | undefined;
+  more: Results | undefined;
+}
+
+/** A table with more entries starts anew, so that a long loop does not fill the memory. */
+const MAX_RESULTS = 1 << 12;
+
+/** The entry for these arguments; it is made if there is none. */
+function resultOf(results: Results, args: readonly unknown[]): Result {
+  let result: Result = { value: undefined, more: results };
+  for (const arg of args) {
+    result.more ??= new Map();
+    const table = result.more;
+    if (table.size > MAX_RESULTS) table.clear();
+    result = table.get(arg) ?? { value: undefined, more: undefined };
+    table.set(arg, result);
+  }
+  return result;
+}
+
+/** Warns of an EXCEPT for a key that is not in the domain, once for each place. */
+function unchangedBy(heap: Heap, run: Run, locs: readonly Loc[]): Runtime['unchanged'] {
+  const known = new Set<number>();
+  return (key, loc) => {
+    if (known.has(loc)) return;
+    const place = locs[loc] === undefined ? '' : formatLoc(locs[loc]);
+    run.warn(place, `${place}: EXCEPT changes nothing here, as ${heap.toText(key)} is not in the domain`);
+    known.add(loc);
+  };
+}
+
+type Fail = (message: string, loc: number) => never;
+
+function arithmetic(heap: Heap, fail: Fail): Pick<Runtime, 'I' | 'N' | 'B' | 'OV' | 'MUL' | 'DIV' | 'MOD' | 'POW'> {
+  const OV = (n: number, loc: number): number =>
+    n >= MIN && n <= MAX ? n : fail('Overflow: the result is not an integer of 32 bits', loc);
+  return {
+    I: (n) => (n >= -1073741824 && n <= 1073741823 ? (n << 1) | 1 : heap.int(n)),
+    N: (id, loc, operator) => {
+      if ((id & 1) === 1) return id >> 1;
+      if (heap.isInt(id)) return heap.intVal(id);
+      const expected = operator === undefined ? 'An integer is expected here' : `${operator} needs integers`;
+      return fail(`${expected}, but the value is ${heap.toText(id)}`, loc);
+    },
+    B: (id, loc) => {
+      if (id === TRUE) return true;
+      return id === FALSE ? false : fail(`A boolean is expected here, but the value is ${heap.toText(id)}`, loc);
+    },
+    OV,
+    MUL: (a, b, loc) => {
+      const n = a * b;
+      return OV(n === 0 ? 0 : n, loc);
+    },
+    DIV: (a, b, loc) => (b === 0 ? fail('Division by zero', loc) : OV(Math.floor(a / b) + 0, loc)),
+    MOD: (a, b, loc) => {
+      if (b <= 0) fail(`% needs a positive number as its second argument, not ${b}`, loc);
+      const r = a % b;
+      return r < 0 ? r + b : r + 0;
+    },
+    POW: (a, b, loc) => {
+      if (b < 0) fail(`^ needs a natural number as its second argument, not ${b}`, loc);
+      if (a === 0 && b === 0) fail('0^0 is undefined', loc);
+      if (a === 0 || a === 1) return a;
+      if (a === -1) return b % 2 === 0 ? 1 : -1;
+      let n = 1;
+      for (let i = 0; i < b; i++) n = OV(n * a, loc);
+      return n;
+    },
+  };
+}
+
+/** A longer sequence is merged, because insertion takes quadratic time. */
+const MAX_INSERTED = 1000;
+
+/** TLC's method. Another one may give another result if `before` is not a total order. */
+function insertionSort(items: number[], before: (a: number, b: number) => boolean): void {
+  items.forEach((item, i) => {
+    let at = i;
+    for (; at > 0 && before(item, nth(items, at - 1)); at--) items[at] = nth(items, at - 1);
+    items[at] = item;
+  });
+}
+
+function sequences(heap: Heap, fail: Fail): Pick<Runtime, 'AT' | 'CAT' | 'TUPLE' | 'SORT'> {
+  const I = (n: number): number => (n >= -1073741824 && n <= 1073741823 ? (n << 1) | 1 : heap.int(n));
+  return {
+    AT: (f, n) => heap.apply(f, I(n)),
+    CAT: (a, b) =>
+      heap.kind(a) === heap.kind(heap.str('')) && heap.kind(b) === heap.kind(a)
+        ? heap.str(heap.strVal(a) + heap.strVal(b))
+        : heap.concat(a, b),
+    TUPLE: (id, n, loc) => {
+      if (!heap.isSeq(id) || heap.len(id) !== n)
+        fail(`A tuple of ${n} components is expected here, but the value is ${heap.toText(id)}`, loc);
+    },
+    SORT: (s, before) => {
+      const items = Array.from({ length: heap.len(s) }, (_, i) => heap.at(s, i + 1));
+      if (items.length <= MAX_INSERTED) insertionSort(items, before);
+      else items.sort((a, b) => (before(a, b) ? -1 : before(b, a) ? 1 : 0));
+      const base = heap.begin();
+      for (const i of items) heap.push(i);
+      return heap.seqFrom(base);
+    },
+  };
+}
+
+/** The runtime for the places that a program names: constants are evaluated one by one while it is compiled, and all of them need it. */
+const runtimes = new WeakMap<readonly Loc[], { readonly onPrint: OnPrint; readonly rt: Runtime }>();
+
+type OnPrint = (text: string) => void;
+
+function runtimeFor(g: Gen, onPrint: OnPrint): Runtime {
+  const { locs } = g.link;
+  const known = runtimes.get(locs);
+  if (known?.onPrint === onPrint) return known.rt;
+  const rt = createRuntime(g.heap, g.model.run, locs, onPrint);
+  runtimes.set(locs, { onPrint, rt });
+  return rt;
+}
+
+/** Stands in for `Buffers` while constants are evaluated. */
+const NO_STATE = { es: 1, et: 0 };
+
+/** Turns the text of a function body, with the globals of its generator, into a function. */
+export function link(g: Gen, body: string, onPrint: OnPrint): { readonly run: unknown; readonly text: string } {
+  const rt = runtimeFor(g, onPrint);
+  const text = [
+    '"use strict";',
+    `const {${Object.keys(rt).join(', ')}} = rt;`,
+    // P: the place of the expression under evaluation.
+    'var P = -1, EPOCH = 0;',
+    String(g.link.globals),
+    `return function () {\n${body}\n};`,
+  ].join('\n');
+  const factory = linked<(h: unknown, r: unknown, rt: unknown, z: unknown) => unknown>(new Function('H', 'R', 'rt', 'Z', text));
+  return { run: factory(g.heap, g.link.refs, rt, g.buffers ?? NO_STATE), text };
+}

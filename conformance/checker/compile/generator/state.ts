@@ -1,0 +1,277 @@
+/** Access to the state: reading variables through the layout, and paths (`x[i].f`) that end in slots. */
+import { nth } from '../../common/cast.ts';
+import type { Loc } from '../../common/errors.ts';
+import type { OpSym, VarSym, X } from '../../semantics/ir.ts';
+import { LayoutMismatch, type Shape } from '../runtime/layout.ts';
+import { type Code, type Ctx, type Instances, lookup } from './code.ts';
+import type { Gen } from './gen.ts';
+
+/** The most nodes in an index of a path. */
+const MAX_INDEX = 32;
+
+/** Whether a parameterless definition gets its own function, so that it is computed once per state. */
+export function isShared(g: Gen, op: OpSym, ctx: Ctx): boolean {
+  if (op.captures || op.recursive || op.params.length > 0 || op.body === undefined || op.body.k === 'tuple') return false;
+  // What mentions the next state while it is being built depends on the path so far.
+  if (ctx.mode === 'T' && !ctx.frozen) return false;
+  if (g.analysis.dependsOnRun(op.body)) return false;
+  // An expression that an instance repeats prints each time.
+  if (op.substitute === true && g.analysis.shows(op.body)) return false;
+  if (
+    (op.body.k === 'quant' ? g.weights.of(op.body) : g.analysis.size(op.body)) < g.thresholds.sharedDefinition ||
+    !g.analysis.loops(op.body) ||
+    !g.analysis.varies(op.body) ||
+    g.analysis.hasPrime(op.body)
+  )
+    return false;
+  // A function over a set that cannot be enumerated is only ever applied.
+  return op.body.k !== 'fcn' || op.body.bounds.every((b) => enumerable(g, b.set));
+}
+
+function enumerable(g: Gen, set: X): boolean {
+  const known = g.constantOf(set);
+  return known === undefined || g.heap.isEnumerable(known);
+}
+
+/** A part of a variable: where it starts in the slots of its buffer, and its shape. */
+export interface Path {
+  readonly v: VarSym;
+  readonly buffer: 'S' | 'T';
+  /** JavaScript of the first slot. */
+  readonly offset: string;
+  readonly shape: Shape;
+  /** Whether a read of it may have to be recorded. */
+  readonly isRecorded: boolean;
+}
+
+/** The value of a whole variable. */
+export function readVariable(g: Gen, v: VarSym, ctx: Ctx, loc: Loc): Code {
+  const path = pathOf(g, { k: 'ref', sym: v, loc }, ctx);
+  return path === undefined ? { js: '0', rep: 'id' } : readPath(g, path);
+}
+
+/** The value at a path: a slot, or the slots put together. */
+export function readPath(g: Gen, p: Path): Code {
+  if (p.shape.k === 'atom') return { js: p.isRecorded ? `get${p.buffer}(${p.offset})` : `${p.buffer}[${p.offset}]`, rep: 'id' };
+  if (p.shape.k === 'set') return { js: `${segmentMethod(p, 'value')}()`, rep: 'id' };
+  return { js: `${boxFunction(g, p.shape)}(${slotsOf(p)})`, rep: 'id' };
+}
+
+/** The constant domain of a function or record that is stored in slots. */
+export function domainOfPath(g: Gen, x: X, ctx: Ctx): number | undefined {
+  const p = pathOf(g, x, ctx);
+  if (p?.shape.k !== 'fn' && p?.shape.k !== 'rec') return undefined;
+  // An index on the way may be outside its own domain.
+  g.tmpJs(ctx, p.offset);
+  return p.shape.k === 'fn' ? p.shape.dom : p.shape.shape;
+}
+
+/** Whether code may run while reads are recorded for a cache. */
+export function isRecorded(g: Gen, ctx: Ctx): boolean {
+  return g.cache !== undefined && ctx.unrecorded !== true;
+}
+
+/** Two arguments for a function that reads all slots of a path: the buffer, and the offset. */
+export function slotsOf({ buffer, offset, shape, isRecorded }: Path): string {
+  return `${buffer}, ${isRecorded ? `Z.use${buffer}(${offset}, ${shape.size})` : offset}`;
+}
+
+/** A statement for a function that keeps its results during a state. It may return without reading, so all that it could read counts as read. */
+export function readsAll(g: Gen, variables: readonly number[], isNextRead: boolean): string {
+  return g.cache === undefined || variables.length === 0 ? '' : `if (L.isOn) Z.useVariables([${variables.join(', ')}], ${isNextRead});`;
+}
+
+/** The name of a variable's `Segment` in generated code. */
+export function segmentName(variable: number): string {
+  return `G${variable}_`;
+}
+
+/** The method of a segment for the state that a path reads. */
+export function segmentMethod({ v, buffer }: Path, method: 'value' | 'size' | 'cardinality' | 'get' | 'apply'): string {
+  return `${segmentName(v.index)}.${method}${buffer === 'T' ? 'Next' : ''}`;
+}
+
+/** Whether a path is a function variable that is stored as a segment. */
+export function isBag(p: Path | undefined): p is Path & { readonly shape: { readonly pairs: true } } {
+  return p?.shape.k === 'set' && p.shape.pairs === true;
+}
+
+/** The segment whose keys are the elements of `x`, if `x` is a set variable or the domain of a bag. */
+export function keysOf(g: Gen, x: X, ctx: Ctx): Path | undefined {
+  const isDomain = x.k === 'prim' && x.op === 'DOMAIN';
+  const p = pathOf(g, isDomain ? nth(x.args, 0) : x, ctx);
+  return p?.shape.k === 'set' && isBag(p) === isDomain ? p : undefined;
+}
+
+/** JavaScript for the key at a position of a segment. */
+export function keyAt(p: Path, position: string): string {
+  const element = `${segmentName(p.v.index)}.${p.buffer.toLowerCase()}[${position}]`;
+  return isBag(p) ? `H.elem(${element}, 0)` : element;
+}
+
+/** The path of an expression, if it is a variable or a part of one that the layout splits into slots. */
+export function pathOf(g: Gen, x: X, ctx: Ctx): Path | undefined {
+  switch (x.k) {
+    case 'ref': {
+      if (x.sym.k === 'var') return variablePath(g, x.sym, ctx, x.loc);
+      if (x.sym.k !== 'param') return undefined;
+      const found = lookup(ctx.env, x.sym);
+      return found?.binding.k === 'closure' ? pathOf(g, found.binding.x, { ...ctx, env: found.binding.env }) : undefined;
+    }
+    case 'call': {
+      const op = g.analysis.target(x.op);
+      if (op.k !== 'op' || op.params.length > 0 || op.body === undefined || op.recursive || g.model.values.has(op) || isShared(g, op, ctx))
+        return undefined;
+      if (!op.captures) return pathOf(g, op.body, { ...ctx, env: undefined });
+      const found = lookup(ctx.env, op);
+      return found?.binding.k === 'closure' ? pathOf(g, found.binding.x, { ...ctx, env: found.binding.env }) : undefined;
+    }
+    case 'prim':
+      return x.op === "'" && x.args[0] !== undefined ? pathOf(g, x.args[0], { ...ctx, mode: 'T' }) : undefined;
+    case 'fcnApply': {
+      // If the path leads nowhere, its index is compiled once more. With nested indices that would be exponential.
+      if (g.analysis.size(x.arg) > MAX_INDEX) return undefined;
+      const p = pathOf(g, x.fn, ctx);
+      if (p === undefined || p.shape.k === 'atom' || p.shape.k === 'set') return undefined;
+      return step(g, p, g.gen(x.arg, ctx), ctx, x.loc);
+    }
+    case 'dot': {
+      const p = pathOf(g, x.rec, ctx);
+      if (p === undefined || p.shape.k === 'atom' || p.shape.k === 'set') return undefined;
+      const id = g.heap.str(x.field);
+      return step(g, p, { js: String(id), rep: 'id', konst: id }, ctx, x.loc);
+    }
+    default:
+      return undefined;
+  }
+}
+
+function variablePath(g: Gen, v: VarSym, ctx: Ctx, loc: Loc): Path | undefined {
+  const buffer = g.buffer(v, ctx, loc);
+  if (buffer === undefined) return undefined;
+  return { v, buffer, offset: String(g.layout.base[v.index]), shape: nth(g.layout.shapes, v.index), isRecorded: isRecorded(g, ctx) };
+}
+
+/** One application along a path. An argument outside of the domain fails when the code runs, as in TLC. */
+export function step(g: Gen, p: Path, a: Code, ctx: Ctx, loc: Loc): Path {
+  const { shape } = p;
+  if (shape.k === 'rec') {
+    const i = a.konst === undefined ? -1 : shape.fields.indexOf(a.konst);
+    if (i >= 0) {
+      const before = shape.elems.slice(0, i).reduce((n, e) => n + e.size, 0);
+      return { ...p, offset: plus(p.offset, String(before)), shape: nth(shape.elems, i) };
+    }
+    // A field chosen at run time does not go with slots of different shapes: the variable is kept whole.
+    throw new LayoutMismatch(p.v.index);
+  }
+  if (shape.k !== 'fn') throw new Error('internal: no step from this shape');
+  const at = positionOf(g, shape, a, ctx, (id) => `pos(${shape.dom}, ${id}, ${g.loc(loc)})`);
+  return { ...p, offset: plus(p.offset, times(at, shape.elem.size)), shape: shape.elem };
+}
+
+/** The position of an argument in a constant domain. `fallback` generates the general lookup. */
+export function positionOf(g: Gen, shape: Extract<Shape, { k: 'fn' }>, a: Code, ctx: Ctx, fallback: (id: string) => string): string {
+  if (a.konst !== undefined) {
+    const i = shape.keys.indexOf(a.konst);
+    if (i >= 0) return String(i);
+  }
+  if (a.pos !== undefined && a.pos.set === shape.dom) return a.pos.js;
+  const known = a.instance && instancePosition(g, shape, a.instance);
+  if (known !== undefined) return known;
+  const lo = shape.keys[0];
+  const n = shape.keys.length;
+  const interval = lo !== undefined && shape.keys.every((k, i) => k === lo + 2 * i && (k & 1) === 1);
+  if (interval && a.rep === 'int') {
+    const t = g.tmp(ctx, { js: a.js, rep: 'int' }).js;
+    const low = (lo ?? 0) >> 1;
+    return `(${t} >= ${low} && ${t} <= ${low + n - 1} ? ${low === 0 ? t : `${t} - ${low}`} : ${fallback(`I(${t})`)})`;
+  }
+  const t = g.tmp(ctx, { js: g.toId(a), rep: 'id' }).js;
+  if (n > g.thresholds.unrolled) return fallback(t);
+  return `(${shape.keys.map((k, i) => `${t} === ${k} ? ${i} : `).join('')}${fallback(t)})`;
+}
+
+/** The same for a parameter of an action; undefined where an instance's value is not in the domain. */
+function instancePosition(
+  g: Gen,
+  { dom, keys }: Extract<Shape, { k: 'fn' }>,
+  { js, values, positions, head }: Instances,
+): string | undefined {
+  const known = positions.get(dom);
+  if (known !== undefined) return known;
+  // Comparing the values could fail, even if a guard keeps the action from ever using them as keys.
+  const places = new Map(keys.map((key, i) => [key, i]));
+  const table = values.map((v) => places.get(v) ?? -1);
+  if (table.some((i) => i < 0)) return undefined;
+  const name = g.name('q');
+  head.line(`const ${name} = ${g.ref('Q', Int32Array.from(table))}[${js}];`);
+  positions.set(dom, name);
+  return name;
+}
+
+function plus(a: string, b: string): string {
+  if (/^\d+$/.test(a) && /^\d+$/.test(b)) return String(Number(a) + Number(b));
+  return a === '0' ? b : b === '0' ? a : `${a} + ${b}`;
+}
+
+function times(a: string, n: number): string {
+  return n === 1 ? a : /^\d+$/.test(a) ? String(Number(a) * n) : `${a} * ${n}`;
+}
+
+/** The name of a generated function that assembles a value of this shape from its slots. */
+export function boxFunction(g: Gen, shape: Shape): string {
+  const key = `box/${shapeKey(shape)}`;
+  const known = g.functions.get(key);
+  if (known !== undefined) return known;
+  const name = g.name('box');
+  g.functions.set(key, name);
+  const parts = elementsOf(shape).map(({ elem, offset }) =>
+    elem.k === 'atom' ? `b[o + ${offset}]` : `${boxFunction(g, elem)}(b, o + ${offset})`,
+  );
+  // Nested values are built before the stack of the heap is used.
+  const locals = parts.map((p, i) => `const e${i} = ${p};`).join(' ');
+  const pushes = parts.map((_, i) => `H.push(e${i});`).join(' ');
+  const dom = shape.k === 'fn' ? shape.dom : shape.k === 'rec' ? shape.shape : 0;
+  g.link.globals.line(`function ${name}(b, o) { ${locals} const z = H.begin(); ${pushes} return H.fnFrom(${dom}, z); }`);
+  return name;
+}
+
+/** The elements of a shape with their offsets. */
+export function elementsOf(shape: Shape): readonly { readonly key: number; readonly elem: Shape; readonly offset: number }[] {
+  if (shape.k === 'fn') return shape.keys.map((key, i) => ({ key, elem: shape.elem, offset: i * shape.elem.size }));
+  if (shape.k !== 'rec') return [];
+  let offset = 0;
+  return shape.fields.map((key, i) => {
+    const elem = nth(shape.elems, i);
+    const at = offset;
+    offset += elem.size;
+    return { key, elem, offset: at };
+  });
+}
+
+export function shapeKey(shape: Shape): string {
+  switch (shape.k) {
+    case 'atom':
+    case 'set':
+      return shape.k;
+    case 'fn':
+      return `fn(${shape.dom},${shapeKey(shape.elem)})`;
+    case 'rec':
+      return `rec(${shape.shape},${shape.elems.map(shapeKey).join(',')})`;
+  }
+}
+
+/** The name of a generated function that writes a value to slots. It throws LayoutMismatch if the value has another shape. */
+export function spreadFunction(g: Gen, shape: Shape): string {
+  const key = `spread/${shapeKey(shape)}`;
+  const known = g.functions.get(key);
+  if (known !== undefined) return known;
+  const name = g.name('spread');
+  g.functions.set(key, name);
+  const dom = shape.k === 'fn' ? shape.dom : shape.k === 'rec' ? shape.shape : 0;
+  const body = elementsOf(shape).map(({ elem, offset }, i) =>
+    elem.k === 'atom' ? `b[o + ${offset}] = H.fnValue(f, ${i});` : `${spreadFunction(g, elem)}(b, o + ${offset}, H.fnValue(f, ${i}), v);`,
+  );
+  g.link.globals.line(`function ${name}(b, o, f, v) { if (!H.isFn(f) || H.domain(f) !== ${dom}) mismatch(v); ${body.join(' ')} }`);
+  return name;
+}

@@ -1,0 +1,148 @@
+/** Values as JSON. */
+import { TlaError } from '../../common/errors.ts';
+import type { X } from '../../semantics/ir.ts';
+import { type Heap, K_FN, K_LONG, K_MODEL, K_REC, K_SEQ, K_SET, K_STR } from '../../values/heap.ts';
+import type { Ctx } from '../generator/code.ts';
+import type { Gen } from '../generator/gen.ts';
+import { unfold } from '../generator/names.ts';
+import { entries, id, items, type Native, type NativeTable, shared, value } from './support.ts';
+
+/**
+ * How an expression writes its value. TLC keeps that for a while: a record that is written out has its fields in that order, and a function on 1..n is
+ * another kind of value than a sequence, of which `ToJsonObject` makes another text.
+ */
+interface Written {
+  readonly isFunction: boolean;
+  /** The fields that come first. */
+  readonly fields: readonly string[];
+  /** The same of the parts, by field or index; `*` for all. */
+  readonly parts: ReadonlyMap<string, Written>;
+}
+
+const PLAIN: Written = { isFunction: false, fields: [], parts: new Map() };
+
+/** Converts a value to JSON. */
+export function json(heap: Heap, v: number, written: Written = PLAIN): string {
+  switch (heap.kind(v)) {
+    case K_SEQ:
+    case K_LONG:
+    case K_SET:
+      return jsonArray(heap, v, written);
+    case K_REC:
+    case K_FN:
+      return jsonObject(heap, v, written);
+    case K_STR:
+      return jsonString(heap.strVal(v));
+    case K_MODEL:
+      return jsonString(heap.modelName(v));
+    default:
+      if (heap.isInt(v)) return String(heap.intVal(v));
+      if (heap.isBool(v)) return String(heap.boolVal(v));
+      return refuse(heap, v);
+  }
+}
+
+function refuse(heap: Heap, v: number): never {
+  throw new TlaError('evaluation', `${heap.toText(v)} cannot be written as JSON here`);
+}
+
+/** JSON with the two separators of JavaScript escaped, as gson does it. */
+function jsonString(text: string): string {
+  return JSON.stringify(text).replace(/[\u2028\u2029]/g, (c) => `\\u${c.charCodeAt(0).toString(16)}`);
+}
+
+function part({ parts }: Written, name: string): Written | undefined {
+  return parts.get(name) ?? parts.get('*');
+}
+
+function jsonArray(heap: Heap, v: number, written: Written): string {
+  const kind = heap.kind(v);
+  if (kind === K_FN) return jsonObject(heap, v, written);
+  if (!heap.isSeq(v) && kind !== K_SET) return refuse(heap, v);
+  return `[${items(heap, v)
+    .map((e, i) => json(heap, e, part(written, String(i))))
+    .join(',')}]`;
+}
+
+function jsonObject(heap: Heap, v: number, written: Written): string {
+  const kind = heap.kind(v);
+  if (heap.isSeq(v) && written.isFunction) return jsonArray(heap, v, written);
+  if (kind !== K_REC && kind !== K_FN && !heap.isSeq(v)) return refuse(heap, v);
+  // A tuple as an object is numbered from 0.
+  const name = (key: number, i: number): string =>
+    heap.isSeq(v) ? String(i) : heap.kind(key) === K_STR ? heap.strVal(key) : heap.toText(key);
+  const members = new Map(entries(heap, v).map(([key, e], i) => [name(key, i), e] as const));
+  const order = new Set([...written.fields.filter((field) => members.has(field)), ...members.keys()]);
+  return `{${[...order].map((field) => `${jsonString(field)}:${json(heap, members.get(field) ?? 0, part(written, field))}`).join(',')}}`;
+}
+
+/** What is known of that before the value is: through a name, whether it is a function. */
+function writtenAs(g: Gen, given: X, ctx: Ctx): Written {
+  const { x, ctx: at } = unfold(g, given, ctx, true);
+  const found = formOf(g, x, at);
+  return x === given ? found : { ...PLAIN, isFunction: found.isFunction };
+}
+
+function formOf(g: Gen, x: X, ctx: Ctx): Written {
+  const parts = (of: readonly (readonly [string, X])[]): Written['parts'] => new Map(of.map(([name, e]) => [name, writtenAs(g, e, ctx)]));
+  switch (x.k) {
+    case 'record':
+      return { isFunction: false, fields: x.fields.map((f) => f.name), parts: parts(x.fields.map((f) => [f.name, f.value])) };
+    case 'tuple':
+      return { ...PLAIN, parts: parts(x.items.map((item, i) => [String(i), item])) };
+    case 'fcn':
+      return { ...PLAIN, isFunction: true, parts: parts([['*', x.body]]) };
+    case 'except':
+      return { ...writtenAs(g, x.fn, ctx), parts: PLAIN.parts };
+    case 'if':
+      return { ...PLAIN, isFunction: writtenAs(g, x.then, ctx).isFunction && writtenAs(g, x.else, ctx).isFunction };
+    case 'let':
+      return writtenAs(g, x.body, ctx);
+    case 'call':
+      return formOfCall(g, x, ctx);
+    default:
+      return PLAIN;
+  }
+}
+
+function formOfCall(g: Gen, x: X & { readonly k: 'call' }, ctx: Ctx): Written {
+  const op = g.analysis.target(x.op);
+  if (op.k !== 'op') return PLAIN;
+  const argument = (i: number): Written => writtenAs(g, value(x.args, i), ctx);
+  switch (op.native) {
+    case 'TLC!TLCEval':
+      return { ...PLAIN, isFunction: argument(0).isFunction };
+    case 'TLC!:>': {
+      const key = value(x.args, 0);
+      return key.k === 'str'
+        ? { isFunction: true, fields: [key.value], parts: new Map([[key.value, argument(1)]]) }
+        : { ...PLAIN, isFunction: true };
+    }
+    case 'TLC!@@': {
+      const [left, right] = [argument(0), argument(1)];
+      // Two records become one in the order of names; otherwise what the left side has comes first.
+      if (!left.isFunction) return { ...PLAIN, isFunction: true };
+      const fields = [...left.fields, ...(right.isFunction ? right.fields : [])];
+      return { isFunction: true, fields, parts: new Map([...right.parts, ...left.parts]) };
+    }
+    default:
+      // A definition without parameters, which may be that of a LET.
+      if (op.native !== undefined || op.params.length > 0 || op.body === undefined || op.recursive) return PLAIN;
+      return { ...PLAIN, isFunction: writtenAs(g, op.body, ctx).isFunction };
+  }
+}
+
+function converting(name: string, convert: (heap: Heap, v: number, written: Written) => string): Native {
+  const toText = (heap: Heap, v: number, written: Written = PLAIN): number => heap.str(convert(heap, v, written));
+  return (g, args, ctx, loc) => {
+    const v = g.tmpJs(ctx, g.id(value(args, 0), ctx));
+    const written = writtenAs(g, value(args, 0), ctx);
+    return id(g.at(loc, `${shared(g, name, toText)}(${['H', v, ...(written === PLAIN ? [] : [g.ref('W', written)])].join(', ')})`));
+  };
+}
+
+export const JSON_MODULE: NativeTable = {
+  ToJson: converting('ToJson', json),
+  ToJsonArray: converting('ToJsonArray', jsonArray),
+  ToJsonObject: converting('ToJsonObject', jsonObject),
+};

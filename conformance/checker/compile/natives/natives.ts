@@ -1,0 +1,219 @@
+/**
+ * The operators of the standard modules that the engine computes itself, by "Module!Operator". Semantics and errors follow
+ * TLC's implementations of these modules (integers of 32 bits that report overflow, \div and % rounding down, ...).
+ */
+import { nth } from '../../common/cast.ts';
+import type { Loc } from '../../common/errors.ts';
+import type { Arg, X } from '../../semantics/ir.ts';
+import { L_INTERVAL } from '../../values/kinds.ts';
+import { forEach } from '../collections/sets.ts';
+import { type Code, type Ctx, isSimple, konst } from '../generator/code.ts';
+import type { Gen } from '../generator/gen.ts';
+import { unfold } from '../generator/names.ts';
+import { keysOf, segmentMethod } from '../generator/state.ts';
+import { BAGS, BAGS_EXT, FINITE_SETS_EXT, FOLDS, FUNCTIONS_MODULE, permutations, SEQUENCES_EXT, Selection } from './collections.ts';
+import { CSV_EFFECTS, CSV_FILES, IO_EFFECTS, IO_ENV, IO_FILES, JSON_EFFECTS, JSON_FILES } from './files.ts';
+import { shortText, textWriter } from './intervals.ts';
+import { JSON_MODULE } from './json.ts';
+import { POSSIBLE, RANDOMIZATION, TLC_EXT_RUN, TLC_RUN } from './run.ts';
+import { applyOperator, bool, certainText, id, int, library, method, type Native, statement, table, value } from './support.ts';
+import { GRAPH_VIZ, STATISTICS, TLC_EXT_TOOLS, TLC_EXT_TRACE, VECTOR_CLOCKS } from './tools.ts';
+import { BITWISE, COMBINATORICS, IO_UTILS, SVG, TLC_EXT } from './values.ts';
+
+/** What is printed need not be listed: TLC writes `Seq(Nat)` as it is. */
+function printed(g: Gen, x: X, ctx: Ctx): string {
+  const t = g.tmpJs(ctx, g.any(x, ctx));
+  return g.tmpJs(ctx, `(H.kind(${t}) !== ${L_INTERVAL} && H.isEnumerable(${t}) ? H.norm(${t}) : ${t})`);
+}
+
+/** JavaScript for the text of `js`, a value of `x`. */
+function textOf(g: Gen, x: X, js: string, ctx: Ctx, fallback: typeof shortText = shortText): string {
+  return `${g.ref('J', textWriter(g, x, ctx.env, fallback))}(${js})`;
+}
+
+function arithmetic(helper: string): Native {
+  return (g, args, ctx, loc) => int(`${helper}(${g.int(value(args, 0), ctx)}, ${g.int(value(args, 1), ctx)}, ${g.loc(loc)})`);
+}
+
+/** `+` and `-`: inline, with the check for overflow. */
+function additive(op: '+' | '-'): Native {
+  return (g, args, ctx, loc) => {
+    const a = g.int(value(args, 0), ctx);
+    const b = g.int(value(args, 1), ctx);
+    return int(`OV(${a} ${op} ${b.startsWith('-') ? `(${b})` : b}, ${g.loc(loc)})`);
+  };
+}
+
+function comparison(op: string): Native {
+  return (g, args, ctx) => {
+    const a = g.int(value(args, 0), ctx, op);
+    return bool(`(${a} ${op} ${g.int(value(args, 1), ctx, op)})`);
+  };
+}
+
+function selectSeq(g: Gen, args: readonly Arg[], ctx: Ctx, loc: Loc): Code {
+  const s = g.tmpJs(ctx, g.id(value(args, 0), ctx));
+  const kept = keptSelection(g, s, nth(args, 1), ctx, loc);
+  if (kept !== undefined) return kept;
+  const z = g.name('z');
+  const i = g.name('i');
+  const t = g.name('s');
+  const inner = g.loop(ctx);
+  const e = g.tmp(inner, id(`H.at(${s}, ${i})`));
+  const test = g.toBool(applyOperator(g, nth(args, 1), [e], inner, loc), loc);
+  const { out } = ctx.block;
+  out.line(`const ${z} = H.begin();\nfor (let ${i} = 1, ${i}n = ${g.at(loc, `H.len(${s})`)}; ${i} <= ${i}n; ${i}++) {`);
+  out.parts.push(inner.block.out);
+  out.line(`if (${test}) H.push(${e.js});\n}\nconst ${t} = H.seqFrom(${z});`);
+  return id(t);
+}
+
+/**
+ * Where sequences are long, what was selected from their beginnings is remembered: a log with one more entry costs one more test. Only for a
+ * test that depends on nothing but the element.
+ */
+function keptSelection(g: Gen, s: string, test: Arg, ctx: Ctx, loc: Loc): Code | undefined {
+  if (!g.heap.lists || test.k !== 'opArg' || test.op.k !== 'op' || test.op.body === undefined) return undefined;
+  const { body, params } = test.op;
+  if (!g.analysis.isStable(body) || g.analysis.free(body).some((f) => f.k === 'op' || !params.includes(f))) return undefined;
+  const inner = g.loop(ctx);
+  const js = g.toBool(applyOperator(g, test, [id('e')], inner, loc), loc);
+  const f = g.name('f');
+  ctx.block.out.line(`const ${f} = (e) => {`);
+  ctx.block.out.parts.push(inner.block.out);
+  ctx.block.out.line(`return ${js};\n};`);
+  return id(g.tmpJs(ctx, g.at(loc, `${g.ref('kept', new Selection())}.of(H, ${s}, ${f})`)));
+}
+
+/** SortSeq(s, Op): stable, by `Op(a, b)` meaning "a before b". */
+function sortSeq(g: Gen, args: readonly Arg[], ctx: Ctx, loc: Loc): Code {
+  const s = g.tmpJs(ctx, g.id(value(args, 0), ctx));
+  const inner = g.loop(ctx);
+  const before = g.toBool(applyOperator(g, nth(args, 1), [id('a'), id('b')], inner, loc), loc);
+  const f = g.name('f');
+  const { out } = ctx.block;
+  out.line(`const ${f} = (a, b) => {`);
+  out.parts.push(inner.block.out);
+  out.line(`return ${before};\n};`);
+  return id(g.at(loc, `SORT(${s}, ${f})`));
+}
+
+function cardinality(g: Gen, args: readonly Arg[], ctx: Ctx, loc: Loc): Code {
+  const x = value(args, 0);
+  const path = keysOf(g, x, ctx);
+  if (path !== undefined) return int(`${segmentMethod(path, 'cardinality')}()`);
+  const { x: set } = unfold(g, x, ctx);
+  if (set.k !== 'setFilter') return int(g.at(loc, `H.cardinality(${g.any(x, ctx)})`));
+  // A filtered set is counted without being built.
+  const n = g.name('n');
+  const scope = g.branch(ctx);
+  forEach(g, x, scope, (_, inner) => inner.block.out.line(`${n}++;`));
+  ctx.block.out.line(`let ${n} = 0;`);
+  ctx.block.out.parts.push(scope.block.out);
+  return int(n);
+}
+
+function len(g: Gen, args: readonly Arg[], ctx: Ctx, loc: Loc): Code {
+  return int(g.at(loc, `H.len(${g.id(value(args, 0), ctx)})`));
+}
+
+/** What TLC writes for a..b. */
+function intervalText(g: Gen, low: X, high: X, ctx: Ctx): Code {
+  const [a, b] = [low, high].map((x) => g.tmpJs(ctx, g.int(x, ctx)));
+  return id(`H.str(${a} <= ${b} ? ${a} + '..' + ${b} : '{}')`);
+}
+
+const NATURALS: Readonly<Record<string, Native>> = {
+  '+': additive('+'),
+  '-': additive('-'),
+  '*': arithmetic('MUL'),
+  '^': arithmetic('POW'),
+  '\\div': arithmetic('DIV'),
+  '%': arithmetic('MOD'),
+  '<': comparison('<'),
+  '>': comparison('>'),
+  '<=': comparison('<='),
+  '>=': comparison('>='),
+  '..': (g, args, ctx) => ({ js: `H.interval(${g.int(value(args, 0), ctx)}, ${g.int(value(args, 1), ctx)})`, rep: 'id', lazy: true }),
+  Nat: (g) => konst(g.heap.nat),
+};
+
+export const NATIVES: Readonly<Record<string, Native>> = Object.fromEntries([
+  ...table('Naturals', NATURALS),
+  ...table('Integers', {
+    Int: (g) => konst(g.heap.intSet),
+    '-.': (g, args, ctx, loc) => {
+      const a = g.int(value(args, 0), ctx);
+      return int(/^\d+$/.test(a) ? `-${a}` : `OV(-(${a}), ${g.loc(loc)})`);
+    },
+  }),
+  ...table('Sequences', {
+    Seq: (g, args, ctx) => ({ js: `H.seqSet(${g.any(value(args, 0), ctx)})`, rep: 'id', lazy: true }),
+    Len: len,
+    Head: method('head'),
+    Tail: method('tail'),
+    '\\o': (g, args, ctx, loc) => id(g.at(loc, `CAT(${g.id(value(args, 0), ctx)}, ${g.id(value(args, 1), ctx)})`)),
+    Append: method('append'),
+    SubSeq: (g, args, ctx, loc) =>
+      id(g.at(loc, `H.subSeq(${g.id(value(args, 0), ctx)}, ${g.int(value(args, 1), ctx)}, ${g.int(value(args, 2), ctx)})`)),
+    SelectSeq: selectSeq,
+  }),
+  ...table('FiniteSets', {
+    IsFiniteSet: (g, args, ctx, loc) => bool(g.at(loc, `H.isFiniteSet(${g.any(value(args, 0), ctx)})`)),
+    Cardinality: cardinality,
+  }),
+  ...table('TLC', {
+    Print: (g, args, ctx) => {
+      const a = printed(g, value(args, 0), ctx);
+      const b = g.tmp(ctx, g.gen(value(args, 1), ctx));
+      ctx.block.out.line(`print(${textOf(g, value(args, 0), a, ctx)} + '  ' + ${textOf(g, value(args, 1), g.toPart(b), ctx)});`);
+      return b;
+    },
+    PrintT: (g, args, ctx) => statement(ctx, `print(${textOf(g, value(args, 0), printed(g, value(args, 0), ctx), ctx)})`),
+    Assert: (g, args, ctx, loc) => {
+      const test = g.bool(value(args, 0), ctx);
+      const sub = g.branch(ctx);
+      const message = g.id(value(args, 1), sub);
+      ctx.block.out.line(`if (!${isSimple(test) ? test : `(${test})`}) {`);
+      ctx.block.out.parts.push(sub.block.out);
+      return statement(ctx, `assertFailed(${message}, ${g.loc(loc)});\n}`);
+    },
+    ':>': method('single'),
+    '@@': method('fnMerge'),
+    TLCEval: (g, args, ctx) => {
+      const x = value(args, 0);
+      const once = ctx.env === undefined && g.analysis.isChance(x) ? g.drawn(x, x) : undefined;
+      return once === undefined ? id(g.tmpJs(ctx, g.id(x, ctx))) : konst(once);
+    },
+    ToString: (g, args, ctx, loc) => {
+      const { x, ctx: at } = unfold(g, value(args, 0), ctx);
+      const [low, high] = x.k === 'call' && x.op.k === 'op' && x.op.native === 'Naturals!..' ? x.args : [];
+      if (low !== undefined && high !== undefined) return intervalText(g, value([low], 0), value([high], 0), { ...at, block: ctx.block });
+      const whole = value(args, 0);
+      const fallback: typeof shortText = g.analysis.hasInterval(whole) ? certainText : (heap, set) => heap.toText(set);
+      return id(g.at(loc, `H.str(${textOf(g, whole, g.id(whole, ctx), ctx, fallback)})`));
+    },
+    Permutations: library('Permutations', permutations),
+    Any: (g) => konst(g.heap.anySet),
+    SortSeq: sortSeq,
+    ...TLC_RUN,
+  }),
+  ...table('Bags', BAGS),
+  ...table('BagsExt', BAGS_EXT),
+  ...table('FiniteSetsExt', FINITE_SETS_EXT),
+  ...table('Folds', FOLDS),
+  ...table('Functions', FUNCTIONS_MODULE),
+  ...table('SequencesExt', SEQUENCES_EXT),
+  ...table('Bitwise', BITWISE),
+  ...table('IOUtils', { ...IO_UTILS, ...IO_ENV, ...IO_FILES, ...IO_EFFECTS }),
+  ...table('CSV', { ...CSV_FILES, ...CSV_EFFECTS }),
+  ...table('Json', { ...JSON_MODULE, ...JSON_FILES, ...JSON_EFFECTS }),
+  ...table('SVG', SVG),
+  ...table('TLCExt', { ...TLC_EXT, ...TLC_EXT_RUN, ...TLC_EXT_TOOLS, ...TLC_EXT_TRACE }),
+  ...table('Combinatorics', COMBINATORICS),
+  ...table('Randomization', RANDOMIZATION),
+  ...table('_Possible', POSSIBLE),
+  ...table('GraphViz', GRAPH_VIZ),
+  ...table('Statistics', STATISTICS),
+  ...table('VectorClocks', VECTOR_CLOCKS),
+]);

@@ -1,0 +1,121 @@
+/** RandomElement of TLC, and the module Randomization. For a seed, they draw what TLC draws from intervals and from sets that they list. */
+import { TlaError } from '../../common/errors.ts';
+import { type Chance, someOf } from '../../values/chance.ts';
+import { Heap, type Id, K_SET, L_CAP, L_CUP, L_FCNSET, L_INTERVAL, L_KSUBSET, L_PROD, L_RECSET, L_SUBSET } from '../../values/heap.ts';
+import { elementsOf, sequenceOf, setOf, wrongArgument } from './support.ts';
+
+/** RandomSubset lists a set with at most this many elements. */
+const LISTED = 1 << 16;
+/** After this many draws in a row without a new element, the set is listed instead. */
+const ATTEMPTS = 10_000;
+
+/** RandomElement(S). As in TLC, the parts of a function, record or tuple are drawn one by one. */
+export function randomElement(heap: Heap, chance: Chance, set: Id): Id {
+  if (heap.sizeBound(set) === Infinity) throw new TlaError('evaluation', `RandomElement needs a finite set, not ${heap.toText(set)}`);
+  const [first = set, ...others] = heap.kind(set) === K_SET ? [] : heap.parts(set);
+  const draw = (sets: readonly Id[]): Id[] => sets.map((s) => randomElement(heap, chance, s));
+  switch (heap.kind(set)) {
+    case L_FCNSET:
+      return functionOf(heap, first, draw(new Array<Id>(heap.size(heap.norm(first))).fill(others[0] ?? set)));
+    case L_RECSET:
+      return functionOf(heap, first, draw(others));
+    case L_PROD:
+      return sequenceOf(heap, draw([first, ...others]));
+    case L_INTERVAL:
+      return heap.int(heap.intVal(first) + Math.floor(chance.double() * heap.sizeBound(set)));
+    default:
+      return (heap.isEnumerable(set) ? undefined : withoutListing(heap, chance, set)) ?? fromList(heap, chance, heap.norm(set));
+  }
+}
+
+function functionOf(heap: Heap, domain: Id, values: readonly Id[]): Id {
+  const keys = heap.norm(domain);
+  const base = heap.begin();
+  for (const value of values) heap.push(value);
+  return heap.fnFrom(keys, base);
+}
+
+function fromList(heap: Heap, chance: Chance, set: Id): Id {
+  if (heap.size(set) === 0) throw new TlaError('evaluation', 'RandomElement cannot choose from the empty set');
+  return heap.elem(set, Math.floor(chance.double() * heap.size(set)));
+}
+
+/** An element of a large set, drawn from its operands. Undefined if too few of their elements belong to the set. */
+function withoutListing(heap: Heap, chance: Chance, set: Id): Id | undefined {
+  const kind = heap.kind(set);
+  if (kind === K_SET) return undefined;
+  const [a = set, b = set] = heap.parts(set);
+  if (kind === L_SUBSET)
+    return setOf(
+      heap,
+      elementsOf(heap, heap.norm(a)).filter(() => chance.double() < 0.5),
+    );
+  if (kind === L_KSUBSET) {
+    const elements = new Set<Id>();
+    while (elements.size < heap.intVal(b)) elements.add(fromList(heap, chance, a));
+    return setOf(heap, [...elements]);
+  }
+  const [sizeA, sizeB] = [Heap.closeSize(heap, a), kind === L_CUP || kind === L_CAP ? Heap.closeSize(heap, b) : Infinity];
+  for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
+    const isFromA = kind === L_CUP ? chance.double() < 1 / (1 + sizeB / sizeA) : sizeA <= sizeB;
+    if ((isFromA ? sizeA : sizeB) === 0) return undefined;
+    const x = randomElement(heap, chance, isFromA ? a : b);
+    // An element of both operands of a union must not be twice as likely.
+    if (kind === L_CUP ? isFromA || !heap.has(a, x) : heap.has(set, x)) return x;
+  }
+  return undefined;
+}
+
+/** RandomSubset(k, S): k elements, or all of S if it has no more. */
+export function randomSubset(heap: Heap, chance: Chance, k: Id, set: Id): Id {
+  const size = natural(heap, k, 'first', 'RandomSubset');
+  const n = heap.sizeBound(set);
+  if (n === Infinity) return wrongArgument(heap, 'second', 'RandomSubset', 'finite set', set);
+  if (heap.kind(set) === L_INTERVAL) {
+    const [low = set] = heap.parts(set);
+    return setOf(
+      heap,
+      someOf(chance, size, n).map((i) => heap.int(heap.intVal(low) + i)),
+    );
+  }
+  const some = n > Math.max(LISTED, 2 * size) && Heap.closeSize(heap, set) > 2 * size ? drawn(heap, chance, size, set) : undefined;
+  if (some !== undefined) return some;
+  const all = heap.norm(set);
+  return setOf(
+    heap,
+    someOf(chance, size, heap.size(all)).map((i) => heap.elem(all, i)),
+  );
+}
+
+/** Draws until there are k different elements. Undefined if the set seems to have fewer. */
+function drawn(heap: Heap, chance: Chance, k: number, set: Id): Id | undefined {
+  const found = new Set<Id>();
+  for (let repeats = 0; found.size < k; ) {
+    const x = randomElement(heap, chance, set);
+    repeats = found.has(x) ? repeats + 1 : 0;
+    if (repeats > ATTEMPTS) return undefined;
+    found.add(x);
+  }
+  return setOf(heap, [...found]);
+}
+
+/** RandomSetOfSubsets(k, n, S): draws k subsets, each of which contains an element with probability n / |S|. Duplicates count once. */
+export function randomSetOfSubsets(heap: Heap, chance: Chance, k: Id, n: Id, set: Id): Id {
+  const times = natural(heap, k, 'first', 'RandomSetOfSubsets');
+  const mean = natural(heap, n, 'second', 'RandomSetOfSubsets');
+  if (heap.sizeBound(set) === Infinity) return wrongArgument(heap, 'third', 'RandomSetOfSubsets', 'finite set', set);
+  const s = heap.norm(set);
+  const size = heap.size(s);
+  if (times > 2 ** size) return wrongArgument(heap, 'first', 'RandomSetOfSubsets', `natural number of at most 2^${size}`, k);
+  if (mean > size) return wrongArgument(heap, 'second', 'RandomSetOfSubsets', `natural number of at most ${size}`, n);
+  const subset = (): Id => {
+    const chosen: Id[] = [];
+    for (let i = 0; i < size; i++) if (chance.double() < mean / size) chosen.push(heap.elem(s, i));
+    return setOf(heap, chosen);
+  };
+  return setOf(heap, Array.from({ length: times }, subset));
+}
+
+function natural(heap: Heap, v: Id, which: string, name: string): number {
+  return heap.isInt(v) && heap.intVal(v) >= 0 ? heap.intVal(v) : wrongArgument(heap, which, name, 'natural number', v);
+}

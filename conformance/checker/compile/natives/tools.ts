@@ -1,0 +1,302 @@
+/** Operators of the modules for tools: GraphViz, Statistics, VectorClocks, and what TLCExt has for tests. */
+import { TlaError } from '../../common/errors.ts';
+import type { X } from '../../semantics/ir.ts';
+import type { Run } from '../../semantics/run.ts';
+import { type Heap, K_REC, K_STR } from '../../values/heap.ts';
+import type { Code } from '../generator/code.ts';
+import { fingerprint } from './java-values.ts';
+import { onRun, runOf } from './run.ts';
+import {
+  bool,
+  elementsOf,
+  id,
+  int,
+  type Native,
+  type NativeTable,
+  operator,
+  passed,
+  recordOf,
+  sequenceOf,
+  setOf,
+  shared,
+  statement,
+  value,
+  wrongArgument,
+} from './support.ts';
+
+/** An operator of a value, in generated code. */
+type Image = (v: number) => number;
+
+// GraphViz.
+
+/** The text of a graph; nodes are named by their fingerprints. */
+function dotDiGraph({ polynomial }: Run, heap: Heap, graph: number, nodeLabel: Image, edgeLabel: Image): number {
+  if (heap.kind(graph) !== K_REC) wrongArgument(heap, 'first', 'DotDiGraph', 'record', graph);
+  const part = (name: string): readonly number[] => elementsOf(heap, heap.norm(heap.field(graph, heap.str(name))));
+  const name = (v: number): string => String(fingerprint(heap, v, polynomial));
+  const nodes = part('node').map((n) => `${name(n)}[label=${heap.toText(nodeLabel(n))}];`);
+  const edges = part('edge').map((e) => `${name(heap.at(e, 1))}->${name(heap.at(e, 2))}[label=${heap.toText(edgeLabel(e))}];`);
+  return heap.str(`digraph MyGraph {${nodes.join('')}${edges.join('')}}`);
+}
+
+export const GRAPH_VIZ: NativeTable = {
+  DotDiGraph: (g, args, ctx, loc) => {
+    const graph = g.tmpJs(ctx, g.id(value(args, 0), ctx));
+    const labels = [1, 2].map((i) => passed(g, operator(args, i), 1, ctx, loc));
+    return id(g.at(loc, `${shared(g, 'DotDiGraph', dotDiGraph)}(${shared(g, 'run', g.model.run)}, H, ${graph}, ${labels.join(', ')})`));
+  },
+};
+
+// Statistics.
+
+/** The logarithm of the gamma function of n / 2. */
+function logGammaOfHalf(n: number): number {
+  let log = n % 2 === 0 ? 0 : Math.log(Math.PI) / 2;
+  for (let x = n / 2 - 1; x > 0; x--) log += Math.log(x);
+  return log;
+}
+
+/** The probability that a sum of n squares of standard normal variables exceeds x. */
+function chiSquareTail(n: number, x: number): number {
+  const a = n / 2;
+  const z = x / 2;
+  if (z === 0) return 1;
+  // The incomplete gamma function as a series, which converges for every z.
+  let term = Math.exp(a * Math.log(z) - z - logGammaOfHalf(n)) / a;
+  let sum = term;
+  for (let i = 1; term > sum * 1e-16; i++) {
+    term *= z / (a + i);
+    sum += term;
+  }
+  return Math.max(0, 1 - sum);
+}
+
+/** ChiSquare(expected, actual, alpha): are the counts as expected, so far as this level of significance can tell? */
+function chiSquare(heap: Heap, expected: number, actual: number, alpha: number): boolean {
+  const counts = (f: number, which: string): readonly number[] => {
+    if (!heap.isFn(f)) return wrongArgument(heap, which, 'ChiSquare', 'function', f);
+    return Array.from({ length: heap.fnSize(f) }, (_, i) => heap.intVal(heap.fnValue(f, i)));
+  };
+  const wanted = counts(expected, 'first');
+  const found = counts(actual, 'second');
+  const level = heap.kind(alpha) === K_STR ? Number(heap.strVal(alpha)) : Number.NaN;
+  if (!(level > 0 && level <= 0.5)) return wrongArgument(heap, 'third', 'ChiSquare', 'string with a number above 0 and up to 0.5', alpha);
+  if (wanted.length < 2 || wanted.length !== found.length || wanted.some((n) => n <= 0) || found.some((n) => n < 0))
+    throw new TlaError('evaluation', 'ChiSquare needs two or more positive numbers, and as many counts');
+  const sum = (of: readonly number[]): number => of.reduce((a, b) => a + b, 0);
+  const ratio = sum(found) / sum(wanted);
+  const deviation = wanted.reduce((all, n, i) => all + ((found[i] ?? 0) - ratio * n) ** 2 / (ratio * n), 0);
+  return !(chiSquareTail(wanted.length - 1, deviation) < level);
+}
+
+export const STATISTICS: NativeTable = {
+  ChiSquare: (g, args, ctx, loc) => {
+    const values = [0, 1, 2].map((i) => g.tmpJs(ctx, g.id(value(args, i), ctx)));
+    return bool(g.at(loc, `${shared(g, 'ChiSquare', chiSquare)}(H, ${values.join(', ')})`));
+  },
+};
+
+// VectorClocks.
+
+/** An event of a log, with what has to come before it. */
+interface Logged {
+  readonly entry: number;
+  readonly clock: number;
+  readonly time: number;
+  readonly hosts: readonly number[];
+  readonly causes: Set<Logged>;
+}
+
+/** The keys in the order in which a hash map of Java has them: those with one place in the table from the last that came to the first. */
+function inHashOrder({ polynomial }: Run, heap: Heap, keys: readonly number[]): readonly number[] {
+  let buckets = 16;
+  while (keys.length > buckets * 0.75) buckets *= 2;
+  const bucket = (v: number): number => {
+    const fp = fingerprint(heap, v, polynomial);
+    const hash = Number(BigInt.asUintN(32, (fp >> 32n) ^ fp));
+    return (hash ^ (hash >>> 16)) & (buckets - 1);
+  };
+  const places = new Map(keys.map((v) => [v, bucket(v)]));
+  return [...keys].reverse().sort((a, b) => (places.get(a) ?? 0) - (places.get(b) ?? 0));
+}
+
+/** The events of each host, by their time there. */
+function byHost(run: Run, heap: Heap, log: number, clockOf: Image, hostOf: Image, hostsOf: Image): ReadonlyMap<number, Logged[]> {
+  const events = new Map<number, Logged[]>();
+  for (let i = 1; i <= heap.len(log); i++) {
+    const entry = heap.at(log, i);
+    const host = hostOf(entry);
+    const clock = clockOf(entry);
+    const hosts = elementsOf(heap, heap.norm(hostsOf(clock)));
+    const own = events.get(host) ?? [];
+    own.push({ entry, clock, time: heap.intVal(heap.apply(clock, host)), hosts, causes: new Set() });
+    events.set(host, own);
+  }
+  for (const own of events.values()) own.sort((a, b) => a.time - b.time);
+  return new Map(inHashOrder(run, heap, [...events.keys()]).map((host) => [host, events.get(host) ?? []]));
+}
+
+/** Says of each event which events of other hosts its clock knows of, and the ones before it did not. */
+function findCauses(heap: Heap, events: ReadonlyMap<number, Logged[]>): void {
+  for (const [host, own] of events) {
+    const seen = new Map([...events.keys()].map((h) => [h, 0]));
+    for (const event of own) {
+      seen.set(host, event.time);
+      for (const other of event.hosts) {
+        const time = heap.intVal(heap.apply(event.clock, other));
+        if (time <= (seen.get(other) ?? 0)) continue;
+        seen.set(other, time);
+        const cause = events.get(other)?.[time - 1];
+        if (cause === undefined) throw new TlaError('evaluation', `CausalOrder: the log lacks event ${time} of ${heap.toText(other)}`);
+        event.causes.add(cause);
+      }
+    }
+  }
+}
+
+/** The log with every event after what caused it. */
+function causalOrder(run: Run, heap: Heap, log: number, clockOf: Image, hostOf: Image, hostsOf: Image): number {
+  if (!heap.isSeq(log)) return wrongArgument(heap, 'first', 'CausalOrder', 'sequence', log);
+  const events = byHost(run, heap, log, clockOf, hostOf, hostsOf);
+  findCauses(heap, events);
+  const done = new Set<Logged>();
+  for (let before = -1; before < done.size; ) {
+    before = done.size;
+    for (const own of events.values()) {
+      const [first] = own;
+      if (first === undefined || [...first.causes].some((cause) => !done.has(cause))) continue;
+      own.shift();
+      done.add(first);
+    }
+  }
+  if (done.size < heap.len(log)) throw new TlaError('evaluation', 'CausalOrder: events of the log are causes of one another');
+  return sequenceOf(
+    heap,
+    [...done].map((event) => event.entry),
+  );
+}
+
+export const VECTOR_CLOCKS: NativeTable = {
+  CausalOrder: (g, args, ctx, loc) => {
+    const log = g.tmpJs(ctx, g.id(value(args, 0), ctx));
+    const operators = [1, 2, 3].map((i) => passed(g, operator(args, i), 1, ctx, loc));
+    return id(g.at(loc, `${shared(g, 'CausalOrder', causalOrder)}(${shared(g, 'run', g.model.run)}, H, ${log}, ${operators.join(', ')})`));
+  },
+};
+
+// TLCExt.
+
+/** AssertError(message, expression) is true if the expression fails with that message. If the engine's message differs, the answer is unknown. */
+const assertError: Native = (g, args, ctx, loc) => {
+  const words = g.tmpJs(ctx, g.id(value(args, 0), ctx));
+  const inner = g.loop(ctx);
+  const js = g.any(value(args, 1), inner);
+  const f = g.name('f');
+  const { out } = ctx.block;
+  out.line(`const ${f} = () => {`);
+  out.parts.push(inner.block.out);
+  out.line(`return ${js};\n};`);
+  const result = g.name('t');
+  out.line(`const ${result} = ${g.at(loc, `${shared(g, 'AssertError', failsWith)}(H, ${words}, ${f})`)};`);
+  return bool(result);
+};
+
+function failsWith(heap: Heap, expected: number, evaluate: () => number): boolean {
+  const { sp } = heap;
+  try {
+    evaluate();
+    return false;
+  } catch (error) {
+    if (!(error instanceof TlaError) || error.errorClass !== 'evaluation') throw error;
+    // Discard the value that was being built.
+    heap.sp = sp;
+    if (heap.kind(expected) === K_STR && heap.strVal(expected) === error.message) return true;
+    const message = `AssertError cannot tell whether TLC would give the expected message. The engine's message is: ${error.message}`;
+    throw new TlaError('unsupported', message, undefined, 'AssertError');
+  }
+}
+
+export const TLC_EXT_TOOLS: NativeTable = {
+  AssertError: assertError,
+  // The lower half: TLC has no larger integers.
+  TLCFP: (g, args, ctx, loc) =>
+    int(g.at(loc, `${shared(g, 'TLCFP', lowerHalf)}(${shared(g, 'run', g.model.run)}, H, ${g.tmpJs(ctx, g.id(value(args, 0), ctx))})`)),
+};
+
+function lowerHalf({ polynomial }: Run, heap: Heap, v: number): number {
+  return Number(BigInt.asIntN(32, fingerprint(heap, v, polynomial)));
+}
+
+/** Operators of TLCExt that look at behaviours: at the one that led to a state, and at the one that violates a property. */
+
+/** A state as a record from variable names to values. */
+export function stateRecord(heap: Heap, variables: readonly string[], values: readonly number[]): number {
+  return recordOf(heap, Object.fromEntries(variables.map((name, i) => [name, values[i] ?? 0])));
+}
+
+/** The behaviour up to the current state, and `last` after it if there is one. */
+function traceTo(run: Run, heap: Heap, variables: readonly string[], last?: number): number {
+  const before = run.behaviour().map((values) => stateRecord(heap, variables, values));
+  return sequenceOf(heap, last === undefined ? before : [...before, last]);
+}
+
+/** Trace: in an invariant, the state that it judges is the next one after that from which it was reached. */
+const trace: Native = (g, _args, ctx, loc): Code => {
+  const { variables } = g.model.module;
+  const state: X = { k: 'record', fields: variables.map((sym) => ({ name: sym.name, value: { k: 'ref', sym, loc } })), loc };
+  const last = ctx.mode === 'S' ? [] : [g.tmpJs(ctx, g.id(state, ctx))];
+  const names = shared(
+    g,
+    'variableNames',
+    variables.map((v) => v.name),
+  );
+  return g.tmp(ctx, id(g.at(loc, `${shared(g, 'Trace', traceTo)}(${[runOf(g), 'H', names, ...last].join(', ')})`)));
+};
+
+/** What stands for no violation. */
+function noCounterexample(heap: Heap): number {
+  return recordOf(heap, { action: setOf(heap, []), state: setOf(heap, []) });
+}
+
+/** PickSuccessor(exp): without a person who picks, only where there is nothing to ask. */
+const pickSuccessor: Native = (g, args, ctx, loc) => {
+  const js = g.bool(value(args, 0), ctx);
+  // In a constraint or an invariant there is no step to be picked.
+  if (ctx.mode === 'T') return bool(`(${js}, true)`);
+  return bool(g.at(loc, `(${js} || ${shared(g, 'PickSuccessor', picked)}(${runOf(g)}))`));
+};
+
+function picked(run: Run): boolean {
+  if (run.level === 0) return true;
+  throw new TlaError(
+    'unsupported',
+    'PickSuccessor asks a person which step to take, and there is nobody to ask',
+    undefined,
+    'PickSuccessor',
+  );
+}
+
+/** TLCDefer(expression): a search never comes back to it. */
+function deferred(run: Run): void {
+  if (run.options.mode === 'simulate')
+    throw new TlaError('unsupported', 'TLCDefer in a simulation is not supported', undefined, 'TLCDefer');
+}
+
+/** TLCEvalDefinition(name): of the root module, and what that extends. */
+const evalDefinition: Native = (g, args, ctx, loc) => {
+  const key = g.constantOf(value(args, 0));
+  if (key === undefined || g.heap.kind(key) !== K_STR) throw g.unsupported('TLCEvalDefinition of a name that is not constant', loc);
+  const name = g.heap.strVal(key);
+  const op = g.model.module.lookup(name);
+  if (op?.k !== 'op' || op.params.length > 0)
+    return g.fail(ctx, `TLCEvalDefinition: there is no definition ${name} without arguments`, loc);
+  return g.gen({ k: 'call', op, args: [], loc }, ctx);
+};
+
+export const TLC_EXT_TRACE: NativeTable = {
+  Trace: trace,
+  CounterExample: onRun('CounterExample', (run, heap) => run.counterexample ?? noCounterexample(heap)),
+  PickSuccessor: pickSuccessor,
+  TLCDefer: (g, _args, ctx, loc) => statement(ctx, g.at(loc, `${shared(g, 'TLCDefer', deferred)}(${runOf(g)})`)),
+  TLCEvalDefinition: evalDefinition,
+};

@@ -1,0 +1,79 @@
+/** Operators on single values: their text and back (SVG, atoi, model values of TLCExt), their bits (Bitwise), and Combinatorics. */
+import { TlaError } from '../../common/errors.ts';
+import { type Heap, K_STR } from '../../values/heap.ts';
+import { binomial } from '../../values/sizes.ts';
+import { entries, int, library, type Native, type NativeTable, recordOf, shared, value, wrongArgument } from './support.ts';
+
+/** The text of an element: attributes in single quotes, `_` of a name as `-`. */
+function svgText(heap: Heap, element: number): string {
+  const field = (name: string): number => heap.field(element, heap.str(name));
+  const attrs = entries(heap, field('attrs')).map(([key, value]) => ` ${heap.strVal(key).replaceAll('_', '-')}='${heap.strVal(value)}'`);
+  const children = entries(heap, field('children')).map(([, child]) => svgText(heap, child));
+  const inner = heap.strVal(field('innerText')).replaceAll('<<', '&lt;&lt;').replaceAll('>>', '&gt;&gt;');
+  const name = heap.strVal(field('name'));
+  return `<${name}${attrs.join('')}>${inner}${children.join('')}</${name}>`;
+}
+
+function point(heap: Heap, x: number, y: number): number {
+  return recordOf(heap, { x: heap.int(Math.trunc(x) + 0), y: heap.int(Math.trunc(y) + 0) });
+}
+
+/** Place n of m on a circle. */
+function ringNode(heap: Heap, cx: number, cy: number, r: number, n: number, m: number): number {
+  const [x, y, radius, i, of] = [heap.intVal(cx), heap.intVal(cy), heap.intVal(r), heap.intVal(n), heap.intVal(m)];
+  const angle = ((2 * Math.PI) / of) * i;
+  return point(heap, x + radius * Math.cos(angle), y + radius * Math.sin(angle));
+}
+
+function pointOnLine(heap: Heap, from: number, to: number, segment: number): number {
+  const along = (name: string): number => {
+    const a = heap.intVal(heap.field(from, heap.str(name)));
+    return a + (heap.intVal(heap.field(to, heap.str(name))) - a) / heap.intVal(segment);
+  };
+  return point(heap, along('x'), along('y'));
+}
+
+export const SVG: NativeTable = {
+  SVGElemToString: library('SVGElemToString', (heap, e) => heap.str(svgText(heap, e))),
+  NodeOfRingNetwork: library('NodeOfRingNetwork', ringNode),
+  PointOnLine: library('PointOnLine', pointOnLine),
+};
+
+function atoi(heap: Heap, v: number): number {
+  const text = heap.kind(v) === K_STR ? heap.strVal(v) : '';
+  if (!/^[+-]?\d+$/.test(text) || Number(text) < -2147483648 || Number(text) > 2147483647) wrongArgument(heap, '', 'atoi', 'string', v);
+  return Number(text) + 0;
+}
+
+export const IO_UTILS: NativeTable = { atoi: library('atoi', atoi, 'int') };
+
+export const TLC_EXT: NativeTable = { TLCModelValue: library('TLCModelValue', (heap, name) => heap.model(heap.strVal(name))) };
+
+// Bitwise and Combinatorics compute as Java does, with 32 bits.
+
+/** An operator on integers that a plain function computes. */
+function onIntegers(name: string, f: (...args: number[]) => number): Native {
+  return (g, args, ctx, loc) => int(g.at(loc, `${shared(g, name, f)}(${args.map((_, i) => g.int(value(args, i), ctx)).join(', ')})`));
+}
+
+/** Flips the bits below the highest one that is set; TLC's mask for 0 and for negative numbers is Java's. */
+function not(x: number): number {
+  return ~x & (2147483647 >> (Math.clz32(x) - 1));
+}
+
+export const BITWISE: NativeTable = {
+  '&': onIntegers('&', (x, y) => x & y),
+  '|': onIntegers('|', (x, y) => x | y),
+  '^^': onIntegers('^^', (x, y) => x ^ y),
+  Not: onIntegers('Not', not),
+  shiftR: onIntegers('shiftR', (x, n) => (x >>> n) | 0),
+};
+
+function choose(n: number, k: number): number {
+  if (n < 0 || k < 0) throw new TlaError('evaluation', 'The arguments of choose should be natural numbers');
+  const out = binomial(n, k);
+  if (out > 2147483647) throw new TlaError('evaluation', `Overflow: ${n} choose ${k} is not a 32-bit integer`);
+  return out;
+}
+
+export const COMBINATORICS: NativeTable = { choose: onIntegers('choose', choose) };

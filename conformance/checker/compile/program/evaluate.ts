@@ -1,0 +1,313 @@
+/** Which handler compiles which kind of expression; and the evaluation of constant expressions, which happens while the rest is compiled. */
+import { linked } from '../../common/cast.ts';
+import { isStackOverflow, TlaError } from '../../common/errors.ts';
+import { balanced } from '../../semantics/chains.ts';
+import { bodyOf, type ParamSym, type X, type XOf } from '../../semantics/ir.ts';
+import type { Model } from '../../semantics/model.ts';
+import { Heap, TRUE } from '../../values/heap.ts';
+import { compileAction } from '../actions/actions.ts';
+import { genComposed } from '../actions/composition.ts';
+import { genEnabled } from '../actions/enabled.ts';
+import { type Analysis, analysisOf } from '../analysis/analysis.ts';
+import { FUNCTIONS, genEndlessFunction, genEndlessSet, isEndless } from '../collections/functions.ts';
+import { forEach, genMember, genUnionOfPowers, memberOf, SETS } from '../collections/sets.ts';
+import { arg, CONTROL, drawn, LOGIC } from '../expressions/expr.ts';
+import { genRecursiveApply } from '../expressions/recursive-definitions.ts';
+import { type Binding, type Code, type Ctx, type Env, konst, lookup, type Member } from '../generator/code.ts';
+import { Gen, type Handler, type Handlers } from '../generator/gen.ts';
+import { memoized } from '../generator/memo.ts';
+import { link } from '../generator/runtime.ts';
+import { domainOfPath, keysOf, segmentName } from '../generator/state.ts';
+import { type Layout, plainLayout } from '../runtime/layout.ts';
+
+type Primitive = (g: Gen, x: XOf<'prim'>, ctx: Ctx) => Code;
+
+const bool = (js: string): Code => ({ js, rep: 'bool' });
+
+/** A set operator of the heap; the result is lazy where an operand may be. */
+function setOperator(method: string): Primitive {
+  return (g, x, ctx) => {
+    const a = g.gen(arg(x, 0), ctx);
+    const b = g.gen(arg(x, 1), ctx);
+    const lazy = (a.lazy ?? false) || (b.lazy ?? false) || isLazyConstant(g, a) || isLazyConstant(g, b);
+    return { js: g.at(x.loc, `H.${method}(${raw(g, a)}, ${raw(g, b)})`), rep: 'id', ...(lazy ? { lazy } : {}) };
+  };
+}
+
+function isLazyConstant(g: Gen, c: Code): boolean {
+  return c.konst !== undefined && !g.heap.isSettled(c.konst);
+}
+
+function raw(g: Gen, c: Code): string {
+  return c.rep === 'id' ? c.js : g.toId(c);
+}
+
+function genSubseteq(g: Gen, x: XOf<'prim'>, ctx: Ctx): Code {
+  const [a, b] = [arg(x, 0), arg(x, 1)];
+  if (keysOf(g, a, ctx) === undefined && keysOf(g, b, ctx) === undefined)
+    return bool(g.at(x.loc, `H.subseteq(${g.any(a, ctx)}, ${g.any(b, ctx)})`));
+  const [t, label] = [g.name('q'), g.name('L')];
+  const scope = g.branch(ctx);
+  forEach(g, a, scope, (e, inner) => {
+    inner.block.out.line(`if (!${memberOf(g, e, b, inner).js}) { ${t} = false; break ${label}; }`);
+  });
+  ctx.block.out.parts.push(`let ${t} = true;\n${label}: {`, scope.block.out, '}');
+  return bool(t);
+}
+
+function genDomain(g: Gen, x: XOf<'prim'>, ctx: Ctx): Code {
+  const known = domainOfPath(g, arg(x, 0), ctx);
+  if (known !== undefined) return konst(known);
+  const f = g.gen(arg(x, 0), ctx);
+  // Of a function over a set that cannot be listed it is that set.
+  if (f.lazy === true) return { js: g.at(x.loc, `H.domain(${f.js})`), rep: 'id', lazy: true };
+  return { js: g.at(x.loc, `H.domain(${g.toId(f)})`), rep: 'id' };
+}
+
+function bigUnion(g: Gen, x: XOf<'prim'>, ctx: Ctx): Code {
+  return { js: g.at(x.loc, `H.bigUnion(${g.any(arg(x, 0), ctx)})`), rep: 'id', lazy: true };
+}
+
+/** As in TLC, a temporal formula is an error only when it is evaluated, not when it is compiled. */
+function temporal(g: Gen, form: string, x: X, ctx: Ctx): Code {
+  return g.fail(ctx, `A temporal formula (${form}) has no value in a single state or step`, x.loc);
+}
+
+const PRIMITIVES: Readonly<Record<string, Primitive>> = {
+  ...LOGIC,
+  '\\in': (g, x, ctx) => genMember(g, arg(x, 0), arg(x, 1), ctx),
+  '\\notin': (g, x, ctx) => bool(`!${genMember(g, arg(x, 0), arg(x, 1), ctx).js}`),
+  '\\subseteq': genSubseteq,
+  '\\cup': setOperator('union'),
+  '\\cap': setOperator('inter'),
+  '\\': setOperator('diff'),
+  SUBSET: (g, x, ctx) => ({ js: `H.subsetOf(${g.any(arg(x, 0), ctx)})`, rep: 'id', lazy: true }),
+  // The members of a listed set of sets may be too large to enumerate: UNION {S, T} is S \cup T.
+  UNION: (g, x, ctx) => {
+    const sets = arg(x, 0);
+    if (sets.k !== 'setEnum' || sets.items.length === 0) return genUnionOfPowers(g, sets, ctx) ?? bigUnion(g, x, ctx);
+    // A single member must be a set too.
+    return g.gen(
+      balanced(sets.items.length === 1 ? [...sets.items, { ...sets, items: [] }] : sets.items, (a, b) => ({
+        k: 'prim',
+        op: '\\cup',
+        args: [a, b],
+        loc: x.loc,
+      })),
+      ctx,
+    );
+  },
+  DOMAIN: genDomain,
+  BOOLEAN: (g) => konst(g.heap.booleanSet),
+  STRING: (g) => konst(g.heap.stringSet),
+  '[]': (g, x, ctx) => temporal(g, '[]A', x, ctx),
+  '<>': (g, x, ctx) => temporal(g, '<>A', x, ctx),
+  '~>': (g, x, ctx) => temporal(g, 'a ~> b', x, ctx),
+  '-+->': (g, x, ctx) => temporal(g, 'a -+-> formula', x, ctx),
+};
+
+/** Compiles a primitive operator. */
+function genPrimitive(g: Gen, x: XOf<'prim'>, ctx: Ctx): Code {
+  const f = PRIMITIVES[x.op];
+  if (f === undefined) throw g.unsupported(`The operator ${x.op}`, x.loc);
+  return f(g, x, ctx);
+}
+
+// Tables of values. An expression may depend only on constants of its action, elements of constant sets and one element of a set variable, such as the
+// message `[type |-> "1a", bal |-> b]`. Each of its values is then computed once, when it is first needed.
+
+/** Smaller tests are as fast as a table. */
+const MIN_TEST = 4;
+
+/** What a value depends on: JavaScript of indices, each with how many there are, and an element. */
+interface Axes {
+  readonly constant: Map<string, number>;
+  member: Member | undefined;
+  /** The bindings that were looked into. */
+  readonly seen: Set<Binding>;
+}
+
+/** A handler for expressions of a kind that takes work to compute, or memory to build: by way of a table where that is possible. */
+function tabulating<K extends X['k']>(handler: Handler<K>): Handler<K> {
+  return (g, x, ctx) => tabulated(g, x, ctx, (inner) => handler(g, x, inner)) ?? handler(g, x, ctx);
+}
+
+/** The value of `x` by way of a table; undefined where it depends on more, or is not worth one. */
+function tabulated(g: Gen, x: X, ctx: Ctx, compute: (ctx: Ctx) => Code): Code | undefined {
+  if (ctx.tabulating === true) return undefined;
+  const axes: Axes = { constant: new Map(), member: undefined, seen: new Set() };
+  if (!axesOf(g, x, ctx.env, axes)) return undefined;
+  if (x.k === 'prim' && (axes.member === undefined || g.analysis.size(x) < MIN_TEST)) return undefined;
+  const size = [...axes.constant.values()].reduce((n, m) => n * m, 1);
+  if (size > g.thresholds.maxTable) return undefined;
+  const inner: Ctx = { ...g.branch(ctx), tabulating: true };
+  const value = compute(inner);
+  const { out } = ctx.block;
+  if (value.rep === 'int' || (value.konst !== undefined && inner.block.out.empty)) {
+    out.parts.push(inner.block.out);
+    return value;
+  }
+  const at =
+    [...axes.constant].reduce(
+      (js, [i, m]) => (js === '' ? i : `(${js}) * ${m} + ${i}`),
+      axes.member === undefined ? '' : ordinal(g, axes.member),
+    ) || '0';
+  const table = g.ref('V', { of: new Int32Array(size).fill(-2) });
+  const t = g.name('t');
+  out.line(`let ${t} = ${table}.of[${at}];\nif (${t} === -2 || ${t} === undefined) {`);
+  out.parts.push(inner.block.out);
+  out.line(`${t} = ${value.rep === 'id' ? value.js : g.toId(value)};\nKEEP(${table}, ${at}, ${t});\n}`);
+  if (value.rep === 'bool') return { js: `(${t} === ${TRUE})`, rep: 'bool' };
+  return { js: t, rep: 'id', ...(value.lazy === undefined ? {} : { lazy: value.lazy }) };
+}
+
+/** The number of an element. */
+function ordinal(g: Gen, member: Member): string {
+  if (member.ordinal === undefined) {
+    member.ordinal = g.name('o');
+    member.head.line(`const ${member.ordinal} = ${segmentName(member.variable)}.ordinal(${member.js});`);
+  }
+  return member.ordinal;
+}
+
+/** Collects what the value of `x` depends on; false where that is more than a table can have. `own`: parameters that are bound within. */
+function axesOf(g: Gen, x: X, env: Env | undefined, axes: Axes, own: readonly ParamSym[] = []): boolean {
+  if (!g.analysis.isStable(x)) return false;
+  return g.analysis.free(x).every((sym) => {
+    if (own.some((p) => p === sym)) return true;
+    const binding = lookup(env, sym)?.binding;
+    if (binding === undefined) return false;
+    if (axes.seen.has(binding)) return true;
+    axes.seen.add(binding);
+    switch (binding.k) {
+      case 'code':
+        return axisOf(g, binding.code, axes);
+      case 'closure':
+        return !g.isLarge(binding.x) && axesOf(g, binding.x, binding.env, axes);
+      case 'operator': {
+        const { op } = binding;
+        return op.k === 'op' && op.body !== undefined && !g.isLarge(op.body) && axesOf(g, op.body, binding.env, axes, op.params);
+      }
+      default:
+        return false;
+    }
+  });
+}
+
+function axisOf(g: Gen, { konst, instance, pos, member }: Code, axes: Axes): boolean {
+  if (konst !== undefined) return true;
+  if (instance !== undefined) axes.constant.set(instance.js, instance.values.length);
+  else if (pos !== undefined) axes.constant.set(pos.js, g.heap.size(pos.set));
+  else if (member !== undefined && (axes.member === undefined || axes.member === member)) axes.member = member;
+  else return false;
+  return true;
+}
+
+const PLAIN: Handlers = {
+  ...CONTROL,
+  ...SETS,
+  ...FUNCTIONS,
+  fcn: (g, x, ctx) => (isEndless(g, x.bounds) ? genEndlessFunction(g, x, ctx) : FUNCTIONS.fcn(g, x, ctx)),
+  fcnApply: (g, x, ctx) => genRecursiveApply(g, x, ctx) ?? FUNCTIONS.fcnApply(g, x, ctx),
+  setFilter: (g, x, ctx) => (isEndless(g, [x.bound]) ? genEndlessSet(g, x, ctx) : SETS.setFilter(g, x, ctx)),
+  prim: (g, x, ctx) => {
+    if (x.op === '\\cdot') return genComposed(g, x, ctx, compileAction);
+    return x.op === 'ENABLED' ? genEnabled(g, x, ctx) : genPrimitive(g, x, ctx);
+  },
+  boxAction: (g, x, ctx) => {
+    const same: X = { k: 'prim', op: 'UNCHANGED', args: [x.sub], loc: x.loc };
+    // A stuttering step satisfies [A]_v whatever A says of it, and it is the cheaper question. TLC asks for A first, which may show.
+    const args = g.analysis.shows(x.action) ? [x.action, same] : [same, x.action];
+    return g.gen({ k: 'prim', op: '\\/', args, loc: x.loc }, ctx);
+  },
+  angleAction: (g, x, ctx) => {
+    const same: X = { k: 'prim', op: 'UNCHANGED', args: [x.sub], loc: x.loc };
+    const changed: X = { k: 'prim', op: '~', args: [same], loc: x.loc };
+    return g.gen({ k: 'prim', op: '/\\', args: [x.action, changed], loc: x.loc }, ctx);
+  },
+  fairness: (g, x, ctx) => temporal(g, x.strong ? 'SF' : 'WF', x, ctx),
+};
+
+/** The handler, by way of a cache where that is worth it. `isPassedOver` says where the parts of the expression are better places for one. */
+function memoizing<K extends X['k']>(handler: Handler<K>, isPassedOver?: (g: Gen, x: XOf<K>, ctx: Ctx) => boolean): Handler<K> {
+  return (g, x, ctx) =>
+    (isPassedOver?.(g, x, ctx) === true ? undefined : memoized(g, x, ctx, (inner) => handler(g, x, inner))) ?? handler(g, x, ctx);
+}
+
+const HANDLERS: Handlers = {
+  ...PLAIN,
+  // Each conjunct of an invariant reads less than all of them.
+  prim: tabulating(memoizing(PLAIN.prim, (_, x, ctx) => x.op === "'" || (x.op === '/\\' && ctx.cached === undefined))),
+  record: tabulating(PLAIN.record),
+  tuple: tabulating(PLAIN.tuple),
+  setEnum: tabulating(PLAIN.setEnum),
+  setFilter: tabulating(memoizing(PLAIN.setFilter)),
+  setMap: tabulating(memoizing(PLAIN.setMap)),
+  quant: tabulating(memoizing(PLAIN.quant)),
+  choose: tabulating(memoizing(PLAIN.choose)),
+  fcn: tabulating(memoizing(PLAIN.fcn)),
+  except: tabulating(PLAIN.except),
+  fcnApply: tabulating(PLAIN.fcnApply),
+  if: memoizing(PLAIN.if),
+  case: memoizing(PLAIN.case),
+  let: memoizing(PLAIN.let),
+  call: memoizing(PLAIN.call, (g, { op, args }) => args.length === 0 && !(op.k === 'op' && op.body !== undefined && g.isLarge(op.body))),
+};
+
+/** The values of constant expressions. The programs of one run share them, as they share the analysis. */
+const constantsOf = new WeakMap<Analysis, WeakMap<X, { id: number | undefined }>>();
+
+/** A generator for one program over `model`. */
+export function createGen(model: Model, layout: Layout, onPrint: Print = discard): Gen {
+  const analysis = analysisOf(model);
+  const constants = constantsOf.get(analysis) ?? new WeakMap();
+  constantsOf.set(analysis, constants);
+  return new Gen({
+    heap: model.heap,
+    model,
+    layout,
+    handlers: HANDLERS,
+    evaluate: (g, x) => evaluateConstant(g, x, undefined, onPrint),
+    constants,
+  });
+}
+
+/** Where `print` of TLC's Print and PrintT goes while constants are evaluated. */
+type Print = (text: string) => void;
+/** Makes the environment of an expression, in the program that evaluates it. */
+type Bind = (g: Gen, ctx: Ctx) => Env | undefined;
+const discard: Print = () => {};
+
+/**
+ * Evaluates a constant expression at compile time. Returns undefined if that fails, so that the error is raised only if the generated code
+ * reaches the expression.
+ */
+export function evaluateConstant(g: Gen, x: X, bind: Bind | undefined, onPrint: Print = discard): number | undefined {
+  const inner = g.fork();
+  // No variable has a value: reading one is an error.
+  const root = inner.root('T', false);
+  let isCompiled = false;
+  try {
+    const ctx = { ...root, env: bind?.(inner, root) };
+    const js = inner.any(x, ctx);
+    isCompiled = true;
+    // Most constants are names of values that are already known, and need no code.
+    const isKnown = /^-?\d+$/.test(js) && ctx.block.out.empty;
+    const value = isKnown ? Number(js) : linked<() => number>(link(inner, `${ctx.block.out}\nreturn ${js};`, onPrint).run)();
+    return Heap.isDeferred(g.heap, value) ? undefined : value;
+  } catch (e) {
+    if (e instanceof TlaError && e.errorClass === 'evaluation') return undefined;
+    // A stack overflow during compilation leaves the analysis half done, so nothing can go on.
+    if (e instanceof RangeError && (isCompiled || !isStackOverflow(e))) return undefined;
+    throw e;
+  }
+}
+
+/** Evaluates, in order, the parameterless definitions that print or use random operators. TLC does the same at start-up. */
+export function drawConstants(model: Model, onPrint: Print, what: 'all' | 'without chance' = 'all'): void {
+  const g = createGen(model, plainLayout(model.module), onPrint);
+  const { replaced, module } = model;
+  const given = [...replaced].flatMap(([name, op]) => (name.k === 'const' ? [op] : []));
+  for (const op of [...given, ...module.allDefinitions])
+    if (g.analysis.isDrawn(op) && (what === 'all' || !g.analysis.isChance(bodyOf(op)))) drawn(g, op);
+}

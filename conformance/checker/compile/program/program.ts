@@ -1,0 +1,490 @@
+/** A model compiled for one layout: JavaScript that loads states, generates successors, and evaluates predicates on them. */
+import { linked, nth } from '../../common/cast.ts';
+import { type Loc, TlaError, withPlace } from '../../common/errors.ts';
+import { bodyOf, levelOf, type OpSym, variableIn, withoutValue, type X } from '../../semantics/ir.ts';
+import { actionProperties, type Model, type Named } from '../../semantics/model.ts';
+import { K_LAZY } from '../../values/heap.ts';
+import { ActionCompiler } from '../actions/actions.ts';
+import { type ActionCoverage, type Counted, GuardTable } from '../actions/guards.ts';
+import { type ActionInstance, splitActions } from '../actions/split.ts';
+import { listed, stateCode, valuesCode } from '../actions/state-code.ts';
+import { inductive } from '../expressions/inductive.ts';
+import { anyChanged } from '../generator/arguments.ts';
+import type { Ctx, Mode } from '../generator/code.ts';
+import type { Budget, Gen } from '../generator/gen.ts';
+import { link } from '../generator/runtime.ts';
+import type { Buffers, Sink } from '../runtime/buffers.ts';
+import { type Layout, plainLayout } from '../runtime/layout.ts';
+import { StepCache } from '../runtime/step-cache.ts';
+import { tentatively } from '../runtime/tentative.ts';
+import { createGen, evaluateConstant } from './evaluate.ts';
+import { type Temporal, type TemporalUse, temporalCode } from './temporal.ts';
+
+export type { Sink };
+
+export interface Predicate {
+  readonly name: string;
+  readonly x: X;
+  readonly holds: () => boolean;
+}
+
+export interface Program {
+  readonly model: Model;
+  readonly layout: Layout;
+  readonly instances: readonly ActionInstance[];
+  /** The generated JavaScript, for debugging. */
+  readonly text: string;
+  /** The slots and segments of the current and the next state. */
+  readonly state: Buffers;
+  setSink(sink: Sink): void;
+  /** Makes the row at `offset` the current state, with its fingerprint; returns the row's length. */
+  load(rows: Int32Array, offset: number, fpA: number, fpB: number): number;
+  /** Recomputes the fingerprint of the current state from its slots, in case the one given to `load` was different. */
+  rehash(): void;
+  /** Length of the next state's row. */
+  rowLength(): number;
+  /** Writes the next state's row; returns its length. */
+  store(rows: Int32Array, offset: number): number;
+  /** Makes the next state the current one, with its fingerprint. */
+  advance(fpA: number, fpB: number): void;
+  /** Sets the next state from one value for each variable. @throws LayoutMismatch */
+  assign(values: readonly number[]): void;
+  /** Computes the fingerprint of the next state from scratch. */
+  hash(): void;
+  readonly hashA: () => number;
+  readonly hashB: () => number;
+  /** Generates the initial states, and the successors of the current state. */
+  init(): void;
+  next(): void;
+  /** Generates the successors of the current state by one action instance. */
+  step(instance: number): void;
+  /** Generates the successors of the current state by the definition of this name, one of `calls`. */
+  perform(name: string, ...args: readonly number[]): void;
+  /** The value of a definition in the current or the next state, one of `calls`. */
+  value(name: string, ...args: readonly number[]): number;
+  /** The values of the variables in the current (S) or the next (T) state. */
+  readS(): number[];
+  readT(): number[];
+  readonly invariants: readonly Predicate[];
+  readonly impliedInits: readonly Predicate[];
+  readonly constraints: readonly Predicate[];
+  readonly actionConstraints: readonly Predicate[];
+  readonly impliedActions: readonly Predicate[];
+  readonly view: (() => number) | undefined;
+  /** The temporal formulas, if they were requested. */
+  readonly temporal: Temporal | undefined;
+  /**
+   * Compiles one more predicate, of the next state (T) or of the step (S).
+   * @param isOptimized adds caches. A predicate of the next state must then have held in the current state
+   */
+  predicate(x: X, mode: Mode, isOptimized: boolean): () => boolean;
+  /** The value of a constant expression. It is undefined for other expressions, or if evaluation fails. */
+  constant(x: X): number | undefined;
+  /** The place of the expression that was being evaluated when an error came up. */
+  position(): Loc | undefined;
+  /** The guard counts so far, or undefined if guards are not counted. Their order is the same in every thread, so they can be copied or restored. */
+  readonly guardCounts: Float64Array | undefined;
+  /** The coverage of the guards, from the counts so far or from these; undefined unless guards are counted. */
+  coverage(counts?: Float64Array): readonly ActionCoverage[] | undefined;
+}
+
+/** Optional features of the generated code. */
+export interface ProgramOptions {
+  /** Where TLC's Print and PrintT write. */
+  readonly onPrint?: ((text: string) => void) | undefined;
+  /** Count how often each guard of an action is true and false. */
+  readonly coverage?: Counted | undefined;
+  /** Also compiles the temporal formulas. */
+  readonly temporal?: TemporalUse | false | undefined;
+  /** Definitions that are to be called with arguments. */
+  readonly calls?: Calls | undefined;
+  /** Set it to false for a program that evaluates too few states to gain from a cache. */
+  readonly cached?: boolean | undefined;
+  readonly budget?: Budget | undefined;
+  /** Compiles only these action instances. */
+  readonly isWanted?: (instance: ActionInstance) => boolean;
+  /** The size from which a disjunct gets its own function (`outlined`). Tests lower it to exercise that path. */
+  readonly heavy?: number | undefined;
+}
+
+/** Compiles a model for a layout. @throws TlaError for an unsupported construct, or an error in a constant */
+export function compileProgram(model: Model, layout: Layout, options: ProgramOptions = {}): Program {
+  const g = createGen(model, layout);
+  g.heavy = options.heavy ?? g.heavy;
+  g.budget = options.budget;
+  const parts = new Map<string, string>();
+  const buffers = stateCode(g);
+  const cache = new StepCache(g.heap, buffers);
+  if (g.thresholds.cachedEdges > 0 && options.cached !== false) g.cache = cache;
+  g.link.globals.line(`var W = ${g.ref('W', cache)};`);
+  valuesCode(g);
+  initCode(g);
+  const guards = options.coverage ? new GuardTable(g, options.coverage === 'decisive') : undefined;
+  const instances = nextCode(g, guards, options.isWanted);
+  const predicates = (items: readonly Named[], prefix: string, mode: Mode): void =>
+    items.forEach((p, i) => parts.set(`${prefix}${i}`, predicate(g, p.x, mode)));
+  const boxed = actionProperties(model);
+  model.invariants.forEach((p, i) =>
+    parts.set(
+      `inv${i}`,
+      inductive(g, p.x, () => predicate(g, p.x, 'T')),
+    ),
+  );
+  predicates(model.impliedInits, 'ini', 'T');
+  const { ofStates, ofSteps } = boundsOf(model);
+  predicates(ofStates, 'con', 'T');
+  predicates(ofSteps, 'acc', 'S');
+  const moves = model.impliedActions.map((a, i) => {
+    const { holds, matters } = stepwise(g, predicate(g, nth(boxed, i).x, 'S'), a);
+    parts.set(`act${i}`, holds);
+    return matters;
+  });
+  // Is there an action property that the step could violate?
+  g.link.globals.line(`function moves() { return ${moves.join(' || ') || 'false'}; }`);
+  const temporal = options.temporal ? temporalCode(g, instances, options.temporal) : undefined;
+  temporal?.functions.forEach((js) => parts.set(js, js));
+  calledFrom(g, options.calls, guards).forEach((js, name) => parts.set(name, js));
+  if (model.view !== undefined) parts.set('view', valueFunction(g, model.view.x, 'T'));
+  guards?.close(g);
+  const { run, text } = link(g, returned(parts), options.onPrint ?? (() => {}));
+  const api = linked<() => Api>(run)();
+  buffers.moves = api.moves;
+  cache.link(
+    (instance) => (buffers.reads.isBuilding ? tentatively(model, () => api.run(instance)) : api.run(instance)),
+    instances.map(({ x }) => isCached(g, x, guards)),
+  );
+  const fn = (key: string): (() => boolean) => linked(api[key]);
+  const table = (items: readonly Named[], prefix: string): Predicate[] =>
+    items.map((p, i) => ({ name: p.name, x: p.x, holds: fn(`${prefix}${i}`) }));
+  return {
+    model,
+    layout,
+    instances,
+    text,
+    state: buffers,
+    ...rowsOf(buffers, cache),
+    assign: api.assign,
+    init: api.init,
+    next: () => cache.next(),
+    step: (instance) => cache.one(instance),
+    perform: (name, ...args) => linked<Call>(api[name])(...args),
+    value: (name, ...args) => linked<Call>(api[name])(...args),
+    readS: api.readS,
+    readT: api.readT,
+    invariants: table(model.invariants, 'inv'),
+    impliedInits: table(model.impliedInits, 'ini'),
+    constraints: table(ofStates, 'con'),
+    actionConstraints: table(ofSteps, 'acc'),
+    impliedActions: table(boxed, 'act'),
+    view: model.view === undefined ? undefined : linked(api.view),
+    temporal: temporal?.linked(fn),
+    predicate: (x, mode, isOptimized) => laterPredicate(g, x, mode, isOptimized),
+    constant: (x) => g.constantOf(x),
+    position: () => g.link.locs[api.position()],
+    guardCounts: guards?.counts,
+    coverage: (counts) => guards?.read(counts ?? guards.counts),
+  };
+}
+
+/** Sets the program's current state to these values. */
+export function loadValues(program: Program, values: readonly number[]): void {
+  program.assign(values);
+  program.hash();
+  program.advance(program.hashA(), program.hashB());
+}
+
+/** What has to hold of the states and steps that are explored. As in TLC, predicates that are counted come after the constraints. */
+function boundsOf({ constraints, actionConstraints, possible = [] }: Model): Readonly<Record<'ofStates' | 'ofSteps', readonly Named[]>> {
+  const isOfSteps = ({ x }: Named): boolean => levelOf(x) > 1;
+  return {
+    ofStates: [...constraints, ...possible.filter((p) => !isOfSteps(p))],
+    ofSteps: [...actionConstraints, ...possible.filter(isOfSteps)],
+  };
+}
+
+/** What the generated code gives back: its own functions, and those of the parts by their keys. */
+function returned(parts: ReadonlyMap<string, string>): string {
+  const exported = [...parts].map(([key, name]) => `${key}: ${name}`);
+  return `return { assign, init, run, moves, readS, readT, position: () => P, ${exported.join(', ')} };`;
+}
+
+/** The members of a program that move states in and out. */
+function rowsOf(buffers: Buffers, cache: StepCache): Pick<Program, RowMembers> {
+  const load: Program['load'] = (rows, offset, fpA, fpB) => {
+    cache.makeRoom();
+    return buffers.load(rows, offset, fpA, fpB);
+  };
+  let row = new Int32Array(64);
+  return {
+    load,
+    setSink: (sink) => {
+      buffers.sink = sink;
+    },
+    rehash: () => buffers.rehash(),
+    rowLength: () => buffers.length('T'),
+    store: (rows, offset) => buffers.store('T', rows, offset),
+    advance: (fpA, fpB) => {
+      const length = buffers.length('T');
+      if (length > row.length) row = new Int32Array(length * 2);
+      buffers.store('T', row, 0);
+      load(row, 0, fpA, fpB);
+    },
+    hash: () => buffers.hash(),
+    hashA: () => buffers.hashA,
+    hashB: () => buffers.hashB,
+  };
+}
+
+type RowMembers = 'load' | 'setSink' | 'rehash' | 'rowLength' | 'store' | 'advance' | 'hash' | 'hashA' | 'hashB';
+
+type Call = (...args: readonly number[]) => number;
+
+interface Api {
+  readonly [predicate: string]: unknown;
+  readonly assign: Program['assign'];
+  readonly init: () => void;
+  readonly run: (instance: number) => void;
+  readonly moves: () => boolean;
+  readonly readS: () => number[];
+  readonly readT: () => number[];
+  readonly position: () => number;
+}
+
+/**
+ * Evaluates a constant formula. `what` names its kind in error messages.
+ * @throws TlaError `parse` if the formula reads variables, or `evaluation` if evaluating it fails
+ */
+export function isTrue(model: Model, { x }: Named, what: string, onPrint: (text: string) => void): boolean {
+  if (levelOf(x) > 0) {
+    const printed = x.k === 'call' && x.op.k === 'op' && x.op.native === 'TLC!PrintT' ? variableIn(x) : undefined;
+    if (printed === undefined) throw new TlaError('parse', `The ${what} must be a constant expression`, x.loc);
+    // PrintT(e) is TRUE, whatever e is, so SANY takes it for a constant. Only TLC evaluates e.
+    throw withoutValue(printed);
+  }
+  const g = createGen(model, plainLayout(model.module));
+  const ctx = g.root('S', true);
+  const js = g.bool(x, ctx);
+  return withPlace(linked<() => boolean>(link(g, `${ctx.block.out}\nreturn ${js};`, onPrint).run), () => x.loc);
+}
+
+/** Writes the call of the function that hands a complete state over; there is one for each way in which variables were assigned. */
+function emitNext(g: Gen, ctx: Ctx, action: Pick<ActionInstance, 'name' | 'loc'>): void {
+  const { variables } = g.model.module;
+  const missing = variables.filter((v) => !ctx.assigned.has(v.index));
+  if (missing.length > 0) {
+    ctx.block.out.line('W.passed(1);');
+    g.fail(ctx, `The action ${action.name} gives no next value to ${missing.map((v) => v.name).join(', ')}`, action.loc);
+    return;
+  }
+  const written = variables.filter((v) => ctx.assigned.get(v.index) === 'T');
+  const key = `emit/${written.map((v) => v.index).join(' ')}`;
+  let name = g.functions.get(key);
+  if (name === undefined) {
+    name = g.name('emit');
+    g.functions.set(key, name);
+    const list = g.ref(
+      'K',
+      Int32Array.from(written, (v) => v.index),
+    );
+    g.link.globals.line(`function ${name}() { ${listed(g, written)} W.emit(${list}); }`);
+  }
+  ctx.block.out.line(`${name}();`);
+}
+
+function initCode(g: Gen): void {
+  const { init, module } = g.model;
+  const ctx: Ctx = { ...g.root('T', false), initial: true, unrecorded: true };
+  if (init !== undefined) {
+    const compiler = new ActionCompiler(g, true, (at) => {
+      const missing = module.variables.filter((v) => !at.assigned.has(v.index));
+      if (missing.length > 0) g.fail(at, `The initial predicate gives no value to ${missing.map((v) => v.name).join(', ')}`, init.x.loc);
+      else at.block.out.line(`${listed(g, module.variables)} Z.hash(); if (Z.sink.offer(Z.hashA, Z.hashB)) Z.sink.take(true);`);
+    });
+    compiler.compile(init.x, ctx);
+  }
+  g.link.globals.line('function init() {\nZ.sink.action = -1;');
+  g.link.globals.parts.push(ctx.block.out);
+  g.link.globals.line('}');
+}
+
+function nextCode(g: Gen, guards: GuardTable | undefined, isWanted: ProgramOptions['isWanted'] = () => true): readonly ActionInstance[] {
+  const { next } = g.model;
+  if (next === undefined) {
+    g.link.globals.line('function run() {}');
+    return [];
+  }
+  const instances = splitActions(g, next, (x, env) => evaluateConstant(g, x, () => env)).filter(isWanted);
+  const groups: ActionInstance[][] = [];
+  const byText = new Map<X, ActionInstance[][]>();
+  for (const inst of instances) {
+    const alike = byText.get(inst.x) ?? [];
+    const group = alike.find(([first]) => first !== undefined && sameSyms(first, inst)) ?? [];
+    if (group.length === 0) {
+      groups.push(group);
+      byText.set(inst.x, [...alike, group]);
+    }
+    group.push(inst);
+  }
+  const callOf = new Map<ActionInstance, string>();
+  for (const group of groups) {
+    const name = actionFunction(g, group, guards);
+    group.forEach((inst, i) => callOf.set(inst, `${name}(${[i, ...inst.bindings.map((b) => b.value)].join(', ')});`));
+  }
+  g.link.globals.line(
+    `function run(i) { switch (i) {\n${instances.map((inst, i) => `case ${i}: ${callOf.get(inst)} break;`).join('\n')}\n} }`,
+  );
+  return instances;
+}
+
+/** Whether the steps of an action may be replayed. Its evaluation must not print, draw or count. */
+function isCached(g: Gen, action: X, guards: GuardTable | undefined): boolean {
+  return g.cache !== undefined && guards === undefined && !g.analysis.shows(action);
+}
+
+function sameSyms(a: ActionInstance, b: ActionInstance): boolean {
+  return a.bindings.length === b.bindings.length && a.bindings.every((p, i) => p.sym === b.bindings[i]?.sym);
+}
+
+/** One JavaScript function for all instances of an action; its parameters are their number and the constants that they differ in. */
+function actionFunction(g: Gen, group: readonly ActionInstance[], guards: GuardTable | undefined): string {
+  const inst = nth(group, 0);
+  const name = g.name('A');
+  const number = g.name('a');
+  const params = inst.bindings.map(() => g.name('p'));
+  let ctx: Ctx = { ...g.root('S', false), unrecorded: !isCached(g, inst.x, guards) };
+  const head = ctx.block.out.nested();
+  inst.bindings.forEach((b, i) => {
+    const values = group.map((one) => nth(one.bindings, i).value);
+    const js = nth(params, i);
+    const lazy = values.some((value) => g.heap.kind(value) >= K_LAZY);
+    ctx = g.bind(ctx, b.sym, { js, rep: 'id', lazy, instance: { js: number, values, positions: new Map(), head } });
+  });
+  const counters = guards?.action(inst.name, inst.root);
+  const emit = (at: Ctx): void =>
+    counters === undefined ? emitNext(g, at, inst) : counters.step(at.block.out, () => emitNext(g, at, inst));
+  new ActionCompiler(g, false, emit, { counters, steps: true }).compile(inst.x, ctx);
+  g.link.globals.line(`function ${name}(${[number, ...params].join(', ')}) {`);
+  g.link.globals.parts.push(ctx.block.out);
+  g.link.globals.line('}');
+  return name;
+}
+
+function predicate(g: Gen, x: X, mode: Mode): string {
+  const name = g.name('pred');
+  const ctx = { ...g.root(mode, true), unrecorded: true };
+  const js = g.bool(x, ctx);
+  g.link.globals.line(`function ${name}() {`);
+  g.link.globals.parts.push(ctx.block.out);
+  g.link.globals.line(`return ${js};\n}`);
+  return name;
+}
+
+/** Compiles a predicate on the buffers of a program that is already linked. */
+function laterPredicate(outer: Gen, x: X, mode: Mode, isOptimized: boolean): () => boolean {
+  const g = outer.fork();
+  stateCode(g, outer.buffers);
+  g.cache = isOptimized ? outer.cache : undefined;
+  const whole = (): string => predicate(g, x, mode);
+  const name = isOptimized && mode === 'T' ? inductive(g, x, whole) : whole();
+  return linked(link(g, `return ${name}();`, () => {}).run);
+}
+
+/**
+ * `[A]_v` holds of every step that leaves v alone. All steps from a state that change nothing that A reads have the same answer, so A is evaluated for
+ * the first of them only. (`x' >= x` reads little, and most steps change something else.)
+ * @returns JavaScript: the name of the predicate, and the condition under which it has to be evaluated.
+ */
+function stepwise(g: Gen, pred: string, { action, sub }: Model['impliedActions'][number]): { holds: string; matters: string } {
+  const name = g.name('act');
+  const changed = anyChanged(g, sub);
+  // What shows is evaluated as often as TLC does it.
+  if (g.analysis.shows(action)) return { holds: pred, matters: 'true' };
+  const read = g.analysis.variables(action);
+  const covered = g.analysis.variables(sub).every((v) => read.includes(v));
+  if (covered || g.analysis.dependsOnRun(action)) {
+    g.link.globals.line(`function ${name}() { return !(${changed}) || ${pred}(); }`);
+    return { holds: name, matters: `(${changed})` };
+  }
+  const still = g.name('still');
+  const matters = `(${changed}) && (${anyChanged(g, action)} || !${still}())`;
+  g.link.globals.line(
+    `let ${still}e = -1, ${still}v = false;\nfunction ${still}() { if (${still}e !== Z.es) { ${still}v = ${predicate(g, action, 'S')}(); ${still}e = Z.es; } return ${still}v; }`,
+  );
+  g.link.globals.line(`function ${name}() { return !(${matters}) || ${pred}(); }`);
+  return { holds: name, matters: `(${matters})` };
+}
+
+function valueFunction(g: Gen, x: X, mode: Mode): string {
+  const name = g.name('val');
+  const ctx = { ...g.root(mode, true), unrecorded: true };
+  const js = g.id(x, ctx);
+  g.link.globals.line(`function ${name}() {`);
+  g.link.globals.parts.push(ctx.block.out);
+  g.link.globals.line(`return ${js};\n}`);
+  return name;
+}
+
+// Definitions as functions that are called from outside, with arguments that only the caller knows.
+
+/** The names of definitions that are to be called. */
+interface Calls {
+  readonly actions: readonly string[];
+  /** What they are in the current state. */
+  readonly values: readonly string[];
+  /** What they are in the next state, while a sink takes it. */
+  readonly next: readonly string[];
+}
+
+const NONE: Calls = { actions: [], values: [], next: [] };
+
+/** The definition of this name. @throws TlaError `usage` where there is none */
+function definitionOf(model: Model, g: Gen, name: string): OpSym {
+  const sym = model.module.lookup(name);
+  const op = sym === undefined || sym.k === 'var' ? undefined : g.analysis.target(sym);
+  if (op?.k === 'op' && op.body !== undefined) return op;
+  throw new TlaError('usage', `Module ${model.module.name} has no definition ${name}`);
+}
+
+/** The context in which the body of a definition stands, with JavaScript parameters for its own. */
+function within(g: Gen, op: OpSym, root: Ctx): { readonly ctx: Ctx; readonly params: readonly string[] } {
+  const params = op.params.map(() => g.name('p'));
+  const ctx = op.params.reduce((at, sym, i) => g.bind(at, sym, { js: params[i] ?? '', rep: 'id' }), root);
+  return { ctx, params };
+}
+
+/** Writes a function that generates the successors of the current state by an action. @returns its name */
+function actionCall(g: Gen, name: string, guards: GuardTable | undefined): string {
+  const op = definitionOf(g.model, g, name);
+  const emit = (at: Ctx): void => emitNext(g, at, { name, loc: bodyOf(op).loc });
+  const { ctx, params } = within(g, op, { ...g.root('S', false), unrecorded: true });
+  const js = g.name('call');
+  const counters = guards?.action(name, bodyOf(op));
+  const step = (at: Ctx): void => (counters === undefined ? emit(at) : counters.step(at.block.out, () => emit(at)));
+  new ActionCompiler(g, false, step, { steps: true, counters }).compile(bodyOf(op), ctx);
+  g.link.globals.line(`function ${js}(${params.join(', ')}) {\nZ.sink.action = -1;`);
+  g.link.globals.parts.push(ctx.block.out);
+  g.link.globals.line('}');
+  return js;
+}
+
+/** Writes a function for the value of a definition in a state. @returns its name */
+function valueCall(g: Gen, name: string, mode: Mode): string {
+  const op = definitionOf(g.model, g, name);
+  const { ctx, params } = within(g, op, { ...g.root(mode, true), unrecorded: true });
+  const js = g.name('call');
+  const value = g.part(bodyOf(op), ctx);
+  g.link.globals.line(`function ${js}(${params.join(', ')}) {`);
+  g.link.globals.parts.push(ctx.block.out);
+  g.link.globals.line(`return ${value};\n}`);
+  return js;
+}
+
+/** Writes the functions. @returns their names in generated code, by those of the definitions. @throws TlaError `usage` where there is none */
+function calledFrom(g: Gen, calls: Calls | undefined, guards: GuardTable | undefined): ReadonlyMap<string, string> {
+  const { actions, values, next } = calls ?? NONE;
+  return new Map([
+    ...actions.map((name) => [name, actionCall(g, name, guards)] as const),
+    ...values.map((name) => [name, valueCall(g, name, 'S')] as const),
+    ...next.map((name) => [name, valueCall(g, name, 'T')] as const),
+  ]);
+}

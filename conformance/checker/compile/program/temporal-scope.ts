@@ -1,0 +1,79 @@
+/** The parameters, bound variables and local definitions that are in scope within a temporal formula. */
+import type { Arg, ParamSym, X, XOf } from '../../semantics/ir.ts';
+import { bindLet } from '../expressions/expr.ts';
+import { type Code, type Ctx, type Env, konst } from '../generator/code.ts';
+import type { Gen } from '../generator/gen.ts';
+import { evaluateConstant } from './evaluate.ts';
+
+/** A bound variable with one element of its set. */
+export interface Bound {
+  readonly k: 'value';
+  readonly sym: ParamSym;
+  readonly value: number;
+  readonly outer: Scope;
+}
+
+interface Argument {
+  readonly k: 'argument';
+  readonly sym: ParamSym;
+  readonly arg: Arg;
+  readonly within: Scope;
+  readonly outer: Scope;
+}
+
+export type Scope = undefined | Bound | Argument | { readonly k: 'let'; readonly x: XOf<'let'>; readonly outer: Scope };
+
+/** Converts a scope for the compiler of expressions. @param codes replaces the values of some bound variables */
+export function environment(g: Gen, scope: Scope, ctx: Ctx, codes?: ReadonlyMap<Bound, Code>): Env | undefined {
+  if (scope === undefined) return undefined;
+  const outer = environment(g, scope.outer, ctx, codes);
+  if (scope.k === 'value') return { sym: scope.sym, binding: { k: 'code', code: codes?.get(scope) ?? konst(scope.value) }, outer };
+  if (scope.k === 'let') return bindLet(g, scope.x, { ...ctx, env: outer }).env;
+  const within = scope.within === scope.outer ? outer : environment(g, scope.within, ctx, codes);
+  const { arg, sym } = scope;
+  if (arg.k === 'opArg') return { sym, binding: g.operator(g.analysis.target(arg.op), within, ctx), outer };
+  return { sym, binding: g.closure(arg, within, ctx), outer };
+}
+
+/** The value of an expression, or undefined if it depends on the state. */
+export function constantIn(g: Gen, x: X, scope: Scope): number | undefined {
+  return evaluateConstant(g, x, (inner, ctx) => environment(inner, scope, ctx));
+}
+
+export function bindingOf(scope: Scope, sym: ParamSym): Bound | Argument | undefined {
+  for (let s = scope; s !== undefined; s = s.outer) if (s.k !== 'let' && s.sym === sym) return s;
+  return undefined;
+}
+
+export function isSameScope(a: Scope, b: Scope): boolean {
+  if (a === b) return true;
+  return a?.k === 'value' && b?.k === 'value' && a.sym === b.sym && a.value === b.value && isSameScope(a.outer, b.outer);
+}
+
+/** The part of a scope that some expressions use. Two uses with the same `shape` differ only in the values of `bound`. */
+export interface Use {
+  readonly shape: string;
+  readonly bound: readonly Bound[];
+  /** Whether an argument reads a variable. */
+  readonly varies: boolean;
+}
+
+/** @returns undefined if the expressions use an operator argument or a local definition */
+export function useOf(g: Gen, xs: readonly X[], scope: Scope): Use | undefined {
+  const seen: (Bound | Argument)[] = [];
+  const shape: (number | string)[] = [];
+  const visit = (x: X, at: Scope): boolean => {
+    shape.push(`x${g.ordinal(x)}`);
+    return g.analysis.free(x).every((sym) => {
+      const found = sym.k === 'param' ? bindingOf(at, sym) : undefined;
+      if (found === undefined) return false;
+      shape.push(seen.indexOf(found));
+      if (seen.includes(found)) return true;
+      seen.push(found);
+      return found.k === 'value' || (found.arg.k !== 'opArg' && visit(found.arg, found.within));
+    });
+  };
+  if (!xs.every((x) => visit(x, scope))) return undefined;
+  const varies = seen.some((s) => s.k === 'argument' && s.arg.k !== 'opArg' && g.analysis.varies(s.arg));
+  return { shape: shape.join(), bound: seen.filter((s) => s.k === 'value'), varies };
+}

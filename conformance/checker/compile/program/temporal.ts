@@ -1,0 +1,269 @@
+/**
+ * Temporal formulas, as the search for counterexamples reads them: in negation normal form over atoms that are functions of a state or
+ * of a step. Quantifiers over constant sets are written out, definitions are entered, fairness is what it stands for.
+ */
+import { type Loc, TlaError } from '../../common/errors.ts';
+import { type Arg, bodyOf, type Callee, levelOf, levelOfOperator, type OpSym, type X, type XOf } from '../../semantics/ir.ts';
+import { FALSE, TRUE } from '../../values/heap.ts';
+import { type ActionInstance, boundTo, separate } from '../actions/split.ts';
+import type { Gen } from '../generator/gen.ts';
+import { AtomCompiler, type Atoms } from './temporal-atoms.ts';
+import { bindingOf, constantIn, type Scope } from './temporal-scope.ts';
+
+/** A temporal formula in negation normal form: only atoms are negated. */
+export type Formula =
+  | { readonly k: 'const'; readonly value: boolean }
+  /** The atom with this number, or its negation. */
+  | { readonly k: 'atom'; readonly atom: number; readonly negated: boolean }
+  | { readonly k: 'and' | 'or'; readonly parts: readonly Formula[] }
+  | { readonly k: 'always'; readonly body: Formula }
+  | { readonly k: 'eventually'; readonly body: Formula };
+
+/** The temporal formulas of a model. */
+export interface Temporal {
+  readonly atoms: Atoms;
+  /** The fairness conditions of the specification. */
+  readonly fairness: readonly Formula[];
+  /** The negations of the properties. */
+  readonly negated: readonly { readonly name: string; readonly formula: Formula }[];
+}
+
+/** `p` for all elements of constant sets: more formulas than this are not written out. */
+const MAX_PARTS = 10_000;
+
+/**
+ * What the formulas are compiled for: `true` is a search, which takes all steps from each state, and `walks` is for single steps. `as TLC` splits
+ * the formulas into TLC's cases, which may be more than necessary.
+ */
+export type TemporalUse = true | 'walks' | 'as TLC';
+
+/** The temporal formulas of a program that is not linked yet. */
+interface TemporalCode {
+  /** The names of the generated functions that `linked` asks for. */
+  readonly functions: readonly string[];
+  linked(fn: (name: string) => () => boolean): Temporal;
+}
+
+/** Compiles the fairness conditions and the negated properties. */
+export function temporalCode(g: Gen, instances: readonly ActionInstance[], use: TemporalUse): TemporalCode {
+  const atoms = new AtomCompiler(g, instances, use === true);
+  const compiler = new TemporalCompiler(g, atoms, use === 'as TLC');
+  const fairness = g.model.fairness.map((x) => compiler.formula(x));
+  const negated = g.model.liveness.map(({ name, x }) => ({ name, formula: compiler.formula(x, true) }));
+  return { functions: atoms.functions(), linked: (fn) => ({ fairness, negated, atoms: atoms.linked(fn) }) };
+}
+
+/** Numbers the atoms of formulas. */
+type AtomNumbers = Pick<AtomCompiler, 'predicate' | 'step' | 'fairness'>;
+
+/** Brings formulas into negation normal form. */
+export class TemporalCompiler {
+  private readonly g: Gen;
+  private readonly atoms: AtomNumbers;
+  private readonly asTlc: boolean;
+
+  /** @param asTlc whether to split a negated IF into all the cases that TLC makes */
+  constructor(g: Gen, atoms: AtomNumbers, asTlc = false) {
+    this.g = g;
+    this.atoms = atoms;
+    this.asTlc = asTlc;
+  }
+
+  /** @throws TlaError `unsupported` for a formula that TLC cannot check either */
+  formula(x: X, negated = false, scope: Scope = undefined): Formula {
+    if (!this.isTemporal(x, scope)) return this.predicate(x, negated, scope);
+    switch (x.k) {
+      case 'prim':
+        return this.primitive(x, negated, scope);
+      case 'quant':
+        return this.quantifier(x, negated, scope);
+      case 'let':
+        return this.formula(x.body, negated, { k: 'let', x, outer: scope });
+      case 'if':
+        if (negated && this.asTlc)
+          return both([
+            either([this.formula(x.cond, true, scope), this.formula(x.then, true, scope)]),
+            either([this.formula(x.cond, false, scope), this.formula(x.else, true, scope)]),
+          ]);
+        return either([
+          both([this.formula(x.cond, false, scope), this.formula(x.then, negated, scope)]),
+          both([this.formula(x.cond, true, scope), this.formula(x.else, negated, scope)]),
+        ]);
+      case 'call':
+        return this.call(x, negated, scope);
+      case 'ref': {
+        const found = x.sym.k === 'param' ? bindingOf(scope, x.sym) : undefined;
+        if (found?.k !== 'argument' || found.arg.k === 'opArg') throw this.refused(x.loc);
+        return this.formula(found.arg, negated, found.within);
+      }
+      case 'fairness':
+        return this.fairness(x, negated, scope);
+      case 'boxAction':
+      case 'angleAction':
+        return { k: 'atom', atom: this.atoms.step(x, scope), negated };
+      default:
+        throw this.refused(x.loc);
+    }
+  }
+
+  private refused(loc: Loc): TlaError {
+    return new TlaError(
+      'unsupported',
+      'This temporal formula cannot be checked: actions must appear in [A]_v or <<A>>_v, under [] or <>',
+      loc,
+      'temporal formula',
+    );
+  }
+
+  /** Does the expression, with what its parameters stand for, say anything of more than one state? */
+  private isTemporal(x: X, scope: Scope): boolean {
+    if (levelOf(x) > 1) return true;
+    for (let s = scope; s !== undefined; s = s.outer)
+      if (s.k === 'argument' && (s.arg.k === 'opArg' ? levelOfCallee(s.arg.op) : levelOf(s.arg)) > 1) return true;
+    return false;
+  }
+
+  private primitive(x: XOf<'prim'>, negated: boolean, scope: Scope): Formula {
+    const part = (i: number, not: boolean): Formula => {
+      const y = x.args[i];
+      if (y === undefined) throw this.refused(x.loc);
+      return this.formula(y, not, scope);
+    };
+    switch (x.op) {
+      case '/\\':
+      case '\\/': {
+        const parts = x.args.map((y) => this.formula(y, negated, scope));
+        return (x.op === '/\\') === negated ? either(parts) : both(parts);
+      }
+      case '~':
+        return part(0, !negated);
+      case '=>':
+        return negated ? both([part(0, false), part(1, true)]) : either([part(0, true), part(1, false)]);
+      case '<=>':
+      case '\\equiv':
+        return either([both([part(0, false), part(1, negated)]), both([part(0, true), part(1, !negated)])]);
+      case '[]':
+        return negated ? eventually(part(0, true)) : always(part(0, false));
+      case '<>':
+        return negated ? always(part(0, true)) : eventually(part(0, false));
+      case '~>':
+        return negated
+          ? eventually(both([part(0, false), always(part(1, true))]))
+          : always(either([part(0, true), eventually(part(1, false))]));
+      default:
+        // An operator of values, whose parameters turned out to be no temporal formulas.
+        if (levelOf(x) <= 1) return this.predicate(x, negated, scope);
+        throw this.refused(x.loc);
+    }
+  }
+
+  private quantifier(x: XOf<'quant'>, negated: boolean, scope: Scope): Formula {
+    const parts: Formula[] = [];
+    const bounds = x.bounds.flatMap(separate);
+    const go = (i: number, at: Scope): void => {
+      const bound = bounds[i];
+      if (bound === undefined) {
+        parts.push(this.formula(x.body, negated, at));
+        if (parts.length > MAX_PARTS) throw this.refused(x.loc);
+        return;
+      }
+      for (const element of this.elements(bound.set, scope)) {
+        const names = boundTo(this.g.heap, bound, element);
+        if (names === undefined) throw this.refused(bound.set.loc);
+        go(
+          i + 1,
+          names.reduce<Scope>((outer, name) => ({ k: 'value', ...name, outer }), at),
+        );
+      }
+    };
+    go(0, scope);
+    return (x.q === 'A') === negated ? either(parts) : both(parts);
+  }
+
+  /** The elements of a constant set. */
+  private elements(x: X, scope: Scope): readonly number[] {
+    const { g } = this;
+    const value = constantIn(g, x, scope);
+    if (value === undefined || !g.heap.isEnumerable(value))
+      throw new TlaError('unsupported', 'A temporal formula can be quantified over constant, finite sets only', x.loc, 'temporal formula');
+    const set = g.heap.norm(value);
+    return Array.from({ length: g.heap.size(set) }, (_, i) => g.heap.elem(set, i));
+  }
+
+  private call(x: XOf<'call'>, negated: boolean, scope: Scope): Formula {
+    const op = this.g.analysis.target(x.op);
+    if (op.k === 'param') {
+      const found = bindingOf(scope, op);
+      if (found?.k !== 'argument' || found.arg.k !== 'opArg' || found.arg.op.k !== 'op') throw this.refused(x.loc);
+      return this.formula(bodyOf(found.arg.op), negated, this.applied(found.arg.op, x.args, scope));
+    }
+    if (op.k !== 'op' || op.body === undefined || op.recursive) throw this.refused(x.loc);
+    return this.formula(op.body, negated, this.applied(op, x.args, scope));
+  }
+
+  private applied(op: OpSym, args: readonly Arg[], scope: Scope): Scope {
+    let out = scope;
+    op.params.forEach((sym, i) => {
+      const arg = args[i];
+      if (arg !== undefined) out = { k: 'argument', sym, arg, within: scope, outer: out };
+    });
+    return out;
+  }
+
+  /**
+   * WF_v(A): infinitely often, A is disabled or taken. SF_v(A): from some point on A is disabled, or it is taken infinitely often.
+   * (Specifying Systems, 8.4 to 8.6)
+   */
+  private fairness(x: XOf<'fairness'>, negated: boolean, scope: Scope): Formula {
+    const { enabled, taken } = this.atoms.fairness(x, scope);
+    const is = (atom: number, not: boolean): Formula => ({ k: 'atom', atom, negated: not });
+    if (!x.strong) {
+      return negated
+        ? eventually(always(both([is(enabled, false), is(taken, true)])))
+        : always(eventually(either([is(enabled, true), is(taken, false)])));
+    }
+    return negated
+      ? both([always(eventually(is(enabled, false))), eventually(always(is(taken, true)))])
+      : either([eventually(always(is(enabled, true))), always(eventually(is(taken, false)))]);
+  }
+
+  /** A state predicate; a constant one is decided at once. */
+  private predicate(x: X, negated: boolean, scope: Scope): Formula {
+    const { g } = this;
+    if (g.analysis.isStable(x)) {
+      const value = scope === undefined ? g.constantOf(x) : constantIn(g, x, scope);
+      if (value === TRUE || value === FALSE) return { k: 'const', value: (value === TRUE) !== negated };
+    }
+    return { k: 'atom', atom: this.atoms.predicate(x, scope), negated };
+  }
+}
+
+function levelOfCallee(op: Callee): number {
+  return op.k === 'op' ? levelOfOperator(op) : 0;
+}
+
+/** The conjunction of formulas, simplified. */
+export function both(parts: readonly Formula[]): Formula {
+  return joined('and', parts, true);
+}
+
+/** The disjunction of formulas, simplified. */
+export function either(parts: readonly Formula[]): Formula {
+  return joined('or', parts, false);
+}
+
+function joined(k: 'and' | 'or', parts: readonly Formula[], neutral: boolean): Formula {
+  const flat = parts.flatMap((p) => (p.k === k ? p.parts : [p])).filter((p) => p.k !== 'const' || p.value !== neutral);
+  const [first] = flat;
+  if (flat.some((p) => p.k === 'const')) return { k: 'const', value: !neutral };
+  if (first === undefined) return { k: 'const', value: neutral };
+  return flat.length === 1 ? first : { k, parts: flat };
+}
+
+export function always(body: Formula): Formula {
+  return body.k === 'always' ? body : { k: 'always', body };
+}
+
+export function eventually(body: Formula): Formula {
+  return body.k === 'eventually' ? body : { k: 'eventually', body };
+}

@@ -1,0 +1,83 @@
+/** Which loops over a segment ignore which messages, whatever the state is. Most loops take only one type of message for one receiver. */
+import { withRoom } from '../../values/storage.ts';
+import type { Segment } from './segment.ts';
+
+/** A message has this many words, with a bit for each loop. Later loops get no bit. */
+export const WORDS = 16;
+
+export class Ignored {
+  private readonly segment: Segment;
+  /** The row of `bits` for each message, by its id. Row 0 is for unknown messages, and stays empty. */
+  private rowOf: Int32Array = new Int32Array(0);
+  private bits: Int32Array = new Int32Array(WORDS);
+  private messages = 0;
+  loops = 0;
+  private state = -1;
+  /** The rows of the current messages, and the loops that ignore all of them. */
+  private rows: Int32Array = new Int32Array(0);
+  private readonly all: Int32Array;
+
+  /** @param all where `read` sets the bits of the loops that ignore all messages */
+  constructor(segment: Segment, all: Int32Array) {
+    this.segment = segment;
+    this.all = all;
+  }
+
+  /** A bit for a new loop, or -1. */
+  loop(): number {
+    return this.loops < 32 * WORDS ? this.loops++ : -1;
+  }
+
+  clear(): void {
+    this.rowOf.fill(0);
+    this.bits.fill(0);
+    this.messages = 0;
+    this.loops = 0;
+    this.all.fill(0);
+    this.state = -1;
+  }
+
+  /** The position of the first message that a loop does not ignore, or -1. @param state the number of the current state */
+  first(loop: number, state: number): number {
+    this.read(state);
+    return loop >= 0 && (((this.all[loop >> 5] as number) >> loop) & 1) !== 0 ? -1 : this.next(loop, 0);
+  }
+
+  next(loop: number, from: number): number {
+    const { bits, rows } = this;
+    const n = this.segment.sn;
+    const word = loop >> 5;
+    const bit = 1 << loop;
+    let i = from;
+    if (loop >= 0) while (i < n && ((bits[(rows[i] as number) + word] as number) & bit) !== 0) i++;
+    return i < n ? i : -1;
+  }
+
+  ignore(loop: number, position: number): void {
+    const id = this.segment.s[position] as number;
+    if (loop < 0 || (id & 1) !== 0) return;
+    this.rowOf = withRoom(this.rowOf, id >> 1);
+    if (this.rowOf[id >> 1] === 0) this.rowOf[id >> 1] = ++this.messages * WORDS;
+    const at = (this.rowOf[id >> 1] as number) + (loop >> 5);
+    this.bits = withRoom(this.bits, at + WORDS);
+    this.bits[at] = (this.bits[at] as number) | (1 << loop);
+  }
+
+  /** Looks at the messages of the current state, which has this number. */
+  read(state: number): void {
+    if (this.state === state) return;
+    const { s, sn } = this.segment;
+    this.state = state;
+    this.rows = withRoom(this.rows, sn);
+    const { rows, rowOf, bits, all } = this;
+    for (let i = 0; i < sn; i++) {
+      const id = s[i] as number;
+      rows[i] = (id & 1) === 0 && id >> 1 < rowOf.length ? (rowOf[id >> 1] as number) : 0;
+    }
+    for (let w = 0; 32 * w < this.loops; w++) {
+      let ignored = -1;
+      for (let i = 0; i < sn; i++) ignored &= bits[(rows[i] as number) + w] as number;
+      all[w] = ignored;
+    }
+  }
+}

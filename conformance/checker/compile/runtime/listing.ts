@@ -1,0 +1,81 @@
+/** What generated code calls to list a lazy set. An error names the place of the expression that is too large. */
+import { type Loc, TlaError, withPlace } from '../../common/errors.ts';
+import { Heap, K_FN, K_LAZY, K_REC, K_SET, L_FILTER, L_FUNCTION, L_SUBSET } from '../../values/heap.ts';
+
+export interface Listing {
+  /** `Heap.norm`. */
+  readonly NORM: (id: number, loc: number) => number;
+  /** As `NORM`, for a value that must be a set. */
+  readonly SET: (id: number, loc: number) => number;
+  /** `Heap.settle`. */
+  readonly SETTLE: (id: number, loc: number) => number;
+  /** Fails if a value of a state cannot be enumerated. TLC notices that only when it computes the fingerprint, so the state is still counted. */
+  readonly LISTED: (sink: { passed?(states: number): void }, slots: Int32Array, from: number, n: number) => void;
+}
+
+/** Where each value that cannot be listed became a part of another value. Constants are evaluated by other programs, so this belongs to the heap. */
+const origins = new WeakMap<Heap, Map<number, Loc | undefined>>();
+
+export function listing(heap: Heap, locs: readonly Loc[]): Listing {
+  const places = origins.get(heap) ?? new Map<number, Loc | undefined>();
+  origins.set(heap, places);
+  const list = (id: number, loc: number): number =>
+    withPlace(
+      () => heap.norm(id),
+      () => locs[loc],
+    );
+  const settle = (id: number, loc: number): number => {
+    const settled = withPlace(
+      () => Heap.settle(heap, id),
+      () => locs[loc],
+    );
+    if (settled === id) places.set(id, locs[loc]);
+    return settled;
+  };
+  return {
+    NORM: (id, loc) => (heap.kind(id) < K_LAZY ? id : list(id, loc)),
+    SET: (id, loc) => {
+      const set = heap.kind(id) < K_LAZY ? id : list(id, loc);
+      if (heap.kind(set) === K_SET) return set;
+      throw new TlaError('evaluation', `A set that can be enumerated is expected here, but the value is ${heap.toText(id)}`, locs[loc]);
+    },
+    SETTLE: (id, loc) => (heap.kind(id) < K_LAZY ? id : settle(id, loc)),
+    LISTED: (sink, slots, from, n) => {
+      for (let i = from; i < from + n; i++) {
+        const id = slots[i] as number;
+        if (heap.isSettled(id)) continue;
+        sink.passed?.(1);
+        const lazy = lazyPart(heap, id);
+        withPlace(
+          () => refuse(heap, lazy),
+          () => places.get(lazy),
+        );
+      }
+    },
+  };
+}
+
+/** The first lazy set in a value that contains one. */
+function lazyPart(heap: Heap, id: number): number {
+  const kind = heap.kind(id);
+  if (kind >= K_LAZY) return id;
+  const part = heap
+    .parts(id)
+    .slice(kind === K_REC || kind === K_FN ? 1 : 0)
+    .find((one) => !heap.isSettled(one));
+  return lazyPart(heap, part ?? heap.domain(id));
+}
+
+/** Throws for a lazy set that no state can contain. */
+function refuse(heap: Heap, id: number): never {
+  const kind = heap.kind(id);
+  const operands = heap.parts(id).slice(0, kind === L_FILTER || kind === L_FUNCTION ? 1 : undefined);
+  const size = heap.sizeBound(kind === L_FUNCTION ? heap.domain(id) : id);
+  if (kind === L_SUBSET && size >= 2 ** 31 && size < Infinity)
+    throw new TlaError('evaluation', `${heap.toText(id)} has too many elements to count in 32 bits`);
+  // This fails with the limit that the set exceeds.
+  if (size < Infinity) heap.norm(id);
+  const infinite = operands.find((one) => !heap.isSettled(one) && heap.sizeBound(one) === Infinity);
+  if (infinite !== undefined) return refuse(heap, lazyPart(heap, infinite));
+  throw new TlaError('evaluation', `A state cannot contain ${heap.toText(id)}, because it cannot be listed`);
+}

@@ -1,0 +1,83 @@
+import type { ReadAt } from '../../../../src/replica/contract/runnable.ts';
+import type { Electorate } from './evidence.ts';
+import type { Findings } from './findings.ts';
+
+/**
+ * Checks that a leader answers a read only after a round trip to a quorum that began after the read, or under a lease that rests on such a round trip.
+ * The simulator measures round trips with its own marks on the messages, so it does not rely on the protocol's round numbers.
+ */
+
+/** When a message was sent, by the sender's clock. `echo` is the latest such time that the sender has seen in a message from the receiver. */
+export type Mark = readonly [sent: number, echo: number];
+
+/** A leader at one step. `now` is its own clock, and `time` is the simulator's. */
+export interface Reader {
+  readonly self: string;
+  readonly term: number;
+  readonly now: number;
+  readonly time: number;
+  /** The number of entries that any server has committed. */
+  readonly committed: number;
+}
+
+const NEVER = Number.NEGATIVE_INFINITY;
+
+function raise(times: Map<string, number>, key: string, time: number): void {
+  if (time > (times.get(key) ?? NEVER)) times.set(key, time);
+}
+
+export class ReadRounds {
+  /** The simulated time at which the latest confirmed read began. */
+  confirmed: number = NEVER;
+  private readonly findings: Findings;
+  private readonly lease: number;
+  private readonly heard: Map<string, number> = new Map();
+  /** When the latest round trip began, keyed by its two servers and the term of the reply. */
+  private readonly trips: Map<string, number> = new Map();
+  private readonly begun: Map<string, Reader> = new Map();
+  /** When each term's lease ends, by its leader's clock. */
+  private readonly leases: Map<number, number> = new Map();
+
+  /** @param lease the longest lease that is safe with the simulated clocks, or 0 without leases */
+  constructor(findings: Findings, lease: number) {
+    [this.findings, this.lease] = [findings, lease];
+  }
+
+  mark(self: string, to: string, now: number): Mark {
+    return [now, this.heard.get(`${self} ${to}`) ?? -1];
+  }
+
+  received(self: string, from: string, term: number | undefined, [sent, echo]: Mark): void {
+    raise(this.heard, `${self} ${from}`, sent);
+    raise(this.trips, `${self} ${from} ${term}`, echo);
+  }
+
+  begin(read: string, reader: Reader): void {
+    this.begun.set(read, reader);
+  }
+
+  /** @param electorates a quorum of any of them is enough, because a step may change the voters */
+  answer({ read, index }: ReadAt, reader: Reader, electorates: readonly Electorate[]): void {
+    const { self, term, now } = reader;
+    const begun = this.begun.get(read);
+    this.begun.delete(read);
+    if (begun === undefined) {
+      const isValid = now < (this.leases.get(term) ?? NEVER);
+      this.findings.expect(isValid, 'LeaseIsValid', () => `${self} answers a read in term ${term} after its lease must have ended`);
+    } else {
+      const contact = Math.max(...electorates.map((electorate) => this.contact(reader, electorate)));
+      const describe = (): string => `${self} answers a read in term ${term}, but has not reached a quorum since the read began`;
+      this.findings.expect(contact >= begun.now, 'ReadIsConfirmed', describe);
+      this.leases.set(term, contact + this.lease);
+    }
+    const { committed, time } = begun ?? reader;
+    this.findings.expect(index >= committed, 'ReadIsFresh', () => `${self} reads at index ${index}, but ${committed} was committed before`);
+    this.confirmed = Math.max(this.confirmed, time);
+  }
+
+  /** The latest time since which the leader has completed round trips to a quorum. */
+  private contact({ self, term, now }: Reader, electorate: Electorate): number {
+    const tripTo = (j: string): number => (j === self ? now : (this.trips.get(`${self} ${j} ${term}`) ?? -1));
+    return Math.min(...electorate.map((voters) => voters.map(tripTo).sort((a, b) => b - a)[Math.floor(voters.length / 2)] ?? NEVER));
+  }
+}

@@ -1,0 +1,160 @@
+import type { EmbeddedApplication } from '../../../../src/node/server/application.ts';
+import { decodeBatch } from '../../../../src/node/server/batch.ts';
+import { anyDifference } from '../../../../src/node/server/json.ts';
+import type { Counted } from '../../../../src/node/server/snapshot-format.ts';
+import { type Replicated, replicated } from '../../../../src/node/server/state-machine.ts';
+import { isSameData } from './disk.ts';
+import { ensure, type Findings } from './findings.ts';
+import type { ReadRounds } from './reads.ts';
+
+/**
+ * Applies a group's committed entries to one more state machine, which never crashes and never loads a snapshot. The servers' states and the clients'
+ * answers must agree with that machine.
+ */
+
+/** How the checks read an application. Each command carries a ticket, which is a number that identifies its call. */
+export interface Subject<V, O, R> {
+  app(): EmbeddedApplication<V, O, R>;
+  /** The state as JSON data. */
+  contents(value: V): unknown;
+  tickets(op: O): readonly number[];
+  /** The results of the operation's executed commands, in the order of their tickets. */
+  results(response: R): readonly unknown[];
+}
+
+/** A client's call. Exactly one method must be called if the client learns the outcome. */
+export interface Call {
+  readonly ticket: number;
+  /** @param matches whether the client's answer is this result of the replay */
+  wrote(matches: (result: unknown) => boolean): void;
+  /** @param matches whether these contents explain the client's answer */
+  read(matches: (contents: unknown) => boolean): void;
+  /** The client was told that the command will never be executed. */
+  refused(): void;
+}
+
+interface Parts<V, O, R> {
+  readonly subject: Subject<V, O, R>;
+  readonly sessionTimeout: number;
+  readonly rounds: ReadRounds;
+  readonly findings: Findings;
+  readonly now: () => number;
+}
+
+export class Replay<V, O, R> {
+  private readonly p: Parts<V, O, R>;
+  private readonly app: EmbeddedApplication<V, O, R>;
+  private readonly machine: Replicated<O, R, V>;
+  /** The state after each index, as JSON, because an application may change its state in place. */
+  private readonly states: string[] = [];
+  private readonly logged: Set<number> = new Set();
+  private readonly results: Map<number, unknown> = new Map();
+  private readonly refused: Set<number> = new Set();
+  /** For each ticket, the caller whose commands must be executed in order, if there is one. */
+  private readonly callers: (object | undefined)[] = [];
+  private readonly latest: Map<object, number> = new Map();
+  /** The checks of answers wait for the end of the event, because the commits of that event are not known earlier. */
+  private readonly answers: (() => void)[] = [];
+  private time = 0;
+
+  constructor(p: Parts<V, O, R>) {
+    this.p = p;
+    this.app = p.subject.app();
+    const { machine, executeInSteps: _, ...app } = this.app;
+    const execute: typeof machine.execute = (value, op, time = 0) => {
+      ensure(time >= this.time, 'MonotonicTime', () => `the time of the commands goes back from ${this.time} to ${time}`);
+      this.time = time;
+      const next = machine.execute(value, op, time);
+      const tickets = p.subject.tickets(op);
+      for (const [n, result] of p.subject.results(next.response).entries()) this.executed(tickets[n] ?? -1, result);
+      return next;
+    };
+    this.machine = replicated({ ...app, machine: { ...machine, execute } }, p.sessionTimeout);
+  }
+
+  /** Applies the next committed entry. @throws Violation */
+  commit(value: string | undefined): void {
+    if (this.states.length === 0) this.states.push(this.textOf(this.machine.current()));
+    const entries = decodeBatch(value ?? '[]', this.app.decode) ?? [];
+    for (const ticket of entries.flatMap((entry) => (entry.type === 'command' ? this.p.subject.tickets(entry.op) : []))) {
+      if (this.logged.has(ticket)) this.p.findings.count('command-logged-twice');
+      this.logged.add(ticket);
+    }
+    this.machine.apply(value);
+    this.states.push(this.textOf(this.machine.current()));
+  }
+
+  /** Compares a server's state and sessions with the replay. @throws Violation */
+  compare(server: string, index: number, state: Counted<V, R>): void {
+    ensure(index <= this.machine.applied(), 'AppliedIsCommitted', () => `${server} has applied entry ${index}, which is not committed`);
+    const [expected = '', found] = [this.states[index], this.textOf(state)];
+    ensure(isSameData(expected, found), 'MachinesAgree', () => {
+      const [a, b] = [JSON.parse(expected), JSON.parse(found)];
+      const path = (anyDifference(a, b, '') ?? '').slice(1);
+      return `after entry ${index}, ${server} differs from a replay of the log at ${path}: apply depends on more than its arguments, or a snapshot loses data`;
+    });
+  }
+
+  /** @param caller its commands must be executed in the order of their calls */
+  begin(client: string, caller?: object): Call {
+    const { rounds, findings, now } = this.p;
+    const [ticket, committed, began] = [this.callers.push(caller) - 1, this.machine.applied(), now()];
+    return {
+      ticket,
+      wrote: (matches) =>
+        this.answers.push(() => {
+          ensure(this.results.has(ticket), 'AnswerIsCommitted', () => `${client} got an answer to a command that is not committed`);
+          const result = this.results.get(ticket);
+          ensure(
+            matches(result),
+            'AnswerIsCommitted',
+            () => `${client} got another result than a replay of the log, which gives ${JSON.stringify(result)}`,
+          );
+        }),
+      read: (matches) =>
+        this.answers.push(() => {
+          const states = this.states.length === 0 ? [this.textOf(this.machine.current())] : this.states.slice(committed);
+          const isFresh = states.some((text) => matches(JSON.parse(text).state));
+          findings.expect(
+            isFresh,
+            'ReadIsFresh',
+            () => `${client} began a read after entry ${committed} was committed, but saw no state from then on`,
+          );
+          findings.expect(
+            rounds.confirmed >= began,
+            'ReadIsConfirmed',
+            () => `${client} got an answer to a read that no leader has confirmed since it began`,
+          );
+        }),
+      refused: () => {
+        this.refused.add(ticket);
+        this.answers.push(() => this.checkRefusal(ticket));
+      },
+    };
+  }
+
+  /** Checks the answers that clients have received since the last call. @throws Violation */
+  checkAnswers(): void {
+    if (this.answers.length > 0) for (const check of this.answers.splice(0)) check();
+  }
+
+  private executed(ticket: number, result: unknown): void {
+    ensure(!this.results.has(ticket), 'ExecutedOnce', () => `entry ${this.states.length} executes a command for the second time`);
+    this.results.set(ticket, result);
+    this.checkRefusal(ticket);
+    const caller = this.callers[ticket];
+    if (caller === undefined) return;
+    const isInOrder = ticket > (this.latest.get(caller) ?? -1);
+    ensure(isInOrder, 'ExecutedInOrder', () => `entry ${this.states.length} executes a command after a later one of the same member`);
+    this.latest.set(caller, ticket);
+  }
+
+  private checkRefusal(ticket: number): void {
+    const isBoth = this.refused.has(ticket) && this.results.has(ticket);
+    ensure(!isBoth, 'RefusedIsNotExecuted', () => 'a command is executed, although its client was told that it has no effect');
+  }
+
+  private textOf({ count, machine: { time, sessions, value } }: Counted<V, R>): string {
+    return JSON.stringify({ state: this.p.subject.contents(value), count, time, sessions });
+  }
+}

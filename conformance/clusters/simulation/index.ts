@@ -1,0 +1,102 @@
+import { FAULT_KINDS } from '../../../src/node/server/simulation/faults.ts';
+import type { ProtocolName } from '../../../src/replica/protocols/index.ts';
+import { type Found, SITUATIONS } from './checks/findings.ts';
+import type { RunReport } from './run.ts';
+
+export { type Found, SITUATIONS } from './checks/findings.ts';
+/** Runs the servers of src/node in a simulated world, and checks the properties of their specifications. */
+export { minimized, type RunOptions, type RunReport, simulate } from './run.ts';
+
+/** The totals of many runs of one protocol, as plain data. */
+export interface Tally {
+  readonly protocol: ProtocolName;
+  readonly seeds: number;
+  readonly steps: number;
+  /** Simulated milliseconds. */
+  readonly time: number;
+  readonly elections: number;
+  readonly committed: number;
+  readonly answered: number;
+  readonly unanswered: number;
+  /** How often each kind of fault happened. */
+  readonly faults: Readonly<Record<string, number>>;
+  /** How often each of the `SITUATIONS` occurred, even if it never did. */
+  readonly situations: Readonly<Record<string, number>>;
+  /** The number of seeds in which an old folder came back. */
+  readonly rolledBack: number;
+  /** The number of seeds whose logs were validated against the specification. `explained` counts the actions in those logs. */
+  readonly validated: number;
+  readonly explained: number;
+  /** The seeds whose linearizability check reached its limit. */
+  readonly unjudged: readonly number[];
+  /** The seeds that tested nothing, because they had no election, no answered operation, or no fault. */
+  readonly idle: readonly number[];
+  readonly failures: readonly Failure[];
+}
+
+/** A run that violated a property. */
+export interface Failure extends Found {
+  readonly seed: number;
+  /** The number of steps until the violation was detected. */
+  readonly steps: number;
+}
+
+/** Returns a tally of zero runs. */
+export function emptyTally(protocol: ProtocolName): Tally {
+  const none = { seeds: 0, steps: 0, time: 0, elections: 0, committed: 0, answered: 0, unanswered: 0, validated: 0, explained: 0 };
+  const situations = Object.fromEntries(SITUATIONS.map((name) => [name, 0]));
+  return { protocol, ...none, faults: {}, situations, rolledBack: 0, unjudged: [], idle: [], failures: [] };
+}
+
+/** Returns the tally of one run. @param explained the number of validated actions, or undefined if the logs were not validated */
+export function tallyOf(protocol: ProtocolName, report: RunReport, explained?: number): Tally {
+  const { seed, steps, time, elections, committed, answered, unanswered, violation } = report;
+  const isIdle = violation === undefined && (elections === 0 || answered === 0 || report.faults.size === 0);
+  return {
+    protocol,
+    ...{ seeds: 1, steps, time, elections, committed, answered, unanswered },
+    validated: explained === undefined ? 0 : 1,
+    explained: explained ?? 0,
+    faults: Object.fromEntries(FAULT_KINDS.map((kind) => [kind, report.faults.get(kind) ?? 0])),
+    situations: Object.fromEntries(SITUATIONS.map((name) => [name, report.situations.get(name) ?? 0])),
+    rolledBack: report.faults.has('old-folder') ? 1 : 0,
+    unjudged: report.isUnjudged ? [seed] : [],
+    idle: isIdle ? [seed] : [],
+    failures: violation === undefined ? [] : [{ seed, steps, ...violation }],
+  };
+}
+
+function sorted(a: readonly number[], b: readonly number[]): readonly number[] {
+  return [...a, ...b].sort((x, y) => x - y);
+}
+
+function summed(a: Tally['faults'], b: Tally['faults']): Tally['faults'] {
+  return Object.fromEntries(Object.keys({ ...a, ...b }).map((name) => [name, (a[name] ?? 0) + (b[name] ?? 0)]));
+}
+
+/** The situations that never occurred. */
+export function unreached({ situations }: Tally): readonly string[] {
+  return SITUATIONS.filter((name) => situations[name] === 0);
+}
+
+/** Adds two tallies. The lists of seeds stay sorted. */
+export function added(a: Tally, b: Tally): Tally {
+  return {
+    protocol: a.protocol,
+    seeds: a.seeds + b.seeds,
+    steps: a.steps + b.steps,
+    time: a.time + b.time,
+    elections: a.elections + b.elections,
+    committed: a.committed + b.committed,
+    answered: a.answered + b.answered,
+    unanswered: a.unanswered + b.unanswered,
+    validated: a.validated + b.validated,
+    explained: a.explained + b.explained,
+    faults: summed(a.faults, b.faults),
+    situations: summed(a.situations, b.situations),
+    rolledBack: a.rolledBack + b.rolledBack,
+    unjudged: sorted(a.unjudged, b.unjudged),
+    idle: sorted(a.idle, b.idle),
+    failures: [...a.failures, ...b.failures].sort((x, y) => x.seed - y.seed),
+  };
+}

@@ -1,0 +1,73 @@
+import { type FaultKind, type Plan, planOf } from '../../../src/node/server/simulation/faults.ts';
+import { randomOf } from '../../../src/replica/random.ts';
+import type { LeaderFault } from './leaders.ts';
+import type { Common } from './servers.ts';
+import { SAMPLE_MACHINES, type UserMachine } from './user-machine.ts';
+
+/** The settings, the workload and the faults of one seed. */
+export interface Mix {
+  readonly nodes: number;
+  readonly server: Pick<Common, 'heartbeat' | 'election' | 'pipeline' | 'batchSize' | 'snapshotSize' | 'sessionTimeout' | 'gateway'>;
+  /** Whether snapshots are files. Otherwise they are whole messages, as during an upgrade. */
+  readonly hasChunks: boolean;
+  /** Whether the leader answers reads under a lease. Ignored except in Raft. */
+  readonly leaseReads: boolean;
+  /** The state machine of the library's members, or `undefined` for the key-value store. */
+  readonly machine: UserMachine | undefined;
+  /** The maximum pause between two operations of a client, in milliseconds. */
+  readonly pause: number;
+  /** The maximum time between two changes of members or leader, in milliseconds; 0 disables changes. */
+  readonly changes: number;
+  /** Some commands of the store are longer by this many characters, so that a server needs several turns to apply its log. */
+  readonly padding: number;
+  /** The number of servers that start as non-members. */
+  readonly spares: number;
+  readonly plan: Plan;
+  /** Whether all machines lose their power together, as the last fault. */
+  readonly hasBlackout: boolean;
+  readonly hasOldFolders: boolean;
+  readonly messages: { readonly hold: number; readonly replay: number };
+  readonly leaders: { readonly kinds: readonly LeaderFault[]; readonly tenure: number };
+}
+
+/** Many of the limits are small, so that runs reach them often. @param without kinds of faults to leave out, which changes nothing else */
+export function mixOf(seed: number, without: readonly FaultKind[]): Mix {
+  const random = randomOf(seed, 'settings');
+  const election = random.pick([150, 300, 600]);
+  const changes = election * random.pick([0, 0, 1, 6]);
+  const has = (kind: FaultKind, probability: number): boolean => random.chance(probability) && !without.includes(kind);
+  // Odd seeds concentrate on elections and old messages. Their other faults are rare, because a restart makes old messages harmless.
+  const isTargeted = seed % 2 === 1;
+  const share = isTargeted ? 0.8 : 0.25;
+  const plan = planOf(seed, without);
+  return {
+    nodes: seed % 3 === 0 ? 5 : 3,
+    server: {
+      heartbeat: election / random.pick([2, 3, 6]),
+      election,
+      pipeline: random.pick([1, 1, 2, 8]),
+      batchSize: random.pick([1, 200, 10_000]),
+      snapshotSize: random.pick([200, 1000, 5000, 1_000_000]),
+      sessionTimeout: random.pick([2 * election, 5000, 1_000_000]),
+      gateway: { window: random.pick([1, 10, 100]), patience: random.pick([1000, 3000, 10_000]), retry: random.pick([100, 300]) },
+    },
+    hasChunks: random.chance(0.8),
+    leaseReads: random.chance(0.5),
+    machine: random.chance(0.3) ? random.pick(SAMPLE_MACHINES) : undefined,
+    // Busy clients would use up the steps within a few terms.
+    pause: isTargeted ? election * random.pick([0.5, 2, 4, 8]) : random.pick([30, 100, 300, 1000]),
+    changes,
+    padding: randomOf(seed, 'padding').pick([0, 0, 9000]),
+    spares: changes > 0 && random.chance(0.3) ? 1 : 0,
+    // Faults that come much faster than elections only keep the servers restarting.
+    plan: { ...plan, gap: Math.max(plan.gap, election * (isTargeted ? 10 : 0.3)) },
+    hasBlackout: has('crash', 0.4),
+    // Every tenth seed is left out, because its logs are validated by default.
+    hasOldFolders: !isTargeted && seed % 10 !== 0 && !without.includes('old-folder'),
+    messages: {
+      hold: random.pick([0.1, 0.3]) * Number(has('hold', share / 2)),
+      replay: random.pick([0.1, 0.4]) * Number(has('replay', share)),
+    },
+    leaders: { kinds: (['depose', 're-elect'] as const).filter((kind) => has(kind, share)), tenure: election * random.pick([0.5, 1, 3]) },
+  };
+}

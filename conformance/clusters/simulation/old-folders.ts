@@ -1,0 +1,134 @@
+import { examine } from '../../../src/node/server/rollback/history.ts';
+import { isLedgerRecord, Ledger } from '../../../src/node/server/rollback/ledger.ts';
+import type { Folder, Machines } from '../../../src/node/server/simulation/machines.ts';
+import { electors } from '../../../src/replica/elections.ts';
+import type { Random } from '../../../src/replica/random.ts';
+import type { Watch } from './checks/watch.ts';
+import type { Node } from './servers.ts';
+
+/**
+ * The fault `old-folder`. An operator copies the folders of running servers, and later puts copies back on some of the servers. No protocol survives
+ * that in general, so the operator keeps to the assumptions of spec/raft/RaftRollback.tla:
+ *
+ * - A voter with an intact folder has every committed entry (`Watch.survivesLossOf`).
+ * - For each copy, a voter with an intact folder remembers a write that the copy lacks.
+ * - That voter answers in time. If other faults delay it, the operator restarts the server before its check times out.
+ */
+
+/** The number of copies that are kept of each folder. */
+const MAX_COPIES = 4;
+/** The operator restarts a server that is still checking after this fraction of an election timeout. */
+const IN_TIME = 0.7;
+
+interface Copy {
+  readonly folder: Folder;
+  /** The servers that are voters of every group, according to the copy. */
+  readonly voters: readonly string[];
+}
+
+interface Parts {
+  readonly machines: Machines<Node>;
+  readonly watch: Watch;
+  readonly election: number;
+  readonly random: Random;
+  /** Called for each folder that is put back. */
+  readonly restored: (server: string) => void;
+}
+
+function ledgerOf({ records }: Folder): Ledger {
+  const own = records.filter(([key]) => isLedgerRecord(key));
+  return new Ledger(own, 'the next start', 0);
+}
+
+export class OldFolders {
+  private readonly p: Parts;
+  private readonly copies: Map<string, readonly Copy[]> = new Map();
+  /** The servers with an old folder that have not recovered, and whether each has recorded that on its disk. */
+  private readonly victims: Map<string, boolean> = new Map();
+  private isOver = false;
+
+  constructor(p: Parts) {
+    this.p = p;
+  }
+
+  begin(): void {
+    const { machines, election, random } = this.p;
+    machines.after(election * random.between(0.1, 1.5), () => {
+      if (this.isOver) return;
+      if (random.chance(0.4)) this.restore();
+      this.copy();
+      this.begin();
+    });
+  }
+
+  end(): void {
+    this.isOver = true;
+  }
+
+  /** Call it when a server starts. */
+  started(server: string): void {
+    const { machines, election } = this.p;
+    if (this.victims.get(server) !== false) return;
+    machines.after(0, () => {
+      const process = machines.process(server);
+      machines.after(IN_TIME * election, () => {
+        const isChecking = process?.server.status().groups[0]?.recovery?.state === 'checking';
+        if (isChecking && machines.process(server) === process) machines.crash(server);
+      });
+    });
+  }
+
+  /** Call it after each event of a server. */
+  handled(server: string): void {
+    const { machines, watch } = this.p;
+    const hadNoticed = this.victims.get(server);
+    if (hadNoticed === undefined || machines.isWriting(server)) return;
+    const isOld =
+      machines
+        .process(server)
+        ?.server.status()
+        .groups.some(({ recovery }) => recovery?.noticedBy !== undefined) ?? hadNoticed;
+    if (isOld === hadNoticed || (ledgerOf(machines.folder(server)).own.noticedBy !== undefined) !== isOld) return;
+    if (isOld) this.victims.set(server, true);
+    else {
+      this.victims.delete(server);
+      watch.recovered(server);
+    }
+  }
+
+  private copy(): void {
+    const { machines, random } = this.p;
+    for (const name of machines.names) {
+      const groups = machines.process(name)?.server.status().groups;
+      if (groups === undefined || machines.isWriting(name) || random.chance(0.3)) continue;
+      const voters = machines.names.filter((other) => groups.every((view) => electors(view).includes(other)));
+      const folder = machines.folder(name);
+      if (folder.records.length > 0) this.copies.set(name, [...(this.copies.get(name) ?? []), { folder, voters }].slice(-MAX_COPIES));
+    }
+  }
+
+  /** Puts copies back on some of the servers, if the assumptions allow it. */
+  private restore(): void {
+    const { machines, watch, random, restored } = this.p;
+    const chosen = machines.names.flatMap((name) => {
+      const [first, ...others] = this.copies.get(name) ?? [];
+      return first !== undefined && random.chance(0.5) ? [{ name, ...random.pick([first, ...others]) }] : [];
+    });
+    const names = chosen.map(({ name }) => name);
+    // The witness of an earlier rollback must keep its folder until it has told the victim.
+    const isPending = [...this.victims].some(([name, hasNoticed]) => !hasNoticed && !names.includes(name));
+    if (isPending || !watch.survivesLossOf(names)) return;
+    const intact = machines.names.filter((name) => !names.includes(name) && !this.victims.has(name));
+    const isRemembered = ({ name, folder, voters }: (typeof chosen)[number]): boolean => {
+      const { runs } = ledgerOf(folder).own;
+      return intact.some((other) => voters.includes(other) && examine(runs, ledgerOf(machines.folder(other)).memoryOf(name)) !== 'intact');
+    };
+    if (!chosen.every(isRemembered)) return;
+    for (const { name, folder } of chosen) {
+      machines.replaceFolder(name, folder);
+      this.victims.set(name, false);
+      watch.rolledBack(name);
+      restored(name);
+    }
+  }
+}

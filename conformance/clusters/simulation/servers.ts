@@ -1,0 +1,278 @@
+import { asGiven } from '../../../src/core/assert.ts';
+import { assert, read, type Tagged, type Taken } from '../../../src/core/index.ts';
+import type { Application } from '../../../src/node/server/application.ts';
+import { createEmbedded, type Embedded, leaseTimesFor } from '../../../src/node/server/create-server.ts';
+import type { Settings } from '../../../src/node/server/server.ts';
+import type { Machines, Process } from '../../../src/node/server/simulation/machines.ts';
+import type { Envelope } from '../../../src/node/server/world/envelope.ts';
+import type { World } from '../../../src/node/server/world/world.ts';
+import type { NewVoters, ReplicaEvent, Runnable } from '../../../src/replica/contract/runnable.ts';
+import type { ProtocolName } from '../../../src/replica/protocols/index.ts';
+import { createTracer, type Traced, type Tracer } from '../../../src/replica/trace/tracer.ts';
+import { ReplicaDisk } from './checks/disk.ts';
+import type { Rules } from './checks/evidence.ts';
+import { ensure, type Findings } from './checks/findings.ts';
+import { MultiPaxosRules } from './checks/multi-paxos.ts';
+import { PullRaftRules } from './checks/pull-raft.ts';
+import { RaftRules } from './checks/raft.ts';
+import type { Mark, Reader, ReadRounds } from './checks/reads.ts';
+import type { Replay } from './checks/replay.ts';
+import type { Watch } from './checks/watch.ts';
+
+/** A bug that is injected into the servers, to test whether the simulation finds it. */
+export interface Plant {
+  /** Wraps the server's disk, network and clock. */
+  world?(world: World): World;
+  /** Wraps the server's protocol. */
+  protocol?<C, S, M, I extends Tagged, D>(runnable: Runnable<C, S, M, I, D>): Runnable<C, S, M, I, D>;
+}
+
+/** The process on a simulated machine. */
+export interface Node extends Process {
+  readonly server: Embedded<unknown, unknown, unknown>;
+}
+
+/** The settings that all servers of a run share. */
+export type Common = Omit<Settings, 'self' | 'gateway'> & { readonly gateway: Omit<Settings['gateway'], 'client'> };
+
+/** The checks of one group that are the same for all protocols. */
+export interface GroupChecks {
+  readonly rounds: ReadRounds;
+  readonly replay: Replay<unknown, unknown, unknown>;
+}
+
+export interface ServerParts {
+  readonly protocol: ProtocolName;
+  readonly common: Common;
+  readonly machines: Machines<Node>;
+  readonly watch: Watch;
+  readonly findings: Findings;
+  readonly groups: readonly GroupChecks[];
+  readonly plant: Plant | undefined;
+  /** Receives a readable line for each step. */
+  readonly say: ((text: string) => void) | undefined;
+  /** Receives whole lines of a server's trace log. */
+  readonly trace: ((server: string, text: string) => void) | undefined;
+}
+
+/** One group on one incarnation of a server. */
+interface Replica<S, M> extends GroupChecks {
+  readonly self: string;
+  readonly group: number;
+  readonly run: number;
+  readonly rules: Rules<S, M>;
+  readonly disk: ReplicaDisk;
+  readonly clock: Pick<World, 'now'>;
+  state: S;
+  /** The state at the end of the last turn. */
+  turned: S;
+  /** The last state that was found to be on the disk, and the last one that the `Watch` has seen. */
+  written: S;
+  watched: S | undefined;
+  applied: number;
+}
+
+/** An envelope with the simulator's notes, which servers ignore. `elections` counts the group's leaders until it was sent. */
+type Marked = Envelope & { readonly mark?: Mark; readonly elections?: number };
+
+const RULES = { raft: RaftRules, 'pull-raft': PullRaftRules, 'multi-paxos': MultiPaxosRules } as const;
+
+/** Starts servers, and passes their steps, messages and disks to the checks. */
+export class Servers<C, S, M, I extends Tagged, D> {
+  private readonly runnable: Runnable<C, S, M, I, D>;
+  private readonly traced: Traced<C, S, M, I>;
+  private readonly p: ServerParts;
+  private readonly config: C;
+  private readonly groups: readonly (GroupChecks & { readonly rules: Rules<S, M> })[];
+  private readonly running: Map<string, readonly Replica<S, M>[]> = new Map();
+  private runs = 0;
+
+  constructor(runnable: Runnable<C, S, M, I, D>, traced: Traced<C, S, M, I>, p: ServerParts) {
+    [this.runnable, this.traced, this.p] = [runnable, traced, p];
+    this.config = runnable.config(p.common.members, (machine) => machine, p.common.servers, leaseTimesFor(p.common));
+    this.groups = p.groups.map((checks) => ({ ...checks, rules: asGiven<Rules<S, M>>(new RULES[p.protocol](asGiven(this.config))) }));
+  }
+
+  start(self: string, given: World, app: Application<unknown, unknown, unknown>): Node {
+    const { common, plant } = this.p;
+    this.runs += 1;
+    const replicas: Replica<S, M>[] = [];
+    this.running.set(self, replicas);
+    const send: World['send'] = (to, envelopes) =>
+      given.send(
+        to,
+        envelopes.map((e) => this.leaves(replicas[e.group], to, e)),
+      );
+    const write: World['disk']['write'] = (changes, done) =>
+      given.disk.write(changes, (error) => {
+        // A crash may follow any write, so one write must contain the whole turn.
+        if (error === undefined) for (const replica of replicas) this.checkWritten(replica);
+        done(error);
+      });
+    const world = { ...given, send, disk: { ...given.disk, write } };
+    const server = createEmbedded(
+      { ...common, self, gateway: { ...common.gateway, client: `${self}.${this.runs}` } },
+      plant?.protocol?.(this.runnable) ?? this.runnable,
+      app,
+      plant?.world?.(world) ?? world,
+      this.tracer(self, given, replicas),
+    );
+    const receive: Node['receive'] = (from, envelopes) => {
+      for (const e of envelopes) this.arrives(replicas[e.group], from, e);
+      server.receive(from, envelopes);
+    };
+    return { server, receive };
+  }
+
+  rolledBack(server: string): void {
+    for (const { rules } of this.groups) rules.rolledBack?.(server);
+  }
+
+  /** Checks a server after an event. The `Watch` sees a change only once it is on disk, because no other server can rely on it earlier. @throws Violation */
+  look(name: string): void {
+    const { machines } = this.p;
+    const server = machines.process(name)?.server;
+    if (server === undefined) return;
+    for (const replica of this.running.get(name) ?? []) {
+      if (replica.turned !== replica.watched && !machines.isWriting(name)) this.report(replica);
+      const file = replica.disk.missingFile();
+      ensure(file === undefined, 'StateIsOnDisk', () => `the snapshot on the disk of ${name} lacks its file ${file}`);
+      const machine = server.control.groups[replica.group]?.group.machine;
+      if (machine !== undefined && machine.applied() !== replica.applied) {
+        replica.applied = machine.applied();
+        replica.replay.compare(name, replica.applied, machine.current());
+      }
+      replica.replay.checkAnswers();
+    }
+  }
+
+  private report(replica: Replica<S, M>): void {
+    const { runnable, config } = this;
+    const { watch } = this.p;
+    const { self, group, run, turned: state, replay } = replica;
+    this.checkWritten(replica);
+    replica.watched = state;
+    const known = watch.committedIn(group);
+    watch.look(self, group, run, runnable.view(config, self, state), runnable.stored(runnable.durable(state)));
+    for (let k = known + 1; k <= watch.committedIn(group); k++) replay.commit(runnable.value(state, k));
+  }
+
+  private checkWritten(replica: Replica<S, M>): void {
+    const missing = this.unwritten(replica);
+    ensure(missing === undefined, 'StateIsOnDisk', () => `${replica.self} has written a turn, but ${missing} differs on its disk`);
+  }
+
+  /** Names a part of the last turn's state that is not on the disk. */
+  private unwritten(replica: Replica<S, M>): string | undefined {
+    const { turned, written, disk, rules } = replica;
+    if (turned === written) return undefined;
+    const missing = disk.missingVariable(turned, rules.kept) ?? disk.difference(this.runnable.stored(this.runnable.durable(turned)));
+    if (missing === undefined) replica.written = turned;
+    return missing;
+  }
+
+  /** Checks that a message's promises are on the disk, and marks the message. */
+  private leaves(replica: Replica<S, M> | undefined, to: string, e: Envelope): Marked {
+    if (replica === undefined || !('m' in e)) return e;
+    const { self, group, rules, disk, rounds, clock } = replica;
+    const m = asGiven<M>(e.m);
+    const needed = rules.early(m);
+    const term = this.runnable.recovery?.terms(m).term ?? 0;
+    const isCovered = needed !== undefined && disk.reaches(needed) && term <= Number(disk.variable(rules.kept[0] ?? ''));
+    const missing = isCovered ? undefined : this.unwritten(replica);
+    ensure(
+      missing === undefined,
+      'SentIsOnDisk',
+      () => `${self} sends ${read.peek(m, 'type')} to ${to}, but ${missing} differs on its disk`,
+    );
+    rules.sent?.(self, m);
+    return { ...e, mark: rounds.mark(self, to, clock.now()), elections: this.p.watch.leadersOf(group).length };
+  }
+
+  private arrives(replica: Replica<S, M> | undefined, from: string, e: Marked): void {
+    if (replica === undefined || !('m' in e) || e.mark === undefined) return;
+    replica.rounds.received(replica.self, from, this.runnable.recovery?.terms(e.m).term, e.mark);
+    const { elections = 0 } = e;
+    const leaders = this.p.watch.leadersOf(replica.group);
+    if (leaders.length - elections < 2) return;
+    this.p.findings.count('message-held-for-terms');
+    const leader = leaders[elections - 1];
+    if (leader === leaders.at(-1) && (leader === from || leader === replica.self)) this.p.findings.count('message-of-earlier-leadership');
+  }
+
+  /** The server reports every step to its tracer, so the checks listen there. */
+  private tracer(self: string, clock: World, replicas: Replica<S, M>[]): Tracer<S, M, I> {
+    const { runnable, traced, config, groups } = this;
+    const { trace } = this.p;
+    const log =
+      trace &&
+      createTracer({ self, config: () => config, groups: groups.length, traced, act: runnable.act, write: (text) => trace(self, text) });
+    return {
+      restarted: (group, state) => {
+        log?.restarted(group, state);
+        replicas[group] = this.restarted(self, group, clock, state);
+      },
+      event: (group, before, event, result) => {
+        log?.event(group, before, event, result);
+        this.stepped(replicas[group], before, result, event);
+      },
+      newVoters: (group, before, change, result) => {
+        log?.newVoters?.(group, before, change, result);
+        this.stepped(replicas[group], before, result, change);
+      },
+      timed: (group, before, result) => {
+        log?.timed?.(group, before, result);
+        this.stepped(replicas[group], before, result);
+      },
+      flush: () => {
+        log?.flush();
+        for (const replica of replicas) replica.turned = replica.state;
+      },
+    };
+  }
+
+  private restarted(self: string, group: number, clock: World, state: S): Replica<S, M> {
+    const checks = this.groups[group];
+    assert(checks !== undefined, 'a server has an unknown group');
+    const disk = new ReplicaDisk(this.p.machines.disk(self), group);
+    const stored = this.runnable.stored(this.runnable.durable(state));
+    // A restart may raise the rollback id of pull-based Raft, whose own rules check that.
+    const kept = checks.rules.kept.filter((name) => name !== 'rollbackId');
+    const lost = disk.isEmpty ? undefined : (disk.missingVariable(state, kept) ?? disk.difference(stored));
+    ensure(lost === undefined, 'RestartRestores', () => `${self} has restarted, but ${lost} differs from its disk`);
+    if (stored.first > 1) this.p.findings.count('restart-from-snapshot');
+    return { ...checks, self, group, run: this.runs, disk, clock, state, turned: state, written: state, watched: undefined, applied: 0 };
+  }
+
+  /** @param event absent if only time has passed */
+  private stepped(replica: Replica<S, M> | undefined, before: S, result: Taken<S, M, I>, event?: ReplicaEvent<M> | NewVoters): void {
+    const { state: after, send, taken } = result;
+    if (replica === undefined || (taken.length === 0 && after === before)) return;
+    const { self, rules, clock } = replica;
+    // Every turn with leases begins with this action, which changes nothing that is checked.
+    if (taken.length === 1 && taken[0]?.type === 'Elapse') return;
+    replica.state = after;
+    if (event !== undefined && taken.length > 0) this.p.watch.steps += 1;
+    if (taken.length > 0) this.p.say?.(`${self} ${eventText(event)}: ${taken.map((action) => action.type).join(' ')}`);
+    rules.step({ self, before, after, send, received: event?.type === 'Receive' ? event.m : undefined, now: clock.now() });
+    if (event?.type === 'ClientRead') replica.rounds.begin(event.r, this.readerOf(replica, before));
+    for (const m of send) {
+      const answer = this.runnable.readAt(m);
+      if (answer !== undefined)
+        replica.rounds.answer(answer, this.readerOf(replica, before), [rules.electorate(before), rules.electorate(after)]);
+    }
+  }
+
+  private readerOf({ self, group, clock }: Replica<S, M>, state: S): Reader {
+    const { term } = this.runnable.view(this.config, self, state);
+    return { self, term, now: clock.now(), time: this.p.machines.now, committed: this.p.watch.committedIn(group) };
+  }
+}
+
+/** Describes an event briefly. For a message, this is its type and sender. */
+function eventText<M>(event: ReplicaEvent<M> | NewVoters | undefined): string {
+  if (event?.type !== 'Receive') return event?.type ?? 'Clock';
+  const { m } = event;
+  if (typeof m !== 'object' || m === null || !('type' in m)) return event.type;
+  return `${m.type}${'from' in m ? ` from ${m.from}` : ''}`;
+}

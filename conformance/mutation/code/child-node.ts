@@ -1,0 +1,137 @@
+/** The child process of `run-node.ts`. It receives jobs from its parent, and judges one mutant after another. */
+
+import { rmSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { KeptProgram, withoutProperties } from '../../checker/internal.ts';
+import { type AnyBinding, anyBinding, type BoundModel, titleOf } from '../../runner/compare/binding.ts';
+import type { LockstepProgress } from '../../runner/compare/result.ts';
+import type { SearchOptions } from '../../runner/compare/search.ts';
+import { bindingsIn } from '../../runner/project/catalogue.ts';
+import { importFile } from '../../runner/project/import-file.ts';
+import { loadSpec } from '../../runner/project/spec-files.ts';
+import type { AnySubject, Bound, Catalogue } from '../catalogue.ts';
+import type { NamedFinding } from '../verdict.ts';
+import { conformOnce } from './conform-node.ts';
+import { type Finding, judge } from './judge.ts';
+import type { ChildMessage, Job } from './run-node.ts';
+import { SWITCH } from './schemata.ts';
+import { Shadows, walkWithAll } from './shadows.ts';
+
+/** Milliseconds between two reports of progress. */
+const PROGRESS_MS = 250;
+
+const PARENT = process.ppid;
+
+/** Sends a message to the parent process. */
+function sendToParent(message: ChildMessage): void {
+  process.send?.(message);
+}
+
+/** The compiled specification of each model, by configuration. Later mutants reuse it, after V8 has optimized it. */
+const programs = new Map<string, KeptProgram>();
+
+async function programOf(binding: AnyBinding, { root }: Job, bound: BoundModel): Promise<KeptProgram> {
+  const config = join(dirname(binding.spec), bound.config);
+  const spec = bound.spec ?? binding.spec;
+  const known = programs.get(`${spec} ${config}`);
+  if (known !== undefined) return known;
+  const { model } = await loadSpec(root, spec, { config });
+  const program = KeptProgram.ofValues(withoutProperties(model));
+  programs.set(`${spec} ${config}`, program);
+  return program;
+}
+
+/** The modules of a mutant cannot be loaded. */
+class Unloadable extends Error {}
+
+function textOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}
+
+/** Makes the link that opens the explorer with the mutant of a job, at the end of a path. */
+export type Linker = (job: Job, model: string, kept: KeptProgram, subject: AnySubject, way: Finding['way']) => string | undefined;
+
+/** The mutated code, bound to its specification. Only a catalogue provides a `subject`. */
+interface Loaded {
+  readonly binding: AnyBinding;
+  readonly subject?: AnySubject;
+}
+
+async function load(job: Job, catalogues: readonly Catalogue[], shadows: Shadows | undefined): Promise<Loaded> {
+  if (job.exportsBindings) {
+    const binding = bindingsIn(await importFile(fileURLToPath(job.url))).find((one) => titleOf(one) === job.protocol);
+    if (binding === undefined) throw new Error(`there is no binding ${job.protocol}`);
+    return { binding };
+  }
+  const catalogue = catalogues.flatMap((c): readonly Bound[] => [c, ...(c.others ?? [])]).find((c) => c.protocol === job.protocol);
+  if (catalogue === undefined) throw new Error(`there are no mutants of ${job.protocol}`);
+  const subject = await catalogue.subject(async () => (shadows === undefined ? import(job.url) : shadows.module(await import(job.url))));
+  const { spec, models } = catalogue;
+  return { binding: { ...subject.open(({ mutant }) => anyBinding(mutant)), spec, models }, subject };
+}
+
+/** Returns a function that tells the parent how far the search of a model is. */
+function progressReporter(model: string): (p: LockstepProgress) => void {
+  let spoken = 0;
+  return ({ states, depth }) => {
+    // The parent was killed, so nobody would receive the result.
+    if (process.ppid !== PARENT) process.exit(1);
+    if (performance.now() - spoken < PROGRESS_MS) return;
+    spoken = performance.now();
+    sendToParent({ k: 'progress', progress: { model, states, depth } });
+  };
+}
+
+async function work(job: Job, catalogues: readonly Catalogue[], explorerOf: Linker): Promise<void> {
+  const { together, breaks } = job;
+  sendToParent({ k: 'alive' });
+  const shadows = together && new Shadows(together);
+  Reflect.set(globalThis, SWITCH, shadows?.switch);
+  const { binding, subject } = await load(job, catalogues, shadows).catch((error: unknown) => {
+    throw new Unloadable(textOf(error));
+  });
+  const story = job.story === undefined ? undefined : (await loadSpec(job.root, job.story.spec, { config: job.story.config })).model;
+  const check = async (model: string, program: KeptProgram, options: SearchOptions): Promise<NamedFinding> => {
+    // A bug of the catalogue is also explained, by the property that it violates and by a link to the explorer.
+    if (subject !== undefined && job.id !== undefined) {
+      const { way, ...finding } = judge(program, subject, { ...options, breaks, ...(story === undefined ? {} : { story }) });
+      return { ...finding, model, explorer: explorerOf(job, model, program, subject, way) };
+    }
+    if (subject !== undefined && shadows !== undefined) return { ...walkWithAll(program, subject, shadows, options), model };
+    const finding = await conformOnce(program, binding, job.root, options);
+    return { ...finding, model, ...(shadows && { shared: shadows.reached() }) };
+  };
+  for (const name of job.models) {
+    const bound = binding.models.find((m) => m.name === name);
+    if (bound === undefined) throw new Error(`${job.protocol} has no model ${name}`);
+    const program = await programOf(binding, job, bound);
+    sendToParent({ k: 'alive' });
+    const finding = await check(name, program, { walks: bound.walks, onProgress: progressReporter(name) });
+    sendToParent({ k: 'finding', finding });
+    if (finding.verdict !== 'identical') return;
+  }
+}
+
+/** The global functions that bindings commonly replace. A mutant may fail to restore them. */
+function stubbable(): readonly unknown[] {
+  return [Date, Date.now, performance.now, Math.random, setTimeout, setInterval, setImmediate, fetch];
+}
+
+/** Serves the parent until it disconnects. */
+export function serveJobs(catalogues: readonly Catalogue[], explorerOf: Linker): void {
+  const globals = stubbable();
+  let folder: string | undefined;
+  // The parent removes each copy, unless it is killed first.
+  process.on('exit', () => process.ppid !== PARENT && folder !== undefined && rmSync(folder, { recursive: true, force: true }));
+  process.on('message', async (job: Job) => {
+    folder = job.folder;
+    try {
+      await work(job, catalogues, explorerOf);
+    } catch (error) {
+      sendToParent({ k: 'failed', message: textOf(error), unloadable: error instanceof Unloadable });
+    }
+    sendToParent({ k: 'done', isReusable: stubbable().every((value, i) => value === globals[i]) });
+  });
+  process.on('disconnect', () => process.exit());
+}

@@ -1,0 +1,186 @@
+/** Searches for a property that a mutant violates after it has diverged from its specification. */
+import type { Model as CodeModel, Tagged } from '../../../src/core/index.ts';
+import { Heap } from '../../checker/index.ts';
+import { Random } from '../../checker/internal.ts';
+import { Encoder } from '../../runner/compare/encode.ts';
+import type { ConsequenceLimits, Properties } from '../catalogue.ts';
+
+/** A violated property, and the number of steps from an initial state to the violation. A shorter path may exist. */
+export interface Violation {
+  readonly property: string;
+  readonly depth: number;
+}
+
+/** The state where a search starts, and its distance from an initial state. */
+export interface Start<S> {
+  readonly state: S;
+  readonly depth: number;
+}
+
+/** The bounds of a search. */
+export interface ConsequenceOptions<S> {
+  readonly limits?: ConsequenceLimits | undefined;
+  /** The search does not expand a state for which this returns false. */
+  readonly within?: ((s: S) => boolean) | undefined;
+  /** Ignores all properties except the wanted one. */
+  readonly alone?: boolean | undefined;
+}
+
+/** These limits take about a second. The lockstep check still catches a bug whose consequence needs a longer search. */
+const LIMITS: ConsequenceLimits = { states: 8000, walks: 6000, steps: 40 };
+/** The seed is fixed so that reports are repeatable. */
+const SEED = 20_240_229;
+
+type Named<F> = readonly (readonly [name: string, holds: F])[];
+
+/** Searches the code alone for a violation. The specification cannot help, because it does not allow the mutant's step. */
+class Search<S, A extends Tagged> {
+  /** The violation of the wanted property, or else the first violation that was found. */
+  found: Violation | undefined;
+  /** True once a state satisfies the wanted reachability goal. */
+  reached = false;
+  private readonly code: CodeModel<S, A>;
+  private readonly states: Named<(s: S) => boolean>;
+  private readonly steps: Named<(s: S, t: S) => boolean>;
+  private readonly enabled: Named<(s: S, enabled: readonly A[]) => boolean>;
+  private readonly goal: ((s: S) => boolean) | undefined;
+  private readonly within: (s: S) => boolean;
+  private readonly wanted: string;
+
+  constructor(code: CodeModel<S, A>, properties: Properties<S, A>, wanted: string, within: ((s: S) => boolean) | undefined) {
+    this.code = code;
+    this.states = Object.entries(properties.states);
+    this.steps = Object.entries(properties.steps);
+    this.enabled = Object.entries(properties.enabled ?? {});
+    this.goal = properties.reachable?.[wanted];
+    this.within = within ?? (() => true);
+    this.wanted = wanted;
+  }
+
+  isOver(): boolean {
+    return this.reached || this.found?.property === this.wanted;
+  }
+
+  /** Searches breadth first. @returns the greatest depth if all reachable states were explored, and otherwise `undefined` */
+  breadthFirst(start: Start<S>, maxStates: number): number | undefined {
+    const encoder = new Encoder(new Heap());
+    const known = new Set<number>([encoder.encode(start.state)]);
+    let { depth } = start;
+    let level: S[] = [start.state];
+    let count = 1;
+    this.checkState(start.state, depth);
+    while (level.length > 0) {
+      depth += 1;
+      const next: S[] = [];
+      for (const s of level) {
+        for (const t of this.successors(s, depth - 1)) {
+          this.checkStep(s, t, depth);
+          const key = encoder.encode(t);
+          if (!known.has(key)) {
+            known.add(key);
+            this.checkState(t, depth);
+            if (this.within(t)) next.push(t);
+          }
+          if (this.isOver() || count + next.length >= maxStates) return undefined;
+        }
+      }
+      level = next;
+      count += next.length;
+    }
+    return depth - 1;
+  }
+
+  /** Takes one random walk, which gets much deeper than the breadth-first search. */
+  walk(start: Start<S>, steps: number, random: Random): void {
+    let s = start.state;
+    for (let i = 1; i <= steps; i++) {
+      const next = this.successors(s, start.depth + i - 1);
+      const t = random.pick(next);
+      if (t === undefined) return;
+      this.checkStep(s, t, start.depth + i);
+      this.checkState(t, start.depth + i);
+      if (this.isOver() || !this.within(t)) return;
+      s = t;
+    }
+  }
+
+  /** Returns the successors that differ from `s`. */
+  private successors(s: S, depth: number): readonly S[] {
+    const found: S[] = [];
+    const enabled: A[] = [];
+    for (const action of this.code.actions(s)) {
+      try {
+        const t = this.code.next(s, action);
+        if (t === undefined) continue;
+        enabled.push(action);
+        if (t !== s) found.push(t);
+      } catch {
+        // An action that throws has no successor here. The lockstep check reports the error.
+      }
+    }
+    for (const [property, holds] of this.enabled) if (this.isOpen(property) && !holds(s, enabled)) this.found = { property, depth };
+    return found;
+  }
+
+  private checkState(s: S, depth: number): void {
+    this.reached ||= this.goal?.(s) === true;
+    for (const [property, holds] of this.states) if (this.isOpen(property) && !holds(s)) this.found = { property, depth };
+  }
+
+  private checkStep(s: S, t: S, depth: number): void {
+    for (const [property, holds] of this.steps) if (this.isOpen(property) && !holds(s, t)) this.found = { property, depth };
+  }
+
+  /** After the first violation, only the wanted property can still change the result. */
+  private isOpen(property: string): boolean {
+    return this.found === undefined || (property === this.wanted && !this.isOver());
+  }
+}
+
+/** Searches for a violation of `wanted`, first near the starts and then at random. `undefined` does not prove that there is none. */
+export function consequence<S, A extends Tagged>(
+  code: CodeModel<S, A>,
+  starts: readonly Start<S>[],
+  properties: Properties<S, A>,
+  wanted: string,
+  { limits = LIMITS, within, alone = false }: ConsequenceOptions<S> = {},
+): Violation | undefined {
+  if (properties.reachable !== undefined && wanted in properties.reachable)
+    return unreachable(code, starts, properties, wanted, { limits, within });
+  const search = new Search(code, alone ? only(properties, wanted) : properties, wanted, within);
+  for (const start of starts) if (!search.isOver()) search.breadthFirst(start, limits.states);
+  // Random walks are pointless if `wanted` is not the name of a property.
+  const known = [properties.states, properties.steps, properties.enabled ?? {}].some((kind) => wanted in kind);
+  if (!known) return search.found;
+  const random = new Random(SEED);
+  for (let i = 0; i < limits.walks && !search.isOver(); i++) {
+    const start = starts[i % starts.length];
+    if (start !== undefined) search.walk(start, limits.steps, random);
+  }
+  return search.found;
+}
+
+/** Keeps only the wanted property. */
+function only<S, A>(properties: Properties<S, A>, wanted: string): Properties<S, A> {
+  const pick = <F>(kind: Readonly<Record<string, F>> = {}): Readonly<Record<string, F>> =>
+    Object.fromEntries(Object.entries(kind).filter(([name]) => name === wanted));
+  return { states: pick(properties.states), steps: pick(properties.steps), enabled: pick(properties.enabled) };
+}
+
+/** Reports a violation if the goal `wanted` is unreachable. That requires a complete search from the initial states. */
+function unreachable<S, A extends Tagged>(
+  code: CodeModel<S, A>,
+  starts: readonly Start<S>[],
+  properties: Properties<S, A>,
+  wanted: string,
+  { limits = LIMITS, within }: ConsequenceOptions<S>,
+): Violation | undefined {
+  const search = new Search(code, { states: {}, steps: {}, reachable: properties.reachable ?? {} }, wanted, within);
+  let furthest = 0;
+  for (const start of starts.filter(({ depth }) => depth === 0)) {
+    const depth = search.breadthFirst(start, limits.states);
+    if (depth === undefined) return undefined;
+    furthest = Math.max(furthest, depth);
+  }
+  return search.reached ? undefined : { property: wanted, depth: furthest };
+}

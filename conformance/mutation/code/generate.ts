@@ -1,0 +1,132 @@
+/** Generates mutants by making every possible small change to the syntax trees of a project. */
+import { fingerprint } from '../../support/text/hash.ts';
+import type { Bug } from '../catalogue.ts';
+import type { Span, TextEdit } from '../edit.ts';
+import { isAssigned, memberName, wholeChain } from './forms.ts';
+import { mappingsIn } from './mapping.ts';
+import type { Change, Context, Operator } from './operator.ts';
+import { inPlaceOperator } from './operator-in-place.ts';
+import { indexOperator } from './operator-indexes.ts';
+import { oldValueOperator } from './operator-old-values.ts';
+import { orderOperator } from './operator-order.ts';
+import { quorumOperator } from './operator-quorums.ts';
+import { syntaxOperator } from './operator-syntax.ts';
+import { type Compiler, type Node, type SourceFile, type Sources, typedProgram } from './sources-node.ts';
+
+/** A generated mutant and its place in the source. */
+export interface GeneratedMutant extends Bug, TextEdit {
+  /** The name of the top-level declaration that contains the change, or of the member of a class, as in `Lock.acquire`. */
+  readonly within: string;
+  readonly line: number;
+  readonly lastLine: number;
+  readonly before: string;
+  readonly after: string;
+  /** Explains a known survivor, as in `MutantReport`. */
+  readonly reason?: string;
+  /** The expression or block that is evaluated whenever the change can have an effect. */
+  readonly site: Span & { readonly isBlock: boolean };
+}
+
+type Operators = readonly ((context: Context) => Operator)[];
+
+/** The operators for pure functions. */
+const OPERATORS: Operators = [syntaxOperator, orderOperator, indexOperator, oldValueOperator, quorumOperator];
+
+/** The code to mutate. */
+export interface Scope {
+  isMutated(file: string): boolean;
+  /**
+   * Whether the code is known to be pure functions of immutable data. All other code gets further mutants, such as dropped calls, and may
+   * contain a binding.
+   */
+  readonly isPure: boolean;
+}
+
+/** Generates the mutants of all files in scope, in source order. */
+export function generate(ts: Compiler, sources: Pick<Sources, 'root' | 'texts'>, { isMutated, isPure }: Scope): readonly GeneratedMutant[] {
+  const { checker, fileAt } = typedProgram(ts, sources);
+  return [...sources.texts.keys()].filter(isMutated).flatMap((path) => mutantsOfFile({ ts, checker }, path, fileAt(path), isPure));
+}
+
+function mutantsOfFile(context: Context, path: string, file: SourceFile, isPure: boolean): readonly GeneratedMutant[] {
+  const { ts } = context;
+  const operators = (isPure ? OPERATORS : [...OPERATORS, inPlaceOperator]).map((create) => create(context));
+  const mappings = isPure ? new Set<Node>() : mappingsIn(ts, file);
+  const mutants: GeneratedMutant[] = [];
+  const seen = new Map<string, number>();
+  const memberOf = (node: Node): string | undefined => {
+    if (ts.isClassElement(node)) return memberName(node);
+    // The ids of the listed mutants of pure code do not name the fields of objects.
+    return !isPure && ts.isPropertyAssignment(node) && ts.isFunctionLike(node.initializer) ? node.name.getText() : undefined;
+  };
+  const visit = (node: Node, above: string): void => {
+    if (mappings.has(node) || (ts.isTypeNode(node) && !ts.isExpression(node))) return;
+    const member = memberOf(node);
+    const within = member === undefined ? above : `${above}.${member}`;
+    const changes = operators.flatMap((operator) => operator(node)).filter(({ site }) => !isAssigned(ts, site));
+    for (const change of changes) mutants.push(mutantOf(ts, path, file, within, change, seen));
+    ts.forEachChild(node, (child) => visit(child, within));
+  };
+  /** Visits the declarations, and the functions in other statements, such as `exports.add = function () {}`. */
+  const visitTop = (node: Node, name: string): void => {
+    if (mappings.has(node)) return;
+    if (ts.isFunctionLike(node) || ts.isClassLike(node)) visit(node, node.name?.getText() ?? name);
+    else if (ts.isExportAssignment(node)) visit(node, 'default');
+    else if (ts.isVariableDeclaration(node)) visit(node, node.name.getText());
+    else if (ts.isBinaryExpression(node) && ts.isPropertyAccessExpression(node.left)) visitTop(node.right, node.left.name.text);
+    else ts.forEachChild(node, (child) => visitTop(child, ts.isPropertyAssignment(node) ? node.name.getText() : name));
+  };
+  visitTop(file, 'default');
+  return mutants;
+}
+
+/** `seen` counts identical changes in one function, so that each gets its own id. */
+function mutantOf(
+  ts: Compiler,
+  path: string,
+  file: SourceFile,
+  within: string,
+  change: Change,
+  seen: Map<string, number>,
+): GeneratedMutant {
+  const { kind, start, end, replace, site } = change;
+  const find = file.text.slice(start, end);
+  const [from, to] = [Math.min(start, site.getStart(file)), Math.max(end, site.end)];
+  // The title shows the whole site, because an operator means nothing without its operands. A field or a statement is shown alone.
+  const isField = kind === 'keep-field' || kind === 'same-field';
+  const around = isField || kind === 'swap-writes' ? { start, end } : { start: from, end: to };
+  const before = oneLine(file.text.slice(around.start, around.end));
+  const after = oneLine(`${file.text.slice(around.start, start)}${replace}${file.text.slice(end, around.end)}`);
+  const what = [path, within, kind, before, after].join('\n');
+  const nth = seen.get(what) ?? 0;
+  seen.set(what, nth + 1);
+  const shown = isField
+    ? `${before.replace(/,$/, '')} stays unchanged`
+    : `${before} becomes ${after === ';' || kind === 'no-write' ? 'nothing' : after}`;
+  const lineAt = (place: number): number => file.getLineAndCharacterOfPosition(place).line + 1;
+  return {
+    id: `${within.replace(/[\s,]/g, '')}-${kind}-${fingerprint(`${what}\n${nth}`)}`,
+    title: `${within}: ${shown}`,
+    why: 'A generated mutant.',
+    breaks: '',
+    file: path,
+    find,
+    // Without semicolons, a statement that starts with a bracket would continue the previous line.
+    replace: /^[([]/.test(replace) && startsStatement(ts, site, start) ? `0, ${replace}` : replace,
+    at: start,
+    within,
+    line: lineAt(start),
+    lastLine: lineAt(end),
+    before,
+    after,
+    site: { start: site.getStart(file), end: wholeChain(ts, site).end, isBlock: kind === 'swap-writes' },
+  };
+}
+
+function startsStatement(ts: Compiler, node: Node, at: number): boolean {
+  return ts.findAncestor(node, ts.isExpressionStatement)?.getStart() === at;
+}
+
+function oneLine(text: string): string {
+  return text.replace(/\s+/g, ' ').trim();
+}

@@ -1,0 +1,185 @@
+/** Checks one mutant on one model, and finds the property that its bug violates. */
+import type { Model as CodeModel, Tagged } from '../../../src/core/index.ts';
+import { TlaError } from '../../checker/common/errors.ts';
+import { Heap, type Model } from '../../checker/index.ts';
+import { constantValue, KeptProgram, type Program } from '../../checker/internal.ts';
+import type { Binding } from '../../runner/compare/binding.ts';
+import { Encoder } from '../../runner/compare/encode.ts';
+import type { Divergence, LockstepResult } from '../../runner/compare/result.ts';
+import { type SearchOptions, search } from '../../runner/compare/search.ts';
+import { Sides } from '../../runner/compare/sides.ts';
+import { toPlain } from '../../runner/compare/tla.ts';
+import type { AnySubject, Subject } from '../catalogue.ts';
+import { consequence, type Start, type Violation } from './consequence.ts';
+
+/** The result of one model for one mutant. */
+export interface Finding {
+  /** `blind` means that the check found a difference, but the original code has it too. */
+  readonly verdict: 'killed' | 'identical' | 'incomplete' | 'blind';
+  /** The difference that caught the mutant. */
+  readonly by: string | undefined;
+  /** The number of steps up to and including the one that differs, or the number of levels explored if there is no difference. */
+  readonly depth: number;
+  readonly states: number;
+  readonly violation: Violation | undefined;
+  readonly message: string | undefined;
+  /** The states on the path to the difference. Each is a list of variable values in the program's heap. */
+  readonly way?: readonly (readonly number[])[];
+}
+
+interface JudgeOptions extends SearchOptions {
+  /** The property that the bug is known to violate. An empty string turns the search for a violation off. */
+  readonly breaks: string;
+  /** The model in which to search for the violation. The default is the model that is checked. */
+  readonly story?: Model;
+}
+
+/** Checks a mutant on a model. All mutants share the model's compiled program. @throws TlaError */
+export function judge(kept: KeptProgram, subject: AnySubject, options: JudgeOptions): Finding {
+  return subject.open((typed) => judgeTyped(kept, typed, options));
+}
+
+function judgeTyped<S, A extends Tagged>(kept: KeptProgram, subject: Subject<S, A>, options: JudgeOptions): Finding {
+  const { model } = kept;
+  const { binding, isState } = recordingStates(subject.mutant);
+  const result = kept.run((program) => search(program, binding, options));
+  const { states, depth, message, divergence } = result;
+  if (divergence === undefined) {
+    const verdict = hasPassed(result) ? 'identical' : 'incomplete';
+    return { verdict, by: undefined, depth, states, violation: undefined, message };
+  }
+  const constant = (name: string) => toPlain(model.heap, constantValue(model, name));
+  const [mutant, original] = [subject.mutant.code(constant), subject.original.code(constant)];
+  const way = divergence.path.map(({ values }) => values);
+  const found = { by: `lockstep: ${differenceText(divergence)}`, depth: divergence.path.length, states, way };
+  const at = divergence.codeState;
+  // If the initial states differ, there is no state of the code to start from.
+  const start = divergence.kind !== 'initial' && isState(at) ? { state: at, depth: divergence.path.length - 1 } : undefined;
+  // The mutant may have damaged state that the specification does not see. The original then fails from that state, but never reaches it.
+  const originalDiffers = (): boolean => !hasPassed(kept.run((program) => search(program, subject.original, options)));
+  if (behavesAlike(mutant, original, start?.state) && originalDiffers()) {
+    return { ...found, verdict: 'blind', violation: undefined, message: 'the original code differs from the specification here, too' };
+  }
+  const { breaks, story } = options;
+  if (breaks === '') return { ...found, verdict: 'killed', violation: undefined, message: divergence.message };
+  const violation =
+    story === undefined
+      ? findViolation(kept, subject, breaks, { start })
+      : findViolation(KeptProgram.ofBounds(story), subject, breaks, { alone: true });
+  return { ...found, verdict: 'killed', violation, message: divergence.message };
+}
+
+/** True if the search or the walks ran to their end, compared something, and found no difference. */
+export function hasPassed(result: LockstepResult): boolean {
+  return result.verdict === 'identical' && result.states > 0 && result.transitions > 0;
+}
+
+/** Wraps a binding to record the states that it expands. `isState` can then restore the type of the state in a report. */
+function recordingStates<S, A extends Tagged>(
+  binding: Binding<S, A>,
+): { readonly binding: Binding<S, A>; readonly isState: (x: unknown) => x is S } {
+  // The set is weak so that it does not keep millions of states alive.
+  const objects = new WeakSet<object>();
+  const others = new Set<unknown>();
+  const isObject = (x: unknown): x is object => typeof x === 'object' && x !== null;
+  const remember = (s: S): void => void (isObject(s) ? objects.add(s) : others.add(s));
+  return {
+    binding: {
+      ...binding,
+      code: (constant): CodeModel<S, A> => {
+        const code = binding.code(constant);
+        return {
+          init: () => code.init(),
+          actions: (s) => {
+            remember(s);
+            return code.actions(s);
+          },
+          next: (s, action) => code.next(s, action),
+        };
+      },
+    },
+    isState: (x): x is S => (isObject(x) ? objects.has(x) : others.has(x)),
+  };
+}
+
+/** Returns whether both versions take the same steps from `at`, or have the same initial states if `at` is undefined. */
+function behavesAlike<S, A extends Tagged>(mutant: CodeModel<S, A>, original: CodeModel<S, A>, at: S | undefined): boolean {
+  const encoder = new Encoder(new Heap());
+  const behaviour = (code: CodeModel<S, A>): number =>
+    at === undefined
+      ? encoder.encode(attempt(() => code.init()))
+      : encoder.encode([...code.actions(at)].map((action) => [action, attempt(() => code.next(at, action))]));
+  return behaviour(mutant) === behaviour(original);
+}
+
+/** Turns an exception into a value, so that it can be compared like any other result. */
+function attempt<T>(f: () => T): T | string {
+  try {
+    return f();
+  } catch (error) {
+    return `error: ${error instanceof Error ? error.message : String(error)}`;
+  }
+}
+
+/** Returns the states to search from, which are the state of the divergence, if there is one, and the initial states. */
+function startsOf<S, A extends Tagged>(code: CodeModel<S, A>, start: Start<S> | undefined): readonly Start<S>[] {
+  const initial = attempt(() => code.init());
+  const beginning = typeof initial === 'string' ? [] : initial.map((state) => ({ state, depth: 0 }));
+  return start === undefined ? beginning : [start, ...beginning];
+}
+
+interface ViolationSearch<S> {
+  /** The state of the divergence. It is given only when the search uses the model in which the divergence was found. */
+  readonly start?: Start<S> | undefined;
+  /** Ignores all properties except the one that the bug is known to violate. */
+  readonly alone?: boolean;
+}
+
+/** Searches for a property that the mutant violates within the bounds of a model. */
+function findViolation<S, A extends Tagged>(
+  kept: KeptProgram,
+  subject: Subject<S, A>,
+  breaks: string,
+  { start, alone }: ViolationSearch<S>,
+): Violation | undefined {
+  const constant = (name: string) => toPlain(kept.model.heap, constantValue(kept.model, name));
+  const mutant = subject.mutant.code(constant);
+  return kept.run((program) => {
+    const within = boundsOf(program, subject.original);
+    return consequence(mutant, startsOf(mutant, start), subject.properties(constant), breaks, { limits: subject.limits, within, alone });
+  });
+}
+
+/** Describes a divergence in one phrase that names the step and the side that takes it. */
+export function differenceText(divergence: Divergence): string {
+  const { kind, spec, code, message } = divergence;
+  const step = divergence.step?.label ?? '';
+  switch (kind) {
+    case 'initial':
+    case 'code-failed':
+    case 'no-such-step':
+    case 'not-a-stutter':
+    case 'no-sequence':
+      return message;
+    case 'spec-only':
+    case 'code-only':
+      if (code.length === 0) return `spec-only ${step}`;
+      return spec.length === 0 ? `code-only ${step}` : `${step} leads elsewhere`;
+  }
+}
+
+/** Turns the constraints of a model into a predicate on states of the code, to bound a search of the code alone. */
+export function boundsOf<S, A extends Tagged>(program: Program, binding: Binding<S, A>): ((s: S) => boolean) | undefined {
+  if (program.constraints.length === 0) return undefined;
+  const sides = new Sides(program, binding);
+  return (s) => {
+    try {
+      sides.project(sides.pair(s));
+    } catch (error) {
+      // A bug may lead to a state that cannot be mapped to the specification.
+      if (error instanceof TlaError) return false;
+      throw error;
+    }
+    return program.constraints.every((constraint) => constraint.holds());
+  };
+}

@@ -1,0 +1,235 @@
+/** Selects and runs the mutants of the code that `lockstep mutate` asks for: bugs from the catalogues, or generated mutants. */
+
+import { readFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { usageError } from '../../checker/common/errors.ts';
+import { isDefault } from '../../runner/compare/binding.ts';
+import { packageRoot } from '../../runner/project/folder.ts';
+import { type Shard, shareOf } from '../../support/shards.ts';
+import { counted } from '../../support/text/format.ts';
+import { type Bound, type Catalogue, type Equivalent, type KnownMutants, type Mutant, modelsFor } from '../catalogue.ts';
+import { locate } from '../edit.ts';
+import type { MutantReport } from '../verdict.ts';
+import type { GeneratedMutant } from './generate.ts';
+import { runMutants } from './run-node.ts';
+import { changedLines } from './sources-node.ts';
+import { type Asked, type Generated, generateAll, type Project, projectOf, reportOf, survey } from './survey-node.ts';
+
+/** The catalogues of all protocols, and the lists of mutants that no model catches. */
+export interface Registry {
+  readonly catalogues: readonly Catalogue[];
+  readonly known: Readonly<Record<string, KnownMutants>>;
+}
+
+/** The options of `lockstep mutate`, and the mutants to choose from. */
+export interface Request extends Registry {
+  readonly protocol?: string | undefined;
+  readonly only?: readonly string[];
+  readonly model?: string;
+  readonly since?: string;
+  readonly verdictsOnly?: boolean;
+  readonly trustKnown?: boolean;
+  readonly shard?: Shard;
+  readonly workers?: number;
+}
+
+export interface MutationResult {
+  readonly reports: readonly MutantReport[];
+  /** For each catalogue, its generated mutants and the ones in functions that no model runs. */
+  readonly generated: readonly { readonly all: readonly GeneratedMutant[]; readonly elsewhere: readonly GeneratedMutant[] }[];
+  /** Names the code that could not be mutated. */
+  readonly notes?: readonly string[];
+  readonly places: readonly (readonly [id: string, place: { readonly file: string; readonly line: number }])[];
+}
+
+/** Follows a run. */
+export interface Watcher {
+  readonly signal: AbortSignal;
+  /** @param count the number of reports that will follow */
+  onSelected(count: number): void;
+  onProgress(text: string): void;
+  onReport(report: MutantReport): void;
+}
+
+/** The catalogues of the requested protocol and of its parts. */
+export function cataloguesOf({ catalogues, protocol = 'all' }: Pick<Request, 'catalogues' | 'protocol'>): readonly Catalogue[] {
+  const chosen = catalogues.filter((c) => protocol === 'all' || c.protocol === protocol || c.protocol.startsWith(`${protocol}/`));
+  if (chosen.length === 0)
+    throw usageError(
+      `There are no mutants of ${protocol}; these protocols have mutants: ${catalogues.map((c) => c.protocol).join(', ')}. For your own code, name a file such as ./binding.ts`,
+    );
+  return chosen;
+}
+
+/** Applies `--only`, `--since` and `--shard`. @param unknownText the message for ids in `--only` that do not exist */
+function chosenOf<T extends Pick<GeneratedMutant, 'id' | 'file' | 'line' | 'lastLine'>>(
+  all: readonly T[],
+  { only, since, shard }: Request,
+  unknownText: (ids: string) => string,
+  root: string = packageRoot(),
+): ReadonlySet<T> {
+  const unknown = only?.filter((id) => !all.some((one) => one.id === id)) ?? [];
+  if (unknown.length > 0) throw usageError(unknownText(unknown.join(', ')));
+  const changed = since === undefined ? undefined : changedLines(root, since);
+  const wanted = all.filter(({ id, file, line, lastLine }) => (only?.includes(id) ?? true) && (changed?.(file, line, lastLine) ?? true));
+  return new Set(shareOf(wanted, shard));
+}
+
+/**
+ * Plants the bugs of the catalogues. Without `--model`, each bug is tried in its own model, then in the small models, then in the default ones.
+ * @param program the process that judges mutants @throws StaleMutant, MutationSetupError, TlaError `usage`
+ */
+export async function runCatalogued(request: Request, program: URL, watcher: Watcher): Promise<MutationResult> {
+  const { only, model, shard, workers } = request;
+  const chosen = cataloguesOf(request);
+  const ids = chosen.flatMap((c) => c.mutants.map((m) => m.id));
+  const unknown = only?.filter((id) => !ids.includes(id)) ?? [];
+  if (unknown.length > 0) throw usageError(`There is no mutant ${unknown.join(', ')}; there are: ${ids.join(', ')}`);
+  const mine = new Set(shareOf(only ?? ids, shard));
+  const selections = chosen.flatMap((catalogue) => {
+    const mutants = catalogue.mutants.filter((m) => mine.has(m.id));
+    return mutants.length === 0 ? [] : [{ catalogue, mutants, usual: usualModels(catalogue, model) }];
+  });
+  const all = selections.flatMap(({ mutants }) => mutants);
+  watcher.onSelected(all.length);
+  const reports: MutantReport[] = [];
+  for (const { catalogue, mutants, usual } of selections) {
+    const found = await runMutants(catalogue, {
+      root: packageRoot(),
+      program,
+      models: (mutant) => (model === undefined ? modelsFor(mutant, usual) : usual),
+      mutants: request.verdictsOnly === true ? mutants.map(({ story: _, ...mutant }) => ({ ...mutant, breaks: '' })) : mutants,
+      signal: watcher.signal,
+      ...(workers === undefined ? {} : { workers }),
+      onProgress: (mutant, p) => watcher.onProgress(`${mutant.id} on ${p.model}: ${counted(p.states, 'state')}, depth ${p.depth}`),
+      onReport(report) {
+        watcher.onProgress(`${report.id} ${report.verdict}`);
+        watcher.onReport(report);
+      },
+    });
+    reports.push(...found);
+  }
+  return { reports, generated: [], places: placesOf(all, reports) };
+}
+
+/** Code from which mutants are generated, with its models and its lists of mutants that no model catches. */
+export interface Target {
+  readonly project: Project;
+  readonly asked: readonly Asked[];
+  readonly known: KnownMutants;
+  /** Returns the path of a source for reports. */
+  shown(file: string): string;
+}
+
+/** The requested protocols of Lockstep. @throws TlaError `usage` */
+export function protocolTargets(request: Request): readonly Target[] {
+  return cataloguesOf(request)
+    .filter(({ beside }) => beside === undefined)
+    .map((catalogue) => ({
+      project: projectOf(packageRoot(), catalogue),
+      asked: askedOf(catalogue, request.model),
+      known: request.known[catalogue.protocol] ?? {},
+      shown: (file) => file,
+    }));
+}
+
+/** Generates mutants from the code, and judges them. All targets must have the same root. @throws MutationSetupError, TlaError `usage` */
+export async function runGenerated(targets: readonly Target[], request: Request, program: URL, watcher: Watcher): Promise<MutationResult> {
+  const { workers } = request;
+  const root = targets[0]?.project.root ?? packageRoot();
+  const made: (Target & { readonly generated: Generated })[] = [];
+  for (const target of targets) {
+    const generated = await generateAll(target.project);
+    const { equivalent = [], surviving = [] } = target.known;
+    made.push({
+      ...target,
+      generated: { ...generated, mutants: withReasons(generated.mutants, equivalent, surviving, 'mutants of the code') },
+    });
+  }
+  const all = made.flatMap(({ generated }) => generated.mutants);
+  const chosen = chosenOf(all, request, (ids) => `No mutant ${ids} can be generated from the current code`, root);
+  watcher.onSelected(chosen.size);
+  const reports: MutantReport[] = [];
+  const surveyed: MutationResult['generated'][number][] = [];
+  for (const { generated, asked, shown } of made) {
+    if (!generated.mutants.some((mutant) => chosen.has(mutant))) continue;
+    const { judged, unseen, elsewhere } = await survey(generated, (mutant) => chosen.has(mutant), [asked], {
+      root,
+      program,
+      signal: watcher.signal,
+      trustKnown: request.trustKnown === true,
+      ...(workers === undefined ? {} : { workers }),
+      onProgress: (run, p) => watcher.onProgress(`${run.title} in the model ${p.model}, ${counted(p.states, 'state')}`),
+      onKilled: (report) => watcher.onReport(report),
+    });
+    const models = asked.flatMap((a) => a.models.map((model) => `${a.prefix}${model}`));
+    reports.push(...judged, ...unseen.map((mutant) => unseenReport(mutant, models)));
+    const located = (mutant: GeneratedMutant): GeneratedMutant => ({ ...mutant, file: shown(mutant.file) });
+    surveyed.push({ all: generated.mutants.map(located), elsewhere: elsewhere.map(located) });
+  }
+  const places = [...chosen].map(({ id, file, line }) => [id, { file: resolve(root, file), line }] as const);
+  const notes =
+    chosen.size > 0 || request.shard !== undefined
+      ? []
+      : [`No kind of mutant applies to the ${request.since === undefined ? 'code' : `code that changed since ${request.since}`}.`];
+  return { reports, generated: surveyed, notes, places };
+}
+
+/** The lines that the reported bugs of a catalogue change. */
+function placesOf(mutants: readonly Mutant[], reports: readonly MutantReport[]): MutationResult['places'] {
+  return reports.flatMap(({ id }) => {
+    const mutant = mutants.find((m) => m.id === id);
+    if (mutant === undefined) return [];
+    const file = join(packageRoot(), mutant.file);
+    const text = readFileSync(file, 'utf8');
+    return [[id, { file, line: text.slice(0, locate(mutant, mutant, text).start).split('\n').length }] as const];
+  });
+}
+
+/** The named model, or else the small models followed by the default ones. */
+export function usualModels({ models, protocol }: Pick<Bound, 'models' | 'protocol'>, name: string | undefined): readonly string[] {
+  if (name === undefined) return [...models.filter((m) => m.size === 'small'), ...models.filter(isDefault)].map((m) => m.name);
+  if (models.some((m) => m.name === name)) return [name];
+  throw usageError(`${protocol} has no model ${name}; it has: ${models.map((m) => m.name).join(', ')}`);
+}
+
+/** The models of a protocol, and of the other bindings of its code. If both have a model with the given name, the protocol's own is used. */
+function askedOf(catalogue: Catalogue, name: string | undefined): readonly Asked[] {
+  const all: readonly Bound[] = [catalogue, ...(catalogue.others ?? [])];
+  const used = name === undefined ? all : [all.find((b) => b.models.some((m) => m.name === name)) ?? catalogue];
+  return used.map((bound) => {
+    const { protocol } = bound;
+    return { protocol, models: usualModels(bound, name), prefix: protocol.includes('/step') ? `${protocol} ` : '' };
+  });
+}
+
+/** The report of a mutant that no model reaches, and that therefore behaves like the original. */
+function unseenReport(mutant: GeneratedMutant, models: readonly string[]): MutantReport {
+  const verdict = mutant.control === true ? 'equivalent' : 'survived';
+  return { ...reportOf(mutant), verdict, by: 'no model reaches this code', depth: undefined, models, states: 0 };
+}
+
+type Known = Partial<Pick<GeneratedMutant, 'control' | 'why' | 'reason'>>;
+
+/**
+ * Annotates mutants from the recorded lists: an equivalent mutant becomes a control, and a known survivor gets its reason.
+ * @param kind the name of the mutants in an error message
+ * @throws TlaError if a listed mutant no longer exists
+ */
+export function withReasons<T extends { readonly id: string }>(
+  mutants: readonly T[],
+  equivalent: readonly Equivalent[],
+  surviving: readonly Equivalent[],
+  kind: string,
+): readonly (T & Known)[] {
+  const ids = new Set(mutants.map((m) => m.id));
+  const gone = [...equivalent, ...surviving].map((known) => known.id).filter((id) => !ids.has(id));
+  if (gone.length > 0) throw usageError(`The lists of ${kind} are out of date: the current source does not produce ${gone.join(', ')}`);
+  const reasons = (known: readonly Equivalent[]): ReadonlyMap<string, string> => new Map(known.map(({ id, reason }) => [id, reason]));
+  const [equal, beyond] = [reasons(equivalent), reasons(surviving)];
+  return mutants.map((mutant) => {
+    const [why, reason] = [equal.get(mutant.id), beyond.get(mutant.id)];
+    if (why !== undefined) return { ...mutant, why, control: true };
+    return reason === undefined ? mutant : { ...mutant, reason };
+  });
+}

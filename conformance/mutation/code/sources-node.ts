@@ -1,0 +1,342 @@
+/** Reads the sources of a project, and writes a mutated copy of them as JavaScript. */
+
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { tmpdir } from 'node:os';
+import { dirname, join, posix, relative, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { getTsconfig, type TsConfigJson } from 'get-tsconfig';
+import type { CompilerOptions, Node, SourceFile, TypeChecker } from 'typescript';
+import { decodeText } from '../../support/text/decode.ts';
+import { type Edits, filesOf, mutate, StaleMutant } from '../edit.ts';
+import type { Resolve } from './imports-node.ts';
+
+/** The types of syntax nodes. */
+export type {
+  BinaryExpression,
+  BindingName,
+  Block,
+  CallExpression,
+  ClassElement,
+  ExportDeclaration,
+  Expression,
+  Identifier,
+  ImportDeclaration,
+  Node,
+  ObjectLiteralExpression,
+  ParameterDeclaration,
+  PropertyAccessExpression,
+  SourceFile,
+  Type,
+  TypeChecker,
+} from 'typescript';
+
+/** The TypeScript compiler. It is a development dependency, so it may not be installed. */
+export type Compiler = typeof import('typescript');
+
+/** The entry module and everything that it imports, by path from the root of the project. */
+export interface Sources {
+  readonly root: string;
+  readonly entry: string;
+  readonly texts: ReadonlyMap<string, string>;
+  /** The modules compiled to JavaScript. */
+  readonly compiled: ReadonlyMap<string, string>;
+  compile(path: string, text: string): string;
+}
+
+/** An error that prevents the run from starting. */
+export class MutationSetupError extends Error {
+  constructor(message: string) {
+    super(message);
+    this.name = 'MutationSetupError';
+  }
+}
+
+/** The compiler's API is missing from version 7. */
+const INSTALL = 'npm install --save-dev typescript@6';
+
+/** Loads the compiler that is installed beside Lockstep, or else the project's. @throws MutationSetupError if neither can be used */
+export async function loadCompiler(project: string = process.cwd()): Promise<Compiler> {
+  let problem = 'is not installed';
+  for (const from of [import.meta.url, resolve(project, 'index.js')]) {
+    try {
+      // `require` is faster than `import` here, because `import` makes Node.js scan the nine megabytes twice more.
+      const ts: Compiler = createRequire(from)('typescript');
+      if (typeof ts.transpileModule === 'function' && ts.ScriptTarget.ES2023 !== undefined) return ts;
+      problem = `has version ${ts.version}`;
+    } catch {
+      // The next place may have it.
+    }
+  }
+  throw new MutationSetupError(`Mutants are made with the package typescript, version 5.5 to 6, but it ${problem}. Run: ${INSTALL}`);
+}
+
+/** Reads and compiles everything that an entry module imports at run time, except packages. @throws MutationSetupError */
+export async function readSources(folder: string, { entry }: { readonly entry: string }): Promise<Sources> {
+  const root = realpathSync(folder);
+  const ts = await loadCompiler(root);
+  const tsconfig = readTsconfig(root);
+  const options = classOptions(tsconfig?.config.compilerOptions ?? {});
+  const locate = (await import('./imports-node.ts')).resolverFor(root, tsconfig?.path);
+  const texts = new Map<string, string>();
+  const compiled = new Map<string, string>();
+  const visit = (path: string): string => {
+    if (!texts.has(path)) {
+      const text = readSource(root, path);
+      texts.set(path, text);
+      compiled.set(path, translate(path, text));
+    }
+    return copyName(path, texts);
+  };
+  const translate = (path: string, text: string): string => {
+    const javascript = /ts$/.test(path) ? transpile(ts, path, text, options) : text;
+    return relocated(ts, join(root, path), javascript, locate, (file) => {
+      const name = visit(relative(root, file).replaceAll('\\', '/'));
+      return `./${posix.relative(posix.dirname(copyName(path, texts)), name)}`;
+    });
+  };
+  // The schemata are compiled for every model, so the latest result for each file is kept.
+  const latest = new Map<string, { readonly text: string; readonly output: string }>();
+  const compile = (path: string, text: string): string => {
+    const known = latest.get(path);
+    const output = known?.text === text ? known.output : translate(path, text);
+    latest.set(path, { text, output });
+    return output;
+  };
+  visit(entry);
+  return { root, entry, texts, compiled, compile };
+}
+
+function readTsconfig(folder: string): ReturnType<typeof getTsconfig> {
+  try {
+    return getTsconfig(folder);
+  } catch (error) {
+    throw new MutationSetupError(
+      `The tsconfig.json of ${folder} cannot be read: ${error instanceof Error ? error.message : String(error)}`,
+    );
+  }
+}
+
+/** The options of a tsconfig.json that change what a class does. Imports of types are dropped even if they are not marked. */
+function classOptions({ target, useDefineForClassFields, experimentalDecorators }: TsConfigJson.CompilerOptions): CompilerOptions {
+  return {
+    useDefineForClassFields: useDefineForClassFields ?? !/^es([356]|201\d|202[01])$/i.test(target ?? ''),
+    experimentalDecorators: experimentalDecorators === true,
+    verbatimModuleSyntax: false,
+    rewriteRelativeImportExtensions: false,
+  };
+}
+
+/** The path of a module in the copy. Its suffix tells Node whether it is CommonJS. */
+function copyName(path: string, texts: Sources['texts']): string {
+  const text = texts.get(path) ?? '';
+  const isCommonJs = /\.c[jt]s$/.test(path) || (path.endsWith('.js') && !/^\s*(import|export)\b(?!\s*\()/m.test(text));
+  return path.replaceAll('../', '_parent/').replace(/\.[cm]?[jt]s$/, isCommonJs ? '.cjs' : /\.m[jt]s$/.test(path) ? '.mjs' : '.js');
+}
+
+/**
+ * Rewrites a module so that it runs in the copy. It imports the copies of other sources, but finds packages and data files where the original does.
+ * @param inCopy returns the specifier of a file's copy
+ */
+function relocated(ts: Compiler, file: string, text: string, locate: Resolve, inCopy: (file: string) => string): string {
+  const source = ts.createSourceFile('module.js', text, ts.ScriptTarget.ES2023);
+  const meta = new Map(Object.entries({ url: pathToFileURL(file).href, filename: file, dirname: dirname(file) }));
+  const globals = new Map(/\b__(dir|file)name\s*=/.test(text) ? [] : Object.entries({ __filename: file, __dirname: dirname(file) }));
+  const specifierFor = (specifier: string, parent: Node): string | undefined => {
+    const called = ts.isCallExpression(parent) ? parent.expression.getText(source) : '';
+    const isRequired = called === 'require' && !ts.isExternalModule(source);
+    if (!(isRequired || called === 'import' || ts.isImportDeclaration(parent) || ts.isExportDeclaration(parent))) return undefined;
+    const found = locate(specifier, file, isRequired);
+    if (found === undefined) return undefined;
+    if (found.isCopied) return inCopy(found.file);
+    return isRequired ? found.file : pathToFileURL(found.file).href;
+  };
+  const valueFor = (node: Node, parent: Node): string | undefined => {
+    if (ts.isStringLiteralLike(node)) return specifierFor(node.text, parent);
+    if (ts.isIdentifier(node)) return 'name' in parent && parent.name === node ? undefined : globals.get(node.text);
+    return ts.isPropertyAccessExpression(node) && ts.isMetaProperty(node.expression) ? meta.get(node.name.text) : undefined;
+  };
+  let [out, at] = ['', 0];
+  const visit = (parent: Node): void =>
+    parent.forEachChild((node) => {
+      const value = valueFor(node, parent);
+      if (value === undefined) return visit(node);
+      out += `${text.slice(at, node.getStart(source))}${JSON.stringify(value)}`;
+      at = node.end;
+    });
+  visit(source);
+  return `${out}${text.slice(at)}`;
+}
+
+/** The declarations of the standard library and of packages, by path. All protocols share them, and parsing them is slow. */
+const declarations = new Map<string, SourceFile | undefined>();
+
+/** Parses the sources, and creates a type checker for them. */
+export function typedProgram(
+  ts: Compiler,
+  { root, texts }: Pick<Sources, 'root' | 'texts'>,
+): { readonly checker: TypeChecker; readonly fileAt: (path: string) => SourceFile } {
+  const { ES2023 } = ts.ScriptTarget;
+  const options = {
+    target: ES2023,
+    lib: ['lib.es2023.d.ts'],
+    types: [],
+    strict: true,
+    allowJs: true,
+    moduleResolution: ts.ModuleResolutionKind.Bundler,
+  };
+  const nameOf = (path: string): string => join(root, path).replaceAll('\\', '/');
+  const files = new Map([...texts].map(([path, text]) => [nameOf(path), ts.createSourceFile(nameOf(path), text, ES2023, true)]));
+  const host = ts.createCompilerHost(options, true);
+  const read = host.getSourceFile;
+  host.jsDocParsingMode = ts.JSDocParsingMode.ParseNone;
+  host.getSourceFile = (name, version) => {
+    if (!/\.d\.[cm]?ts$/.test(name)) return files.get(name) ?? read(name, version);
+    if (!declarations.has(name)) declarations.set(name, read(name, version));
+    return declarations.get(name);
+  };
+  return {
+    checker: ts.createProgram([...files.keys()], options, host).getTypeChecker(),
+    fileAt: (path) => files.get(nameOf(path)) ?? ts.createSourceFile(path, '', ES2023),
+  };
+}
+
+/** Returns the specifiers of the modules that a module imports or re-exports. */
+export function importsOf(ts: Compiler, text: string): readonly string[] {
+  // `preProcessFile` misses `export * as name`.
+  const listed = text.replaceAll(/^export \* as \w+ from/gm, 'export * from');
+  return ts.preProcessFile(listed, true, false).importedFiles.map(({ fileName }) => fileName);
+}
+
+function readSource(root: string, path: string): string {
+  try {
+    return decodeText(readFileSync(join(root, path)));
+  } catch {
+    throw new MutationSetupError(`Cannot read the source ${path} in ${root} to make mutants from it`);
+  }
+}
+
+/** Strips the types from one module. A mutant does not have to pass the type checker. */
+export function transpile(ts: Compiler, path: string, text: string, options: CompilerOptions = {}): string {
+  const { outputText, diagnostics } = ts.transpileModule(text, {
+    fileName: path,
+    reportDiagnostics: true,
+    compilerOptions: {
+      target: ts.ScriptTarget.ES2023,
+      module: path.endsWith('.cts') ? ts.ModuleKind.CommonJS : ts.ModuleKind.ESNext,
+      verbatimModuleSyntax: true,
+      rewriteRelativeImportExtensions: true,
+      ...options,
+    },
+  });
+  const [first] = diagnostics ?? [];
+  if (first !== undefined)
+    throw new MutationSetupError(`${path} cannot be compiled: ${ts.flattenDiagnosticMessageText(first.messageText, ' ')}`);
+  return outputText;
+}
+
+/** Compiles the files that a mutant changes, by path. @throws StaleMutant, MutationSetupError */
+export function compileMutant(sources: Sources, mutant: Edits): ReadonlyMap<string, string> {
+  return new Map(
+    filesOf(mutant).map((file) => {
+      const text = sources.texts.get(file);
+      if (text === undefined) throw new StaleMutant(mutant, file, `${sources.entry} does not import it`);
+      return [file, sources.compile(file, mutate(mutant, file, text))];
+    }),
+  );
+}
+
+/** A mutated copy of the sources, on disk. */
+export interface Copy {
+  readonly folder: string;
+  /** The URL of the entry module. */
+  readonly url: string;
+  remove(): void;
+}
+
+/** Writes the copy to a temporary folder, where Node can load it. @throws StaleMutant, MutationSetupError */
+export function writeCopy(sources: Sources, mutant: Edits): Copy {
+  const mutated = compileMutant(sources, mutant);
+  const folder = mkdtempSync(join(tmpdir(), 'lockstep-mutant-'));
+  const remove = (): void => rmSync(folder, { recursive: true, force: true });
+  try {
+    writeFileSync(join(folder, 'package.json'), '{ "type": "module" }\n');
+    for (const [path, text] of sources.compiled) {
+      const target = join(folder, copyName(path, sources.texts));
+      mkdirSync(dirname(target), { recursive: true });
+      writeFileSync(target, mutated.get(path) ?? text);
+    }
+  } catch (error) {
+    remove();
+    throw error;
+  }
+  return { folder, url: pathToFileURL(join(folder, copyName(sources.entry, sources.texts))).href, remove };
+}
+
+/** Returns whether any line from `first` to `last` of a file has changed. */
+export type Changed = (file: string, first: number, last: number) => boolean;
+
+/**
+ * Finds the lines that differ from a revision, committed or not. All lines of an untracked file count as changed.
+ * @param until a second revision to compare with instead of the working tree @throws MutationSetupError
+ */
+export function changedLines(root: string, revision: string, until?: string): Changed {
+  const git = (...args: readonly string[]): string => {
+    try {
+      return execFileSync('git', args, { cwd: root, encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'], maxBuffer: 2 ** 28 });
+    } catch (error) {
+      const stderr = error instanceof Error && 'stderr' in error ? String(error.stderr).trim() : '';
+      throw new MutationSetupError(`git cannot list the changes since ${revision}: ${stderr || String(error)}`);
+    }
+  };
+  // `--end-of-options` keeps a name that starts with a dash from being read as an option.
+  const commit = git('rev-parse', '--verify', '--end-of-options', `${revision}^{commit}`).trim();
+  const diff = git(
+    '-c',
+    'core.quotePath=false',
+    'diff',
+    '--no-color',
+    '--no-ext-diff',
+    '--no-renames',
+    '--no-relative',
+    '--unified=0',
+    '--src-prefix=a/',
+    '--dst-prefix=b/',
+    commit,
+    ...(until === undefined ? [] : [until]),
+  );
+  const fresh = new Set(
+    until === undefined ? git('ls-files', '--others', '--exclude-standard', '--full-name', '-z', ':/').split('\0') : [],
+  );
+  const changes = hunksOf(diff);
+  // The code may be outside the folder of its binding, so paths are compared from the top of the repository.
+  const prefix = git('rev-parse', '--show-prefix').trim();
+  return (file, first, last) => {
+    const path = posix.join(prefix, file);
+    return fresh.has(path) || (changes.get(path) ?? []).some((hunk) => hunk.first <= last && first <= hunk.last);
+  };
+}
+
+interface Hunk {
+  readonly first: number;
+  readonly last: number;
+}
+
+/** Returns the new lines of each file. For a pure deletion, it returns the two neighbouring lines. */
+function hunksOf(diff: string): ReadonlyMap<string, readonly Hunk[]> {
+  const hunks = new Map<string, Hunk[]>();
+  let file: Hunk[] = [];
+  for (const line of diff.split('\n')) {
+    const name = /^\+\+\+ b\/(.*?)\t?$/.exec(line)?.[1];
+    if (name !== undefined) {
+      file = [];
+      hunks.set(name, file);
+    }
+    const [, start, count = '1'] = /^@@ -\S+ \+(\d+)(?:,(\d+))? @@/.exec(line) ?? [];
+    if (start === undefined) continue;
+    const first = Number(start);
+    file.push(count === '0' ? { first, last: first + 1 } : { first, last: first + Number(count) - 1 });
+  }
+  return hunks;
+}

@@ -1,0 +1,194 @@
+/** Checks the models of a specification, selects their mutants, and judges these in several threads. */
+import { availableParallelism } from 'node:os';
+import { basename, dirname, resolve } from 'node:path';
+import { usageError } from '../../checker/common/errors.ts';
+import { checkInParts } from '../../checker/internal.ts';
+import { boundsText } from '../../runner/project/subject.ts';
+import { type Shard, shareOf } from '../../support/shards.ts';
+import { counted, sumOf } from '../../support/text/format.ts';
+import { threadOutOfMemory, workInThreads } from '../../support/threads.ts';
+import { type Changed, changedLines, MutationSetupError } from '../code/sources-node.ts';
+import { type Job, undecided } from './judge.ts';
+import { acceptedSurvivors } from './known-node.ts';
+import { KINDS, type Kind, Mutants, type SpecMutant } from './mutants.ts';
+import { type CheckedModel, filesOf, loadSetup, type ModelSetup, propertiesOf } from './original.ts';
+import type { SpecReport } from './report.ts';
+
+export interface SpecRequest {
+  readonly models: readonly ModelSetup[];
+  readonly kinds?: readonly Kind[] | undefined;
+  readonly modules?: readonly string[] | undefined;
+  readonly only?: readonly string[] | undefined;
+  readonly since?: string | undefined;
+  readonly shard?: Shard | undefined;
+  readonly workers?: number | undefined;
+  readonly maxStates?: number | undefined;
+  /** In seconds. The default depends on how long the check of the original takes. */
+  readonly timeLimit?: number | undefined;
+  readonly verdictsOnly?: boolean | undefined;
+}
+
+/** The result of a run, or of a part of it. It is plain data. */
+export interface SpecResult {
+  readonly mutants: readonly SpecMutant[];
+  /** In the order of `mutants`. */
+  readonly reports: readonly SpecReport[];
+  readonly models: readonly { readonly name: string; readonly distinct: number; readonly bounds: string }[];
+  readonly properties: readonly string[];
+  /** Whether the properties after the first that kills a mutant were searched for. */
+  readonly hasTable: boolean;
+  /** Sentences on the parts of the specification that have no mutants. */
+  readonly notes: readonly string[];
+  /** Why the run ended before all its searches had. */
+  readonly stop?: { readonly k: 'interrupted' | 'memory' } | { readonly k: 'time'; readonly seconds: number } | undefined;
+}
+
+export interface SpecWatcher {
+  /** The seconds since the command started. */
+  elapsed(): number;
+  interrupted(): boolean;
+  /** @param soFar returns the result if the run were interrupted now */
+  onProgress(activity: string, soFar: () => SpecResult): void;
+}
+
+/** By default, a run takes at most eight times as long as the check of the original, plus eight seconds. */
+const TIME_FACTOR = 8;
+const EXTRA_SECONDS = 8;
+/** Starting a thread costs about as much as deciding this many mutants of a small model. */
+const MUTANTS_PER_THREAD = 10;
+
+const NOTHING: SpecResult = {
+  mutants: [],
+  reports: [],
+  models: [],
+  properties: [],
+  hasTable: false,
+  notes: [],
+  stop: { k: 'interrupted' },
+};
+
+/** @throws TlaError if the usage is wrong, or if a model fails without any mutation */
+export async function mutateSpecification(request: SpecRequest, watcher: SpecWatcher): Promise<SpecResult> {
+  const loaded = request.models.map((setup) => {
+    const model = loadSetup(setup);
+    return { setup, model, mutants: new Mutants(model, filesOf(setup.sources)) };
+  });
+  const all = [...new Map(loaded.flatMap(({ mutants }) => mutants.all).map((mutant) => [mutant.id, mutant])).values()];
+  const known = acceptedSurvivors(request.models[0]?.sources.cwd ?? '.', all);
+  const hasLiveness = loaded.some(({ model }) => model.liveness.length > 0);
+  const wanted = select(all, request);
+  const mutants = shareOf(hasLiveness ? wanted : wanted.filter(({ kind }) => kind !== 'fairness'), request.shard);
+  const notes = [
+    ...(hasLiveness || !wanted.some(({ kind }) => kind === 'fairness')
+      ? []
+      : ['Fairness is not mutated, because no property depends on it.']),
+    ...(loaded.some((one) => one.mutants.generated > 0) ? ['What the PlusCal translator added, such as pc, is not mutated.'] : []),
+    ...known.notes,
+  ];
+
+  const models: CheckedModel[] = [];
+  for (const { setup, mutants: own } of loaded) {
+    const ids = new Set(own.all.map(({ id }) => id));
+    const checked = checkOriginal(setup, ids, watcher);
+    if (checked === undefined) return NOTHING;
+    models.push(checked);
+  }
+
+  const reports = new Map<string, SpecReport>();
+  const resultOf = (stop: SpecResult['stop']): SpecResult => ({
+    mutants,
+    reports: mutants.map((mutant) => withReason(reports.get(mutant.id) ?? undecided(mutant), known.reasons.get(mutant.id))),
+    models: loaded.map(({ setup, model }, i) => ({ name: setup.name, distinct: models[i]?.distinct ?? 0, bounds: boundsText(model) })),
+    properties: [...new Set(loaded.flatMap(({ model }) => propertiesOf(model)))],
+    hasTable: request.verdictsOnly !== true,
+    notes,
+    stop,
+  });
+  const stop = await judgeInThreads(mutants, models, request, watcher, (report) => {
+    reports.set(report.id, report);
+    watcher.onProgress(report.title, () => resultOf({ k: 'interrupted' }));
+  });
+  return resultOf(stop);
+}
+
+function withReason(report: SpecReport, reason: string | undefined): SpecReport {
+  return reason === undefined ? report : { ...report, reason };
+}
+
+/** Applies `--kinds`, `--modules`, `--only` and `--since`. @throws TlaError `usage` */
+function select(all: readonly SpecMutant[], { models, kinds = KINDS, modules, only, since }: SpecRequest): readonly SpecMutant[] {
+  const unknown = only?.filter((id) => !all.some((mutant) => mutant.id === id)) ?? [];
+  if (unknown.length > 0) throw usageError(`The specification has no mutant ${unknown.join(', ')}; --json lists the ids`);
+  const present = [...new Set(all.map(({ module }) => module))];
+  const absent = modules?.filter((name) => !present.includes(name)) ?? [];
+  if (absent.length > 0) throw usageError(`There are no mutants in module ${absent.join(', ')}; there are some in: ${present.join(', ')}`);
+  const cwd = models[0]?.sources.cwd ?? '.';
+  const changed = since === undefined ? undefined : changesSince(cwd, since, all);
+  return all.filter(
+    ({ id, kind, module, file, line, lastLine }) =>
+      (only?.includes(id) ?? (kinds.includes(kind) && (modules?.includes(module) ?? true))) &&
+      (changed?.get(dirname(file))?.(basename(file), line, lastLine) ?? true),
+  );
+}
+
+/** The changed lines of each folder, because a library may lie outside the current folder. @throws TlaError `usage` */
+function changesSince(cwd: string, revision: string, mutants: readonly SpecMutant[]): ReadonlyMap<string, Changed> {
+  try {
+    return new Map(
+      [...new Set(mutants.map(({ file }) => dirname(file)))].map((folder) => [folder, changedLines(resolve(cwd, folder), revision)]),
+    );
+  } catch (error) {
+    throw error instanceof MutationSetupError ? usageError(error.message) : error;
+  }
+}
+
+/** @returns undefined if the user interrupts the check @throws TlaError */
+function checkOriginal(setup: ModelSetup, mutants: ReadonlySet<string>, watcher: SpecWatcher): CheckedModel | undefined {
+  const started = performance.now();
+  const model = loadSetup(setup);
+  const parts = checkInParts(model, {
+    audit: 'off',
+    seed: setup.seed,
+    onProgress: ({ distinct }) =>
+      watcher.onProgress(`checking ${setup.name} without mutants: ${counted(distinct, 'state')}`, () => NOTHING),
+  });
+  for (let part = parts.next(); !watcher.interrupted(); part = parts.next()) {
+    if (part.done !== true) continue;
+    const { verdict, message = verdict, distinct, depth, memory } = part.value;
+    if (verdict !== 'ok') throw usageError(`${setup.name} must pass lockstep check before it is mutated, but it does not: ${message}`);
+    return { ...setup, distinct, depth, mutants, valueBytes: memory.values, seconds: (performance.now() - started) / 1000 };
+  }
+  return undefined;
+}
+
+async function judgeInThreads(
+  mutants: readonly SpecMutant[],
+  models: readonly CheckedModel[],
+  { workers, maxStates, verdictsOnly = false, timeLimit }: SpecRequest,
+  watcher: SpecWatcher,
+  hear: (report: SpecReport) => void,
+): Promise<SpecResult['stop']> {
+  const checkSeconds = sumOf(models, ({ seconds }) => seconds);
+  const seconds = timeLimit ?? TIME_FACTOR * checkSeconds + EXTRA_SECONDS;
+  const useful = checkSeconds > 0.2 ? mutants.length : Math.ceil(mutants.length / MUTANTS_PER_THREAD);
+  const size = Math.min(workers ?? availableParallelism(), useful);
+  const jobs = Array.from(
+    { length: size },
+    (_, part): Job => ({ models, maxStates, verdictsOnly, mutants: mutants.filter((_, n) => n % size === part) }),
+  );
+  try {
+    const ended = await workInThreads<Job, SpecReport, true>(jobs, {
+      module: new URL('./judge.ts', import.meta.url),
+      size,
+      hear,
+      // A single evaluation of a mutant may never end.
+      endsAtOnce: true,
+      interrupted: () => watcher.interrupted() || watcher.elapsed() > seconds,
+    });
+    if (ended.every((isDone) => isDone)) return undefined;
+    return watcher.interrupted() ? { k: 'interrupted' } : { k: 'time', seconds };
+  } catch (error) {
+    if (threadOutOfMemory(error)) return { k: 'memory' };
+    throw error;
+  }
+}

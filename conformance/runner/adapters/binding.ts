@@ -1,0 +1,148 @@
+/** `liveBinding`, which binds objects with state, async code and child processes. */
+import { basename } from 'node:path';
+import { usageError } from '../../checker/common/errors.ts';
+import { type AnyBinding, anyBinding, type Binding, type BoundModel, type Relation } from '../compare/binding.ts';
+import { BindingError, type Misfit, suggestion } from '../compare/misfit.ts';
+import { ChildDriver } from './child.ts';
+import type { Action, Fields } from './contract.ts';
+import type { Edge } from './graph.ts';
+import { type Adapter, InProcess } from './in-process.ts';
+import { type Description, LiveModel } from './model.ts';
+import type { Network } from './variables.ts';
+
+/** What every live binding has, in any language. */
+export interface LiveOptions {
+  /** The path of the specification. */
+  readonly spec: string;
+  /** The name in reports. The default is the name of the specification. */
+  readonly protocol?: string | undefined;
+  /** The default is one model, with the `.cfg` file that is named after the specification. A model's default size is `default`. */
+  readonly models?: readonly (Omit<BoundModel, 'size'> & Partial<Pick<BoundModel, 'size'>>)[] | undefined;
+  /** `refines` lets an action report the steps that it takes. It is implied by `network` and `concurrency`. */
+  readonly relation?: Relation | undefined;
+  /** Where the code is, for reports: `file` or `file#function`, or one of these for each action, with `*` for the others. */
+  readonly source?: string | { readonly [action: string]: string } | undefined;
+  /** Makes the binding describe a single node. The runner creates all nodes, and delivers their messages. */
+  readonly network?: Network | undefined;
+  /** Actions of the specification that the report counts, because they are known departures from the protocol. */
+  readonly deviations?: readonly string[] | undefined;
+  /** The number of seconds after which an action counts as stuck. The default is 10. */
+  readonly timeout?: number | undefined;
+}
+
+/** A system in another language. */
+export interface Command {
+  /** The program that serves the adapter, and its arguments. It runs in the binding's folder. */
+  readonly command: readonly string[];
+}
+
+/** A binding whose system is live. */
+export interface LiveBinding extends AnyBinding {
+  readonly live: Description;
+}
+
+const TIMEOUT_SECONDS = 10;
+
+/** Binds a system `S` with actions `A` and constants `C` to a specification. @throws BindingError if a field is missing or misspelled */
+export function liveBinding<S, A extends { readonly type: string } = Action, C = Fields>(
+  options: LiveOptions & (Adapter<S, A, C> | Command),
+): LiveBinding {
+  const name = basename(String(options.spec), '.tla');
+  const protocol = options.protocol ?? name;
+  const misfits = misfitsOf(options);
+  if (misfits.length > 0) throw new BindingError(typeof options.spec === 'string' ? protocol : 'the system', misfits);
+  const hasRaces = !('command' in options) && options.concurrency !== undefined;
+  const live: Description = {
+    relation: hasRaces || options.network !== undefined ? 'refines' : (options.relation ?? 'identical'),
+    network: options.network,
+    timeout: options.timeout ?? TIMEOUT_SECONDS,
+    deviations: options.deviations ?? [],
+    hasRaces,
+    command: 'command' in options ? options.command : undefined,
+    driver: (setting) => ('command' in options ? new ChildDriver(options.command, setting) : new InProcess(options, setting)),
+  };
+  const pureOnly = (): never => {
+    throw usageError(`This command needs a binding of pure functions, but ${protocol} is a live binding`);
+  };
+  const binding: Binding<number, Edge> = {
+    protocol,
+    spec: options.spec,
+    relation: live.relation,
+    models: (options.models ?? [{ name: 'default', config: `${name}.cfg` }]).map((model) => ({
+      size: model.walks === undefined ? 'default' : 'walks',
+      ...model,
+    })),
+    code: pureOnly,
+    refinement: pureOnly,
+    start: (program, root = process.cwd()) => new LiveModel(program, live, { root }),
+    source: (action) => sourceOf(options.source, action),
+  };
+  return { ...anyBinding(binding), live };
+}
+
+export function isLive(binding: AnyBinding): binding is LiveBinding {
+  return 'live' in binding;
+}
+
+/** A binding for a system that is already started. */
+export function startedBinding({ protocol, spec, relation, models }: LiveBinding, model: LiveModel): Binding<number, Edge> {
+  const parts = { code: () => model.code, refinement: () => model.refinement, source: () => ({ file: '', name: '' }) };
+  return { protocol, spec, relation, models, ...parts, start: () => model };
+}
+
+function sourceOf(source: LiveOptions['source'], action: string): { readonly file: string; readonly name: string } {
+  const place = typeof source === 'object' ? (Object.hasOwn(source, action) ? source[action] : source['*']) : source;
+  const [file = '', name = action] = (place ?? '').split(/#(.*)/);
+  return { file, name };
+}
+
+type Rule = readonly [expected: string, test: (x: unknown) => boolean];
+
+const isText = (x: unknown): boolean => typeof x === 'string' && x !== '';
+const isTexts = (x: unknown): boolean => Array.isArray(x) && x.every((item) => typeof item === 'string');
+const hasTexts = (x: unknown, ...names: readonly string[]): boolean => names.every((name) => isText(Object(x)[name]));
+const FUNCTION: Rule = ['a function', (x) => typeof x === 'function'];
+
+const COMMON: Readonly<Record<string, Rule>> = {
+  spec: ['the path of the specification', isText],
+  protocol: ['a name', isText],
+  models: ['a list of objects with a name and a config', (x) => Array.isArray(x) && x.every((model) => hasTexts(model, 'name', 'config'))],
+  relation: ['identical or refines', (x) => x === 'identical' || x === 'refines'],
+  source: [
+    'a file, or an object with a file for each action',
+    (x) => isText(x) || (typeof x === 'object' && isTexts(Object.values(x ?? [0]))),
+  ],
+  network: ['an object with the names `nodes` and `variable`', (x) => hasTexts(x, 'nodes', 'variable')],
+  deviations: ['a list of names', isTexts],
+  // Timers cannot wait longer than about 24 days.
+  timeout: ['a number of seconds, at most 1,000,000', (x) => typeof x === 'number' && x > 0 && x <= 1e6],
+};
+const OF_COMMAND: Readonly<Record<string, Rule>> = {
+  ...COMMON,
+  command: ['a list with the program and its arguments, such as ["go", "run", "./adapter"]', (x) => isTexts(x) && hasTexts(x, '0')],
+};
+const OF_ADAPTER: Readonly<Record<string, Rule>> = {
+  ...COMMON,
+  ...Object.fromEntries(['create', 'act', 'read', 'key', 'copy', 'actions'].map((name) => [name, FUNCTION])),
+  concurrency: ['a whole number from 1 to 6', (x) => Number.isInteger(x) && Number(x) >= 1 && Number(x) <= 6],
+};
+
+/** Validates the options, because a binding may be JSON or JavaScript. */
+function misfitsOf(options: object): readonly Misfit[] {
+  const given = new Map(Object.entries(options).filter(([, value]) => value !== undefined));
+  const isCommand = given.has('command') || ![...given.values()].some((value) => typeof value === 'function');
+  const rules = isCommand ? OF_COMMAND : OF_ADAPTER;
+  const say = (name: string, text: string): Misfit => ({ at: [name], text: `${name} ${text}` });
+  const missing = ['spec', ...(isCommand ? ['command'] : ['create', 'act', 'read'])].filter((name) => !given.has(name));
+  const wrong = [...given].flatMap(([name, value]) => {
+    const rule = Object.hasOwn(rules, name) ? rules[name] : undefined;
+    if (rule === undefined) return [say(name, `is not a field of this binding${suggestion(name, Object.keys(rules))}`)];
+    return rule[1](value) ? [] : [say(name, `must be ${rule[0]}`)];
+  });
+  const conflicts = given.has('concurrency') ? ['copy', 'network'].filter((name) => given.has(name)) : [];
+  return [
+    ...wrong,
+    ...missing.map((name) => say(name, `is missing: it must be ${rules[name]?.[0]}`)),
+    ...conflicts.map((name) => say(name, 'cannot be combined with concurrency')),
+  ];
+}

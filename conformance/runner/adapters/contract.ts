@@ -1,0 +1,122 @@
+/** The contract between the runner and a live system, which is the same for JavaScript objects and for child processes. */
+import type { Json } from '../../traces/itf/values.ts';
+import type { Waiting } from '../compare/waiting.ts';
+
+export type { Json } from '../../traces/itf/values.ts';
+
+/** The version of the protocol for child processes, and of the files that `--export` writes. */
+export const VERSION = 1;
+
+export type Fields = { readonly [name: string]: Json };
+
+/** An action of the code or a step of the specification, with its parameters by name: `{ type: 'Acquire', c: 'c1' }`. */
+export type Action = Fields & { readonly type: string };
+
+/** The type of the action that completes a timer or wrapped call for which no call of `act` is waiting. */
+export const BACKGROUND = 'Complete';
+
+/** The field of an action that records which options `world.choose` returns. */
+export const CHOICES = '#choices';
+
+/** A message that a node sends. */
+export interface Sent {
+  readonly to: string;
+  /** The element that the specification adds to its set of messages, if there is one. */
+  readonly message?: Json | undefined;
+  /** Data that only the code reads. */
+  readonly payload?: Json | undefined;
+}
+
+/** One of several calls that overlap. `after` has the indexes of the calls that had returned before it started. */
+export interface Call {
+  readonly action: Action;
+  readonly after: readonly number[];
+}
+
+/** What an action did, besides changing the system. */
+export interface Effects {
+  readonly sent?: readonly Sent[] | undefined;
+  /** The steps of the specification that the action claims to have taken. */
+  readonly steps?: readonly Action[] | undefined;
+  /** The steps that must be disabled, or change nothing, after the action. */
+  readonly owed?: readonly Action[] | undefined;
+  /** Set if the action ended a group of overlapping calls. */
+  readonly calls?: readonly Call[] | undefined;
+}
+
+/** What the runner sees of a system. */
+export interface Observation extends Effects {
+  readonly variables: Fields;
+  /** Identifies the whole state. */
+  readonly key?: string | undefined;
+  /** The actions to try next. The default is every step of the specification. */
+  readonly actions?: readonly Action[] | undefined;
+  /** True while a call has not returned. The variables need not match the specification then. */
+  readonly isBusy?: boolean | undefined;
+}
+
+/** The code threw, crashed or ran out of time. */
+export interface Failure {
+  readonly error: string;
+  /** What JavaScript code threw. */
+  readonly cause?: unknown;
+}
+
+/** Asks for a new system to take the actions in `path`, and from that state each action in `next`. */
+export interface Request {
+  readonly node: string | undefined;
+  readonly path: readonly Action[];
+  readonly next: readonly Action[];
+  /** Asks a driver that can see pending work to wait longer for it. */
+  readonly isPatient?: boolean;
+}
+
+/** The result of one action. */
+export interface Tried {
+  readonly action: Action;
+  readonly seen: Observation | Failure;
+  /** Replaces the action's own text in reports. */
+  readonly text?: string | undefined;
+}
+
+export interface Reply {
+  readonly state: Observation | Failure;
+  /** An action that makes choices has one entry for each. After a failure, the remaining actions may be missing. */
+  readonly next: readonly Tried[];
+}
+
+/** Runs a system. */
+export interface Driver {
+  /** The reason why the system may have states or steps that the runner has not seen. */
+  readonly gap?: string | undefined;
+  /** Describes work that was still running when an action returned. */
+  readonly pending?: string | undefined;
+  /** Answers the requests in order. After a crash it answers fewer, but always the first. */
+  run(requests: readonly Request[]): Waiting<readonly Reply[]>;
+  /** Names a field in which the systems differ after the two paths, if the driver can look inside them. */
+  difference?(node: string | undefined, a: readonly Action[], b: readonly Action[]): Waiting<string | undefined>;
+  close(): void;
+}
+
+/** What a driver knows about the model. */
+export interface Setting {
+  readonly constants: Fields;
+  /** Every step of the specification. */
+  readonly actions: readonly Action[];
+  /** The folder of the binding. */
+  readonly root: string;
+  /** The time limit for one request or action, in seconds. */
+  readonly timeout: number;
+}
+
+export function isFailure(seen: Observation | Failure): seen is Failure {
+  return 'error' in seen;
+}
+
+export function isFields(x: Json | undefined): x is Fields {
+  return typeof x === 'object' && x !== null && !Array.isArray(x);
+}
+
+export function isList(x: Json | undefined): x is readonly Json[] {
+  return Array.isArray(x);
+}

@@ -1,0 +1,167 @@
+/**
+ * Notices work that an action starts and does not await, such as `void this.save()`. The runner would otherwise read the variables
+ * before that work has changed them, and never see its errors.
+ */
+import { type AsyncHook, AsyncLocalStorage, AsyncResource, createHook, executionAsyncResource } from 'node:async_hooks';
+import { setImmediate, setTimeout } from 'node:timers/promises';
+import { awaited, type Waiting } from '../compare/waiting.ts';
+
+/** Something that will call the code back. `type` is Node's name for it. */
+interface Resource {
+  readonly type: string;
+  readonly object: object;
+}
+
+/** Tasks that run before the next turn of the event loop. */
+const MICROTASK = /^(PROMISE|TickObject|Microtask)$/;
+/** Resources that call back only through another resource. */
+const PASSIVE = /^(FILEHANDLE|DIRHANDLE|DNSCHANNEL|BLOBREADER)$/;
+/** Work that ends by itself: file operations, cryptography and compression. */
+const OPERATION = /^(FSREQ|FILEHANDLECLOSEREQ$|ZLIB$)|REQUEST$/;
+
+/** Work that has called back this often after one action counts as endless. */
+const MAX_CALLBACKS = 200;
+/** The turns of the event loop that a socket or process needs to finish closing. */
+const CLOSING_TURNS = 3;
+/** After this many turns, the wait sleeps for a millisecond in each turn. */
+const BUSY_TURNS = 100;
+/** How long a patient wait lasts, at least. */
+const PATIENT_MS = 200;
+
+/** What the code of one system has started. */
+export class Work {
+  /** Set when it creates or settles a promise, or creates another task for the event loop. */
+  hasTasks = false;
+  /** Set if it has rejected a promise that nothing handles. */
+  failure: { readonly error: unknown } | undefined;
+  /** The resources that may still call back, by their async ids. */
+  readonly open: Map<number, Resource> = new Map();
+  /** The resources that have called back since the action returned. Undefined unless the runner is waiting for them. */
+  late: Resource[] | undefined;
+  /** True if the runner also waits a while for timers, sockets and processes. */
+  readonly isPatient: boolean;
+
+  constructor(isPatient: boolean) {
+    this.isPatient = isPatient;
+  }
+}
+
+export class Tracker {
+  /** Describes the first work that outlived its action. */
+  pending: string | undefined;
+  private readonly current: AsyncLocalStorage<Work> = new AsyncLocalStorage();
+  private readonly hook: AsyncHook = createHook({
+    init: (id, type, _trigger, object) => {
+      const work = this.noticed() ?? (this.isWaking && OPERATION.test(type) ? this.running : undefined);
+      if (work !== undefined && !MICROTASK.test(type) && !PASSIVE.test(type) && !(object instanceof AsyncResource))
+        work.open.set(id, { type, object });
+    },
+    promiseResolve: () => {
+      if (this.noticed() !== undefined) this.isWaking = true;
+    },
+    before: (id) => {
+      this.isWaking &&= executionAsyncResource() instanceof Promise;
+      const work = this.running;
+      const resource = work?.open.get(id);
+      if (work === undefined || resource === undefined || isHandle(resource)) return;
+      this.isWaking = true;
+      work.late?.push(resource);
+      if (resource.type !== 'Timeout' && resource.type !== 'ZLIB') work.open.delete(id);
+    },
+  });
+  private running: Work | undefined;
+  /** True while callbacks run that the code has caused. They may belong to a loop that a module has started, and so lack its context. */
+  private isWaking = false;
+  /** Set once some work has not ended, because waiting for it in every replay would take too long. */
+  private hasGivenUp = false;
+
+  private readonly onRejection = (error: unknown): void => {
+    const work = this.current.getStore();
+    if (work !== undefined) work.failure ??= { error };
+    // Without this listener, Node would throw the error.
+    else if (process.listenerCount('unhandledRejection') === 1) throw error;
+  };
+
+  /** Work belongs to the system that runs now, because it may share a queue with a system of an earlier replay. */
+  private noticed(): Work | undefined {
+    const work = this.current.getStore() && this.running;
+    if (work !== undefined) work.hasTasks = true;
+    return work;
+  }
+
+  /** Calls the code of a system. */
+  run<T>(work: Work, code: () => T): T {
+    if (this.running === undefined) {
+      // Node opens these streams on their first use, which must not count as work of the code.
+      void [process.stdout, process.stderr];
+      this.hook.enable();
+      process.on('unhandledRejection', this.onRejection);
+    }
+    this.running = work;
+    return this.current.run(work, code);
+  }
+
+  /** Waits for the work that ends by itself, for up to `seconds`. @throws the error of a promise that nothing handles */
+  *settle(work: Work, seconds: number): Waiting<void> {
+    if (!work.hasTasks) return;
+    const late: Resource[] = [];
+    work.late = late;
+    const deadline = performance.now() + seconds * 1000;
+    const turns = work.isPatient ? BUSY_TURNS + PATIENT_MS : CLOSING_TURNS;
+    let open: readonly Resource[];
+    let turn = 0;
+    do {
+      yield* awaited(turn++ < BUSY_TURNS ? setImmediate() : setTimeout(1));
+      open = [...work.open.values()].filter(isOpen);
+      this.hasGivenUp ||= open.length > 0 && (late.length > MAX_CALLBACKS || performance.now() > deadline);
+    } while (!this.hasGivenUp && open.some((resource) => turn < turns || endsSoon(resource)));
+    // Even I/O that has ended by now prevents a proof, because the next action could have started before it.
+    const outlived = open[0] ?? late.find(({ type }) => type !== 'Immediate');
+    this.pending ??= outlived && describe(outlived);
+    // What is left must not keep the process alive.
+    for (const { object } of open) Reflect.get(object, 'unref')?.call(object);
+    const { failure } = work;
+    work.open.clear();
+    [work.hasTasks, work.late, work.failure] = [false, undefined, undefined];
+    if (failure !== undefined) throw failure.error;
+  }
+
+  /** Tracking slows down every promise of the thread, so it must end with the check. */
+  stop(): void {
+    this.running = undefined;
+    this.hook.disable();
+    this.current.disable();
+    process.off('unhandledRejection', this.onRejection);
+  }
+}
+
+function isTimer({ type }: Resource): boolean {
+  return type === 'Timeout' || type === 'Immediate';
+}
+
+/** True for sockets, processes, ports and watchers, which may call back until they are closed. */
+function isHandle(resource: Resource): boolean {
+  return !isTimer(resource) && 'hasRef' in resource.object;
+}
+
+/** A resource of an unknown type counts as open until it calls back. */
+function isOpen(resource: Resource): boolean {
+  const { type, object } = resource;
+  if (isTimer(resource)) return Reflect.get(object, '_destroyed') !== true;
+  if (isHandle(resource)) return Reflect.get(object, 'hasRef').call(object) !== undefined;
+  // Synchronous compression and cryptography create resources too, but never call back.
+  if (type === 'ZLIB') return Boolean(Reflect.get(object, 'buffer'));
+  return !type.endsWith('REQUEST') || 'ondone' in object;
+}
+
+/** A timer with a delay is left alone, because it usually stands for a later step, such as a timeout. */
+function endsSoon({ type, object }: Resource): boolean {
+  if (type === 'Timeout') return Reflect.get(object, '_idleTimeout') <= 1 && !Reflect.get(object, '_repeat');
+  return type === 'Immediate' || OPERATION.test(type);
+}
+
+function describe(resource: Resource): string {
+  if (isTimer(resource)) return 'the code leaves a real timer running after an action; give it `world.setTimeout`';
+  const what = /^(FSREQ|FILE)/.test(resource.type) ? 'a file operation' : `I/O or other work (${resource.type})`;
+  return `the code leaves ${what} pending after an action; await it, or replace it with \`world.wrap\``;
+}

@@ -1,0 +1,258 @@
+/** Runs a JavaScript system in this thread. It waits only if the code starts asynchronous work. */
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { TlaError } from '../../checker/common/errors.ts';
+import { typedAs } from '../compare/cast.ts';
+import { errorText } from '../compare/misfit.ts';
+import { awaited, type Waiting } from '../compare/waiting.ts';
+import {
+  type Action,
+  CHOICES,
+  type Driver,
+  type Effects,
+  type Failure,
+  isFailure,
+  isList,
+  type Observation,
+  type Reply,
+  type Request,
+  type Setting,
+  type Tried,
+} from './contract.ts';
+import { Tracker, Work } from './deferred.ts';
+import { digest, firstDifference, structuralKey } from './key.ts';
+import { Scheduler, type Task } from './scheduler.ts';
+import { requireActions, requireFields, toJson } from './to-json.ts';
+import { Surroundings, type World } from './world.ts';
+
+/** The functions that bind a system `S` with actions `A` and constants `C`. */
+export interface Adapter<S, A, C> {
+  /** Creates the system in its initial state. */
+  create(constants: C, world: World): S | Promise<S>;
+  /** Performs an action. The result is awaited and otherwise ignored. An exception is a finding. */
+  act(system: S, action: A, world: World): unknown;
+  /** Returns the specification's variables as plain values. It may leave out variables that the steps determine. */
+  read(system: S): object | Promise<object>;
+  /** Returns a value that identifies the whole state, hidden parts included. The default is everything reachable from the system. */
+  key?(system: S): unknown;
+  /** Copies a system, so that a path is replayed once per state and not once per action. */
+  copy?(system: S): S;
+  /** Lists the actions to try. The default is every step of the specification. */
+  actions?(system: S, constants: C): readonly A[];
+  /** The number of calls of `act` that may overlap. It enables `world.wrap` and timers. */
+  readonly concurrency?: number | undefined;
+}
+
+/** The check fails if one action can make more combinations of choices than this. */
+const MAX_CHOICES = 10_000;
+
+/** One system with its surroundings. */
+interface Instance<S> {
+  readonly system: S;
+  readonly around: Surroundings;
+  readonly scheduler: Scheduler | undefined;
+  readonly work: Work;
+}
+
+/** What the runner waits for. */
+type Caller = 'create' | 'act' | 'read' | 'A wrapped function';
+
+export class InProcess<S, A, C> implements Driver {
+  gap: string | undefined;
+  private readonly tracker: Tracker = new Tracker();
+  private readonly currentTask: AsyncLocalStorage<Task> = new AsyncLocalStorage();
+  private readonly adapter: Adapter<S, A, C>;
+  private readonly setting: Setting;
+  /** The objects of the runner that a system may hold. They are not part of its state. */
+  private readonly worlds: WeakSet<object> = new WeakSet();
+
+  constructor(adapter: Adapter<S, A, C>, setting: Setting) {
+    this.adapter = adapter;
+    this.setting = setting;
+    if (adapter.concurrency !== undefined) this.gap = `only groups of up to ${adapter.concurrency} overlapping calls were tried`;
+  }
+
+  get pending(): string | undefined {
+    return this.tracker.pending;
+  }
+
+  *run(requests: readonly Request[]): Waiting<readonly Reply[]> {
+    const replies: Reply[] = [];
+    for (const request of requests) {
+      const reply = yield* this.answer(request);
+      replies.push(reply);
+      if (reply.next.some(isStuck)) break;
+    }
+    return replies;
+  }
+
+  *difference(node: string | undefined, a: readonly Action[], b: readonly Action[]): Waiting<string | undefined> {
+    if (this.adapter.key !== undefined) return undefined;
+    const [left, right] = [yield* this.replay(node, a), yield* this.replay(node, b)];
+    return firstDifference(left.system, right.system, (x) => this.unwrap(right, this.unwrap(left, x)));
+  }
+
+  close(): void {
+    this.tracker.stop();
+    this.currentTask.disable();
+  }
+
+  private *answer(request: Request): Waiting<Reply> {
+    let base: Instance<S>;
+    let state: Observation;
+    try {
+      base = yield* this.replay(request.node, request.path, request.isPatient);
+      state = yield* this.observe(base, {});
+    } catch (error) {
+      return { state: failure(error), next: [] };
+    }
+    const key = base.scheduler === undefined ? this.keyOf(base) : state.key;
+    if (key !== state.key) this.gap ??= '`read` changes the system, and the actions were tried only on systems that had not been read';
+    const next: Tried[] = [];
+    for (const action of request.next) {
+      const waiting = [action];
+      for (const variant of waiting) {
+        const tried = yield* this.attempt(request, base, variant, waiting);
+        next.push(tried);
+        if (isStuck(tried)) return { state, next };
+      }
+    }
+    if (this.adapter.copy !== undefined && this.keyOf(base) !== key)
+      throw new TlaError('config', '`copy` is too shallow: an action on the copy changed the original');
+    return { state, next };
+  }
+
+  /** Runs one action on a new system. It appends the action's other combinations of choices to `variants`. */
+  private *attempt({ node, path }: Request, base: Instance<S>, action: Action, variants: Action[]): Waiting<Tried> {
+    try {
+      const instance = this.adapter.copy === undefined ? yield* this.replay(node, path) : yield* this.copied(base);
+      const { effects, text } = yield* this.step(instance, action);
+      const [given, { options }] = [choicesOf(action), instance.around];
+      const made = options.map((_, i) => given[i] ?? 0);
+      for (let i = given.length; i < options.length; i++)
+        for (let option = 1; option < (options[i] ?? 0); option++) variants.push({ ...action, [CHOICES]: [...made.slice(0, i), option] });
+      if (variants.length > MAX_CHOICES) throw new TlaError('usage', `${action.type} has more than ${MAX_CHOICES} combinations of choices`);
+      return { action: made.length === 0 ? action : { ...action, [CHOICES]: made }, seen: yield* this.observe(instance, effects), text };
+    } catch (error) {
+      return { action, seen: failure(error) };
+    }
+  }
+
+  private *copied(base: Instance<S>): Waiting<Instance<S>> {
+    const copy = { ...base, system: yield* this.perform(base.work, () => this.adapter.copy?.(base.system) ?? base.system, 'create') };
+    if (this.keyOf(copy) === this.keyOf(base)) return copy;
+    const where = firstDifference(base.system, copy.system, (x) => this.unwrap(base, x)) ?? 'its key';
+    throw new TlaError('config', `\`copy\` is not faithful: the copy differs in ${where}. It must also keep the objects that fields share`);
+  }
+
+  private *replay(node: string | undefined, path: readonly Action[], isPatient: boolean = false): Waiting<Instance<S>> {
+    const { concurrency } = this.adapter;
+    const scheduler = concurrency === undefined ? undefined : new Scheduler(concurrency, this.currentTask);
+    const around = new Surroundings(node ?? '', scheduler);
+    this.worlds.add(around.world);
+    const work = new Work(isPatient);
+    // The code gets copies, because it may keep and change them.
+    const create = (): S | Promise<S> => this.adapter.create(typedAs(toJson(this.setting.constants, 'constants')), around.world);
+    const instance = { system: yield* this.perform(work, create, 'create'), around, scheduler, work };
+    for (const action of path) yield* this.step(instance, action);
+    return instance;
+  }
+
+  private *step(instance: Instance<S>, action: Action): Waiting<{ readonly effects: Effects; readonly text: string | undefined }> {
+    const { system, around, scheduler, work } = instance;
+    const act = (): unknown => this.adapter.act(system, typedAs(toJson(action, 'An action')), around.world);
+    around.begin(choicesOf(action));
+    if (scheduler === undefined) {
+      yield* this.perform(work, act, 'act');
+      return { effects: around.end(), text: undefined };
+    }
+    const text = yield* this.perform(work, () => scheduler.step(action, act), 'A wrapped function');
+    const effects = around.end();
+    const calls = scheduler.settle(() => this.keyOf(instance), effects.steps !== undefined);
+    return { effects: { ...effects, calls }, text };
+  }
+
+  /** Calls the code, and waits for its result and for the work that it has started. */
+  private *perform<T>(work: Work, code: () => T | PromiseLike<T>, what: Caller): Waiting<T> {
+    const made = this.tracker.run(work, code);
+    const result = isPromise(made) ? yield* this.inTime(made, what) : made;
+    yield* this.tracker.settle(work, this.setting.timeout);
+    return result;
+  }
+
+  private *observe(instance: Instance<S>, effects: Effects): Waiting<Observation> {
+    const { adapter, setting } = this;
+    const { system, around, scheduler } = instance;
+    // The key comes first, because a replay does not call `read`.
+    const key = this.keyOf(instance);
+    const read = adapter.read(system);
+    const result = 'The result of `read`';
+    const variables = requireFields(toJson(isPromise(read) ? yield* this.inTime(read, 'read') : read, result), result);
+    const listed = adapter.actions?.(system, typedAs(setting.constants));
+    const actions = listed && requireActions(toJson(listed, 'The result of `actions`'), 'The result of `actions`');
+    this.gap ??= around.gap;
+    if (scheduler === undefined) return { ...effects, variables, key, actions };
+    return {
+      ...effects,
+      variables,
+      key: `${key} ${scheduler.key()}`,
+      actions: scheduler.actions(actions ?? setting.actions),
+      isBusy: scheduler.isBusy,
+    };
+  }
+
+  private keyOf(instance: Instance<S>): string {
+    const isOwn = this.adapter.key !== undefined;
+    const state = isOwn ? this.adapter.key?.(instance.system) : instance.system;
+    if (isOwn && state === undefined) throw new TlaError('config', '`key` returns nothing');
+    if (typeof state === 'string') return digest(state);
+    const { key, gap } = structuralKey(state, (x) => this.unwrap(instance, x));
+    this.gap ??= gap && `${isOwn ? 'the result of `key` is not plain data' : 'the default key cannot see all of the state'}: ${gap}`;
+    return key;
+  }
+
+  private unwrap({ scheduler }: Instance<S>, x: unknown): unknown {
+    const object = Object(x);
+    return this.worlds.has(object) ? 'world' : (scheduler?.targets.get(object) ?? x);
+  }
+
+  private *inTime<T>(promise: PromiseLike<T>, what: Caller): Waiting<T> {
+    const { timeout } = this.setting;
+    const late = (): Error => {
+      const text = `${what} did not return within the binding's \`timeout\` of ${timeout} s`;
+      return what === 'act' || what === 'create'
+        ? new Stuck(text)
+        : new TlaError('config', `${text}. It must not wait for a lock or another call`);
+    };
+    let timer: NodeJS.Timeout | undefined;
+    const limit = new Promise<never>((_, reject) => {
+      timer = setTimeout(() => reject(late()), timeout * 1000);
+    });
+    try {
+      return yield* awaited(Promise.race([promise, limit]));
+    } finally {
+      clearTimeout(timer);
+    }
+  }
+}
+
+class Stuck extends Error {}
+
+/** The check ends at an action that is stuck, and each further one could cost another time limit. */
+function isStuck({ seen }: Tried): boolean {
+  return isFailure(seen) && seen.cause instanceof Stuck;
+}
+
+function isPromise<T>(x: T | PromiseLike<T>): x is PromiseLike<T> {
+  return typeof x === 'object' && x !== null && 'then' in x && typeof x.then === 'function';
+}
+
+function choicesOf(action: Action): readonly number[] {
+  const choices = action[CHOICES];
+  return isList(choices) ? choices.map(Number) : [];
+}
+
+/** A mistake in the binding is rethrown, so that it is not blamed on the code. */
+function failure(error: unknown): Failure {
+  if (error instanceof TlaError) throw error;
+  return { error: errorText(error), cause: error };
+}

@@ -1,0 +1,362 @@
+/**
+ * Presents a live system to the runner as if it were pure code. A state is a number that stands for the state of each node, the
+ * messages sent so far, and the values of the specification's variables. An action is a recorded edge.
+ */
+import type { Model as CodeModel } from '../../../src/core/index.ts';
+import { TlaError } from '../../checker/common/errors.ts';
+import { compileProgram, type Program, plainLayout } from '../../checker/internal.ts';
+import type { OwedStep, Refinement, Relation, Running, SpecStep } from '../compare/binding.ts';
+import { tlaValue } from '../compare/cast.ts';
+import { atOnce, begun, type Waiting } from '../compare/waiting.ts';
+import { type Action, CHOICES, type Driver, type Failure, type Setting } from './contract.ts';
+import { type Edge, Graph, type Local, type Message, merged, type Route, type Wanted } from './graph.ts';
+import { Merger } from './merge.ts';
+import { NO_STEPS, type Run, type State, Steps } from './steps.ts';
+import { Values } from './values.ts';
+import { type Network, Variables } from './variables.ts';
+
+/** A live system, as its binding describes it. */
+export interface Description {
+  readonly relation: Relation;
+  readonly network: Network | undefined;
+  readonly timeout: number;
+  /** The actions of the specification that the report counts. */
+  readonly deviations: readonly string[];
+  /** True if the runner chooses the order in which awaited calls complete. */
+  readonly hasRaces: boolean;
+  /** The program that serves the adapter, if the system is a child process. */
+  readonly command: readonly string[] | undefined;
+  driver(setting: Setting): Driver;
+}
+
+export interface ModelOptions {
+  readonly root: string;
+  /** Stops the check if the system seems to have infinitely many states. */
+  readonly detectsGrowth?: boolean;
+  readonly apart?: readonly Route[];
+}
+
+/** A state of the whole system. */
+export interface Global {
+  readonly locals: readonly Local[];
+  /** Sorted by id. */
+  readonly messages: readonly Message[];
+  readonly state: State;
+  /** The state and the action that first led here. */
+  readonly via: readonly [Global, Edge] | undefined;
+}
+
+/** What an action means in one state. */
+export interface Move {
+  /** Undefined for a refusal or a failure. */
+  readonly to: number | undefined;
+  readonly steps: readonly SpecStep[];
+  /** Set if the specification does not allow the result. It lists what the specification allows instead. */
+  readonly allowed?: readonly Run[];
+}
+
+/** The actions of this many states run at once, which saves round trips to a child process. */
+const BATCH = 128;
+
+const NAME_IT = "use the specification's names for the action and its fields, or report the step and its values with `world.took`";
+
+const REFUSED: Move = { to: undefined, steps: NO_STEPS };
+
+export class LiveModel implements Running<number, Edge> {
+  readonly code: CodeModel<number, Edge>;
+  readonly refinement: Refinement<number, Edge, string>;
+  readonly description: Description;
+  readonly constants: Setting['constants'];
+  readonly graph: Graph;
+  readonly values: Values;
+  readonly variables: Variables;
+  readonly steps: Steps;
+  readonly globals: Global[] = [];
+  /** Whether the code has reported steps, and whether it has reported owed steps. */
+  readonly reported: { steps: boolean; owed: boolean } = { steps: false, owed: false };
+  /** Describes the first field of an action that was not compared with the specification. */
+  uncompared: string | undefined;
+  /** The actions and parameters that were allowed to match anything. */
+  private readonly wildcards: Set<string> = new Set();
+  private readonly merger: Merger;
+  private readonly ids: Map<string, number> = new Map();
+  /** The runner asks about the same state several times in a row. */
+  private last: { readonly state: number; readonly moves: Map<Edge, Move> } = { state: -1, moves: new Map() };
+  /** A batch that has been sent, and whose results are not recorded yet. */
+  private ahead: Waiting<void> | undefined;
+  private readonly owedTested: Set<Edge> = new Set();
+  /** The table of actions. It grows, because a system may name new actions at any time. */
+  private readonly table: Record<string, (edge: Edge, from: number) => readonly SpecStep[]> = Object.create(null);
+
+  /** @throws TlaError */
+  constructor(program: Program, description: Description, { root, detectsGrowth = false, apart = [] }: ModelOptions) {
+    const { model } = program;
+    this.description = description;
+    this.values = new Values(model);
+    this.variables = new Variables(model, this.values, description.network);
+    // The search for an explanation must not count towards the coverage of guards.
+    this.steps = new Steps(program.guardCounts === undefined ? program : compileProgram(model, plainLayout(model.module)), this.values);
+    this.merger = new Merger(this.variables, detectsGrowth);
+    this.constants = this.values.constants();
+    const actions = this.steps.all.map((step) => step.action);
+    const { nodes } = this.variables;
+    const ofNode = nodes.map((node) => actions.filter((action) => node === undefined || String(Object.values(action)[1]) === node));
+    this.graph = new Graph({
+      driver: description.driver({ constants: this.constants, actions, root, timeout: description.timeout }),
+      nodes,
+      actions: (node) => ofNode[node] ?? [],
+      validate: (seen) => this.variables.validate(seen),
+      fits: (variables, { values, seen }) =>
+        values === undefined
+          ? JSON.stringify(variables) === JSON.stringify(seen.variables)
+          : this.variables.fit(variables, values, undefined),
+      apart,
+    });
+    if (description.relation === 'identical') for (const name of this.steps.names) this.register(name);
+    this.code = { init: () => this.init(), actions: (s) => this.actions(s), next: (s, edge) => this.next(s, edge) };
+    this.refinement = {
+      variables: Object.fromEntries(this.variables.names.map((name, i) => [name, (s: number) => tlaValue(this.at(s).state[i] ?? -1)])),
+      actions: this.table,
+      owed: (edge, to) => this.owed(edge, to),
+    };
+  }
+
+  /** True if the code chooses its own steps and owes none, so that a skipped step would go unnoticed. */
+  get isOneWay(): boolean {
+    return this.description.relation === 'refines' && this.reported.steps && !this.reported.owed;
+  }
+
+  /** What the comparison takes on trust, as clauses for the verdict. */
+  limits(): readonly string[] {
+    const { description, variables, wildcards } = this;
+    return [
+      ...wildcards,
+      ...(description.hasRaces ? ['the variables are not compared while calls overlap'] : []),
+      ...(variables.hasNetwork ? ['a reported step may be explained by another message, and is not verified if it changes nothing'] : []),
+      ...(description.command === undefined ? [] : ['work that outlives an action is noticed only if the adapter reports it']),
+    ];
+  }
+
+  allowed(s: number, edge: Edge): readonly State[] | undefined {
+    return this.move(s, edge).allowed?.flatMap(({ steps, state }) => (steps.length === 0 ? [] : [state]));
+  }
+
+  at(s: number): Global {
+    const found = this.globals[s];
+    if (found === undefined) throw new Error('internal: a live system has no such state');
+    return found;
+  }
+
+  *prepare(states: readonly number[]): Waiting<void> {
+    const { graph, ahead } = this;
+    yield* graph.start();
+    this.ahead = undefined;
+    if (ahead !== undefined) yield* ahead;
+    const [first] = states;
+    if (first === undefined) return;
+    if (!this.isPrepared(first)) yield* graph.expand(this.missing(states.slice(0, BATCH)));
+    // After a crash, the driver may not have reached all nodes of the first state.
+    while (!this.isPrepared(first)) yield* graph.expand(this.missing([first]));
+    // A child process works on the next batch while the runner compares this one.
+    const later = this.description.command === undefined ? [] : this.missing(states.slice(BATCH, 2 * BATCH));
+    if (later.length > 0) this.ahead = begun(graph.expand(later));
+  }
+
+  isPrepared(s: number): boolean {
+    const { locals, messages } = this.at(s);
+    return locals.every((local) => local.own !== undefined) && messages.every((m) => locals[m.node]?.received?.has(m) === true);
+  }
+
+  isBusy(s: number): boolean {
+    return this.at(s).locals.some(({ seen }) => seen.isBusy === true);
+  }
+
+  private missing(states: readonly number[]): readonly Wanted[] {
+    const found = new Map<Local, Set<Message>>();
+    for (const { locals, messages } of states.map((s) => this.at(s))) {
+      for (const local of locals) if (local.own === undefined && !found.has(local)) found.set(local, new Set());
+      for (const message of messages) {
+        const local = locals[message.node];
+        if (local !== undefined && local.received?.has(message) !== true) found.set(local, (found.get(local) ?? new Set()).add(message));
+      }
+    }
+    return [...found].map(([local, messages]) => ({ local, messages: [...messages] }));
+  }
+
+  text(edge: Edge): string {
+    return this.graph.text(edge);
+  }
+
+  close(): void {
+    this.graph.options.driver.close();
+  }
+
+  private register(type: string): void {
+    this.table[type] ??= (edge, from) => this.move(from, edge).steps;
+  }
+
+  private init(): readonly number[] {
+    const { graph, variables } = this;
+    atOnce(graph.start());
+    if (graph.failure !== undefined) throw errorOf(graph.failure);
+    const all = this.steps.initialStates().map((state) => ({ state, steps: NO_STEPS }));
+    const fitting = all.filter(
+      ({ state }) =>
+        variables.withOnly(state, []).every((value, i) => value === state[i]) &&
+        graph.roots.every((root) => variables.fit(root.seen.variables, variables.partOf(state, root.node), undefined)),
+    );
+    const [first] = all;
+    if (first === undefined) throw new TlaError('config', 'The specification has no initial state');
+    const state =
+      this.only(fitting, 'Init')?.state ??
+      graph.roots.reduce((built, root) => variables.converted(built, built, root, []), variables.withOnly(first.state, []));
+    return [this.idOf({ locals: graph.roots.map((root) => this.merger.merge(root, state)), messages: [], state, via: undefined })];
+  }
+
+  private actions(s: number): readonly Edge[] {
+    if (!this.isPrepared(s)) atOnce(this.prepare([s]));
+    const { locals, messages } = this.at(s);
+    const edges: Edge[] = [];
+    for (const local of locals) for (const edge of local.own ?? []) edges.push(edge);
+    for (const message of messages) for (const edge of locals[message.node]?.received?.get(message) ?? []) edges.push(edge);
+    for (const { type } of edges) {
+      this.register(type);
+      this.steps.offered.add(type);
+    }
+    return edges;
+  }
+
+  private next(s: number, edge: Edge): number | undefined {
+    const { to } = this.move(s, edge);
+    if (edge.failure !== undefined) throw errorOf(edge.failure);
+    return to;
+  }
+
+  move(s: number, edge: Edge): Move {
+    if (this.last.state !== s) this.last = { state: s, moves: new Map() };
+    const { moves } = this.last;
+    let move = moves.get(edge);
+    if (move === undefined) {
+      move = this.explained(this.at(s), edge);
+      if (move !== REFUSED) moves.set(edge, move);
+    }
+    return move;
+  }
+
+  private explained(from: Global, edge: Edge): Move {
+    const { to } = edge;
+    if (to === undefined || edge.failure !== undefined)
+      return { to: undefined, steps: this.claimOf(edge), allowed: this.runsOf(from.state, edge) };
+    const sent = edge.sent.length === 0 ? edge.sent : [...new Set(edge.sent.filter((message) => !from.messages.includes(message)))];
+    const isSame = sent.length === 0 && merged(to) === edge.from;
+    // Most deliveries repeat an earlier one. Their owed steps are still tested.
+    if (isSame && (edge.received !== undefined || (edge.steps !== undefined && this.variables.hasNetwork))) return REFUSED;
+    const stay: Run = { steps: NO_STEPS, state: from.state };
+    if (to.seen.isBusy === true && edge.steps === undefined) return this.arrive(from, edge, to, sent, stay);
+    const fits = ({ state }: Run): boolean => this.variables.describes(state, from.state, to, sent);
+    const isOwn = edge.steps === undefined && edge.calls === undefined && !this.steps.defines(edge.type);
+    if (isOwn && fits(stay)) return this.arrive(from, edge, to, sent, stay);
+    const allowed = this.runsOf(from.state, edge);
+    const run = this.only(allowed.filter(fits), edge);
+    if (run !== undefined) {
+      this.noteLimits(edge, run, allowed.length);
+      return this.arrive(from, edge, to, sent, run);
+    }
+    // The runner reports this refusal when it finds that only the specification takes the step. Another choice or action could hide that.
+    const isAlone = !(CHOICES in edge.action) && edge.from.own?.every(({ action }) => this.steps.isPlain(action)) === true;
+    if (this.description.relation === 'identical' && isAlone && fits(stay)) return { ...this.arrive(from, edge, to, sent, stay), allowed };
+    const nearest = this.nearest(allowed, from.state, to, sent);
+    const state = this.variables.converted(nearest?.state ?? from.state, from.state, to, sent);
+    const steps = nearest === undefined || nearest.steps.length === 0 || isOwn ? this.claimOf(edge) : nearest.steps;
+    return { ...this.arrive(from, edge, to, sent, { steps, state }), allowed };
+  }
+
+  private noteLimits({ action, steps, calls }: Edge, run: Run, results: number): void {
+    this.uncompared ??= run.uncompared && `${run.uncompared} was not compared; ${NAME_IT}`;
+    if (run.steps.length === 0) return;
+    if (steps !== undefined && results > 1) this.wildcards.add('a reported step may have any result that fits the reported values');
+    for (const one of steps ?? calls?.map((call) => call.action) ?? [action]) {
+      if (!this.steps.defines(one.type)) this.wildcards.add(`${one.type} may take any step`);
+      for (const name of this.steps.omitted(one)) this.wildcards.add(`${one.type} may have any ${name}`);
+    }
+  }
+
+  /** What the specification allows for an action. @throws TlaError */
+  private runsOf(state: State, { action, steps, owed, calls }: Edge): readonly Run[] {
+    if (this.description.relation === 'identical' && (steps !== undefined || owed !== undefined))
+      throw new TlaError('config', "The code reports its steps, which needs relation: 'refines' in the binding");
+    this.reported.steps ||= steps !== undefined || (calls === undefined && !this.steps.defines(action.type));
+    if (steps !== undefined) return this.steps.inOrder(state, steps, action);
+    return calls === undefined ? this.steps.after(state, action) : this.steps.inAnyOrder(state, calls);
+  }
+
+  /** The steps to name in a report if the specification cannot explain an action. */
+  private claimOf({ action, steps, calls }: Edge): readonly SpecStep[] {
+    const actions: readonly Action[] = steps ?? calls?.map((call) => call.action) ?? [action];
+    return actions
+      .filter(({ type }) => this.steps.has(type) || (calls === undefined && this.steps.defines(type)))
+      .map((one) => this.steps.claimed(one));
+  }
+
+  /** The run that is closest to the code's result. */
+  private nearest(runs: readonly Run[], from: State, to: Local, sent: readonly Message[]): Run | undefined {
+    const distance = ({ state }: Run): number => this.variables.converted(state, from, to, sent).filter((x, i) => x !== state[i]).length;
+    return runs.map((run) => ({ run, distance: distance(run) })).sort((a, b) => a.distance - b.distance)[0]?.run;
+  }
+
+  /** @throws TlaError if the runs lead to different states, because guessing one could blame correct code later */
+  private only(runs: readonly Run[], cause: Edge | string): Run | undefined {
+    const [first] = runs;
+    if (first === undefined || runs.length === 1) return first;
+    const open = this.variables.names.filter((_, i) => runs.some(({ state }) => state[i] !== first.state[i]));
+    if (open.length === 0) return first;
+    const step = typeof cause === 'string' ? cause : this.text(cause);
+    throw new TlaError(
+      'config',
+      `After ${step}, the specification allows several values of ${open.join(', ')}. \`read\` must tell them apart`,
+    );
+  }
+
+  private arrive(from: Global, edge: Edge, to: Local, sent: readonly Message[], { steps, state }: Run): Move {
+    const local = this.merger.merge(to, state);
+    if (steps.length === 0 && local === edge.from && sent.length === 0 && state === from.state) return REFUSED;
+    const messages = sent.length === 0 ? from.messages : [...from.messages, ...sent].sort((a, b) => a.id - b.id);
+    return { to: this.idOf({ locals: from.locals.with(local.node, local), messages, state, via: [from, edge] }), steps };
+  }
+
+  private idOf(global: Global): number {
+    let identity = global.state.join();
+    for (const { id } of global.locals) identity += ` ${id}`;
+    for (const { id } of global.messages) identity += `;${id}`;
+    let id = this.ids.get(identity);
+    if (id === undefined) {
+      id = this.globals.push(global) - 1;
+      this.ids.set(identity, id);
+    }
+    return id;
+  }
+
+  /** With a network, only the messages of this action count. An older message could otherwise hide a missing or wrong reply. */
+  private owed(edge: Edge, to: number): readonly OwedStep<number>[] {
+    const { owed, received, sent } = edge;
+    if (owed === undefined || this.owedTested.has(edge)) return NO_STEPS;
+    this.reported.owed = true;
+    const steps = owed.flatMap((action) => this.steps.reported(action));
+    if (!this.variables.hasNetwork) return steps;
+    this.owedTested.add(edge);
+    const state = this.variables.withOnly(this.at(to).state, received === undefined ? sent : [received, ...sent]);
+    const alone = this.idOf({ locals: [], messages: [], state, via: undefined });
+    return steps.map(({ name, parameters }) => ({ name, parameters, in: alone }));
+  }
+}
+
+/** The actions that first led to a state. */
+export function edgesOf(global: Global): readonly Edge[] {
+  const edges: Edge[] = [];
+  for (let via = global.via; via !== undefined; via = via[0].via) edges.push(via[1]);
+  return edges.reverse();
+}
+
+function errorOf({ error, cause }: Failure): unknown {
+  return cause ?? new Error(error);
+}

@@ -1,0 +1,190 @@
+/**
+ * Compares plain JSON with TLA+ values. JSON cannot tell a set from a sequence or a string from a model value, so the specification's
+ * value decides how the JSON is read. That is why an adapter needs no types.
+ */
+import { TlaError } from '../../checker/common/errors.ts';
+import type { Heap, Model } from '../../checker/index.ts';
+import { constantValue, K_MODEL } from '../../checker/internal.ts';
+import { functionOf, scalarOf, sequenceOf, setOf } from '../../traces/itf/values.ts';
+import { explicit } from '../compare/tla.ts';
+import { type Fields, isFields, isList, type Json } from './contract.ts';
+
+type Entry = readonly [key: number, value: number];
+
+/** The model values that `null` stands for. */
+const NIL = /^(nil|none|null)$/i;
+
+export class Values {
+  readonly heap: Heap;
+  private readonly model: Model;
+
+  constructor(model: Model) {
+    this.model = model;
+    this.heap = model.heap;
+  }
+
+  /** The model's constants, except operators and infinite sets. */
+  constants(): Fields {
+    const found = this.model.module.constants.flatMap(({ name, arity }) => {
+      try {
+        return arity > 0 ? [] : [[name, this.constant(name)] as const];
+      } catch (error) {
+        if (error instanceof TlaError) return [];
+        throw error;
+      }
+    });
+    return Object.fromEntries(found);
+  }
+
+  /** @throws TlaError if the model has no such constant */
+  constant(name: string): Json {
+    return this.toJson(constantValue(this.model, name));
+  }
+
+  /** @throws TlaError for an infinite set */
+  toJson(id: number): Json {
+    const { heap } = this;
+    const scalar = scalarOf(this.heap, id);
+    if (scalar !== undefined) return scalar;
+    if (heap.isSet(id)) return this.elements(id).map((x) => this.toJson(x));
+    const entries = this.entries(id);
+    if (heap.isSeq(id)) return entries.map(([, value]) => this.toJson(value));
+    if (!this.hasSimpleKeys(entries)) return entries.map((entry) => entry.map((x) => this.toJson(x)));
+    return Object.fromEntries(entries.map(([key, value]) => [String(scalarOf(this.heap, key)), this.toJson(value)]));
+  }
+
+  /** True if the JSON stands for this value. */
+  fits(json: Json | undefined, id: number): boolean {
+    const scalar = scalarOf(this.heap, id);
+    if (scalar !== undefined) return json === scalar || (json === null && this.isNil(id));
+    if (typeof json !== 'object') return false;
+    if (this.heap.isSet(id)) return this.fitsSet(isList(json) ? json : sizeOf(json) === 0 ? [] : undefined, this.elements(id));
+    const entries = this.entries(id);
+    if (sizeOf(json) !== entries.length) return false;
+    return entries.every(([key, value], i) => this.fits(this.partOf(json, entries, key, i), value));
+  }
+
+  private fitsSet(items: readonly Json[] | undefined, elements: readonly number[]): boolean {
+    if (items === undefined || items.length < elements.length) return false;
+    // Trying the same position first makes sorted lists cheap.
+    if (items.length === elements.length && elements.every((x, i) => this.fits(items[i], x))) return true;
+    return (
+      elements.every((x) => items.some((item) => this.fits(item, x))) && items.every((item) => elements.some((x) => this.fits(item, x)))
+    );
+  }
+
+  /** The part of a JSON collection that stands for entry `i` of a function. */
+  private partOf(json: Json | undefined, entries: readonly Entry[], key: number, i: number): Json | undefined {
+    if (isFields(json)) {
+      const name = scalarOf(this.heap, key);
+      return name !== undefined && Object.hasOwn(json, String(name)) ? json[String(name)] : undefined;
+    }
+    if (!isList(json)) return undefined;
+    if (this.isArray(entries)) return json[i];
+    const pair = json.find((item) => isList(item) && item.length === 2 && this.fits(item[0], key));
+    return isList(pair) ? pair[1] : undefined;
+  }
+
+  /** True for a function over 1..n or 0..n-1. */
+  private isArray(entries: readonly Entry[]): boolean {
+    const [first, last] = [entries[0], entries.at(-1)].map((entry) => entry && scalarOf(this.heap, entry[0]));
+    return (first === 0 || first === 1) && last === first + entries.length - 1;
+  }
+
+  /** Converts JSON that the specification did not expect, for a report. `like` shows which arrays are sets. */
+  toValue(json: Json | undefined, like: number | undefined): number {
+    const { heap } = this;
+    if (like !== undefined && this.fits(json, like)) return like;
+    if (typeof json === 'boolean') return json ? 2 : 0;
+    if (typeof json === 'string') return this.model.modelValues.has(json) ? heap.model(json) : heap.str(json);
+    if (typeof json === 'number' && (json | 0) === json) return heap.int(json);
+    const shape = like === undefined || scalarOf(this.heap, like) !== undefined ? undefined : like;
+    // No specification has a model value with a name such as 1.5.
+    if (typeof json !== 'object' || (json === null && shape === undefined)) return heap.model(String(json ?? null));
+    try {
+      return isFields(json) && sizeOf(json) > 0 ? this.toFunction(json, shape) : this.toCollection(isList(json) ? json : [], shape);
+    } catch (error) {
+      // TLA+ cannot put values of different kinds into one set.
+      if (error instanceof TlaError) return heap.model(JSON.stringify(json));
+      throw error;
+    }
+  }
+
+  private toCollection(items: readonly Json[], like: number | undefined): number {
+    const { heap } = this;
+    if (like !== undefined && heap.isSet(like)) {
+      const elements = this.elements(like);
+      return setOf(
+        heap,
+        items.map((item) => this.toValue(item, elements.find((x) => this.fits(item, x)) ?? elements[0])),
+      );
+    }
+    const entries = like === undefined ? [] : this.entries(like);
+    const [[firstKey, firstValue] = []] = entries;
+    const pairs = entries.length === 0 || this.isArray(entries) ? [] : items.filter(isList).filter((item) => item.length === 2);
+    if (pairs.length > 0 && pairs.length === items.length) {
+      const found = new Map(pairs.map(([key, value]) => [this.toValue(key, firstKey), this.toValue(value, firstValue)]));
+      if (found.size === pairs.length) return functionOf(heap, found);
+    }
+    const values = items.map((item, i) => this.toValue(item, entries[i]?.[1] ?? firstValue));
+    const isFromZero = firstKey !== undefined && scalarOf(this.heap, firstKey) === 0 && this.isArray(entries);
+    return isFromZero ? functionOf(heap, new Map(values.map((value, i) => [heap.int(i), value]))) : sequenceOf(heap, values);
+  }
+
+  private toFunction(fields: Fields, like: number | undefined): number {
+    const entries = like === undefined || this.heap.isSet(like) ? [] : this.entries(like);
+    const found = Object.entries(fields).map(([name, json]): Entry => {
+      const own = entries.find(([key]) => String(scalarOf(this.heap, key)) === name);
+      const key = own?.[0] ?? this.toValue(/^(0|-?[1-9]\d{0,8})$/.test(name) ? Number(name) : name, undefined);
+      return [key, this.toValue(json, (own ?? entries[0])?.[1])];
+    });
+    return functionOf(this.heap, new Map(found));
+  }
+
+  /** The value as a pattern for the libraries, which know no types. `sample` shows which JSON form the adapter uses. */
+  toPattern(id: number, sample: Json | undefined): Json {
+    const scalar = scalarOf(this.heap, id);
+    if (scalar !== undefined) return this.isNil(id) ? { '#oneOf': [scalar, null] } : scalar;
+    if (this.heap.isSet(id)) {
+      const items = isList(sample) ? sample : [];
+      return { '#set': this.elements(id).map((x) => this.toPattern(x, items.find((item) => this.fits(item, x)) ?? items[0])) };
+    }
+    const entries = this.entries(id);
+    const parts = entries.map(([key, value], i) => [key, this.toPattern(value, this.partOf(sample, entries, key, i))] as const);
+    const isObject = sizeOf(sample) > 0 ? isFields(sample) : !this.heap.isSeq(id);
+    if (isObject && this.hasSimpleKeys(entries))
+      return Object.fromEntries(parts.map(([key, part]) => [String(scalarOf(this.heap, key)), part]));
+    if (entries.length === 0 || this.isArray(entries)) return parts.map(([, part]) => part);
+    return { '#set': parts.map(([key, part]) => [this.toPattern(key, undefined), part]) };
+  }
+
+  /** @throws TlaError for an infinite set */
+  elements(set: number): readonly number[] {
+    const { heap } = this;
+    if (!heap.isEnumerable(set)) throw new TlaError('evaluation', `${heap.toText(set)} has no JSON form`);
+    const whole = explicit(heap, set);
+    const found: number[] = [];
+    for (let i = 0, n = heap.size(whole); i < n; i++) found.push(heap.elem(whole, i));
+    return found;
+  }
+
+  private entries(f: number): readonly Entry[] {
+    const { heap } = this;
+    const found: Entry[] = [];
+    if (heap.isSeq(f)) for (let i = 1, n = heap.len(f); i <= n; i++) found.push([heap.int(i), heap.at(f, i)]);
+    else for (const key of this.elements(heap.domain(f))) found.push([key, heap.apply(f, key)]);
+    return found;
+  }
+
+  private hasSimpleKeys(entries: readonly Entry[]): boolean {
+    return entries.every(([key]) => scalarOf(this.heap, key) !== undefined);
+  }
+
+  private isNil(id: number): boolean {
+    return this.heap.kind(id) === K_MODEL && NIL.test(this.heap.modelName(id));
+  }
+}
+
+function sizeOf(json: Json | undefined): number {
+  return isList(json) ? json.length : isFields(json) ? Object.keys(json).length : 0;
+}

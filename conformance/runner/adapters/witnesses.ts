@@ -1,0 +1,164 @@
+/**
+ * Finds the values for which the specification takes a step, such as the `j` in `Cancel == \E j \in pending : ...`. A step's label lacks
+ * them, so this compiles a copy of Next that stores each value in an extra variable.
+ */
+import { withPlace } from '../../checker/common/errors.ts';
+import type { Model } from '../../checker/index.ts';
+import { Analysis, compileProgram, type Program, plainLayout, successorsOf, withoutProperties, type X } from '../../checker/internal.ts';
+
+/** One result of an action. */
+export interface Witnessed {
+  readonly state: readonly number[];
+  /** The value of each requested name. It is undefined if this branch of the action does not bind the name. */
+  readonly values: readonly (number | undefined)[];
+}
+
+type Variable = Model['module']['variables'][number];
+
+/** A copy of Next, with its results in the last state. It is compiled on its first use. */
+interface Copy {
+  readonly model: Model;
+  /** The requested names that some branch of the action binds. */
+  readonly bound: ReadonlySet<string>;
+  program?: Program;
+  from?: string;
+  results?: readonly Witnessed[];
+}
+
+export class Witnesses {
+  private readonly model: Model;
+  private readonly analysis: Analysis;
+  private readonly copies: Map<string, Copy | undefined> = new Map();
+
+  constructor(model: Model) {
+    this.model = withoutProperties(model);
+    this.analysis = new Analysis(model);
+  }
+
+  /** True if Next calls an action with this name, at any depth. */
+  has(action: string): boolean {
+    return this.copyFor(action, []) !== undefined;
+  }
+
+  /** True if the action has a parameter or an \E with this name. */
+  binds(action: string, name: string): boolean {
+    return this.copyFor(action, [name])?.bound.has(name) === true;
+  }
+
+  /** The steps of Next that go through the action. Undefined if Next does not call it. @throws TlaError */
+  of(state: readonly number[], action: string, names: readonly string[]): readonly Witnessed[] | undefined {
+    const copy = this.copyFor(action, names);
+    if (copy === undefined || copy.from === state.join()) return copy?.results;
+    const { heap } = this.model;
+    copy.program ??= compileProgram(copy.model, plainLayout(copy.model.module));
+    const { program } = copy;
+    const found = withPlace(
+      () => successorsOf(program, [...state, ...names.map(() => heap.int(0))]),
+      () => program.position(),
+    );
+    copy.from = state.join();
+    copy.results = found.map(({ values }) => ({
+      state: values.slice(0, state.length),
+      values: values.slice(state.length).map((tuple) => (heap.len(tuple) === 0 ? undefined : heap.at(tuple, 1))),
+    }));
+    return copy.results;
+  }
+
+  private copyFor(action: string, names: readonly string[]): Copy | undefined {
+    const key = `${action} ${names}`;
+    if (!this.copies.has(key)) this.copies.set(key, this.copied(action, names));
+    return this.copies.get(key);
+  }
+
+  private copied(action: string, names: readonly string[]): Copy | undefined {
+    const { module, next } = this.model;
+    if (next === undefined) return undefined;
+    const { loc } = next.x;
+    const extra = names.map((name, i): Variable => ({ k: 'var', name, index: module.variables.length + i, loc }));
+    const isAction = (x: X): boolean =>
+      action === next.name ? x === next.x : x.k === 'call' && this.analysis.target(x.op).name === action;
+    const bound = new Set<string>();
+    const recorded = (call: X): X =>
+      extra.reduce((all, variable) => {
+        const found = this.recording(all, call, variable);
+        if (found !== undefined) bound.add(variable.name);
+        return found ?? both(stored(variable), all);
+      }, call);
+    const x = this.rewritten(
+      next.x,
+      (part) => (isAction(part) ? recorded(part) : undefined),
+      () => ({ k: 'bool', value: false, loc }),
+    );
+    if (x === undefined) return undefined;
+    const wider = { ...module, variables: [...module.variables, ...extra] };
+    const model = { ...this.model, module: wider, init: undefined, view: undefined, next: { ...next, x } };
+    return { model, bound };
+  }
+
+  /** Makes `x` store the argument of `call`, or the outermost witness, that has the variable's name. Undefined if there is neither. */
+  private recording(x: X, call: X, variable: Variable): X | undefined {
+    const { loc, name } = variable;
+    const op = call.k === 'call' ? this.analysis.target(call.op) : undefined;
+    const argument = call.k === 'call' && op?.k === 'op' ? call.args[op.params.findIndex((p) => fieldName(p.name) === name)] : undefined;
+    if (argument?.k === 'ref') return both(stored(variable, argument), x);
+    // An argument such as Head(queue) may have a value only after the action's guards.
+    if (argument !== undefined && argument.k !== 'opArg') return both(x, stored(variable, argument));
+    const bound = (part: X): X | undefined => {
+      if (part.k !== 'quant' || part.q !== 'E') return undefined;
+      const sym = part.bounds.flatMap(({ syms }) => syms).find((one) => fieldName(one.name) === name);
+      return sym && { ...part, body: both(stored(variable, { k: 'ref', sym, loc }), part.body) };
+    };
+    return this.rewritten(x, bound, (part) => both(stored(variable), part));
+  }
+
+  /** Applies `hit` once on each branch of an action, and `miss` to the branches where it does not apply. Undefined if it applies nowhere. */
+  private rewritten(x: X, hit: (x: X) => X | undefined, miss: (x: X) => X): X | undefined {
+    if (!this.analysis.hasPrime(x)) return undefined;
+    const own = hit(x);
+    if (own !== undefined) return own;
+    const { parts, rebuild } = this.partsOf(x);
+    const found = new Map(parts.map((part) => [part, this.rewritten(part, hit, miss)]));
+    const count = [...found.values()].filter((part) => part !== undefined).length;
+    const isConjunction = x.k === 'prim' && x.op === '/\\';
+    // If two conjuncts bind the same name, it is unknown which one is meant.
+    if (count === 0 || (isConjunction && count > 1)) return undefined;
+    return rebuild((part) => found.get(part) ?? (isConjunction ? part : miss(part)));
+  }
+
+  /** The actions that `x` consists of. */
+  private partsOf(x: X): { readonly parts: readonly X[]; readonly rebuild: (f: (part: X) => X) => X } {
+    if (x.k === 'prim' && (x.op === '/\\' || x.op === '\\/')) return { parts: x.args, rebuild: (f) => ({ ...x, args: x.args.map(f) }) };
+    if (x.k === 'let' || (x.k === 'quant' && x.q === 'E')) return { parts: [x.body], rebuild: (f) => ({ ...x, body: f(x.body) }) };
+    if (x.k === 'if') return { parts: [x.then, x.else], rebuild: (f) => ({ ...x, then: f(x.then), else: f(x.else) }) };
+    if (x.k === 'case')
+      return {
+        parts: [...x.arms.map(({ value }) => value), ...(x.other === undefined ? [] : [x.other])],
+        rebuild: (f) => ({ ...x, arms: x.arms.map((arm) => ({ ...arm, value: f(arm.value) })), other: x.other && f(x.other) }),
+      };
+    const op = x.k === 'call' ? this.analysis.target(x.op) : undefined;
+    if (x.k !== 'call' || op?.k !== 'op' || op.body === undefined || op.recursive || this.model.values.has(op))
+      return { parts: [], rebuild: () => x };
+    const { body } = op;
+    const rebuild = (f: (part: X) => X): X => {
+      const copy = { ...op, body: f(body) };
+      return op.captures ? { k: 'let', defs: [copy], body: { ...x, op: copy }, loc: x.loc } : { ...x, op: copy };
+    };
+    return { parts: [body], rebuild };
+  }
+}
+
+function both(a: X, b: X): X {
+  return { k: 'prim', op: '/\\', args: [a, b], loc: b.loc };
+}
+
+/** The formula `variable' = <<items>>`. The empty tuple stands for no value. */
+function stored(variable: Variable, ...items: readonly X[]): X {
+  const { loc } = variable;
+  const next: X = { k: 'prim', op: "'", args: [{ k: 'ref', sym: variable, loc }], loc };
+  return { k: 'prim', op: '=', args: [next, { k: 'tuple', items, loc }], loc };
+}
+
+/** The field of an action that carries a parameter. */
+export function fieldName(parameter: string): string {
+  return parameter === 'type' ? 'type_' : parameter;
+}

@@ -1,0 +1,285 @@
+/**
+ * Fingerprints the states of the code, which must be plain data. A fingerprint is a sum over all fields, so it can be updated
+ * incrementally: a step rehashes only the fields that it changes. The fingerprints of nested objects are cached by identity.
+ */
+import { asRecord } from '../../../src/core/assert.ts';
+import { TlaError } from '../../checker/common/errors.ts';
+import { hasJson } from './cast.ts';
+import { Recent } from './recent.ts';
+
+/** A position inside a value (the root, a field or an array index), with two hashes that identify the position. */
+class Path {
+  readonly a: number;
+  readonly b: number;
+  private readonly fields: Map<string, Path> = new Map();
+  private readonly items: Path[] = [];
+
+  constructor(a: number, b: number) {
+    this.a = a;
+    this.b = b;
+  }
+
+  field(name: string): Path {
+    let path = this.fields.get(name);
+    if (path === undefined) {
+      path = this.child(`.${name}`);
+      this.fields.set(name, path);
+    }
+    return path;
+  }
+
+  item(i: number): Path {
+    let path = this.items[i];
+    while (path === undefined) {
+      this.items.push(this.child(`[${this.items.length}]`));
+      path = this.items[i];
+    }
+    return path;
+  }
+
+  private child(step: string): Path {
+    const [a, b] = hashText(step);
+    return new Path(mix(this.a, a), mix(this.b ^ 0x5bd1e995, b));
+  }
+}
+
+/** The number of nested objects whose fingerprints are cached. */
+const CACHE_SIZE = 1 << 17;
+
+/** A fingerprint, as two 32-bit sums. */
+export interface CodeKey {
+  readonly keyA: number;
+  readonly keyB: number;
+}
+
+/** Type tags, so that values such as the number 1.5 and the string "1.5" get different hashes. */
+const KIND = {
+  missing: 1,
+  null: 2,
+  false: 3,
+  true: 4,
+  integer: 5,
+  number: 6,
+  bigint: 7,
+  text: 8,
+  object: 9,
+  array: 10,
+  map: 11,
+  set: 12,
+  item: 13,
+} as const;
+
+type Kind = (typeof KIND)[keyof typeof KIND];
+
+/** Computes fingerprints of states. */
+export class CodeHash {
+  private readonly root: Path = new Path(0x2545f491, 0x1b873593);
+  private readonly texts: Map<string, readonly [number, number]> = new Map();
+  /** The cached fingerprints of nested objects. */
+  private readonly contents: Recent<CodeKey> = new Recent(CACHE_SIZE);
+  /** The number of objects that `changedIn` has hashed, which measures its cost. */
+  rehashed = 0;
+  /** False while a state is checked for changes in place, which the cache would hide. */
+  private caches = true;
+  private a = 0;
+  private b = 0;
+
+  /** The fingerprint of a state. @throws TlaError for data that is not plain (a function, a class instance) */
+  of(state: unknown): CodeKey {
+    this.a = 0;
+    this.b = 0;
+    this.add(this.root, state, 1);
+    return { keyA: this.a, keyB: this.b };
+  }
+
+  /** Computes the fingerprint of `to` incrementally from `key`, the fingerprint of `from`. */
+  moved(from: unknown, key: CodeKey, to: unknown): CodeKey {
+    if (from === to) return key;
+    if (!isRecord(from) || !isRecord(to)) return this.of(to);
+    this.a = key.keyA;
+    this.b = key.keyB;
+    this.replaceFields(from, to);
+    return { keyA: this.a, keyB: this.b };
+  }
+
+  /**
+   * Finds a change in place. Returns the path of the changed field, such as `queues.a`, an empty string if the field is unknown, or
+   * undefined if the state still has the fingerprint `key`.
+   * @param fields an earlier shallow copy of the state
+   */
+  changedIn(state: unknown, key: CodeKey, fields: object): string | undefined {
+    if (!isObject(state) || this.stillHas(state, key)) return undefined;
+    const [before, after] = [asRecord(fields), asRecord(state)];
+    return (
+      Object.keys({ ...before, ...after }).find((name) => !Object.is(before[name], after[name])) ?? this.stalePath(state).replace(/^\./, '')
+    );
+  }
+
+  private stillHas(x: object, key: CodeKey): boolean {
+    this.caches = false;
+    try {
+      const { keyA, keyB } = this.rehash(x);
+      return keyA === key.keyA && keyB === key.keyB;
+    } finally {
+      this.caches = true;
+    }
+  }
+
+  private rehash(x: object): CodeKey {
+    this.rehashed += 1;
+    return this.nestedKey(x);
+  }
+
+  /** The path to the innermost object below `x` that no longer has its cached fingerprint. */
+  private stalePath(x: object): string {
+    for (const [name, child] of Object.entries(x)) {
+      if (!isObject(child)) continue;
+      const key = this.contents.get(child);
+      if (key !== undefined && this.stillHas(child, key)) continue;
+      const below = this.stalePath(child);
+      if (key !== undefined || below !== '') return `${Array.isArray(x) ? `[${name}]` : `.${name}`}${below}`;
+    }
+    return '';
+  }
+
+  /** Adds a field's or item's hash to the sums, or subtracts it if `sign` is -1. */
+  private item(path: Path, x: unknown, sign: 1 | -1): void {
+    if (!isObject(x)) return this.add(path, x, sign);
+    let key = this.caches ? this.contents.get(x) : this.rehash(x);
+    if (key === undefined) {
+      key = this.nestedKey(x);
+      this.contents.set(x, key);
+    }
+    this.put(path, KIND.item, key.keyA, key.keyB, sign);
+  }
+
+  /** Computes the fingerprint of a nested value without disturbing the running sums. */
+  private nestedKey(x: unknown): CodeKey {
+    const { a, b } = this;
+    const key = this.of(x);
+    this.a = a;
+    this.b = b;
+    return key;
+  }
+
+  private replaceFields(from: object, to: object): void {
+    const before = asRecord(from);
+    const after = asRecord(to);
+    let m = 0;
+    let n = 0;
+    for (const name in before) {
+      m += 1;
+      if (!Object.hasOwn(after, name)) this.item(this.root.field(name), before[name], -1);
+    }
+    for (const name in after) {
+      n += 1;
+      const x = before[name];
+      const y = after[name];
+      const existed = x !== undefined || Object.hasOwn(before, name);
+      if (existed && Object.is(x, y)) continue;
+      const path = this.root.field(name);
+      if (existed) this.item(path, x, -1);
+      this.item(path, y, 1);
+    }
+    if (m !== n) {
+      this.leaf(this.root, KIND.object, m, -1);
+      this.leaf(this.root, KIND.object, n, 1);
+    }
+  }
+
+  /** Like `item`, but hashes an object's contents directly instead of using the cache. */
+  private add(path: Path, x: unknown, sign: 1 | -1): void {
+    switch (typeof x) {
+      case 'undefined':
+        return this.leaf(path, KIND.missing, 0, sign);
+      case 'boolean':
+        return this.leaf(path, x ? KIND.true : KIND.false, 0, sign);
+      case 'number':
+        return Number.isInteger(x) && Math.abs(x) < 2 ** 31
+          ? this.leaf(path, KIND.integer, x, sign)
+          : this.text(path, KIND.number, String(x), sign);
+      case 'bigint':
+        return this.text(path, KIND.bigint, String(x), sign);
+      case 'string':
+        return this.text(path, KIND.text, x, sign);
+      case 'object':
+        return x === null ? this.leaf(path, KIND.null, 0, sign) : this.object(path, x, sign);
+      default:
+        throw new TlaError('usage', `A state of the code contains a ${typeof x}, which is not data`);
+    }
+  }
+
+  private object(path: Path, x: object, sign: 1 | -1): void {
+    if (Array.isArray(x)) {
+      this.leaf(path, KIND.array, x.length, sign);
+      for (let i = 0; i < x.length; i++) this.item(path.item(i), x[i], sign);
+    } else if (x instanceof Map) this.entries(path, KIND.map, [...x], sign);
+    else if (x instanceof Set) this.entries(path, KIND.set, [...x], sign);
+    else if (hasJson(x)) this.add(path, x.toJSON(), sign);
+    else if (isRecord(x)) {
+      const fields = asRecord(x);
+      let n = 0;
+      for (const name in fields) {
+        n += 1;
+        this.item(path.field(name), fields[name], sign);
+      }
+      this.leaf(path, KIND.object, n, sign);
+    } else throw new TlaError('usage', 'A state of the code contains a class instance, which is not data');
+  }
+
+  /** Hashes a map or set. The entries' hashes are summed, so their order does not matter. */
+  private entries(path: Path, kind: Kind, entries: readonly unknown[], sign: 1 | -1): void {
+    this.leaf(path, kind, entries.length, sign);
+    for (const entry of entries) {
+      const { keyA, keyB } = this.nestedKey(entry);
+      this.put(path, kind, keyA, keyB, sign);
+    }
+  }
+
+  private leaf(path: Path, kind: Kind, n: number, sign: 1 | -1): void {
+    this.put(path, kind, n, n, sign);
+  }
+
+  private text(path: Path, kind: Kind, text: string, sign: 1 | -1): void {
+    let hash = this.texts.get(text);
+    if (hash === undefined) {
+      hash = hashText(text);
+      this.texts.set(text, hash);
+    }
+    this.put(path, kind, hash[0], hash[1], sign);
+  }
+
+  private put(path: Path, kind: Kind, a: number, b: number, sign: 1 | -1): void {
+    this.a = (this.a + sign * mix(path.a + kind, a)) | 0;
+    this.b = (this.b + sign * mix(path.b ^ (kind << 8), b)) | 0;
+  }
+}
+
+function isObject(x: unknown): x is object {
+  return typeof x === 'object' && x !== null;
+}
+
+function isRecord(x: unknown): x is object {
+  if (!isObject(x) || Array.isArray(x)) return false;
+  const proto: unknown = Object.getPrototypeOf(x);
+  return proto === Object.prototype || proto === null;
+}
+
+/** Mixes two numbers, using the finalizer of MurmurHash3. */
+function mix(h: number, k: number): number {
+  let x = Math.imul(k ^ (k >>> 15), 0xcc9e2d51);
+  x = (Math.imul(h ^ ((x << 15) | (x >>> 17)), 0x1b873593) + 0xe6546b64) | 0;
+  x = Math.imul(x ^ h ^ (x >>> 16), 0x85ebca6b);
+  x = Math.imul(x ^ (x >>> 13), 0xc2b2ae35);
+  return x ^ (x >>> 16);
+}
+
+function hashText(text: string): readonly [number, number] {
+  let [a, b] = [0x811c9dc5, 0x9747b28c];
+  for (let i = 0; i < text.length; i++) {
+    const c = text.charCodeAt(i);
+    a = mix(a, c);
+    b = mix(b ^ 0x3c6ef372, c + 0x10000);
+  }
+  return [a, b];
+}

@@ -1,0 +1,95 @@
+/** Compares the initial states. The two sets must be equal, or with the relation `refines`, the code's set must be a subset. */
+
+import type { Tagged } from '../../../src/core/index.ts';
+import { TlaError } from '../../checker/common/errors.ts';
+import { initUpTo, type Program, type Sink } from '../../checker/internal.ts';
+import { isNotWritten } from './binding.ts';
+import { errorText } from './misfit.ts';
+import type { Divergence } from './result.ts';
+import type { Pair, Sides } from './sides.ts';
+
+/** Either the initial pairs that satisfy the model's constraints, or the first divergence. */
+export type Initial<S> = { readonly pairs: readonly Pair<S>[] } | { readonly divergence: Divergence };
+
+/** Pairs up the initial states. */
+export function initialPairs<S, A extends Tagged>(sides: Sides<S, A>): Initial<S> {
+  const spec = new InitialStates(sides.program);
+  initUpTo(sides.program, Infinity, spec);
+  return paired(sides, spec);
+}
+
+/** Like `initialPairs`, but returns undefined if the specification has more than `limit` initial states. */
+export function initialPairsUpTo<S, A extends Tagged>(sides: Sides<S, A>, limit: number): Initial<S> | undefined {
+  const spec = new InitialStates(sides.program);
+  return initUpTo(sides.program, limit, spec) ? undefined : paired(sides, spec);
+}
+
+function paired<S, A extends Tagged>(sides: Sides<S, A>, spec: InitialStates): Initial<S> {
+  const { program } = sides;
+  const seen = new Set<string>();
+  const pairs: Pair<S>[] = [];
+  let states: readonly S[];
+  try {
+    states = sides.code.init();
+  } catch (error) {
+    if (sides.running !== undefined && error instanceof TlaError) throw error;
+    const message = `${isNotWritten(error) ? '' : 'the code raised an error in its initial state: '}${errorText(error)}`;
+    return { divergence: { ...NOTHING, message, spec: [...spec.found.values()] } };
+  }
+  const [first] = states;
+  if (first !== undefined) sides.tryVariables(first, false);
+  for (const state of states) {
+    const pair = sides.pair(state);
+    const key = `${pair.fpA},${pair.fpB}`;
+    if (!spec.found.has(key)) {
+      const message = `the code has an initial state that the specification lacks${sides.tryVariables(state, true)}`;
+      return { divergence: { ...NOTHING, message, spec: [...spec.found.values()], code: [pair.values], codeState: state } };
+    }
+    seen.add(key);
+    // Only state constraints apply to initial states; action constraints do not.
+    sides.project(pair);
+    if (program.constraints.every((c) => c.holds())) pairs.push(pair);
+  }
+  for (const [key, values] of spec.found) {
+    if (seen.has(key)) continue;
+    if (first !== undefined) sides.choices?.record('Init', 'Init', values, sides.abstract(first));
+    if (sides.relation === 'refines' || sides.running !== undefined) continue;
+    const message = 'the specification has an initial state that the code lacks';
+    return { divergence: { ...NOTHING, message, spec: [values], code: states.map((s) => sides.abstract(s)) } };
+  }
+  return { pairs };
+}
+
+/** An empty divergence, for callers to fill in. */
+export const NOTHING: Divergence = {
+  kind: 'initial',
+  message: '',
+  path: [],
+  step: undefined,
+  spec: [],
+  code: [],
+  codeState: undefined,
+  source: undefined,
+};
+
+/** Collects the spec's initial states by fingerprint. */
+class InitialStates implements Sink {
+  action = -1;
+  readonly steps = false;
+  readonly found: Map<string, readonly number[]> = new Map();
+  private key = '';
+  private readonly program: Program;
+
+  constructor(program: Program) {
+    this.program = program;
+  }
+
+  offer(a: number, b: number): boolean {
+    this.key = `${a},${b}`;
+    return true;
+  }
+
+  take(): void {
+    this.found.set(this.key, this.program.readT());
+  }
+}

@@ -1,0 +1,139 @@
+/** Errors in a binding, as opposed to bugs in the code. All of a binding's errors are reported together. */
+import { TlaError } from '../../checker/common/errors.ts';
+
+/** One way in which a binding does not fit its specification. */
+export interface Misfit {
+  /** The property path within the binding, such as `['refinement', 'actions', 'Add']`. */
+  readonly at: readonly string[];
+  /** Describes the error and how to fix it. */
+  readonly text: string;
+}
+
+/** Returns the source location of a misfit, such as `binding.ts:12`, if it is known. */
+export type Locate = (misfit: Misfit) => string | undefined;
+
+/** Thrown when a binding does not fit its specification. */
+export class BindingError extends TlaError {
+  readonly binding: string;
+  readonly misfits: readonly Misfit[];
+
+  /** @param binding the binding's title */
+  constructor(binding: string, misfits: readonly Misfit[], locate: Locate = () => undefined) {
+    const distinct = [...new Map(misfits.toReversed().map((m) => [keyOf(m), m])).values()].reverse();
+    super(
+      'config',
+      [`The binding of ${binding} does not fit its specification:`, ...distinct.map((m) => misfitLine(m, locate))].join('\n'),
+    );
+    this.binding = binding;
+    this.misfits = distinct;
+  }
+
+  /** Returns a copy of this error whose message includes the location of each misfit. */
+  located(locate: Locate): BindingError {
+    return new BindingError(this.binding, this.misfits, locate);
+  }
+}
+
+/** The key for removing duplicates. Each function is reported only once, even if it fails for several arguments. */
+function keyOf({ at, text }: Misfit): string {
+  return at.length > 2 ? at.join('.') : text;
+}
+
+function misfitLine(misfit: Misfit, locate: Locate): string {
+  const place = locate(misfit);
+  return `  ${place === undefined ? '' : `${place}: `}${misfit.text}`;
+}
+
+/** Returns `; did you mean Acquire?` if one of the names is similar, and otherwise lists all the names. */
+export function suggestion(name: string, names: readonly string[]): string {
+  const near = nearest(name, names);
+  if (near !== undefined) return `; did you mean ${near}?`;
+  return names.length === 0 ? '' : `; there ${names.length === 1 ? 'is' : 'are'} ${names.join(', ')}`;
+}
+
+/** Returns the most similar name, or undefined if none is similar enough. */
+export function nearest(name: string, names: readonly string[]): string | undefined {
+  const wanted = name.toLowerCase();
+  const [best] = names
+    .map((candidate) => ({ candidate, edits: distance(wanted, candidate.toLowerCase()) }))
+    .filter(({ candidate, edits }) => edits < name.length && edits <= Math.max(1, Math.floor(Math.max(name.length, candidate.length) / 3)))
+    .sort((a, b) => a.edits - b.edits);
+  return best?.candidate;
+}
+
+/** The edit distance: the number of insertions, deletions, substitutions and swaps of adjacent letters. */
+function distance(a: string, b: string): number {
+  let before: readonly number[] = [];
+  let last = Array.from({ length: b.length + 1 }, (_, j) => j);
+  for (let i = 1; i <= a.length; i++) {
+    const row = [i];
+    for (let j = 1; j <= b.length; j++) {
+      const same = a[i - 1] === b[j - 1];
+      const least = Math.min((last[j] ?? 0) + 1, (row[j - 1] ?? 0) + 1, (last[j - 1] ?? 0) + (same ? 0 : 1));
+      const exchanged = i > 1 && j > 1 && a[i - 1] === b[j - 2] && a[i - 2] === b[j - 1];
+      row.push(exchanged ? Math.min(least, (before[j - 2] ?? 0) + 1) : least);
+    }
+    [before, last] = [last, row];
+  }
+  return last[b.length] ?? 0;
+}
+
+/** A property that was read but does not exist. */
+interface Missing {
+  readonly path: string;
+  readonly available: readonly string[];
+}
+
+/**
+ * Runs `f` on `x` to detect a read of a missing property, which would otherwise surface as a confusing error elsewhere. Returns a
+ * hint such as `; it reads cuont, which does not exist; did you mean count?`, or an empty string.
+ */
+export function misread<T>(f: (x: T) => unknown, x: T): string {
+  const missing: Missing[] = [];
+  try {
+    f(typeof x === 'object' && x !== null ? watched(x, '', missing) : x);
+  } catch {
+    // The caller already knows that `f` fails. Only the reads before the failure matter here.
+  }
+  const last = missing.at(-1);
+  return last === undefined
+    ? ''
+    : `; it reads ${last.path}, which does not exist${suggestion(last.path.replace(/^.*\./, ''), last.available)}`;
+}
+
+/**
+ * Wraps plain data in a proxy that records reads of missing properties. Maps and sets are not wrapped, because their methods fail on
+ * a proxy.
+ */
+function watched<T extends object>(x: T, path: string, missing: Missing[]): T {
+  const proto: unknown = Object.getPrototypeOf(x);
+  if (proto !== Object.prototype && proto !== null && !Array.isArray(x)) return x;
+  return new Proxy(x, {
+    get(target, name) {
+      const value: unknown = Reflect.get(target, name);
+      if (typeof name === 'symbol') return value;
+      const here = path === '' ? name : `${path}.${name}`;
+      if (!Array.isArray(target) && !(name in target)) missing.push({ path: here, available: Object.keys(target) });
+      // A proxy must return the original value of a frozen property.
+      const isFrozen = Object.getOwnPropertyDescriptor(target, name)?.configurable === false;
+      return typeof value === 'object' && value !== null && !isFrozen ? watched(value, here, missing) : value;
+    },
+  });
+}
+
+/**
+ * Searches a function's source for a property of its first parameter that is used without conversion, such as `s.count` in `(s) =>
+ * s.count`.
+ * @param before a regular expression for the text that precedes the property
+ */
+export function rawProperty(f: unknown, before: string): string | undefined {
+  const text = String(f);
+  const [, parameter] = /^(?:\w+)?\s*\(?\s*(\w+)\b/.exec(text) ?? [];
+  if (parameter === undefined) return undefined;
+  return new RegExp(`${before}(?<![\\w.(])(${parameter}(?:\\.\\w+)+)\\s*(?:[,\\]}]|$)`).exec(text)?.[1];
+}
+
+/** Returns the message of anything that the user's code threw. */
+export function errorText(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}

@@ -1,0 +1,427 @@
+/**
+ * The core of the lockstep check: comparing the successors of one pair of a code state and a specification state. The exhaustive
+ * search, random walks and replay differ only in how they choose the pairs.
+ */
+
+import { compare, none, type Tagged } from '../../../src/core/index.ts';
+import { TlaError, withPlace } from '../../checker/common/errors.ts';
+import type { Program, Sink } from '../../checker/internal.ts';
+import type { OwedStep, SpecStep } from './binding.ts';
+import { errorText } from './misfit.ts';
+import { Recent } from './recent.ts';
+import {
+  type CodeSuccessor,
+  type LeftOut,
+  type Mismatch,
+  type Pair,
+  type Sides,
+  type SpecState,
+  STUTTER,
+  type StepLabel,
+} from './sides.ts';
+
+/** Called for each confirmed step that satisfies the model's constraints. It is not called for stuttering steps. */
+type OnMatch<S, A> = (c: CodeSuccessor<S, A>) => void;
+
+/** Returns true if the search has reached this pair before, so that `OnMatch` would ignore a step to it. */
+type IsKnown<S> = (pair: Pair<S>) => boolean;
+
+/** Checks one pair at a time. There is an implementation for each relation. */
+export interface PairCheck<S, A> {
+  /** The code's successors of the last pair. */
+  readonly successors: readonly CodeSuccessor<S, A>[];
+  /** The mismatches at the last pair. */
+  readonly mismatches: readonly Mismatch<S, A>[];
+  /** The number of confirmed steps from the last pair. */
+  readonly transitions: number;
+  /** Checks a pair and returns true if the sides agree. @throws TlaError if the specification cannot be evaluated */
+  compare(pair: Pair<S>): boolean;
+}
+
+/** Checks the relation `identical`: both sides must have the same successors, with the same labels. */
+class Comparison<S, A extends Tagged> implements Sink, PairCheck<S, A> {
+  /** The program sets this to the action instance that it is evaluating. */
+  action = -1;
+  /** Action properties are left to the model checker. */
+  readonly steps = false;
+  successors: CodeSuccessor<S, A>[] = [];
+  mismatches: Mismatch<S, A>[] = [];
+  transitions = 0;
+  private readonly sides: Sides<S, A>;
+  private readonly onMatch: OnMatch<S, A> | undefined;
+  private readonly constrained: boolean;
+  private readonly isKnown: IsKnown<S> | undefined;
+  /** `found` is true if the code takes the offered step. `pending` has its matches, until `take` has checked the constraints. */
+  private found = false;
+  private pending: CodeSuccessor<S, A>[] = [];
+
+  constructor(sides: Sides<S, A>, onMatch?: OnMatch<S, A>, isKnown?: IsKnown<S>) {
+    this.sides = sides;
+    this.onMatch = onMatch;
+    this.constrained = sides.constraints.length > 0;
+    // An action constraint depends on the step, so it is evaluated for known pairs too.
+    this.isKnown = sides.program.actionConstraints.length === 0 ? isKnown : undefined;
+  }
+
+  offer(fpA: number, fpB: number): boolean {
+    const label = this.sides.labelOfInstance[this.action];
+    this.found = false;
+    for (const c of this.successors) {
+      if (c.label !== label || c.fpA !== fpA || c.fpB !== fpB) continue;
+      // The loop continues, because several actions of the code may match the same step and state of the specification.
+      this.found = true;
+      if (c.matched) continue;
+      c.matched = true;
+      this.transitions += 1;
+      if (!this.constrained) this.onMatch?.(c);
+      else if (this.isKnown?.(c) !== true) this.pending.push(c);
+    }
+    // The full next state is needed only to report a mismatch or to evaluate constraints.
+    return !this.found || this.pending.length > 0;
+  }
+
+  take(): void {
+    if (!this.found) this.mismatches.push({ kind: 'spec-only', instance: this.action, values: this.sides.program.readT() });
+    else if (this.sides.constraints.every((c) => c.holds())) for (const c of this.pending) this.onMatch?.(c);
+    this.pending = [];
+  }
+
+  compare(pair: Pair<S>): boolean {
+    const { sides } = this;
+    const { program } = sides;
+    this.successors = [];
+    this.mismatches = [];
+    this.transitions = 0;
+    const refused: A[] = [];
+    sides.codeSuccessors(pair, this.successors, this.mismatches, refused);
+    sides.load(pair);
+    program.setSink(this);
+    withPlace(
+      () => program.next(),
+      () => program.position(),
+    );
+    for (const c of this.successors) {
+      if (c.label === STUTTER) {
+        if (c.fpA !== pair.fpA || c.fpB !== pair.fpB) this.mismatches.push({ kind: 'not-a-stutter', successor: c });
+      } else if (!c.matched) this.mismatches.push({ kind: 'code-only', successor: c });
+    }
+    if (sides.running !== undefined) this.mismatches = this.mismatches.filter((m) => !this.isChoice(pair, m));
+    this.mismatches.push(...wrongArguments(sides, pair, this.successors), ...brokenRules(sides, pair, this.successors, refused));
+    return this.mismatches.length === 0;
+  }
+
+  /** A live system may take another result of the same step. It may also skip a step that changes nothing, which looks like a refusal. */
+  private isChoice(from: Pair<S>, m: Mismatch<S, A>): boolean {
+    if (m.kind !== 'spec-only') return false;
+    const { sides } = this;
+    const label = sides.labelOfInstance[m.instance] ?? STUTTER;
+    const taken = this.successors.find((c) => c.matched && c.label === label);
+    if (taken === undefined) return from.values.every((value, i) => value === m.values[i]);
+    sides.choices?.record(sides.action(label)?.name ?? '', sides.labelText(label), m.values, taken.values);
+    return true;
+  }
+}
+
+/** Finds the steps of a live system that match a label, but only with other arguments than those of the action. */
+function wrongArguments<S, A extends Tagged>(
+  { running }: Sides<S, A>,
+  from: Pair<S>,
+  successors: readonly CodeSuccessor<S, A>[],
+): readonly Mismatch<S, A>[] {
+  if (running === undefined) return none();
+  const wrong = successors.filter((c) => c.matched && running.allowed(from.state, c.action) !== undefined);
+  for (const c of wrong) c.matched = false;
+  return wrong.map((successor) => ({ kind: 'code-only', successor }));
+}
+
+/** The check fails with an error if one step of a sequence leads to more states than this. */
+const MAX_REACHED = 10_000;
+
+/**
+ * Checks the relation `refines`. For each step of the code, the specification must be able to take the steps that the binding names,
+ * in order, and reach the same state. Steps that only the specification takes are allowed unless they are `owed`.
+ */
+class RefinementCheck<S, A extends Tagged> implements PairCheck<S, A> {
+  successors: CodeSuccessor<S, A>[] = [];
+  mismatches: Mismatch<S, A>[] = [];
+  transitions = 0;
+  private readonly sides: Sides<S, A>;
+  private readonly onMatch: OnMatch<S, A> | undefined;
+  private readonly collector: Collector;
+  private readonly owedSteps: OwedSteps<S, A>;
+  private readonly known: SpecStateCache = new SpecStateCache();
+  /** The program's current state, tracked to avoid loading it again. */
+  private loaded: SpecState | undefined;
+
+  constructor(sides: Sides<S, A>, onMatch?: OnMatch<S, A>) {
+    this.sides = sides;
+    this.onMatch = onMatch;
+    this.collector = new Collector(sides.program);
+    this.owedSteps = new OwedSteps(sides, (from, label) => this.after(from, label));
+  }
+
+  compare(pair: Pair<S>): boolean {
+    const { sides } = this;
+    this.successors = [];
+    this.mismatches = [];
+    this.transitions = 0;
+    const refused: A[] = [];
+    sides.codeSuccessors(pair, this.successors, this.mismatches, refused);
+    // Other code may have used the program since the last call.
+    this.loaded = undefined;
+    sides.program.setSink(this.collector);
+    for (const c of this.successors) this.checkClaim(pair, c);
+    this.mismatches.push(...wrongArguments(sides, pair, this.successors));
+    if (sides.refinement.owed !== undefined) this.checkOwed(pair, refused);
+    this.mismatches.push(...brokenRules(sides, pair, this.successors, refused));
+    for (const c of this.successors) if (c.matched && c.label !== STUTTER && this.satisfiesConstraints(pair, c)) this.onMatch?.(c);
+    return this.mismatches.length === 0;
+  }
+
+  /** Looks for required steps that the code skipped, in the actions that it took and the actions that it refused. */
+  private checkOwed(pair: Pair<S>, refused: readonly A[]): void {
+    for (const c of this.successors) if (c.matched) this.report(this.owedSteps.leftOut(c.action, pair, c, c.claim.steps));
+    for (const action of refused) this.report(this.owedSteps.leftOut(action, pair, pair, none()));
+  }
+
+  private report(mismatch: Mismatch<S, A> | undefined): void {
+    if (mismatch !== undefined) this.mismatches.push(mismatch);
+  }
+
+  private checkClaim(pair: Pair<S>, c: CodeSuccessor<S, A>): void {
+    let reached: readonly SpecState[] = [pair];
+    let at = 0;
+    for (const { label, text } of c.claim.steps) {
+      const next = this.afterAny(reached, label);
+      if (next.length === 0) return void this.mismatches.push({ kind: 'no-sequence', successor: c, at, reached });
+      if (next.length > MAX_REACHED)
+        throw new TlaError('usage', `${text} leads to more than ${MAX_REACHED} states in one step of the code`);
+      reached = next;
+      at += 1;
+    }
+    if (reached.some((s) => s.fpA === c.fpA && s.fpB === c.fpB)) {
+      c.matched = true;
+      this.transitions += 1;
+    } else if (c.label === STUTTER) this.mismatches.push({ kind: 'not-a-stutter', successor: c });
+    else this.mismatches.push({ kind: 'no-sequence', successor: c, at: c.claim.steps.length, reached });
+  }
+
+  private afterAny(states: readonly SpecState[], label: number): readonly SpecState[] {
+    const only = states.length === 1 ? states[0] : undefined;
+    return distinct(only === undefined ? states.flatMap((from) => this.after(from, label)) : this.after(only, label));
+  }
+
+  /** Returns the states that the specification reaches by the steps with this label. Results are cached. */
+  private after(from: SpecState, label: number): readonly SpecState[] {
+    const { after } = this.known.of(from);
+    let found = after.get(label);
+    if (found === undefined) {
+      found = this.generated(from, label);
+      after.set(label, found);
+    }
+    return found;
+  }
+
+  private generated(from: SpecState, label: number): readonly SpecState[] {
+    const { sides, collector } = this;
+    const { program } = sides;
+    collector.found = undefined;
+    withPlace(
+      () => {
+        if (this.loaded !== from) sides.load(from);
+        this.loaded = from;
+        for (const instance of sides.instancesOf(label)) program.step(instance);
+      },
+      () => program.position(),
+    );
+    return collector.found ?? none();
+  }
+
+  /** Evaluates the constraints on the code's whole step. The specification's intermediate states do not count. */
+  private satisfiesConstraints(pair: Pair<S>, c: CodeSuccessor<S, A>): boolean {
+    const { sides } = this;
+    const { constraints, actionConstraints } = sides.program;
+    if (sides.constraints.length === 0) return true;
+    const facts = this.known.of(c);
+    if (facts.satisfiesConstraints === undefined || (facts.satisfiesConstraints && actionConstraints.length > 0)) {
+      if (this.loaded !== pair) sides.load(pair);
+      this.loaded = pair;
+      sides.project(c);
+      facts.satisfiesConstraints ??= constraints.every((p) => p.holds());
+      return facts.satisfiesConstraints && actionConstraints.every((p) => p.holds());
+    }
+    return facts.satisfiesConstraints;
+  }
+}
+
+function distinct(states: readonly SpecState[]): readonly SpecState[] {
+  return states.length < 2 ? states : [...new Map(states.map((s) => [`${s.fpA},${s.fpB}`, s])).values()];
+}
+
+/** Collects the states that the program generates. */
+class Collector implements Sink {
+  action = -1;
+  readonly steps = false;
+  /** The array is allocated lazily, because most steps are disabled. */
+  found: SpecState[] | undefined;
+  private fpA = 0;
+  private fpB = 0;
+  private readonly program: Program;
+
+  constructor(program: Program) {
+    this.program = program;
+  }
+
+  offer(fpA: number, fpB: number): boolean {
+    this.fpA = fpA;
+    this.fpB = fpB;
+    return true;
+  }
+
+  take(): void {
+    this.found ??= [];
+    this.found.push({ values: this.program.readT(), fpA: this.fpA, fpB: this.fpB });
+  }
+}
+
+/** Returns the states that the specification reaches by the steps with this label. */
+type After = (from: SpecState, label: number) => readonly SpecState[];
+
+/** Finds steps that the binding lists as `owed` and that the specification can still take after the code's action. */
+class OwedSteps<S, A extends Tagged> {
+  private readonly sides: Sides<S, A>;
+  private readonly after: After;
+  /** For each part of a state, the labels that this part alone disables. The cache answers most queries. */
+  private readonly impossible: Recent<Set<number>> = new Recent(1 << 14);
+
+  constructor(sides: Sides<S, A>, after: After) {
+    this.sides = sides;
+    this.after = after;
+  }
+
+  /** Returns the first required step that the code skipped. For a refused action, `to` equals `from`. */
+  leftOut(action: A, from: Pair<S>, to: Pair<S>, taken: readonly StepLabel[]): LeftOut<S, A> | undefined {
+    const { sides } = this;
+    // Consecutive steps are often tested in the same state, so its pair is reused.
+    let judged = to;
+    for (const owed of sides.refinement.owed?.(action, to.state, from.state) ?? []) {
+      const step = sides.owedLabel(owed);
+      if (step.label < 0 || this.isWaived(owed, taken)) continue;
+      const wanted = owed.in ?? to.state;
+      if (wanted !== judged.state) judged = wanted === to.state ? to : sides.specState(wanted, to);
+      const leads = this.leads(judged, step.label);
+      if (leads.length > 0) return { kind: 'left-out', action, taken, step, reached: to, judged, leads };
+    }
+    return undefined;
+  }
+
+  /** Returns the states that a step leads to, other than the state it starts from. */
+  private leads(judged: Pair<S>, label: number): readonly SpecState[] {
+    const decider = this.sides.deciderOf(label);
+    const part = decider === undefined ? undefined : judged.parts[decider];
+    let impossible = part && this.impossible.get(part);
+    if (impossible?.has(label) === true) return none();
+    const after = this.after(judged, label);
+    if (part !== undefined && after.length === 0) {
+      if (impossible === undefined) {
+        impossible = new Set();
+        this.impossible.set(part, impossible);
+      }
+      impossible.add(label);
+    }
+    return after.length === 0 ? after : after.filter((s) => s.fpA !== judged.fpA || s.fpB !== judged.fpB);
+  }
+
+  private isWaived({ unless }: OwedStep<S>, taken: readonly StepLabel[]): boolean {
+    for (const step of unless ?? none<SpecStep>()) {
+      const { label } = this.sides.owedLabel(step);
+      for (const t of taken) if (t.label === label) return true;
+    }
+    return false;
+  }
+}
+
+/** The number of cached states. A search mostly revisits the states of the previous level. */
+const CACHE_SIZE = 1 << 15;
+
+/** The cached results for one state of the specification. */
+interface SpecStateFacts {
+  readonly fpB: number;
+  /** The successors for each label. */
+  readonly after: Map<number, readonly SpecState[]>;
+  /** Whether the state constraints hold. Undefined until they are evaluated. */
+  satisfiesConstraints: boolean | undefined;
+  /** The next entry with the same `fpA`. */
+  readonly other: SpecStateFacts | undefined;
+}
+
+/** Caches results by fingerprint, because many steps of the code lead to the same state of the specification. */
+class SpecStateCache {
+  private readonly known: Map<number, SpecStateFacts> = new Map();
+  /** The last lookup, because one step of the code queries the same state several times. */
+  private lastState: SpecState | undefined;
+  private last: SpecStateFacts | undefined;
+
+  of(state: SpecState): SpecStateFacts {
+    if (this.last === undefined || this.lastState !== state) {
+      this.last = this.found(state);
+      this.lastState = state;
+    }
+    return this.last;
+  }
+
+  private found({ fpA, fpB }: SpecState): SpecStateFacts {
+    const first = this.known.get(fpA);
+    for (let facts = first; facts !== undefined; facts = facts.other) if (facts.fpB === fpB) return facts;
+    if (this.known.size >= CACHE_SIZE) this.known.clear();
+    const facts: SpecStateFacts = { fpB, after: new Map(), satisfiesConstraints: undefined, other: first };
+    this.known.set(fpA, facts);
+    return facts;
+  }
+}
+
+/**
+ * Checks the rules for behaviour that the specification does not describe. The binding's `properties` must hold for every taken or
+ * refused action, and the code must ignore all of the binding's `strangers`.
+ */
+function brokenRules<S, A extends Tagged>(
+  sides: Sides<S, A>,
+  from: Pair<S>,
+  successors: readonly CodeSuccessor<S, A>[],
+  refused: readonly A[],
+): readonly Mismatch<S, A>[] {
+  const { properties, strangers } = sides.refinement;
+  if (properties === undefined && strangers === undefined) return none();
+  const found: Mismatch<S, A>[] = [];
+  for (const [rule, holds] of Object.entries(properties ?? {})) {
+    const judge = (action: A, to: Pair<S>): void => {
+      const text = complaint(holds, action, to.state, from.state, 'does not hold');
+      if (text !== undefined) found.push({ kind: 'broken', action, rule, text: `the code's own property ${rule} ${text}`, to });
+    };
+    for (const c of successors) judge(c.action, c);
+    for (const action of refused) judge(action, from);
+  }
+  const isIgnored = (action: A, state: S): boolean => {
+    const next = sides.code.next(state, action);
+    return next === undefined || next === state || compare(next, state) === 0;
+  };
+  for (const { in: state, action } of strangers?.(from.state) ?? []) {
+    const text = complaint(isIgnored, action, state, state, 'changes something');
+    if (text !== undefined) found.push({ kind: 'broken', action, rule: 'strangers', text: `a request from a stranger ${text}`, to: from });
+  }
+  return found;
+}
+
+/** Runs a rule, and returns `text` if it does not hold. An exception also counts as a violation. */
+function complaint<S, A>(holds: (a: A, to: S, from: S) => boolean, action: A, to: S, from: S, text: string): string | undefined {
+  try {
+    return holds(action, to, from) ? undefined : text;
+  } catch (error) {
+    return `fails (${errorText(error)})`;
+  }
+}
+
+/** Creates the check for the binding's relation. */
+export function pairCheck<S, A extends Tagged>(sides: Sides<S, A>, onMatch?: OnMatch<S, A>, isKnown?: IsKnown<S>): PairCheck<S, A> {
+  return sides.relation === 'identical' ? new Comparison(sides, onMatch, isKnown) : new RefinementCheck(sides, onMatch);
+}

@@ -1,0 +1,97 @@
+/**
+ * Checks that a binding's `next` is a pure function: it returns no promise, and leaves the state that it was given unchanged. States
+ * share their parts, so one change in place corrupts other states, and correct code would be blamed for the result.
+ */
+import type { Model as CodeModel, Tagged } from '../../../src/core/index.ts';
+import type { CodeHash, CodeKey } from './code-hash.ts';
+import { BindingError } from './misfit.ts';
+
+/** A state with the fingerprint that it had when it was found. */
+interface Stored<S> extends CodeKey {
+  readonly state: S;
+}
+
+/** Every state is checked after its steps, until the checks have hashed this many objects. That takes a few milliseconds. */
+const FIRST_OBJECTS = 8000;
+/** Later, one in this many states is checked. */
+const SAMPLE = 128;
+/** Each type of action is checked the first times that the code takes it, however late that is. */
+const FIRST_STEPS = 16;
+
+const LIVE = 'use liveBinding from lockstep-consensus/live (see docs/bindings.md)';
+
+export class Purity<S, A extends Tagged> {
+  private readonly title: string;
+  private readonly code: CodeModel<S, A>;
+  private readonly hash: CodeHash;
+  private readonly taken: Map<string, number> = new Map();
+  private states = 0;
+  /** After a divergence, every step is checked, including the steps that rebuild its path. */
+  private isStrict = false;
+  /** A shallow copy of the state that is being expanded. Nested objects need none, because their fingerprints are cached. */
+  private fields: object | undefined;
+
+  constructor(title: string, code: CodeModel<S, A>, hash: CodeHash) {
+    this.title = title;
+    this.code = code;
+    this.hash = hash;
+  }
+
+  /** Call this before the steps from a state. */
+  before({ state }: Stored<S>): void {
+    this.fields = typeof state === 'object' && state !== null ? { ...state } : undefined;
+  }
+
+  /** Takes one step of the code. @throws BindingError */
+  next(from: Stored<S>, action: A): S | undefined {
+    const state = this.code.next(from.state, action);
+    if (this.isStrict) this.check(from);
+    if (typeof state !== 'object') return state;
+    if (state instanceof Promise) {
+      // An unhandled rejection would end the process before the message is printed.
+      state.catch(() => undefined);
+      throw this.error(`next returned a promise for ${action.type}, but anyBinding cannot wait for it. For async code, ${LIVE}`);
+    }
+    const count = this.taken.get(action.type) ?? 0;
+    if (count < FIRST_STEPS) {
+      this.taken.set(action.type, count + 1);
+      this.check(from);
+    }
+    return state;
+  }
+
+  /** Call this after the steps from a state. @throws BindingError */
+  after(from: Stored<S>): void {
+    this.states += 1;
+    if (this.hash.rehashed < FIRST_OBJECTS || this.states % SAMPLE === 0) this.check(from);
+  }
+
+  /** Checks the state that was expanded last. Call this before blaming the code. @throws BindingError */
+  verify(from: Stored<S>): void {
+    this.check(from);
+    if (this.isStrict || this.fields === undefined) return;
+    this.isStrict = true;
+    // One action may have undone the change of another, so each is repeated and checked.
+    for (const action of this.code.actions(from.state)) {
+      try {
+        this.code.next(from.state, action);
+      } catch {
+        // The divergence reports the exception.
+      }
+      this.check(from);
+    }
+  }
+
+  private check(from: Stored<S>): void {
+    if (this.fields === undefined) return;
+    const changed = this.hash.changedIn(from.state, from, this.fields);
+    if (changed === undefined) return;
+    throw this.error(
+      `next changed the state that it was given${changed === '' ? '' : `: ${changed}`}. Copy what a step changes. For objects that change in place, ${LIVE}`,
+    );
+  }
+
+  private error(text: string): BindingError {
+    return new BindingError(this.title, [{ at: ['code', 'next'], text }]);
+  }
+}

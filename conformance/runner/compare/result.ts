@@ -1,0 +1,230 @@
+/** The results of the lockstep check, and the counters that produce them. */
+import type { Tagged } from '../../../src/core/index.ts';
+import type { ActionCoverage, ActionLabel, AuditSummary } from '../../checker/index.ts';
+import type { UntakenChoice } from './choices.ts';
+import { type CodeSuccessor, type Label, type Mismatch, type Sides, STUTTER } from './sides.ts';
+
+/** One state of a path. The values are ids in the model's heap. */
+export interface PathStep {
+  /** The specification's step that led here. Undefined for the initial state and for stuttering steps. */
+  readonly action: ActionLabel | undefined;
+  /** The step as text. For a stuttering step, this is the type of the code's action. */
+  readonly label: string | undefined;
+  /** Set if a call of the code is still in progress, so that the variables were not compared. */
+  readonly isBusy?: true;
+  readonly values: readonly number[];
+}
+
+/** The sequence of specification steps that one step of the code is bound to. */
+export interface ClaimedSequence {
+  readonly steps: readonly string[];
+  /** The 0-based index of the step that the specification cannot take, or the number of steps if it can take them all. */
+  readonly at: number;
+  /** The states that the specification reaches with the steps before `at`. */
+  readonly reached: readonly (readonly number[])[];
+  /** The step at `at`, if the specification has it. */
+  readonly refused?: ActionLabel | undefined;
+}
+
+/** A required step that the code skipped. */
+export interface OmittedStep {
+  readonly step: string;
+  /** The steps that the code took. */
+  readonly taken: readonly string[];
+  /** The state that the code reached. */
+  readonly reached: readonly number[];
+}
+
+/** A difference between the specification and the code. */
+export interface Divergence {
+  /** A skipped step is reported as `no-sequence` with `omitted` set. A violated rule is reported as `not-a-stutter` with `rule` set. */
+  readonly kind: 'initial' | Exclude<Mismatch<unknown, unknown>['kind'], 'left-out' | 'broken'>;
+  readonly message: string;
+  /** What a live system printed before it failed. */
+  readonly output?: string;
+  /** The path from an initial state to the state where the sides differ. */
+  readonly path: readonly PathStep[];
+  /** The step on which the two sides differ. */
+  readonly step: { readonly label: string; readonly action: ActionLabel | undefined } | undefined;
+  /** The states that this step leads to in the specification and in the code, as values of the specification's variables. */
+  readonly spec: readonly (readonly number[])[];
+  readonly code: readonly (readonly number[])[];
+  /** With the relation `refines`, the steps that the code's step is bound to. */
+  readonly sequence?: ClaimedSequence;
+  /** Set if the code skipped a required step. `code` is then the state in which the step was enabled, and `spec` is its result. */
+  readonly omitted?: OmittedStep;
+  /** The binding's rule that the code violates: the name of a property, or `strangers`. */
+  readonly rule?: string;
+  /** The helper definition that causes the difference, if the binding lists it. */
+  readonly helper?: HelperDifference;
+  /** The code's own state at the end of the path. */
+  readonly codeState: unknown;
+  /** The actions of a live system along the path. */
+  readonly codeActions?: readonly unknown[];
+  /** The location of the specification's action, and the type of the code's action that is bound to it. */
+  readonly source: { readonly spec: string | undefined; readonly action: string | undefined } | undefined;
+}
+
+/** The names of specification steps that the code took as one step, and how often it did so. */
+export interface Sequence {
+  readonly steps: readonly string[];
+  readonly count: number;
+}
+
+/** How much the check of a live system has shown. */
+export interface LiveSummary {
+  /** The variables that were compared with the code. */
+  readonly compared: readonly string[];
+  /** The variables that only the specification has. */
+  readonly notCompared: readonly string[];
+  /** The reason why the code may have behaviour that the search did not compare. */
+  readonly unproved?: string;
+  /** Describes work that was still running when an action returned. */
+  readonly pending?: string;
+  /** What the comparison takes on trust. */
+  readonly limits: readonly string[];
+  /** Set if a test of the key has led to the divergence, so that a shorter path may exist. */
+  readonly isPathLonger?: true;
+  /** The specification's actions that the code never took. */
+  readonly neverTaken: readonly string[];
+  /** How often the code took each of the binding's `deviations`. */
+  readonly deviations: Readonly<Record<string, number>>;
+}
+
+/** The configuration's properties, in the form `invariant TypeOK`. */
+export interface PropertySummary {
+  readonly checked: readonly string[];
+  readonly notChecked: readonly string[];
+}
+
+/** A property that is false at the end of a path that both sides take. */
+export interface Violation {
+  readonly kind: 'assumption' | 'invariant' | 'property';
+  readonly name: string;
+  /** The location of its definition. */
+  readonly source: string;
+  readonly path: readonly PathStep[];
+}
+
+export interface LockstepResult {
+  /** `identical` means that no difference was found. It proves that none exists only if `complete` is true. */
+  readonly verdict: 'identical' | 'divergent' | 'incomplete';
+  /** True if every reachable pair was compared. */
+  readonly complete: boolean;
+  readonly states: number;
+  /** The number of steps that both sides took to the same state. */
+  readonly transitions: number;
+  /** Length of the longest path, counted in states. */
+  readonly depth: number;
+  /** How often each action was taken. The names are the specification's, or the code's if the relation is `refines`. */
+  readonly actions: ReadonlyMap<string, number>;
+  /** With the relation `refines`, the sequences of specification steps that the code took as one step. */
+  readonly sequences?: readonly Sequence[];
+  /** Set if the relation is `refines` and the binding has no `owed`, so that the check cannot detect skipped steps. */
+  readonly oneWay?: true;
+  readonly seconds: number;
+  readonly divergence: Divergence | undefined;
+  readonly message: string | undefined;
+  /** Coverage of the guards of the specification's actions, if it was measured. */
+  readonly coverage?: readonly ActionCoverage[];
+  /** The number of states at each depth, starting with the initial states. Absent for random walks. */
+  readonly levels?: readonly number[];
+  readonly live?: LiveSummary;
+  readonly choices?: readonly UntakenChoice[];
+  /** Set by `conform` and `expectLockstep`, as are the following fields. `lockstep` and `walks` check no properties. */
+  readonly properties?: PropertySummary;
+  /** With a violation, the verdict is `incomplete`. */
+  readonly violation?: Violation;
+  /** The steps that several actions of pure code are bound to in one state, so that their results are compared as a set. */
+  readonly sharedSteps?: readonly string[];
+  /** The reason why a search without a difference is no proof. */
+  readonly unproved?: string;
+  /** What the reference interpreter evaluated again. */
+  readonly audit?: AuditSummary;
+}
+
+/** The progress of a running check. */
+export interface LockstepProgress {
+  readonly states: number;
+  readonly transitions: number;
+  readonly depth: number;
+  readonly queue: number;
+  readonly seconds: number;
+}
+
+/** A result without the fields that `Tally` adds. */
+type Ending = Omit<LockstepResult, 'transitions' | 'actions' | 'sequences' | 'oneWay' | 'seconds'>;
+
+/** Counts the steps of a check. */
+export class Tally<S, A extends Tagged> {
+  /** The number of steps that were not stuttering steps. */
+  steps = 0;
+  /** The number of steps that were compared. */
+  transitions = 0;
+  private readonly started: number = performance.now();
+  private readonly sides: Sides<S, A>;
+  private readonly byLabel: Float64Array;
+  private readonly byType: Map<string, number> = new Map();
+  private readonly byClaim: Map<Label, number> = new Map();
+
+  constructor(sides: Sides<S, A>) {
+    this.sides = sides;
+    this.byLabel = new Float64Array(sides.instanceOfLabel.length);
+  }
+
+  add(c: CodeSuccessor<S, A>): void {
+    if (c.label !== STUTTER) this.steps += 1;
+    if (this.sides.relation === 'refines') {
+      this.byType.set(c.action.type, (this.byType.get(c.action.type) ?? 0) + 1);
+      this.byClaim.set(c.claim, (this.byClaim.get(c.claim) ?? 0) + 1);
+    } else if (c.label === STUTTER) this.byType.set(c.action.type, (this.byType.get(c.action.type) ?? 0) + 1);
+    else this.byLabel[c.label] = (this.byLabel[c.label] ?? 0) + 1;
+  }
+
+  /** Returns the time since the check started. */
+  seconds(): number {
+    return (performance.now() - this.started) / 1000;
+  }
+
+  /** Adds the counts and the elapsed time to a result. */
+  result(ending: Ending): LockstepResult {
+    const choices = this.sides.choices?.list() ?? [];
+    return {
+      ...ending,
+      transitions: this.transitions,
+      ...this.counts(),
+      ...(choices.length === 0 ? {} : { choices }),
+      seconds: this.seconds(),
+    };
+  }
+
+  /** Counts steps by the specification's action names. With the relation `refines`, counts by the code's names and adds the sequences. */
+  private counts(): Pick<LockstepResult, 'actions' | 'sequences' | 'oneWay'> {
+    const { sides } = this;
+    if (sides.relation === 'identical') return { actions: sides.coverage(this.byLabel, this.byType) };
+    const actions = new Map(sides.actionTypes.map((type) => [type, this.byType.get(type) ?? 0]));
+    return { actions, sequences: this.sequences(), ...(sides.isOneWay ? { oneWay: true } : {}) };
+  }
+
+  /** Returns the sequences, sorted by length and then by decreasing frequency. */
+  private sequences(): readonly Sequence[] {
+    const found = new Map<string, Sequence>();
+    for (const [claim, count] of this.byClaim) {
+      const steps = claim.steps.map((s) => s.name);
+      const key = steps.join(' ');
+      found.set(key, { steps, count: count + (found.get(key)?.count ?? 0) });
+    }
+    return [...found.values()].sort((a, b) => a.steps.length - b.steps.length || b.count - a.count);
+  }
+}
+
+/** A helper that returns different results in the specification and in the code. */
+export interface HelperDifference {
+  readonly name: string;
+  /** The call with its arguments, such as `LastTerm(s1)`. */
+  readonly call: string;
+  readonly spec: number;
+  readonly code: number;
+  /** The location of the definition in the specification. */
+  readonly source: string;
+}

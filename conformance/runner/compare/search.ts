@@ -1,0 +1,35 @@
+/** Checks a model in the way that its binding asks for: exhaustively, or along the same random walks in every run. */
+import type { Tagged } from '../../../src/core/index.ts';
+import type { Program } from '../../checker/internal.ts';
+import type { Binding, BoundModel } from './binding.ts';
+import { type LockstepOptions, lockstepWaiting, type OnPair } from './exhaustive.ts';
+import type { LockstepResult } from './result.ts';
+import { atOnce, type Waiting } from './waiting.ts';
+import { walksWaiting } from './walk.ts';
+
+/** The seed of default walks. It is fixed, so that a verdict depends only on the code and the specification. */
+export const DEFAULT_SEED = 1;
+
+export type SearchOptions = LockstepOptions & Pick<BoundModel, 'walks'>;
+
+/** @throws LayoutMismatch (see `withProgram`), TlaError */
+export function search<S, A extends Tagged>(
+  program: Program,
+  binding: Binding<S, A>,
+  options: SearchOptions,
+  onPair?: OnPair<S, A>,
+): LockstepResult {
+  return atOnce(searchWaiting(program, binding, options, onPair));
+}
+
+/** Like `search`, for code that may have to be awaited. */
+export function searchWaiting<S, A extends Tagged>(
+  program: Program,
+  binding: Binding<S, A>,
+  options: SearchOptions,
+  onPair?: OnPair<S, A>,
+): Waiting<LockstepResult> {
+  if (options.walks === undefined) return lockstepWaiting(program, binding, options, onPair);
+  const { count, depth, rare } = options.walks;
+  return walksWaiting(program, binding, { ...options, walks: count, depth, rare, seed: DEFAULT_SEED }, onPair);
+}

@@ -1,0 +1,526 @@
+/** Sets up the two sides of a model, the specification and the code, so that both can be stepped from the same state. */
+
+import type { Model as CodeModel, Tagged } from '../../../src/core/index.ts';
+import { type ActionLabel, TlaError } from '../../checker/index.ts';
+import {
+  Analysis,
+  constantValue,
+  decisiveVariables,
+  LayoutMismatch,
+  type Predicate,
+  type Program,
+  successorsOf,
+} from '../../checker/internal.ts';
+import { oneLine } from '../../support/text/escape.ts';
+import { Abstractions, type Parts, type PartValue } from './abstraction.ts';
+import { type Binding, isNotWritten, type Refinement, type Relation, type Running, type SpecStep, titleOf } from './binding.ts';
+import { entryOf, type TlaValue } from './cast.ts';
+import { Choices } from './choices.ts';
+import { CodeHash, type CodeKey } from './code-hash.ts';
+import { Claims, codeMisfits, helperMisfits, miscalled, refinementMisfits, variableMisfits } from './fit.ts';
+import { BindingError, type Misfit } from './misfit.ts';
+import { Purity } from './purity.ts';
+import { Recent } from './recent.ts';
+import { createTla, type Plain, toPlain } from './tla.ts';
+
+/** The number of step lists and parameter lists whose labels are cached. */
+const CACHE_SIZE = 1 << 14;
+
+/** An action's fields are truncated to this many characters. */
+const FIELD_LENGTH = 60;
+
+/** The label of a stuttering step: a step of the code that is bound to no step of the specification. */
+export const STUTTER = -1;
+/** The label of a step that does not exist in the specification. */
+export const NO_SUCH_STEP = -2;
+/** The label of a step of the code that is bound to several steps of the specification. */
+export const COMPOSITE = -3;
+
+/** Values of the spec's variables, and their fingerprint. */
+export interface SpecState {
+  readonly values: readonly number[];
+  readonly fpA: number;
+  readonly fpB: number;
+}
+
+/** A state of the code together with the corresponding state of the specification, and the fingerprints of both. */
+export class Pair<S> implements SpecState, CodeKey {
+  readonly state: S;
+  readonly parts: readonly PartValue[];
+  readonly fpA: number;
+  readonly fpB: number;
+  readonly keyA: number;
+  readonly keyB: number;
+  private readonly of: Parts;
+
+  constructor(of: Parts, state: S, parts: readonly PartValue[], { keyA, keyB }: CodeKey) {
+    this.of = of;
+    this.state = state;
+    this.parts = parts;
+    this.fpA = of.fpA(parts);
+    this.fpB = of.fpB(parts);
+    this.keyA = keyA;
+    this.keyB = keyB;
+  }
+
+  get values(): readonly TlaValue[] {
+    return this.of.values(this.parts);
+  }
+}
+
+/** A pair together with the code's action that reached it. */
+export class CodeSuccessor<S, A> extends Pair<S> {
+  readonly action: A;
+  /** The steps that the binding maps the action to. */
+  readonly claim: Label;
+  /** A label of the spec, STUTTER, or COMPOSITE. */
+  readonly label: number;
+  /** Set once the specification has taken the same step to the same state. */
+  matched = false;
+
+  constructor(of: Parts, action: A, claim: Label, state: S, parts: readonly PartValue[], key: CodeKey) {
+    super(of, state, parts, key);
+    this.action = action;
+    this.claim = claim;
+    this.label = claim.label;
+  }
+}
+
+/** One way in which the two sides disagree at a pair. */
+export type Mismatch<S, A> =
+  | { readonly kind: 'code-only'; readonly successor: CodeSuccessor<S, A> }
+  | { readonly kind: 'spec-only'; readonly instance: number; readonly values: readonly number[] }
+  | { readonly kind: 'not-a-stutter'; readonly successor: CodeSuccessor<S, A> }
+  | { readonly kind: 'no-such-step'; readonly action: A; readonly text: string }
+  /** The specification cannot take the bound step at index `at`, or it takes all the steps and ends in a different state. */
+  | {
+      readonly kind: 'no-sequence';
+      readonly successor: CodeSuccessor<S, A>;
+      readonly at: number;
+      /** The last states that the specification reached. */
+      readonly reached: readonly SpecState[];
+    }
+  | LeftOut<S, A>
+  /** An action violates one of the binding's `properties` or reacts to one of its `strangers`. */
+  | { readonly kind: 'broken'; readonly action: A; readonly rule: string; readonly text: string; readonly to: Pair<S> }
+  | { readonly kind: 'code-failed'; readonly action: A; readonly error: unknown };
+
+/** The code skipped a step that the binding lists as `owed`. */
+export interface LeftOut<S, A> {
+  readonly kind: 'left-out';
+  readonly action: A;
+  /** The steps that the code took. */
+  readonly taken: readonly StepLabel[];
+  readonly step: StepLabel;
+  /** The pair that the code reached. */
+  readonly reached: Pair<S>;
+  /** The state in which the skipped step was tested. `leads` has the states that the step leads to from there. */
+  readonly judged: SpecState;
+  readonly leads: readonly SpecState[];
+}
+
+/** The steps of the specification that an action of the code is bound to. */
+export interface Label {
+  readonly label: number;
+  /** The steps as text, separated by semicolons. */
+  readonly text: string;
+  readonly steps: readonly StepLabel[];
+}
+
+/** One of the steps that an action of the code is bound to. */
+export interface StepLabel {
+  /** A label of the spec, or NO_SUCH_STEP. */
+  readonly label: number;
+  readonly name: string;
+  readonly text: string;
+}
+
+export class Sides<S, A extends Tagged> {
+  readonly program: Program;
+  readonly code: CodeModel<S, A>;
+  /** The model's state constraints and action constraints. */
+  readonly constraints: readonly Predicate[];
+  /** The variables of the spec, in its order. */
+  readonly variables: readonly string[];
+  /** The label of each action instance of the specification. Instances with the same name and parameters share a label. */
+  readonly labelOfInstance: readonly number[];
+  /** The first instance with each label. */
+  readonly instanceOfLabel: readonly number[];
+  /** Set if the code is a live system. */
+  readonly running: Running<S, A> | undefined;
+  readonly choices: Choices | undefined;
+  readonly relation: Relation;
+  /** The types of the actions that have called `notWritten`. */
+  readonly unwritten: Set<string> = new Set();
+  readonly purity: Purity<S, A>;
+  private readonly newCode: () => CodeModel<S, A>;
+  private readonly instancesOfLabel: readonly (readonly number[])[];
+  readonly refinement: Refinement<S, A, string>;
+  private readonly abstractions: Abstractions<S>;
+  private readonly labels: Map<string, number> = new Map();
+  private readonly stepOf: WeakMap<A, Label> = new WeakMap();
+  private readonly claims: Map<string, Label> = new Map();
+  /** Caches labels by the identity of the step list, because a binding may return the same list many times. */
+  private readonly labelOfList: Recent<Label> = new Recent(CACHE_SIZE);
+  private readonly owedLabels: Map<string, StepLabel> = new Map();
+  /** Caches the labels of owed steps by the identity of their parameter list. */
+  private readonly owedOf: Recent<StepLabel> = new Recent(CACHE_SIZE);
+  private readonly deciders: Map<number, number | undefined> = new Map();
+  private analysis: Analysis | undefined;
+  /** The labels seen so far for each type of action. */
+  private readonly labelsOfType: Map<string, Set<number>>;
+  private readonly hash: CodeHash = new CodeHash();
+  private readonly title: string;
+  private readonly bound: Claims<S, A>;
+
+  /** @throws BindingError if the binding is malformed or does not define exactly the specification's variables */
+  constructor(program: Program, binding: Binding<S, A>) {
+    const { model } = program;
+    this.program = program;
+    this.title = titleOf(binding);
+    this.constraints = [...program.constraints, ...program.actionConstraints];
+    const constant = (name: string): Plain => toPlain(model.heap, constantValue(model, name));
+    this.running = binding.start?.(program);
+    this.choices = this.running && new Choices(program);
+    this.newCode = () => this.running?.code ?? binding.code(constant);
+    this.code = this.newCode();
+    this.refinement = this.running?.refinement ?? binding.refinement(createTla(model.heap), constant);
+    this.variables = model.module.variables.map((v) => v.name);
+    const missing = [...codeMisfits(this.code), ...refinementMisfits(this.refinement)];
+    if (missing.length > 0) throw new BindingError(this.title, missing);
+    this.purity = new Purity(this.title, this.code, this.hash);
+    this.bound = new Claims(program, this.refinement.actions, binding.refinement);
+    this.throwIfAny([...variableMisfits(program, this.refinement.variables), ...helperMisfits(program, this.refinement.helpers ?? {})]);
+    this.abstractions = new Abstractions(program, this.refinement.variables);
+    this.relation = binding.relation ?? 'identical';
+    this.labelsOfType = new Map(this.actionTypes.map((type) => [type, new Set()]));
+    const instancesOfLabel: number[][] = [];
+    this.labelOfInstance = program.instances.map((inst, i) => {
+      const key = labelKey(inst);
+      const known = this.labels.get(key);
+      if (known !== undefined) {
+        instancesOfLabel[known]?.push(i);
+        return known;
+      }
+      this.labels.set(key, instancesOfLabel.length);
+      return instancesOfLabel.push([i]) - 1;
+    });
+    this.instanceOfLabel = instancesOfLabel.map(([first = -1]) => first);
+    this.instancesOfLabel = instancesOfLabel;
+  }
+
+  /** The types of the code's actions. A live system may add more during the search. */
+  get actionTypes(): readonly string[] {
+    return Object.keys(this.refinement.actions);
+  }
+
+  /** Throws if there are misfits. The error also lists the binding's other likely mistakes. @throws BindingError */
+  private throwIfAny(misfits: readonly Misfit[]): void {
+    if (misfits.length > 0) throw new BindingError(this.title, [...misfits, ...this.doubts()]);
+  }
+
+  /** Returns likely mistakes in the binding's actions and helpers. They are harmless until one side takes the action. */
+  doubts(): readonly Misfit[] {
+    if (this.running !== undefined) return [];
+    try {
+      const [state] = this.code.init();
+      const actions = state === undefined ? [] : [...this.code.actions(state)];
+      return [...this.bound.doubts(state, actions, this.relation === 'refines'), ...this.helperDoubts(state, actions)];
+    } catch {
+      // The check itself reports exceptions in the code.
+      return [];
+    }
+  }
+
+  private helperDoubts(state: S | undefined, actions: readonly A[]): readonly Misfit[] {
+    if (state === undefined) return [];
+    return Object.entries(this.refinement.helpers ?? {}).flatMap(([name, asks]) => {
+      const wrong = actions.flatMap((action) => asks(state, action)).map((call) => miscalled(this.program, name, call));
+      const text = wrong.find((found) => found !== undefined);
+      return text === undefined ? [] : [{ at: ['refinement', 'helpers', name], text: `helpers.${name}: ${text}` }];
+    });
+  }
+
+  /**
+   * Checks that every variable can be computed in an initial state.
+   * @param isUnknownToSpec true if the specification has no such state
+   * @returns a hint in parentheses if a variable's function seems to misspell a property, and otherwise an empty string
+   * @throws BindingError
+   */
+  tryVariables(state: S, isUnknownToSpec: boolean): string {
+    this.throwIfAny(this.abstractions.unreadable(state, isUnknownToSpec));
+    return isUnknownToSpec ? this.abstractions.misspelled(state) : '';
+  }
+
+  /** Throws if the mismatches are caused by the binding, so that they are not blamed on the code. @throws BindingError */
+  refuseClaims(from: Pair<S>, mismatches: readonly Mismatch<S, A>[], successors: readonly CodeSuccessor<S, A>[]): void {
+    const { bound, program } = this;
+    // A live system has no table of its own that could be wrong.
+    if (this.running !== undefined) return;
+    this.purity.verify(from);
+    const actions = [
+      ...successors.map((c) => c.action),
+      ...mismatches.flatMap((m) => ('successor' in m ? [m.successor.action] : 'action' in m ? [m.action] : [])),
+    ];
+    this.throwIfAny([
+      ...actions.flatMap((action) => bound.wrong(action, from.state)),
+      ...mismatches.flatMap((m) => (m.kind === 'spec-only' ? bound.unbound(program.instances[m.instance]?.name ?? '') : [])),
+    ]);
+  }
+
+  /** The values of the spec's variables in a state of the code. */
+  abstract(s: S): readonly TlaValue[] {
+    return this.abstractions.all(s);
+  }
+
+  /** Builds the pair for a state of the code. May overwrite the program's next state. */
+  pair(state: S): Pair<S> {
+    return new Pair(this.abstractions, state, this.abstractions.parts(state), this.hash.of(state));
+  }
+
+  /** Writes a pair's variables into the program's next state, where constraints are evaluated. */
+  project(pair: SpecState): void {
+    this.program.assign(pair.values);
+  }
+
+  /** Makes a pair's spec state the program's current state. */
+  load(pair: SpecState): void {
+    this.project(pair);
+    this.program.advance(pair.fpA, pair.fpB);
+  }
+
+  /** Returns the label of an action of the code that is taken in the state `from`. */
+  labelFor(action: A, from: S): Label {
+    const known = this.stepOf.get(action);
+    if (known !== undefined) return known;
+    const entry = entryOf(this.refinement.actions, action);
+    const steps = this.stepsOf(entry, action, from);
+    if (entry === undefined || steps === undefined) return { label: NO_SUCH_STEP, text: action.type, steps: [] };
+    if (steps.length > 1 && this.relation === 'identical')
+      throw new TlaError(
+        'usage',
+        `The action ${action.type} is bound to ${steps.length} steps of the specification; more than one needs relation: 'refines' in the binding`,
+      );
+    const label = this.labelOfList.get(steps) ?? this.labelOfSteps(steps);
+    // An entry without the parameter `from` cannot depend on the state, so its result is cached.
+    if (entry.length < 2) this.stepOf.set(action, label);
+    this.labelsOfType.get(action.type)?.add(label.label);
+    return label;
+  }
+
+  private stepsOf(entry: ReturnType<typeof entryOf<S, A, readonly SpecStep[]>>, action: A, from: S): readonly SpecStep[] | undefined {
+    try {
+      const steps = entry?.(action, from);
+      if (steps?.every(hasValues) !== false) return steps;
+    } catch (error) {
+      this.throwIfAny(this.bound.wrong(action, from));
+      throw error;
+    }
+    this.throwIfAny(this.bound.wrong(action, from));
+    return undefined;
+  }
+
+  /** Returns the label of a sequence of steps. Equal sequences get the same object. */
+  private labelOfSteps(steps: readonly SpecStep[]): Label {
+    const key = steps.map(stepKey).join(' ');
+    let label = this.claims.get(key);
+    if (label === undefined) {
+      const found = steps.map(
+        (step): StepLabel => ({ label: this.labels.get(stepKey(step)) ?? NO_SUCH_STEP, name: step.name, text: this.stepText(step) }),
+      );
+      const [first, ...others] = found;
+      label = {
+        // An unknown step within a sequence is detected later, when the sequence is checked.
+        label: first === undefined ? STUTTER : others.length > 0 ? COMPOSITE : first.label,
+        text: found.map((s) => s.text).join('; '),
+        steps: found,
+      };
+      this.claims.set(key, label);
+    }
+    this.labelOfList.set(steps, label);
+    return label;
+  }
+
+  /**
+   * Returns the code's actions with this label, enabled or not. It uses a fresh model, because a model that has already run may omit
+   * actions that it knows to be disabled.
+   */
+  actionsOf(label: number, state: S): readonly A[] {
+    return [...this.newCode().actions(state)].filter((action) => this.labelFor(action, state).label === label);
+  }
+
+  /** True if the check cannot detect steps that the code skips. */
+  get isOneWay(): boolean {
+    return this.relation === 'refines' && this.refinement.owed === undefined;
+  }
+
+  /**
+   * Returns the label of an owed step. A well-formed step that the model lacks gets NO_SUCH_STEP and is never required.
+   * @throws BindingError if the step is misspelled or malformed
+   */
+  owedLabel(step: SpecStep): StepLabel {
+    const known = this.owedOf.get(step.parameters);
+    if (known?.name === step.name) return known;
+    const key = hasValues(step) ? stepKey(step) : '';
+    let found = this.owedLabels.get(key);
+    if (found === undefined) {
+      this.throwIfAny(this.bound.wrongDebt(step));
+      found = { label: this.labels.get(key) ?? NO_SUCH_STEP, name: step.name, text: this.stepText(step) };
+      this.owedLabels.set(key, found);
+    }
+    this.owedOf.set(step.parameters, found);
+    return found;
+  }
+
+  /**
+   * If a single part of the state decides whether the step with this label is enabled, returns that part's index in `Pair.parts`.
+   * Returns undefined if several parts do, or if the analysis cannot tell.
+   */
+  deciderOf(label: number): number | undefined {
+    const known = this.deciders.get(label);
+    if (known !== undefined) return known;
+    if (!this.deciders.has(label)) {
+      const { model, instances } = this.program;
+      this.analysis ??= new Analysis(model);
+      const { analysis } = this;
+      const variables = this.instancesOf(label).map((i) => {
+        const instance = instances[i];
+        return instance && decisiveVariables(model, analysis, instance.x);
+      });
+      this.deciders.set(label, variables.includes(undefined) ? undefined : this.abstractions.soleGroup(variables.flatMap((v) => v ?? [])));
+    }
+    return this.deciders.get(label);
+  }
+
+  /** Computes the specification's state for a state of the code, reusing the parts that it shares with `near`. */
+  specState(state: S, near: Pair<S>): Pair<S> {
+    return new Pair(this.abstractions, state, this.abstractions.parts(state, near), near);
+  }
+
+  private stepText(step: SpecStep): string {
+    return callText(
+      step.name,
+      step.parameters.map((p) => this.program.model.heap.toText(p)),
+    );
+  }
+
+  /** Formats an action of the code with its fields: `Vote(n1, 2)`. */
+  actionText(action: A): string {
+    if (this.running !== undefined) return oneLine(this.running.text(action));
+    const fields = Object.entries(action).filter(([name]) => name !== 'type');
+    return callText(
+      action.type,
+      fields.map(([, value]) => {
+        const text = typeof value === 'object' ? JSON.stringify(value, (_, x) => (typeof x === 'bigint' ? String(x) : x)) : String(value);
+        return text.length > FIELD_LENGTH ? `${text.slice(0, FIELD_LENGTH - 3)}...` : text;
+      }),
+    );
+  }
+
+  /** Returns the specification's action instances with this label. */
+  instancesOf(label: number): readonly number[] {
+    return this.instancesOfLabel[label] ?? [];
+  }
+
+  /** Returns the name and parameters of the step with this label. */
+  action(label: number): ActionLabel | undefined {
+    const inst = this.program.instances[this.instanceOfLabel[label] ?? -1];
+    return inst === undefined ? undefined : { name: inst.name, parameters: inst.parameters };
+  }
+
+  /** Formats the step with this label. */
+  labelText(label: number): string {
+    const action = this.action(label);
+    if (action === undefined) return 'no step of the specification';
+    return callText(
+      action.name,
+      action.parameters.map((p) => this.program.model.heap.toText(p.value)),
+    );
+  }
+
+  /** Converts counts per label to counts per action name. The code's stuttering actions are included under their own names. */
+  coverage(byLabel: ArrayLike<number>, stutters: ReadonlyMap<string, number>): ReadonlyMap<string, number> {
+    const out = new Map<string, number>();
+    this.instanceOfLabel.forEach((instance, label) => {
+      const name = this.program.instances[instance]?.name ?? '';
+      out.set(name, (out.get(name) ?? 0) + (byLabel[label] ?? 0));
+    });
+    for (const [type, labels] of this.labelsOfType) {
+      if (labels.has(STUTTER)) out.set(type, (out.get(type) ?? 0) + (stutters.get(type) ?? 0));
+      // An action that the code never took is listed with 0, even if the specification uses another name for it.
+      else if (![...labels].some((label) => (byLabel[label] ?? 0) > 0) && !out.has(type)) out.set(type, 0);
+    }
+    return out;
+  }
+
+  private specRefuses(from: Pair<S>, action: A): boolean {
+    const { label } = this.labelFor(action, from.state);
+    return label >= 0 && successorsOf(this.program, from.values).every(({ instance }) => this.labelOfInstance[instance] !== label);
+  }
+
+  /** Appends the code's successors of a pair to `out`, and its refused actions to `refused`. May overwrite the program's next state. */
+  codeSuccessors(from: Pair<S>, out: CodeSuccessor<S, A>[], mismatches: Mismatch<S, A>[], refused?: A[]): void {
+    const { code, purity } = this;
+    purity.before(from);
+    for (const action of code.actions(from.state)) {
+      let state: S | undefined;
+      let { parts } = from;
+      try {
+        state = purity.next(from, action);
+        // If the step returned the same object, the parts of the previous state can be reused.
+        if (state !== undefined && state !== from.state) parts = this.abstractions.parts(state, from);
+      } catch (error) {
+        // The caller starts again with another layout.
+        if (error instanceof LayoutMismatch) throw error;
+        // A TlaError points to a mistake in the binding or the specification, so it is rethrown. The exception is a step that the
+        // specification refuses, because then the code should not have reached this state.
+        if (error instanceof TlaError && (state === undefined || !this.specRefuses(from, action))) throw error;
+        if (isNotWritten(error)) {
+          this.unwritten.add(action.type);
+          continue;
+        }
+        mismatches.push({ kind: 'code-failed', action, error });
+        continue;
+      }
+      if (state === undefined) {
+        refused?.push(action);
+        continue;
+      }
+      const claim = this.labelFor(action, from.state);
+      const { label } = claim;
+      // With the relation `refines`, an unknown step is reported later, when the sequence is checked.
+      if (label === NO_SUCH_STEP && (this.relation === 'identical' || claim.steps.length === 0))
+        mismatches.push({ kind: 'no-such-step', action, text: claim.text });
+      else out.push(new CodeSuccessor<S, A>(this.abstractions, action, claim, state, parts, this.hash.moved(from.state, from, state)));
+    }
+    purity.after(from);
+  }
+}
+
+/** Returns true if a step's parameters are an array of TLA+ values. */
+function hasValues({ parameters }: SpecStep): boolean {
+  return Array.isArray(parameters) && parameters.every((value) => typeof value === 'number');
+}
+
+/** Formats a call, such as `Phase1b(a1, 2)`. */
+export function callText(name: string, parameters: readonly string[]): string {
+  return oneLine(parameters.length === 0 ? name : `${name}(${parameters.join(', ')})`);
+}
+
+function labelKey(label: ActionLabel): string {
+  return `${label.name}(${label.parameters.map((p) => p.value).join(',')})`;
+}
+
+function stepKey(step: SpecStep): string {
+  return `${step.name}(${step.parameters.join(',')})`;
+}
+
+/** The first half of a pair's fingerprint. It covers both sides, because different code states may map to one specification state. */
+export function pairA(pair: Pair<unknown>): number {
+  return (pair.fpA + pair.keyA) | 0;
+}
+
+/** The second half of a pair's fingerprint. */
+export function pairB(pair: Pair<unknown>): number {
+  return (pair.fpB + pair.keyB) | 0;
+}

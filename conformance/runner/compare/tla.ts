@@ -1,0 +1,212 @@
+/** Converts between the code's data and TLA+ values: builders for values, and readers for a specification's constants. */
+import { type Heap, TlaError } from '../../checker/index.ts';
+import { K_FN, K_REC, K_SEQ, K_SET } from '../../checker/internal.ts';
+import { functionOf, pushed, scalarOf, sequenceOf, setOf } from '../../traces/itf/values.ts';
+import { type TlaValue, tlaValue } from './cast.ts';
+import { Recent } from './recent.ts';
+import { setBuilder } from './set-builder.ts';
+
+export type { TlaValue } from './cast.ts';
+
+/** Builds TLA+ values in one heap. */
+export interface Tla {
+  readonly int: (n: number) => TlaValue;
+  readonly str: (s: string) => TlaValue;
+  readonly bool: (b: boolean) => TlaValue;
+  /** A model value, such as a server's name. No model value has an empty name, so `''` gives the empty string. */
+  readonly model: (name: string) => TlaValue;
+  readonly set: (elements: readonly TlaValue[]) => TlaValue;
+  readonly seq: (elements: readonly TlaValue[]) => TlaValue;
+  readonly record: (fields: Readonly<Record<string, TlaValue>>) => TlaValue;
+  /** `[k \in keys |-> value(k)]` over model values. */
+  readonly fn: <K extends string>(keys: readonly K[], value: (key: K) => TlaValue) => TlaValue;
+  /** A function with keys of any kind. */
+  readonly map: (entries: readonly (readonly [TlaValue, TlaValue])[]) => TlaValue;
+  /** Memoizes `f` by object identity. This pays off because successive states share their unchanged parts. */
+  readonly cached: <T extends object>(f: (x: T) => TlaValue) => (x: T) => TlaValue;
+}
+
+/** A record's shape, with its field names in the heap's order. */
+interface Shape {
+  readonly shape: number;
+  readonly order: readonly string[];
+}
+
+/** A function's domain. For each element in the heap's order, `order` has its index in the original list of keys. */
+interface Domain {
+  readonly domain: number;
+  readonly order: readonly number[];
+}
+
+/** Creates the value builder for a heap. */
+export function createTla(heap: Heap): Tla {
+  const model = modelValues(heap);
+  const set = setBuilder(heap);
+  const domainOf = memoized((keys: readonly string[]): Domain => {
+    const domain = setOf(heap, keys.map(model));
+    const order = Array.from({ length: heap.size(domain) }, (_, i) => keys.indexOf(heap.modelName(heap.elem(domain, i))));
+    return { domain, order };
+  });
+  return {
+    int: (n) => tlaValue(heap.int((n | 0) === n ? n : requireInteger(n))),
+    str: (s) => tlaValue(heap.str(s)),
+    bool: (b) => tlaValue(b ? 2 : 0),
+    model,
+    set: (elements) => tlaValue(set(elements)),
+    seq: (elements) => tlaValue(sequenceOf(heap, elements)),
+    record: recordBuilder(heap),
+    fn: <K extends string>(keys: readonly K[], value: (key: K) => TlaValue) => {
+      const { domain, order } = domainOf(keys);
+      const values: TlaValue[] = [];
+      for (const i of order) {
+        const key = keys[i];
+        if (key !== undefined) values.push(value(key));
+      }
+      return tlaValue(heap.fnFrom(domain, pushed(heap, values)));
+    },
+    map: (entries) => tlaValue(functionOf(heap, new Map(entries))),
+    cached: memoized,
+  };
+}
+
+/** Rejects non-integers, such as the `undefined` of a missing property. The heap rejects integers beyond 32 bits. @throws TlaError */
+function requireInteger(n: number): number {
+  if (Number.isInteger(n)) return n;
+  throw new TlaError('config', `t.int needs a whole number, not ${typeof n === 'string' ? JSON.stringify(n) : String(n)}`);
+}
+
+function modelValues(heap: Heap): Tla['model'] {
+  const known = new Map<string, TlaValue>();
+  return (name) => {
+    let v = known.get(name);
+    if (v === undefined) {
+      v = tlaValue(name === '' ? heap.str(name) : heap.model(name));
+      known.set(name, v);
+    }
+    return v;
+  };
+}
+
+function recordBuilder(heap: Heap): Tla['record'] {
+  const shapes = new Map<string, Shape>();
+  return (fields) => {
+    const names = Object.keys(fields);
+    const key = names.join(' ');
+    let s = shapes.get(key);
+    if (s === undefined) {
+      const shape = heap.shape(names);
+      s = { shape, order: heap.shapeFields(shape).map((f) => heap.strVal(f)) };
+      shapes.set(key, s);
+    }
+    const base = heap.begin();
+    for (const name of s.order) heap.push(present(fields[name]));
+    return tlaValue(heap.recFrom(s.shape, base));
+  };
+}
+
+/** Unwraps the result of a lookup that cannot fail, because its key came from the same collection. */
+function present(x: TlaValue | undefined): TlaValue {
+  if (x === undefined) throw new Error('internal: a value has no entry for its own key');
+  return x;
+}
+
+/** This many recent arguments are searched linearly, which is faster than a map lookup. */
+const HOT_ENTRIES = 4;
+
+/** Memoizes `f` for recent arguments, by identity. */
+function memoized<K extends object, V>(f: (x: K) => V): (x: K) => V {
+  const known = new Recent<V>();
+  const hot: { readonly x: K; readonly v: V }[] = [];
+  let oldest = 0;
+  return (x) => {
+    for (const entry of hot) if (entry.x === x) return entry.v;
+    let v = known.get(x);
+    if (v === undefined) {
+      v = f(x);
+      known.set(x, v);
+    }
+    hot[oldest] = { x, v };
+    oldest = (oldest + 1) % HOT_ENTRIES;
+    return v;
+  };
+}
+
+/** Expands a lazily represented set, such as `1..3`, so that equal values have equal ids. */
+export function explicit(heap: Heap, id: number): number {
+  return heap.isSet(id) && heap.isEnumerable(id) ? heap.norm(id) : id;
+}
+
+/** Converts a TLA+ value to plain data. @throws TlaError for sets that cannot be enumerated */
+export function toPlain(heap: Heap, id: number): Plain {
+  const scalar = scalarOf(heap, id);
+  if (scalar !== undefined) return scalar;
+  switch (heap.kind(id)) {
+    case K_SET:
+      return Array.from({ length: heap.size(id) }, (_, i) => toPlain(heap, heap.elem(id, i)));
+    case K_SEQ:
+      return Array.from({ length: heap.len(id) }, (_, i) => toPlain(heap, heap.at(id, i + 1)));
+    case K_FN:
+    case K_REC: {
+      const domain = heap.domain(id);
+      const entries = Array.from({ length: heap.size(domain) }, (_, i): readonly [Plain, Plain] => [
+        toPlain(heap, heap.elem(domain, i)),
+        toPlain(heap, heap.fnValue(id, i)),
+      ]);
+      return new Map(entries);
+    }
+    default: {
+      const expanded = heap.norm(id);
+      if (expanded === id) throw new TlaError('evaluation', `${heap.toText(id)} has no plain form`);
+      return toPlain(heap, expanded);
+    }
+  }
+}
+
+/** A TLA+ value as plain data. Sets and sequences are arrays; functions and records are maps. */
+export type Plain = boolean | number | string | readonly Plain[] | ReadonlyMap<Plain, Plain>;
+
+function wrong(what: string, x: Plain): never {
+  throw new Error(`a constant of the specification should be ${what}, but it is ${typeof x === 'object' ? 'a collection' : String(x)}`);
+}
+
+function list(x: Plain): readonly Plain[] {
+  return Array.isArray(x) ? x : wrong('a set', x);
+}
+
+/** Reads a constant as a set of model values or strings. */
+export function asNames(x: Plain): readonly string[] {
+  return list(x).map((e) => (typeof e === 'string' ? e : wrong('a set of names', e)));
+}
+
+/** Reads a constant as a set of integers. */
+export function asNumbers(x: Plain): readonly number[] {
+  return list(x).map((e) => (typeof e === 'number' ? e : wrong('a set of numbers', e)));
+}
+
+/** Reads a constant as a set of sets of names. */
+export function asSets(x: Plain): readonly (readonly string[])[] {
+  return list(x).map(asNames);
+}
+
+/** Reads a constant as a function. A sequence becomes a map with keys from 1. */
+export function asMap(x: Plain): ReadonlyMap<string | number, Plain> {
+  const entries: readonly (readonly [Plain, Plain])[] = x instanceof Map ? [...x] : list(x).map((v, i) => [i + 1, v] as const);
+  return new Map(
+    entries.map(([k, v]) => [typeof k === 'string' || typeof k === 'number' ? k : wrong('a function of names or numbers', k), v] as const),
+  );
+}
+
+/** Reads a constant as a number. */
+export function asNumber(x: Plain): number {
+  return typeof x === 'number' ? x : wrong('a number', x);
+}
+
+/** Reads a constant as a set of functions or records. */
+export function asMaps(x: Plain): readonly ReadonlyMap<string | number, Plain>[] {
+  return list(x).map(asMap);
+}
+
+/** Reads a constant as a model value or string. */
+export function asName(x: Plain): string {
+  return typeof x === 'string' ? x : wrong('a name', x);
+}

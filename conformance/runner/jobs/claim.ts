@@ -1,0 +1,123 @@
+/** The last line of `lockstep conform`, which states what was proved and within which bounds. */
+
+import { counted, grouped, sumOf } from '../../support/text/format.ts';
+import type { Relation } from '../compare/binding.ts';
+import { auditText } from '../project/claim.ts';
+import type { Colors } from '../report/colors.ts';
+import { limitClaims } from './limits.ts';
+import { type ConformReport, type ModelReport, type Task, violationOf } from './model-report.ts';
+
+/** The word for a successful check of each relation. */
+const WORDS: Readonly<Record<Relation, string>> = { identical: 'identical', refines: 'refines' };
+
+/** The word for a model's verdict. A live system that leaves out choices of the specification only refines it. */
+export function wordOf({ relation, result }: ModelReport): string {
+  if (result.verdict !== 'identical') return result.violation === undefined ? result.verdict : 'violated';
+  return result.unproved !== undefined ? 'tested' : WORDS[result.choices === undefined ? relation : 'refines'];
+}
+
+export function claim(report: ConformReport, colors: Colors): string {
+  const { verdict, models, message } = report;
+  const bounds = boundsOf(models);
+  const [states, transitions] = [total(models, (r) => r.states), total(models, (r) => r.transitions)];
+  if (verdict === 'divergent') {
+    const oneWay = models.find((m) => m.result.verdict === 'divergent')?.relation === 'refines';
+    const sides = oneWay ? 'The code does not refine the specification' : 'Specification and code differ';
+    const what = models.some((m) => m.divergence !== undefined) ? sides : 'A trace was rejected';
+    return `${colors.red(colors.bold('DIVERGENT'))} ${what}: ${message}.`;
+  }
+  if (violationOf(report) !== undefined)
+    return `${colors.red(colors.bold('VIOLATED'))} ${message} in the specification, on a path that the code takes too. ${bounds}`;
+  if (verdict === 'incomplete')
+    return `${colors.yellow(colors.bold('INCOMPLETE'))} Not proved: ${message}; ${states} states and ${transitions} transitions compared without a difference. ${bounds}`;
+  const all = models.filter((m) => m.walked === undefined);
+  const searched = all.filter((m) => wordOf(m) !== 'tested');
+  const groups = [
+    searched.filter((m) => wordOf(m) === 'identical'),
+    searched.filter((m) => m.relation === 'identical' && wordOf(m) === 'refines'),
+    searched.filter((m) => m.relation === 'refines' && m.result.oneWay === undefined),
+    searched.filter((m) => m.relation === 'refines' && m.result.oneWay === true),
+    all.filter((m) => wordOf(m) === 'tested'),
+  ];
+  const shown = groups.flatMap((own) => {
+    const [first] = own;
+    return first === undefined ? [] : [`${colors.green(colors.bold(wordOf(first).toUpperCase()))} ${shownText(first, own, report.task)}`];
+  });
+  const walked = models.filter((m) => m.walked !== undefined);
+  const audited = auditText(...models.map(({ result }) => result.audit));
+  return [...shown, ...(walked.length === 0 ? [] : [walkedText(walked)]), ...limitClaims(report), audited, bounds].join(' ');
+}
+
+/** The claim for the models that are too large to search. */
+function walkedText(models: readonly ModelReport[]): string {
+  const walks = counted(
+    sumOf(models, (m) => m.walked?.walks ?? 0),
+    'random walk',
+  );
+  const compared = `${total(models, (r) => r.states)} states and ${total(models, (r) => r.transitions)} transitions`;
+  return `Tested, not proved, for ${namesOf(models)}: no difference in ${walks}, ${compared}.${oneWayText(models)}`;
+}
+
+function oneWayText(models: readonly ModelReport[]): string {
+  const isOneWay = models.some(({ result }) => result.oneWay === true);
+  return isOneWay ? ' The check is one-way: the binding lists no owed steps, so a skipped step is not detected.' : '';
+}
+
+/** With up to this many models, the claim lists each name and its bounds. */
+export const MAX_LISTED_MODELS = 4;
+
+/** Lists the bounds of a few models. For many models, it names the option that prints them. */
+function boundsOf(models: readonly ModelReport[]): string {
+  const [first] = models;
+  if (models.length === 1) return first?.bounds ?? '';
+  if (models.length <= MAX_LISTED_MODELS) return models.map((m) => `${m.name}: ${m.bounds}`).join(' ');
+  return `--verbose prints the bounds of each model. To check one model, add --model ${first?.name ?? ''}`;
+}
+
+/** Lists the names of a few models. For many models, it counts them by binding. */
+function namesOf(models: readonly ModelReport[]): string {
+  if (models.length <= MAX_LISTED_MODELS) return models.map((m) => m.name).join(', ');
+  const titles = [...new Set(models.map((m) => m.binding))];
+  return titles.map((title) => `${title} (${counted(models.filter((m) => m.binding === title).length, 'model')})`).join(', ');
+}
+
+export function total(models: readonly ModelReport[], f: (r: ModelReport['result']) => number): string {
+  return grouped(models.reduce((s, m) => s + f(m.result), 0));
+}
+
+/** The claim for a group of models that are all compared in the same way. */
+function shownText({ relation, result: { oneWay, choices } }: ModelReport, models: readonly ModelReport[], task: Task): string {
+  const names = namesOf(models);
+  const [states, steps] = [total(models, (r) => r.states), total(models, (r) => r.transitions)];
+  const composite = relation === 'refines';
+  const owed = oneWay === true ? '' : ', and no owed step is skipped';
+  const limit = oneWayText(models);
+  const unproved = [...new Set(models.flatMap(({ result }) => result.unproved ?? []))].join(', and ');
+  switch (task.mode) {
+    case 'exhaustive':
+      if (unproved !== '')
+        return `Tested, not proved, for ${names}: no difference in ${states} states and ${steps} transitions, but ${unproved}.${limit}`;
+      if (choices !== undefined && !composite)
+        return `Proved for ${names}: the code takes exactly the enabled actions, each with a result that the specification allows, in all ${states} reachable states, ${steps} transitions.`;
+      return composite
+        ? `Proved for ${names}: every step of the code is a sequence of steps of the specification${owed}, in all ${states} reachable states, ${steps} steps of the code.${limit}`
+        : `Proved for ${names}: specification and code take the same steps in all ${states} reachable states, ${steps} transitions.`;
+    case 'simulate': {
+      const walks = `${counted(task.walks, 'random walk')} of up to ${counted(task.depth, 'step')} on ${names} (seed ${task.seed}), ${states} states`;
+      return composite
+        ? `In ${walks}, every step of the code was a sequence of steps of the specification${owed}, ${steps} steps of the code. States that the walks did not reach were not checked.${limit}`
+        : `No difference in ${walks} and ${steps} transitions. States that the walks did not reach were not checked.`;
+    }
+    case 'replay': {
+      const { generated, leftOut } = task;
+      const seed = generated?.seed === undefined ? '' : ` (seed ${generated.seed})`;
+      const from = generated === undefined ? '' : ` from ${generated.engine} ${generated.version}${seed}`;
+      const left = leftOut.length === 0 ? '' : ` (${counted(leftOut.length, 'other file')} left out)`;
+      const count = sumOf(models, (m) => m.traces.length);
+      const traces = `${counted(count, 'trace')}${from}, ${steps} step${steps === '1' ? '' : 's'}${left}`;
+      return composite
+        ? `${traces}: every step of the code is a sequence of steps of the specification${owed}, for ${names}. Other behaviours were not checked.${limit}`
+        : `${traces}: allowed by both specification and code, for ${names}. Other behaviours were not checked.`;
+    }
+  }
+}

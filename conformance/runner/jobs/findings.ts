@@ -1,0 +1,123 @@
+/** Converts the result of `lockstep conform` into findings: one for each model, and one for each requirement on all models of a binding together. */
+import { stripVTControlCharacters } from 'node:util';
+import { type CoverageDemand, meetsDemand } from '../../checker/internal.ts';
+import { colorsFor } from '../report/colors.ts';
+import { protocolTable } from '../report/coverage.ts';
+import type { DivergenceDocument } from '../report/documents.ts';
+import {
+  coverageFinding,
+  type Exhibits,
+  type Finding,
+  NO_EXHIBITS,
+  type Place,
+  parsePlace,
+  problemFinding,
+  type Report,
+  type TraceStep,
+} from '../report/finding.ts';
+import { claim, wordOf } from './claim.ts';
+import { type ConformReport, detailsOf, type ModelReport } from './model-report.ts';
+
+/** Converts a report to findings. @param coverageRequired the coverage below which the run fails */
+export function conformReport(report: ConformReport, coverageRequired: CoverageDemand): Report {
+  const bindings = [...new Set(report.models.map((m) => m.binding))];
+  const findings = [
+    ...report.models.map(modelFinding),
+    ...unreadFindings(report),
+    ...bindings.flatMap((binding) => actionFindings(report, binding)),
+    ...(coverageRequired === false ? [] : coverageFindings(report, coverageRequired)),
+  ];
+  return { findings, claim: claim(report, colorsFor(false)), command: report.command, exhibits: () => exhibitsOf(report) };
+}
+
+function exhibitsOf({ models, coverage = [] }: ConformReport): Exhibits {
+  const counted = coverage.some((c) => c.actions.length > 0);
+  return {
+    ...NO_EXHIBITS,
+    models: models.map(modelExhibit),
+    coverage: counted ? coverage : [],
+    actions: counted ? [] : models.map((m) => ({ of: m.name, actions: [...m.result.actions].map(([name, count]) => ({ name, count })) })),
+    ways: models.flatMap(({ name, way }) => (way === undefined ? [] : [{ title: name, way }])),
+  };
+}
+
+function modelExhibit(model: ModelReport): Exhibits['models'][number] {
+  const { name, binding, result, bounds } = model;
+  const { verdict, states, transitions: steps, depth, seconds, levels = [] } = result;
+  return { name, of: binding, verdict: wordOf(model), good: verdict === 'identical', states, steps, depth, seconds, bounds, levels };
+}
+
+function modelFinding(model: ModelReport): Finding {
+  const { name, binding, result, divergence } = model;
+  const of = { suite: binding, name, seconds: result.seconds };
+  const whole = specOf(model);
+  const text = stripVTControlCharacters(detailsOf(model)).trimEnd();
+  if (result.violation !== undefined) {
+    const { kind, source } = result.violation;
+    const rule = kind === 'assumption' ? kind : 'safety';
+    return problemFinding(of, 'failed', { rule, message: result.message ?? '', places: [parsePlace(source)], details: text });
+  }
+  switch (result.verdict) {
+    case 'identical':
+      return { ...of, verdict: 'passed' };
+    case 'incomplete':
+      return problemFinding(of, 'error', {
+        rule: 'incomplete',
+        message: result.message ?? 'the check is incomplete',
+        places: whole,
+        details: text,
+      });
+    case 'divergent': {
+      const message = divergence?.message ?? result.message ?? 'specification and code differ';
+      const { explorer } = divergence ?? {};
+      const more = divergence === undefined ? {} : { places: placesOf(divergence, whole), trace: stepsOf(divergence, whole[0]), explorer };
+      return problemFinding(of, 'failed', { rule: 'divergence', message, details: text, ...more });
+    }
+  }
+}
+
+function unreadFindings({ task }: ConformReport): readonly Finding[] {
+  const unread = task.mode === 'replay' ? task.leftOut.filter(({ holdsTrace }) => holdsTrace) : [];
+  return unread.map(({ path, reason }) =>
+    problemFinding({ suite: 'traces', name: path, seconds: 0 }, 'error', { rule: 'incomplete', message: reason, places: [{ file: path }] }),
+  );
+}
+
+/** The first line of the specification, as the location of a problem that has no better one. */
+function specOf(model: ModelReport | undefined): readonly Place[] {
+  return model === undefined || model.spec === '' ? [] : [{ file: model.spec, line: 1 }];
+}
+
+/** The code comes first, because it changes more often than the specification. */
+function placesOf({ codeSource, specSource }: DivergenceDocument, otherwise: readonly Place[]): readonly Place[] {
+  const place = (text: string | null, role: string): readonly Place[] => (text === null ? [] : [{ ...parsePlace(text), role }]);
+  const places = [...place(codeSource, 'code'), ...place(specSource, 'specification')];
+  return places.length > 0 ? places : otherwise;
+}
+
+/** The steps of a divergence, each with its location. The initial state gets the location `whole`. */
+function stepsOf({ path, pathSources, step, specSource }: DivergenceDocument, whole: Place | undefined): readonly TraceStep[] {
+  const at = (text: string | null | undefined): Place | undefined => (typeof text === 'string' ? parsePlace(text) : undefined);
+  const taken = path.map((label, i): TraceStep => ({ label: label ?? 'an internal step of the code', place: at(pathSources[i]) }));
+  return [{ label: 'initial state', place: whole }, ...taken, ...(step === null ? [] : [{ label: step, place: at(specSource) }])];
+}
+
+/** Reports the actions that no model took, unless a model of the binding has failed already. */
+function actionFindings({ models, never, outside = [], task }: ConformReport, binding: string): readonly Finding[] {
+  if (task.mode === 'replay' || models.some((m) => m.binding === binding && m.result.verdict !== 'identical')) return [];
+  // A named model is not required to take every action.
+  if (outside.some((action) => action.startsWith(`${binding}: `))) return [];
+  const of = { suite: binding, name: 'every action is taken', seconds: 0 };
+  const missing = never.filter((action) => action.startsWith(`${binding}: `));
+  if (missing.length === 0) return [{ ...of, verdict: 'passed' }];
+  const places = specOf(models.find((m) => m.binding === binding));
+  return [problemFinding(of, 'error', { rule: 'incomplete', places, message: `never taken, so not compared: ${missing.join(', ')}` })];
+}
+
+function coverageFindings({ coverage = [], models }: ConformReport, required: CoverageDemand): readonly Finding[] {
+  return coverage.map((covered): Finding => {
+    const { protocol, full, actions } = covered;
+    const places = specOf(models.find((m) => m.binding === protocol || m.binding.split('/')[0] === protocol));
+    return coverageFinding(protocol, meetsDemand(actions, required), full, places, () => protocolTable(covered, colorsFor(false)));
+  });
+}

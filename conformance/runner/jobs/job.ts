@@ -1,0 +1,127 @@
+/** Runs one job of `lockstep conform`, which compares a model or replays traces. Jobs and outcomes are plain data, so that they can pass between threads. */
+
+import { join, resolve, sep } from 'node:path';
+import type { Counted } from '../../checker/internal.ts';
+import { isLive } from '../adapters/binding.ts';
+import type { LiveResult } from '../adapters/check.ts';
+import type { BoundModel } from '../compare/binding.ts';
+import { unreadParts } from '../compare/fit.ts';
+import type { LockstepProgress } from '../compare/result.ts';
+import { DEFAULT_SEED } from '../compare/search.ts';
+import { withPlaces } from '../project/binding-errors.ts';
+import { type Catalogue, expectedStates, pathsOf, type Selected, selectModels, shownPath } from '../project/catalogue.ts';
+import { packageRoot } from '../project/folder.ts';
+import { refuseMisspelledOverrides } from '../project/overrides.ts';
+import { loadSpec } from '../project/spec-files.ts';
+import { catalogueFor } from './load.ts';
+import type { ModelReport, Search, Task, Walking } from './model-report.ts';
+import { loadSharedModel } from './modules.ts';
+import { replayFiles } from './replay-job.ts';
+import {
+  emptyReport,
+  explain,
+  INTERRUPTED,
+  OUT_OF_MEMORY,
+  reportOf,
+  runLive,
+  runModel,
+  stopped,
+  type TraceDraft,
+  type Watcher,
+} from './run.ts';
+
+/** One of the selected models, or some of the traces. */
+export interface Job {
+  /** The protocol or the file, as the user named it. */
+  readonly argument: string;
+  readonly model: string | undefined;
+  /** The position among the selected models. In a replay it is the number of the run instead, so that its jobs share loaded models. */
+  readonly index: number;
+  /** The name of the model, such as `paxos/default`. */
+  readonly name: string;
+  readonly task: Task;
+  /** Whether and how the guards of the specification are counted. */
+  readonly coverage: Counted;
+  readonly cwd: string;
+  readonly colors: boolean;
+  /** Whether to return the paths for `--export`. */
+  readonly exports?: boolean;
+}
+
+/** The result of a job. */
+export interface Outcome {
+  /** One report for a search. A replay has one for each model that its traces fit. */
+  readonly reports: readonly ModelReport[];
+  readonly trace: TraceDraft | undefined;
+  /** The lines for `--export`. */
+  readonly paths?: readonly string[] | undefined;
+  /** Whether the user interrupted the job. */
+  readonly cut: boolean;
+}
+
+/** The outcome of a job whose thread ran out of memory. */
+export function outOfMemoryOutcome(job: Job, soFar: ModelReport | undefined): Outcome {
+  const { result, ...report } = soFar ?? emptyReport(job.name, OUT_OF_MEMORY);
+  return { reports: [{ ...report, result: { ...result, message: OUT_OF_MEMORY } }], trace: undefined, cut: false };
+}
+
+export async function perform(job: Job, watcher: Watcher): Promise<Outcome> {
+  const { argument, cwd, task } = job;
+  if (task.mode === 'replay') return { ...(await replayFiles({ ...job, task }, watcher)), trace: undefined };
+  const catalogue = await catalogueFor(argument, cwd);
+  const selected = selectModels(catalogue, job.model, task.mode === 'simulate')[job.index];
+  if (selected === undefined) throw new Error('internal: the models are not those that were selected');
+  return compare(catalogue, selected, { ...job, task }, watcher);
+}
+
+function defaultWalks({ walks }: BoundModel): Walking | undefined {
+  return walks && { mode: 'simulate', walks: walks.count, depth: walks.depth, seed: DEFAULT_SEED };
+}
+
+/** Compares specification and code in one model. @throws TlaError */
+export async function compare(
+  catalogue: Catalogue,
+  selected: Selected,
+  {
+    argument,
+    cwd,
+    colors,
+    coverage,
+    exports,
+    task: asked,
+  }: Pick<Job, 'argument' | 'cwd' | 'colors' | 'coverage' | 'exports'> & { readonly task: Search },
+  watcher: Watcher,
+): Promise<Outcome> {
+  const walked = asked.mode === 'exhaustive' ? defaultWalks(selected.model) : undefined;
+  const task = walked ?? asked;
+  const paths = pathsOf(catalogue, selected, cwd);
+  const { model, files } = await loadSpec(cwd, paths.spec, { config: paths.config }, loadSharedModel);
+  // Coverage is judged by specification, so a model's own module counts as the one that it extends.
+  const spec = shownPath(catalogue, selected.binding.spec, cwd);
+  refuseMisspelledOverrides(model, files.config);
+  for (const warning of model.warnings) watcher.warn(warning);
+  for (const { text } of selected.binding.open(unreadParts)) watcher.warn(text);
+  const soFar = (p: LockstepProgress | undefined) => (): ModelReport => reportOf(selected, spec, model, stopped(INTERRUPTED, p));
+  watcher.progress(undefined, soFar(undefined));
+  const listener = { progress: (p: LockstepProgress) => watcher.progress(p, soFar(p)), warn: (text: string) => watcher.warn(text) };
+  const states = task.mode === 'exhaustive' ? Math.min(expectedStates(catalogue, selected), task.maxStates ?? Number.POSITIVE_INFINITY) : 0;
+  const { binding, name } = selected;
+  const isShipped = resolve(cwd, paths.config).startsWith(join(packageRoot(), 'spec', sep));
+  const options = { coverage, states, isShipped, audit: asked.audit, rare: selected.model.walks?.rare };
+  let found: LiveResult;
+  try {
+    found = isLive(binding)
+      ? await runLive(model, binding, task, listener, { ...options, root: catalogue.root, exportAs: exports === true ? name : undefined })
+      : { result: binding.open((typed) => runModel(model, typed, task, listener, options)), paths: undefined };
+  } catch (error) {
+    throw withPlaces(error, binding, cwd);
+  }
+  const { result } = found;
+  const { trace, ...explanation } = explain({ cwd, colors, catalogue, selected, model, argument, task }, result);
+  return {
+    reports: [{ ...reportOf(selected, spec, model, result), ...explanation, ...(walked && { walked }) }],
+    trace,
+    paths: found.paths,
+    cut: result.message === INTERRUPTED,
+  };
+}

@@ -1,0 +1,176 @@
+/** Splits a run of `lockstep conform` into jobs, runs them, and collects their reports. The result is the same with any number of threads. */
+
+import { mkdtempSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { shellLine } from '../../support/command-line.ts';
+import { writeWhole } from '../../support/files.ts';
+import { counted } from '../../support/text/format.ts';
+import { pathsFile } from '../adapters/export.ts';
+import type { LockstepProgress } from '../compare/result.ts';
+import { type Catalogue, expectedStates, selectModels } from '../project/catalogue.ts';
+import type { Job, Outcome } from './job.ts';
+import { byModel, type ModelReport, type Replaying } from './model-report.ts';
+import { runJobs } from './pool.ts';
+import { emptyReport, INTERRUPTED } from './run.ts';
+
+/** Follows a run. Jobs are identified by the names of their models. */
+export interface Observer {
+  started?(name: string): void;
+  progress?(name: string, p: LockstepProgress | undefined): void;
+  ended?(name: string, outcome: Outcome | undefined): void;
+  /** Receives, about once a second, the reports to print if the run were killed now. */
+  soFar(reports: readonly ModelReport[]): void;
+  warn(text: string): void;
+  note?(text: string): void;
+  outOfMemory(): void;
+  interrupted(): boolean;
+}
+
+const SO_FAR_INTERVAL_MS = 1000;
+
+interface CompareOptions {
+  readonly catalogue: Catalogue;
+  readonly workers: number;
+  /** The file for the trace of the first divergence. */
+  readonly traceOut: string | undefined;
+  /** The file for `--export`. */
+  readonly exportTo?: string | undefined;
+}
+
+/** Compares specification and code in each job's model. @returns the reports in the order of the jobs @throws TlaError of the first job that fails */
+export async function compareAll(jobs: readonly Job[], options: CompareOptions, observer: Observer): Promise<readonly ModelReport[]> {
+  const { catalogue, workers, traceOut } = options;
+  const reports: (ModelReport | undefined)[] = jobs.map(() => undefined);
+  const warnings: string[][] = jobs.map(() => []);
+  const isParallel = Math.min(workers, jobs.length) > 1;
+  const nameOf = (job: number): string => jobs[job]?.name ?? '';
+  let published = Number.NEGATIVE_INFINITY;
+  let firstFailed = jobs.length;
+  const publish = (job: number, report: ModelReport | undefined): void => {
+    reports[job] = report;
+    published = performance.now();
+    observer.soFar(reports.filter((r) => r !== undefined));
+  };
+  try {
+    const outcomes = await runJobs(jobs, longestFirst(jobs, catalogue), workers, {
+      warn: (job, text) => (isParallel ? warnings[job]?.push(text) : observer.warn(text)),
+      started: (job) => observer.started?.(nameOf(job)),
+      progress(job, p, soFar) {
+        observer.progress?.(nameOf(job), p);
+        if (p === undefined || performance.now() - published > SO_FAR_INTERVAL_MS) publish(job, soFar());
+      },
+      ended(job, outcome) {
+        observer.ended?.(nameOf(job), outcome);
+        publish(job, outcome?.reports[0]);
+      },
+      failed(job) {
+        firstFailed = job;
+      },
+      outOfMemory: observer.outOfMemory,
+      interrupted: observer.interrupted,
+    });
+    if (options.exportTo !== undefined) writePaths(jobs[0]?.cwd ?? '', options.exportTo, outcomes, observer);
+    return withTraces(jobs[0]?.cwd ?? '', outcomes, traceOut);
+  } finally {
+    // Warnings from threads are held back, so that they appear in the order of the models.
+    for (const text of warnings.slice(0, firstFailed + 1).flat()) observer.warn(text);
+  }
+}
+
+/** Writes the counterexamples if there are any, and otherwise the paths that cover all models. */
+function writePaths(cwd: string, file: string, outcomes: readonly (Outcome | undefined)[], observer: Observer): void {
+  const divergent = outcomes.filter((outcome) => outcome?.reports[0]?.divergence !== undefined);
+  const chosen = divergent.length > 0 ? divergent : outcomes;
+  const paths = chosen.flatMap((outcome) => outcome?.paths ?? []);
+  if (chosen.some((outcome) => outcome?.paths === undefined)) observer.warn(`${file} was not written, because the check is incomplete`);
+  else if (paths.length === 0) observer.warn(`${file} was not written, because no action of the code shows the difference`);
+  else {
+    writeWhole(cwd, file, pathsFile(paths));
+    observer.note?.(`Wrote ${counted(paths.length, divergent.length > 0 ? 'counterexample' : 'path')} to ${file}.`);
+  }
+}
+
+/** The positions of the jobs, largest model first, so that the run does not end with one long job on a single thread. */
+export function longestFirst(jobs: readonly Job[], catalogue: Catalogue): readonly number[] {
+  const [first] = jobs;
+  const order = jobs.map((_, i) => i);
+  if (first === undefined || first.task.mode !== 'exhaustive') return order;
+  const states = selectModels(catalogue, first.model, false).map((s) => expectedStates(catalogue, s));
+  return order.sort((a, b) => (states[b] ?? 0) - (states[a] ?? 0));
+}
+
+/** Writes a trace for each divergence. The first goes to `traceOut` if that is given, and the others go to temporary folders. */
+function withTraces(cwd: string, outcomes: readonly (Outcome | undefined)[], traceOut: string | undefined): readonly ModelReport[] {
+  let named = traceOut;
+  const all = outcomes.flatMap((outcome) => outcome?.reports.map((report) => ({ report, trace: outcome.trace })) ?? []);
+  return all.map(({ report, trace }) => {
+    const { divergence } = report;
+    if (trace === undefined || divergence === undefined) return report;
+    const file = named ?? join(mkdtempSync(join(tmpdir(), 'lockstep-')), `${report.name.replace(/[^\w.-]/g, '-')}.itf.json`);
+    named = undefined;
+    writeWhole(cwd, file, trace.text);
+    const replay = shellLine([...trace.replay, file]);
+    // The trace line follows the source locations directly, or a blank line if there are none.
+    const gap = divergence.specSource === null && divergence.codeSource === null ? '\n\n' : '\n';
+    const details = `${report.details.trimEnd()}${gap}trace: ${file}\nreplay: ${replay}\n`;
+    return { ...report, details, divergence: { ...divergence, trace: file, replay } };
+  });
+}
+
+/** The number of files in a replay job. It is independent of the number of threads, so that the report is too. */
+const FILES_PER_JOB = 50;
+
+let runs = 0;
+
+/** The number of jobs into which a replay is split. */
+export function replayJobCount({ files }: Replaying): number {
+  return Math.ceil(files.length / FILES_PER_JOB);
+}
+
+/** Replays all files of a task in at most `workers` threads. @returns a report for each model that a trace fits @throws TlaError */
+export async function replayAll(
+  asked: Omit<Job, 'index' | 'name'> & { readonly task: Replaying },
+  workers: number,
+  observer: Observer,
+): Promise<readonly ModelReport[]> {
+  runs += 1;
+  const job = { ...asked, index: runs, name: asked.argument };
+  const { task } = job;
+  const parts = Array.from({ length: replayJobCount(task) }, (_, i) => ({
+    ...job,
+    task: { ...task, files: task.files.slice(i * FILES_PER_JOB, (i + 1) * FILES_PER_JOB), leftOut: [] },
+  }));
+  const outcomes: (Outcome | undefined)[] = parts.map(() => undefined);
+  const warned = new Set<string>();
+  let published = Number.NEGATIVE_INFINITY;
+  await runJobs(parts, [...parts.keys()], workers, {
+    warn(_, text) {
+      // Every thread loads the model, and would repeat its warnings.
+      if (!warned.has(text)) observer.warn(text);
+      warned.add(text);
+    },
+    ended(i, outcome) {
+      outcomes[i] = outcome;
+      observer.ended?.(job.name, outcome);
+      if (performance.now() - published < SO_FAR_INTERVAL_MS) return;
+      published = performance.now();
+      observer.soFar(merged(job, outcomes));
+    },
+    outOfMemory: observer.outOfMemory,
+    interrupted: observer.interrupted,
+  });
+  return merged(job, outcomes);
+}
+
+/** Merges the reports of a replay's jobs. No model passes while a job is unfinished, because that job may have traces for it. */
+function merged({ name }: Job, parts: readonly (Outcome | undefined)[]): readonly ModelReport[] {
+  const reports = byModel(parts.flatMap((part) => part?.reports ?? []));
+  if (parts.every((part) => part?.cut === false)) return reports;
+  if (reports.length === 0) return [emptyReport(name, INTERRUPTED)];
+  return reports.map((report) =>
+    report.result.verdict === 'divergent'
+      ? report
+      : { ...report, result: { ...report.result, verdict: 'incomplete', message: INTERRUPTED } },
+  );
+}

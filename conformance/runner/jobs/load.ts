@@ -1,0 +1,60 @@
+/** Loads the bindings that a command names: Lockstep's own, or the exports of a user's file. */
+import { existsSync } from 'node:fs';
+import { dirname, resolve, sep } from 'node:path';
+import { bindings } from '../../bindings/index.ts';
+import { usageError } from '../../checker/common/errors.ts';
+import { readText } from '../../support/read.ts';
+import { parseJson } from '../../traces/itf/json.ts';
+import { liveBinding } from '../adapters/binding.ts';
+import { type AnyBinding, titleOf } from '../compare/binding.ts';
+import { requireParts } from '../compare/fit.ts';
+import { errorText } from '../compare/misfit.ts';
+import { bindingsIn, type Catalogue, modelsOf } from '../project/catalogue.ts';
+import { packageRoot } from '../project/folder.ts';
+import { importFile } from '../project/import-file.ts';
+
+/** Whether a name such as `raft/small` is a model of one of Lockstep's own protocols. */
+export function isOwnModel(name: string | undefined): boolean {
+  return modelsOf({ bindings, root: '' }).some((model) => model.name === name);
+}
+
+/** The bindings that an argument names: `all`, a protocol of this package or a part of one, or a file that exports bindings. */
+export async function catalogueFor(argument: string, cwd: string): Promise<Catalogue> {
+  const part = bindings.filter((b) => b.part !== undefined && titleOf(b) === argument);
+  if (part.length > 0) return { bindings: part, root: packageRoot() };
+  if (/[/\\]|\.([cm]?[jt]s|json)$/.test(argument)) return fileCatalogue(argument, cwd);
+  const own: Catalogue = { bindings, root: packageRoot() };
+  if (argument === 'all') return own;
+  const chosen = bindings.filter((b) => b.protocol === argument);
+  if (chosen.length > 0) return { ...own, bindings: chosen };
+  throw usageError(
+    `There is no protocol ${argument}; there are: ${[...new Set(bindings.map((b) => b.protocol))].join(', ')}, all, or a file that exports bindings`,
+  );
+}
+
+async function fileCatalogue(path: string, cwd: string): Promise<Catalogue> {
+  const file = resolve(cwd, path);
+  if (!existsSync(file)) throw usageError(`The binding ${path} cannot be read: there is no such file or folder`);
+  if (file.endsWith('.json')) return { bindings: [jsonBinding(cwd, path)], root: dirname(file) };
+  const exported = await importFile(file).catch((error: unknown) => {
+    throw usageError(`The binding ${path} cannot be loaded: ${errorText(error).replaceAll(`${cwd}${sep}`, '')}`);
+  });
+  const found = bindingsIn(exported);
+  for (const binding of found) binding.open(requireParts);
+  if (found.length === 0) throw usageError(`${path} exports no binding; ${whatToExport(exported)}`);
+  return { bindings: found, root: dirname(file) };
+}
+
+/** @throws TlaError */
+function jsonBinding(cwd: string, path: string): AnyBinding {
+  const text = readText(cwd, path, 'binding');
+  // This parser names the line of a syntax error.
+  if (parseJson(text, path).kind !== 'object') throw usageError(`The binding ${path} must be a JSON object with "spec" and "command"`);
+  return liveBinding(JSON.parse(text));
+}
+
+function whatToExport(exported: Readonly<Record<string, unknown>>): string {
+  const bare = Object.entries(exported).find(([, x]) => typeof x === 'object' && x !== null && 'refinement' in x);
+  if (bare !== undefined) return `${bare[0]} must be wrapped in anyBinding(...) from lockstep-consensus/conformance`;
+  return 'export the result of anyBinding(...) from lockstep-consensus/conformance, or of liveBinding(...) from lockstep-consensus/live';
+}

@@ -1,0 +1,219 @@
+/** The tasks and results of `lockstep conform`. All of them are plain data, because they pass between threads. */
+
+import type { AuditMode } from '../../checker/index.ts';
+import { mergeCoverage } from '../../checker/index.ts';
+import { mergeAudits } from '../../checker/internal.ts';
+import type { LeftOut } from '../../engines/trace-files.ts';
+import { counted } from '../../support/text/format.ts';
+import type { Relation } from '../compare/binding.ts';
+import type { LockstepResult } from '../compare/result.ts';
+import type { TraceOrigin } from '../replay/generate-node.ts';
+import type { Guard } from '../replay/guards.ts';
+import type { TraceResult } from '../replay/index.ts';
+import type { ProtocolCoverage } from '../report/coverage.ts';
+import type { Changes, DivergenceDocument } from '../report/documents.ts';
+import type { SpaceTime } from '../report/index.ts';
+
+interface Audited {
+  readonly audit?: AuditMode | undefined;
+}
+
+/** The kind of check to run on a model. */
+export type Task =
+  | (Audited & { readonly mode: 'exhaustive'; readonly maxStates: number | undefined })
+  | Walking
+  /** Replays the traces in some files. The thread that replays a file also reads it. */
+  | Replaying;
+
+export interface Walking extends Audited {
+  readonly mode: 'simulate';
+  readonly walks: number;
+  readonly depth: number;
+  readonly seed: number;
+}
+
+export interface Replaying extends Audited {
+  readonly mode: 'replay';
+  readonly files: readonly string[];
+  /** The entries of folders that are not replayed. */
+  readonly leftOut: readonly LeftOut[];
+  readonly config: string | undefined;
+  /** The model checker that wrote the traces for this run. */
+  readonly generated?: TraceOrigin | undefined;
+}
+
+/** A task that explores the model itself, and needs no traces. */
+export type Search = Exclude<Task, { readonly mode: 'replay' }>;
+
+export interface TraceFailureDocument {
+  /** The index of the unreachable state, from 0. `action` is the step to it, if the trace names one. */
+  readonly state: number;
+  readonly action: string | null;
+  /** The enabled step whose result is closest to that state, or null if no step is enabled. */
+  readonly nearest: string | null;
+  /** The differences between the state in the trace and the result of the nearest step. */
+  readonly differences: readonly { readonly path: string; readonly trace: string | null; readonly nearest: string | null }[];
+  /** The changes that the trace records for the step, and the changes that the nearest step makes. */
+  readonly changes: { readonly trace: Changes | null; readonly nearest: Changes | null };
+  /** The step of the specification that the trace takes there, if it is known. */
+  readonly step?: string;
+  /** The guards that refuse this step. Both are absent if the step is enabled and leads to another state. */
+  readonly specGuard?: Guard;
+  readonly codeGuard?: Guard;
+  /** The constants that the step depends on, in the form `N = 3`. */
+  readonly constants?: readonly string[];
+  /** A URL or a command that opens the last reachable state in the explorer. */
+  readonly explorer?: string;
+}
+
+export type ConformVerdict = LockstepResult['verdict'];
+
+/** The result for one model. */
+export interface ModelReport {
+  /** For example, `paxos/default`. */
+  readonly name: string;
+  /** The specification, as the user would type it. */
+  readonly spec: string;
+  /** The title of the binding. Coverage is judged over all models of a binding. */
+  readonly binding: string;
+  readonly relation: Relation;
+  readonly result: Omit<LockstepResult, 'divergence'>;
+  /** Set if this model was checked along its default walks, in a run that searches the other models exhaustively. */
+  readonly walked?: Walking | undefined;
+  /** A sentence that lists the bounds of the model. */
+  readonly bounds: string;
+  readonly traces: readonly TraceReport[];
+  /** The divergence as `--json` prints it. */
+  readonly divergence: DivergenceDocument | undefined;
+  /** The text report of the divergence, or an empty string. */
+  readonly details: string;
+  /** A diagram of the path to the divergence, including the step on which the sides differ. */
+  readonly way?: SpaceTime | undefined;
+}
+
+/** The result for one trace. */
+export interface TraceReport extends Pick<TraceResult, 'name' | 'verdict' | 'steps' | 'message' | 'stateNumber' | 'line'> {
+  readonly failure: TraceFailureDocument | undefined;
+  /** The text report of a failure. Only the first few failures of a model have one. */
+  readonly details: string;
+}
+
+/** This many failed traces of a model are explained. */
+export const EXPLAINED = 10;
+
+/** The text report of a model: its first failed traces, then its divergence. */
+export function detailsOf({ traces, details }: ModelReport): string {
+  const failed = traces.filter(({ verdict }) => verdict !== 'identical');
+  const shown = failed.slice(0, EXPLAINED).map((trace) => trace.details);
+  const more = failed.length - shown.length;
+  return [...shown, more > 0 ? `${counted(more, 'more trace')} failed; --json names them all\n` : '', details]
+    .filter((part) => part !== '')
+    .join('\n');
+}
+
+/** The result of a whole run. */
+export interface ConformReport {
+  readonly verdict: ConformVerdict;
+  /** The reason for a verdict other than `identical`. */
+  readonly message: string | undefined;
+  readonly models: readonly ModelReport[];
+  readonly task: Task;
+  /** The actions that no model took, in the form `paxos: Learn`. */
+  readonly never: readonly string[];
+  /** The actions that the model in `--model` does not take. They do not count against the verdict. */
+  readonly outside?: readonly string[];
+  /** The coverage of each protocol, if it was counted. */
+  readonly coverage: readonly ProtocolCoverage[] | undefined;
+  /** The command that repeats the run. */
+  readonly command: string;
+}
+
+/** The verdict for all models together. A run that skipped an action or a trace is incomplete. */
+export function overallVerdict(
+  models: readonly ModelReport[],
+  never: readonly string[],
+  task?: Task,
+): { verdict: ConformVerdict; message: string | undefined } {
+  // A divergence between code and specification takes precedence over a trace that both refuse.
+  const divergent = models.find((m) => m.divergence !== undefined) ?? models.find((m) => m.result.verdict === 'divergent');
+  if (divergent !== undefined)
+    return {
+      verdict: 'divergent',
+      message: `${divergent.name}: ${divergent.result.message ?? divergent.divergence?.message}`,
+    };
+  const incomplete = models.find((m) => m.result.violation !== undefined) ?? models.find((m) => m.result.verdict === 'incomplete');
+  if (incomplete !== undefined) return { verdict: 'incomplete', message: `${incomplete.name}: ${incomplete.result.message}` };
+  const unread = task?.mode === 'replay' ? task.leftOut.find(({ holdsTrace }) => holdsTrace) : undefined;
+  if (unread !== undefined) return { verdict: 'incomplete', message: `the trace ${unread.path} was not replayed` };
+  if (models.length === 0) return { verdict: 'incomplete', message: 'no model was checked' };
+  if (never.length > 0) return { verdict: 'incomplete', message: `never taken, so not compared: ${never.join(', ')}` };
+  return { verdict: 'identical', message: undefined };
+}
+
+/** The violation that decides a run. A difference between the sides takes precedence. */
+export function violationOf({ verdict, models }: ConformReport): LockstepResult['violation'] {
+  return verdict === 'incomplete' ? models.find((m) => m.result.violation !== undefined)?.result.violation : undefined;
+}
+
+/** The actions that no model of their binding took. */
+export function neverTaken(models: readonly ModelReport[]): readonly string[] {
+  const out: string[] = [];
+  for (const binding of new Set(models.map((m) => m.binding))) {
+    const own = models.filter((m) => m.binding === binding);
+    const names = new Set(own.flatMap((m) => [...m.result.actions.keys()]));
+    for (const name of names) if (own.every((m) => (m.result.actions.get(name) ?? 0) === 0)) out.push(`${binding}: ${name}`);
+  }
+  return out;
+}
+
+/** Merges the reports for each model. Models keep the order in which they first appear. */
+export function byModel(reports: readonly ModelReport[]): readonly ModelReport[] {
+  const groups = new Map<string, [ModelReport, ...ModelReport[]]>();
+  for (const report of reports) {
+    const group = groups.get(report.name);
+    if (group === undefined) groups.set(report.name, [report]);
+    else group.push(report);
+  }
+  return [...groups.values()].map(mergeReports);
+}
+
+/** A divergence between code and specification takes precedence over a trace that both refuse. */
+function mergeReports(reports: readonly [ModelReport, ...ModelReport[]]): ModelReport {
+  const [first] = reports;
+  if (reports.length === 1) return first;
+  const worst =
+    reports.find((r) => r.divergence !== undefined) ??
+    reports.find((r) => r.result.verdict === 'divergent') ??
+    reports.find((r) => r.result.violation !== undefined) ??
+    reports.find((r) => r.result.verdict === 'incomplete') ??
+    first;
+  const results = reports.map((r) => r.result);
+  const coverage = results.flatMap((r) => (r.coverage === undefined ? [] : [r.coverage]));
+  const actions = new Map<string, number>();
+  for (const result of results) for (const [name, n] of result.actions) actions.set(name, (actions.get(name) ?? 0) + n);
+  const { properties, violation } = worst.result;
+  const { live } = first.result;
+  const audits = results.flatMap(({ audit }) => audit ?? []);
+  const unproved = results.find((r) => r.unproved !== undefined)?.unproved;
+  const limits = [...new Set(results.flatMap((r) => r.live?.limits ?? []))];
+  const sharedSteps = [...new Set(results.flatMap((r) => r.sharedSteps ?? []))];
+  const result: ModelReport['result'] = {
+    verdict: worst.result.verdict,
+    message: worst.result.message,
+    complete: false,
+    states: results.reduce((sum, r) => sum + r.states, 0),
+    transitions: results.reduce((sum, r) => sum + r.transitions, 0),
+    depth: results.reduce((most, r) => Math.max(most, r.depth), 0),
+    seconds: results.reduce((sum, r) => sum + r.seconds, 0),
+    actions,
+    ...(first.result.oneWay === undefined ? {} : { oneWay: true }),
+    ...(live && { live: { ...live, limits } }),
+    ...(properties && { properties }),
+    ...(audits.length === 0 ? {} : { audit: mergeAudits(audits) }),
+    ...(violation && { violation }),
+    ...(unproved === undefined ? {} : { unproved }),
+    ...(sharedSteps.length === 0 ? {} : { sharedSteps }),
+    ...(coverage.length === 0 ? {} : { coverage: mergeCoverage(coverage) }),
+  };
+  return { ...worst, result, traces: reports.flatMap((r) => r.traces) };
+}

@@ -1,0 +1,113 @@
+/** Checks the configuration's properties on the compared states, because code that matches a wrong specification is wrong too. */
+import { withPlace } from '../../checker/common/errors.ts';
+import { type Model, TlaError } from '../../checker/index.ts';
+import {
+  Analysis,
+  type Audit,
+  actionProperties,
+  compileProgram,
+  loadValues,
+  type Program,
+  plainLayout,
+  withoutProperties,
+  type X,
+} from '../../checker/internal.ts';
+import type { Relation } from '../compare/binding.ts';
+import type { PropertySummary, Violation } from '../compare/result.ts';
+
+type State = readonly number[];
+
+interface Property {
+  readonly kind: Violation['kind'];
+  readonly name: string;
+  /** Where it must hold. A property of whole behaviours needs the model checker. */
+  readonly scope: 'start' | 'state' | 'step' | 'behaviour';
+  readonly x: X;
+}
+
+function propertiesOf(model: Model): readonly Property[] {
+  const of = (kind: Property['kind'], scope: Property['scope'], all: Model['invariants']): readonly Property[] =>
+    all.map(({ name, x }) => ({ kind, scope, name, x }));
+  return [
+    ...of('assumption', 'start', model.assumes),
+    ...of('invariant', 'state', model.invariants),
+    ...of('property', 'start', model.impliedInits),
+    ...of('property', 'step', actionProperties(model)),
+    ...of('property', 'behaviour', [...model.liveness, ...model.postconditions]),
+  ];
+}
+
+/** A property with several conjuncts counts as checked only if all of them are. */
+function summaryOf({ checkDeadlock }: Model, checked: readonly Property[], others: readonly Property[]): PropertySummary {
+  const titles = (all: readonly Property[]): readonly string[] => [
+    ...new Set(all.map(({ kind, name }) => (kind === 'assumption' ? 'assumptions' : `${kind} ${name}`))),
+  ];
+  const notChecked = [...titles(others), ...(checkDeadlock ? ['deadlock'] : [])];
+  const whole = checked.filter(({ name }) => others.every((other) => other.name !== name));
+  return { checked: titles(whole).filter((title) => !notChecked.includes(title)), notChecked };
+}
+
+/** The summary of a run that checks no property. */
+export function uncheckedProperties(model: Model): PropertySummary {
+  return summaryOf(model, [], propertiesOf(model));
+}
+
+export class Properties {
+  readonly summary: PropertySummary;
+  /** Describes the first property that could not be evaluated. */
+  error: string | undefined;
+  /** A program of its own leaves the state of the comparison alone. */
+  private readonly program: Program;
+  private readonly audit: Audit | undefined;
+  private readonly checked: readonly Property[];
+  private readonly compiled: Map<Property, () => boolean> = new Map();
+
+  constructor(model: Model, relation: Relation, audit: Audit | undefined) {
+    this.audit = audit;
+    const analysis = new Analysis(model);
+    // With `refines`, a step of the code may be several steps, which an action property need not allow.
+    const isChecked = ({ scope, x }: Property): boolean =>
+      scope !== 'behaviour' && (scope !== 'step' || relation === 'identical') && !analysis.dependsOnRun(x);
+    const all = propertiesOf(model);
+    this.checked = all.filter(isChecked);
+    const others = all.filter((property) => !isChecked(property));
+    this.summary = summaryOf(model, this.checked, others);
+    this.program = compileProgram({ ...withoutProperties(model), init: undefined, next: undefined }, plainLayout(model.module));
+  }
+
+  /** The first property of this scope that is false in the state `to`, or of the step to it. */
+  violated(
+    scope: Property['scope'],
+    from: { readonly values: State },
+    to: { readonly values: State },
+    isAudited: boolean,
+  ): Property | undefined {
+    const own = this.checked.filter((property) => property.scope === scope);
+    if (own.length === 0 || this.error !== undefined) return undefined;
+    loadValues(this.program, from.values);
+    this.program.assign(to.values);
+    return own.find((property) => {
+      const isFalse = this.isFalse(property);
+      if ((isFalse || isAudited) && this.error === undefined)
+        this.audit?.formula(property, !isFalse, (scope === 'step' ? from : to).values, to.values);
+      return isFalse;
+    });
+  }
+
+  private isFalse(property: Property): boolean {
+    try {
+      const holds = this.compiled.get(property) ?? this.program.predicate(property.x, property.scope === 'step' ? 'S' : 'T', false);
+      this.compiled.set(property, holds);
+      return !withPlace(holds, () => property.x.loc);
+    } catch (error) {
+      if (!(error instanceof TlaError)) throw error;
+      this.error ??= `${propertyTitle(property)} could not be evaluated (${error.message})`;
+      return false;
+    }
+  }
+}
+
+/** An assumption without a name is already called `assumption 1`. */
+export function propertyTitle({ kind, name }: Pick<Property, 'kind' | 'name'>): string {
+  return name.startsWith(`${kind} `) ? name : `${kind} ${name}`;
+}

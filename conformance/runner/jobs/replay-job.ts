@@ -1,0 +1,83 @@
+/** Replays the files of one job. */
+
+import type { Counted } from '../../checker/internal.ts';
+import { readTraceFile } from '../../engines/trace-files.ts';
+import type { LockstepProgress } from '../compare/result.ts';
+import type { Catalogue } from '../project/catalogue.ts';
+import type { ReplayModel } from '../replay/model.ts';
+import { Session } from '../replay/session-node.ts';
+import { traceReport } from './explain-trace.ts';
+import { catalogueFor } from './load.ts';
+import { byModel, EXPLAINED, type ModelReport, type Replaying } from './model-report.ts';
+import { emptyReport, INTERRUPTED, type Watcher, withinLimits } from './run.ts';
+
+interface ReplayJob {
+  readonly argument: string;
+  readonly model: string | undefined;
+  readonly name: string;
+  readonly task: Replaying;
+  readonly coverage: Counted;
+  readonly cwd: string;
+  readonly colors: boolean;
+  /** Identifies the run. A new run loads the models again, because their files may have changed. */
+  readonly index: number;
+}
+
+/** Traces add values to the models, so the models are loaded again when their values exceed this many bytes. */
+const MAX_BYTES = 2 ** 29;
+
+/** The progress that is reported between two traces. It is empty, because results are reported at the end of the job. */
+const NO_PROGRESS: LockstepProgress = { states: 0, transitions: 0, depth: 0, queue: 0, seconds: 0 };
+
+let last: { readonly index: number; readonly catalogue: Catalogue; readonly session: Session } | undefined;
+
+export async function replayFiles(
+  job: ReplayJob,
+  watcher: Watcher,
+): Promise<{ readonly reports: readonly ModelReport[]; readonly cut: boolean }> {
+  const { argument, cwd, colors, task, model, coverage, index } = job;
+  // Guards are counted per job, so a job that counts them needs fresh programs.
+  if (last?.index !== index || coverage !== false || last.session.bytes() > MAX_BYTES) {
+    const catalogue = await catalogueFor(argument, cwd);
+    last = {
+      index,
+      catalogue,
+      session: await Session.open({ catalogue, cwd, model, config: task.config, coverage, audit: task.audit }, (text) =>
+        watcher.warn(text),
+      ),
+    };
+  }
+  const { catalogue, session } = last;
+  const reports: ModelReport[] = [];
+  const used = new Map<string, ReplayModel>();
+  const replayAll = async (): Promise<undefined> => {
+    for (const file of task.files) {
+      for (const trace of readTraceFile(cwd, file)) {
+        watcher.progress(NO_PROGRESS, () => emptyReport(job.name, INTERRUPTED));
+        for (const replayed of await session.replay(trace)) {
+          const { name } = replayed.on.about.selected;
+          const failed = reports.filter((r) => r.name === name && r.result.verdict !== 'identical');
+          const isFirstDivergence = replayed.result.divergence !== undefined && failed.every((r) => r.divergence === undefined);
+          reports.push(traceReport({ cwd, colors, catalogue, argument, task }, replayed, failed.length < EXPLAINED || isFirstDivergence));
+          used.set(name, replayed.on);
+        }
+      }
+    }
+  };
+  const stop = await replayAll()
+    .catch((error: unknown) =>
+      withinLimits<string>(
+        () => {
+          throw error;
+        },
+        (why) => why,
+      ),
+    )
+    .finally(() => session.close());
+  const counted = byModel(reports).map((report) => {
+    const found = used.get(report.name)?.coverage();
+    return found === undefined ? report : { ...report, result: { ...report.result, coverage: found } };
+  });
+  const cut = stop === INTERRUPTED;
+  return { reports: stop === undefined || cut ? counted : [...counted, emptyReport(job.name, stop)], cut };
+}

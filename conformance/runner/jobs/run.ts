@@ -1,0 +1,386 @@
+/** Runs the search or the walks on one model, and explains a divergence. An interrupted run returns a partial result. */
+import type { Tagged } from '../../../src/core/index.ts';
+import { type AuditMode, type Model, TlaError } from '../../checker/index.ts';
+import {
+  auditOf,
+  type Counted,
+  compileProgram,
+  KeptProgram,
+  type Program,
+  plainLayout,
+  withoutProperties,
+} from '../../checker/internal.ts';
+import type { StepDifference } from '../../explorer/api/difference.ts';
+import { endOf, linkInFiles, linkInProtocol, linkText, machineFor, wordsFor } from '../../explorer/open/links-node.ts';
+import { stepDifference } from '../../explorer/open/step-difference.ts';
+import { Interrupted, outOfMemory, stackOverflow } from '../../support/threads.ts';
+import { writeItfTrace } from '../../traces/itf/index.ts';
+import type { LiveBinding } from '../adapters/binding.ts';
+import { checkLive, type LiveCheck, type LiveResult } from '../adapters/check.ts';
+import { type Binding, titleOf } from '../compare/binding.ts';
+import { lockstepWaiting, type OnPair } from '../compare/exhaustive.ts';
+import { NOTHING } from '../compare/initial.ts';
+import type { Divergence, LockstepProgress, LockstepResult, PathStep } from '../compare/result.ts';
+import { atOnce, type Waiting } from '../compare/waiting.ts';
+import { type WalkOptions, walksWaiting } from '../compare/walk.ts';
+import { type Catalogue, pathsOf, type Selected, shownPath, sourceReader, unambiguous } from '../project/catalogue.ts';
+import { packageRoot } from '../project/folder.ts';
+import { hostedExplorer } from '../project/settings.ts';
+import { findSpec } from '../project/spec-files.ts';
+import { boundsText } from '../project/subject.ts';
+import { falseGuards, guardText } from '../replay/guards.ts';
+import { sourceProblem } from '../report/code-place.ts';
+import { colorsFor } from '../report/colors.ts';
+import { type DivergenceDocument, divergenceDocument } from '../report/documents.ts';
+import { seeText } from '../report/finding.ts';
+import {
+  codePlace,
+  divergenceText,
+  divergenceTrace,
+  type ReportModel,
+  type ReportStyle,
+  type SpaceTime,
+  spaceTime,
+} from '../report/index.ts';
+import { Inspection } from './inspection.ts';
+import type { ModelReport, Search, Task } from './model-report.ts';
+import { uncheckedProperties } from './properties.ts';
+
+/** The message of a result when the user has stopped the run. */
+export const INTERRUPTED = 'interrupted';
+/** The message of a result when memory has run out. */
+export const OUT_OF_MEMORY = 'out of memory';
+
+/** Receives the warnings and the progress of a job. */
+export interface Watcher {
+  warn(text: string): void;
+  /** Reports progress. `soFar` makes the report to use if the job ends now. @throws Interrupted if the user has asked to stop */
+  progress(p: LockstepProgress | undefined, soFar: () => ModelReport): void;
+}
+
+/** Receives the warnings and the progress of a search. */
+interface Listener {
+  /** Reports progress. @throws Interrupted if the user has asked to stop */
+  progress(p: LockstepProgress): void;
+  /** Reports a likely mistake in the binding that did not cause a divergence. */
+  warn(text: string): void;
+}
+
+/**
+ * Above this many states, it is faster to split the specification's values into slots. Splitting needs a trial search to learn the layout and
+ * a conversion of every state of the code, which small models do not repay. Nor does the relation `refines`, which reads the values
+ * back after each step.
+ */
+const MANY_STATES = 30_000;
+
+/** How to run a model. */
+interface RunOptions extends Pick<WalkOptions, 'rare'> {
+  readonly coverage: Counted;
+  /** An estimate of the model's size. */
+  readonly states: number;
+  /** True for one of Lockstep's own models. CI checks their properties with `check`, so they are not evaluated again. */
+  readonly isShipped: boolean;
+  readonly audit?: AuditMode | undefined;
+}
+
+/** The search or the walks that a task asks for. It remembers its progress, so that it can end with a partial result. */
+class Run {
+  private readonly task: Search;
+  private readonly listener: Listener;
+  private readonly model: Model;
+  private readonly options: RunOptions;
+  private last: LockstepProgress | undefined;
+  private program: Program | undefined;
+
+  constructor(model: Model, task: Search, listener: Listener, options: RunOptions) {
+    this.task = task;
+    this.listener = listener;
+    this.model = model;
+    this.options = options;
+  }
+
+  *search<S, A extends Tagged>(program: Program, binding: Binding<S, A>): Waiting<LockstepResult> {
+    const { task, listener } = this;
+    const { rare, isShipped } = this.options;
+    this.program = program;
+    const onProgress = (p: LockstepProgress): void => {
+      this.last = p;
+      listener.progress(p);
+    };
+    const callbacks = { onProgress, onWarning: (text: string) => listener.warn(text) };
+    const inspection = new Inspection<S, A>(
+      this.model,
+      binding.relation ?? 'identical',
+      !isShipped,
+      auditOf(program, this.options.audit, false),
+    );
+    const onPair: OnPair<S, A> = (pair, path, around) => inspection.visit({ pair, path, ...around });
+    const search =
+      task.mode === 'simulate'
+        ? walksWaiting(program, binding, { walks: task.walks, depth: task.depth, seed: task.seed, rare, ...callbacks }, onPair)
+        : lockstepWaiting(
+            program,
+            binding,
+            { ...callbacks, ...(task.maxStates === undefined ? {} : { maxStates: task.maxStates }) },
+            onPair,
+          );
+    return inspection.judged(yield* search);
+  }
+
+  repeatProgress(): void {
+    if (this.last !== undefined) this.listener.progress(this.last);
+  }
+
+  stopped(why: string): LockstepResult {
+    return stopped(why, this.last);
+  }
+
+  withCoverage(result: LockstepResult): LockstepResult {
+    const coverage = this.program?.coverage();
+    return coverage === undefined ? result : { ...result, coverage };
+  }
+}
+
+/** Runs one model. The result is incomplete if memory runs out. @throws TlaError */
+export function runModel<S, A extends Tagged, V extends string>(
+  model: Model,
+  binding: Binding<S, A, V>,
+  task: Search,
+  listener: Listener,
+  options: RunOptions,
+): LockstepResult {
+  const { coverage, states } = options;
+  const run = new Run(model, task, listener, options);
+  const checked = withoutProperties(model);
+  const kept = (): KeptProgram =>
+    states > MANY_STATES && binding.relation !== 'refines'
+      ? new KeptProgram(checked, { coverage })
+      : KeptProgram.ofValues(checked, { coverage });
+  return run.withCoverage(
+    withinLimits(
+      () => kept().run((program) => atOnce(run.search(program, binding))),
+      (why) => run.stopped(why),
+    ),
+  );
+}
+
+/** Like `runModel`, for a live system. */
+export async function runLive(
+  model: Model,
+  binding: LiveBinding,
+  task: Search,
+  listener: Listener,
+  options: RunOptions & Pick<LiveCheck, 'root' | 'exportAs'>,
+): Promise<LiveResult> {
+  const { coverage, root, exportAs } = options;
+  const run = new Run(model, task, listener, options);
+  const { result, paths } = await KeptProgram.ofValues(withoutProperties(model), { coverage })
+    .run((program) =>
+      checkLive(program, binding, {
+        root,
+        exportAs,
+        detectsGrowth: task.mode === 'exhaustive' && task.maxStates === undefined,
+        search: (started) => run.search(program, started),
+        stopped: (why) => run.stopped(why),
+        onProgress: () => run.repeatProgress(),
+      }),
+    )
+    .catch((error: unknown) => ({ result: run.stopped(limitOf(error)), paths: undefined }));
+  return { result: run.withCoverage(result), paths };
+}
+
+/** Calls `run`. After an interruption or when memory runs out, it returns `ended(message)` instead. @throws TlaError */
+export function withinLimits<R>(run: () => R, ended: (why: string) => R): R {
+  try {
+    return run();
+  } catch (error) {
+    return ended(limitOf(error));
+  }
+}
+
+/** Names the limit that has caused an error. Any other error is thrown again. */
+function limitOf(error: unknown): string {
+  if (error instanceof Interrupted) return INTERRUPTED;
+  if (outOfMemory(error)) return OUT_OF_MEMORY;
+  if (stackOverflow(error))
+    throw new TlaError('evaluation', 'The stack overflowed: a recursion does not terminate, or expressions are nested too deeply');
+  throw error;
+}
+
+/** The partial result of a check that was stopped. */
+export function stopped(why: string, last: LockstepProgress | undefined): LockstepResult {
+  const { states, transitions, depth, seconds } = last ?? { states: 0, transitions: 0, depth: 0, seconds: 0 };
+  return {
+    verdict: 'incomplete',
+    complete: false,
+    states,
+    transitions,
+    depth,
+    actions: new Map(),
+    seconds,
+    divergence: undefined,
+    message: why,
+  };
+}
+
+/** The report of a job that ended before it had loaded its model. */
+export function emptyReport(name: string, why: string): ModelReport {
+  const nothing = { spec: '', relation: 'identical', bounds: '', traces: [], divergence: undefined, details: '' } as const;
+  return { name, binding: name, ...nothing, result: stopped(why, undefined) };
+}
+
+/** The report without an explanation. It drops the divergence, which contains a state of the code and so is not plain data. */
+export function reportOf(
+  { name, binding }: Selected,
+  spec: string,
+  model: Model,
+  { divergence: _, ...found }: LockstepResult,
+): ModelReport {
+  const relation = binding.relation ?? 'identical';
+  const result = { properties: uncheckedProperties(model), ...found };
+  return { ...emptyReport(name, ''), spec, binding: titleOf(binding), relation, result, bounds: boundsText(model) };
+}
+
+/** The context that is needed to explain a divergence. */
+export interface Context {
+  readonly cwd: string;
+  readonly colors: boolean;
+  readonly catalogue: Catalogue;
+  readonly selected: Selected;
+  readonly model: Model;
+  /** The protocol as the user named it. */
+  readonly argument: string;
+  readonly task: Task;
+}
+
+/** A trace that is not yet written. Its file is chosen at the end of the run, because only the first divergence goes to `--trace-out`. */
+export interface TraceDraft {
+  readonly text: string;
+  /** The command that replays the trace, without the file name at its end. */
+  readonly replay: readonly string[];
+}
+
+interface Explanation {
+  readonly details: string;
+  readonly divergence: DivergenceDocument | undefined;
+  readonly trace: TraceDraft | undefined;
+  readonly way?: SpaceTime;
+}
+
+/** Explains the divergence or the violation of a result. The explanation is empty if there is neither. */
+export function explain(context: Context, { divergence, live, violation, message = '' }: LockstepResult, codeGuard?: string): Explanation {
+  const { task } = context;
+  if (violation !== undefined) {
+    const places = { code: undefined, notes: [`spec: ${violation.source}`], shortest: false };
+    const details = divergenceText(
+      reportModel(context.model),
+      { ...NOTHING, message, path: violation.path },
+      places,
+      styleFor(context.colors),
+    );
+    return { details, divergence: undefined, trace: undefined };
+  }
+  if (divergence === undefined) return { details: '', divergence: undefined, trace: undefined };
+  const code = codeOf(context, divergence);
+  const explorer = explorerOf(context, divergence.path, stepDifference(reportModel(context.model), divergence));
+  const guards = refusingGuards(context.model, divergence);
+  const places = {
+    code,
+    notes: [...sourceNotes(context, divergence), ...(live?.pending === undefined ? [] : [`note: ${live.pending}`]), ...seeText(explorer)],
+    guards,
+    codeGuard,
+    shortest: task.mode === 'exhaustive' && live?.isPathLonger !== true,
+  };
+  return {
+    details: divergenceText(reportModel(context.model), divergence, places, styleFor(context.colors)),
+    divergence: {
+      ...divergenceDocument(context.model, divergence, code),
+      ...(divergence.output === undefined ? {} : { output: divergence.output }),
+      ...(guards.length === 0 ? {} : { guards }),
+      ...(codeGuard === undefined ? {} : { codeGuard }),
+      ...(explorer === undefined ? {} : { explorer }),
+    },
+    trace: task.mode === 'replay' ? undefined : draftOf(context, divergence),
+    way: wayOf(context.model, divergence),
+  };
+}
+
+/** The false guards of the specification, for a step that only the code takes. */
+function refusingGuards(model: Model, { kind, path, step, spec, sequence }: Divergence): readonly string[] {
+  const [reached] = sequence?.reached ?? [];
+  if (reached !== undefined && sequence?.refused !== undefined) return falseGuards(model, reached, sequence.refused).map(guardText);
+  const last = path.at(-1);
+  if ((kind !== 'code-only' && kind !== 'code-failed') || spec.length > 0 || last === undefined || step?.action === undefined) return [];
+  return falseGuards(model, last.values, step.action).map(guardText);
+}
+
+/** A link that opens the last state of a path in the explorer, or undefined if the explorer cannot follow the path. */
+export function explorerOf(
+  { selected, catalogue, model, cwd }: Context,
+  path: readonly PathStep[],
+  difference: StepDifference | undefined,
+): string | undefined {
+  const { binding, model: bound } = selected;
+  // A link can only name one of the binding's own models.
+  if (!binding.models.includes(bound)) return undefined;
+  const title = titleOf(binding);
+  const isOwn = catalogue.root === packageRoot() && binding.relation !== 'refines';
+  const program = compileProgram(withoutProperties(model), plainLayout(model.module));
+  const way = path.map(({ values }) => values);
+  const end = binding.open((typed) => endOf(machineFor(program, typed, isOwn), way));
+  if (end === undefined) return undefined;
+  const at = { ...end, difference };
+  if (isOwn) {
+    // The local page runs the same code, so it finds the difference itself, unless that is in a trace.
+    const { argv } = linkInProtocol(title, bound.name, undefined, difference?.kind === 'trace' ? at : end);
+    return linkText({ ...linkInProtocol(title, bound.name, undefined, at), argv }, hostedExplorer(cwd));
+  }
+  const { spec, config } = pathsOf(catalogue, selected, cwd);
+  const files = findSpec(cwd, spec, { config });
+  return linkText(linkInFiles(files, wordsFor(files, { config }), at), hostedExplorer(cwd));
+}
+
+export function reportModel({ heap, module }: Model): ReportModel {
+  return { heap, variables: module.variables.map((v) => v.name) };
+}
+
+export function styleFor(enabled: boolean): ReportStyle {
+  const colors = colorsFor(enabled);
+  return { heading: colors.bold, label: colors.cyan, minor: colors.dim };
+}
+
+/** A diagram of the path and the diverging step. It shows the specification's result of that step, or the code's if only the code takes it. */
+function wayOf(model: Model, { path, step, spec, code, omitted }: Divergence): SpaceTime {
+  const { heap, variables } = reportModel(model);
+  const moments = path.map(({ label, action, values }) => ({ label: label ?? 'an internal step of the code', action, values }));
+  const values = omitted?.reached ?? spec[0] ?? code[0];
+  const last = step === undefined || values === undefined || path.length === 0 ? [] : [{ ...step, values }];
+  return spaceTime(heap, variables, [...moments, ...last]);
+}
+
+function codeOf(context: Context, divergence: Divergence): string | undefined {
+  const { cwd, catalogue, selected } = context;
+  const action = divergence.source?.action;
+  if (action === undefined) return undefined;
+  const place = selected.binding.open((binding) => codePlace(binding.source(action), sourceReader(catalogue), action));
+  return place === '' ? undefined : shownPath(catalogue, place, cwd);
+}
+
+/** Says why the report has no line for the code. */
+function sourceNotes({ catalogue, selected }: Context, { source }: Divergence): readonly string[] {
+  const action = source?.action;
+  const problem = action && selected.binding.open((binding) => sourceProblem(binding.source(action), sourceReader(catalogue), action));
+  return problem ? [`note: ${problem}`] : [];
+}
+
+function draftOf(context: Context, divergence: Divergence): TraceDraft {
+  const { argument, catalogue, selected, model } = context;
+  const trace = divergenceTrace(reportModel(model).variables, divergence);
+  const protocol = argument === 'all' ? selected.binding.protocol : argument;
+  const scope = argument === 'all' ? catalogue.bindings.filter((b) => b.protocol === protocol) : catalogue.bindings;
+  const name = unambiguous({ ...catalogue, bindings: scope }, selected);
+  return {
+    text: writeItfTrace(trace, model.heap),
+    replay: ['conform', protocol, '--model', name, '--mode', 'replay', '--traces'],
+  };
+}

@@ -1,0 +1,85 @@
+/** A catalogue is a list of bindings. This file selects its models and resolves its paths. */
+
+import { dirname, join, resolve } from 'node:path';
+import { usageError } from '../../checker/common/errors.ts';
+import { isRegularFile } from '../../support/files.ts';
+import { readTextFile } from '../../support/read.ts';
+import { type AnyBinding, type BoundModel, isDefault, titleOf } from '../compare/binding.ts';
+import { typedPath } from './folder.ts';
+import { recordOf } from './manifest.ts';
+
+/** Bindings, and the folder that their paths are relative to. */
+export interface Catalogue {
+  readonly bindings: readonly AnyBinding[];
+  readonly root: string;
+}
+
+/** One model of one binding. */
+export interface Selected {
+  /** For example, `paxos/default`, or `raft/step/default` if the protocol has several bindings. */
+  readonly name: string;
+  readonly binding: AnyBinding;
+  readonly model: BoundModel;
+}
+
+/** Selects the models with a short or full name. Without a name, it selects each binding's default models, or its models for walks if `walking` is set. */
+export function selectModels(catalogue: Catalogue, name: string | undefined, walking: boolean): readonly Selected[] {
+  const all = modelsOf(catalogue);
+  const selected = catalogue.bindings.flatMap((binding) => {
+    const own = all.filter((s) => s.binding === binding);
+    if (name !== undefined) return own.filter((s) => s.model.name === name || s.name === name);
+    const large = walking ? own.filter((s) => s.model.size === 'walks') : [];
+    return large.length > 0 ? large : own.filter((s) => isDefault(s.model));
+  });
+  if (selected.length > 0) return selected;
+  const known = all.map((s) => s.name);
+  throw usageError(`There is no ${name === undefined ? 'default model' : `model ${name}`}; there are: ${known.join(', ')}`);
+}
+
+export function modelsOf(catalogue: Catalogue): readonly Selected[] {
+  return catalogue.bindings.flatMap((binding) =>
+    binding.models.map((model) => ({ name: `${titleOf(binding)}/${model.name}`, binding, model })),
+  );
+}
+
+/** The value of `--model` that selects only this model: its short name if that is unique, and otherwise its full name. */
+export function unambiguous(catalogue: Catalogue, { model, name }: Selected): string {
+  return modelsOf(catalogue).filter((s) => s.model.name === model.name).length > 1 ? name : model.name;
+}
+
+/** The number of states that the manifest records for a model, or a guess from the model's size. */
+export function expectedStates(catalogue: Catalogue, { binding, model }: Selected): number {
+  // A state of a walk costs about as much as five states of a small model.
+  if (model.walks !== undefined) return 5 * model.walks.count * model.walks.depth;
+  const guess = { small: 1e4, default: 1e5, large: 1e6, walks: 1e6 }[model.size] ?? 1e5;
+  return recordOf(join(catalogue.root, dirname(binding.spec)), model.config)?.distinct ?? guess;
+}
+
+/** The paths of a model's specification and configuration, as the user would type them. */
+export function pathsOf(catalogue: Catalogue, selected: Selected, cwd: string): { readonly spec: string; readonly config: string } {
+  const { binding, model } = selected;
+  const spec = shownPath(catalogue, model.spec ?? binding.spec, cwd);
+  return { spec, config: join(dirname(spec), model.config) };
+}
+
+/** The path of a binding's file, as the user would type it. */
+export function shownPath(catalogue: Catalogue, file: string, cwd: string): string {
+  return typedPath(cwd, resolve(catalogue.root, file));
+}
+
+/** Returns a function that reads a binding's files. The function returns undefined for a missing file. */
+export function sourceReader(catalogue: Catalogue): (file: string) => string | undefined {
+  return (file) => {
+    const path = resolve(catalogue.root, file);
+    return isRegularFile(path) ? readTextFile(path) : undefined;
+  };
+}
+
+/** The bindings that a module exports, alone or in lists. Incomplete bindings count, so that `requireParts` can name the missing part. */
+export function bindingsIn(exported: Readonly<Record<string, unknown>>): readonly AnyBinding[] {
+  return [...new Set(Object.values(exported).flat().filter(isBinding))];
+}
+
+function isBinding(x: unknown): x is AnyBinding {
+  return typeof x === 'object' && x !== null && 'protocol' in x && 'models' in x && 'open' in x && typeof x.open === 'function';
+}

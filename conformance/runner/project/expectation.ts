@@ -1,0 +1,161 @@
+/** Reads the comments in which a configuration states its expected verdict and its module, such as `\* expect: violates Agreement`. */
+import { type Loc, type Source, TlaError } from '../../checker/common/errors.ts';
+import { nearest } from '../compare/misfit.ts';
+
+export type Violation = 'safety' | 'liveness' | 'assumption';
+
+/** The verdict that a check should give. A violation may leave its kind or its property open. */
+export interface Expectation {
+  readonly verdict: 'holds' | 'deadlock' | 'violates';
+  readonly kind?: Violation | undefined;
+  readonly property?: string | undefined;
+}
+
+export const HOLDS: Expectation = { verdict: 'holds' };
+
+/** Why `check FOLDER` leaves a configuration out, unless it is asked to include it. */
+export type Mark = 'slow' | 'skip';
+
+export interface Comments {
+  readonly expect?: { readonly expectation: Expectation; readonly mark: Mark | undefined; readonly loc: Loc };
+  /** A module's name, or its path from the configuration's folder, without `.tla`. */
+  readonly module?: { readonly name: string; readonly loc: Loc };
+}
+
+const EXPECT = /^expect\s*:\s*(.*)$/i;
+/** Only a single word counts, because a comment such as "Module: the lock service" is prose. */
+const MODULE = /^module\s*:\s*([\w./-]+?)(?:\.tla)?\.?$/i;
+const VERDICTS: readonly string[] = ['holds', 'violates', 'deadlock', 'skip'];
+
+/** @throws TlaError `config` if a comment is misspelled, or contradicts another one */
+export function commentsOf(source: Source): Comments {
+  let { expect, module }: Comments = {};
+  for (const { text, loc } of commentLines(source)) {
+    const [value, name] = [EXPECT.exec(text)?.[1], MODULE.exec(text)?.[1]];
+    if (value !== undefined) {
+      const found = { ...parseExpect(value, loc), loc };
+      if (
+        expect !== undefined &&
+        (expectationText(expect.expectation) !== expectationText(found.expectation) || expect.mark !== found.mark)
+      )
+        throw new TlaError('config', `This comment contradicts the expect comment in line ${expect.loc.line}`, loc);
+      expect = found;
+    } else if (name !== undefined) {
+      if (module !== undefined && module.name !== name)
+        throw new TlaError('config', `This comment contradicts the module comment in line ${module.loc.line}`, loc);
+      module = { name, loc };
+    } else refuseMisspelled(text, loc);
+  }
+  return { ...(expect && { expect }), ...(module && { module }) };
+}
+
+/** Whether the text of a comment is an `expect:` or `module:` comment, and not prose. */
+export function isDirective(text: string): boolean {
+  return EXPECT.test(text.trim()) || MODULE.test(text.trim());
+}
+
+/** The expectation as it is written after `expect:`. */
+export function expectationText({ verdict, kind, property }: Expectation): string {
+  if (verdict !== 'violates') return verdict;
+  if (kind === undefined) return `violates ${property}`;
+  if (kind === 'assumption')
+    return `violates ${property === undefined ? 'an assumption' : `assumption ${property.replace('assumption ', '')}`}`;
+  return property === undefined ? `violates a ${kind} property` : `violates ${kind} property ${property}`;
+}
+
+/** The expectation that only this result meets. Returns undefined for any other result, such as an error. */
+export function expectationOf(result: string, property: string | undefined): Expectation | undefined {
+  if (result === 'ok') return HOLDS;
+  if (result === 'deadlock') return { verdict: 'deadlock' };
+  const kind = (['safety', 'liveness', 'assumption'] as const).find((known) => known === result);
+  return kind && { verdict: 'violates', kind, property };
+}
+
+/** Whether two expectations agree on everything that both state. */
+export function agree(a: Expectation, b: Expectation): boolean {
+  return (['verdict', 'kind', 'property'] as const).every((key) => a[key] === undefined || b[key] === undefined || a[key] === b[key]);
+}
+
+const KINDS: Readonly<Record<string, Violation>> = {
+  invariant: 'safety',
+  safety: 'safety',
+  liveness: 'liveness',
+  assumption: 'assumption',
+  // As in TLC, a false postcondition has the verdict of a false assumption.
+  postcondition: 'assumption',
+};
+
+const ANY_OF_KIND = /^violates an? (assumption|invariant|safety|liveness)(?: property)?$/i;
+const NAMED = /^violates (?:(?:the )?(?:(invariant|safety|liveness|assumption|postcondition) )?(?:property )?)([\w!]+)$/i;
+
+function parseExpect(value: string, loc: Loc): { readonly expectation: Expectation; readonly mark: Mark | undefined } {
+  if (/^skip\b/i.test(value)) return { expectation: HOLDS, mark: 'skip' };
+  const words = value.replace(/\s+/g, ' ').replace(/ ?\.$/, '');
+  const verdict = words.replace(/ ?(?:\( ?slow ?\)|, ?slow)$/i, '');
+  const expectation = parseVerdict(verdict);
+  if (expectation !== undefined) return { expectation, mark: verdict === words ? undefined : 'slow' };
+  const [first = ''] = verdict.split(' ');
+  const near = nearest(first, VERDICTS);
+  const hint = near === undefined || near === first.toLowerCase() ? '' : ` (did you mean ${near}?)`;
+  const forms = 'holds, violates NAME or deadlock, optionally followed by (slow); or skip and a reason';
+  throw new TlaError('config', `${JSON.stringify(value)} is not an expected verdict${hint}. After expect:, write ${forms}`, loc);
+}
+
+function parseVerdict(text: string): Expectation | undefined {
+  if (/^holds$/i.test(text)) return HOLDS;
+  if (/^deadlock$/i.test(text)) return { verdict: 'deadlock' };
+  const [, any] = ANY_OF_KIND.exec(text) ?? [];
+  if (any !== undefined) return { verdict: 'violates', kind: KINDS[any.toLowerCase()] };
+  const [, word = '', name] = NAMED.exec(text) ?? [];
+  if (name === undefined) return undefined;
+  if (name === 'assumption') return { verdict: 'violates', kind: 'assumption' };
+  const kind = KINDS[word.toLowerCase()];
+  // The checker calls an assumption without a name `assumption 1`.
+  return { verdict: 'violates', kind, property: kind === 'assumption' && /^\d+$/.test(name) ? `assumption ${name}` : name };
+}
+
+/** A misspelled comment must not pass for prose, because a model that has lost its bug would then be expected to hold. */
+function refuseMisspelled(text: string, loc: Loc): void {
+  const [, key = '', separator = '', verdict = '', rest = ''] = /^([a-z]+)(\s*[:=-]\s*|\s+)([a-z]+)(.*)$/i.exec(text) ?? [];
+  const isSentence = separator.trim() === '' && rest.trim().split(/\s+/).length > (/^violat/i.test(verdict) ? 3 : 1);
+  const isNear = nearest(key, ['expect', 'expectation']) !== undefined && nearest(verdict, VERDICTS) !== undefined && !isSentence;
+  if (isNear) throw new TlaError('config', `An expected verdict begins with "expect:", not with "${key}${separator.trim()}"`, loc);
+  // A comment inside a comment has been turned off on purpose.
+  if (/\bexpect\s*:\s*(?:holds|violates|deadlock|skip)\b/i.test(text) && !/^[\\(]\*/.test(text))
+    throw new TlaError('config', '"expect:" must be at the start of its comment, so move it to a line of its own', loc);
+}
+
+interface CommentLine {
+  readonly text: string;
+  readonly loc: Loc;
+}
+
+/** The text of each line of each comment, without the stars and spaces around it. */
+function commentLines(source: Source): readonly CommentLine[] {
+  const found: CommentLine[] = [];
+  let depth = 0;
+  source.text.split('\n').forEach((whole, index) => {
+    const add = (from: number, to: number): void => {
+      const part = whole.slice(from, to);
+      const start = part.search(/[^\s*]|$/);
+      const text = part.slice(start).replace(/(?<![\s*])[\s*]+$/, '');
+      const [line, col] = [index + 1, from + start + 1];
+      if (text !== '') found.push({ text, loc: { source, line, col, endLine: line, endCol: col + text.length } });
+    };
+    let from = 0;
+    for (let at = 0; at < whole.length; at++) {
+      const pair = whole.slice(at, at + 2);
+      if (depth === 0 && pair === '\\*') return add(at + 2, whole.length);
+      if (depth === 0 && whole[at] === '"') at += (/^"(?:[^"\\]|\\.)*"/.exec(whole.slice(at))?.[0].length ?? 1) - 1;
+      else if (pair === '(*') {
+        if (depth++ === 0) from = at + 2;
+        at++;
+      } else if (pair === '*)' && depth > 0) {
+        if (--depth === 0) add(from, at);
+        at++;
+      }
+    }
+    if (depth > 0) add(from, whole.length);
+  });
+  return found;
+}

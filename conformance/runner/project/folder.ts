@@ -1,0 +1,55 @@
+/** Recognises whether a folder is a user's project or part of Lockstep itself, and finds the root of this package. */
+
+import { existsSync, readdirSync } from 'node:fs';
+import { dirname, join, relative } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { isFolder } from '../../support/files.ts';
+import { readTextFile } from '../../support/read.ts';
+
+/** The default names of a project's binding file, in order of preference. */
+export const BINDING_FILES: readonly string[] = ['ts', 'mts', 'js', 'mjs', 'json'].map((suffix) => `binding.${suffix}`);
+
+export function bindingFileIn(folder: string): string | undefined {
+  return BINDING_FILES.find((name) => existsSync(join(folder, name)));
+}
+
+/** Whether a folder belongs to Lockstep's own package, and not to a project that uses it. */
+export function isInLockstep(folder: string): boolean {
+  if (bindingFileIn(folder) !== undefined) return false;
+  if (existsSync(join(folder, 'package.json'))) return isLockstepRoot(folder);
+  return dirname(folder) !== folder && isInLockstep(dirname(folder));
+}
+
+/** Whether a folder outside Lockstep contains a binding file, or a specification at its top or in `spec`. */
+export function isUserProject(folder: string): boolean {
+  const hasSpec = (path: string): boolean =>
+    isFolder(folder, path) && readdirSync(join(folder, path)).some((name) => name.endsWith('.tla'));
+  return !isInLockstep(folder) && (bindingFileIn(folder) !== undefined || hasSpec('.') || hasSpec('spec'));
+}
+
+function isLockstepRoot(folder: string): boolean {
+  try {
+    const { name }: { readonly name?: unknown } = JSON.parse(readTextFile(join(folder, 'package.json')));
+    return name === 'lockstep-consensus';
+  } catch {
+    // A missing or malformed package.json is not Lockstep's.
+    return false;
+  }
+}
+
+/** The root folder of this package, whether it runs from the sources or from the build. */
+export function packageRoot(): string {
+  let folder = dirname(fileURLToPath(import.meta.url));
+  while (!isLockstepRoot(folder)) {
+    const above = dirname(folder);
+    if (above === folder) throw new Error('internal: the folder of the package was not found');
+    folder = above;
+  }
+  return folder;
+}
+
+/** An absolute path as the user would type it: relative if it is below the current folder, and otherwise unchanged. */
+export function typedPath(cwd: string, path: string): string {
+  const below = relative(cwd, path);
+  return below.startsWith('..') ? path : below;
+}

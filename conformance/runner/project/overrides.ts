@@ -1,0 +1,143 @@
+/** Applies options such as `--init` and `--constant` to a configuration, and rejects names that the specification does not have. */
+import { TlaError, usageError } from '../../checker/common/errors.ts';
+import type { Model, Source } from '../../checker/index.ts';
+import { type Config, cfgTokens, levelOfOperator, parseConfig, type ResolvedModule } from '../../checker/internal.ts';
+import { nearest, suggestion } from '../compare/misfit.ts';
+
+/** The options that override parts of a configuration. */
+export interface Parts {
+  readonly init?: string;
+  readonly next?: string;
+  readonly spec?: string;
+  readonly inv?: readonly string[];
+  readonly invariant?: readonly string[];
+  readonly property?: readonly string[];
+  /** For example, `N=3` or `C <- Op`. */
+  readonly constant?: readonly string[];
+}
+
+export function hasOverrides({ init, next, spec, inv, invariant, property, constant }: Parts): boolean {
+  return [init, next, spec, inv, invariant, property, constant].some((part) => part !== undefined);
+}
+
+/** Blanks out the overridden parts of a configuration, and appends the overrides. The rest keeps its lines and columns for error messages. */
+export function withOverrides(config: Source, parts: Parts, isThere: boolean): Source {
+  if (!hasOverrides(parts)) return config;
+  const said = parseConfig(config);
+  const behaviour = behaviourOf(said, parts, isThere);
+  const constants = (parts.constant ?? []).map(constantOf);
+  const invariants = [...(parts.inv ?? []), ...(parts.invariant ?? [])];
+  const lines = [
+    ...behaviour,
+    ...invariants.map((name) => ['INVARIANT', name] as const),
+    ...(parts.property ?? []).map((name) => ['PROPERTY', name] as const),
+    ...constants.map(({ text }) => ['CONSTANT', text] as const),
+  ];
+  const replaced = new Set(lines.map(([keyword]) => keyword));
+  const drops = (keyword: string): boolean => {
+    if (/^(INIT|NEXT|SPECIFICATION)$/.test(keyword)) return behaviour.length > 0;
+    return (/^INVARIANTS?$/.test(keyword) && replaced.has('INVARIANT')) || (/^PROPERT(Y|IES)$/.test(keyword) && replaced.has('PROPERTY'));
+  };
+  const added = lines.map(([keyword, text]) => `${keyword} ${text} \\* on the command line\n`).join('');
+  const rest = blankOut(config, said, drops, new Set(constants.map(({ name }) => name)));
+  // Errors print this path as their location.
+  return isThere ? { ...config, text: `${rest.replace(/\n?$/, '\n')}${added}` } : { path: 'the command line', text: added };
+}
+
+type Line = readonly [keyword: string, text: string];
+
+/** The INIT, NEXT or SPECIFICATION lines to append. The list is empty if the configuration's own lines stay. @throws TlaError `usage` */
+function behaviourOf(said: Config, { init, next, spec }: Parts, isThere: boolean): readonly Line[] {
+  if (spec !== undefined) {
+    if (init !== undefined || next !== undefined)
+      throw usageError('--spec names a whole specification, and --init and --next name its parts; use one or the other');
+    return [['SPECIFICATION', spec]];
+  }
+  if (init === undefined && next === undefined && isThere) return [];
+  if (said.specification !== undefined && (init === undefined || next === undefined))
+    throw usageError(
+      `--init and --next are needed together here: the configuration has SPECIFICATION ${said.specification.name}, which has both`,
+    );
+  return [
+    ['INIT', init ?? said.init?.name ?? 'Init'],
+    ['NEXT', next ?? said.next?.name ?? 'Next'],
+  ];
+}
+
+/** Converts a value of `--constant` to the syntax of a configuration. @throws TlaError `usage` */
+export function constantOf(given: string): { readonly name: string; readonly text: string } {
+  // The spaces are needed because the lexer would read `=-` as one symbol.
+  const text = given.replace(/^([^=<]*)=/, '$1 = ');
+  const wrong = (why: string): TlaError =>
+    usageError(`--constant needs NAME=VALUE, as in N=3 or 'S={a, b}', not ${JSON.stringify(given)}${why}`);
+  let said: Config;
+  try {
+    said = parseConfig({ path: '--constant', text: `CONSTANT ${text}` });
+  } catch (error) {
+    throw error instanceof TlaError ? wrong(`: ${error.message}`) : error;
+  }
+  const [one, ...others] = [...said.assignments, ...said.replacements];
+  const sections = cfgTokens({ path: '--constant', text }).filter((token) => KEYWORD.test(token.text));
+  if (one === undefined || others.length > 0 || sections.length > 0 || /[\n\r]|\\\*/.test(text)) throw wrong('');
+  return { name: one.name, text };
+}
+
+/** The keywords that begin a section of a configuration. */
+const KEYWORD =
+  /^(INIT|NEXT|SPECIFICATION|VIEW|ALIAS|SYMMETRY|_PERIODIC|CONSTANTS?|INVARIANTS?|PROPERTY|PROPERTIES|(ACTION_)?CONSTRAINTS?|POSTCONDITIONS?|CHECK_DEADLOCK)$/;
+
+/** Overwrites the dropped sections and constants with spaces, so that all other text keeps its position. */
+function blankOut(config: Source, said: Config, drops: (keyword: string) => boolean, constants: ReadonlySet<string>): string {
+  const lines = config.text.split('\n');
+  const starts = lines.map((_, i) => lines.slice(0, i).reduce((sum, line) => sum + line.length + 1, 0));
+  const offset = ({ line, col }: { readonly line: number; readonly col: number }): number => (starts[line - 1] ?? 0) + col - 1;
+  const sections = cfgTokens(config)
+    .filter(({ kind, text }) => kind === 'word' && KEYWORD.test(text))
+    .map(({ loc, text }) => ({ at: offset(loc), drop: drops(text) }));
+  const entries = [...said.assignments, ...said.replacements].map(({ loc, name, module }) => ({
+    at: offset(loc),
+    drop: module === undefined && constants.has(name),
+  }));
+  const all = [...sections, ...entries].sort((a, b) => a.at - b.at);
+  return all.reduce((text, { at, drop }, i) => {
+    const end = all[i + 1]?.at ?? text.length;
+    return drop ? text.slice(0, at) + text.slice(at, end).replace(/[^\n]/g, ' ') + text.slice(end) : text;
+  }, config.text);
+}
+
+/** The definitions to which a configuration can assign a value. */
+function constantDefinitions({ allDefinitions }: ResolvedModule): readonly string[] {
+  return allDefinitions.filter((op) => op.params.length === 0 && levelOfOperator(op) === 0).map(({ name }) => name);
+}
+
+/** Rejects `--constant` for a name that does not exist. @param text the result of `constantOf` @throws TlaError `usage` */
+export function refuseUnknownConstant(module: ResolvedModule, text: string): void {
+  const constants = module.constants.map(({ name }) => name);
+  for (const { name, module: within = module.name } of parseConfig({ path: '--constant', text: `CONSTANT ${text}` }).assignments) {
+    // The engine reports an unknown module.
+    if (!module.has(within)) continue;
+    const found = within === module.name ? module.lookup(name) : module.definitionIn(within, name);
+    if (found !== undefined && found.k !== 'var') continue;
+    const near = nearest(name, [...constants, ...constantDefinitions(module)]);
+    const hint = found === undefined ? suggestion(name, near === undefined ? constants : [near]) : `; ${name} is a variable`;
+    throw usageError(`--constant: module ${within} has no constant ${name}${hint}`);
+  }
+}
+
+/**
+ * Like TLC, the engine only warns when a configuration assigns an unknown name, because published models have such leftovers. This function
+ * rejects a name that resembles an unassigned definition, because it is probably a typo.
+ * @throws TlaError `config`
+ */
+export function refuseMisspelledOverrides({ module, warnings }: Model, config: Source): void {
+  if (warnings.length === 0) return;
+  const { assignments, replacements } = parseConfig(config);
+  const given = new Set([...assignments, ...replacements].map(({ name }) => name));
+  const open = constantDefinitions(module).filter((name) => !given.has(name));
+  for (const { name, value, loc, module: within } of assignments) {
+    // `a1 = a1` only declares a model value.
+    if (within !== undefined || module.lookup(name) !== undefined || (value.k === 'model' && value.name === name)) continue;
+    const near = nearest(name, open);
+    if (near !== undefined) throw new TlaError('config', `Module ${module.name} has no constant ${name}; did you mean ${near}?`, loc);
+  }
+}

@@ -1,0 +1,43 @@
+/** Reads the URL of the hosted explorer, which is the field `lockstep.explorer` of a repository's package.json. */
+import { existsSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { usageError } from '../../checker/common/errors.ts';
+import { readTextFile } from '../../support/read.ts';
+import { isLoopback } from '../../support/text/url.ts';
+import { packageRoot } from './folder.ts';
+
+/**
+ * The URL of the hosted explorer, or undefined if there is none. LOCKSTEP_EXPLORER comes first, and an empty value means none. Otherwise the
+ * nearest package.json with the setting decides, and at last Lockstep's own.
+ * @throws TlaError `usage` if the setting is not a URL that other people can open
+ */
+export function hostedExplorer(cwd: string = packageRoot()): string | undefined {
+  const url = process.env.LOCKSTEP_EXPLORER ?? nearestSetting(cwd) ?? settingIn(packageRoot());
+  return url === '' ? undefined : url;
+}
+
+function nearestSetting(folder: string): string | undefined {
+  return settingIn(folder) ?? (dirname(folder) === folder ? undefined : nearestSetting(dirname(folder)));
+}
+
+function settingIn(folder: string): string | undefined {
+  const file = join(folder, 'package.json');
+  const url = manifestAt(file)?.lockstep?.explorer;
+  if (url === undefined || url === '') return url;
+  const parsed = typeof url === 'string' && /^https?:\/\/[^#?]+$/.test(url) && URL.canParse(url) ? new URL(url) : undefined;
+  if (parsed === undefined || isLoopback(parsed.hostname))
+    throw usageError(
+      `lockstep.explorer in ${file} must be an http or https URL that other people can open, without ? or #, not ${JSON.stringify(url)}`,
+    );
+  // The page loads its files by relative paths, which need the slash.
+  return /(\/|\.html)$/.test(parsed.href) ? parsed.href : `${parsed.href}/`;
+}
+
+function manifestAt(file: string): { readonly lockstep?: { readonly explorer?: unknown } } | undefined {
+  try {
+    return existsSync(file) ? JSON.parse(readTextFile(file)) : undefined;
+  } catch {
+    // npm reports a malformed package.json, which may belong to an unrelated folder above the project.
+    return undefined;
+  }
+}

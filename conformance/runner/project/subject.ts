@@ -1,0 +1,141 @@
+/** Describes the model of a check, for its reports. The embedded engine provides the whole model, and for other engines only the configuration is known. */
+import { orUndefined } from '../../checker/common/errors.ts';
+import { type Loc, loadModule, type Model } from '../../checker/index.ts';
+import { type Config, hasBehaviour, type ResolvedModule } from '../../checker/internal.ts';
+import { truncate } from '../../support/text/format.ts';
+import type { SpecFiles } from './spec-files.ts';
+
+/** The names of the formulas to check, and of the initial predicate and the next-state relation. */
+export interface Wanted {
+  /** Undefined for other engines, because a configuration does not list assumptions. */
+  readonly assumptions: readonly string[] | undefined;
+  readonly invariants: readonly string[];
+  readonly properties: readonly string[];
+  readonly postconditions: readonly string[];
+  readonly init: string | undefined;
+  readonly next: string | undefined;
+  /** False if the model has only assumptions to evaluate. */
+  readonly behaves: boolean;
+}
+
+export interface Subject {
+  readonly module: string;
+  /** The paths of the specification and of the configuration, as the user would type them. */
+  readonly spec: string;
+  readonly config: string;
+  /** Undefined if Lockstep cannot parse the configuration. */
+  readonly wanted: Wanted | undefined;
+  /** Whether a state without successor is an error. */
+  readonly deadlock: boolean;
+  /** The length of each random behaviour. Undefined for an exhaustive search. */
+  readonly steps: number | undefined;
+  /** The constants and constraints that make the model smaller than the specification, as a sentence. */
+  readonly bounds: string | undefined;
+  /** The location of a definition, if it can be found. */
+  definitionOf(name: string | undefined): Loc | undefined;
+  /** The location of the initial predicate, the next-state relation or an assumption. Its name may be generated, and then has no definition. */
+  formulaOf(name: string | undefined): Loc | undefined;
+}
+
+/** The settings that come from the command line. */
+type Asked = Pick<Subject, 'steps'> & { readonly deadlock: boolean };
+
+/** The subject of a check by the embedded engine. */
+export function subjectOf(model: Model, files: Pick<SpecFiles, 'spec' | 'config'>, { steps, deadlock }: Asked): Subject {
+  const { module, init, next, assumes } = model;
+  return {
+    module: module.name,
+    spec: files.spec.path,
+    config: files.config.path,
+    wanted: {
+      assumptions: names(assumes),
+      invariants: names(model.invariants),
+      properties: names([...model.impliedInits, ...model.impliedActions, ...model.liveness]),
+      postconditions: names(model.postconditions),
+      init: init?.name,
+      next: next?.name,
+      behaves: hasBehaviour(model),
+    },
+    deadlock: deadlock && model.checkDeadlock,
+    steps,
+    bounds: boundsText(model),
+    definitionOf: (name) => definitionIn(module, name),
+    formulaOf: (name) => [init, next, ...assumes].find((formula) => formula !== undefined && formula.name === name)?.x.loc,
+  };
+}
+
+/** The subject of a check by TLC or Apalache. @param config undefined if Lockstep cannot parse it, although the other engine may */
+export function namedSubject(module: string, files: SpecFiles, config: Config | undefined, { steps, deadlock }: Asked): Subject {
+  // The module is only loaded when a location is needed.
+  let known: { readonly module: ResolvedModule | undefined } | undefined;
+  const definitions = (): ResolvedModule | undefined => {
+    known ??= { module: orUndefined(() => loadModule(files.spec, files.read)) };
+    return known.module;
+  };
+  const limits = config === undefined ? [] : limitsOf(config);
+  return {
+    module,
+    spec: files.spec.path,
+    config: files.config.path,
+    wanted: config && {
+      assumptions: undefined,
+      invariants: names(config.invariants),
+      properties: names(config.properties),
+      postconditions: names(config.postconditions),
+      init: config.init?.name,
+      next: config.next?.name,
+      behaves: config.specification !== undefined || config.init !== undefined,
+    },
+    deadlock: deadlock && config?.checkDeadlock !== false,
+    steps,
+    bounds: limits.length === 0 ? undefined : `Bounds: the configured constants, ${limits.join(', ')}.`,
+    definitionOf: (name) => definitionIn(definitions(), name),
+    formulaOf: () => undefined,
+  };
+}
+
+/** Finds a definition. It also searches instantiated modules, because their actions are reported under their own names. */
+function definitionIn(module: ResolvedModule | undefined, name: string | undefined): Loc | undefined {
+  if (module === undefined || name === undefined) return undefined;
+  const inside = module.modules.map((instance) => module.definitionIn(instance, name)).find((symbol) => symbol !== undefined);
+  return (module.lookup(name) ?? inside)?.loc;
+}
+
+/** Longer values are truncated, to keep the list of bounds short. */
+const VALUE_LENGTH = 60;
+
+/** A sentence such as `Bounds: N = 3, constraint Few.` */
+export function boundsText(model: Model): string {
+  const { heap } = model;
+  const values = [...model.values].flatMap(([symbol, value]) => {
+    const text = heap.toText(value);
+    // `a1 = a1` only declares a model value, so it is not a bound.
+    return text === symbol.name ? [] : [`${symbol.name} = ${truncate(text, VALUE_LENGTH)}`];
+  });
+  const replaced = [...model.replaced].map(([symbol, by]) => `${symbol.name} <- ${by.name}`);
+  const bounds = [
+    // A definition may appear once for each module that uses it.
+    ...new Set(values),
+    ...replaced,
+    ...limitsOf(model),
+  ];
+  return bounds.length === 0 ? 'Bounds: none.' : `Bounds: ${bounds.join(', ')}.`;
+}
+
+/** The constraints and reductions that keep a search from some reachable states. */
+function limitsOf(model: Model | Config): readonly string[] {
+  const named = (what: string, items: readonly { readonly name: string }[]): readonly string[] => {
+    const all = [...new Set(names(items))];
+    return all.length === 0 ? [] : [`${what}${all.length === 1 ? '' : 's'} ${all.join(', ')}`];
+  };
+  return [
+    ...named('constraint', model.constraints),
+    ...named('action constraint', model.actionConstraints),
+    ...[model.symmetry ?? []].flat().map(({ name }) => `up to symmetry ${name}`),
+    ...(model.view === undefined ? [] : [`up to view ${model.view.name}`]),
+  ];
+}
+
+function names(items: readonly { readonly name: string }[]): readonly string[] {
+  return items.map(({ name }) => name);
+}

@@ -1,0 +1,216 @@
+/**
+ * Reads any configuration for a binding. The code is always compared with the binding's own specification, so only the constants of the
+ * configuration are used. Other replacements, such as a broken action, are recorded as changes.
+ */
+
+import { readdirSync } from 'node:fs';
+import { basename, dirname, join, relative, resolve } from 'node:path';
+import { orUndefined } from '../../checker/common/errors.ts';
+import { Heap, loadModule, type Model } from '../../checker/index.ts';
+import { buildModel, type Config, constantValue, parseConfig, type ResolvedModule } from '../../checker/internal.ts';
+import { configsIn, movedConfig } from '../../engines/config-files.ts';
+import { moduleReader } from '../../engines/embedded/load.ts';
+import { readText } from '../../support/read.ts';
+import { isLive } from '../adapters/binding.ts';
+import { titleOf } from '../compare/binding.ts';
+import { toPlain } from '../compare/tla.ts';
+import { type Catalogue, pathsOf, type Selected } from '../project/catalogue.ts';
+import { refuseMisspelledOverrides } from '../project/overrides.ts';
+import { findSpec, loadSpec, NO_PROPERTIES, type SpecFiles } from '../project/spec-files.ts';
+import { type Configured, once } from './model.ts';
+
+/** The configurations of one binding. */
+export class Configs {
+  /** The model that was loaded first. All others share its parsed specification. */
+  readonly base: Model;
+  private readonly cwd: string;
+  private readonly first: Selected;
+  private readonly files: SpecFiles;
+  private readonly parsed: Map<string, Config> = new Map();
+  private readonly paths: Map<ResolvedModule, string> = new Map();
+  private readonly extensions: Map<string, readonly ResolvedModule[]> = new Map();
+
+  static async open(catalogue: Catalogue, first: Selected, cwd: string): Promise<Configs> {
+    const { spec, config } = pathsOf(catalogue, first, cwd);
+    const { model, files } = await loadSpec(cwd, spec, { config });
+    return new Configs(cwd, first, model, files);
+  }
+
+  private constructor(cwd: string, first: Selected, base: Model, files: SpecFiles) {
+    this.cwd = cwd;
+    this.first = first;
+    this.base = base;
+    this.files = files;
+  }
+
+  /** One of the binding's own models. @throws TlaError */
+  listed(selected: Selected): Configured {
+    const config = this.pathOf(selected.model.config);
+    const model = selected.model === this.first.model ? this.base : this.build(this.base.module, this.read(config), new Heap());
+    refuseMisspelledOverrides(model, this.read(config).source);
+    return { selected, spec: this.files.spec.path, root: this.files.spec.path, config, model, changes: [], changed: undefined };
+  }
+
+  /** The model of a configuration that the user named. @throws TlaError */
+  named(path: string): Configured {
+    const { binding } = this.first;
+    const config = findSpec(this.cwd, this.files.spec.path, { config: path }).config.path;
+    const model = binding.models.find((own) => resolve(this.cwd, this.pathOf(own.config)) === resolve(this.cwd, config));
+    if (model !== undefined) return this.listed({ name: `${titleOf(binding)}/${model.name}`, binding, model });
+    return this.unlisted(config, this.rootOf(config));
+  }
+
+  /** The models of the other configurations beside the specification that are written for it, or for a module that extends it. */
+  others(): readonly Configured[] {
+    const listed = this.first.binding.models.map(({ config }) => this.pathOf(config));
+    return this.beside().flatMap((config) => {
+      const root = listed.includes(config) ? undefined : orUndefined(() => this.rootOf(config));
+      return (root && orUndefined(() => this.unlisted(config, root))) ?? [];
+    });
+  }
+
+  /** The definition that an operator replaces in this configuration, or else in any other configuration of the specification. */
+  replacedBy(operator: string, config: string): string | undefined {
+    const replacements = (path: string): Config['replacements'] => orUndefined(() => this.read(path))?.replacements ?? [];
+    return [config, ...this.beside()].flatMap(replacements).find(({ by }) => by === operator)?.name;
+  }
+
+  private readonly beside: () => readonly string[] = once(() =>
+    configsIn(this.cwd, dirname(this.files.spec.path)).map((config) => this.pathOf(config)),
+  );
+
+  private readonly own: () => readonly Config[] = once(() => this.first.binding.models.map(({ config }) => this.read(this.pathOf(config))));
+
+  /** The definitions that the code reads as if they were constants. */
+  private readonly readByCode: () => ReadonlySet<string> = once(() => {
+    const names = new Set<string>();
+    const { base, first } = this;
+    // A live system gets only the declared constants, and the nodes of its network.
+    if (isLive(first.binding)) return new Set([first.binding.live.network?.nodes ?? []].flat());
+    first.binding.open((binding) =>
+      binding.code((name) => {
+        names.add(name);
+        return toPlain(base.heap, constantValue(base, name));
+      }),
+    );
+    return names;
+  });
+
+  /** The model of a configuration that the binding does not list. @param root the module that the configuration is written for, if it was found */
+  private unlisted(config: string, root: ResolvedModule | undefined): Configured {
+    const { binding } = this.first;
+    const module = root ?? this.base.module;
+    const given = this.read(config);
+    const isKnown = ({ name }: { readonly name: string }): boolean => module.lookup(name) !== undefined;
+    const { specification, init, next } =
+      this.own().find((own) => behaviourOf(own) === behaviourOf(given)) ?? this.read(this.files.config.path);
+    const intact: Config = {
+      ...given,
+      specification,
+      init,
+      next,
+      replacements: given.replacements.filter(({ name }) => this.isSetting(module, name)),
+      constraints: given.constraints.filter(isKnown),
+      actionConstraints: given.actionConstraints.filter(isKnown),
+      symmetry: [],
+      view: undefined,
+    };
+    const changes = [
+      ...(behaviourOf(given) === behaviourOf(intact) || behaviourOf(given) === '' ? [] : [behaviourOf(given)]),
+      ...given.replacements.filter((r) => !intact.replacements.includes(r)).map(({ name, by }) => `${name} <- ${by}`),
+    ];
+    const model = this.build(module, intact, new Heap());
+    refuseMisspelledOverrides(model, given.source);
+    const changed = root === undefined || changes.length === 0 ? undefined : orUndefined(() => this.build(root, given, model.heap));
+    const spec = this.files.spec.path;
+    const bound = {
+      name: basename(config),
+      config: relative(resolve(this.cwd, dirname(spec)), resolve(this.cwd, config)),
+      size: 'large',
+    } as const;
+    return {
+      selected: { name: `${titleOf(binding)}/${bound.name}`, binding, model: bound },
+      spec,
+      root: this.paths.get(module) ?? spec,
+      config,
+      model,
+      changes,
+      changed,
+    };
+  }
+
+  /** Whether replacing a name only chooses a model, and leaves the specification as the code implements it. */
+  private isSetting(module: ResolvedModule, name: string): boolean {
+    const symbol = module.lookup(name);
+    if (symbol?.k === 'const' || (symbol?.k === 'op' && symbol.native !== undefined)) return true;
+    return this.own().some(({ replacements }) => replacements.some((r) => r.name === name)) || this.readByCode().has(name);
+  }
+
+  /** The binding's module, or one that extends it, that defines every name in a configuration. */
+  rootOf(path: string): ResolvedModule | undefined {
+    const { specification, init, next, invariants, properties, constraints, actionConstraints, replacements, assignments } =
+      this.read(path);
+    const names = [
+      ...[specification, init, next, ...invariants, ...properties, ...constraints, ...actionConstraints].flatMap((n) => n?.name ?? []),
+      ...replacements.map(({ by }) => by),
+      ...assignments
+        .filter(({ name, value, module }) => module === undefined && !(value.k === 'model' && value.name === name))
+        .map(({ name }) => name),
+    ];
+    const fits = (module: ResolvedModule): boolean => names.every((name) => module.lookup(name) !== undefined);
+    if (fits(this.base.module)) return this.base.module;
+    return [dirname(path), dirname(this.files.spec.path)].flatMap((folder) => this.extensionsIn(folder)).find(fits);
+  }
+
+  /** The modules of a folder that extend the binding's specification and add no variable. */
+  private extensionsIn(folder: string): readonly ResolvedModule[] {
+    const known = this.extensions.get(folder);
+    if (known !== undefined) return known;
+    const { cwd, base, files } = this;
+    const read = moduleReader(cwd, [dirname(files.spec.path), ...files.libraries]);
+    const sources = this.filesIn(folder, '.tla').flatMap(
+      (path) => orUndefined(() => ({ path, text: readText(cwd, path, 'The module') })) ?? [],
+    );
+    const names = new Set([base.module.name]);
+    const found: ResolvedModule[] = [];
+    for (const name of names) {
+      for (const source of sources.filter(({ text }) => new RegExp(`\\bEXTENDS\\s+(\\w+\\s*,\\s*)*${name}\\b`).test(text))) {
+        const module = orUndefined(() => loadModule(source, read));
+        if (module?.variables.length !== base.module.variables.length || names.has(module.name)) continue;
+        names.add(module.name);
+        found.push(module);
+        this.paths.set(module, source.path);
+      }
+    }
+    this.extensions.set(folder, found);
+    return found;
+  }
+
+  private build(module: ResolvedModule, config: Config, heap: Heap): Model {
+    const model = buildModel(module, { ...config, ...NO_PROPERTIES }, heap);
+    model.run.outside = this.base.run.outside;
+    return model;
+  }
+
+  private read(path: string): Config {
+    const config = this.parsed.get(path) ?? parseConfig({ path, text: readText(this.cwd, path, 'The configuration') });
+    this.parsed.set(path, config);
+    return config;
+  }
+
+  private pathOf(config: string): string {
+    return movedConfig(this.cwd, join(dirname(this.files.spec.path), config));
+  }
+
+  private filesIn(folder: string, suffix: string): readonly string[] {
+    const names = readdirSync(resolve(this.cwd, folder)).filter((name) => name.endsWith(suffix));
+    return names.sort().map((name) => join(folder, name));
+  }
+}
+
+function behaviourOf({ specification, init, next }: Config): string {
+  const parts = { SPECIFICATION: specification, INIT: init, NEXT: next };
+  return Object.entries(parts)
+    .flatMap(([keyword, part]) => (part === undefined ? [] : `${keyword} ${part.name}`))
+    .join(' ');
+}

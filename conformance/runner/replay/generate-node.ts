@@ -1,0 +1,124 @@
+/** Runs a model checker to generate behaviours for `lockstep replay`. */
+
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { basename, join, relative, resolve } from 'node:path';
+import { orUndefined, usageError } from '../../checker/common/errors.ts';
+import type { EngineName } from '../../engines/engine.ts';
+import { generateBehaviours } from '../../engines/launch/behaviours.ts';
+import { checkFolder, isFolder } from '../../support/files.ts';
+import { counted } from '../../support/text/format.ts';
+import { Interrupted } from '../../support/threads.ts';
+import { type Catalogue, modelsOf, pathsOf, type Selected, selectModels } from '../project/catalogue.ts';
+import { findModule } from '../project/spec-files.ts';
+import { Configs } from './configs-node.ts';
+import { isReplayed } from './session-node.ts';
+
+export interface Generating {
+  readonly engine?: EngineName;
+  readonly model?: string;
+  readonly config?: string;
+  readonly walks?: number;
+  readonly depth?: number;
+  readonly seed?: number;
+  readonly traceOut?: string;
+}
+
+/** The defaults. Apalache asks a solver for every step, so it gets fewer and shorter behaviours. */
+export const RUNS: Readonly<Record<EngineName, number>> = { embedded: 20, tlc: 20, apalache: 2 };
+export const STEPS: Readonly<Record<EngineName, number>> = { embedded: 50, tlc: 50, apalache: 6 };
+
+/** The files with the generated traces, and their origin. */
+interface Generated {
+  readonly traces: readonly string[];
+  readonly generated: TraceOrigin;
+  readonly model?: string;
+  /** Deletes the traces, unless the user named a folder for them. */
+  remove(): void;
+}
+
+/** The model checker that wrote some traces, and its settings. */
+export interface TraceOrigin {
+  readonly engine: string;
+  readonly version: string;
+  readonly seed: number | undefined;
+  readonly depth: number;
+}
+
+interface Listener {
+  /** Runs `work`, and shows the text meanwhile. */
+  showing<T>(text: string, work: () => Promise<T>): Promise<T>;
+  warn(text: string): void;
+  interrupted(): boolean;
+}
+
+/** A module and its configuration. `model` is the name of the binding's model, if it is one. */
+interface Source {
+  readonly spec: string;
+  readonly config: string;
+  readonly model?: string;
+}
+
+/** Generates traces for one model of each protocol. @throws TlaError, EngineFailure */
+export async function generateTraces(
+  catalogue: Catalogue,
+  cwd: string,
+  flags: Generating & { readonly seed: number },
+  listener: Listener,
+): Promise<Generated> {
+  const { engine = 'embedded', walks: runs = RUNS[engine], depth = STEPS[engine], seed, traceOut } = flags;
+  const sources = await sourcesOf(catalogue, cwd, flags);
+  if (traceOut !== undefined) refuseUsed(cwd, traceOut);
+  const top = traceOut === undefined ? mkdtempSync(join(tmpdir(), 'lockstep-')) : resolve(cwd, traceOut);
+  const remove = (): void => {
+    if (traceOut === undefined) rmSync(top, { recursive: true, force: true });
+  };
+  try {
+    const traces: string[] = [];
+    let version = '';
+    for (const [i, { spec, config }] of sources.entries()) {
+      const libraries = findModule(cwd, spec, {}).libraries.map((library) => resolve(cwd, library));
+      const folder = sources.length === 1 ? top : join(top, `${i + 1}-${basename(config, '.cfg')}`);
+      const paths = { spec: resolve(cwd, spec), config: resolve(cwd, config), libraries, folder };
+      const request = { ...paths, engine, runs, depth, seed, env: process.env };
+      const { files, answer } = await listener.showing(`${engine} generates ${counted(runs, 'behaviour')} of ${basename(config)}`, () =>
+        generateBehaviours({ ...request, interrupted: () => listener.interrupted() }),
+      );
+      if (listener.interrupted()) throw new Interrupted();
+      traces.push(...files.map((file) => (traceOut === undefined ? file : relative(cwd, file))));
+      version = answer.version;
+      if (answer.trace !== undefined)
+        listener.warn(`${engine} stopped at a violation of ${answer.property ?? answer.verdict} in ${config}`);
+    }
+    const model = sources.length === 1 ? sources[0]?.model : undefined;
+    const generated = { engine, version, seed: engine === 'apalache' ? undefined : seed, depth };
+    return { traces, generated, ...(model === undefined ? {} : { model }), remove };
+  } catch (error) {
+    remove();
+    throw error;
+  }
+}
+
+/** Traces of an earlier run must be neither overwritten nor mixed with the new ones. */
+function refuseUsed(cwd: string, folder: string): void {
+  checkFolder(cwd, folder);
+  if (isFolder(cwd, folder) && readdirSync(resolve(cwd, folder)).length > 0)
+    throw usageError(`--trace-out needs a new or empty folder, but ${folder} is not empty`);
+}
+
+/** Chooses one model for each protocol: the named model, else the model for random walks (a small one for Apalache), else the first default model. */
+async function sourcesOf(catalogue: Catalogue, cwd: string, { model, config, engine }: Generating): Promise<readonly Source[]> {
+  const small = engine === 'apalache' && model === undefined ? modelsOf(catalogue).filter((one) => one.model.size === 'small') : [];
+  const all = [...small, ...selectModels(catalogue, model, engine !== 'apalache')].sort(
+    (a, b) => catalogue.bindings.indexOf(a.binding) - catalogue.bindings.indexOf(b.binding),
+  );
+  const replayed = all.filter(({ binding }) => isReplayed(binding, all));
+  const firstOf = (key: (one: Selected) => unknown): readonly Selected[] =>
+    replayed.filter((one, i) => replayed.findIndex((other) => key(other) === key(one)) === i);
+  if (config === undefined)
+    return firstOf((one) => one.binding.protocol).map((one) => ({ ...pathsOf(catalogue, one, cwd), model: one.name }));
+  const opened = await Promise.all(firstOf((one) => one.binding).map((one) => Configs.open(catalogue, one, cwd)));
+  // If the configuration fits no binding, the first one reports why.
+  const found = (opened.find((configs) => orUndefined(() => configs.rootOf(config) && configs.named(config))) ?? opened[0])?.named(config);
+  return found === undefined ? [] : [{ spec: found.root, config: found.config }];
+}

@@ -1,0 +1,124 @@
+/**
+ * Replays traces on a live system. Each trace first runs on a system of its own, so the result does not depend on the binding's key. Steps
+ * that change no variable, such as the completion of an await, are added only if the code cannot follow the trace without them.
+ */
+
+import type { Program } from '../../checker/internal.ts';
+import { type LiveBinding, startedBinding } from '../adapters/binding.ts';
+import { confirm, unconfirmed } from '../adapters/confirm.ts';
+import { type Action, type Driver, isFailure, type Reply, type Request } from '../adapters/contract.ts';
+import { type Edge, Unfinished } from '../adapters/graph.ts';
+import { digest } from '../adapters/key.ts';
+import { LiveModel } from '../adapters/model.ts';
+import { finished, type Waiting } from '../compare/waiting.ts';
+import { type Following, FREELY, type NamedTrace, Replayer, type ReplayResult, summary } from './index.ts';
+
+/** A trace does not name its hidden steps, so each one multiplies the paths to run. Races have many hidden steps, and their paths are slow. */
+const MAX_PATHS = 2_000;
+const MAX_RACING_PATHS = 100;
+
+export class LiveReplayer {
+  private readonly program: Program;
+  private readonly binding: LiveBinding;
+  private readonly root: string;
+  /** All traces share one driver, and so one child process. */
+  private driver: Driver | undefined;
+  /** The states that traces have reached so far, merged by their keys. */
+  private merged: Started | undefined;
+
+  constructor(program: Program, binding: LiveBinding, root: string) {
+    this.program = program;
+    this.binding = binding;
+    this.root = root;
+  }
+
+  /** @throws TlaError */
+  async run(trace: NamedTrace): Promise<ReplayResult> {
+    try {
+      return await finished(this.attempts(trace));
+    } catch (error) {
+      this.merged = undefined;
+      if (!(error instanceof Unfinished)) throw error;
+      const outcome = { steps: 0, message: `${error.message}. ${error.advice}`, failure: undefined, divergence: undefined };
+      return { ...summary([{ name: trace.name, verdict: 'incomplete', ...outcome }]), actions: new Map(), seconds: 0 };
+    }
+  }
+
+  /** Ends the child process. A later trace starts a new one. */
+  close(): void {
+    this.driver?.close();
+  }
+
+  private *attempts(trace: NamedTrace): Waiting<ReplayResult> {
+    const { hasRaces } = this.binding.live;
+    const alone = this.start(false);
+    const result = yield* replayed(alone, trace, { isExact: true, limit: hasRaces ? MAX_RACING_PATHS : MAX_PATHS });
+    // A call that awaits is judged only after its hidden steps. Without a key, there are no hidden states to search.
+    const isOpen = hasRaces ? result.divergence === undefined : result.verdict === 'incomplete';
+    if (!isOpen || !alone.hasKey()) return result;
+    this.merged ??= this.start(true);
+    const { merged } = this;
+    // The trace of a race lists every step. Following it exactly finds the same divergence, and not another one nearby.
+    const exact = yield* replayed(merged, trace, { ...FREELY, isExact: true });
+    const last = exact.divergence === undefined ? yield* replayed(merged, trace, FREELY) : exact;
+    if (last.divergence === undefined) return last;
+    // A model tests owed steps only once, so the next trace would miss this divergence.
+    this.merged = undefined;
+    if ((yield* confirm(merged.model, last.divergence)) !== undefined) throw unconfirmed(last.divergence);
+    return last;
+  }
+
+  private start(isMerged: boolean): Started {
+    const { program, binding, root } = this;
+    let hasKey = false;
+    const driver: LiveBinding['live']['driver'] = (setting) => {
+      this.driver ??= binding.live.driver(setting);
+      const shared = this.driver;
+      return {
+        *run(requests) {
+          const replies = yield* shared.run(requests);
+          hasKey ||= replies.some(({ state }) => !isFailure(state) && state.key !== undefined);
+          return isMerged
+            ? replies
+            : requests.flatMap((request, i) => keyedByPath(request, replies[i], binding.live.network !== undefined));
+        },
+        get pending() {
+          return shared.pending;
+        },
+        close: () => shared.close(),
+      };
+    };
+    const model = new LiveModel(program, { ...binding.live, driver }, { root, detectsGrowth: isMerged });
+    return { model, replayer: new Replayer(program, startedBinding(binding, model)), hasKey: () => hasKey };
+  }
+}
+
+interface Started {
+  readonly model: LiveModel;
+  readonly replayer: Replayer<number, Edge>;
+  hasKey(): boolean;
+}
+
+function* replayed({ model, replayer }: Started, trace: NamedTrace, following: Following): Waiting<ReplayResult> {
+  const result = yield* replayer.run([trace], following);
+  const doubts = [model.graph.options.driver.pending, model.uncompared].filter((doubt) => doubt !== undefined);
+  const live = { ...model.variables.summary(), limits: [...doubts, ...model.limits()], neverTaken: [], deviations: {} };
+  return { ...result, live, ...(model.isOneWay ? { oneWay: true } : {}) };
+}
+
+/**
+ * Adds the path to each key, so that no two states are merged.
+ * @param hasNetwork if true, an action that leaves the key and the variables unchanged keeps its state, because its claimed steps are not meant to be checked
+ */
+function keyedByPath({ path }: Request, reply: Reply | undefined, hasNetwork: boolean): readonly Reply[] {
+  if (reply === undefined) return [];
+  const { state, next } = reply;
+  const keyed = (seen: Reply['state'], actions: readonly Action[]): Reply['state'] =>
+    isFailure(seen) || (hasNetwork && seen.key === undefined)
+      ? seen
+      : { ...seen, key: `${seen.key ?? ''} ${digest(JSON.stringify(actions))}` };
+  const identity = (seen: Reply['state']): string => JSON.stringify(isFailure(seen) ? null : [seen.key, seen.variables]);
+  const pathTo = ({ action, seen }: Reply['next'][number]): readonly Action[] =>
+    hasNetwork && identity(seen) === identity(state) ? path : [...path, action];
+  return [{ state: keyed(state, path), next: next.map((tried) => ({ ...tried, seen: keyed(tried.seen, pathTo(tried)) })) }];
+}

@@ -1,0 +1,122 @@
+/** One model that traces are replayed on. Its programs are compiled when they are first needed, and serve all traces. */
+
+import type { Tagged } from '../../../src/core/index.ts';
+import type { ActionCoverage, AuditMode, Model } from '../../checker/index.ts';
+import { type Audit, auditOf, type Counted, KeptProgram, type Program, withoutProperties } from '../../checker/internal.ts';
+import { KnownTexts } from '../../traces/itf/index.ts';
+import type { OpenTrace, RecordedTrace, TraceModel } from '../../traces/open.ts';
+import { isLive } from '../adapters/binding.ts';
+import { finished } from '../compare/waiting.ts';
+import type { Selected } from '../project/catalogue.ts';
+import { type Fit, follow } from './follow.ts';
+import { type NamedTrace, Replayer, type ReplayResult } from './index.ts';
+import { LiveReplayer } from './live-node.ts';
+
+export interface Configured {
+  readonly selected: Selected;
+  /** The paths of the binding's specification and of the configuration, as the user would type them. */
+  readonly spec: string;
+  readonly config: string;
+  /** The module that a model checker needs for this configuration: the specification, or a module that extends it. */
+  readonly root: string;
+  /** The binding's specification with the constants of the configuration. */
+  readonly model: Model;
+  /** The changes that the configuration makes to the specification, such as `Restart <- RestartForgetsVote`. `model` does not have them. */
+  readonly changes: readonly string[];
+  /** The specification with these changes, in the same heap. Undefined if there are none, or if its module was not found. */
+  readonly changed: Model | undefined;
+}
+
+export function once<T>(make: () => T): () => T {
+  let made: { readonly value: T } | undefined;
+  return () => {
+    made ??= { value: make() };
+    return made.value;
+  };
+}
+
+/** Compiles a program that keeps each variable as one value, so that any value in a trace fits its layout. */
+function plainProgram(model: Model, coverage: Counted = false): Program {
+  return KeptProgram.ofValues(withoutProperties(model), { coverage }).run((program) => program);
+}
+
+function follower(model: Model, stepping: () => Program): (trace: RecordedTrace) => Fit {
+  const start = once(() => KeptProgram.ofBounds(model).run((program) => program));
+  return (trace) => follow(start(), stepping, trace);
+}
+
+export class ReplayModel {
+  readonly about: Configured;
+  readonly program: () => Program;
+  /** Follows a trace in the binding's specification. `followChanged` does the same in the changed specification. */
+  readonly follow: (trace: RecordedTrace) => Fit;
+  readonly followChanged: ((trace: RecordedTrace) => Fit) | undefined;
+  private readonly compared: () => Program;
+  private readonly replayer: () => Pick<Replayer<unknown, Tagged>, 'run'>;
+  private live: LiveReplayer | undefined;
+  private readonly audit: () => Audit | undefined;
+  /** The action instances that have been tried, which pay for the audit. */
+  private steps = 0;
+  private readonly root: string;
+  private readonly reading: TraceModel;
+
+  /** @param root the binding's folder */
+  constructor(about: Configured, coverage: Counted, root: string, mode?: AuditMode) {
+    this.audit = once(() => auditOf(this.compared(), mode, false));
+    this.root = root;
+    const { model, changed, selected } = about;
+    this.about = about;
+    this.program = once(() => plainProgram(model));
+    this.follow = follower(model, this.program);
+    const changedProgram = once(() => plainProgram(changed ?? model));
+    this.followChanged = changed && follower(changed, changedProgram);
+    this.compared = coverage === false ? this.program : once(() => plainProgram(model, coverage));
+    this.replayer = once(() =>
+      selected.binding.open((binding): Pick<Replayer<unknown, Tagged>, 'run'> => new Replayer(this.compared(), binding)),
+    );
+    const { heap, modelValues, module } = model;
+    this.reading = { heap, modelValues, variables: new Set(module.variables.map((v) => v.name)), texts: new KnownTexts() };
+  }
+
+  /** @throws TlaError `usage` if a value of the trace is not a value of this model */
+  decode(trace: OpenTrace): RecordedTrace {
+    return trace.decode(this.reading);
+  }
+
+  async replay(trace: NamedTrace): Promise<ReplayResult> {
+    const { model, selected } = this.about;
+    model.run.restore();
+    if (isLive(selected.binding)) this.live ??= new LiveReplayer(this.compared(), selected.binding, this.root);
+    const result = await (this.live?.run(trace) ?? finished(this.replayer().run([trace])));
+    const audit = this.audit();
+    if (audit === undefined) return result;
+    const before = audit.summary.states;
+    if (result.verdict === 'identical') this.sample(trace.trace, audit);
+    else for (const { values } of (result.divergence ?? result.traces[0]?.failure)?.path.slice(-1) ?? []) audit.state(values);
+    return { ...result, audit: { ...audit.summary, states: audit.summary.states - before } };
+  }
+
+  /** Audits some states of a trace that has values for all variables. */
+  private sample({ vars, states }: RecordedTrace, audit: Audit): void {
+    const { instances, model } = this.compared();
+    const positions = model.module.variables.map(({ name }) => vars.indexOf(name));
+    states.forEach((state, i) => {
+      const values = positions.flatMap((position) => state.values[position] ?? []);
+      if (values.length < positions.length) return;
+      const instance = instances.findIndex(({ name }) => name === states[i + 1]?.action?.name);
+      if (instance >= 0) audit.sample.step(instance);
+      this.steps += instances.length;
+      if (audit.wants(i + 1, this.steps)) audit.state(values);
+    });
+  }
+
+  /** Ends the child process of a live binding. */
+  close(): void {
+    this.live?.close();
+  }
+
+  /** The coverage of all replays so far, if it is counted. */
+  coverage(): readonly ActionCoverage[] | undefined {
+    return this.compared().coverage();
+  }
+}

@@ -1,0 +1,227 @@
+/** Chooses the models for each trace, and replays it on them. Models stay loaded from one trace to the next. */
+
+import { basename } from 'node:path';
+import { orUndefined, usageError } from '../../checker/common/errors.ts';
+import type { AuditMode } from '../../checker/index.ts';
+import { type ActionLabel, type Model, TlaError } from '../../checker/index.ts';
+import type { Counted } from '../../checker/internal.ts';
+import type { TraceInFile } from '../../engines/trace-files.ts';
+import type { OpenTrace, RecordedTrace } from '../../traces/open.ts';
+import { type AnyBinding, titleOf } from '../compare/binding.ts';
+import { withPlaces } from '../project/binding-errors.ts';
+import { type Catalogue, modelsOf, type Selected, selectModels } from '../project/catalogue.ts';
+import { Configs } from './configs-node.ts';
+import type { Fit } from './follow.ts';
+import { settingOf } from './guards.ts';
+import type { NamedTrace, ReplayResult } from './index.ts';
+import { type Configured, once, ReplayModel } from './model.ts';
+
+/** The options that select the models. */
+export interface Wanted {
+  readonly catalogue: Catalogue;
+  readonly cwd: string;
+  readonly model: string | undefined;
+  readonly config: string | undefined;
+  readonly coverage: Counted;
+  readonly audit?: AuditMode | undefined;
+}
+
+/** A trace that was replayed on a model. */
+export interface Replayed {
+  readonly on: ReplayModel;
+  readonly result: ReplayResult;
+  /** How many models were tried, if none of them fits and this one is the nearest. */
+  readonly tried?: number;
+  /** A configuration of a known bug that the trace fits. It is only used if the user names it. */
+  readonly fitsBug?: string | undefined;
+}
+
+/** The models of one binding. `others` is only loaded if no model in `listed` fits. */
+interface Candidates {
+  readonly configs: Configs;
+  readonly listed: () => readonly ReplayModel[];
+  readonly others: () => readonly ReplayModel[];
+}
+
+interface Decoded {
+  readonly on: ReplayModel;
+  readonly trace: RecordedTrace;
+  readonly match: () => Fit;
+}
+
+export class Session {
+  private readonly wanted: Wanted;
+  private readonly bindings: Candidates[] = [];
+  private readonly loaded: ReplayModel[] = [];
+  private readonly warn: (text: string) => void;
+
+  static async open(wanted: Wanted, warn: (text: string) => void): Promise<Session> {
+    const { catalogue, model, config, cwd } = wanted;
+    if (model !== undefined && config !== undefined) throw usageError('--model and --config both name the model; use one of them');
+    const session = new Session(wanted, warn);
+    // A model with its own module is tried only by name, because the models of a binding share one parsed specification.
+    const usual = modelsOf(catalogue).filter((selected) => selected.model.spec === undefined);
+    const all = model === undefined ? defaultsFirst(usual) : selectModels(catalogue, model, false);
+    for (const binding of catalogue.bindings) {
+      const own = all.filter((selected) => selected.binding === binding);
+      if (own[0] !== undefined && isReplayed(binding, all)) session.add(await Configs.open(catalogue, own[0], cwd), own);
+    }
+    return session;
+  }
+
+  private constructor(wanted: Wanted, warn: (text: string) => void) {
+    this.wanted = wanted;
+    this.warn = warn;
+  }
+
+  /** The memory that the values of all models take. */
+  bytes(): number {
+    return this.loaded.reduce((sum, { about }) => sum + about.model.heap.bytes(), 0);
+  }
+
+  /** Replays a trace with each binding that has its variables. @throws TlaError */
+  async replay(file: TraceInFile): Promise<readonly Replayed[]> {
+    const { bindings } = this;
+    // A single binding is always tried, so that the replay can report which variables differ.
+    const fitting = bindings.length === 1 ? bindings : bindings.filter(({ configs }) => hasVariables(configs.base, file.trace));
+    if (fitting.length === 0)
+      throw usageError(`No specification here has the variables of the trace ${file.name}: ${file.trace.vars.join(', ')}`);
+    return inTurn(fitting, (candidates) => this.replayWith(candidates, file));
+  }
+
+  /** Ends the child processes of live bindings. A later replay starts them again. */
+  close(): void {
+    for (const model of this.loaded) model.close();
+  }
+
+  private add(configs: Configs, own: readonly Selected[]): void {
+    const { model, config, coverage, catalogue } = this.wanted;
+    const load = (about: Configured): ReplayModel => {
+      const loaded = new ReplayModel(about, coverage, catalogue.root, this.wanted.audit);
+      this.loaded.push(loaded);
+      return loaded;
+    };
+    const listed = once(() => {
+      const found = config === undefined ? own.map((selected) => configs.listed(selected)) : [configs.named(config)];
+      for (const text of new Set([configs.base, ...found.map((about) => about.model)].flatMap(({ warnings }) => warnings))) this.warn(text);
+      return found.map(load);
+    });
+    this.bindings.push({ configs, listed, others: once(() => ((model ?? config) === undefined ? configs.others().map(load) : [])) });
+  }
+
+  private async replayWith({ configs, listed, others }: Candidates, file: TraceInFile): Promise<Replayed> {
+    const run = (one: Decoded): Promise<Replayed> => this.run(configs, one, file);
+    const own = decodedFor(listed(), file);
+    const isOnlyChoice = (this.wanted.model ?? this.wanted.config) !== undefined || !hasVariables(configs.base, file.trace);
+    const fitting = isOnlyChoice ? own.slice(0, 1) : fittingOf(own);
+    const rest = fitting.length > 0 ? [] : decodedFor(others(), file);
+    const [bugs, good] = [rest.filter(({ on }) => isBug(on)), rest.filter(({ on }) => !isBug(on))];
+    // Every model that fits is compared, because a difference may show in only one of them.
+    const results = await inTurn([...fitting, ...fittingOf(good)], run);
+    const worst =
+      results.find(({ result }) => result.divergence !== undefined) ??
+      results.find(({ result }) => result.verdict === 'identical') ??
+      results[0];
+    if (worst !== undefined) return worst;
+    const broken = rest.find(({ on, trace, match }) => on.followChanged?.(trace).isWhole === true && !match().isWhole);
+    if (broken !== undefined) return run(broken);
+    const tried = [...own, ...good];
+    const [nearest] = tried.toSorted((a, b) => b.match().steps.length - a.match().steps.length);
+    const fitsBug = fittingOf(bugs)[0]?.on.about.config;
+    if (nearest === undefined) throw unreadable(listed(), file, fitsBug);
+    return { ...(await run(nearest)), tried: tried.length, fitsBug };
+  }
+
+  private async run(configs: Configs, { on, trace }: Decoded, file: TraceInFile): Promise<Replayed> {
+    const { selected, config, changed } = on.about;
+    const actions = once(() => new Set(on.program().instances.map(({ name }) => name)));
+    const actionFor = (name: string): string | undefined => {
+      const replaced = configs.replacedBy(name, config);
+      if (replaced !== undefined && actions().has(replaced)) return replaced;
+      return changed?.module.lookup(name) === undefined ? name : undefined;
+    };
+    const stepTo = (position: number): ActionLabel | undefined => {
+      const step = on.followChanged?.(trace).steps[position];
+      if (step === undefined || actions().has(step.name)) return step;
+      // A broken action that replaces nothing is usually named after the right one, as PutEagerly is after Put.
+      const [prefix] = [...actions()].filter((name) => step.name.startsWith(name)).sort((a, b) => b.length - a.length);
+      return { ...step, name: actionFor(step.name) ?? prefix ?? step.name };
+    };
+    const named: NamedTrace = { name: file.name, trace, isItf: file.trace.isItf === true, actionFor: cached(actionFor), stepTo };
+    try {
+      return { on, result: await on.replay(named) };
+    } catch (error) {
+      throw withPlaces(error, selected.binding, this.wanted.cwd);
+    }
+  }
+}
+
+async function inTurn<T, R>(items: readonly T[], f: (item: T) => Promise<R>): Promise<readonly R[]> {
+  const results: R[] = [];
+  for (const item of items) results.push(await f(item));
+  return results;
+}
+
+/** Default models come first, because the report is named after the first model that fits. */
+function defaultsFirst(models: readonly Selected[]): readonly Selected[] {
+  return models.toSorted((a, b) => Number(b.model.size === 'default') - Number(a.model.size === 'default'));
+}
+
+/** Traces contain single steps, so a binding whose code takes several steps at once is only used if its protocol has no other selected binding. */
+export function isReplayed({ protocol, relation }: AnyBinding, selected: readonly Selected[]): boolean {
+  return relation !== 'refines' || selected.every(({ binding }) => binding.protocol !== protocol || binding.relation === 'refines');
+}
+
+/** Whether a trace has exactly the variables of a model, apart from those that tools add. */
+function hasVariables({ module }: Model, { vars, extras }: OpenTrace): boolean {
+  const names = module.variables.map((v) => v.name);
+  return names.every((name) => vars.includes(name)) && vars.every((name) => names.includes(name) || extras.includes(name));
+}
+
+/** Decodes the trace for each model that can read its values. */
+function decodedFor(models: readonly ReplayModel[], file: TraceInFile): readonly Decoded[] {
+  return models.flatMap((on) => {
+    const trace = orUndefined(() => on.decode(file.trace));
+    return trace === undefined ? [] : { on, trace, match: once(() => on.follow(trace)) };
+  });
+}
+
+/** The models that can follow the whole trace. A model whose constraints the trace exceeds is a last resort, because the code may differ there. */
+function fittingOf(models: readonly Decoded[]): readonly Decoded[] {
+  const whole = models.filter(({ match }) => match().isWhole);
+  const within = whole.filter(({ match }) => match().isWithin);
+  return within.length > 0 ? within : whole.slice(0, 1);
+}
+
+/** Whether a model describes a known bug. Such a model is never chosen automatically, because a trace that shows the bug would pass in it. */
+function isBug({ about }: ReplayModel): boolean {
+  return /(^|[^a-z])bug|Bug/.test(basename(about.config)) || about.changes.some((change) => change.includes(' <- '));
+}
+
+/** The first error in decoding the trace. For an unknown model value, it adds the constants that lack the value. */
+function unreadable(models: readonly ReplayModel[], file: TraceInFile, fitsBug: string | undefined): unknown {
+  try {
+    for (const on of models) on.decode(file.trace);
+  } catch (error) {
+    const stem = error instanceof TlaError ? /(\w+?)\d* is not a model value of this model/.exec(error.message)?.[1] : undefined;
+    if (!(error instanceof TlaError) || stem === undefined || models[0] === undefined) return error;
+    const { model, selected } = models[0].about;
+    const settings = [...model.values.keys()].flatMap((symbol) => settingOf(model, symbol) ?? []);
+    const sets = settings.filter((text) => [...model.modelValues].some((name) => new RegExp(`[{ ]${name}[,}]`).test(text)));
+    const alike = sets.filter((text) => new RegExp(`[{ ]${stem}\\d*[,}]`).test(text));
+    const has = `${selected.name} has ${(alike.length > 0 ? alike : sets).join(', ') || 'no set of model values'}`;
+    const others = models.length > 1 ? `, and no other model of ${titleOf(selected.binding)} fits` : '';
+    const advice = `Name the configuration of the trace with --config ${fitsBug ?? 'FILE.cfg, or its model with --model'}`;
+    return new TlaError('usage', `${error.message}: ${has}${others}. ${advice}`, error.loc);
+  }
+  return new Error('internal: every model reads the trace');
+}
+
+function cached<T>(f: (name: string) => T): (name: string) => T {
+  const known = new Map<string, () => T>();
+  return (name) => {
+    const value = known.get(name) ?? once(() => f(name));
+    known.set(name, value);
+    return value();
+  };
+}

@@ -1,0 +1,129 @@
+/** A structural diff of TLA+ values. It descends into two values for as long as they have the same shape. */
+
+import type { Heap } from '../../checker/index.ts';
+import { isPlainName, K_FN, K_REC, K_SEQ, K_SET, K_STR, selectorText } from '../../checker/internal.ts';
+import { explicit } from '../compare/tla.ts';
+
+/** One difference. `left` and `right` are heap ids; a side that has no value at this path is undefined. */
+export interface Difference {
+  /** For example `maxBal[a1]` or `log[2].term`. For an element of a set, this is the path of the set. */
+  readonly path: string;
+  readonly left: number | undefined;
+  readonly right: number | undefined;
+  /** True if the difference is a set element that only one side contains. */
+  readonly element: boolean;
+}
+
+/** The diff stops descending after this many differences, because nobody reads more. */
+const MAX_DIFFERENCES = 1000;
+
+/** All differences between two states, variable by variable. */
+export function stateDifferences(
+  heap: Heap,
+  variables: readonly string[],
+  left: readonly number[],
+  right: readonly number[],
+): readonly Difference[] {
+  return variables.flatMap((name, v) => {
+    const [a, b] = [left[v], right[v]];
+    return a === undefined || b === undefined ? [] : differences(heap, name, a, b);
+  });
+}
+
+/** All differences between two values. */
+export function differences(heap: Heap, path: string, left: number, right: number): readonly Difference[] {
+  const out: Difference[] = [];
+  collect(heap, path, explicit(heap, left), explicit(heap, right), out);
+  return out;
+}
+
+function collect(heap: Heap, path: string, left: number, right: number, out: Difference[]): void {
+  if (left === right || out.length > MAX_DIFFERENCES) return;
+  const kind = heap.kind(left);
+  if (kind === heap.kind(right)) {
+    if (kind === K_SET) return collectElements(heap, path, left, right, out);
+    if (kind === K_SEQ) return collectItems(heap, path, left, right, out);
+    if ((kind === K_FN || kind === K_REC) && heap.domain(left) === heap.domain(right)) return collectEntries(heap, path, left, right, out);
+    if (kind === K_FN) return collectKeys(heap, path, left, right, out);
+  }
+  out.push({ path, left, right, element: false });
+}
+
+function collectElements(heap: Heap, path: string, left: number, right: number, out: Difference[]): void {
+  for (let i = 0; i < heap.size(left); i++) {
+    const x = heap.elem(left, i);
+    if (!heap.has(right, x)) out.push({ path, left: x, right: undefined, element: true });
+  }
+  for (let i = 0; i < heap.size(right); i++) {
+    const x = heap.elem(right, i);
+    if (!heap.has(left, x)) out.push({ path, left: undefined, right: x, element: true });
+  }
+}
+
+function collectItems(heap: Heap, path: string, left: number, right: number, out: Difference[]): void {
+  const [m, n] = [heap.len(left), heap.len(right)];
+  for (let i = 0; i < Math.max(m, n); i++) {
+    const item = `${path}[${i + 1}]`;
+    if (i >= m) out.push({ path: item, left: undefined, right: heap.fnValue(right, i), element: false });
+    else if (i >= n) out.push({ path: item, left: heap.fnValue(left, i), right: undefined, element: false });
+    else collect(heap, item, heap.fnValue(left, i), heap.fnValue(right, i), out);
+  }
+}
+
+/** Compares functions with different domains, such as a bag before and after it gains an element. */
+function collectKeys(heap: Heap, path: string, left: number, right: number, out: Difference[]): void {
+  const entries = (f: number): ReadonlyMap<number, number> =>
+    new Map(heap.shapeFields(heap.domain(f)).map((key, i) => [key, heap.fnValue(f, i)]));
+  const [before, after] = [entries(left), entries(right)];
+  for (const key of new Set([...before.keys(), ...after.keys()])) {
+    const entry = `${path}[${heap.toText(key)}]`;
+    const [a, b] = [before.get(key), after.get(key)];
+    if (a !== undefined && b !== undefined) collect(heap, entry, a, b, out);
+    else out.push({ path: entry, left: a, right: b, element: false });
+  }
+}
+
+function collectEntries(heap: Heap, path: string, left: number, right: number, out: Difference[]): void {
+  heap.shapeFields(heap.domain(left)).forEach((key, i) => {
+    const entry = path + selectorText(heap, key, heap.kind(left) === K_REC);
+    collect(heap, entry, heap.fnValue(left, i), heap.fnValue(right, i), out);
+  });
+}
+
+/** Field names that specifications commonly use for a message's receiver, sender and type. */
+const RECEIVER = /^m?(to|dest|dst|destination|receiver)$/i;
+const SENDER = /^m?(from|src|source|sender|candidateid|leaderid)$/i;
+const TYPE = /^m?(type|kind)$/i;
+
+/** Returns the receiver of a message, or undefined if the value is not a record with a receiver field. */
+export function receiverOf(heap: Heap, message: number): number | undefined {
+  if (heap.kind(message) !== K_REC) return undefined;
+  const at = heap.shapeFields(heap.domain(message)).findIndex((field) => RECEIVER.test(heap.strVal(field)));
+  return at < 0 ? undefined : heap.fnValue(message, at);
+}
+
+/** Formats a string, without quotes if it is a single word. */
+function nameText(heap: Heap, string: number): string {
+  const text = heap.strVal(string);
+  return isPlainName(text.replaceAll('-', '')) ? text : heap.toText(string);
+}
+
+/**
+ * Formats a message as `s1 -> s2 Vote [term |-> 1]`. Returns undefined if the value is not a message or its sender is unknown.
+ * @param actor the process that took the step, used as the sender if the message names none
+ */
+export function messageText(heap: Heap, message: number, actor: number | undefined): string | undefined {
+  const to = receiverOf(heap, message);
+  if (to === undefined) return undefined;
+  const fields = heap
+    .shapeFields(heap.domain(message))
+    .map((field, i) => ({ name: nameText(heap, field), value: heap.fnValue(message, i) }));
+  const from = fields.find(({ name }) => SENDER.test(name));
+  const type = fields.find(({ name, value }) => TYPE.test(name) && heap.kind(value) === K_STR);
+  const sender = from?.value ?? actor;
+  if (sender === undefined) return undefined;
+  const rest = fields.filter((field) => field !== from && field !== type && !RECEIVER.test(field.name));
+  const body = rest.map(({ name, value }) => `${name} |-> ${heap.toText(value)}`).join(', ');
+  const head = `${heap.toText(sender)} -> ${heap.toText(to)}`;
+  return [head, ...(type === undefined ? [] : [nameText(heap, type.value)]), ...(body === '' ? [] : [`[${body}]`])].join(' ');
+}

@@ -1,0 +1,86 @@
+/** A run as JUnit XML for CI servers, with a test suite for each model and a test case for each check. */
+import { xmlAttribute, xmlText } from '../../support/text/escape.ts';
+import { type Finding, type Run, seeText } from './finding.ts';
+
+/** A check that ended early is an error. A skipped check always has a reason. */
+export function junit(run: Run): string {
+  const suites = [...new Set(run.findings.map((f) => f.suite))];
+  const lines = [
+    '<?xml version="1.0" encoding="UTF-8"?>',
+    `<testsuites${attributes({ name: run.title, ...counts(run.findings) })}>`,
+    ...suites.flatMap((suite) => suiteLines(run, suite)),
+    '</testsuites>',
+  ];
+  return `${lines.join('\n')}\n`;
+}
+
+function suiteLines(run: Run, suite: string): readonly string[] {
+  const findings = run.findings.filter((f) => f.suite === suite);
+  const property = (name: string, value: string): string => `      <property${attributes({ name, value })}/>`;
+  return [
+    `  <testsuite${attributes({ name: suite, ...counts(findings) })}>`,
+    '    <properties>',
+    property('command', run.command),
+    property('claim', run.claim),
+    property('version', run.version),
+    '    </properties>',
+    ...findings.map(caseText),
+    '  </testsuite>',
+  ];
+}
+
+function counts(findings: readonly Finding[]): Readonly<Record<string, string>> {
+  const count = (verdict: Finding['verdict']): string => String(findings.filter((f) => f.verdict === verdict).length);
+  return {
+    tests: String(findings.length),
+    failures: count('failed'),
+    errors: count('error'),
+    skipped: count('undecided'),
+    time: seconds(findings.reduce((sum, f) => sum + f.seconds, 0)),
+  };
+}
+
+function caseText(finding: Finding): string {
+  const { suite, name } = finding;
+  // JUnit readers would treat the text before a dot as a Java package.
+  const common = { name, classname: suite.replaceAll('.', '_'), time: seconds(finding.seconds) };
+  switch (finding.verdict) {
+    case 'passed':
+      return `    <testcase${attributes(common)}/>`;
+    case 'undecided':
+      return `    <testcase${attributes(common)}><skipped${attributes({ message: finding.message })}/></testcase>`;
+    case 'noted': {
+      const { message, details } = finding.problem;
+      return `    <testcase${attributes(common)}><system-out>${xmlText(`${message}\n${details}`)}</system-out></testcase>`;
+    }
+    case 'failed':
+    case 'error': {
+      const { rule, message, places, details, explorer } = finding.problem;
+      const [place] = places;
+      const at = {
+        ...(place === undefined ? {} : { file: place.file }),
+        ...(place?.line === undefined ? {} : { line: String(place.line) }),
+      };
+      const element = finding.verdict === 'failed' ? 'failure' : 'error';
+      const text = [
+        ...places.map((p) => [p.file, p.line, p.column].filter((part) => part !== undefined).join(':')),
+        details,
+        ...(explorer !== undefined && details.includes(explorer) ? [] : seeText(explorer)),
+      ]
+        .filter((part) => part !== '')
+        .join('\n');
+      const body = `<${element}${attributes({ type: rule, message })}>${xmlText(text)}</${element}>`;
+      return `    <testcase${attributes({ ...common, ...at })}>${body}</testcase>`;
+    }
+  }
+}
+
+function seconds(n: number): string {
+  return n.toFixed(3);
+}
+
+function attributes(values: Readonly<Record<string, string>>): string {
+  return Object.entries(values)
+    .map(([name, value]) => ` ${name}="${xmlAttribute(value)}"`)
+    .join('');
+}

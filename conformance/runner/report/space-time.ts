@@ -1,0 +1,131 @@
+/** Converts a behaviour to a space-time diagram, which shows the process that took each step and the messages between steps. */
+import type { ActionLabel, Heap } from '../../checker/index.ts';
+import { K_FN, K_MODEL, K_SET, K_STR } from '../../checker/internal.ts';
+import { receiverOf, stateDifferences } from './diff.ts';
+import { differenceLines } from './text.ts';
+
+export interface SpaceTimeStep {
+  readonly label: string;
+  /** The index in `lanes` of the process that took the step, if known. */
+  readonly lane: number | undefined;
+  /** The step's changes, one per line. */
+  readonly changes: readonly string[];
+}
+
+/** A message, drawn from the step that sent it to the step that received it. Steps count from 0. */
+export interface Arrow {
+  readonly from: number;
+  readonly to: number;
+  readonly text: string;
+}
+
+/** A space-time diagram as plain data, with one lane per process. */
+export interface SpaceTime {
+  readonly lanes: readonly string[];
+  readonly steps: readonly SpaceTimeStep[];
+  readonly messages: readonly Arrow[];
+}
+
+/** A state, with the action that led to it. */
+export interface Moment {
+  readonly label: string;
+  readonly action: ActionLabel | undefined;
+  readonly values: readonly number[];
+}
+
+/**
+ * Builds the diagram of a behaviour that starts at its initial state. A step belongs to the process named by its first parameter that
+ * is also an index of some variable.
+ */
+export function spaceTime(heap: Heap, variables: readonly string[], behaviour: readonly Moment[]): SpaceTime {
+  const [first, ...moments] = behaviour;
+  if (first === undefined) return { lanes: [], steps: [], messages: [] };
+  const processes = processNames(heap, first.values);
+  const actors = moments.map(({ action }) => action?.parameters.find((p) => processes.has(p.value))?.value);
+  const messages = arrows(heap, behaviour, actors, processes);
+  const lanes = [...new Set(actors.filter((a) => a !== undefined))].sort((a, b) => [...processes].indexOf(a) - [...processes].indexOf(b));
+  const steps = moments.map(({ label, values }, i): SpaceTimeStep => {
+    const actor = actors[i];
+    const before = behaviour[i]?.values ?? [];
+    return {
+      label,
+      lane: actor === undefined ? undefined : lanes.indexOf(actor),
+      changes: differenceLines({ heap, variables }, stateDifferences(heap, variables, before, values), actor),
+    };
+  });
+  return { lanes: lanes.map((id) => heap.toText(id)), steps, messages };
+}
+
+/** Guesses the process names from the domains of variables that are functions, such as `p` in `state[p]`. */
+function processNames(heap: Heap, values: readonly number[]): ReadonlySet<number> {
+  const found = new Set<number>();
+  for (const value of values) {
+    if (heap.kind(value) !== K_FN) continue;
+    const domain = heap.domain(value);
+    for (let i = 0; i < heap.size(domain); i++) {
+      const key = heap.elem(domain, i);
+      if (heap.kind(key) === K_MODEL || heap.kind(key) === K_STR) found.add(key);
+    }
+  }
+  return found;
+}
+
+/** Maps each message in flight to its receiver. A message is a record in a set or a bag that names a process as its receiver. */
+function inFlight(heap: Heap, values: readonly number[], processes: ReadonlySet<number>): ReadonlyMap<number, number> {
+  const found = new Map<number, number>();
+  for (const value of values) {
+    const kind = heap.kind(value);
+    const set = kind === K_SET ? value : kind === K_FN ? heap.domain(value) : undefined;
+    if (set === undefined || heap.kind(set) !== K_SET) continue;
+    for (let i = 0; i < heap.size(set); i++) {
+      const message = heap.elem(set, i);
+      const receiver = receiverOf(heap, message);
+      if (receiver !== undefined && processes.has(receiver)) found.set(message, receiver);
+    }
+  }
+  return found;
+}
+
+/** The step that sent a message, and the message's receiver. */
+interface Sent {
+  readonly from: number;
+  readonly receiver: number;
+}
+
+/**
+ * Finds the messages that were both sent and received in the behaviour. A step of the receiver receives a message if it removes the
+ * message from the network. Some networks keep delivered messages; there, a step receives the only message whose type appears in the
+ * action's name and whose sender is one of its parameters.
+ */
+function arrows(
+  heap: Heap,
+  behaviour: readonly Moment[],
+  actors: readonly (number | undefined)[],
+  processes: ReadonlySet<number>,
+): readonly Arrow[] {
+  const found: Arrow[] = [];
+  const sent = new Map<number, Sent>();
+  let before = inFlight(heap, behaviour[0]?.values ?? [], processes);
+  actors.forEach((actor, step) => {
+    const now = inFlight(heap, behaviour[step + 1]?.values ?? [], processes);
+    const mine = [...sent].filter(([, { receiver }]) => receiver === actor);
+    const taken = mine.filter(([message]) => !now.has(message));
+    const { name = '', parameters = [] } = behaviour[step + 1]?.action ?? {};
+    const named = mine.filter(
+      ([message, { from }]) => name.includes(nameOf(heap, message)) && parameters.some((p) => p.value === actors[from]),
+    );
+    for (const [message, { from }] of taken.length > 0 ? taken : named.length === 1 ? named : [])
+      found.push({ from, to: step, text: nameOf(heap, message) });
+    for (const message of before.keys()) if (!now.has(message)) sent.delete(message);
+    for (const [message, receiver] of now) if (!before.has(message) && actor !== undefined) sent.set(message, { from: step, receiver });
+    before = now;
+  });
+  return found;
+}
+
+/** Returns the type of a message, or the whole message as text if it has no type field. */
+function nameOf(heap: Heap, message: number): string {
+  const at = heap.shapeFields(heap.domain(message)).findIndex((field) => /^m?type$/.test(heap.strVal(field)));
+  const type = at < 0 ? undefined : heap.fnValue(message, at);
+  return type !== undefined && heap.kind(type) === K_STR ? heap.strVal(type) : heap.toText(message);
+}

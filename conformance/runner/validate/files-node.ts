@@ -1,0 +1,202 @@
+/** Validates the trace logs in files, with one job for each group of the cluster. Logs are read in pieces, because they may not fit in memory. */
+
+import { readdirSync } from 'node:fs';
+import { basename, join, resolve } from 'node:path';
+import { usageError } from '../../checker/common/errors.ts';
+import { loadModule } from '../../checker/index.ts';
+import { isFolder, reason } from '../../support/files.ts';
+import { readLines } from '../../support/read.ts';
+import { type Workplace, workInThreads } from '../../support/threads.ts';
+import { packageRoot, typedPath } from '../project/folder.ts';
+import { findSpec } from '../project/spec-files.ts';
+import { type ForeignLine, foreignConstants, foreignLines, processesIn } from './foreign.ts';
+import { commonHeader, type Fields, type Log, type LogSource, ProcessLog } from './log.ts';
+import type { ValidationResult } from './result.ts';
+import { Specification } from './specification.ts';
+import { Validator } from './validator.ts';
+
+/** In a folder, the files with this suffix are the logs. */
+const SUFFIX = '.ndjson';
+
+/** A note for each file in a folder that looks like a log but is skipped, such as a rotated or compressed log. */
+function skippedFiles(cwd: string, paths: readonly string[]): readonly string[] {
+  return paths
+    .filter((path) => isFolder(cwd, path))
+    .flatMap((path) => readdirSync(resolve(cwd, path)).map((name) => join(path, name)))
+    .filter((file) => /\.(ndjson|jsonl)\b/i.test(basename(file)) && !file.endsWith(SUFFIX))
+    .map((file) => `${file} is skipped, because its name does not end with ${SUFFIX}`);
+}
+
+/** Replaces each folder with the logs in it. @throws TlaError `usage` */
+function findLogs(cwd: string, paths: readonly string[]): readonly string[] {
+  return paths.flatMap((path) => {
+    if (!isFolder(cwd, path)) return [path];
+    const found = readdirSync(resolve(cwd, path)).filter((name) => name.endsWith(SUFFIX));
+    if (found.length === 0) throw usageError(`The folder ${path} has no files *${SUFFIX}`);
+    return found.sort().map((name) => join(path, name));
+  });
+}
+
+/** Whether a file contains only white space. As the first read of a pipe, this also saves its contents for the threads. @throws TlaError `usage` */
+export function isEmpty(cwd: string, path: string): boolean {
+  for (const line of linesOf(cwd, path)) if (line.trim() !== '') return false;
+  return true;
+}
+
+/** Opens the log of one process, and reads only one group from it. @throws TlaError `usage` */
+function openLog(cwd: string, path: string, group: number, onNote?: LogSource['onNote']): ProcessLog {
+  return new ProcessLog({ name: path, lines: linesOf(cwd, path), onNote }, group);
+}
+
+function* linesOf(cwd: string, path: string): Generator<string, void, void> {
+  try {
+    yield* readLines(resolve(cwd, path));
+  } catch (error) {
+    throw usageError(`The log ${path} cannot be read: ${reason(error)}`);
+  }
+}
+
+export interface GroupJob {
+  readonly cwd: string;
+  readonly logs: readonly string[];
+  readonly spec: string;
+  readonly config: string | undefined;
+  readonly library: readonly string[];
+  readonly group: number;
+  readonly constants: Fields;
+  /** For a log in a foreign format, the processes that write to it. */
+  readonly foreign?: readonly string[];
+}
+
+export interface GroupReport extends ValidationResult {
+  readonly group: number;
+  readonly seconds: number;
+  /** A note for each skipped line, with the reason. */
+  readonly notes: readonly string[];
+}
+
+/** Validates one group, in this thread or in another one. @throws TlaError */
+export async function work(job: GroupJob, { mention, isStopped }: Omit<Workplace<number>, 'say'>): Promise<GroupReport> {
+  const { cwd, logs, group, config, library, constants, foreign } = job;
+  const started = performance.now();
+  const files = findSpec(cwd, job.spec, { library, config });
+  const specification = new Specification(files, constants);
+  const notes: string[] = [];
+  const onNote = (note: string): void => void notes.push(note);
+  const open = (path: string): ProcessLog => openLog(cwd, path, group, onNote);
+  const validator =
+    foreign === undefined
+      ? new Validator(specification, logs.map(open), group)
+      : foreignValidator(specification, cwd, logs[0] ?? '', foreign, onNote);
+  const result = validator.run((events) => {
+    mention(events);
+    return isStopped();
+  });
+  return { ...result, group, notes, seconds: (performance.now() - started) / 1000 };
+}
+
+/** A validator for a single log to which all processes write. */
+function foreignValidator(
+  specification: Specification,
+  cwd: string,
+  path: string,
+  processes: readonly string[],
+  onNote: LogSource['onNote'],
+): Validator {
+  const logs = processes.map((process): Log => ({ name: path, header: { protocol: '', process, groups: [] }, turns: () => [].values() }));
+  return new Validator(specification, logs, 0, { areWhole: true, foreign: openForeign(cwd, path, onNote), foreignName: path, onNote });
+}
+
+/** The lines of a log in a foreign format. @throws TlaError `usage` */
+function openForeign(cwd: string, path: string, onNote?: LogSource['onNote']): Generator<ForeignLine, void, void> {
+  return foreignLines({ name: path, lines: linesOf(cwd, path), onNote });
+}
+
+export interface LogsResult {
+  readonly verdict: ValidationResult['verdict'];
+  /** The reason why the result is incomplete. */
+  readonly message: string | undefined;
+  readonly protocol: string;
+  readonly processes: readonly string[];
+  readonly spec: string;
+  readonly groups: readonly GroupReport[];
+  /** A note for each skipped file. Skipped lines are noted in their group. */
+  readonly notes?: readonly string[];
+}
+
+/** The verdict for all groups together. */
+export function overall(groups: readonly GroupReport[]): Pick<LogsResult, 'verdict' | 'message'> {
+  if (groups.some(({ verdict }) => verdict === 'unexplained')) return { verdict: 'unexplained', message: undefined };
+  const incomplete = groups.find(({ verdict }) => verdict === 'incomplete');
+  if (incomplete === undefined) return { verdict: 'explained', message: undefined };
+  const of = groups.length === 1 ? '' : `group ${incomplete.group}: `;
+  return { verdict: 'incomplete', message: `${of}${incomplete.message}` };
+}
+
+export interface LogsRequest {
+  readonly cwd: string;
+  /** Files and folders. */
+  readonly paths: readonly string[];
+  /** The name of another implementation's format, or a module that reads it. */
+  readonly from?: string;
+  readonly spec?: string;
+  readonly config?: string;
+  readonly library: readonly string[];
+  readonly workers: number;
+  /** The specifications in this package, by protocol and by foreign format. */
+  readonly traceSpecifications: Readonly<Record<string, string>>;
+  readonly foreignFormats: Readonly<Record<string, string>>;
+  /** Receives the number of actions that are explained so far in a group. */
+  onProgress(events: number, group: number): void;
+  interrupted(): boolean;
+}
+
+export async function validateLogs(request: LogsRequest): Promise<LogsResult> {
+  const { cwd, paths, from, config, library } = request;
+  const logs = findLogs(cwd, paths);
+  const empty = logs.find((path) => isEmpty(cwd, path));
+  // A server that has written nothing has not started yet.
+  if (empty !== undefined)
+    return { verdict: 'incomplete', message: `${empty} is empty`, protocol: '', processes: [], spec: request.spec ?? '', groups: [] };
+  if (from !== undefined) return validateForeign(request, logs, from);
+  const { protocol, groups, processes } = commonHeader(logs.map((path) => openLog(cwd, path, 0)));
+  const spec = request.spec ?? packaged(cwd, request.traceSpecifications[protocol]);
+  if (spec === undefined) throw usageError(`There is no specification for the logs of ${JSON.stringify(protocol)}; name one with --spec`);
+  // The specification or its configuration may be a pipe, which has to be read before the threads start.
+  findSpec(cwd, spec, { library, config });
+  const jobs = groups.map((constants, group) => ({ cwd, logs, spec, config, library, group, constants }));
+  const reports = await validateAll(jobs, request);
+  return { ...overall(reports), protocol, processes, spec, groups: reports, notes: skippedFiles(cwd, paths) };
+}
+
+/** Validates the single log to which all servers of another implementation have written. */
+async function validateForeign(request: LogsRequest, logs: readonly string[], format: string): Promise<LogsResult> {
+  const { cwd, config, library } = request;
+  const [log, ...others] = logs;
+  if (log === undefined || others.length > 0) throw usageError('--from takes one log, to which all servers write');
+  const spec = packaged(cwd, request.foreignFormats[format]) ?? format;
+  const files = findSpec(cwd, spec, { library, config });
+  if (loadModule(files.spec, files.read).lookup('TraceNames') === undefined)
+    throw usageError(`${spec} cannot interpret the lines of a log, because it does not define TraceNames`);
+  const processes = processesIn(new Specification(files, foreignConstants([])), openForeign(cwd, log));
+  const job = { cwd, logs, spec, config, library, group: 0, constants: foreignConstants(processes), foreign: processes };
+  const groups = await validateAll([job], request);
+  return { ...overall(groups), protocol: format, processes, spec, groups };
+}
+
+/** A file of this package, as the user would type it. */
+function packaged(cwd: string, path: string | undefined): string | undefined {
+  return path && typedPath(cwd, join(packageRoot(), path));
+}
+
+async function validateAll(jobs: readonly GroupJob[], { workers, onProgress, interrupted }: LogsRequest): Promise<readonly GroupReport[]> {
+  if (workers > 1 && jobs.length > 1) {
+    const module = new URL('./files-node.ts', import.meta.url);
+    const reports = await workInThreads<GroupJob, number, GroupReport>(jobs, { module, size: workers, hear: onProgress, interrupted });
+    if (reports.every((report) => report !== undefined)) return reports;
+    throw new Error('a thread ended before it finished');
+  }
+  const reports: GroupReport[] = [];
+  for (const job of jobs) reports.push(await work(job, { mention: (events) => onProgress(events, job.group), isStopped: interrupted }));
+  return reports;
+}

@@ -1,0 +1,150 @@
+/** Converts and compares a log's JSON values and TLA+ values. A JSON array can mean either a sequence or a set in any order. */
+
+import type { Heap } from '../../checker/index.ts';
+import { K_BOOL, K_INT, K_LONG, K_MODEL, K_REC, K_SEQ, K_SET, K_STR } from '../../checker/internal.ts';
+import { recordOf, sequenceOf } from '../../traces/itf/values.ts';
+
+/** A JSON value from a log. */
+export type Json = null | boolean | number | string | readonly Json[] | { readonly [name: string]: Json };
+
+export function isObject(x: Json | undefined): x is { readonly [name: string]: Json } {
+  return typeof x === 'object' && x !== null && !Array.isArray(x);
+}
+
+/** JSON text that does not depend on the order of keys. */
+export function sortedJson(x: Json): string {
+  return JSON.stringify(x, (_, y: Json) => (isObject(y) ? Object.fromEntries(Object.entries(y).sort(([a], [b]) => (a < b ? -1 : 1))) : y));
+}
+
+/** Converts JSON to a TLA+ value. Arrays become sequences. */
+export function fromJson(heap: Heap, x: Json): number {
+  if (typeof x === 'string') return heap.str(x);
+  if (typeof x === 'number') return (x | 0) === x ? heap.int(x) : heap.str(String(x));
+  if (typeof x === 'boolean') return x ? 2 : 0;
+  if (x === null) return heap.str('null');
+  if (isObject(x)) return recordOf(heap, new Map(Object.entries(x).map(([name, y]) => [name, fromJson(heap, y)])));
+  return sequenceOf(
+    heap,
+    x.map((y) => fromJson(heap, y)),
+  );
+}
+
+/** Converts a TLA+ value to JSON. */
+export function toJson(heap: Heap, id: number): Json {
+  switch (heap.kind(id)) {
+    case K_INT:
+      return heap.intVal(id);
+    case K_BOOL:
+      return id === 2;
+    case K_STR:
+      return heap.strVal(id);
+    case K_MODEL:
+      return heap.modelName(id);
+    case K_SET:
+      return elementsOf(heap, id).map((e) => toJson(heap, e));
+    case K_SEQ:
+    case K_LONG:
+      return Array.from({ length: heap.len(id) }, (_, i) => toJson(heap, heap.at(id, i + 1)));
+    case K_REC:
+      return recordJson(heap, id);
+    default:
+      return heap.toText(id);
+  }
+}
+
+/** The fields are sorted by name, so that reports are the same in every run. */
+function recordJson(heap: Heap, id: number): Json {
+  const fields = heap.shapeFields(heap.domain(id)).map((name, i) => [heap.strVal(name), toJson(heap, heap.fnValue(id, i))] as const);
+  return Object.fromEntries(fields.sort(([a], [b]) => (a < b ? -1 : 1)));
+}
+
+/** The elements of a set. */
+export function elementsOf(heap: Heap, set: number): readonly number[] {
+  return Array.from({ length: heap.size(set) }, (_, i) => heap.elem(set, i));
+}
+
+/** Returns true if the JSON matches the value. Record fields that the JSON omits may have any value. */
+export function matches(heap: Heap, x: Json, id: number): boolean {
+  switch (heap.kind(id)) {
+    case K_INT:
+      return x === heap.intVal(id);
+    case K_BOOL:
+      return x === (id === 2);
+    case K_STR:
+      return x === heap.strVal(id);
+    case K_MODEL:
+      return x === heap.modelName(id);
+    case K_SET:
+      return isList(x) && matchesSet(heap, x, id);
+    case K_SEQ:
+    case K_LONG:
+      if (isObject(x)) return heap.len(id) === 0 && Object.keys(x).length === 0;
+      return isList(x) && x.length === heap.len(id) && x.every((y, i) => matches(heap, y, heap.at(id, i + 1)));
+    case K_REC:
+      return isObject(x) && Object.entries(x).every(([name, y]) => matchesField(heap, y, id, name));
+    default:
+      return x === heap.toText(id);
+  }
+}
+
+function isList(x: Json): x is readonly Json[] {
+  return Array.isArray(x);
+}
+
+function matchesSet(heap: Heap, x: readonly Json[], set: number): boolean {
+  const n = heap.size(set);
+  if (x.length !== n) return false;
+  const left = [...elementsOf(heap, set)];
+  return x.every((y) => {
+    const at = left.findIndex((e) => matches(heap, y, e));
+    if (at >= 0) left.splice(at, 1);
+    return at >= 0;
+  });
+}
+
+function matchesField(heap: Heap, x: Json, record: number, name: string): boolean {
+  const at = heap.fieldPos(heap.domain(record), heap.str(name));
+  return at >= 0 && matches(heap, x, heap.fnValue(record, at));
+}
+
+/** Returns a lookup key for JSON. A matching TLA+ value has the same key, but different values may share a key too. */
+export function keyOfJson(x: Json): string {
+  if (isObject(x)) {
+    const fields = Object.keys(x).sort();
+    return fields.length === 0 ? '[]' : `{${fields.map((name) => `${name}:${keyOfJson(x[name] ?? null)}`).join()}}`;
+  }
+  return isList(x) ? `[${x.map(keyOfJson).sort().join()}]` : String(x);
+}
+
+/** Returns the key of a TLA+ value, to compare with `keyOfJson`. */
+export function keyOfValue(heap: Heap, id: number): string {
+  switch (heap.kind(id)) {
+    case K_INT:
+      return String(heap.intVal(id));
+    case K_BOOL:
+      return String(id === 2);
+    case K_STR:
+      return heap.strVal(id);
+    case K_MODEL:
+      return heap.modelName(id);
+    case K_SET:
+      return listKey(elementsOf(heap, id).map((e) => keyOfValue(heap, e)));
+    case K_SEQ:
+    case K_LONG:
+      return listKey(Array.from({ length: heap.len(id) }, (_, i) => keyOfValue(heap, heap.at(id, i + 1))));
+    case K_REC:
+      return recordKey(heap, id);
+    default:
+      return heap.toText(id);
+  }
+}
+
+function listKey(keys: readonly string[]): string {
+  return `[${[...keys].sort().join()}]`;
+}
+
+function recordKey(heap: Heap, id: number): string {
+  const fields = heap.shapeFields(heap.domain(id)).map((name, i) => [heap.strVal(name), i] as const);
+  const parts = fields.sort(([a], [b]) => (a < b ? -1 : 1)).map(([name, i]) => `${name}:${keyOfValue(heap, heap.fnValue(id, i))}`);
+  return `{${parts.join()}}`;
+}

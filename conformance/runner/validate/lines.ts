@@ -1,0 +1,89 @@
+/** Parses the lines of a log as JSON objects. Only a line that a crash truncated is skipped, and each skipped line gets a note. */
+
+import { TlaError } from '../../checker/common/errors.ts';
+import { hasInvalidBytes, NOT_UTF8 } from '../../support/text/decode.ts';
+import { isObject, type Json } from './json.ts';
+
+export type Fields = { readonly [name: string]: Json };
+
+export interface LogSource {
+  /** The log's name in reports, usually the path of the file. */
+  readonly name: string;
+  /** The lines, without line endings. They are iterated once. If the file ends with a line ending, the last string is empty. */
+  readonly lines: Iterable<string>;
+  /** Receives a note for each skipped line. */
+  readonly onNote?: ((note: string) => void) | undefined;
+}
+
+interface ObjectLine {
+  /** The 1-based line number. */
+  readonly line: number;
+  readonly data: Fields;
+}
+
+interface Format {
+  /** Creates the error for a first line that is not a JSON object. */
+  notALog?(): TlaError;
+  /** Returns true for the line that a process writes when it restarts. A truncated line is allowed directly before it. */
+  followsCrash?(data: Fields): boolean;
+  /** Returns the relevant fields of a line that does not need full parsing. */
+  shortcut?(text: string): Fields | undefined;
+}
+
+/** A gzip file begins with the bytes 1F 8B. */
+const GZIP = '\u001f\udc8b';
+
+/** @throws TlaError `usage` for a malformed line */
+export function* objectLines({ name, lines, onNote }: LogSource, format: Format = {}): Generator<ObjectLine, void, void> {
+  const refusal = (at: number, why: string): TlaError => new TlaError('usage', `${name}:${at}: this line ${why}`);
+  const skip = (at: number): void => onNote?.(`${name}:${at}: this line is skipped, because it was cut off, probably by a crash`);
+  let line = 0;
+  let isFirst = true;
+  let torn: number | undefined;
+  for (const text of lines) {
+    line += 1;
+    if (text.trim() === '') continue;
+    if (line === 1 && text.startsWith(GZIP)) throw new TlaError('usage', `${name} is compressed; unpack it, or name it as <(zcat FILE)`);
+    const data = format.shortcut?.(text) ?? parsed(text);
+    if (torn !== undefined) {
+      if (data === undefined || format.followsCrash?.(data) !== true)
+        throw refusal(torn, 'is not a JSON object, and it is not the last one');
+      skip(torn);
+      torn = undefined;
+    }
+    if (data === undefined && isFirst && format.notALog !== undefined) throw format.notALog();
+    isFirst = false;
+    if (data === undefined && isUnfinished(text)) torn = line;
+    else if (hasInvalidBytes(text)) throw refusal(line, NOT_UTF8);
+    else if (data === undefined) throw refusal(line, 'is not a JSON object');
+    else yield { line, data };
+  }
+  if (torn === undefined) return;
+  if (torn < line) throw refusal(torn, 'is not a JSON object; it ends with a newline, so it was not cut off by a crash');
+  skip(torn);
+}
+
+function parsed(text: string): Fields | undefined {
+  try {
+    const x: Json = JSON.parse(text);
+    return isObject(x) ? x : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Returns true if the text opens an object and never closes it, or contains only the zero bytes that a power failure can leave. */
+function isUnfinished(text: string): boolean {
+  const start = text.trimStart();
+  if (!start.startsWith('{')) return start.replaceAll('\0', '') === '';
+  let depth = 0;
+  let isInString = false;
+  for (let at = 0; at < start.length; at++) {
+    const c = start[at];
+    if (c === '"') isInString = !isInString;
+    else if (isInString) at += c === '\\' ? 1 : 0;
+    else if (c === '{') depth += 1;
+    else if (c === '}' && --depth === 0) return false;
+  }
+  return true;
+}

@@ -1,0 +1,332 @@
+/**
+ * Evaluates the specification that logs are validated against, one action at a time. The specification is a module that extends the
+ * protocol's own and defines the meaning of a log line:
+ *
+ * - `Header` (a constant): the group's entry in the first line of a log.
+ * - `TraceStep(i, line)`: the action that a line of process i names.
+ * - `TraceSeen(i)`: the state of process i that a log shows.
+ *
+ * These definitions are optional:
+ *
+ * - `TraceSent`: the messages in flight after a step.
+ * - `TraceDisk(i)`: the disk contents of process i that the first line after a start shows. The default is `TraceSeen(i)`.
+ * - `TraceLeavesEarly(m)`: true if message m may be sent before its turn's disk write. By default no message may.
+ * - `TraceGiven(line)`: values that override variables for this step, such as the messages that it may receive.
+ * - `TraceKept(S)`: new values for variables, without the data that the processes in S no longer need.
+ * - `TraceProperties(i)`: a record of the properties that a step of process i must satisfy.
+ */
+
+import { Heap, loadModel, loadModule, type Model, type ModuleReader, type Source, TlaError } from '../../checker/index.ts';
+import { compileProgram, initialStatesOf, type Program, plainLayout } from '../../checker/internal.ts';
+import { recordOf, setOf } from '../../traces/itf/values.ts';
+import { elementsOf, fromJson, isObject, type Json, toJson } from './json.ts';
+import type { Event, Fields } from './log.ts';
+import type { FalseGuard } from './result.ts';
+
+const STEP = 'TraceStep';
+const GIVEN = 'TraceGiven';
+const KEPT = 'TraceKept';
+const SENT = 'TraceSent';
+const EARLY = 'TraceLeavesEarly';
+const SEEN = 'TraceSeen';
+const DISK = 'TraceDisk';
+const PROPERTIES = 'TraceProperties';
+/** The definitions that translate logs of other formats (foreign.ts). */
+const FOREIGN = ['TraceNames', 'TraceLines', 'TraceEventName', 'TraceTimes'];
+
+/** A state: the values of all variables. */
+export type State = readonly number[];
+
+/** A step that the specification allows. */
+export interface Step {
+  readonly state: State;
+  /** The message that the step handled. */
+  readonly received: number | undefined;
+  /** The messages that were sent. */
+  readonly sent: readonly number[];
+  /** The value of `TraceSeen` after the step. */
+  readonly seen: number;
+  /** The value of `TraceDisk` after the step, if the line shows disk contents. */
+  readonly disk: number | undefined;
+  /** The properties that the step violates. */
+  readonly violated: readonly string[];
+}
+
+/** A guard, with how often it was true and false while a line was evaluated. */
+export interface CountedGuard extends FalseGuard {
+  readonly true: number;
+  readonly false: number;
+}
+
+/** The files of a specification. */
+export interface SpecificationFiles {
+  readonly spec: Source;
+  readonly config: Source;
+  readonly read: ModuleReader;
+}
+
+const NAME = 'TraceRun';
+
+/** Formats JSON as a TLA+ expression. */
+function expression(x: Json): string {
+  if (typeof x === 'string') return JSON.stringify(x);
+  if (typeof x === 'boolean') return x ? 'TRUE' : 'FALSE';
+  if (!isObject(x)) return typeof x === 'object' && x !== null ? `<<${x.map(expression).join(', ')}>>` : String(x);
+  const fields = Object.entries(x);
+  return fields.length === 0 ? '<<>>' : `[${fields.map(([name, y]) => `${name} |-> ${expression(y)}`).join(', ')}]`;
+}
+
+/** The sources of one group's model: a generated root module, its configuration, and a reader for the modules that it extends. */
+interface Sources {
+  readonly module: Source;
+  readonly config: Source;
+  readonly read: ModuleReader;
+}
+
+/** Generates the root module and configuration that set `Header` to a group's constants. */
+function sourcesOf({ spec, config, read }: SpecificationFiles, header: Fields): Sources {
+  // A pipe's path does not contain the module's name, so the module is parsed to find it.
+  const name = spec.path.endsWith('.tla') ? spec.path.replace(/^.*[\\/]|\.tla$/g, '') : loadModule(spec, read).name;
+  const text = `---- MODULE ${NAME} ----\nEXTENDS ${name}\nTheHeader == ${expression(header)}\n====\n`;
+  const module = { path: spec.path.replace(/[^\\/]*$/, `${NAME}.tla`), text };
+  const own = new Map([
+    [name, spec],
+    [NAME, module],
+  ]);
+  return {
+    module,
+    config: { path: config.path, text: `${config.text}\nCONSTANT Header <- TheHeader\n` },
+    read: (wanted, from) => own.get(wanted) ?? read(wanted, from),
+  };
+}
+
+/** @param texts receives the text of each module that is read */
+function modelOf({ module, config, read }: Sources, texts: Set<string>): Model {
+  const heap = new Heap();
+  // Use the heap's representation for long sequences, because the logs of real servers grow long.
+  heap.lists = true;
+  const remembering: ModuleReader = (name, from) => {
+    const found = read(name, from);
+    if (found !== undefined) texts.add(found.text);
+    return found;
+  };
+  return loadModel(module, config, remembering, heap);
+}
+
+export class Specification {
+  readonly heap: Heap;
+  readonly initial: State;
+  readonly model: Model;
+  readonly sources: Sources;
+  private readonly files: SpecificationFiles;
+  private readonly header: Fields;
+  private readonly texts: Set<string>;
+  private program: Program;
+  /** A slower copy of the program that counts guard results. It is compiled on demand. */
+  private counting: Program | undefined;
+  private readonly variables: ReadonlyMap<string, number>;
+  private readonly row: Int32Array;
+  private found: Step[] = [];
+  private process = 0;
+  private received: number | undefined;
+  /** True if the current line shows disk contents. */
+  private showsDisk = false;
+  /** The value of `TraceProperties` in which every property holds, once it has been seen. */
+  private allHold = -1;
+
+  /** @throws TlaError if the specification is invalid or lacks a required definition */
+  constructor(files: SpecificationFiles, header: Fields) {
+    [this.files, this.header] = [files, header];
+    this.sources = sourcesOf(files, header);
+    this.texts = new Set([this.sources.module.text, files.config.text]);
+    const model = modelOf(this.sources, this.texts);
+    const { variables } = model.module;
+    this.model = model;
+    this.heap = model.heap;
+    this.program = this.compile(false);
+    this.variables = new Map(variables.map((v, n) => [v.name, n]));
+    this.row = new Int32Array(variables.length);
+    const [first, ...others] = initialStatesOf(this.program);
+    if (first === undefined || others.length > 0)
+      throw new TlaError(
+        'usage',
+        `${files.spec.path} must have one initial state; it has ${others.length + (first === undefined ? 0 : 1)}`,
+      );
+    this.initial = first;
+    this.listen(this.program);
+    // Fix the order of names now, because values later move to a new heap (`renewed`) that meets the logs' strings in another order.
+    this.heap.sealNames();
+  }
+
+  get path(): string {
+    return this.files.spec.path;
+  }
+
+  /**
+   * Returns true if the specification dispatches on a line's action but never mentions this one. A line that it cannot explain is
+   * then not the server's fault.
+   */
+  lacksAction(action: string): boolean {
+    const texts = [...this.texts];
+    return texts.some((text) => /\.action\b|\["action"\]/.test(text)) && !texts.some((text) => text.includes(JSON.stringify(action)));
+  }
+
+  /** Returns a copy of the specification with a fresh heap, so that unused values are freed. */
+  renewed(): Specification {
+    return new Specification(this.files, this.header);
+  }
+
+  /** Applies `TraceKept`, which drops the parts of a state that these processes no longer need. */
+  kept(state: State, processes: readonly number[]): State {
+    const { heap, program } = this;
+    if (!this.has(KEPT)) return state;
+    this.load(state);
+    return this.replaced(state, program.value(KEPT, setOf(heap, processes)), KEPT);
+  }
+
+  /** Returns true if the module defines this name. */
+  readonly has = (name: string): boolean => this.model.module.lookup(name) !== undefined;
+
+  private compile(coverage: boolean): Program {
+    const { has } = this;
+    const calls = {
+      actions: [STEP],
+      values: [GIVEN, KEPT, EARLY, PROPERTIES, ...FOREIGN].filter(has),
+      next: [SEEN, ...[SENT, DISK].filter(has)],
+    };
+    return compileProgram(this.model, plainLayout(this.model.module), { calls, coverage });
+  }
+
+  private listen(program: Program): void {
+    program.setSink({ action: -1, steps: false, offer: () => true, take: () => this.take() });
+  }
+
+  /**
+   * Returns the steps that the specification allows from a state for one line of a process.
+   * @param message the line's message as a TLA+ value
+   * @throws TlaError `evaluation` if the action cannot be evaluated, which an impossible log can cause
+   */
+  steps(state: State, process: number, event: Event, message: number | undefined): readonly Step[] {
+    const { heap, program } = this;
+    const line = this.lineOf(event, message);
+    this.load(state);
+    const given = this.has(GIVEN) ? program.value(GIVEN, line) : heap.emptySeq;
+    this.load(given === heap.emptySeq ? state : this.replaced(state, given, GIVEN));
+    this.found = [];
+    this.process = process;
+    this.received = message;
+    this.showsDisk = Object.keys(event.disk).length > 0;
+    program.perform(STEP, process, line);
+    return this.found;
+  }
+
+  /** Like `steps`, but returns how often each guard was true and false. */
+  guards(state: State, process: number, event: Event, message: number | undefined): readonly CountedGuard[] {
+    const { program } = this;
+    this.counting ??= this.compile(true);
+    this.counting.guardCounts?.fill(0);
+    this.program = this.counting;
+    this.listen(this.program);
+    try {
+      this.steps(state, process, event, message);
+    } catch (error) {
+      if (!(error instanceof TlaError)) throw error;
+    }
+    this.program = program;
+    const guards = this.counting.coverage()?.flatMap((action) => action.guards) ?? [];
+    // Conditions that only select a branch, such as the dispatch on the action's name, are left out.
+    return guards
+      .filter(({ kind }) => kind === 'guard')
+      .map(({ at, text, ...counts }) => ({ at, text, true: counts.true, false: counts.false }));
+  }
+
+  /** Returns the guards that were false, to explain why `steps` found no step. */
+  falseGuards(state: State, process: number, event: Event, message: number | undefined): readonly FalseGuard[] {
+    const guards = this.guards(state, process, event, message);
+    return guards.filter((g) => g.false > 0).map(({ at, text }) => ({ at, text }));
+  }
+
+  /** Evaluates a definition in a state, with a JSON argument and a JSON result. */
+  told(definition: string, data: Json, state: State): Json {
+    const { heap, program } = this;
+    this.load(state);
+    return toJson(heap, program.value(definition, fromJson(heap, data)));
+  }
+
+  /** Evaluates a definition without arguments. */
+  constant(definition: string): Json {
+    this.load(this.initial);
+    return toJson(this.heap, this.program.value(definition));
+  }
+
+  /** Returns the variables that `TraceGiven` overrides. Their values after a step are irrelevant. @param event any explained event */
+  givenFor(state: State, event: Event, message: number | undefined): readonly string[] {
+    const { heap, program } = this;
+    if (!this.has(GIVEN)) return [];
+    this.load(state);
+    const given = program.value(GIVEN, this.lineOf(event, message));
+    return given === heap.emptySeq ? [] : heap.shapeFields(heap.domain(given)).map((name) => heap.strVal(name));
+  }
+
+  /** Returns the state with the variables in a record replaced by the record's values. */
+  private replaced(state: State, record: number, definition: string): State {
+    const { heap } = this;
+    const changed = [...state];
+    heap.shapeFields(heap.domain(record)).forEach((name, n) => {
+      const at = this.variables.get(heap.strVal(name));
+      if (at === undefined) throw new TlaError('usage', `${definition} gives a value to ${heap.strVal(name)}, which is not a variable`);
+      changed[at] = heap.fnValue(record, n);
+    });
+    return changed;
+  }
+
+  /** Converts a line to a TLA+ record. */
+  private lineOf({ action, parameters }: Event, message: number | undefined): number {
+    const { heap } = this;
+    const fields = new Map([['action', heap.str(action)]]);
+    for (const [name, x] of Object.entries(parameters)) fields.set(name, fromJson(heap, x));
+    if (message !== undefined) fields.set('m', message);
+    return recordOf(heap, fields);
+  }
+
+  /** Returns true if a message may be sent before its turn's disk write. */
+  leavesEarly(message: number): boolean {
+    const { heap, program } = this;
+    return this.has(EARLY) && heap.boolVal(program.value(EARLY, message));
+  }
+
+  /** Returns the names of the checked properties. The list is empty until a step has satisfied them. */
+  properties(): readonly string[] {
+    const { heap, allHold } = this;
+    return allHold < 0 ? [] : heap.shapeFields(heap.domain(allHold)).map((name) => heap.strVal(name));
+  }
+
+  private violated(process: number): readonly string[] {
+    const { heap, program } = this;
+    const holds = this.has(PROPERTIES) ? program.value(PROPERTIES, process) : this.allHold;
+    if (this.allHold === holds) return [];
+    const names = heap
+      .shapeFields(heap.domain(holds))
+      .flatMap((name, n) => (heap.boolVal(heap.fnValue(holds, n)) ? [] : [heap.strVal(name)]));
+    if (names.length === 0) this.allHold = holds;
+    return names;
+  }
+
+  private load(state: State): void {
+    this.row.set(state);
+    this.program.load(this.row, 0, 0, 0);
+  }
+
+  private take(): void {
+    const { heap, program, process } = this;
+    const seen = program.value(SEEN, process);
+    this.found.push({
+      state: program.readT(),
+      received: this.received,
+      sent: this.has(SENT) ? elementsOf(heap, program.value(SENT)).filter((m) => m !== this.received) : [],
+      seen,
+      disk: this.showsDisk ? (this.has(DISK) ? program.value(DISK, process) : seen) : undefined,
+      violated: this.violated(process),
+    });
+  }
+}

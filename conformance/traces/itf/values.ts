@@ -1,0 +1,236 @@
+/**
+ * Converts TLA+ values to and from the Informal Trace Format (Apalache ADR-015).
+ *
+ * | TLA+ | ITF |
+ * |---|---|
+ * | integer | `{"#bigint": "-12"}`; a JSON integer is accepted too |
+ * | sequence, tuple, function over 1..n, the empty function | array; `{"#tup": [...]}` is accepted too |
+ * | set | `{"#set": [...]}` |
+ * | other function | `{"#map": [[key, value], ...]}` |
+ * | record | object |
+ * | `Variant("Tag", value)` | `{"tag": "Tag", "value": value}`, if the trace declares a variant type; otherwise this is a record |
+ * | model value | its name as a string, or `name_OF_TYPE`; the decoder needs the list of model values |
+ * | set that cannot be enumerated | `{"#unserializable": text}`; refused when decoding |
+ */
+import type { Heap } from '../../checker/index.ts';
+import { type Id, K_BOOL, K_FN, K_INT, K_MODEL, K_REC, K_SEQ, K_SET, K_STR } from '../../checker/internal.ts';
+import { type JsonNode, jsonError } from './json.ts';
+import type { ApalacheType } from './types.ts';
+
+/** A JSON value, as `JSON.stringify` takes it. */
+export type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json };
+
+/** A boolean, integer or string as itself, and a model value as its name. Undefined for any other value. */
+export function scalarOf(heap: Heap, id: Id): boolean | number | string | undefined {
+  switch (heap.kind(id)) {
+    case K_BOOL:
+      return heap.boolVal(id);
+    case K_INT:
+      return heap.intVal(id);
+    case K_STR:
+      return heap.strVal(id);
+    case K_MODEL:
+      return heap.modelName(id);
+    default:
+      return undefined;
+  }
+}
+
+/** Converts a TLA+ value to ITF. */
+export function encodeValue(heap: Heap, id: Id): Json {
+  switch (heap.kind(id)) {
+    case K_BOOL:
+      return heap.boolVal(id);
+    case K_INT:
+      return { '#bigint': String(heap.intVal(id)) };
+    case K_STR:
+      return heap.strVal(id);
+    case K_MODEL:
+      return heap.modelName(id);
+    case K_SEQ:
+      return parts(heap, id);
+    case K_SET:
+      return { '#set': parts(heap, id) };
+    case K_REC:
+      return encodeRecord(heap, id);
+    case K_FN:
+      return encodeMap(heap, id);
+    default:
+      return heap.isEnumerable(id) ? encodeValue(heap, heap.norm(id)) : { '#unserializable': heap.toText(id) };
+  }
+}
+
+function parts(heap: Heap, id: Id): Json[] {
+  return Array.from({ length: heap.size(id) }, (_, i) => encodeValue(heap, heap.elem(id, i)));
+}
+
+function encodeMap(heap: Heap, f: Id): Json {
+  const keys = heap.shapeFields(heap.domain(f));
+  return { '#map': keys.map((key, i) => [encodeValue(heap, key), encodeValue(heap, heap.fnValue(f, i))]) };
+}
+
+function encodeRecord(heap: Heap, r: Id): Json {
+  const names = heap.shapeFields(heap.domain(r)).map((name) => heap.strVal(name));
+  // An object with a key that starts with # would be read as one of the special forms.
+  if (names.some((name) => name.startsWith('#'))) return encodeMap(heap, r);
+  return Object.fromEntries(names.map((name, i) => [name, encodeValue(heap, heap.fnValue(r, i))]));
+}
+
+/** The context for decoding a value. */
+export interface DecodeContext {
+  readonly heap: Heap;
+  /** The name of the file, for messages. */
+  readonly path: string;
+  /** The text of the file, for computing line and column in messages. */
+  readonly text: string;
+  /** Strings with these names are model values. */
+  readonly modelValues: ReadonlySet<string>;
+}
+
+/** The type of a value, or undefined if the trace does not declare it. */
+type MaybeType = ApalacheType | undefined;
+
+/** Converts ITF to a TLA+ value. @throws TlaError `usage`, with the position, if the JSON is not a valid value */
+export function decodeValue(context: DecodeContext, node: JsonNode, type?: ApalacheType): Id {
+  switch (node.kind) {
+    case 'null':
+      return refuse(context, node, 'null is not a TLA+ value');
+    case 'boolean':
+      return node.value ? 2 : 0;
+    case 'number':
+      return decodeInteger(context, node, node.text);
+    case 'string':
+      return decodeName(context.heap, context.modelValues, node.value);
+    case 'array':
+      return sequenceOf(context.heap, decodeItems(context, node.items, type));
+    case 'object':
+      return decodeObject(context, node, type);
+  }
+}
+
+/** Decodes a string or a model value. Apalache writes a value of the uninterpreted type T as `name_OF_T`. */
+export function decodeName(heap: Heap, modelValues: ReadonlySet<string> | undefined, text: string): Id {
+  if (modelValues?.has(text) === true) return heap.model(text);
+  const [, name = ''] = /^(.+)_OF_[A-Z][A-Z0-9_]*$/.exec(text) ?? [];
+  return modelValues?.has(name) === true ? heap.model(name) : heap.str(text);
+}
+
+function refuse(context: DecodeContext, node: JsonNode, message: string): never {
+  throw jsonError(context.path, context.text, node.at, message);
+}
+
+function decodeInteger(context: DecodeContext, node: JsonNode, text: string): Id {
+  if (!/^-?\d+$/.test(text)) return refuse(context, node, `${text} is not an integer`);
+  const n = Number(text);
+  if ((n | 0) !== n) return refuse(context, node, `the integer ${text} does not fit into 32 bits, TLC's range`);
+  return context.heap.int(n);
+}
+
+function decodeItems(context: DecodeContext, items: readonly JsonNode[], type: MaybeType): readonly Id[] {
+  return items.map((item, i) => decodeValue(context, item, itemType(type, i)));
+}
+
+function itemType(type: MaybeType, index: number): MaybeType {
+  if (type?.k === 'tuple') return type.items[index];
+  return type?.k === 'seq' || type?.k === 'set' ? type.of : type?.k === 'fn' ? type.value : undefined;
+}
+
+type ObjectNode = Extract<JsonNode, { kind: 'object' }>;
+
+function decodeObject(context: DecodeContext, node: ObjectNode, type: MaybeType): Id {
+  for (const [key, value] of node.entries) {
+    if (!key.startsWith('#')) continue;
+    if (node.entries.size > 1) return refuse(context, node, `"${key}" must be the only key of its object`);
+    return decodeSpecial(context, key, value, type);
+  }
+  return decodeVariant(context, node, type) ?? decodeRecord(context, node, type);
+}
+
+function decodeSpecial(context: DecodeContext, key: string, value: JsonNode, type: MaybeType): Id {
+  switch (key) {
+    case '#bigint':
+      if (value.kind !== 'string' && value.kind !== 'number') return refuse(context, value, '"#bigint" needs a string of digits');
+      return decodeInteger(context, value, value.kind === 'string' ? value.value : value.text);
+    case '#tup':
+      return sequenceOf(context.heap, decodeItems(context, listOf(context, key, value), type));
+    case '#set':
+      return setOf(context.heap, decodeItems(context, listOf(context, key, value), type));
+    case '#map':
+      return decodeMap(context, listOf(context, key, value), type);
+    case '#unserializable':
+      return refuse(context, value, 'a value that the writer of the trace could not serialize ("#unserializable")');
+    default:
+      return refuse(context, value, `"${key}" is not a form of the Informal Trace Format`);
+  }
+}
+
+function listOf(context: DecodeContext, key: string, node: JsonNode): readonly JsonNode[] {
+  return node.kind === 'array' ? node.items : refuse(context, node, `"${key}" needs an array`);
+}
+
+function decodeMap(context: DecodeContext, pairs: readonly JsonNode[], type: MaybeType): Id {
+  const { heap } = context;
+  const fn = type?.k === 'fn' ? type : undefined;
+  const values = new Map<Id, Id>();
+  for (const pair of pairs) {
+    const [key, value, more] = pair.kind === 'array' ? pair.items : [];
+    if (key === undefined || value === undefined || more !== undefined) {
+      return refuse(context, pair, '"#map" needs an array of pairs [key, value]');
+    }
+    const x = decodeValue(context, key, fn?.key);
+    if (values.has(x)) return refuse(context, key, `the key ${heap.toText(x)} occurs twice in this "#map"`);
+    values.set(x, decodeValue(context, value, fn?.value));
+  }
+  return functionOf(heap, values);
+}
+
+/** Decodes a variant as a record with a single field named after the tag, as our module Variants represents it. */
+function decodeVariant(context: DecodeContext, { entries }: ObjectNode, type: MaybeType): Id | undefined {
+  const [tag, value] = [entries.get('tag'), entries.get('value')];
+  if (type?.k !== 'variant' || entries.size !== 2 || tag?.kind !== 'string' || value === undefined) return undefined;
+  return recordOf(context.heap, new Map([[tag.value, decodeValue(context, value, type.options.get(tag.value))]]));
+}
+
+function decodeRecord(context: DecodeContext, node: ObjectNode, type: MaybeType): Id {
+  const typeOf = (name: string): MaybeType => (type?.k === 'record' ? type.fields.get(name) : type?.k === 'fn' ? type.value : undefined);
+  const fields = [...node.entries].map(([name, field]): [string, Id] => [name, decodeValue(context, field, typeOf(name))]);
+  return recordOf(context.heap, new Map(fields));
+}
+
+/** `<<x1, ..., xn>>`. */
+export function sequenceOf(heap: Heap, items: readonly Id[]): Id {
+  return heap.seqFrom(pushed(heap, items));
+}
+
+/** `{x1, ..., xn}`. @throws TlaError if the elements are not comparable */
+export function setOf(heap: Heap, items: readonly Id[]): Id {
+  return heap.setFrom(pushed(heap, items));
+}
+
+/** Builds a function from its entries. @throws TlaError if the keys are not comparable */
+export function functionOf(heap: Heap, values: ReadonlyMap<Id, Id>): Id {
+  const domain = setOf(heap, [...values.keys()]);
+  const base = heap.begin();
+  for (let i = 0; i < heap.size(domain); i++) heap.push(valueAt(values, heap.elem(domain, i)));
+  return heap.fnFrom(domain, base);
+}
+
+/** Builds a record from its fields. */
+export function recordOf(heap: Heap, fields: ReadonlyMap<string, Id>): Id {
+  const shape = heap.shape([...fields.keys()]);
+  const values = heap.shapeFields(shape).map((name) => valueAt(fields, heap.strVal(name)));
+  return heap.recFrom(shape, pushed(heap, values));
+}
+
+/** Pushes the parts of a value onto the heap's stack, and returns the position of the first one. */
+export function pushed(heap: Heap, items: readonly Id[]): number {
+  const base = heap.begin();
+  for (const item of items) heap.push(item);
+  return base;
+}
+
+function valueAt<K>(values: ReadonlyMap<K, Id>, key: K): Id {
+  const value = values.get(key);
+  if (value === undefined) throw new Error('internal: a function has no value for an element of its domain');
+  return value;
+}

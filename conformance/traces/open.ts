@@ -1,0 +1,139 @@
+/** Detects the format of a trace from its content, and opens it with the matching reader. */
+
+import { orUndefined } from '../checker/common/errors.ts';
+import type { Model } from '../checker/index.ts';
+import { APALACHE_JSON, APALACHE_MODULE, openApalacheJson, openApalacheModules } from './apalache.ts';
+import { JsonParser, jsonError } from './itf/json.ts';
+import { isAuxiliary, KnownTexts, openItfTrace } from './itf/trace.ts';
+import { plainLog } from './log.ts';
+import { openJsonDump, openJsonLines, openJsonSequence } from './tlc-json.ts';
+import { COUNTEREXAMPLE, openCounterexamples, openSequences, openSimulations, SEQUENCE, SIMULATION } from './tlc-modules.ts';
+import { isOutput, openOutput, showsNoBehaviour } from './tlc-output.ts';
+import type { OpenTrace, RecordedTrace, TraceText } from './trace.ts';
+
+export type { OpenTrace, RecordedTrace, TraceModel } from './trace.ts';
+
+/** Why a file cannot be replayed. */
+export interface NoTrace {
+  readonly reason: string;
+  /** True if the file seems to contain a trace, but in a form that cannot be read. */
+  readonly holdsTrace: boolean;
+}
+
+/**
+ * Parses the traces in a file, detecting the format from the content. The supported formats are:
+ * - ITF and newline-delimited JSON
+ * - TLC's output (also inside a CI log), the files of `-dumpTrace` and `-simulate`, and `_TTrace` modules
+ * - Apalache's `.tla`, `.json` and `MC.out` files
+ * @param path the name of the file in messages
+ * @returns at least one trace; pass each to `decodeTrace`
+ * @throws TlaError `usage`, with path, line and column, for a damaged trace or a format that contains no states
+ */
+export function openTraces(text: string, path: string): readonly OpenTrace[] {
+  const format = formatOf(text);
+  if (typeof format === 'function') return [format({ path, text })].flat();
+  // The ITF reader gives the best error message for an empty file or unknown JSON.
+  if (format === UNKNOWN && /^\s*([{[]|$)/.test(text)) return [openItf({ path, text })];
+  throw jsonError(path, text, 0, format.reason);
+}
+
+/** Decodes a trace's values for a model, so that `replay` can use it. @throws TlaError `usage` for a value that the model lacks */
+export function decodeTrace(trace: OpenTrace, { heap, modelValues, module }: Model): RecordedTrace {
+  return trace.decode({ heap, modelValues, variables: new Set(module.variables.map(({ name }) => name)), texts: new KnownTexts() });
+}
+
+/** Explains why `openTraces` would find no trace in a text. Returns undefined if the text is a trace, even a damaged one. */
+export function whyNoTrace(text: string): NoTrace | undefined {
+  const format = formatOf(text);
+  return typeof format === 'function' ? undefined : format;
+}
+
+type Reader = (source: TraceText) => OpenTrace | readonly OpenTrace[];
+
+const USE_DUMP = 'use -dumpTrace json or tla';
+const USE_BEHAVIOURS = `${USE_DUMP} for a counterexample, or -simulate file=PREFIX,num=N for random behaviours`;
+
+const UNKNOWN: NoTrace = {
+  reason: "this is not a trace: traces are ITF, TLC's output, or the trace files of TLC or Apalache",
+  holdsTrace: false,
+};
+
+const NO_BEHAVIOUR: NoTrace = { reason: `TLC's output shows no behaviour; ${USE_BEHAVIOURS}`, holdsTrace: false };
+
+function unreadable(reason: string): NoTrace {
+  return { reason, holdsTrace: true };
+}
+
+/** The formats other than JSON and TLC's output, in the order in which they are tried. */
+const FORMATS: readonly (readonly [RegExp, Reader | NoTrace])[] = [
+  [SIMULATION, openSimulations],
+  [COUNTEREXAMPLE, openCounterexamples],
+  [SEQUENCE, openSequences],
+  [APALACHE_MODULE, openApalacheModules],
+  [/^\s*-{4,} MODULE \w+_TTrace/, unreadable('this _TTrace module of TLC contains no states; it may be truncated')],
+  [/^.*\r?\n\s*\{\s*"(#meta|vars|counterexample)"/, unreadable('this JSON trace has other text before it; remove that text')],
+  [/^_next\(_idx\) ==/m, unreadable(`this is a file of -dumpTrace tlcaction, which lists actions but no states; ${USE_DUMP}`)],
+  [/^\s*digraph MyGraph \{/, unreadable(`this is a file of -dumpTrace dot, which does not name the variables; ${USE_DUMP}`)],
+  [
+    /^\s*(strict )?digraph DiskGraph/,
+    { reason: `this is the state graph of -dump dot, not a behaviour; ${USE_BEHAVIOURS}`, holdsTrace: false },
+  ],
+  [/^\s*State 1:\s/, { reason: `this is the list of all states of -dump, not a behaviour; ${USE_BEHAVIOURS}`, holdsTrace: false }],
+  [
+    /# APALACHE version: /,
+    { reason: "this is Apalache's log, which contains no states; use the .itf.json files in its output folder", holdsTrace: false },
+  ],
+];
+
+/** A gzip file begins with 1F 8B, and `decodeText` turns invalid bytes into surrogates. */
+const GZIP = '\u001f\udc8b';
+const BINARY = `this is a gzip file, like the binary format of -dumpTrace tlc and of _TTrace .bin files; ${USE_DUMP}, or unpack a compressed log`;
+
+function formatOf(text: string): Reader | NoTrace {
+  if (text.startsWith(GZIP)) return unreadable(BINARY);
+  if (text.startsWith('PK\u0003\u0004')) return unreadable('this is a zip file; unpack it');
+  const json = jsonReader(text);
+  if (json !== undefined) return json;
+  const log = plainLog(text);
+  const format = textFormat(log);
+  return typeof format === 'function' ? ({ path }) => format({ path, text: log }) : format;
+}
+
+function textFormat(text: string): Reader | NoTrace {
+  if (isOutput(text)) return showsNoBehaviour(text) ? NO_BEHAVIOUR : openOutput;
+  return FORMATS.find(([pattern]) => text.search(pattern) >= 0)?.[1] ?? UNKNOWN;
+}
+
+/** Detects a JSON format from the keys of the first object, and from whether another object follows. */
+function jsonReader(text: string): Reader | undefined {
+  if (/^\s*\[\s*\{\s*"/.test(text)) return openJsonSequence;
+  if (!/^\s*\{/.test(text)) return undefined;
+  const parser = new JsonParser(text, '');
+  const keys = new Set<string>();
+  // Syntax errors are ignored here, because the format's reader reports them.
+  const isFollowed = orUndefined(() => {
+    parser.begin();
+    parser.entries((key) => {
+      keys.add(key);
+      parser.skip();
+    });
+    return parser.isFollowedByObject();
+  });
+  if (keys.has('counterexample')) return openJsonDump;
+  if (keys.has('modules') && APALACHE_JSON.test(text)) return openApalacheJson;
+  if (isFollowed === true && !(keys.has('vars') && keys.has('states'))) return openJsonLines;
+  if (['#meta', 'vars', 'states'].some((key) => keys.has(key))) return openItf;
+  // Older versions of TLC write the counterexample without an object around it.
+  return keys.has('state') && keys.has('action') ? openJsonDump : undefined;
+}
+
+function openItf({ text, path }: TraceText): OpenTrace {
+  const { vars, lines, decode } = openItfTrace(text, path);
+  return {
+    vars,
+    extras: vars.filter(isAuxiliary),
+    lines,
+    isItf: true,
+    decode: ({ heap, ...options }) => ({ ...decode(heap, options), lines }),
+  };
+}

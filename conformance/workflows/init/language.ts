@@ -1,0 +1,83 @@
+/** Copies the adapter library for Go, Rust or Python into a project, because the libraries are in no package registry. */
+
+import { existsSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { usageError } from '../../checker/common/errors.ts';
+import { packageRoot } from '../../runner/project/folder.ts';
+import { lockstepCommandIn } from '../../support/command-line.ts';
+import { readTextFile } from '../../support/read.ts';
+import type { ProjectFile } from './project.ts';
+
+export const LANGUAGES = ['go', 'rust', 'python'] as const;
+export type Language = (typeof LANGUAGES)[number];
+
+interface Library {
+  readonly name: string;
+  /** The paths in the project. The originals are in conformance/runner/adapters/LANGUAGE. */
+  readonly paths: readonly string[];
+  readonly command: readonly string[];
+  readonly source: string;
+  /** What the user does before writing binding.json. */
+  readonly steps: (project: string) => readonly string[];
+}
+
+const LIBRARIES: Readonly<Record<Language, Library>> = {
+  go: {
+    name: 'Go',
+    paths: ['lockstep/lockstep.go', 'lockstep/key.go'],
+    command: ['go', 'run', './adapter'],
+    source: 'system.go',
+    steps: (project) => {
+      const module = /^module\s+"?([^\s"]+)/m.exec(textOf(project, 'go.mod'))?.[1];
+      return [
+        ...(module === undefined ? ['Unless this folder is inside a Go module, run: go mod init MODULE'] : []),
+        `Write adapter/main.go: import "${module ?? 'MODULE'}/lockstep", fill in a lockstep.Adapter, and call its Serve method.`,
+      ];
+    },
+  },
+  rust: {
+    name: 'Rust',
+    paths: ['examples/adapter/lockstep.rs'],
+    command: ['cargo', 'run', '--quiet', '--example', 'adapter'],
+    source: 'src/lib.rs',
+    steps: (project) => [
+      ...(existsSync(join(project, 'Cargo.toml')) ? [] : ['Run: cargo init --lib']),
+      'Run: cargo add --dev serde serde_json --features serde/derive',
+      'Write examples/adapter/main.rs: declare `mod lockstep;`, implement lockstep::Adapter, and call lockstep::serve in main.',
+    ],
+  },
+  python: {
+    name: 'Python',
+    paths: ['lockstep.py'],
+    command: ['python3', 'adapter.py'],
+    source: 'system.py',
+    steps: () => ['Write adapter.py: import lockstep, create a lockstep.Adapter, and call its serve method.'],
+  },
+};
+
+function textOf(project: string, path: string): string {
+  return existsSync(join(project, path)) ? readTextFile(join(project, path)) : '';
+}
+
+export interface LibraryCopy {
+  readonly title: string;
+  readonly files: readonly ProjectFile[];
+  readonly steps: readonly string[];
+}
+
+/** The files to write and the user's next steps. @throws TlaError `usage` if one of the files exists */
+export function libraryFor(language: Language, project: string): LibraryCopy {
+  const { name, paths, command, source, steps } = LIBRARIES[language];
+  const existing = paths.filter((path) => existsSync(join(project, path)));
+  if (existing.length > 0)
+    throw usageError(
+      `The project already contains ${existing.join(' and ')}. Nothing was written. To update the library, delete the old copy first`,
+    );
+  const originals = join(packageRoot(), 'conformance/runner/adapters', language);
+  const binding = `{ "spec": "Spec.tla", "command": ["${command.join('", "')}"], "source": "${source}" }`;
+  return {
+    title: `the ${name} library for adapters`,
+    files: paths.map((path) => ({ path, text: readTextFile(join(originals, basename(path))) })),
+    steps: [...steps(project), `Write binding.json, with your own file names: ${binding}`, `Run: ${lockstepCommandIn(project)} conform`],
+  };
+}

@@ -1,0 +1,166 @@
+/** Compares what the models of two versions check. Equal steps say nothing about a dropped model, a weaker property or a smaller bound. */
+import { realpathSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import { orUndefined } from '../../checker/common/errors.ts';
+import { loadModule } from '../../checker/index.ts';
+import { type CfgValue, type Config, parseConfig, type ResolvedModule } from '../../checker/internal.ts';
+import { remembering } from '../../engines/embedded/load.ts';
+import { isLive } from '../../runner/adapters/binding.ts';
+import type { AnyBinding } from '../../runner/compare/binding.ts';
+import { modelsOf, type Selected } from '../../runner/project/catalogue.ts';
+import { findSpec } from '../../runner/project/spec-files.ts';
+import { fairnessOf, fingerprintOf } from './fingerprint-node.ts';
+
+/** A difference in what some models check. */
+export interface CheckChange {
+  /** For example, `model`, `INVARIANT TypeOK` or `CONSTANT Limit`. */
+  readonly subject: string;
+  readonly change: 'added' | 'removed' | 'changed';
+  /** The values, or null for a formula. */
+  readonly before: string | null;
+  readonly after: string | null;
+  /** False only for a new model or property. The review does not decide whether an edited formula or bound is stronger. */
+  readonly mayWeaken: boolean;
+  readonly models: readonly string[];
+}
+
+/** A value to print, the fingerprint of a formula, or both. */
+interface Setting {
+  readonly value?: string | undefined;
+  readonly hash?: string | undefined;
+}
+
+type Entry = readonly [subject: string, setting: Setting];
+
+/** One model of one version. */
+export interface ModelChecks {
+  readonly settings: ReadonlyMap<string, Setting>;
+  /** The fingerprint of the initial states and the steps. */
+  readonly steps: string;
+  /** The real paths of the modules and the configuration. */
+  readonly files: readonly string[];
+  /** Whether the specification may read data files. */
+  readonly readsData: boolean;
+}
+
+/** The models of a version, by their full names. A model that cannot be loaded is undefined. */
+export type Checks = ReadonlyMap<string, ModelChecks | undefined>;
+
+interface Loaded {
+  readonly module: ResolvedModule;
+  readonly paths: readonly string[];
+  readonly hashes: Map<string, string | undefined>;
+}
+
+export function checksOf(bindings: readonly AnyBinding[], home: string): Checks {
+  const cache = new Map<string, Loaded>();
+  return new Map(modelsOf({ bindings, root: home }).map((one) => [one.name, orUndefined(() => modelChecks(one, home, cache))]));
+}
+
+function modelChecks(selected: Selected, home: string, cache: Map<string, Loaded>): ModelChecks {
+  const spec = selected.model.spec ?? selected.binding.spec;
+  const files = findSpec(home, spec, { config: join(dirname(spec), selected.model.config) });
+  const { sources, read } = remembering(files.spec, files.config, files.read);
+  const loaded: Loaded = cache.get(spec) ?? {
+    module: loadModule(files.spec, read),
+    paths: [files.spec, ...sources.modules.values()].flatMap((source) => source?.path ?? []),
+    hashes: new Map(),
+  };
+  cache.set(spec, loaded);
+  const config = parseConfig(files.config);
+  const entries = [...bindingSettings(selected), ...configSettings(config, loaded)];
+  return {
+    settings: new Map(entries.filter(([, { value, hash }]) => (value ?? hash) !== undefined)),
+    steps: [config.specification, config.init, config.next].map((one) => one && hashOf(loaded, one.name)).join(),
+    files: [...loaded.paths, files.config.path].map((path) => realpathSync(resolve(home, path))),
+    readsData: readsData(loaded.module),
+  };
+}
+
+export function readsData(module: ResolvedModule): boolean {
+  return ['Json', 'IOUtils', 'CSV', '_TLCTrace', '_JsonTrace'].some((name) => module.has(name));
+}
+
+/** Computes a fingerprint once for all models of a specification. */
+function cached({ hashes }: Loaded, key: string, compute: () => string | undefined): string | undefined {
+  if (!hashes.has(key)) hashes.set(key, compute());
+  return hashes.get(key);
+}
+
+function hashOf(loaded: Loaded, name: string): string | undefined {
+  return cached(loaded, name, () => fingerprintOf(loaded.module.lookup(name)).hash);
+}
+
+function bindingSettings({ binding, model }: Selected): readonly Entry[] {
+  const live = isLive(binding) ? binding.live : undefined;
+  // Only the driver knows how many calls may overlap.
+  const driver = live?.hasRaces === true ? live.driver({ constants: {}, actions: [], root: '', timeout: live.timeout }) : undefined;
+  driver?.close();
+  const values = {
+    size: model.size,
+    walks: JSON.stringify(model.walks),
+    relation: binding.relation ?? 'identical',
+    network: JSON.stringify(live?.network),
+    concurrency: driver?.gap?.match(/\d+/)?.[0],
+  };
+  return Object.entries(values).map(([name, value]) => [name, { value }]);
+}
+
+function configSettings(config: Config, loaded: Loaded): readonly Entry[] {
+  const { module } = loaded;
+  const formulas = {
+    INVARIANT: config.invariants,
+    PROPERTY: config.properties,
+    POSTCONDITION: config.postconditions,
+    _POSSIBLE: config.possible,
+    _PERIODIC: config.periodic,
+    CONSTRAINT: config.constraints,
+    ACTION_CONSTRAINT: config.actionConstraints,
+    SYMMETRY: config.symmetry,
+    VIEW: config.view === undefined ? [] : [config.view],
+  };
+  const constant = ({ name, module: within, args }: Omit<Config['assignments'][number], 'value'>): string =>
+    `CONSTANT ${within === undefined ? '' : `${within}!`}${name}${args === undefined ? '' : `(${args.map(valueText).join(', ')})`}`;
+  const specification = config.specification && module.lookup(config.specification.name);
+  const body = specification?.k === 'op' ? specification.body : undefined;
+  return [
+    ...Object.entries(formulas).flatMap(([kind, all]) => all.map(({ name }): Entry => [`${kind} ${name}`, { hash: hashOf(loaded, name) }])),
+    ...config.assignments.map((one): Entry => [constant(one), { value: valueText(one.value) }]),
+    ...config.replacements.map((one): Entry => [constant(one), { value: one.by, hash: hashOf(loaded, one.by) }]),
+    ...module.variables.map(({ name }): Entry => [`VARIABLE ${name}`, { hash: '' }]),
+    ['ASSUME', { hash: module.assumes.length === 0 ? undefined : cached(loaded, 'ASSUME', () => fingerprintOf(module.assumes).hash) }],
+    ['CHECK_DEADLOCK', { value: config.checkDeadlock === false ? 'FALSE' : 'TRUE' }],
+    ['fairness', { hash: body && cached(loaded, `fairness ${specification?.name}`, () => fairnessOf(body)) }],
+  ];
+}
+
+function valueText(value: CfgValue): string {
+  if (value.k === 'set') return `{${value.items.map(valueText).sort().join(', ')}}`;
+  if (value.k === 'model') return value.name;
+  return value.k === 'str' ? JSON.stringify(value.value) : String(value.value).toUpperCase();
+}
+
+/** Lists the differences, each with all the models that have it. */
+export function changedChecks(before: Checks, after: Checks): readonly CheckChange[] {
+  const found = new Map<string, CheckChange>();
+  for (const name of new Set([...before.keys(), ...after.keys()])) {
+    const [old, now] = [before.get(name), after.get(name)];
+    const presence = (checks: Checks): ModelChecks['settings'] =>
+      new Map(checks.has(name) ? [['model', { value: checks.get(name) === undefined ? 'cannot be loaded' : undefined }]] : []);
+    for (const one of old && now ? differences(old.settings, now.settings) : differences(presence(before), presence(after))) {
+      const key = JSON.stringify(one);
+      found.set(key, { ...one, models: [...(found.get(key)?.models ?? []), name] });
+    }
+  }
+  return [...found.values()].sort((a, b) => Number(b.mayWeaken) - Number(a.mayWeaken));
+}
+
+function differences(before: ModelChecks['settings'], after: ModelChecks['settings']): readonly Omit<CheckChange, 'models'>[] {
+  return [...new Set([...before.keys(), ...after.keys()])].flatMap((subject) => {
+    const [old, now] = [before.get(subject), after.get(subject)];
+    if (JSON.stringify(old) === JSON.stringify(now)) return [];
+    const change = old === undefined ? 'added' : now === undefined ? 'removed' : 'changed';
+    const mayWeaken = change !== 'added' || !/^(model|INVARIANT|PROPERTY|POSTCONDITION|ASSUME)\b/.test(subject);
+    return [{ subject, change, before: old?.value ?? null, after: now?.value ?? null, mayWeaken }];
+  });
+}

@@ -1,0 +1,308 @@
+/** Finds the declarations of one version and their dependencies, so that a change can be traced to the bindings that it affects. */
+import { posix } from 'node:path';
+import { armOf, memberName } from '../../mutation/code/forms.ts';
+import type { BindingName, Compiler, ExportDeclaration, ImportDeclaration, Node, SourceFile } from '../../mutation/code/sources-node.ts';
+import type { Version } from './versions-node.ts';
+
+/** A top-level function, class or variable. */
+export interface Declaration {
+  readonly file: string;
+  readonly name: string;
+  /** The first and last line, counted from 1. The comment above is not included. */
+  readonly line: number;
+  readonly endLine: number;
+  /** The code without comments, types and whitespace. Only a change to this can change behaviour. */
+  readonly meaning: string;
+  /** The meaning of the `match` arms, by the `type` that they match. The key `''` has the rest of the declaration. */
+  readonly arms: ReadonlyMap<string, string>;
+  /** The comment above the declaration. */
+  readonly comment: string;
+  /** For a class, its methods and fields, named as in `Lock.acquire`. The first entry is the class without its members. */
+  readonly members?: readonly Declaration[];
+}
+
+export interface Module {
+  readonly declarations: ReadonlyMap<string, Declaration>;
+  /** The names that each declaration uses, from any module. The key `''` is for the statements that run at load time. */
+  readonly needs: ReadonlyMap<string, readonly Name[]>;
+  /** The re-exports, by exported name. `whole` lists the modules of `export *`. */
+  readonly reexports: ReadonlyMap<string, Name>;
+  readonly whole: readonly string[];
+}
+
+/** A name in a module. The name `*` means all exports. */
+export interface Name {
+  readonly file: string;
+  readonly name: string;
+}
+
+const ALL = '*';
+/** Means the exports of a module that are accessed as a property anywhere. It is used when a whole module is a default argument. */
+const ACCESSED = '*.';
+
+export class Declarations {
+  private readonly modules: ReadonlyMap<string, Module>;
+  private readonly isParsed: boolean;
+  /** Every name that follows a dot in any module. */
+  private readonly accessed: ReadonlySet<string>;
+
+  /**
+   * @param ts the compiler; without it, each file counts as one declaration
+   * @param texts the source of each module, by path
+   * @param read a cache of parsed modules, which is shared between versions because most modules are the same
+   * @param imports the resolved specifiers; any other specifier is taken as a relative path
+   */
+  constructor(ts: Compiler | undefined, texts: Version['texts'], read: Map<string, Module>, imports: Version['imports'] = new Map()) {
+    this.modules = new Map(
+      [...texts].map(([path, text]) => {
+        const files = imports.get(path) ?? new Map<string, string>();
+        const key = `${path}\n${[...files]}\n${text}`;
+        const module =
+          read.get(key) ?? (ts === undefined || path.endsWith('.json') ? whole(path, text) : new Reader(ts, path, text, files).read());
+        read.set(key, module);
+        return [path, module];
+      }),
+    );
+    this.isParsed = ts !== undefined;
+    this.accessed = new Set(
+      [...texts.values()].flatMap((text) => [...text.matchAll(/\.([A-Za-z_$][\w$]*)/g)].map(([, name = '']) => name)),
+    );
+  }
+
+  /** Returns all declarations that the roots depend on, with `file name` as the key. */
+  neededBy(roots: readonly Name[]): ReadonlyMap<string, Declaration> {
+    const found = new Map<string, Declaration>();
+    const seen = new Set<string>();
+    const waiting = this.isParsed ? [...roots] : [...this.modules.keys()].map((file) => ({ file, name: file }));
+    for (let next = waiting.pop(); next !== undefined; next = waiting.pop()) {
+      const key = `${next.file} ${next.name}`;
+      if (seen.has(key)) continue;
+      seen.add(key);
+      const module = this.modules.get(next.file);
+      if (module === undefined) continue;
+      const declaration = module.declarations.get(next.name);
+      if (declaration !== undefined) found.set(key, declaration);
+      waiting.push({ file: next.file, name: '' }, ...(module.needs.get(next.name) ?? []));
+      if (next.name === ALL || next.name === ACCESSED) {
+        const isMeant = (name: string): boolean => next.name === ALL || this.accessed.has(name);
+        const own = [...module.declarations.keys()].map((name) => [name, { file: next.file, name }] as const);
+        waiting.push(...[...own, ...module.reexports].flatMap(([name, what]) => (isMeant(name) ? [what] : [])));
+        waiting.push(...module.whole.map((file) => ({ file, name: next.name })));
+      } else if (declaration === undefined && next.name !== '') {
+        const reexports = module.reexports.get(next.name);
+        waiting.push(...(reexports === undefined ? module.whole.map((file) => ({ file, name: next.name })) : [reexports]));
+      }
+    }
+    return found;
+  }
+
+  /** Returns the roots for an export of a module. If the export is an array, `element` selects one element. */
+  rootsOf(file: string, name: string, element: number | undefined): readonly Name[] {
+    const numbered = element === undefined ? undefined : this.modules.get(file)?.needs.get(`${name}[${element}]`);
+    return numbered ?? [{ file, name }];
+  }
+}
+
+/** Returns the types of the `match` arms that differ between two versions, or no types if code outside the arms differs too. */
+export function changedArms(before: Declaration, after: Declaration): readonly string[] {
+  const types = [...new Set([...before.arms.keys(), ...after.arms.keys()])];
+  const changed = types.filter((type) => before.arms.get(type) !== after.arms.get(type));
+  return changed.includes('') ? [] : changed;
+}
+
+/** Joins declarations into one, which has the name and the place of the first. */
+function merged(parts: readonly Declaration[]): Declaration {
+  const [first] = parts;
+  if (first === undefined) throw new Error('internal: there is no declaration to merge');
+  return { ...first, meaning: parts.map(({ meaning }) => meaning).join('\n') };
+}
+
+/** Treats a whole module as one declaration. */
+function whole(file: string, text: string): Module {
+  const declaration = { file, name: file, line: 1, endLine: text.split('\n').length, meaning: text, arms: new Map(), comment: '' };
+  return { declarations: new Map([[file, declaration]]), needs: new Map([['', [{ file, name: file }]]]), reexports: new Map(), whole: [] };
+}
+
+/** Collects the declarations, imports and exports of one module. */
+class Reader {
+  private readonly ts: Compiler;
+  private readonly path: string;
+  private readonly file: SourceFile;
+  private readonly files: ReadonlyMap<string, string>;
+  private readonly imported: Map<string, Name> = new Map();
+  private readonly reexports: Map<string, Name> = new Map();
+  private readonly whole: string[] = [];
+  private readonly declarations: Map<string, Declaration> = new Map();
+  private readonly nodes: Map<string, Node[]> = new Map();
+
+  constructor(ts: Compiler, path: string, text: string, files: ReadonlyMap<string, string>) {
+    this.files = files;
+    this.ts = ts;
+    this.path = path;
+    this.file = ts.createSourceFile(path, text, ts.ScriptTarget.ES2023, true);
+  }
+
+  read(): Module {
+    const { ts, file } = this;
+    for (const statement of file.statements) {
+      if (ts.isImportDeclaration(statement) || ts.isExportDeclaration(statement)) this.addImportOrExport(statement);
+      else if (ts.isInterfaceDeclaration(statement) || ts.isTypeAliasDeclaration(statement)) continue;
+      else if (ts.isExportAssignment(statement)) this.declare('default', statement, statement);
+      else if (ts.isVariableStatement(statement)) {
+        for (const declared of statement.declarationList.declarations) {
+          for (const name of this.namesIn(declared.name)) this.declare(name, declared, statement);
+          const { initializer } = declared;
+          if (initializer !== undefined && ts.isArrayLiteralExpression(initializer))
+            initializer.elements.forEach((element, i) => this.nodes.set(`${declared.name.getText(file)}[${i}]`, [element]));
+        }
+      } else if (ts.isFunctionDeclaration(statement) || ts.isClassDeclaration(statement) || ts.isEnumDeclaration(statement)) {
+        const name = statement.name?.text ?? 'default';
+        this.declare(name, statement, statement);
+        if (ts.getCombinedModifierFlags(statement) & ts.ModifierFlags.Default) this.reexports.set('default', { file: this.path, name });
+      } else this.nodes.set('', [...(this.nodes.get('') ?? []), statement]);
+    }
+    const loading = (this.nodes.get('') ?? []).map((statement) => this.described(this.path, statement, statement));
+    if (loading.length > 0) this.declarations.set('', merged(loading));
+    // `export { name }` may export an import.
+    for (const [name, own] of this.reexports) if (own.file === this.path) this.reexports.set(name, this.imported.get(own.name) ?? own);
+    const needs = new Map([...this.nodes].map(([name, nodes]) => [name, nodes.flatMap((node) => this.referencesIn(node))]));
+    return { declarations: this.declarations, needs, reexports: this.reexports, whole: this.whole };
+  }
+
+  private declare(name: string, node: Node, statement: Node): void {
+    const { ts } = this;
+    const declaration = this.described(name, node, statement);
+    const value = (ts.isVariableDeclaration(node) ? node.initializer : undefined) ?? node;
+    this.nodes.set(name, [node]);
+    if (!ts.isClassLike(value)) return void this.declarations.set(name, declaration);
+    const head = { ...declaration, meaning: (value.heritageClauses ?? []).map((clause) => this.wordsOf(clause)).join(' ') };
+    // A getter and its setter share a name, and so do the overloads of a method.
+    const parts = value.members.filter((member) => !ts.isSemicolonClassElement(member));
+    const all = parts.map((member) => this.described(`${name}.${memberName(member)}`, member, member));
+    const members = [...new Set(all.map((one) => one.name))].map((own) => merged(all.filter((one) => one.name === own)));
+    this.declarations.set(name, { ...declaration, members: [head, ...members] });
+  }
+
+  private described(name: string, node: Node, statement: Node): Declaration {
+    const { file } = this;
+    const lineOf = (position: number): number => file.getLineAndCharacterOfPosition(position).line + 1;
+    const [line, endLine] = [lineOf(statement.getStart(file)), lineOf(statement.end)];
+    const comment = file.text.slice(statement.pos, statement.getStart(file)).trim();
+    return { file: this.path, name, line, endLine, ...this.meaningOf(node), comment };
+  }
+
+  /** Returns the names that a variable or a destructuring pattern binds. */
+  private namesIn(name: BindingName): readonly string[] {
+    if (this.ts.isIdentifier(name)) return [name.text];
+    return name.elements.flatMap((element) => (this.ts.isOmittedExpression(element) ? [] : this.namesIn(element.name)));
+  }
+
+  private addImportOrExport(statement: ImportDeclaration | ExportDeclaration): void {
+    const { ts } = this;
+    const { moduleSpecifier: module } = statement;
+    const from = module !== undefined && ts.isStringLiteral(module) ? module.text : undefined;
+    const file = from === undefined ? this.path : (this.files.get(from) ?? posix.join(posix.dirname(this.path), from));
+    if (ts.isExportDeclaration(statement)) {
+      const { exportClause: clause, isTypeOnly } = statement;
+      if (isTypeOnly) return;
+      if (clause === undefined) this.whole.push(file);
+      else if (ts.isNamespaceExport(clause)) this.reexports.set(clause.name.text, { file, name: ALL });
+      else
+        for (const one of clause.elements)
+          if (!one.isTypeOnly) this.reexports.set(one.name.text, { file, name: (one.propertyName ?? one.name).text });
+      return;
+    }
+    const clause = statement.importClause;
+    if (clause?.name !== undefined) this.imported.set(clause.name.text, { file, name: 'default' });
+    const named = clause?.namedBindings;
+    if (named === undefined) return;
+    if (ts.isNamespaceImport(named)) this.imported.set(named.name.text, { file, name: ALL });
+    else
+      for (const one of named.elements)
+        if (!one.isTypeOnly) this.imported.set(one.name.text, { file, name: (one.propertyName ?? one.name).text });
+  }
+
+  /** Returns the declarations and imports that a node refers to. A local variable with the same name only adds a needless dependency. */
+  private referencesIn(node: Node): readonly Name[] {
+    const { ts } = this;
+    const found: Name[] = [];
+    const visit = (at: Node): void => {
+      if (ts.isTypeNode(at) && !ts.isExpressionWithTypeArguments(at)) return;
+      if (ts.isPropertyAccessExpression(at) && ts.isIdentifier(at.expression)) {
+        const whole = this.imported.get(at.expression.text);
+        if (whole?.name === ALL) return void found.push({ file: whole.file, name: at.name.text });
+        return visit(at.expression);
+      }
+      // If a parameter defaults to a whole module, the function uses that module's exports as properties.
+      if (ts.isParameter(at) && at.initializer !== undefined && ts.isIdentifier(at.initializer)) {
+        const whole = this.imported.get(at.initializer.text);
+        if (whole?.name === ALL) return void found.push({ file: whole.file, name: ACCESSED });
+      }
+      if (ts.isIdentifier(at) && !this.isLocal(at)) {
+        const name = this.imported.get(at.text) ?? (this.declarations.has(at.text) ? { file: this.path, name: at.text } : undefined);
+        if (name !== undefined) found.push(name);
+      }
+      ts.forEachChild(at, visit);
+    };
+    visit(node);
+    return found;
+  }
+
+  /** Returns whether an identifier is the key of a field or a parameter, such as the draft of a recipe, and so names no declaration. */
+  private isLocal(identifier: Node): boolean {
+    const { ts } = this;
+    const { parent } = identifier;
+    if ((ts.isPropertyAssignment(parent) || ts.isPropertyAccessExpression(parent)) && parent.name === identifier) return true;
+    const binds = (above: Node): boolean =>
+      ts.isFunctionLike(above) && above.parameters.some(({ name }) => this.namesIn(name).includes(identifier.getText()));
+    return ts.findAncestor(identifier, binds) !== undefined;
+  }
+
+  private meaningOf(node: Node): Pick<Declaration, 'meaning' | 'arms'> {
+    const { ts } = this;
+    const arms = new Map<string, string>();
+    const rest = this.wordsOf(node, (at) => {
+      const arm = armOf(ts, at);
+      if (arm === undefined || !ts.isCallExpression(at) || !ts.isPropertyAccessExpression(at.expression)) return at;
+      const types = arm.patterns.flatMap((pattern) => this.typesIn(pattern));
+      const words = at.arguments.map((argument) => this.wordsOf(argument)).join(' ');
+      for (const type of types) arms.set(type, `${arms.get(type) ?? ''}${words}\n`);
+      // The chain of calls continues with the previous arm.
+      return types.length === 0 ? at : at.expression.expression;
+    });
+    return { meaning: arms.size === 0 ? rest : this.wordsOf(node), arms: arms.set('', rest) };
+  }
+
+  /** Returns the strings in the `type` field of a pattern. `P.union` can have several. */
+  private typesIn(pattern: Node): readonly string[] {
+    const fields = this.ts.isObjectLiteralExpression(pattern) ? pattern.properties : [];
+    const text = fields.find(({ name }) => name?.getText() === 'type')?.getText() ?? '';
+    return text.includes('P.not') ? [] : [...text.matchAll(/['"](\w+)['"]/g)].map(([, type = '']) => type);
+  }
+
+  /** Returns the tokens that affect behaviour. `substitute` may return another node to read in place of a node. */
+  private wordsOf(node: Node, substitute: (node: Node) => Node = (same) => same): string {
+    const { ts, file } = this;
+    const words: string[] = [];
+    const visit = (at: Node): void => {
+      const other = substitute(at);
+      if (other !== at) return visit(other);
+      if (ts.isTypeNode(at) && !ts.isExpressionWithTypeArguments(at)) return;
+      if (ts.isJSDoc(at) || ts.isTypeParameterDeclaration(at)) return;
+      if (ts.isAsExpression(at) || ts.isSatisfiesExpression(at)) return visit(at.expression);
+      if (ts.isStringLiteral(at)) return void words.push(JSON.stringify(at.text));
+      const children = at.getChildren(file);
+      if (children.length > 0) return children.forEach(visit);
+      const text = at.getText(file);
+      const isOfTypes = (text === '<' || text === '>') && !ts.isBinaryExpression(at.parent);
+      // A modifier turns a constructor's parameter into a field.
+      if (ts.isModifier(at) && ts.isParameter(at.parent)) words.push('field');
+      else if (!isOfTypes && !IGNORED_TOKENS.has(text)) words.push(text);
+    };
+    visit(node);
+    return words.join(' ');
+  }
+}
+
+/** Tokens that matter only to readers, the type checker or the formatter. */
+const IGNORED_TOKENS: ReadonlySet<string> = new Set(['', ':', '?', ',', ';', 'export', 'readonly', 'public', 'private', 'protected']);

@@ -1,0 +1,122 @@
+/** Builds the example for a changed step: a shortest path to it, its effect in each version, and its position in the explorer. */
+
+import type { ActionLabel, Heap } from '../../checker/index.ts';
+import { detailOf, type StepDifference } from '../../explorer/api/difference.ts';
+import { type At, atOf } from '../../explorer/open/links-node.ts';
+import type { Machine, State } from '../../explorer/session/machine.ts';
+import { waysThrough } from '../../explorer/session/search.ts';
+import { type Moment, type ReportModel, type SpaceTime, spaceTime, stateDifferences } from '../../runner/report/index.ts';
+import { differenceLines } from '../../runner/report/text.ts';
+import { type ChangeKind, type Example, type Graph, type Labels, REFUSED } from './graph.ts';
+
+/** A step of a path, and the changes that it makes. */
+export interface ShownStep {
+  readonly label: string;
+  readonly changes: readonly string[];
+}
+
+/** The changes that a step makes in one version. `refused` means that the step is disabled, and `same` that the other version has all of its results too. */
+export type Outcome = readonly string[] | 'refused' | 'same';
+
+export interface ShownExample {
+  readonly path: readonly ShownStep[];
+  readonly step: string;
+  /** The effect of the step in each version. */
+  readonly before: Outcome;
+  readonly after: Outcome;
+  /** A diagram of the path and the step. */
+  readonly way: SpaceTime;
+}
+
+/** The names and values that are needed to print the examples of one model. */
+export interface ExampleContext {
+  readonly model: ReportModel;
+  readonly labels: Labels;
+}
+
+/** Parses a label such as `Vote(a1, 2)`. The diagram uses the first parameter as the process that takes the step. */
+function actionFor(heap: Heap, text: string): ActionLabel | undefined {
+  const [, name, parameters = ''] = /^(\w+)\((.*)\)$/s.exec(text) ?? [];
+  return name === undefined
+    ? undefined
+    : { name, parameters: parameters.split(', ').map((word) => ({ name: '', value: heap.model(word) })) };
+}
+
+export function shownExample({ model, labels }: ExampleContext, graph: Graph, { label, from, before, after }: Example): ShownExample {
+  const { heap, variables } = model;
+  const valuesOf = (state: number): readonly number[] => variables.map((_, i) => heap.fnValue(state, i));
+  const changes = (a: number, b: number): readonly string[] =>
+    differenceLines(model, stateDifferences(heap, variables, valuesOf(a), valuesOf(b)));
+  const numbers = graph.path(from);
+  const states = numbers.map((n) => graph.states[n] ?? 0);
+  const names = numbers.slice(1).map((n) => labels.texts[graph.via[n] ?? -1] ?? '');
+  const at = states.at(-1) ?? 0;
+  const leads = (to: readonly number[], other: readonly number[]): Outcome => {
+    if (!to.some((state) => state !== REFUSED)) return 'refused';
+    const own = to.find((state) => state !== REFUSED && !other.includes(state));
+    return own === undefined ? 'same' : changes(at, own);
+  };
+  const step = labels.texts[label] ?? '';
+  const moment = (state: number, name: string): Moment => ({ label: name, action: actionFor(heap, name), values: valuesOf(state) });
+  const different = [...after.filter((to) => !before.includes(to)), ...before.filter((to) => !after.includes(to))];
+  const last = different.find((state) => state !== REFUSED);
+  const way = [...states.map((state, i) => moment(state, names[i - 1] ?? '')), ...(last === undefined ? [] : [moment(last, step)])];
+  return {
+    path: names.map((name, i) => ({ label: name, changes: changes(states[i] ?? 0, states[i + 1] ?? 0) })),
+    step,
+    before: leads(before, after),
+    after: leads(after, before),
+    way: spaceTime(heap, variables, way),
+  };
+}
+
+/** The example for changed initial states: one state that was removed, and one that was added. */
+export function shownInitial(
+  { model: { heap, variables } }: ExampleContext,
+  { before, after }: Pick<Example, 'before' | 'after'>,
+): ShownExample {
+  const only = (own: readonly number[], other: readonly number[]): Outcome => {
+    const others = new Set(other);
+    const state = own.find((one) => !others.has(one));
+    return state === undefined ? 'same' : variables.map((name, i) => `${name} = ${heap.toText(heap.fnValue(state, i))}`);
+  };
+  return { path: [], step: 'Init', before: only(before, after), after: only(after, before), way: spaceTime(heap, variables, []) };
+}
+
+const REFUTED = { appeared: 'code-only', vanished: 'spec-only', elsewhere: 'disagree' } as const;
+
+/** Summarizes an example for its link. @param isRefuted whether the new code and the new specification disagree on this very step */
+export function differenceOf(
+  side: 'code' | 'specification' | 'both',
+  kind: ChangeKind,
+  isRefuted: boolean,
+  { step, before, after }: ShownExample,
+): StepDifference {
+  const effect = (when: string, own: Outcome, other: Outcome): readonly string[] => {
+    const lines = typeof own === 'string' ? [] : own.filter((line) => typeof other === 'string' || !other.includes(line));
+    return lines.length === 0 ? [] : [`${when}, ${lines.join(', ')}`];
+  };
+  const who = `the ${side === 'both' ? 'code and the specification' : side} changed`;
+  return {
+    kind: isRefuted ? REFUTED[kind] : kind,
+    step,
+    detail: detailOf([who, ...effect('before', before, after), ...effect('now', after, before)]),
+  };
+}
+
+/**
+ * Finds a state of the graph in the explorer's machine.
+ * @param identity maps a state of the machine to its id in the graph
+ * @returns undefined if the machine cannot follow the path
+ */
+export function wayTo<T extends State>(machine: Machine<T>, graph: Graph, to: number, identity: (state: T) => number): At | undefined {
+  const states = graph.path(to).map((n) => graph.states[n]);
+  try {
+    const ways = waysThrough(machine, states.length, (state, n) => identity(state) === states[n]);
+    const [way] = typeof ways === 'number' ? [] : ways;
+    return way && atOf(way);
+  } catch {
+    // A machine with code has no states if the initial states of code and specification differ.
+    return undefined;
+  }
+}

@@ -1,0 +1,503 @@
+/**
+ * Builds the state graph of one version of a protocol in a bounded model. States are expressed in the variables of the specification, so
+ * two versions can be compared even if their code stores the state differently.
+ */
+
+import type { Tagged } from '../../../src/core/index.ts';
+import { withPlace } from '../../checker/common/errors.ts';
+import type { Heap } from '../../checker/index.ts';
+import { initUpTo, type Program, type Sink, Visited } from '../../checker/internal.ts';
+import { Unfinished } from '../../runner/adapters/graph.ts';
+import { isNotWritten } from '../../runner/compare/binding.ts';
+import { type TlaValue, tlaValue } from '../../runner/compare/cast.ts';
+import { errorText } from '../../runner/compare/misfit.ts';
+import { type PairCheck, pairCheck } from '../../runner/compare/pair.ts';
+import { type CodeSuccessor, callText, type Mismatch, type Pair, pairA, pairB, type Sides, STUTTER } from '../../runner/compare/sides.ts';
+import { createTla } from '../../runner/compare/tla.ts';
+import { finished } from '../../runner/compare/waiting.ts';
+
+/** Numbers the labels of steps. All versions share one numbering. */
+export class Labels {
+  readonly texts: string[] = [];
+  private readonly numbers: Map<string, number> = new Map();
+
+  of(text: string): number {
+    let n = this.numbers.get(text);
+    if (n === undefined) {
+      n = this.texts.length;
+      this.numbers.set(text, n);
+      this.texts.push(text);
+    }
+    return n;
+  }
+}
+
+/** Greater than the number of any value in a heap. */
+const RADIX = 2 ** 32;
+
+/** Packs the label and the target state of a step into one number. */
+export function stepOf(label: number, to: number): number {
+  return label * RADIX + to;
+}
+
+export function partsOfStep(step: number): { readonly label: number; readonly to: number } {
+  return { label: Math.floor(step / RADIX), to: step % RADIX };
+}
+
+/** The explored part of a model. States are numbered in breadth-first order. */
+export interface Graph {
+  /** The variables of each state, as one value of the heap. Code states that map to the same specification state have the same value. */
+  readonly states: readonly number[];
+  /** The steps from each state, or `undefined` for a state that was not expanded. */
+  readonly steps: readonly (readonly number[] | undefined)[];
+  /** For each state, the labels of the steps on which the code and the specification of this version disagree. */
+  readonly refuted: ReadonlyMap<number, ReadonlySet<number>>;
+  /** Returns the numbers of the states on the path from an initial state to state `n`. */
+  path(n: number): readonly number[];
+  /** The label of the step that first reached each state. */
+  readonly via: readonly number[];
+  /** True if a state may lack a step only because calls are in progress. */
+  readonly hasRaces: boolean;
+  /** The reason why a live system could not be explored further. */
+  readonly stopped: string | undefined;
+  readonly initial: number;
+  readonly transitions: number;
+  readonly depth: number;
+  readonly complete: boolean;
+}
+
+/** A state during the search. */
+interface Node {
+  readonly values: readonly number[];
+}
+
+export interface Step<N> {
+  readonly label: number;
+  readonly to: N;
+  /** The search follows a hidden step, but does not compare it between versions. */
+  readonly isHidden?: boolean;
+}
+
+/** The code or the specification of a version, as a transition system. */
+export interface Side<N extends Node> {
+  /** May stop after more than `limit` different states. */
+  initial(limit: number): readonly N[];
+  next(from: N): readonly Step<N>[];
+  /** Returns a promise if the state at `index` must be prepared before `next`. It may prepare later states too. */
+  prepare?(states: readonly N[], index: number): Promise<void> | undefined;
+  readonly hasRaces?: boolean;
+  /** Returns whether a state is within the model's bounds. Unless the state is initial, call this right after the `next` that found it. */
+  isWithin(to: N, isInitial: boolean): boolean;
+  /** The labels of the steps from the last expanded state on which the code and the specification disagree. */
+  readonly refuted?: readonly number[];
+  /** `a` and `b` return the two halves of a state's fingerprint. */
+  a(n: N): number;
+  b(n: N): number;
+}
+
+export interface ExploreOptions {
+  /** The indexes of the variables that identify a state in the graph, in order. */
+  readonly variables: readonly number[];
+  readonly maxStates: number;
+  /** Receives the number of states from time to time. It returns false to stop the search. */
+  readonly onProgress: (states: number) => boolean;
+}
+
+const PROGRESS_EVERY = 512;
+/** A live system runs the actions of this many states at once. */
+const BATCH = 64;
+
+/** Returns a function that packs the given variables of a state into one value of the heap. */
+export function identityOf(heap: Heap, variables: readonly number[]): (state: Node) => number {
+  const { seq } = createTla(heap);
+  const explicit = (id: number): number => (heap.isSet(id) && heap.isEnumerable(id) ? heap.norm(id) : id);
+  return ({ values }) => seq(variables.map((v): TlaValue => tlaValue(explicit(values[v] ?? 0))));
+}
+
+/** Explores a side breadth first. */
+export async function explore<N extends Node>(
+  heap: Heap,
+  side: Side<N>,
+  { variables, maxStates, onProgress }: ExploreOptions,
+): Promise<Graph> {
+  const identity = identityOf(heap, variables);
+  const visited = new Visited();
+  const states: number[] = [];
+  const via: number[] = [];
+  const steps: (readonly number[] | undefined)[] = [];
+  const refuted = new Map<number, ReadonlySet<number>>();
+  const numbers = new Map<N, number>();
+  let following: N[] = [];
+  /** @returns the number of the state */
+  const visit = (n: N, parent: number, label: number): number => {
+    const number = visited.add(side.a(n), side.b(n), parent);
+    if (number < 0) return visited.find(side.a(n), side.b(n));
+    states.push(identity(n));
+    via.push(label);
+    steps.push(undefined);
+    if (side.isWithin(n, parent < 0)) {
+      numbers.set(n, number);
+      following.push(n);
+    }
+    return number;
+  };
+  for (const n of side.initial(maxStates)) visit(n, -1, -1);
+  const initial = visited.count;
+  let [depth, transitions, done] = [0, 0, 0];
+  let isOver = initial > maxStates;
+  const expand = (from: N): void => {
+    const n = numbers.get(from) ?? -1;
+    numbers.delete(from);
+    const found: number[] = [];
+    for (const { label, to, isHidden } of side.next(from)) {
+      const state = states[visit(to, n, label)] ?? 0;
+      if (isHidden !== true) found.push(stepOf(label, state));
+    }
+    if (side.refuted !== undefined && side.refuted.length > 0) refuted.set(n, new Set(side.refuted));
+    steps[n] = found.sort((x, y) => x - y);
+    transitions += found.length;
+    done += 1;
+  };
+  let stopped: string | undefined;
+  try {
+    while (following.length > 0 && !isOver) {
+      const current = following;
+      following = [];
+      depth += 1;
+      for (const [i, from] of current.entries()) {
+        const prepared = side.prepare?.(current, i);
+        if (prepared !== undefined) await prepared;
+        expand(from);
+        isOver = visited.count > maxStates || ((done % PROGRESS_EVERY === 0 || prepared !== undefined) && !onProgress(visited.count));
+        if (isOver) break;
+      }
+    }
+  } catch (error) {
+    if (!(error instanceof Unfinished)) throw error;
+    stopped = error.message;
+  }
+  const counts = { initial, transitions, depth, complete: !isOver && stopped === undefined };
+  return { states, steps, refuted, path: (n) => visited.path(n), via, hasRaces: side.hasRaces === true, stopped, ...counts };
+}
+
+/** A step `appeared` if only the new version takes it, `vanished` if only the old one does, and leads `elsewhere` if the targets differ. */
+export type ChangeKind = 'appeared' | 'vanished' | 'elsewhere';
+
+/** Steps of one action that changed in the same way. */
+export interface Change {
+  readonly action: string;
+  readonly kind: ChangeKind;
+  /** The number of changed steps. A step here is an action with its parameters, in a state that both versions reach. */
+  readonly steps: number;
+  /** The number of those steps on which the new code and the new specification disagree. */
+  readonly refuted: number;
+  /** The changed step that is closest to an initial state. */
+  readonly nearest: Example;
+}
+
+/** A step that changed. States are values of the heap. */
+export interface Example {
+  readonly label: number;
+  /** The number of the source state in the graph of the new version. */
+  readonly from: number;
+  readonly before: readonly number[];
+  readonly after: readonly number[];
+}
+
+export interface Comparison {
+  readonly changes: readonly Change[];
+  /** The numbers of states that only the new version reaches, and that only the old version reaches. */
+  readonly gained: number;
+  readonly lost: number;
+  /** The number of states that both versions reach. Steps are compared only from these states. */
+  readonly common: number;
+  /** The initial states of both versions, if they differ. */
+  readonly initial: { readonly before: readonly number[]; readonly after: readonly number[] } | undefined;
+}
+
+/**
+ * A placeholder for the target of a step. It marks a step that only some of the code states of one specification state can take. It cannot
+ * collide with a real state, because a state is a sequence and no sequence has this number.
+ */
+export const REFUSED = 0;
+
+/** The name of an action, without its parameters. */
+export function actionOf(label: string): string {
+  return label.replace(/[(:;].*$/s, '');
+}
+
+export function compareGraphs(before: Graph, after: Graph, labels: Labels): Comparison {
+  const old = statesOf(before);
+  const now = statesOf(after);
+  const changes = new Map<string, { -readonly [K in keyof Change]: Change[K] }>();
+  const note = (kind: ChangeKind, example: Example): void => {
+    const action = actionOf(labels.texts[example.label] ?? '');
+    const key = `${kind} ${action}`;
+    const known = changes.get(key);
+    const refuted = after.refuted.get(example.from)?.has(example.label) === true ? 1 : 0;
+    if (known === undefined) changes.set(key, { action, kind, steps: 1, refuted, nearest: example });
+    else {
+      known.steps += 1;
+      known.refuted += refuted;
+    }
+  };
+  let common = 0;
+  for (const [state, numbers] of now) {
+    const others = old.get(state);
+    if (others === undefined) continue;
+    common += 1;
+    const [from = 0] = numbers;
+    const [left, right] = [stepsFrom(before, others), stepsFrom(after, numbers)];
+    if (isSame(left, right)) continue;
+    const [was, is] = [byLabel(left), byLabel(right)];
+    for (const label of new Set([...was.keys(), ...is.keys()])) {
+      const [x, y] = [was.get(label) ?? [], is.get(label) ?? []];
+      if (isSame(x, y)) continue;
+      const kind = x.length === 0 ? 'appeared' : y.length === 0 ? 'vanished' : 'elsewhere';
+      note(kind, { label, from, before: x, after: y });
+    }
+  }
+  const [first, second] = [before, after].map(({ states, initial }) => distinct(states.slice(0, initial)));
+  const initial = first === undefined || second === undefined || isSame(first, second) ? undefined : { before: first, after: second };
+  return { changes: [...changes.values()], gained: now.size - common, lost: old.size - common, common, initial };
+}
+
+/** Groups the numbers of the expanded states by value, because several code states may map to one specification state. */
+function statesOf({ states, steps }: Graph): ReadonlyMap<number, readonly number[]> {
+  const found = new Map<number, number[]>();
+  states.forEach((state, n) => {
+    if (steps[n] === undefined) return;
+    const known = found.get(state);
+    if (known === undefined) found.set(state, [n]);
+    else known.push(n);
+  });
+  return found;
+}
+
+/** Returns all steps from the given states, and a `REFUSED` step for each label that only some of them take. */
+function stepsFrom({ steps, hasRaces }: Graph, numbers: readonly number[]): readonly number[] {
+  const all = numbers.map((n) => steps[n] ?? []);
+  const [first = [], ...others] = all;
+  if (others.every((one) => isSame(one, first))) return distinct(first);
+  if (hasRaces) return distinct(all.flat());
+  const taken = all.map((one) => new Set(one.map((step) => partsOfStep(step).label)));
+  const labels = new Set(taken.flatMap((one) => [...one]));
+  const refused = [...labels].filter((label) => !taken.every((one) => one.has(label))).map((label) => stepOf(label, REFUSED));
+  return distinct([...all.flat(), ...refused]);
+}
+
+function distinct(steps: readonly number[]): readonly number[] {
+  return [...new Set(steps)].sort((a, b) => a - b);
+}
+
+function isSame(a: readonly number[], b: readonly number[]): boolean {
+  return a.length === b.length && a.every((x, i) => x === b[i]);
+}
+
+function byLabel(steps: readonly number[]): ReadonlyMap<number, readonly number[]> {
+  const found = new Map<number, number[]>();
+  for (const step of steps) {
+    const { label, to } = partsOfStep(step);
+    const known = found.get(label);
+    if (known === undefined) found.set(label, [to]);
+    else known.push(to);
+  }
+  return found;
+}
+
+/** The code of a version, with its states and steps mapped to the specification. */
+export class CodeSide<S, A extends Tagged> implements Side<Pair<S>> {
+  refuted: readonly number[] = [];
+  readonly hasRaces: boolean;
+  private readonly sides: Sides<S, A>;
+  private readonly labels: Labels;
+  private readonly check: PairCheck<S, A> | undefined;
+  private readonly known: Map<number, number> = new Map();
+  /** The last wrong results of a live system. The search ends there, because only the specification gives its variables a meaning. */
+  private unexplained: ReadonlySet<Pair<S>> = new Set();
+  private readonly ofAction: WeakMap<A, number> = new WeakMap();
+
+  /** @param isCompared whether each step is also compared with the specification */
+  constructor(sides: Sides<S, A>, labels: Labels, isCompared: boolean, hasRaces: boolean = false) {
+    this.hasRaces = hasRaces;
+    this.sides = sides;
+    this.labels = labels;
+    this.check = isCompared ? pairCheck(sides) : undefined;
+  }
+
+  initial(): readonly Pair<S>[] {
+    return this.sides.code.init().map((s) => this.sides.pair(s));
+  }
+
+  prepare(pairs: readonly Pair<S>[], index: number): Promise<void> | undefined {
+    const [{ running }, first] = [this.sides, pairs[index]];
+    if (running === undefined || first === undefined || running.isPrepared(first.state)) return undefined;
+    return finished(running.prepare(pairs.slice(index, index + BATCH).map(({ state }) => state)));
+  }
+
+  next(from: Pair<S>): readonly Step<Pair<S>>[] {
+    const { sides, check } = this;
+    const [successors, mismatches] = this.taken(from);
+    this.refuted = check === undefined ? [] : mismatches.map((m) => this.labelOfMismatch(m));
+    if (sides.constraints.length > 0) sides.load(from);
+    const failed = mismatches.flatMap((m): readonly Step<Pair<S>>[] => {
+      if (m.kind !== 'code-failed' || isNotWritten(m.error)) return [];
+      // The error of a child process goes on with its output.
+      const [text] = errorText(m.error).split('\n');
+      return [{ label: this.labels.of(`${m.action.type}: ${text}`), to: from }];
+    });
+    const wrong = new Set<Pair<S>>(mismatches.flatMap((m) => ('successor' in m ? [m.successor] : [])));
+    this.unexplained = sides.running === undefined ? new Set() : wrong;
+    return [...successors.map((c) => ({ label: this.labelOf(c), to: c, isHidden: !wrong.has(c) && this.isHidden(c) })), ...failed];
+  }
+
+  /** A live system may change its hidden state, or let other calls overlap, without changing its behaviour. */
+  private isHidden({ label, claim }: CodeSuccessor<S, A>): boolean {
+    return this.sides.running !== undefined && (label === STUTTER || (this.hasRaces && claim.steps.length > 1));
+  }
+
+  private taken(from: Pair<S>): readonly [readonly CodeSuccessor<S, A>[], readonly Mismatch<S, A>[]] {
+    const { sides, check } = this;
+    if (check !== undefined) {
+      check.compare(from);
+      return [check.successors, check.mismatches];
+    }
+    const [successors, mismatches]: readonly [CodeSuccessor<S, A>[], Mismatch<S, A>[]] = [[], []];
+    sides.codeSuccessors(from, successors, mismatches);
+    return [successors, mismatches];
+  }
+
+  private labelOfMismatch(m: Mismatch<S, A>): number {
+    if (m.kind === 'spec-only') return this.labelOfSpec(this.sides.labelOfInstance[m.instance] ?? -1);
+    return 'successor' in m ? this.labelOf(m.successor) : this.ownLabel(m.action);
+  }
+
+  isWithin(to: Pair<S>, isInitial: boolean): boolean {
+    const { sides } = this;
+    if (this.unexplained.has(to)) return false;
+    const constraints = isInitial ? sides.program.constraints : sides.constraints;
+    if (constraints.length === 0) return true;
+    sides.project(to);
+    return constraints.every((c) => c.holds());
+  }
+
+  a(pair: Pair<S>): number {
+    return pairA(pair);
+  }
+
+  b(pair: Pair<S>): number {
+    return pairB(pair);
+  }
+
+  /** Uses the code's own action name if one step of the code may be several steps of the specification. */
+  private labelOf(c: CodeSuccessor<S, A>): number {
+    if (this.hasRaces && c.claim.steps.length > 1 && !c.matched) return this.labels.of(`A race in ${c.claim.text}`);
+    // The actions of a live system name messages and awaits, which another version may rename.
+    if (this.sides.running !== undefined && c.claim.steps.length > 0) return this.labels.of(c.claim.text);
+    return c.label >= 0 && this.sides.relation === 'identical' ? this.labelOfSpec(c.label) : this.ownLabel(c.action);
+  }
+
+  private labelOfSpec(spec: number): number {
+    let label = this.known.get(spec);
+    if (label === undefined) {
+      label = this.labels.of(this.sides.labelText(spec));
+      this.known.set(spec, label);
+    }
+    return label;
+  }
+
+  private ownLabel(action: A): number {
+    let label = this.ofAction.get(action);
+    if (label === undefined) {
+      label = this.labels.of(this.sides.running === undefined ? ownText(action) : this.sides.actionText(action));
+      this.ofAction.set(action, label);
+    }
+    return label;
+  }
+}
+
+/** A state of the specification alone. */
+interface SpecNode {
+  readonly values: readonly number[];
+  readonly fpA: number;
+  readonly fpB: number;
+}
+
+/** The specification of a version. */
+export class SpecSide implements Side<SpecNode> {
+  private readonly program: Program;
+  private readonly labels: readonly number[];
+
+  constructor(program: Program, labels: Labels) {
+    const { heap } = program.model;
+    this.program = program;
+    this.labels = program.instances.map(({ name, parameters }) => {
+      const values = parameters.map((p) => heap.toText(p.value));
+      return labels.of(callText(name, values));
+    });
+  }
+
+  initial(limit: number): readonly SpecNode[] {
+    return this.found((sink) => initUpTo(this.program, limit, sink)).map(({ to }) => to);
+  }
+
+  next(from: SpecNode): readonly Step<SpecNode>[] {
+    this.program.assign(from.values);
+    this.program.advance(from.fpA, from.fpB);
+    return this.found(() => this.program.next());
+  }
+
+  isWithin(to: SpecNode, isInitial: boolean): boolean {
+    const { constraints, actionConstraints } = this.program;
+    const all = isInitial ? constraints : [...constraints, ...actionConstraints];
+    if (all.length === 0) return true;
+    this.program.assign(to.values);
+    return all.every((c) => c.holds());
+  }
+
+  a({ fpA }: SpecNode): number {
+    return fpA;
+  }
+
+  b({ fpB }: SpecNode): number {
+    return fpB;
+  }
+
+  private found(generate: (sink: Sink) => void): readonly Step<SpecNode>[] {
+    const { program, labels } = this;
+    const steps: Step<SpecNode>[] = [];
+    const sink: Sink & { fpA: number; fpB: number } = {
+      action: -1,
+      steps: false,
+      fpA: 0,
+      fpB: 0,
+      offer(fpA, fpB) {
+        this.fpA = fpA;
+        this.fpB = fpB;
+        return true;
+      },
+      take() {
+        const { fpA, fpB } = this;
+        steps.push({ label: labels[this.action] ?? -1, to: { values: program.readT(), fpA, fpB } });
+      },
+    };
+    program.setSink(sink);
+    withPlace(
+      () => generate(sink),
+      () => program.position(),
+    );
+    return steps;
+  }
+}
+
+/** Formats an action of the code with its parameters. A message shows only its type, because another version may rename its fields. */
+function ownText(action: Tagged): string {
+  const fields = Object.entries(action).filter(([name]) => name !== 'type');
+  return callText(
+    action.type,
+    fields.map(([, value]) => {
+      if (typeof value !== 'object' || value === null) return String(value);
+      return 'type' in value && typeof value.type === 'string' ? value.type : Object.values(value).join('/');
+    }),
+  );
+}

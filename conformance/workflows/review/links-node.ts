@@ -1,0 +1,62 @@
+/** Makes the links with which a review opens its findings in the explorer. */
+import { posix } from 'node:path';
+import type { KeptProgram } from '../../checker/internal.ts';
+import type { StepDifference } from '../../explorer/api/difference.ts';
+import { type At, linkInFiles, linkInProtocol, machineFor, type StateLink, wordsFor } from '../../explorer/open/links-node.ts';
+import type { Machine, State } from '../../explorer/session/machine.ts';
+import { type AnyBinding, titleOf } from '../../runner/compare/binding.ts';
+import { findSpec } from '../../runner/project/spec-files.ts';
+
+/** A state of one version. */
+export interface Target {
+  readonly binding: AnyBinding;
+  readonly program: KeptProgram;
+  /** Finds the state in the explorer's machine. */
+  find(machine: Machine<State>): At | undefined;
+}
+
+/** The model that a link opens. */
+export interface LinkedModel {
+  readonly model: string;
+  /** Whether the protocol is built into the explorer. */
+  readonly isExplored: boolean;
+  /** The folder that the binding's paths are relative to, as the user would type it. */
+  readonly folder: string;
+  /** The same folder in the version under review. */
+  readonly after: { readonly home: string };
+}
+
+function found({ binding, program, find }: Target, withCode: boolean, difference: StepDifference | undefined): At | undefined {
+  const at = program.run((compiled) => binding.open((typed) => find(machineFor(compiled, typed, withCode))));
+  return at && { ...at, difference };
+}
+
+/** A link that contains the specification under review. */
+function linkWithFiles(
+  { model, folder, after }: LinkedModel,
+  target: Target,
+  difference: StepDifference | undefined,
+): StateLink | undefined {
+  const at = found(target, false, difference);
+  if (at === undefined) return undefined;
+  const { spec, models } = target.binding;
+  const config = posix.join(posix.dirname(spec), models.find(({ name }) => name === model)?.config ?? '');
+  const words = wordsFor({ spec: { path: posix.join(folder, spec), text: '' } }, { config: posix.join(folder, config) });
+  return linkInFiles(findSpec(after.home, spec, { config }), words, at);
+}
+
+/**
+ * A link to a state of the version under review, or undefined if the explorer cannot reach the state.
+ * @param old the same state in the old version. A hosted explorer contains the built-in protocols without the change, so its link must
+ * follow the old version's steps.
+ */
+export function reviewLink(of: LinkedModel, now: Target, old?: Target, difference?: StepDifference): StateLink | undefined {
+  const builtIn = (target: Target | undefined): StateLink | undefined => {
+    const at = of.isExplored && target !== undefined ? found(target, true, difference) : undefined;
+    return at && linkInProtocol(titleOf(now.binding), of.model, undefined, at);
+  };
+  const [local, hosted] = [builtIn(now), builtIn(old)];
+  const withFiles = local === undefined || hosted === undefined ? linkWithFiles(of, now, difference) : undefined;
+  const argv = (local ?? withFiles)?.argv;
+  return argv && { argv, hash: (hosted ?? withFiles)?.hash };
+}

@@ -1,0 +1,163 @@
+/**
+ * Tests whether the models would catch a mistake in the changed lines. It generates mutants there (called slips in the output), and finds a
+ * model that kills each.
+ */
+import { join, posix } from 'node:path';
+import type { GeneratedMutant } from '../../mutation/code/generate.ts';
+import { type Changed, loadCompiler, MutationSetupError } from '../../mutation/code/sources-node.ts';
+import { type Asked, generateAll, survey } from '../../mutation/code/survey-node.ts';
+import { INTERRUPTED, type MutantReport } from '../../mutation/verdict.ts';
+import type { Declaration } from './declarations-node.ts';
+import type { LoadedVersion } from './model-node.ts';
+import { loadable, type Version } from './versions-node.ts';
+
+/** The result for one mutant. */
+export interface Slip {
+  readonly id: string;
+  readonly title: string;
+  readonly file: string;
+  readonly line: number;
+  /** The model that kills the mutant. */
+  readonly model: string | undefined;
+  /** The difference that kills the mutant, or the recorded reason why it survives. */
+  readonly by: string | undefined;
+  /** Whether any model executes the mutated code. */
+  readonly isMet: boolean;
+  /** Whether the time ran out before all models were tried. */
+  readonly isOpen: boolean;
+  /** The reason why a mutant that no model killed could not be tried in full. */
+  readonly untried: string | undefined;
+}
+
+/** The maximum number of mutants. A longer list would not be read. */
+const MAX_SLIPS = 60;
+
+export interface SlipOptions {
+  readonly version: Version & { readonly loaded: LoadedVersion };
+  /** The root of the repository, from which packages are looked up. */
+  readonly packages: string;
+  readonly isChanged: Changed;
+  /** The declarations that are new or have changed. */
+  readonly changed: readonly Declaration[];
+  /** The bindings that run the changed lines, each with its models, smallest first. */
+  readonly bindings: ReadonlyMap<string, readonly string[]>;
+  /** The program that judges mutants. */
+  readonly program: URL;
+  /** The mutants that are known to survive, by id, each with the reason. */
+  readonly known: ReadonlyMap<string, string>;
+  readonly workers: number;
+  /** The time limit for all mutants. */
+  readonly seconds: number;
+  interrupted(): boolean;
+  onProgress(text: string): void;
+}
+
+export interface Slips {
+  readonly slips: readonly Slip[];
+  /** The number of mutants beyond the maximum. */
+  readonly others: number;
+  /** Notes about the changed code that has no mutants. */
+  readonly notes: readonly string[];
+}
+
+export const NO_SLIPS: Slips = { slips: [], others: 0, notes: [] };
+
+/** Milliseconds between two checks for the end of the time or an interruption. */
+const POLL_MS = 100;
+
+/** Generates mutants in the changed lines, and tries them. */
+export async function slipsOf(options: SlipOptions): Promise<Slips> {
+  const { version, isChanged, bindings, workers, program } = options;
+  if (bindings.size === 0 || (await loadCompiler(options.packages).catch(() => undefined)) === undefined) return NO_SLIPS;
+  const { home, entry } = version;
+  const { folder } = await loadable(version, true);
+  const inRepository = (file: string): string => posix.join(home, file);
+  // Only Lockstep's own protocols are known to be pure.
+  const isPure = version.isOwn;
+  const isMutated = (file: string): boolean => isCode(version, inRepository(file)) && isChanged(inRepository(file), 1, Infinity);
+  if (![...version.texts.keys()].some((file) => isMutated(posix.relative(home, file))))
+    return { ...NO_SLIPS, notes: withoutMutants(options, []) };
+  const abort = new AbortController();
+  let poll: NodeJS.Timeout | undefined;
+  try {
+    const generated = await generateAll({
+      root: join(folder, home),
+      entry: posix.relative(home, entry),
+      isMutated,
+      isPure,
+      exportsBindings: true,
+    });
+    const all = generated.mutants.filter(({ file, line, lastLine }) => isChanged(inRepository(file), line, lastLine));
+    const mutants = spreadOut(all, MAX_SLIPS);
+    const located = (mutant: GeneratedMutant): GeneratedMutant => ({ ...mutant, file: inRepository(mutant.file) });
+    const notes = withoutMutants(options, all.map(located));
+    if (mutants.length === 0) return { ...NO_SLIPS, notes };
+    const end = performance.now() + options.seconds * 1000;
+    poll = setInterval(() => (performance.now() > end || options.interrupted()) && abort.abort(), POLL_MS);
+    // Each model is a stage of its own, so that the small ones kill most mutants before the time is up.
+    const stages = [...bindings].flatMap(([protocol, models]) =>
+      models.map((model): readonly Asked[] => [{ protocol, models: [model], prefix: `${protocol}/` }]),
+    );
+    const { judged } = await survey({ ...generated, mutants }, () => true, stages, {
+      root: version.loaded.home,
+      program,
+      workers,
+      signal: abort.signal,
+      onProgress: (_, { model }) => options.onProgress(model),
+    });
+    const slips = mutants.map((mutant) =>
+      slipOf(
+        located(mutant),
+        judged.find(({ id }) => id === mutant.id),
+        options.known,
+      ),
+    );
+    return { slips, others: all.length - mutants.length, notes };
+  } catch (error) {
+    if (!(error instanceof MutationSetupError)) throw error;
+    return { ...NO_SLIPS, notes: [`The mutants could not be judged. ${error.message}`] };
+  } finally {
+    clearInterval(poll);
+  }
+}
+
+/** Whether a file may contain code. In Lockstep's repository the bindings have a folder of their own. */
+function isCode({ isOwn }: Version, file: string): boolean {
+  return !isOwn || !file.startsWith('conformance/');
+}
+
+/** Names the changed declarations for which there is no mutant. */
+function withoutMutants({ changed, version }: SlipOptions, mutants: readonly GeneratedMutant[]): readonly string[] {
+  const hasMutant = ({ file, line, endLine }: Declaration): boolean =>
+    mutants.some((mutant) => mutant.file === file && line <= mutant.line && mutant.line <= endLine);
+  const bare = changed.filter((one) => !hasMutant(one));
+  const note = (before: string, all: readonly string[], after: string): readonly string[] =>
+    all.length === 0 ? [] : [`${before} ${[...new Set(all)].join(', ')}${after}`];
+  return [
+    ...note(
+      'No kind of mutant applies to the changed lines of',
+      bare.filter(({ file }) => isCode(version, file)).map(({ name }) => name),
+      '.',
+    ),
+    ...note(
+      'No mutants were made in',
+      bare.map(({ file }) => file).filter((file) => !isCode(version, file)),
+      ', because bindings are not mutated.',
+    ),
+  ];
+}
+
+/** Picks at most `most` items, evenly spaced. */
+function spreadOut<T>(all: readonly T[], most: number): readonly T[] {
+  return all.length <= most ? all : all.filter((_, i) => Math.floor((i * most) / all.length) !== Math.floor(((i - 1) * most) / all.length));
+}
+
+/** @param report is undefined if no model reaches the mutant */
+function slipOf({ id, title, file, line }: GeneratedMutant, report: MutantReport | undefined, reasons: SlipOptions['known']): Slip {
+  const alive = { id, title, file, line, model: undefined, by: undefined, isMet: report !== undefined, isOpen: false, untried: undefined };
+  if (report?.verdict === 'killed') return { ...alive, model: report.models.at(-1), by: report.by?.replace(/^lockstep: /, '') };
+  if (reasons.has(id)) return { ...alive, by: reasons.get(id) };
+  if (report?.verdict !== 'incomplete') return alive;
+  if (report.message === INTERRUPTED) return { ...alive, isOpen: true };
+  return { ...alive, untried: report.unloadable ? 'the mutated code does not load' : `the search did not end: ${report.message}` };
+}

@@ -1,0 +1,121 @@
+/** Asks git about the versions of a project. */
+import { execFileSync } from 'node:child_process';
+import { realpathSync, rmSync } from 'node:fs';
+import { posix } from 'node:path';
+import { TlaError } from '../../checker/common/errors.ts';
+
+/** The two versions to compare. */
+export interface Range {
+  /** The merge base of the two revisions. */
+  readonly base: string;
+  /** The commit under review, or `undefined` for the working tree. */
+  readonly head: string | undefined;
+  /** The names to print, such as `main` and `the working tree`. */
+  readonly names: readonly [base: string, head: string];
+}
+
+/** The git repository that contains a folder. */
+export class Repository {
+  readonly root: string;
+  /** The path from the root to that folder. */
+  private readonly prefix: string;
+
+  /** @throws TlaError `usage` if the folder is not in a repository */
+  constructor(folder: string) {
+    this.root = realpathSync(git(folder, ['rev-parse', '--show-toplevel']).trim());
+    this.prefix = git(folder, ['rev-parse', '--show-prefix']).trim();
+  }
+
+  /** Makes a path relative to the root of the repository. `fromHere` is the inverse. */
+  fromRoot(file: string): string {
+    return posix.join(this.prefix, file);
+  }
+
+  fromHere(file: string): string {
+    return posix.relative(this.prefix, file);
+  }
+
+  git(...args: readonly string[]): string {
+    return git(this.root, args);
+  }
+
+  /**
+   * Resolves `BASE`, `BASE..HEAD` or no argument. Commits on BASE after the merge base are not part of the change. @throws TlaError `usage`
+   */
+  range(text: string | undefined): Range {
+    const [from = '', to = ''] = (text ?? '').split(/\.{2,3}/);
+    const name = from === '' ? this.mainBranch() : from;
+    const head = to === '' ? undefined : this.commit(to);
+    const base = this.git('merge-base', this.commit(name), head ?? 'HEAD').trim();
+    return {
+      base,
+      head,
+      names: [name === 'origin/HEAD' ? this.git('rev-parse', '--abbrev-ref', name).trim() : name, to === '' ? 'the working tree' : to],
+    };
+  }
+
+  private commit(revision: string): string {
+    // `--end-of-options` keeps a name that starts with a dash from being read as an option.
+    return this.git('rev-parse', '--verify', '--end-of-options', `${revision}^{commit}`).trim();
+  }
+
+  private mainBranch(): string {
+    const known = ['origin/HEAD', 'origin/main', 'origin/master', 'main', 'master'];
+    const found = known.find((name) => {
+      try {
+        return this.commit(name) !== '';
+      } catch {
+        return false;
+      }
+    });
+    if (found === undefined)
+      throw new TlaError('usage', `There is no branch ${known.slice(1).join(', ')} here: name the revision to compare with`);
+    return found;
+  }
+
+  /** Returns the changed files, relative to the root. */
+  changed({ base, head }: Pick<Range, 'base' | 'head'>): readonly string[] {
+    const commits = head === undefined ? [base] : [base, head];
+    const differing = this.paths('diff', '--name-only', '--no-renames', '--ignore-submodules=none', ...commits);
+    return [...differing, ...(head === undefined ? this.paths('ls-files', ...UNTRACKED) : [])];
+  }
+
+  /** Returns the files and submodules of the working tree that git does not ignore. */
+  files(): readonly string[] {
+    return [...new Set(this.paths('ls-files', '--cached', ...UNTRACKED))];
+  }
+
+  /** Returns the ignored files and folders. */
+  ignored(): readonly string[] {
+    return this.paths('ls-files', '--ignored', '--directory', ...UNTRACKED);
+  }
+
+  /** Writes a commit to a folder. Returns its paths, each with the commit that it points to if it is a submodule. */
+  checkOut(commit: string, to: string): ReadonlyMap<string, string | undefined> {
+    // A separate index leaves the repository untouched.
+    const env = { ...process.env, GIT_INDEX_FILE: `${to}.lockstep-index` };
+    git(this.root, ['read-tree', '--no-sparse-checkout', commit], env);
+    git(this.root, ['checkout-index', '--all', `--prefix=${to}/`], env);
+    rmSync(env.GIT_INDEX_FILE);
+    const entries = this.paths('ls-tree', '-r', commit);
+    return new Map(entries.map((line) => [line.slice(line.indexOf('\t') + 1), /^\d+ commit (\w+)/.exec(line)?.[1]]));
+  }
+
+  private paths(command: string, ...args: readonly string[]): readonly string[] {
+    const listed = this.git(command, '-z', ...args).split('\0');
+    return listed.filter((path) => path !== '').map((path) => path.replace(/\/$/, ''));
+  }
+}
+
+/** Installed packages count as ignored, even without a .gitignore. */
+const UNTRACKED: readonly string[] = ['--others', '--exclude-standard', '--exclude=node_modules'];
+
+/** @throws TlaError `usage` with git's error message */
+function git(cwd: string, args: readonly string[], env: NodeJS.ProcessEnv = process.env): string {
+  try {
+    return execFileSync('git', args, { cwd, env, encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'], maxBuffer: 2 ** 28 });
+  } catch (error) {
+    const output = error instanceof Error && 'stderr' in error ? String(error.stderr).trim() : '';
+    throw new TlaError('usage', `git ${args[0]} failed: ${output === '' ? String(error) : output}`);
+  }
+}

@@ -1,0 +1,136 @@
+/** Decides which models run. A model is skipped only with evidence that the change cannot affect it. */
+import { join } from 'node:path';
+import type { Compiler } from '../../mutation/code/sources-node.ts';
+import { type AnyBinding, titleOf } from '../../runner/compare/binding.ts';
+import { expectedStates, modelsOf, type Selected } from '../../runner/project/catalogue.ts';
+import { type CheckChange, type Checks, changedChecks } from './checks-node.ts';
+import { changedDependency, isSameCode, isSelfContained } from './evidence-node.ts';
+import { isChild, type LoadedVersion, type ModelJob } from './model-node.ts';
+import type { Range, Repository } from './repository-node.ts';
+import { pathIn } from './snapshot-node.ts';
+import type { Version } from './versions-node.ts';
+
+export interface ScopeOptions {
+  readonly cwd: string;
+  readonly range: Range;
+  readonly model: string | undefined;
+  readonly maxStates: number;
+  readonly until: number;
+  /** The titles of the bindings that are built into the explorer. */
+  readonly explored: readonly string[];
+}
+
+interface Compared extends Version {
+  readonly loaded: LoadedVersion;
+  readonly checks: Checks;
+  readonly bindings: readonly { readonly binding: AnyBinding }[];
+}
+
+export class Scope {
+  readonly checks: readonly CheckChange[];
+  /** Whether the imports of both versions show all the code and data that they use. */
+  readonly isClosed: boolean;
+  /** The changed files that certainly no binding runs. */
+  readonly besides: readonly string[];
+  private readonly before: Compared;
+  private readonly after: Compared;
+  private readonly options: ScopeOptions;
+  private readonly isSameCode: boolean;
+  private readonly common: Omit<ModelJob, 'binding' | 'model' | 'compares' | 'isExplored'>;
+
+  constructor(repository: Repository, before: Compared, after: Compared, ts: Compiler | undefined, options: ScopeOptions) {
+    const { cwd, range, maxStates, until } = options;
+    const { root: working } = repository;
+    const both = [before, after];
+    this.before = before;
+    this.after = after;
+    this.options = options;
+    this.checks = changedChecks(before.checks, after.checks);
+    const changed = repository.changed(range);
+    const hasChild = both.some(({ bindings }) => bindings.some(({ binding }) => isChild(binding)));
+    const isContained = !after.isOwn && !hasChild && ts !== undefined && both.every((version) => isSelfContained(ts, version));
+    // Lockstep's own protocols are pure functions, so their declarations show everything that they use.
+    this.isClosed = isContained || after.isOwn;
+    this.isSameCode = isContained && isSameCode(ts, before, after, changed);
+    const specifications = new Set(both.flatMap((version) => [...version.checks.keys()].flatMap((name) => filesOf(version, name))));
+    const others = changed.filter((path) => !specifications.has(path));
+    const isUnused = (path: string): boolean => this.isClosed && /\.[cm]?[jt]s$/.test(path) && !both.some(({ texts }) => texts.has(path));
+    this.besides = others.filter((path) => path.endsWith('.tla') || isUnused(path));
+    const since = (base: string | undefined): readonly string[] =>
+      base === undefined ? [] : repository.changed({ base, head: undefined });
+    const [old, now] = [since(range.base), since(range.head)];
+    const dependency = isContained ? undefined : (changedDependency(before, working, old) ?? changedDependency(after, working, now));
+    const isCheckedOut = range.head === undefined || repository.git('diff', '--name-only', range.head, '--') === '';
+    const watched = {
+      working,
+      snapshots: both.map(({ snapshot }) => snapshot.root),
+      changed: [...old, ...now],
+      ignored: both.flatMap(({ snapshot }) => [...snapshot.ignored]),
+      isEdited: others.some((path) => !path.endsWith('.md')),
+    };
+    this.common = {
+      before: before.loaded,
+      after: after.loaded,
+      folder: repository.fromHere(after.home),
+      checkedOut: isCheckedOut ? join(working, after.home) : undefined,
+      watched: after.isOwn ? undefined : watched,
+      doubt: dependency && `${dependency} has changed, but both versions ran with the installed packages`,
+      cwd,
+      maxStates,
+      until,
+    };
+  }
+
+  /** Divides the affected models of a binding into jobs, smallest first, and the names of the models that are not selected. */
+  modelsFor(
+    binding: AnyBinding,
+    isDeclarationChanged: boolean,
+  ): { readonly jobs: readonly ModelJob[]; readonly notRun: readonly string[] } {
+    const { after, common, options } = this;
+    const title = titleOf(binding);
+    const catalogue = { bindings: [binding], root: after.loaded.home };
+    const mayDiffer = after.isOwn ? isDeclarationChanged || common.doubt !== undefined : !this.isSameCode;
+    // A child process has no old version to run. Without an edit, it only has to match the specification.
+    const code = isChild(binding) ? common.watched?.isEdited !== false : mayDiffer;
+    const affected = modelsOf(catalogue)
+      .map((one) => ({ ...one, compares: { code, ...this.specificationOf(one.name) } }))
+      .filter(({ compares }) => mayDiffer || compares.spec || compares.checks);
+    const isChosen = ({ name, model }: Selected): boolean =>
+      options.model === undefined ? model.size === 'default' : [name, model.name].includes(options.model);
+    // Each of Lockstep's specifications is compared only once, preferably by a binding that matches it step for step.
+    const isCovered =
+      after.isOwn &&
+      binding.relation === 'refines' &&
+      after.bindings.some((one) => one.binding.spec === binding.spec && one.binding.relation !== 'refines');
+    const isExplored = after.isOwn && options.explored.includes(title);
+    return {
+      notRun: affected.filter((one) => !isChosen(one)).map(({ name }) => name),
+      jobs: affected
+        .filter(isChosen)
+        .sort((a, b) => expectedStates(catalogue, a) - expectedStates(catalogue, b))
+        .map(({ model, compares }) => ({
+          ...common,
+          binding: title,
+          model: model.name,
+          isExplored: isExplored && model.spec === undefined,
+          compares: { ...compares, spec: compares.spec && !isCovered },
+        })),
+    };
+  }
+
+  private specificationOf(name: string): Omit<ModelJob['compares'], 'code'> {
+    const { before, after } = this;
+    const isKnown = [before, after].every(
+      (version) =>
+        version.checks.get(name)?.readsData === false && filesOf(version, name).every((path) => version.snapshot.files.has(path)),
+    );
+    const checks = !isKnown || this.checks.some(({ models }) => models.includes(name));
+    // An operator that replaces a constant is among the checks, and it can change the steps too.
+    return { spec: checks || before.checks.get(name)?.steps !== after.checks.get(name)?.steps, checks };
+  }
+}
+
+/** The modules and the configuration of a model, relative to the root if they are in the snapshot. */
+function filesOf({ checks, snapshot }: Compared, model: string): readonly string[] {
+  return (checks.get(model)?.files ?? []).map((file) => pathIn(snapshot.root, file) ?? file);
+}

@@ -1,0 +1,159 @@
+/** Copies a whole version of a repository, so that its code finds modules and data files in the usual way. */
+import {
+  copyFileSync,
+  cpSync,
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  readdirSync,
+  readlinkSync,
+  realpathSync,
+  symlinkSync,
+  unlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { basename, dirname, isAbsolute, join, posix, relative, sep } from 'node:path';
+import { getTsconfig } from 'get-tsconfig';
+import { orUndefined } from '../../checker/common/errors.ts';
+import { isFolder, isRegularFile } from '../../support/files.ts';
+import { packageOf } from '../../support/package.ts';
+import { moduleAddress } from '../../support/threads.ts';
+import { Repository } from './repository-node.ts';
+
+export const ENGINE_PACKAGE = 'lockstep-consensus';
+
+/** One version on disk. Git stores neither installed packages nor ignored files, so these are links to the working tree. */
+export class Snapshot {
+  /** The copy of the repository's root. */
+  readonly root: string;
+  /** The paths of the version's own files. */
+  readonly files: Set<string> = new Set();
+  /** The names of the packages that all versions share. Workspace packages are not among them. */
+  readonly installed: Set<string> = new Set();
+  /** The ignored files and folders that come from the working tree. */
+  readonly ignored: Set<string> = new Set();
+  private readonly working: string;
+
+  /** @param commit undefined for the working tree @param folder a new folder, whose path contains no symbolic link */
+  constructor(repository: Repository, commit: string | undefined, folder: string) {
+    this.working = repository.root;
+    this.root = join(folder, 'tree');
+    this.write(repository, commit, '');
+    // `folder` stands in for all folders above the repository.
+    writeEngine(join(folder, 'node_modules', ENGINE_PACKAGE));
+    for (let below = this.working; below !== dirname(below); below = dirname(below))
+      this.linkPackages(join(dirname(below), 'node_modules'), join(folder, 'node_modules'));
+    const above = existsSync(join(this.root, 'tsconfig.json')) ? undefined : getTsconfig(dirname(this.working));
+    writeText(join(folder, 'tsconfig.json'), JSON.stringify({ extends: above?.path }));
+  }
+
+  /**
+   * Returns the path of a module in this version, or undefined if it is elsewhere. An ignored module is copied in first, because it would
+   * otherwise import the working tree's modules.
+   */
+  adopt(file: string): string | undefined {
+    const [own, path] = [pathIn(this.root, file), pathIn(this.working, file)];
+    if (own !== undefined || path === undefined || isInPackage(path)) return own;
+    const link = [...this.ignored].find((one) => `${path}/`.startsWith(`${one}/`));
+    if (link === undefined) return undefined;
+    if (lstatSync(join(this.root, link)).isSymbolicLink()) {
+      unlinkSync(join(this.root, link));
+      cpSync(join(this.working, link), join(this.root, link), { recursive: true });
+    }
+    return path;
+  }
+
+  private write(repository: Repository, commit: string | undefined, prefix: string): void {
+    const to = join(this.root, prefix);
+    mkdirSync(to, { recursive: true });
+    for (const [path, pinned] of commit === undefined ? copyFiles(repository, to) : repository.checkOut(commit, to)) {
+      const [from, name] = [join(repository.root, path), posix.join(prefix, path)];
+      this.files.add(name);
+      const isSubmodule = (commit === undefined || pinned !== undefined) && existsSync(join(from, '.git')) && lstatSync(from).isDirectory();
+      // A submodule whose commit was never fetched stays empty, which matters only if the code uses it.
+      if (isSubmodule) orUndefined(() => this.write(new Repository(from), pinned, name));
+    }
+    const ignored = repository.ignored();
+    const parents = new Set(ignored.map((path) => posix.dirname(path)));
+    for (const path of ignored.filter((one) => !parents.has(one))) {
+      const [from, copy] = [join(repository.root, path), join(to, path)];
+      if (!this.isWritable(copy)) continue;
+      if (basename(path) === 'node_modules') this.linkPackages(from, copy);
+      else if (linkIfFree(from, copy)) this.ignored.add(posix.join(prefix, path));
+    }
+  }
+
+  /** False for a path that leads through a symbolic link, because writing there could alter the user's files. */
+  private isWritable(path: string): boolean {
+    return path === this.root || (this.isWritable(dirname(path)) && (lstatSync(path, { throwIfNoEntry: false })?.isDirectory() ?? true));
+  }
+
+  /** Links each installed package. The link of a workspace package points into this version. */
+  private linkPackages(from: string, to: string): void {
+    const namesIn = (scope: string): readonly string[] => (isFolder(from, scope) ? readdirSync(join(from, scope)) : []);
+    const names = namesIn('.').flatMap((name) => (name.startsWith('@') ? namesIn(name).map((one) => `${name}/${one}`) : [name]));
+    for (const name of names.filter((one) => one !== ENGINE_PACKAGE && existsSync(join(from, one)))) {
+      const real = realpathSync(join(from, name));
+      const path = pathIn(this.working, real);
+      const isWorkspace = path !== undefined && !isInPackage(path);
+      if (!isWorkspace) this.installed.add(name);
+      linkIfFree(isWorkspace ? join(this.root, path) : real, join(to, name));
+    }
+  }
+}
+
+/** Like `Repository.checkOut`, for the working tree. */
+function copyFiles(repository: Repository, to: string): ReadonlyMap<string, undefined> {
+  const found = repository.files().filter((path) => existsSync(join(repository.root, path)));
+  for (const path of found) {
+    const [from, copy] = [join(repository.root, path), join(to, path)];
+    // Git still lists the files of a folder that was replaced by a link.
+    if (realpathSync(dirname(from)) !== dirname(from)) continue;
+    mkdirSync(dirname(copy), { recursive: true });
+    const kind = lstatSync(from);
+    if (kind.isSymbolicLink()) symlinkSync(readlinkSync(from), copy);
+    else if (kind.isFile()) copyFileSync(from, copy);
+  }
+  return new Map(found.map((path) => [path, undefined]));
+}
+
+function linkIfFree(target: string, link: string): boolean {
+  if (lstatSync(link, { throwIfNoEntry: false }) !== undefined) return false;
+  mkdirSync(dirname(link), { recursive: true });
+  // On Windows, only links to folders need no privilege.
+  if (process.platform === 'win32' && isRegularFile(target)) copyFileSync(target, link);
+  else symlinkSync(target, link, 'junction');
+  return true;
+}
+
+/** Returns the path from a folder to a file, or undefined if the file is outside the folder. */
+export function pathIn(folder: string, file: string): string | undefined {
+  const parts = relative(folder, file).split(sep);
+  return parts[0] === '..' || isAbsolute(parts.join(sep)) ? undefined : parts.join('/');
+}
+
+export function isInPackage(path: string): boolean {
+  return path.split(/[/\\]/).includes('node_modules');
+}
+
+export function writeText(file: string, text: string): void {
+  mkdirSync(dirname(file), { recursive: true });
+  writeFileSync(file, text);
+}
+
+/** Writes a package that re-exports the entry points of the running engine. */
+function writeEngine(folder: string): void {
+  const parts = [...packageOf().parts].map(([path, source], i) => ({
+    path,
+    file: `./${i}.js`,
+    text: reexportOf(new URL(`../../../${source}`, import.meta.url)),
+  }));
+  const exports = Object.fromEntries(parts.map(({ path, file }) => [path, file]));
+  writeText(join(folder, 'package.json'), JSON.stringify({ name: ENGINE_PACKAGE, type: 'module', exports }));
+  for (const { file, text } of parts) writeText(join(folder, file), text);
+}
+
+/** Returns the source of a module that re-exports a module of the engine. */
+export function reexportOf(source: URL): string {
+  return `export * from ${JSON.stringify(moduleAddress(source))};\n`;
+}

@@ -1,0 +1,107 @@
+/** Finds and loads the modules of one version. The running engine compares the versions, even if one was written for another engine. */
+import { readFileSync, realpathSync } from 'node:fs';
+import { join, posix } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { getTsconfig } from 'get-tsconfig';
+import { loadCompiler, transpile } from '../../mutation/code/sources-node.ts';
+import { liveBinding } from '../../runner/adapters/binding.ts';
+import { importFile } from '../../runner/project/import-file.ts';
+import { isFile } from '../../support/files.ts';
+import { decodeText } from '../../support/text/decode.ts';
+import { ENGINE_PACKAGE, isInPackage, reexportOf, type Snapshot, writeText } from './snapshot-node.ts';
+
+/** The modules that the bindings of one version import by a literal name. The code may load more files when it runs. */
+export interface Version {
+  readonly snapshot: Snapshot;
+  /** The module that exports the bindings, relative to the root. Paths in the bindings are relative to `home`. */
+  readonly entry: string;
+  readonly home: string;
+  /** Whether these are the bindings of Lockstep's own protocols. */
+  readonly isOwn: boolean;
+  /** The text of each module, by its path from the root. */
+  readonly texts: ReadonlyMap<string, string>;
+  /** For each module, the path that each of its specifiers names. Installed packages are left out. */
+  readonly imports: ReadonlyMap<string, ReadonlyMap<string, string>>;
+  /** The modules of the engine that the bindings import. The running engine replaces them. */
+  readonly engine: ReadonlySet<string>;
+}
+
+/** Reads the modules of a version. The entry must exist. */
+export async function readVersion(snapshot: Snapshot, entry: string): Promise<Version> {
+  const { root } = snapshot;
+  const read = (path: string): string => decodeText(readFileSync(join(root, path)));
+  const isOwn =
+    /^conformance\/bindings\/.*\.ts$/.test(entry) &&
+    isFile(root, 'package.json') &&
+    JSON.parse(read('package.json')).name === ENGINE_PACKAGE;
+  const home = isOwn ? '' : posix.dirname(entry);
+  const resolve = (await import('../../mutation/code/imports-node.ts')).resolverFor(root, getTsconfig(join(root, home))?.path);
+  const locate = (name: string, from: string): readonly (readonly [string, string])[] => {
+    const found = name.split('/')[0] === ENGINE_PACKAGE ? undefined : resolve(name, join(root, from), false);
+    const path = found && snapshot.adopt(found.file);
+    return path === undefined || isInPackage(path) || !isFile(root, path) ? [] : [[name, path]];
+  };
+  snapshot.adopt(realpathSync(join(root, entry)));
+  const [texts, imports, engine] = [new Map<string, string>(), new Map<string, ReadonlyMap<string, string>>(), new Set<string>()];
+  const paths = new Set([entry]);
+  for (const path of paths) {
+    const text = read(path);
+    const imported = new Map(importedBy(text).flatMap((name) => locate(name, path)));
+    texts.set(path, text);
+    imports.set(path, imported);
+    for (const file of imported.values()) (isOwn && ENGINE.test(file) ? engine : paths).add(file);
+  }
+  return { snapshot, entry, home, isOwn, texts, imports, engine };
+}
+
+/** Matches the engine's modules. Lockstep's own bindings import them by path, while other projects import the package. */
+const ENGINE = /^conformance\/(?!bindings\/|system\/)/;
+
+/** Returns the specifiers that a module imports at run time, so `import type` is skipped. */
+function importedBy(text: string): readonly string[] {
+  const named = text.matchAll(
+    /^\s*(?:import|export)\s(?!type\b)(?:[^;'"]*?\sfrom\s*)?['"]([^'"]+)['"]|\b(?:import|require)\(\s*['"]([^'"]+)['"]\s*\)/gm,
+  );
+  return [...named].map(([, one, other]) => one ?? other ?? '');
+}
+
+/** True if Node can load TypeScript directly. */
+const loadsTypes = Boolean(Reflect.get(process.features, 'typescript'));
+
+/** Caches compiled modules by source text, because most modules are the same in both versions. */
+const compiled = new Map<string, string>();
+
+const TYPED = /\.([cm]?)ts$/;
+
+/**
+ * Prepares the modules of a version for Node. A user's modules run in the snapshot as they are. Lockstep's own modules are copied, with a
+ * stand-in for the engine.
+ * @param asWritten keeps the TypeScript, so that mutants can be made from it
+ * @returns the folder that corresponds to the root of the repository, and the URL of the entry module
+ */
+export async function loadable(
+  { snapshot, texts, engine, entry, isOwn }: Version,
+  asWritten: boolean = false,
+): Promise<{ readonly folder: string; readonly url: string }> {
+  if (!isOwn) return { folder: snapshot.root, url: pathToFileURL(join(snapshot.root, entry)).href };
+  const folder = join(snapshot.root, asWritten ? '.review-sources' : '.review-modules');
+  // There are many modules, so they are compiled once for all threads.
+  const compiler = asWritten || loadsTypes ? undefined : await loadCompiler();
+  const fileOf = (path: string): string => join(folder, compiler === undefined ? path : path.replace(TYPED, '.$1js'));
+  for (const [path, text] of texts) {
+    if (compiler === undefined || !TYPED.test(path)) writeText(fileOf(path), text);
+    else {
+      const known = compiled.get(text) ?? transpile(compiler, path, text);
+      compiled.set(text, known);
+      writeText(fileOf(path), known);
+    }
+  }
+  for (const path of engine) writeText(fileOf(path), reexportOf(new URL('./engine.ts', import.meta.url)));
+  return { folder, url: pathToFileURL(fileOf(entry)).href };
+}
+
+/** Loads the entry that `loadable` has prepared. */
+export async function importBindings(url: string): Promise<Readonly<Record<string, unknown>>> {
+  const file = fileURLToPath(url);
+  return file.endsWith('.json') ? { binding: liveBinding(JSON.parse(decodeText(readFileSync(file)))) } : importFile(file);
+}

@@ -1,0 +1,121 @@
+/**
+ * The lockstep check as an assertion, for vitest and any other runner that treats a thrown error as a failure. The check runs in the test's
+ * thread, where a runner cannot interrupt it. Use `lockstep conform` for models that take longer than a minute.
+ */
+
+import type { Tagged } from '../../../src/core/index.ts';
+import { TlaError } from '../../checker/common/errors.ts';
+import type { AnyBinding, Binding } from '../../runner/compare/binding.ts';
+import { claim } from '../../runner/jobs/claim.ts';
+import { conformReport } from '../../runner/jobs/findings.ts';
+import { compare } from '../../runner/jobs/job.ts';
+import { type ConformReport, type ModelReport, neverTaken, overallVerdict, type Search } from '../../runner/jobs/model-report.ts';
+import { selectModels } from '../../runner/project/catalogue.ts';
+import { colorsFor } from '../../runner/report/colors.ts';
+import { protocolCoverage } from '../../runner/report/coverage.ts';
+import { problemsOf } from '../../runner/report/finding.ts';
+import { anySeed, DEPTH } from '../../support/random.ts';
+import { catalogueOf } from './replay.ts';
+
+export { type LeftOut, readTraces, type TraceInFile } from '../../engines/trace-files.ts';
+export type { Guard } from '../../runner/replay/guards.ts';
+export { expectRefusal, expectReplay, type Refusal, type ReplayOptions, replayTests, type TracesReplayed } from './replay.ts';
+
+/** The options of `expectLockstep`. */
+export interface ExpectOptions {
+  /** The name of one model. By default, all models of size `default` are checked. */
+  readonly model?: string;
+  /** The folder that the binding's paths are relative to. The default is the folder where the tests run. */
+  readonly root?: string;
+  /**
+   * The required coverage. `actions` (the default) requires that every action is taken. `guards` also requires that every guard of the
+   * specification is seen both true and false. `none` is for a model that is known to leave something out.
+   */
+  readonly coverage?: 'actions' | 'guards' | 'none';
+  /** The check fails if the model has more states than this. */
+  readonly maxStates?: number;
+  /** Takes this many random walks instead of exploring all states. Use it for a model that is too large. */
+  readonly walks?: number;
+  /** The number of steps in each walk. */
+  readonly depth?: number;
+  /** The seed of the walks. The default is a random seed, which a failure prints. */
+  readonly seed?: number;
+}
+
+/** The totals of a successful check, over all models. */
+export interface Compared {
+  readonly states: number;
+  readonly transitions: number;
+  /** False if some model was only tested. `claim` then gives the reason. */
+  readonly proved?: boolean;
+  /** A sentence that states the result and its bounds. */
+  readonly claim: string;
+}
+
+/**
+ * Expects that code and specification take the same steps in every reachable state of a model. Otherwise it throws an error with the report of
+ * `lockstep conform`: a shortest path, the difference, and the locations in both sources. It also throws if an invariant fails, or if a limit ends the check early.
+ */
+export async function expectLockstep<S, A extends Tagged, V extends string>(
+  binding: AnyBinding | Binding<S, A, V>,
+  options: ExpectOptions = {},
+): Promise<Compared> {
+  const { coverage = 'actions' } = options;
+  const catalogue = catalogueOf(binding, options.root);
+  const task = taskOf(options);
+  const models: ModelReport[] = [];
+  const warnings = new Set<string>();
+  try {
+    for (const selected of selectModels(catalogue, options.model, task.mode === 'simulate')) {
+      const asked = { argument: binding.protocol, cwd: process.cwd(), colors: false, coverage: coverage === 'guards', task };
+      const { reports } = await compare(catalogue, selected, asked, { warn: (text) => warnings.add(text), progress: () => {} });
+      models.push(...reports);
+    }
+  } catch (error) {
+    throw error instanceof TlaError ? new Error(explained(error, options)) : error;
+  }
+  const never = coverage === 'none' ? [] : neverTaken(models);
+  const report: ConformReport = {
+    ...overallVerdict(models, never),
+    models,
+    task,
+    never,
+    outside: coverage === 'none' ? neverTaken(models) : [],
+    coverage: coverage === 'guards' ? protocolCoverage(models) : undefined,
+    command: '',
+  };
+  const problem = problemText(report);
+  if (problem !== undefined) throw new Error([problem, ...[...warnings].map((text) => `Warning: ${text}`)].join('\n\n'));
+  const sum = (f: (m: ModelReport) => number): number => models.reduce((all, m) => all + f(m), 0);
+  return {
+    states: sum((m) => m.result.states),
+    transitions: sum((m) => m.result.transitions),
+    proved: models.every((m) => m.result.complete),
+    claim: claim(report, colorsFor(false)),
+  };
+}
+
+function taskOf({ walks, maxStates, depth = DEPTH, seed = anySeed() }: ExpectOptions): Search {
+  return walks === undefined ? { mode: 'exhaustive', maxStates } : { mode: 'simulate', walks, depth, seed };
+}
+
+/** The full reports of all problems, or undefined if there are none. */
+function problemText(report: ConformReport): string | undefined {
+  const { task, verdict } = report;
+  // A divergence ends the search early, so missing coverage is not reported with it.
+  const problems = problemsOf(conformReport(report, verdict !== 'divergent'));
+  if (problems.length === 0) return undefined;
+  const texts = problems.map(({ names, problem: { rule, message, details } }) => {
+    // The report of a divergence or a violation begins with its message.
+    const text = ['divergence', 'safety', 'assumption'].includes(rule) && details !== '' ? details : `${message}\n${details}`;
+    return `${names.join(', ')}: ${text.trimEnd()}`;
+  });
+  return [...texts, ...(task.mode === 'simulate' ? [`To repeat the walks, use the seed ${task.seed}.`] : [])].join('\n\n');
+}
+
+/** Renders an error in the user's files. A missing file gets a hint, because the usual cause is a wrong root folder. */
+function explained(error: TlaError, { root }: ExpectOptions): string {
+  const text = error.render();
+  if (root !== undefined || !/cannot be read: there is no such file/.test(text)) return text;
+  return `${text}\nA binding names its files relative to the folder where the tests run; { root: FOLDER } names another one.`;
+}

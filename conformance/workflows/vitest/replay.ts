@@ -1,0 +1,210 @@
+/** Replay as assertions and as tests. Nothing here imports a test runner, so it also works in a plain script. */
+
+import { existsSync } from 'node:fs';
+import { join, relative } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import type { Tagged } from '../../../src/core/index.ts';
+import { TlaError } from '../../checker/common/errors.ts';
+import { findTraces, type LeftOut, readTraceFile, readTraces, type TraceInFile } from '../../engines/trace-files.ts';
+import { type AnyBinding, anyBinding, type Binding } from '../../runner/compare/binding.ts';
+import { requireParts } from '../../runner/compare/fit.ts';
+import { traceReport } from '../../runner/jobs/explain-trace.ts';
+import { catalogueFor } from '../../runner/jobs/load.ts';
+import { detailsOf, type ModelReport } from '../../runner/jobs/model-report.ts';
+import type { Catalogue } from '../../runner/project/catalogue.ts';
+import { packageRoot } from '../../runner/project/folder.ts';
+import type { Guard } from '../../runner/replay/guards.ts';
+import { once } from '../../runner/replay/model.ts';
+import { Session } from '../../runner/replay/session-node.ts';
+
+/** A binding, or the name of one of Lockstep's protocols, such as `raft`. */
+type Subject<S, A extends Tagged, V extends string> = AnyBinding | Binding<S, A, V> | string;
+
+/** Files and folders. Relative paths start in the folder where the tests run. */
+type Paths = string | URL | readonly (string | URL)[];
+
+export interface ReplayOptions {
+  /** The name of one of the binding's models. Without `model` and `config`, each trace is replayed on the models that it fits. */
+  readonly model?: string;
+  /** The `.cfg` file that the traces were made with. */
+  readonly config?: string | URL;
+  /** The folder that the binding's paths are relative to. The default is the folder where the tests run. */
+  readonly root?: string;
+}
+
+export interface TracesReplayed {
+  /** Each trace, with the model that it was replayed on. */
+  readonly traces: readonly { readonly name: string; readonly model: string; readonly steps: number }[];
+  /** The entries of folders that contain no trace. */
+  readonly leftOut: readonly LeftOut[];
+}
+
+/** The step of a trace that neither the specification nor the code takes. */
+export interface Refusal {
+  /** The number of the unreachable state, counted from 1 as in TLC. `line` is its line in the file. */
+  readonly stateNumber: number;
+  readonly line: number | undefined;
+  /** The step as the specification calls it, such as `Phase2b(a1, 1, v1)`. Undefined if the trace does not tell which step it is. */
+  readonly step: string | undefined;
+  /** The guards that refuse the step. They are undefined if the step is enabled and leads to another state. */
+  readonly specGuard: Guard | undefined;
+  readonly codeGuard: Guard | undefined;
+  /** How the state of the trace differs from the state that the step leads to. */
+  readonly differences: readonly { readonly path: string; readonly trace: string | null; readonly code: string | null }[];
+  /** The report that `lockstep replay` would print. */
+  readonly report: string;
+}
+
+/**
+ * Expects that every trace is a behaviour of specification and code, and that both allow the same steps in each of its states. Otherwise it throws
+ * an error with the report of `lockstep replay`. It also throws if there is no trace, or if a trace cannot be read.
+ */
+export function expectReplay<S, A extends Tagged, V extends string>(
+  binding: Subject<S, A, V>,
+  paths: Paths,
+  options: ReplayOptions = {},
+): Promise<TracesReplayed> {
+  return plainErrors(async () => {
+    const { traces, leftOut } = readTraces(paths);
+    const reports = await (await replayerFor(binding, options))(traces);
+    fail([...reports.map(detailsOf), ...leftOut.filter(({ holdsTrace }) => holdsTrace).map(leftOutText)]);
+    return { traces: reports.flatMap((report) => report.traces.map(({ name, steps }) => ({ name, model: report.name, steps }))), leftOut };
+  });
+}
+
+/**
+ * Expects that the code refuses a trace, such as the counterexample of a broken specification. It throws if the code takes the whole trace, or if
+ * the code and the binding's specification differ on the way. @returns the step and the guards, for the test to assert
+ */
+export function expectRefusal<S, A extends Tagged, V extends string>(
+  binding: Subject<S, A, V>,
+  file: string | URL,
+  options: ReplayOptions = {},
+): Promise<Refusal> {
+  return plainErrors(async () => {
+    const { traces } = readTraces(file);
+    const [only, ...others] = traces;
+    if (only === undefined || others.length > 0) throw new Error(`expectRefusal takes one trace, but ${pathOf(file)} has ${traces.length}`);
+    const [first, ...more] = (await (await replayerFor(binding, options))([only])).map(refusalOf);
+    if (first === undefined || more.length > 0)
+      throw new Error(`${only.name} fits ${more.length + 1} bindings, but expectRefusal takes one`);
+    return first;
+  });
+}
+
+function refusalOf(report: ModelReport): Refusal {
+  const [trace] = report.traces;
+  if (trace?.verdict === 'identical')
+    throw new Error(`${trace.name} was not refused: the code takes all its ${trace.steps} steps in ${report.name}`);
+  if (trace?.failure === undefined || trace.verdict === 'incomplete') throw new Error(detailsOf(report));
+  const { state, step, specGuard, codeGuard, differences } = trace.failure;
+  return {
+    stateNumber: state + 1,
+    line: trace.line,
+    step,
+    specGuard,
+    codeGuard,
+    differences: differences.map(({ path, trace, nearest }) => ({ path, trace, code: nearest })),
+    report: detailsOf(report),
+  };
+}
+
+/** The `test` function of vitest or of `node:test`. */
+type Test = (name: string, options: { timeout?: number; skip?: boolean }, body: () => Promise<void>) => unknown;
+
+/** The first test also loads the models, which takes longer than vitest's default of 5 seconds on a busy machine. */
+const TIMEOUT = 120_000;
+
+/**
+ * Defines a test for each trace in files and folders, which passes as `expectReplay` does. If there is no trace, or a trace cannot be read, a test
+ * fails. Other files of a folder are listed as skipped tests.
+ */
+export function replayTests<S, A extends Tagged, V extends string>(
+  test: Test,
+  binding: Subject<S, A, V>,
+  paths: Paths,
+  options: ReplayOptions = {},
+): void {
+  const replayer = once(() => replayerFor(binding, options));
+  const define = (name: string, body: () => Promise<void>, skip = false): unknown =>
+    test(name, { timeout: TIMEOUT, skip }, () => plainErrors(body));
+  /** An error in reading a file becomes a failing test, so that the other tests still run. */
+  const reading = (name: string, read: () => void): void => {
+    try {
+      read();
+    } catch (error) {
+      define(name, () => Promise.reject(error));
+    }
+  };
+  const named = [paths].flat().map(pathOf);
+  reading(named.join(', ') || 'traces', () => {
+    const { files, leftOut } = findTraces(process.cwd(), named);
+    for (const file of files) {
+      reading(file, () => {
+        for (const trace of readTraceFile(process.cwd(), file))
+          define(trace.name, async () => fail((await (await replayer())([trace])).map(detailsOf)));
+      });
+    }
+    for (const entry of leftOut) define(leftOutText(entry), async () => fail([leftOutText(entry)]), !entry.holdsTrace);
+  });
+}
+
+async function replayerFor<S, A extends Tagged, V extends string>(
+  subject: Subject<S, A, V>,
+  options: ReplayOptions,
+): Promise<(traces: readonly TraceInFile[]) => Promise<readonly ModelReport[]>> {
+  const cwd = process.cwd();
+  const catalogue = typeof subject === 'string' ? await catalogueFor(subject, cwd) : catalogueOf(subject, options.root);
+  const config = options.config === undefined ? undefined : pathOf(options.config);
+  const session = await Session.open({ catalogue, cwd, model: options.model, config, coverage: false }, (text) =>
+    process.emitWarning(text),
+  );
+  const task = { mode: 'replay', files: [], leftOut: [], config } as const;
+  const replayAll = async (traces: readonly TraceInFile[]): Promise<readonly ModelReport[]> => {
+    const reports: ModelReport[] = [];
+    for (const trace of traces)
+      for (const replayed of await session.replay(trace))
+        reports.push(traceReport({ cwd, colors: false, catalogue, argument: '', task }, replayed, true));
+    return reports;
+  };
+  // Concurrent tests take turns, because they share the session.
+  let previous: Promise<unknown> = Promise.resolve();
+  return (traces) => {
+    const reports = previous.then(() => replayAll(traces)).finally(() => session.close());
+    previous = reports.catch(() => undefined);
+    return reports;
+  };
+}
+
+/** The paths in Lockstep's own bindings are relative to the package, wherever the tests run. */
+export function catalogueOf<S, A extends Tagged, V extends string>(
+  binding: AnyBinding | Binding<S, A, V>,
+  root: string | undefined,
+): Catalogue {
+  const given = 'open' in binding ? binding : anyBinding(binding);
+  given.open(requireParts);
+  const isOwn = !existsSync(given.spec) && existsSync(join(packageRoot(), given.spec));
+  return { bindings: [given], root: root ?? (isOwn ? packageRoot() : process.cwd()) };
+}
+
+function pathOf(path: string | URL): string {
+  return typeof path === 'string' ? path : relative(process.cwd(), fileURLToPath(path)) || '.';
+}
+
+function leftOutText({ path, reason }: LeftOut): string {
+  return `${path} is left out: ${reason}`;
+}
+
+function fail(problems: readonly string[]): void {
+  const text = problems.filter((problem) => problem !== '').join('\n');
+  if (text !== '') throw new Error(text);
+}
+
+/** A test runner prints only the message of an error, so the message needs the file and the line. */
+async function plainErrors<T>(run: () => Promise<T>): Promise<T> {
+  try {
+    return await run();
+  } catch (error) {
+    throw error instanceof TlaError ? new Error(error.render()) : error;
+  }
+}

@@ -1,0 +1,16 @@
+/** Started by cluster.slow.test.ts, to be killed: it has two processes that run for ever, and a temporary folder. */
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { Nodes } from '../../../../conformance/clusters/local/nodes.ts';
+
+const [folder = ''] = process.argv.slice(2);
+const names = ['n1', 'n2'];
+const launches = names.map((name) => ({ name, args: ['-e', 'setInterval(() => {}, 1000)'], log: join(folder, name) }));
+const nodes = new Nodes(launches, folder);
+const pids = (): readonly number[] =>
+  names.flatMap((name) => {
+    const life = nodes.life(name);
+    return life.is === 'running' && life.pid !== undefined ? [life.pid] : [];
+  });
+while (pids().length < names.length) await sleep(20);
+console.log(JSON.stringify(pids()));

@@ -1,0 +1,193 @@
+/** Bugs of shells, as they were in real systems, each put between a server and what it stands on. */
+import type { Plant } from '../../../../conformance/clusters/simulation/servers.ts';
+import { readGreeting } from '../../../../src/node/server/rollback/greeting.ts';
+import type { Envelope } from '../../../../src/node/server/world/envelope.ts';
+
+/** The disk says that a write is made before it is: messages leave, and clients are answered, of what a crash undoes. */
+export const earlyRelease: Plant = {
+  world: (world) => ({
+    ...world,
+    disk: {
+      read: () => world.disk.read(),
+      write(changes, done) {
+        world.disk.write(changes, (error) => error !== undefined && done(error));
+        world.soon(() => done());
+      },
+      close: () => world.disk.close(),
+    },
+  }),
+};
+
+/** The disk says twice that a write is made. */
+export const tellsTwice: Plant = {
+  world: (world) => ({
+    ...world,
+    disk: {
+      ...world.disk,
+      write(changes, done) {
+        world.disk.write(changes, (error) => {
+          done(error);
+          world.soon(() => done(error));
+        });
+      },
+    },
+  }),
+};
+
+/** A leader applies, and answers for, what it has in its log, and not only what is committed; and what it took for committed it does so for ever. */
+export const answersBeforeCommit: Plant = {
+  protocol: (runnable) => {
+    const known = new Map<unknown, number>();
+    return {
+      ...runnable,
+      // Each start of a server has a configuration of its own.
+      view: (c, self, state) => {
+        const view = runnable.view(c, self, state);
+        const commit = Math.max(known.get(c) ?? 0, view.role === 'leader' ? view.last : view.commit);
+        known.set(c, commit);
+        return { ...view, commit };
+      },
+    };
+  },
+};
+
+/** Who asks again does it under another number. */
+export const retriesAreNew: Plant = {
+  world: (world) => {
+    const asked = new Set<string>();
+    const changed = (e: Envelope): Envelope => {
+      if (e.kind !== 'request' || e.request.type !== 'CommandRequest') return e;
+      const key = `${e.group} ${e.request.client} ${e.request.serial}`;
+      if (!asked.has(key)) {
+        asked.add(key);
+        return e;
+      }
+      return { ...e, request: { ...e.request, serial: e.request.serial + 1_000_000 } };
+    };
+    return { ...world, send: (to, envelopes) => world.send(to, envelopes.map(changed)) };
+  },
+};
+
+/** A leader answers reads at once, without asking whether it still leads. */
+export const readsWithoutRound: Plant = {
+  protocol: (runnable) => ({
+    ...runnable,
+    step: (c, self, state, event) => {
+      const { role, commit } = runnable.view(c, self, state);
+      if (event.type !== 'ClientRead' || role !== 'leader') return runnable.step(c, self, state, event);
+      return { state, send: [{ type: 'ReadResponse', read: event.r, index: commit } as never], taken: [event as never] };
+    },
+    receiver: (m) => (runnable.readAt(m) === undefined ? runnable.receiver(m) : undefined),
+  }),
+};
+
+/** The leader never finds that its quorum is gone. */
+const neverStepsDown = <S>(_: unknown, __: string, state: S): { state: S; send: never[]; taken: never[] } => ({
+  state,
+  send: [],
+  taken: [],
+});
+
+/** A leader's clock almost stops, for its lease and for CheckQuorum. No bound of the drift allows for that. */
+export const leadersClockStands: Plant = {
+  protocol: (runnable) => ({
+    ...runnable,
+    checkQuorum: neverStepsDown,
+    timed: (c, self, state, event) => {
+      const isSlow = event.type === 'Elapse' && runnable.view(c, self, state).role === 'leader';
+      const seen = isSlow ? { ...event, d: Math.floor(event.d / 100) } : event;
+      return runnable.timed?.(c, self, state, seen) ?? { state, send: [], taken: [] };
+    },
+  }),
+};
+
+/** The vote is not written. */
+export const forgetsItsVote: Plant = {
+  protocol: (runnable) => ({
+    ...runnable,
+    stored: (durable) => {
+      const stored = runnable.stored(durable);
+      return { ...stored, meta: { ...(stored.meta as object), votedFor: undefined } };
+    },
+  }),
+};
+
+/** Only a part of what belongs together is written when a machine loses its power. */
+export const tornWrites: Plant = {
+  world: (world) => ({
+    ...world,
+    disk: {
+      read: () => world.disk.read(),
+      write(changes, done) {
+        const half = Math.ceil(changes.length / 2);
+        world.disk.write(changes.slice(0, half), (error) =>
+          error === undefined ? world.disk.write(changes.slice(half), done) : done(error),
+        );
+      },
+      close: () => world.disk.close(),
+    },
+  }),
+};
+
+/** The check is omitted: servers still remember each other's writes, but never object to a folder, and accept messages from any run. */
+export const nobodyObjects: Plant = {
+  world: (world) => {
+    const changed = (e: Envelope): Envelope => {
+      const { stamp: _, ...unstamped } = e;
+      if (e.kind !== 'refusal') return unstamped;
+      const greeting = readGreeting(e.greeting);
+      if (greeting === undefined) return e;
+      const runs = greeting.runs.map(({ id, from, time }) => ({ id, from, time }));
+      return { ...e, greeting: { ...greeting, runs, verdict: greeting.verdict && { ...greeting.verdict, is: 'intact' } } };
+    };
+    return { ...world, send: (to, envelopes) => world.send(to, envelopes.map(changed)) };
+  },
+};
+
+/** A server notices that its folder is old, but does not recognize votes, and so gives them before it has caught up. */
+export const oldFoldersVote: Plant = {
+  protocol: (runnable) => {
+    const { recovery } = runnable;
+    if (recovery === undefined) return runnable;
+    return { ...runnable, recovery: { ...recovery, terms: (m) => ({ ...recovery.terms(m), election: undefined }) } };
+  },
+};
+
+/** Pull-based Raft as it was released: rounds start again in each term, and a heartbeat of an old term is answered with its round. */
+export const confirmsOldRounds: Plant = {
+  protocol: (runnable) => ({
+    ...runnable,
+    config: (...settings) => ({ ...runnable.config(...settings), distinctRounds: false }),
+    step: (c, self, state, event) => {
+      const result = runnable.step(c, self, state, event);
+      const { type, round } = Object(event.type === 'Receive' && event.m);
+      if (type !== 'HeartbeatRequest') return result;
+      return { ...result, send: result.send.map((m) => (Object(m).type === 'HeartbeatResponse' ? { ...m, round } : m)) };
+    },
+  }),
+};
+
+/** A reply of this type counts for the receiver's current term or ballot, however old it is. */
+export const countsOld = (type: string, field: 'term' | 'bal'): Plant => ({
+  protocol: (runnable) => ({
+    ...runnable,
+    step: (c, self, state, event) => {
+      const { term } = runnable.view(c, self, state);
+      const isOld = event.type === 'Receive' && Object(event.m).type === type && Object(event.m)[field] < term;
+      return runnable.step(c, self, state, isOld ? { ...event, m: { ...event.m, [field]: term } } : event);
+    },
+  }),
+});
+
+/** The last entry on the disk is not read at a restart. */
+export const dropsLastEntry: Plant = {
+  protocol: (runnable) => ({ ...runnable, restored: (c, x) => runnable.restored(c, { ...x, log: x.log.slice(0, -1) }) }),
+};
+
+/** The files of a snapshot are deleted as soon as they are written. */
+export const losesChunks: Plant = {
+  world: ({ chunks, ...world }) => ({
+    ...world,
+    ...(chunks && { chunks: { ...chunks, write: (name, bytes, done) => chunks.write(name, bytes, () => chunks.remove(name, done)) } }),
+  }),
+};

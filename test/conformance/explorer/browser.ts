@@ -1,0 +1,83 @@
+/** The command `lockstep explore` and a real browser, for the tests of the page. Both are started when the first test needs them. */
+import { type Browser, type BrowserContextOptions, chromium, type Page } from 'playwright-core';
+import type { TestContext } from 'vitest';
+import { run } from '../../../conformance/cli/run.ts';
+import { realChromium } from '../engines/real.ts';
+
+export interface Shown {
+  readonly name: string;
+  readonly text: string;
+}
+
+/** Wide and light, unless a test wants it otherwise. */
+const USUAL: BrowserContextOptions = { viewport: { width: 1280, height: 800 }, colorScheme: 'light', reducedMotion: 'reduce' };
+
+export class Explorer {
+  private readonly argv: readonly string[];
+  private readonly cwd: string;
+  private browser: Promise<Browser> | undefined;
+  private address: Promise<string> | undefined;
+  private ended: Promise<number> | undefined;
+  private isOver = false;
+  /** What the pages complained of. */
+  readonly complaints: string[] = [];
+
+  constructor(cwd: string, ...argv: readonly string[]) {
+    [this.cwd, this.argv] = [cwd, argv];
+  }
+
+  /** Opens the page. @param hash what follows the address; default: what the command printed */
+  async open(ctx: TestContext, hash?: string, options: BrowserContextOptions = {}): Promise<Page> {
+    const executablePath = realChromium(ctx);
+    this.address ??= this.serve();
+    this.browser ??= chromium.launch({ executablePath, args: ['--no-sandbox'], timeout: 120_000 });
+    const [address, browser] = await Promise.all([this.address, this.browser]);
+    const context = await browser.newContext({ ...USUAL, ...options });
+    // An open page keeps its worker and its memory.
+    ctx.onTestFinished(() => context.close());
+    context.setDefaultTimeout(240_000);
+    const page = await context.newPage();
+    page.on('pageerror', (error) => this.complaints.push(error.message));
+    await page.goto(hash === undefined ? address : new URL(`/${hash}`, address).href);
+    await page.locator('.start, .explorer').waitFor();
+    return page;
+  }
+
+  async close(): Promise<void> {
+    this.isOver = true;
+    await (await this.browser)?.close();
+    await this.ended;
+  }
+
+  /** Runs the command until `close`. */
+  private serve(): Promise<string> {
+    return new Promise((resolve, reject) => {
+      let said = '';
+      const io = {
+        cwd: this.cwd,
+        columns: 120,
+        colors: false,
+        live: false,
+        out: (text: string): void => resolve(text.trim()),
+        err: (text: string): void => {
+          said += text;
+        },
+        interrupted: () => this.isOver,
+        lastWords: () => {},
+      };
+      this.ended = run(['explore', ...this.argv, '--port', '0'], io);
+      this.ended.then(() => reject(new Error(said)), reject);
+    });
+  }
+}
+
+/** Drops files on the page, as the mouse would. */
+export async function drop(page: Page, ...files: readonly Shown[]): Promise<void> {
+  // As text: the tests know no types of the browser.
+  const data = await page.evaluateHandle(`(() => {
+    const transfer = new DataTransfer();
+    for (const { name, text } of ${JSON.stringify(files)}) transfer.items.add(new File([text], name));
+    return transfer;
+  })()`);
+  await page.dispatchEvent('body', 'drop', { dataTransfer: data });
+}

@@ -1,0 +1,145 @@
+/** The pages of reported bugs, as `explore --out` writes them and a static server hosts them under a path. */
+import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { join } from 'node:path';
+import type { AxeResults } from 'axe-core';
+import { type Browser, chromium } from 'playwright-core';
+import { afterAll, beforeAll, describe, expect, it, type TestContext, vi } from 'vitest';
+import { catalogues } from '../../../conformance/bindings/mutants.ts';
+import { xraft33 } from '../../../conformance/bindings/raft/reports.ts';
+import { descriptionOf, pageFileOf, previewFileOf } from '../../../conformance/explorer/api/bug-page.ts';
+import type { Library } from '../../../conformance/explorer/api/types.ts';
+import { serve } from '../../../conformance/explorer/open/serve-node.ts';
+import { builtLibrary } from '../../../scripts/bug-pages/library.ts';
+import { crop, HASHES_FILE, hashOf, PUBLIC, previews, staticTab } from '../../../scripts/bug-pages/previews.ts';
+import { pathOf, reportedBugs, storedStates, subjectOf, violates } from '../../../scripts/bug-pages/states.ts';
+import { Folder } from '../cli/support.ts';
+import { realChromium } from '../engines/real.ts';
+
+const HOSTED = 'https://example.org/explorer/';
+const PATH = 'some/path/';
+const AGAIN = 'run npm run bug-pages';
+const reports = reportedBugs.flatMap((bug) => bug.reports);
+const folder = new Folder();
+let server: Awaited<ReturnType<typeof serve>>;
+let library: Library;
+let launched: Promise<Browser> | undefined;
+
+const urlOf = (file: string): string => `${server.address}${PATH}${file}`;
+
+function browser(ctx: TestContext): Promise<Browser> {
+  launched ??= chromium.launch({ executablePath: realChromium(ctx), args: ['--no-sandbox'], timeout: 120_000 });
+  return launched;
+}
+
+beforeAll(async () => {
+  folder.write({ 'package.json': JSON.stringify({ lockstep: { explorer: HOSTED } }) });
+  expect(await folder.run(['explore', '--out', PATH])).toMatchObject({ code: 0 });
+  server = await serve(folder.path, new Map(), 0);
+  library = await builtLibrary(join(folder.path, PATH));
+});
+
+afterAll(async () => {
+  await (await launched)?.close();
+  server.close();
+  folder.remove();
+});
+
+describe('the catalogue', () => {
+  it('cites reports only in the field that gives them a page', () => {
+    const citing = catalogues.flatMap(({ mutants }) => mutants).filter(({ title, why }) => /#\d|[A-Z]{3,}-\d|https?:/.test(title + why));
+    expect(citing.map(({ id }) => id)).toEqual([]);
+  });
+
+  it('gives each report its own id, URL, title and summary', () => {
+    expect(reports.length).toBeGreaterThan(10);
+    for (const field of ['id', 'url', 'title', 'summary'] as const)
+      expect(new Set(reports.map((report) => report[field])).size, field).toBe(reports.length);
+  });
+
+  it.for(reportedBugs)('has a path on which $key ends at a violation', async (bug) => {
+    const state = storedStates()[bug.key] ?? expect.unreachable(AGAIN);
+    const session = await library.open(subjectOf(bug, state.model));
+    const path = pathOf(state);
+    const view = await session.view(path);
+    expect(violates(view, state.property), AGAIN).toBe(true);
+    const before = await Promise.all(path.steps.map((_, n) => session.view({ ...path, steps: path.steps.slice(0, n) })));
+    // The mutant must be the cause, so the specification refuses at least one step.
+    expect(path.steps.map((step, n) => before[n]?.steps[step]?.side)).toContain('code');
+  });
+});
+
+describe('a preview image', () => {
+  it.for(previews)('$file is a small PNG of the declared size', ({ file }) => {
+    const png = readFileSync(new URL(file, PUBLIC));
+    expect([png.toString('latin1', 1, 4), png.readUInt32BE(16), png.readUInt32BE(20)]).toEqual(['PNG', 1200, 630]);
+    expect(png.length).toBeLessThan(30_000);
+  });
+
+  it('has a relative URL unless a hosted explorer is set', async () => {
+    vi.stubEnv('LOCKSTEP_EXPLORER', '');
+    await folder.run(['explore', '--out', 'plain']);
+    expect(folder.read(`plain/${pageFileOf(xraft33)}`)).toContain(`"og:image" content="./${previewFileOf(xraft33)}"`);
+    expect(folder.read(`${PATH}index.html`)).toContain(`"og:image" content="${HOSTED}preview.png"`);
+  });
+});
+
+describe('in a browser', () => {
+  it('each page has its tags, its link and its broken state before any script runs', async (ctx) => {
+    const tab = await staticTab(await browser(ctx));
+    const hashes: Record<string, string> = {};
+    for (const report of reports) {
+      await tab.goto(urlOf(pageFileOf(report)));
+      const tag = (name: string): Promise<string | null> => tab.locator(`meta[property="og:${name}"]`).getAttribute('content');
+      const link = tab.locator('.bug a').getAttribute('href');
+      expect(await Promise.all([tab.title(), tag('title'), tag('description'), tag('image'), link])).toEqual([
+        `${report.title} | Lockstep`,
+        report.title,
+        descriptionOf(report),
+        `${HOSTED}${previewFileOf(report)}`,
+        report.url,
+      ]);
+      expect([await tab.locator('.failure').isVisible(), await tab.locator('.stage').isVisible()]).toEqual([true, true]);
+      expect((await fetch(urlOf(previewFileOf(report)))).headers.get('content-type')).toBe('image/png');
+      for (const preview of previews.filter(({ page }) => page === pageFileOf(report))) {
+        await crop(tab, preview);
+        hashes[preview.file] = await hashOf(tab, preview);
+      }
+    }
+    expect(hashes, `A preview image is out of date: ${AGAIN}`).toEqual(JSON.parse(readFileSync(HASHES_FILE, 'utf8')));
+  });
+
+  it('one click leads from the start page to a working explorer at the broken state', async (ctx) => {
+    const tab = await (await browser(ctx)).newPage({ reducedMotion: 'reduce', viewport: { width: 390, height: 800 } });
+    tab.setDefaultTimeout(240_000);
+    const errors: string[] = [];
+    tab.on('pageerror', (error) => errors.push(error.message));
+    await tab.goto(urlOf('index.html'));
+    await tab.locator('.start').waitFor();
+    const links = await Promise.all((await tab.locator('.reports a:visible').all()).map((link) => link.getAttribute('href')));
+    expect(links.sort()).toEqual(reports.map(pageFileOf).sort());
+
+    await tab.getByRole('link', { name: xraft33.title }).click();
+    await tab.locator('#page:not([data-starting]) .bug').waitFor();
+    const picture = tab.locator('.failure, .stage');
+    const broken = await picture.allTextContents();
+    const built = await staticTab(await browser(ctx));
+    await built.goto(urlOf(pageFileOf(xraft33)));
+    expect(broken).toEqual(await built.locator('.failure, .stage').allTextContents());
+
+    await tab.addScriptTag({ path: createRequire(import.meta.url).resolve('axe-core/axe.min.js') });
+    const { violations }: AxeResults = await tab.evaluate('axe.run(".bug")');
+    expect(violations).toEqual([]);
+    expect(await tab.evaluate('document.documentElement.scrollWidth')).toBe(390);
+
+    await tab.getByRole('button', { name: 'First wrong step' }).click();
+    await expect.poll(() => picture.allTextContents()).not.toEqual(broken);
+    await tab.getByRole('button', { name: 'Broken state' }).click();
+    await expect.poll(() => picture.allTextContents()).toEqual(broken);
+
+    // Another subject must not appear under this bug's title.
+    await tab.locator('a.home').click();
+    await tab.locator('.start').waitFor();
+    expect([tab.url(), await tab.title(), errors]).toEqual([urlOf('index.html#/'), 'Lockstep explorer', []]);
+  });
+});

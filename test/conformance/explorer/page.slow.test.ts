@@ -1,0 +1,356 @@
+/** The page of `lockstep explore` in a real browser, as someone would use it. */
+import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { join } from 'node:path';
+import type { AxeResults } from 'axe-core';
+import type { Page } from 'playwright-core';
+import { afterAll, describe, expect, it } from 'vitest';
+import { pageFolder } from '../../../conformance/explorer/open/serve-node.ts';
+import { Folder } from '../cli/support.ts';
+import { tracedRun } from '../runner/validate/traced-run.ts';
+import { drop, Explorer } from './browser.ts';
+
+const TICK = `---- MODULE Tick ----
+EXTENDS Naturals
+VARIABLE x
+Init == x = 0
+Up == x < 3 /\\ x' = x + 1
+Reset == x = 3 /\\ x' = 0
+Next == Up \\/ Reset
+Small == x < 3
+====
+`;
+const CONFIG = 'INIT Init\nNEXT Next\nINVARIANT Small\n';
+
+const folder = new Folder();
+folder.write({ 'Tick.tla': TICK, 'Tick.cfg': CONFIG });
+const explorer = new Explorer(folder.path, 'Tick.tla');
+afterAll(async () => {
+  await explorer.close();
+  folder.remove();
+});
+
+/** s1 is elected in term 1. */
+const ELECTION = '0.0.0.2.1.2.3.4.5.4';
+
+const rows = (page: Page) => page.locator('.events li');
+/** The button of a step, which is named as the path names it. */
+const step = (page: Page, name: string) =>
+  page.getByRole('button', { name: `take ${name.replace('(', ' ').replace(')', '')}`, exact: true });
+/** Everything that the panels show. */
+const shown = async (page: Page): Promise<string> => String(await page.locator('.panels').textContent()).replace(/\s+/g, ' ');
+
+describe('a path', () => {
+  it('goes on, back and forward, and forks', async (ctx) => {
+    const page = await explorer.open(ctx, '#raft/replication');
+    await step(page, 'Timeout(s1)').click();
+    await step(page, 'UpdateTerm(s2, 1)').click();
+    await expect
+      .poll(() => rows(page).allTextContents())
+      .toEqual([expect.stringContaining('Initial'), expect.stringContaining('Timeout(s1)'), expect.stringContaining('UpdateTerm(s2, 1)')]);
+    await page.getByRole('button', { name: 'Step back' }).click();
+    await step(page, 'UpdateTerm(s3, 1)').click();
+    await expect.poll(() => rows(page).last().textContent()).toContain('UpdateTerm(s3, 1)');
+    await page.locator('.forks button').click();
+    await expect.poll(() => rows(page).last().textContent()).toContain('UpdateTerm(s2, 1)');
+  });
+
+  it('is in the address: who opens it sees the same', async (ctx) => {
+    const page = await explorer.open(ctx, '#raft/replication');
+    await page.getByRole('button', { name: 'Walk' }).click();
+    await expect.poll(() => rows(page).count()).toBe(11);
+    await page.getByRole('button', { name: 'Step back' }).click();
+    await expect.poll(() => page.locator('[aria-current=step]').textContent()).toMatch(/^9/);
+    const other = await explorer.open(ctx, new URL(page.url()).hash);
+    await expect.poll(() => shown(other)).toBe(await shown(page));
+    expect(await other.getByRole('alert').count()).toBe(0);
+    const stale = await explorer.open(ctx, new URL(page.url()).hash.replace(/state=\w+/, 'state=0123456789abcdef'));
+    expect(await stale.getByRole('alert').textContent()).toContain('the specification has changed since');
+  });
+
+  it('is walked by keys', async (ctx) => {
+    const page = await explorer.open(ctx);
+    await page.keyboard.press('j');
+    await page.keyboard.press('Enter');
+    await expect.poll(() => rows(page).count()).toBe(2);
+    await page.keyboard.press('h');
+    await expect.poll(() => page.locator('[aria-current=step]').textContent()).toContain('Initial');
+    await page.keyboard.press('l');
+    await expect.poll(() => page.locator('[aria-current=step]').textContent()).toContain('Up');
+    await page.keyboard.press('?');
+    await expect.poll(() => page.getByRole('dialog', { name: 'Keyboard shortcuts' }).isVisible()).toBe(true);
+    await page.keyboard.press('Escape');
+    await expect.poll(() => page.getByRole('dialog').count()).toBe(0);
+  });
+
+  it('is undone by the way back of the browser', async (ctx) => {
+    const page = await explorer.open(ctx, '#raft/replication');
+    await step(page, 'Timeout(s1)').click();
+    await expect.poll(() => page.locator('.player output').textContent()).toContain('1 of 1');
+    await step(page, 'UpdateTerm(s2, 1)').click();
+    await expect.poll(() => page.locator('.player output').textContent()).toContain('2 of 2');
+    await page.goBack();
+    await expect.poll(() => page.locator('.player output').textContent()).toContain('1 of 1');
+    expect(await page.locator('.server').first().textContent()).toContain('Candidate');
+  });
+
+  it('is played, and dragged along its line', async (ctx) => {
+    const page = await explorer.open(ctx, `#raft/replication?path=${ELECTION}&at=0`);
+    await page.getByRole('button', { name: 'Play' }).click();
+    await expect.poll(() => page.locator('.player output').textContent()).toContain('9 of 9');
+    expect(await page.locator('.marks li').allTextContents()).toEqual([expect.stringContaining('s1 leads term 1')]);
+    await page.getByRole('slider', { name: 'Step' }).fill('2');
+    await expect.poll(() => page.locator('.player output').textContent()).toContain('2 of 9');
+  });
+});
+
+describe('the logs', () => {
+  const entries = (page: Page) =>
+    page.locator('.server .log').evaluateAll((logs) =>
+      // In the browser, whose types the tests do not know: each entry as its column and its text.
+      logs.map((log) => [...log.children].map((entry) => `${entry.style.gridColumnStart}: ${entry.textContent}`)),
+    );
+
+  it('stand below one axis, also where a snapshot took the place of entries', async (ctx) => {
+    const page = await explorer.open(ctx, '#raft/snapshots');
+    await page.keyboard.press('/');
+    await page.getByRole('textbox').fill('snapshot[s1].lastIncludedIndex = 1 /\\ Len(log[s1]) = 1 /\\ Len(log[s2]) = 2');
+    await page.getByRole('button', { name: 'Search', exact: true }).last().click();
+    await expect.poll(() => page.locator('.snapshot').count()).toBe(1);
+    const [first, second] = await entries(page);
+    expect(first?.[0]).toBe('1: snapshot');
+    // The same entry in the same column.
+    expect(first?.[1]?.replace(/^2: .*term /, '')).toBe(second?.[1]?.replace(/^2: .*term /, ''));
+  });
+
+  it('show no failing guard for a step that was taken', async (ctx) => {
+    const taken = await explorer.open(ctx, `#raft/replication?path=${ELECTION}`);
+    await taken.locator('.listing [data-guard=holds]').first().waitFor();
+    expect(await taken.locator('.listing [data-guard=fails]').count()).toBe(0);
+  });
+});
+
+describe('a failure', () => {
+  it('is the largest text on the page, above the marked servers and the entry that they lost', async (ctx) => {
+    const page = await explorer.open(ctx, '#story/figure-8/end');
+    const headline = page.locator('.failure h2');
+    expect(await headline.textContent()).toBe('The committed entry v1 is gone from s3, and the leader s2 lacks it');
+    const largest = await page.evaluate(`[...document.querySelectorAll('body *')]
+      .reduce((a, b) => (parseFloat(getComputedStyle(b).fontSize) > parseFloat(getComputedStyle(a).fontSize) ? b : a)).textContent`);
+    expect(largest).toBe(await headline.textContent());
+    expect(await page.locator('.server h3').allTextContents()).toEqual(['s1 ☆ Old leader', 's2 ★ Leader', 's3 Follower']);
+    expect(await page.locator('.server[data-involved=true] .command').allTextContents()).toEqual(['v2', 'v1', 'v2', 'v1']);
+    const [top, committed, lost] = await Promise.all(
+      [headline, page.locator('.decided .entry'), page.locator('.entry[data-absent=lost]')].map((one) => one.boundingBox()),
+    );
+    expect(await page.locator('.flight').count()).toBe(0);
+    await page.getByRole('button', { name: /^show \d+ messages$/ }).click();
+    await expect.poll(() => page.locator('.flight').count()).toBeGreaterThan(0);
+    expect(lost?.x).toBe(committed?.x);
+    expect(top?.y).toBeLessThan(committed?.y ?? 0);
+    await page.keyboard.press('g');
+    await expect.poll(() => page.locator('.failure, [data-involved=true], [data-absent]').count()).toBe(0);
+  });
+
+  it('draws two leaders of one term as rivals', async (ctx) => {
+    const page = await explorer.open(ctx, '#raft/VolatileVote_bug?path=0.0.0.0.1.4.5.6.3.4.5');
+    expect(await page.locator('.server[data-role=rival] h3').allTextContents()).toEqual(['s1 ★ Leader', 's2 ★ Leader']);
+  });
+
+  it('opens the path of an old link to a story that has moved to another model', async (ctx) => {
+    const steps = '0.0.0.0.0.3.1.3.4.5.6.5.4.0.0.1.3.6.7.6.0.0.9.10.11.9.11.1.7.8.9.14.16';
+    const page = await explorer.open(ctx, `#raft/Figure8_bug/R16?path=${steps}&story=figure-8`);
+    expect(await page.locator('.failure h2').textContent()).toBe(
+      's1 committed the entry at index 1, although s2 had won term 4 without it',
+    );
+    expect(await page.locator('.story, .notice').count()).toBe(0);
+  });
+});
+
+describe('a message in flight', () => {
+  it('is delivered, dropped and duplicated', async (ctx) => {
+    const page = await explorer.open(ctx, '#raft/replication');
+    const flying = page.locator('.stage .flight');
+    const labels = () => page.locator('.stage .flight .for-readers').allTextContents();
+    await step(page, 'Timeout(s1)').click();
+    await expect.poll(() => flying.count()).toBe(2);
+    await page.getByRole('button', { name: 'RequestVoteRequest from s1 to s3' }).click();
+    await page.getByRole('button', { name: 'Drop', exact: true }).click();
+    await expect.poll(() => flying.count()).toBe(1);
+    await page.getByRole('button', { name: 'RequestVoteRequest from s1 to s2' }).click();
+    await page.getByRole('button', { name: 'Duplicate', exact: true }).click();
+    await expect.poll(labels).toEqual(['RequestVoteRequest from s1 to s2, 2 copies']);
+    await page.locator('.handling').getByRole('button', { name: 'UpdateTerm', exact: true }).click();
+    await page.getByRole('button', { name: 'Deliver', exact: true }).click();
+    await expect.poll(() => rows(page).last().textContent()).toContain('HandleRequestVoteRequest(s2, s1)');
+    await expect.poll(labels).toEqual(['RequestVoteResponse from s2 to s1', 'RequestVoteRequest from s1 to s2']);
+  });
+});
+
+describe('a search', () => {
+  it('finds a state, or says what is wrong with the question', async (ctx) => {
+    const page = await explorer.open(ctx);
+    await page.keyboard.press('/');
+    await page.getByRole('textbox').fill('x = unknown');
+    await page.getByRole('button', { name: 'Search', exact: true }).last().click();
+    await expect.poll(() => page.locator('dialog .bad').textContent()).toMatch(/line 1/);
+    await page.getByLabel('A violated invariant').check();
+    await page.getByRole('button', { name: 'Search', exact: true }).last().click();
+    await expect.poll(() => rows(page).count()).toBe(4);
+    expect(await page.locator('.properties').textContent()).toContain('Small is violated');
+  });
+});
+
+describe('a story', () => {
+  it('is told to its end', async (ctx) => {
+    const page = await explorer.open(ctx, '');
+    const stories = await page
+      .locator('.stories:not(.reports) a')
+      .evaluateAll((links) => links.map((link) => link.getAttribute('href') ?? ''));
+    expect(stories.length).toBeGreaterThanOrEqual(5);
+    for (const story of stories) {
+      const told = await explorer.open(ctx, story);
+      const next = told.locator('.story button.primary');
+      const count = Number(/of (\d+)/.exec(String(await told.locator('.story .count').textContent()))?.[1]);
+      expect(count).toBeGreaterThan(1);
+      for (let at = 2; at <= count; at++) {
+        // A click of the mouse waits for the page to stand still, each time.
+        await next.press('Enter');
+        await expect.poll(() => told.locator('.story .count').textContent()).toBe(`${at} of ${count}`);
+        expect(await told.locator('.story p[aria-live]').textContent()).not.toBe('');
+      }
+      expect(await told.locator('.story').textContent()).toContain('The end');
+      // What saves the protocol is on the screen, and lit.
+      await told.locator('.listing [data-rule=true]').first().waitFor();
+      await told.close();
+    }
+  });
+});
+
+describe('a file that is dropped', () => {
+  const states = [0, 1, 2];
+  const traces = {
+    'a.itf.json': JSON.stringify({ vars: ['x'], states: states.map((x) => ({ x })) }),
+    'tlc.txt': states
+      .map((x) => `State ${x + 1}: <${x === 0 ? 'Initial predicate' : 'Up line 5, col 7 to line 5, col 25 of module Tick'}>\nx = ${x}\n`)
+      .join('\n'),
+    'tlc.json': JSON.stringify({ counterexample: { state: states.map((x) => [x + 1, { x }]), action: [] } }),
+  };
+
+  it.for(Object.entries(traces))('is followed: %s', async ([name, text], ctx) => {
+    const page = await explorer.open(ctx);
+    await drop(page, { name, text });
+    await expect.poll(() => rows(page).count()).toBe(states.length);
+    await page.getByRole('button', { name: 'To the end' }).click();
+    await expect.poll(() => page.locator('.variable').textContent()).toContain('1 → 2');
+  });
+
+  it('may be of a cluster: its logs are opened where they go wrong', async (ctx) => {
+    const logs = [...(await tracedRun({ protocol: 'raft', seed: 1, steps: 300 }))].map(([name, lines]) => ({
+      name: `${name}.ndjson`,
+      text: lines.join('\n'),
+    }));
+    const page = await explorer.open(ctx, '');
+    await drop(page, ...logs);
+    await expect.poll(() => page.getByRole('alert').textContent()).toMatch(/explains all [\d,]+ lines/);
+    await page.getByRole('button', { name: 'Step forward' }).click();
+    await expect.poll(() => page.locator('[aria-current=step]').textContent()).toContain('Restart');
+    const broken = logs.map(({ name, text }) => ({ name, text: text.replace('"state":"Leader"', '"state":"Follower"') }));
+    await drop(page, ...broken);
+    await expect
+      .poll(() => page.getByRole('alert').textContent())
+      .toMatch(/n\d\.ndjson:\d+: the specification and the log disagree on state/);
+    expect(await page.locator('.steps').textContent()).toContain('the log has "Follower", the specification "Leader"');
+    const link = new URL(page.url()).hash;
+    const other = await explorer.open(ctx, link);
+    await expect.poll(() => other.getByRole('alert').textContent()).toContain('drop n1.ndjson, n2.ndjson, n3.ndjson');
+  });
+
+  it('and is broken gives a clear message', async (ctx) => {
+    const page = await explorer.open(ctx);
+    await drop(page, { name: 'broken.itf.json', text: '{"vars": ["x"], "states": [{"x": ' });
+    await expect.poll(() => page.getByRole('alert').textContent()).toMatch(/broken\.itf\.json.*ends/);
+  });
+
+  it('is shown by the command that a failure comes with', async (ctx) => {
+    const { out } = await folder.run(['check', 'Tick.tla']);
+    const [, words = ''] = /^See it: lockstep explore (.*) --open$/m.exec(out) ?? [];
+    const shown = new Explorer(folder.path, ...words.split(' '));
+    const page = await shown.open(ctx);
+    await expect.poll(() => rows(page).allTextContents()).toHaveLength(4);
+    expect(await page.locator('.panels').textContent()).toContain('Small is violated');
+    await shown.close();
+  });
+
+  it('may be a specification: the link holds it', async (ctx) => {
+    const page = await explorer.open(ctx, '');
+    await drop(page, { name: 'Other.tla', text: TICK.replace('Tick', 'Other') }, { name: 'Other.cfg', text: CONFIG });
+    await step(page, 'Up').click();
+    await expect.poll(() => page.locator('[aria-current=step]').textContent()).toContain('Up');
+    const other = await explorer.open(ctx, new URL(page.url()).hash);
+    expect(await other.locator('h1').textContent()).toBe('Other');
+    await expect.poll(() => shown(other)).toBe(await shown(page));
+  });
+});
+
+describe('a specification that is typed', () => {
+  it('is checked in the page, and opened where it goes wrong', async (ctx) => {
+    const page = await explorer.open(ctx, '#check');
+    const run = page.getByRole('button', { name: 'Check', exact: true });
+    await run.click();
+    await expect
+      .poll(() => page.locator('.verdict').textContent())
+      .toContain(
+        'Alone does not hold after 4 steps, on a shortest path. Bounds: none. Audited 6 states and the counterexample.States: 9 distinct, 13 generated, depth 5',
+      );
+    await page.getByRole('textbox', { name: 'Module' }).fill(TICK.replace('x = 0', 'x = y'));
+    await page.getByRole('textbox', { name: 'Configuration' }).fill(CONFIG);
+    await run.click();
+    await expect.poll(() => page.locator('.verdict').textContent()).toMatch(/Tick\.tla:4:13: .*y.*\n4 \| Init == x = y\n {16}\^/);
+    await page.getByRole('textbox', { name: 'Module' }).fill(TICK);
+    await run.click();
+    await expect.poll(() => page.locator('.verdict').textContent()).toContain('Small does not hold after 3 steps');
+    await page.getByRole('button', { name: 'See how it happens' }).click();
+    await expect.poll(() => rows(page).count()).toBe(4);
+  });
+});
+
+describe('the page', () => {
+  const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
+  const looks = [1280, 390].flatMap((width) => (['light', 'dark'] as const).map((colorScheme) => ({ width, colorScheme })));
+
+  it.for(['', '#check', '#story/stale-read/end', '#raft/replication?path=0.0.0.0'])(
+    'can be read and used, wide and narrow, light and dark: /%s',
+    async (hash, ctx) => {
+      const page = await explorer.open(ctx, hash);
+      await page.locator('.protocols, .listing, .typed').first().waitFor();
+      await page.addScriptTag({ content: axe });
+      const faults: string[] = [];
+      for (const { width, colorScheme } of looks) {
+        await page.setViewportSize({ width, height: 800 });
+        await page.emulateMedia({ colorScheme });
+        const { violations, passes }: AxeResults = await page.evaluate('axe.run()');
+        expect(passes.length).toBeGreaterThan(10);
+        const serious = violations.filter(({ impact }) => impact === 'serious' || impact === 'critical');
+        faults.push(...serious.flatMap(({ id, nodes }) => nodes.map(({ html }) => `${width} ${colorScheme}: ${id}: ${html}`)));
+        const scrollWidth: number = await page.evaluate('document.documentElement.scrollWidth');
+        expect(scrollWidth, `nothing is wider than ${width}`).toBe(width);
+      }
+      expect(faults).toEqual([]);
+    },
+  );
+
+  it('weighs less than 2.5 MB', () => {
+    const built = pageFolder(() => {});
+    // No page loads the bugs' preview images. bug-pages.slow.test.ts limits their size.
+    const paths = readdirSync(built, { recursive: true, encoding: 'utf8' }).filter((path) => !path.startsWith('previews'));
+    const files = paths.map((path) => statSync(join(built, path)));
+    const weight = files.filter((file) => file.isFile()).reduce((sum, { size }) => sum + size, 0);
+    expect(weight).toBeGreaterThan(500_000);
+    expect(weight).toBeLessThan(2_500_000);
+  });
+
+  it('has complained of nothing', () => {
+    expect(explorer.complaints).toEqual([]);
+  });
+});

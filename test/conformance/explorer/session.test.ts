@@ -1,0 +1,114 @@
+/** What the explorer says of a model with its code, and of a specification alone. */
+import { describe, expect, it } from 'vitest';
+import type { Path, Place, Session, Step } from '../../../conformance/explorer/api/types.ts';
+import { createLibrary } from '../../../conformance/explorer/session/library.ts';
+import { nodeHost } from './host.ts';
+
+const library = await createLibrary(nodeHost);
+const START: Path = { initial: 0, steps: [] };
+
+const textOf = ({ action, parameters }: Step): string => `${action}(${parameters.join(', ')})`;
+
+/** Takes steps by their text, one after another. */
+async function follow(session: Session, names: readonly string[]): Promise<Path> {
+  let path = START;
+  for (const name of names) {
+    const { steps } = await session.view(path);
+    const step = steps.findIndex((s) => textOf(s) === name);
+    expect(step, `${name} among ${steps.map(textOf).join(' ')}`).toBeGreaterThanOrEqual(0);
+    path = { ...path, steps: [...path.steps, step] };
+  }
+  return path;
+}
+
+const ELECTION = [
+  'Timeout(s1)',
+  'UpdateTerm(s2, 1)',
+  'HandleRequestVoteRequest(s2, s1)',
+  'HandleRequestVoteResponse(s1, s2)',
+  'BecomeLeader(s1)',
+];
+
+describe('a model with its code', async () => {
+  const session = await library.open({ kind: 'model', protocol: 'raft', model: 'replication' });
+  const elected = await follow(session, ELECTION);
+
+  it('is walked through step by step, the two sides together', async () => {
+    const view = await session.view(elected);
+    expect(view.steps.map(textOf)).toContain('AppendEntries(s1, s2)');
+    expect(view.steps.every((s) => s.side === 'both')).toBe(true);
+    expect(view.variables.find((v) => v.name === 'state')?.value).toEqual({
+      kind: 'function',
+      entries: ['Leader', 'Follower', 'Follower'].map((role, i) => [
+        { kind: 'atom', text: `s${i + 1}` },
+        { kind: 'atom', text: `"${role}"` },
+      ]),
+    });
+    expect(view.properties).toContainEqual({ name: 'ElectionSafety', holds: true });
+  });
+
+  it('shows an action as a whole, on both sides', async () => {
+    const action = session.about.actions.find((a) => a.name === 'AdvanceCommitIndex');
+    const shown = async (place: Place | undefined): Promise<readonly string[]> =>
+      place === undefined ? [] : (await session.text(place.path)).split('\n').slice(place.line - 1, place.endLine);
+    const [spec, code] = [await shown(action?.spec), await shown(action?.code)];
+    expect([spec[0], code[0]]).toEqual([expect.stringMatching(/^\\\* /), expect.stringMatching(/^\/\*\* Raft!AdvanceCommitIndex/)]);
+    expect([spec.at(-1), code.at(-1)]).toEqual([expect.stringContaining('UNCHANGED'), '}']);
+  });
+
+  it('says which guards hold', async () => {
+    const guards = await session.guards(elected, 'Timeout', ['s1']);
+    expect(guards.map((g) => [g.text, g.result])).toContainEqual(['i \\in Electable[currentTerm[i] + 1]', 'fails']);
+  });
+
+  it('finds the nearest state that is like an expression, and says where an expression is none', async () => {
+    const { path } = await session.view(elected);
+    const found = await session.search(path, 'state["s1"] = 1 \\/ \\E i \\in Server : commitIndex[i] > 0', () => true).catch(String);
+    expect(found).toMatch(/line 1, column/);
+    const result = await session.search(path, '\\E i \\in Server \\ {s1} : state[i] = "Candidate"', () => true);
+    expect(result).toMatchObject({ found: true });
+    if (result.found) expect(result.path.steps).toHaveLength(ELECTION.length + 1);
+  });
+
+  it('goes the same way for the same seed', async () => {
+    const walked = await session.walk(START, 7, 12);
+    expect(walked.steps).toHaveLength(12);
+    expect(await session.walk(START, 7, 12)).toEqual(walked);
+    expect(await session.walk(START, 8, 12)).not.toEqual(walked);
+  });
+
+  it('refuses a path that leads nowhere', async () => {
+    await expect(session.view({ initial: 0, steps: [0, 99] })).rejects.toThrow('state 2 has no possible step 100');
+  });
+});
+
+describe('a specification alone', () => {
+  it('is opened from its files', async () => {
+    const spec = [
+      '---- MODULE Count ----',
+      'EXTENDS Integers',
+      'VARIABLE x',
+      'Init == x \\in {0, 5}',
+      "Up == x < 6 /\\ x' = x + 1",
+      'Small == x < 6',
+      '====',
+    ];
+    const files = [
+      { path: 'Count.tla', text: spec.join('\n') },
+      { path: 'Count.cfg', text: 'INIT Init\nNEXT Up\nINVARIANT Small\n' },
+    ];
+    const session = await library.open({ kind: 'spec', files, module: 'Count.tla', config: 'Count.cfg' });
+    expect(await session.initial()).toHaveLength(2);
+    const states = [5, 6].map((x) => ({ x: { '#bigint': String(x) } }));
+    const path = await session.load({ path: 'up.itf.json', text: JSON.stringify({ vars: ['x'], states }) });
+    expect((await session.view(path)).variables).toEqual([{ name: 'x', value: { kind: 'atom', text: '6' } }]);
+    const down = JSON.stringify({ vars: ['x'], states: states.toReversed() });
+    await expect(session.load({ path: 'down.itf.json', text: down })).rejects.toThrow('not an initial state');
+    const result = await session.search(START, '~ Small', () => true);
+    expect(result).toMatchObject({ found: true });
+    if (!result.found) return;
+    const view = await session.view(result.path);
+    expect(view.steps).toEqual([]);
+    expect(view.properties).toEqual([{ name: 'Small', holds: false }]);
+  });
+});

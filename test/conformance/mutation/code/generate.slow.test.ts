@@ -1,0 +1,197 @@
+/** Mutants made from syntax trees: which ones there are, that their names last, and where a copy notes that it came. */
+import { execFileSync } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
+import { afterEach, describe, expect, it } from 'vitest';
+import { paxosMutants } from '../../../../conformance/bindings/paxos/mutants.ts';
+import { generatedText } from '../../../../conformance/cli/print/mutation.ts';
+import type { GeneratedMutant } from '../../../../conformance/mutation/code/generate.ts';
+import { withReasons } from '../../../../conformance/mutation/code/select-node.ts';
+import { changedLines, loadCompiler, MutationSetupError } from '../../../../conformance/mutation/code/sources-node.ts';
+import { generateAll, reportOf as generatedReport, projectOf } from '../../../../conformance/mutation/code/survey-node.ts';
+import { overall, reportOf } from '../../../../conformance/mutation/verdict.ts';
+import { Folder } from '../../cli/support.ts';
+import { mutantsOf } from './mutants-of.ts';
+
+const root = fileURLToPath(new URL('../../../..', import.meta.url));
+const ts = await loadCompiler();
+const folder = new Folder();
+afterEach(() => folder.remove());
+
+const STEP = `export function Step(s: State, m: Message) {
+  if (m.term < s.term) return undefined;
+  return { ...s, term: m.term, next: s.last + 1 };
+}
+`;
+
+const changesOf = (text: string): readonly string[] => mutantsOf(ts, 'step.ts', text).map((m) => `${m.line} ${m.title}`);
+
+describe('the mutants of a file', () => {
+  it('are a guard deleted, negated and moved by one, a field left as it was, and a number off by one', () => {
+    expect(changesOf(STEP)).toEqual([
+      '2 Step: if (m.term < s.term) return undefined; becomes nothing',
+      '2 Step: m.term < s.term becomes !(m.term < s.term)',
+      '2 Step: m.term < s.term becomes m.term <= s.term',
+      '3 Step: term: m.term stays unchanged',
+      '3 Step: m.term becomes m.term + 1',
+      '3 Step: next: s.last + 1 stays unchanged',
+      '3 Step: s.last + 1 becomes (s.last)',
+      '3 Step: s.last + 1 becomes s.last + 2',
+    ]);
+  });
+
+  it('drop each operand once, and take the neighbour of a quorum', () => {
+    expect(changesOf('const IsQuorum = (n: number) => a && b && 2 * n > size;')).toEqual([
+      '1 IsQuorum: a && b && 2 * n > size becomes (a && b)',
+      '1 IsQuorum: a && b becomes (b)',
+      '1 IsQuorum: a && b becomes (a)',
+      '1 IsQuorum: 2 * n > size becomes 2 * n >= size',
+    ]);
+    expect(changesOf('const some = quorums.some(holds);')).toEqual(['1 some: quorums.some(holds) becomes quorums.every(holds)']);
+  });
+
+  it('drop each write of a recipe, and change its value or key by one', () => {
+    const recipe = `function Step(s, m) {
+      log(s);
+      return produce(s, (next) => {
+        next.match[m.from] = m.index;
+        if (m.ok) next.round += 1;
+        next.votes[m.slot] = m.vote;
+        next.reading.acks.push(m.from);
+      });
+    }
+    function clear(next: Draft<State>) { delete next.lease; }`;
+    expect(changesOf(recipe)).toEqual([
+      '4 Step: next.match[m.from] = m.index becomes nothing',
+      '4 Step: next.match[m.from] = m.index becomes next.match[m.from] = m.index + 1',
+      '5 Step: next.round += 1 becomes nothing',
+      '5 Step: next.round += 1 becomes next.round += 2',
+      '6 Step: next.votes[m.slot] = m.vote becomes nothing',
+      '6 Step: next.votes[m.slot] = m.vote becomes next.votes[m.slot + 1] = m.vote',
+      '7 Step: next.reading.acks.push(m.from) becomes nothing',
+      '10 clear: delete next.lease becomes nothing',
+    ]);
+  });
+
+  it('delete an early return of any value in a definition of the specification, and a guard that returns false anywhere', () => {
+    const code = `function Step(s) { if (s.stale) return { s }; return s.big ? undefined : next(s); }
+      function helper(s) { if (s.cached) return s.cached; if (s.big) return false; return s.small ? undefined : s; }`;
+    expect(changesOf(code)).toEqual([
+      '1 Step: if (s.stale) return { s }; becomes nothing',
+      '1 Step: s.big ? undefined : next(s) becomes (next(s))',
+      '2 helper: if (s.big) return false; becomes nothing',
+    ]);
+  });
+
+  it('disable each arm that dispatches, and drop each condition of a pattern', () => {
+    const dispatch = `const step = (s, input) => match(input)
+      .with({ type: 'Timeout' }, () => Timeout(s))
+      .with({ type: 'Reply', ok: true }, () => s)
+      .with({ type: 'Commit' }, onCommit)
+      .exhaustive();
+    const put = (log) => log.with(0, () => first());`;
+    expect(changesOf(dispatch).toSorted()).toEqual([
+      '2 step: Timeout(s) becomes undefined',
+      "3 step: { type: 'Reply', ok: true } becomes { type: 'Reply', }",
+    ]);
+  });
+
+  it('keep their names when other code changes, and have different ones where the same is written twice', () => {
+    const ids = (text: string): readonly string[] => mutantsOf(ts, 'step.ts', text).map((m) => m.id);
+    const before = ids(STEP);
+    expect(ids(`// More.\nconst more = 1 > 2;\n${STEP.replaceAll('  ', '    ')}`).slice(1)).toEqual(before);
+    const twice = ids(STEP.replace('  return {', '  if (m.term < s.term) return undefined;\n  return {'));
+    expect(new Set(twice).size).toBe(before.length + 3);
+    expect(twice).toEqual(expect.arrayContaining([...before]));
+  });
+});
+
+describe('what has changed since a revision', () => {
+  const git = (...args: readonly string[]): void =>
+    void execFileSync('git', ['-c', 'user.name=t', '-c', 'user.email=t@localhost', ...args], { cwd: folder.path, stdio: 'ignore' });
+
+  it('is each line that is new or beside one that is gone, and every line of a new file', () => {
+    folder.write({ 'a b.ts': '1\n2\n3\n4\n5\n6\n', 'same.ts': '1\n' });
+    git('init');
+    git('add', '.');
+    git('commit', '-m', 'first');
+    folder.write({ 'a b.ts': '1\nII\n3\n4\n6\n', 'new.ts': '1\n' });
+    const changed = changedLines(folder.path, 'HEAD');
+    expect([1, 2, 3, 4, 5].filter((line) => changed('a b.ts', line, line))).toEqual([2, 4, 5]);
+    expect(changed('a b.ts', 1, 3)).toBe(true);
+    expect(changed('new.ts', 1, 1)).toBe(true);
+    expect(changed('same.ts', 1, 1)).toBe(false);
+    expect(() => changedLines(folder.path, '--output=x')).toThrow(MutationSetupError);
+  });
+});
+
+describe('lockstep mutate --generated', () => {
+  const mutant = async (within: string, before: string, kind: string): Promise<GeneratedMutant> => {
+    const { mutants } = await generateAll(projectOf(root, paxosMutants));
+    return mutants.find((m) => m.within === within && m.before === before && m.id.includes(kind)) ?? expect.unreachable(within);
+  };
+  const run = (...more: readonly string[]) => folder.run(['mutate', 'paxos', '--generated', '--model', 'small', ...more]);
+
+  it('says who was killed and who survived, where, and leaves out what no model runs', async () => {
+    const killed = await mutant('Phase1b', 'm.bal <= s.maxBal', 'compare');
+    // The small model has too few ballots for two votes to differ.
+    const survivor = await mutant('HighestVotes', 's.promises.every((n) => n.maxVBal <= m.maxVBal)', 'quantifier');
+    const unjudged = await mutant('Agreement', 'chosen(c, s).length <= 1', 'compare');
+    const { code, out } = await run('--json', '--only', [killed, survivor, unjudged].map((m) => m.id).join());
+    expect(JSON.parse(out)).toMatchObject({
+      verdict: 'survived',
+      mutants: [
+        { id: killed.id, verdict: 'killed', models: ['small'], file: killed.file, line: killed.line },
+        { id: survivor.id, verdict: 'survived', before: survivor.before },
+      ].sort((a, b) => (a.id === survivor.id ? 1 : 0) - (b.id === survivor.id ? 1 : 0)),
+      leftOut: { noProgram: 0, notRun: [{ file: 'src/paxos/invariants.ts', function: 'Agreement', mutants: 1 }] },
+    });
+    expect(code).toBe(22);
+  });
+
+  it('takes a mutant that is listed as equivalent for a control, which is an error once it is killed or gone', () => {
+    const [first, ...others] = withReasons(mutantsOf(ts, 'step.ts', STEP), [], [], 'mutants');
+    if (first === undefined) return expect.unreachable();
+    const [control, second] = withReasons([first, ...others], [{ id: first.id, reason: 'So it seemed.' }], [], 'mutants');
+    expect([control?.control, second?.control]).toEqual([true, undefined]);
+    const found = { model: 'small', by: 'lockstep: Step', depth: 1, states: 1, violation: undefined, message: undefined };
+    const report = reportOf(control ?? first, [{ ...found, verdict: 'killed' }], 1, undefined);
+    expect(overall([report])).toBe('false-alarm');
+    const selection = {
+      catalogue: paxosMutants,
+      mutants: [],
+      models: () => [],
+      decided: [],
+      all: control ? [control] : [],
+      elsewhere: [],
+    };
+    const text = generatedText('false-alarm', [report], [selection], { colors: false, seconds: 1, command: '', json: false });
+    expect(text).toMatch(/^not equivalent .* step.ts:2\n.*\n {2}lockstep: Step\n {2}listed as equivalent: So it seemed\./);
+    expect(() => withReasons([first], [], [{ id: 'Phase9-no-guard-00000', reason: 'It was there once.' }], 'mutants')).toThrow(
+      /out of date: .* Phase9-no-guard-00000/,
+    );
+  });
+
+  it('reports a known survivor that a model now kills', () => {
+    const all = mutantsOf(ts, 'step.ts', STEP);
+    const [listed = expect.unreachable()] = withReasons(all, [], [{ id: all[0]?.id ?? '', reason: 'Too deep.' }], 'mutants');
+    const report = { ...generatedReport(listed), verdict: 'killed', by: 'Step', depth: 1, models: ['small'], states: 1 } as const;
+    const print = (json: boolean) =>
+      generatedText('ok', [report], [{ all, elsewhere: [] }], { colors: false, seconds: 1, command: '', json });
+    expect(print(false)).toContain('although it is listed as a known survivor: Too deep.');
+    expect(JSON.parse(print(true)).listedButKilled).toEqual([listed.id]);
+  });
+
+  it('stops as soon as the chosen mutants are killed', async () => {
+    const { id } = await mutant('Phase1b', 'm.bal <= s.maxBal', 'compare');
+    // With more workers, another model may kill the mutant first.
+    const { out } = await folder.run(['mutate', 'paxos', '--generated', '--json', '--workers', '1', '--only', id]);
+    const [report] = JSON.parse(out).mutants;
+    expect(report).toMatchObject({ verdict: 'killed', models: ['small'] });
+    expect(report.states).toBeLessThan(100);
+  });
+
+  it('refuses a mutant that nobody can make, and --since without --generated', async () => {
+    expect((await run('--only', 'X1')).err).toMatch(/No mutant X1 can be generated/);
+    expect((await folder.run(['mutate', 'paxos', '--since', 'HEAD'])).err).toMatch(/needs --generated/);
+  });
+});

@@ -1,0 +1,106 @@
+import { expect, test } from 'vitest';
+import { type LiveOptions, liveBinding, type World } from '../../../../conformance/runner/adapters/index.ts';
+import { expectLockstep } from '../../../../conformance/workflows/vitest/index.ts';
+import { check, project } from './support.ts';
+
+const folder = project();
+
+type Bug = 'votes twice' | 'answers once' | 'answers the wrong node' | 'hides a step' | undefined;
+
+interface Voter {
+  vote: string | null;
+  readonly nodes: readonly string[];
+}
+
+function ballot(bug?: Bug) {
+  const options: LiveOptions = { spec: 'Ballot.tla', network: { nodes: 'Node', variable: 'msgs' }, deviations: ['Answer'] };
+  return {
+    ...options,
+    create: ({ Node = [] }: Record<string, string[]>): Voter => ({ vote: null, nodes: Node }),
+    actions: () => [{ type: 'Ask' }],
+    read: ({ vote }: Voter) => ({ vote }),
+    act(s: Voter, action: { type: string }, { node: i, send, took, owes }: World) {
+      if (action.type === 'Ask') {
+        if (s.vote !== null) return took();
+        s.vote = i;
+        for (const to of s.nodes) if (to !== i) send(to, { type: 'ask', from: i, to });
+        return took({ type: 'Ask', i });
+      }
+      const { type, from: j } = Object(action).message;
+      if (type !== 'ask') return took();
+      owes({ type: 'Answer', i, j });
+      if ((s.vote !== null && s.vote !== j && bug !== 'votes twice') || (s.vote === j && bug === 'answers once')) return took();
+      s.vote = j;
+      const to = bug === 'answers the wrong node' ? i : j;
+      send(to, { type: 'yes', from: i, to });
+      return bug === 'hides a step' ? took() : took({ type: 'Answer', i, j });
+    },
+  };
+}
+
+test('nodes and a network reach the states of the specification', async () => {
+  const { claim, result } = await check(folder, ballot());
+  const { distinct } = JSON.parse((await folder.run(['check', 'Ballot.tla', '--json', '--no-deadlock'])).out);
+  expect(result).toMatchObject({ complete: true, states: distinct });
+  expect(claim).toMatch(/^REFINES Proved .* no owed step is skipped.* Variables compared: vote, msgs. Deviations taken: Answer \d+\./);
+});
+
+test('walks work too', async () => {
+  const binding = liveBinding(ballot('votes twice'));
+  await expect(expectLockstep(binding, { root: folder.path, walks: 5, seed: 1 })).rejects.toThrow('vote[i] \\in {Nil, j}');
+});
+
+test.each<[Bug, string]>([
+  ['votes twice', 'guard is false:\n  Ballot.tla:9: vote[i] \\in {Nil, j}'],
+  // The first answer is still in the network, so only the owed step shows that the second is missing.
+  ['answers once', 'The code owes Answer(n2, n1) after n2: Receive('],
+  ['answers the wrong node', 'the specification can take it, but reaches another state'],
+  ['hides a step', 'is bound to no step of the specification, but changes its variables'],
+])('a node that %s is refuted', async (bug, text) => {
+  const { details, paths } = await check(folder, ballot(bug));
+  expect(details).toContain(text);
+  expect(paths).toHaveLength(1);
+  expect(paths?.[0].steps.at(-1)).toMatchObject({ action: { type: 'Receive' }, wrong: true });
+});
+
+test('the exported paths belong to single nodes, and list what they send', async () => {
+  const { paths = [] } = await check(folder, ballot());
+  expect(new Set(paths.map(({ node }) => node))).toEqual(new Set(['n1', 'n2', 'n3']));
+  expect(paths.flatMap(({ steps }) => steps)).toContainEqual({
+    action: { type: 'Receive', message: { type: 'ask', from: 'n1', to: 'n2' } },
+    changes: { vote: 'n1' },
+    sent: { '#set': [{ type: 'yes', from: 'n2', to: 'n1' }] },
+  });
+});
+
+test('without reported steps, a delivery may take any one step, and the check is one-way', async () => {
+  const silent = (bug: Bug) => {
+    const binding = ballot(bug);
+    return check(folder, {
+      ...binding,
+      act: (s, a, world) => binding.act(s, a, { ...world, took() {}, owes() {} }),
+      actions: (s) => (s.vote ? [] : [{ type: 'Ask' }]),
+    });
+  };
+  expect((await silent(undefined)).claim).toMatch(/^TESTED .* the field message of Receive was not compared.* The check is one-way/);
+  expect((await silent('votes twice')).verdict).toBe('divergent');
+});
+
+test.each<[object, string]>([
+  [
+    { network: { nodes: 'Node', variable: 'msg' } },
+    '`network.variable` is msg, which is not a variable of the specification; did you mean msgs?',
+  ],
+  [{ read: () => ({ vote: null, msgs: [] }) }, '`read` must not return msgs'],
+  [
+    { act: (_: Voter, __: unknown, world: { send(to: string, m: 0): void }) => world.send('n4', 0) },
+    'to "n4", but the nodes are n1, n2, n3',
+  ],
+  [{ act: (s: Voter, _: unknown, world: World) => [Object.assign(s, { vote: 'n1' }), world.took({ type: 'Aks' })] }, 'did you mean Ask?'],
+  [
+    { act: (s: Voter, _: unknown, world: World) => [Object.assign(s, { vote: 'n1' }), world.took({ type: 'Ask', n: 1 })] },
+    'unknown parameter n',
+  ],
+])('a mistake in the binding is not blamed on the code: %#', async (more, message) => {
+  await expect(check(folder, { ...ballot(), ...more })).rejects.toThrow(message);
+});

@@ -1,0 +1,261 @@
+import { setTimeout } from 'node:timers/promises';
+import { describe, expect, test } from 'vitest';
+import { liveBinding } from '../../../../conformance/runner/adapters/index.ts';
+import { expectLockstep } from '../../../../conformance/workflows/vitest/index.ts';
+import { Counter, check, counter, project } from './support.ts';
+
+const folder = project();
+
+describe('a class with state', () => {
+  test('is proved, and the claim names the variables', async () => {
+    const { claim, result } = await check(folder, counter);
+    expect(claim).toContain('IDENTICAL Proved for Counter/default: specification and code take the same steps in all 4 reachable states');
+    expect(claim).toContain('Variables compared: x.');
+    expect(result).toMatchObject({ complete: true, states: 4, transitions: 4 });
+  });
+
+  test('a missing guard is reported with the guard and both lines', async () => {
+    folder.write({ 'counter.ts': 'class Counter {\n  add() {}\n  async reset() {\n  }\n}' });
+    const act = (c: Counter, { type }: { type: string }) => (type === 'Add' ? c.add() : Object.assign(c, { x: 0 }));
+    const { details } = await check(folder, { ...counter, act, source: 'counter.ts' });
+    expect(details).toContain('The code takes Reset here, the specification does not.');
+    expect(details).toContain('A shortest path there, 1 step');
+    expect(details).toMatch(/guard is false:\n {2}Counter.tla:6: x = 3\n\nspec: Counter.tla:6:1\ncode: counter.ts:3\n/);
+  });
+
+  test('a wrong refusal is reported', async () => {
+    const { divergence } = await check(folder, { ...counter, act: (c, a) => c.x < 2 && counter.act(c, a) });
+    expect(divergence).toMatchObject({ message: 'the specification takes Add here, the code does not', path: ['Add', 'Add'] });
+  });
+
+  test('an action that the binding never offers is reported', async () => {
+    const { divergence } = await check(folder, { ...counter, actions: () => [{ type: 'Add' }] });
+    expect(divergence?.message).toBe('the specification takes Reset here, the code does not');
+  });
+
+  test('an exception is a finding', async () => {
+    const act = (c: Counter) => {
+      if (c.x === 1) throw new Error('full');
+      c.add();
+    };
+    const { divergence } = await check(folder, { ...counter, act: (c, a) => a.type === 'Add' && act(c) });
+    expect(divergence).toMatchObject({ message: 'the code raised an error in Add: full', path: ['Add'] });
+  });
+
+  test.each([
+    [1.5, '1.5'],
+    [undefined, 'null'],
+    ['0', '"0"'],
+    [2 ** 40, '1099511627776'],
+  ])('the initial value %s differs from 0', async (x, shown) => {
+    const { details } = await check(folder, { ...counter, read: () => ({ x }) });
+    expect(details).toContain('The code has an initial state that the specification lacks');
+    expect(details).toContain(shown);
+  });
+
+  test('async functions are awaited, also through expectLockstep', async () => {
+    const binding = liveBinding({
+      spec: 'Counter.tla',
+      create: async () => new Counter(),
+      act: async (c, a) => counter.act(await Promise.resolve(c), { type: a.type }),
+      read: async ({ x }) => ({ x }),
+    });
+    await expect(expectLockstep(binding, { root: folder.path, coverage: 'guards' })).resolves.toMatchObject({ states: 4 });
+    await expect(expectLockstep(binding, { root: folder.path, walks: 2, depth: 9 })).resolves.toMatchObject({ states: 4 });
+  });
+
+  test('a promise that never settles is a finding', async () => {
+    const { divergence } = await check(folder, { ...counter, timeout: 0.02, act: () => setTimeout(1e6, 0, { ref: false }) });
+    expect(divergence?.message).toContain("act did not return within the binding's `timeout` of 0.02 s");
+  });
+
+  test('a constraint bounds the search', async () => {
+    const { result } = await check(folder, { ...counter, spec: 'Bounded.tla', act: (c) => c.x++ });
+    expect(result).toMatchObject({ complete: true, states: 5 });
+  });
+});
+
+describe('hidden state', () => {
+  class Backup {
+    data = new Set<string>();
+    copy = new Set<string>();
+  }
+  const backup = (save: (data: Set<string>) => Set<string>) => ({
+    spec: 'Backup.tla',
+    create: () => new Backup(),
+    act: (b: Backup, a: Record<string, string>) => (a.type === 'Save' ? Object.assign(b, { copy: save(b.data) }) : b.data.add(a.x ?? '')),
+    read: ({ data, copy }: Backup) => ({ data, copy }),
+  });
+
+  test('two fields that share a set are refuted, and a copy of the set is proved', async () => {
+    const shared = await check(
+      folder,
+      backup((data) => data),
+    );
+    expect(shared.divergence).toMatchObject({ path: ['Save'], step: 'Add(a)', message: 'Add(a) leads to different states' });
+    const copied = await check(
+      folder,
+      backup((data) => new Set(data)),
+    );
+    expect(copied.claim).toContain('Proved');
+  });
+
+  /** Fails after two refused resets. */
+  function forgetful() {
+    let refused = 0;
+    const c = new Counter();
+    return {
+      c,
+      act(type: string) {
+        if (type === 'Reset' && c.x < 3) refused += 1;
+        else if (refused < 2) counter.act(c, { type });
+      },
+    };
+  }
+  const closure = {
+    spec: 'Counter.tla',
+    create: forgetful,
+    act: (s: ReturnType<typeof forgetful>, a: { type: string }) => s.act(a.type),
+    read: (s: ReturnType<typeof forgetful>) => ({ x: s.c.x }),
+  };
+
+  test.each([
+    ['the default key', {}],
+    ['a key that leaves it out', { key: () => 'same' }],
+  ])('a bug in state that %s cannot see is found on other paths', async (_, more) => {
+    const { divergence, details } = await check(folder, { ...closure, ...more });
+    expect(divergence).toMatchObject({ path: ['Reset', 'Reset'], message: 'the specification takes Add here, the code does not' });
+    expect(details).toContain('The path there');
+  });
+
+  test('a system with a function is only tested, unless it has a key', async () => {
+    const create = () => Object.assign(new Counter(), { log: () => {} });
+    const { claim, result } = await check(folder, { ...counter, create });
+    expect(claim).toMatch(/^TESTED Tested, not proved, .* the field log is a function/);
+    expect(claim).not.toContain('Proved');
+    expect(result.complete).toBe(false);
+    expect((await check(folder, { ...counter, create, key: (c) => c.x })).claim).toContain('Proved');
+  });
+
+  test('a key that merges states with different choices is not trusted', async () => {
+    const picker = () => ({ x: 0, next: 1 });
+    const act = (s: ReturnType<typeof picker>, { type }: { type: string }) => {
+      if (type === 'Pick' && s.x === 0) s.x = s.next;
+      else if (type === 'Pick') s.next = 2;
+      else s.x = 0;
+    };
+    folder.write({
+      'Free.tla':
+        "---- MODULE Free ----\nVARIABLE x\nInit == x = 0\nPick == x = 0 /\\ x' \\in {1, 2}\nDrop == x' = 0\nNext == Pick \\/ Drop\n====",
+      'Free.cfg': 'INIT Init NEXT Next',
+    });
+    const { claim } = await check(folder, { spec: 'Free.tla', create: picker, act, read: ({ x }) => ({ x }), key: () => '' });
+    expect(claim).toMatch(/^TESTED .* the key does not identify the whole state/);
+  });
+
+  test('a counter that grows for ever is named', async () => {
+    const create = () => Object.assign(new Counter(), { calls: 0 });
+    const { verdict, claim } = await check<ReturnType<typeof create>>(folder, {
+      ...counter,
+      create,
+      act: (c, a) => [c.calls++, counter.act(c, a)],
+    });
+    expect(verdict).toBe('incomplete');
+    expect(claim).toMatch(/infinitely many states.*They differ in the field calls. Give the binding a `key`/);
+  });
+
+  test('an unbounded specification ends the check', async () => {
+    const { claim } = await check(folder, { ...counter, spec: 'Endless.tla', act: (c) => c.x++ });
+    expect(claim).toMatch(/^INCOMPLETE .* more than 1000 steps. Bound the model with a CONSTRAINT/);
+  });
+
+  test('a replay that differs is reported, with the field', async () => {
+    let made = 0;
+    const { verdict, claim } = await check(folder, { ...counter, create: () => Object.assign(new Counter(), { id: made++ }) });
+    expect(verdict).toBe('incomplete');
+    expect(claim).toContain('the system is not deterministic: create gave two different keys. They differ in the field id.');
+  });
+
+  test('copy replaces replays, and must be faithful and deep', async () => {
+    const created = async (more: object) => {
+      let count = 0;
+      const create = () => {
+        count += 1;
+        return new Counter();
+      };
+      const { result } = await check(folder, { ...counter, create, ...more });
+      expect(result).toMatchObject({ complete: true, states: 4 });
+      return count;
+    };
+    expect(await created({ copy: (c: Counter) => Object.assign(new Counter(), c) })).toBeLessThan(await created({}));
+    const aliasing = backup((data) => data);
+    const rebuilt = (b: Backup) => Object.assign(new Backup(), { data: new Set(b.data), copy: new Set(b.copy) });
+    await expect(check(folder, { ...aliasing, copy: rebuilt })).rejects.toThrow(
+      '`copy` is not faithful: the copy differs in the field copy',
+    );
+    await expect(check(folder, { ...aliasing, copy: (b) => Object.assign(new Backup(), b) })).rejects.toThrow('`copy` is too shallow');
+  });
+});
+
+describe("the specification's choices", () => {
+  const picker = (pick: (options: number[], choose: (options: number[]) => number) => number, limit = 2) =>
+    check(folder, {
+      spec: 'Pick.tla',
+      create: () => ({ x: 0, n: 0 }),
+      act(s, { type }, world) {
+        if (s.n >= limit) return;
+        if (type === 'Drop') s.x = 0;
+        else if (s.x === 0) Object.assign(s, { x: pick([1, 2, 3], world.choose), n: s.n + 1 });
+      },
+      read: ({ x }) => ({ x }),
+    });
+
+  test('those that the code never takes are listed, and so are the variables that it lacks', async () => {
+    const { claim } = await picker(() => 1);
+    expect(claim).toMatch(/^REFINES Proved for Pick\/default: the code takes exactly the enabled actions/);
+    expect(claim).toContain('Variables compared: x. Not compared, because `read` leaves them out: picks.');
+    expect(claim).toContain('never takes: 1 result of Init, such as Init with x = 9; 4 results of Pick, such as Pick with x = 2.');
+  });
+
+  test('world.choose tries every option', async () => {
+    expect((await picker((options, choose) => choose(options))).result.choices?.map(({ action }) => action)).toEqual(['Init']);
+    const { divergence } = await picker((options, choose) => choose(options) + choose([0, 1]));
+    expect(divergence?.differences).toMatchObject([{ path: 'x', code: '4' }]);
+  });
+
+  test('a variable that is not read still guards the steps', async () => {
+    const { divergence } = await picker(() => 1, 3);
+    expect(divergence).toMatchObject({ path: ['Pick', 'Drop', 'Pick'], guards: ['Pick.tla:6: picks < 2'] });
+  });
+
+  test('a variable that the steps do not determine must be read', async () => {
+    await expect(check(folder, { ...counter, spec: 'Pick.tla', read: () => ({ picks: 0 }) })).rejects.toThrow(
+      'After Init, the specification allows several values of x',
+    );
+  });
+});
+
+test.each<[object, string]>([
+  [{ read: () => ({ y: 0 }) }, '`read` returns y, which is not a variable of the specification; there is x'],
+  [{ read: () => ({}) }, '`read` must return at least one of the variables x'],
+  [{ read: () => 0 }, 'The result of `read` must be an object'],
+  [{ read: (c: Counter) => (c.x === 0 ? { x: 0 } : {}) }, '`read` must always return the same variables'],
+  [{ reed: () => ({}), read: undefined }, 'reed is not a field of this binding; did you mean read?'],
+  [{ actions: () => ['Add'] }, 'The result of `actions` must be a list of objects with a type'],
+  [{ deviations: ['Ad'] }, 'The deviation Ad is not an action of Next; did you mean Add?'],
+  [{ concurrency: 2, copy: () => 0 }, 'copy cannot be combined with concurrency'],
+  [{ act: (_: Counter, __: unknown, world: { took(): void }) => world.took() }, "needs relation: 'refines'"],
+  [{ act: (_: Counter, __: unknown, world: { sleep(ms: number): void }) => world.sleep(1) }, 'world.sleep needs `concurrency`'],
+])('a mistake in the binding is not blamed on the code: %#', async (more, message) => {
+  await expect(check(folder, { ...counter, ...more })).rejects.toThrow(message);
+});
+
+test('a read that fills a cache prevents a proof', async () => {
+  const { claim } = await check(folder, { ...counter, read: (c) => ({ x: Object.assign(c, { cached: c.x }).cached }) });
+  expect(claim).toMatch(/^TESTED .* `read` changes the system/);
+});
+
+test('a request that is dropped at random is refuted, although another choice takes it', async () => {
+  const { divergence } = await check(folder, { ...counter, act: (c, a, world) => world.choose([true, false]) && counter.act(c, a) });
+  expect(divergence).toMatchObject({ path: [], step: 'Add', differences: [{ path: 'x', spec: '1', code: '0' }] });
+});

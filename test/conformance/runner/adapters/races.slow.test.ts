@@ -1,0 +1,212 @@
+import { expect, test } from 'vitest';
+import type { World } from '../../../../conformance/runner/adapters/index.ts';
+import { check, project } from './support.ts';
+
+const folder = project();
+
+interface Db {
+  get(): Promise<number>;
+  set(value: number): Promise<void>;
+  swap(from: number, to: number): Promise<boolean>;
+}
+
+folder.write({ 'One.cfg': 'CONSTANT Client = {a} INIT Init NEXT Next' });
+
+/** Two calls of one client overlap too, and need a quarter of the states. */
+function bank(make: (db: Db, world: World) => () => Promise<unknown>, concurrency = 2, config = 'One.cfg') {
+  return check(folder, {
+    spec: 'Bank.tla',
+    models: [{ name: 'default', config }],
+    concurrency,
+    create(_, world) {
+      const row = { balance: 0 };
+      const db = world.wrap('db', {
+        get: () => row.balance,
+        set: (value: number) => void Object.assign(row, { balance: value }),
+        swap: (from: number, to: number) => row.balance === from && Boolean(Object.assign(row, { balance: to })),
+      });
+      return { row, deposit: make(db, world) };
+    },
+    act: (s) => s.deposit(),
+    read: (s) => s.row,
+  });
+}
+
+async function deposit(db: Db) {
+  const balance = await db.get();
+  if (balance < 2) await db.set(balance + 1);
+}
+
+test('a lost update is refuted with the order of the awaits', async () => {
+  const { divergence } = await bank((db) => () => deposit(db), 2, 'Bank.cfg');
+  expect(divergence).toMatchObject({
+    path: [
+      'Deposit(a) starts',
+      'Deposit(b) starts',
+      'Deposit(a): db.get() runs and returns 0',
+      'Deposit(b): db.get() runs and returns 0',
+      'Deposit(a): db.set(1) runs and returns',
+    ],
+    step: 'Deposit(b): db.set(1) runs and returns',
+    differences: [{ path: 'balance', spec: '2', code: '1' }],
+  });
+});
+
+test('without overlap, the same code passes', async () => {
+  expect((await bank((db) => () => deposit(db), 1)).verdict).toBe('identical');
+});
+
+const CORRECT: Record<string, Parameters<typeof bank>[0]> = {
+  'a queue of promises'(db) {
+    let tail = Promise.resolve();
+    return () => {
+      tail = tail.then(() => deposit(db));
+      return tail;
+    };
+  },
+  'compare and swap': (db) => async () => {
+    for (let balance = await db.get(); balance < 2 && !(await db.swap(balance, balance + 1)); ) balance = await db.get();
+  },
+  'a lock that polls, and a value that is wrong in between'(db, { sleep }) {
+    let isLocked = false;
+    return async () => {
+      while (isLocked) await sleep(10);
+      isLocked = true;
+      const balance = await db.get();
+      await db.set(-1);
+      await db.set(Math.min(2, balance + 1));
+      isLocked = false;
+    };
+  },
+};
+
+test.each(Object.entries(CORRECT))('%s passes, as tested and not as proved', async (_, make) => {
+  const { claim, result } = await bank(make);
+  expect(claim).toMatch(/^TESTED Tested, not proved, .* only groups of up to 2 overlapping calls were tried/);
+  expect(result.sequences?.map(({ steps }) => steps.join())).toContain('Deposit,Deposit');
+});
+
+test('a bug that needs three overlapping calls needs a concurrency of 3', async () => {
+  const crowded = (db: Db) => {
+    let waiting = 0;
+    let tail = Promise.resolve();
+    return async () => {
+      waiting += 1;
+      tail = tail.then(() => (waiting > 2 ? db.set(0) : deposit(db)));
+      await tail;
+      await db.get();
+      waiting -= 1;
+    };
+  };
+  expect([(await bank(crowded)).verdict, (await bank(crowded, 3)).verdict]).toEqual(['identical', 'divergent']);
+});
+
+test('a reply that arrives late fills a cache with an old value', async () => {
+  const { divergence } = await check(folder, {
+    spec: 'Cache.tla',
+    concurrency: 2,
+    create(_, world) {
+      const row = { stored: 0, cached: -1 };
+      const mark = () => row.stored === 0 && Object.assign(row, { stored: 1 }) && true;
+      return { row, db: world.wrap('db', { get: () => row.stored, mark }) };
+    },
+    async act({ row, db }, { type }) {
+      if (type === 'Read') row.cached = await db.get();
+      else if (await db.mark()) row.cached = -1;
+    },
+    read: ({ row }) => row,
+  });
+  expect(divergence).toMatchObject({ step: 'Read: db.get() returns 0' });
+  expect(divergence?.path).toContain('Read: db.get() runs');
+});
+
+test('a deadlock and a rejection are findings', async () => {
+  expect((await bank(() => () => new Promise(() => {}))).divergence?.message).toContain('Deposit(a) never returns. It is deadlocked');
+  const failing = await bank((db) => async () => {
+    await db.get();
+    throw new Error('no connection');
+  });
+  expect(failing.divergence).toMatchObject({ path: ['Deposit(a) starts'], message: expect.stringContaining('no connection') });
+});
+
+test('timers fire in the order of their times, and a cleared timer does not', async () => {
+  const timed = (delay: number) =>
+    check(folder, {
+      spec: 'Counter.tla',
+      concurrency: 1,
+      create: () => ({ x: 0 }),
+      async act(s, { type }, { setTimeout, clearTimeout, sleep }) {
+        const timer = setTimeout(() => Object.assign(s, { x: -1 }), 100);
+        await sleep(delay);
+        clearTimeout(timer);
+        if (s.x === 3 ? type === 'Reset' : type === 'Add') s.x = (s.x + 1) % 4;
+      },
+      read: (s) => s,
+    });
+  expect((await timed(99)).verdict).toBe('identical');
+  expect((await timed(101)).divergence?.path).toEqual(['Add starts', 'Add: a timer of 100 ms fires']);
+});
+
+test('a timer that fires after its call has returned must take a step of the specification', async () => {
+  const resetting = (to: number) =>
+    check(folder, {
+      spec: 'Counter.tla',
+      concurrency: 1,
+      create: () => ({ x: 0 }),
+      actions: () => [{ type: 'Add' }],
+      act: (s, _, world) => s.x < 3 && ++s.x === 3 && world.setTimeout(() => Object.assign(s, { x: to }), 5),
+      read: (s) => s,
+    });
+  expect((await resetting(0)).verdict).toBe('identical');
+  expect((await resetting(1)).divergence).toMatchObject({ step: 'a timer of 5 ms fires' });
+});
+
+test('polling for a lock that is never released is a finding, also with growing delays', async () => {
+  const { divergence } = await bank((db, { sleep }) => {
+    let isLocked = false;
+    return async () => {
+      for (let delay = 1; isLocked; delay *= 2) await sleep(delay);
+      isLocked = true;
+      await deposit(db);
+    };
+  }, 1);
+  expect(divergence).toMatchObject({ step: 'Deposit(a) starts', message: expect.stringContaining('a call never returns') });
+});
+
+test('work in the background may not repeat a call, and may not pile up', async () => {
+  const background = (work: (db: Db) => unknown) =>
+    bank(
+      (db) => async () => {
+        await deposit(db);
+        void work(db);
+      },
+      1,
+    );
+  expect((await background((db) => db.swap(1, 2))).verdict).toBe('divergent');
+  expect((await background((db) => db.get())).verdict).toBe('identical');
+});
+
+test('nested and frozen clients are wrapped, and a check without any wrapped call is incomplete', async () => {
+  const nested = (isWrapped: boolean) =>
+    check(folder, {
+      spec: 'Bank.tla',
+      concurrency: 2,
+      create(_, world) {
+        const row = { balance: 0 };
+        const set = async (balance: number) => void Object.assign(row, { balance });
+        const db = Object.freeze({ account: { get: async () => row.balance, set, swap: async () => false } });
+        return { row, db: isWrapped ? world.wrap('db', db) : db };
+      },
+      act: ({ db }) => deposit(db.account),
+      read: ({ row }) => row,
+    });
+  expect((await nested(true)).divergence?.step).toBe('Deposit(b): db.account.set(1) runs and returns');
+  expect((await nested(false)).claim).toMatch(/^INCOMPLETE .* no race was tried/);
+});
+
+test("a read that waits for a call is the binding's mistake", async () => {
+  const read = () => new Promise<object>(() => {});
+  await expect(check(folder, { spec: 'Bank.tla', concurrency: 2, timeout: 0.02, create: () => ({}), act() {}, read })).rejects.toThrow(
+    'It must not wait for a lock or another call',
+  );
+});

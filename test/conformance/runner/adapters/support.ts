@@ -1,0 +1,127 @@
+/** Small specifications and classes for the tests of live bindings. */
+import { afterAll } from 'vitest';
+import type { Adapter, LiveOptions } from '../../../../conformance/runner/adapters/index.ts';
+import { liveBinding } from '../../../../conformance/runner/adapters/index.ts';
+import { claim } from '../../../../conformance/runner/jobs/claim.ts';
+import { compare } from '../../../../conformance/runner/jobs/job.ts';
+import { neverTaken, overallVerdict, type Search } from '../../../../conformance/runner/jobs/model-report.ts';
+import { selectModels } from '../../../../conformance/runner/project/catalogue.ts';
+import { colorsFor } from '../../../../conformance/runner/report/colors.ts';
+import { Folder } from '../../cli/support.ts';
+
+export function module(name: string, body: string, constants = '', more = ''): Record<string, string> {
+  return {
+    [`${name}.tla`]: `---- MODULE ${name} ----\nEXTENDS Integers, Sequences, FiniteSets\n${body}\n====\n`,
+    [`${name}.cfg`]: `${constants && `CONSTANTS ${constants}\n`}INIT Init\nNEXT Next\n${more}`,
+  };
+}
+
+const SPECS = {
+  ...module(
+    'Counter',
+    `VARIABLE x
+Init == x = 0
+Add == x < 3 /\\ x' = x + 1
+Reset == x = 3 /\\ x' = 0
+Next == Add \\/ Reset`,
+  ),
+  ...module('Endless', "VARIABLE x\nInit == x = 0\nAdd == x' = x + 1\nNext == Add"),
+  ...module('Bounded', "VARIABLE x\nInit == x = 0\nAdd == x' = x + 1\nNext == Add\nSmall == x < 5", '', 'CONSTRAINT Small'),
+  ...module(
+    'Backup',
+    `CONSTANT Item
+VARIABLES data, copy
+Init == data = {} /\\ copy = {}
+Add(x) == x \\notin data /\\ data' = data \\cup {x} /\\ UNCHANGED copy
+Save == copy' = data /\\ UNCHANGED data
+Next == Save \\/ \\E x \\in Item : Add(x)`,
+    'Item = {a, b}',
+  ),
+  ...module(
+    'Pick',
+    `VARIABLES x, picks
+Init == x \\in {0, 9} /\\ picks = 0
+Pick == x = 0 /\\ picks < 2 /\\ picks' = picks + 1 /\\ \\E n \\in 1 .. 3 : x' = n
+Drop == x # 0 /\\ picks < 2 /\\ x' = 0 /\\ UNCHANGED picks
+Next == Pick \\/ Drop`,
+  ),
+  ...module(
+    'Bank',
+    `CONSTANT Client
+VARIABLE balance
+Init == balance = 0
+Deposit(c) == balance < 2 /\\ balance' = balance + 1
+Next == \\E c \\in Client : Deposit(c)`,
+    'Client = {a, b}',
+  ),
+  ...module(
+    'Cache',
+    `VARIABLES stored, cached
+Init == stored = 0 /\\ cached = -1
+Write == stored = 0 /\\ stored' = 1 /\\ cached' = -1
+Read == cached' = stored /\\ UNCHANGED stored
+Next == Write \\/ Read`,
+  ),
+  ...module(
+    'Ballot',
+    `CONSTANTS Node, Nil
+VARIABLES vote, msgs
+Init == vote = [i \\in Node |-> Nil] /\\ msgs = {}
+Ask(i) == /\\ vote[i] = Nil /\\ vote' = [vote EXCEPT ![i] = i]
+          /\\ msgs' = msgs \\cup {[type |-> "ask", from |-> i, to |-> j] : j \\in Node \\ {i}}
+Answer(i, j) == /\\ [type |-> "ask", from |-> j, to |-> i] \\in msgs
+                /\\ vote[i] \\in {Nil, j}
+                /\\ vote' = [vote EXCEPT ![i] = j]
+                /\\ msgs' = msgs \\cup {[type |-> "yes", from |-> i, to |-> j]}
+Next == \\E i \\in Node : Ask(i) \\/ \\E j \\in Node : Answer(i, j)`,
+    'Node = {n1, n2, n3} Nil = Nil',
+  ),
+};
+
+/** A folder with the specifications, for one test file. */
+export function project(): Folder {
+  const folder = new Folder();
+  folder.write(SPECS);
+  afterAll(() => folder.remove());
+  return folder;
+}
+
+/** The parameters of actions and the constants, without their types. */
+type Loose = Record<string, string> & { readonly type: string };
+
+export async function check<S>(
+  { path }: Folder,
+  options: LiveOptions & (Adapter<S, Loose, Record<string, string[]>> | { command: string[] }),
+  task: Search = { mode: 'exhaustive', maxStates: undefined },
+) {
+  const catalogue = { bindings: [liveBinding(options)], root: path };
+  const [selected] = selectModels(catalogue, undefined, false);
+  if (selected === undefined) throw new Error('no model');
+  const job = { argument: '', cwd: path, colors: false, coverage: false, exports: !('concurrency' in options), task };
+  const { reports: models, paths } = await compare(catalogue, selected, job, { warn() {}, progress() {} });
+  const [report] = models;
+  if (report === undefined) throw new Error('no report');
+  const never = neverTaken(models);
+  const overall = overallVerdict(models, never);
+  const text = claim({ ...overall, models, task, never, coverage: undefined, command: '' }, colorsFor(false));
+  return { ...report, verdict: overall.verdict, claim: text, paths: paths?.map((line) => JSON.parse(line)) };
+}
+
+export class Counter {
+  x = 0;
+
+  add() {
+    if (this.x < 3) this.x += 1;
+  }
+
+  reset() {
+    if (this.x === 3) this.x = 0;
+  }
+}
+
+export const counter = {
+  spec: 'Counter.tla',
+  create: () => new Counter(),
+  act: (c: Counter, { type }: Loose) => (type === 'Add' ? c.add() : c.reset()),
+  read: ({ x }: Counter) => ({ x }),
+};

@@ -1,0 +1,111 @@
+import { beforeAll, expect, test } from 'vitest';
+import { constantValue } from '../../../../conformance/checker/internal.ts';
+import type { Json } from '../../../../conformance/runner/adapters/contract.ts';
+import { toJson } from '../../../../conformance/runner/adapters/to-json.ts';
+import { Values } from '../../../../conformance/runner/adapters/values.ts';
+import { loadSpec } from '../../../../conformance/runner/project/spec-files.ts';
+import { project } from './support.ts';
+
+/** A value, the JSON that stands for it (first the form that the code receives), and JSON that does not. */
+const CASES: readonly (readonly [tla: string, fits: readonly Json[], differs: readonly Json[]])[] = [
+  ['0', [0], ['0', false, null, 0.5, []]],
+  ['FALSE', [false], [0, null, 'FALSE']],
+  ['""', [''], [null, []]],
+  ['a', ['a'], ['b', null]],
+  ['Nil', ['Nil', null], ['', []]],
+  ['{}', [[], null, {}], [[null], 0]],
+  ['<<>>', [[], null, {}], [[[]], '']],
+  [
+    '1 .. 2',
+    [
+      [1, 2],
+      [2, 1],
+      [2, 1, 2],
+    ],
+    [[1], [1, 1], [1, 2, 3], { 1: 1, 2: 2 }],
+  ],
+  ['<<1, 2>>', [[1, 2], { 1: 1, 2: 2 }], [[2, 1], [1, 2, 2], { 0: 1, 1: 2 }]],
+  ['[i \\in 0 .. 1 |-> i + 5]', [{ 0: 5, 1: 6 }, [5, 6]], [[6, 5], { 1: 5, 2: 6 }]],
+  [
+    '[x |-> {a, b}, y |-> <<a, b>>]',
+    [
+      { x: ['a', 'b'], y: ['a', 'b'] },
+      { y: ['a', 'b'], x: ['b', 'a'] },
+    ],
+    [{ x: ['a', 'b'], y: ['b', 'a'] }, { x: ['a', 'b'] }],
+  ],
+  ['[x |-> {}]', [{ x: [] }, { x: null }], [{}, { y: [] }, { x: [], y: 1 }]],
+  ['[c \\in {a} |-> 1]', [{ a: 1 }, [['a', 1]]], [{ b: 1 }, [1]]],
+  [
+    '[k \\in {<<1, 2>>, <<2, 1>>} |-> k[1]]',
+    [
+      [
+        [[1, 2], 1],
+        [[2, 1], 2],
+      ],
+      [
+        [[2, 1], 2],
+        [[1, 2], 1],
+      ],
+    ],
+    [
+      [
+        [[1, 2], 2],
+        [[2, 1], 1],
+      ],
+      [
+        [[1, 2], 1],
+        [[1, 2], 1],
+      ],
+    ],
+  ],
+  [
+    '{{1}, {1, 2}}',
+    [
+      [[1], [1, 2]],
+      [[2, 1], [1]],
+    ],
+    [
+      [[1], [2]],
+      [[1], 'x'],
+    ],
+  ],
+];
+
+const folder = project();
+let values: Values;
+let ids: readonly number[];
+
+beforeAll(async () => {
+  const definitions = CASES.map(([tla], i) => `V${i} == ${tla}`).join('\n');
+  folder.write({
+    'V.tla': `---- MODULE V ----\nEXTENDS Naturals\nCONSTANTS a, b, Nil, All, Op(_)\nId(x) == x\n${definitions}\n====`,
+    'V.cfg': 'CONSTANTS a = a b = b Nil = Nil All <- Nat Op <- Id',
+  });
+  const { model } = await loadSpec(folder.path, 'V.tla', { config: 'V.cfg' });
+  values = new Values(model);
+  ids = CASES.map((_, i) => constantValue(model, `V${i}`));
+});
+
+test.each(CASES.map((one, i) => [...one, i] as const))('%s', (_, fitting, differing, i) => {
+  const id = ids[i] ?? -1;
+  expect(values.toJson(id)).toEqual(fitting[0]);
+  expect(fitting.filter((json) => !values.fits(json, id))).toEqual([]);
+  expect(differing.filter((json) => values.fits(json, id))).toEqual([]);
+  // A report must never show two equal values as the difference.
+  const text = (value: number) => values.heap.toText(value);
+  expect(differing.filter((json) => text(values.toValue(json, id)) === text(id))).toEqual([]);
+});
+
+test('constants without a JSON form are left out', () => {
+  expect(values.constants()).toEqual({ a: 'a', b: 'b', Nil: 'Nil' });
+});
+
+test('JavaScript values become JSON', () => {
+  const value = { set: new Set([1n]), map: new Map([[1, undefined]]), pairs: new Map([[[1], 2]]), bytes: new Uint8Array([7]) };
+  expect(toJson(value, 'It')).toEqual({ set: [1], map: { 1: null }, pairs: [[[1], 2]], bytes: [7] });
+  const cycle: unknown[] = [];
+  cycle.push(cycle);
+  expect(() => toJson(cycle, 'It')).toThrow('It contains itself');
+  expect(() => toJson({ x: Promise.resolve(1) }, 'It')).toThrow('It contains a promise');
+});

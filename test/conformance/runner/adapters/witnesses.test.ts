@@ -1,0 +1,70 @@
+import { describe, expect, test } from 'vitest';
+import type { World } from '../../../../conformance/runner/adapters/index.ts';
+import { check, module, project } from './support.ts';
+
+const folder = project();
+
+type Drop = (open: Set<string>, t: string, world: World) => unknown;
+const ALL = ['a', 'b', 'c'];
+const right: Drop = (open, t) => open.delete(t);
+const neighbour: Drop = (open, t) => open.has(t) && open.delete([...open].at([...open].indexOf(t) - 1) ?? '');
+
+function checked(next: string, drop: Drop, { type = 'Drop', field = 't', ...more }: Record<string, string | number> = {}) {
+  const start = 'VARIABLE open\nAll == {"a", "b", "c"}\nInit == open = All\nRemove(e) == open\' = open \\ {e}';
+  folder.write(module('Tasks', `${start}\n${next}${next.includes('Next') ? '' : '\nNext == Drop'}`));
+  return check(folder, {
+    spec: 'Tasks.tla',
+    create: () => new Set(ALL),
+    actions: () => ALL.map((t) => ({ type: String(type), [field]: t })),
+    act: (open, action, world) => drop(open, action[field] ?? '', world),
+    read: (open) => ({ open }),
+    ...more,
+  });
+}
+
+const PLAIN = 'Drop == \\E t \\in open : Remove(t)';
+
+describe.each([
+  PLAIN,
+  "Drop == \\E t \\in All : t \\in open /\\ open' = open \\ {t}",
+  'Drop == open # {} /\\ \\E <<t, n>> \\in open \\X {1} : Remove(t)',
+  'Drop == LET Any(S) == \\E t \\in S : Remove(t) IN IF open = {} THEN FALSE ELSE Any(open)',
+  'Some == \\E t \\in open : Remove(t)\nDrop == CASE ENABLED Some -> Some [] OTHER -> FALSE',
+  'Drop(t) == Remove(t)\nNext == \\E u \\in open : Drop(u)',
+  'Drop(t) == Remove(t)\nStep == \\E u \\in open : Drop(<<u>>[1])\nNext == Step',
+])('%s', (next) => {
+  test('proves the right element', async () => {
+    expect((await checked(next, right)).claim).toMatch(/^IDENTICAL Proved/);
+  });
+
+  test.each<[string, Drop, string]>([
+    ['another element', neighbour, 'Drop(a) leads to different states'],
+    ['the refusal of one element', (open, t) => (t !== 'b' || open.size === 1) && open.delete(t), 'Drop(b) leads to different states'],
+    ['an element outside the set', (open, t) => open.delete(t) || open.delete([...open][0] ?? ''), 'Drop('],
+  ])('refutes %s', async (_, drop, message) => {
+    const { divergence } = await checked(next, drop);
+    expect(divergence?.message).toContain(next.includes('\\in All') ? 'Drop' : message);
+  });
+});
+
+test.each([{ relation: 'refines' }, { concurrency: 2 }])('arguments are compared with %o', async (more) => {
+  expect((await checked(PLAIN, neighbour, more)).verdict).toBe('divergent');
+  expect((await checked(PLAIN, right, more)).divergence).toBeUndefined();
+});
+
+test.each([
+  [{ field: 'id' }, 'id of Drop'],
+  [{ type: 'drop' }, 't of drop'],
+])('a field that the specification does not name prevents a proof: %o', async (more, field) => {
+  expect((await checked(PLAIN, neighbour, more)).claim).toMatch(new RegExp(`^TESTED .* the field ${field} was not compared`));
+});
+
+test('a reported step names its element', async () => {
+  const reporting = (drop: Drop, isNamed: boolean) =>
+    checked(PLAIN, (open, t, world) => drop(open, t, world) && world.took({ type: 'Drop', ...(isNamed && { t }) }), {
+      relation: 'refines',
+    });
+  expect((await reporting(right, true)).claim).toMatch(/^REFINES Proved/);
+  expect((await reporting(neighbour, true)).verdict).toBe('divergent');
+  expect((await reporting(neighbour, false)).claim).toMatch(/^TESTED .* the field t of Drop/);
+});

@@ -1,0 +1,66 @@
+/** States without end are told, by what grows; what has an end is compared to it, however late that is. */
+import { describe, expect, test } from 'vitest';
+import { loadModel } from '../../../../conformance/checker/index.ts';
+import { withProgram } from '../../../../conformance/checker/internal.ts';
+import { type Binding, type LockstepOptions, type LockstepResult, lockstep } from '../../../../conformance/runner/compare/index.ts';
+
+interface State {
+  readonly x: number;
+  readonly memory: unknown;
+}
+
+/** A clock of three hours, or one that never strikes; `remember`: what the code keeps besides. */
+function check(remember: (memory: unknown) => unknown, options: LockstepOptions = {}, endless = false, config = ''): LockstepResult {
+  const text = `---- MODULE Clock ----\nEXTENDS Naturals\nVARIABLE x\nInit == x = 0\nTick == x' = ${endless ? 'x + 1' : '(x + 1) % 3'}\nNext == Tick\nSmall == x < 9\n====\n`;
+  const model = loadModel({ path: 'Clock.tla', text }, { path: 'Clock.cfg', text: `INIT Init NEXT Next ${config}` }, () => undefined);
+  const binding: Binding<State, { readonly type: 'Tick' }> = {
+    protocol: 'clock',
+    spec: 'Clock.tla',
+    models: [],
+    code: () => ({
+      init: () => [{ x: 0, memory: remember(undefined) }],
+      actions: () => [{ type: 'Tick' }],
+      next: (s) => ({ x: endless ? s.x + 1 : (s.x + 1) % 3, memory: remember(s.memory) }),
+    }),
+    refinement: (t) => ({ variables: { x: (s) => t.int(s.x) }, actions: { Tick: () => [{ name: 'Tick', parameters: [] }] } }),
+    source: (name) => ({ file: 'clock.ts', name }),
+  };
+  return withProgram(model, (program) => lockstep(program, binding, options));
+}
+
+const counting = (m: unknown): number => (typeof m === 'number' ? m + 1 : 0);
+const listing = (m: unknown): readonly number[] => (Array.isArray(m) ? [...m, 1] : []);
+
+describe('the code has states without end', () => {
+  test.each([
+    ['a list', listing, /: memory\.length is \d+, \d+, \d+, \.\.\. \d+ as Tick is taken repeatedly$/],
+    ['a number', counting, /: memory is \d+, \d+, \d+, \.\.\. \d+ as Tick is taken repeatedly$/],
+    [
+      'a list in an object',
+      (m: unknown) => ({ log: listing(typeof m === 'object' && m !== null && 'log' in m ? m.log : 0) }),
+      /: memory\.log\.length is /,
+    ],
+  ])('%s', (_, remember, says) => {
+    const { verdict, complete, message } = check(remember);
+    expect([verdict, complete]).toEqual(['incomplete', false]);
+    expect(message).toMatch(/^the code has infinitely many states, although the specification's states repeat: /);
+    expect(message).toMatch(says);
+  });
+
+  test('who says how many states there may be has that many', () => {
+    expect(check(listing, { maxStates: 5000 }).message).toBe('the limit of 5000 states was reached');
+  });
+});
+
+describe('the specification has states without end', () => {
+  test('a constraint that would help is named, and does', () => {
+    expect(check(() => 0, {}, true).message).toMatch(
+      /^the specification has infinitely many states: x is .* as Tick is taken repeatedly; to bound them, add Small == x <= 3 to the specification/,
+    );
+    expect(check(() => 0, {}, true, 'CONSTRAINT Small')).toMatchObject({ verdict: 'identical', complete: true, states: 9 });
+  });
+});
+
+test('a counter of the code that turns back late has an end', () => {
+  expect(check((m) => counting(m) % 20_000)).toMatchObject({ verdict: 'identical', complete: true, states: 60_000 });
+});

@@ -1,0 +1,137 @@
+/** A difference is told with the definition in which it arises, where the code has a function of that name. */
+import { describe, expect, test } from 'vitest';
+import { multiPaxosBinding } from '../../../../conformance/bindings/multi-paxos/binding.ts';
+import { multiPaxosMutants } from '../../../../conformance/bindings/multi-paxos/mutants.ts';
+import { pullRaftBinding } from '../../../../conformance/bindings/pull-raft/binding.ts';
+import { pullRaftMutants } from '../../../../conformance/bindings/pull-raft/mutants.ts';
+import { raftBinding } from '../../../../conformance/bindings/raft/binding.ts';
+import { raftMutants } from '../../../../conformance/bindings/raft/mutants.ts';
+import { raftStepBinding } from '../../../../conformance/bindings/raft/step.ts';
+import { withProgram } from '../../../../conformance/checker/internal.ts';
+import type { Catalogue } from '../../../../conformance/mutation/catalogue.ts';
+import type { Edit } from '../../../../conformance/mutation/edit.ts';
+import { helperDifference } from '../../../../conformance/runner/compare/divergence.ts';
+import { anyBinding, type Binding, lockstep } from '../../../../conformance/runner/compare/index.ts';
+import { Sides } from '../../../../conformance/runner/compare/sides.ts';
+import type { Tagged } from '../../../../src/core/index.ts';
+import { ballotBinding, ballotSpec, checkBallot, type Plant } from './ballot.ts';
+import { type Bind, Variants } from './variant.ts';
+
+const raft: Bind = async (url) => {
+  const own: typeof import('../../../../src/raft/index.ts') = await import(url);
+  return anyBinding(raftBinding(own.raft, own));
+};
+const runningRaft: Bind = async (url) => {
+  const own: typeof import('../../../../src/raft/index.ts') = await import(url);
+  return anyBinding(raftStepBinding(own.raftStep, own));
+};
+const pullRaft: Bind = async (url) => {
+  const own: typeof import('../../../../src/pull-raft/index.ts') = await import(url);
+  return anyBinding(pullRaftBinding(own));
+};
+const multiPaxos: Bind = async (url) => {
+  const own: typeof import('../../../../src/multi-paxos/index.ts') = await import(url);
+  return anyBinding(multiPaxosBinding(own.multiPaxos, own));
+};
+
+/** Who has the bug, the bug, a model that shows it, and the definition that is named, with the call. */
+type Bug = readonly [string, Catalogue, Bind, Edit, model: string, helper: string, call: string];
+
+const bugs: readonly Bug[] = [
+  [
+    'Raft',
+    raftMutants,
+    raft,
+    { file: 'src/raft/log.ts', in: 'LastTerm', find: 'LastIndex(s)', replace: 'LastIndex(s) - 1' },
+    'MCRaft_terms',
+    'LastTerm',
+    'LastTerm(s1)',
+  ],
+  [
+    'a running Raft',
+    raftMutants,
+    runningRaft,
+    { file: 'src/raft/log.ts', in: 'IsQuorum', find: '> voters.length', replace: '> voters.length + 1' },
+    'MCRaft_step',
+    'IsQuorum',
+    'IsQuorum({s2, s3}, {s1, s2, s3})',
+  ],
+  [
+    'pull-based Raft',
+    pullRaftMutants,
+    pullRaft,
+    {
+      file: 'src/pull-raft/log.ts',
+      in: 'Appended',
+      find: 'm.exclusive || m.index === 0 ? 0 : 1',
+      replace: 'm.exclusive || m.index === 0 ? 1 : 1',
+    },
+    'MCPullRaft_pair',
+    'Appended',
+    'Appended',
+  ],
+  [
+    'MultiPaxos',
+    multiPaxosMutants,
+    multiPaxos,
+    { file: 'src/multi-paxos/log.ts', in: 'Higher', find: 'y.bal > x.bal', replace: 'y.bal < x.bal' },
+    'MCMultiPaxos_pair',
+    'Higher',
+    'Higher',
+  ],
+];
+
+describe('a bug in a helper', () => {
+  test.each(bugs)('of %s is told by its name', async (_, catalogue, bind, edit, model, name, call) => {
+    const { divergence } = await new Variants(catalogue, bind).with(edit, model);
+    expect(divergence?.message).toBeDefined();
+    expect(divergence?.helper).toMatchObject({ name, call: expect.stringContaining(call) });
+  });
+});
+
+/** So many states of a model are looked at. */
+const STATES = 400;
+
+/** Asks all helpers in the first states of a model, whether they differ or not. */
+function differing<S, A extends Tagged>(variants: Variants, model: string, binding: Binding<S, A>): readonly string[] {
+  return variants.program(model).run((program) => {
+    const sides = new Sides(program, binding);
+    const steps = [...new Set(program.instances.map((inst) => inst.name))];
+    const states = new Map(sides.code.init().map((s) => [JSON.stringify(s), s]));
+    const found = new Set<string>();
+    for (const state of states.values()) {
+      const actions = [...sides.code.actions(state)];
+      const told = helperDifference(sides, { at: sides.pair(state), actions, steps });
+      if (told !== undefined) found.add(told.call);
+      for (const action of states.size < STATES ? actions : []) {
+        const next = sides.code.next(state, action);
+        if (next !== undefined) states.set(JSON.stringify(next), next);
+      }
+    }
+    return [...found];
+  });
+}
+
+describe('the helpers as they are', () => {
+  test('say the same on both sides, whatever they are asked', () => {
+    expect(differing(new Variants(raftMutants, raft), 'MCRaft_terms', raftBinding())).toEqual([]);
+    expect(differing(new Variants(pullRaftMutants, pullRaft), 'MCPullRaft_pair', pullRaftBinding())).toEqual([]);
+    expect(differing(new Variants(multiPaxosMutants, multiPaxos), 'MCMultiPaxos_pair', multiPaxosBinding())).toEqual([]);
+  });
+});
+
+describe('helpers that do not fit', () => {
+  test.each([
+    ['Lowest', 'the specification has no definition Lowest'],
+    ['Vote', 'that is an action and has no value in a state'],
+  ])('%s is a mistake of the binding', (name, text) => {
+    expect(() => checkBallot({ helpers: () => ({ [name]: () => [] }) })).toThrow(`helpers.${name}: ${text}`);
+  });
+
+  test('one that is asked with too many arguments is told when a check has ended, and never named', () => {
+    const helpers: Plant['helpers'] = (t) => ({ Low: () => [{ of: [t.int(1)], is: t.int(2) }] });
+    const told: string[] = [];
+    withProgram(ballotSpec(), (p) => lockstep(p, ballotBinding({ helpers }), { onWarning: (text) => told.push(text) }));
+    expect(told).toEqual(['helpers.Low: Low has 0 parameters, but the binding gives 1']);
+  });
+});

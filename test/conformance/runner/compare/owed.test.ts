@@ -1,0 +1,72 @@
+/** Steps that code must not leave out, where several of them are one of its own. */
+import { describe, expect, test } from 'vitest';
+import { divergenceText } from '../../../../conformance/runner/report/index.ts';
+import { type Ballot, ballotDivergence, ballotSpec, checkBallot, claims, next, nodeOf, type Plant } from './ballot.ts';
+
+/** A node that raises its term, and never votes: what it does is what it claims. */
+const mute: Plant = {
+  next: (s, a) => {
+    if (a.type === 'Repaint') return next(s, a);
+    return a.t > nodeOf(s, a.n).term ? { ...s, [a.n]: { ...nodeOf(s, a.n), term: a.t, voted: false } } : undefined;
+  },
+  claims: (steps, a, from) => claims(steps, a, from).slice(0, a.type === 'Request' ? 1 : 2),
+};
+
+const votes: NonNullable<Plant['owed']> = (steps, a) => [steps.vote(a.n)];
+
+describe('what the code owes', () => {
+  test('a binding that does not say it compares one way, and the result says so', () => {
+    expect(checkBallot(mute)).toMatchObject({ verdict: 'identical', complete: true, oneWay: true });
+    expect(checkBallot({ owed: votes })).not.toHaveProperty('oneWay');
+  });
+
+  test('whoever takes all its steps is as before; whoever leaves one out is told which', () => {
+    expect(checkBallot({ owed: votes })).toMatchObject({ verdict: 'identical', complete: true, states: checkBallot().states });
+    expect(ballotDivergence({ ...mute, owed: votes })).toMatchObject({
+      message: 'the code owes Vote(n1) after Request(n1, 1), but skips it: the specification can still take it',
+      omitted: { step: 'Vote(n1)', taken: ['Raise(n1, 1)'] },
+      source: { spec: 'spec/Ballot.tla:15:1', action: 'Request' },
+    });
+  });
+
+  test('an action that the code refuses is judged, too', () => {
+    const deaf: Plant = { next: (s, a) => (a.n === 'n1' && a.type === 'Request' ? undefined : next(s, a)) };
+    const raises: Plant['owed'] = (steps, a, to) => (a.type === 'Request' && nodeOf(to, a.n).term === 0 ? [steps.raise(a.n, a.t)] : []);
+    expect(checkBallot(deaf)).toMatchObject({ verdict: 'identical' });
+    expect(ballotDivergence({ ...deaf, owed: raises }).omitted).toMatchObject({ step: 'Raise(n1, 1)', taken: [] });
+  });
+
+  test('a step that may come again is paid when it was taken', () => {
+    const paints = (paid: boolean): Plant => ({
+      owed: (steps, a) => (a.type === 'Repaint' ? [{ ...steps.paint(a.n), ...(paid ? { unless: [steps.paint(a.n)] } : {}) }] : []),
+    });
+    expect(checkBallot(paints(true))).toMatchObject({ verdict: 'identical', complete: true });
+    // An action that is refused has paid nothing, but then nothing can be painted either.
+    expect(ballotDivergence(paints(false)).omitted).toMatchObject({ step: 'Paint(n1)', taken: ['Paint(n1)', 'Paint(n1)'] });
+  });
+
+  test('a step can be judged in another state than the one that was reached', () => {
+    const blank = (s: Ballot, n: string): Ballot => ({ ...s, [n]: { ...nodeOf(s, n), colour: 0 } });
+    const washes = (before: boolean): Plant => ({
+      owed: (steps, a, to) => [{ ...steps.wash(a.n), ...(before ? { in: blank(to, a.n) } : {}) }],
+    });
+    expect(checkBallot(washes(true))).toMatchObject({ verdict: 'identical', complete: true });
+    expect(checkBallot(washes(false)).verdict).toBe('divergent');
+  });
+
+  test('a step that the specification does not have is a mistake of the binding', () => {
+    expect(() => checkBallot({ owed: (steps) => [steps.other('Voet')] })).toThrow(
+      /owed: the specification has no action Voet; did you mean Vote/,
+    );
+  });
+
+  test('the report says what the code did, and what it left out', () => {
+    const model = ballotSpec();
+    const { divergence } = checkBallot({ ...mute, owed: votes }, model);
+    if (divergence === undefined) throw new Error('no divergence was found');
+    const variables = model.module.variables.map((v) => v.name);
+    const text = divergenceText({ heap: model.heap, variables }, divergence, { code: 'src/ballot.ts:1', notes: [], shortest: true });
+    expect(text).toContain('The code takes Raise(n1, 1):\n  term[n1]: 0 -> 1\n');
+    expect(text).toContain('It skips Vote(n1):\n  voted[n1]: FALSE -> TRUE\n');
+  });
+});

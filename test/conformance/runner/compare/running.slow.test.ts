@@ -1,0 +1,119 @@
+/** Running servers that leave out what they owe, and say so truthfully: the check of their steps has to miss those that are not there. */
+import { describe, expect, test } from 'vitest';
+import { multiPaxosMutants } from '../../../../conformance/bindings/multi-paxos/mutants.ts';
+import { multiPaxosStepBinding } from '../../../../conformance/bindings/multi-paxos/step.ts';
+import { pullRaftMutants } from '../../../../conformance/bindings/pull-raft/mutants.ts';
+import { pullRaftStepBinding } from '../../../../conformance/bindings/pull-raft/step.ts';
+import { raftMutants } from '../../../../conformance/bindings/raft/mutants.ts';
+import { raftStepBinding } from '../../../../conformance/bindings/raft/step.ts';
+import type { Catalogue } from '../../../../conformance/mutation/catalogue.ts';
+import { anyBinding } from '../../../../conformance/runner/compare/index.ts';
+import { type Bind, Variants } from './variant.ts';
+
+/** A piece of a function of step.ts, and the step that the server omits if that piece is deleted. */
+type Bug = readonly [name: string, within: string, gone: string, owed: string, model: string];
+
+interface Running {
+  readonly catalogue: Catalogue;
+  readonly bind: Bind;
+  /** Changes of a model of spec/, by its name. */
+  readonly changed?: (config: string) => string;
+  readonly bugs: readonly Bug[];
+}
+
+/** Two servers, of which one stands, and room for a round of reads: the model of spec/raft ends before a read is answered. */
+function twoServers(config: string): string {
+  const changes = [
+    [/s1, s2, s3\}/g, 's1, s3}'],
+    ['{s1, s2}', '{s1}'],
+    ['{s2}', '{}'],
+    ['OneThenOther', 'OneStands'],
+  ] as const;
+  return changes.reduce((text, [from, to]) => text.replace(from, to), config);
+}
+
+const running: Readonly<Record<string, Running>> = {
+  Raft: {
+    catalogue: raftMutants,
+    bind: async (url) => {
+      const own: typeof import('../../../../src/raft/index.ts') = await import(url);
+      return anyBinding(raftStepBinding(own.raftStep, own));
+    },
+    changed: twoServers,
+    bugs: [
+      [
+        'commits',
+        'settle',
+        "takeDirectly((s) => actions.AdvanceCommitIndex(i, s), { type: 'AdvanceCommitIndex' })",
+        'AdvanceCommitIndex(s1)',
+        'MCRaft_step_reads',
+      ],
+      ['answers a read', 'answerReads', "poll(c, i, { type: 'AnswerReads' }, actions.AnswerReads)", 'AnswerReads(s1)', 'MCRaft_step_reads'],
+      ['replies', 'receive', 'take(c, i, delivery(m))', 'HandleRequestPreVoteRequest(s3, s1)', 'MCRaft_step_reads'],
+    ],
+  },
+  'pull-based Raft': {
+    catalogue: pullRaftMutants,
+    bind: async (url) => {
+      const own: typeof import('../../../../src/pull-raft/index.ts') = await import(url);
+      return anyBinding(pullRaftStepBinding(own));
+    },
+    bugs: [
+      [
+        'commits',
+        'settle',
+        "takeDirectly({ type: 'AdvanceCommitPoint' }, (s) => AdvanceCommitPoint(c, i, s))",
+        'AdvanceCommitPoint(s1)',
+        'MCPullRaft_step_reads',
+      ],
+      [
+        'answers a read',
+        'settle',
+        "takeDirectly({ type: 'AnswerReads' }, (s) => AnswerReads(c, i, s))",
+        'AnswerReads(s1)',
+        'MCPullRaft_step_reads',
+      ],
+      ['replies', 'handle', 'take(c, i, input)', 'HandleRequestVoteRequest(s2, s1)', 'MCPullRaft_step_reads'],
+    ],
+  },
+  MultiPaxos: {
+    catalogue: multiPaxosMutants,
+    bind: async (url) => {
+      const own: typeof import('../../../../src/multi-paxos/index.ts') = await import(url);
+      return anyBinding(multiPaxosStepBinding(own.multiPaxosStep, own));
+    },
+    bugs: [
+      ['commits', 'advance', 'andThen(commit, announce)', 'Commit(r1)', 'MCMultiPaxos_step'],
+      [
+        'answers a read',
+        'advance',
+        "takeDirectly({ type: 'AnswerReads' }, (s) => AnswerReads(c, s))",
+        'AnswerReads(r1)',
+        'MCMultiPaxos_step',
+      ],
+      ['replies', 'handle', 'takeAndAdvance(c, i, delivery(m))', 'Phase1b(r2, 1)', 'MCMultiPaxos_step'],
+    ],
+  },
+};
+
+describe.each(Object.entries(running))('a running server of %s', (_, { catalogue, bind, changed, bugs }) => {
+  const variants = new Variants(catalogue, bind, changed);
+  // What the models of spec/ say as they are, continuous integration asks.
+  const models = changed === undefined ? [] : [...new Set(bugs.map(([, , , , model]) => model))];
+  test.each(models)('as it is owes nothing in %s', async (model) => {
+    expect(await variants.intact(model)).toMatchObject({ verdict: 'identical', complete: true });
+  });
+
+  test.each(bugs)('that never %s is told what it owes', async (_name, within, find, owed, model) => {
+    const file = catalogue.entry.replace('index', 'step');
+    const { divergence } = await variants.with({ file, in: within, find, replace: '(run) => run' }, model);
+    expect(divergence?.omitted?.step).toBe(owed);
+  });
+
+  test('that listens to strangers is told so', async () => {
+    const file = catalogue.entry.replace('index', 'step');
+    const [, , , , model = ''] = bugs[0] ?? [];
+    const { divergence } = await variants.with({ file, in: 'receive', find: '|| m.to !== i', replace: '&& m.to !== i' }, model);
+    expect(divergence?.rule).toBe('strangers');
+  });
+});

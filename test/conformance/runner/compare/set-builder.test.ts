@@ -1,0 +1,25 @@
+import { expect, it } from 'vitest';
+import { Heap } from '../../../../conformance/checker/index.ts';
+import { Random } from '../../../../conformance/checker/internal.ts';
+import { setBuilder } from '../../../../conformance/runner/compare/set-builder.ts';
+import { sequenceOf, setOf } from '../../../../conformance/traces/itf/values.ts';
+
+it.each([0, 2, 3, 40, 256, 257])('builds the same sets as the heap from %i elements, some of them equal', (size) => {
+  const heap = new Heap();
+  const random = new Random(size + 1);
+  const build = setBuilder(heap);
+  // There are more pairs of these values than the cache has entries.
+  const element = (): number => sequenceOf(heap, [heap.int(random.below(20)), heap.str(`s${random.below(20)}`)]);
+  for (let n = 0; n < 50; n++) {
+    const elements = Array.from({ length: size }, element);
+    expect(build(elements)).toBe(setOf(heap, elements));
+  }
+});
+
+it('refuses elements that are not comparable, also the second time', () => {
+  const heap = new Heap();
+  const build = setBuilder(heap);
+  const elements = [heap.int(1), heap.str('a'), heap.int(2)];
+  expect(() => build(elements)).toThrow(/compar/);
+  expect(() => build(elements)).toThrow(/compar/);
+});

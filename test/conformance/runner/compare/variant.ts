@@ -1,0 +1,62 @@
+/** The code of a protocol with a change in it, bound and checked on a model of spec/. */
+
+import { loadModel } from '../../../../conformance/checker/index.ts';
+import { KeptProgram, withoutProperties } from '../../../../conformance/checker/internal.ts';
+import type { Catalogue } from '../../../../conformance/mutation/catalogue.ts';
+import { readSources, type Sources, writeCopy } from '../../../../conformance/mutation/code/sources-node.ts';
+import type { Edit } from '../../../../conformance/mutation/edit.ts';
+import { type AnyBinding, type LockstepResult, lockstep } from '../../../../conformance/runner/compare/index.ts';
+import { findSpec } from '../../../../conformance/runner/project/spec-files.ts';
+import { root } from '../replay/missing-term.ts';
+
+/** Binds the code of an entry module, which is at this address. */
+export type Bind = (url: string) => Promise<AnyBinding>;
+
+/** A protocol whose code is changed. */
+export class Variants {
+  private readonly catalogue: Catalogue;
+  private readonly bind: Bind;
+  private readonly changed: (config: string) => string;
+  private readonly programs: Map<string, KeptProgram> = new Map();
+  private sources: Sources | undefined;
+
+  /** @param changed what is changed in the configurations of models */
+  constructor(catalogue: Catalogue, bind: Bind, changed: (config: string) => string = (config) => config) {
+    this.catalogue = catalogue;
+    this.bind = bind;
+    this.changed = changed;
+  }
+
+  /** Checks the code as it is. */
+  async intact(model: string): Promise<LockstepResult> {
+    return this.check(new URL(`../../../../${this.catalogue.entry}`, import.meta.url).href, model);
+  }
+
+  /** Checks the code with a change. */
+  async with(edit: Edit, model: string): Promise<LockstepResult> {
+    this.sources ??= await readSources(root, this.catalogue);
+    const copy = writeCopy(this.sources, { id: 'variant', title: '', ...edit });
+    try {
+      return await this.check(copy.url, model);
+    } finally {
+      copy.remove();
+    }
+  }
+
+  /** The program of a model, such as `MCRaft_small`: one for all changes. */
+  program(model: string): KeptProgram {
+    const { spec: path } = this.catalogue;
+    const options = { config: `${path.replace(/[^/]*$/, '')}models/${model}.cfg`, library: ['spec/consensus'] };
+    const { spec, config, read } = findSpec(root, path, options);
+    const made =
+      this.programs.get(model) ?? new KeptProgram(withoutProperties(loadModel(spec, { ...config, text: this.changed(config.text) }, read)));
+    this.programs.set(model, made);
+    return made;
+  }
+
+  private async check(url: string, model: string): Promise<LockstepResult> {
+    const binding = await this.bind(url);
+    const kept = this.program(model);
+    return binding.open((typed) => kept.run((program) => lockstep(program, typed)));
+  }
+}

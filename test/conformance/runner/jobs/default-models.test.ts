@@ -1,0 +1,85 @@
+/** Default models that are random walks, or that start after a scripted run. */
+import { afterAll, describe, expect, test } from 'vitest';
+import { type Run, withDeepModels } from '../../../../conformance/bindings/common/deep.ts';
+import type { BoundModel } from '../../../../conformance/runner/compare/binding.ts';
+import { expectLockstep } from '../../../../conformance/workflows/vitest/index.ts';
+import { Folder } from '../../cli/support.ts';
+import { next, type Plant, TOY_CONFIG, TOY_SPEC, toyBinding } from '../compare/toy.ts';
+
+const folder = new Folder();
+afterAll(() => folder.remove());
+folder.write({
+  'spec/Toy.tla': TOY_SPEC,
+  'spec/Toy.cfg': TOY_CONFIG,
+  'spec/ToyDeep.tla': `---- MODULE ToyDeep ----
+EXTENDS Toy
+CONSTANTS Start, n1
+DeepInit == count = [n \\in Node |-> IF n = n1 THEN 2 ELSE 0] /\\ msgs = {}
+====`,
+  'spec/Deep.cfg': 'CONSTANTS Node = {n1, n2} Max = 2 n1 = n1 Start = "full"\nINIT DeepInit\nNEXT Next\n',
+});
+const root = folder.path;
+
+describe('default walks', () => {
+  const walked = (rare?: readonly string[]): BoundModel => ({
+    name: 'w',
+    config: 'Toy.cfg',
+    size: 'walks',
+    walks: { count: 5, depth: 60, rare },
+  });
+  const check = (models: readonly BoundModel[], plant?: Plant) =>
+    expectLockstep({ ...toyBinding(plant), models }, { root, coverage: 'none' });
+
+  test('run beside the exhaustive models, and are not called a proof', async () => {
+    const { claim } = await check([...toyBinding().models, walked()]);
+    expect(claim).toMatch(
+      /^IDENTICAL Proved for toy\/default: .* in all 144 reachable states, 768 transitions\. Tested, not proved, for toy\/w: .* 5 random walks/,
+    );
+    expect((await check([walked()])).claim).not.toMatch(/Proved|IDENTICAL/);
+  });
+
+  test('are the same in every run', async () => {
+    expect(await check([walked()])).toEqual(await check([walked()]));
+  });
+
+  test('find a bug', async () => {
+    const plant: Plant = { next: (s, a) => (a.type === 'Lose' && s.msgs.length === 2 ? undefined : next(s, a)) };
+    await expect(check([walked()], plant)).rejects.toThrow(/The specification takes Lose/);
+  });
+
+  test('take rare actions seldom', async () => {
+    const statesWithMessages = async (rare?: readonly string[]): Promise<number> => {
+      let seen = 0;
+      const counting: Plant['next'] = (s, a) => {
+        if (s.msgs.length > 0) seen += 1;
+        return next(s, a);
+      };
+      const model = { ...walked(), walks: { count: 30, depth: 8, rare } };
+      await expectLockstep({ ...toyBinding({ next: counting }), models: [model] }, { root, coverage: 'none' });
+      return seen;
+    };
+    expect(4 * (await statesWithMessages(['Announce']))).toBeLessThan(await statesWithMessages());
+  });
+});
+
+describe('a deep model', () => {
+  const check = (full: Run) =>
+    expectLockstep(withDeepModels(toyBinding(), { full }, [{ name: 'deep', config: 'Deep.cfg' }]), {
+      root,
+      model: 'deep',
+      coverage: 'none',
+    });
+
+  test('starts where its run ends', async () => {
+    expect((await check([[{ type: 'Increment', n: 'n1' }]])).states).toBe(144);
+  });
+
+  test('fails if the recorded state is out of date', async () => {
+    await expect(check([{ type: 'Increment', n: 'n1' }])).rejects.toThrow(/initial state that the specification lacks/);
+  });
+
+  test('names a step that is not enabled, or that never ends', async () => {
+    await expect(check([{ type: 'Reset' }])).rejects.toThrow(/step 1 of the run is not enabled/);
+    await expect(check([[{ type: 'Increment' }, { type: 'Reset' }]])).rejects.toThrow(/step 1 of the run does not end/);
+  });
+});

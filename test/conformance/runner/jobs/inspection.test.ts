@@ -1,0 +1,104 @@
+import { afterAll, describe, expect, test } from 'vitest';
+import { liveBinding } from '../../../../conformance/runner/adapters/index.ts';
+import { anyBinding } from '../../../../conformance/runner/compare/index.ts';
+import { expectLockstep } from '../../../../conformance/workflows/vitest/index.ts';
+import { Folder, spec } from '../../cli/support.ts';
+
+const folder = new Folder();
+afterAll(() => folder.remove());
+const root = folder.path;
+
+function write(config: string, more = '') {
+  const body = `Init == x = 0
+Add == \\E n \\in {1, 2} : x < 2 /\\ x' = x + n
+Next == Add
+Natural == x >= 0
+Positive == x > 0
+Small == x < 3
+Always == []Small
+Slow == [][x' = x + 1]_x
+Rising == [][x' > x]_x
+Ends == <>(x > 1)
+Broken == <<1>>[x] = 1`;
+  folder.write(spec('M', `${body}\n${more}`, `INIT Init\nNEXT Next\n${config}`));
+}
+
+const actions = () => [1, 2].map((n) => ({ type: 'Add' as const, n }));
+const pure = (add: (x: number, n: number) => number) =>
+  anyBinding<number, ReturnType<typeof actions>[number]>({
+    protocol: 'M',
+    spec: 'M.tla',
+    models: [{ name: 'default', config: 'M.cfg', size: 'default' }],
+    code: () => ({ init: () => [0], actions, next: (x, { n }) => (x < 2 ? add(x, n) : undefined) }),
+    refinement: (t) => ({ variables: { x: (x) => t.int(x) }, actions: { Add: () => [{ name: 'Add', parameters: [] }] } }),
+    source: (name) => ({ file: '', name }),
+  });
+const live = liveBinding({
+  spec: 'M.tla',
+  create: () => ({ x: 0 }),
+  actions,
+  act: (s, { n }) => s.x < 2 && Object.assign(s, { x: s.x + n }),
+  read: (s) => s,
+});
+
+describe.each([
+  ['pure code', pure((x, n) => x + n), {}],
+  ['a live system', live, {}],
+  ['walks', live, { walks: 20, seed: 1 }],
+])('%s', (_, binding, options) => {
+  test.each([
+    ['INVARIANT Natural Small', /Invariant Small does not hold.*2 steps.*x = 3.*M.tla:9/s],
+    ['INVARIANT Small CONSTRAINT Small', /Invariant Small does not hold/],
+    ['INVARIANT Positive', /Invariant Positive does not hold.*In the initial state/s],
+    ['PROPERTY Positive', /Property Positive does not hold/],
+    ['PROPERTY Always', /Always does not hold/],
+    ['PROPERTY Slow', /Property Slow does not hold.*1 step.*x = 2/s],
+    ['INVARIANT Broken', /invariant Broken could not be evaluated/],
+  ])('%s fails', async (config, message) => {
+    write(config);
+    await expect(expectLockstep(binding, { root, ...options })).rejects.toThrow(message);
+  });
+
+  test('the claim separates checked from unchecked properties', async () => {
+    write('INVARIANT Natural PROPERTY Rising Ends');
+    const { claim, proved } = await expectLockstep(binding, { root, ...options });
+    expect(claim).toContain('states: invariant Natural, property Rising. Not checked (use `lockstep check`): property Ends, deadlock.');
+    expect(proved).toBe(!('walks' in options));
+  });
+});
+
+test('a violation does not hide a later difference', async () => {
+  write('INVARIANT Positive');
+  await expect(
+    expectLockstep(
+      pure((x, n) => 2 * x + n),
+      { root },
+    ),
+  ).rejects.toThrow('Add leads to different states');
+});
+
+test('pure code that swaps its choices is not proved', async () => {
+  write('');
+  const { claim } = await expectLockstep(
+    pure((x, n) => x + 3 - n),
+    { root },
+  );
+  expect(claim).toMatch(/^TESTED .* Add\(1\) has the result that Add gives for another n.* compared as a set, not per choice: Add\./);
+});
+
+test('the command exits as check does', async () => {
+  folder.write({
+    'binding.mjs': `import { liveBinding } from '${new URL('../../../../conformance/runner/adapters/index.ts', import.meta.url)}';
+export const m = liveBinding({ spec: 'M.tla', create: () => ({ x: 0 }), act: (s) => s.x < 2 && (s.x += s.x + 1), read: (s) => s });`,
+  });
+  write('INVARIANT Small');
+  expect(await folder.run(['conform'])).toMatchObject({ code: 12, out: expect.stringContaining('VIOLATED M/default: invariant Small') });
+  expect(JSON.parse((await folder.run(['conform', '--json'])).out)).toMatchObject({
+    verdict: 'incomplete',
+    models: [{ complete: false, violation: { kind: 'invariant', name: 'Small', path: ['Add', 'Add'] } }],
+  });
+  write('INVARIANT Natural');
+  expect((await folder.run(['conform'])).out).toContain('the properties in states that only the specification reaches');
+  write('', 'ASSUME 1 > 2');
+  expect((await folder.run(['conform'])).code).toBe(10);
+});

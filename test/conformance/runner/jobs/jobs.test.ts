@@ -1,0 +1,33 @@
+/** The traces of one model, shared out in parts: what is said of them while some parts have not begun is no pass. */
+import { readFileSync } from 'node:fs';
+import { afterAll, expect, test } from 'vitest';
+import { replayAll } from '../../../../conformance/runner/jobs/jobs.ts';
+import type { ModelReport } from '../../../../conformance/runner/jobs/model-report.ts';
+import { Folder } from '../../cli/support.ts';
+
+const folder = new Folder();
+afterAll(() => folder.remove());
+
+const files = Array.from({ length: 101 }, (_, i) => `trace-${i}.txt`);
+const trace = readFileSync(new URL('../../traces/tlc/output.txt', import.meta.url), 'utf8');
+folder.write(Object.fromEntries(files.map((file) => [file, trace])));
+
+const task = { mode: 'replay', files, leftOut: [], config: undefined } as const;
+const job = { argument: 'paxos', model: 'small', task, coverage: false, cwd: folder.path, colors: false };
+const observer = { soFar() {}, warn() {}, outOfMemory() {}, interrupted: () => false };
+
+const told = (reports: readonly ModelReport[] = []): unknown =>
+  reports.map(({ traces, result }) => [traces.length, result.verdict, result.message]);
+
+test('parts that have not begun leave the run incomplete, though all that was replayed is identical', async () => {
+  const heard: (readonly ModelReport[])[] = [];
+  const found = await replayAll(job, 1, { ...observer, soFar: (reports) => heard.push(reports) });
+  expect(told(heard[0])).toEqual([[50, 'incomplete', 'interrupted']]);
+  expect(told(found)).toEqual([[101, 'identical', undefined]]);
+});
+
+test.each([0, 2])('a part that was cut after %i traces leaves the run incomplete, though all parts have begun', async (most) => {
+  let asked = 0;
+  const few = { ...job, task: { ...task, files: files.slice(0, 3) } };
+  expect(told(await replayAll(few, 1, { ...observer, interrupted: () => ++asked > most }))).toEqual([[most, 'incomplete', 'interrupted']]);
+});

@@ -1,0 +1,99 @@
+/** In a user's project, commands check what was meant, or say why they do not. */
+import { spawnSync } from 'node:child_process';
+import { renameSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { describe, expect, test } from 'vitest';
+import { isInLockstep } from '../../../../conformance/runner/project/folder.ts';
+import { LOCKSTEP } from '../../../processes.ts';
+import { doorProject } from '../report/door.ts';
+
+describe('without an argument', () => {
+  test('conform checks the binding in the current folder', async () => {
+    const { code, out } = await doorProject().run(['conform']);
+    expect(code).toBe(0);
+    expect(out).toContain('Proved for door/key:');
+  });
+
+  test('conform loads a binding in TypeScript on every supported Node', () => {
+    const folder = doorProject(['binding.mjs', 'const types =', 'const types: string[] =']);
+    renameSync(join(folder.path, 'binding.mjs'), join(folder.path, 'binding.mts'));
+    const { stdout } = spawnSync(process.execPath, [...LOCKSTEP, 'conform'], { cwd: folder.path, encoding: 'utf8' });
+    expect(stdout).toContain('Proved for door/key:');
+  });
+
+  test.for([['conform'], ['conform', '--model', 'small'], ['mutate'], ['mutate', '--specification'], ['crosscheck']])(
+    "%$: %s does not check Lockstep's protocols instead",
+    async (argv) => {
+      const folder = doorProject();
+      rmSync(join(folder.path, 'binding.mjs'));
+      const ran = await folder.run(argv, { interrupted: () => true });
+      expect(ran).toMatchObject({ code: 1, out: '', err: expect.stringContaining(`lockstep ${argv[0]} all`) });
+    },
+  );
+
+  test("a full name selects one of Lockstep's models where there is no binding", async () => {
+    const folder = doorProject();
+    rmSync(join(folder.path, 'binding.mjs'));
+    expect((await folder.run(['conform', '--model', 'paxos/small', '--max-states', '5'])).out).toContain('paxos/small  incomplete');
+  });
+
+  test("Lockstep's repository is recognised from its folders, but not from a project in it", () => {
+    const folders = ['', 'spec/raft', 'conformance/workflows/init/templates/counter', '..'];
+    const inside = folders.map((path) => isInLockstep(fileURLToPath(new URL(`../../../../${path}`, import.meta.url))));
+    expect(inside).toEqual([true, true, false, false]);
+  });
+});
+
+describe('a name that does not exist', () => {
+  test.for([
+    [['check', 'Door.tla', '--constant', 'Kyes=2'], 'has no constant Kyes; '],
+    [['check', 'Door.tla', '--constant', 'Key=2', '--json'], 'has no constant Key; did you mean Keys?'],
+    [['check', 'Door.tla', '--constant', 'Retires=2', '--simulate', '1'], 'did you mean Retries?'],
+    [['check', 'Door.tla', '--constant', 'door=2'], 'door is a variable'],
+    [['check', 'Door.tla', '--constant', 'Floors(1)=2', '--engine', 'tlc'], 'has no constant Floors; there is Keys'],
+    [['explore', 'Door.tla', '--constant', 'Key=2', '--port', '0'], 'did you mean Keys?'],
+    [['explore', 'Door.tla', '--model', 'key', '--port', '0'], '--model needs a protocol'],
+    [['explore', 'paxos', '--invariant', 'Nope', '--port', '0'], '--invariant needs a specification'],
+  ] as const)('is refused in %j', async ([argv, message]) => {
+    expect(await doorProject().run(argv, { interrupted: () => true })).toMatchObject({ code: 1, err: expect.stringContaining(message) });
+  });
+
+  test('a definition can still be given a value', async () => {
+    expect(await doorProject().run(['check', 'Door.tla', '--constant', 'Retries=3'])).toMatchObject({ code: 0, err: '' });
+  });
+
+  test.for([['check', 'Door.tla'], ['conform']])('%s refuses a misspelled override in the configuration', async (argv) => {
+    const ran = await doorProject(['Door.cfg', 'INIT', 'Retrys = 5\nINIT']).run(argv);
+    expect(ran).toMatchObject({ code: 151, err: expect.stringContaining('did you mean Retries?') });
+  });
+
+  test('a leftover in the configuration is accepted, as by TLC, with a warning that --json has too', async () => {
+    const { code, out } = await doorProject(['Door.cfg', 'INIT', 'Windows = 5\nINIT']).run(['check', 'Door.tla', '--json']);
+    expect([code, JSON.parse(out).warnings]).toEqual([0, [expect.stringContaining('Windows')]]);
+  });
+
+  test('a model with a misspelled size is not skipped', async () => {
+    const { code, err } = await doorProject(['binding.mjs', "'small'", "'defualt'"]).run(['conform']);
+    expect([code, err]).toEqual([151, expect.stringContaining('unknown size defualt; did you mean default?')]);
+  });
+});
+
+describe('a named model', () => {
+  test('gets a verdict about its own actions, which names the others', async () => {
+    const folder = doorProject();
+    const { code, out } = await folder.run(['conform', '--model', 'no_key', '--reporter', 'junit=out.xml']);
+    expect(code).toBe(0);
+    expect(out.split('\n').filter((line) => line.includes('Lock'))).toEqual([
+      expect.stringMatching(/^IDENTICAL .* Never taken, so not compared: Lock\./),
+    ]);
+    expect(folder.read('out.xml')).not.toContain('every action is taken');
+    const document = JSON.parse((await folder.run(['conform', '--model', 'no_key', '--json'])).out);
+    expect(document).toMatchObject({ verdict: 'identical', neverTaken: ['door: Lock'], models: [{ bounds: 'Bounds: Keys = 0.' }] });
+  });
+
+  test.for(['--require-coverage', '--require-decisive'])('must take every action with %s', async (flag) => {
+    const { code, out } = await doorProject().run(['conform', '--model', 'no_key', flag]);
+    expect([code, out]).toEqual([21, expect.stringContaining('INCOMPLETE')]);
+  });
+});

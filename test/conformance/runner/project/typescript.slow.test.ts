@@ -1,0 +1,120 @@
+import { spawnSync } from 'node:child_process';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { importCompiled } from '../../../../conformance/runner/project/typescript.ts';
+import { LOCKSTEP } from '../../../processes.ts';
+import { Folder, spec } from '../../cli/support.ts';
+
+let folder: Folder;
+beforeEach(() => {
+  folder = new Folder();
+});
+afterEach(() => folder.remove());
+
+function load(files: Readonly<Record<string, string>>): ReturnType<typeof importCompiled> {
+  folder.write(files);
+  return importCompiled(join(folder.path, 'main.ts'));
+}
+
+const COUNTER = {
+  ...spec('Counter', "Init == x = 0\nAdd == x' = (x + 1) % 3\nNext == Add"),
+  'src/types.ts': 'export interface State { x: number }\nexport enum Step { One = 1 }\nexport namespace Limits { export const top = 3; }',
+  'src/index.ts': "export { State, Step, Limits } from './types';",
+  'src/counter.ts': `import { State, Step, Limits } from './index.js';
+    export class Counter {
+      constructor(private readonly state: State) {}
+      add(): State { return { x: (this.state.x + Step.One) % Limits.top }; }
+    }`,
+  // The real package may not be built.
+  'node_modules/bind/package.json': '{ "type": "module", "exports": "./index.js" }',
+  'node_modules/bind/index.js': 'export const anyBinding = (binding) => ({ ...binding, open: (use) => use(binding) });',
+  'binding.ts': `import { anyBinding, AnyBinding } from 'bind';
+    import { Counter } from './src/counter';
+    export const counter: AnyBinding = anyBinding({
+      protocol: 'counter',
+      spec: 'Counter.tla',
+      models: ['a', 'b'].map((name) => ({ name, config: 'Counter.cfg', size: 'default' })),
+      code: () => ({ init: () => [{ x: 0 }], actions: () => [{ type: 'Add' }], next: (s) => new Counter(s).add() }),
+      refinement: (t) => ({ variables: { x: (s) => t.int(s.x) }, actions: { Add: () => [{ name: 'Add', parameters: [] }] } }),
+      source: () => ({ file: 'src/counter.ts', name: 'Counter.add' }),
+    });`,
+};
+
+test.each([
+  ['{ "type": "module" }', '1'],
+  ['{}', '2'],
+])('the command loads a binding with the package.json %s and %s workers', (manifest, workers) => {
+  folder.write({ ...COUNTER, 'package.json': manifest });
+  const command = [...LOCKSTEP, 'conform', './binding.ts', '--workers', workers];
+  const { status, stdout, stderr } = spawnSync(process.execPath, command, { cwd: folder.path, encoding: 'utf8' });
+  // A busy machine adds progress lines.
+  expect({ status, stderr: stderr.replace(/^\.\.\. .*\n/gm, '') }).toEqual({ status: 0, stderr: '' });
+  expect(stdout).toContain('Proved');
+});
+
+test('private fields stay native, and stack traces keep their lines', async () => {
+  const { text, stack } = await load({
+    'main.ts': `enum A {
+        B,
+      }
+      class Box {
+        #secret = 1;
+        constructor(
+          private a: A,
+        ) {}
+        fail() { return new Error(String(this.#secret)); }
+      }
+      export const text = String(Box), stack = new Box(A.B).fail().stack;`,
+  });
+  expect(text).toContain('this.#secret');
+  expect(stack).toContain('main.ts:9:');
+});
+
+test('imports follow tsconfig.json, and see later values of a variable', async () => {
+  const { seen } = await load({
+    'tsconfig.json': '{ "compilerOptions": { "paths": { "@/*": ["./src/*"] } } }',
+    'src/count.ts': 'export let n = 0;\nexport default function add() { n += 1; }',
+    'src/old.cjs': 'module.exports = () => 7;',
+    'main.ts': "import add, { n } from '@/count';\nimport old from './src/old.cjs';\nexport const seen = [n, add(), n, old()];",
+  });
+  expect(seen).toEqual([0, undefined, 1, 7]);
+});
+
+test('for an older target, fields can read parameter properties and keep inherited values', async () => {
+  const { seen, stack } = await load({
+    'tsconfig.json': '{ "compilerOptions": { "target": "ES2020" } }',
+    'main.ts': `class Base { name = 'base'; }
+      class Lease extends Base {
+        name: string;
+        #half = this.ttl / 2;
+        constructor(private ttl: number) {
+          super();
+          this.error = new Error();
+        }
+        all = [this.name, this.#half, this.ttl];
+      }
+      export const { all: seen, error: { stack } } = new Lease(4);`,
+  });
+  expect(seen).toEqual(['base', 2, 4]);
+  expect(stack).toContain('main.ts:7:');
+});
+
+const EXPERIMENTAL = { 'tsconfig.json': '{ "compilerOptions": { "experimentalDecorators": true } }' };
+
+test('experimental decorators run on classes, methods and parameters', async () => {
+  const { seen } = await load({
+    ...EXPERIMENTAL,
+    'main.ts': `export const seen: string[] = [];
+      const mark = (name: string) => () => { seen.push(name); };
+      @mark('class') class A { constructor(@mark('parameter') private b: number) {} @mark('method') m() {} }`,
+  });
+  expect(seen).toEqual(expect.arrayContaining(['class', 'method', 'parameter']));
+});
+
+test.each([
+  ['a syntax error', {}, '\nconst x = ;', /other\.ts:2:11: Unexpected token$/],
+  ['a standard decorator', {}, 'class A {\n@d m() {} }', /other\.ts:2:1: Lockstep cannot compile a decorator without experimental/],
+  ['a decorated field', EXPERIMENTAL, 'class A {\n@d x = 1; }', /other\.ts:2:1: Lockstep cannot compile a decorator on a field/],
+])('%s is reported with its file and line', async (_, files, text, message) => {
+  await expect(load({ ...files, 'main.ts': "import './other.ts';", 'other.ts': text })).rejects.toThrow(message);
+});

@@ -1,0 +1,186 @@
+/** Replays on live systems: objects, async code, races, networks and child processes. */
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { liveBinding } from '../../../../conformance/runner/adapters/index.ts';
+import { moduleAddress } from '../../../../conformance/support/threads.ts';
+import { expectRefusal, expectReplay, replayTests } from '../../../../conformance/workflows/vitest/index.ts';
+import { isAlive } from '../../../processes.ts';
+import { counter, project } from '../adapters/support.ts';
+
+const folder = project();
+const root = folder.path;
+const LIVE = JSON.stringify(moduleAddress(new URL('../../../../conformance/runner/adapters/index.ts', import.meta.url)));
+
+/** Writes a trace with one state per line, and returns its path. */
+function trace(name: string, states: readonly object[]): string {
+  folder.write({ [name]: states.map((state) => JSON.stringify(state)).join('\n') });
+  return join(root, name);
+}
+
+const counts = (name: string, ...values: readonly number[]): string =>
+  trace(
+    name,
+    values.map((x) => ({ x })),
+  );
+
+const BACKUP = `spec: 'Backup.tla',
+  create: () => ({ data: new Set(), copy: new Set() }),
+  act: (s, a) => (a.type === 'Add' ? s.data.add(a.x) : (s.copy = s.data)),
+  read: (s) => s,`;
+
+const BANK = (isAtomic: boolean): string => `spec: 'Bank.tla', concurrency: 2,
+  create(_, { wrap }) {
+    const row = { balance: 0 };
+    return { row, db: wrap('db', { get: () => row.balance, set: (n) => void (row.balance = n), add: () => void (row.balance = Math.min(2, row.balance + 1)) }) };
+  },
+  async act({ db }) {
+    const n = await db.get();
+    if (n < 2) await ${isAtomic ? 'db.add()' : 'db.set(n + 1)'};
+  },
+  read: (s) => s.row,`;
+
+const BALLOT = `spec: 'Ballot.tla', network: { nodes: 'Node', variable: 'msgs' },
+  create: ({ Node }) => ({ vote: null, Node }),
+  actions: () => [{ type: 'Ask' }],
+  read: ({ vote }) => ({ vote }),
+  act(s, { type, message }, { node: i, send, took, owes }) {
+    took();
+    if (type === 'Ask' && s.vote === null) {
+      s.vote = i;
+      for (const to of s.Node) if (to !== i) send(to, { type: 'ask', from: i, to });
+      took({ type, i });
+    }
+    if (message?.type !== 'ask') return;
+    const j = message.from;
+    owes({ type: 'Answer', i, j });
+    if (s.vote !== null) return;
+    s.vote = j;
+    send(j, { type: 'yes', from: i, to: j });
+    took({ type: 'Answer', i, j });
+  },`;
+
+/** A counter without a key. In the mode `grudge`, it ignores Add after a refused Reset. */
+folder.write({
+  'adapter.cjs': `
+require('node:fs').appendFileSync('pids', process.pid + '\\n');
+const act = ({ x, isStuck }, { type }) =>
+  type === 'Add' ? { x: isStuck ? x : Math.min(3, x + 1), isStuck } : { x: x % 3, isStuck: x === 1 && process.argv[2] === 'grudge' };
+const see = (path) => ({ variables: { x: path.reduce(act, { x: 0 }).x } });
+// It outlives its input, so only the runner can end it.
+setInterval(() => {}, 1000);
+require('node:readline').createInterface({ input: process.stdin }).on('line', (line) => {
+  const { path, next } = JSON.parse(line);
+  console.log(JSON.stringify({ lockstep: 1, ...(path && { state: see(path), next: next.map((a) => see([...path, a])) }) }));
+});`,
+  ...Object.fromEntries(
+    ['grudge', 'right'].map((mode) => [
+      `${mode}.json`,
+      JSON.stringify({ spec: 'Counter.tla', command: [process.execPath, 'adapter.cjs', mode] }),
+    ]),
+  ),
+  ...Object.fromEntries(
+    Object.entries({ aliasing: BACKUP, race: BANK(false), atomic: BANK(true), network: BALLOT }).map(([name, fields]) => [
+      `${name}.mjs`,
+      `import { liveBinding } from ${LIVE};\nexport const binding = liveBinding({ ${fields} });`,
+    ]),
+  ),
+});
+
+async function expectAllEnded(): Promise<void> {
+  for (const pid of folder.read('pids').trim().split('\n')) await expect.poll(() => isAlive(Number(pid))).toBe(false);
+}
+
+async function modelOf(...argv: readonly string[]) {
+  const { code, out, err } = await folder.run([...argv, '--workers', '1', '--json']);
+  expect(err).toBe('');
+  return { code, ...JSON.parse(out).models[0] };
+}
+
+test.each(['aliasing.mjs', 'race.mjs', 'network.mjs', 'grudge.json'])('the trace of a divergence in %s reproduces it', async (file) => {
+  const out = `${file}.itf.json`;
+  const { divergence } = await modelOf('conform', file, '--trace-out', out);
+  const { path, step, message } = divergence;
+  expect(path).not.toEqual([]);
+  const again = await modelOf('conform', file, '--model', 'default', '--mode', 'replay', '--traces', out);
+  expect(again).toMatchObject({ code: 20, divergence: { path, step, message } });
+});
+
+test('corrected code follows the trace of its race', async () => {
+  await modelOf('conform', 'race.mjs', '--trace-out', 'lost.itf.json');
+  expect(await modelOf('replay', 'atomic.mjs', 'lost.itf.json')).toMatchObject({ code: 0 });
+});
+
+test('a trace of single steps finds a race, and is rejected only after the awaits', async () => {
+  const file = trace('deposits.json', [{ balance: 0 }, { balance: 1 }, { balance: 2 }]);
+  expect(await modelOf('replay', 'atomic.mjs', file)).toMatchObject({ code: 0, transitions: 2 });
+  expect((await modelOf('replay', 'race.mjs', file)).divergence.step).toContain('db.set(1)');
+});
+
+test('a child process replays generated traces, and is ended', async () => {
+  const { code, out } = await folder.run(['replay', 'right.json', '--walks', '2', '--depth', '6', '--workers', '1']);
+  expect([code, out]).toEqual([0, expect.stringContaining('2 traces from embedded')]);
+  const binding = liveBinding({ spec: 'Counter.tla', command: [process.execPath, 'adapter.cjs'] });
+  await expect(expectReplay(binding, counts('skips.json', 0, 2), { root })).rejects.toThrow('no step leads to state 2');
+  await expectAllEnded();
+});
+
+describe('an async object', () => {
+  const binding = liveBinding({ ...counter, act: async (c, a) => counter.act(await Promise.resolve(c), { type: a.type }) });
+  replayTests(test.concurrent, binding, [counts('round.json', 0, 1, 2, 3, 0, 1), counts('short.json', 0, 1)], { root });
+
+  test('refuses a counterexample', async () => {
+    folder.write({
+      'early.out':
+        'Error: The behavior up to this point is:\nState 1: <Initial predicate>\nx = 0\n\nState 2: <Reset line 6, col 10 to line 6, col 24 of module Counter>\nx = 0\n',
+    });
+    const refusal = await expectRefusal(binding, join(root, 'early.out'), { root });
+    expect(refusal).toMatchObject({ stateNumber: 2, step: 'Reset', specGuard: { text: 'x = 3' } });
+  });
+});
+
+test('the whole trace runs on one object, whatever its key', async () => {
+  const binding = liveBinding({
+    spec: 'Counter.tla',
+    create: () => Object.assign(counter.create(), { isWorn: false }),
+    read: ({ x }) => ({ x }),
+    key: () => '',
+    act(c, { type }) {
+      if (c.isWorn) return;
+      c.isWorn = type === 'Reset' && c.x === 3;
+      counter.act(c, { type });
+    },
+  });
+  await expect(expectReplay(binding, counts('twice.json', 0, 1, 2, 3, 0), { root })).rejects.toThrow(
+    'the specification takes Add here, the code does not; this is state 5',
+  );
+});
+
+describe('a choice that the code never takes', () => {
+  const binding = liveBinding({
+    spec: 'Pick.tla',
+    create: () => ({ x: 0, picks: 0 }),
+    act(s, { type }) {
+      if (s.picks < 2 && type === 'Drop') s.x = 0;
+      else if (s.picks < 2 && s.x === 0) Object.assign(s, { x: 1, picks: s.picks + 1 });
+    },
+    read: (s) => s,
+  });
+  const other = trace('other.json', [
+    { x: 0, picks: 0 },
+    { x: 2, picks: 1 },
+  ]);
+
+  test('is neither a pass nor a refusal', async () => {
+    const message = /allows Pick, the step to state 2 of the trace .*, but the code chooses another result.*This is not a divergence/s;
+    await expect(expectReplay(binding, other, { root })).rejects.toThrow(message);
+    await expect(expectRefusal(binding, other, { root })).rejects.toThrow(message);
+  });
+
+  test('may be an initial state', async () => {
+    const nine = trace('nine.json', [
+      { x: 9, picks: 0 },
+      { x: 0, picks: 0 },
+    ]);
+    await expect(expectReplay(binding, nine, { root })).rejects.toThrow('may start in state 1');
+  });
+});

@@ -1,0 +1,193 @@
+/** What must not pass: faults that are planted in the logs of a run that is explained, early on, and late where little is remembered. */
+import { beforeAll, describe, expect, it } from 'vitest';
+import { findSpec } from '../../../../conformance/runner/project/spec-files.ts';
+import { ProcessLog } from '../../../../conformance/runner/validate/log.ts';
+import type { ValidationResult } from '../../../../conformance/runner/validate/result.ts';
+import { Specification } from '../../../../conformance/runner/validate/specification.ts';
+import { type Limits, Validator } from '../../../../conformance/runner/validate/validator.ts';
+import { EVENTFUL, type Logs, tracedRun } from './traced-run.ts';
+
+/** One line of a log, as data. */
+type Line = Record<string, unknown> & { seen: Record<string, unknown> };
+
+let logs: Logs;
+let spec: Specification;
+
+/** Where faults are planted: in the first line that can have them; or in the last one, when the memory was cleaned several times before. */
+let isLate = false;
+
+/** So little that a run of a few thousand lines comes to it. */
+const LITTLE: Partial<Limits> = { garbage: 5000, messages: 300 };
+
+function validated(some: Logs, limits: Partial<Limits> = isLate ? LITTLE : {}): ValidationResult {
+  const sources = [...some].map(([name, lines]) => new ProcessLog({ name, lines }, 0));
+  // Values that are known from another run are no new ones.
+  return new Validator(isLate ? spec.renewed() : spec, sources, 0, limits).run();
+}
+
+/** Changes a line of which `test` holds. @returns the logs, and `file:line` of what was changed */
+function planted(test: (line: Line) => boolean, change: (line: Line) => readonly Line[]): readonly [Logs, string] {
+  for (const [name, lines] of isLate ? [...logs].reverse() : logs) {
+    // At the very end a message may be missing because the log of its sender has ended.
+    const isWanted = (text: string, i: number): boolean => {
+      if (i === 0 || i >= lines.length * 0.8) return false;
+      const line = JSON.parse(text);
+      return line.taken !== false && test(line);
+    };
+    const n = isLate ? lines.findLastIndex(isWanted) : lines.findIndex(isWanted);
+    if (n < 0) continue;
+    const changed = change(JSON.parse(lines[n] ?? '')).map((line) => JSON.stringify(line));
+    return [new Map([...logs, [name, [...lines.slice(0, n), ...changed, ...lines.slice(n + 1)]]]), `${name}:${n + 1}`];
+  }
+  throw new Error('no line is as wanted');
+}
+
+function expectUnexplained([some, place]: readonly [Logs, string], message: RegExp, isThere = true): ValidationResult {
+  const result = validated(some);
+  expect(result).toMatchObject({ verdict: 'unexplained', message: undefined });
+  expect(result.at?.message).toMatch(message);
+  if (isThere) expect(`${result.at?.file}:${result.at?.line}`).toBe(place);
+  return result;
+}
+
+const withSeen =
+  (more: Readonly<Record<string, unknown>>) =>
+  (line: Line): readonly Line[] => [{ ...line, seen: { ...line.seen, ...more } }];
+
+beforeAll(async () => {
+  logs = await tracedRun({ protocol: 'raft', seed: 5, steps: 1000, mix: EVENTFUL });
+  const [first = []] = logs.values();
+  const header = new ProcessLog({ name: '', lines: first }, 0).header.groups[0];
+  spec = new Specification(findSpec(process.cwd(), 'spec/raft/TraceRaftLease.tla', {}), header ?? {});
+});
+
+describe.each([
+  ['early', false],
+  ['late', true],
+])('faults in the logs of Raft, %s', (_, late) => {
+  beforeAll(() => {
+    isLate = late;
+  });
+
+  it('none: the run is explained', () => {
+    expect(validated(logs)).toMatchObject({ verdict: 'explained', at: undefined });
+  });
+
+  it('another term', () => {
+    const { at } = expectUnexplained(
+      planted(({ action }) => action === 'BecomeCandidate', withSeen({ currentTerm: 700 })),
+      /disagree on currentTerm/,
+    );
+    expect(at?.differences).toEqual([{ variable: 'currentTerm', log: 700, spec: expect.stringMatching(/^\d\d?$/) }]);
+  });
+
+  it('a vote that is not shown', () => {
+    expectUnexplained(
+      planted(
+        ({ action, seen }) => action === 'HandleRequestVoteRequest' && 'votedFor' in seen,
+        (line) => [{ ...line, seen: {} }],
+      ),
+      /disagree on votedFor/,
+    );
+  });
+
+  it('a line that is lost in the middle', () => {
+    const isLost = ({ action, seen }: Line): boolean => action === 'HandleAppendEntriesRequest' && 'lastIndex' in seen;
+    expectUnexplained(
+      planted(isLost, () => []),
+      /./,
+      false,
+    );
+  });
+
+  it('a leader that nobody has elected', () => {
+    const elected = (line: Line): readonly Line[] => [line, { g: 0, turn: line.turn, action: 'BecomeLeader', seen: { state: 'Leader' } }];
+    // Who is left as the only voter is elected at once: it had the votes before it stood.
+    const [some] = planted(({ action, seen }) => action === 'BecomeCandidate' && 'votesGranted' in seen, elected);
+    const { at } = expectUnexplained([some, ''], /not allow this action/, false);
+    expect(at?.guards.map(({ text }) => text)).toEqual(['IsQuorum(S, config.voters)']);
+    expect(at?.guards[0]?.at).toMatch(/^spec\/raft\/Raft\.tla:\d+:\d+$/);
+  });
+
+  it('a read by a lease that is over', () => {
+    const seen = { promise: 0, lease: { left: 0, claim: 0, yielded: false } };
+    const late = (line: Line): readonly Line[] => [{ g: 0, turn: line.turn, action: 'Elapse', d: 100_000, seen }, line];
+    const [some] = planted(({ action }) => action === 'LeaseRead', late);
+    const { at } = expectUnexplained([some, ''], /not allow this action/, false);
+    expect(at?.guards.map(({ text }) => text)).toEqual(['lease[i].left > 0']);
+  });
+
+  it('an entry that is committed before a majority has it', () => {
+    const early = (line: Line): readonly Line[] => [line, { g: 0, turn: line.turn, action: 'AdvanceCommitIndex', seen: {} }];
+    const [some] = planted(({ action }) => action === 'ClientRequest', early);
+    const { at } = expectUnexplained([some, ''], /not allow this action/, false);
+    expect(at?.guards.map(({ text }) => text)).toEqual(['Committable(i) # {}']);
+  });
+
+  it('a message that is ignored, a timer without effect, a majority that is not noticed', () => {
+    const ignored = (action: string, variable: string): readonly [Logs, string] =>
+      planted(
+        (line) => line.action === action && variable in line.seen,
+        (line) => [{ ...line, seen: {}, taken: false }],
+      );
+    for (const [action, variable] of [
+      ['HandleAppendEntriesRequest', 'lastIndex'],
+      ['Timeout', 'state'],
+      ['AdvanceCommitIndex', 'commitIndex'],
+    ] as const) {
+      const { at } = expectUnexplained(ignored(action, variable), /allows this action here, but the server did not take it/);
+      expect(at?.differences.map((d) => d.variable)).toContain(variable);
+    }
+  });
+
+  it('lines that have changed places', () => {
+    const isCommit = (text: string): boolean => text.includes('"AdvanceCommitIndex","seen":{"commitIndex"');
+    const [name, lines] = [...logs].find(([, texts]) => texts.some(isCommit)) ?? ['', []];
+    const n = lines.findIndex(isCommit);
+    const swapped = [...lines.slice(0, n - 1), lines[n] ?? '', lines[n - 1] ?? '', ...lines.slice(n + 1)];
+    expectUnexplained([new Map([...logs, [name, swapped]]), `${name}:${n}`], /not allow this action/);
+  });
+
+  // Its sender may wait for the answer: then it is not its line that is wrong.
+  it.each(['leaderCommit', 'round', 'prevLogTerm'])('a message that nobody has sent, with another %s', (field) => {
+    const other = (line: Line): readonly Line[] => [{ ...line, m: { ...Object(line.m), [field]: 9999 } }];
+    expectUnexplained(
+      planted(({ action }) => action === 'HandleAppendEntriesRequest', other),
+      new RegExp(`no server sent this message: .*; a similar one with ${field} \\d+ was sent$`),
+    );
+  });
+
+  it('a disk that has forgotten a vote, or changed an entry in the middle of the log', () => {
+    const isLater = ({ action, seen }: Line): boolean => action === 'Restart' && seen.votedFor !== 'Nil';
+    expectUnexplained(planted(isLater, withSeen({ votedFor: 'Nil' })), /disagree on votedFor/);
+    const hasLog = ({ action, disk }: Line): boolean => action === 'Restart' && Object(disk).log?.length > 2;
+    const copied = (line: Line): readonly Line[] => {
+      const { log } = Object(line.disk);
+      return [{ ...line, disk: { log: [log[0], log[2], ...log.slice(2)] } }];
+    };
+    expectUnexplained(planted(hasLog, copied), /disagree on (lastIndex, )?log after/);
+  });
+
+  it('an entry that has another value on one server', () => {
+    const hasEntries = ({ m }: Line): boolean => Object(m).entries?.[0]?.type === 'value';
+    const other = (line: Line): readonly Line[] => {
+      const m = Object(line.m);
+      return [{ ...line, m: { ...m, entries: [{ ...m.entries[0], value: 'other' }, ...m.entries.slice(1)] } }];
+    };
+    expectUnexplained(planted(hasEntries, other), /no server sent this message/);
+  });
+});
+
+describe('a limit that is reached', () => {
+  beforeAll(() => {
+    isLate = true;
+  });
+
+  it.each([
+    [{ values: 1 }, /has more than 1 values/],
+    [{ messages: 0 }, /^n\d:\d+ handles a message that may have been sent too long ago/],
+  ])('makes the verdict incomplete: %j', (limit, message) => {
+    const result = validated(logs, { ...LITTLE, ...limit });
+    expect(result).toMatchObject({ verdict: 'incomplete', message: expect.stringMatching(message), at: undefined });
+  });
+});

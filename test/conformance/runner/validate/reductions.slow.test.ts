@@ -1,0 +1,38 @@
+/** What makes validation fast changes nothing: the same logs are explained by the definitions that the configurations replace. */
+import { describe, expect, it } from 'vitest';
+import { traceSpecifications } from '../../../../conformance/bindings/traces.ts';
+import { findSpec } from '../../../../conformance/runner/project/spec-files.ts';
+import { ProcessLog } from '../../../../conformance/runner/validate/log.ts';
+import type { ValidationResult } from '../../../../conformance/runner/validate/result.ts';
+import { Specification, type SpecificationFiles } from '../../../../conformance/runner/validate/specification.ts';
+import { type Limits, Validator } from '../../../../conformance/runner/validate/validator.ts';
+import { PROTOCOLS } from '../../../../src/replica/protocols/index.ts';
+import { EVENTFUL, type Logs, tracedRun } from './traced-run.ts';
+
+/** What the configurations replace, but for the bounds of models, which a running server has none of. */
+const REPLACED = /^ +(Committable|CommittedBy|Votes|Put|Learned|DecidedByVoters|Electorates|LastAgain) <- .*\n/gm;
+
+function validated(logs: Logs, files: SpecificationFiles, limits: Partial<Limits> = {}): ValidationResult {
+  const sources = [...logs].map(([name, lines]) => new ProcessLog({ name, lines }, 0));
+  return new Validator(new Specification(files, sources[0]?.header.groups[0] ?? {}), sources, 0, limits).run();
+}
+
+describe.each(PROTOCOLS)('logs of %s', (protocol) => {
+  const files = findSpec(process.cwd(), traceSpecifications[protocol] ?? '', {});
+
+  it('are explained by the definitions of the specification, too', async () => {
+    const logs = await tracedRun({ protocol, seed: 2, steps: 200 });
+    const plain = { ...files, config: { ...files.config, text: files.config.text.replace(REPLACED, '') } };
+    expect(plain.config.text).not.toBe(files.config.text);
+    const results = [files, plain].map((some) => validated(logs, some));
+    expect(results[0]).toMatchObject({ verdict: 'explained', at: undefined });
+    expect(results[1]).toEqual(results[0]);
+    expect(results[0]?.events).toBeGreaterThan(300);
+  });
+
+  it('are explained where what is of no use any more is dropped again and again', async () => {
+    const logs = await tracedRun({ protocol, seed: 2, steps: 1000, mix: EVENTFUL });
+    expect([...logs.values()].flat().filter((line) => line.includes('"TakeSnapshot"')).length).toBeGreaterThan(20);
+    expect(validated(logs, files, { garbage: 3000, messages: 300 })).toMatchObject({ verdict: 'explained', at: undefined });
+  });
+});

@@ -1,0 +1,153 @@
+/** `lockstep init`: each project passes as it is written, fails where its README says that it will, and is written whole or not at all. */
+import { readFileSync, realpathSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import type { AnyBinding } from '../../../../conformance/runner/compare/index.ts';
+import { EXAMPLES, npmSettings, originFor, packageName } from '../../../../conformance/workflows/init/project.ts';
+import { type ExpectOptions, expectLockstep } from '../../../../conformance/workflows/vitest/index.ts';
+import { Folder } from '../../cli/support.ts';
+
+let folder: Folder;
+beforeEach(() => {
+  folder = new Folder();
+});
+afterEach(() => folder.remove());
+
+/** What each README tells to break, and what the test then says. */
+const BROKEN = {
+  counter: {
+    file: 'src/counter.ts',
+    right: 's.count + k > limit',
+    wrong: 's.count + k >= limit',
+    says: /The specification takes Add\(\d\) here, the code does not/,
+  },
+  'two-phase-commit': {
+    file: 'src/two-phase-commit.ts',
+    right: "export function VoteNo(s: Vote): Step<Vote> | undefined {\n  if (s !== 'working')",
+    wrong: "export function VoteNo(s: Vote): Step<Vote> | undefined {\n  if (s !== 'working' && s !== 'prepared')",
+    says: /The code takes VoteNo\(p1\) here, the specification does not/,
+  },
+  'bounded-queue': {
+    file: 'src/ring.ts',
+    right: '(this.first + this.size) % this.cells.length',
+    wrong: '(this.first + this.size - 1) % this.cells.length',
+    says: /Put\(p\d\)/,
+  },
+} as const;
+
+const examples = ['counter', 'two-phase-commit', 'bounded-queue'] as const;
+
+/** Compares as the project's own test does. */
+async function compare(project: string, options: ExpectOptions): ReturnType<typeof expectLockstep> {
+  const root = join(folder.path, project);
+  const exported: Readonly<Record<string, AnyBinding>> = await import(join(root, 'binding.ts'));
+  const [binding] = Object.values(exported);
+  if (binding === undefined) throw new Error('the project exports no binding');
+  return expectLockstep(binding, { root, ...options });
+}
+
+test('every example is tested here, in replay-project.slow.test.ts or in test/docs/library.slow.test.ts', () => {
+  expect(Object.keys(EXAMPLES).sort()).toEqual([...examples, 'replay', 'replicated-list'].sort());
+});
+
+describe.each(examples)('%s', (example) => {
+  test('passes as it is written', async () => {
+    expect(await folder.run(['init', 'project', '--example', example])).toMatchObject({ code: 0, err: '' });
+    const test = folder.list().find((path) => path.endsWith('.test.ts'));
+    expect(folder.read(test ?? '')).toContain("{ coverage: 'guards' }");
+    const { states, claim } = await compare('project', { coverage: 'guards' });
+    expect(states).toBeGreaterThan(10);
+    expect(claim).toContain('specification and code take the same steps');
+  });
+
+  test('has models that hold, and models that must not', async () => {
+    await folder.run(['init', 'project', '--example', example]);
+    const configs = folder.list().filter((path) => path.endsWith('.cfg'));
+    expect(configs).not.toEqual([]);
+    for (const config of configs) {
+      // What stands in for an operator is defined in the module of the mistakes.
+      const mistakes = / <- /.test(folder.read(config)) ? 'Bug' : '';
+      const spec = config.replace(/(_\w+)?\.cfg$/, `${mistakes}.tla`);
+      const { code, out } = await folder.run(['check', spec, '--config', config]);
+      expect([config, code], out).toEqual([config, config.endsWith('_bug.cfg') ? (config.includes('blocked') ? 13 : 12) : 0]);
+    }
+  });
+
+  test('fails where its README says that it will', async () => {
+    await folder.run(['init', 'project', '--example', example]);
+    const { file, right, wrong, says } = BROKEN[example];
+    const code = folder.read(`project/${file}`);
+    expect(code.split(right)).toHaveLength(2);
+    folder.write({ [`project/${file}`]: code.replace(right, wrong) });
+    await expect(compare('project', {})).rejects.toThrow(says);
+  });
+});
+
+test('the versions are those that this repository is tested with, and this package is the one that wrote the project', async () => {
+  await folder.run(['init', 'My Project!']);
+  const written = JSON.parse(folder.read('My Project!/package.json'));
+  const root = dirname(fileURLToPath(new URL('../../../../package.json', import.meta.url)));
+  const own = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+  const { 'lockstep-consensus': origin, ...others } = written.devDependencies;
+  expect(written.name).toBe('my-project');
+  expect(join(realpathSync(folder.path), 'My Project!', origin.replace('file:', ''))).toBe(root);
+  expect(own.devDependencies).toMatchObject(others);
+});
+
+test.each([
+  ['^0.1.0', '0.1.0'],
+  ['latest', '0.1.0'],
+  ['file:../lockstep-consensus-0.1.0.tgz', 'file:../../lockstep-consensus-0.1.0.tgz'],
+  ['./lockstep-consensus-0.1.0.tgz', 'file:../lockstep-consensus-0.1.0.tgz'],
+  ['github:someone/lockstep', 'github:someone/lockstep'],
+  ['https://example.org/lockstep-consensus-0.1.0.tgz', 'https://example.org/lockstep-consensus-0.1.0.tgz'],
+  [undefined, 'file:../node_modules/lockstep-consensus'],
+])('who installed %s gets a project with %s', (wanted, origin) => {
+  folder.write({ 'user/package.json': JSON.stringify({ devDependencies: { 'lockstep-consensus': wanted } }) });
+  const user = join(realpathSync(folder.path), 'user');
+  const own = { name: 'lockstep-consensus', version: '0.1.0' };
+  expect(originFor(join(user, 'node_modules/lockstep-consensus'), own, join(user, 'project'))).toBe(origin);
+});
+
+test.for([
+  ['github:owner/repo#v0.2.0', ['allow-git=root']],
+  ['owner/repo', ['allow-git=root']],
+  ['git+ssh://git@example.org/repo.git', ['allow-git=root']],
+  ['https://example.org/repo.git#main', ['allow-git=root']],
+  ['https://example.org/lockstep-consensus-0.2.0.tgz', ['allow-remote=root']],
+  ['file:../lockstep', []],
+  ['0.2.0', []],
+] as const)('a project that installs from %s needs the npm settings %j', ([origin, settings]) => {
+  expect(npmSettings(origin)).toEqual(settings);
+});
+
+test('names of folders become names of packages', () => {
+  expect(['/a/Queue', '/a/.hidden', '/', '/a/Größe 2', '/a/_x_'].map(packageName)).toEqual(['queue', 'hidden', 'example', 'gr-e-2', 'x_']);
+});
+
+describe('nothing is written', () => {
+  test('over what is there', async () => {
+    folder.write({ 'p/src/counter.ts': 'mine', 'p/package.json': '{}' });
+    const { code, err } = await folder.run(['init', 'p']);
+    expect(code).toBe(1);
+    expect(err).toBe('error: package.json, src/counter.ts are already in p. Nothing was written; name a new folder: lockstep init DIR\n');
+    expect(folder.list()).toEqual(['p', 'p/package.json', 'p/src', 'p/src/counter.ts']);
+    expect(folder.read('p/src/counter.ts')).toBe('mine');
+  });
+
+  test('where a file is in the way of a folder: what was written before is gone again', async () => {
+    folder.write({ 'p/test': 'a file', 'p/mine.txt': 'mine' });
+    const { code, err } = await folder.run(['init', 'p']);
+    expect(code).toBe(1);
+    expect(err).toMatch(/^error: The project cannot be written to p: .*Nothing was written\n$/);
+    expect(folder.list()).toEqual(['p', 'p/mine.txt', 'p/test']);
+  });
+
+  test('of an example that there is not', async () => {
+    const { code, err } = await folder.run(['init', 'p', '--example', 'raft']);
+    expect(code).toBe(1);
+    expect(err).toContain('counter, two-phase-commit, bounded-queue');
+    expect(folder.list()).toEqual([]);
+  });
+});

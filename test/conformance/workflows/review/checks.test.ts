@@ -1,0 +1,58 @@
+import { expect, test } from 'vitest';
+import { liveBinding } from '../../../../conformance/runner/adapters/binding.ts';
+import { type Checks, changedChecks, checksOf } from '../../../../conformance/workflows/review/checks-node.ts';
+import { Dial, type Edit, REVIEW } from './support.ts';
+
+function checksIn({ path }: Dial, options: object = {}): Checks {
+  return checksOf([liveBinding({ spec: 'Dial.tla', create: () => 0, act() {}, read: () => ({}), ...options })], path);
+}
+
+function weakened(before: Checks, after: Checks): readonly string[] {
+  return changedChecks(before, after).flatMap(({ subject, change, mayWeaken }) => (mayWeaken ? `${subject} ${change}` : []));
+}
+
+test.each<[Edit, readonly string[]]>([
+  [['Dial.cfg', 'Safe ', ''], ['INVARIANT Safe removed']],
+  [['Dial.cfg', 'PROPERTY', '\\*'], ['PROPERTY Returns removed']],
+  [['Dial.cfg', '4', '3'], ['CONSTANT Size changed']],
+  [['Dial.cfg', '4', '4 Safe = TRUE'], ['CONSTANT Safe added']],
+  [['Dial.cfg', '4', '4 Safe <- Nested'], ['CONSTANT Safe added']],
+  [['Dial.cfg', '4', '4 CONSTRAINT Safe'], ['CONSTRAINT Safe added']],
+  [['Dial.cfg', '4', '4 ACTION_CONSTRAINT Rest'], ['ACTION_CONSTRAINT Rest added']],
+  [['Dial.cfg', '4', '4 VIEW Top'], ['VIEW Top added']],
+  [['Dial.cfg', '4', '4 CHECK_DEADLOCK FALSE'], ['CHECK_DEADLOCK changed']],
+  [['Dial.tla', 'Top == 5', 'Top == 6'], ['INVARIANT Safe changed']],
+  [['Dial.tla', '/\\ x < 9', '        /\\ x < 9'], ['INVARIANT Nested changed']],
+  [['Dial.tla', 'WF_x(Turn)', 'SF_x(Turn)'], ['fairness changed']],
+  [['Dial.tla', 'VARIABLE x', 'VARIABLE y, x'], ['VARIABLE y added']],
+  [['Dial.tla', 'Top == 5', ''], ['model changed']],
+  [['Dial.tla', 'Top == 5', '\n\nTop == (* five *) 5'], []],
+  [['Dial.tla', 'x + 1', '1 + x'], []],
+  [['Dial.cfg', 'Safe Nested', 'Nested Init Safe'], []],
+])('the edit %j may weaken %j', (edit, expected) => {
+  const dial = new Dial();
+  expect(weakened(checksIn(dial), checksIn(dial.edit(edit)))).toEqual(expected);
+});
+
+test.each([
+  [{ concurrency: 3 }, { concurrency: 2 }, 'concurrency changed'],
+  [{}, { relation: 'refines' }, 'relation changed'],
+  [{}, { protocol: 'other' }, 'model removed'],
+  [{}, { models: [{ name: 'default', config: 'Dial.cfg', size: 'large' }] }, 'size changed'],
+])('a binding that goes from %j to %j has its %s', (before, after, expected) => {
+  const dial = new Dial();
+  expect(weakened(checksIn(dial, before), checksIn(dial, after))).toEqual([expected]);
+});
+
+test('every format reports a smaller bound', async () => {
+  const dial = new Dial().commit().edit(['Dial.cfg', '4', '2']);
+  const { code, out } = await dial.run([...REVIEW, 'HEAD', '--json', '--markdown', 'out.md', '--reporter', 'junit=out.xml']);
+  expect(code).toBe(20);
+  expect(JSON.parse(out)).toMatchObject({
+    verdict: 'changed',
+    checks: [{ subject: 'CONSTANT Size', before: '4', after: '2', models: ['Dial/one'] }],
+  });
+  expect(dial.read('out.md')).toMatch(/### CHANGED .*The checks changed: CONSTANT Size.*\n- CONSTANT Size was changed/s);
+  expect(dial.read('out.xml')).toMatch(/<failure.*CONSTANT Size was changed/);
+  expect((await dial.run([...REVIEW, 'HEAD'])).out).toContain('Changed checks\n  CONSTANT Size was changed (4 -> 2) in Dial/one\n');
+});

@@ -1,0 +1,150 @@
+/** A review says UNCHANGED only if each version ran with its own inputs. */
+import { spawnSync } from 'node:child_process';
+import { expect, test } from 'vitest';
+import { nodeArgs } from '../../../../conformance/support/threads.ts';
+import { Dial, type Files, REVIEW } from './support.ts';
+
+/** Runs in a process, because some of the code depends on the current folder. */
+function review({ path }: Dial, range: string = 'HEAD', ...more: readonly string[]): string {
+  const main = nodeArgs(new URL('../../../../conformance/cli/main.ts', import.meta.url));
+  const { stdout, stderr, status } = spawnSync(process.execPath, [...main, ...REVIEW, range, ...more], { cwd: path, encoding: 'utf8' });
+  return `${stdout || stderr}exit ${status}`;
+}
+
+/** The change repairs this bug, so only a run of the true old version can reveal the change. */
+const WRONG = 'export const stride = 2;';
+const REPAIRED = /^CHANGED 1 action changed \(Turn\); specification and code agree in 1 model, 4 states, 4 transitions\. \(/m;
+const GEAR = '{ "name": "gear", "type": "module", "exports": "./index.js" }';
+const from = (name: string): string => `export { stride } from '${name}';`;
+const reading = (path: string): string => `import { readFileSync } from 'node:fs'; export const stride = Number(readFileSync(${path}));`;
+
+test.each<[string, string, string, string, Files?]>([
+  ['a workspace package', from('@own/gear'), 'gear/index.js', WRONG],
+  ['the imports of package.json', from('#own'), 'own.js', WRONG],
+  [
+    'the paths of tsconfig.json',
+    from('~/own'),
+    'lib/own.ts',
+    WRONG,
+    { 'tsconfig.json': '{ "compilerOptions": { "paths": { "~/*": ["./lib/*"] } } }' },
+  ],
+  ['a computed import', "export const { stride } = await import('./ow' + 'n.js');", 'own.js', WRONG],
+  [
+    'require',
+    "import { createRequire as c } from 'node:module'; export const stride = c(import.meta.url)('./own.cjs');",
+    'own.cjs',
+    'module.exports = 2;',
+  ],
+  ['a JSON import', "import n from './n.json' with { type: 'json' }; export const stride = n;", 'n.json', '2'],
+  ['a data file', reading("new URL('./n.md', import.meta.url)"), 'n.md', '2'],
+  ['an unused declaration', from('./own.js'), 'own.js', 'export let stride; const unused = (stride = 2);'],
+])('a change that arrives through %s is compared', (_, code, file, text, more = {}) => {
+  const dial = new Dial(
+    { 'stride.js': code, 'gear/package.json': GEAR, [file]: text, ...more },
+    { 'node_modules/@own/gear': '../../gear' },
+  );
+  expect(review(dial.commit().edit([file, '2', '1']))).toMatch(REPAIRED);
+  expect(review(dial.commit().edit([file, '1', '5']))).toMatch(/^UNCHANGED No reachable transition changed/m);
+});
+
+test.each([
+  ['n.txt has changed, but both versions read it', reading("'n.txt'"), 'n.txt', '2'],
+  ['own.js has changed, but both versions read it', "export const { stride } = await import(process.cwd() + '/own.js');", 'own.js', WRONG],
+  ['git ignores made/own.js', from('./made/own.js'), 'made/own.js', WRONG],
+  ['git ignores made/n.txt', reading("new URL('./made/n.txt', import.meta.url)"), 'made/n.txt', '2'],
+  [
+    'the code starts a process',
+    "import { execSync } from 'node:child_process'; export const stride = +execSync('cat n.txt');",
+    'n.txt',
+    '2',
+  ],
+])('the review is incomplete if %s', (reason, code, file, text) => {
+  const dial = new Dial({ 'stride.js': code, [file]: text }).commit();
+  expect(review(dial.edit([file, '2', '1']))).toMatch(new RegExp(`${reason}.*\nINCOMPLETE.*exit 21`, 's'));
+  expect(review(dial.edit([file, '1', '3']))).toMatch(/^REFUTED/m);
+});
+
+test('a changed dependency matters only to code that may use it', () => {
+  const gear = { 'node_modules/gear/package.json': GEAR, 'node_modules/gear/index.js': 'export const stride = 1;', 'yarn.lock': '7' };
+  const dial = new Dial({ ...gear, 'stride.js': from('gear') }).commit();
+  expect(review(dial.edit(['package.json', '{', '{ "version": "2.0.0",']))).toMatch(/^UNCHANGED/m);
+  for (const file of ['yarn.lock', 'package.json'])
+    expect(review(dial.commit().edit([file, '7', '8']))).toMatch(new RegExp(`${file} has changed.*\nINCOMPLETE`, 's'));
+  expect(review(dial.commit().edit(['node_modules/gear/index.js', '1', '2']))).toMatch(/^REFUTED/m);
+  expect(review(new Dial(gear).commit().edit(['yarn.lock', '7', '8']))).toMatch(/^UNCHANGED/m);
+});
+
+test('a package that is linked from outside the repository has no known earlier version', () => {
+  const gear = new Dial({ 'package.json': GEAR, 'index.js': from('./stride.js') });
+  const dial = new Dial({ 'stride.js': from('gear') }, { 'node_modules/gear': gear.path });
+  expect(review(dial.commit())).toMatch(/is outside the repository.*\nINCOMPLETE/s);
+});
+
+test('each version has its own commit of a submodule', () => {
+  const dial = new Dial({ 'stride.js': from('./sub/own.js'), 'sub/own.js': WRONG });
+  for (const args of ['init', 'add --all', 'commit --message Begin']) dial.git('-C', 'sub', ...args.split(' '));
+  expect(review(dial.commit().edit(['sub/own.js', '2', '1']))).toMatch(REPAIRED);
+});
+
+test('two commits are compared without the code of the working tree', () => {
+  const dial = new Dial(
+    { 'stride.js': from('gear'), 'gear/package.json': GEAR, 'gear/index.js': WRONG },
+    { 'node_modules/gear': '../gear' },
+  );
+  dial.commit().edit(['gear/index.js', '2', '1']).commit().edit(['gear/index.js', '1', '3']);
+  expect(review(dial, 'HEAD~..HEAD')).toMatch(REPAIRED);
+});
+
+test('global state does not hide a change', () => {
+  const first = new Dial({ 'stride.js': 'export const stride = (Math.stride ??= 1);' });
+  expect(review(first.commit().edit(['stride.js', '1', '2']))).toMatch(/^REFUTED/m);
+  const last = new Dial({ 'stride.js': 'globalThis.n = 2; export const stride = { valueOf: () => n };' });
+  expect(review(last.commit().edit(['stride.js', '2', '1']))).toMatch(/share global state.*\nINCOMPLETE/s);
+});
+
+test('code that ends its thread is an error', () => {
+  const dial = new Dial().commit().edit(['binding.js', 'act(dial) {', 'act(dial) { process.exit(0);']);
+  expect(review(dial)).toMatch(/Dial\/one was not compared, because the thread exited with code 0.*exit 1$/s);
+});
+
+test('a binding that is no longer exported is a change', () => {
+  expect(review(new Dial().commit().edit(['binding.js', 'export ', '']))).toMatch(/A model was removed: Dial\/one\n.*\nCHANGED.*exit 20/s);
+});
+
+test('a new invariant is checked', () => {
+  const dial = new Dial().commit().edit(['Dial.cfg', 'Safe', 'Safe Init']);
+  expect(review(dial, 'HEAD', '--reporter', 'junit=out.xml')).toMatch(/^VIOLATED No step changed. The specification violates Init/m);
+  expect(dial.read('out.xml')).toMatch(/<failure.*violates Init/);
+});
+
+test('a configuration that selects another specification changes the steps', () => {
+  expect(review(new Dial().commit().edit(['Dial.cfg', 'Spec', 'Idle']))).toContain('Turn is no longer possible where it was before');
+});
+
+test('a data file of the specification is an input', () => {
+  const dial = new Dial({ 'top.json': '[5]' }).edit(['Dial.tla', 'TLC', 'Json'], ['Dial.tla', '== 5', '== JsonDeserialize("top.json")[1]']);
+  expect(review(dial.commit())).toMatch(/^UNCHANGED/m);
+  expect(review(dial.edit(['top.json', '5', '6']))).toMatch(/top.json has changed.*\nINCOMPLETE/s);
+});
+
+test('a model with its own module runs, and the last line names a model that does not', () => {
+  const models = "{ name: 'wide', spec: 'Wide.tla', config: 'Wide.cfg' }, { name: 'huge', config: 'Wide.cfg', size: 'large' },";
+  const dial = new Dial({ 'Wide.tla': '---- MODULE Wide ----\nEXTENDS Dial\n====', 'Wide.cfg': 'CONSTANT Size = 5 SPECIFICATION Spec' });
+  dial.edit(['binding.js', 'models: [', `models: [${models}`]).commit();
+  expect(review(dial.edit(['stride.js', '1', '5']))).toMatch(/^REFUTED .* in 1 of 2 models. Not run: Dial\/huge/m);
+});
+
+test('a binding that stops reading a variable is not unchanged', () => {
+  const dial = new Dial().edit(
+    ['Dial.tla', 'VARIABLE x', 'VARIABLE x, y'],
+    ['Dial.tla', 'Init ==', 'Init == y = 0 /\\'],
+    ['Dial.tla', 'Turn ==', "Turn == y' = y /\\"],
+    ['binding.js', '=> ({ x })', '=> ({ x, y: 0 })'],
+  );
+  expect(review(dial.commit().edit(['binding.js', ', y: 0', '']))).toMatch(/no longer reads y from the code.*\nINCOMPLETE/s);
+});
+
+test('code that leaves work pending is not unchanged', () => {
+  const dial = new Dial().commit().edit(['binding.js', 'act(dial) {', 'act(dial) { setTimeout(() => dial.x++, 1e9);']);
+  expect(review(dial)).toMatch(/Partly compared: Dial\/one.*\nINCOMPLETE/s);
+});

@@ -1,0 +1,19 @@
+import { realpathSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { expect, onTestFinished, test } from 'vitest';
+import { bindings } from '../../../../conformance/bindings/index.ts';
+import { titleOf } from '../../../../conformance/runner/compare/index.ts';
+import { bindingsIn } from '../../../../conformance/runner/project/catalogue.ts';
+import { Repository } from '../../../../conformance/workflows/review/repository-node.ts';
+import { Snapshot } from '../../../../conformance/workflows/review/snapshot-node.ts';
+import { loadable, readVersion } from '../../../../conformance/workflows/review/versions-node.ts';
+import { Folder } from '../../cli/support.ts';
+
+test("review can load Lockstep's own bindings, with everything that they import from the engine", async () => {
+  const repository = new Repository(fileURLToPath(new URL('.', import.meta.url)));
+  const folder = new Folder();
+  onTestFinished(() => folder.remove());
+  const version = await readVersion(new Snapshot(repository, undefined, realpathSync(folder.path)), 'conformance/bindings/index.ts');
+  const loaded = bindingsIn(await import((await loadable(version)).url));
+  expect(loaded.map(titleOf)).toEqual(bindings.map(titleOf));
+});
