@@ -97,7 +97,7 @@ export async function runIsolated<Job, Answer>(jobs: readonly Job[], how: Isolat
 function newThread(): Worker {
   const start: PoolStart = { stop: new Int32Array(new SharedArrayBuffer(4)) };
   // An error while the thread is being terminated must not end the process.
-  return startThread(new URL('./job-thread.ts', import.meta.url), start).on('error', () => {});
+  return startThread(new URL('./pool/serve.ts', import.meta.url), start).on('error', () => {});
 }
 
 function lossOf(error: unknown): Loss {

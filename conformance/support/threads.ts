@@ -242,7 +242,7 @@ export function workInThreads<Job, Word, Answer>(jobs: readonly Job[], duty: Dut
   return inThreads(
     jobs.map((job) => ({ module, job })),
     {
-      program: new URL('./job-thread.ts', import.meta.url),
+      program: new URL('./pool/serve.ts', import.meta.url),
       size,
       endsAtOnce,
       isStuck,

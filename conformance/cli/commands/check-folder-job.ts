@@ -3,13 +3,13 @@
 import { basename } from 'node:path';
 import { exitCodeOf, TlaError } from '../../checker/common/errors.ts';
 import type { Answer } from '../../engines/engine.ts';
-import { loadSharedModel } from '../../runner/jobs/modules.ts';
 import type { ConfigModel } from '../../runner/project/config-model.ts';
 import { expectationText } from '../../runner/project/expectation.ts';
 import { briefText, countsOf, refuseImpossible, verdictOf, wrongCounts, wrongVerdict } from '../../runner/project/unexpected.ts';
 import { type Place, type Problem, placeAt, problemsOf } from '../../runner/report/finding.ts';
 import { shellLine } from '../../support/command-line.ts';
 import type { Workplace } from '../../support/threads.ts';
+import { loadSharedModel } from '../../workflows/conform/modules.ts';
 import { answerDocument } from '../print/check.ts';
 import { checkReport } from '../print/check-findings.ts';
 import type { Row } from '../print/check-folder.ts';

@@ -15,10 +15,10 @@ import {
 import type { Asked } from '../../mutation/code/survey-node.ts';
 import { isLive } from '../../runner/adapters/binding.ts';
 import { type AnyBinding, titleOf } from '../../runner/compare/binding.ts';
-import { catalogueFor } from '../../runner/jobs/load.ts';
 import { selectModels } from '../../runner/project/catalogue.ts';
 import { typedPath } from '../../runner/project/folder.ts';
 import { shellLine } from '../../support/command-line.ts';
+import { catalogueFor } from '../../workflows/conform/load.ts';
 
 const JUDGE = new URL('./mutate-process.ts', import.meta.url);
 

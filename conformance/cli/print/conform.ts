@@ -1,6 +1,9 @@
 /** Prints the result of `lockstep conform` as text and as JSON. */
 
-import { claim, MAX_LISTED_MODELS, total, wordOf } from '../../runner/jobs/claim.ts';
+import type { Colors } from '../../runner/report/colors.ts';
+import { coverageLine, protocolTable } from '../../runner/report/coverage.ts';
+import { alignColumns, counted, duration, grouped, joinBlocks, roundSeconds } from '../../support/text/format.ts';
+import { claim, MAX_LISTED_MODELS, total, wordOf } from '../../workflows/conform/claim.ts';
 import {
   type ConformReport,
   type ConformVerdict,
@@ -8,10 +11,7 @@ import {
   type ModelReport,
   type Task,
   type TraceReport,
-} from '../../runner/jobs/model-report.ts';
-import type { Colors } from '../../runner/report/colors.ts';
-import { coverageLine, protocolTable } from '../../runner/report/coverage.ts';
-import { alignColumns, counted, duration, grouped, joinBlocks, roundSeconds } from '../../support/text/format.ts';
+} from '../../workflows/conform/model-report.ts';
 import { paragraph } from './layout.ts';
 
 export function conformDocument(report: ConformReport): unknown {

@@ -2,8 +2,8 @@
 
 import type { Progress } from '../../checker/index.ts';
 import type { LockstepProgress } from '../../runner/compare/result.ts';
-import type { ModelReport } from '../../runner/jobs/model-report.ts';
 import { counted, duration, grouped, sumOf } from '../../support/text/format.ts';
+import type { ModelReport } from '../../workflows/conform/model-report.ts';
 import { CLEAR, type Io } from '../shared/host.ts';
 import { fits, fitted } from './layout.ts';
 

@@ -6,15 +6,15 @@
 import type { Tagged } from '../../../src/core/index.ts';
 import { TlaError } from '../../checker/common/errors.ts';
 import type { AnyBinding, Binding } from '../../runner/compare/binding.ts';
-import { claim } from '../../runner/jobs/claim.ts';
-import { conformReport } from '../../runner/jobs/findings.ts';
-import { compare } from '../../runner/jobs/job.ts';
-import { type ConformReport, type ModelReport, neverTaken, overallVerdict, type Search } from '../../runner/jobs/model-report.ts';
 import { selectModels } from '../../runner/project/catalogue.ts';
 import { colorsFor } from '../../runner/report/colors.ts';
 import { protocolCoverage } from '../../runner/report/coverage.ts';
 import { problemsOf } from '../../runner/report/finding.ts';
 import { anySeed, DEPTH } from '../../support/random.ts';
+import { claim } from '../conform/claim.ts';
+import { conformReport } from '../conform/findings.ts';
+import { compare } from '../conform/job.ts';
+import { type ConformReport, type ModelReport, neverTaken, overallVerdict, type Search } from '../conform/model-report.ts';
 import { catalogueOf } from './replay.ts';
 
 export { type LeftOut, readTraces, type TraceInFile } from '../../engines/trace-files.ts';

@@ -8,14 +8,14 @@ import { TlaError } from '../../checker/common/errors.ts';
 import { findTraces, type LeftOut, readTraceFile, readTraces, type TraceInFile } from '../../engines/trace-files.ts';
 import { type AnyBinding, anyBinding, type Binding } from '../../runner/compare/binding.ts';
 import { requireParts } from '../../runner/compare/fit.ts';
-import { traceReport } from '../../runner/jobs/explain-trace.ts';
-import { catalogueFor } from '../../runner/jobs/load.ts';
-import { detailsOf, type ModelReport } from '../../runner/jobs/model-report.ts';
 import type { Catalogue } from '../../runner/project/catalogue.ts';
 import { packageRoot } from '../../runner/project/folder.ts';
 import type { Guard } from '../../runner/replay/guards.ts';
 import { once } from '../../runner/replay/model.ts';
 import { Session } from '../../runner/replay/session-node.ts';
+import { traceReport } from '../conform/explain-trace.ts';
+import { catalogueFor } from '../conform/load.ts';
+import { detailsOf, type ModelReport } from '../conform/model-report.ts';
 
 /** A binding, or the name of one of Lockstep's protocols, such as `raft`. */
 type Subject<S, A extends Tagged, V extends string> = AnyBinding | Binding<S, A, V> | string;

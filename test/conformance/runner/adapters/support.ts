@@ -2,11 +2,11 @@
 import { afterAll } from 'vitest';
 import type { Adapter, LiveOptions } from '../../../../conformance/runner/adapters/index.ts';
 import { liveBinding } from '../../../../conformance/runner/adapters/index.ts';
-import { claim } from '../../../../conformance/runner/jobs/claim.ts';
-import { compare } from '../../../../conformance/runner/jobs/job.ts';
-import { neverTaken, overallVerdict, type Search } from '../../../../conformance/runner/jobs/model-report.ts';
 import { selectModels } from '../../../../conformance/runner/project/catalogue.ts';
 import { colorsFor } from '../../../../conformance/runner/report/colors.ts';
+import { claim } from '../../../../conformance/workflows/conform/claim.ts';
+import { compare } from '../../../../conformance/workflows/conform/job.ts';
+import { neverTaken, overallVerdict, type Search } from '../../../../conformance/workflows/conform/model-report.ts';
 import { Folder } from '../../cli/support.ts';
 
 export function module(name: string, body: string, constants = '', more = ''): Record<string, string> {

@@ -4,15 +4,15 @@ import type { AuditMode } from '../../checker/index.ts';
 import { mergeCoverage } from '../../checker/index.ts';
 import { mergeAudits } from '../../checker/internal.ts';
 import type { LeftOut } from '../../engines/trace-files.ts';
+import type { Relation } from '../../runner/compare/binding.ts';
+import type { LockstepResult } from '../../runner/compare/result.ts';
+import type { TraceOrigin } from '../../runner/replay/generate-node.ts';
+import type { Guard } from '../../runner/replay/guards.ts';
+import type { TraceResult } from '../../runner/replay/index.ts';
+import type { ProtocolCoverage } from '../../runner/report/coverage.ts';
+import type { Changes, DivergenceDocument } from '../../runner/report/documents.ts';
+import type { SpaceTime } from '../../runner/report/index.ts';
 import { counted } from '../../support/text/format.ts';
-import type { Relation } from '../compare/binding.ts';
-import type { LockstepResult } from '../compare/result.ts';
-import type { TraceOrigin } from '../replay/generate-node.ts';
-import type { Guard } from '../replay/guards.ts';
-import type { TraceResult } from '../replay/index.ts';
-import type { ProtocolCoverage } from '../report/coverage.ts';
-import type { Changes, DivergenceDocument } from '../report/documents.ts';
-import type { SpaceTime } from '../report/index.ts';
 
 interface Audited {
   readonly audit?: AuditMode | undefined;

@@ -2,17 +2,17 @@
 
 import { join, resolve, sep } from 'node:path';
 import type { Counted } from '../../checker/internal.ts';
-import { isLive } from '../adapters/binding.ts';
-import type { LiveResult } from '../adapters/check.ts';
-import type { BoundModel } from '../compare/binding.ts';
-import { unreadParts } from '../compare/fit.ts';
-import type { LockstepProgress } from '../compare/result.ts';
-import { DEFAULT_SEED } from '../compare/search.ts';
-import { withPlaces } from '../project/binding-errors.ts';
-import { type Catalogue, expectedStates, pathsOf, type Selected, selectModels, shownPath } from '../project/catalogue.ts';
-import { packageRoot } from '../project/folder.ts';
-import { refuseMisspelledOverrides } from '../project/overrides.ts';
-import { loadSpec } from '../project/spec-files.ts';
+import { isLive } from '../../runner/adapters/binding.ts';
+import type { LiveResult } from '../../runner/adapters/check.ts';
+import type { BoundModel } from '../../runner/compare/binding.ts';
+import { unreadParts } from '../../runner/compare/fit.ts';
+import type { LockstepProgress } from '../../runner/compare/result.ts';
+import { DEFAULT_SEED } from '../../runner/compare/search.ts';
+import { withPlaces } from '../../runner/project/binding-errors.ts';
+import { type Catalogue, expectedStates, pathsOf, type Selected, selectModels, shownPath } from '../../runner/project/catalogue.ts';
+import { packageRoot } from '../../runner/project/folder.ts';
+import { refuseMisspelledOverrides } from '../../runner/project/overrides.ts';
+import { loadSpec } from '../../runner/project/spec-files.ts';
 import { catalogueFor } from './load.ts';
 import type { ModelReport, Search, Task, Walking } from './model-report.ts';
 import { loadSharedModel } from './modules.ts';

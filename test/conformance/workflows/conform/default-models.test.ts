@@ -4,7 +4,7 @@ import { type Run, withDeepModels } from '../../../../conformance/bindings/commo
 import type { BoundModel } from '../../../../conformance/runner/compare/binding.ts';
 import { expectLockstep } from '../../../../conformance/workflows/vitest/index.ts';
 import { Folder } from '../../cli/support.ts';
-import { next, type Plant, TOY_CONFIG, TOY_SPEC, toyBinding } from '../compare/toy.ts';
+import { next, type Plant, TOY_CONFIG, TOY_SPEC, toyBinding } from '../../runner/compare/toy.ts';
 
 const folder = new Folder();
 afterAll(() => folder.remove());

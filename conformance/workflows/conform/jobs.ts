@@ -3,12 +3,12 @@
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { pathsFile } from '../../runner/adapters/export.ts';
+import type { LockstepProgress } from '../../runner/compare/result.ts';
+import { type Catalogue, expectedStates, selectModels } from '../../runner/project/catalogue.ts';
 import { shellLine } from '../../support/command-line.ts';
 import { writeWhole } from '../../support/files.ts';
 import { counted } from '../../support/text/format.ts';
-import { pathsFile } from '../adapters/export.ts';
-import type { LockstepProgress } from '../compare/result.ts';
-import { type Catalogue, expectedStates, selectModels } from '../project/catalogue.ts';
 import type { Job, Outcome } from './job.ts';
 import { byModel, type ModelReport, type Replaying } from './model-report.ts';
 import { runJobs } from './pool.ts';

@@ -1,9 +1,9 @@
 /** Converts the result of `lockstep conform` into findings: one for each model, and one for each requirement on all models of a binding together. */
 import { stripVTControlCharacters } from 'node:util';
 import { type CoverageDemand, meetsDemand } from '../../checker/internal.ts';
-import { colorsFor } from '../report/colors.ts';
-import { protocolTable } from '../report/coverage.ts';
-import type { DivergenceDocument } from '../report/documents.ts';
+import { colorsFor } from '../../runner/report/colors.ts';
+import { protocolTable } from '../../runner/report/coverage.ts';
+import type { DivergenceDocument } from '../../runner/report/documents.ts';
 import {
   coverageFinding,
   type Exhibits,
@@ -14,7 +14,7 @@ import {
   problemFinding,
   type Report,
   type TraceStep,
-} from '../report/finding.ts';
+} from '../../runner/report/finding.ts';
 import { claim, wordOf } from './claim.ts';
 import { type ConformReport, detailsOf, type ModelReport } from './model-report.ts';
 

@@ -2,10 +2,10 @@
 
 import type { Counted } from '../../checker/internal.ts';
 import { readTraceFile } from '../../engines/trace-files.ts';
-import type { LockstepProgress } from '../compare/result.ts';
-import type { Catalogue } from '../project/catalogue.ts';
-import type { ReplayModel } from '../replay/model.ts';
-import { Session } from '../replay/session-node.ts';
+import type { LockstepProgress } from '../../runner/compare/result.ts';
+import type { Catalogue } from '../../runner/project/catalogue.ts';
+import type { ReplayModel } from '../../runner/replay/model.ts';
+import { Session } from '../../runner/replay/session-node.ts';
 import { traceReport } from './explain-trace.ts';
 import { catalogueFor } from './load.ts';
 import { byModel, EXPLAINED, type ModelReport, type Replaying } from './model-report.ts';

@@ -1,8 +1,8 @@
 /** The traces of one model, shared out in parts: what is said of them while some parts have not begun is no pass. */
 import { readFileSync } from 'node:fs';
 import { afterAll, expect, test } from 'vitest';
-import { replayAll } from '../../../../conformance/runner/jobs/jobs.ts';
-import type { ModelReport } from '../../../../conformance/runner/jobs/model-report.ts';
+import { replayAll } from '../../../../conformance/workflows/conform/jobs.ts';
+import type { ModelReport } from '../../../../conformance/workflows/conform/model-report.ts';
 import { Folder } from '../../cli/support.ts';
 
 const folder = new Folder();

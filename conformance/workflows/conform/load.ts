@@ -3,15 +3,15 @@ import { existsSync } from 'node:fs';
 import { dirname, resolve, sep } from 'node:path';
 import { bindings } from '../../bindings/index.ts';
 import { usageError } from '../../checker/common/errors.ts';
+import { liveBinding } from '../../runner/adapters/binding.ts';
+import { type AnyBinding, titleOf } from '../../runner/compare/binding.ts';
+import { requireParts } from '../../runner/compare/fit.ts';
+import { errorText } from '../../runner/compare/misfit.ts';
+import { bindingsIn, type Catalogue, modelsOf } from '../../runner/project/catalogue.ts';
+import { packageRoot } from '../../runner/project/folder.ts';
+import { importFile } from '../../runner/project/import-file.ts';
 import { readText } from '../../support/read.ts';
 import { parseJson } from '../../traces/itf/json.ts';
-import { liveBinding } from '../adapters/binding.ts';
-import { type AnyBinding, titleOf } from '../compare/binding.ts';
-import { requireParts } from '../compare/fit.ts';
-import { errorText } from '../compare/misfit.ts';
-import { bindingsIn, type Catalogue, modelsOf } from '../project/catalogue.ts';
-import { packageRoot } from '../project/folder.ts';
-import { importFile } from '../project/import-file.ts';
 
 /** Whether a name such as `raft/small` is a model of one of Lockstep's own protocols. */
 export function isOwnModel(name: string | undefined): boolean {

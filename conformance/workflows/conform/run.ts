@@ -13,26 +13,24 @@ import {
 import type { StepDifference } from '../../explorer/api/difference.ts';
 import { endOf, linkInFiles, linkInProtocol, linkText, machineFor, wordsFor } from '../../explorer/open/links-node.ts';
 import { stepDifference } from '../../explorer/open/step-difference.ts';
-import { Interrupted, outOfMemory, stackOverflow } from '../../support/threads.ts';
-import { writeItfTrace } from '../../traces/itf/index.ts';
-import type { LiveBinding } from '../adapters/binding.ts';
-import { checkLive, type LiveCheck, type LiveResult } from '../adapters/check.ts';
-import { type Binding, titleOf } from '../compare/binding.ts';
-import { lockstepWaiting, type OnPair } from '../compare/exhaustive.ts';
-import { NOTHING } from '../compare/initial.ts';
-import type { Divergence, LockstepProgress, LockstepResult, PathStep } from '../compare/result.ts';
-import { atOnce, type Waiting } from '../compare/waiting.ts';
-import { type WalkOptions, walksWaiting } from '../compare/walk.ts';
-import { type Catalogue, pathsOf, type Selected, shownPath, sourceReader, unambiguous } from '../project/catalogue.ts';
-import { packageRoot } from '../project/folder.ts';
-import { hostedExplorer } from '../project/settings.ts';
-import { findSpec } from '../project/spec-files.ts';
-import { boundsText } from '../project/subject.ts';
-import { falseGuards, guardText } from '../replay/guards.ts';
-import { sourceProblem } from '../report/code-place.ts';
-import { colorsFor } from '../report/colors.ts';
-import { type DivergenceDocument, divergenceDocument } from '../report/documents.ts';
-import { seeText } from '../report/finding.ts';
+import type { LiveBinding } from '../../runner/adapters/binding.ts';
+import { checkLive, type LiveCheck, type LiveResult } from '../../runner/adapters/check.ts';
+import { type Binding, titleOf } from '../../runner/compare/binding.ts';
+import { lockstepWaiting, type OnPair } from '../../runner/compare/exhaustive.ts';
+import { NOTHING } from '../../runner/compare/initial.ts';
+import type { Divergence, LockstepProgress, LockstepResult, PathStep } from '../../runner/compare/result.ts';
+import { atOnce, type Waiting } from '../../runner/compare/waiting.ts';
+import { type WalkOptions, walksWaiting } from '../../runner/compare/walk.ts';
+import { type Catalogue, pathsOf, type Selected, shownPath, sourceReader, unambiguous } from '../../runner/project/catalogue.ts';
+import { packageRoot } from '../../runner/project/folder.ts';
+import { hostedExplorer } from '../../runner/project/settings.ts';
+import { findSpec } from '../../runner/project/spec-files.ts';
+import { boundsText } from '../../runner/project/subject.ts';
+import { falseGuards, guardText } from '../../runner/replay/guards.ts';
+import { sourceProblem } from '../../runner/report/code-place.ts';
+import { colorsFor } from '../../runner/report/colors.ts';
+import { type DivergenceDocument, divergenceDocument } from '../../runner/report/documents.ts';
+import { seeText } from '../../runner/report/finding.ts';
 import {
   codePlace,
   divergenceText,
@@ -41,7 +39,9 @@ import {
   type ReportStyle,
   type SpaceTime,
   spaceTime,
-} from '../report/index.ts';
+} from '../../runner/report/index.ts';
+import { Interrupted, outOfMemory, stackOverflow } from '../../support/threads.ts';
+import { writeItfTrace } from '../../traces/itf/index.ts';
 import { Inspection } from './inspection.ts';
 import type { ModelReport, Search, Task } from './model-report.ts';
 import { uncheckedProperties } from './properties.ts';

@@ -1,6 +1,7 @@
 /** Runs jobs in this thread or in a pool of threads. */
 
 import type { Worker } from 'node:worker_threads';
+import type { LockstepProgress } from '../../runner/compare/result.ts';
 import {
   CONFORM_LIMITS,
   Interrupted,
@@ -10,7 +11,6 @@ import {
   threadOutOfMemory,
   unpackError,
 } from '../../support/threads.ts';
-import type { LockstepProgress } from '../compare/result.ts';
 import { type Job, type Outcome, outOfMemoryOutcome, perform } from './job.ts';
 import type { ModelReport } from './model-report.ts';
 

@@ -1,6 +1,6 @@
 /** A pool thread that runs jobs in sequence. Each job names a module, whose function `work` is called. */
 import { parentPort, workerData } from 'node:worker_threads';
-import { type PoolStart, packError, type Said, type Workplace } from './threads.ts';
+import { type PoolStart, packError, type Said, type Workplace } from '../threads.ts';
 
 /** The minimum milliseconds between two `mention` messages. */
 const EVERY = 200;

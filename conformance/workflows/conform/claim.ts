@@ -1,9 +1,9 @@
 /** The last line of `lockstep conform`, which states what was proved and within which bounds. */
 
+import type { Relation } from '../../runner/compare/binding.ts';
+import { auditText } from '../../runner/project/claim.ts';
+import type { Colors } from '../../runner/report/colors.ts';
 import { counted, grouped, sumOf } from '../../support/text/format.ts';
-import type { Relation } from '../compare/binding.ts';
-import { auditText } from '../project/claim.ts';
-import type { Colors } from '../report/colors.ts';
 import { limitClaims } from './limits.ts';
 import { type ConformReport, type ModelReport, type Task, violationOf } from './model-report.ts';
 

@@ -2,20 +2,20 @@
 
 import type { Tagged } from '../../../src/core/index.ts';
 import { formatLoc, type Model } from '../../checker/index.ts';
-import { isLive } from '../adapters/binding.ts';
-import type { Binding } from '../compare/binding.ts';
-import { stateOf } from '../compare/cast.ts';
-import { Sides } from '../compare/sides.ts';
-import { shownPath, sourceReader } from '../project/catalogue.ts';
-import { guardAt, returnTaken } from '../replay/code-guard-node.ts';
-import { constantsIn, falseGuards, type Guard, guardText, settingOf } from '../replay/guards.ts';
-import type { ReplayFailure, TraceResult } from '../replay/index.ts';
-import type { ReplayModel } from '../replay/model.ts';
-import type { Replayed } from '../replay/session-node.ts';
-import { failureText } from '../replay/text.ts';
-import { type Changes, changesOf, type Values } from '../report/documents.ts';
-import { seeText } from '../report/finding.ts';
-import { codePlace } from '../report/index.ts';
+import { isLive } from '../../runner/adapters/binding.ts';
+import type { Binding } from '../../runner/compare/binding.ts';
+import { stateOf } from '../../runner/compare/cast.ts';
+import { Sides } from '../../runner/compare/sides.ts';
+import { shownPath, sourceReader } from '../../runner/project/catalogue.ts';
+import { guardAt, returnTaken } from '../../runner/replay/code-guard-node.ts';
+import { constantsIn, falseGuards, type Guard, guardText, settingOf } from '../../runner/replay/guards.ts';
+import type { ReplayFailure, TraceResult } from '../../runner/replay/index.ts';
+import type { ReplayModel } from '../../runner/replay/model.ts';
+import type { Replayed } from '../../runner/replay/session-node.ts';
+import { failureText } from '../../runner/replay/text.ts';
+import { type Changes, changesOf, type Values } from '../../runner/report/documents.ts';
+import { seeText } from '../../runner/report/finding.ts';
+import { codePlace } from '../../runner/report/index.ts';
 import type { ModelReport, TraceFailureDocument, TraceReport } from './model-report.ts';
 import { type Context, explain, explorerOf, reportModel, reportOf, styleFor } from './run.ts';
 

@@ -12,8 +12,8 @@ import {
   withoutProperties,
   type X,
 } from '../../checker/internal.ts';
-import type { Relation } from '../compare/binding.ts';
-import type { PropertySummary, Violation } from '../compare/result.ts';
+import type { Relation } from '../../runner/compare/binding.ts';
+import type { PropertySummary, Violation } from '../../runner/compare/result.ts';
 
 type State = readonly number[];
 
