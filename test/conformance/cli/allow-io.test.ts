@@ -1,4 +1,4 @@
-/** Specifications that write files and start programs. What stands in the files is what TLC wrote for the same models. */
+/** Specifications that write files and start programs. The expected file contents come from TLC on the same models. */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { Folder } from './support.ts';
 
@@ -8,7 +8,7 @@ beforeEach(() => {
 });
 afterEach(() => folder.remove());
 
-/** Checks assumptions, each by itself a line. @returns the exit code, and what was printed */
+/** Checks a module with one ASSUME per line, and returns the exit code and the output. */
 async function assume(lines: readonly string[], command: readonly string[] = ['check', '--allow-io', '--quiet']) {
   const body = lines.map((line) => `ASSUME ${line}`).join('\n');
   folder.write({
@@ -21,7 +21,7 @@ async function assume(lines: readonly string[], command: readonly string[] = ['c
 const WRITES = 'CSVWrite("%1$s#%2$s", <<42, [a |-> "b"]>>, "out.csv")';
 
 describe('files that a specification writes', () => {
-  it('are written by check only where that is allowed, and by tlc', async () => {
+  it('check writes files only with --allow-io, while the tlc command needs no flag', async () => {
     const { code, err } = await assume([WRITES], ['check']);
     expect(code).toBe(150);
     expect(err).toContain('CSVWrite');
@@ -32,7 +32,7 @@ describe('files that a specification writes', () => {
     expect(folder.read('out.csv')).toBe('42#[a |-> "b"]\n42#[a |-> "b"]\n');
   });
 
-  it('have what TLC writes', async () => {
+  it('CSV, JSON, text and SVG files have the same contents as with TLC', async () => {
     const { code, err } = await assume([
       'CSVWriteRecord([b |-> 1, a |-> "x"], ",", CSVRecords("r.csv") = 0, "r.csv")',
       'CSVWriteRecord([b |-> 2, a |-> "y"], ",", CSVRecords("r.csv") = 0, "r.csv")',
@@ -56,7 +56,7 @@ describe('files that a specification writes', () => {
     expect(folder.read('frame_007.svg')).toContain("<line stroke='red' x1='0' y1='1' x2='2' y2='3'></line></svg>");
   });
 
-  it('are written as often as by TLC, in its order, whatever the constraints and properties are', async () => {
+  it('constraints and properties write to files as often as in TLC, and in the same order', async () => {
     const write = (what: string, file: string): string => `CSVWrite("%s", <<<<${what}>>>>, "${file}.csv")`;
     folder.write({
       'Walk.tla': [
@@ -84,14 +84,14 @@ describe('files that a specification writes', () => {
   });
 });
 
-describe('values as bytes', () => {
+describe('binary serialization of values', () => {
   const VALUE =
     '<<"foo", {"bar", "baz"}, -42, 1..3, [x |-> 1, y |-> <<"foo">>], [n \\in 2..3 |-> n = 2], (5 :> "a" @@ 9 :> "b"), TRUE, {}, <<>>>>';
-  /** TLC's, with names and values that occur twice. */
+  /** TLC's serialization of VALUE, which contains repeated names and values. */
   const BYTES =
     'BwAKAwAAAuj/////AAAAA2ZvbwUAAAACAwAAAun/////AAAAA2JhcgMAAALq/////wAAAANiYXoB////1hcAAAABAAAAAwQAAAACAwAAAXT/////AAAAAXgBAAAAAQMAAAF2/////wAAAAF5BwABAwAAAuj/////AAAAA2ZvbwkAAgAAAAACAAAAAwABAAAJAAIBAQAAAAUDAAABxf////8AAAABYQEAAAAJAwAAAe7/////AAAAAWIAAQUAAAAABwAA';
 
-  it('are read as TLC wrote them, and as they were written here', async () => {
+  it('IODeserialize reads files written by TLC and by our IOSerialize', async () => {
     const bytes = Buffer.from(BYTES, 'base64');
     const { code, err } = await assume([
       `IOExecTemplate(<<"sh", "-c", "echo %s | base64 -d > theirs.vos">>, <<"${bytes.toString('base64')}">>).exitValue = 0`,
@@ -104,7 +104,7 @@ describe('values as bytes', () => {
 });
 
 describe('programs that a specification starts', () => {
-  it('get their words as they are, and the environment', async () => {
+  it('IOExec and its variants pass on arguments and environment, and return output and exit code', async () => {
     const { code, err } = await assume([
       'IOExec(<<"printf", "%s|", "a b", "\\"c\\"">>) = [exitValue |-> 0, stdout |-> "a b|\\"c\\"|", stderr |-> ""]',
       'IOExec(<<"sh", "-c", "echo no >&2; exit 3">>) = [exitValue |-> 3, stdout |-> "", stderr |-> "no\\n"]',
@@ -116,7 +116,7 @@ describe('programs that a specification starts', () => {
     expect([code, err]).toEqual([0, '']);
   });
 
-  it('are missed aloud', async () => {
+  it('IOExec reports an error if the program does not exist', async () => {
     const { code, out } = await assume(['IOExec(<<"no-such-program">>).exitValue = 0']);
     expect(code).toBe(10);
     expect(out).toContain('The program no-such-program cannot be started');

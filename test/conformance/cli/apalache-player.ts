@@ -1,4 +1,4 @@
-/** A program that plays Apalache, for commands that start it: it writes what was recorded, and remembers how it was asked. */
+/** A fake Apalache that replays recorded output and logs its calls. */
 import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { vi } from 'vitest';
@@ -11,7 +11,10 @@ export interface Call {
   readonly env: Readonly<Record<string, string>>;
 }
 
-/** @param runs by command, the recorded run; with `json`, what it writes as the intermediate form @returns the calls so far */
+/**
+ * Installs the fake, and returns a function that lists its calls so far. `runs` maps each Apalache command to a recording, and optionally to the `json`
+ * that the command writes as its intermediate representation.
+ */
 export function playApalache(
   folder: string,
   runs: Readonly<Record<string, { readonly recorded: string; readonly json?: unknown }>>,

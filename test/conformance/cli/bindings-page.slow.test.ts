@@ -29,7 +29,7 @@ afterAll(() => {
   for (const folder of folders) folder.remove();
 });
 
-/** Writes the lock's project as a page has it, and applies the edits. */
+/** Writes the lock project from a page's code blocks, and applies the edits. */
 function project({ block }: typeof live, ...edits: readonly Edit[]): Folder {
   const folder = new Folder();
   folders.push(folder);
@@ -63,7 +63,7 @@ async function failure(check: Promise<unknown>): Promise<string> {
 
 const FIX: Edit = ['lock.ts', /(acquire\(.*\n)/, `$1${live.block('// lock.ts, in acquire').replace(/^.*\n/, '')}`];
 
-test('the specification holds, with as many states as the page says', async () => {
+test("the lock's specification holds, with the state count given in the manual", async () => {
   const { code, out } = await project(live).run(['check', 'FairLock.tla', '--json']);
   expect([code, JSON.parse(out).distinct]).toEqual([0, 16]);
   expect(live.text).toContain('# the invariant holds in all 16 states');
@@ -74,7 +74,7 @@ test('the code of both pages compiles', () => {
     expect(compiled(path)).toEqual({ files: ['binding.ts', 'lock.test.ts', 'lock.ts'], complaints: [] });
 });
 
-test('the class fails with the text of the page, and is proved with one more line', async () => {
+test('the buggy lock class fails with the documented report, and passes after the one-line fix', async () => {
   const text = live.block('FairLock/default: The code takes Acquire(c1) here, the specification does not.');
   expect(await failure(compare(project(live)))).toBe(text);
   await expect(compare(project(live, FIX))).resolves.toMatchObject({ states: 16, claim: expect.stringContaining('IDENTICAL Proved') });
@@ -94,7 +94,7 @@ test('a live binding can report several steps', async () => {
   );
 });
 
-test('the lost update is reported with the text of the page', async () => {
+test("the bank example's lost update produces the report shown in the manual", async () => {
   const folder = project(live);
   folder.write({
     'Bank.tla': live.block('---- MODULE Bank ----'),
@@ -106,16 +106,16 @@ test('the lost update is reported with the text of the page', async () => {
     expect(report).toContain(live.block(first));
 });
 
-test('the pure functions are proved', async () => {
+test('the lock written as pure functions conforms to its specification', async () => {
   await expect(compare(project(pure))).resolves.toMatchObject({ states: 16 });
 });
 
-test('mistakes in a pure binding are reported with the text of the page', async () => {
+test('misspelled names in a pure binding produce the report shown in the manual', async () => {
   const folder = project(pure, ['binding.ts', 'waiting: (s)', 'waitng: (s)'], ['binding.ts', "name: 'Acquire'", "name: 'Aquire'"]);
   expect((await failure(compare(folder))).trim()).toBe(pure.block('The binding of lock does not fit its specification:').trim());
 });
 
-test('the pure example of several steps passes, and its owed step rejects a lock that ignores requests', async () => {
+test('the multi-step example passes, and `owed` makes it reject a lock that ignores requests', async () => {
   const requeues: readonly Edit[] = [
     ['binding.ts', /^ {4}actions: \{\n.*?^ {4}\},\n/ms, pure.block('// binding.ts, in refinement')],
     ['binding.ts', "protocol: 'lock',", "protocol: 'lock', relation: 'refines',"],

@@ -1,4 +1,4 @@
-/** `lockstep check --engine apalache`, and what it is asked for by name; Apalache is a program that writes what was recorded. */
+/** `lockstep check --engine apalache` and its options, with a fake Apalache that replays recorded output. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
@@ -31,7 +31,7 @@ it.for([
   ['0.58.3', true],
   ['0.59.0', false],
   ['1.2.0', false],
-] as const)('Apalache %s gets a warning about its folds: %s', async ([version, isWarned]) => {
+] as const)('warns of wrong verdicts only for Apalache versions with the fold bug (%s: %s)', async ([version, isWarned]) => {
   vi.stubEnv('PLAYED_VERSION', version);
   const { err } = await check('--inv', 'Safe');
   expect(err.includes(`Warning: Apalache ${version} can give a wrong verdict`)).toBe(isWarned);
@@ -62,15 +62,15 @@ it('assertions count as not checked, because Apalache treats them as guards', as
   expect((await check('--inv', 'Safe', '--no-deadlock')).out).toMatch(/ Not checked: assertions\.\n$/);
 });
 
-describe('what is named on the command line', () => {
-  it('is asked for, and no configuration is needed', async () => {
+describe('model options on the command line', () => {
+  it('passes --cinit, --inv and --features to Apalache without needing a configuration file', async () => {
     const ran = await check('--cinit', 'ConstInit', '--inv', 'TypeOK,V!Safe', '--features', 'no-rows');
     expect([ran.code, ran.err]).toEqual([0, '']);
     expect(asked()).toEqual(['--features=no-rows', '--cinit=ConstInit', '--inv=TypeOK,V!Safe', '--length=4']);
     expect(ran.out).toMatch(/\nNo violation for Lift within 4 steps, by Apalache: invariants TypeOK, V!Safe\. Not checked: deadlock\.\n$/);
   });
 
-  it('takes the place of what the configuration says', async () => {
+  it('--init and --inv override the configuration file', async () => {
     folder.write({ 'Lift.cfg': 'INIT A NEXT B CONSTANT Top = 3 INVARIANTS I J' });
     const ran = await check('--init', 'Start', '--inv', 'K');
     expect([ran.code, ran.err]).toEqual([0, '']);
@@ -79,20 +79,20 @@ describe('what is named on the command line', () => {
     expect(ran.out).toContain('by Apalache: invariant K. Not checked: deadlock.');
   });
 
-  it('is a file for what Apalache knows no option for', async () => {
+  it('passes --constant in a generated configuration, because Apalache has no such option', async () => {
     const ran = await check('--constant', 'Top=3', '--invariant', 'K', '--inv', 'L');
     expect([ran.code, ran.err]).toEqual([0, '']);
     expect(calls().map(({ config }) => config)).toEqual(['INIT Init\nNEXT Next\nCONSTANT Top = 3\n']);
     expect(asked()).toContain('--inv=L,K');
   });
 
-  it('can be a length of 0: the initial states alone', async () => {
+  it('accepts --length 0, which checks only the initial states', async () => {
     folder.write({ 'Lift.cfg': 'INIT A NEXT B' });
     await folder.run(['check', 'Lift', '--engine', 'apalache', '--length', '0']);
     expect(asked()).toContain('--length=0');
   });
 
-  it('has the last word on deadlock, and the configuration the first', async () => {
+  it('passes CHECK_DEADLOCK to Apalache, unless --no-deadlock overrides it', async () => {
     const cases = [
       ['INIT A NEXT B', [], []],
       ['INIT A NEXT B CHECK_DEADLOCK FALSE', [], ['--no-deadlock=true']],
@@ -106,7 +106,7 @@ describe('what is named on the command line', () => {
     }
   });
 
-  it('is not one half of a SPECIFICATION', async () => {
+  it('rejects --init without --next if the configuration has a SPECIFICATION', async () => {
     folder.write({ 'Lift.cfg': 'SPECIFICATION Spec' });
     const ran = await check('--init', 'Start');
     expect([ran.code, calls()]).toEqual([151, []]);
@@ -118,14 +118,14 @@ describe('random behaviours', () => {
   const simulate = (...flags: readonly string[]) =>
     folder.run(['check', 'Lift', '--engine', 'apalache', '--cinit', 'ConstInit', '--simulate', '2', '--depth', '3', ...flags]);
 
-  it('prove nothing up to a length', async () => {
+  it('a simulation is reported as incomplete, with no proved length bound', async () => {
     expect((await simulate()).out).toMatch(/^OK no violation in any state explored\n/);
     expect(JSON.parse((await simulate('--json')).out)).not.toHaveProperty('bound');
     const { complete, unchecked } = JSON.parse((await simulate('--json', '--no-deadlock')).out);
     expect([complete, unchecked]).toEqual([false, undefined]);
   });
 
-  it('are written to a folder, an example of each run', async () => {
+  it('--trace-out writes one ITF file per simulated behaviour', async () => {
     const ran = await simulate('--trace-out', 'traces');
     expect([ran.code, ran.err]).toEqual([0, '']);
     expect(calls().at(-1)?.args).toEqual(expect.arrayContaining(['--max-run=2', '--output-traces=true']));
@@ -139,14 +139,14 @@ describe('random behaviours', () => {
     }
   });
 
-  it('are not kept unless a folder is named', async () => {
+  it('a simulation writes no traces without --trace-out', async () => {
     await simulate();
     expect(calls().at(-1)?.args).toContain('--output-traces=false');
     expect(folder.list()).not.toContain('traces');
   });
 });
 
-describe('no verdict', () => {
+describe('usage errors', () => {
   const refused: readonly (readonly [flags: readonly string[], message: RegExp])[] = [
     [[], /^error: The configuration Lift\.cfg cannot be read/],
     [['--cinit', 'C', '--config', 'No.cfg'], /^error: The configuration No\.cfg cannot be read/],
@@ -155,14 +155,14 @@ describe('no verdict', () => {
     [['--features', ''], /^error: --features needs names of features/],
     [['--length', '-1', '--cinit', 'C'], /^error: --length needs a whole number, 0 or more, not "-1"/],
   ];
-  it.each(refused)('with %j', async (flags, message) => {
+  it.each(refused)('rejects the options %j without starting Apalache', async (flags, message) => {
     const ran = await check(...flags);
     expect([ran.code, ran.out, calls()]).toEqual([1, '', []]);
     expect(ran.err).toMatch(message);
     expect(folder.list()).not.toContain('traces');
   });
 
-  it.each(['embedded', 'tlc'])('from %s for what only Apalache can be asked', async (engine) => {
+  it.each(['embedded', 'tlc'])('--engine %s rejects the Apalache-only options --cinit and --features', async (engine) => {
     folder.write({ 'Lift.cfg': 'INIT Init NEXT Next' });
     for (const option of ['cinit', 'features']) {
       const ran = await folder.run(['check', 'Lift', '--engine', engine, `--${option}`, 'A']);

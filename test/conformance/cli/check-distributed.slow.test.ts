@@ -94,7 +94,7 @@ function check(script: Script, ...flags: readonly string[]): Promise<Ran> {
 }
 
 describe('a distributed search', () => {
-  it('reports the counts of a local search, and the command for other workers', async () => {
+  it('a distributed run reports the same counts as a local run, and the command to start more workers', async () => {
     const ran = await check({ end: SUCCESS }, '--workers', '3', '--json');
     const document = JSON.parse(ran.out);
     expect(document).toMatchObject({ verdict: 'ok', complete: true, generated: 137, distinct: 79, depth: null });
@@ -118,7 +118,7 @@ describe('a distributed search', () => {
     expect(ran.code).toBe(0);
   });
 
-  it('is incomplete if a worker went on after a failed block', async () => {
+  it('the result is incomplete if a worker continued after a failed block of states', async () => {
     expect(await check({ end: REPEATED + SUCCESS })).toMatchObject({ code: 21, out: expect.stringContaining('may have been missed') });
   });
 
@@ -147,19 +147,19 @@ describe('a distributed search', () => {
     await expectReaped(['server']);
   });
 
-  it('ends at an interrupt', async () => {
+  it('an interrupt stops the server and the worker, and the result is incomplete', async () => {
     pretend({});
     const ran = await folder.run([...small('ok'), ...DISTRIBUTED], { interrupted: () => started('worker') });
     expect(ran).toMatchObject({ code: 21, out: expect.stringContaining('INCOMPLETE interrupted') });
     await expectReaped();
   });
 
-  it('ends at the time limit', async () => {
+  it('a distributed run stops as incomplete at --time-limit', async () => {
     const ran = await check({}, '--time-limit', '1');
     expect(ran).toMatchObject({ code: 21, out: expect.stringContaining('INCOMPLETE the time limit of 1 s is reached') });
   });
 
-  it('leaves nothing behind if the command is killed', async () => {
+  it('leaves no processes or scratch folders behind if the command is killed', async () => {
     pretend({});
     const command = spawn(process.execPath, [...LOCKSTEP, ...small('ok'), ...DISTRIBUTED], { stdio: 'ignore' });
     try {
@@ -177,7 +177,7 @@ describe('a distributed search', () => {
   });
 });
 
-describe('--distributed refuses', () => {
+describe('usage errors of --distributed', () => {
   it.each([
     [['--distributed'], '--distributed needs --engine tlc'],
     [['--engine', 'tlc', '--port', '5'], '--port needs --distributed'],
@@ -185,16 +185,16 @@ describe('--distributed refuses', () => {
     [[...DISTRIBUTED, '--coverage'], 'does not count how often'],
     [[...DISTRIBUTED, '--port', '65536'], 'a port from 1 to 65535'],
     [[...DISTRIBUTED, '--host', 'a b'], 'a host name or an IPv4 address'],
-  ])('the options %j', async (flags, why) => {
+  ])('rejects the options %j and gives the reason', async (flags, why) => {
     expect(await folder.run([...small('ok'), ...flags])).toMatchObject({ code: 1, err: expect.stringContaining(why) });
   });
 
-  it('another version of TLC', async () => {
+  it('--distributed rejects a TLC version other than 1.7.4', async () => {
     const ran = await check({ version: '2026.04.29.170100' });
     expect(ran).toMatchObject({ code: 1, err: expect.stringMatching(/needs TLC 1\.7\.4, but .* is version 2026\.04\.29/) });
   });
 
-  it('every part of a model that TLC would skip or get wrong', async () => {
+  it('rejects a model with features that distributed TLC mishandles, and lists them all', async () => {
     pretend({});
     const body = `Init == x = 0\nNext == x' = RandomElement({0, 1})\nLive == <>(x = 1)\nUp == [][x' >= x]_x\nStep == x' > x\nV == x
 Near == TLCGet("level") < 3\nPost == TRUE`;

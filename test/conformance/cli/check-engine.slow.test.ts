@@ -1,4 +1,4 @@
-/** `lockstep check --engine tlc`. Java is a program that writes what was recorded; the tests of the adapter run the real one. */
+/** `lockstep check --engine tlc`, with a fake Java that replays recorded output. The adapter's tests run the real TLC. */
 import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
@@ -15,13 +15,13 @@ afterEach(() => {
   folder.remove();
 });
 
-/** Puts in the place of Java what prints the version, TLC's help, and then these lines. */
+/** Installs a fake Java that prints its version, TLC's help or these lines, depending on its arguments. */
 function pretend(lines: readonly string[], exit: number): void {
   const home = join(folder.path, 'java');
   const program = join(home, 'bin', 'java');
   mkdirSync(join(home, 'bin'), { recursive: true });
   writeFileSync(join(home, 'output'), lines.map((line) => `${line}\n`).join(''));
-  // Of the shell: Node.js takes longer to begin than everything else here, and each run begins Java three times.
+  // A shell script, because each run starts Java three times and Node.js starts slowly.
   const text = `#!/bin/sh
 case " $* " in
   *' -version '*) echo 'openjdk version "17.0.1"' >&2 ;;
@@ -36,7 +36,7 @@ esac
   writeFileSync(join(home, 'tla2tools.jar'), '');
 }
 
-/** Runs the command where TLC writes what was recorded under this name. */
+/** Runs `check` with a fake TLC that replays the named recording. */
 async function check(name: string, ...flags: readonly string[]): Promise<Ran> {
   const found = RECORDED.find((r) => r.name === name);
   if (found === undefined) throw new Error(`there is no recording ${name}`);
@@ -70,14 +70,14 @@ describe('a verdict of TLC', () => {
       /\nNo violation for MCSmall in 5 random behaviours of up to 6 steps \(seed 1\), by TLC\. States that they did not reach were not checked\.$/,
     ],
   ];
-  it.each(cases)('%s', async (name, code, out) => {
+  it.each(cases)('prints the verdict and returns the exit code for the recorded TLC run "%s"', async (name, code, out) => {
     const flags = name === 'simulate' ? ['--simulate', '5', '--depth', '6', '--seed', '1'] : name === 'coverage' ? ['--coverage'] : [];
     const ran = await check(name, ...flags);
     expect(ran.out.trimEnd()).toMatch(out);
     expect(ran.code).toBe(code);
   });
 
-  it('is a document, too', async () => {
+  it("--json reports TLC's violations and evaluation errors", async () => {
     const violated = await check('action', '--json');
     expect(violated.code).toBe(12);
     expect(JSON.parse(violated.out)).toMatchObject({
@@ -95,7 +95,7 @@ describe('a verdict of TLC', () => {
     expect(JSON.parse(failed.out)).toMatchObject({ verdict: 'error', error: { class: 'evaluation', line: 16, col: 23 } });
   });
 
-  it('has no numbers that TLC does not tell', async () => {
+  it('--json has null for the counts that TLC does not print', async () => {
     expect(JSON.parse((await check('initial', '--json')).out)).toMatchObject({ generated: null, distinct: null, depth: null });
     expect(JSON.parse((await check('simulate', '--json', '--simulate', '5', '--seed', '1')).out)).toMatchObject({
       generated: expect.any(Number),
@@ -104,7 +104,7 @@ describe('a verdict of TLC', () => {
     });
   });
 
-  it('is quiet, and writes its trace', async () => {
+  it('--quiet with --trace-out writes the trace to the file without printing it', async () => {
     const ran = await check('lasso', '--quiet', '--trace-out', 'lasso.itf.json');
     expect(ran.out).toMatch(
       /^VIOLATED Temporal property Settles was violated\n\nThe trace of 2 states was written to lasso.itf.json\nViolated for/,
@@ -112,7 +112,7 @@ describe('a verdict of TLC', () => {
     expect(JSON.parse(folder.read('lasso.itf.json'))).toMatchObject({ vars: ['count', 'log', 'owner'], loop: 0 });
   });
 
-  it('is asked for as it was meant', async () => {
+  it("translates --workers, --seed, --no-deadlock and --library into TLC's options", async () => {
     await check('ok', '--workers', '2', '--no-deadlock', '--library', folder.path, '--seed', '5');
     const text = readFileSync(join(folder.path, 'java', 'args'), 'utf8');
     expect(text).toMatch(/"-workers","2","-fp","0","-seed","5","-deadlock","-config"/);
@@ -120,7 +120,7 @@ describe('a verdict of TLC', () => {
     expect(text).toContain('"-noGenerateSpecTE"');
   });
 
-  it('has a configuration with what the command line says, and nothing is left of it', async () => {
+  it('gives TLC a temporary configuration for --invariant, then deletes it', async () => {
     const ran = await check('ok', '--invariant', 'Few', '--json');
     expect(ran.code, ran.err).toBe(0);
     const [, config = ''] = /"-config","([^"]*)"/.exec(readFileSync(join(folder.path, 'java', 'args'), 'utf8')) ?? [];
@@ -134,7 +134,7 @@ describe('a report', () => {
     elements(readXml(document), 'testcase').map(({ attributes, children }) => `${attributes.name}: ${children[0]?.attributes.type}`);
   const argv = ['check', join(SPECS, 'MCSmall'), '--config', join(SPECS, 'ok.cfg'), '--engine', 'tlc'];
 
-  it('names the places of what is defined, and the steps', async () => {
+  it('GitHub and SARIF reports locate the violated invariant and the steps of the trace', async () => {
     const ran = await check('safety', '--reporter', 'github', '--reporter', 'sarif=out.json');
     expect(ran.code).toBe(12);
     expect(ran.err).toMatch(/^VIOLATED Invariant Few is violated\n/);
@@ -154,7 +154,7 @@ describe('a report', () => {
     });
   });
 
-  it('knows no place that our own engine does not', async () => {
+  it('a report points to line 1 if the embedded checker cannot load the module', async () => {
     const found = RECORDED.find((r) => r.name === 'safety');
     folder.write({
       'MCSmall.tla': '---- MODULE MCSmall ----\nEXTENDS NobodyHasThis\n====\n',
@@ -166,7 +166,7 @@ describe('a report', () => {
     expect(ran.out).toMatch(/^::error file=MCSmall\.tla,line=1,title=/);
   });
 
-  it('of an engine that did not do its work is no pass', async () => {
+  it("JUnit and SARIF reports show an error if TLC's output is truncated", async () => {
     pretend(['@!@!@STARTMSG 2193:0 @!@!@', 'All is well.', '@!@!@ENDMSG 2193 @!@!@'], 0);
     const ran = await folder.run([...argv, '--reporter', 'junit', '--reporter', 'sarif=out.json']);
     expect([ran.code, cases(ran.out)]).toEqual([255, ['the run: engine']]);
@@ -174,15 +174,15 @@ describe('a report', () => {
     expect([one.results, one.invocations[0].executionSuccessful]).toEqual([[], false]);
   });
 
-  it('of an engine that is not there is no pass', async () => {
+  it("the JUnit report shows a usage error if TLC's jar is missing", async () => {
     vi.stubEnv('TLA2TOOLS_JAR', join(folder.path, 'gone.jar'));
     const ran = await folder.run([...argv, '--reporter', 'junit']);
     expect([ran.code, cases(ran.out)]).toEqual([1, ['the run: usage']]);
   });
 });
 
-describe('no verdict', () => {
-  it('comes from what TLC could not have written', async () => {
+describe('runs that end without a verdict', () => {
+  it('truncated TLC output is an engine error with exit code 255', async () => {
     pretend(['@!@!@STARTMSG 2193:0 @!@!@', 'All is well.', '@!@!@ENDMSG 2193 @!@!@'], 0);
     const argv = ['check', join(SPECS, 'MCSmall'), '--config', join(SPECS, 'ok.cfg'), '--engine', 'tlc'];
     const ran = await folder.run(argv);
@@ -194,7 +194,7 @@ describe('no verdict', () => {
     expect(JSON.parse(json.out)).toMatchObject({ verdict: 'error', error: { class: 'engine' } });
   });
 
-  it('without TLC, or without Java: what to do is said', async () => {
+  it('explains what to install if TLC or Java is missing', async () => {
     const argv = ['check', join(SPECS, 'MCSmall'), '--config', join(SPECS, 'ok.cfg'), '--engine', 'tlc'];
     vi.stubEnv('TLA2TOOLS_JAR', '');
     vi.stubEnv('LOCKSTEP_ENGINES', folder.path);
@@ -215,17 +215,17 @@ describe('no verdict', () => {
     [['--max-depth', '5'], /--max-depth: TLC cannot stop at a depth/],
     [['--depth', '5'], /--depth needs --simulate/],
   ];
-  it.each(refused)('with %s', async (flags, message) => {
+  it.each(refused)('--engine tlc rejects the options %s', async (flags, message) => {
     const ran = await check('ok', ...flags);
     expect([ran.code, ran.err]).toEqual([1, expect.stringMatching(message)]);
   });
 
-  it('with a length of behaviours for the embedded engine', async () => {
+  it('the embedded engine rejects --length', async () => {
     const ran = await folder.run(['check', join(SPECS, 'MCSmall'), '--config', join(SPECS, 'ok.cfg'), '--length', '3']);
     expect([ran.code, ran.err]).toEqual([1, expect.stringMatching(/--length is for --engine apalache/)]);
   });
 
-  it('with a time limit for the embedded engine', async () => {
+  it('the embedded engine rejects --time-limit for a single model', async () => {
     const ran = await folder.run(['check', join(SPECS, 'MCSmall'), '--config', join(SPECS, 'ok.cfg'), '--time-limit', '5']);
     expect([ran.code, ran.err]).toEqual([1, expect.stringMatching(/--time-limit needs another engine \(--engine tlc, apalache\)/)]);
   });

@@ -1,4 +1,4 @@
-/** What reporters say of other engines' answers: TLC's, as recorded, and Apalache's, which leaves out what it does not look at. */
+/** Reports built from recorded answers of TLC, and from answers of Apalache, which leaves some properties unchecked. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { parseConfig } from '../../../conformance/checker/internal.ts';
@@ -8,7 +8,7 @@ import { namedSubject, type Subject } from '../../../conformance/runner/project/
 import { type Report, wordOf } from '../../../conformance/runner/report/finding.ts';
 import { answerTo, linesOf, modelOf, questionOf, RECORDED } from '../engines/tlc/recorded.ts';
 
-/** What another engine was asked. @param config the text of the configuration; undefined: it cannot be read */
+/** Describes the checked model. `config` is the configuration's text, or undefined if it is unreadable. */
 function subject(module: string, config: string | undefined, more: Partial<Subject> = {}): Subject {
   const files = { spec: { path: `${module}.tla`, text: '' }, config: { path: 'M.cfg', text: '' }, read: () => undefined, libraries: [] };
   const read = config === undefined ? undefined : parseConfig({ path: 'M.cfg', text: config });
@@ -50,11 +50,11 @@ describe('a report of TLC', () => {
     ['Syntax', [`${states}: parse`, 'no deadlock: undecided']],
     ['simulate', ['random behaviours: passed', 'invariant Short: passed']],
     ['simulate-deadlock', ['no deadlock: deadlock', 'random behaviours: undecided']],
-  ])('%s has a case for each thing that was looked for', async (name, found) => {
+  ])('the report of the TLC run "%s" has one finding per requested check', async (name, found) => {
     expect(cases(await reportOf(name))).toEqual(found);
   });
 
-  it('says who looked, and in what', async () => {
+  it('names the engine, module and configuration in each finding', async () => {
     const { findings, claim } = await reportOf('live');
     expect(findings.map(({ suite, seconds }) => [suite, seconds])).toEqual([
       ['MCSmall (live.cfg) by TLC', 1],
@@ -77,7 +77,7 @@ describe('a report of TLC', () => {
     );
   });
 
-  it('shows the whole way, and an error where it stands', async () => {
+  it('a finding contains the full trace of a violation, or the location of an evaluation error', async () => {
     const [lasso] = (await reportOf('lasso')).findings;
     expect(lasso).toMatchObject({
       problem: {
@@ -94,7 +94,7 @@ describe('a report of TLC', () => {
     });
   });
 
-  it('has no case of what is not known', async () => {
+  it('a report omits checks and locations if the configuration or the definitions are unknown', async () => {
     expect(cases(await reportOf('safety', { wanted: undefined }))).toEqual(['Few: safety', `${states}: undecided`]);
     const failed = (await reportOf('safety', { definitionOf: () => undefined })).findings.find((f) => f.verdict === 'failed');
     if (failed?.verdict !== 'failed') throw new Error('nothing failed');
@@ -124,7 +124,7 @@ describe('a report of Apalache', () => {
   const asked = subject('M', 'INIT Init NEXT Next INVARIANT Inv PROPERTY Live POSTCONDITION Post\n');
   const reported = (said: Answer): Report => checkReport(said, asked, { ...how, bounded: true });
 
-  it('passes nothing that it did not look at', () => {
+  it('properties that Apalache did not check are reported as undecided', () => {
     expect(cases(reported(answer))).toEqual([
       'all behaviours up to a length: passed',
       'invariant Inv: passed',
@@ -135,7 +135,7 @@ describe('a report of Apalache', () => {
     expect(reported(answer).findings.at(-1)).toMatchObject({ message: 'Apalache did not check it' });
   });
 
-  it('leaves all open where the search did not end', () => {
+  it('every finding is an error if Apalache reached its time limit', () => {
     const { bound: _, ...unbounded } = answer;
     const found = reported({ ...unbounded, verdict: 'incomplete', message: 'time limit reached' }).findings;
     expect(found.map((f) => f.verdict)).toEqual(['error', 'error', 'error', 'error', 'error']);

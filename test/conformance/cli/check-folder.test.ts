@@ -53,7 +53,7 @@ const lastLine = (text: string): string => text.trimEnd().split('\n').at(-1) ?? 
 const matching = (pattern: RegExp): unknown => expect.stringMatching(pattern);
 
 describe('lockstep check FOLDER', () => {
-  it('passes if each configuration ends as expected, and says what it left out', async () => {
+  it('passes if every configuration has its expected verdict, and reports the skipped ones', async () => {
     folder.write({
       'M_bug.cfg': `\ufeff${config('violates Small').replaceAll('\n', '\r\n')}`,
       'more/stuck.cfg': config('deadlock', 'CHECK_DEADLOCK TRUE'),
@@ -80,7 +80,7 @@ describe('lockstep check FOLDER', () => {
     expect([slow['M_slow.cfg'], slow['M_walks.cfg']]).toEqual([matching(/^unexpected/), undefined]);
   });
 
-  it('fails at each kind of mistake, and keeps the other results', async () => {
+  it('reports each unexpected verdict and invalid configuration, and still checks the others', async () => {
     const listed = (name: string, more: object): object => ({ config: `M_${name}.cfg`, ...more });
     folder.write({
       'Other.tla': '',
@@ -135,13 +135,13 @@ describe('lockstep check FOLDER', () => {
     expect(JSON.parse(folder.read('r.sarif')).runs[0].results).toMatchObject([{ ruleId: matching(/safety/), codeFlows: [{}] }]);
   });
 
-  it('warns of vacuity, and fails at it on request', async () => {
+  it('a vacuous invariant is a warning, or a failure with --fail-on-vacuity', async () => {
     folder.write({ 'M.cfg': config('', 'INVARIANT Idle') });
     expect(await folder.run(['check', '.'])).toMatchObject({ code: 0, out: matching(/^Warning M.cfg: M.tla:\d+: Idle: .*1 warning\)/ms) });
     expect(await check('--fail-on-vacuity')).toEqual([21, { 'M.cfg': matching(/^vacuous: Idle: /) }]);
   });
 
-  it('stops an endless model at a limit, and at an interrupt', async () => {
+  it('stops a huge model at the time limit, at the memory limit and on an interrupt', async () => {
     folder.write({ 'A.cfg': config('', 'NEXT Endless') });
     rmSync(join(folder.path, 'M.cfg'));
     expect(await check('--time-limit', '1')).toEqual([21, { 'A.cfg': matching(/^incomplete: stopped at the time limit of 1 s/) }]);
@@ -167,7 +167,7 @@ describe('lockstep check FOLDER', () => {
     expect(endings).toEqual(['crash', 'time', 'done']);
   });
 
-  it('merges shards, unless one is missing or found other files', async () => {
+  it('merge combines shards, and fails if one is missing or saw different configurations', async () => {
     folder.write({ 'M_bug.cfg': config('holds') });
     const shard = async (i: number): Promise<number> => (await folder.run(['check', '.', '--shard', `${i}/3`])).code;
     expect([await shard(1), await shard(3)]).toEqual([0, 0]);
@@ -180,7 +180,7 @@ describe('lockstep check FOLDER', () => {
     expect(await folder.run(['merge'])).toMatchObject({ code: 1, err: matching(/found different configurations/) });
   });
 
-  it('does not pass if it checks nothing, and refuses options for a single model', async () => {
+  it('fails if no model was checked, and rejects options that do not apply to a folder or a file', async () => {
     folder.write({ 'M/readme.txt': '', 'M.cfg': config('skip', 'INVARIANT Small', 2) });
     expect(await folder.run(['check', 'M/'])).toMatchObject({ code: 21, out: matching(/Nothing was checked/) });
     expect(await check()).toEqual([21, {}]);
@@ -189,7 +189,7 @@ describe('lockstep check FOLDER', () => {
     expect(await folder.run(['check', 'M', '--include', 'all'])).toMatchObject({ code: 1, err: matching(/--include needs a folder/) });
   });
 
-  it('passes for the models of the templates', async () => {
+  it('every model in the project templates has its expected verdict', async () => {
     const { code, out } = await folder.run([
       'check',
       join(packageRoot(), 'conformance/workflows/init/templates'),
@@ -206,7 +206,7 @@ describe('lockstep check SPEC.tla', () => {
     ['violates Small', true, /^As the configuration expects: violates Small$/m],
     ['holds', false, /^Not as the configuration expects: expected "holds", but found "violates Small"$/m],
     ['violate Small', null, /^Warning: M.cfg:1:4: .*did you mean violates/m],
-  ])('reports on "expect: %s", and keeps its exit code', async (comment, met, line) => {
+  ])('compares the verdict with the comment "expect: %s" without changing the exit code', async (comment, met, line) => {
     folder.write({ 'M.cfg': config(comment) });
     expect(await folder.run(['check', 'M'])).toMatchObject({ code: 12, out: matching(line) });
     expect(JSON.parse((await folder.run(['check', 'M', '--json'])).out).expected).toMatchObject({ met });

@@ -15,20 +15,20 @@ folder.write(spec('Climb', CLIMB));
 
 const simulate = (...more: readonly string[]) => folder.run(['check', 'Climb.tla', '--simulate', '5', '--seed', '1', ...more]);
 
-it('reaches states that a frequent action keeps out of reach', async () => {
+it('--rare finds a violation that frequent crashes would hide', async () => {
   expect((await simulate('--invariant', 'Low')).code).toBe(0);
   const { code, out } = await simulate('--invariant', 'Low', '--rare', 'Crash');
   expect(code).toBe(12);
   expect(out).toContain('--rare Crash');
 });
 
-it('still takes a rare action, also where others are enabled', async () => {
+it('a --rare action is still taken sometimes while other actions are enabled', async () => {
   await simulate('--rare', 'Crash', '--depth', '29', '--trace-out', 'walks');
   const walks = folder.list().filter((name) => name.endsWith('.json'));
   expect(walks.some((name) => folder.read(name).includes('Crash'))).toBe(true);
 });
 
-it('warns of an unknown name, and needs --simulate and the embedded engine', async () => {
+it('--rare warns of an unknown action, and needs --simulate and the embedded engine', async () => {
   expect((await simulate('--rare', 'Crash,Crush')).err).toContain('--rare names Crush, which module Climb does not define');
   expect((await folder.run(['check', 'Climb.tla', '--rare', 'Crash'])).err).toContain('--rare needs --simulate');
   expect((await simulate('--rare', 'Crash', '--engine', 'tlc')).err).toContain('--rare works only with the embedded engine');

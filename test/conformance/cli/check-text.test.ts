@@ -1,4 +1,4 @@
-/** What `lockstep check` says to people: the trace, the part of a property that is false, the bounds. */
+/** The text output of `lockstep check`: the trace, the false part of a property, and the bounds. */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { Folder, spec } from './support.ts';
 
@@ -8,11 +8,11 @@ beforeEach(() => {
 });
 afterEach(() => folder.remove());
 
-describe('what people read', () => {
+describe('text output', () => {
   const ring =
     "Init == x = [i \\in 1..3 |-> {}]\nAdd(i) == x' = [x EXCEPT ![i] = @ \\cup {i}]\nNext == \\E i \\in 1..3 : Add(i)\nFew == Cardinality(x[3]) = 0 \\/ Cardinality(x[1]) = 0";
 
-  it('is the shortest trace: the first state, and then what changed', async () => {
+  it("prints the shortest trace as the initial state followed by each step's changes", async () => {
     folder.write(spec('M', ring, 'INIT Init\nNEXT Next\nINVARIANT Few\n'));
     const { out } = await folder.run(['check', 'M.tla']);
     expect(out).toMatch(
@@ -34,7 +34,7 @@ describe('what people read', () => {
     expect(github.out).toContain('::Invariant Few is violated: x < 2 * n is false for n = 1%0A');
   });
 
-  it('has messages as arrows, and sentences broken between words on a terminal', async () => {
+  it("prints messages as arrows, and wraps sentences at the terminal's width", async () => {
     const body = [
       'Init == x = [p \\in {"a", "b"} |-> 0] /\\ net = {}',
       'Send(p) == x\' = [x EXCEPT ![p] = 1] /\\ net\' = net \\cup {[type |-> "Vote", to |-> "b", term |-> 1]}',
@@ -50,7 +50,7 @@ describe('what people read', () => {
     );
   });
 
-  it('has of a large value what changed within it, unless whole states are asked for', async () => {
+  it('prints only the changed parts of a large value, unless --whole-states is given', async () => {
     const large = [
       'Init == x = [log |-> [i \\in 1..40 |-> <<>>], sent |-> {100, 200}, seen |-> [i \\in {0} |-> 0], other |-> 1..40]',
       "Step(i) == x' = [x EXCEPT !.log[i] = Append(@, i), !.sent = (@ \\ {200}) \\cup {i}, !.seen = [j \\in {0, i} |-> j]]",
@@ -66,7 +66,7 @@ describe('what people read', () => {
     expect(/\nState 2 {2}Step\(7\)\n([\s\S]*?)\n\n/.exec(whole.out)?.[1]).toMatch(/^\* x = [\s\S]*other \|-> /);
   });
 
-  it('marks what changed, in colour, and only that', async () => {
+  it('colours only the changed parts of a state', async () => {
     folder.write(spec('M', ring, 'INIT Init\nNEXT Next\nINVARIANT Few\n'));
     const { out } = await folder.run(['check', 'M.tla'], { colors: true });
     const yellow = '\u001b[33m';
@@ -82,14 +82,14 @@ describe('what people read', () => {
     expect(out).toMatch(/x = << \[.*number \|-> 1.*\],\n {9}\[/);
   });
 
-  it('warns of actions that were never taken, when all states are known', async () => {
+  it('warns of actions that were never taken in a complete search', async () => {
     folder.write(spec('M', "Init == x = 0\nStay == x' = x\nNever == x > 9 /\\ x' = x\nNext == Stay \\/ Never"));
     const { out } = await folder.run(['check', 'M.tla']);
     expect(out).toMatch(/^Never +0 +0 +never taken$/m);
     expect(out).toMatch(/Warning 1 action never taken: Never\./);
   });
 
-  it('says what holds for want of any behaviour, and what an EXCEPT does not change', async () => {
+  it('warns if no fair behaviour exists, and if an EXCEPT is outside the domain', async () => {
     const body =
       "Init == x = 0\nNext == x' = x + 1\nSpec == Init /\\ [][Next]_x /\\ WF_x(Next)\nAgain == []<>(x = 0)\nFew == [<<x>> EXCEPT ![2] = 1][1] < 4\n";
     folder.write(spec('S', body, 'SPECIFICATION Spec\nPROPERTY Again\nCONSTRAINT Few\n'));
@@ -100,7 +100,7 @@ describe('what people read', () => {
     expect(err).toMatch(/^Warning: S\.tla:\d+:\d+: EXCEPT changes nothing here, as 2 is not in the domain$/m);
   });
 
-  it('names the bounds', async () => {
+  it('the last line lists the constants, overrides and constraints that bound the model', async () => {
     folder.write(
       spec(
         'M',

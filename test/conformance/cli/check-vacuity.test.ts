@@ -25,14 +25,17 @@ const NEVER = 'Light.tla:7:10: Never: `x = 7` is false in every checked state, s
 const LEADS = 'Light.tla:8:11: Leads: `x = 7` is false in every checked state, so the right side of ~> was never tested';
 
 describe('check', () => {
-  it.each([[[]], [['--coverage']]])('warns that the left sides were never true, and qualifies its last line: %j', async (args) => {
-    const { code, out } = await check(...args);
-    expect(code).toBe(0);
-    expect(out).toContain(`\nWarning ${NEVER}\nWarning ${LEADS}\n`);
-    expect(out).toMatch(
-      /\nProved for Light, .* But Never, Leads may hold vacuously \(2 warnings\)\. Bounds: none\. Audited \d+ states; could not evaluate Leads \(a temporal property\)\.\n$/,
-    );
-  });
+  it.each([[[]], [['--coverage']]])(
+    'warns if the premise of => or ~> is never true, and mentions it in the last line: %j',
+    async (args) => {
+      const { code, out } = await check(...args);
+      expect(code).toBe(0);
+      expect(out).toContain(`\nWarning ${NEVER}\nWarning ${LEADS}\n`);
+      expect(out).toMatch(
+        /\nProved for Light, .* But Never, Leads may hold vacuously \(2 warnings\)\. Bounds: none\. Audited \d+ states; could not evaluate Leads \(a temporal property\)\.\n$/,
+      );
+    },
+  );
 
   it('fails with --fail-on-vacuity, and says why even with --quiet', async () => {
     const { code, out } = await check('--fail-on-vacuity', '--quiet');
@@ -41,20 +44,20 @@ describe('check', () => {
     expect((await check('--fail-on-vacuity', '--config', 'Tested.cfg')).code).toBe(0);
   });
 
-  it('also fails if a constraint leaves no fair behaviour', async () => {
+  it('--fail-on-vacuity fails if a constraint leaves no fair behaviour', async () => {
     const { code, out } = await check('--fail-on-vacuity', '--config', 'Cut.cfg');
     expect(code).toBe(21);
     expect(out).toContain('Error Light.tla:12:1: Again: no fair behaviour stays within the constraint');
   });
 
-  it('points into a PlusCal algorithm, and not into its translation', async () => {
+  it('a vacuity warning points into the PlusCal algorithm, not into its translation', async () => {
     const algorithm = '(* --algorithm A { variable n = 0;\ndefine { Never == n = 7 => FALSE }\n{ a: n := 1 } } *)';
     folder.write({ 'A.tla': `---- MODULE A ----\n${algorithm}\n====\n` });
     await folder.run(['pcal', 'A.tla']);
     expect((await folder.run(['check', 'A.tla', '--invariant', 'Never'])).out).toContain('Warning A.tla:3:19: Never: `n = 7`');
   });
 
-  it('has the warnings in its JSON', async () => {
+  it('--json lists the vacuity warnings with their locations', async () => {
     expect(JSON.parse((await check('--json')).out).vacuity).toMatchObject([
       { kind: 'premise', property: 'Never', file: 'Light.tla', line: 7, col: 10 },
       { kind: 'premise', property: 'Leads', file: 'Light.tla', line: 8, col: 11 },
@@ -64,7 +67,7 @@ describe('check', () => {
   it.each([
     [[], 'warning', 0],
     [['--fail-on-vacuity'], 'error', 2],
-  ])('has them in its reports: %j', async (args, level, failures) => {
+  ])('SARIF and JUnit reports include the vacuity findings: %j', async (args, level, failures) => {
     await check(...args, '--reporter', 'sarif=out.sarif', '--reporter', 'junit=out.xml');
     const result = { ruleId: 'vacuity', level };
     expect(JSON.parse(folder.read('out.sarif')).runs[0].results).toMatchObject([result, result]);
@@ -72,7 +75,7 @@ describe('check', () => {
     expect(folder.read('out.xml').split('<failure').length - 1).toBe(failures);
   });
 
-  it('gives only the warnings that need no search after random behaviours', async () => {
+  it('--simulate gives only the static vacuity warnings, and rejects --fail-on-vacuity', async () => {
     const { out } = await check('--simulate', '2', '--inv', 'Never,Same', '--json');
     expect(JSON.parse(out).vacuity).toMatchObject([{ kind: 'constant', property: 'Same' }]);
     const refused = await check('--simulate', '2', '--fail-on-vacuity');

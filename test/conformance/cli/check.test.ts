@@ -1,4 +1,4 @@
-/** `lockstep check`: each exit code, each message, the JSON document, and that nothing is half written. */
+/** `lockstep check`: exit codes, messages, JSON output and trace files. */
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { Heap } from '../../../conformance/checker/index.ts';
@@ -14,7 +14,7 @@ afterEach(() => folder.remove());
 
 const counter = "Init == x = 0\nNext == x < 3 /\\ x' = x + 1\nSmall == x < 2\n";
 
-/** What every failure has in common: one message, on stderr, that says nothing of the inside of the program. */
+/** Expects a message with no stack trace or other internal details. */
 function expectClean(text: string): void {
   expect(text).not.toMatch(/\n\s+at /);
   expect(text).not.toMatch(/\.ts:|\.js:|TlaError|internal/);
@@ -57,7 +57,7 @@ describe('a verdict', () => {
       /Action property Still is violated/,
     ],
   ];
-  it.each(cases)('%s', async (_, body, config, code, verdict, out) => {
+  it.each(cases)('reports the outcome "%s" as text and JSON, with its exit code', async (_, body, config, code, verdict, out) => {
     folder.write(spec('M', body, config));
     const ran = await folder.run(['check', 'M.tla']);
     expect(ran.out.trimEnd()).toMatch(out);
@@ -68,7 +68,7 @@ describe('a verdict', () => {
     expect(JSON.parse(json.out)).toMatchObject({ verdict });
   });
 
-  it('is incomplete when a limit is reached', async () => {
+  it('the verdict is incomplete at --max-states or --max-depth', async () => {
     folder.write(spec('M', "Init == x = 0\nNext == x' = x + 1"));
     const states = await folder.run(['check', 'M.tla', '--max-states', '10']);
     expect(states.code).toBe(21);
@@ -79,7 +79,7 @@ describe('a verdict', () => {
     expect(JSON.parse(depth.out)).toMatchObject({ verdict: 'incomplete', complete: false, depth: 5 });
   });
 
-  it('is not a pass when nothing was checked', async () => {
+  it('the verdict is incomplete if there is no initial state or the configuration is empty', async () => {
     folder.write({ ...spec('Empty', "Init == x = 0 /\\ x = 1\nNext == x' = x"), ...spec('None', "Init == x = 0\nNext == x' = x", '\n') });
     const empty = await folder.run(['check', 'Empty.tla']);
     expect(empty.code).toBe(21);
@@ -89,7 +89,7 @@ describe('a verdict', () => {
     expect(JSON.parse(none.out)).toMatchObject({ verdict: 'incomplete' });
   });
 
-  it('says what a deadlock is, and what to do where it is none', async () => {
+  it('explains a deadlock and suggests --no-deadlock', async () => {
     folder.write(spec('M', counter));
     const ran = await folder.run(['check', 'M.tla']);
     expect(ran.out).toMatch(/In a deadlock, no step of the specification is possible.*\n.*--no-deadlock, or CHECK_DEADLOCK FALSE/);
@@ -97,7 +97,7 @@ describe('a verdict', () => {
     expect(other.out).not.toMatch(/A deadlock/);
   });
 
-  it('takes --no-deadlock over the configuration', async () => {
+  it('--no-deadlock turns off the deadlock check', async () => {
     folder.write(spec('M', counter));
     const ran = await folder.run(['check', 'M.tla', '--no-deadlock']);
     expect(ran.code).toBe(0);
@@ -105,7 +105,7 @@ describe('a verdict', () => {
   });
 });
 
-it('tells all mistakes in names at once, and those in levels when there are none', async () => {
+it('reports all name errors at once, and likewise all level errors', async () => {
   const init = 'Init == x = y\nF(a) == a + b\n';
   folder.write(spec('M', `${init}Next == x' = F(x, 1)\nBad == x''`));
   const { code, out, err } = await folder.run(['check', 'M.tla']);
@@ -122,7 +122,7 @@ it('tells all mistakes in names at once, and those in levels when there are none
   expect(levels.err.match(/^M\.tla:\d+/gm)).toEqual(['M.tla:5', 'M.tla:6']);
 });
 
-describe('an error has one message with its place, and its exit code', () => {
+describe('errors in the specification or configuration', () => {
   const init = 'Init == x = 0\n';
   const cases: readonly (readonly [name: string, body: string, config: string, code: number, message: RegExp])[] = [
     ['syntax', `${init}Next == x' = (x +`, '', 150, /^M\.tla:\d+:\d+: .*\n\d+ \| .*\n +\^/],
@@ -155,10 +155,10 @@ describe('an error has one message with its place, and its exit code', () => {
     ['strings and integers', `${init}Next == x' = IF x = "a" THEN 1 ELSE 0`, '', 75, /^ERROR\nM\.tla:5:17: /],
     ['outside the domain', "Init == x = <<1>>\nNext == x' = <<x[2]>>", '', 75, /^ERROR\nM\.tla:5:\d+: 2 is outside the domain of <<1>>/],
   ];
-  it.each(cases)('%s', async (_, body, config, code, message) => {
+  it.each(cases)('reports an error with its location and exit code: %s', async (_, body, config, code, message) => {
     folder.write(spec('M', body, `INIT Init\nNEXT Next\n${config}`));
     const ran = await folder.run(['check', 'M.tla']);
-    // An error of evaluation is a result of the search, with a trace; any other one is said on stderr.
+    // An evaluation error is a search result with a trace, so it goes to stdout. Other errors go to stderr.
     const text = code === 75 ? ran.out : ran.err;
     expectClean(text);
     expect(text).toMatch(message);
@@ -171,21 +171,21 @@ describe('an error has one message with its place, and its exit code', () => {
     });
   });
 
-  it('recursion without end', async () => {
+  it('infinite recursion is an evaluation error without a stack trace', async () => {
     folder.write(spec('M', "RECURSIVE F(_)\nF(n) == F(n + 1)\nInit == x = F(0)\nNext == x' = x"));
     const ran = await folder.run(['check', 'M.tla']);
     expectClean(ran.out + ran.err);
     expect(ran.code).toBe(75);
   });
 
-  it('a name in the configuration that the specification does not have is ignored, aloud, as TLC does', async () => {
+  it('an undeclared constant in the configuration is ignored with a warning', async () => {
     folder.write(spec('M', `${init}Next == x' = x`, 'INIT Init\nNEXT Next\nCONSTANT N = 3\n'));
     const ran = await folder.run(['check', 'M.tla']);
     expect(ran.code).toBe(0);
     expect(ran.err).toMatch(/^Warning: M\.cfg:3:10: .*\bN\b.*ignored/);
   });
 
-  it('a file that is named after another module', async () => {
+  it("rejects a file whose name differs from its module's name", async () => {
     const files = spec('M', `${init}Next == x' = x`);
     folder.write({ 'Other.tla': files['M.tla'] ?? '', 'Other.cfg': files['M.cfg'] ?? '' });
     const ran = await folder.run(['check', 'Other.tla']);
@@ -214,7 +214,7 @@ describe('wrong usage', () => {
     [['chekc', 'M.tla'], /^error: unknown command 'chekc'\n\(Did you mean check\?\)/],
     [[], /Usage: lockstep/],
   ];
-  it.each(cases)('%j', async (argv, message) => {
+  it.each(cases)('the arguments %j give a usage error with exit code 1', async (argv, message) => {
     folder.write({ ...spec('M', "Init == x = 0\nNext == x' = x"), 'Lonely.tla': '---- MODULE Lonely ----\n====\n' });
     const ran = await folder.run(argv);
     expect(ran.err).toMatch(message);
@@ -225,7 +225,7 @@ describe('wrong usage', () => {
     if (argv.length > 0) expect(JSON.parse(json.out)).toMatchObject({ verdict: 'error', error: { class: 'usage' } });
   });
 
-  it('help and version are no error', async () => {
+  it('--help and --version exit with 0', async () => {
     const help = await folder.run(['check', '--help']);
     expect([help.code, help.err]).toEqual([0, '']);
     expect(help.out).toMatch(/--trace-out/);
@@ -235,13 +235,13 @@ describe('wrong usage', () => {
   });
 });
 
-describe('threads that a model has no use for', () => {
+describe('models that need a single thread', () => {
   it.each([
     ['RandomElement(0..1)', [], 'one thread checks the model in memory, because the specification makes random choices'],
     ['RandomElement(0..1)', ['--simulate', '3'], 'one thread runs the behaviours, because the specification makes random choices'],
     ['TLCGet("distinct")', ['--simulate', '3'], 'one thread runs the behaviours, because the specification uses registers'],
     ['TLCGet("level")', ['--simulate', '3'], undefined],
-  ])('%s with %j', async (value, argv, why) => {
+  ])('warns only if --workers has no effect: %s with %j', async (value, argv, why) => {
     folder.write(spec('M', `Init == x = 0\nNext == x' = x % 2 \\/ x' = ${value} % 2`));
     const { err } = await folder.run(['check', 'M.tla', '--workers', '2', ...argv]);
     if (why === undefined) expect(err).not.toContain('Warning');
@@ -249,28 +249,28 @@ describe('threads that a model has no use for', () => {
   });
 });
 
-describe('modules are found', () => {
+describe('module lookup', () => {
   const user = "---- MODULE User ----\nEXTENDS Lib\nVARIABLE x\nInit == x = Zero\nNext == x' = x\n====\n";
   const lib = '---- MODULE Lib ----\nZero == 0\n====\n';
   const cfg = 'INIT Init\nNEXT Next\n';
 
-  it('beside the specification', async () => {
+  it("finds an extended module in the specification's folder", async () => {
     folder.write({ 'a/User.tla': user, 'a/User.cfg': cfg, 'a/Lib.tla': lib });
     expect((await folder.run(['check', 'a/User.tla'])).code).toBe(0);
   });
 
-  it('in the folders of --library, several too', async () => {
+  it('finds an extended module in one of several --library folders', async () => {
     folder.write({ 'a/User.tla': user, 'a/User.cfg': cfg, 'b/None.tla': '', 'c/Lib.tla': lib });
     expect((await folder.run(['check', 'a/User.tla'])).code).toBe(150);
     expect((await folder.run(['check', 'a/User.tla', '--library', 'b', '--library', 'c'])).code).toBe(0);
   });
 
-  it('in the folders of manifest.json, which are relative to it', async () => {
+  it('resolves the library folders of manifest.json relative to the manifest', async () => {
     folder.write({ 'a/User.tla': user, 'a/User.cfg': cfg, 'c/Lib.tla': lib, 'a/manifest.json': '{"library": ["../c"]}' });
     expect((await folder.run(['check', 'a/User.tla'])).code).toBe(0);
   });
 
-  it('and a manifest that is wrong is said to be, with the place', async () => {
+  it('reports an invalid manifest.json with its line and column', async () => {
     folder.write({ 'a/User.tla': user, 'a/User.cfg': cfg, 'a/manifest.json': '{\n  "library": ["../d"]}' });
     const gone = await folder.run(['check', 'a/User.tla']);
     expect(gone.err).toMatch(/a\/manifest\.json:2:15: the library folder d is not there/);
@@ -283,7 +283,7 @@ describe('modules are found', () => {
 });
 
 describe('--json', () => {
-  it('is one document with the stable fields', async () => {
+  it('--json prints one line of JSON with the verdict, counts and action statistics', async () => {
     folder.write(
       spec(
         'M',
@@ -312,7 +312,7 @@ describe('--json', () => {
     expect(document).not.toHaveProperty('error');
   });
 
-  it('has the trace of a violation in the Informal Trace Format', async () => {
+  it('--json includes the counterexample in the Informal Trace Format', async () => {
     folder.write(spec('M', counter, 'INIT Init\nNEXT Next\nINVARIANT Small\n'));
     const document = JSON.parse((await folder.run(['check', 'M.tla', '--json'])).out);
     expect(document.property).toBe('Small');
@@ -326,7 +326,7 @@ describe('--json', () => {
     ]);
   });
 
-  it('leaves what the specification prints to stderr', async () => {
+  it('--json sends the output of PrintT to stderr', async () => {
     folder.write(spec('M', 'Init == x = 0 /\\ PrintT("hello")\nNext == x\' = x'));
     const json = await folder.run(['check', 'M.tla', '--json']);
     expect(JSON.parse(json.out)).toMatchObject({ verdict: 'ok' });
@@ -336,7 +336,7 @@ describe('--json', () => {
 });
 
 describe('--trace-out', () => {
-  it('writes a trace that can be read, and says so', async () => {
+  it('--trace-out writes a valid ITF trace and prints its path', async () => {
     folder.write(spec('M', counter, 'INIT Init\nNEXT Next\nINVARIANT Small\n'));
     const ran = await folder.run(['check', 'M.tla', '--trace-out', 't.itf.json']);
     expect(ran.out).toMatch(/The trace of 3 states was written to t\.itf\.json/);
@@ -344,14 +344,14 @@ describe('--trace-out', () => {
     expect(folder.list()).toEqual(['M.cfg', 'M.tla', 't.itf.json']);
   });
 
-  it('writes nothing where there is nothing to write, and leaves the old file alone', async () => {
+  it('--trace-out leaves an existing file unchanged if there is no counterexample', async () => {
     folder.write({ ...spec('M', "Init == x = 0\nNext == x' = x"), 't.itf.json': 'old' });
     const ran = await folder.run(['check', 'M.tla', '--trace-out', 't.itf.json']);
     expect(ran.out).toMatch(/No trace was written to t\.itf\.json/);
     expect(folder.read('t.itf.json')).toBe('old');
   });
 
-  it('leaves no half-written file when it cannot write', async () => {
+  it('--trace-out leaves no partial file if the write fails', async () => {
     folder.write({ ...spec('M', counter), 'a/b.txt': '' });
     const ran = await folder.run(['check', 'M.tla', '--trace-out', 'a']);
     expect(ran.code).toBe(1);
@@ -362,7 +362,7 @@ describe('--trace-out', () => {
 describe('Ctrl-C', () => {
   const endless = spec('M', "Init == x = 0\nNext == x' = x + 1");
 
-  it('ends the search with what was reached', async () => {
+  it('Ctrl-C stops the search and reports the counts so far', async () => {
     folder.write(endless);
     let asked = 0;
     const interrupted = (): boolean => ++asked > 5;
@@ -372,7 +372,7 @@ describe('Ctrl-C', () => {
     expect(JSON.parse(ran.out).distinct).toBeGreaterThan(0);
   });
 
-  it('has last words ready, in the same form', async () => {
+  it('prepares an "interrupted" result, as text or JSON, in case the search cannot stop in time', async () => {
     folder.write(endless);
     const json = await folder.run(['check', 'M.tla', '--json'], { interrupted: () => true });
     expect(json.lastWords?.exitCode).toBe(21);
@@ -382,8 +382,8 @@ describe('Ctrl-C', () => {
   });
 });
 
-describe('a defect of the program', () => {
-  it('says that it is one, and what to send to whom', async () => {
+describe('internal errors', () => {
+  it('an internal error exits with 70 and explains how to report the bug', async () => {
     folder.write(spec('M', "Init == x = 0\nNext == x' = x + 1"));
     const broken = (): boolean => {
       throw new Error('a bolt is loose');
@@ -400,7 +400,7 @@ describe('a defect of the program', () => {
 describe('progress', () => {
   const one = { generated: 5_000_000, distinct: 1_234_567, depth: 12, queue: 4321, seconds: 10 };
 
-  /** What is written to stderr. */
+  /** Returns the text written to stderr. */
   function shown(live: boolean, use: (line: ProgressLine) => void): string {
     const texts: string[] = [];
     const err = (text: string): void => {
@@ -412,7 +412,7 @@ describe('progress', () => {
     return texts.join('');
   }
 
-  it('is one line that is rewritten, and taken away at the end', () => {
+  it('the progress line is rewritten in place, and cleared at the end', () => {
     const clear = '\r\u001b[2K';
     const text = shown(true, (line) => {
       line.update(one);
@@ -428,7 +428,7 @@ describe('progress', () => {
     ]);
   });
 
-  it('is not shown where nobody watches', () => {
+  it('no progress is shown without a terminal', () => {
     const text = shown(false, (line) => {
       line.update(one);
       line.clear();

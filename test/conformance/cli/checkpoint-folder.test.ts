@@ -11,24 +11,24 @@ afterAll(() => folder.remove());
 
 const check = (checkpoint: string): Promise<Ran> => folder.run(['check', 'Ring.tla', '--workers', '1', '--checkpoint', checkpoint]);
 
-test('a usable folder is not left behind', async () => {
+test('a finished check leaves no checkpoint folder behind', async () => {
   const before = folder.list();
   expect(await check('new/saved')).toMatchObject({ code: 0 });
   expect(folder.list()).toEqual(before);
 });
 
-test('a folder below a file cannot be made', async () => {
+test('check rejects a checkpoint path below a regular file', async () => {
   const err = expect.stringContaining('The folder Ring.cfg/saved cannot be made: a part of the path is not a folder');
   expect(await check('Ring.cfg/saved')).toMatchObject({ code: 1, out: '', err });
 });
 
-test('the tlc command refuses it too', async () => {
+test('the tlc command rejects a -metadir path below a regular file', async () => {
   const { code, out, err } = await folder.run(['tlc', '-checkpoint', '1', '-metadir', 'Ring.cfg/saved', 'Ring.tla']);
   expect(code).not.toBe(0);
   expect(out + err).toContain('The folder Ring.cfg/saved cannot be made');
 });
 
-test('a read-only folder is refused', () => {
+test('a read-only checkpoint folder is rejected', () => {
   mkdirSync(join(folder.path, 'locked'), { mode: 0o555 });
   chmodSync(folder.path, 0o755);
   // Root may write anywhere, so a child process gives up that right.

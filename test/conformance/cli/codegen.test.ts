@@ -1,4 +1,4 @@
-/** `lockstep codegen`: what it writes, that it writes the same again, and that a stale file is found out. */
+/** `lockstep codegen`: the generated types, reproducible output, and detection of stale files. */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
@@ -30,7 +30,7 @@ Next == \\E s \\in Server : Ask(s) \\/ \\E m \\in Server : Grant(s, m)
 const cfg = 'CONSTANTS Server = {s1, s2}\nNil = Nil\nINIT Init\nNEXT Next\nCHECK_DEADLOCK FALSE\n';
 
 describe('lockstep codegen', () => {
-  it('describes variables, messages and actions', async () => {
+  it('generates TypeScript types for variables, messages and actions', async () => {
     const { code, out, err } = await folder.run(['codegen', 'Net.tla']);
     expect([code, err]).toEqual([0, '']);
     expect(out).toContain('lockstep codegen Net.tla\n');
@@ -45,7 +45,7 @@ describe('lockstep codegen', () => {
     expect(out).toContain("{ readonly type: 'Grant'; readonly s: Server; readonly m: Server }");
   });
 
-  it('names once what occurs at several positions of a log', async () => {
+  it('merges the element types of a sequence into one union without duplicates', async () => {
     folder.write({
       'Log.tla': `---- MODULE Log ----
 EXTENDS Naturals, Sequences
@@ -61,7 +61,7 @@ Next == Len(log) < 3 /\\ \\E e \\in {[seen |-> {1}], [left |-> 1]} : log' = Appe
     expect(out).toContain('  readonly log: readonly ({ readonly left: number } | { readonly seen: ReadonlySet<number> })[];');
   });
 
-  it('writes the same again, and --check says so', async () => {
+  it('a second run writes an identical file, and --check passes', async () => {
     const first = await folder.run(['codegen', 'Net.tla', '--out', 'net.ts']);
     expect(first.code).toBe(0);
     const text = folder.read('net.ts');
@@ -84,14 +84,14 @@ Next == Len(log) < 3 /\\ \\E e \\in {[seen |-> {1}], [left |-> 1]} : log' = Appe
     expect(folder.read('net.ts')).toBe(stale);
   });
 
-  it('refuses to describe a part of the states', async () => {
+  it('writes no types if --max-states cuts the search short', async () => {
     const ran = await folder.run(['codegen', 'Net.tla', '--max-states', '3', '--out', 'net.ts']);
     expect(ran.code).toBe(1);
     expect(ran.err).toMatch(/^error: The types would be incomplete: the limit of 3 distinct states was reached/);
     expect(folder.list()).toEqual(['Net.cfg', 'Net.tla']);
   });
 
-  it('needs a file to check', async () => {
+  it('--check without --out is a usage error', async () => {
     const ran = await folder.run(['codegen', 'Net.tla', '--check']);
     expect([ran.code, ran.err]).toEqual([1, 'error: --check needs --out FILE, the file to be checked\n']);
   });
@@ -117,7 +117,7 @@ describe('lockstep codegen --engine apalache', () => {
   };
   const typecheck = { recorded: 'typecheck', json };
 
-  it('writes the types that Apalache finds, in the order of the specification, and needs no configuration', async () => {
+  it("generates types from Apalache's type checker in declaration order, without a configuration", async () => {
     const calls = playApalache(folder.path, { typecheck });
     folder.write({ 'Net.cfg': 'not read' });
     const { code, out, err } = await folder.run(['codegen', 'Net.tla', '--engine', 'apalache', '--features', 'no-rows']);
@@ -132,7 +132,7 @@ describe('lockstep codegen --engine apalache', () => {
     expect(calls().map(({ args }) => [args[0], args.includes('--features=no-rows')])).toEqual([['typecheck', true]]);
   });
 
-  it('writes the same again, and --check says so', async () => {
+  it('--check passes on a fresh file, and fails after Apalache infers a different type', async () => {
     playApalache(folder.path, { typecheck });
     const argv = ['codegen', 'Net', '--engine', 'apalache', '--next', 'Next', '--out', 'net.ts'];
     expect((await folder.run(argv)).code).toBe(0);
@@ -144,7 +144,7 @@ describe('lockstep codegen --engine apalache', () => {
     expect(stale.err).toContain('readonly pair: number;');
   });
 
-  it('says what Apalache refuses, or that it failed', async () => {
+  it("reports Apalache's type errors, and a missing output file as an engine failure", async () => {
     playApalache(folder.path, { typecheck: { recorded: 'types' } });
     const argv = ['codegen', 'Net.tla', '--engine', 'apalache'];
     const refused = await folder.run(argv);
@@ -162,7 +162,7 @@ describe('lockstep codegen --engine apalache', () => {
     [['--next', 'Next'], '--next needs --engine apalache'],
     [['--features', 'no-rows'], '--features needs --engine apalache'],
     [['--engine', 'apalache', '--next', 'Steps'], 'Module Net does not define a next-state relation Steps'],
-  ])('refuses %j', async (flags, message) => {
+  ])('rejects the options %j as a usage error', async (flags, message) => {
     playApalache(folder.path, { typecheck });
     const ran = await folder.run(['codegen', 'Net.tla', ...flags]);
     expect([ran.code, ran.out, ran.err]).toEqual([1, '', `error: ${message}\n`]);
@@ -170,7 +170,7 @@ describe('lockstep codegen --engine apalache', () => {
 });
 
 describe('the generated files of this repository', () => {
-  it('say how they are made', () => {
+  it('the generated Paxos types contain the command that regenerates them', () => {
     const path = fileURLToPath(new URL('../../../conformance/bindings/paxos/generated.ts', import.meta.url));
     expect(readFileSync(path, 'utf8')).toContain(
       'lockstep codegen spec/paxos/MCPaxos.tla --config spec/paxos/models/MCPaxos_small.cfg --out conformance/bindings/paxos/generated.ts\n',

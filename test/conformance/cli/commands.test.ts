@@ -1,4 +1,4 @@
-/** `lockstep --help`: what there is, by what one wants to do, with command lines that are right. */
+/** `lockstep --help`: the list of commands and their examples. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Folder } from './support.ts';
 
@@ -8,8 +8,8 @@ beforeAll(() => {
 });
 afterAll(() => folder.remove());
 
-describe('the help of the program', () => {
-  it('has a command line for each command, with options that the command has', async () => {
+describe('lockstep --help', () => {
+  it('--help shows an example for each command, using only options that exist', async () => {
     const { out, code } = await folder.run(['--help'], { columns: 100 });
     expect(code).toBe(0);
     const names = [...out.matchAll(/^ {2}([a-z]+) {2,}/gm)].map(([, name]) => name);
@@ -23,12 +23,12 @@ describe('the help of the program', () => {
     }
   });
 
-  it('fits a terminal of 80 columns', async () => {
+  it('--help fits a terminal of 80 columns', async () => {
     const { out } = await folder.run(['--help'], { columns: 80 });
     expect(out.split('\n').filter((line) => line.length > 80)).toEqual([]);
   });
 
-  it('is that of a command where `help` or a wrong argument asks for it', async () => {
+  it("`help check` prints the command's usage, and a missing argument points to its --help", async () => {
     expect((await folder.run(['help', 'check'])).out).toMatch(/^Usage: lockstep check /);
     expect((await folder.run(['check'])).err).toMatch(/missing required argument 'spec'\n\(lockstep check --help /);
   });

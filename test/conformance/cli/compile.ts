@@ -1,4 +1,4 @@
-/** Compiles a project as whoever wrote it would, against the built declarations of this package. */
+/** Type-checks a user's project against this package's built declarations. */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 
 const own = (file: string): string => fileURLToPath(new URL(`../../../${file}`, import.meta.url));
 
-/** What the compiler says, with the options of every new project, and with two that it may have besides. `files`: all of the project that it looked at. */
+/** Returns the project's files and compiler errors, using the template's tsconfig plus the checks for unused names. */
 export function compiled(root: string): { readonly files: readonly string[]; readonly complaints: readonly string[] } {
   const place = mkdtempSync(join(tmpdir(), 'lockstep-compile-'));
   const project = {

@@ -11,7 +11,7 @@ afterAll(() => rmSync(place, { recursive: true, force: true }));
 const script = join(place, 'small.cjs');
 const folder = join(place, 'compiled');
 
-/** Loads a script that exports `answer`, as a command does: runs it, and keeps what V8 made of it. */
+/** Loads the script as a command would, calls its `answer`, and saves V8's code cache. */
 function answer(folderOfThis = folder): unknown {
   const { module, keep } = loadCompiled<{ readonly answer: () => unknown }>(pathToFileURL(script), folderOfThis);
   const said = module.answer();
@@ -19,7 +19,7 @@ function answer(folderOfThis = folder): unknown {
   return said;
 }
 
-/** Both texts have the same length, by which alone V8 tells scripts apart. */
+/** All versions have the same length, because V8 validates a code cache only by the script's length. */
 function write(value: 1 | 2 | 3): void {
   writeFileSync(
     script,
@@ -27,7 +27,7 @@ function write(value: 1 | 2 | 3): void {
   );
 }
 
-it('a script is loaded as it was compiled, until it is another one', () => {
+it('the code cache is reused until the script changes, and then replaced', () => {
   write(1);
   expect(answer()).toEqual({ n: 1, sep: expect.any(String), dist: expect.stringMatching(/^file:.*\/$/) });
   const [kept = ''] = readdirSync(folder);
@@ -42,11 +42,11 @@ it('a script is loaded as it was compiled, until it is another one', () => {
   expect(readdirSync(folder)).toHaveLength(1);
 });
 
-it('a compiled form that is damaged, or cannot be kept, does no harm', () => {
+it('a script still runs if its code cache is corrupt or cannot be written', () => {
   write(1);
   answer();
   const [kept = ''] = readdirSync(folder);
-  // Of a script that this process has not seen yet.
+  // The cache belongs to a script that this process has not loaded yet.
   const damaged = join(folder, kept.replace('1'.repeat(16), '3'.repeat(16)));
   writeFileSync(damaged, 'damaged');
   write(3);

@@ -1,4 +1,4 @@
-/** `lockstep completion`: what a shell is told, and the script in a real bash. */
+/** `lockstep completion`: the candidates that it prints, and its script in a real bash. */
 import { spawnSync } from 'node:child_process';
 import { chmodSync, existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -16,14 +16,14 @@ beforeAll(() => {
 });
 afterAll(() => folder.remove());
 
-/** What the program answers, without what is said of each. */
+/** Returns the completion candidates without their descriptions. */
 async function answers(...words: readonly string[]): Promise<readonly string[]> {
   const { out, code } = await folder.run(['completion', 'bash', `--line=${words.join(BETWEEN)}`]);
   expect(code).toBe(0);
   return out.split('\n').flatMap((line) => (line === '' ? [] : [line.replace(/\t.*/, '')]));
 }
 
-describe('what can stand at the end of a line', () => {
+describe('completion candidates', () => {
   const cases: readonly (readonly [words: readonly string[], some: readonly string[], not: readonly string[]])[] = [
     [['che'], ['check', 'conform', 'completion'], ['--json']],
     [['check', '--'], ['--invariant', '--config', '--json'], ['check']],
@@ -40,16 +40,16 @@ describe('what can stand at the end of a line', () => {
     [['mutate', 'paxos', '--only', ''], ['X1'], ['R1']],
     [['completion', '--'], [], ['--line']],
     [['nothing', ''], [], ['check']],
-    // The words are not the command's own options.
+    // The completion command must not treat these words as its own options.
     [['check', '--reporter', 'junit', '--json', '--re'], ['--report'], []],
   ];
-  it.each(cases)('%j', async (words, some, not) => {
+  it.each(cases)('offers the right completions for the words %j', async (words, some, not) => {
     const found = await answers(...words);
     expect(found).toEqual(expect.arrayContaining([...some]));
     for (const word of not) expect(found).not.toContain(word);
   });
 
-  it('the names are of arguments and options that there are', async () => {
+  it('every entry of the completion table refers to an existing argument or option', async () => {
     const program = new Command();
     const nothing = (): void => {};
     const io = {
@@ -73,7 +73,7 @@ describe('what can stand at the end of a line', () => {
 });
 
 describe('in bash', () => {
-  it('the script completes, and runs nothing of what was typed', () => {
+  it('the bash script completes commands, files and options without executing the typed text', () => {
     folder.write({ lockstep: `#!/bin/sh\nexec ${shellWords([process.execPath, ...LOCKSTEP])} "$@"\n`, 'a b.tla': '', 'c.txt': '' });
     chmodSync(join(folder.path, 'lockstep'), 0o755);
     const script = `source <(lockstep completion bash)

@@ -1,4 +1,4 @@
-/** `lockstep check` with what a configuration says on the command line: instead of one, and beside one. */
+/** `lockstep check` with configuration options on the command line, with and without a configuration file. */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { Folder } from './support.ts';
 
@@ -23,7 +23,7 @@ Live == <>(x = N)
 ====
 `;
 
-/** The last line of the answer, which says what was proved, and within which bounds. */
+/** Returns the last line of output, which states the result and its bounds. */
 async function claim(...flags: readonly string[]): Promise<string> {
   const ran = await folder.run(['check', 'M.tla', '--quiet', ...flags]);
   return (ran.err + ran.out).trimEnd().split('\n').at(-1) ?? '';
@@ -32,28 +32,28 @@ async function claim(...flags: readonly string[]): Promise<string> {
 describe('without a configuration', () => {
   const constants = ['--constant', 'N=3', '--constant', 'S={a, "b"}'];
 
-  it('Init and Next are what is checked', async () => {
+  it('checks Init and Next by default if there is no configuration file', async () => {
     expect(await claim(...constants, '--invariant', 'TypeOK')).toBe(
       'Proved for M, in all 4 reachable states, to depth 4: invariant TypeOK; no deadlock. Bounds: N = 3, S = {a, "b"}. Audited 4 states.',
     );
   });
 
-  it('a specification brings what is fair', async () => {
+  it("--spec adds the specification's fairness, so a liveness property holds", async () => {
     expect(await claim(...constants, '--property', 'Live')).toMatch(/^Violated for M: Live does not hold in an infinite behaviour/);
     expect(await claim(...constants, '--property', 'Live', '--spec', 'Spec')).toMatch(/^Proved for M.*: property Live; no deadlock/);
   });
 
-  it('other names can be given, and negative numbers', async () => {
+  it('accepts a custom --init and a negative --constant', async () => {
     expect(await claim('--constant', 'N=-3', '--constant', 'S=s', '--init', 'Other')).toMatch(/Bounds: N = -3/);
   });
 
-  it('threads know of it', async () => {
+  it('worker threads use the constants and invariants from the command line', async () => {
     expect(await claim(...constants, '--workers', '2', '--inv', 'TypeOK,Small')).toMatch(
       /^Violated for M: Small does not hold after 2 steps/,
     );
   });
 
-  it('and without these options the command to run is named, which is a right one once the constants have values', async () => {
+  it('without a configuration, suggests a command that works once its constants are filled in', async () => {
     const ran = await folder.run(['check', 'M.tla', '--quiet']);
     expect([ran.code, ran.out]).toEqual([1, '']);
     const [, command = ''] = /\n {2}lockstep (.*)\n$/.exec(ran.err) ?? [];
@@ -64,20 +64,20 @@ describe('without a configuration', () => {
     expect(right.code, right.err).toBe(0);
   });
 
-  it('operators with other names are recognized by what they are', async () => {
+  it('the suggested command recognizes Init and Next under other names', async () => {
     folder.write({ 'Q.tla': "---- MODULE Q ----\nVARIABLE x\nInitial == 7\nQInit == x = 0\nQNext == x' = x\nInv(a) == a\n====\n" });
     expect((await folder.run(['check', 'Q'])).err).toMatch(/\n {2}lockstep check Q --init QInit --next QNext\n$/);
     folder.write({ 'E.tla': '---- MODULE E ----\n====\n' });
     expect((await folder.run(['check', 'E'])).err).toMatch(/^error: The configuration E\.cfg cannot be read: .* with --config\n$/);
   });
 
-  it('the configurations are named that there are', async () => {
+  it("lists the module's other configurations if the default configuration is missing", async () => {
     folder.write({ 'M_small.cfg': '', 'M_large.cfg': '', 'Other.cfg': '' });
     expect((await folder.run(['check', 'M.tla'])).err).toMatch(/There are:\n {2}--config M_large\.cfg\n {2}--config M_small\.cfg\n$/);
   });
 });
 
-describe('beside a configuration', () => {
+describe('with a configuration file', () => {
   const config = `CONSTANTS N = 3 \\* the greatest
   S = {a}
 INIT Init NEXT Next
@@ -86,7 +86,7 @@ INVARIANT TypeOK
 `;
   beforeEach(() => folder.write({ 'M.cfg': config }));
 
-  it('what is named takes the place of the same, and the rest stays', async () => {
+  it('an option overrides only the matching part of the configuration file', async () => {
     expect(await claim()).toMatch(/Small does not hold/);
     expect(await claim('--invariant', 'TypeOK')).toMatch(/: invariant TypeOK; no deadlock\. Bounds: N = 3, S = \{a\}\. Audited/);
     expect(await claim('--constant', 'N=1')).toMatch(/in all 2 reachable states.*: invariants TypeOK, Small; no deadlock/);
@@ -94,13 +94,13 @@ INVARIANT TypeOK
     expect(await claim('--constant', 'N=1', '--spec', 'Spec', '--property', 'Live')).toMatch(/: invariants TypeOK, Small; property Live;/);
   });
 
-  it('a value takes the place of an operator, too', async () => {
+  it('--constant can replace a substitution with a value, and a value with a substitution', async () => {
     folder.write({ 'M.tla': module.replace('====', 'Three == 3\n===='), 'M.cfg': config.replace('N = 3', 'N <- Three') });
     expect(await claim('--constant', 'N=1')).toMatch(/in all 2 reachable states.* Bounds: S = \{a\}, N = 1\. Audited/);
     expect(await claim('--constant', 'S <- Three', '--inv', 'TypeOK')).toMatch(/Bounds: N <- Three, S <- Three\. Audited/);
   });
 
-  it('an error has its place', async () => {
+  it('a configuration error shows its line, whether it comes from the file or from an option', async () => {
     const ran = await folder.run(['check', 'M.tla', '--invariant', 'Nope']);
     expect([ran.code, ran.err]).toEqual([151, expect.stringMatching(/^M\.cfg:6:11: .*\n6 \| INVARIANT Nope \\\* on the command line\n/)]);
     folder.write({ 'M.cfg': `${config}VIEW Nope\n` });
@@ -114,12 +114,12 @@ INVARIANT TypeOK
     [['--constant', 'N=1 S=2'], /^error: --constant needs NAME=VALUE/],
     [['--invariant', 'x < 3'], /^error: --invariant needs the name of an operator/],
   ];
-  it.each(refused)('%j is refused', async (flags, message) => {
+  it.each(refused)('rejects the options %j as a usage error', async (flags, message) => {
     const ran = await folder.run(['check', 'M.tla', ...flags]);
     expect([ran.code, ran.err]).toEqual([1, expect.stringMatching(message)]);
   });
 
-  it('half of a SPECIFICATION is refused', async () => {
+  it('--init needs --next if the configuration has a SPECIFICATION', async () => {
     folder.write({ 'M.cfg': 'SPECIFICATION Spec CONSTANTS N = 3 S = 1' });
     expect((await folder.run(['check', 'M.tla', '--init', 'Other'])).err).toMatch(/^error: --init and --next are needed together here/);
     expect(await claim('--init', 'Other', '--next', 'Next')).toMatch(/in all 4 reachable states/);

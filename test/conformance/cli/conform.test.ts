@@ -1,4 +1,4 @@
-/** `lockstep conform`: each mode, each exit code, the document, the report, and that a divergence can be seen again. */
+/** `lockstep conform`: modes, exit codes, JSON and text output, and replay of a divergence. */
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
@@ -21,7 +21,7 @@ Next == (\\E k \\in 1..2 : Up(k)) \\/ Down
 ====
 `;
 
-/** The code, with the binding: as a user's file that needs nothing of this package. */
+/** A user's code and binding, which import nothing from this package. */
 const CODE = `export function Up(max, s, k) { return s.n + k <= max ? { n: s.n + k } : undefined; }
 export function Down(s) { return s.n > 0 ? { n: s.n - 1 } : undefined; }
 `;
@@ -47,7 +47,7 @@ const binding = {
 export const count = { ...binding, open: (use) => use(binding) };
 `;
 
-/** Each run has files of its own names: a module that was loaded once is not loaded again. */
+/** Each run uses new file names, because Node caches loaded modules. */
 let runs = 0;
 
 function write(code: string = CODE, binding: string = BINDING): string {
@@ -93,13 +93,13 @@ async function json(argv: readonly string[]): Promise<{ readonly code: number; r
   return { code, document: JSON.parse(out), err };
 }
 
-/** Removes the folder that a trace was written to, as nobody named another. */
+/** Removes the temporary folder that holds the trace when there is no --trace-out. */
 function forget(trace: string | null | undefined): void {
   if (typeof trace === 'string' && trace.includes('lockstep-')) rmSync(dirname(trace), { recursive: true, force: true });
 }
 
-describe('identical', () => {
-  test('the document', async () => {
+describe('conforming code', () => {
+  test('--json reports the verdict "identical" with state, transition and action counts', async () => {
     const { code, document } = await json([write()]);
     expect(code).toBe(0);
     const seconds = expect.any(Number);
@@ -110,7 +110,7 @@ describe('identical', () => {
     });
   });
 
-  test('the text ends with what was proved, and within which bounds', async () => {
+  test('the last line states the proved claim and its bounds', async () => {
     const { code, out } = await folder.run(['conform', write()]);
     expect(code).toBe(0);
     expect(out).toContain('count/default  identical       5           11      3');
@@ -119,7 +119,7 @@ describe('identical', () => {
     );
   });
 
-  test('the text is short, unless more is asked for', async () => {
+  test('prints the counts per action only with --verbose', async () => {
     const binding = write();
     const short = await folder.run(['conform', binding, '--workers', '1']);
     expect(short.out.split('\n')).toHaveLength(7);
@@ -129,7 +129,7 @@ describe('identical', () => {
     expect(long.out).not.toContain('More: ');
   });
 
-  test('many models have a line for each protocol', async () => {
+  test('summarizes many models in one line per protocol, unless --verbose is given', async () => {
     const models = Array.from({ length: 13 }, (_, i) => `{ name: 'm${i}', config: 'Count.cfg', size: 'default' }`).join();
     const binding = write(CODE, BINDING.replace(/models: \[[^\]]*\]/, `models: [${models}]`));
     const short = await folder.run(['conform', binding, '--workers', '1']);
@@ -139,7 +139,7 @@ describe('identical', () => {
     expect(long.out).toContain('\ncount/m12: Bounds: Max = 4.\n');
   });
 
-  test('paxos, as it is shipped, from any folder', async () => {
+  test('the built-in Paxos binding passes from any working directory', async () => {
     const { code, document } = await json(['paxos', '--model', 'small']);
     expect(code).toBe(0);
     expect(document.models).toMatchObject([{ name: 'paxos/small', verdict: 'identical', complete: true, states: 6521, depth: 22 }]);
@@ -147,8 +147,8 @@ describe('identical', () => {
   });
 });
 
-describe('divergent', () => {
-  test('the report has the path, the difference, the places, and a trace that a replay repeats', async () => {
+describe('divergent code', () => {
+  test('a divergence report shows the path, difference, source locations and a replayable trace', async () => {
     const binding = write(WRONG);
     const { code, out } = await folder.run(['conform', binding, '--trace-out', 'd.itf.json']);
     expect(code).toBe(20);
@@ -170,7 +170,7 @@ describe('divergent', () => {
     expect(mended.code).toBe(0);
   });
 
-  test('the document; where no file was named, the trace is in a folder of its own', async () => {
+  test('--json describes a divergence, whose trace goes to a temporary folder by default', async () => {
     const { code, document } = await json([write(WRONG)]);
     const divergence = document.models[0]?.divergence;
     try {
@@ -191,21 +191,21 @@ describe('divergent', () => {
   });
 });
 
-describe('incomplete', () => {
-  test('a limit', async () => {
+describe('incomplete runs', () => {
+  test('the verdict is incomplete when --max-states is reached', async () => {
     const { code, document } = await json([write(), '--max-states', '2']);
     expect(code).toBe(21);
     expect(document).toMatchObject({ verdict: 'incomplete', message: 'count/default: the limit of 2 states was reached' });
     expect(document.models[0]?.complete).toBe(false);
   });
 
-  test('nothing was compared', async () => {
+  test('the verdict is incomplete if the model has no steps', async () => {
     const { code, document } = await json([write(), '--model', 'still']);
     expect(code).toBe(21);
     expect(document.models[0]).toMatchObject({ verdict: 'incomplete', message: 'no step was compared' });
   });
 
-  test('an action that never fired', async () => {
+  test('the verdict is incomplete if an action was never taken', async () => {
     const file = write();
     folder.write({ 'Count.tla': SPEC.replace('n > 0', 'n > 99') });
     folder.write({ [`code${runs}.mjs`]: CODE.replace('s.n > 0', 's.n > 99') });
@@ -215,7 +215,7 @@ describe('incomplete', () => {
     expect(out).toContain('INCOMPLETE Not proved: never taken, so not compared: count: Down;');
   });
 
-  test('the user did not wait', async () => {
+  test('the verdict is incomplete after an interrupt', async () => {
     let asked = 0;
     const interrupted = (): boolean => ++asked > 1;
     const { code, out, lastWords } = await folder.run(['conform', write(), '--mode', 'simulate', '--walks', '100', '--json'], {
@@ -229,7 +229,7 @@ describe('incomplete', () => {
 });
 
 describe('simulate', () => {
-  test('the seed decides, and is printed', async () => {
+  test('--mode simulate prints its seed, and the same seed gives the same result', async () => {
     const file = write();
     const argv = [file, '--model', 'large', '--mode', 'simulate', '--walks', '5', '--depth', '8'];
     const first = await json(argv);
@@ -240,7 +240,7 @@ describe('simulate', () => {
     expect(again.document.models).toEqual(first.document.models.map((m) => ({ ...m, seconds: expect.any(Number) })));
   });
 
-  test('a bug is found', async () => {
+  test('--mode simulate finds a planted bug', async () => {
     const { code, document } = await json([write(WRONG), '--mode', 'simulate', '--seed', '1']);
     forget(document.models[0]?.divergence?.trace);
     expect(code).toBe(20);
@@ -257,7 +257,7 @@ describe('replay', () => {
     );
   };
 
-  test('the behaviours that check --simulate wrote', async () => {
+  test('replays the traces that check --simulate wrote', async () => {
     const file = write();
     await check();
     expect(folder.list().filter((f) => f.endsWith('.itf.json'))).toHaveLength(4);
@@ -272,7 +272,7 @@ describe('replay', () => {
     expect(out.trimEnd().split('\n').at(-1)).toMatch(/^IDENTICAL 2 traces, 18 steps: .* Bounds: Max = 4\.$/);
   });
 
-  test('a trace that was tampered with', async () => {
+  test('replay rejects a trace with an altered state, and names that state', async () => {
     const file = write();
     await check();
     const name = 'traces/behaviour-2.itf.json';
@@ -288,9 +288,9 @@ describe('replay', () => {
   test.each([
     ['truncated', (text: string) => text.slice(0, 200), /it may be truncated|may be truncated/],
     ['empty', () => '', /the file is empty/],
-    ['without states', () => '{"vars":["n"],"states":[]}', /the trace has no state/],
-    ['of another specification', () => '{"vars":["m"],"states":[{"m":1}]}', /lacks the variables n/],
-  ])('a file that is %s is no pass', async (_, change, message) => {
+    ['missing its states', () => '{"vars":["n"],"states":[]}', /the trace has no state/],
+    ['from another specification', () => '{"vars":["m"],"states":[{"m":1}]}', /lacks the variables n/],
+  ])('replay fails with a clear message on a trace file that is %s', async (_, change, message) => {
     const file = write();
     await check();
     const name = 'traces/behaviour-1.itf.json';
@@ -301,7 +301,7 @@ describe('replay', () => {
     expect(out + err).not.toMatch(/\n\s+at /);
   });
 
-  test('a single state is no pass', async () => {
+  test('replaying a trace with a single state is incomplete', async () => {
     const file = write();
     folder.write({ 'one.itf.json': '{"vars":["n"],"states":[{"n":0}]}' });
     const { code, out } = await folder.run(['conform', file, '--traces', 'one.itf.json']);
@@ -327,7 +327,7 @@ describe('wrong usage', () => {
     [['BINDING', '--walks', '0'], /--walks needs a positive whole number/],
     [['BINDING', '--mode', 'everything'], /Allowed choices are exhaustive, simulate, replay/],
     [['BINDING', '--trace-out', 'no/such/folder.json'], /cannot be written: there is no folder/],
-  ])('%s', async (argv, message) => {
+  ])('rejects the arguments %s as a usage error', async (argv, message) => {
     const file = write();
     const { code, out, err } = await folder.run(['conform', ...argv.map((a) => (a === 'BINDING' ? file : a))]);
     expect(code).toBe(1);
@@ -335,7 +335,7 @@ describe('wrong usage', () => {
     expect(out).toBe('');
   });
 
-  test('a file that exports no binding, one that cannot be loaded, and one that does not fit', async () => {
+  test('reports a binding file that exports no binding, fails to load or mismatches the specification', async () => {
     folder.write({ 'none.mjs': 'export const x = 1;', 'broken.mjs': "throw new Error('no luck');" });
     expect((await folder.run(['conform', 'none.mjs'])).err).toContain('none.mjs exports no binding');
     expect((await folder.run(['conform', './broken.mjs'])).err).toContain('The binding ./broken.mjs cannot be loaded: no luck');
@@ -348,7 +348,7 @@ describe('wrong usage', () => {
     expect([code, document.verdict]).toEqual([1, 'error']);
   });
 
-  test('of check --simulate', async () => {
+  test('check --simulate rejects incompatible options and an unusable --trace-out', async () => {
     write();
     folder.write({ file: '' });
     const err = async (...argv: readonly string[]): Promise<string> => (await folder.run(['check', 'Count.tla', ...argv])).err;

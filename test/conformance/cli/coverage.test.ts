@@ -1,4 +1,4 @@
-/** `--coverage` and `--require-coverage`: the table, the document, the exit code. */
+/** `--coverage` and `--require-coverage`: the table, the JSON output and the exit code. */
 import { afterEach, beforeEach, describe, expect, it, test } from 'vitest';
 import type { ActionCoverage } from '../../../conformance/checker/index.ts';
 import { protocolCoverage } from '../../../conformance/runner/report/coverage.ts';
@@ -19,7 +19,7 @@ Next == Up \\/ Back \\/ Lost`;
   const FULL = ONE_SIDED.replace(' /\\ x >= 0', '').replace(' \\/ Lost', '');
   const CONFIG = 'INIT Init\nNEXT Next\n';
 
-  it('prints a table in which what was not seen is marked', async () => {
+  it('--coverage marks actions that never fired and guards that were never true or never false', async () => {
     folder.write(spec('M', ONE_SIDED, CONFIG));
     const { code, out } = await folder.run(['check', 'M.tla', '--coverage']);
     expect(code).toBe(0);
@@ -37,15 +37,15 @@ Next == Up \\/ Back \\/ Lost`;
   it.each([
     ['a handler', 'Next == \\E m \\in {x} : Flip \\/ Pick', 'Pick'],
     ['a handler whose choice is an assignment', "Next == \\E m \\in {x} : Flip \\/ x' \\in Open", "x' \\in Open"],
-    ['a branch', 'Try == IF x = 0 THEN Flip ELSE Pick\nNext == Flip \\/ Try', 'Pick'],
-    ['an arm', 'Try == CASE x = 0 -> Pick [] OTHER -> Flip\nNext == Flip \\/ Try', 'Pick'],
+    ['an IF branch', 'Try == IF x = 0 THEN Flip ELSE Pick\nNext == Flip \\/ Try', 'Pick'],
+    ['a CASE arm', 'Try == CASE x = 0 -> Pick [] OTHER -> Flip\nNext == Flip \\/ Try', 'Pick'],
     ['a disjunct without a name', "Next == x' = 1 - x \\/ \\E r \\in Open : x' = r", "x' = r"],
     [
       'a disjunct that a later conjunct always stops',
       "Next == (Flip \\/ x' = 2 - Cardinality(Open)) /\\ \\E r \\in {x} : x' < 2 /\\ x' # r",
       "x' = 2 - Cardinality(Open)",
     ],
-  ])('requires that %s fires', async (_, next, dead) => {
+  ])('--require-coverage fails unless %s fires', async (_, next, dead) => {
     const run = (open: string) => {
       folder.write(spec('M', `Init == x = 0\nOpen == ${open}\nFlip == x' = 1 - x\nPick == \\E r \\in Open : x' = r\n${next}`, CONFIG));
       return folder.run(['check', 'M.tla', '--require-coverage']);
@@ -57,7 +57,7 @@ Next == Up \\/ Back \\/ Lost`;
     expect((await run('{x}')).code).toBe(0);
   });
 
-  it('the document has it, only if it was asked for', async () => {
+  it('the output includes coverage only with --coverage', async () => {
     folder.write(spec('M', FULL, CONFIG));
     const { out } = await folder.run(['check', 'M.tla', '--coverage', '--json']);
     const at = expect.stringMatching(/^M\.tla:\d+:\d+$/);
@@ -72,7 +72,7 @@ Next == Up \\/ Back \\/ Lost`;
     expect((await folder.run(['check', 'M.tla'])).out).not.toMatch(/coverage|x < 2/);
   });
 
-  it('required: the exit code says whether it is full, and so does the last but one line, even if quiet', async () => {
+  it('--require-coverage exits with 21 on partial coverage, and says so even with --quiet', async () => {
     folder.write(spec('M', FULL, CONFIG));
     const full = await folder.run(['check', 'M.tla', '--require-coverage']);
     expect([full.code, full.out]).toEqual([
@@ -87,13 +87,13 @@ Next == Up \\/ Back \\/ Lost`;
     expect([simulated.code, JSON.parse(simulated.out).coverage.actions.length]).toEqual([21, 3]);
   });
 
-  it('required of a specification without behaviour: nothing was seen', async () => {
+  it('--require-coverage fails on a specification with no actions', async () => {
     folder.write(spec('M', 'ASSUME 1 < 2', ''));
     const ran = await folder.run(['check', 'M.tla', '--require-coverage']);
     expect([ran.code, ran.out]).toEqual([21, expect.stringContaining('there is no action')]);
   });
 
-  it('a violation keeps its exit code', async () => {
+  it('a violation keeps its exit code under --require-coverage', async () => {
     folder.write(spec('M', `${ONE_SIDED}\nSmall == x < 2`, `${CONFIG}INVARIANT Small\n`));
     expect((await folder.run(['check', 'M.tla', '--require-coverage'])).code).toBe(12);
   });
@@ -150,7 +150,7 @@ describe('conform', () => {
     decides,
   });
 
-  test.each([['1'], ['2']])('what one model does not see another may, with %s at a time', async (workers) => {
+  test.each([['1'], ['2']])('conform adds up coverage over all models, with --workers %s', async (workers) => {
     const { code, out } = await run('--coverage', '--require-coverage', '--json', '--workers', workers);
     expect(code).toBe(0);
     expect(JSON.parse(out).coverage).toEqual([
@@ -169,7 +169,7 @@ describe('conform', () => {
     ]);
   });
 
-  it('more is required where every guard has to decide: none of the models has a step that only `Max > 0` forbids', async () => {
+  it('--require-decisive fails if a guard is never the only false guard of its action', async () => {
     const { code, out } = await run('--require-decisive', '--coverage');
     expect(code).toBe(21);
     expect(out).toMatch(/Max > 0 +3 +2 {2}never the only false guard\n/);
@@ -178,7 +178,7 @@ describe('conform', () => {
     expect((await run('--require-decisive')).code).toBe(0);
   });
 
-  it('one model alone has a guard that is never false: marked, and an exit code if that is required', async () => {
+  it('conform marks a guard that is never false, and fails only with --require-coverage', async () => {
     const { code, out } = await run('--coverage', '--model', 'two');
     expect(code).toBe(0);
     expect(out).toMatch(/Count\.tla:6:7 +Max > 0 +3 +0 {2}never false\n/);
@@ -186,7 +186,7 @@ describe('conform', () => {
     expect((await run('--require-coverage', '--model', 'two')).code).toBe(21);
   });
 
-  it('random walks are counted too; without the option nothing is', async () => {
+  it('conform counts coverage in random walks, and reports none without --coverage', async () => {
     const walked = await run('--coverage', '--mode', 'simulate', '--walks', '3', '--seed', '1', '--json', '--model', 'two');
     expect(JSON.parse(walked.out).coverage[0].full).toBe(false);
     const plain = await run('--json', '--model', 'two');
@@ -198,7 +198,7 @@ describe('the coverage of a protocol', () => {
   const action = (fired: number): ActionCoverage => ({ name: 'Crash', fired, guards: [] });
   const model = (binding: string, spec: string, fired: number) => ({ binding, spec, result: { coverage: [action(fired)] } });
 
-  it('puts together the models of one specification, and keeps those of others apart', () => {
+  it('merges the coverage of models only if they share a specification', () => {
     const parts = [model('disk/log', 'Log.tla', 1), model('disk/log', 'Log.tla', 2), model('disk/pages', 'Pages.tla', 0)];
     const steps = [model('raft', 'Raft.tla', 0), model('raft/step', 'Raft.tla', 4)];
     const found = protocolCoverage([...parts, ...steps]).map((c) => [c.protocol, c.full, c.actions.map((a) => a.fired)]);

@@ -7,7 +7,7 @@ import { modelsNamed } from '../../../conformance/workflows/crosscheck/models-no
 import { fake, violation, type Words } from '../workflows/crosscheck/fakes.ts';
 import { Folder, spec } from './support.ts';
 
-/** What is on this machine, for the time of a test. */
+/** Opens the fake engines that the current test has installed. */
 const machine = vi.hoisted(() => ({ open: (_: EngineName): Opened => ({ why: 'no test has put it there' }) }));
 vi.mock('../../../conformance/engines/launch/open.ts', () => ({ openEngine: async (name: EngineName) => machine.open(name) }));
 
@@ -20,7 +20,7 @@ afterEach(() => folder.remove());
 
 type Says = Words | ((spec: string) => Words);
 
-/** The engines that are there, and what they say. */
+/** Installs fake engines with these answers. */
 function there(engines: Readonly<Partial<Record<EngineName, Says>>>): void {
   machine.open = (name) => {
     const says = engines[name];
@@ -32,7 +32,7 @@ function there(engines: Readonly<Partial<Record<EngineName, Says>>>): void {
 const lastLine = (text: string): string => text.trimEnd().split('\n').at(-1) ?? '';
 
 describe('lockstep crosscheck', () => {
-  it('shows what agrees, and says what is not there', async () => {
+  it('passes if the engines agree, and lists the engines that are not installed', async () => {
     there({ embedded: {}, tlc: {} });
     const { code, out, err } = await folder.run(['crosscheck', 'S.tla']);
     expect(code).toBe(0);
@@ -46,7 +46,7 @@ describe('lockstep crosscheck', () => {
     expect(err).toContain('apalache is not available: it is not installed');
   });
 
-  it('with one engine has compared nothing', async () => {
+  it('the result is incomplete if only one engine is installed', async () => {
     there({ embedded: {} });
     const { code, out } = await folder.run(['crosscheck', 'S.tla']);
     expect(code).toBe(21);
@@ -55,7 +55,7 @@ describe('lockstep crosscheck', () => {
     );
   });
 
-  it('fails where something differs, with both answers and what repeats them', async () => {
+  it('fails if state counts differ, and prints both counts with commands to reproduce them', async () => {
     there({ embedded: {}, tlc: { distinct: 41 } });
     const { code, out } = await folder.run(['crosscheck', 'S.tla', '--bound', '3']);
     expect(code).toBe(20);
@@ -79,7 +79,7 @@ describe('lockstep crosscheck', () => {
     });
   });
 
-  it('fails where an engine does not do its work, whatever the others say', async () => {
+  it('fails if one engine crashes, even if the others agree', async () => {
     const failing = (): Words => {
       throw new EngineFailure('apalache', 'it was killed', 'java.lang.Error\nat Main');
     };
@@ -88,12 +88,12 @@ describe('lockstep crosscheck', () => {
     expect(code).toBe(70);
     expect(out).toContain('S.tla: apalache failed: it was killed\n    java.lang.Error\n    at Main\n');
     expect(lastLine(out)).toContain('Not shown: 1 of 1 model were not compared, or an engine failed on them;');
-    // A difference is what matters more.
+    // A disagreement takes precedence over a crash.
     there({ embedded: {}, tlc: violation, apalache: failing });
     expect((await folder.run(['crosscheck', 'S.tla'])).code).toBe(20);
   });
 
-  it('fails where an engine is there and does not answer', async () => {
+  it('fails if an installed engine cannot be opened', async () => {
     machine.open = (name) => {
       if (name === 'tlc') throw new EngineFailure('tlc', 'it holds no TLC');
       return name === 'embedded' ? { engine: fake('embedded') } : { why: 'it is not installed' };
@@ -101,7 +101,7 @@ describe('lockstep crosscheck', () => {
     expect(await folder.run(['crosscheck', 'S.tla'])).toMatchObject({ code: 70, err: expect.stringContaining('it holds no TLC') });
   });
 
-  it('says of a bounded engine how far it looked, and of a model that it cannot do why', async () => {
+  it("reports Apalache's step bound, and why it skipped a model or a property", async () => {
     there({ embedded: {}, tlc: {}, apalache: { bound: 4, generated: undefined, distinct: undefined } });
     const { out } = await folder.run(['crosscheck', 'S.tla', '--bound', '4']);
     expect(out).toContain('<= 4');
@@ -119,7 +119,7 @@ describe('lockstep crosscheck', () => {
     expect(lastLine(second.out)).toContain('apalache apalache-1 (0 of 1 model within 8 steps)');
   });
 
-  it('that is stopped has the table of what was compared, and says the same if it cannot speak any more', async () => {
+  it('an interrupted run prints the models compared so far, even if it is stopped by force', async () => {
     let asked = 0;
     there({
       embedded: {},
@@ -144,7 +144,7 @@ describe('lockstep crosscheck', () => {
     });
   });
 
-  it('needs every engine that is named', async () => {
+  it('the run does not pass if --engines names a missing or unknown engine', async () => {
     there({ embedded: {}, tlc: {} });
     const both = ['crosscheck', 'S.tla', '--engines'];
     expect((await folder.run([...both, 'embedded,tlc'])).code).toBe(0);
@@ -152,7 +152,7 @@ describe('lockstep crosscheck', () => {
     expect(await folder.run([...both, 'spin'])).toMatchObject({ code: 1, err: expect.stringContaining('not "spin"') });
   });
 
-  it('compares with what the manifest records', async () => {
+  it("fails if the engines' state count differs from the manifest", async () => {
     const model = { name: 's', module: 'S', config: 'S.cfg', result: 'ok', distinct: 39, size: 'small' };
     folder.write({ 'manifest.json': JSON.stringify({ models: [model] }) });
     there({ embedded: {}, tlc: {} });
@@ -161,7 +161,7 @@ describe('lockstep crosscheck', () => {
     expect(out).toContain('the number of distinct states differs: embedded says 40, tlc says 40, the record says 39');
   });
 
-  it('gives Apalache the features that the manifest has for the folder, also where a specification is named', async () => {
+  it("passes the manifest's features to Apalache even for a specification given by path", async () => {
     const run = { name: 'a', module: 'AP', args: { features: ['no-rows'] } };
     folder.write({ 'manifest.json': JSON.stringify({ models: [], apalache: [run] }) });
     const asked: (readonly string[] | undefined)[] = [];
@@ -177,7 +177,7 @@ describe('lockstep crosscheck', () => {
     expect(asked).toEqual([['no-rows'], undefined]);
   });
 
-  it('runs the models of the manifests, of the sizes that are wanted', async () => {
+  it("selects the manifests' models by protocol, --size and --shard", async () => {
     const asked: string[] = [];
     there({
       embedded: (path) => {
@@ -206,12 +206,12 @@ describe('lockstep crosscheck', () => {
     expect(new Set(all.map((name) => name.split('/')[0]))).toEqual(
       new Set(['bridge', 'client', 'consensus', 'multi-paxos', 'paxos', 'pull-raft', 'raft', 'storage']),
     );
-    // Too large to be explored: they are for walks.
+    // Models for random walks are too large to search.
     expect(all.some((name) => /walks$/.test(name))).toBe(false);
     expect((await names('all', '--shard', '1/10')).length).toBeGreaterThan(10);
   });
 
-  it('asks Apalache for the runs that the manifests record of it, and compares them with the record', async () => {
+  it("repeats the manifests' Apalache runs, and compares their verdicts with the recorded ones", async () => {
     const asked: Question[] = [];
     const lying =
       (lie: boolean) =>
@@ -245,12 +245,12 @@ describe('lockstep crosscheck', () => {
       'raft/apalache/core_step_bug: the verdict differs: apalache says ok within 1 step, the record says safety\n',
     );
     expect(lied.out).toMatch(/ {2}lockstep check \S+APRaftCore\.tla --engine apalache --cinit ConstInit --init WithoutBeginTogether /);
-    // Without Apalache there is nobody to ask.
+    // These runs are omitted if Apalache is not installed.
     there({ embedded: {} });
     expect(namesOf(await folder.run(runs))).toEqual([]);
   });
 
-  it('refuses what does not go together, and what is not there', async () => {
+  it('rejects conflicting options, unknown protocols and missing files', async () => {
     there({ embedded: {}, tlc: {} });
     for (const [argv, words] of [
       [['paxos', '--config', 'S.cfg'], '--config and --library need a single specification'],

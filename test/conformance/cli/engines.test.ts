@@ -16,13 +16,13 @@ afterEach(() => {
 });
 
 describe('lockstep engines', () => {
-  it('alone names both of its commands', async () => {
+  it('`lockstep engines` without arguments lists install and doctor', async () => {
     const { code, out } = await folder.run(['engines']);
     expect(code).toBe(0);
     expect(out).toMatch(/install .*\n.*doctor/);
   });
 
-  it('install refuses a file that is not the pinned one, and leaves nothing', async () => {
+  it('install rejects a file that differs from the pinned release, and installs nothing', async () => {
     folder.write({ 'tla2tools.jar': 'something else' });
     const { code, out, err } = await folder.run(['engines', 'install', 'tlc', '--from', 'tla2tools.jar']);
     expect(code).toBe(1);
@@ -37,12 +37,12 @@ describe('lockstep engines', () => {
     });
   });
 
-  it('install takes one tool from a file, and knows its tools', async () => {
+  it('install rejects --from without a tool name, and an unknown tool', async () => {
     expect(await folder.run(['engines', 'install', '--from', 'x'])).toMatchObject({ code: 1, err: expect.stringContaining('name it') });
     expect(await folder.run(['engines', 'install', 'spin'])).toMatchObject({ code: 1, err: expect.stringContaining('tlc, apalache, all') });
   });
 
-  it('doctor says what is missing, which is no error', async () => {
+  it('doctor lists missing engines and exits with 0', async () => {
     const { code, out } = await folder.run(['engines', 'doctor']);
     expect(code).toBe(0);
     expect(out).toContain('TLC: missing\n  without it: ');
@@ -51,7 +51,7 @@ describe('lockstep engines', () => {
     expect(JSON.parse(json.out)).toMatchObject({ verdict: 'ok', engines: [{ name: 'embedded', state: 'works' }, {}, {}, {}] });
   });
 
-  it('doctor fails where something that is there cannot be used', async () => {
+  it('doctor fails if TLA2TOOLS_JAR points to a missing file', async () => {
     vi.stubEnv('TLA2TOOLS_JAR', 'gone.jar');
     const { code, out } = await folder.run(['engines', 'doctor']);
     expect(code).toBe(1);

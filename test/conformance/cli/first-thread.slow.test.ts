@@ -1,4 +1,4 @@
-/** `check` runs in the thread that hears signals. Nobody may notice but by the clock. */
+/** `check` starts in the main thread, which handles signals. This must affect only its speed. */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -30,7 +30,7 @@ write('Many', 'x + 1', 'x >= 0');
 
 const terminal = { cwd: place, columns: 100, colors: false };
 
-describe('a command line', () => {
+describe('choice of thread', () => {
   it.each([
     ['--help', 'here'],
     ['', 'here'],
@@ -38,7 +38,7 @@ describe('a command line', () => {
     ['init project', 'here'],
     ['check A.tla', 'tried'],
     ['check A.tla --config=B.cfg --json --constant N=3', 'tried'],
-    // They write files, start threads or other programs, or take their time.
+    // These commands write files, start threads or programs, or run for long.
     ['check A.tla --trace-out t.json', 'thread'],
     ['check A.tla --reporter junit=r.xml', 'thread'],
     ['check A.tla --report r', 'thread'],
@@ -47,35 +47,38 @@ describe('a command line', () => {
     ['check A.tla --engine tlc', 'thread'],
     ['conform paxos', 'thread'],
     ['cluster', 'thread'],
-  ] as const)('%j runs in its place: %s', (line, expected) => {
+  ] as const)('chooses the thread for the command line %j: %s', (line, expected) => {
     expect(placeFor(line === '' ? [] : line.split(' '), ROOM)).toBe(expected);
   });
 
-  it('is not tried where little memory was allowed', () => {
+  it('check goes straight to a worker thread if the heap limit is low', () => {
     expect(placeFor(['check', 'A.tla'], 2 ** 28)).toBe('thread');
   });
 });
 
-/** Runs a command in the first thread. @returns its exit code, or that it has to begin anew, and what it wrote */
+/** Runs a command in the main thread. Returns its exit code or a request to restart, and its output. */
 async function tried(argv: readonly string[], moment = 600_000): Promise<{ readonly ended: unknown; readonly said: readonly string[] }> {
   const said: string[] = [];
   const thread = new FirstThread((to, text) => void said.push(`${to}: ${text}`), moment);
   return { ended: await thread.run(run, argv, { ...terminal, live: false }), said };
 }
 
-describe('a command in the first thread', () => {
-  it('says its verdict, and what is wrong', async () => {
+describe('a command in the main thread', () => {
+  it('check reports verdicts and errors from the main thread', async () => {
     expect(await tried(['check', 'One.tla', '--quiet'])).toEqual({ ended: 0, said: [expect.stringMatching(/^stdout: OK/)] });
     expect((await tried(['check', 'Wrong'])).ended).toBe(12);
     expect(await tried(['check', 'Unknown'])).toEqual({ ended: 150, said: [expect.stringMatching(/^stderr: .*\n.*y/)] });
     expect((await tried(['check', 'Missing'])).ended).toBe(1);
   });
 
-  it.each(['Endless', 'Deep'])('begins anew without a word where this thread is not enough: %s', async (name) => {
-    expect(await tried(['check', name], 100)).toEqual({ ended: { written: 0 }, said: [] });
-  });
+  it.each(['Endless', 'Deep'])(
+    'asks for a silent restart in a worker if a model is too slow or deep for the main thread: %s',
+    async (name) => {
+      expect(await tried(['check', name], 100)).toEqual({ ended: { written: 0 }, said: [] });
+    },
+  );
 
-  it('hears a signal while it searches', async () => {
+  it('a search in the main thread can be interrupted', async () => {
     const said: string[] = [];
     const thread = new FirstThread((_, text) => void said.push(text), 600_000);
     setTimeout(() => thread.stop(), 300);
@@ -84,7 +87,7 @@ describe('a command in the first thread', () => {
   });
 });
 
-it('a computation without end is ended, and its result is given back otherwise', () => {
+it('`within` times out an infinite loop, and passes on results and errors otherwise', () => {
   const endless = (): never => {
     for (;;);
   };
@@ -97,7 +100,7 @@ it('a computation without end is ended, and its result is given back otherwise',
   ).toThrow(new RangeError('its own'));
 });
 
-it('starts a check again with the large stack if its text is nested too deeply for the first thread', async () => {
+it('asks for a restart with a larger stack if the module is nested too deeply to parse', async () => {
   writeFileSync(join(place, 'Nested.tla'), `---- MODULE Nested ----\nASSUME ${'('.repeat(20_000)}TRUE${')'.repeat(20_000)}\n====\n`);
   writeFileSync(join(place, 'Nested.cfg'), '');
   const said: string[] = [];
@@ -107,7 +110,7 @@ it('starts a check again with the large stack if its text is nested too deeply f
 });
 
 describe('the process of a command', () => {
-  it('says its version, a verdict, and an error once', () => {
+  it('the real process prints its version and a verdict on stdout, and an error on stderr', () => {
     const says = (...args: readonly string[]): readonly unknown[] => {
       const { status, stdout, stderr } = spawnSync(process.execPath, [...LOCKSTEP, ...args], { cwd: place, encoding: 'utf8' });
       return [status, stdout.split('\n')[0], stderr.split('\n')[0]];
@@ -121,12 +124,12 @@ describe('the process of a command', () => {
     ]);
   });
 
-  // The first are heard while it is loaded or tried, the last by the thread's own.
-  it.each([150, 250, 350, 500, 1500])('ends at Ctrl-C after %i ms, whatever it does', async (ms) => {
+  // Early signals arrive during loading or in the main thread. The last arrives while the worker thread runs.
+  it.each([150, 250, 350, 500, 1500])('Ctrl-C after %i ms stops a check that is stuck in one evaluation', async (ms) => {
     const child = spawn(process.execPath, [...LOCKSTEP, 'check', 'Endless'], { cwd: place, stdio: 'ignore' });
     setTimeout(() => child.kill('SIGINT'), ms);
     const [code, signal]: readonly unknown[] = await once(child, 'exit');
-    // Node.js itself has to start before anything can be heard.
+    // The signal may arrive before Node.js has installed our handler.
     expect(code === 21 || signal === 'SIGINT').toBe(true);
   });
 });

@@ -56,7 +56,7 @@ it.for([['check', 'M.tla'], ['conform'], ['review', 'HEAD', '--workers', '1', '-
   },
 );
 
-it("mutate uses the project's setting", async () => {
+it("mutate links to the project's hosted explorer", async () => {
   set(HOSTED);
   // Mutants run in child processes, which inherit the current folder, so the command needs its own process.
   const out = execFileSync(process.execPath, [...LOCKSTEP, 'mutate', 'paxos', '--only', 'X5', '--model', 'small', '--json'], {
@@ -66,7 +66,7 @@ it("mutate uses the project's setting", async () => {
   expect(JSON.parse(out).mutants).toMatchObject([{ explorer: expect.stringContaining(`${HOSTED}#paxos/small/X5?path=`) }]);
 });
 
-it('applies in subfolders, unless the environment overrides it', () => {
+it('the explorer URL setting applies in subfolders, unless LOCKSTEP_EXPLORER overrides it', () => {
   set(HOSTED);
   const below = join(project.path, 'src');
   expect(hostedExplorer(below)).toBe(HOSTED);
@@ -77,7 +77,7 @@ it('applies in subfolders, unless the environment overrides it', () => {
 });
 
 it.for(['http://127.0.0.1:4747/', 'http://localhost/', 'example.org', `${HOSTED}#check`, 7])(
-  'refuses the setting %s before any work',
+  'commands reject the local or malformed explorer URL %s',
   async (url) => {
     set(url);
     for (const argv of [['check', 'M.tla'], ['conform'], ['review'], ['mutate', 'paxos'], ['explore']])

@@ -4,7 +4,7 @@ import { EXIT } from '../../../conformance/cli/shared/host.ts';
 import { LOCK_FILES as files } from './lock-example.ts';
 import { Folder } from './support.ts';
 
-/** What the package exports, in the few words that the example needs: a folder for temporary files has no packages. */
+/** Minimal stand-ins for the package's exports, because the temporary folder has no node_modules. */
 const PACKAGE = [
   'const anyBinding = (b) => ({ protocol: b.protocol, spec: b.spec, models: b.models, madeAt: new Error().stack, open: (use) => use(b) });',
   'const asNames = (x) => x;',
@@ -17,7 +17,7 @@ afterAll(() => folder.remove());
 
 let written = 0;
 
-/** What the command says of the binding with other text in some places. */
+/** Runs `conform` on the binding after these text replacements. */
 async function told(
   ...changes: readonly (readonly [right: string, wrong: string])[]
 ): Promise<{ readonly code: number; readonly err: string }> {
@@ -41,50 +41,50 @@ test('the correct binding passes without a message', async () => {
 describe('one mistake', () => {
   test.each<[what: string, right: string, wrong: string, says: string]>([
     [
-      'an action that there is not',
+      'a misspelled action',
       "name: 'Take'",
       "name: 'Tkae'",
       'binding.mjs:22: actions.Take: the specification has no action Tkae; did you mean Take(c) (Lock.tla:13:1)?',
     ],
     [
-      'a variable that there is not',
+      'a misspelled variable',
       'waiting: (s)',
       'waitng: (s)',
       'binding.mjs:18: variables.waitng: the specification has no variable waitng; did you mean waiting (Lock.tla:3:19)?',
     ],
     [
-      'a variable too many',
+      'an extra variable',
       'variables: {',
       'variables: { votes: () => t.int(0),',
       'variables.votes: the specification has no variable votes; it has holder (Lock.tla:3:11), waiting (Lock.tla:3:19)',
     ],
     [
-      'a variable too few',
+      'a missing variable',
       'waiting: (s) => t.set(s.waiting.map(t.model)),',
       '',
       "binding.mjs:16: variables.waiting is missing: it must compute the specification's variable waiting (Lock.tla:3:19) from a state",
     ],
     [
-      'an action too few',
+      'a missing action',
       `Release: (a) => [{ ${RELEASE} }],`,
       '',
       "binding.mjs:20: actions.Release is missing: it must map the code's action Release to steps of the specification",
     ],
     [
-      'a parameter too few',
+      'a missing parameter',
       RELEASE,
       "name: 'Release', parameters: []",
       'the action Release(c) (Lock.tla:19:1) has 1 parameter, but the binding gives 0',
     ],
-    ['no parameters', RELEASE, "name: 'Release'", 'the step Release needs a list of its parameters: [c]'],
+    ['no parameter list', RELEASE, "name: 'Release'", 'the step Release needs a list of its parameters: [c]'],
     [
-      'a parameter that t has not built',
+      'a plain JavaScript value as a parameter',
       RELEASE,
       "name: 'Release', parameters: [a.c]",
       'c is "alice", not a value built with t, such as alice, bob',
     ],
     [
-      'a parameter of another kind',
+      'a parameter of the wrong type',
       RELEASE,
       "name: 'Release', parameters: [t.str(a.c)]",
       'c is "alice", but should be one of alice, bob (t.model)',
@@ -96,31 +96,36 @@ describe('one mistake', () => {
       "actions.Release must return a list of steps, such as [{ name: 'Release', parameters: [] }]",
     ],
     [
-      'a property that a variable reads in vain',
+      'a misspelled state property',
       's.waiting.map',
       's.wating.map',
       "variables.waiting cannot be read: Cannot read properties of undefined (reading 'map'); it reads wating, which does not exist; did you mean waiting?",
     ],
     [
-      'a number that is none',
+      'undefined passed to t.int',
       "t.model(s.holder ?? 'None')",
       't.int(s.hodler)',
       'variables.holder cannot be read: t.int needs a whole number, not undefined; it reads hodler, which does not exist; did you mean holder?',
     ],
-    ['a value that t has not built', "t.model(s.holder ?? 'None')", 's.holder', 'variables.holder must return a value built with t'],
     [
-      'a part of another name',
+      'a plain JavaScript value as a variable',
+      "t.model(s.holder ?? 'None')",
+      's.holder',
+      'variables.holder must return a value built with t',
+    ],
+    [
+      'a misspelled `refinement`',
       'refinement: (t)',
       'refinment: (t)',
       'the binding has no refinement: the mapping from the code to the variables and actions of the specification; did you mean refinment?',
     ],
     [
-      'a part of the code of another name',
+      'a misspelled `next`',
       'next: (s, a)',
       'nxt: (s, a)',
       'binding.mjs:13: what code returns has no next: the state after an action; did you mean nxt?',
     ],
-  ])('%s', async (_, right, wrong, says) => {
+  ])('explains the mistake in a binding with %s', async (_, right, wrong, says) => {
     const { code, err } = await told([right, wrong]);
     expect(err).toContain(says);
     expect(err).toMatch(/^error: The binding of lock does not fit its specification:\n {2}/);
@@ -128,7 +133,7 @@ describe('one mistake', () => {
   });
 });
 
-test('all that is wrong is told together, each once', async () => {
+test('reports all mistakes in a binding together, without duplicates', async () => {
   const { err } = await told(
     ['waiting: (s)', 'waitng: (s)'],
     ["name: 'Take'", "name: 'Tkae'"],
@@ -143,13 +148,13 @@ test('all that is wrong is told together, each once', async () => {
   ).toEqual(['variables.waitng', 'actions.Take', 'actions.Release']);
 });
 
-test('an action that Next has forgotten is a difference, not a mistake of the binding', async () => {
+test('an action missing from Next is a divergence, not a binding error', async () => {
   folder.write({ 'Short.tla': files['Lock.tla'].replace('MODULE Lock', 'MODULE Short').replace(' \\/ Release(c)', '') });
   const { code, err } = await told(["spec: 'Lock.tla'", "spec: 'Short.tla'"]);
   expect([code, err]).toEqual([EXIT.divergence, '']);
 });
 
-test('an action that is chosen from a set of the state has no parameters', async () => {
+test('rejects an action parameter that Next draws from a state-dependent set', async () => {
   const spec = files['Lock.tla']
     .replace('MODULE Lock', 'MODULE Inner')
     .replace('\\/ Take(c)', '')
@@ -159,7 +164,7 @@ test('an action that is chosen from a set of the state has no parameters', async
   expect(err).toMatch(/actions\.Take: .*a set that depends on the state/);
 });
 
-test('what no one takes is a warning, as the comparison is worth what it was', async () => {
+test('an unknown binding field and an unmapped action that is never enabled are only warnings', async () => {
   const never = 'Object.keys(code).map((type) => ({ type, c }))';
   const { code, err } = await told(
     [never, `[...${never}, { type: 'Steal', c }]`],
@@ -171,14 +176,14 @@ test('what no one takes is a warning, as the comparison is worth what it was', a
   expect(code).toBe(EXIT.ok);
 });
 
-test('a file whose binding was not made one says how to', async () => {
+test('a binding exported as a plain object gets a hint to use anyBinding', async () => {
   expect(await told(['lock = anyBinding({', 'lock = ({'])).toMatchObject({
     code: EXIT.usage,
     err: expect.stringContaining('lock must be wrapped in anyBinding(...)'),
   });
 });
 
-describe('a choice from a set of the state, inside an action', () => {
+describe('a choice from a state-dependent set inside an action', () => {
   const changes = [
     ["spec: 'Lock.tla'", "spec: 'Choice.tla'"],
     ["name: 'Take', parameters: [t.model(a.c)]", "name: 'Grant', parameters: []"],
@@ -191,11 +196,11 @@ describe('a choice from a set of the state, inside an action', () => {
     folder.write({ 'Choice.tla': spec });
   });
 
-  test('passes if the code has an action for each choice, all bound to one step', async () => {
+  test('passes if the code covers every choice of a nondeterministic action', async () => {
     expect(await told(...changes)).toEqual({ code: 0, err: '' });
   });
 
-  test('fails if the code lacks one of the choices', async () => {
+  test('fails if the code omits one choice of a nondeterministic action', async () => {
     const firstOnly = "a.type === 'Take' && a.c !== s.waiting[0] ? undefined : code[a.type](s, a.c)";
     expect(await told(...changes, ['code[a.type](s, a.c)', firstOnly])).toEqual({ code: EXIT.divergence, err: '' });
   });

@@ -29,20 +29,20 @@ describe('a substitution', () => {
     ['CONSTANT two(_)', 'I == INSTANCE Inner', 'the two of this module, which replaces it implicitly, takes 2 arguments'],
     ['CONSTANT C', 'INSTANCE Inner WITH C <- 1, C <- 2', 'C is substituted twice'],
     ['', 'N == INSTANCE Naturals WITH C <- 1', 'declares no constant or variable C'],
-  ])('is refused at its own line: %s, %s', async (declared, rest, message) => {
+  ])('reports an invalid substitution at the INSTANCE line: %s, %s', async (declared, rest, message) => {
     const { code, err } = await instance(declared, rest);
     expect(err).toMatch(/^M\.tla:5:/);
     expect(err).toContain(message);
     expect(code).toBe(150);
   });
 
-  it('does not blame a correct use', async () => {
+  it('a substitution of the wrong arity is not blamed on the instantiated module', async () => {
     const { err } = await instance('CONSTANT C(_, _)', 'INSTANCE Inner WITH C <- one', 'Use == C(1, 2)');
     expect(err).toMatch(/^M\.tla:5:/);
     expect(err).not.toContain('Inner.tla');
   });
 
-  it('can be a built-in operator, or a definition of an instance with parameters', async () => {
+  it('a substitute can be a built-in operator, or a definition in a parameterized instance', async () => {
     expect(await instance('CONSTANT C(_, _)', 'INSTANCE Inner WITH C <- \\cup\nASSUME Use = {1, 2}', 'Use == C({1}, {2})')).toMatchObject({
       code: 0,
     });
@@ -54,7 +54,7 @@ describe('a substitution', () => {
     ['one <- two', 'one has 1 argument, but two, which is to replace it, has 2 arguments'],
     ['one <- higher', 'Argument 1 of one is a value, but its replacement higher takes an operator with 1 argument'],
     ['higher <- one', 'Argument 1 of higher is an operator with 1 argument, but its replacement one takes a value'],
-  ])('is refused in a configuration: %s', async (line, message) => {
+  ])('rejects a configuration substitution with mismatched arguments: %s', async (line, message) => {
     const { code, err } = await check(`${OPERATORS}\nASSUME one(1) = higher(one)`, `CONSTANT ${line}`);
     expect(err).toContain(`M.cfg:1:10: ${message}`);
     expect(code).toBe(151);
@@ -64,20 +64,26 @@ describe('a substitution', () => {
 describe('a variable without a value', () => {
   const STEPS = 'INIT Init\nNEXT Next\n';
 
-  it.each(['x > 0 /\\ x = 1', 'x = <<x>>', 'x[1] = 0'])('in the initial predicate %s', async (init) => {
-    const { code, out } = await check(`Init == ${init}\nNext == x' = x`, STEPS);
-    expect(out).toContain('x has no value yet in the initial state');
-    expect(out).not.toContain('next state');
-    expect(code).toBe(75);
-  });
+  it.each(['x > 0 /\\ x = 1', 'x = <<x>>', 'x[1] = 0'])(
+    'reports that x is read before it is set in the initial predicate %s',
+    async (init) => {
+      const { code, out } = await check(`Init == ${init}\nNext == x' = x`, STEPS);
+      expect(out).toContain('x has no value yet in the initial state');
+      expect(out).not.toContain('next state');
+      expect(code).toBe(75);
+    },
+  );
 
-  it.each(["x[1]' = 2", "x'[1] = 2", "x'[1] \\in {2}", 'UNCHANGED x[1]', "First' = 2"])('is set in part by %s', async (next) => {
-    const { code, out } = await check(`First == x[1]\nInit == x = <<1>>\nNext == ${next}`, STEPS);
-    expect(out).toMatch(/a part of x cannot be set alone.*EXCEPT/);
-    expect(code).toBe(75);
-  });
+  it.each(["x[1]' = 2", "x'[1] = 2", "x'[1] \\in {2}", 'UNCHANGED x[1]', "First' = 2"])(
+    'suggests EXCEPT when an action sets only a part of a variable: %s',
+    async (next) => {
+      const { code, out } = await check(`First == x[1]\nInit == x = <<1>>\nNext == ${next}`, STEPS);
+      expect(out).toMatch(/a part of x cannot be set alone.*EXCEPT/);
+      expect(code).toBe(75);
+    },
+  );
 
-  it('is read too early in an action, but a part may be tested once the whole is set', async () => {
+  it("reading x' before it is set is an error, but testing a part of x' afterwards is allowed", async () => {
     const early = await check("Init == x = 1\nNext == x' > 0 /\\ x' = 1", STEPS);
     expect(early.out).toContain('x has no value in the next state yet. An earlier conjunct must set it');
     expect(await check("Init == x = <<1>>\nNext == x' = x /\\ x'[1] = 1", STEPS)).toMatchObject({ code: 0 });
@@ -89,7 +95,7 @@ describe('a formula that cannot be evaluated', () => {
     ['assumption 1', 'ASSUME <<1>>[2] = 1', ''],
     ['assumption Named', 'ASSUME Named == 1 \\div 0 = 1', ''],
     ['postcondition Post', "Post == Head(<<>>)\nInit == x = 0\nNext == x' = x", 'INIT Init\nNEXT Next\nPOSTCONDITION Post'],
-  ])('is not called false: %s', async (name, body, config) => {
+  ])('a formula that cannot be evaluated is reported as an error, not as false: %s', async (name, body, config) => {
     const { code, out } = await check(body, config);
     expect(code).toBe(10);
     expect(out).toContain(`ERROR ${name} could not be evaluated\nM.tla:4:`);

@@ -45,7 +45,7 @@ const verdicts = (document: { mutants: { id: string; verdict: string }[] }) =>
   document.mutants.map(({ id, verdict }) => `${id} ${verdict}`);
 
 describe('lockstep mutate SPEC.tla', () => {
-  it('names the guard for mutual exclusion, with a path to two holders, and the property that cannot fail', async () => {
+  it('reports a surviving guard mutant with its trace, and an invariant that kills no mutant', async () => {
     const { out, code } = await mutate('--reporter', 'sarif=out.sarif');
     expect(out).toContain(
       [
@@ -63,7 +63,7 @@ describe('lockstep mutate SPEC.tla', () => {
     expect(code).toBe(22);
   });
 
-  it('passes with --min-score up to the score, and with accepted survivors', async () => {
+  it('passes if the score reaches --min-score, or if all survivors are listed as accepted', async () => {
     const { score, mutants } = await json('--kinds', 'assignment');
     expect(score).toBe(40);
     expect((await mutate('--kinds', 'assignment', '--min-score', '40')).code).toBe(0);
@@ -76,7 +76,7 @@ describe('lockstep mutate SPEC.tla', () => {
     expect(code).toBe(0);
   });
 
-  it('gives the same result in shards', async () => {
+  it('merged shards give the same verdicts as a single run', async () => {
     const whole = await json('--kinds', 'comparison');
     for (const shard of ['1/2', '2/2']) await mutate('--kinds', 'comparison', '--shard', shard);
     const merged = await folder.run(['merge', '--json']);
@@ -93,7 +93,7 @@ describe('lockstep mutate SPEC.tla', () => {
     expect((await json('--since', 'HEAD')).mutants).toMatchObject([{ title: 'Acquire leaves expires unchanged' }]);
   });
 
-  it('ends at the time limit even inside one evaluation, and says what it left out', async () => {
+  it('stops at the time limit even inside one evaluation, and reports the undecided mutants', async () => {
     folder.write(
       spec(
         'Slow',
@@ -107,7 +107,7 @@ describe('lockstep mutate SPEC.tla', () => {
     expect(code).toBe(21);
   });
 
-  it('never passes when it is interrupted or has nothing to do', async () => {
+  it('the result is incomplete after an interrupt or if there are no mutants', async () => {
     const interrupted = await folder.run(['mutate', 'Lease.tla', '--min-score', '0'], { interrupted: () => true });
     expect([interrupted.code, interrupted.out]).toEqual([21, expect.stringContaining('The run was interrupted.')]);
     expect((await mutate('--kinds', 'fairness', '--min-score', '0')).code).toBe(21);
@@ -119,13 +119,13 @@ describe('lockstep mutate SPEC.tla', () => {
     [['--kinds', 'gard'], /--kinds takes guard, .* but not "gard"/],
     [['--generated'], /--generated applies only to code/],
     [['--invariant', 'Valid'], /Lease must pass lockstep check before it is mutated, but it does not: Invariant Valid is violated/],
-  ])('refuses %j', async (args, message) => {
+  ])('rejects the options %j as a usage error', async (args, message) => {
     expect(await mutate(...args)).toMatchObject({ code: 1, err: expect.stringMatching(message) });
   });
 });
 
 describe('lockstep mutate PROTOCOL --specification', () => {
-  it('uses the same mutants, on the models of the manifest', async () => {
+  it("--specification judges a built-in protocol's mutants on a model from its manifest", async () => {
     const { out } = await folder.run([
       'mutate',
       'paxos',
@@ -145,7 +145,7 @@ describe('lockstep mutate PROTOCOL --specification', () => {
     });
   });
 
-  it('refuses the options for specifications without --specification', async () => {
+  it('rejects --no-deadlock for a protocol without --specification', async () => {
     expect((await folder.run(['mutate', 'paxos', '--no-deadlock'])).err).toMatch(/--no-deadlock applies only to a specification/);
   });
 });

@@ -1,4 +1,4 @@
-/** `lockstep pcal`: what it writes and says, and that a mistake leaves all files as they were. */
+/** `lockstep pcal`: the files that it writes, its messages, and its errors. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -16,7 +16,7 @@ function count(body: string): string {
 }
 
 describe('lockstep pcal', () => {
-  it('writes a translation that can be checked', async () => {
+  it('pcal writes a translation and a configuration that pass lockstep check', async () => {
     const before = folder.read('Count.tla');
     const { code, out, err } = await folder.run(['pcal', 'Count']);
     expect([code, err]).toEqual([0, '']);
@@ -28,7 +28,7 @@ describe('lockstep pcal', () => {
     expect(checked.out).toContain('in all 5 reachable states');
   });
 
-  it('leaves alone what is up to date', async () => {
+  it('pcal does not rewrite an up-to-date translation', async () => {
     await folder.run(['pcal', 'Count.tla', '--noold']);
     const { out } = await folder.run(['pcal', 'Count.tla']);
     expect(out).toMatch(/^Count.tla: the translation is up to date\n/);
@@ -36,7 +36,7 @@ describe('lockstep pcal', () => {
     expect((await folder.run(['pcal', 'Count.tla', '--check'])).code).toBe(0);
   });
 
-  it('finds a translation that is older than its algorithm', async () => {
+  it('pcal --check detects a stale translation without changing the file', async () => {
     await folder.run(['pcal', 'Count.tla']);
     const newer = folder.read('Count.tla').replace('x := x + 1', 'x := x + 2');
     folder.write({ 'Count.tla': newer });
@@ -45,7 +45,7 @@ describe('lockstep pcal', () => {
     expect(out).toContain('Count.tla: the translation does not match the algorithm\n');
   });
 
-  it('takes options as the Java translator does, and with two dashes', async () => {
+  it("accepts both the Java translator's single-dash options and their double-dash forms", async () => {
     await folder.run(['pcal', '-labelRoot', 'step', '-termination', '-nocfg', 'Count.tla']);
     const one = folder.read('Count.tla');
     expect(one).toContain('\nstep1 == ');
@@ -57,7 +57,7 @@ describe('lockstep pcal', () => {
     expect(JSON.parse(out)).toMatchObject({ verdict: 'ok', files: [{ file: 'Count.tla', changed: false, labels, renamed: [] }] });
   });
 
-  it('writes nothing where one of the files has a mistake', async () => {
+  it('writes nothing if one of the input files has a syntax error', async () => {
     folder.write({ 'Bad.tla': count('x = 1;').replace('MODULE Count', 'MODULE Bad') });
     const before = folder.list();
     const { code, err } = await folder.run(['pcal', 'Count.tla', 'Bad.tla']);
@@ -67,7 +67,7 @@ describe('lockstep pcal', () => {
     expect(folder.read('Count.tla')).not.toContain('TRANSLATION');
   });
 
-  it('refuses what it cannot read, and options that nobody has', async () => {
+  it('rejects a missing file, a file that is not UTF-8, and unknown options', async () => {
     writeFileSync(join(folder.path, 'Latin.tla'), Buffer.from(count('skip; \\* \u00e9'), 'latin1'));
     expect((await folder.run(['pcal', 'Latin.tla'])).err).toContain('it is not UTF-8');
     expect(await folder.run(['pcal', 'None.tla'])).toMatchObject({ code: 1, err: expect.stringContaining('there is no such file') });
@@ -77,7 +77,7 @@ describe('lockstep pcal', () => {
 });
 
 describe('lockstep check', () => {
-  it('warns of a translation that is older than its algorithm, also in a module that is extended', async () => {
+  it('check warns of a stale or edited translation, even in an extended module', async () => {
     await folder.run(['pcal', 'Count.tla']);
     folder.write({ 'Root.tla': '---- MODULE Root ----\nEXTENDS Count\n====\n', 'Root.cfg': 'SPECIFICATION Spec\n' });
     expect((await folder.run(['check', 'Root.tla'])).err).toBe('');
@@ -90,7 +90,7 @@ describe('lockstep check', () => {
     expect((await folder.run(['check', 'Count.tla'])).err).toBe(`Warning: In Count.tla, the translation ${end}`);
   });
 
-  it('says how to translate an algorithm whose translation is missed', async () => {
+  it('check suggests lockstep pcal if the algorithm was never translated', async () => {
     const hint = 'Count.tla has a PlusCal algorithm that was never translated: lockstep pcal Count.tla\n';
     expect(await folder.run(['check', 'Count.tla'])).toMatchObject({ code: 1, err: expect.stringContaining(hint) });
     folder.write({ 'Count.cfg': 'SPECIFICATION Spec\n' });
@@ -100,8 +100,8 @@ describe('lockstep check', () => {
   });
 });
 
-describe('an algorithm whose translation means something else', () => {
-  it('gets a warning in pcal, check and tlc, also in a module that is instantiated', async () => {
+describe('an algorithm with a misleading translation', () => {
+  it("pcal, check and tlc warn when a defined operator reads a variable's old value", async () => {
     folder.write({ 'Count.tla': count('x := 1; await Now = 0;').replace('begin', 'define Now == x end define; begin') });
     folder.write({ 'Root.tla': '---- MODULE Root ----\nVARIABLES pc, x\nINSTANCE Count\n====\n', 'Root.cfg': 'SPECIFICATION Spec\n' });
     const warning = 'Count.tla:6:17: Now reads the old value of x';
@@ -114,7 +114,7 @@ describe('an algorithm whose translation means something else', () => {
     expect((await folder.run(['tlc', 'Count.tla'])).out).toContain(`Warning: ${warning}`);
   });
 
-  it('is refused at its own line if the translation is not TLA+', async () => {
+  it('a misplaced `self` is reported at its line in the algorithm, not in the translation', async () => {
     folder.write({ 'Count.tla': count('x := self;') });
     await folder.run(['pcal', 'Count.tla']);
     const { code, out, err } = await folder.run(['check', 'Count.tla', '--json']);

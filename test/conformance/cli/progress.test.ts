@@ -1,4 +1,4 @@
-/** What a command says while it works: how long it takes, as soon as that is known, and a word in time where there is no terminal. */
+/** Progress output with and without a terminal, and estimates of the remaining time. */
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { Board, liveLine, progressLine, steadyLine, timeLeft } from '../../../conformance/cli/print/progress.ts';
 import type { Io } from '../../../conformance/cli/shared/host.ts';
@@ -18,8 +18,8 @@ const io = (live: boolean): Io => ({
   lastWords: () => {},
 });
 
-describe('where there is no terminal', () => {
-  it('a short command says nothing, and nobody waits 5 s for a word of a long one', () => {
+describe('without a terminal', () => {
+  it('without a terminal, progress starts after 3 s and repeats at least every 5 s', () => {
     const line = steadyLine(io(false), () => `at ${performance.now()}`);
     vi.advanceTimersByTime(2900);
     expect(said).toEqual([]);
@@ -38,7 +38,7 @@ describe('where there is no terminal', () => {
     expect(said.length).toBe(words.length);
   });
 
-  it('a line is as long as it has to be', () => {
+  it('without a terminal, a long progress line is not truncated', () => {
     const line = liveLine(io(false));
     vi.advanceTimersByTime(4000);
     line.show('x'.repeat(200));
@@ -48,7 +48,7 @@ describe('where there is no terminal', () => {
 });
 
 describe('on a terminal', () => {
-  it('time goes on in the line while nothing is heard', () => {
+  it('on a terminal, the progress line is redrawn on a timer even without updates', () => {
     const line = steadyLine(io(true), () => `${performance.now()} ms`);
     line.show();
     vi.advanceTimersByTime(600);
@@ -58,8 +58,8 @@ describe('on a terminal', () => {
   });
 });
 
-describe('how long it takes', () => {
-  it('is judged by how fast it went lately, as it begins slowly', () => {
+describe('remaining time', () => {
+  it('estimates the remaining time from the recent rate, because runs start slowly', () => {
     const left = timeLeft();
     expect(left(0, 0)).toEqual([]);
     expect(left(0, 0.5)).toEqual([]);
@@ -73,16 +73,18 @@ describe('how long it takes', () => {
     [0.5, 3, 'about 5 s left'],
     [0.1, 60, 'about 9 min left'],
     [0.05, 3600, 'about 19 h left'],
-  ])('%d after %d s: %s', (done, seconds, text) => expect(timeLeft()(done, seconds)).toEqual([text]));
+  ])('a fraction of %d done after %d s gives the estimate "%s"', (done, seconds, text) =>
+    expect(timeLeft()(done, seconds)).toEqual([text]),
+  );
 
-  it('is said of a search whose states are recorded, and of no other', () => {
+  it('a search shows its remaining time only if its state count is recorded', () => {
     const progress = { generated: 0, distinct: 250, depth: 3, queue: 5, seconds: 10 };
     progressLine(io(true), true, 1000).update(progress);
     progressLine(io(true), true).update(progress);
     expect(said.map((text) => text.includes('about 30 s left · 250 distinct states'))).toEqual([true, false]);
   });
 
-  it('is said of several models once most of them have a record', () => {
+  it('a run of several models shows its remaining time only if most have recorded counts', () => {
     const progress = { states: 50, transitions: 0, depth: 3, queue: 5, seconds: 10 };
     for (const second of [100, undefined]) {
       const board = new Board(

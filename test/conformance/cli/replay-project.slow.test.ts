@@ -55,12 +55,12 @@ async function behaviourWith(servers: string, config: string): Promise<string> {
   return 'made';
 }
 
-test.each(['test/replay.test.ts', 'test/counterexample.test.ts'])('docs/replay.md shows %s as it is', (path) => {
+test.each(['test/replay.test.ts', 'test/counterexample.test.ts'])("docs/replay.md quotes the template's %s exactly", (path) => {
   expect(readFileSync(new URL('../../../docs/replay.md', import.meta.url), 'utf8')).toContain(`\`\`\`ts\n${folder.read(path)}\`\`\``);
 });
 
 describe('replayTests', () => {
-  test('makes a test of each trace', async () => {
+  test('replayTests defines one test per trace file', async () => {
     expect(await outcomes('traces/good')).toEqual(Object.fromEntries([0, 1, 2].map((i) => [`traces/good/walk_0_${i}`, 'passed'])));
   });
 
@@ -72,20 +72,20 @@ describe('replayTests', () => {
     expect(message).toContain('code: src/election.ts:8\n');
   });
 
-  test('does so too if the step leads to a state that the binding cannot read', async () => {
+  test('reports both source lines even if the binding cannot read the state after the wrong step', async () => {
     change('src/election.ts', GUARD, "if (e.votedFor[server] !== undefined) return { ...e, leaders: ['x'] };");
     change('binding.ts', 'e.leaders.map(t.model)', "e.leaders.map((s) => (s === 'x' ? t.int(Number(s)) : t.model(s)))");
     expect((await outcomes('traces/good'))['traces/good/walk_0_0']).toMatch(/Election\.tla:23: votedFor[\s\S]*code: src\/election\.ts:8\n/);
   });
 
-  test('names a guard of the code that is too strict', async () => {
+  test("a failed replay quotes the code's guard that is too strict", async () => {
     change('src/election.ts', '2 * votes.length <= e.servers.length', 'votes.length < e.servers.length');
     expect((await outcomes('traces/good'))['traces/good/walk_0_0']).toContain(
       'src/election.ts:16: if (votes.length < e.servers.length) return undefined;',
     );
   });
 
-  test('fails for an empty or missing folder, a damaged trace and an unreadable format, and lists other files', async () => {
+  test('replayTests fails on empty folders and unreadable traces, and skips files that are not traces', async () => {
     folder.write({ 'empty/.gitkeep': '', 'traces/good/notes.md': '# Notes\n', 'traces/good/cut.itf.json': '{"vars": [' });
     folder.write({ 'traces/good/all.dot': DOT });
     expect(await outcomes('empty')).toEqual({ empty: expect.stringContaining('There is no trace in the folder empty') });
@@ -100,30 +100,30 @@ describe('replayTests', () => {
 });
 
 describe('a counterexample', () => {
-  test("the example's own test passes", async () => {
+  test("expectRefusal finds the step and the guards that reject the example's counterexample", async () => {
     expect(await expectRefusal(await binding(), TWICE, { config: BUG })).toMatchObject({ ...REFUSAL, line: 23 });
     expect(folder.read('test/counterexample.test.ts')).toContain(`stateNumber: 6,\n    step: '${REFUSAL.step}'`);
   });
 
-  test.each([{}, { model: 'default' }])('is refused at the same step with the options %j', async (options) => {
+  test.each([{}, { model: 'default' }])('the counterexample is rejected at the same step with the options %j', async (options) => {
     expect(await expectRefusal(await binding(), TWICE, options)).toMatchObject(REFUSAL);
   });
 
   test.each([
     ['no action', /<\w+\(.*>/g, '<Action line 1, col 1 to line 1, col 2 of module M>'],
     ['no parameter', /\(s\d(,s\d)?\) line/g, ' line'],
-  ])('is refused at the same step if it names %s', async (_, before, after) => {
+  ])('the counterexample is rejected at the same step if its labels have %s', async (_, before, after) => {
     change(TWICE, before, after);
     expect(await expectRefusal(await binding(), TWICE)).toMatchObject(REFUSAL);
   });
 
-  test('of a module with another next-state relation', async () => {
+  test('a counterexample from a module with a different Next is rejected at the same step', async () => {
     change('spec/ElectionBug.tla', /^====/m, 'Loose == Next \\/ \\E s, c \\in Server : VoteAgain(s, c)\n====');
     change(BUG, /NEXT Next([\s\S]*) {4}Vote <- VoteAgain\n/, 'NEXT Loose$1');
     expect(await expectRefusal(await binding(), TWICE, { config: BUG })).toMatchObject(REFUSAL);
   });
 
-  test('the guard may be a block, after comments and strings that contain "return"', async () => {
+  test('finds a multi-line guard after comments and strings that contain "return"', async () => {
     const block =
       "// return early\n  const word = 'return )';\n  if (\n    e.votedFor[server] !== undefined && word\n  ) {\n    return undefined;\n  }";
     change('src/election.ts', GUARD, block);
@@ -131,18 +131,18 @@ describe('a counterexample', () => {
     expect(codeGuard).toMatchObject({ line: 11, text: 'if ( e.votedFor[server] !== undefined && word ) { return undefined; }' });
   });
 
-  test('a function that does not refuse has no guard to blame', async () => {
+  test('no guard in the code is blamed if the binding itself rejects the step', async () => {
     change('src/election.ts', GUARD, '');
     change('binding.ts', 'Vote(e, a.s, a.c)', '[Vote(e, a.s, a.c)].find(() => e.votedFor[a.s] === undefined)');
     expect(await expectRefusal(await binding(), TWICE)).toMatchObject({ ...REFUSAL, codeGuard: undefined });
   });
 
-  test('a guard inside a definition comes with the conjunct that uses it', async () => {
+  test('a guard inside a helper definition is reported with the line that uses the helper', async () => {
     change('spec/Election.tla', /Vote\(s, c\) ==\n.*/, 'Free(s) == s \\in Server /\\ votedFor[s] = Nobody\nVote(s, c) ==\n    /\\ Free(s)');
     expect((await expectRefusal(await binding(), TWICE)).specGuard).toMatchObject({ line: 22, usedAt: 'spec/Election.tla:24' });
   });
 
-  test('code with the same bug does not refuse it, and neither is a good trace refused', async () => {
+  test("expectRefusal fails on a valid trace, and on code that shares the counterexample's bug", async () => {
     const right = await binding();
     await expect(expectRefusal(right, 'traces/good/walk_0_0')).rejects.toThrow('was not refused: the code takes all its 4 steps');
     await expect(expectReplay(right, TWICE)).rejects.toThrow('Specification and code both reject Vote(s1, s2) in state 5');
@@ -154,24 +154,27 @@ describe('a counterexample', () => {
     );
   });
 
-  test.each([[['replay', TWICE]], [['conform', '--mode', 'replay', '--traces', TWICE]]])('%j --config', async (argv) => {
-    const { code, out } = await folder.run([...argv, '--config', BUG]);
-    expect(code).toBe(20);
-    expect(out).toContain(`\n  spec: spec/Election.tla:23: votedFor[s] = Nobody is false\n  code: src/election.ts:9: ${GUARD}\n`);
-    const [{ traces }] = JSON.parse((await folder.run([...argv, '--config', BUG, '--json'])).out).models;
-    expect(traces).toMatchObject([
-      { stateNumber: 6, line: 23, failure: { state: 5, specGuard: REFUSAL.specGuard, codeGuard: REFUSAL.codeGuard } },
-    ]);
-  });
+  test.each([[['replay', TWICE]], [['conform', '--mode', 'replay', '--traces', TWICE]]])(
+    '%j with --config prints the guards that reject the counterexample',
+    async (argv) => {
+      const { code, out } = await folder.run([...argv, '--config', BUG]);
+      expect(code).toBe(20);
+      expect(out).toContain(`\n  spec: spec/Election.tla:23: votedFor[s] = Nobody is false\n  code: src/election.ts:9: ${GUARD}\n`);
+      const [{ traces }] = JSON.parse((await folder.run([...argv, '--config', BUG, '--json'])).out).models;
+      expect(traces).toMatchObject([
+        { stateNumber: 6, line: 23, failure: { state: 5, specGuard: REFUSAL.specGuard, codeGuard: REFUSAL.codeGuard } },
+      ]);
+    },
+  );
 });
 
 describe('the model of a trace', () => {
-  test('is found among the configurations beside the specification', async () => {
+  test("finds a trace's model among the configurations beside the specification", async () => {
     const { traces } = await expectReplay(await binding(), [await behaviourWith('{s1, s2}', 'spec/Two.cfg'), 'traces/good/walk_0_0']);
     expect(traces.map(({ model }) => model)).toEqual(['election/Two.cfg', 'election/default']);
   });
 
-  test('that is elsewhere needs --config, and the report names the constant', async () => {
+  test('a trace from a configuration in another folder fails with a hint to use --config', async () => {
     const made = await behaviourWith('{s1, s2}', 'elsewhere/Two.cfg');
     const { code, out } = await folder.run(['replay', made]);
     expect(code).toBe(20);
@@ -179,19 +182,19 @@ describe('the model of a trace', () => {
     expect((await folder.run(['replay', made, '--config', 'elsewhere/Two.cfg'])).code).toBe(0);
   });
 
-  test('an unknown model value names the constant that lacks it', async () => {
+  test('the error for an unknown model value names the constant that lacks it', async () => {
     change('traces/good/walk_0_0', /s3/g, 's7');
     const { code, err } = await folder.run(['replay', 'traces/good/walk_0_0']);
     expect(code).toBe(1);
     expect(err).toMatch(/s7 is not a model value of this model: election\/default has Server = \{s1, s2, s3\}\. .*--config/);
   });
 
-  test('a model of a bug is only used if it is named', async () => {
+  test('a bug configuration is suggested, but never chosen automatically', async () => {
     const made = await behaviourWith('{s1, s2}', 'spec/Two_bug.cfg');
     expect(await folder.run(['replay', made])).toMatchObject({ code: 20, out: expect.stringContaining('add --config spec/Two_bug.cfg') });
   });
 
-  test('a difference in one model that fits is not hidden by another one', async () => {
+  test('a trace that fits two models fails if the code diverges in either', async () => {
     // The code ignores the new constant, which only matters in the second model.
     change('spec/Election.tla', /CONSTANTS([\s\S]*)Win\(c\) ==/, 'CONSTANTS Open,$1Win(c) ==\n    /\\ Open');
     change('spec/Election.cfg', 'CONSTANTS', 'CONSTANTS Open = FALSE', 'spec/Closed.cfg');
@@ -207,14 +210,14 @@ describe('the model of a trace', () => {
 });
 
 describe('the command', () => {
-  test('a trace that cannot be read keeps the run from passing', async () => {
+  test('an unreadable trace makes the replay incomplete', async () => {
     folder.write({ 'traces/good/all.dot': DOT });
     const { code, out } = await folder.run(['replay', './binding.ts', 'traces/good', '--json']);
     expect(code).toBe(21);
     expect(JSON.parse(out)).toMatchObject({ verdict: 'incomplete', leftOut: [{ path: 'traces/good/all.dot', holdsTrace: true }] });
   });
 
-  test('without traces, it generates behaviours and says how to repeat them', async () => {
+  test('replay without traces generates behaviours, and prints the seed to repeat them', async () => {
     const { code, out } = await folder.run(['replay', '--walks', '5', '--trace-out', 'new']);
     expect(code).toBe(0);
     expect(out).toMatch(/Repeat: lockstep replay --walks 5 --trace-out new --seed (\d+)\nIDENTICAL 5 traces from embedded \S+ \(seed \1\)/);
@@ -229,7 +232,7 @@ describe('the command', () => {
     [['traces/good', '--config', 'none.cfg'], 'none.cfg cannot be read'],
     [['traces/good', '--config', BUG, '--model', 'default'], 'cannot be used with'],
     [['all', 'traces/good'], 'No specification here has the variables of the trace'],
-  ])('%j is wrong usage', async (argv, message) => {
+  ])('rejects the arguments %j as a usage error', async (argv, message) => {
     expect(await folder.run(['replay', ...argv])).toMatchObject({ code: 1, err: expect.stringContaining(message) });
   });
 });

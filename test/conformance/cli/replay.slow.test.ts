@@ -42,7 +42,7 @@ async function json(...argv: readonly string[]): Promise<{ readonly code: number
   return { code, document: JSON.parse(out), err };
 }
 
-/** In state 5 acceptor a1 has promised ballot 1; by the changed trace it is 2. */
+/** In state 5, acceptor a1 has promised ballot 1. Each edit changes that ballot to 2. */
 const CHANGED: readonly (readonly [string, (text: string) => string])[] = [
   ['counterexample.json.txt', (text) => inState(text, /\[5,\{"phase".*?\}\}\]/g, '"maxBal":{"a1":1', '"maxBal":{"a1":2')],
   ['counterexample.tla', (text) => inState(text, /<<5, \[phase.*?\]>>/g, 'maxBal |-> (a1 :> 1', 'maxBal |-> (a1 :> 2')],
@@ -50,15 +50,15 @@ const CHANGED: readonly (readonly [string, (text: string) => string])[] = [
   ['output-tool.txt', (text) => inState(text, /5: <[\s\S]*?ENDMSG/g, 'maxBal = (a1 :> 1', 'maxBal = (a1 :> 2')],
 ];
 
-/** Changes a state, everywhere where it is told. */
+/** Edits every occurrence of a state in a trace. */
 function inState(text: string, state: RegExp, before: string, after: string): string {
   const changed = text.replace(state, (found) => found.replace(before, after));
   if (changed === text) throw new Error('nothing was changed');
   return changed;
 }
 
-describe('what TLC writes', () => {
-  test.each(CHANGED)('%s; and a value that was changed is found at its step', async (name, change) => {
+describe("TLC's trace formats", () => {
+  test.each(CHANGED)("replays TLC's %s, and reports an altered value at the right step", async (name, change) => {
     folder.write({ [name]: recorded(name), [`changed-${name}`]: change(recorded(name)) });
     const good = await json('--traces', name);
     expect(good).toMatchObject({
@@ -87,7 +87,7 @@ describe('what TLC writes', () => {
     });
   });
 
-  test('a file of its simulation, and one in which a step is missing', async () => {
+  test('replays a TLC simulation file, and rejects it once a step is removed', async () => {
     const text = recorded('simulation');
     const second = /^\\\* <[^\n]*\nSTATE_3[\s\S]*?(?=^\\\* <[^\n]*\nSTATE_4)/m;
     const renumbered = text.replace(second, '').replace(/STATE_(\d+)/g, (_, n: string) => `STATE_${Number(n) > 3 ? Number(n) - 1 : n}`);
@@ -96,7 +96,7 @@ describe('what TLC writes', () => {
     expect((await json('--traces', 't_0_1')).code).toBe(20);
   });
 
-  test('what fails is explained', async () => {
+  test('a failed replay shows how the trace differs from the nearest valid step', async () => {
     const [name, change] = CHANGED[2] ?? ['', (text: string) => text];
     folder.write({ 'bad.txt': change(recorded(name)) });
     const { out } = await conform('--traces', 'bad.txt');
@@ -165,7 +165,7 @@ describe('many traces', () => {
     expect(model?.transitions).toBe(120 * 12 - 4);
   });
 
-  test('a file that is broken ends the run, whichever thread meets it', async () => {
+  test('a truncated trace file fails the run, with one thread or two', async () => {
     const name = 'many/behaviour-99.itf.json';
     const text = folder.read(name);
     folder.write({ [name]: text.slice(0, text.length / 2) });
@@ -177,7 +177,7 @@ describe('many traces', () => {
     folder.write({ [name]: text });
   });
 
-  test('what is no trace is passed over, and that is said; an empty file is not', async () => {
+  test('skips and lists files that are not traces, but rejects an empty file', async () => {
     folder.write({ 'mixed/a.txt': recorded('output.txt'), 'mixed/M.tla': '---- MODULE M ----\n====\n', 'mixed/notes.md': '# Notes\n' });
     const { code, out } = await conform('--traces', 'mixed');
     expect(code).toBe(0);
@@ -190,11 +190,11 @@ describe('many traces', () => {
     });
   });
 
-  // The third trace is wrong; without it, what was done is no pass either.
+  // The third trace is wrong. A run that stops before it is incomplete.
   test.each([
     [20, 20, 'divergent', expect.stringMatching(/behaviour-3\.itf\.json: /)],
     [2, 21, 'incomplete', 'paxos/small: interrupted'],
-  ])('interrupted after %i traces', async (most, exitCode, verdict, message) => {
+  ])('a replay interrupted after %i traces reports those traces and does not pass', async (most, exitCode, verdict, message) => {
     let asked = 0;
     const interrupted = (): boolean => ++asked > most;
     const argv = ['conform', 'paxos', '--model', 'small', '--traces', 'many', '--workers', '1', '--json'];

@@ -1,4 +1,4 @@
-/** `--report`: one page and one summary of each command, true from the start of the run, and with nothing in them that a user's text could do. */
+/** `--report` writes an HTML page and a Markdown summary. Both are accurate from the start of the run, and escape users' text. */
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { MutantReport } from '../../../conformance/mutation/verdict.ts';
 import { type Exhibits, NO_EXHIBITS, type Run } from '../../../conformance/runner/report/finding.ts';
@@ -25,11 +25,11 @@ function shown(html: string): string {
     .replace(/\s+/g, ' ');
 }
 
-test('check: what was proved, coverage with marks, and the states by depth', async () => {
+test('the report of check shows the claim, coverage gaps and states per depth', async () => {
   folder.write(COUNTER);
   const { code, out } = await folder.run(['check', 'Up.tla', '--report', 'made/for/it']);
   expect(code).toBe(0);
-  // Counted for the report, not for the terminal.
+  // --report collects coverage without printing it.
   expect(out).not.toContain('seen both true and false');
   const html = folder.read('made/for/it/index.html');
   const text = shown(html);
@@ -42,7 +42,7 @@ test('check: what was proved, coverage with marks, and the states by depth', asy
   expect(markdown).toContain('- Down was never taken');
 });
 
-test('a page needs nothing else: no script, no address', async () => {
+test('the HTML report is self-contained, with no scripts or external URLs', async () => {
   folder.write(COUNTER);
   await folder.run(['check', 'Up.tla', '--report', 'r']);
   const html = folder.read('r/index.html');
@@ -50,7 +50,7 @@ test('a page needs nothing else: no script, no address', async () => {
   expect(html.startsWith('<!doctype html>\n<html lang="en">')).toBe(true);
 });
 
-test('check: a violation comes with its way', async () => {
+test('the report of a violation shows its trace', async () => {
   folder.write(
     spec(
       'Two',
@@ -65,7 +65,7 @@ test('check: a violation comes with its way', async () => {
   expect(shown(html)).toMatch(/1 Step\(.*2 Step\(/);
 });
 
-test('conform: the page says from the start that the run did not end, until the result replaces it', async () => {
+test('the report of conform says "incomplete" during the run, and shows the result afterwards', async () => {
   folder.write({
     ...COUNTER,
     'binding.mjs': `import { readFileSync, writeFileSync } from 'node:fs';
@@ -88,13 +88,13 @@ export const up = { ...binding, open: (use) => use(binding) };
   expect(folder.read('during-summary.md')).toContain('### lockstep conform: incomplete');
   const html = folder.read('r/index.html');
   expect(shown(html)).toContain('the specification takes Up here, the code does not');
-  // The name of the protocol is text, wherever it stands.
+  // The protocol's name must be escaped everywhere.
   expect(html).toContain('&lt;img src=x onerror=alert(1)&gt;/default');
   expect(html).not.toContain('<img');
   expect(folder.read('r/summary.md')).not.toContain('<img');
 });
 
-test('a run that fails says so in the report, too', async () => {
+test('the report shows evaluation errors and missing files', async () => {
   folder.write(spec('Odd', 'Init == x = 0\nNext == x\' = "a" + 1'));
   expect((await folder.run(['check', 'Odd.tla', '--report', 'r'])).code).toBe(75);
   expect(shown(folder.read('r/index.html'))).toContain('lockstep check: failed');
@@ -102,7 +102,7 @@ test('a run that fails says so in the report, too', async () => {
   expect(shown(folder.read('r/index.html'))).toContain('None.tla cannot be read');
 });
 
-test('a folder that cannot be made is refused before the work', async () => {
+test('a report folder that cannot be created is rejected before the check starts', async () => {
   folder.write({ ...COUNTER, r: 'a file' });
   const { code, err, out } = await folder.run(['check', 'Up.tla', '--report', 'r']);
   expect([code, out]).toEqual([1, '']);
@@ -133,7 +133,7 @@ describe('the scoreboard', () => {
     exhibits: () => ({ ...NO_EXHIBITS, ...exhibits }),
   });
 
-  test('counts bugs that were caught, and controls apart', () => {
+  test('the mutation report counts caught bugs and harmless controls separately', () => {
     const mutants = [mutant('M1', 'killed'), mutant('M2', 'survived'), mutant('C1', 'equivalent', true)];
     const html = page(run({ mutants }));
     expect(html).toContain('<p class="bad">1 of 2 bugs caught; 1 of 1 control (harmless changes)');

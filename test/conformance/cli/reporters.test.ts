@@ -1,4 +1,4 @@
-/** `--reporter`: where documents go, what they say of each outcome, and that no run that failed leaves one that reads as a pass. */
+/** `--reporter`: where reports go and what they contain. A failed run must never leave a passing report. */
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { mutationReport } from '../../../conformance/cli/print/mutation.ts';
 import { Reporting } from '../../../conformance/cli/shared/reporting.ts';
@@ -21,7 +21,7 @@ afterEach(() => {
 const counter = "Init == x = 0\nUp == x < 3 /\\ x' = x + 1\nNext == Up\nSmall == x < 2\nLow == x < 9\n";
 const OK = 'INIT Init\nNEXT Next\nINVARIANT Low\nCHECK_DEADLOCK FALSE\n';
 
-/** The cases of a document, as "name: verdict". */
+/** The test cases of a JUnit report, as "name: verdict". */
 function cases(root: Element): readonly string[] {
   return elements(root, 'testcase').map((c) => {
     const [child] = c.children;
@@ -29,7 +29,7 @@ function cases(root: Element): readonly string[] {
   });
 }
 
-/** What each reporter says of a run: whether it reads as a pass. */
+/** Whether the named reporter's output shows a pass. */
 function passes(name: string, text: string): boolean {
   if (name === 'junit') {
     const root = readXml(text);
@@ -85,7 +85,7 @@ describe('a check', () => {
       ['all reachable states: incomplete', 'invariant Low: incomplete'],
     ],
   ];
-  it.each(outcomes)('%s', async (_, body, config, code, found) => {
+  it.each(outcomes)("JUnit, GitHub and SARIF reports match a check's outcome: %s", async (_, body, config, code, found) => {
     folder.write(spec('M', body, config));
     const ran = await folder.run(['check', 'M.tla', '--reporter', 'junit']);
     expect(ran.code).toBe(code);
@@ -93,7 +93,7 @@ describe('a check', () => {
     for (const name of NAMES) expect(passes(name, (await folder.run(['check', 'M.tla', `--reporter=${name}`])).out), name).toBe(code === 0);
   });
 
-  it('that reached a limit, or did not see what it was to see, is no pass', async () => {
+  it('no reporter shows a pass after a state limit or missing coverage', async () => {
     folder.write(spec('M', counter, OK));
     for (const more of [
       ['--max-states', '2'],
@@ -107,7 +107,7 @@ describe('a check', () => {
     }
   });
 
-  it('names the places of steps that are defined in the module of an instance', async () => {
+  it('SARIF locates a step that is defined in an instantiated module', async () => {
     folder.write({
       'Lamp.tla':
         "---- MODULE Lamp ----\nVARIABLE on\nInit == on = FALSE\nSwitch == on' = ~on\nNext == Switch\nSpec == Init /\\ [][Next]_on\n====\n",
@@ -122,7 +122,7 @@ describe('a check', () => {
     });
   });
 
-  it('names the places of the property and of each step', async () => {
+  it('reports give the source lines of the violated property and of each step', async () => {
     folder.write(spec('M', counter, 'INIT Init\nNEXT Next\nINVARIANT Small\n'));
     const { out } = await folder.run(['check', 'M.tla', '--reporter', 'sarif']);
     const [result] = JSON.parse(out).runs[0].results;
@@ -141,16 +141,16 @@ describe('a check', () => {
   });
 });
 
-describe('documents', () => {
+describe('report destinations', () => {
   beforeEach(() => folder.write(spec('M', counter, OK)));
 
-  it('on stdout leave the text to stderr', async () => {
+  it('a reporter on stdout moves the normal output to stderr', async () => {
     const ran = await folder.run(['check', 'M.tla', '--reporter', 'junit']);
     expect(ran.out).toMatch(/^<\?xml/);
     expect(ran.err).toMatch(/^OK no violation/);
   });
 
-  it('in files leave stdout as it is, several of them at once', async () => {
+  it('several reporters can write to files while stdout keeps the normal output', async () => {
     const argv = ['check', 'M.tla', ...NAMES.flatMap((name) => ['--reporter', `${name}=out.${name}`])];
     const ran = await folder.run([...argv, '--json']);
     expect(JSON.parse(ran.out)).toMatchObject({ verdict: 'ok' });
@@ -168,24 +168,24 @@ describe('documents', () => {
     [['--reporter', 'junit=a', '--reporter', 'sarif=./a'], /Two reporters cannot write to the same file/],
     [['--reporter', 'junit=nowhere/a.xml'], /there is no folder nowhere/],
   ];
-  it.each(wrong)('are refused: %j', async (argv, message) => {
+  it.each(wrong)('rejects the reporter options %j', async (argv, message) => {
     const ran = await folder.run(['check', 'M.tla', ...argv]);
     expect(ran.code).toBe(1);
     expect(ran.err).toMatch(message);
-    // Of what was asked for and can be written, none reads as a pass.
+    // Any report that is still written must not show a pass.
     if (argv.includes('--json')) expect(JSON.parse(ran.out)).toMatchObject({ verdict: 'error', error: { class: 'usage' } });
     else if (ran.out !== '') expect(passes('junit', ran.out)).toBe(false);
     expect(ran.err).not.toMatch(/internal/);
   });
 
-  it('are not made of a call for help', async () => {
+  it('--help writes no report', async () => {
     const ran = await folder.run(['check', '--help', '--reporter', 'junit=a.xml']);
     expect(ran.code).toBe(0);
     expect(ran.out).toContain('--reporter <name[=file]>');
     expect(folder.list()).not.toContain('a.xml');
   });
 
-  it('summarize the run where GitHub asks for it, once, also when it fails', async () => {
+  it('the github reporter appends one summary to GITHUB_STEP_SUMMARY, even if the run fails', async () => {
     folder.write({ 'summary.md': 'before\n' });
     vi.stubEnv('GITHUB_STEP_SUMMARY', `${folder.path}/summary.md`);
     await folder.run(['check', 'M.tla', '--reporter', 'junit=a.xml']);
@@ -196,7 +196,7 @@ describe('documents', () => {
     expect(folder.read('summary.md')).toMatch(/### lockstep check: failed\n\nNot proved: The specification Nowhere\.tla cannot be read/);
   });
 
-  it('name files from the root of the repository where that is above', async () => {
+  it('annotation paths are relative to GITHUB_WORKSPACE if it contains the working directory', async () => {
     folder.write({ 'part/M.tla': folder.read('M.tla'), 'part/M.cfg': 'INIT Init\nNEXT Next\nINVARIANT Small\n' });
     const part = new Folder(`${folder.path}/part`);
     expect((await part.run(['check', 'M.tla', '--reporter', 'github'])).out).toMatch(/^::error file=M\.tla,/);
@@ -217,10 +217,10 @@ const BINDING = `const binding = {
 export const count = { ...binding, open: (use) => OPEN };
 `;
 
-/** A module that was loaded once is not loaded again. */
+/** Each binding gets a new file name, because Node caches loaded modules. */
 let modules = 0;
 
-/** A binding to the counter; `step`: the code of its action. */
+/** Writes a binding to the counter, whose action has the code `step`. */
 function bind(step: string, open = 'use(binding)'): string {
   modules += 1;
   const code = `code${modules}.mjs`;
@@ -233,14 +233,14 @@ function bind(step: string, open = 'use(binding)'): string {
 }
 
 describe('a conformance run', () => {
-  it('is a case for each model, and one for the actions of each binding', async () => {
+  it("conform's JUnit report has one case per model, plus one for action coverage", async () => {
     const file = bind('(s.x < 3 ? { x: s.x + 1 } : undefined)');
     const ran = await folder.run(['conform', file, '--reporter', 'junit']);
     expect(ran.code).toBe(0);
     expect(cases(readXml(ran.out))).toEqual(['count/default: passed', 'every action is taken: passed']);
   });
 
-  it('names the code and the specification where they differ, and what led there', async () => {
+  it('a divergence is reported with its trace and its locations in code and specification', async () => {
     const file = bind('(s.x < 3 ? { x: s.x === 1 ? 1 : s.x + 1 } : undefined)');
     const argv = ['conform', file, '--trace-out', 'd.itf.json', '--reporter', 'sarif=a.sarif', '--reporter', 'github'];
     const ran = await folder.run(argv, { colors: true });
@@ -261,7 +261,7 @@ describe('a conformance run', () => {
     expect(result.properties.details).not.toContain('\u001b');
   });
 
-  it('is no pass if an action was never taken, or a limit reached', async () => {
+  it("conform's report does not pass if an action was never taken or a limit was reached", async () => {
     const file = bind('(s.x < 3 ? { x: s.x + 1 } : undefined)');
     for (const name of NAMES) {
       expect(passes(name, (await folder.run(['conform', file, '--max-states', '2', '--reporter', name])).out), name).toBe(false);
@@ -280,7 +280,7 @@ describe('a conformance run', () => {
   });
 });
 
-describe('a run that fails in another way', () => {
+describe('errors and interrupts', () => {
   const ends: readonly (readonly [name: string, argv: () => readonly string[], code: number, rule: string])[] = [
     ['wrong option', () => ['check', 'M.tla', '--bogus'], 1, 'usage'],
     ['wrong value', () => ['check', 'M.tla', '--max-states', 'many'], 1, 'usage'],
@@ -291,9 +291,9 @@ describe('a run that fails in another way', () => {
     ['evaluation of a binding', () => ['conform', 'nowhere.mjs'], 1, 'usage'],
     ['defect', () => ['conform', bind('undefined', '{ throw new Error("planted"); }')], 70, 'internal'],
   ];
-  it.each(ends)('%s', async (_, argv, code, rule) => {
+  it.each(ends)('an error replaces old reports with failing ones: %s', async (_, argv, code, rule) => {
     folder.write({ ...spec('M', counter, OK), ...spec('P', 'Init == x = (0'), 'Bad.cfg': `${OK}INVARIANT Nope\n` });
-    // What an earlier run left there must not stand for this one.
+    // Reports from an earlier run must be overwritten.
     folder.write(Object.fromEntries(NAMES.map((name) => [`out.${name}`, 'passed'])));
     const words = argv();
     const ran = await folder.run([...words, ...NAMES.flatMap((name) => ['--reporter', `${name}=out.${name}`])]);
@@ -305,13 +305,13 @@ describe('a run that fails in another way', () => {
     expect(passes('junit', printed.out)).toBe(false);
   });
 
-  it('names the place of an error', async () => {
+  it('a GitHub annotation gives the line and column of a syntax error', async () => {
     folder.write(spec('P', 'Init == x = (0'));
     const { out } = await folder.run(['check', 'P.tla', '--reporter', 'github']);
     expect(out).toMatch(/^::error file=P\.tla,line=\d+,col=\d+,title=/);
   });
 
-  it('that was interrupted', async () => {
+  it('no reporter shows a pass after an interrupt', async () => {
     folder.write(spec('M', "Init == x = 0\nNext == x' = x + 1", 'INIT Init\nNEXT Next\n'));
     for (const name of NAMES) {
       const ran = await folder.run(['check', 'M.tla', '--reporter', name, '--max-states', '100000'], { interrupted: () => true });
@@ -320,7 +320,7 @@ describe('a run that fails in another way', () => {
     }
   });
 
-  it('that is ended by force leaves documents that say so', async () => {
+  it('reports say "incomplete" during the run, in case the process is killed', async () => {
     folder.write({ ...spec('M', "Init == x = 0\nNext == x' = x + 1", 'INIT Init\nNEXT Next\n'), 'out.xml': 'passed' });
     let during = '';
     const ran = await folder.run(['check', 'M.tla', '--max-states', '100000', '--reporter', 'github', '--reporter', 'junit=out.xml'], {
@@ -353,7 +353,7 @@ describe('mutants', () => {
     message: 'why',
   });
 
-  it('pass if they are caught, controls if they are not', () => {
+  it("a mutant's finding passes if it is killed, and a harmless control's if it is not", () => {
     const reports = [
       report('X1', 'killed'),
       report('X2', 'survived'),
@@ -402,12 +402,12 @@ describe('a report that does not fit the exit code', () => {
   const one: Finding = { suite: 'S', name: 'one', seconds: 0, verdict: 'passed' };
   const of = (...findings: readonly Finding[]): Report => ({ findings, claim: '', command: 'lockstep check' });
 
-  it('says so', () => {
+  it('adds an "incomplete" case if all findings passed but the exit code is not 0', () => {
     expect(end(0, of(one))).toEqual(['one: passed']);
     expect(end(21, of(one))).toEqual(['one: passed', 'the run: incomplete']);
   });
 
-  it('is none if nothing was checked', () => {
+  it('a report with no decided findings is incomplete, even with exit code 0', () => {
     expect(end(0)).toEqual(['the run: incomplete']);
     expect(end(0, of())).toEqual(['the run: incomplete']);
     expect(end(0, of({ suite: 'S', name: 'one', seconds: 0, verdict: 'undecided', message: 'why' }))).toEqual([

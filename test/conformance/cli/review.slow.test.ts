@@ -25,7 +25,7 @@ beforeAll(async () => {
 });
 afterAll(() => folder.remove());
 
-/** Reviews the project with another text in one of its files. */
+/** Reviews the project after a temporary text replacement in one file. */
 async function reviewed(file: string, right: string, wrong: string, ...more: readonly string[]): Promise<Ran> {
   const before = project.read(file);
   expect(before).toContain(right);
@@ -38,34 +38,34 @@ async function reviewed(file: string, right: string, wrong: string, ...more: rea
   }
 }
 
-/** What stands in the document, without how long it took. */
+/** The sample outputs in docs/review.md, which omit timings. */
 const shown = [...readFileSync(new URL('../../../docs/review.md', import.meta.url), 'utf8').matchAll(/```text\n(.*?)```/gs)].map(
   ([, text]) => text,
 );
 const withoutTime = (text: string): string => text.replace(/ \([\d.]+ s\)\n$/, '\n');
 
 describe('a change of the code', () => {
-  test('is told with a shortest way to an example, as the document has it', async () => {
+  test('reports a changed step with a shortest example, exactly as docs/review.md shows', async () => {
     const { code, out } = await reviewed('src/counter.ts', '> limit', '>= limit');
     expect(code).toBe(0);
     expect(withoutTime(out)).toBe(shown[0]);
   });
 
-  test('that changes no step is found to be none, and the model kills its mutants', async () => {
+  test('a refactoring is reported as unchanged, and its mutants are killed', async () => {
     const { out, code } = await reviewed('src/counter.ts', 's.count + k > limit', 'limit < k + s.count', '--exit-code');
     expect(code).toBe(0);
     expect(out).toMatch(/\d of \d mutants? killed: counter\/default/);
     expect(withoutTime(out).trimEnd().split('\n').at(-1)).toBe(shown[1]?.trimEnd());
   });
 
-  test.each(['--mutant-seconds', '--slips'])('is not mutated with %s 0', async (option) => {
+  test.each(['--mutant-seconds', '--slips'])('%s 0 turns off mutation of the changed code', async (option) => {
     const mutants = async (seconds: string): Promise<readonly unknown[]> =>
       JSON.parse((await reviewed('src/counter.ts', 's.count + k > limit', 'limit < k + s.count', '--json', option, seconds)).out).slips;
     expect(await mutants('0')).toEqual([]);
     expect(await mutants('600')).not.toEqual([]);
   });
 
-  test('is not called none where a model was explored in part', async () => {
+  test('the review is incomplete if a model was only partly explored', async () => {
     const { out, code } = await reviewed(
       'src/counter.ts',
       's.count + k > limit',
@@ -79,13 +79,13 @@ describe('a change of the code', () => {
     expect(out).toContain('Partly explored: counter/default (');
   });
 
-  test('in a comment needs no run', async () => {
+  test('a change to a comment runs no model', async () => {
     const { out } = await reviewed('src/counter.ts', '/**', '/** Indeed:');
     expect(out).toContain('No model runs anything that changed');
   });
 });
 
-test('what changes in code and specification alike, and breaks a property, is told', async () => {
+test('reports a property violation if code and specification make the same bad change', async () => {
   const spec = project.read('spec/Counter.tla');
   const wrong = spec.replace('count + k <= Limit', 'count + k <= Limit + 1');
   expect(wrong).not.toBe(spec);
@@ -104,7 +104,7 @@ test('a step that only the new specification allows is attributed to the specifi
   expect(out).toMatch(/Code and specification disagree on Add\(\d\): only the specification takes it/);
 });
 
-test('the comment under a pull request, and the documents for tools', async () => {
+test('writes the review as a pull request comment, as SARIF and as HTML', async () => {
   const files = ['--markdown', 'review.md', '--reporter', 'sarif=review.sarif', '--report', 'report'];
   await reviewed('src/counter.ts', '> limit', '>= limit', ...files);
   expect(project.read('review.md')).toMatch(/^<!-- lockstep review -->\n\n### REFUTED 1 action changed \(Add\)/);
@@ -115,14 +115,14 @@ test('the comment under a pull request, and the documents for tools', async () =
   expect(project.read('report/index.html')).toContain('The path there: Add is no longer possible');
 });
 
-test('what cannot be compared is refused', async () => {
+test('rejects an unknown revision, binding or model, and a folder outside git', async () => {
   expect(await project.run(['review', 'nobody'])).toMatchObject({ code: 1 });
   expect((await project.run(['review', '--binding', 'none.ts'])).err).toContain('There is no file none.ts');
   expect((await project.run(['review', '--model', 'none'])).err).toContain('There is no model none; there are: counter/default');
   expect((await folder.run(['review'])).err).toContain('not a git repository');
 });
 
-test('the explorer opens the state that a link names', async () => {
+test("a change's explorer link opens the state where the step differs", async () => {
   const { out } = await reviewed('src/counter.ts', '> limit', '>= limit', '--json', '--explorer', 'https://example.org/explorer/');
   const [{ explorer }] = JSON.parse(out).changes;
   const link = parseLink(new URL(explorer).hash);
@@ -160,13 +160,13 @@ export function step(limit, s, action) {
     git('commit', '--message', 'Use match');
   });
 
-  test('has a change in an arm attributed to that action alone, and the arm is mutated', async () => {
+  test('a change in a match arm is attributed only to that action, and is mutated', async () => {
     const { out } = await reviewed('src/step.ts', 'Add(limit, s, k)', 'Add(+limit, s, k)');
     expect(out).toMatch(/^ {2}step .*: used by Add$/m);
     expect(out).toMatch(/2 of 2 mutants killed/);
   });
 
-  test('has a change in a recipe attributed to that action alone, and the write is mutated', async () => {
+  test('a change in an immer recipe is attributed only to that action, and is mutated', async () => {
     const { out } = await reviewed('src/step.ts', 's.count - 1', '-1 + s.count');
     expect(out).toMatch(/^ {2}Remove /m);
     expect(out).not.toMatch(/^ {2}(Add|step) /m);

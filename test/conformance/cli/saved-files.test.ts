@@ -1,4 +1,4 @@
-/** Each command reads files as people save them, and from pipes. */
+/** Commands read files in common encodings and layouts, and from pipes. */
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -40,27 +40,27 @@ async function validated(log: string | Uint8Array, ...more: readonly string[]): 
 }
 
 describe('a log', () => {
-  it.each(SAVED)('in %s', async (_, saved) => {
+  it.each(SAVED)('validate reads a log saved as %s', async (_, saved) => {
     expect(await validated(saved(LOG))).toMatchObject({ code: 0, events: 2 });
   });
 
-  it('may have its keys in any order, and any spacing', async () => {
+  it('a log header may have any key order and spacing', async () => {
     folder.write({ 'q.ndjson': ' { "groups": [{"b": 2, "a": 1}], "process": "q", "protocol": "lamp", "trace": 1 }\n' });
     expect(await validated(LOG, 'q.ndjson')).toMatchObject({ code: 0, processes: ['p', 'q'] });
   });
 
   it.each<[string, string | Uint8Array, string]>([
     ['a malformed last line', `${LOG}{"action":"Set",}\n`, 'p.ndjson:4: this line is not a JSON object'],
-    ['the same without a line end', `${LOG}{"action":"Set",}`, 'p.ndjson:4: this line is not a JSON object'],
-    ['a last line that lacks a brace, but not its end', `${LOG}{"action":"Set"\n`, 'p.ndjson:4: this line is not a JSON object'],
+    ['a malformed last line without a newline', `${LOG}{"action":"Set",}`, 'p.ndjson:4: this line is not a JSON object'],
+    ['a last line that has its newline but no closing brace', `${LOG}{"action":"Set"\n`, 'p.ndjson:4: this line is not a JSON object'],
     ['a malformed line before a restart', `${LOG}{"action":Set}\n${LOG}`, 'p.ndjson:4: this line is not a JSON object'],
     ['two lines run together', `${LOG}${SET.trim()}${SET.trim()}`, 'p.ndjson:4: this line is not a JSON object'],
     ['a line of a group that does not exist', `${LOG}{"g":1,"turn":1,"action":"Set"}\n`, 'p.ndjson:4: "g" is 1'],
     ['a group as a string', `${LOG}{"g":"0","action":"Set"}\n`, 'p.ndjson:4: "g" is "0"'],
     ['the log of another process', LOG + header('q'), 'p.ndjson:4: a log of q begins'],
-    ['Windows-1252', latin(LOG), 'p.ndjson:3: this line contains bytes that are not UTF-8'],
-    ['gzip', gzipSync(LOG), 'p.ndjson is compressed'],
-  ])('is refused for %s', async (_, log, message) => {
+    ['Windows-1252 encoding', latin(LOG), 'p.ndjson:3: this line contains bytes that are not UTF-8'],
+    ['gzip compression', gzipSync(LOG), 'p.ndjson is compressed'],
+  ])('validate rejects a log with %s', async (_, log, message) => {
     expect(await validated(log)).toMatchObject({ code: 1, error: { message: expect.stringContaining(message) } });
   });
 
@@ -68,24 +68,27 @@ describe('a log', () => {
     ['at the end', `${LOG}{"action":"Set","to":"}`],
     ['within a character', Buffer.from(`${LOG}{"to":"ü`).subarray(0, -1)],
     ['before a restart', `${LOG}{"action":"Se\n${header('p')}${START.replace('aus', 'grün')}`],
-  ])('may have a line that a crash cut off %s, which is noted', async (_, log) => {
+  ])('validate skips a log line that a crash truncated %s, and prints a note', async (_, log) => {
     expect(await validated(log)).toMatchObject({ code: 0, notes: [expect.stringMatching(/^p\.ndjson:4: .*skipped/)] });
     expect((await folder.run(['validate', 'p.ndjson', '--spec', 'TraceLamp.tla'])).out).toMatch(/^Note: p\.ndjson:4: /m);
   });
 
-  it('under another name in a folder is noted', async () => {
+  it('validate notes that it skips a rotated log in the folder', async () => {
     folder.write({ 'logs/p.ndjson': LOG, 'logs/q.ndjson.1': header('q'), 'logs/README': '' });
     const { out } = await folder.run(['validate', 'logs', '--spec', 'TraceLamp.tla', '--json']);
     expect(JSON.parse(out).notes).toEqual([expect.stringContaining('q.ndjson.1 is skipped')]);
   });
 
-  it.each(['', ',"taken":false', ',"m":{"from":"q"}'])('has no verdict at an action that the specification lacks: %s', async (more) => {
-    expect(await validated(`${LOG}{"action":"Dim"${more}}\n`)).toMatchObject({
-      code: 21,
-      message: expect.stringContaining('p.ndjson:4 has the event "Dim"'),
-      unknown: { file: 'p.ndjson', line: 4, event: 'Dim' },
-    });
-  });
+  it.each(['', ',"taken":false', ',"m":{"from":"q"}'])(
+    'validation is incomplete if the log has an action that the specification lacks: %s',
+    async (more) => {
+      expect(await validated(`${LOG}{"action":"Dim"${more}}\n`)).toMatchObject({
+        code: 21,
+        message: expect.stringContaining('p.ndjson:4 has the event "Dim"'),
+        unknown: { file: 'p.ndjson', line: 4, event: 'Dim' },
+      });
+    },
+  );
 });
 
 describe('bytes that are not UTF-8', () => {
@@ -94,7 +97,7 @@ describe('bytes that are not UTF-8', () => {
     return folder.run(['check', 'Old.tla']);
   };
 
-  it('do no harm in comments', async () => {
+  it('invalid UTF-8 is accepted in comments', async () => {
     expect(await checked('Init == x = "a" \\* größer\n(* é *)', 'INIT Init \\* ß\nNEXT Next')).toMatchObject({ code: 0 });
   });
 
@@ -103,16 +106,19 @@ describe('bytes that are not UTF-8', () => {
     ['a module', 'Init ==\u00a0x = 1', undefined, /Old\.tla:4:8: .*not UTF-8/],
     ['a configuration', 'CONSTANT C\nInit == x = C', 'INIT Init NEXT Next\nCONSTANT C = "é"', /Old\.cfg:2:14: .*not UTF-8/],
     ['JSON', 'J == INSTANCE Json\nInit == x = J!JsonDeserialize("old.json")', undefined, /old\.json cannot be read: line 2 .*not UTF-8/],
-  ])('are refused in %s', async (_, body, config, message) => {
+  ])('invalid UTF-8 is rejected in %s', async (_, body, config, message) => {
     save('old.json', latin('[\n"é"]'));
     const { code, out, err } = await checked(body, config);
     expect(code).not.toBe(0);
     expect(out + err).toMatch(message);
   });
 
-  it.each(['{"x":1}\n{"x":"\udce9"}', 'State 1: <Initial predicate>\nx = "\udce9"\n'])('are refused in the trace %j', (text) => {
-    expect(() => openTraces(text, 't')).toThrow(/^t:2:\d+: .*not UTF-8/);
-  });
+  it.each(['{"x":1}\n{"x":"\udce9"}', 'State 1: <Initial predicate>\nx = "\udce9"\n'])(
+    'invalid UTF-8 is rejected in the trace %j',
+    (text) => {
+      expect(() => openTraces(text, 't')).toThrow(/^t:2:\d+: .*not UTF-8/);
+    },
+  );
 });
 
 describe('a trace in JSON', () => {
@@ -122,7 +128,7 @@ describe('a trace in JSON', () => {
     ['a dump of TLC with "vars" first', '{"vars":["x"],"counterexample":{"action":[],"state":[[1,{"x":1}]]}}', ['x']],
     ['lines with a variable named states', '{"states":1}\n{"states":2}\n', ['states']],
     ['lines that jq has indented', '{\n  "x": 1\n}\n{\n  "x": 2\n}\n', ['x']],
-  ])('is recognised: %s', (_, text, vars) => {
+  ])('recognises a JSON trace: %s', (_, text, vars) => {
     expect(openTraces(text, 't').map((trace) => trace.vars)).toEqual([vars]);
     folder.write({ 'traces/settings.json': '{"name":"x"}' });
     save('traces/t.json', Buffer.from(`\ufeff${text}`, 'utf16le'));
@@ -143,7 +149,7 @@ describe('a backup', () => {
     return found;
   };
 
-  it.each(SAVED)('in %s', async (_, saved) => {
+  it.each(SAVED)('reads a backup saved as %s', async (_, saved) => {
     for (const bytes of [saved(text), gzipSync(saved(text)), saved(text.trimEnd())]) expect(await restored(bytes)).toEqual(rows);
   });
 
@@ -151,7 +157,7 @@ describe('a backup', () => {
     [latin(text), /line 2 .*not UTF-8/],
     [Buffer.from(text.replace('"k"', '"j"')), /checksum/],
     [Buffer.from(text.slice(0, -9)), /truncated/],
-  ])('is still refused where it is damaged', async (bytes, message) => {
+  ])('rejects a backup with invalid UTF-8, a wrong checksum or a truncated end', async (bytes, message) => {
     await expect(restored(bytes)).rejects.toThrow(message);
   });
 });
@@ -166,7 +172,7 @@ describe('a pipe', () => {
       }),
     );
 
-  it('holds a log that is too large to keep in memory, for several threads', () => {
+  it('validate reads a large log from a pipe with two threads', () => {
     const long = SET.replaceAll('grün', 'grün'.repeat(5000)).repeat(30);
     folder.write({ 'two.ndjson': LOG.replace('}]', '},{}]') + long + START.replace('{', '{"g":1,') });
     expect(shell('validate <(cat two.ndjson) --spec <(cat TraceLamp.tla) --config TraceLamp.cfg --workers 2')).toMatchObject({
@@ -175,14 +181,14 @@ describe('a pipe', () => {
   });
 
   it.each([['check', '--engine', 'tlc'], ['crosscheck']])(
-    'is refused where another program would have to read it: %s',
+    '%s rejects a pipe, because an external engine would have to read it',
     async (...command) => {
       const { code, err } = await folder.run([...command, '/dev/null', '--config', 'TraceLamp.cfg']);
       expect({ code, err }).toMatchObject({ code: 1, err: expect.stringContaining('is a pipe') });
     },
   );
 
-  it('holds a specification or a configuration', () => {
+  it('check reads the specification and the configuration from pipes', () => {
     folder.write(spec('Piped', "Init == x = 0\nNext == x' = (x + 1) % 3"));
     expect(shell('check <(cat Piped.tla) --config /dev/stdin', folder.read('Piped.cfg'))).toMatchObject({ verdict: 'ok', distinct: 3 });
   });

@@ -1,24 +1,24 @@
-/** `lockstep simulate`, in its threads. */
+/** `lockstep simulate`, with its worker threads. */
 import { afterAll, expect, it } from 'vitest';
 import { Folder } from './support.ts';
 
 const folder = new Folder();
 afterAll(() => folder.remove());
 
-it('gives a thread one share of the seeds after another, to the last', async () => {
+it('a single worker runs all seeds, batch after batch', async () => {
   const { code, out } = await folder.run(['simulate', 'raft', '--seeds', '11', '--steps', '100', '--workers', '1', '--json']);
   expect(JSON.parse(out)).toMatchObject({ verdict: 'ok', complete: true, protocols: [{ protocol: 'raft', seeds: 11, validated: 1 }] });
   expect(code).toBe(0);
 });
 
-it('refuses what it does not know', async () => {
+it('rejects an unknown protocol or fault kind', async () => {
   expect((await folder.run(['simulate', 'zab'])).code).toBe(1);
   expect((await folder.run(['simulate', 'raft', '--without', 'rain'])).err).toContain('--without needs kinds of faults');
 });
 
 const SHORT = ['simulate', 'raft', '--seed', '1', '--steps', '100', '--workers', '1'];
 
-it('fails for a situation that never occurred only with --require-coverage', async () => {
+it('a scenario that never occurred fails the run only with --require-coverage', async () => {
   const alone = [...SHORT, '--nodes', '1'];
   const { code, out } = await folder.run([...alone, '--json']);
   expect([code, JSON.parse(out).protocols[0].situations['read-at-deposed-leader']]).toEqual([0, 0]);
@@ -35,7 +35,7 @@ it.each([
   ['uses its own random numbers', 'sum + Math.random()', '', 12, /MachinesAgree.* at state\.sum.*\n.*to repeat it: .*--machine/],
   ['has a codec that loses data', 'sum + n + 1', LOSSY, 12, /CodecRestores.*state\.sum is different/],
   ['throws', 'n.missing.field', '', 12, /NoError.*reading 'field'/],
-])("a user's state machine that %s gets its verdict", async (name, next, codec, exit, text) => {
+])('--machine gives the right verdict for a state machine that %s', async (name, next, codec, exit, text) => {
   const file = `${name}.mjs`;
   const machine = `{ ${codec} initial: { sum: 0 }, apply: ({ sum }, n) => ({ state: { sum: ${next} } }) }`;
   folder.write({ [file]: `export const machine = ${machine};\nexport const command = (random) => Math.floor(random() * 9);` });
@@ -43,7 +43,7 @@ it.each([
   expect([code, out]).toEqual([exit, expect.stringMatching(text)]);
 });
 
-it('names the export that the file of --machine lacks', async () => {
+it('reports a missing export in the --machine file', async () => {
   folder.write({ 'half.mjs': 'export const machine = { initial: 0, apply: (state) => ({ state }) };' });
   expect(await folder.run([...SHORT, '--machine', 'half.mjs'])).toMatchObject({
     code: 1,

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 
 interface Started {
   readonly child: ChildProcessWithoutNullStreams;
-  /** Everything on stdout, how it ended, when it has. */
+  /** Resolves to the stdout, exit code and signal when the process ends. */
   readonly ended: Promise<{ readonly out: string; readonly code: unknown; readonly signal: unknown }>;
 }
 
@@ -25,13 +25,13 @@ async function start(manner: 'heeds' | 'waits' | 'deaf' | 'lingers'): Promise<St
 }
 
 describe.each(['SIGTERM', 'SIGINT'] as const)('a command that gets %s', (signal) => {
-  it('ends in its own way, with what it has', async () => {
+  it('a command that obeys the signal prints its partial result and exits with 21', async () => {
     const { child, ended } = await start('heeds');
     child.kill(signal);
     expect(await ended).toEqual({ out: 'what there is\n', code: 21, signal: null });
   });
 
-  it('and does not end has its last words said', async () => {
+  it('the supervisor prints the fallback result if a command ignores the signal', async () => {
     const { child, ended } = await start('deaf');
     child.kill(signal);
     expect(await ended).toEqual({ out: 'last words\n', code: 21, signal: null });
@@ -39,18 +39,18 @@ describe.each(['SIGTERM', 'SIGINT'] as const)('a command that gets %s', (signal)
 });
 
 describe('a command that has ended', () => {
-  it('is not kept by what is left of it', async () => {
+  it('a finished command exits even if it left a timer running', async () => {
     const { ended } = await start('lingers');
     expect(await ended).toEqual({ out: 'what there is\n', code: 21, signal: null });
   });
 });
 
-describe('a command that is asked a second time, while it ends', () => {
+describe('a second signal during shutdown', () => {
   it.each([
-    // `timeout` sends it twice, and nobody is in a hurry.
+    // `timeout` sends SIGTERM twice, so a second SIGTERM must not force an exit.
     ['SIGTERM', 'what there is\n'],
     ['SIGINT', 'last words\n'],
-  ] as const)('by %s says %j', async (signal, said) => {
+  ] as const)('a second %s during shutdown forces an exit only for Ctrl-C (output %j)', async (signal, said) => {
     const { child, ended } = await start('waits');
     child.kill(signal);
     await once(child.stderr, 'data');

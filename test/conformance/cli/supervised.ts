@@ -1,4 +1,4 @@
-/** Started by supervise.slow.test.ts: a process that stands by a thread, which tells one result, and ends when it is asked to, or never, or not quite. */
+/** A supervised worker thread for supervise.slow.test.ts. The argument selects how the thread reacts to a stop request. */
 import { Worker } from 'node:worker_threads';
 import type { LastWords } from '../../../conformance/cli/shared/host.ts';
 import { supervise } from '../../../conformance/cli/start.ts';
@@ -9,7 +9,7 @@ const stop = new Int32Array(new SharedArrayBuffer(4));
 const terms = new Int32Array(new SharedArrayBuffer(4));
 const words: LastWords = { stdout: 'last words\n', stderr: '', exitCode: 21, patience: manner === 'deaf' ? 100 : 3_600_000 };
 
-// It looks up now and then, as a long computation does.
+// The thread polls the stop flag, as a long computation does.
 const thread = `
 const { parentPort, workerData: { stop, terms, words, manner } } = require('node:worker_threads');
 const rest = (ms) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);

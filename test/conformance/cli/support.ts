@@ -9,7 +9,7 @@ export interface Ran {
   readonly code: number;
   readonly out: string;
   readonly err: string;
-  /** What would have been said if the command had been stopped by force at the end. */
+  /** The fallback output for a forced stop, as last set by the command. */
   readonly lastWords: LastWords | undefined;
 }
 
@@ -21,7 +21,7 @@ export interface Surroundings {
   readonly interrupted?: () => boolean;
 }
 
-/** A folder that is gone when the test is. */
+/** A temporary folder in which to run commands. */
 export class Folder {
   readonly path: string;
 
@@ -62,7 +62,7 @@ export class Folder {
       out: (text) => {
         out += text;
       },
-      // How long a machine takes is no part of what a command says.
+      // Progress lines depend on the host's speed, so they are dropped by default.
       err: (text) => {
         if (around.live === false || !text.startsWith('... ')) err += text;
       },

@@ -40,7 +40,7 @@ describe('live displays', () => {
     expect(terminal.screen).toContain('all nodes have stopped');
   });
 
-  it('the progress line of conform has only whole parts at 80 columns', async (ctx) => {
+  it("conform's progress line fits 80 columns without cutting a field in half", async (ctx) => {
     const terminal = new Terminal(ctx, `exec ${COMMAND} conform raft --workers 2`, { cwd });
     // From the second line on, two models run, and their names do not fit beside the long form of the count.
     await expect.poll(() => terminal.erased.length).toBeGreaterThan(2);
@@ -49,7 +49,7 @@ describe('live displays', () => {
     expect(terminal.erased.filter((line) => !whole.test(line))).toEqual([]);
   });
 
-  it('a line that is too long loses its middle parts first, and counts wide characters twice', () => {
+  it('an overlong progress line drops its middle fields first, and counts wide characters twice', () => {
     const line = '3/9 done · 1 min left · 模型 starts · b starts · 4 s';
     expect([53, 52, 41, 20, 10, 6].map((columns) => fitted(line, columns))).toEqual([
       line,
@@ -83,7 +83,7 @@ describe('printed commands', () => {
     { start: 'npx lockstep', cwd: project.path, first: { PATH: pathWith(local), npm_config_user_agent: 'npm' }, PATH: pathWith() },
     { start: 'lockstep', cwd, first: {}, PATH: pathWith(global) },
     { start: shellWords(['node', program]), cwd, first: {}, PATH: pathWith(join(cwd, 'other')) },
-  ])('start with $start, which repeats the run', async ({ start, cwd: place, first, PATH }, ctx) => {
+  ])('the printed Repeat command starts with $start and works in a shell', async ({ start, cwd: place, first, PATH }, ctx) => {
     const env = { LOCKSTEP_COMMAND: '', npm_config_user_agent: undefined, npm_config_yes: 'false', PATH };
     const before = new Terminal(ctx, `${COMMAND} check M.tla`, { cwd: place, columns: 300, env: { ...env, ...first } });
     await before.ended;
@@ -96,7 +96,7 @@ describe('printed commands', () => {
     expect(JSON.parse(document)).toMatchObject({ property: 'Small', command: 'lockstep check M.tla --json' });
   });
 
-  it('recognise a clone, the script that pnpm installs, and a wrapper', () => {
+  it('printed commands use the right prefix in a clone, under pnpm and with LOCKSTEP_COMMAND', () => {
     expect(lockstepCommandIn(packageRoot(), { PATH: global })).toBe('npm run lockstep --');
     folder.write({
       'pnpm/node_modules/.bin/lockstep': '#!/bin/sh\nexec node "$basedir/../lockstep-consensus/bin/lockstep.mjs" "$@"\n',

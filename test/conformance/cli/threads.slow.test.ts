@@ -1,4 +1,4 @@
-/** `lockstep conform` with several models: in threads or one after the other, what it says is the same. */
+/** `lockstep conform` with several models gives the same output in parallel and in sequence. */
 import { existsSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { boardText } from '../../../conformance/cli/print/progress.ts';
@@ -21,7 +21,7 @@ Next == Up \\/ Down
 ====
 `;
 
-/** Bindings with one model each; `what` is what is wrong with them. */
+/** Bindings with one model each. `what` plants a mistake. */
 const BINDINGS = `const one = (protocol, config, what = {}) => {
   const binding = {
     protocol, spec: 'Count.tla', models: [{ name: 'm', config, size: 'default' }],
@@ -55,7 +55,7 @@ function write(list: string): void {
   });
 }
 
-/** A module that was loaded once is not loaded again. */
+/** Each run uses a new file name, because Node caches loaded modules. */
 let runs = 0;
 
 async function conform(list: string, argv: readonly string[], around?: Surroundings): Promise<Ran> {
@@ -64,13 +64,13 @@ async function conform(list: string, argv: readonly string[], around?: Surroundi
   return folder.run(['conform', `b${runs}.mjs`, ...argv], around);
 }
 
-/** What is said, but for the times and the command. */
+/** The output without timings and the Repeat line. */
 function said({ out }: Ran): string {
   return out.replace(/\d+\.\d+ s/g, 'T').replace(/^Repeat: .*$/m, '');
 }
 
 describe('several models', () => {
-  test('are reported in the order of the bindings, in threads as without', async () => {
+  test('models are reported in binding order, with one worker or several', async () => {
     const list = "short('a'), one('b', 'Long.cfg'), short('c')";
     const one = await conform(list, ['--workers', '1']);
     const two = await conform(list, ['--workers', '2']);
@@ -85,7 +85,7 @@ describe('several models', () => {
     ]);
   });
 
-  test('of which two diverge: both are explained, and the first one has the trace file that was named', async () => {
+  test('reports both of two divergent models, and writes the first trace to --trace-out', async () => {
     const list = "short('a', { wrong: 4 }), short('b'), short('c', { wrong: 3 })";
     const { code, out } = await conform(list, ['--workers', '3', '--trace-out', 'd.itf.json', '--json']);
     expect(code).toBe(20);
@@ -108,12 +108,17 @@ describe('several models', () => {
 
   test.each<[string, string, number, RegExp]>([
     [
-      'that does not fit',
+      'whose binding is invalid',
       "short('a'), short('b', { variables: { m: () => 0 } }), one('c', 'Gone.cfg')",
       151,
       /binding of b does not fit .*\n +variables\.m: /,
     ],
-    ['that is not there', "short('a'), one('b', 'Gone.cfg'), short('c', { variables: { m: () => 0 } })", 1, /Gone\.cfg cannot be read/],
+    [
+      'whose configuration is missing',
+      "short('a'), one('b', 'Gone.cfg'), short('c', { variables: { m: () => 0 } })",
+      1,
+      /Gone\.cfg cannot be read/,
+    ],
     [
       'whose code fails',
       "one('a', 'Long.cfg'), short('b', { actions: () => { throw new TypeError('no luck'); } })",
@@ -126,17 +131,17 @@ describe('several models', () => {
       70,
       /the thread that checked a\/m ended with code 0/,
     ],
-  ])('the first one %s is the error of the run', async (_, list, code, message) => {
+  ])('a parallel run fails with the error of the first model %s', async (_, list, code, message) => {
     const ran = await conform(list, ['--workers', '3']);
     expect(ran).toMatchObject({ code, out: '', err: expect.stringMatching(message) });
   });
 
-  test('end when the user does not want to wait, with what they have', async () => {
+  test('an interrupt stops all running models and reports them as incomplete', async () => {
     let asked = 0;
     const interrupted = (): boolean => ++asked > 30;
     const { code, out, lastWords } = await conform(
       "one('a', 'Endless.cfg'), one('b', 'Endless.cfg'), short('c')",
-      // The limit takes the place of the one for states without end.
+      // An explicit limit replaces the default limit for infinite state spaces.
       ['--workers', '2', '--json', '--max-states', '1000000000'],
       { interrupted },
     );
@@ -145,7 +150,7 @@ describe('several models', () => {
     expect(JSON.parse(lastWords?.stdout ?? '')).toMatchObject({ verdict: 'incomplete' });
   });
 
-  test('say on a terminal what runs', async () => {
+  test('the progress line on a terminal lists the running models', async () => {
     const { err } = await conform("short('a'), short('b'), short('c')", ['--workers', '2'], { live: true });
     expect(err).toContain('\r\u001b[2K0 of 3 models done · a/m starts · 0.');
     expect(err.endsWith('\r\u001b[2K')).toBe(true);
@@ -164,8 +169,8 @@ describe('several models', () => {
   });
 });
 
-describe('a binding whose steps are several of the specification', () => {
-  /** Counts up twice at once where it can; `step` is what it says of that. */
+describe('a binding that maps one code step to several specification steps', () => {
+  /** A binding that counts up by two. `claim` is the list of specification steps that it maps this step to. */
   const twice = (claim: string): string => `(() => {
     const up = { name: 'Up', parameters: [] };
     const binding = {
@@ -181,7 +186,7 @@ describe('a binding whose steps are several of the specification', () => {
     return { ...binding, open: (use) => use(binding) };
   })()`;
 
-  test('is shown to refine, beside one that is identical', async () => {
+  test('one run reports a multi-step binding as "refines" and a one-to-one binding as "identical"', async () => {
     const list = `short('a'), ${twice('[up, up]')}`;
     const { code, out } = await conform(list, ['--workers', '1', '--verbose']);
     expect(code).toBe(0);
@@ -205,7 +210,7 @@ describe('a binding whose steps are several of the specification', () => {
     });
   });
 
-  test('is divergent where it claims too little; the trace replays on it alone', async () => {
+  test('a binding that maps a step to too few specification steps diverges, with a replayable trace', async () => {
     const list = `short('a'), ${twice('from.n === 2 ? [up] : [up, up]')}`;
     const { code, out } = await conform(list, ['--workers', '1', '--trace-out', 'd.itf.json']);
     expect(code).toBe(20);
@@ -217,7 +222,7 @@ describe('a binding whose steps are several of the specification', () => {
     expect(again).toMatchObject({ code: 20, out: expect.stringContaining("The code's Jump(2) is bound to Up") });
   });
 
-  test('is not asked for traces of single steps, unless it is named', async () => {
+  test('replay uses a multi-step binding only if --model selects it', async () => {
     const trace = (...states: readonly number[]): string => JSON.stringify({ vars: ['n'], states: states.map((n) => ({ n })) });
     await conform(`short('a'), ${twice('[up, up]')}`, ['--workers', '1']);
     folder.write({ 'one.itf.json': trace(0, 1, 2), 'two.itf.json': trace(0, 2) });
@@ -231,7 +236,7 @@ describe('a binding whose steps are several of the specification', () => {
 });
 
 describe('many models', () => {
-  test('are counted in the last line, and their bounds are left to the table', async () => {
+  test('with many models, the last line gives totals and leaves the bounds to --verbose', async () => {
     const { code, out } = await conform(['a', 'b', 'c', 'd', 'e'].map((name) => `short('${name}')`).join(', '), ['--workers', '1']);
     expect(code).toBe(0);
     expect(out.trimEnd().split('\n').at(-1)).toBe(

@@ -1,4 +1,4 @@
-/** Of all counterexamples `lockstep tlc` shows the one that TLC shows. The behaviours here are those that TLC gave, with the same polynomials. */
+/** `lockstep tlc` chooses the same counterexample as TLC. The expected traces come from TLC with the same fingerprint polynomials. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { Folder } from './support.ts';
 
@@ -40,12 +40,12 @@ it.each([
   ['Strong', 'Once', '0', `${trip('green')}${trip('red')}${trip('blue')}and so on`],
   ['Strong', 'Once', '7', `${trip('red')}${trip('blue')}${trip('green')}and so on`],
   ['Strong', 'Calm', '7', `${trip('red')}${trip('blue')}${round('green')}${trip('green')}back to 5`],
-  // A path of states violates it, whatever comes after them.
+  // A finite prefix already violates this property.
   ['Plain', 'Keeps', '0', `${round('red')}${round('red').trimEnd()}`],
-  // The first car of each orbit.
+  // Symmetry picks the first car of each orbit.
   ['Weak', 'Calm SYMMETRY Alike', '7', `${round('red')}${trip('red')}back to 1`],
   ['Strong', 'Passes SYMMETRY Alike', '0', `${trip('red')}${trip('blue')}${trip('green')}and so on`],
-])('%s does not imply %s, with polynomial %s', async (specification, property, polynomial, steps) => {
+])("finds TLC's counterexample for specification %s, property %s and -fp %s", async (specification, property, polynomial, steps) => {
   folder.write({ 'Yard.cfg': `SPECIFICATION ${specification}\nPROPERTY ${property}\nCONSTANTS None = none Cars = {red, blue, green}\n` });
   const { out, code } = await folder.run(['tlc', '-fp', polynomial, '-lncheck', 'final', 'Yard']);
   const found = [...out.matchAll(/^(?:State \d+: (?:<(\w+\(\w+\)) line|(Stuttering))|Back to state (\d+))/gm)];
@@ -53,7 +53,7 @@ it.each([
   expect({ code, said: said.join(' ') }).toEqual({ code: specification === 'Plain' ? 12 : 13, said: steps });
 });
 
-it('names a step that calls a constant operator after its action, which TLC prints without parameters', async () => {
+it('tlc omits the parameters from the label of a step that calls a constant operator, as TLC does', async () => {
   folder.write({
     'Memory.tla': `---- MODULE Memory ----
 CONSTANTS Proc, Send(_, _)
@@ -71,8 +71,8 @@ Empty == mem = {}
   expect((await folder.run(['check', 'Memory.tla', '--workers', '1'])).out).toContain('State 2  Put(p1)');
 });
 
-/** TLC does not look into `Always`, which is called within an instance: so it checks the property when a state has been expanded. */
-it('judges a property with parameters of an instance as TLC does', async () => {
+/** TLC does not expand `Always` inside an instance, so it checks the property only after generating a state's successors. */
+it('checks a parameterized property from an instance as TLC does', async () => {
   folder.write({
     'Clock.tla': `---- MODULE Clock ----
 EXTENDS Naturals

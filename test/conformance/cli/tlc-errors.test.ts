@@ -116,16 +116,16 @@ const REFUSED: readonly (readonly [what: string, body: string, config: string, e
     151,
     'C by Foo, which is not constant\nline 9, col 16 to line 9, col 16 of module Refused\n',
   ],
-  ['an element that is none', 'CONSTANT C\nNext == Step\n', 'CONSTANT C = {%1%} INIT Init NEXT Next', 255, 'is expected here'],
+  ['a malformed set element', 'CONSTANT C\nNext == Step\n', 'CONSTANT C = {%1%} INIT Init NEXT Next', 255, 'is expected here'],
   [
-    'what is false, after the steps',
+    'a FALSE conjunct after [][Next]_v',
     'No == 1 > 2\nSpec == Init /\\ [][Step]_x /\\ No\n',
     'SPECIFICATION Spec',
     151,
     'A conjunct of the specification is always FALSE\nline 9, col 31',
   ],
   [
-    'no field with the name of a definition, but warns',
+    'a field named like a definition is only a warning',
     'a == 1\nR == [a |-> 1, b |-> 2]\nS == [a |-> 1]\nNext == Step\n',
     'INIT Init NEXT Next CHECK_DEADLOCK FALSE',
     0,
@@ -169,21 +169,21 @@ const REFUSED: readonly (readonly [what: string, body: string, config: string, e
     'The invariant Low is not defined',
   ],
   [
-    'a variable without a first value',
+    'a variable without an initial value',
     'Start == y = 1\nNext == Step\n',
     'INIT Start NEXT Next',
     255,
     'The initial predicate gives no value to x\n',
   ],
   [
-    'a state that is printed before there is one',
+    'an ASSUME that prints variables',
     'Next == Step\nBoth == <<x, y>>\nASSUME PrintT(<<"both", Both>>)\n',
     'INIT Init NEXT Next',
     10,
     'The variable x has no value here, because there is no current state\nline 9, col 11 to line 9, col 11 of module Refused\n',
   ],
   [
-    'a word in a configuration that is none of its own',
+    'NEXT given twice',
     'Next == Step\n',
     'INIT Init NEXT Next\nCONSTANT N = 1\nNEXT Next',
     255,
@@ -191,7 +191,7 @@ const REFUSED: readonly (readonly [what: string, body: string, config: string, e
   ],
   ['a comma between names', 'Next == Step\n', 'INIT Init NEXT Next INVARIANT D, Init', 151, 'The invariant D takes arguments'],
   [
-    'what stands after a character that begins no token, aloud',
+    'text after a stray semicolon is only a warning',
     "Next == x' = x /\\ y' = y\n",
     'INIT Init NEXT Next; INVARIANT Nothing',
     0,
@@ -222,7 +222,7 @@ const REFUSED: readonly (readonly [what: string, body: string, config: string, e
   ['no initial predicate', 'Spec == [][Step]_x\n', 'SPECIFICATION Spec', 151, 'has no initial predicate'],
   ['an empty configuration', 'Next == Step\n', '', 151, 'gives no initial predicate'],
   ['an initial set of mixed kinds', 'Mixed == x = {1, "a"} /\\ y = 1\n', 'INIT Mixed NEXT Step', 255, 'Cannot compare'],
-  ['no steps', 'Next == Step\n', 'INIT Init', 75, 'INIT without NEXT'],
+  ['INIT without NEXT', 'Next == Step\n', 'INIT Init', 75, 'INIT without NEXT'],
   ['a specification for an initial predicate', 'Spec == Init /\\ [][Step]_x\n', 'INIT Spec NEXT Step', 75, 'A temporal formula ([]A)'],
   [
     'an invariant and an action before an unknown property',
@@ -232,7 +232,7 @@ const REFUSED: readonly (readonly [what: string, body: string, config: string, e
     'The invariant Act is about more than one state',
   ],
   [
-    'what was replaced already',
+    'circular substitutions',
     'One == 1\nTwo == 2\nNext == Step\n',
     'INIT Init NEXT Next CONSTANT One <- Two Two <- One',
     151,
@@ -241,21 +241,21 @@ const REFUSED: readonly (readonly [what: string, body: string, config: string, e
   ['a constraint on steps', "Act == x' = x\nNext == Step\n", 'INIT Init NEXT Next CONSTRAINT Act', 75, 'The constraint Act'],
   ['an infinite set for a variable', "Next == x' \\in Nat /\\ y' = y\n", 'INIT Init NEXT Next', 75, 'Cannot list the elements of Nat'],
   [
-    'a first state without end',
+    'infinite recursion in the initial predicate',
     'RECURSIVE F(_)\nF(n) == 1 + F(n + 1)\nBegin == x = F(0) /\\ y = <<>>\n',
     'INIT Begin NEXT Step',
     75,
     'nested too deeply',
   ],
   [
-    'no specification for being put together',
+    'a specification built with higher-order operators',
     'Same(a) == a\nBy(A(_)) == A(Init /\\ [][Step]_<<x, y>>)\nSpec == By(Same)\n',
     'SPECIFICATION Spec CHECK_DEADLOCK FALSE',
     0,
     '3 states generated, 3 distinct',
   ],
   [
-    'no constraint that asks how far the search is',
+    'a constraint on the search level',
     'Near == TLCGet("level") < 2\n',
     'INIT Init NEXT Step CONSTRAINT Near CHECK_DEADLOCK FALSE',
     0,
@@ -268,7 +268,13 @@ const REFUSED: readonly (readonly [what: string, body: string, config: string, e
     255,
     'A temporal formula can be quantified',
   ],
-  ['no axiom', 'AXIOM \\A g : g[0] => g[1]\nNext == Step\n', 'INIT Init NEXT Next CHECK_DEADLOCK FALSE', 0, 'No error has been found'],
+  [
+    'an AXIOM is ignored',
+    'AXIOM \\A g : g[0] => g[1]\nNext == Step\n',
+    'INIT Init NEXT Next CHECK_DEADLOCK FALSE',
+    0,
+    'No error has been found',
+  ],
 ];
 
 const folder = new Folder();
@@ -277,7 +283,7 @@ afterAll(() => folder.remove());
 const moduleOf = (name: string, body: string): string => `---- MODULE ${name} ----\n${HEAD}${body}====\n`;
 
 describe('an evaluation error', () => {
-  it.each(FAILING)('in %s has exit code %i and message code %i', async (formula, exit, code, part) => {
+  it.each(FAILING)('an evaluation error in %s has exit code %i and message code %i', async (formula, exit, code, part) => {
     const text = moduleOf('M', `Next == Step \\/ (x = 1 /\\ (${formula}) /\\ UNCHANGED <<x, y>>)\n`);
     folder.write({ 'M.tla': text, 'M.cfg': 'INIT Init NEXT Next' });
     const tlc = await folder.run(['tlc', '-tool', 'M.tla']);
@@ -287,14 +293,14 @@ describe('an evaluation error', () => {
     expect((await folder.run(['check', 'M.tla'])).out).toContain(message);
   });
 
-  it.each(ELSEWHERE)('in %s', async (_, body, config, exit, says) => {
+  it.each(ELSEWHERE)('gives the expected exit code and message for a failure in %s', async (_, body, config, exit, says) => {
     folder.write({ 'M.tla': moduleOf('M', body), 'M.cfg': `INIT Init NEXT Next ${config}` });
     const { code, out } = await folder.run(['tlc', 'M.tla']);
     expect([code, out]).toEqual([exit, expect.stringContaining(says)]);
   });
 });
 
-it.each(REFUSED)('refuses as TLC does: %s', async (_, body, config, exit, says) => {
+it.each(REFUSED)("accepts or rejects a model with TLC's exit code: %s", async (_, body, config, exit, says) => {
   folder.write({ 'Refused.tla': moduleOf('Refused', body), 'Refused.cfg': config });
   const { code, out } = await folder.run(['tlc', 'Refused.tla']);
   expect([code, out]).toEqual([exit, expect.stringContaining(says)]);
@@ -305,7 +311,7 @@ it("reports an unsupported temporal formula with TLC's message code", async () =
   expect((await folder.run(['tlc', '-tool', 'Odd.tla'])).out).toContain('@!@!@STARTMSG 2213:1 @!@!@');
 });
 
-it('refuses a module with a Java class beside it, as TLC would run that', async () => {
+it('rejects a module with a Java override class, unless --skip-java is given', async () => {
   const text = "---- MODULE Compiled ----\nVARIABLE x\nInit == x = 1\nNext == x' = x\n====\n";
   folder.write({ 'Compiled.tla': text, 'Compiled.cfg': 'INIT Init NEXT Next' });
   expect(await folder.run(['tlc', 'Compiled.tla'])).toMatchObject({ code: 0 });

@@ -1,4 +1,4 @@
-/** The specification that `lockstep tlc` writes of a behaviour that violates something. TLC gives the same behaviour for it. */
+/** The trace exploration specification that `lockstep tlc` writes for a counterexample. TLC reproduces the same trace from it. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -24,7 +24,7 @@ const folder = new Folder();
 beforeAll(() => folder.write({ 'Gate.tla': GATE }));
 afterAll(() => folder.remove());
 
-/** The states, and where they go back to. */
+/** The state lines and the loop line of a trace, sorted. */
 const behaviour = (out: string): readonly string[] => (out.match(/^(?:\/\\ .*|State \d+: Stuttering|Back to state \d+)/gm) ?? []).sort();
 
 async function violate(config: string, ...options: readonly string[]): Promise<{ readonly path: string; readonly out: string }> {
@@ -33,12 +33,12 @@ async function violate(config: string, ...options: readonly string[]): Promise<{
   return { out, path: /^Trace exploration spec path: (.*)$/m.exec(out)?.[1] ?? '' };
 }
 
-describe('lockstep tlc writes a specification of a behaviour that violates something', () => {
+describe('trace exploration specifications', () => {
   it.each([
     ['an invariant', 'SPECIFICATION Spec INVARIANT Low', 12],
     ['a cycle', 'SPECIFICATION Spec PROPERTY Stays', 13],
-    ['a behaviour that stays where it is', 'INIT Init NEXT Next PROPERTY Far', 13],
-  ])('that has the same behaviour: %s', async (_, config, exit) => {
+    ['stuttering', 'INIT Init NEXT Next PROPERTY Far', 13],
+  ])('the generated trace specification reproduces the counterexample: %s', async (_, config, exit) => {
     const { path, out } = await violate(config);
     expect(path).toMatch(/^\.\/Gate_TTrace_\d+\.tla$/);
     const again = await folder.run(['tlc', path]);
@@ -47,7 +47,7 @@ describe('lockstep tlc writes a specification of a behaviour that violates somet
     expect(behaviour(out).length).toBeGreaterThan(2);
   });
 
-  it('where it is told to, and the behaviour beside it unless that is not wanted', async () => {
+  it('-teSpecOutDir sets the output path, and -noGenerateSpecTEBin omits the binary trace', async () => {
     const config = 'SPECIFICATION Spec INVARIANT Low';
     expect((await violate(config, '-teSpecOutDir', 'seen/Mine.tla')).path).toBe('seen/Mine.tla');
     expect((await violate(config, '-teSpecOutDir', 'seen/Other.tla', '-noGenerateSpecTEBin')).path).toBe('seen/Other.tla');
@@ -55,14 +55,14 @@ describe('lockstep tlc writes a specification of a behaviour that violates somet
     expect(readFileSync(join(folder.path, 'seen/Mine.tla'), 'utf8')).toMatch(/^---- MODULE Mine ----$/m);
   });
 
-  it('only where there is a behaviour, and somebody to read it', async () => {
+  it('writes no trace specification on success, with -noGenerateSpecTE, or by default with -tool', async () => {
     expect((await violate('SPECIFICATION Spec')).path).toBe('');
     expect((await violate('SPECIFICATION Spec INVARIANT Low', '-noGenerateSpecTE')).path).toBe('');
     expect((await violate('SPECIFICATION Spec INVARIANT Low', '-tool')).out).not.toContain('Trace exploration');
     expect((await violate('SPECIFICATION Spec INVARIANT Low', '-tool', '-generateSpecTE')).out).toContain('Trace exploration');
   });
 
-  it('and says so where it cannot, which changes nothing of the answer', async () => {
+  it('reports an unwritable trace specification without changing the exit code', async () => {
     folder.write({ taken: '' });
     folder.write({ 'Gate.cfg': 'CONSTANTS P = {p1}\nMost = 2\nSPECIFICATION Spec INVARIANT Low' });
     const { code, out } = await folder.run(['tlc', '-teSpecOutDir', 'taken', 'Gate.tla']);
@@ -82,13 +82,13 @@ Post == PrintT(<<"post", TLCGet("stats").generated>>)
 ====
 `;
 
-describe('lockstep tlc -dumpTrace writes the behaviour before postconditions are judged', () => {
+describe('lockstep tlc -dumpTrace', () => {
   const written = '"CounterExample written: seen.json"';
   it.each([
-    ['of steps', 'NEXT Next INVARIANT Low', [written, '<<"post", 3>>']],
-    ['of one state', 'NEXT Next INVARIANT Never', [written, '<<"post", 1>>']],
-    ['unless it ends with an error of evaluation, as in TLC', 'NEXT Fails', ['<<"post", 2>>']],
-  ])('%s', async (_, config, expected) => {
+    ['for several steps', 'NEXT Next INVARIANT Low', [written, '<<"post", 3>>']],
+    ['for a single state', 'NEXT Next INVARIANT Never', [written, '<<"post", 1>>']],
+    ['except after an evaluation error, as in TLC', 'NEXT Fails', ['<<"post", 2>>']],
+  ])('-dumpTrace writes the trace before postconditions run, %s', async (_, config, expected) => {
     folder.write({ 'Counted.tla': COUNTED, 'Counted.cfg': `INIT Init POSTCONDITION Post ${config}` });
     const { out } = await folder.run(['tlc', '-noTE', '-dumpTrace', 'json', 'seen.json', 'Counted.tla']);
     expect(out.match(/^"Counter.*|^<<"post".*/gm)).toEqual(expected);

@@ -1,4 +1,4 @@
-/** TLC's own options, given to `lockstep check`: the answer says what each is called here, and the command that it prints is right. */
+/** `lockstep check` rejects TLC's options, and suggests an equivalent command. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Folder, spec } from './support.ts';
 
@@ -10,13 +10,13 @@ beforeAll(() => {
 });
 afterAll(() => folder.remove());
 
-/** The command that a refusal ends with, as words. */
+/** The arguments of the command that the error message suggests. */
 function commandIn(err: string): readonly string[] {
   const [, command = ''] = /The full command:\n {2}lockstep (.*)\n$/.exec(err) ?? [];
   return command.split(' ');
 }
 
-// With the values that TLC's usage text has for them.
+// The values follow TLC's usage text.
 const options: readonly (readonly string[])[] = [
   ['-aril', '1'],
   ['-checkpoint', '0'],
@@ -67,43 +67,43 @@ const options: readonly (readonly string[])[] = [
 ];
 
 describe('an option of TLC', () => {
-  it.each(options)('%s %s %s: the command that is printed is a right one', async (...typed) => {
+  it.each(options)('check suggests a working command for the TLC option %s %s %s', async (...typed) => {
     const given = typed.filter((word) => word !== undefined);
     const ran = await folder.run(['check', ...given, 'M.tla']);
     expect([ran.code, ran.out]).toEqual([1, '']);
     expect(ran.err).toContain(`  ${given.join(' ')}  is `);
     const right = commandIn(ran.err);
     expect(right).toContain('M.tla');
-    // A deadlock, which the model has, or none of it.
+    // The model deadlocks, unless the option turns off that check.
     const again = await folder.run(right);
     expect([0, 11], again.err).toContain(again.code);
   });
 
-  it('-deadlock turns the search for deadlocks off, as it does in TLC', async () => {
+  it('-deadlock is translated to --no-deadlock', async () => {
     const ran = await folder.run(['check', 'M.tla', '-deadlock']);
     expect(commandIn(ran.err)).toEqual(['check', 'M.tla', '--no-deadlock']);
     expect((await folder.run(commandIn(ran.err))).code).toBe(0);
   });
 
-  it('-depth belongs to -simulate', async () => {
+  it('-depth is translated only together with -simulate', async () => {
     expect(commandIn((await folder.run(['check', 'M.tla', '-depth', '5', '-simulate', 'num=3'])).err)).toEqual(
       'check M.tla --depth 5 --simulate 3'.split(' '),
     );
     expect(commandIn((await folder.run(['check', 'M.tla', '-depth', '5'])).err)).toEqual(['check', 'M.tla']);
   });
 
-  it('-config names a file beside the specification', async () => {
+  it("-config is resolved relative to the specification's folder", async () => {
     const ran = await folder.run(['check', 'sub/N', '-config', 'Other']);
     expect(commandIn(ran.err)).toEqual('check sub/N --config sub/Other'.split(' '));
     expect((await folder.run(commandIn(ran.err))).code).toBe(0);
   });
 
-  it('takes an option of ours with one dash for what it is, and leaves the rest as it was typed', async () => {
+  it('suggests two dashes for a Lockstep option typed with one, and keeps the other arguments', async () => {
     const ran = await folder.run(['check', 'M.tla', '-max-states', '5', '--quiet', '-no-deadlock']);
     expect(commandIn(ran.err)).toEqual('check M.tla --max-states 5 --quiet --no-deadlock'.split(' '));
   });
 
-  it('is one document with --json', async () => {
+  it('with --json, a TLC option gives a usage error in JSON', async () => {
     const ran = await folder.run(['check', 'M.tla', '-workers', '2', '--json']);
     expect(JSON.parse(ran.out)).toMatchObject({ verdict: 'error', error: { class: 'usage' } });
   });

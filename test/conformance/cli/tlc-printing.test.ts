@@ -1,4 +1,4 @@
-/** When and how often `lockstep tlc` prints what a specification prints. Up to the first error, the expected output is TLC's. */
+/** When and how often `lockstep tlc` evaluates Print and PrintT. Up to the first error, the expected output is TLC's. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Folder } from './support.ts';
 
@@ -12,7 +12,7 @@ Fails == x # 3 \\/ Assert(FALSE, "not here")
 Steps == [][x' < 3]_x
 `;
 
-/** What was printed, and where the messages stand. */
+/** Each row has a label, a configuration and the expected output in the notation of `lines`. */
 const PRINTED: readonly (readonly [string, string, string])[] = [
   ['an error in a step', 'NEXT Next', 'init,|,1,2,3,4,!,!,S1,S2,S3,S4,!'],
   ['a deadlock', 'NEXT Last', 'init,|,1,2,3,!,!,S1,S2,S3'],
@@ -71,7 +71,7 @@ beforeAll(() => {
 });
 afterAll(() => folder.remove());
 
-/** The values that are printed, `!` for an error, S1 for the first state of a behaviour, `|` where the initial states are there. */
+/** Abbreviates the output to the printed values, `!` for an error, S1 for trace state 1, and `|` for the end of the initial states. */
 function lines(out: string): readonly string[] {
   const line = /^(?:"(\w+)"|(\d+)$|(Error:)|State (\d+):|(Finished computing))/gm;
   return [...out.matchAll(line)].map(([, text, n, error, state, start]) => {
@@ -80,27 +80,27 @@ function lines(out: string): readonly string[] {
   });
 }
 
-describe('lockstep tlc prints during the search as often as TLC, and not again for the trace', () => {
-  it.each(PRINTED)('for %s', async (_, config, expected) => {
+describe('Print and PrintT in lockstep tlc', () => {
+  it.each(PRINTED)('PrintT output matches TLC and is not repeated for the trace of %s', async (_, config, expected) => {
     folder.write({ 'Steps.cfg': `INIT Init ${config}` });
     const { out } = await folder.run(['tlc', 'Steps.tla']);
     expect(lines(out)).toEqual(expected.split(','));
   });
 
-  it('for constants: once, before anything else, but for what stands for a declared one', async () => {
+  it('constant definitions print once at startup, but a substituted constant prints at each use', async () => {
     const { out } = await folder.run(['tlc', 'Constants.tla']);
     expect(lines(out).join()).toBe('forC,two,one,1,2,before,assume,forC,|,op,forC,op,forC');
   });
 
-  it.each(['Weak', 'Strong'])('for fairness, where each step asks whether the action is enabled: %s', async (name) => {
+  it.each(['Weak', 'Strong'])('PrintT runs as often as in TLC when %s fairness tests whether an action is enabled', async (name) => {
     folder.write({ 'Fair.cfg': `SPECIFICATION ${name} PROPERTY Often` });
     const { out } = await folder.run(['tlc', 'Fair.tla']);
     expect(lines(out).join()).toBe('|,0,0,0,0,1,1,1,1,2,2');
   });
 
-  it('for fairness of several steps: one is enough to be enabled', async () => {
+  it('a fairness condition stops evaluating PrintT at the first enabled step', async () => {
     const { out } = await folder.run(['tlc', 'Many.tla']);
-    // The order of the steps is another one than in TLC.
+    // TLC evaluates the steps in a different order.
     expect([...lines(out)].sort().join('')).toBe('1111111122233|');
   });
 });

@@ -44,12 +44,12 @@ describe('-continue', () => {
     ['PROPERTY Grows', '', 13],
     ['PROPERTY Late', '', 13],
     ['INVARIANT NotFour PROPERTY Settles', '', 13],
-  ])('with %s %s ends with %i and no success', async (wanted, more, exit) => {
+  ])('-continue with a violated %s %s exits with %i and prints no success', async (wanted, more, exit) => {
     const { code, out } = await tlc(`SPECIFICATION Spec ${wanted}`, `-continue ${more}`);
     expect([code, out.includes(SUCCESS)]).toEqual([exit, false]);
   });
 
-  it('ends at a deadlock, and is a success without a violation', async () => {
+  it('-continue still stops at a deadlock, and succeeds if nothing is violated', async () => {
     expect((await tlc('INIT Init NEXT Stuck INVARIANT NotFour', '-continue')).code).toBe(11);
     expect(await tlc('SPECIFICATION Spec', '-continue')).toMatchObject({ code: 0, out: expect.stringContaining(SUCCESS) });
   });
@@ -58,25 +58,28 @@ describe('-continue', () => {
 describe('tlc2.TLC.stopAfter', () => {
   const soon = '-Dtlc2.TLC.stopAfter=0.05 tlc2.TLC';
 
-  it.each(['', '-workers 2', '-continue', '-dfid 99'])('ends a search %s, which is then incomplete', async (more) => {
-    const { code, out } = await tlc('INIT Init NEXT Endless', `${soon} ${more}`);
-    expect([code, out.includes(SUCCESS)]).toEqual([0, false]);
-    expect(out).toMatch(/The search is incomplete.*\n\d+ states generated/s);
-  });
+  it.each(['', '-workers 2', '-continue', '-dfid 99'])(
+    'stopAfter ends a search and reports it as incomplete, with the options "%s"',
+    async (more) => {
+      const { code, out } = await tlc('INIT Init NEXT Endless', `${soon} ${more}`);
+      expect([code, out.includes(SUCCESS)]).toEqual([0, false]);
+      expect(out).toMatch(/The search is incomplete.*\n\d+ states generated/s);
+    },
+  );
 
-  it('ends a behaviour without a limit, also from the environment', async () => {
+  it('stopAfter in JAVA_TOOL_OPTIONS ends a simulation of unlimited depth', async () => {
     vi.stubEnv('JAVA_TOOL_OPTIONS', '-Xmx1g -Dtlc2.TLC.stopAfter=0.05');
     expect((await tlc('INIT Init NEXT Endless', '-simulate -depth -1')).code).toBe(0);
   });
 
-  it('judges what was searched', async () => {
+  it('postconditions and liveness are still checked after stopAfter ends the search', async () => {
     expect((await tlc('INIT Init NEXT Endless POSTCONDITION Never', soon)).code).toBe(10);
     expect((await tlc('INIT Init NEXT Endless PROPERTY Settles', `${soon} -lncheck final`)).code).toBe(13);
   });
 });
 
-describe('what the configuration asks for', () => {
-  it('is evaluated in every kind of search', async () => {
+describe('checks in the configuration', () => {
+  it('postconditions and properties are checked in early-exit, -dfid, parallel and simulated runs', async () => {
     expect((await tlc('INIT Init NEXT Quit POSTCONDITION Never', '')).code).toBe(10);
     expect((await tlc('SPECIFICATION Spec POSTCONDITION Never', '-dfid 9')).code).toBe(10);
     expect((await tlc('SPECIFICATION Spec POSTCONDITION Deep', '-workers 2')).code).toBe(0);
@@ -97,14 +100,14 @@ describe('an option', () => {
     ['-Dtlc2.tool.queue.IStateQueue=StateDeque tlc2.TLC', '-Dtlc2.tool.queue.IStateQueue=StateDeque'],
     ['-Dtlc2.TLC.stopAfter=1h tlc2.TLC', '-Dtlc2.TLC.stopAfter=1h'],
     ['-Dtlc2.tool.impl.Tool.probabilistic=true tlc2.TLC', '-Dtlc2.tool.impl.Tool.probabilistic=true'],
-  ])('%s is named in a warning', async (line, named) => {
+  ])('warns that an option has no effect: %s', async (line, named) => {
     expect(await tlc('SPECIFICATION Spec', line)).toMatchObject({
       code: 0,
       out: expect.stringContaining(`Warning: ${named} has no effect`),
     });
   });
 
-  it('that only tunes Java or the storage is not', async () => {
+  it('options that only tune Java or storage cause no warning', async () => {
     const line = '-Xmx1g -Dfile.encoding=UTF-8 -Dtlc2.TLC.ide=vscode -Dtlc2.tool.fp.FPSet.impl=X tlc2.TLC -fpmem 0.5 -maxSetSize 1000000';
     expect((await tlc('SPECIFICATION Spec', line)).out).not.toContain('Warning');
   });
@@ -113,11 +116,11 @@ describe('an option', () => {
     ['-dump missing/all', 'missing/all.dump of -dump cannot be written'],
     ['-userFile missing/log', 'missing/log of -userFile cannot be written'],
     ['-Dtlc2.overrides.TLCOverrides=my.Overrides tlc2.TLC', 'needs Java'],
-  ])('%s is refused', async (line, why) => {
+  ])('rejects the option %s and gives the reason', async (line, why) => {
     expect(await tlc('SPECIFICATION Spec', line)).toMatchObject({ code: 1, out: expect.stringContaining(why) });
   });
 
-  it('changes the verdict as in TLC', async () => {
+  it('system properties and -messagesAsErrors change the verdict as in TLC', async () => {
     expect((await tlc('SPECIFICATION Spec POSTCONDITION Given', '-Dsize=small -Dsize=large tlc2.TLC')).code).toBe(0);
     expect((await tlc('SPECIFICATION Spec', '-Dtlc2.output.MP.warning2error=true tlc2.TLC -view')).code).toBe(255);
     expect((await tlc('SPECIFICATION Spec SYMMETRY Never', '-Dtlc2.tool.impl.ModelConfig.nosymmetry=true tlc2.TLC')).code).toBe(0);
@@ -133,7 +136,7 @@ describe('modules in a cycle', () => {
     [{ A: 'EXTENDS B', B: 'EXTENDS C', C: 'EXTENDS B' }, 'B -> C -> B'],
     [{ A: 'INSTANCE B', B: 'Inner == INSTANCE A' }, 'A -> B -> A'],
     [{ A: 'EXTENDS Functions', Functions: 'EXTENDS SequencesExt' }, 'Functions -> SequencesExt -> '],
-  ])('%j are refused', async (modules, cycle) => {
+  ])('rejects the circular imports %j and prints the cycle', async (modules, cycle) => {
     for (const [name, body] of Object.entries(modules)) folder.write({ [`${name}.tla`]: `---- MODULE ${name} ----\n${body}\n====\n` });
     folder.write({ 'A.cfg': '' });
     expect(await folder.run(['tlc', 'A'])).toMatchObject({ code: 150, out: expect.stringContaining(cycle) });
@@ -141,7 +144,7 @@ describe('modules in a cycle', () => {
 });
 
 describe('Print', () => {
-  // The texts are TLC's.
+  // The expected strings are TLC's output.
   it.each([
     ['3..9000', '3..9000'],
     ['<<1..2, {1, 2}, [a |-> Up(3), b |-> {1}]>>', '<<1..2, {1, 2}, [a |-> 1..3, b |-> {1}]>>'],
@@ -151,14 +154,14 @@ describe('Print', () => {
     ['<<Up(2) \\cup {3}, {i \\in Up(3) : i > 1}>>', '<<{1, 2, 3}, {2, 3}>>'],
     ['ToString(<<DOMAIN <<5, 6>>>>)', '"<<1..2>>"'],
     ['x', '4..6'],
-  ])('writes %s as %s', async (expression, text) => {
+  ])('PrintT prints %s as %s', async (expression, text) => {
     folder.write(spec('Shown', `Up(n) == 1..n\nShow(v) == PrintT(v)\nInit == x = 4..6\nNext == x' = x /\\ Show(${expression})`));
     expect((await folder.run(['tlc', 'Shown'])).out.split('\n')).toContain(text);
   });
 });
 
 describe('a JSON number that is not a 32-bit integer', () => {
-  it('is named in a warning', async () => {
+  it('warns when a JSON number does not fit in 32 bits', async () => {
     folder.write({
       'log.json': '{"at": 4294967298}\n',
       'Log.tla': '---- MODULE Log ----\nEXTENDS Json\nASSUME ndJsonDeserialize("log.json")[1].at = 2\n====\n',
@@ -192,14 +195,14 @@ INIT Init NEXT Next VIEW View PROPERTY Stops
 \\* The end.`;
 
   it.each(['tlc Loop', 'tlc -config Loop.tla Loop.tla', 'check Loop.tla', 'check Loop.tla --config Loop.tla'])(
-    'runs with %s',
+    '"%s" checks a file with several modules and an embedded configuration',
     async (line) => {
       folder.write({ 'Loop.tla': TRACE });
       expect((await folder.run(line.split(' '))).code).toBe(13);
     },
   );
 
-  it('has to contain the configuration that is asked for', async () => {
+  it('rejects a .tla file as --config if it has no embedded configuration', async () => {
     folder.write(spec('Clock', CLOCK));
     const { code, err } = await folder.run(['check', 'Clock.tla', '--config', 'Clock.tla']);
     expect([code, err]).toEqual([1, expect.stringContaining('no line ---- CONFIG Clock ----')]);

@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { Folder } from './support.ts';
 
-// Its columns count tabs as SANY does.
+// Column numbers count tabs as SANY does.
 const MODULE = `---- MODULE Words ----
 EXTENDS Naturals, TLC
 VARIABLES x, y
@@ -71,7 +71,7 @@ POSTCONDITION Many
   expect(plain).toBe(SAID);
 });
 
-it('takes postconditions, and the numbers of messages, from the command line', async () => {
+it('supports -postCondition, -suppressMessages and -messagesAsErrors', async () => {
   folder.write({ 'Words.tla': MODULE, 'Words.cfg': 'SPECIFICATION Spec\nINVARIANTS Const Small\n' });
   folder.write({ 'Post.tla': '---- MODULE Post ----\nEXTENDS TLC\nSeen == PrintT(TLCGet("distinct"))\nNever == FALSE\n====\n' });
   const both = await folder.run(['tlc', '-postCondition', 'Post!Seen', '-postCondition', 'Post!Never', 'Words.tla']);
@@ -85,7 +85,7 @@ it('takes postconditions, and the numbers of messages, from the command line', a
   expect([strict.code, strict.out]).toEqual([255, expect.stringContaining('Error: The invariant Const uses no variable')]);
 });
 
-it('shows the initial state that violates an invariant by way of the alias, in the order of its fields', async () => {
+it('prints a violating initial state through the ALIAS, in the order of its fields', async () => {
   const alias = "Inv == x > 1\nShown == [z |-> x', x |-> x, a |-> 1]\n";
   folder.write({
     'Al.tla': `---- MODULE Al ----\nVARIABLE x\nInit == x = 1\nNext == x' = x\n${alias}====\n`.replace(
@@ -98,7 +98,7 @@ it('shows the initial state that violates an invariant by way of the alias, in t
   expect(out).toContain('violated by the initial state:\n/\\ z = 1\n/\\ x = 1\n/\\ a = 1\n');
 });
 
-it('deepens the search level by level', async () => {
+it('-dfid reports the same state counts per level as TLC', async () => {
   const steps = "Up == x < 4 /\\ x' = x + 1 /\\ y' = y\nRight == y < 3 /\\ y' = y + 1 /\\ x' = x\nBack == x = 4 /\\ x' = 0 /\\ y' = y\n";
   const text = `EXTENDS Naturals\nVARIABLES x, y\nInit == x \\in 0..1 /\\ y = 0\n${steps}Next == Up \\/ Right \\/ Back\nInv == x + y < 6\n`;
   folder.write({
@@ -107,7 +107,7 @@ it('deepens the search level by level', async () => {
     'Inv.cfg': 'INIT Init NEXT Next INVARIANT Inv',
   });
   const { code, out } = await folder.run(['tlc', '-dfid', '30', 'Df.tla']);
-  // As TLC counts.
+  // The expected counts are TLC's.
   const levels = [...out.matchAll(/^Starting level \d+: (\d+) states generated, (\d+) distinct/gm)].map(([, ...counts]) =>
     counts.join(' '),
   );
@@ -125,7 +125,7 @@ it('names all temporal properties that the behaviour violates', async () => {
   expect([code, out]).toEqual([13, expect.stringContaining('\nError: Temporal properties A, B, and D were violated.\n')]);
 });
 
-it('names a step of an instance by what was instantiated', async () => {
+it('labels the steps of an instantiated module as TLC does', async () => {
   const inner =
     "CONSTANT N\nVARIABLE x\nInit == x = 0\nStep(k) == x < N /\\ x' = x + k\nNext == \\E k \\in {1} : Step(k)\nSpec == Init /\\ [][Next]_x\n";
   folder.write({ 'Inn.tla': `---- MODULE Inn ----\nEXTENDS Naturals\n${inner}====\n` });
@@ -137,12 +137,11 @@ it('names a step of an instance by what was instantiated', async () => {
     const { out } = await folder.run(['tlc', ...words, 'Out.tla']);
     return [...new Set([...out.matchAll(/^State [2-9]: <(.*) of module Out>$/gm)].map(([, step = '']) => step))];
   };
-  // TLC's own names.
   expect(await steps()).toEqual(['J!Step(2) line 4, col 1 to line 4, col 37', 'K!Step(5,3) line 5, col 1 to line 5, col 40']);
   expect(await steps('-config', 'Spec.cfg')).toEqual(['Action line 4, col 1 to line 4, col 37']);
 });
 
-it('names a step by the parts of a tuple', async () => {
+it("a step's label includes parameters bound by a tuple pattern", async () => {
   const next =
     "Do(a, b, c) == x = a /\\ x' = b + c\nNext == \\E <<a, b>> \\in {<<1, 2>>, <<2, 3>>}, c \\in 0..1 : Do(a, b, c) \\/ Do(c, a, b)\n";
   folder.write({
@@ -165,20 +164,20 @@ it('prints a variable as an interval if it is only assigned intervals', async ()
   expect(out.match(/ t = .*/g)).toEqual([' t = {0, 1, 2, 3}', ' t = {0, 2, 3}']);
 });
 
-it('prints a large constant set in a state as it was assigned', async () => {
+it('prints a large SUBSET in a state without enumerating it', async () => {
   const text = "EXTENDS Naturals\nVARIABLE s\nAll == SUBSET (1..12)\nInit == s = {}\nNext == s = {} /\\ s' = All\n";
   folder.write({ 'Lazy.tla': `---- MODULE Lazy ----\n${text}====\n`, 'Lazy.cfg': 'INIT Init NEXT Next' });
   expect((await folder.run(['tlc', 'Lazy.tla'])).out).toContain('\ns = SUBSET {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12}\n');
 });
 
-it('takes a search for completed that the specification ends', async () => {
+it('a search ended by TLCSet("exit", TRUE) counts as completed', async () => {
   const text = 'EXTENDS Naturals, TLC\nVARIABLE x\nInit == x = 0\nNext == x\' = x + 1\nStop == TLCSet("exit", TLCGet("distinct") > 9)\n';
   folder.write({ 'Ex.tla': `---- MODULE Ex ----\n${text}====\n`, 'Ex.cfg': 'INIT Init NEXT Next INVARIANT Stop' });
   const { code, out } = await folder.run(['tlc', 'Ex.tla']);
   expect([code, out]).toEqual([0, expect.stringContaining('\nModel checking completed. No error has been found.\n')]);
 });
 
-it('lists each file that it reads once', async () => {
+it('lists each parsed file once, even if it is imported twice', async () => {
   folder.write({
     'Uses.tla': '---- MODULE Uses ----\nEXTENDS Over\nVARIABLE x\nInit == x = One\nNext == UNCHANGED x\n====\n',
     'Over.tla': '---- MODULE Over ----\nEXTENDS Under\nINSTANCE Shared\n====\n',

@@ -23,7 +23,7 @@ Shut == []<>~open
 ====
 `;
 
-/** What TLC says of `Short`, without the lines that name times and the machine. */
+/** TLC's output for the invariant `Short`, without the lines about times and the machine. */
 const SHORT = `Computing initial states...
 Finished computing initial states: 1 distinct state generated at TIME.
 Error: Invariant Short is violated.
@@ -68,7 +68,7 @@ afterAll(() => folder.remove());
 
 const tlc = (...words: readonly string[]) => folder.run(['tlc', ...words]);
 
-/** What the adapter to TLC itself reads in the messages for programs. */
+/** Parses -tool output with the reader that we use for the real TLC. */
 function read(out: string): Transcript {
   const transcript = new Transcript();
   const reader = new MessageReader(transcript);
@@ -80,20 +80,20 @@ describe('lockstep tlc', () => {
   it.each([
     ['final', 13, 'for the complete state space with 30 total distinct states'],
     ['off', 0, 'No error has been found'],
-  ])('looks for cycles when it is told to: -lncheck %s', async (when, code, says) => {
+  ])('-lncheck %s controls whether liveness is checked', async (when, code, says) => {
     const answer = await tlc('-lncheck', when, '-config', 'Shut.cfg', 'Gate.tla');
     expect([answer.code, answer.out]).toEqual([code, expect.stringContaining(says)]);
     expect(answer.out.includes('Checking temporal properties')).toBe(when === 'final');
   });
 
-  it('says what TLC says of a violation, word for word', async () => {
+  it('prints an invariant violation exactly as TLC does', async () => {
     const { code, out } = await tlc('-config', 'Short.cfg', '-workers', '1', 'Gate.tla');
     const said = out.replaceAll(/at 20[\d: -]+/g, 'at TIME');
     expect(said.slice(said.indexOf('Computing'), said.indexOf('State 4') + SHORT.length - SHORT.indexOf('State 4'))).toBe(SHORT);
     expect(code).toBe(12);
   });
 
-  it("has TLC's order of variables, and its numbers", async () => {
+  it("prints variables in TLC's order, and the same statistics as TLC", async () => {
     const order = [
       [
         'EXTENDS Naturals, FiniteSets, TLC',
@@ -124,7 +124,7 @@ describe('lockstep tlc', () => {
     );
   });
 
-  it("has TLC's exit codes", async () => {
+  it("returns TLC's exit codes for success, a violation, a bad configuration and a bad module", async () => {
     const codes = await Promise.all(
       [
         ['-generateSpecTE', 'nomonolith', '-fpmem', '.5', 'Gate'],
@@ -136,7 +136,7 @@ describe('lockstep tlc', () => {
     expect(codes).toEqual([0, 13, 151, 150]);
   });
 
-  it('tells programs what TLC tells them', async () => {
+  it("-tool output can be parsed like the real TLC's", async () => {
     const ok = read((await tlc('-tool', '-deadlock', 'Gate.tla')).out);
     expect([ok.wrong, ok.success, ok.finished, ok.stats, ok.depth, ok.initial]).toEqual([
       undefined,
@@ -161,7 +161,7 @@ describe('lockstep tlc', () => {
     expect(readFileSync(join(folder.path, 'out', 'Jam.tla'), 'utf8')).toMatch(/^---- MODULE Jam ----\n/);
   });
 
-  it('tells the specification how it is run', async () => {
+  it('TLCGet("config") returns the mode, depth and trace count of a simulation', async () => {
     const asks = 'ASSUME PrintT([c \\in {"mode", "depth", "traces"} |-> TLCGet("config")[c]])';
     const body = `---- MODULE Once ----\nEXTENDS TLC, Naturals\nVARIABLE x\n${asks}\nInit == x = 0\nNext == x = 0 /\\ x' = 1\n====\n`;
     folder.write({ 'Once.tla': body, 'Once.cfg': 'INIT Init\nNEXT Next\nCHECK_DEADLOCK FALSE\n' });
@@ -169,14 +169,14 @@ describe('lockstep tlc', () => {
     expect(out).toContain('[mode |-> "simulate", depth |-> -1, traces |-> 2]');
   });
 
-  it('shows the fingerprints of the number that -fp gives', async () => {
+  it('-fp selects the fingerprint polynomial that TLCFP uses', async () => {
     folder.write({ 'Shown.tla': '---- MODULE Shown ----\nEXTENDS TLC, TLCExt\nASSUME PrintT(TLCFP(1))\n====\n', 'Shown.cfg': '' });
     expect((await tlc('-fp', '1', 'Shown.tla')).out).toContain('with fp 1 ');
     expect((await tlc('-fp', '1', 'Shown.tla')).out).toContain('\n1690612248\n');
     expect((await tlc('Shown.tla')).out).toContain('\n-1504394061\n');
   });
 
-  it('refuses what it does not answer, and says where it is', async () => {
+  it('rejects unsupported options and invalid arguments with an explanation', async () => {
     for (const [words, why] of [
       [['-loadTrace', 'tlc', 'x.tlc', 'Gate.tla'], '-loadTrace is not supported: lockstep conform --mode replay'],
       [['-nonsense', 'Gate.tla'], 'Error: Unknown option -nonsense\n'],
@@ -190,21 +190,21 @@ describe('lockstep tlc', () => {
     }
   });
 
-  it('goes on after a violation, and ends with its exit code', async () => {
+  it('-continue reports every violation, and exits with 12', async () => {
     const { code, out } = await tlc('-continue', '-config', 'Short.cfg', 'Gate.tla');
-    // As many states as there are with three cars.
+    // One violation for each state with three cars in the queue.
     expect([code, out.match(/Invariant Short is violated/g)?.length]).toEqual([12, 16]);
     expect(out).toContain('58 states generated, 30 distinct states found, 0 states left on queue.');
   });
 
-  it('walks at random', async () => {
+  it('-simulate writes random traces to files and finds violations', async () => {
     const { code, out } = await tlc('-simulate', 'num=4,file=walk', '-depth', '3', '-seed', '7', 'Gate.tla');
     expect([code, out]).toEqual([0, expect.stringContaining('4 traces generated (trace length: mean=3, var(x)=0, sd=0)')]);
     expect(folder.read('walk_0_3')).toMatch(/^-+ MODULE walk_0_3 -+\n\\\* <Init line 5, [^\n]*\nSTATE_1 == \n\/\\ open = FALSE\n/);
     expect((await tlc('-simulate', '-config', 'Short.cfg', 'Gate.tla')).code).toBe(12);
   });
 
-  it('ends random behaviours where TLC does', async () => {
+  it('-depth limits simulated behaviours to the same length as in TLC', async () => {
     const text = "EXTENDS Naturals\nVARIABLE x\nNext == x' = x + 1\nSpec == x = 0 /\\ [][Next]_x\nLow == x < 5\n";
     folder.write({ 'Walk.tla': `---- MODULE Walk ----\n${text}====\n`, 'Walk.cfg': 'SPECIFICATION Spec INVARIANT Low' });
     const { code, out } = await tlc('-simulate', 'num=2', '-depth', '4', 'Walk.tla');
@@ -219,13 +219,13 @@ describe('lockstep tlc', () => {
     ['x = 0', 'TRUE', '1 \\div x > 3', 255],
     ['x = 0', 'TRUE', '1 \\div (2 - x) < 5', 76],
     ['x = 0', 'x < 2', 'TRUE', 11],
-  ])('has the exit codes of a simulation: %s, %s, %s', async (init, step, invariant, exit) => {
+  ])("a failed simulation has TLC's exit code (Init %s, guard %s, invariant %s)", async (init, step, invariant, exit) => {
     const text = `EXTENDS Naturals, TLC\nVARIABLE x\nInit == ${init}\nNext == ${step} /\\ x' = x + 1\nInv == ${invariant}\n`;
     folder.write({ 'Ends.tla': `---- MODULE Ends ----\n${text}====\n`, 'Ends.cfg': 'INIT Init NEXT Next INVARIANT Inv' });
     expect((await tlc('-simulate', 'num=2', '-depth', '4', 'Ends.tla')).code).toBe(exit);
   });
 
-  it('writes behaviours as TLC does', async () => {
+  it("-dumpTrace writes TLC's json and tlcaction formats", async () => {
     const { out } = await tlc('-config', 'Grows.cfg', '-dumpTrace', 'json', 'grows.json', '-dumpTrace', 'tlcaction', 'Steps', 'Gate.tla');
     expect(out).toContain('"CounterExample written: grows.json"\n"CounterExample written: Steps"\n');
     const { counterexample, vars } = JSON.parse(folder.read('grows.json'));
@@ -237,20 +237,19 @@ describe('lockstep tlc', () => {
     expect(folder.read('Steps')).toContain('_next(_idx) ==\n\\/ 1 = _idx /\\ Open\n\\/ 2 = _idx /\\ Arrive(red)\n\\/ 3 = _idx /\\ Pass\n');
   });
 
-  it('writes all states, and the steps between them', async () => {
+  it('-dump writes all states, and -dump dot also writes the transitions', async () => {
     await tlc('-dump', 'states', 'Gate.tla');
     const states = folder.read('states.dump').split(/^State \d+:\n/m);
     expect([states.length - 1, new Set(states).size, states[1]]).toEqual([30, 31, '/\\ open = FALSE\n/\\ queue = <<>>\n\n']);
     await tlc('-dump', 'dot,actionlabels', 'graph', 'Gate.tla');
     const graph = folder.read('graph.dot');
-    // All states that were generated, but for the initial one.
+    // One edge for each generated state except the initial state.
     expect([graph.match(/^\d+ -> /gm)?.length, graph.match(/^\d+ \[label/gm)?.length]).toEqual([57, 30]);
   });
 
-  it('counts how often each action was taken', async () => {
+  it('-coverage reports the same counts per action as TLC', async () => {
     const { out } = await tlc('-coverage', '1', 'Gate.tla');
     const counted = [...out.matchAll(/^(<.*) of module Gate>: (\d+):(\d+)$/gm)].map(([, ...parts]) => parts.join(' '));
-    // What TLC says of the same model.
     expect(counted).toEqual([
       '<Init line 5, col 1 to line 5, col 4 1 1',
       '<Arrive line 6, col 1 to line 6, col 9 28 28',
@@ -259,7 +258,7 @@ describe('lockstep tlc', () => {
     ]);
   });
 
-  it('goes on with a search that was interrupted', async () => {
+  it('-recover resumes an interrupted search from its checkpoint', async () => {
     const counter =
       "---- MODULE Long ----\nEXTENDS Naturals\nVARIABLES a, b\nInit == a = 0 /\\ b = 0\nNext == \\/ a < 300 /\\ a' = a + 1 /\\ b' = b\n";
     folder.write({
@@ -274,12 +273,12 @@ describe('lockstep tlc', () => {
     expect(out).toContain('180601 states generated, 90601 distinct states found, 0 states left on queue.');
   });
 
-  it('takes invariants from the command line', async () => {
+  it('-inv checks an expression from the command line as an invariant', async () => {
     const { code, out } = await tlc('-inv', 'Len(queue) < 1', 'Gate.tla');
     expect([code, out]).toEqual([12, expect.stringMatching(/Invariant __DebuggerExpr__\d+ is violated/)]);
   });
 
-  it('writes a behaviour as TLC stores values', async () => {
+  it("-dumpTrace tlc writes TLC's binary format", async () => {
     folder.write({
       'Two.tla':
         "---- MODULE Two ----\nEXTENDS TLC\nCONSTANT a\nVARIABLE x\nInit == x = <<{a}, 7 :> TRUE>>\nNext == x # <<>> /\\ x' = <<>>\n====\n",
@@ -293,7 +292,7 @@ describe('lockstep tlc', () => {
     );
   });
 
-  it("takes Java's words as well, and modules from its TLA-Library", async () => {
+  it("accepts Java's arguments, and finds modules through -DTLA-Library", async () => {
     folder.write({ 'lib/Far.tla': '---- MODULE Far ----\nFew == 3\n====\n', 'lib/.keep': '' });
     folder.write({ 'Near.tla': "---- MODULE Near ----\nEXTENDS Far\nVARIABLE x\nInit == x = Few\nNext == x' = x\n====\n" });
     folder.write({ 'Near.cfg': 'INIT Init NEXT Next' });
@@ -302,7 +301,7 @@ describe('lockstep tlc', () => {
     expect([code, out]).toEqual([0, expect.stringContaining('2 states generated, 1 distinct states found')]);
   });
 
-  it('ends a simulation after some seconds', async () => {
+  it('tlc2.TLC.stopAfter ends an unlimited simulation', async () => {
     const { code, out } = await tlc('-Dtlc2.TLC.stopAfter=1', 'tlc2.TLC', '-simulate', 'Gate.tla');
     expect([code, out]).toEqual([0, expect.stringContaining('The number of states generated: ')]);
   });

@@ -45,13 +45,13 @@ const validate = (...args: readonly string[]): ReturnType<Folder['run']> =>
   folder.run(['validate', ...args, '--spec', 'TraceRing.tla', '--workers', '1']);
 
 describe('lockstep validate', () => {
-  it('explains the logs of the page', async () => {
+  it('accepts the example logs of docs/trace-log.md', async () => {
     const { code, out } = await validate('good');
     expect({ code, out }).toMatchObject({ code: 0 });
     expect(out).toContain('EXPLAINED The logs are a behaviour of TraceRing.tla: 6 actions of a, b');
   });
 
-  it('shows the first line that has no explanation, with what the specification says there', async () => {
+  it('reports the first invalid log line with the logged and the expected value', async () => {
     const { code, out } = await validate('bad/a.ndjson', 'bad/b.ndjson', '--json');
     expect(code).toBe(20);
     expect(JSON.parse(out)).toMatchObject({
@@ -64,13 +64,13 @@ describe('lockstep validate', () => {
     expect(text.out).toMatch(/count\n +log: +3\n +specification: 2/);
   });
 
-  it('says the same to tools', async () => {
+  it('the github reporter annotates the invalid log line', async () => {
     const { code, out } = await validate('bad', '--reporter', 'github');
     expect(code).toBe(20);
     expect(out).toMatch(/^::error .*file=bad\/b\.ndjson,line=4/m);
   });
 
-  it('validates each group by itself', async () => {
+  it('validates each replication group in a log separately', async () => {
     const { code, out } = await validate('two', '--json');
     expect({ code, out }).toMatchObject({ code: 0 });
     expect(JSON.parse(out)).toMatchObject({
@@ -82,18 +82,18 @@ describe('lockstep validate', () => {
     });
   });
 
-  it('passes over a last line that was torn', async () => {
+  it('ignores a truncated last line', async () => {
     expect(await validate('torn')).toMatchObject({ code: 0 });
   });
 
-  it('reads a log of another format, with a module that says what it means', async () => {
+  it('--from validates a log in a custom format through a TLA+ module', async () => {
     const { code, out } = await folder.run(['validate', '--from', 'TraceTalk.tla', 'talk/good.ndjson']);
     expect({ code, out }).toMatchObject({ code: 0 });
     expect(out).toContain('EXPLAINED The logs are a behaviour of TraceTalk.tla: 3 actions of a, b');
     expect(await folder.run(['validate', '--from', 'TraceTalk.tla', 'talk/torn.ndjson'])).toMatchObject({ code: 0 });
   });
 
-  it('says where such a log goes wrong', async () => {
+  it('--from reports the line that receives a message that was never sent', async () => {
     const { code, out } = await folder.run(['validate', '--from', 'TraceTalk.tla', 'talk/bad.ndjson']);
     expect(code).toBe(20);
     expect(out).toContain(
@@ -101,54 +101,50 @@ describe('lockstep validate', () => {
     );
   });
 
-  it('has no verdict at a line that the module does not understand', async () => {
+  it('the result is incomplete if the --from module does not understand a line', async () => {
     const { code, out } = await folder.run(['validate', '--from', 'TraceTalk.tla', 'talk/odd.ndjson']);
     expect(code).toBe(21);
     expect(out).toContain('talk/odd.ndjson:5 has the event {"who":3}, which TraceTalk.tla does not understand');
   });
 
-  it('notes the lines that the module skips', async () => {
+  it('notes the lines that the --from module skips', async () => {
     const { out } = await folder.run(['validate', '--from', 'TraceTalk.tla', 'talk/good.ndjson', '--json']);
     expect(JSON.parse(out).notes).toEqual(['talk/good.ndjson:1: TraceTalk.tla skips this line']);
   });
 
   it.each([
-    ['a format that nobody knows', ['--from', 'nix', 'talk/good.ndjson'], /nix\.tla cannot be read/],
-    ['a module that reads no logs of others', ['--from', 'TraceRing.tla', 'talk/good.ndjson'], /does not define TraceNames/],
+    ['an unknown format', ['--from', 'nix', 'talk/good.ndjson'], /nix\.tla cannot be read/],
+    ['a module without TraceNames', ['--from', 'TraceRing.tla', 'talk/good.ndjson'], /does not define TraceNames/],
     ['several logs', ['--from', 'etcd', 'talk'], /one log, to which all servers write/],
-  ])('refuses %s', async (_, args, message) => {
+  ])('--from rejects %s', async (_, args, message) => {
     const { code, out, err } = await folder.run(['validate', ...args]);
     expect(code).toBe(1);
     expect(out + err).toMatch(message);
   });
 
-  it.each(['empty', 'silent'])('shows nothing of logs without events: %s', async (name) => {
+  it.each(['empty', 'silent'])('the result is incomplete if the logs have no events: %s', async (name) => {
     const { code, out } = await validate(name);
     expect({ code, out }).toMatchObject({ code: 21 });
     expect(out).toContain('INCOMPLETE');
   });
 
   it.each([
-    [
-      'that are not all there',
-      'good/a.ndjson',
-      /a\.ndjson:4 handles a message that no server sent in these logs, but there is no log of b/,
-    ],
-    ['of which one ends early', 'cut', /a\.ndjson:4 handles .* but cut\/b\.ndjson ends before b could have sent it/],
-  ])('has no verdict on logs %s', async (_, name, message) => {
+    ['is missing', 'good/a.ndjson', /a\.ndjson:4 handles a message that no server sent in these logs, but there is no log of b/],
+    ['ends early', 'cut', /a\.ndjson:4 handles .* but cut\/b\.ndjson ends before b could have sent it/],
+  ])("the result is incomplete if a sender's log %s", async (_, name, message) => {
     const { code, out } = await validate(name);
     expect({ code, out }).toMatchObject({ code: 21, out: expect.stringMatching(message) });
   });
 
   it.each([
     ['two logs of one process', ['other'], /are both from a/],
-    ['a line that is no JSON, and others after it', ['broken'], /broken\/a\.ndjson:3: this line is not a JSON/],
-    ['a process that starts with nothing', ['idle'], /idle\/a\.ndjson:2: the first line after a start/],
-    ['a file that is no text', ['binary'], /binary\/b\.ndjson is not a trace log/],
+    ['invalid JSON in the middle of a log', ['broken'], /broken\/a\.ndjson:3: this line is not a JSON/],
+    ['a first action that was not taken', ['idle'], /idle\/a\.ndjson:2: the first line after a start/],
+    ['a binary file', ['binary'], /binary\/b\.ndjson is not a trace log/],
     ['a file with nothing but the beginning of a line', ['line'], /line\/b\.ndjson is not a trace log/],
-    ['a file that is not there', ['none.ndjson'], /none\.ndjson cannot be read/],
+    ['a missing file', ['none.ndjson'], /none\.ndjson cannot be read/],
     ['a folder without logs', ['.'], /has no files/],
-  ])('refuses %s', async (_, args, message) => {
+  ])('validate exits with a usage error for %s', async (_, args, message) => {
     const { code, err } = await validate(...args);
     expect(code).toBe(1);
     expect(err).toMatch(message);

@@ -9,7 +9,7 @@ export interface Shown {
   readonly text: string;
 }
 
-/** Wide and light, unless a test wants it otherwise. */
+/** The default viewport and colour scheme. */
 const USUAL: BrowserContextOptions = { viewport: { width: 1280, height: 800 }, colorScheme: 'light', reducedMotion: 'reduce' };
 
 export class Explorer {
@@ -19,14 +19,14 @@ export class Explorer {
   private address: Promise<string> | undefined;
   private ended: Promise<number> | undefined;
   private isOver = false;
-  /** What the pages complained of. */
+  /** Uncaught errors in the pages. */
   readonly complaints: string[] = [];
 
   constructor(cwd: string, ...argv: readonly string[]) {
     [this.cwd, this.argv] = [cwd, argv];
   }
 
-  /** Opens the page. @param hash what follows the address; default: what the command printed */
+  /** Opens the page at `hash`, or by default at the URL that the command printed. */
   async open(ctx: TestContext, hash?: string, options: BrowserContextOptions = {}): Promise<Page> {
     const executablePath = realChromium(ctx);
     this.address ??= this.serve();
@@ -73,7 +73,7 @@ export class Explorer {
 
 /** Drops files on the page, as the mouse would. */
 export async function drop(page: Page, ...files: readonly Shown[]): Promise<void> {
-  // As text: the tests know no types of the browser.
+  // The script is a string because the tests are compiled without DOM types.
   const data = await page.evaluateHandle(`(() => {
     const transfer = new DataTransfer();
     for (const { name, text } of ${JSON.stringify(files)}) transfer.items.add(new File([text], name));

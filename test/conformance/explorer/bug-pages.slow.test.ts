@@ -46,18 +46,18 @@ afterAll(async () => {
 });
 
 describe('the catalogue', () => {
-  it('cites reports only in the field that gives them a page', () => {
+  it('mutant titles and explanations contain no issue numbers or URLs', () => {
     const citing = catalogues.flatMap(({ mutants }) => mutants).filter(({ title, why }) => /#\d|[A-Z]{3,}-\d|https?:/.test(title + why));
     expect(citing.map(({ id }) => id)).toEqual([]);
   });
 
-  it('gives each report its own id, URL, title and summary', () => {
+  it('each bug report has a unique id, URL, title and summary', () => {
     expect(reports.length).toBeGreaterThan(10);
     for (const field of ['id', 'url', 'title', 'summary'] as const)
       expect(new Set(reports.map((report) => report[field])).size, field).toBe(reports.length);
   });
 
-  it.for(reportedBugs)('has a path on which $key ends at a violation', async (bug) => {
+  it.for(reportedBugs)('the stored path of $key ends at a violation caused by the mutant', async (bug) => {
     const state = storedStates()[bug.key] ?? expect.unreachable(AGAIN);
     const session = await library.open(subjectOf(bug, state.model));
     const path = pathOf(state);
@@ -76,7 +76,7 @@ describe('a preview image', () => {
     expect(png.length).toBeLessThan(30_000);
   });
 
-  it('has a relative URL unless a hosted explorer is set', async () => {
+  it('a preview image has a relative URL unless a hosted explorer is set', async () => {
     vi.stubEnv('LOCKSTEP_EXPLORER', '');
     await folder.run(['explore', '--out', 'plain']);
     expect(folder.read(`plain/${pageFileOf(xraft33)}`)).toContain(`"og:image" content="./${previewFileOf(xraft33)}"`);
@@ -85,7 +85,7 @@ describe('a preview image', () => {
 });
 
 describe('in a browser', () => {
-  it('each page has its tags, its link and its broken state before any script runs', async (ctx) => {
+  it('each bug page shows its Open Graph tags, source link and violating state without JavaScript', async (ctx) => {
     const tab = await staticTab(await browser(ctx));
     const hashes: Record<string, string> = {};
     for (const report of reports) {
