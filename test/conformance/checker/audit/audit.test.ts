@@ -21,7 +21,7 @@ function model({ init = 'x = 0', next = "x' = (x + 1) % 4", P = 'TRUE', config =
   return loadModel({ path: 'M.tla', text }, { path: 'M.cfg', text: `SPECIFICATION Spec\n${config}` }, () => undefined);
 }
 
-describe('a fault in the compiler gives no verdict', () => {
+describe('the audit of a faulty compiler', () => {
   it.each([
     ['loses an initial state', { init: 'x \\in 0 .. 1 * 2' }],
     ['adds an initial state', { init: 'x \\in 0 .. 1 * 0' }],
@@ -40,25 +40,25 @@ describe('a fault in the compiler gives no verdict', () => {
     ['invents a step to a violation', { next: "x' = 1 * 0", P: 'x = 0', config: 'INVARIANT P' }],
     ['invents a deadlock', { next: "1 * 0 = x /\\ x' = x" }],
     ['invents a violated temporal property', { P: '[]<>(x = 9 * 0)', config: 'PROPERTY P' }],
-  ])('if it %s', (_, parts) => {
+  ])('the audit fails if the compiler %s', (_, parts) => {
     expect(checkModel(model(parts)).audit).toBeDefined();
     breakMultiplication();
     expect(() => checkModel(model(parts))).toThrow(AuditFailure);
     expect(checkModel(model(parts), { audit: 'off' }).audit).toBeUndefined();
   });
 
-  it('if it invents an error, when all states are audited', () => {
+  it('a full audit fails if the compiler raises a false evaluation error', () => {
     breakMultiplication();
     expect(() => checkModel(model({ next: "x' = <<0>>[(0 - 1) * (0 - 1)]" }), { audit: 'all' })).toThrow(/interpreter: no error/);
   });
 
-  it('if it hides a violation in a state that is never expanded, when all states are audited', () => {
+  it('a full audit fails if the compiler hides a violation in a state that is never expanded', () => {
     breakMultiplication();
     const parts = { next: "x' \\in 1 .. 5", P: 'x * 2 < 5', config: 'INVARIANT P' };
     expect(() => checkModel(model(parts), { audit: 'all' })).toThrow(/x = 3/);
   });
 
-  it('in a simulation', () => {
+  it('the audit of a simulation fails if the compiler hides a violated invariant', () => {
     breakMultiplication();
     expect(() => simulateModel(model({ P: 'x * 2 < 5', config: 'INVARIANT P' }), { runs: 1, depth: 5, seed: 0 })).toThrow(AuditFailure);
   });
@@ -67,7 +67,7 @@ describe('a fault in the compiler gives no verdict', () => {
     ['makes the specification match wrong code', '1 * 2', 'TRUE'],
     ['makes the specification differ from correct code', '(2 * 0) + 1', 'TRUE'],
     ['hides a violated invariant from the runner', '1', 'x * 2 < 2'],
-  ])('if it %s', async (_, next, invariant) => {
+  ])('the audit in expectLockstep fails if the compiler %s', async (_, next, invariant) => {
     const folder = new Folder();
     onTestFinished(() => folder.remove());
     folder.write(
@@ -85,16 +85,16 @@ describe('a fault in the compiler gives no verdict', () => {
     await expect(expectLockstep(binding, { root: folder.path })).rejects.toThrow('reference interpreter disagree');
   });
 
-  it('and the report names the formula, both answers and the state', () => {
+  it('an audit failure names the formula, both answers and the state', () => {
     breakMultiplication();
     expect(() => checkModel(model({ P: 'x * 2 < 5', config: 'INVARIANT P' }))).toThrow(/P \(M.tla:7:1\).*\n.*TRUE\n.*FALSE\n {2}x = 3$/);
   });
 });
 
-describe('a sample of 8,191 states', () => {
+describe('the audit of a model with 8,191 states', () => {
   const tree = "IF x < 4095 THEN x' \\in {x + x + 1, x + x + 2} ELSE x' = x";
 
-  it('is small, and `all` covers every state', () => {
+  it('the default audit samples fewer than 300 of 8,191 states, and a full audit checks them all', () => {
     expect(checkModel(model({ next: tree })).audit?.states).toBeLessThan(300);
     expect(checkModel(model({ next: tree }), { audit: 'all' }).audit).toEqual({ states: 8191, unevaluated: [] });
   });
@@ -102,7 +102,7 @@ describe('a sample of 8,191 states', () => {
   it.each([
     ['an action that fires in one state', `(${tree}) \\/ (x = 7001 /\\ x' = 1 * 2)`],
     ['a level of one state', `IF x = 8190 THEN x' = -1 ELSE IF x = -1 THEN x' = 1 * 2 ELSE ${tree}`],
-  ])('includes %s', (_, next) => {
+  ])('the sampled audit catches a compiler bug in %s', (_, next) => {
     breakMultiplication();
     expect(() => checkModel(model({ next }))).toThrow(AuditFailure);
   });
@@ -112,11 +112,11 @@ it.each([
   ['TLCGet', { P: 'TLCGet("level") < 9', config: 'INVARIANT P' }],
   ['too much work', { P: '\\E s \\in SUBSET (0 .. 19) : x \\notin s', config: 'INVARIANT P' }],
   ['a temporal property', { P: '[]<>(x = 0)', config: 'PROPERTY P' }],
-])('the result says that the interpreter could not evaluate %s', (reason, parts) => {
+])('a property is reported as not audited, with the reason "%s"', (reason, parts) => {
   expect(checkModel(model(parts))).toMatchObject({ verdict: 'ok', audit: { states: 4, unevaluated: [{ name: 'P', reason }] } });
 });
 
-it('gives up on a state whose text would be exponentially long', () => {
+it('the audit skips and reports a state whose text would be exponentially long', () => {
   const { verdict, audit } = checkModel(model({ init: 'x = <<0>>', next: "x' = IF x[1] < 60 THEN <<x[1] + 1, x, x>> ELSE x" }));
   expect([verdict, audit?.unevaluated]).toEqual(['ok', expect.arrayContaining([{ name: 'some states', reason: 'too large a value' }])]);
 });

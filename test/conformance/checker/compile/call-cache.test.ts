@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { CallCache } from '../../../../conformance/checker/compile/runtime/call-cache.ts';
 
-describe('results of calls', () => {
-  it('are found by all the arguments, and never by others', () => {
+describe('CallCache', () => {
+  it('never returns a result that was cached for different arguments', () => {
     const cache = new CallCache(2);
     const call = (a: number, b: number): CallCache => {
       cache.push(a);
@@ -10,7 +10,7 @@ describe('results of calls', () => {
       return cache;
     };
     expect(call(2, 4).find()).toBe(-2);
-    // More calls than there are entries: some are forgotten, none is taken for another.
+    // The calls outnumber the entries, so some results are evicted.
     let found = 0;
     for (let a = 0; a < 300; a++) for (let b = 0; b < 300; b++) call(a, b).keep(a * 1000 + b);
     for (let a = 0; a < 300; a++) {

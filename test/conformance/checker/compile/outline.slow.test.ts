@@ -1,4 +1,4 @@
-/** Formulas that are divided into functions say what they said: on our own models, where the alternatives of every disjunction become functions. */
+/** Outlining moves the disjuncts of a formula into separate functions. It must not change any result. */
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { checkModel, loadModel } from '../../../../conformance/checker/index.ts';
@@ -13,7 +13,7 @@ function recorded(protocol: string, name: string): ModelEntry {
   return found;
 }
 
-describe('our models, divided everywhere', () => {
+describe('our models with every disjunct outlined', () => {
   it.each([
     ['paxos', 'refinement_small'],
     ['paxos', 'RefinesVoting_bug'],
@@ -24,7 +24,7 @@ describe('our models, divided everywhere', () => {
     ['pull-raft', 'behind'],
     ['pull-raft', 'RefinesPullLog_bug'],
     ['pull-raft', 'RefinesReplicatedLog_bug'],
-  ])('%s/%s', async (protocol, name) => {
+  ])('%s/%s keeps its recorded verdict and counts when each disjunct is compiled as a function', async (protocol, name) => {
     const { module, config, result, violates, generated, distinct, depth } = recorded(protocol, name);
     const { model } = await loadSpec(root, `spec/${protocol}/${module}.tla`, { config: `spec/${protocol}/${config}` });
     const found = checkModel(model, { heavy: 1 });
@@ -32,7 +32,7 @@ describe('our models, divided everywhere', () => {
   });
 });
 
-/** What stands around an alternative, each in its own way: a bound variable, a member of a set variable, a definition, an operator, a constant. */
+/** The disjuncts use outer names of every kind: a bound variable, an element of a set variable, a definition, an operator and a constant. */
 const SURROUNDED = `---- MODULE M ----
 EXTENDS Integers, FiniteSets
 VARIABLES x, y, msgs
@@ -52,7 +52,7 @@ Spec == Init /\\ [][Next]_<<x, y, msgs>>
 ====
 `;
 
-describe('what stands around an alternative', () => {
+describe('disjuncts that use outer names', () => {
   const check = (property: string, heavy: number) =>
     checkModel(
       loadModel(
@@ -63,7 +63,7 @@ describe('what stands around an alternative', () => {
       { heavy },
     );
 
-  it.each([1, 5, 20, 1e9])('means the same in its function (alternatives from weight %i on)', (heavy) => {
+  it.each([1, 5, 20, 1e9])('verdicts stay the same when disjuncts of weight %i or more are compiled as functions', (heavy) => {
     expect(check('Known', heavy)).toMatchObject({ verdict: 'ok', generated: 61, distinct: 16 });
     expect(check('Wrong', heavy)).toMatchObject({ verdict: 'safety', property: 'Wrong', trace: { states: { length: 2 } } });
   });

@@ -1,4 +1,4 @@
-/** Which variables decide whether an action is possible: read off the action, and true in the states of our own models. */
+/** Tests the static analysis of which variables decide whether an action is enabled, and confirms it on the states of our models. */
 import { describe, expect, test } from 'vitest';
 import { multiPaxosStepBinding } from '../../../../conformance/bindings/multi-paxos/step.ts';
 import { pullRaftStepBinding } from '../../../../conformance/bindings/pull-raft/step.ts';
@@ -15,7 +15,7 @@ import { loadSpec } from '../../../../conformance/runner/project/spec-files.ts';
 import type { Tagged } from '../../../../src/core/index.ts';
 import { root } from '../../runner/replay/missing-term.ts';
 
-/** The variables that decide on an action of three variables, by their names. */
+/** The names of the variables that decide whether the action is enabled. */
 function deciding(action: string): readonly string[] | undefined {
   const text = `---- MODULE M ----
 EXTENDS Naturals, TLC
@@ -34,7 +34,7 @@ Next == ${action}
   return found?.map((v) => model.module.variables[v]?.name ?? '').sort();
 }
 
-describe('the variables that decide', () => {
+describe('the variables that decide whether an action is enabled', () => {
   test.each([
     ["x > 0 /\\ x' = y /\\ UNCHANGED others", ['x']],
     ['x > 0 /\\ Send(x) /\\ UNCHANGED <<x, y>>', ['x']],
@@ -44,7 +44,7 @@ describe('the variables that decide', () => {
     ["(IF y = 0 THEN x' = 1 ELSE x > 3 /\\ x' = 2) /\\ UNCHANGED others", ['x', 'y']],
     ["(x' = 1 \\/ (y = 1 /\\ x' = 2)) /\\ UNCHANGED others", ['y']],
     ['LET few == x < 3 IN few /\\ Send(y) /\\ UNCHANGED <<x, y>>', ['x', 'y']],
-  ])('%s', (action, variables) => {
+  ])('finds the variables that decide whether this action is enabled: %s', (action, variables) => {
     expect(deciding(action)).toEqual(variables);
   });
 
@@ -55,7 +55,7 @@ describe('the variables that decide', () => {
     ['one of several values', "x' \\in msgs /\\ UNCHANGED others"],
     ['registers', 'TLCGet(1) = 0 /\\ UNCHANGED vars'],
     ['a condition on what is sent', "Send(x) /\\ (\\A m \\in msgs' : m < 3) /\\ UNCHANGED <<x, y>>"],
-  ])('cannot be told: %s', (_, action) => {
+  ])('the analysis of enabling variables gives up on an action with %s', (_, action) => {
     expect(deciding(action)).toBeUndefined();
   });
 });
@@ -77,7 +77,7 @@ function isPossible<S, A extends Tagged>(program: Program, sides: Sides<S, A>, p
   return successors > 0;
 }
 
-/** Asks of each step in the first states of a model whether it is possible, and compares the answers where the part that decides is the same. */
+/** Tests whether each action is enabled in the first states of a model, and compares states that agree on the deciding variables. */
 function answersOf<S, A extends Tagged>(program: Program, binding: Binding<S, A>): { same: number; different: number; possible: number } {
   const states: S[] = [];
   lockstep(program, binding, { maxStates: 600 }, ({ state }) => void states.push(state));
@@ -98,12 +98,12 @@ function answersOf<S, A extends Tagged>(program: Program, binding: Binding<S, A>
   return found;
 }
 
-describe('in the states of running servers a step is possible, or not, wherever the part that decides is the same', () => {
+describe('the models of running servers', () => {
   test.each<[string, AnyBinding, string]>([
     ['raft', anyBinding(raftStepBinding()), 'MCRaft_step'],
     ['pull-raft', anyBinding(pullRaftStepBinding()), 'MCPullRaft_step'],
     ['multi-paxos', anyBinding(multiPaxosStepBinding()), 'MCMultiPaxos_step'],
-  ])('%s', async (protocol, binding, config) => {
+  ])("%s: states that agree on an action's guard variables agree on whether it is enabled", async (protocol, binding, config) => {
     const { model } = await loadSpec(root, binding.spec, { config: `spec/${protocol}/models/${config}.cfg` });
     const found = binding.open((typed) => withProgram(withoutProperties(model), (program) => answersOf(program, typed)));
     expect(found.different).toBe(0);

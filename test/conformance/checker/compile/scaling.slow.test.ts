@@ -48,7 +48,7 @@ const LENGTH = 48;
 /** Adds 1, and uses its operand three times. */
 const STEP = 'IF x = 1 THEN $ + 1 ELSE $ + $ - $ + 1';
 
-describe('a chain of definitions that each use the one before more than once', () => {
+describe('a chain of definitions that each use the previous definition several times', () => {
   const uses: readonly (readonly [string, string, (within: (x: string) => string) => Parts])[] = [
     ['an invariant', chain('x', STEP), (w) => ({ inv: w(`top = x + ${LENGTH}`) })],
     ['a constant', chain('5', '$ + $ - $ + 1'), (w) => ({ inv: w(`top = 5 + ${LENGTH}`) })],
@@ -73,34 +73,34 @@ describe('a chain of definitions that each use the one before more than once', (
     ['guards with branches', chain(COUNT, '(IF x = 1 THEN x > 0 ELSE x # 1) /\\ $'), (w) => ({ next: w('top') })],
   ];
 
-  it.each(uses)('in %s', (_, defs, parts) => {
+  it.each(uses)('48 definitions that each reuse the previous one are checked without exponential work: %s', (_, defs, parts) => {
     for (const model of [modelOf({ defs, ...parts((x) => x) }), modelOf(parts((x) => `LET ${defs}\nIN ${x}`))])
       expect(checkModel(model)).toMatchObject({ verdict: 'ok', generated: 4, distinct: 3 });
   });
 
-  it('through an instance with a parameter', () => {
+  it('a chain of reused definitions in a parameterized instance is checked without exponential work', () => {
     const defs = `---- MODULE N ----\nVARIABLE y\n${chain('y', '$ + $ - $ + 1')}\n====\nI(k) == INSTANCE N WITH y <- x + k`;
     expect(checkModel(modelOf({ defs, inv: `\\A k \\in 1..2 : I(k)!top = x + k + ${LENGTH}` })).verdict).toBe('ok');
   });
 
-  it('is violated where it is false', () => {
+  it('finds the violation of an invariant that is built from a chain of 48 definitions', () => {
     const result = checkModel(modelOf({ defs: chain('x', STEP), inv: `top < ${LENGTH} + 2` }));
     expect(result).toMatchObject({ verdict: 'safety', trace: { states: { length: 3 } } });
   });
 });
 
-describe('a LET within a recursion is evaluated once', () => {
+describe('a LET inside a recursion', () => {
   it.each([
     ['under a quantifier', 'IF \\A k \\in 1..3 : k \\in rest THEN {1, 2, 3} ELSE {}'],
     ['in several branches', 'IF n > 0 /\\ 0 \\in rest THEN {} ELSE {k \\in 0..3 : k \\in rest}'],
-  ])('%s', (_, use) => {
+  ])('a recursion of depth 60 finishes although its LET is used %s', (_, use) => {
     const defs = `Op(m) == LET RECURSIVE F(_)  F(n) == IF n = 0 THEN {1, 2, 3} ELSE LET rest == F(n - 1) \\cup {1} IN ${use} IN F(m)`;
     const all = 'Op(60 + x) = 1..3';
     expect(checkModel(modelOf({ defs, init: `x = 0 /\\ ${all}`, inv: `Op(60) = 1..3 /\\ ${all}` })).verdict).toBe('ok');
   });
 });
 
-describe('ten times the text', () => {
+describe('large specifications', () => {
   const variables = (n: number): Parts => ({
     variables: `x, ${join(n, ', ', (i) => `v${i}`)}`,
     init: `x = 0 /\\ ${join(n, ' /\\ ', (i) => `v${i} = 0`)}`,
@@ -143,7 +143,7 @@ describe('ten times the text', () => {
     ],
   ];
 
-  it.each(kinds)('is at most about ten times the work: %s', (_, n, parts) => {
+  it.each(kinds)('ten times the source needs less than 16 times the generated code and stored values: %s', (_, n, parts) => {
     const [small = [], large = []] = [n, 10 * n].map((size) => {
       const model = modelOf(parts(size));
       const { verdict, distinct, memory } = checkModel(model);
@@ -154,13 +154,13 @@ describe('ten times the text', () => {
   });
 });
 
-describe('a long chain keeps the grouping of its text', () => {
-  it('for the names of its parts', () => {
+describe('long chains of one infix operator', () => {
+  it("subexpression names such as Long!1 follow the source's grouping in a long union", () => {
     const defs = `Long == ${join(40, ' \\cup ', (i) => `{${i}}`)}`;
     expect(checkModel(modelOf({ defs, inv: 'Long!1 = 0..38 /\\ Long!2 = {39} /\\ Long!1!2 = {38}' })).verdict).toBe('ok');
   });
 
-  it('where the configuration replaces the operator', () => {
+  it('a long operator chain stays left-associative if the configuration replaces the operator', () => {
     const parts = { defs: 'Minus(a, b) == a - b', inv: `(${join(40, ' \\o ', () => '1')}) = -38`, config: 'CONSTANT \\o <- Minus' };
     expect(checkModel(modelOf(parts)).verdict).toBe('ok');
   });
@@ -187,7 +187,7 @@ describe('deep nesting', () => {
   it.each([
     ['brackets', brackets(20_000)],
     ['a chain of operators', `${join(20_000, ' + ', () => 'x')} >= 0`],
-  ])('beyond the stack is refused with its place: %s', (_, inv) => {
+  ])('nesting that overflows the stack is rejected with its location: %s', (_, inv) => {
     expect(() => modelOf({ inv })).toThrow(expect.objectContaining({ feature: 'deep nesting', loc: expect.objectContaining({ line: 7 }) }));
   });
 });

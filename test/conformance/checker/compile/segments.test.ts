@@ -28,7 +28,7 @@ it.each([
   ['numbers # words', 'error'],
   ['IsABag(SetToBag(sent) (-) SetToBag({Note("1")}))', 'error'],
   ['[<<a, b>> \\in {<<1, 2, 3>>} |-> a] # <<>>', 'error'],
-])('%s gives the verdict %s', (formula, verdict) => {
+])('the invariant %s gives the verdict %s', (formula, verdict) => {
   expect(verdictOf(formula)).toBe(verdict);
 });
 

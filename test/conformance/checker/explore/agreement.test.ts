@@ -1,4 +1,4 @@
-/** Small specifications of kinds that were once judged otherwise than by TLC; the verdicts, counts and printed lines are TLC's. */
+/** Regression tests for disagreements with TLC. The expected verdicts, counts and output come from TLC. */
 import { describe, expect, it } from 'vitest';
 import { type CheckResult, checkModel, loadModel, TlaError } from '../../../../conformance/checker/index.ts';
 
@@ -21,20 +21,20 @@ Back == x' < x
 Jump == x' = x + 2
 Shown == PrintT(TLCGet("all:named"))`;
 
-  it('counts predicates in every state and every step that is generated, also in known ones', () => {
+  it('_POSSIBLE counts its predicates in every generated state and step, including duplicates', () => {
     const { result, printed } = check(CYCLE, 'INIT Init\nNEXT Next\n_POSSIBLE Low High Back\nPOSTCONDITION Shown\n');
     expect(result).toMatchObject({ verdict: 'ok', generated: 6, distinct: 3, depth: 3 });
     expect(printed).toEqual(['("s:_possible" :> <<[Low |-> 4, High |-> 1, Back |-> 2]>>)']);
   });
 
-  it('is violated where a predicate is never true', () => {
+  it('_POSSIBLE fails if a predicate is never true', () => {
     const { result, printed } = check(CYCLE, 'INIT Init\nNEXT Next\n_POSSIBLE Low Jump\n');
     expect(result).toMatchObject({ verdict: 'assumption', property: 'Jump', generated: 6, distinct: 3 });
     expect(printed).toEqual(['[Low |-> 4, Jump |-> 0]']);
   });
 });
 
-describe('a specification, and a property, that are put together from arguments', () => {
+describe('temporal formulas built from operator arguments', () => {
   const COUNTER = `EXTENDS Naturals
 VARIABLE x
 Both(a, b) == a /\\ b
@@ -62,11 +62,11 @@ Stays == Both(Id(TRUE), Call(LAMBDA a: <>[](x = a), 3))
     ['Lower', { verdict: 'safety', property: 'Low', generated: 4, distinct: 4 }],
     ['Returns', { verdict: 'ok', generated: 5, distinct: 4 }],
     ['Stays', { verdict: 'liveness', generated: 5, distinct: 4 }],
-  ])('%s', (property, expected) => {
+  ])('the property %s, which is built from operator arguments, gets the same result as in TLC', (property, expected) => {
     expect(check(COUNTER, `SPECIFICATION Spec\nPROPERTY ${property}\n`).result).toMatchObject(expected);
   });
 
-  it('is taken from a parametrised instance', () => {
+  it('SPECIFICATION and PROPERTY accept a formula from a parameterized instance', () => {
     const body = `EXTENDS Naturals
 VARIABLE x
 ---- MODULE Ring ----
@@ -81,7 +81,7 @@ Spec == Of(3)!Spec`;
   });
 });
 
-describe('what is given a value by way of an argument, a function or a LET', () => {
+describe('assignments through an argument, a function or a LET', () => {
   const MOVES = `EXTENDS Naturals
 VARIABLES x, y
 All(var, S) == \\A v \\in S : var = v /\\ var \\in S
@@ -101,12 +101,12 @@ Both == Next \\/ Up(1)
     ['Never', 'Next', { generated: 0, distinct: 0 }],
     ['Able', 'Both', { verdict: 'ok', generated: 25, distinct: 8, depth: 2 }],
     ['Start', 'Same', { verdict: 'error', generated: 2 }],
-  ])('INIT %s, NEXT %s', (init, next, expected) => {
+  ])('indirect assignments give the same result as in TLC with INIT %s and NEXT %s', (init, next, expected) => {
     expect(check(MOVES, `INIT ${init}\nNEXT ${next}\nINVARIANT Let\n`).result).toMatchObject(expected);
   });
 });
 
-describe('what is no TLA+ for its levels', () => {
+describe('level checking', () => {
   const load = (definitions: string, cfg = ''): void => {
     check(
       `EXTENDS Naturals\nCONSTANT C\nVARIABLE x\nA == x' = x\nNext(v) == v'\nCan(B) == (ENABLED B)'\n${definitions}`,
@@ -123,11 +123,11 @@ describe('what is no TLA+ for its levels', () => {
     ["Bad == Next(x' + 1) = 2", /already contains a prime/],
     ['Bad == [a |-> 1, b |-> 2, a |-> 3]', /given twice/],
     ['Bad == {r \\in [a : {1}, a : {2}] : TRUE}', /given twice/],
-  ])('%s', (definition, message) => {
+  ])('rejects the ill-formed definition %s', (definition, message) => {
     expect(() => load(definition)).toThrow(message);
   });
 
-  it('and what is', () => {
+  it('accepts valid combinations of state, action and temporal formulas', () => {
     const good = [
       '[][A]_x',
       '<><<A>>_x',
@@ -141,12 +141,12 @@ describe('what is no TLA+ for its levels', () => {
     expect(() => load(good.map((formula, i) => `Good${i} == ${formula}`).join('\n'))).not.toThrow();
   });
 
-  it('no constant is replaced by what is not constant', () => {
+  it('rejects a configuration that replaces a constant with a state function', () => {
     expect(() => check('CONSTANT C\nVARIABLE x\nNow == x', 'CONSTANT C <- Now\n')).toThrow(TlaError);
   });
 });
 
-describe('functions and sets over what cannot be listed', () => {
+describe('infinite sets and functions', () => {
   const ENDLESS = `EXTENDS Integers, Sequences, FiniteSets
 VARIABLE x
 Plus == [i \\in Nat |-> i + x]
@@ -176,22 +176,22 @@ Equal == Plus = Plus \\/ [Plus EXCEPT ![1] = 2] = Plus
 Kept == x' = [i \\in Nat |-> i]
 `;
 
-  it('are asked element by element', () => {
+  it('an invariant can apply infinite functions and test membership in infinite sets', () => {
     const { result } = check(ENDLESS, 'INIT Init\nNEXT Next\nCHECK_DEADLOCK FALSE\nINVARIANTS Functions Sets\n');
     expect(result).toMatchObject({ verdict: 'ok', generated: 4, distinct: 4, depth: 4 });
   });
 
-  it.each(['Listed', 'Equal'])('cannot be counted or compared: %s', (invariant) => {
+  it.each(['Listed', 'Equal'])('counting or comparing infinite values is an evaluation error (invariant %s)', (invariant) => {
     expect(check(ENDLESS, `INIT Init\nNEXT Next\nINVARIANT ${invariant}\n`).result.verdict).toBe('error');
   });
 
-  it('cannot stand in a state', () => {
+  it('storing an infinite value in a state is an evaluation error', () => {
     expect(check(ENDLESS, 'INIT Init\nNEXT Kept\n').result).toMatchObject({ verdict: 'error', distinct: 1 });
   });
 });
 
-describe('names that are there more than once', () => {
-  it('declarations are one, also those of modules that are extended together', () => {
+describe('duplicate names', () => {
+  it('repeated declarations of a name are merged, even across extended modules', () => {
     const other = (name: string, body: string): string => `====\n---- MODULE ${name} ----\nEXTENDS Naturals\nVARIABLES x, y\n${body}\n`;
     const body = `EXTENDS Up, Along
 CONSTANTS N, N
@@ -203,13 +203,13 @@ ${other('Up', "Rise == x < 3 /\\ x' = x + 1")}${other('Along', "Follow == y' = x
     expect(result).toMatchObject({ verdict: 'ok', generated: 4, distinct: 4, depth: 4 });
   });
 
-  it('another kind of declaration is an error', () => {
+  it('declaring a name as both a constant and a variable is an error', () => {
     expect(() => check('CONSTANT x\nVARIABLE x\nInit == x = 0\nNext == UNCHANGED x', 'INIT Init\nNEXT Next\n')).toThrow(
       /^x has been introduced before/,
     );
   });
 
-  it('a specification may define what a community module passes on in its newest version only', () => {
+  it('a specification may redefine names that only the newest community modules re-export', () => {
     const body = `EXTENDS Integers, SequencesExt, Relation
 Max(a, b) == IF a > b THEN a ELSE b
 Min == 2
@@ -224,7 +224,7 @@ Next == \\E Quantify \\in {ToSet(<<1, 2, 3>>)} : Range' \\in Quantify`;
     });
   });
 
-  it('what the language defines itself may replace constants, and operators for all arguments', () => {
+  it('a configuration may use TRUE, BOOLEAN and STRING as replacements', () => {
     const body = `EXTENDS Naturals
 CONSTANTS Truths, Words
 VARIABLE x

@@ -1,4 +1,4 @@
-/** What traces show with ALIAS. The answers are TLC's. */
+/** Traces with an ALIAS. The expected values come from TLC. */
 import { expect, it } from 'vitest';
 import { checkModel, loadModel } from '../../../../conformance/checker/index.ts';
 import { aliased } from '../../../../conformance/checker/internal.ts';
@@ -33,21 +33,21 @@ function shown(alias: string, behaviour = 'INIT Init\nNEXT Next\nINVARIANT Inv')
 it.each([
   ['Plain', ['twice=0 small=TRUE', 'twice=2 small=TRUE', 'twice=4 small=FALSE']],
   ['Level', ['lvl=1', 'lvl=2', 'lvl=3']],
-  // Nothing follows the last state: it stays as it is.
+  // The last state stutters, so it is its own successor.
   ['Prime', ['n=0 next=1', 'n=1 next=2', 'n=2 next=2']],
   ['Names', ['a=0 b=0', 'a=1 b=1', 'a=2 b=2']],
   ['Number', ['n=0 big=7', 'n=1 big=7', 'n=2 big=7']],
-])('an alias that is %s', (alias, expected) => {
+])('with ALIAS %s, the trace shows the same values as in TLC', (alias, expected) => {
   expect(shown(alias)).toEqual(expected);
 });
 
-it('an alias that has no value in a state says why, and shows the variables', () => {
+it('if the alias fails in a state, the trace shows the error and the variables', () => {
   const [first, second, third] = shown('Third');
   expect(first).toBe('three=3 n=_ big=_ _ALIASEvalError=_');
   expect(second).toMatch(/^three=_ n=1 big=7 _ALIASEvalError="3 is outside the domain/);
   expect(third).toBe(first);
 });
 
-it('the last state of a cycle is followed by its first one', () => {
+it('in the last state of a cycle, a primed alias reads the first state of the cycle', () => {
   expect(shown('Prime', 'SPECIFICATION Spec\nPROPERTY Live')).toEqual(['n=0 next=1', 'n=1 next=2', 'n=2 next=0']);
 });

@@ -14,11 +14,11 @@ it.each([
   ['chosen in a loop, and read', 'Pick(next) == \\E k \\in 0..3 : next = k /\\ next # n', "Pick(n')", ['ok', 13, 4, 2]],
   ['passed on', 'Other(next) == next # n\nPick(next) == next \\in 0..3 /\\ Other(next)', "Pick(n')", ['ok', 13, 4, 2]],
   ['given by an action', 'Either(A, B) == A \\/ B', "Either(n' = 1 - n, n' = n)", ['ok', 5, 2, 2]],
-] as const)('a next value: %s', (_, definitions, next, expected) => {
+] as const)('operator arguments in an action give the same counts as in TLC: %s', (_, definitions, next, expected) => {
   expect(check(`${definitions}\nNext == ${next}`, behaviour)).toEqual(expected);
 });
 
-it('a specification whose next-state relation is an argument', () => {
+it('finds the next-state relation when a specification passes it as an argument', () => {
   const always = "Next == n' = 1 - n\nAlways(F) == F\n";
   expect(check(`${always}Spec == Init /\\ Always([][Next]_n)`, 'SPECIFICATION Spec\n')).toEqual(['ok', 3, 2, 2]);
   expect(check(`${always}Steps == [][Next]_n\nSpec == Init /\\ Always(Steps)`, 'SPECIFICATION Spec\n')).toEqual(['ok', 3, 2, 2]);
@@ -26,7 +26,7 @@ it('a specification whose next-state relation is an argument', () => {
   expect(check(mixed, 'SPECIFICATION Spec\n')).toEqual(['ok', 3, 2, 2]);
 });
 
-it('an operator that reads the state, given to a RECURSIVE one', () => {
+it('a RECURSIVE operator accepts a LAMBDA that reads the state', () => {
   const over = `RECURSIVE Over(_, _, _)
 Over(op(_, _), v, S) == IF S = {} THEN v ELSE LET x == CHOOSE x \\in S : TRUE IN Over(op, op(v, x), S \\ {x})
 Next == n < 40 /\\ n' = Over(LAMBDA a, b : a + b + n, n, {1, 2})
@@ -37,7 +37,7 @@ Grows == [][Past(n')]_n
   expect(check(over, `${behaviour}INVARIANT Inv\nPROPERTY Grows\nCHECK_DEADLOCK FALSE\n`)).toEqual(['ok', 5, 5, 5]);
 });
 
-it('an action, to an operator that asks whether it is enabled', () => {
+it('ENABLED works on an action that is passed as an argument', () => {
   const can = "Can(A) == ENABLED A\nNext == n' = (n + 1) % 3\nStep == n < 2 /\\ n' = n + 1\n";
   const config = `${behaviour}INVARIANT Inv\n`;
   expect(check(`${can}Inv == Can(n' = 1) /\\ (Can(Step) <=> n < 2)`, config)).toEqual(['ok', 4, 3, 3]);
@@ -46,7 +46,7 @@ it('an action, to an operator that asks whether it is enabled', () => {
   expect(check(`${instance}${can}Inv == C!Can(Step)`, config)).toEqual(['safety', 1, 1, 1]);
 });
 
-it('operators, to an instance with parameters', () => {
+it('a parameterized instance accepts operators as arguments', () => {
   const inner = String.raw`---- MODULE Inner ----
 EXTENDS Naturals
 CONSTANT F(_), c

@@ -29,7 +29,7 @@ function printed(cfg: string): readonly string[] {
 }
 
 describe('Trace', () => {
-  it('leads to the state that an invariant or a constraint judges', () => {
+  it('Trace is the path to the state in which an invariant or constraint is evaluated', () => {
     expect(printed('INIT Init\nNEXT Next\nINVARIANT Inv\n')).toEqual(['<<[x |-> 1, y |-> 0], [x |-> 3, y |-> 0]>>']);
     expect(printed('INIT Init\nNEXT Next\nCONSTRAINT Con\n')).toEqual([
       '<<"con", <<[x |-> 0, y |-> 0], [x |-> 2, y |-> 0], [x |-> 2, y |-> 1]>>>>',
@@ -38,7 +38,7 @@ describe('Trace', () => {
     ]);
   });
 
-  it('is the behaviour at hand in a simulation', () => {
+  it('in a simulation, Trace is the current behaviour', () => {
     const out: string[] = [];
     simulateModel(model('INIT Init\nNEXT Next\nINVARIANT Inv\n'), { runs: 100, depth: 20, seed: 1, onPrint: (text) => out.push(text) });
     expect(out).toHaveLength(1);
@@ -47,13 +47,13 @@ describe('Trace', () => {
 });
 
 describe('TLCEvalDefinition', () => {
-  it('has the value of the definition in each state', () => {
+  it('TLCEvalDefinition evaluates the named definition in the current state', () => {
     expect(printed('INIT Init\nNEXT Next\nCONSTRAINT Con\nINVARIANT ByName\n')).toContain('<<3, "by name">>');
   });
 });
 
 describe('CounterExample', () => {
-  it('is what a postcondition sees of a violation', () => {
+  it('a postcondition can read the violating trace through CounterExample', () => {
     const up = '[name |-> "Up", location |-> [beginLine |-> 5, beginColumn |-> 10, endLine |-> 5, endColumn |-> 29, module |-> "Way"], ';
     const [, graph, states, distinct] = printed('INIT Init\nNEXT Next\nINVARIANT Inv\nPOSTCONDITION Post\n');
     expect(graph).toContain('state |-> {<<1, [x |-> 1, y |-> 0]>>, <<2, [x |-> 3, y |-> 0]>>}');
@@ -63,7 +63,7 @@ describe('CounterExample', () => {
     expect([states, distinct]).toEqual(['<<[x |-> 1, y |-> 0], [x |-> 3, y |-> 0]>>', '5']);
   });
 
-  it('is empty without one', () => {
+  it('CounterExample is empty if nothing is violated', () => {
     const [graph, states] = printed('INIT Init\nNEXT Next\nCONSTRAINT Con\nPOSTCONDITION Post\n').slice(-3);
     expect([graph, states]).toEqual([expect.stringContaining('state |-> {}'), '<<>>']);
   });

@@ -224,30 +224,30 @@ Among(S, i) == (IF i \\in S THEN 1 ELSE 0) + (IF i = 0 THEN 0 ELSE Among(S, i - 
   },
 };
 
-describe('the cached search is the same as the plain one', () => {
-  it.each(Object.entries(CASES))('%s', (_, one) => {
+describe('cached searches', () => {
+  it.each(Object.entries(CASES))('caching does not change the result of a search: %s', (_, one) => {
     const expected = outcome(one, { cachedEdges: 0 }, true);
     expect(expected['verdict'], String(expected['message'])).toBe(one.verdict ?? 'incomplete');
     for (const [name, thresholds] of Object.entries(SETTINGS)) expect(outcome(one, thresholds), name).toEqual(expected);
   });
 });
 
-describe('the settings reach what they are meant for', () => {
+describe('the cache settings of these tests', () => {
   afterEach(() => void vi.restoreAllMocks());
 
-  it('replays most steps', () => {
+  it('with the default settings, most steps are replayed from the cache', () => {
     const emit = vi.spyOn(StepCache.prototype, 'emit');
     const { generated } = outcome({}, {});
     expect(emit.mock.calls.length).toBeLessThan(Number(generated) / 4);
   });
 
-  it('splits an action', () => {
+  it('an action that reads too much state is split into separately cached alternatives', () => {
     const alternative = vi.spyOn(StepCache.prototype, 'alternative');
     outcome(SPLIT, EAGER);
     expect(alternative.mock.results.some(({ value }) => value !== RUN_ALL)).toBe(true);
   });
 
-  it('pauses a cache', () => {
+  it('a cache pauses when it has used up its budget for misses', () => {
     const isPaused = vi.spyOn(Credit.prototype, 'isPaused');
     outcome(SPLIT, SETTINGS['little credit'] ?? {});
     expect(isPaused).toHaveReturnedWith(true);

@@ -41,31 +41,31 @@ StartsAtOne == x = 1
 `;
 
 describe('verdicts', () => {
-  it('explores a complete graph: states, generated states and depth as TLC counts them', () => {
+  it('a complete search counts distinct states, generated states and depth as TLC does', () => {
     const r = check(CYCLE, 'INIT Init\nNEXT Next\n');
     expect(r).toMatchObject({ verdict: 'ok', complete: true, distinct: 4, generated: 5, depth: 4, initial: 1, queue: 0 });
     expect(r.actions).toEqual([{ name: 'Step', generated: 4, distinct: 3 }]);
   });
 
-  it('finds a violated invariant by a shortest trace', () => {
+  it('reports a violated invariant with a shortest trace', () => {
     const m = model(CYCLE, 'INIT Init\nNEXT Next\nINVARIANT Small\n');
     const r = checkModel(m);
     expect(r).toMatchObject({ verdict: 'safety', property: 'Small', complete: false });
     expect(steps(m, r)).toEqual(['0', 'Step() 1', 'Step() 2', 'Step() 3']);
   });
 
-  it('finds an action property that only a step to a known state violates', () => {
+  it('finds an action property violation on a step to an already visited state', () => {
     const m = model(CYCLE, 'INIT Init\nNEXT Next\nPROPERTY Rises\n');
     const r = checkModel(m);
     expect(r).toMatchObject({ verdict: 'safety', property: 'Rises' });
     expect(steps(m, r).at(-1)).toBe('Step() 0');
   });
 
-  it('checks a property of the initial states on them alone', () => {
+  it('reports a property that is false in an initial state', () => {
     expect(check(CYCLE, 'INIT Init\nNEXT Next\nPROPERTY StartsAtOne\n')).toMatchObject({ verdict: 'safety', property: 'StartsAtOne' });
   });
 
-  it('reports a deadlock, unless it is not asked for', () => {
+  it('reports a deadlock unless CHECK_DEADLOCK is FALSE', () => {
     const spec = "EXTENDS Naturals\nVARIABLE x\nInit == x = 0\nNext == x < 2 /\\ x' = x + 1\n";
     const r = check(spec, 'INIT Init\nNEXT Next\n');
     expect(r).toMatchObject({ verdict: 'deadlock', distinct: 3 });
@@ -73,29 +73,29 @@ describe('verdicts', () => {
     expect(check(spec, 'INIT Init\nNEXT Next\nCHECK_DEADLOCK FALSE\n').verdict).toBe('ok');
   });
 
-  it('reports a false assumption before anything else', () => {
+  it('reports a false assumption by name', () => {
     expect(
       check('ASSUME Fine == 1 + 1 = 2\nASSUME Odd == 2 \\in {1, 3}\nEXTENDS Naturals\n'.split('\n').reverse().join('\n'), ''),
     ).toMatchObject({ verdict: 'assumption', property: 'Odd' });
   });
 
-  it('says that a limit was reached, and never that all is well', () => {
+  it('the verdict is incomplete if the search reaches the state or depth limit', () => {
     const spec = "EXTENDS Naturals\nVARIABLE x\nInit == x = 0\nNext == x' = x + 1\n";
     expect(check(spec, 'INIT Init\nNEXT Next\n', { maxStates: 10 })).toMatchObject({ verdict: 'incomplete', complete: false });
     expect(check(spec, 'INIT Init\nNEXT Next\n', { maxDepth: 5 })).toMatchObject({ verdict: 'incomplete', complete: false });
   });
 
-  it('finds that a liveness property does not hold, and by which behaviour', () => {
+  it('reports a violated liveness property with a counterexample', () => {
     const m = model(`${CYCLE}Live == <>(x = 3)\n`, 'INIT Init\nNEXT Next\nPROPERTY Live\n');
     const r = checkModel(m);
     expect(r).toMatchObject({ verdict: 'liveness', property: 'Live', distinct: 4, complete: true });
-    // Nothing makes it go on.
+    // Without fairness, the initial state may stutter forever.
     expect(steps(m, r)).toEqual(['0']);
     expect(r.trace?.loop).toBe(0);
   });
 });
 
-describe('what TLC counts', () => {
+describe('state counts that match TLC', () => {
   it('counts every witness and every true disjunct as a generated state', () => {
     // Two of three values satisfy the guard, and both disjuncts hold for each of them.
     const spec =
@@ -103,12 +103,12 @@ describe('what TLC counts', () => {
     expect(check(spec, 'INIT Init\nNEXT Next\n')).toMatchObject({ generated: 5, distinct: 1 });
   });
 
-  it('takes the rest of an action as a predicate once all variables have a value', () => {
+  it('once all variables are assigned, an existential quantifier generates no extra states', () => {
     const spec = "EXTENDS Naturals\nVARIABLE x\nInit == x = 0\nNext == /\\ x' = 0\n        /\\ \\E y \\in 1..3 : y > 1\n";
     expect(check(spec, 'INIT Init\nNEXT Next\n')).toMatchObject({ generated: 2, distinct: 1 });
   });
 
-  it('follows a function, or a recursive operator, that is applied as a conjunct', () => {
+  it('counts the disjuncts inside a function or recursive operator that is used as a conjunct', () => {
     const spec = `EXTENDS Integers
 VARIABLE w
 Init == w = 0
@@ -128,7 +128,7 @@ Outside == G[4] /\\ w' = w
     expect(check(spec, 'INIT Init\nNEXT Outside\n')).toMatchObject({ verdict: 'error' });
   });
 
-  it('assigns under \\A over a set that the state decides: what one element has fixed, the next one compares', () => {
+  it('under \\A over a set variable, the first element assigns a variable and later elements test it', () => {
     const spec = `EXTENDS Naturals
 VARIABLES s, f, g
 Init == s \\in SUBSET {1, 2} /\\ f = [i \\in {1, 2} |-> 0] /\\ g = 0
@@ -153,12 +153,12 @@ Stay == UNCHANGED <<s, f, g>>
     ['A(1, {2, 3}) \\/ A(2, {4}) \\/ Bad(3)', 'error', 4, 3],
     ['A(1, {2, 3}) \\/ Bad(2)', 'error', 3, 2],
     ['A(1, {2, 5}) \\/ A(2, {3})', 'error', 3, 2],
-  ])('%s: the depth is that of the last new state', (next, verdict, distinct, depth) => {
+  ])('with Next == %s, the reported depth is the depth of the last new state', (next, verdict, distinct, depth) => {
     const spec = `EXTENDS Naturals\nVARIABLE n\nInit == n = 1\nA(x, S) == n = x /\\ n' \\in S\nBad(x) == n = x /\\ n' = 1 + "a"\nNext == ${next}\nInv == n # 5 \\/ 1 + "a" = 3\n`;
     expect(check(spec, 'INIT Init\nNEXT Next\nINVARIANT Inv\n')).toMatchObject({ verdict, distinct, depth });
   });
 
-  it('an invariant that cannot be evaluated in a new state has that state in its trace', () => {
+  it('if an invariant cannot be evaluated in a state, the trace ends with that state', () => {
     const m = model(`${CYCLE}Inv == x # 2 \\/ 1 + "a" = 3\n`, 'INIT Init\nNEXT Next\nINVARIANT Inv\n');
     expect(steps(m, checkModel(m))).toEqual(['0', 'Step() 1', 'Step() 2']);
   });
@@ -169,7 +169,7 @@ Stay == UNCHANGED <<s, f, g>>
     ['[key : 0..1] \\cup {0 - 1}', 'ok'],
     ['[key : 0..k] \\cup [z : 0..k] \\cup {0 - 1}', 'ok'],
     ['[key : 0..k] \\cup ({0 - 1} \\cup [z : 0..k])', 'error'],
-  ])('a number in %s: what is listed is looked into first', (set, verdict) => {
+  ])('a membership test of a number in %s tries the enumerated sets first', (set, verdict) => {
     const spec = `EXTENDS Integers\nVARIABLES c, S, k\nInit == c = 0 - 1 /\\ S = {0 - 1} /\\ k = 1\nNext == UNCHANGED <<c, S, k>>\nInv == c \\in ${set}\n`;
     expect(check(spec, 'INIT Init\nNEXT Next\nINVARIANT Inv\n')).toMatchObject({ verdict });
   });
@@ -194,8 +194,8 @@ Stay == UNCHANGED <<s, f, g>>
   });
 });
 
-describe('layouts', () => {
-  it('start again when a value leaves the layout that was learned', () => {
+describe('state layouts', () => {
+  it("the search completes even if a function's domain changes after the state layout was chosen", () => {
     // The domain of f is constant for more states than the engine looks at before it fixes the layout.
     const spec = `EXTENDS Naturals
 VARIABLES n, f
@@ -208,7 +208,7 @@ Next == /\\ n < 4000
     expect(check(spec, cfg)).toMatchObject({ verdict: 'ok', distinct: 4001 });
   });
 
-  it('give the same counts as one slot a variable, on Paxos', () => {
+  it('the optimized and plain state layouts give the same counts on Paxos', () => {
     const read = (path: string): Source => ({ path, text: readFileSync(path, 'utf8') });
     const folders = ['spec/paxos', 'spec/consensus'].map((f) => join(ROOT, f));
     const find = (name: string): Source | undefined => {
@@ -231,7 +231,7 @@ Next == /\\ n < 4000
   });
 });
 
-it.each(['learned', 'plain'] as const)('warns of an EXCEPT that changes nothing, once for each place, in a layout that is %s', (layout) => {
+it.each(['learned', 'plain'] as const)('warns once per location about an EXCEPT outside the domain (%s layout)', (layout) => {
   const spec = `EXTENDS Naturals, Sequences
 VARIABLES r, f, q
 Init == r = [a |-> 1, b |-> 2] /\\ f = [i \\in 1..3 |-> [k |-> 0]] /\\ q = <<1>>
@@ -248,7 +248,7 @@ Next == /\\ r' = [r EXCEPT !.a = 3 - @, !.c = 0]
   ]);
 });
 
-describe('membership in a part of a very large set', () => {
+describe('membership in a filtered subset of a very large set', () => {
   const body = `EXTENDS Naturals
 VARIABLE n
 Init == n = 1
@@ -259,17 +259,17 @@ Not == {{2}} \\notin Parts /\\ {{1}, {n + 4}} \\notin Parts
 Wrong == {{1}, {4}} \\in Parts => n # 3
 `;
 
-  it('does not list it, though the definition belongs to the state', () => {
+  it('tests membership in a huge state-dependent set without enumerating it', () => {
     const cfg = 'INIT Init\nNEXT Next\nINVARIANTS In Not\nCHECK_DEADLOCK FALSE\n';
     expect(check(body, cfg)).toMatchObject({ verdict: 'ok', generated: 5, distinct: 5, depth: 5 });
   });
 
-  it('is decided in each state anew', () => {
+  it('re-evaluates membership in a state-dependent set in each state', () => {
     expect(check(body, 'INIT Init\nNEXT Next\nINVARIANT Wrong\n')).toMatchObject({ verdict: 'safety', depth: 3 });
   });
 });
 
-it('recursive operators whose results are kept do not get in the way of many variables', () => {
+it('checks a model that has both 40 variables and memoized recursive operators', () => {
   const names = Array.from({ length: 40 }, (_, i) => `v${i}`);
   const body = `EXTENDS Naturals
 VARIABLES ${names.join(', ')}
@@ -285,7 +285,7 @@ Inv == Sum(v0) + Twice(v0) + Third(v0) < 100
 });
 
 describe('modules and the configuration', () => {
-  it('finds modules in the file of the root', () => {
+  it('finds extended modules in the same file as the root module', () => {
     const text =
       "---- MODULE M ----\nEXTENDS Second\nVARIABLE x\nInit == x = Low\nNext == x < High /\\ x' = x + 1\n====\n\n" +
       '---- MODULE Third ----\nHigh == 3\n====\n---- MODULE Second ----\nEXTENDS Naturals, Third\nLow == 1\n====\n';
@@ -295,7 +295,7 @@ describe('modules and the configuration', () => {
     expect(() => loadModel(other, { path: 'M.cfg', text: '' }, () => undefined)).toThrow(/Cannot find module Fourth/);
   });
 
-  it('C <- Op is about a definition as its own module uses it, in instances too, and not as others see the instance; as in TLC', () => {
+  it('C <- Op replaces C inside its own module, including instances, but leaves I!C unchanged', () => {
     const lib = "---- MODULE Lib ----\nEXTENDS Naturals\nVARIABLE x\nStart == x = 0\nInit == Start\nNext == x < 3 /\\ x' = x + 1\n====\n";
     const run = (body: string, cfg: string): CheckResult => {
       const read = (name: string): Source | undefined => (name === 'Lib' ? { path: 'Lib.tla', text: lib } : undefined);
@@ -307,7 +307,7 @@ describe('modules and the configuration', () => {
     expect(run(extended, 'PROPERTY Inner\n')).toMatchObject({ verdict: 'ok', distinct: 2 });
     expect(run(extended, 'PROPERTY Outer\n')).toMatchObject({ verdict: 'safety' });
     expect(run('VARIABLE x\nINSTANCE Lib', '')).toMatchObject({ verdict: 'ok', distinct: 4 });
-    // A module that declares nothing is extended by its instances: there is one Nat, for all that use it.
+    // Instantiating a module without declarations acts like extending it, so all modules share one Nat.
     const any = 'EXTENDS Naturals\nVARIABLE x\nFew == 2..4\nINSTANCE Any';
     const read = (name: string): Source | undefined =>
       name === 'Any'
@@ -318,7 +318,7 @@ describe('modules and the configuration', () => {
     expect(checkModel(model)).toMatchObject({ verdict: 'ok', distinct: 3 });
   });
 
-  it('C = v is about a definition as its own module uses it, in instances too; as in TLC', () => {
+  it('C = v overrides C inside its own module, including instances, but leaves I!C unchanged', () => {
     const lib = '---- MODULE Lib ----\nEXTENDS Naturals\nCONSTANT K\nLow == K + 1\nUses == Low * 10\n====\n';
     const run = (body: string, cfg: string): readonly string[] => {
       const printed: string[] = [];
@@ -335,15 +335,15 @@ describe('modules and the configuration', () => {
 
   it.each([
     ['Nat <- [Naturals]Few', '<<FALSE, FALSE, 1, 1>>'],
-    // What a module extends is its own.
+    // A module's definitions include the definitions of the modules that it extends.
     ['Nat <- [Lib]Few', '<<FALSE, FALSE, 1, 1>>'],
     ['Own <- [Lib]Few', '<<TRUE, TRUE, {0, 1}, 1>>'],
     ['Cardinality <- [FiniteSets]Count', '<<TRUE, TRUE, 1, 77>>'],
     ['Own = [Lib]7', '<<TRUE, TRUE, 7, 1>>'],
-    // Ignored, aloud.
+    // These are ignored with a warning.
     ['Nat = [Naturals]{1}', '<<TRUE, TRUE, 1, 1>>'],
     ['Nix = [Lib]7', '<<TRUE, TRUE, 1, 1>>'],
-  ])('%s replaces a definition of a module that is extended, as in TLC', (line, expected) => {
+  ])('the override %s has the same effect on extended modules as in TLC', (line, expected) => {
     const read = (name: string): Source | undefined =>
       name === 'Lib'
         ? { path: 'Lib.tla', text: '---- MODULE Lib ----\nEXTENDS Naturals\nOwn == 1\nSmall(x) == x \\in Nat\n====\n' }
@@ -363,7 +363,7 @@ describe('modules and the configuration', () => {
     expect(() => loadModel({ path: 'M.tla', text: `---- MODULE M ----\n${body}\n====\n` }, wrong, read)).toThrow(/does not define it/);
   });
 
-  it('C = [Mod] v is about the definition of one module; the answers are those of TLC', () => {
+  it('C = [Mod] v overrides the definition only in module Mod, as in TLC', () => {
     const lib = '---- MODULE Lib ----\nEXTENDS Naturals\nCONSTANT K\nNone == CHOOSE n : n \\notin Nat\nTwice == K * 2\n====\n';
     const body =
       'EXTENDS Naturals, TLC\nCONSTANT given\nNone == 17\nI == INSTANCE Lib WITH K <- 5\nJ(k) == INSTANCE Lib WITH K <- k\n' +
@@ -381,12 +381,12 @@ describe('modules and the configuration', () => {
     };
     expect(run('CONSTANTS\nNone = [Lib]none\nTwice = [Lib]3\n')).toEqual(['<<17, none, none, 3, 3>>']);
     expect(run('CONSTANTS\nNone = [Lib]none\n')).toEqual(['<<17, none, none, 10, 8>>']);
-    // So the Toolbox writes it.
+    // The Toolbox writes this form.
     expect(run('CONSTANT None <- [Lib]given\n')).toEqual(['<<17, other, other, 10, 8>>']);
     expect(() => run('CONSTANT None = [Nix]none\n')).toThrow(/names module Nix/);
   });
 
-  it('SYMMETRY holds for what a VIEW shows, too; the counts are those of TLC', () => {
+  it('SYMMETRY combined with VIEW gives the same counts as in TLC', () => {
     const step = "Next == \\E p, q \\in P : role[p] < 2 /\\ role' = [role EXCEPT ![p] = @ + 1] /\\ aux' = [aux EXCEPT ![q] = 1 - @]";
     const body = `EXTENDS Naturals, TLC\nCONSTANT P\nVARIABLE role, aux\nInit == role = [p \\in P |-> 0] /\\ aux = role\n${step}\nSym == Permutations(P)\nV == role\n`;
     const cfg = 'CONSTANT P = {a, b, c} INIT Init NEXT Next SYMMETRY Sym VIEW V CHECK_DEADLOCK FALSE';
@@ -394,7 +394,7 @@ describe('modules and the configuration', () => {
     expect(checkModel(m)).toMatchObject({ verdict: 'ok', generated: 61, distinct: 10, depth: 7 });
   });
 
-  it('an operator is given value by value, the first that fits', () => {
+  it('a configuration can define an operator as a table, in which the first matching row wins', () => {
     const body = `EXTENDS Naturals, TLC
 CONSTANT Edge(_, _)
 Low(n) == n
@@ -413,7 +413,7 @@ ASSUME Low(3) = 3
   });
 });
 
-describe('what a module takes, and what it does not, as SANY has it', () => {
+describe('semantic checks that match SANY', () => {
   const INNER = '---- MODULE Inner ----\nCONSTANT K\nVARIABLE v\nOp == v + K\n====\n';
   const read = (body: string): (() => Model) => {
     const text = `---- MODULE M ----\nEXTENDS Naturals\n${body}\n====\n`;
@@ -430,7 +430,7 @@ describe('what a module takes, and what it does not, as SANY has it', () => {
     ['an operator of operators for an argument', 'D(Op(_)) == Op(42)\nFoo == D(D)', /An operator of 1 argument is expected/],
     ['an expression in HIDE', 'THEOREM T == TRUE\nHIDE T, TRUE', /HIDE takes names only/],
     ['modules that need each other', '---- MODULE A ----\nB == INSTANCE A\n====\nI == INSTANCE A', /Cannot find module A|Circular/],
-  ])('refuses %s', (_, body, message) => {
+  ])('rejects a module with %s', (_, body, message) => {
     expect(read(body)).toThrow(message);
   });
 
@@ -443,11 +443,11 @@ describe('what a module takes, and what it does not, as SANY has it', () => {
     ['names that a nested module had first', `${INNER}VARIABLE v\nI == INSTANCE Inner WITH K <- 1`],
     ['a nested module with the name of the outer one', '---- MODULE M ----\nOp == 1\n====\nI == INSTANCE M'],
     ['a subscript that is TRUE', 'Spec == [][TRUE]_TRUE'],
-  ])('takes %s', (_, body) => {
+  ])('accepts a module with %s', (_, body) => {
     expect(read(body)).not.toThrow();
   });
 
-  it('takes a name that a module of the library has from another one', () => {
+  it('a module may redefine a name that a library module imports', () => {
     const text = '---- MODULE M ----\nEXTENDS SequencesExt, TLC\nRange(f) == 7\nASSUME PrintT(<<Range(1), ToSet(<<2>>)>>)\n====\n';
     const printed: string[] = [];
     const m = loadModel({ path: 'M.tla', text }, { path: 'M.cfg', text: '' }, () => undefined);

@@ -38,32 +38,32 @@ function check(next: string, rest = ''): CheckResult {
 }
 
 describe('A \\cdot B', () => {
-  it('is a step by way of a state in between, which counts as generated; in actions, properties and ENABLED', () => {
+  it('composition works in actions, properties and ENABLED, and gives the same counts as in TLC', () => {
     const result = check('Next', 'INVARIANTS Small Can\nPROPERTY Steps\n');
     expect(result).toMatchObject({ verdict: 'ok', generated: 389, distinct: 126, depth: 10 });
   });
 
-  it('does not hold of other steps', () => {
+  it('a property with a composed action is violated by a step that does not match it', () => {
     expect(check('Next', 'PROPERTY Wrong\n')).toMatchObject({ verdict: 'safety', property: 'Wrong', generated: 16, distinct: 8, depth: 3 });
   });
 
-  it('after an assignment leaves that to stand', () => {
+  it('a composition keeps the assignments that precede it', () => {
     expect(check('NextAfter')).toMatchObject({ verdict: 'ok', generated: 27, distinct: 10, depth: 6 });
     expect(check('NextFixed')).toMatchObject({ verdict: 'ok', generated: 23, distinct: 10, depth: 7 });
   });
 
-  it('leaves variables that neither action is about to the rest of the step', () => {
+  it('other conjuncts may assign the variables that neither composed action mentions', () => {
     expect(check('NextTwice')).toMatchObject({ verdict: 'ok', generated: 15, distinct: 6, depth: 4 });
   });
 
-  it('needs a first action that fixes what the second one reads', () => {
+  it('it is an error if the second action reads a variable that the first does not assign', () => {
     const result = check('Partial');
     expect(result.verdict).toBe('error');
     expect(result.error).toMatchObject({ errorClass: 'evaluation', loc: { line: 21, col: 13 } });
     expect(result.message).toMatch(/does not specify the next value of y, s/);
   });
 
-  it('takes operators from around it', () => {
+  it('composed actions can call operator parameters of the enclosing definition', () => {
     expect(check('NextHigher')).toMatchObject({ verdict: 'ok', generated: 9, distinct: 5, depth: 5 });
   });
 });

@@ -17,7 +17,7 @@ import {
 
 const SPEC = join(dirname(fileURLToPath(import.meta.url)), '../../../../spec');
 
-/** A counter in the text of a program. */
+/** Matches a counter in the generated code. */
 const COUNTER = /\bG\d+\[\d+\]\+\+;/;
 
 function model(body: string, cfg = 'INIT Init\nNEXT Next\nCHECK_DEADLOCK FALSE\n'): Model {
@@ -25,7 +25,7 @@ function model(body: string, cfg = 'INIT Init\nNEXT Next\nCHECK_DEADLOCK FALSE\n
   return loadModel({ path: 'M.tla', text }, { path: 'M.cfg', text: cfg }, () => undefined);
 }
 
-/** What does not depend on whether guards are counted. */
+/** The parts of a result that coverage must not change. */
 function outcome(r: CheckResult): unknown {
   const { verdict, generated, distinct, depth, initial, actions, complete } = r;
   return { verdict, generated, distinct, depth, initial, actions, complete };
@@ -41,7 +41,7 @@ function covered(m: () => Model): readonly ActionCoverage[] {
   return counted.coverage ?? [];
 }
 
-/** Each guard as `text: true/false`, under its action and how often that fired. */
+/** Formats each guard as `text: true/false`, keyed by its action's name and firing count. */
 function seen(body: string, cfg?: string): Readonly<Record<string, readonly string[]>> {
   return Object.fromEntries(
     covered(() => model(body, cfg)).map((a) => [
@@ -51,8 +51,8 @@ function seen(body: string, cfg?: string): Readonly<Record<string, readonly stri
   );
 }
 
-describe('counts', () => {
-  it('of a guard that is never false, one that is never true, and one that is constant', () => {
+describe('guard counts', () => {
+  it('counts how often each guard is true and false, including one-sided and constant guards', () => {
     expect(
       seen(String.raw`VARIABLE x
 Init == x = 0
@@ -66,7 +66,7 @@ Next == (\E i \in 1..2 : Up(i)) \/ Stop`),
     ).toEqual({ 'Up 3': ['i # 2: 4/4', 'x < 3: 3/1'], 'Stop 0': ['x >= 0: 4/0', 'x > 9: 0/4'] });
   });
 
-  it('below LET, IF and \\E', () => {
+  it('counts guards inside LET, IF and \\E', () => {
     expect(
       seen(String.raw`VARIABLES x, s
 Init == x = 0 /\ s = {1, 2}
@@ -80,7 +80,7 @@ Next == Take`),
     ).toEqual({ 'Take 2': ['d > 0: 3/3', 'branch m > 1: 2/1', 'x = 0: 1/1'] });
   });
 
-  it('below CASE, an implication and a disjunction of actions', () => {
+  it('counts guards inside CASE, an implication and a disjunction of actions', () => {
     expect(
       seen(String.raw`VARIABLE x
 Init == x = 0
@@ -102,7 +102,7 @@ Next == A \/ B \/ C`),
     });
   });
 
-  it('takes conjunctions apart, and leaves other formulas whole, whatever they lead to', () => {
+  it('counts each conjunct separately, and a disjunction or quantifier as one guard', () => {
     expect(
       seen(String.raw`VARIABLES x, y
 Init == x = 0 /\ y = 0
@@ -115,7 +115,7 @@ A == /\ (x < 2 /\ y = 0)
      /\ x' < 5 /\ x' > 0
 Next == A`),
     ).toEqual({
-      // Two disjuncts hold in both states, and in the first both of the formula under \A do for i = 0: each goes on.
+      // Each true disjunct continues the action. Two hold in both states, and in the first state both disjuncts under \A hold for i = 0.
       'A 4': [
         'x < 2: 2/0',
         'y = 0: 2/0',
@@ -130,8 +130,8 @@ Next == A`),
   });
 });
 
-describe('what is no guard', () => {
-  it('TRUE, UNCHANGED in every form, Assert and PrintT', () => {
+describe('conjuncts that are not guards', () => {
+  it('TRUE, UNCHANGED and Assert do not count as guards', () => {
     expect(
       seen(String.raw`LOCAL INSTANCE TLC
 VARIABLES x, y
@@ -158,7 +158,7 @@ B(i) == /\ Idle(i)
 C == Leader(1) /\ Leader(2) /\ UNCHANGED <<up, t>>
 Next == (\E i \in 1..2 : A(i) \/ B(i)) \/ C`;
 
-  it('a conjunction that several actions call is counted in each of them, and at each call', () => {
+  it('the guards of a shared definition are counted separately for each action and call site', () => {
     const at = (line: number, col: number): string => `M.tla:${line}:${col}`;
     const never = { decides: 'never' };
     const up = { at: at(5, 17), text: 'up[i]', kind: 'guard', decides: 'alone' };
@@ -195,7 +195,7 @@ Next == (\E i \in 1..2 : A(i) \/ B(i)) \/ C`;
     ]);
   });
 
-  it('what cannot be reached is listed: behind a constant that is false, and over an empty set', () => {
+  it('lists guards that a false constant or an empty set makes unreachable', () => {
     expect(
       seen(
         String.raw`CONSTANT N
@@ -216,7 +216,7 @@ Next == A \/ B \/ C`,
     });
   });
 
-  it('an action over an empty set has its own name, and is no other than that of a model where the set is not empty', () => {
+  it('an action that is quantified over an empty set is still listed under its own name', () => {
     const of = (s: string): readonly ActionCoverage[] =>
       covered(() =>
         model(
@@ -241,7 +241,7 @@ Next == (\E i \in S : A(i) \/ \E j \in 1..2 : B(j)) \/ C`,
     expect(summarizeCoverage(both).full).toBe(true);
   });
 
-  it('actions as arguments, recursive definitions, and what stands behind several branches', () => {
+  it('counts guards in operator arguments, in recursive definitions and after branches', () => {
     expect(
       seen(String.raw`VARIABLES x, y
 RECURSIVE Below(_)
@@ -258,7 +258,7 @@ Next == A \/ B`),
       'A 1': ['x = 1: 1/2'],
       'B 2': [
         'x = 1 \\/ Below(3): 3/0',
-        // Both disjuncts hold in the first state, and each goes on.
+        // Both disjuncts hold in the first state, and each continues the action.
         'branch y = 0: 3/1',
         'x > 1: 2/2',
         'x # 9: 2/0',
@@ -270,11 +270,11 @@ Next == A \/ B`),
   });
 });
 
-describe('which guards decide', () => {
+describe('decisive guards', () => {
   const deciding = (body: string): readonly string[] =>
     covered(() => model(body)).flatMap((a) => a.guards.map((g) => `${g.text}: ${g.decides}`));
 
-  it('alone, before an error, or never, though all are seen true and false', () => {
+  it('classifies each guard as blocking a step by itself, preventing an error, or redundant', () => {
     expect(
       deciding(String.raw`VARIABLE x
 Init == x = 0
@@ -289,7 +289,7 @@ Next == Up \/ Pick \/ Back`),
     ).toEqual(['x < 4: never', 'x < 3: alone', 'x \\in 1..2: error', '<<2, 3>>[x] = 3: alone', 'x = 4: alone']);
   });
 
-  it('a disjunction, a witness of \\E, and a test of the next state count like any other', () => {
+  it('decisive coverage also classifies disjunctions, guards under \\E and primed guards', () => {
     expect(
       deciding(String.raw`VARIABLE x
 Init == x = 0
@@ -302,7 +302,7 @@ Next == A \/ (x > 1 /\ x' = 1)`),
     ).toEqual(['x = 0 \\/ x = 1: never', 'd > 1: alone', "x' < 4: never", "x' < 9: never", 'x > 1: alone']);
   });
 
-  it('what would print once more is not tried', () => {
+  it('leaves a guard unclassified if ignoring it would run PrintT an extra time', () => {
     const printed: string[] = [];
     const noisy = model(String.raw`LOCAL INSTANCE TLC
 VARIABLE x
@@ -313,7 +313,7 @@ Next == x < 1 /\ PrintT("up") /\ x' = 1`);
   });
 });
 
-describe('of a whole specification', () => {
+describe('coverage of a whole specification', () => {
   const spec = (folder: string, name: string, config: string): Model => {
     const read = (module: string): { path: string; text: string } => {
       const path = join(SPEC, /^(Voting|Consensus)$/.test(module) ? 'consensus' : folder, `${module}.tla`);
@@ -324,7 +324,7 @@ describe('of a whole specification', () => {
   };
   const voting = (): Model => spec('consensus', 'MCVoting', 'models/MCVoting_small');
 
-  it('counting changes nothing else', () => {
+  it('collecting coverage does not change the result of checking Voting', () => {
     expect(summarizeCoverage(covered(voting))).toEqual({ actions: 2, fired: 2, guards: 5, both: 5, idle: 0, full: true });
   });
 
@@ -334,7 +334,7 @@ describe('of a whole specification', () => {
     expect(coverage?.map((a) => a.fired)).toEqual(result.actions.map((a) => a.generated));
   });
 
-  it('random behaviours are counted too', () => {
+  it('a simulation collects coverage without changing its result', () => {
     const options = { runs: 20, depth: 20, seed: 1 };
     const plain = simulateModel(voting(), options);
     const counted = simulateModel(voting(), { ...options, coverage: true });
@@ -342,7 +342,7 @@ describe('of a whole specification', () => {
     expect(counted.coverage?.map((a) => a.fired)).toEqual(plain.actions.map((a) => a.generated));
   });
 
-  it('the program has no counters where nothing is to be counted', () => {
+  it('the generated code contains no counters when coverage is off', () => {
     const text = (coverage?: boolean): string => withProgram(voting(), (p) => p.text, { coverage });
     expect(text(false)).toBe(text());
     expect(text()).not.toMatch(COUNTER);
@@ -350,7 +350,7 @@ describe('of a whole specification', () => {
   });
 });
 
-describe('of several runs', () => {
+describe('merged coverage', () => {
   const guard = { at: 'M.tla:1:1', text: 'x', kind: 'guard' } as const;
   const one: readonly ActionCoverage[] = [{ name: 'A', fired: 1, guards: [{ ...guard, true: 1, false: 0 }] }];
   const other: readonly ActionCoverage[] = [
@@ -358,7 +358,7 @@ describe('of several runs', () => {
     { name: 'B', fired: 0, guards: [] },
   ];
 
-  it('a guard is seen both ways if it is in one of them', () => {
+  it('merging coverage adds up the counts of each action and guard', () => {
     expect(mergeCoverage([one, other])).toEqual([
       { name: 'A', fired: 3, guards: [{ ...guard, true: 1, false: 4 }] },
       { name: 'B', fired: 0, guards: [] },
@@ -366,7 +366,7 @@ describe('of several runs', () => {
     expect(mergeCoverage([one])).toEqual(one);
   });
 
-  it('a guard decides if it does in one of them', () => {
+  it('a guard is decisive in merged coverage if it is decisive in any run', () => {
     const run = (...decides: readonly ('alone' | 'error' | 'never')[]): readonly ActionCoverage[] => [
       { name: 'A', fired: 1, guards: decides.map((d, i) => ({ ...guard, at: `M.tla:${i}:1`, true: 1, false: 1, decides: d })) },
     ];
@@ -375,14 +375,14 @@ describe('of several runs', () => {
     expect(summarizeCoverage(both)).toMatchObject({ full: true, idle: 1 });
   });
 
-  it('is full only where every action fired, every guard was seen both ways, and there is an action', () => {
+  it('full coverage requires that actions exist, all fire, and every guard is both true and false', () => {
     expect(summarizeCoverage(one)).toEqual({ actions: 1, fired: 1, guards: 1, both: 0, idle: 0, full: false });
     expect(summarizeCoverage(mergeCoverage([one, other]))).toEqual({ actions: 2, fired: 1, guards: 1, both: 1, idle: 0, full: false });
     expect(summarizeCoverage(mergeCoverage([one, other]).slice(0, 1)).full).toBe(true);
     expect(summarizeCoverage([]).full).toBe(false);
   });
 
-  it('is plain data', () => {
+  it('coverage data survives structuredClone', () => {
     const coverage = covered(() => model("VARIABLE x\nInit == x = 0\nA == x < 1 /\\ x' = 1\nNext == A"));
     expect(structuredClone(coverage)).toEqual(coverage);
   });

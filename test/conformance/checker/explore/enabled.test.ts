@@ -1,4 +1,4 @@
-/** ENABLED, as TLC has it; counts and verdicts are TLC's on the same text. */
+/** Tests of ENABLED. The expected counts and verdicts come from TLC. */
 import { describe, expect, it } from 'vitest';
 import { type CheckResult, checkModel, loadModel } from '../../../../conformance/checker/index.ts';
 
@@ -30,7 +30,7 @@ function check(cfg: string): CheckResult {
 }
 
 describe('ENABLED', () => {
-  it('is a state predicate: in guards, in invariants, with parameters, of actions that are passed, or fix some variables only', () => {
+  it('ENABLED works in guards and invariants, with parameters, action arguments and partial assignments', () => {
     expect(check('SPECIFICATION Spec\nINVARIANTS Guard Parameters Always Changes SomeVariables Passed\n')).toMatchObject({
       verdict: 'ok',
       generated: 10,
@@ -39,17 +39,17 @@ describe('ENABLED', () => {
     });
   });
 
-  it('is false where there is no step', () => {
+  it('ENABLED is false if the action has no successor', () => {
     expect(check('SPECIFICATION Spec\nINVARIANT Wrong\n')).toMatchObject({ verdict: 'safety', property: 'Wrong', depth: 3 });
   });
 
-  it('of <<A>>_v, where A does not say what becomes of v, is a mistake', () => {
+  it('ENABLED <<A>>_v is an error if A does not assign v', () => {
     const result = check('SPECIFICATION Spec\nINVARIANT Unspecified\n');
     expect(result.verdict).toBe('error');
     expect(result.message).toMatch(/does not specify the next value of y/);
   });
 
-  it('of an action that reads a next value before it fixes it is refused by name, and never false', () => {
+  it('ENABLED is reported as unsupported if the action reads a primed variable before assigning it', () => {
     const result = check('SPECIFICATION Spec\nINVARIANT TooSoon\n');
     expect(result.verdict).toBe('error');
     expect(result.error).toMatchObject({ errorClass: 'unsupported', feature: 'ENABLED' });
@@ -94,7 +94,7 @@ Wrong == I!CanInc
 ====
 `;
 
-describe('an argument that the action reads in the next state', () => {
+describe('primed parameters', () => {
   const body = `---- MODULE M ----
 EXTENDS Naturals
 VARIABLES x, y
@@ -109,7 +109,7 @@ Each == \\A n \\in 1..3 : LET Z == y + n IN ENABLED (y' = n /\\ x' = x /\\ Z' = 
 ====
 `;
 
-  it('is the next value of what it stands for', () => {
+  it('inside ENABLED and compositions, priming a parameter primes its argument', () => {
     const cfg = 'INIT Init\nNEXT Next\nINVARIANTS Inv Local Each\n';
     const result = checkModel(loadModel({ path: 'M.tla', text: body }, { path: 'M.cfg', text: cfg }, () => undefined));
     expect(result).toMatchObject({ verdict: 'ok', generated: 4, distinct: 2, depth: 2 });
@@ -123,7 +123,7 @@ describe('ENABLED in an instance that replaces a variable by an expression', () 
     return checkModel(loadModel({ path: 'M.tla', text: OUTER }, { path: 'M.cfg', text: cfg }, read));
   };
 
-  it('is about the variables of the module: their next values are free', () => {
+  it("ENABLED in an instance ranges over the instance's own variables, not their substitutes", () => {
     expect(refine('SPECIFICATION Fair\nINVARIANTS Inc Add Far Change Mod Given\nCHECK_DEADLOCK FALSE\n')).toMatchObject({
       verdict: 'ok',
       generated: 13,
@@ -133,13 +133,13 @@ describe('ENABLED in an instance that replaces a variable by an expression', () 
     expect(refine('SPECIFICATION Fair\nINVARIANT Wrong\nCHECK_DEADLOCK FALSE\n')).toMatchObject({ verdict: 'safety', property: 'Wrong' });
   });
 
-  it('with an action of other variables is refused', () => {
+  it('rejects ENABLED of an outer action that is passed into an instance', () => {
     expect(() => refine('SPECIFICATION Fair\nINVARIANT Mixed\n')).toThrow(
       /ENABLED of an action that is given to an instance is not supported/,
     );
   });
 
-  it('so fairness of the instance can be refined, and is not without fairness', () => {
+  it('a refinement of an instance with fairness holds only if the specification is fair too', () => {
     expect(refine('SPECIFICATION Fair\nPROPERTY ISpec\nCHECK_DEADLOCK FALSE\n')).toMatchObject({ verdict: 'ok', distinct: 10 });
     const result = refine('SPECIFICATION Spec\nPROPERTY ISpec\nCHECK_DEADLOCK FALSE\n');
     expect(result).toMatchObject({ verdict: 'liveness', property: 'ISpec', distinct: 10 });

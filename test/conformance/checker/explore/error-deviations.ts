@@ -1,4 +1,4 @@
-/** Where our exit code is not TLC's, with ours. */
+/** The cases in which our exit code differs from TLC's, with our code. */
 export const ERROR_DEVIATIONS: ReadonlyMap<string, number> = new Map([
   // TLC reports the error and exits with 0.
   ['a liveness property: division by zero', 75],

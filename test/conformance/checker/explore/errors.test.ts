@@ -1,8 +1,7 @@
 /**
- * What goes wrong while a specification is checked, in every place where an expression is evaluated, compared with what TLC said:
- * `errors.json` holds small specifications with TLC's exit code. TLC's codes for an evaluation that fails depend on how the
- * error was raised: 75, 76 (an invariant, later than in an initial state), 14 (Assert), 255 (operators of the standard modules, and others).
- * Here all of them are errors of evaluation, 75.
+ * Compares our errors with TLC's, in every context that evaluates an expression. `errors.json` contains small specifications and TLC's exit codes. TLC has
+ * several codes for a failed evaluation: 75, 76 (an invariant after the initial states), 14 (Assert) and 255 (standard operators, among others). Lockstep uses
+ * 75 for all of them.
  */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -14,7 +13,7 @@ interface Case {
   readonly name: string;
   readonly spec: string;
   readonly config: string;
-  /** Of TLC. */
+  /** TLC's exit code. */
   readonly exit: number;
 }
 
@@ -40,19 +39,19 @@ function ours({ spec, config }: Case): Outcome {
   }
 }
 
-/** TLC's exit code in the classes that we have. */
+/** Maps TLC's exit code to ours. */
 function expected({ exit }: Case): number {
   return [14, 76, 255].includes(exit) ? 75 : exit;
 }
 
 describe("TLC's errors", () => {
-  it('explain only deviations that exist', () => {
+  it('every listed deviation from TLC refers to an existing test case', () => {
     const names = new Set(cases.map((c) => c.name));
     expect(cases.length).toBeGreaterThan(60);
     expect([...ERROR_DEVIATIONS.keys()].filter((name) => !names.has(name))).toEqual([]);
   });
 
-  it.each(cases.map((c) => [c.name, c] as const))('%s', (name, c) => {
+  it.each(cases.map((c) => [c.name, c] as const))('the exit code matches TLC or a listed deviation for %s', (name, c) => {
     const outcome = ours(c);
     const deviation = ERROR_DEVIATIONS.get(name);
     if (deviation !== undefined) expect(deviation, 'this deviates no longer').not.toBe(expected(c));
@@ -64,7 +63,7 @@ describe("TLC's errors", () => {
 });
 
 describe('a specification', () => {
-  it.each(['[](x < 2)', '[](x \\in Nat)', '[]ENABLED Next'])('with the conjunct %s is refused, as TLC does', (conjunct) => {
+  it.each(['[](x < 2)', '[](x \\in Nat)', '[]ENABLED Next'])('rejects a specification with the conjunct %s, as TLC does', (conjunct) => {
     const spec = `EXTENDS Naturals\nVARIABLE x\nInit == x = 0\nNext == x' \\in 0..3\nSpec == Init /\\ [][Next]_x /\\ ${conjunct}\n`;
     const outcome = ours({ name: '', spec, config: 'SPECIFICATION Spec\n', exit: 150 });
     expect(outcome).toMatchObject({ exit: 150, placed: true, message: expect.stringMatching(/cannot be a conjunct .* CONSTRAINT/) });

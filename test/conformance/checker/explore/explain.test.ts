@@ -29,7 +29,7 @@ function reasons(formula: string, { of = 'INVARIANT', size = 2 } = {}): readonly
   expect(result.verdict).toBe('safety');
   return reasonsOf(model, found(result)).map(({ formula: part, value, names, loc }) => {
     const there = text.split('\n')[loc.line - 1]?.slice(loc.col - 1) ?? '';
-    // An element of a set stands nowhere in the text.
+    // A set element has no source text.
     if (!/^\d/.test(part)) expect(there.slice(0, 3)).toBe(part.slice(0, 3));
     return `${part} is ${value}${names.map((n) => `, ${n.name} = ${n.value}`).join('')}`;
   });
@@ -46,7 +46,7 @@ describe('a violated invariant', () => {
     ],
     [String.raw`\A <<p, q>> \in P \X {1, 2} : votes[p] # q`, ['votes[p] # q is false, p = p1, q = 1']],
     [String.raw`LET big == {p \in P : votes[p] > 0} IN big \subseteq P /\ Cardinality(big) < 2`, ['Cardinality(big) < 2 is false']],
-    // The condition is shown with a simple conclusion, and left out before one that has parts.
+    // The premise is shown only if the conclusion cannot be split further.
     [String.raw`\A p \in P : votes[p] > 1 => log[p] # <<>>`, ['votes[p] > 1 => log[p] # <<>> is false, p = p1']],
     [String.raw`\A p \in P : votes[p] > 1 => log[p] = <<>> /\ \A q \in P : votes[q] > 0`, ['votes[q] > 0 is false, p = p1, q = p2']],
     [
@@ -66,11 +66,11 @@ describe('a violated invariant', () => {
     ],
     [String.raw`votes[CHOOSE p \in P : TRUE] \in {0}`, [String.raw`votes[CHOOSE p \in P : TRUE] \in {0} is false`]],
     [String.raw`\A p \in P : votes[p] = 0 \/ votes[p] = 1`, [String.raw`votes[p] = 0 \/ votes[p] = 1 is false, p = p1`]],
-  ])('%s', (formula, expected) => {
+  ])('reports the subformula and the values that violate the invariant %s', (formula, expected) => {
     expect(reasons(formula)).toEqual(expected);
   });
 
-  it('may be one of steps, or of initial states', () => {
+  it('reports the false subformula of an action property or an initial-state property', () => {
     const of = 'PROPERTY';
     expect(reasons(String.raw`[][\A p \in P : votes'[p] <= 1]_votes`, { of })).toEqual(["votes'[p] <= 1 is false, p = p1"]);
     const copies = String.raw`\A p \in P : votes[p] = 0 /\ [][votes'[p] < 2]_votes`;
@@ -79,7 +79,7 @@ describe('a violated invariant', () => {
   });
 });
 
-it('a false assumption has reasons, too, and a model that satisfies its properties has none', () => {
+it('explains a false assumption, and explains nothing if the model passes', () => {
   const check = (assumed: string): readonly unknown[] => {
     const text = `---- MODULE M ----\nEXTENDS Integers\nASSUME Small == \\A n \\in 1 .. 5 : ${assumed}\n====\n`;
     const model = loadModel({ path: 'M.tla', text }, { path: 'M.cfg', text: '' }, () => undefined);

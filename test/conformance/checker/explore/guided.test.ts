@@ -21,37 +21,40 @@ ${definitions}
   return simulateModel(model, { runs: 100, depth: 60, seed: 1, guided: true, ...options });
 }
 
-it('uniform walks miss the end of the ladders', () => {
+it('uniform random walks miss a deep violation', () => {
   expect(simulate('Inv == ~Done', 'INVARIANT Inv', { guided: false }).verdict).toBe('ok');
 });
 
-it.each(['{a, b, c}', '{"a", "b", "c"}', '{1, 2, 3}'])('guided behaviours of %s reach it, without a needless step', (processes) => {
-  const { verdict, trace, audit } = simulate('Inv == ~Done', 'INVARIANT Inv', {}, processes);
-  expect([verdict, trace?.states.length, audit?.confirmed]).toEqual(['safety', 25, true]);
-});
+it.each(['{a, b, c}', '{"a", "b", "c"}', '{1, 2, 3}'])(
+  'guided simulation with the processes %s finds a deep violation by a shortest trace',
+  (processes) => {
+    const { verdict, trace, audit } = simulate('Inv == ~Done', 'INVARIANT Inv', {}, processes);
+    expect([verdict, trace?.states.length, audit?.confirmed]).toEqual(['safety', 25, true]);
+  },
+);
 
 it.each([
   ['a violated action property', "Prop == [][~Done']_rung", 'PROPERTY Prop', 'safety'],
   ['a deadlock', '', '', 'deadlock'],
   ['an error in an invariant', 'Inv == Done => 1 \\div 0 = noise', 'INVARIANT Inv', 'error'],
   ['an error in an action', "Next == Step \\/ (Done /\\ noise' = <<>>[noise] /\\ UNCHANGED rung)", 'NEXT Next', 'error'],
-])('they report %s there', (_, definitions, config, verdict) => {
+])('guided simulation reports %s in a deep state', (_, definitions, config, verdict) => {
   expect(simulate(definitions, config).verdict).toBe(verdict);
 });
 
-it('they stay within the constraints and the depth', () => {
+it('guided simulation respects constraints and the depth limit', () => {
   const low = 'Low == \\A p \\in P : rung[p] # "r3"\nInv == \\A p \\in P : rung[p] # "r4"';
   expect(simulate(low, 'INVARIANT Inv', { runs: 10 }).verdict).toBe('safety');
   expect(simulate(low, 'INVARIANT Inv CONSTRAINT Low', { runs: 10 }).verdict).toBe('ok');
   expect(simulate(low, 'INVARIANT Inv', { runs: 10, depth: 3 })).toMatchObject({ verdict: 'ok', depth: 4 });
 });
 
-it('the seed decides the behaviours', () => {
+it('guided simulation is repeatable for one seed, and differs between seeds', () => {
   const generated = (seed: number) => simulate('', '', { runs: 3, seed }).generated;
   expect(generated(1)).toBe(generated(1));
   expect(generated(2)).not.toBe(generated(1));
 });
 
-it('a specification with random operators is refused', () => {
+it('guided simulation rejects a specification with random operators', () => {
   expect(() => simulate('Inv == RandomElement(0 .. noise) >= 0', 'INVARIANT Inv')).toThrow('random operators');
 });

@@ -49,11 +49,11 @@ it.each([
   ...['Huge', String.raw`Huge \ {{}}`, '[1..3 -> Huge]', String.raw`{s \in Huge : 1 \in s}`, 'SeqOf({0, 1}, 50)', 'kSubset(9, 1..40)'].map(
     (set) => [`RandomSubset(5, ${set})`, `Cardinality(x) = 5 /\\ x \\subseteq ${set}`],
   ),
-])('%s has a value', (expression, invariant) => {
+])('evaluates %s despite the limit on set sizes', (expression, invariant) => {
   expect(withValue(expression, invariant)).toMatchObject({ verdict: 'ok', message: undefined, distinct: 1 });
 });
 
-it('a filter of more than a million candidates has a value at the real limits', () => {
+it('filters more than a million elements within the default limits', () => {
   const diagonal = String.raw`{p \in (1..1001) \X (1..1001) : p[1] = p[2]}`;
   expect(withValue(diagonal, 'Cardinality(x) = 1001', THRESHOLDS)).toMatchObject({ verdict: 'ok', distinct: 1 });
 });
@@ -75,7 +75,7 @@ it.each([
   ['Permutations(1..15)', 'it has more than 4096 elements'],
   ['RandomSetOfSubsets(2, 2, Grid)', 'it has more than 1000 elements'],
   ['Last(<<>>)', 'is outside the domain'],
-])('%s is refused at its place', (expression, message) => {
+])('%s fails with an error that gives its location', (expression, message) => {
   const { error } = withValue(expression, 'TRUE');
   expect(error?.message).toContain(message);
   expect(error?.loc).toMatchObject({ source: { path: 'M.tla' }, line: LINE });
@@ -90,11 +90,11 @@ Next == Len(x) < 6 /\ x' = <<1, ${item}>> \o x`,
       'INIT Init\nNEXT Next\nPROPERTY Wide',
     );
 
-  it('holds if a short one fits', () => {
+  it('a property with \\E over a huge set of sequences holds if a short sequence is a witness', () => {
     expect(refine(0)).toMatchObject({ verdict: 'ok', distinct: 4 });
   });
 
-  it('is given up, with its place, if none of the first fits', () => {
+  it('\\E over a huge set of sequences fails with a located error if no early element is a witness', () => {
     const { error } = refine(2);
     expect(error?.message).toContain('The union is too large');
     expect(error?.loc).toMatchObject({ source: { path: 'M.tla' }, line: LINE });

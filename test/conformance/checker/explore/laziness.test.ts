@@ -1,4 +1,4 @@
-/** What is evaluated only where it is asked for: values that cannot be listed, functions that need themselves. The answers are TLC's. */
+/** Lazy evaluation of infinite values and self-referential functions. The expected results come from TLC. */
 import { describe, expect, it } from 'vitest';
 import { type CheckResult, checkModel, loadModel } from '../../../../conformance/checker/index.ts';
 
@@ -31,7 +31,7 @@ const holds: readonly string[] = [
 ];
 
 describe('values that cannot be listed', () => {
-  it.each(holds)('may stand in others: %s', (invariant) => {
+  it.each(holds)('evaluates an invariant with a non-enumerable value inside another value: %s', (invariant) => {
     const cfg = 'INIT Init\nNEXT Next\nINVARIANT Inv\nCHECK_DEADLOCK FALSE\n';
     expect(check(`${VALUES}Inv == ${invariant}`, cfg)).toMatchObject({ verdict: 'ok', generated: 13, distinct: 8, depth: 5 });
     expect(check(`${VALUES}Inv == x < 3 \\/ ~(${invariant})`, cfg)).toMatchObject({ verdict: 'safety' });
@@ -42,7 +42,7 @@ describe('values that cannot be listed', () => {
     ["y' = [a |-> Nat, b |-> 1]", 'A state cannot contain Nat'],
     ["y' = {<<Int, 1>>}", 'A state cannot contain Int'],
     ["y' = SUBSET SUBSET (1..40)", 'has too many elements to count'],
-  ])('are no values of variables: %s, where the state counts', (action, message) => {
+  ])('the non-enumerable assignment %s is an error only if the step is taken', (action, message) => {
     const states = `VARIABLES x, y\nInit == x = 0 /\\ y = {}\nNext == x' = x + 1 /\\ ${action}`;
     const r = check(states);
     expect(r).toMatchObject({ verdict: 'error', generated: 2, distinct: 1, depth: 1 });
@@ -50,13 +50,13 @@ describe('values that cannot be listed', () => {
     expect(check(`${states} /\\ x' > 1`)).toMatchObject({ verdict: 'ok', generated: 1, distinct: 1 });
   });
 
-  it('are none of variables at the beginning, either', () => {
+  it('an infinite set in an initial state is an error', () => {
     expect(check("VARIABLE x\nInit == x = <<Nat>>\nNext == x' = x")).toMatchObject({ verdict: 'error', generated: 1, distinct: 0 });
   });
 });
 
 describe('a function whose values are functions', () => {
-  it('may need the one that is being computed', () => {
+  it('a function of functions may refer to the inner function that is being computed', () => {
     const r = check(
       String.raw`VARIABLE x
 Sum[i \in 0..6] == [j \in 0..6 |-> IF j = 0 THEN i ELSE Sum[i][j - 1] + 1]
@@ -70,7 +70,7 @@ Inv == Sum[x][6 - x] = 6 /\ Both[1, 2][3] = 24 + 8 * x`,
   });
 });
 
-it('a successor that lacks a variable is counted', () => {
+it('a successor with an unassigned variable is an error, and counts as generated', () => {
   const r = check("VARIABLES x, y\nInit == x = 0 /\\ y \\in 0..1\nNext == \\/ x = 0 /\\ x' = 1\n        \\/ x' = 2 /\\ y' = 2");
   expect(r).toMatchObject({ verdict: 'error', generated: 3, distinct: 2 });
 });
@@ -89,7 +89,7 @@ Inv == TLCGet(1) <= 2 /\ (x < 1 \/ TLCGet(1) = 2)`,
   expect(r).toMatchObject({ verdict: 'ok', distinct: 6 });
 });
 
-it('an operator that stands for what it uses calls itself', () => {
+it('a replacement that uses the operator it replaces becomes recursive', () => {
   const spec = `VARIABLE x
 Down(n) == n
 Init == x = 0
@@ -103,7 +103,7 @@ MyNext == Next /\\ x < 9`;
   expect(endless.message).toContain('nested too deeply');
 });
 
-it('a temporal formula in an action fails where it is evaluated', () => {
+it('a temporal formula in an action is an error only if it is evaluated', () => {
   const spec = (first: string): string => `VARIABLE x\nInit == x = 0 /\\ ${first}\nNext == [][x' = x]_x`;
   expect(check(spec('FALSE'))).toMatchObject({ verdict: 'ok', generated: 0 });
   expect(check(spec('TRUE')).message).toContain('A temporal formula ([]A)');

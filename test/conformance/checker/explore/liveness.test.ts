@@ -1,4 +1,4 @@
-/** Temporal properties: TLC's verdicts on known cases, and random graphs and formulas against a plain reading of the definitions. */
+/** Temporal properties. Known cases are compared with TLC's verdicts, and random cases with a direct evaluation of the definitions. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type CheckResult, checkModel, loadModel, simulateModel } from '../../../../conformance/checker/index.ts';
@@ -9,7 +9,7 @@ function check(body: string, cfg: string): { readonly result: CheckResult; reado
   return { result, states: (result.trace?.states ?? []).map((s) => s.values.map((v) => model.heap.toText(v)).join(' ')) };
 }
 
-/** One counter that may or may not go on, one flag that flips. */
+/** A counter that may stop, and a flag that flips. */
 const COUNTER = `EXTENDS Integers
 VARIABLES x, y
 vars == <<x, y>>
@@ -71,7 +71,7 @@ describe("TLC's verdicts", () => {
     ['Fair', 'Crossed', 'liveness'],
     ['Fair', 'Within', 'ok'],
     ['Spec', 'Implied', 'ok'],
-  ])('counter: %s with %s is %s', (specification, property, verdict) => {
+  ])('in the counter model, specification %s with property %s gives the verdict %s', (specification, property, verdict) => {
     const { result } = check(COUNTER, `SPECIFICATION ${specification}\nPROPERTY ${property}\nCHECK_DEADLOCK FALSE\n`);
     expect(result).toMatchObject({ verdict, distinct: 8, generated: 15, depth: 5, complete: true });
     if (verdict === 'liveness') expect(result.property).toBe(property);
@@ -88,20 +88,20 @@ describe("TLC's verdicts", () => {
     ['Weak', 'FairLock', 'ok'],
     ['Weak', 'StrongLock', 'liveness'],
     ['Strong', 'StrongLock', 'ok'],
-  ])('lock: %s with %s is %s', (specification, property, verdict) => {
+  ])('in the lock model, specification %s with property %s gives the verdict %s', (specification, property, verdict) => {
     const { result } = check(LOCK, `SPECIFICATION ${specification}\nPROPERTY ${property}\nCHECK_DEADLOCK FALSE\n`);
     expect(result).toMatchObject({ verdict, distinct: 8, generated: 15, depth: 4 });
   });
 
   it.each(['\\A n \\in {x} : <>(x = n)', 'All({y})', 'LET S == {x} IN All(S)', 'All(Nat)'])(
-    'refuses quantifiers over other sets: %s',
+    'rejects a temporal formula quantified over a variable or infinite set: %s',
     (formula) => {
       const run = (): unknown => check(`${COUNTER}Wide == ${formula}`, 'SPECIFICATION Spec\nPROPERTY Wide\nCHECK_DEADLOCK FALSE\n');
       expect(run).toThrow('A temporal formula can be quantified over constant, finite sets only');
     },
   );
 
-  it('takes fairness of an action that does not fix all variables for a mistake', () => {
+  it('fairness of an action that leaves a variable unassigned is an error', () => {
     const { result } = check(COUNTER, 'SPECIFICATION SomeX\nPROPERTY Done\nCHECK_DEADLOCK FALSE\n');
     expect(result).toMatchObject({ verdict: 'error' });
     expect(result.message).toMatch(/does not specify the next value of y/);
@@ -109,7 +109,7 @@ describe("TLC's verdicts", () => {
 });
 
 describe('counterexamples', () => {
-  it('end in a cycle, and say which action leads back', () => {
+  it('a liveness counterexample ends in a cycle, and names the action that closes it', () => {
     const { result, states } = check(LOCK, 'SPECIFICATION Weak\nPROPERTY Live\nCHECK_DEADLOCK FALSE\n');
     expect(states.map((s) => s.replace(/"/g, ''))).toEqual([
       '[a |-> idle, b |-> idle] free',
@@ -120,13 +120,13 @@ describe('counterexamples', () => {
     expect(result.trace).toMatchObject({ loop: 1, back: { name: 'Leave' } });
   });
 
-  it('name all properties that they violate', () => {
+  it('a liveness counterexample lists every property that it violates', () => {
     const { result } = check(COUNTER, 'SPECIFICATION Spec\nPROPERTIES Lead Done Stay Never\nCHECK_DEADLOCK FALSE\n');
-    // At some time nothing happens any more, and the flag is down.
+    // The behaviour ends by stuttering, with the flag off.
     expect(result).toMatchObject({ property: 'Lead', properties: ['Lead', 'Done', 'Stay'] });
   });
 
-  it('end in a state that stays as it is', () => {
+  it('without fairness, a counterexample can end in a stuttering state', () => {
     const { result, states } = check(COUNTER, 'SPECIFICATION Spec\nPROPERTY Done\nCHECK_DEADLOCK FALSE\n');
     expect(states).toEqual(['0 0']);
     expect(result.trace).toMatchObject({ loop: 0 });
@@ -134,45 +134,45 @@ describe('counterexamples', () => {
   });
 });
 
-describe('a violation that a path of states shows', () => {
+describe('temporal properties that a finite prefix violates', () => {
   const body = `${COUNTER}Once == [](y = 1 => [](y = 0 => []~(y = 1)))
 Count == Init /\\ [][x' = x + 1 /\\ y' = y]_vars
 Back == [](x = 2 => [](x = 2))
 Low == [](x = 2 => [](x < 4 \\/ <>(y = 1)))
 `;
 
-  it('ends the search where it is met, as with TLC, and is one of safety', () => {
+  it('a finite prefix that violates a temporal property stops the search with a safety verdict', () => {
     const { result, states } = check(body, 'SPECIFICATION Spec\nPROPERTY Once\nCHECK_DEADLOCK FALSE\n');
     expect(result).toMatchObject({ verdict: 'safety', property: 'Once', generated: 7, distinct: 5, depth: 3 });
     expect(result.trace?.loop).toBeUndefined();
     expect(states).toEqual(['0 0', '0 1', '0 0', '0 1']);
   });
 
-  it('is found where the states have no end', () => {
+  it('finds a violating finite prefix in an infinite state space', () => {
     const { result, states } = check(body, 'SPECIFICATION Count\nPROPERTY Back\n');
     expect(result).toMatchObject({ verdict: 'safety', property: 'Back', generated: 5, distinct: 5, depth: 5, complete: false });
     expect(states).toEqual(['0 0', '1 0', '2 0', '3 0']);
   });
 
-  it('is told beside the deadlock in which it ends, as with TLC', () => {
+  it('reports both a deadlock and the temporal property that its trace violates, as TLC does', () => {
     const { result } = check(`${body}Low3 == [](x = 1 => [](x < 3))\nUp == Init /\\ [][Inc]_vars\n`, 'SPECIFICATION Up\nPROPERTY Low3\n');
     expect(result).toMatchObject({ verdict: 'deadlock', distinct: 4, besides: { verdict: 'safety', property: 'Low3' } });
     expect(result.besides?.trace?.states).toHaveLength(4);
   });
 
-  it('is a matter of cycles with fairness, as with TLC', () => {
+  it('with fairness, a violating prefix is reported as a liveness violation with a cycle, as in TLC', () => {
     const { result } = check(body, 'SPECIFICATION FairFlip\nPROPERTY Once\nCHECK_DEADLOCK FALSE\n');
     expect(result).toMatchObject({ verdict: 'liveness', property: 'Once', distinct: 8 });
     expect(result.trace?.loop).toBeDefined();
   });
 
-  it('of a cycle ends a search without end, too', () => {
+  it('a liveness violation stops the search of an infinite state space', () => {
     const { result, states } = check(body, 'SPECIFICATION Count\nPROPERTY Low\n');
     expect(result).toMatchObject({ verdict: 'liveness', property: 'Low', complete: false });
     expect(states.at(-1)).toBe('4 0');
   });
 
-  it('ends the search where each of several copies is to refine a specification, as with TLC', () => {
+  it('a violated refinement under \\A stops the search with a safety verdict, as in TLC', () => {
     const copies = (next: string): string => `EXTENDS Naturals
 VARIABLE count
 Up(limit) == [][count' = count + 1 /\\ count' <= limit]_count
@@ -190,7 +190,7 @@ Each == \\A limit \\in 2 .. 4 : Init /\\ Up(limit + 1) /\\ [](count <= limit + 1
   });
 });
 
-describe('where different states count as one', () => {
+describe('liveness with SYMMETRY or VIEW', () => {
   const TURNS = `EXTENDS Naturals, TLC
 CONSTANT P
 VARIABLES turn, n
@@ -212,9 +212,9 @@ Low == n < 5
     ['SYMMETRY Perms', 'Still', 'liveness', 6],
     ['VIEW Turn', 'Up', 'ok', 2],
     ['VIEW Turn', 'Back', 'liveness', 2],
-  ])('with %s, %s is %s', (joined, property, verdict, distinct) => {
+  ])('with %s, the temporal property %s gives the verdict %s', (joined, property, verdict, distinct) => {
     const { result, states } = check(TURNS, cfg(`${joined}\nPROPERTY ${property}`));
-    // The counts are those of the search that joins states.
+    // The counts come from the reduced search.
     expect(result).toMatchObject({ verdict, distinct, complete: true });
     if (verdict === 'liveness') expect(states.at(-1)).toMatch(/^p[12] 5$/);
   });
@@ -236,20 +236,20 @@ Stays == <>[](light = 0)
     ['Spec', 'Stays', 'liveness'],
     // The light goes on and off twice, and not for ever.
     ['Worn', 'Stays', 'incomplete'],
-  ])('where a VIEW hides what has no end, %s with %s is %s, and there is a warning', (spec, property, verdict) => {
+  ])('if a VIEW hides an unbounded counter, %s with property %s gives the verdict %s and a warning', (spec, property, verdict) => {
     const text = { path: 'M.tla', text: `---- MODULE M ----\n${TALLY}\n====\n` };
     const model = loadModel(text, { path: 'M.cfg', text: `SPECIFICATION ${spec}\nVIEW Light\nPROPERTY ${property}\n` }, () => undefined);
     expect(checkModel(model).verdict).toBe(verdict);
     expect(model.run.warnings.get('view')).toContain('VIEW Light');
   });
 
-  it('an invariant that only states behind a VIEW violate is found, too', () => {
+  it('the liveness check also finds an invariant violation in a state that the VIEW hides', () => {
     const { result } = check(TURNS, cfg('VIEW Turn\nPROPERTY Up\nINVARIANT Low'));
     expect(result).toMatchObject({ verdict: 'safety', property: 'Low' });
   });
 });
 
-describe('within a constraint', () => {
+describe('liveness with a constraint', () => {
   const COUNT = `EXTENDS Naturals
 VARIABLE n
 Init == n = 0
@@ -261,7 +261,7 @@ Wide == Init /\\ [][Next]_n /\\ WF_n(Next)
 Again == []<>(n = 0)
 `;
 
-  it('a property that holds for want of any fair behaviour is named', () => {
+  it('reports a property as vacuous if the constraint leaves no fair behaviour', () => {
     const cfg = 'PROPERTY Again\nCONSTRAINT Few\n';
     expect(check(COUNT, `SPECIFICATION Spec\n${cfg}`).result).toMatchObject({ verdict: 'ok', distinct: 4, vacuous: ['Again'] });
     const { result } = check(COUNT, `SPECIFICATION Wide\n${cfg}`);
@@ -270,7 +270,7 @@ Again == []<>(n = 0)
   });
 });
 
-describe('in a simulation', () => {
+describe('liveness in a simulation', () => {
   const simulate = (spec: string, property: string, depth = 50): ReturnType<typeof simulateModel> => {
     const cfg = `SPECIFICATION ${spec}\nPROPERTY ${property}\nCHECK_DEADLOCK FALSE\n`;
     const model = loadModel(
@@ -281,33 +281,33 @@ describe('in a simulation', () => {
     return simulateModel(model, { runs: 20, depth, seed: 1 });
   };
 
-  it('a behaviour that ends where it may is a counterexample', () => {
+  it('a simulation reports a liveness violation if the behaviour may stutter forever', () => {
     const result = simulate('Spec', 'Done');
     expect(result).toMatchObject({ verdict: 'liveness', property: 'Done' });
     expect(result.trace?.loop).toBeDefined();
   });
 
-  it('a cycle that is fair is one, too', () => {
+  it('a simulation reports a fair cycle that violates a liveness property', () => {
     expect(simulate('Fair', 'Stay')).toMatchObject({ verdict: 'ok' });
     const often = simulate('FairFlip', 'Never');
     expect(often).toMatchObject({ verdict: 'liveness', property: 'Never' });
     expect(often.trace?.back).toMatchObject({ name: 'Flip' });
   });
 
-  it('a behaviour that is cut off where it must go on is none', () => {
+  it('a fair behaviour that the depth limit cuts short is not a counterexample', () => {
     expect(simulate('Fair', 'Done', 2)).toMatchObject({ verdict: 'ok' });
     expect(simulate('Fair', 'Done')).toMatchObject({ verdict: 'ok' });
   });
 });
 
-describe('what is refused', () => {
-  it('an action that is not in [A]_v or <<A>>_v, with its place', () => {
+describe('invalid temporal formulas', () => {
+  it('rejects <>A if the action A is not of the form <<A>>_v', () => {
     const body = `${COUNTER}Bad == <>(x' = x)\n`;
     expect(() => check(body, 'SPECIFICATION Spec\nPROPERTY Bad\n')).toThrow(/not of the form <<A>>_v/);
   });
 });
 
-/** A temporal formula, for the text of a specification and for a plain reading. */
+/** A temporal formula that can be printed as TLA+ or evaluated directly. */
 type F =
   | { readonly k: 'in'; readonly set: readonly number[] }
   | { readonly k: 'taken'; readonly action: 'A' | 'B' }
@@ -323,7 +323,7 @@ interface Graph {
   readonly B: readonly (readonly [number, number])[];
 }
 
-/** States in their order; after the last one comes the one at `loop`. */
+/** A lasso: the state at index `loop` follows the last state. */
 interface Behaviour {
   readonly states: readonly number[];
   readonly loop: number;
@@ -388,7 +388,7 @@ function holds(graph: Graph, b: Behaviour, f: F, at: number): boolean {
   }
 }
 
-/** All behaviours of at most so many different positions. */
+/** All lassos with at most `length` states. */
 function behaviours(graph: Graph, length: number): readonly Behaviour[] {
   const steps = [...graph.A, ...graph.B];
   const follows = (s: number | undefined, t: number | undefined): boolean => s === t || steps.some(([x, y]) => x === s && y === t);
@@ -423,7 +423,7 @@ const fairness = fc.uniqueArray(fc.record({ k: fc.constantFrom('weak' as const, 
 });
 
 describe('random graphs and formulas', () => {
-  it('have the verdict of the definitions, and counterexamples that are ones', () => {
+  it('on random graphs and formulas, verdicts match a direct evaluation and counterexamples are valid', () => {
     const seen = { ok: 0, liveness: 0, safety: 0 };
     fc.assert(
       fc.property(edges, edges, fairness, formula, (A, B, fair, property) => {
@@ -435,7 +435,7 @@ describe('random graphs and formulas', () => {
           `A == \\E t \\in 0 .. ${STATES - 1} : <<x, t>> \\in ${set(A)} /\\ x' = t`,
           `B == \\E t \\in 0 .. ${STATES - 1} : <<x, t>> \\in ${set(B)} /\\ x' = t`,
           `Spec == x = 0 /\\ [][A \\/ B]_x${fair.map((f) => ` /\\ ${textOf(f)}`).join('')}`,
-          // So that no part of it is taken for an invariant.
+          // `<>TRUE` keeps the checker from treating the property as an invariant.
           `Property == ${textOf(property)} /\\ <>TRUE`,
         ].join('\n');
         const { result, states } = check(body, 'SPECIFICATION Spec\nPROPERTY Property\nCHECK_DEADLOCK FALSE\n');
@@ -446,7 +446,7 @@ describe('random graphs and formulas', () => {
         } else {
           seen.liveness += 1;
           if (result.verdict === 'safety') {
-            // Whatever comes after the path, it stays violated.
+            // Every continuation of the path must violate the property.
             seen.safety += 1;
             const path = states.map(Number);
             expect(result.trace?.loop).toBeUndefined();

@@ -1,4 +1,4 @@
-/** RECURSIVE operators that assign next values: TLC's counts for each. */
+/** RECURSIVE operators that assign primed variables. The expected counts come from TLC. */
 import { expect, it } from 'vitest';
 import { checkModel, loadModel } from '../../../../conformance/checker/index.ts';
 
@@ -93,14 +93,14 @@ Next == x < 5 /\ x' = x + 1 /\ UNCHANGED <<y, z>>`,
   ],
 ];
 
-it.each(cases)('one that %s', (_, body, generated, distinct) => {
+it.each(cases)('the counts match TLC for a recursive action that %s', (_, body, generated, distinct) => {
   const text = `---- MODULE M ----\nEXTENDS Naturals\nVARIABLES x, y, z\n${body}\n====\n`;
   const cfg = 'INIT Init\nNEXT Next\nCHECK_DEADLOCK FALSE\n';
   const model = loadModel({ path: 'M.tla', text }, { path: 'M.cfg', text: cfg }, () => undefined);
   expect(checkModel(model)).toMatchObject({ verdict: 'ok', generated, distinct });
 });
 
-it('looks at each of many definitions that call one another once', () => {
+it('checks 40 mutually recursive definitions without exponential work', () => {
   const count = 40;
   const names = Array.from({ length: count }, (_, i) => `F${i}`);
   const bodies = names.map((name, i) => `${name}(n) == IF n = 0 THEN ${i} ELSE F${(i + 1) % count}(n - 1) + F${(i + 2) % count}(0)`);

@@ -1,6 +1,5 @@
 /**
- * What a specification sees of the run that checks it: TLCGet, TLCSet, chance, postconditions. The printed lines are those of TLC (one
- * worker, and the same seed) on the same text.
+ * Operators that depend on the run: TLCGet, TLCSet, random operators and postconditions. The expected output comes from TLC, with one worker and the same seed.
  */
 import { describe, expect, it } from 'vitest';
 import {
@@ -45,7 +44,7 @@ ASSUME TLCGet("-Dtlc2.tool.impl.Tool.cdot") = "true"
 const SEARCH_CFG = 'INIT Init\nNEXT Next\nCONSTRAINT Con\nACTION_CONSTRAINT ACon\nINVARIANT Inv\nPROPERTY Prop\n';
 
 describe('TLCGet and TLCSet in a search', () => {
-  it('tell level, counts and registers as TLC does', () => {
+  it('TLCGet returns the same level, counts and registers as in TLC', () => {
     const { result, printed } = check(SEARCH, `${SEARCH_CFG}POSTCONDITION Post\n`);
     expect(result).toMatchObject({ verdict: 'ok', generated: 4, distinct: 3, depth: 3, complete: true });
     expect(printed).toEqual([
@@ -75,25 +74,25 @@ describe('TLCGet and TLCSet in a search', () => {
     ]);
   });
 
-  it('are evaluated in each state, also where no variable that is read has changed', () => {
+  it('an invariant with TLCGet is re-evaluated even if its variables have not changed', () => {
     const body =
       'EXTENDS TLC, Naturals\nVARIABLES x, y\nInit == x = 0 /\\ y = 0\nNext == x < 5 /\\ x\' = x + 1 /\\ y\' = y\nInv == TLCGet("level") > 3 => y > 0\n';
     expect(check(body, 'INIT Init\nNEXT Next\nINVARIANT Inv\n').result).toMatchObject({ verdict: 'safety', distinct: 4, depth: 4 });
   });
 
-  it('in definitions are not what they were in an earlier state', () => {
+  it('a definition that uses TLCGet is not cached across states', () => {
     const body =
       'EXTENDS TLC, Naturals\nVARIABLES x, y\nLarge == {n \\in 1 .. 9 : n > y /\\ n < TLCGet("level")}\nInit == x = 0 /\\ y = 0\nNext == x < 5 /\\ x\' = x + 1 /\\ y\' = y\nInv == Large = 1 .. x\n';
     expect(check(body, 'INIT Init\nNEXT Next\nINVARIANT Inv\nCHECK_DEADLOCK FALSE\n').result).toMatchObject({ verdict: 'ok', distinct: 6 });
   });
 
-  it('keep registers from a trial run of the first states out of the real one', () => {
+  it('registers that are set while sampling states do not leak into the real search', () => {
     const body =
       "EXTENDS TLC, Naturals\nVARIABLE x\nASSUME TLCSet(1, 0)\nInit == x = 0\nNext == x < 3 /\\ x' = x + 1 /\\ TLCSet(1, TLCGet(1) + 1)\nPost == TLCGet(1) = 3\n";
     expect(check(body, 'INIT Init\nNEXT Next\nPOSTCONDITION Post\nCHECK_DEADLOCK FALSE\n').result.verdict).toBe('ok');
   });
 
-  it('in a temporal property are asked once the successors are known, by which a log is explained or not', () => {
+  it('TLCGet("queue") in a temporal property includes the successors, so it can validate a log', () => {
     const trace = `EXTENDS Naturals, Sequences, TLC
 VARIABLES x, l
 CONSTANT Log
@@ -107,7 +106,7 @@ Matched == [](l <= Len(Log) => [](TLCGet("queue") = 1 \\/ l > Len(Log)))`;
     expect(check(trace, `${cfg}CONSTANT Log <- Bad\n`).result).toMatchObject({ verdict: 'safety', distinct: 3 });
   });
 
-  it('end the search, which then is not complete: TLCSet("exit", TRUE)', () => {
+  it('TLCSet("exit", TRUE) stops the search and marks it as not complete', () => {
     const body =
       'EXTENDS TLC, Naturals\nVARIABLE x\nInit == x = 0\nNext == x\' = x + 1 \\/ x\' = x + 2\nCon == TLCSet("exit", x > 5)\nPost == PrintT(<<TLCGet("stats").diameter, TLCGet("stats").queue>>)\n';
     const { result, printed } = check(body, 'INIT Init\nNEXT Next\nCONSTRAINT Con\nPOSTCONDITION Post\n');
@@ -115,7 +114,7 @@ Matched == [](l <= Len(Log) => [](TLCGet("queue") = 1 \\/ l > Len(Log)))`;
     expect(printed).toEqual(['<<4, 2>>']);
   });
 
-  it('tell what the configuration makes of the specification: TLCGet("spec")', () => {
+  it('TLCGet("spec") describes the configured initial predicate, actions and properties', () => {
     const body = `EXTENDS TLC, Naturals
 VARIABLE x
 Init == x = 0
@@ -139,7 +138,7 @@ ASSUME TLCGet("config").fingerprint = "-7992595565342442794"
   });
 });
 
-it('PrintT shows a set that cannot be listed as it is', () => {
+it('PrintT prints an infinite set symbolically', () => {
   const { printed } = check(
     'EXTENDS TLC, Naturals, Sequences\nASSUME PrintT(Seq({1})) /\\ PrintT({n \\in 1..3 : n > 1}) /\\ PrintT(Nat)\n',
     '',
@@ -148,30 +147,30 @@ it('PrintT shows a set that cannot be listed as it is', () => {
 });
 
 describe('POSTCONDITION', () => {
-  it('that is false has the exit code of an assumption, and keeps the counts', () => {
+  it('a false postcondition gives the verdict "assumption" and keeps the state counts', () => {
     const { result } = check(SEARCH, `${SEARCH_CFG}POSTCONDITION PostFalse\n`);
     expect(result).toMatchObject({ verdict: 'assumption', property: 'PostFalse', distinct: 3, generated: 4 });
     expect(result.message).toBe('Postcondition PostFalse is false');
   });
 
-  it('that has no value counts as false, and says why', () => {
+  it('a postcondition with an evaluation error fails and reports the error', () => {
     const { result } = check(SEARCH, `${SEARCH_CFG}POSTCONDITIONS Post PostUndefined\n`);
     expect(result).toMatchObject({ verdict: 'assumption', property: 'PostUndefined' });
     expect(result.message).toContain('TLCGet(7) has no value');
   });
 
-  it('that is false, or refused, does not hide a violation', () => {
+  it('a false or failing postcondition does not hide an invariant violation', () => {
     const body =
       'EXTENDS TLC, Naturals\nVARIABLE x\nInit == x = 0\nNext == x\' = x + 1\nInv == x < 3\nPost == FALSE\nSpec == TLCGet("spec") = 1\n';
     for (const name of ['Post', 'Spec'])
       expect(check(body, `INIT Init\nNEXT Next\nINVARIANT Inv\nPOSTCONDITION ${name}\n`).result.verdict).toBe('safety');
   });
 
-  it('is evaluated without a specification, too', () => {
+  it('a postcondition is evaluated even without a behaviour specification', () => {
     expect(check('Post == 1 = 2\n', 'POSTCONDITION Post\n').result.verdict).toBe('assumption');
   });
 
-  it('must not be about states', () => {
+  it('rejects a postcondition that reads a variable', () => {
     const body = "EXTENDS Naturals\nVARIABLE x\nInit == x = 0\nNext == x' = x\nPost == x = 0\n";
     expect(() => check(body, 'INIT Init\nNEXT Next\nPOSTCONDITION Post\n')).toThrow(/The postcondition must be a constant/);
   });
@@ -193,7 +192,7 @@ ASSUME PrintT(F(RandomElement(1..1000)))
 ASSUME PrintT(<<RandomSubset(3, 1..2), RandomSubset(0, 1..2)>>)
 `;
 
-describe('chance', () => {
+describe('random operators', () => {
   it.each([
     [
       42,
@@ -223,22 +222,22 @@ describe('chance', () => {
         '<<{1, 2}, {}>>',
       ],
     ],
-  ] as const)('with seed %i is that of TLC with this seed', (seed, expected) => {
+  ] as const)('with seed %i, random operators return the same values as in TLC', (seed, expected) => {
     expect(check(CHANCE, 'CONSTANT C <- R1\n', seed).printed).toEqual(expected);
   });
 
-  it('gives a state the same successors whenever it is expanded: a trace is found again', () => {
+  it('a counterexample with random steps is the same for the same seed', () => {
     const body =
       "EXTENDS TLC, Naturals\nVARIABLES x, n\nInit == x = 0 /\\ n = 0\nNext == n < 8 /\\ n' = n + 1 /\\ x' = RandomElement(0..999)\nInv == n < 8\n";
     const cfg = 'INIT Init\nNEXT Next\nINVARIANT Inv\n';
     const values = (seed: number): unknown => check(body, cfg, seed).result.trace?.states.map((s) => s.values);
     expect(check(body, cfg, 5).result).toMatchObject({ verdict: 'safety', depth: 9 });
     expect(values(5)).toEqual(values(5));
-    // Seeds that are neighbours begin with numbers that are, as in Java.
+    // As in Java, close seeds start with close numbers, so this seed is far away.
     expect(values(5)).not.toEqual(values(5_000_000));
   });
 
-  it('finds a trace again whose first state is a matter of chance', () => {
+  it('reconstructs a counterexample whose initial state is random', () => {
     const body =
       "EXTENDS TLC, Naturals\nVARIABLES x, n\nInit == x = RandomElement(1..100000000) /\\ n = 0\nNext == n' = n + 1 /\\ x' \\in {x, RandomElement(1..9)}\nInv == n < 3\n";
     const { result } = check(body, 'INIT Init\nNEXT Next\nINVARIANT Inv\n', 7);
@@ -246,7 +245,7 @@ describe('chance', () => {
     expect(result.trace?.states).toHaveLength(4);
   });
 
-  it('gives one action different numbers', () => {
+  it('two RandomElement calls in one action draw different numbers', () => {
     const body =
       "EXTENDS TLC, Naturals\nVARIABLES x, y\nInit == x = 0 /\\ y = 0\nNext == x' = RandomElement(0..9999) /\\ y' = RandomElement(0..9999)\nCon == TLCGet(\"level\") < 3\nDiffer == [][x' # y']_<<x, y>>\n";
     expect(check(body, 'INIT Init\nNEXT Next\nCONSTRAINT Con\nPROPERTY Differ\n').result.verdict).toBe('ok');
@@ -255,22 +254,22 @@ describe('chance', () => {
   it.each([
     ['TLCEval({RandomElement(1..99999)})', 'ok'],
     ['LET n == TLCEval(RandomElement(1..99999)) IN {n}', 'ok'],
-    // A constant by the configuration is evaluated wherever it stands.
+    // A constant that the configuration replaces is evaluated at each use.
     ['{RandomElement(1..99999)}', 'safety'],
-  ])('gives a constant that is %s one value for the whole run, or not: %s', (drawn, verdict) => {
+  ])('a random constant is fixed only with TLCEval: comparing %s with itself gives the verdict %s', (drawn, verdict) => {
     const body = `EXTENDS TLC, Naturals\nCONSTANT C\nVARIABLE x\nDrawn == ${drawn}\nInit == x \\in C\nNext == x' \\in C\nSame == C = Drawn\n`;
     const { result } = check(body, 'INIT Init\nNEXT Next\nINVARIANT Same\nCONSTANT C <- Drawn\n');
     expect(result).toMatchObject({ verdict });
     if (verdict === 'ok') expect(result.distinct).toBe(1);
   });
 
-  it('is drawn once for a LET, in whichever branch it is used', () => {
+  it('a random value in a LET is drawn once and shared by all branches', () => {
     const body =
       "EXTENDS TLC, Naturals\nVARIABLES x, y\nInit == x = 0 /\\ y = 0\nNext == x = 0 /\\ LET r == RandomElement(1..99999) IN ((x' = r /\\ y' = r) \\/ (x' = r /\\ y' = r + 0))\n";
     expect(check(body, 'INIT Init\nNEXT Next\nCHECK_DEADLOCK FALSE\n').result).toMatchObject({ verdict: 'ok', generated: 3, distinct: 2 });
   });
 
-  it('picks the subsets that TLC picks for the same seed', () => {
+  it('RandomSubset picks the same subsets as TLC for the same seed', () => {
     const body = `EXTENDS TLC, Naturals, Randomization
 VARIABLE x
 ASSUME PrintT(RandomSubset(3, 1..1000)) /\\ PrintT(RandomSubset(4, {i * i : i \\in 1..10})) /\\ PrintT(RandomSubset(2, {5, 7}))
@@ -283,7 +282,7 @@ Next == x < 2 /\\ x' = x + 1 /\\ PrintT(RandomSubset(2, 1..64))
     expect(printed).toEqual([...sets, '{4, 18}', '{18, 19}']);
   });
 
-  it('picks as many elements as are asked for, also of sets that are too large to be listed', () => {
+  it('RandomSubset returns the requested number of elements, even from a huge set', () => {
     const body =
       'EXTENDS Randomization, FiniteSets, Naturals\nASSUME \\A k \\in 0..20 : LET s == RandomSubset(k, [1..30 -> 1..9]) IN Cardinality(s) = k /\\ s \\subseteq [1..30 -> 1..9]\nASSUME \\A k \\in 0..20 : LET s == RandomSubset(k, 1..20) IN Cardinality(s) = k /\\ s \\subseteq 1..20\n';
     expect(check(body, '').result.verdict).toBe('ok');
@@ -305,7 +304,7 @@ Next == x < 2 /\\ x' = x + 1 /\\ PrintT(RandomSubset(2, 1..64))
 });
 
 describe('TLCGet in a simulation', () => {
-  it('tells the step that led to the state, and counts behaviours', () => {
+  it('in a simulation, TLCGet returns the last action and the number of behaviours', () => {
     const body = `EXTENDS TLC, Naturals
 VARIABLE x
 Init == x = 0
@@ -327,7 +326,7 @@ Post == PrintT(<<TLCGet("stats").traces, TLCGet("diameter")>>)
   });
 });
 
-describe('what lies outside of the specification', () => {
+describe('files and environment variables', () => {
   const files: Readonly<Record<string, string>> = {
     'one.json': '{"a": [1, -2.5, true], "0": {"b": "text"}}',
     'lines.ndjson': '{"n": 1}\n\n{"n": 2}\r\n',
@@ -365,13 +364,13 @@ describe('what lies outside of the specification', () => {
     ['JsonDeserialize("broken.json") = 1', 'This is no JSON'],
     ['JsonDeserialize("none.json") = 1', 'none.json cannot be read'],
     ['JsonDeserialize(1) = 1', 'needs a string'],
-  ])('%s', (formula, expected) => {
+  ])('reading a file or the environment gives the expected value or error: %s', (formula, expected) => {
     const { verdict, message = '' } = judge(formula);
     expect(verdict === 'ok' ? verdict : `${verdict}: ${message}`).toContain(expected);
   });
 });
 
-describe('what a model asks of the run', () => {
+describe('usesRegisters and usesChance', () => {
   const uses = (conjunct: string): readonly [boolean, boolean] => {
     const body = `EXTENDS TLC, Naturals\nVARIABLE x\nInit == x = 0\nDeep(n) == ${conjunct}\nNext == x' = 1 /\\ Deep(1)\n`;
     const model = load(body, 'INIT Init\nNEXT Next\n');
@@ -385,7 +384,7 @@ describe('what a model asks of the run', () => {
     ['TLCSet(1, x)', true, false],
     ['RandomElement({n}) = 1', false, true],
     ['n = 1', false, false],
-  ])('%s', (conjunct, registers, chance) => {
+  ])('detects whether %s uses registers or randomness', (conjunct, registers, chance) => {
     expect(uses(conjunct)).toEqual([registers, chance]);
   });
 });

@@ -25,7 +25,7 @@ function outcome(m: Model, layout: 'plain' | 'learned'): unknown {
   return { verdict, message, generated, distinct, states, warnings: [...m.run.warnings.values()] };
 }
 
-it('sees a shape that changes only in deep states', () => {
+it('sampling notices a tuple whose length changes only in deep states', () => {
   expect(learnLayout(model('<<0, 0>>', '<<n, n>>')).shapes[0]?.k).toBe('fn');
   expect(learnLayout(model('<<0, 0>>', 'IF n < 29 THEN <<n, n>> ELSE <<n>>')).shapes[0]?.k).toBe('atom');
 });
@@ -35,19 +35,19 @@ it('samples without the properties only if the specification is large', () => {
   expect(layoutWithoutProperties(model('<<0, 0>>', 'x', 'n < 40', 0))?.slots).toBe(4);
 });
 
-it('gives up when values grow exponentially', () => {
+it('sampling stays within 64 MiB when values grow exponentially', () => {
   const m = model('<<0>>', '[i \\in 1..2 * Len(x) |-> i]', 'n < 8');
   expect(checkModel(m).verdict).toBe('safety');
   expect(m.heap.bytes()).toBeLessThan(2 ** 26);
 });
 
-describe.each([0, THRESHOLDS.smallSpecification])('with smallSpecification = %i, the search is the same as without a walk', (limit) => {
+describe.each([0, THRESHOLDS.smallSpecification])('with smallSpecification = %i', (limit) => {
   it.each([
     ['an error beyond the violation', '0', 'IF n < 20 THEN x ELSE 1 \\div (n - n)', 'n < 12'],
     ['a warning beyond the violation', '<<0>>', '[x EXCEPT ![IF n < 20 THEN 1 ELSE 2] = n]', 'n < 12'],
     // The search creates "s0" before "s40". The walk, which prefers the last successor, would create "s40" first.
     ['the order of new strings', '{}', 'IF n < 10 THEN x ELSE {"s" \\o ToString(y), "s" \\o ToString(40 - y)}', 'n < 11 \\/ y < 40'],
-  ])('%s', (_, init, step, invariant) => {
+  ])('sampling does not change the result of the search: %s', (_, init, step, invariant) => {
     const expected = outcome(model(init, step, invariant), 'plain');
     expect(expected).toMatchObject({ verdict: 'safety' });
     expect(outcome(model(init, step, invariant, limit), 'learned')).toEqual(expected);

@@ -1,6 +1,6 @@
 /**
- * What generated code passes over (messages that an action does not ask for, conjuncts of invariants that nothing changed, steps that no
- * action property reads) against the same model with one slot a variable, where it passes over much less.
+ * Generated code skips irrelevant messages, unchanged conjuncts of invariants, and steps that no action property reads. These tests compare it with the plain
+ * layout, which has one slot per variable and skips much less.
  */
 import { describe, expect, it } from 'vitest';
 import { type CheckResult, checkModel, loadModel } from '../../../../conformance/checker/index.ts';
@@ -71,7 +71,7 @@ describe('invariants', () => {
     ['an operator of constants', 'safety', '\\A m \\in msgs : Bits(m.bal, 1) + Bits(m.bal, 2) < 6'],
     ['a question about one message', 'safety', '\\A m \\in msgs : \\E b \\in Ballot : m.bal = b /\\ (m.type = Ask \\/ b < 3)'],
     ['a field that is not there', 'error', '\\A m \\in msgs : m.was >= 0'],
-  ])('%s', (_, verdict, definition) => same(definition, 'INVARIANT', verdict));
+  ])('optimized and plain layouts agree on an invariant about %s', (_, verdict, definition) => same(definition, 'INVARIANT', verdict));
 });
 
 describe('action properties', () => {
@@ -81,10 +81,10 @@ describe('action properties', () => {
     ['that are false where nothing that they read changes', 'safety', "[][high' > high]_vars"],
     ['that are false so in some states only', 'safety', "[][high' > high \\/ high < 3]_vars"],
     ['of two variables', 'safety', "[][high' = high => \\A a \\in A : bal'[a] # 2]_vars"],
-  ])('%s', (_, verdict, definition) => same(definition, 'PROPERTY', verdict));
+  ])('optimized and plain layouts agree on action properties %s', (_, verdict, definition) => same(definition, 'PROPERTY', verdict));
 });
 
-describe('messages of other makes', () => {
+describe('messages of an unexpected shape', () => {
   const odd = (message: string): string => `EXTENDS Naturals
 CONSTANTS a1, a2
 VARIABLES x, msgs
@@ -99,7 +99,7 @@ Next == Put \\/ Odd \\/ \\E i \\in 0..6 : Get(i)
     ['lack it, but are of another type', 'ok', '[type |-> "n", n |-> 1]'],
     ['cannot be compared, but are of another type', 'ok', '[type |-> "n", to |-> "x", n |-> 1]'],
     ['are model values', 'ok', '[type |-> "m", to |-> a1, n |-> 1]'],
-  ])('%s', (_, verdict, message) => {
+  ])('optimized and plain layouts agree on messages that %s', (_, verdict, message) => {
     const learned = run('TRUE', 'INVARIANT', 'learned', odd(message));
     expect(learned.verdict).toBe(verdict);
     expect(summary(learned)).toEqual(summary(run('TRUE', 'INVARIANT', 'plain', odd(message))));

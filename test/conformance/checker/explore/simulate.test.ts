@@ -1,4 +1,4 @@
-/** Random behaviours of a model: repeatable, checked on the way, and never taken for a proof. */
+/** Simulation is repeatable, checks the properties in each step, and never reports a complete search. */
 import { describe, expect, test } from 'vitest';
 import {
   checkModel,
@@ -20,8 +20,8 @@ function labels(result: SimulateResult): readonly string[] {
   return result.behaviours.map((b) => b.states.map((s) => `${s.action?.name}(${s.action?.parameters.map((p) => p.value)})`).join(' '));
 }
 
-describe('chance', () => {
-  test('is even, and the seed decides', () => {
+describe('Random', () => {
+  test('random numbers are evenly distributed', () => {
     const random = new Random(42);
     const counts = [0, 0, 0, 0, 0];
     for (let i = 0; i < 10_000; i++) {
@@ -31,12 +31,12 @@ describe('chance', () => {
     for (const count of counts) expect(Math.abs(count - 2000)).toBeLessThan(200);
   });
 
-  test('belongs to the seed for good', () => {
+  test('a fixed seed produces the recorded sequence of numbers', () => {
     const random = new Random(2026);
     expect(Array.from({ length: 8 }, () => random.below(100))).toEqual([45, 30, 66, 61, 15, 22, 68, 80]);
   });
 
-  test('the same seed, the same behaviours', () => {
+  test('the same seed gives the same behaviours, and another seed gives different behaviours', () => {
     const first = simulate({ keep: true, seed: 9 });
     expect(labels(first)).toEqual(labels(simulate({ keep: true, seed: 9 })));
     expect(labels(first)).not.toEqual(labels(simulate({ keep: true, seed: 10 })));
@@ -60,7 +60,7 @@ Next == x' = x
 });
 
 describe('a run without violation', () => {
-  test('is ok, but not complete', () => {
+  test('a simulation without a violation is reported as ok but not complete', () => {
     const result = simulate();
     expect(result).toMatchObject({
       verdict: 'ok',
@@ -75,7 +75,7 @@ describe('a run without violation', () => {
     for (const action of result.actions) expect(action.generated).toBeGreaterThan(0);
   });
 
-  test('stays within the constraints', () => {
+  test('a simulation stays within the constraints', () => {
     const model = toySpec((t) => t, `${TOY_CONFIG}CONSTRAINT Few\n`);
     const within = checkModel(toySpec((t) => t, `${TOY_CONFIG}CONSTRAINT Few\n`)).distinct;
     expect(simulate({ runs: 200 }, model).distinct).toBe(within);
@@ -83,7 +83,7 @@ describe('a run without violation', () => {
 });
 
 describe('a violation', () => {
-  test('of an invariant, with the behaviour that leads to it', () => {
+  test('a simulation reports a violated invariant with its trace', () => {
     const model = toySpec((t) => t, `${TOY_CONFIG}INVARIANT Few\n`);
     const result = simulate({ keep: true }, model);
     expect(result).toMatchObject({ verdict: 'safety', property: 'Few', message: 'Invariant Few is violated', complete: false });
@@ -92,7 +92,7 @@ describe('a violation', () => {
     expect(result.behaviours.at(-1)).toEqual(result.trace);
   });
 
-  test('of an action property', () => {
+  test('a simulation reports a violated action property', () => {
     const model = toySpec(
       (t) => t.replace('Few ==', "Grows == [][\\A n \\in Node : count[n] <= count[n]']_count\nFew =="),
       `${TOY_CONFIG}PROPERTY Grows\n`,
@@ -100,13 +100,13 @@ describe('a violation', () => {
     expect(simulate({}, model)).toMatchObject({ verdict: 'safety', message: 'Action property Grows is violated' });
   });
 
-  test('deadlock, unless it is allowed', () => {
+  test('a simulation reports a deadlock unless deadlock checking is off', () => {
     const change = (text: string): string => text.replace(/Next == [\s\S]*?(?=Few)/, 'Next == \\E n \\in Node : Increment(n)\n');
     expect(simulate({}, toySpec(change))).toMatchObject({ verdict: 'deadlock' });
     expect(simulate({ checkDeadlock: false }, toySpec(change))).toMatchObject({ verdict: 'ok' });
   });
 
-  test('an error of evaluation, with its place', () => {
+  test('a simulation reports an evaluation error with its location and trace', () => {
     const result = simulate(
       {},
       toySpec((t) => t.replace('count[n] = Max\n', 'count[n] = Max /\\ count["x"] = 1\n')),
@@ -116,13 +116,13 @@ describe('a violation', () => {
     expect(result.trace).toBeDefined();
   });
 
-  test('an assumption', () => {
+  test('a simulation reports a false assumption', () => {
     const model = toySpec((t) => t.replace('Init ==', 'ASSUME Max > 5\nInit =='));
     expect(simulate({}, model)).toMatchObject({ verdict: 'assumption', behaviours: [] });
   });
 });
 
-test('progress is reported', () => {
+test('a simulation calls onProgress repeatedly', () => {
   let calls = 0;
   simulate({ runs: 20, onProgress: () => calls++ });
   expect(calls).toBeGreaterThan(1);

@@ -28,11 +28,11 @@ describe.each([64, 65, 1024, 1025, 4097])('a sequence of %i elements', (n) => {
   const cfg = `${CFG}INVARIANTS Whole Unmarked`;
   const violated = { verdict: 'safety', property: 'Unmarked', trace: { states: { length: 4 } } };
 
-  it.each(SEARCHES)('keeps them all in a search with %s', (_, search) => {
+  it.each(SEARCHES)('a long sequence keeps all its elements in a search with %s', (_, search) => {
     expect(search(marking(n), cfg)).toMatchObject(violated);
   });
 
-  it('keeps them all in a simulation and in single steps', () => {
+  it('a long sequence keeps all its elements in a simulation and in single steps', () => {
     expect(simulateModel(loaded(marking(n), cfg).model, { runs: 1, depth: 5, seed: 1 })).toMatchObject(violated);
     const { model } = loaded(marking(n), cfg);
     const [row = 0] = withProgram(model, (program) => successorsOf(program, initialStatesOf(program)[0] ?? [])[0]?.values ?? []);
@@ -40,7 +40,7 @@ describe.each([64, 65, 1024, 1025, 4097])('a sequence of %i elements', (n) => {
   });
 });
 
-it('two threads agree on a long sequence', () => {
+it('a search with two threads finds the violation in a sequence of 2,000 elements', () => {
   expect(loaded(marking(2000), `${CFG}INVARIANTS Whole Unmarked`).run({ workers: 2 })).toMatchObject({ property: 'Unmarked', depth: 4 });
 });
 
@@ -55,7 +55,7 @@ it.each([
 });
 
 describe.each(SEARCHES)('with %s', (_, search) => {
-  it('integers are the same on both sides of 2^30, where they stop being their own ids', () => {
+  it('integers behave the same below and above 2^30, where their representation changes', () => {
     const body = String.raw`${HEAD}
 VARIABLE f
 Range30 == 1073741822..1073741825
@@ -65,17 +65,17 @@ Inv == \A i \in DOMAIN f : f[i] \subseteq {<<0 - i>>} /\ i \in Range30`;
     expect(search(body, `${CFG}INVARIANT Inv`)).toMatchObject({ verdict: 'ok', distinct: 16, generated: 65 });
   });
 
-  it('the limit of states ends the initial states', () => {
+  it('the state limit stops the enumeration of initial states', () => {
     const body = `${HEAD}\nVARIABLE x\nInit == x \\in [1..18 -> BOOLEAN]\nNext == UNCHANGED x`;
     for (const limit of [5, 2000]) expect(search(body, CFG, limit)).toMatchObject({ verdict: 'incomplete', distinct: limit + 1, depth: 1 });
   });
 
-  it('the limit of states ends the successors of one state', () => {
+  it("the state limit stops the enumeration of a single state's successors", () => {
     const body = `${HEAD}\nVARIABLE x\nInit == x = 0\nNext == x = 0 /\\ x' \\in 1..300000`;
     expect(search(body, CFG, 50)).toMatchObject({ verdict: 'incomplete', distinct: 52, depth: 2 });
   });
 
-  it('a model with exactly the limit of states is complete', () => {
+  it('the search is complete if the number of states equals the limit', () => {
     const body = `${HEAD}\nVARIABLE x\nInit == x \\in 1..5\nNext == UNCHANGED x`;
     expect(search(body, CFG, 5)).toMatchObject({ verdict: 'ok', complete: true });
   });
@@ -91,7 +91,7 @@ Inv == n < 3000`;
   expect(result).toMatchObject({ verdict: 'safety', trace: { states: { length: 3001 } } });
 });
 
-it('single steps can stop among the initial states', () => {
+it('initUpTo stops enumerating initial states once it exceeds its limit', () => {
   const { model } = loaded(`${HEAD}\nVARIABLE x\nInit == \\E i \\in 0..59999 : x = i \\div 2\nNext == UNCHANGED x`, CFG);
   const offered = (limit: number): readonly [boolean, number] => {
     let count = 0;
@@ -127,13 +127,13 @@ Sym == ${symmetry}`;
       size: 4,
       distinct: 6,
     },
-  ])('by $size permutations', ({ symmetry, a, b, size, distinct }) => {
+  ])('a symmetry group of $size permutations gives the expected number of distinct states', ({ symmetry, a, b, size, distinct }) => {
     const { model } = loaded(body(symmetry), cfg(a, b));
     expect(permutationsOf(model)).toHaveLength(size - 1);
     expect(checkModel(model)).toMatchObject({ verdict: 'ok', distinct });
   });
 
-  it('is refused if its permutations cannot be listed', () => {
+  it('rejects a symmetry set that is too large to enumerate', () => {
     expect(() => checkModel(loaded(body('Permutations(A)'), cfg(12, 0)).model)).toThrow(/too large to list/);
   });
 });

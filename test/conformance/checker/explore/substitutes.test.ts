@@ -1,4 +1,4 @@
-/** What an INSTANCE puts in the place of variables is computed once for each state, where it is used, and means what it means where it is written. */
+/** An expression that an INSTANCE substitutes for a variable is evaluated lazily, once per state, in the scope of the INSTANCE. */
 import { describe, expect, it } from 'vitest';
 import { compileProgram } from '../../../../conformance/checker/compile/program/program.ts';
 import { learnLayout } from '../../../../conformance/checker/explore/sampling.ts';
@@ -28,25 +28,25 @@ ${outer}
 
 const ABOVE = 'J == INSTANCE Inner WITH v <- {y * 7 : y \\in {z \\in 1..5 : z > x}}';
 
-describe('what stands for a variable of an instance', () => {
-  /** How many places of the program put a set together, where the action of a refinement uses the variable so often. */
+describe('an expression substituted for a variable of an instance', () => {
+  /** Counts the set constructions in the generated code when the action uses the variable `uses` times. */
   const sets = (uses: number): number => {
     const parts = Array.from({ length: uses }, (_, i) => `(\\A n \\in v' : n + ${i} \\in v \\/ n > ${i})`);
     const m = model(`Same == [][${parts.join(' /\\ ')}]_v`, `${ABOVE}\nSame == J!Same`, 'PROPERTY Same');
     return compileProgram(m, learnLayout(m)).text.split('H.setFrom(').length;
   };
 
-  it('is one piece of code, however often the instance uses it', () => {
+  it('the code of a substituted expression is not repeated for each use', () => {
     expect(sets(12)).toBe(sets(2));
   });
 
-  it('holds for one state only', () => {
+  it('a substituted expression is re-evaluated in each state', () => {
     const inner = "Fewer == [][v' \\subseteq v /\\ v # v' /\\ \\A n \\in v : n > 0]_v\nMany == \\E n, m \\in v : n # m /\\ v # {n, m}";
     const m = model(inner, `${ABOVE}\nFewer == J!Fewer\nMany == J!Many`, 'PROPERTY Fewer\nINVARIANT Many');
     expect(checkModel(m)).toMatchObject({ verdict: 'safety', property: 'Many', distinct: 4 });
   });
 
-  it('fails only where it is used', () => {
+  it('an error in a substituted expression is raised only if the expression is used', () => {
     const outer = 'J == INSTANCE Inner WITH v <- {6 \\div (2 - x) + y : y \\in 1..2}\nUsed == J!Ok\nGuarded == x = 2 \\/ J!Ok';
     const inner = 'Ok == \\A n \\in v : n \\in v';
     expect(checkModel(model(inner, outer, 'INVARIANT Guarded'))).toMatchObject({ verdict: 'ok', distinct: 4 });
@@ -54,14 +54,14 @@ describe('what stands for a variable of an instance', () => {
     expect(failed).toMatchObject({ verdict: 'error', distinct: 3, message: 'Division by zero' });
   });
 
-  it('may name a parameter of the instance', () => {
+  it('a substituted expression may use a parameter of the instance', () => {
     const outer = `J(b) == INSTANCE Inner WITH v <- {y \\in 0..3 : y < b}
 Each == \\A b \\in 1..3 : J(b)!Ends(b)`;
     const inner = 'Ends(b) == b - 1 \\in v /\\ b \\notin v';
     expect(checkModel(model(inner, outer, 'INVARIANT Each'))).toMatchObject({ verdict: 'ok', distinct: 4 });
   });
 
-  it('prints each time', () => {
+  it('a substituted expression with Print prints at each use', () => {
     const printed: string[] = [];
     const outer = 'J == INSTANCE Inner WITH v <- {Print("seen", y + x) : y \\in 1..1}\nTwice == J!Twice';
     checkModel(model('Twice == v # {0} /\\ v # {9}', outer, 'INVARIANT Twice'), { onPrint: (text) => printed.push(text) });
@@ -69,7 +69,7 @@ Each == \\A b \\in 1..3 : J(b)!Ends(b)`;
   });
 });
 
-it('a nested module sees what stands before it', () => {
+it('a nested module sees only the definitions that precede it', () => {
   const nested = (first: string, last: string): string =>
     `---- MODULE M ----\nEXTENDS Naturals\n${first}\n---- MODULE Inner ----\nEXTENDS Naturals\nVARIABLE x\nStep == x < a /\\ x' = x + 1\n====\n${last}\nVARIABLE x\nInit == x = 0\nI == INSTANCE Inner\nNext == I!Step\n====\n`;
   const load = (text: string): Model =>

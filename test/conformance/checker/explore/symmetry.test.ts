@@ -118,7 +118,7 @@ describe.each(CASES)('%s', (lines) => {
     },
   );
 
-  it('counts the same whether or not it recognises repeated states', () => {
+  it('the shortcut for repeated states does not change the counts under symmetry', () => {
     const [always, never] = [0, Infinity].map((repeatedStates) => {
       const { verdict, generated, distinct } = checkModel(modelOf(lines, { repeatedStates }));
       return { verdict, generated, distinct };

@@ -1,4 +1,4 @@
-/** The graph that a search records with its shortcuts for atoms, against the graph in which every atom is evaluated for every step. */
+/** Compares the behaviour graph of an optimized search with the graph in which every temporal atom is evaluated in every step. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { compileProgram } from '../../../../conformance/checker/compile/program/program.ts';
@@ -91,7 +91,7 @@ const PROPERTIES = [
 const BOUNDS = ['', 'CONSTRAINT Small', 'CONSTRAINT Level', 'ACTION_CONSTRAINT Still', 'ACTION_CONSTRAINT Moves'];
 
 describe('the atoms of temporal formulas', () => {
-  it.each(FAIRNESS)('of %s have the values of the plain evaluation', (fairness, isDerived) => {
+  it.each(FAIRNESS)('optimized and plain evaluation record the same behaviour graph for %s', (fairness, isDerived) => {
     const model = modelOf(fairness, '<>(y = 1)');
     const tests = compileProgram(model, plainLayout(model.module), { temporal: true }).temporal?.atoms.tests ?? [];
     expect(new Set(tests.filter(({ kind }) => kind === 'step').map(({ instances }) => instances !== undefined))).toEqual(
@@ -103,7 +103,7 @@ describe('the atoms of temporal formulas', () => {
     }
   });
 
-  it('have those values in any combination', () => {
+  it('optimized and plain evaluation record the same graph for random fairness conditions and properties', () => {
     const fairness = fc.subarray(
       FAIRNESS.map(([text]) => `(${text})`),
       { minLength: 1 },
@@ -123,13 +123,13 @@ describe('the atoms of temporal formulas', () => {
     );
   });
 
-  it('are tested once if they differ only in a bound variable that they do not mention', () => {
+  it('temporal subformulas that differ only in an unused bound variable share one test', () => {
     const model = modelOf('\\A p \\in P : WF_vars(Flip)', '\\A p, q \\in P : <>(x[p] = 1)');
     const atoms = compileProgram(model, plainLayout(model.module), { temporal: true }).temporal?.atoms;
     expect([atoms?.testOf.length, atoms?.tests.length]).toEqual([8, 4]);
   });
 
-  it('report an error in a state only after the steps from that state were counted', () => {
+  it("an error in a temporal property is reported after the state's successors are counted", () => {
     const result = checkModel(modelOf('WF_vars(Next)', '<>(x[y] = 1)'));
     expect(result).toMatchObject({ verdict: 'error', generated: 10, distinct: 6 });
   });

@@ -96,7 +96,7 @@ describe('vacuity', () => {
       TLCGet("level") = 99 => y = 5
       Assert(x < 9, "too large") \/ TRUE
     `),
-  )('of the invariant %s', (formula, expected) => expectWarnings('INVARIANT', formula, expected));
+  )('warns about exactly the vacuous parts of the invariant %s', (formula, expected) => expectWarnings('INVARIANT', formula, expected));
 
   it.each(
     cases(String.raw`
@@ -138,20 +138,20 @@ describe('vacuity', () => {
       []<><<Flip>>_vars -- fairness
       <><<Inc>>_vars
     `),
-  )('of the property %s', (formula, expected) => expectWarnings('PROPERTY', formula, expected));
+  )('warns about exactly the vacuous parts of the property %s', (formula, expected) => expectWarnings('PROPERTY', formula, expected));
 
-  it('counts a state beyond the constraint for an invariant, but not for a temporal property', () => {
+  it('a state outside the constraint satisfies the premise of an invariant, but not of a temporal property', () => {
     const body = `${BASE}I == x = 2 => y < 2\nL == x = 2 ~> y = 5\nSafe == Init /\\ [][Next]_vars`;
     const { vacuity } = check(body, 'SPECIFICATION Safe\nINVARIANT I\nPROPERTY L\nCONSTRAINT Low');
     expect(vacuity?.map(({ property }) => property)).toEqual(['L']);
   });
 
-  it('counts a step to a known state that changes nothing that the action reads', () => {
+  it("a step to a visited state satisfies a premise even if the property's variables do not change", () => {
     const body = `${BASE}Either == x = 0 /\\ y \\in {0, 1} /\\ seen = {} /\\ lost = {}\nP == [][x = 0 => x' = 0]_vars`;
     expect(summary(check(body, 'INIT Either\nNEXT Flip\nPROPERTY P'))).toEqual([]);
   });
 
-  it('looks into an instance, with its substitutions', () => {
+  it('finds vacuous premises inside an instance, after substitution', () => {
     const inner = '---- MODULE Inner ----\nCONSTANT Top\nVARIABLE v\nSafe == v = Top => v # 5\nLive == v = Top ~> v # 5\n====';
     const body = `${BASE}I(n) == INSTANCE Inner WITH Top <- n, v <- x + y\nGood == I(4)!Safe\nBad == I(6)!Safe\nLive == \\A n \\in 6..7 : I(n)!Live`;
     const model = loadModel(
@@ -162,14 +162,14 @@ describe('vacuity', () => {
     expect(summary(checkModel(model, { vacuity: true }))).toEqual(['premise I(6)!Safe v = Top', 'premise I(n)!Live v = Top']);
   });
 
-  it('claims nothing after a violation or an incomplete search, or unless it is asked', () => {
+  it('reports no vacuity after a violation, after an incomplete search, or when the check is off', () => {
     const body = `${BASE}P == x = 3 => y < 2`;
     expect(check(body, 'SPECIFICATION Spec\nINVARIANT P Low').vacuity).toBeUndefined();
     expect(check(body, 'SPECIFICATION Spec\nINVARIANT P', { maxDepth: 2 }).vacuity).toBeUndefined();
     expect(check(body, 'SPECIFICATION Spec\nINVARIANT P', { vacuity: false }).vacuity).toBeUndefined();
   });
 
-  it('does not print', () => {
+  it('the vacuity check causes no extra PrintT output', () => {
     const printed: string[] = [];
     const body = `${BASE}P == (PrintT(x) /\\ x = 7) => y = 5`;
     const lines = [false, true].map((vacuity) => {
@@ -194,7 +194,7 @@ Nobody == \A p \in Both : {owner} = {p} \ {p} => FALSE`;
     expect(result.vacuity?.map(({ property }) => property)).toEqual(['Nobody']);
   });
 
-  it('says so if a property has too many parts', () => {
+  it('reports vacuity as undecided if a property has too many subformulas', () => {
     const levels = Array.from({ length: 10 }, (_, i) => `D${i + 1}(n) == D${i}(n) /\\ D${i}(n + 0)`);
     const body = `${BASE}D0(n) == x = n => y < 2\n${levels.join('\n')}\nP == D10(0)`;
     expect(summary(check(body, 'SPECIFICATION Spec\nINVARIANT P'))).toEqual(['undecided']);

@@ -1,7 +1,6 @@
 /**
- * What expressions evaluate to, compared with the answers that TLC gave. `answers/` holds, for the language and for each module,
- * expressions with what TLC printed for them (PrintT), or with `error` if it failed. `parse` marks the errors of its parser.
- * Where we answer otherwise on purpose, or not yet, the expression stands in deviations.ts with our own answer.
+ * Compares the values of expressions with TLC's. `answers/` contains the expressions with TLC's PrintT output, or with `error` if the evaluation failed, or
+ * `parse` if the parser failed. deviations.ts lists the expressions for which our answer differs.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -47,10 +46,7 @@ function theirs(answer: Answer): string {
   return `value ${comparable(answer.value)}`;
 }
 
-/**
- * TLC breaks long values into lines, and prints a set that was written as 1..3 in that form; here it is {1, 2, 3}. Everything
- * else has to be the same to the letter.
- */
+/** Normalizes line breaks and intervals, because TLC prints 1..3 where we print {1, 2, 3}. Everything else must match exactly. */
 function comparable(text: string): string {
   return text.replace(/("(?:[^"\\]|\\.)*")|(-?\d+)\.\.(-?\d+)|\s+/g, (_, literal?: string, low?: string, high?: string) => {
     if (literal !== undefined) return literal;
@@ -60,19 +56,19 @@ function comparable(text: string): string {
 }
 
 describe('the comparison', () => {
-  it('sees differences', () => {
+  it('the comparison with TLC ignores interval notation but detects different values', () => {
     expect(comparable('{1, 2}')).toBe(comparable('1..2'));
     expect(comparable('"a b"')).not.toBe(comparable('"ab"'));
     expect(comparable('<<1, 2>>')).not.toBe(comparable('<<2, 1>>'));
     expect(theirs({ expression: '1', error: true })).not.toBe(theirs({ expression: '1', value: '1' }));
   });
 
-  it('has what it needs', () => {
+  it('more than 1,200 recorded TLC answers are loaded', () => {
     expect(groups.length).toBeGreaterThan(25);
     expect(groups.flatMap(([, group]) => group.answers).length).toBeGreaterThan(1200);
   });
 
-  it('explains only deviations that exist', () => {
+  it('every listed deviation from TLC refers to a recorded expression', () => {
     const known = new Set(groups.flatMap(([name, group]) => group.answers.map((a) => `${name}: ${a.expression}`)));
     expect([...DEVIATIONS.keys()].filter((key) => !known.has(key))).toEqual([]);
   });
@@ -96,9 +92,12 @@ it("the reference interpreter gives TLC's values too, where it can evaluate them
 });
 
 describe.each(groups)('%s', (name, group) => {
-  it.each(group.answers.map((a) => [a.expression, a] as const))('%s', (expression, answer) => {
-    const deviation = DEVIATIONS.get(`${name}: ${expression}`);
-    if (deviation !== undefined) expect(deviation.ours, 'this deviates no longer').not.toBe(theirs(answer));
-    expect(ours(group, expression)).toBe(deviation?.ours ?? theirs(answer));
-  });
+  it.each(group.answers.map((a) => [a.expression, a] as const))(
+    'the result matches TLC or a listed deviation: %s',
+    (expression, answer) => {
+      const deviation = DEVIATIONS.get(`${name}: ${expression}`);
+      if (deviation !== undefined) expect(deviation.ours, 'this deviates no longer').not.toBe(theirs(answer));
+      expect(ours(group, expression)).toBe(deviation?.ours ?? theirs(answer));
+    },
+  );
 });

@@ -21,12 +21,12 @@ const REFUSED: readonly string[] = [
 const NOT_ENUMERABLE: readonly string[] = [
   'language-functions: [x \\in Nat |-> x + 1]',
   'module-combinatorics: factorial',
-  // A function is computed as a whole, in TLC only where it is applied: a value that fails is met earlier.
+  // We compute the whole function, while TLC computes only the applied values, so we raise errors that TLC never reaches.
   'language-laziness: [x \\in {1, 2} |-> IF x = 1 THEN 1 \\div 0 ELSE [y \\in 1..3 |-> [z \\in 1..3 |-> <<x, y, z, x + y + z, x * y * z>>]]][2][1][1][4]',
   'language-laziness: LET f == [x \\in {1, 2} |-> IF x = 1 THEN 1 \\div 0 ELSE [y \\in 1..3 |-> [z \\in 1..3 |-> <<x, y, z, x + y + z>>]]] IN f[2][1][1][4]',
 ];
 
-/** Right answers of ours where TLC reports an error, and answers that differ in form only. */
+/** Correct values where TLC reports an error, and values that are only printed differently. */
 const ANSWERED: Readonly<Record<string, string>> = {
   // TLC has a state without variables there.
   'module-tlcext: Trace': '<<>>',

@@ -1,4 +1,4 @@
-/** The modules that come with the engine: all of them load, a file beside the specification wins, and nothing is answered wrongly. */
+/** Tests the bundled modules: loading, precedence of users' files, and unsupported operators. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
@@ -19,12 +19,12 @@ function failure(expression: string, names: readonly string[]): TlaError {
 }
 
 describe('each module', () => {
-  it.each([...STANDARD_SOURCES.keys(), ...NATIVE_MODULES.keys()])('%s loads, extended and instantiated', (name) => {
+  it.each([...STANDARD_SOURCES.keys(), ...NATIVE_MODULES.keys()])('the module %s can be loaded with EXTENDS or INSTANCE', (name) => {
     expect(evaluateExpression('1', { extends: [name] }).text).toBe('1');
     if (name !== 'RealTime') expect(evaluateExpression('1', { definitions: `I == INSTANCE ${name}` }).text).toBe('1');
   });
 
-  it('can be instantiated with parameters', () => {
+  it('a bundled module can be instantiated with parameters', () => {
     expect(
       evaluateExpression('I(7)!FoldSet(LAMBDA a, b : a + b, 0, {1, 2})', {
         definitions: 'I(unused) == INSTANCE FiniteSetsExt',
@@ -37,7 +37,7 @@ describe('each module', () => {
 describe('operators that the engine computes or refuses', () => {
   const names = [...NATIVE_DEFINITIONS].flatMap(([module, operators]) => [...operators].map((o) => [module, o] as const));
 
-  it.each(names)('%s!%s is a definition of its module', (module, operator) => {
+  it.each(names)('the native operator %s!%s has a definition in the source of its module', (module, operator) => {
     const text = STANDARD_SOURCES.get(module) ?? '';
     const symbol = operator.replace(/[()|^*+\\]/g, '\\$&');
     expect(text).toMatch(
@@ -45,7 +45,7 @@ describe('operators that the engine computes or refuses', () => {
     );
   });
 
-  it('have an implementation only where they are listed', () => {
+  it('every native implementation belongs to a declared operator', () => {
     const known = new Set(names.map(([module, operator]) => `${module}!${operator}`));
     for (const [module, { operators }] of NATIVE_MODULES) for (const { name } of operators) known.add(`${module}!${name}`);
     expect(Object.keys(NATIVES).filter((key) => !known.has(key))).toEqual([]);
@@ -56,7 +56,7 @@ describe('operators that the engine computes or refuses', () => {
     ['CSVRecords("f")', 'CSV'],
     ['JsonDeserialize("f")', 'Json'],
     ['Infinity', 'Reals'],
-  ])('%s of %s is refused by name', (expression, module) => {
+  ])('%s of module %s is reported as unsupported in a standalone expression', (expression, module) => {
     const e = failure(expression, [module]);
     expect(e.errorClass).toBe('unsupported');
     expect(e.message).toContain(`of module ${module}`);
@@ -69,20 +69,20 @@ describe('a module beside the specification', () => {
       ? { path: 'Functions.tla', text: '---- MODULE Functions ----\nRange(f) == "mine"\nIsInjective(f) == "mine"\n====\n' }
       : undefined;
 
-  it("wins over the engine's, also for the modules of the engine", () => {
+  it("a user's module overrides the bundled module of that name, even inside other bundled modules", () => {
     expect(evaluateExpression('Range(<<1>>)', { extends: ['Functions'], read }).text).toBe('"mine"');
     expect(evaluateExpression('Range(<<1>>)', { extends: ['FiniteSetsExt'], read }).text).toBe('"mine"');
     expect(evaluateExpression('IsInjective(<<1>>)', { extends: ['Functions'], read }).text).toBe('"mine"');
   });
 
-  it('does not win over the modules that the engine implements throughout', () => {
+  it("a user's module cannot override a fully native module such as Naturals", () => {
     const naturals = (name: string): { path: string; text: string } | undefined =>
       name === 'Naturals' ? { path: 'Naturals.tla', text: '---- MODULE Naturals ----\na + b == 0\n====\n' } : undefined;
     expect(evaluateExpression('1 + 1', { extends: ['Naturals'], read: naturals }).text).toBe('2');
   });
 });
 
-describe('names that come in twice', () => {
+describe('duplicate definitions', () => {
   const texts: Readonly<Record<string, string>> = {
     One: 'same == 1\nother(a) == 1',
     Two: 'same == 2\nother == 2',
@@ -98,7 +98,7 @@ describe('names that come in twice', () => {
     [[], 'same == 3\nsame == 3', 'parse'],
     [[], 'same == 3\nother(x) == x\nINSTANCE One', '3'],
     [[], 'other == 3\nINSTANCE One', 'parse'],
-  ])('EXTENDS %j, then %s: %s', (names, definitions, expected) => {
+  ])('with EXTENDS %j and the definitions "%s", a duplicated name gives the result %s', (names, definitions, expected) => {
     let answer: string;
     try {
       answer = evaluateExpression('same', { extends: names, definitions, read }).text;
@@ -110,7 +110,7 @@ describe('names that come in twice', () => {
 });
 
 describe('the order of strings', () => {
-  it('is that in which their words first occur', () => {
+  it('strings are ordered by their first occurrence in the source', () => {
     expect(evaluateExpression('{"zeta", "alpha"}').text).toBe('{"zeta", "alpha"}');
     expect(evaluateExpression('{"zeta", "alpha"}', { definitions: 'alpha == 1' }).text).toBe('{"alpha", "zeta"}');
     expect(evaluateExpression('{"b", "a"}', { extends: ['Naturals'] }).text).toBe('{"a", "b"}');
@@ -121,18 +121,18 @@ describe('the order of strings', () => {
 
 describe('answers of TLC', () => {
   const folder = fileURLToPath(new URL('answers/', import.meta.url));
-  // What writes files and starts programs is asked by the tests of the command.
+  // The command's tests cover the operators that write files or start programs.
   const commands = fileURLToPath(new URL('../../cli/allow-io.test.ts', import.meta.url));
   const asked = [...readdirSync(folder).map((file) => folder + file), commands].map((file) => readFileSync(file, 'utf8'));
 
-  /** Is the name a word, or a symbol, of an expression that TLC was asked? */
+  /** Whether the name occurs in an expression with a recorded answer. */
   const isAsked = (name: string): boolean => {
     const text = JSON.stringify(name.replace('-.', '-')).slice(1, -1);
     const pattern = text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
     return asked.some((file) => new RegExp(/^\w+$/.test(name) ? `\\b${pattern}\\b` : pattern).test(file));
   };
 
-  /** Definitions that no model checker evaluates (they quantify over everything, or name hypotheses of theorems), what only tests chance, and what stands for `_POSSIBLE`. */
+  /** Modules without recorded answers: theorems and other unbounded definitions, random operators, and the helper for `_POSSIBLE`. */
   const NOT_EVALUATED = /Theorems$|Induction$|^Reals$|^Randomization$|^_Possible$/;
 
   const definitions = [...STANDARD_SOURCES].flatMap(([module, text]) =>
@@ -140,7 +140,7 @@ describe('answers of TLC', () => {
   );
   const natives = [...NATIVE_MODULES].flatMap(([module, { operators }]) => operators.map((o) => [module, o.name] as const));
 
-  it('exist for every operator that is not refused', () => {
+  it('every supported operator occurs in an expression with a recorded TLC answer', () => {
     const isRefused = (module: string, name: string): boolean =>
       NATIVE_DEFINITIONS.get(module)?.has(name) === true && NATIVES[`${module}!${name}`] === undefined;
     const all = [...natives, ...definitions].filter(([module, name]) => !NOT_EVALUATED.test(module) && !isRefused(module, name));

@@ -19,7 +19,7 @@ it.each([
   expect(searched.length).toBeGreaterThanOrEqual(outcomes.length / 2);
 });
 
-it('the manual lists each refusal that the comparison accepts', () => {
+it('the manual lists each unsupported construct that the random tests tolerate', () => {
   const manual = readFileSync(new URL('../../../../docs/model-checker.md', import.meta.url), 'utf8');
   const [section = ''] = /## What is refused[^#]*/.exec(manual) ?? [];
   for (const [, words] of REFUSALS) expect(section.replace(/\s+/g, ' ')).toContain(words);

@@ -4,7 +4,7 @@ import { BOOL, INT, randomType, seqOf, setOf, type Type } from './types.ts';
 
 export const COMMUNITY_MODULES = 'Bags, FiniteSetsExt, Folds, Functions, SequencesExt';
 
-/** Writes an expression of this type; with names, within a LAMBDA that binds them. */
+/** Generates an expression of this type. `bound` lists the parameters of an enclosing LAMBDA. */
 type Part = (type: Type, ...bound: readonly (readonly [name: string, type: Type])[]) => string;
 
 /** A call that gives a value of this type. */

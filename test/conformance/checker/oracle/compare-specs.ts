@@ -42,7 +42,7 @@ export class Subject {
     return verdict === 'error' ? verdict : `${verdict} ${this.spec.text.includes('\\cdot') ? '' : generated} ${distinct} ${depth}`;
   }
 
-  /** The results of the interpreter's own search in both readings. The engine must give one of them. Undefined if the search is too large. */
+  /** The interpreter's results with lazy and with eager evaluation. The engine must match one. Undefined if the search is too large. */
   answers(): readonly string[] | undefined {
     const model = this.model();
     const answer = (reading: Reading): string => {

@@ -1,4 +1,4 @@
-/** Random constant expressions, compiled by the engine and evaluated by the oracle: the same value, or an error of both. */
+/** The engine and the oracle must give a random constant expression the same value, or both must fail. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { compareExpression, randomExpression } from './compare-expressions.ts';
@@ -6,7 +6,7 @@ import { MORE, tapes } from './tape.ts';
 import { lowThresholds } from './thresholds.ts';
 
 describe('random expressions', () => {
-  it('have the value that the definitions say', () => {
+  it('the compiler and the reference interpreter agree on random constant expressions', () => {
     const seen = { values: 0, errors: 0, unknown: 0 };
     fc.assert(
       fc.property(tapes(600).map(randomExpression), lowThresholds, (expression, thresholds) => {
@@ -20,7 +20,7 @@ describe('random expressions', () => {
       }),
       { numRuns: 300 * MORE },
     );
-    // The comparison must not become one of nothing.
+    // Makes sure that enough values and errors were compared.
     expect(seen.values).toBeGreaterThan(150);
     expect(seen.errors).toBeGreaterThan(5);
     expect(seen.unknown).toBeLessThan(40 * MORE);

@@ -47,7 +47,7 @@ export function withoutUnused(text: string, roots: string): string {
   return kept.reverse().join('\n');
 }
 
-/** Writes expressions with what a tape says. */
+/** Generates expressions from the choices on a tape. */
 export class Writer {
   /** The definitions that the expressions so far need at the top of the module. */
   readonly definitions: string[] = [];
@@ -64,7 +64,7 @@ export class Writer {
     this.hasSlips = t.rarely(4);
   }
 
-  /** Now and then, where failing is allowed. */
+  /** Whether to generate something that may fail: once in `n` times, or far less often without `mayFail`. */
   private risk(n: number): boolean {
     return this.mayFail ? this.t.rarely(n) : this.t.rarely(40 * n);
   }
@@ -113,7 +113,6 @@ export class Writer {
     }
   }
 
-  /** A value written out. */
   private literal(type: Type, s: Scope, depth: number): string {
     const { t } = this;
     const part = (p: Type): string => this.expr(p, Math.min(depth - 1, 0), s);
@@ -139,7 +138,7 @@ export class Writer {
     }
   }
 
-  /** What is written in the same way for every type. */
+  /** A construct that exists for every type. */
   private general(type: Type, depth: number, s: Scope): string {
     const { t } = this;
     const e = (p: Type): string => this.expr(p, depth, s);
@@ -203,13 +202,13 @@ export class Writer {
     return call.replace(/§(\d+)§/g, (_, n) => holes[n]?.() ?? '');
   }
 
-  /** A set that is not empty, nearly always. */
+  /** A set that is almost always non-empty. */
   private filled(of: Type, depth: number, s: Scope): string {
     const set = this.expr(setOf(of), depth, s);
     return this.risk(8) ? set : `(${set} \\cup {${this.expr(of, 0, s)}})`;
   }
 
-  /** A key of a domain, nearly always. */
+  /** A key that is almost always in the domain. */
   key(domain: Domain, depth: number, s: Scope): string {
     const { t } = this;
     if (this.risk(20)) return this.expr(KEYS[domain], depth, s);
@@ -233,7 +232,7 @@ export class Writer {
     }
   }
 
-  /** What is written for one type only. */
+  /** A construct that is specific to the type. */
   own(type: Type, depth: number, s: Scope): string {
     switch (type.k) {
       case 'int':
@@ -405,7 +404,7 @@ export class Writer {
     }
   }
 
-  /** A set to loop over: not one of many subsets, to keep the plain methods of the oracle within reach. */
+  /** A set that is small enough for the oracle to enumerate. */
   private small(of: Type, depth: number, s: Scope): string {
     return this.expr(setOf(of), Math.min(depth, 2), s);
   }
@@ -442,7 +441,7 @@ export class Writer {
     }
   }
 
-  /** Sets that have a form of their own. */
+  /** A set that the engine can represent without enumerating it. */
   private symbolic(of: Type, depth: number, s: Scope): string {
     const { t } = this;
     const set = (p: Type): string => this.expr(setOf(p), Math.min(depth, 1), s);

@@ -18,7 +18,7 @@ export interface Trial {
   readonly thresholds: Thresholds;
   /** The oracle's answers. */
   readonly answers: readonly string[];
-  /** Counts what a mode got to compare, so that the test can tell that it compares something. */
+  /** Counts the comparisons of a mode, so that the test fails if there are too few. */
   readonly count: (what: string) => void;
 }
 

@@ -44,29 +44,32 @@ const ROWS: readonly Row[] = [
   },
 ];
 
-describe('random specifications agree with the oracle', () => {
+describe('random specifications', () => {
   // Each row has specifications of its own.
-  it.each(ROWS.map((row, i) => ({ ...row, seed: SEED + i })))('$name', (row) => {
-    const seen: Record<string, number> = {};
-    const count = (what: string): void => {
-      seen[what] = (seen[what] ?? 0) + 1;
-    };
-    const specifications = tapes(4000).map(row.hasMessages ? randomMessageSpecification : randomSpecification);
-    const property = fc.property(specifications, row.hasMessages ? withSegments : lowThresholds, (spec, thresholds) => {
-      const subject = new Subject(spec);
-      const answers = subject.answers();
-      count(answers?.[0]?.split(' ')[0] ?? 'skipped');
-      if (answers === undefined) return;
-      try {
-        for (const mode of row.modes) mode({ subject, thresholds, answers, count });
-      } catch (error) {
-        if (isListedRefusal(error)) return count('skipped');
-        throw new Error(`${spec.text}\n${spec.config}`, { cause: error });
-      }
-    });
-    // Shrinking takes minutes, so only longer runs do it.
-    fc.assert(property, { numRuns: row.runs * MORE, seed: row.seed, endOnFailure: MORE === 1 });
-    for (const [what, least] of Object.entries(row.atLeast)) expect(seen[what] ?? 0, what).toBeGreaterThanOrEqual(least);
-    expect(seen['skipped'] ?? 0).toBeLessThan((row.runs * MORE) / 2);
-  });
+  it.each(ROWS.map((row, i) => ({ ...row, seed: SEED + i })))(
+    'the engine agrees with the reference interpreter on random specifications: $name',
+    (row) => {
+      const seen: Record<string, number> = {};
+      const count = (what: string): void => {
+        seen[what] = (seen[what] ?? 0) + 1;
+      };
+      const specifications = tapes(4000).map(row.hasMessages ? randomMessageSpecification : randomSpecification);
+      const property = fc.property(specifications, row.hasMessages ? withSegments : lowThresholds, (spec, thresholds) => {
+        const subject = new Subject(spec);
+        const answers = subject.answers();
+        count(answers?.[0]?.split(' ')[0] ?? 'skipped');
+        if (answers === undefined) return;
+        try {
+          for (const mode of row.modes) mode({ subject, thresholds, answers, count });
+        } catch (error) {
+          if (isListedRefusal(error)) return count('skipped');
+          throw new Error(`${spec.text}\n${spec.config}`, { cause: error });
+        }
+      });
+      // Shrinking takes minutes, so only longer runs do it.
+      fc.assert(property, { numRuns: row.runs * MORE, seed: row.seed, endOnFailure: MORE === 1 });
+      for (const [what, least] of Object.entries(row.atLeast)) expect(seen[what] ?? 0, what).toBeGreaterThanOrEqual(least);
+      expect(seen['skipped'] ?? 0).toBeLessThan((row.runs * MORE) / 2);
+    },
+  );
 });

@@ -1,4 +1,4 @@
-/** Random small specifications: variables of several types, actions with parameters, and what a configuration can ask for. */
+/** Generates small random specifications with variables of several types, parameterized actions, and a configuration. */
 import { nth } from '../../../../conformance/checker/common/cast.ts';
 import { definedAndUsed } from './definitions.ts';
 import { moduleHead, Writer, withoutUnused } from './expressions.ts';
@@ -77,7 +77,7 @@ class SpecWriter {
   private readonly definitions: string[];
   /** The actions so far, without parameters. */
   private readonly steps: string[] = [];
-  /** What every predicate of a state may name. */
+  /** The scope of a state predicate. */
   private state: Scope;
 
   constructor(t: Tape) {
@@ -98,7 +98,7 @@ class SpecWriter {
     this.state = { names, enabled };
   }
 
-  /** A value of a type that has few: so the models stay small. */
+  /** A value from a small range, which keeps the models small. */
   private bounded(wanted: Type, depth: number, s: Scope): string {
     const { t } = this;
     const type = this.w.slipped(wanted);
@@ -198,7 +198,7 @@ class SpecWriter {
     return `[${name} EXCEPT !${one} = ${value}, !${two} = ${this.bounded(then, 1, extend(s, '@', then))}]`;
   }
 
-  /** A path into a function or record, and the type of what is there. */
+  /** A path into a function or record, and the type at its end. */
   private path(type: Type, s: Scope): readonly [string, Type] {
     if (type.k === 'rec') {
       const field = this.t.of(['a', 'b'] as const);
@@ -272,7 +272,7 @@ class SpecWriter {
     );
   }
 
-  /** One action: guards, then a value for every variable in any order, now and then a test of what came out. */
+  /** Generates an action: guards, an assignment to every variable in any order, and sometimes a test of the next state. */
   private action(i: number): string {
     const { t } = this;
     const params = Array.from({ length: t.below(3) }, (_, n) => ({
@@ -394,7 +394,7 @@ class SpecWriter {
     ]);
   }
 
-  /** What is asked of the specification. */
+  /** Adds the properties and the configuration. */
   private configured(): Specification {
     const { t } = this;
     const names = this.variables.map((v) => v.name).join(', ');

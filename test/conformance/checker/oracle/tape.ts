@@ -1,12 +1,12 @@
 /**
- * Random texts from a tape of numbers: what is written depends on the numbers alone, 0 is always the plainest choice, and a tape that has
- * run out gives zeros. So fast-check, which shrinks the tape, shrinks the text.
+ * Generators read their choices from a tape of numbers. 0 is the simplest choice, and an exhausted tape returns 0, so the generated text shrinks when
+ * fast-check shrinks the tape.
  */
 import fc from 'fast-check';
 
 /**
- * How many times as many runs as usual, to look for more: ORACLE_RUNS=100 SEED=$RANDOM npx vitest run test/conformance/checker/oracle --testTimeout=0
- * One random expression in very many takes minutes.
+ * Multiplies the number of runs. A rare expression takes minutes, so turn off the timeout:
+ * ORACLE_RUNS=100 SEED=$RANDOM npx vitest run test/conformance/checker/oracle --testTimeout=0
  */
 export const MORE: number = Number(process.env['ORACLE_RUNS'] ?? 1);
 
@@ -41,7 +41,7 @@ export class Tape {
     return this.below(n) === n - 1;
   }
 
-  /** A name that nothing else has. */
+  /** A fresh name. */
   name(prefix: string): string {
     this.fresh += 1;
     return `${prefix}${this.fresh}`;

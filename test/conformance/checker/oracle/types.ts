@@ -28,7 +28,7 @@ export const DOMAINS: Readonly<Record<Domain, string>> = {
   procs: 'P',
 };
 
-/** The type of its elements. */
+/** The element type of each domain. */
 export const KEYS: Readonly<Record<Domain, Type>> = {
   small: INT,
   pair: INT,
@@ -67,7 +67,7 @@ export function randomType(t: Tape, depth: number): Type {
   }
 }
 
-/** A type that a slip of the pen could give instead: mostly the same, with one wrong part. */
+/** A type that differs in one part, as after a typing mistake. */
 export function nearType(t: Tape, type: Type): Type {
   if (t.rarely(4)) return 'of' in type ? { k: type.k === 'set' ? 'seq' : 'set', of: type.of } : setOf(type);
   if ('of' in type) return { ...type, of: nearType(t, type.of) };

@@ -7,7 +7,7 @@ const config = (...lines: readonly string[]): Config => parseConfig(sourceOf(lin
 const names = (list: readonly { readonly name: string }[]): readonly string[] => list.map((n) => n.name);
 
 describe('sections', () => {
-  it('of one name', () => {
+  it('parses the sections that take a single name', () => {
     const c = config('SPECIFICATION Spec', 'INIT Init', 'NEXT Next', 'VIEW View', 'ALIAS Alias', 'SYMMETRY Sym', '_PERIODIC Per');
     expect([c.specification, c.init, c.next, c.view, c.alias].map((n) => n?.name)).toEqual(['Spec', 'Init', 'Next', 'View', 'Alias']);
     expect([names(c.symmetry), names(c.periodic)]).toEqual([['Sym'], ['Per']]);
@@ -24,24 +24,24 @@ describe('sections', () => {
     ['ACTION_CONSTRAINTS', 'actionConstraints'],
     ['POSTCONDITION', 'postconditions'],
     ['POSTCONDITIONS', 'postconditions'],
-  ] as const)('of several names: %s', (keyword, field) => {
+  ] as const)('collects all names from repeated %s sections', (keyword, field) => {
     expect(names(config(`${keyword} A`, '  B C', 'CHECK_DEADLOCK FALSE', `${keyword} D`)[field])).toEqual(['A', 'B', 'C', 'D']);
   });
 
-  it('are absent from an empty file', () => {
+  it('a file with only comments has no sections', () => {
     const c = config('\\* nothing', '(* at (* all *) *)');
     expect([c.specification, c.init, c.checkDeadlock, c.invariants, c.assignments]).toEqual([undefined, undefined, undefined, [], []]);
   });
 
-  it('may be empty lists', () => {
+  it('accepts a list section without entries', () => {
     expect(config('INVARIANTS', 'CONSTANTS', 'PROPERTIES').invariants).toEqual([]);
   });
 
-  it('switch deadlock', () => {
+  it('parses CHECK_DEADLOCK TRUE and FALSE', () => {
     expect([config('CHECK_DEADLOCK TRUE').checkDeadlock, config('CHECK_DEADLOCK FALSE').checkDeadlock]).toEqual([true, false]);
   });
 
-  it('keep the places of names', () => {
+  it('records the source location of each name', () => {
     expect(config('INVARIANT', '  A', ' (* x *) B').invariants.map((n) => [n.loc.line, n.loc.col, n.loc.endCol])).toEqual([
       [2, 3, 4],
       [3, 10, 11],
@@ -71,12 +71,12 @@ describe('constants', () => {
         ],
       },
     ],
-  ])('%s', (text, value) => {
+  ])('parses the constant assignment %s', (text, value) => {
     const [assignment] = config('CONSTANTS', text).assignments;
     expect(assignment).toMatchObject({ name: 'N', module: undefined, value });
   });
 
-  it('are assigned in other modules, replaced, and follow one another on one line', () => {
+  it('parses several assignments and replacements on one line, with module qualifiers', () => {
     const c = config('CONSTANT A = [Mod] 1 B <- Op C <-[Mod2] Op2 D = 2', 'CONSTANTS I!J!E <- F', '+ <- Plus', 'Plus <- +');
     expect(c.assignments.map((a) => [a.name, a.module])).toEqual([
       ['A', 'Mod'],
@@ -91,23 +91,23 @@ describe('constants', () => {
     ]);
   });
 
-  it('may be replaced by what has no name, which is not defined then', () => {
+  it('reads a number or symbol as a name where a name is expected', () => {
     expect(config('CONSTANT N <- 3 M <- []').replacements.map(({ by }) => by)).toEqual(['3', '[]']);
     expect(config('INVARIANTS A, B').invariants.map(({ name }) => name)).toEqual(['A', ',', 'B']);
   });
 
-  it('have arguments, where an operator is given value by value', () => {
+  it('parses assignments with arguments, such as F(1, a) = 2', () => {
     const [one, other] = config('CONSTANT F(1, a) = 2 F({}, "b") = c').assignments;
     expect(one).toMatchObject({ name: 'F', args: [{ value: 1n }, { name: 'a' }], value: { value: 2n } });
     expect(other).toMatchObject({ name: 'F', args: [{ items: [] }, { value: 'b' }], value: { name: 'c' } });
   });
 
-  it('have places', () => {
+  it('records the source location of an assignment', () => {
     expect(config('CONSTANT', '  N = 1').assignments[0]?.loc).toMatchObject({ line: 2, col: 3, endCol: 4 });
   });
 });
 
-describe('an error', () => {
+describe('configuration errors', () => {
   it.each([
     ['FOO x', 'config 1:1 a keyword such as CONSTANTS or INVARIANT is expected here, not FOO'],
     ['INIT', 'config 1:5 a name after INIT is expected here, not the end of the file'],
@@ -130,7 +130,7 @@ describe('an error', () => {
     ['CONSTANT (* open', 'config 1:10 this comment is never closed'],
     ['CONSTANT N = "open', 'config 1:14 " does not begin a token'],
     ['CONSTANT F() = 2', 'config 1:12 a value (a number, a string, TRUE, FALSE, a model value or a set) is expected here, not )'],
-  ])('%s', (text, error) => {
+  ])('reports the location and cause of the error in: %s', (text, error) => {
     expect(errorOf(() => config(text))).toBe(error);
   });
 });

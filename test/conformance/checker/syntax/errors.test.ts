@@ -5,7 +5,7 @@ import { errorOf, moduleOf, sourceOf } from './support.ts';
 
 const end = 'the end of the module (====) is not expected here; expected:';
 
-describe('a syntax error names what was found, what was expected, and the place', () => {
+describe('syntax errors', () => {
   it.each([
     [['d == 1 +'], `3:1 ${end} an operand of +`],
     [['d == (1', 'e == 2'], '3:1 e is not expected here; expected: ) for the ( in line 2'],
@@ -41,22 +41,22 @@ describe('a syntax error names what was found, what was expected, and the place'
     [['d == /\\ (a', '  )'], '3:3 ) is not indented enough for the list item that it belongs to'],
     [['THEOREM a', '<1>1. b', 'd == 1'], '4:1 d is not expected here; expected: the next step of this proof, the last of which is QED'],
     [['d == <1>1'], '2:6 <1>1 is not expected here; expected: an expression'],
-  ])('%j', (lines, error) => {
+  ])('reports the location and cause of the syntax error in %j', (lines, error) => {
     expect(errorOf(() => moduleOf(...lines))).toBe(`parse ${error}`);
   });
 
-  it('is the first one, far down in a long module', () => {
+  it('reports the first of two syntax errors in a long module', () => {
     const lines = Array.from({ length: 400 }, (_, i) =>
       i === 300 || i === 350 ? `d${i} == [x |-> ]` : `d${i} == /\\ ${i}\n     /\\ TRUE`,
     );
     expect(errorOf(() => moduleOf(...lines))).toBe('parse 602:16 ] is not expected here; expected: an expression');
   });
 
-  it('has its place behind tabs and comments', () => {
+  it('reports the correct column after tabs and comments', () => {
     expect(errorOf(() => moduleOf('\t(* \t *)\td == \t)'))).toBe('parse 2:16 ) is not expected here; expected: an expression');
   });
 
-  it('renders with the line and a caret', () => {
+  it('renders a syntax error with the source line and a caret', () => {
     try {
       moduleOf('d == a ++', 'e == 1');
     } catch (error) {
@@ -67,17 +67,20 @@ describe('a syntax error names what was found, what was expected, and the place'
 });
 
 describe('a file', () => {
-  it.each(['', 'hello', 'd == 1', '---- MOD ULE M ----', '--algorithm x begin skip end algorithm'])('without a module: %j', (text) => {
-    expect(errorOf(() => parseModule(sourceOf(text)))).toContain('parse 1:1 the file contains no module');
-  });
+  it.each(['', 'hello', 'd == 1', '---- MOD ULE M ----', '--algorithm x begin skip end algorithm'])(
+    'rejects a file without a module: %j',
+    (text) => {
+      expect(errorOf(() => parseModule(sourceOf(text)))).toContain('parse 1:1 the file contains no module');
+    },
+  );
 
-  it('that ends within its module', () => {
+  it('reports a missing ==== at the end of a module', () => {
     expect(errorOf(() => parseModule(sourceOf('---- MODULE M ----\nd == 1\n\n')))).toBe(
       'parse 2:7 the module has no end: ==== is missing, or something before it',
     );
   });
 
-  it('whose header is broken', () => {
+  it('reports a module header without its closing dashes', () => {
     expect(errorOf(() => parseModule(sourceOf('---- MODULE M\nd == 1\n====')))).toBe(
       'parse 2:1 d is not expected here; expected: the line ----',
     );
@@ -88,16 +91,16 @@ describe('limits', () => {
   it.each([
     ['parentheses', () => ['d == ', '(\n'.repeat(20_000), '1', ')\n'.repeat(20_000)].join('')],
     ['junction lists', () => `d == ${'/\\ '.repeat(20_000)}1`],
-  ])('end deep nesting: %s', (_, text) => {
+  ])('rejects %s that are nested 20,000 deep', (_, text) => {
     expect(errorOf(() => moduleOf(text()))).toMatch(/^unsupported .*this module is nested too deeply/);
   });
 
-  it('are not there for long texts', () => {
+  it('parses a chain of 50,000 operators, and 300 nested junction lists', () => {
     expect(moduleOf(`d == ${'"x" \\o '.repeat(50_000)} y`).units).toHaveLength(1);
     expect(moduleOf(`d == ${'/\\ '.repeat(300)}1`).units).toHaveLength(1);
   });
 
-  it('are not near what people write', () => {
+  it('parses a conjunction of 1,000 items', () => {
     const conjunction = Array.from({ length: 1000 }, (_, i) =>
       `${i === 0 ? 'd == ' : '     '}/\\ x${i} /\\ y \\/ z`.replace('/\\ y \\/ z', '/\\ y /\\ z'),
     );

@@ -118,38 +118,38 @@ const cases: Readonly<Record<string, readonly (readonly [text: string, shape: st
 };
 
 describe.each(Object.entries(cases))('%s', (_, list) => {
-  it.each(list)('%s', (text, shape) => {
+  it.each(list)('builds the expected syntax tree for %s', (text, shape) => {
     expect(show(exprOf(text))).toBe(shape);
   });
 });
 
 describe('junction lists', () => {
-  it('are one node, whatever their items', () => {
+  it('a junction list is one node, even with a single item', () => {
     expect(show(exprOf('/\\ a', '     /\\ b'))).toBe('[/\\ a b]');
     expect(show(exprOf('\\/ a'))).toBe('[\\/ a]');
   });
 
-  it('nest by their columns', () => {
+  it('junction lists nest according to their columns', () => {
     expect(show(exprOf('/\\ \\/ a', '        \\/ b', '     /\\ c'))).toBe('[/\\ [\\/ a b] c]');
     expect(show(exprOf('/\\ \\/ a', '     /\\ b'))).toBe('[/\\ [\\/ a] b]');
     expect(show(exprOf('/\\ x => /\\ a', '             /\\ b', '     /\\ c'))).toBe('[/\\ (=> x [/\\ a b]) c]');
   });
 
-  it('differ from infix operators', () => {
+  it('an infix /\\ is not parsed as a list bullet', () => {
     expect(show(exprOf('/\\ a /\\ b', '     /\\ c'))).toBe('[/\\ (/\\ a b) c]');
     expect(show(exprOf('a /\\ b', '   /\\ c'))).toBe('(/\\ (/\\ a b) c)');
   });
 
-  it('end where a line starts to the left of their bullets', () => {
+  it('a junction list ends at a line that starts left of its bullets, or at a closing parenthesis', () => {
     expect(show(exprOf('  /\\ a', '       /\\ b', '     => c'))).toBe('(=> [/\\ a b] c)');
     expect(show(exprOf('(/\\ a', '      /\\ b) = c'))).toBe('(= [/\\ a b] c)');
   });
 
-  it('count a tab to the next multiple of eight, as TLA+ does', () => {
+  it('a tab advances to the next multiple of eight when bullets are aligned', () => {
     expect(show(exprOf('', '\t/\\ a', '        /\\ \\/ b', '\t   \\/ c'))).toBe('[/\\ a [\\/ b c]]');
   });
 
-  it('give places in the text as it is, tabs and comments included', () => {
+  it('locations in a junction list refer to the original text, with its tabs and comments', () => {
     const e = exprOf('', '\t/\\ a (* x', '\t*)', '\t/\\ "s" = b');
     expect(e.loc).toMatchObject({ line: 3, col: 2, endLine: 5, endCol: 12 });
     if (e.k !== 'junction') throw new Error(e.k);
@@ -157,21 +157,21 @@ describe('junction lists', () => {
   });
 });
 
-describe('places', () => {
-  it('cover the expression, parentheses of operands included', () => {
+describe('source locations', () => {
+  it("an expression's location includes the parentheses of its operands", () => {
     const e = exprOf('(a + b) * c');
     expect(e.loc).toMatchObject({ line: 2, col: 6, endLine: 2, endCol: 17 });
     if (e.k !== 'apply') throw new Error(e.k);
     expect(e.args[0]?.loc).toMatchObject({ col: 7, endCol: 12 });
   });
 
-  it('of names in one bound share the set', () => {
+  it('both names in \\E x, y \\in S share one node for the set', () => {
     const e = exprOf('\\E x, y \\in S : x = y');
     if (e.k !== 'quant') throw new Error(e.k);
     expect(e.bounds[0]?.set).toBe(e.bounds[1]?.set);
   });
 
-  it('count UTF-16 units', () => {
+  it('columns count UTF-16 code units', () => {
     const e = exprOf('"😀" = x');
     if (e.k !== 'apply') throw new Error(e.k);
     expect(e.args[1]?.loc).toMatchObject({ line: 2, col: 13 });

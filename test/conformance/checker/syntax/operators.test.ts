@@ -44,7 +44,7 @@ describe('precedence', () => {
     ['a ~> b /\\ c', '(~> a (/\\ b c))'],
     ['a - -b', '(- a (-. b))'],
     ['x \\in S \\X T', '(\\in x (times S T))'],
-  ])('%s', (text, shape) => {
+  ])('parses %s with the correct precedence', (text, shape) => {
     expect(show(exprOf(text))).toBe(shape);
   });
 
@@ -63,7 +63,7 @@ describe('precedence', () => {
     ['a + b ++ c', '12', '+ and ++ follow one another'],
     ['S \\X T * U', '13', '\\X and * follow one another'],
     ['a / b / c', '12', '/ cannot be repeated'],
-  ])('%s is a conflict', (text, column, message) => {
+  ])('rejects %s as a precedence conflict', (text, column, message) => {
     expect(errorOf(() => exprOf(text))).toContain(`parse 2:${column} ${message}`);
   });
 });
@@ -126,7 +126,7 @@ describe('symbols', () => {
     '\\oslash': '(/)',
     '\\otimes': '(\\X)',
   };
-  it.each([...Object.entries(unicode), ...Object.entries(ascii)])('a %s b is %s', (text, symbol) => {
+  it.each([...Object.entries(unicode), ...Object.entries(ascii)])('parses the infix symbol %s as %s', (text, symbol) => {
     expect(show(exprOf(`a ${text} b`))).toBe(`(${symbol} a b)`);
   });
 
@@ -145,11 +145,11 @@ describe('symbols', () => {
     ['[S → T]', '(fcnSet S T)'],
     ['CASE a → b □ OTHER → c', '(case a->b other->c)'],
     ['⟨A⟩_v', '(angleAction A v)'],
-  ])('%s', (text, shape) => {
+  ])('parses the alternative notation %s', (text, shape) => {
     expect(show(exprOf(text))).toBe(shape);
   });
 
-  it('all stand between, before or behind operands', () => {
+  it('parses each operator in its infix, prefix or postfix position', () => {
     for (const { symbol, fixity } of operatorOfSymbol.values()) {
       if (symbol === '\\X') continue;
       const text = fixity === 'infix' ? `a ${symbol} b` : fixity === 'prefix' ? `${symbol === '-.' ? '-' : symbol} a` : `a${symbol}`;
@@ -161,7 +161,7 @@ describe('symbols', () => {
     ['x<-1', 'parse 2:7 <- is one symbol'],
     ['S \\E', 'parse 2:8 \\E is one symbol'],
     ['x->(y, z)', 'parse 2:7 -> is'],
-  ])('%s is read with the longest symbol', (text, error) => {
+  ])('rejects %s because the lexer takes the longest symbol', (text, error) => {
     expect(errorOf(() => exprOf(text))).toContain(error);
   });
 });

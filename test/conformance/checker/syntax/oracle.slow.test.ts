@@ -26,20 +26,20 @@ function expectSame(source: Source): void {
   expect(withPlaces(parseModules(source))).toBe(withPlaces(oracle(source)));
 }
 
-describe('our parser and the grammar of the TLA+ community see the same', () => {
+describe('our parser and tree-sitter-tlaplus', () => {
   const spec = fileURLToPath(new URL('../../../../spec', import.meta.url));
   const files = readdirSync(spec, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.tla'));
 
-  it('in all specifications of this project', () => {
+  it('our parser and tree-sitter agree on every specification in spec/', () => {
     expect(files.length).toBeGreaterThan(50);
     for (const path of files) expectSame({ path, text: readFileSync(`${spec}/${path}`, 'utf8') });
   });
 
-  it('in the standard modules', () => {
+  it('our parser and tree-sitter agree on the standard modules', () => {
     for (const [path, text] of STANDARD_SOURCES) expectSame({ path, text });
   });
 
-  it('in random expressions', () => {
+  it('our parser and tree-sitter agree on random expressions', () => {
     fc.assert(
       fc.property(expressions, (text) => {
         const source = sourceOf(`---- MODULE M ----\nd == ${text}\n====`);

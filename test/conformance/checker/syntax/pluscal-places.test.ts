@@ -74,8 +74,8 @@ const CASES: readonly (readonly [string, string])[] = [
   ['pc[self] = "Done"', 'generated'],
 ];
 
-describe('a place in the algorithm', () => {
-  it.each(CASES)('of %s is %s', (part, expected) => {
+describe('the source map of a PlusCal translation', () => {
+  it.each(CASES)('maps the translated text %s to the PlusCal source %s', (part, expected) => {
     expect(traced(BRACES, part)).toBe(expected);
   });
 
@@ -85,7 +85,7 @@ describe('a place in the algorithm', () => {
     ['lines added above', (text) => text.replace('EXTENDS', '\n\nEXTENDS')],
     ['the translation above the algorithm', (text) => text.replace(/(\(\* --.*?\*\)\n)(\\\* BEGIN.*END TRANSLATION \n)/s, '$2$1')],
     ['other parentheses and unchanged variables', (text) => text.replace('/\\ a = 0\n', '/\\ a = (0)\n').replaceAll('<< a, b,', '<<b, a,')],
-  ])('is the same with %s', (_, change) => {
+  ])('the source map stays the same with %s', (_, change) => {
     const text = change(BRACES);
     expect(text).not.toBe(BRACES);
     expect(CASES.map(([part]) => [part, traced(text, part)])).toEqual(CASES);
@@ -93,26 +93,26 @@ describe('a place in the algorithm', () => {
 
   const LOOP = '--fair algorithm Test\nvariable a = 0;\nbegin l: while TRUE do await a < 3;\n  a := a + 1 end while end algorithm';
 
-  it.each([[[]], [['-version', '1.4']]])('is found in the other syntax, with the options %j', (options) => {
+  it.each([[[]], [['-version', '1.4']]])('maps a translation back to an algorithm in P-syntax, with the options %j', (options) => {
     const text = translated(LOOP, options);
     expect(['a < 3', "a' = a + 1", 'WF_vars(Next)'].map((part) => traced(text, part))).toEqual(['a < 3', 'a := a + 1', '--fair']);
   });
 
-  it('of fairness that an option added is the process', () => {
+  it('maps fairness that -wf added to the process declaration', () => {
     const text = translated('--algorithm Test variable a = 0; process p = 1 begin l: a := 1 end process end algorithm', ['-wf']);
     expect(traced(text, 'WF_vars(p)')).toBe('process p = 1');
   });
 
-  it('is found after a formatter has respelled an operator', () => {
+  it('maps an expression back even after a formatter has respelled an operator', () => {
     expect(traced(BRACES.replace('mine[self] # 4', 'mine[self] /= 4'), 'mine[self] /= 4')).toBe('mine # 4');
   });
 
-  it('is missing only where the algorithm has changed since it was translated', () => {
+  it('after an edit to the algorithm, only the edited expressions lose their source location', () => {
     const text = BRACES.replace('mine # 4', 'mine # 5').replace('v >= n', 'v + 1 >= n');
     expect(['mine[self] # 4', 'a >= (j + 1)', "b' = 6"].map((part) => traced(text, part))).toEqual([undefined, undefined, 'b := 6']);
   });
 
-  it('is missing outside the translation', () => {
+  it('an expression outside the translation has no PlusCal location', () => {
     expect(traced(BRACES.replace('====', 'Inv == a < 77\n===='), 'a < 77')).toBeUndefined();
   });
 
@@ -120,7 +120,7 @@ describe('a place in the algorithm', () => {
     ['an algorithm', '---- MODULE Test ----\n===='],
     ['a translation', `---- MODULE Test ----\n(* ${LOOP} *)\n====`],
     ['a valid algorithm', BRACES.replace('await c', 'await')],
-  ])('cannot be asked for without %s', (_, text) => {
+  ])('a module without %s has no source map', (_, text) => {
     expect(algorithmPlaces({ path, text })).toBeUndefined();
   });
 });

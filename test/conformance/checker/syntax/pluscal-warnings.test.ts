@@ -1,4 +1,4 @@
-/** Algorithms whose translation means something else get a warning at their own line, and their harmless relatives get none. */
+/** The translator warns where a translation does not mean what the algorithm suggests, and not about similar harmless code. */
 import { describe, expect, it } from 'vitest';
 import { algorithmWarnings, translatePlusCal } from '../../../../conformance/checker/internal.ts';
 
@@ -14,7 +14,7 @@ function warnings(lines: readonly string[], options: readonly string[] = [], ext
 
 const SET = 'procedure set() { s: a := 1; return }';
 
-describe('a warning', () => {
+describe('PlusCal warnings', () => {
   it.each<readonly [string, readonly string[], RegExp]>([
     [
       'a definition that reads through another',
@@ -83,11 +83,11 @@ describe('a warning', () => {
       [SET, 'process (p = 1) { l: call set(); goto l }', 'process (q = 2) { l: skip }'],
       /^5: the goto .* label l /,
     ],
-  ])('is given for %s', (_, lines, expected) => {
+  ])('warns of a misleading translation for %s', (_, lines, expected) => {
     expect(warnings(lines)).toMatch(expected);
   });
 
-  it('follows the fairness that options ask for', () => {
+  it('fairness warnings take the options -wf and -nof into account', () => {
     const lines = (fair: string): readonly string[] => ['macro m() { call set() }', SET, `${fair} process (p = 1) { l: m() }`];
     expect(warnings(lines(''), ['-wf'])).toContain('not fair');
     expect([warnings(lines('')), warnings(lines('fair'), ['-nof'])]).toEqual(['', '']);
@@ -104,11 +104,11 @@ describe('a warning', () => {
     ['a fair procedure that is also called directly', ['macro m() { call set() }', SET, 'fair process (p = 1) { l: m(); k: call set() }']],
     ['a list of disjuncts', ['{ l: a := \\/ TRUE', '          \\/ FALSE }']],
     ['self in a set of processes', ['process (p \\in {1}) variable me = self; { l: a := self }']],
-  ])('is not given for %s', (_, lines) => {
+  ])('does not warn about %s', (_, lines) => {
     expect(warnings(lines)).toBe('');
   });
 
-  it('is not given for a name that a missing module may define', () => {
+  it('does not warn about a name that a missing module may define', () => {
     expect(warnings(['{ l: a := Elsewhere }'], [], 'Library')).toBe('');
   });
 });

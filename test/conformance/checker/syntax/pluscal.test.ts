@@ -1,4 +1,4 @@
-/** PlusCal: translations are those of the Java translator, which wrote the files in test/fixtures/pluscal; mistakes are told where it tells them. */
+/** Compares translations and error locations with the Java translator, which wrote the files in test/fixtures/pluscal. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { TlaError } from '../../../../conformance/checker/common/errors.ts';
@@ -33,37 +33,37 @@ function algorithm(body: string): string {
 }
 
 describe('the translation of PlusCal', () => {
-  it('has files to compare with', () => {
+  it('finds all six PlusCal fixtures', () => {
     expect(files).toEqual(['Clock.tla', 'Draft.tla', 'Hanoi.tla', 'Layout.tla', 'Queue.tla', 'Ring.tla']);
   });
 
-  it.each(files)('is that of the Java translator: %s', (name) => {
+  it.each(files)('translates %s exactly as the Java translator does', (name) => {
     const expected = read(name);
     const before = untranslated(expected);
     expect(before).not.toContain('TRANSLATION');
     expect(translated(before)).toBe(expected);
   });
 
-  it.each(files)('takes the place of an older one: %s', (name) => {
+  it.each(files)('replaces a stale translation in %s', (name) => {
     const expected = read(name);
     const stale = expected.replace(/(chksum\(pcal\) = ")\w+/, '$10').replace(/\nvars == /, '\nothers == 1\nvars == ');
     expect(stale).not.toBe(expected);
     expect(translated(stale)).toBe(expected);
   });
 
-  it('leaves a file without checksums without them', () => {
+  it('adds no checksums to a translation that has none', () => {
     const expected = read('Clock.tla').replace(/ \(chksum.*/, '');
     expect(translated(expected)).toBe(expected);
   });
 
-  it('tells the labels and the names that it made', () => {
+  it('reports the labels that the translator added or renamed', () => {
     const { labels } = translatePlusCal({ path: 'Hanoi.tla', text: read('Hanoi.tla') });
     expect(labels[0]).toEqual({ label: 'Lbl_1', at: expect.objectContaining({ line: 12, col: 5 }) });
     const { renamed } = translatePlusCal({ path: 'Queue.tla', text: read('Queue.tla') });
     expect(renamed).toEqual(['\\* Label produce of process producer at line 22 col 5 changed to produce_']);
   });
 
-  it('knows the options of the command line', () => {
+  it('applies translator options such as -label and -wf, and rejects invalid options', () => {
     const text = algorithm('variable x = 0;\nbegin a: x := 1; x := 2;');
     expect(mistake(text)).toBe('4:18: A label is missing (the option -label adds it)');
     expect(translated(text, '-label', '-labelRoot', 'step')).toContain('\nstep1 == ');
@@ -88,7 +88,7 @@ describe('a mistake in an algorithm', () => {
       '4:18: A macro would assign to "2", which is no variable, in the macro called at line 5, column 7',
     ],
     ['variable x = 0;\nbegin m();', '4:7: There is no macro m'],
-  ])('is found: %s', (body, expected) => {
+  ])('reports the location and cause of the PlusCal error in: %s', (body, expected) => {
     expect(mistake(algorithm(body))).toBe(expected);
   });
 });
@@ -96,13 +96,13 @@ describe('a mistake in an algorithm', () => {
 describe('the configuration of a translation', () => {
   const queue = translatePlusCal({ path: 'Queue.tla', text: read('Queue.tla') });
 
-  it('is made where there is none', () => {
+  it('generates a configuration if none exists', () => {
     expect(configurationOf(queue, undefined)).toBe(
       'SPECIFICATION Spec\nCONSTANT defaultInitValue = defaultInitValue\n\\* Add statements after this line.\n',
     );
   });
 
-  it('keeps what users added, and replaces what the translator wrote', () => {
+  it("updating a configuration replaces the generated lines and keeps the user's lines", () => {
     const before = 'SPECIFICATION Old\nPROPERTY Termination\n\\* Add statements after this line.\nINVARIANT Fits\n';
     const after = 'SPECIFICATION Spec\nCONSTANT defaultInitValue = defaultInitValue\n\\* Add statements after this line.\nINVARIANT Fits\n';
     expect(configurationOf(queue, before)).toBe(after);

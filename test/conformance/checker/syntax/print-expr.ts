@@ -108,7 +108,7 @@ const openKinds: ReadonlySet<Expr['k']> = new Set<OpenKind>([
   'label',
 ]);
 
-/** An expression that something follows: in parentheses if it would swallow what follows. */
+/** Prints an expression, in parentheses if it would otherwise absorb the text after it. */
 function putClosed(p: Printer, e: Expr): void {
   if (openKinds.has(e.k)) putParenthesised(p, e);
   else putOpen(p, e);
@@ -267,14 +267,14 @@ function putItems(p: Printer, open: string, items: readonly Expr[], close: strin
 
 const width = 120;
 
-/** A comma, and a new line where the line is long: to the right of any list that the brackets stand in. */
+/** Prints a comma, and breaks a long line. The new line starts right of any enclosing list's bullets. */
 function putComma(w: Writer, column: number): void {
   if (w.column < width) return put(w, ', ');
   put(w, ',');
   breakTo(w, column);
 }
 
-/** `(*` would start a comment and `(+)` is an operator, so a symbol keeps its distance. */
+/** Puts spaces around a symbol, because `(*` would start a comment and `(+)` is an operator. */
 function putArguments(p: Printer, args: readonly Expr[]): void {
   const bare = args.some((a) => a.k === 'id' && operatorOfSymbol.has(a.name));
   putItems(p, bare ? '( ' : '(', args, bare ? ' )' : ')');
@@ -325,7 +325,7 @@ function putStep(p: Printer, step: PathStep): void {
   if (step.args.length > 0) putArguments(p, step.args);
 }
 
-/** What stands before `[x]` or `.field`. */
+/** Prints the expression before `[x]` or `.field`. */
 function putBase(p: Printer, e: Expr): void {
   const number = e.k === 'num' || e.k === 'real';
   const plain = !number && (operatorOf(e) === undefined || operatorOf(e)?.fixity === 'postfix');
@@ -337,13 +337,13 @@ function putOperand(p: Printer, e: Expr, plain: boolean): void {
   else putParenthesised(p, e);
 }
 
-/** The operator that an expression is written with, if it is. */
+/** The outermost operator of an expression, if any. */
 function operatorOf(e: Expr): Operator | undefined {
   if (e.k === 'times') return operatorOfSymbol.get('\\X');
   return e.k === 'apply' ? operatorOfSymbol.get(e.name) : undefined;
 }
 
-/** Whether an operand holds together beside an operator without parentheses. */
+/** Whether the operand needs no parentheses next to this operator. */
 function bindsTighter(e: Expr, beside: Operator | undefined): boolean {
   const inner = operatorOf(e);
   return inner === undefined || beside === undefined || inner.low > beside.high;
@@ -381,7 +381,7 @@ function fitsPrefix(op: Operator, e: Expr): boolean {
   return inner.fixity === 'prefix' && inner.low >= op.low && op.symbol !== '-.';
 }
 
-/** Names that share their set share its text. */
+/** Prints a shared set only once, as in `x, y \in S`. */
 function putBounds(p: Printer, bounds: readonly Bound[]): void {
   bounds.forEach((bound, i) => {
     if (i > 0) put(p.w, ', ');

@@ -7,7 +7,7 @@ import { printExpr, printModule, printUnit } from './print.ts';
 import { expressions } from './random.ts';
 import { exprOf, moduleOf, sourceOf, unitOf, withoutPlaces } from './support.ts';
 
-describe('an expression is printed', () => {
+describe('printExpr', () => {
   it.each([
     ['a+b*c', 'a + b * c'],
     ['(a+b)*c', '(a + b) * c'],
@@ -33,26 +33,26 @@ describe('an expression is printed', () => {
     ['WF_(<<x>>)(A)', 'WF_<<x>>(A)'],
     ['[A]_(x.y)', '[A]_(x.y)'],
     ['F! !!(1, 2)', 'F! !!(1, 2)'],
-  ])('%s', (text, printed) => {
+  ])('prints %s with normalized spacing and parentheses', (text, printed) => {
     expect(printExpr(exprOf(text))).toBe(printed);
   });
 
-  it('with its lists below one another', () => {
+  it('aligns the bullets of junction lists', () => {
     expect(printExpr(exprOf('/\\ a', '     /\\ x => \\/ b', '             \\/ c'))).toBe('/\\ a\n/\\ x => (\\/ b\n         \\/ c)');
   });
 
-  it('with several definitions below one another', () => {
+  it('prints each definition of a LET on its own line', () => {
     expect(printExpr(exprOf('LET a == 1 f[x \\in S] == x IN a'))).toBe('LET a == 1\n    f[x \\in S] == x\nIN a');
   });
 
-  it('in several lines if it is long', () => {
+  it('wraps a long expression over several lines', () => {
     const lines = printExpr(exprOf(`{${Array.from({ length: 100 }, (_, i) => i).join(', ')}}`)).split('\n');
     expect(lines.length).toBeGreaterThan(2);
     expect(Math.max(...lines.map((l) => l.length))).toBeLessThan(130);
   });
 });
 
-it('units are printed', () => {
+it('prints an INSTANCE definition and a whole module as TLA+ text', () => {
   const text = 'LOCAL I(x, _ + _) == INSTANCE N WITH a <- 1, + <- Op';
   expect(printUnit(unitOf(text))).toBe(text);
   expect(printModule(moduleOf('EXTENDS Naturals', 'CONSTANTS C, Op(_)', 'ASSUME A == C > 1'))).toBe(
@@ -60,17 +60,17 @@ it('units are printed', () => {
   );
 });
 
-describe('what is printed is read as the same again', () => {
+describe('round trips', () => {
   const spec = fileURLToPath(new URL('../../../../spec', import.meta.url));
   const files = readdirSync(spec, { recursive: true, encoding: 'utf8' }).filter((f) => f.endsWith('.tla'));
 
-  it.each(files)('spec/%s', (file) => {
+  it.each(files)('printing and reparsing spec/%s gives the same syntax tree', (file) => {
     const source = { path: file, text: readFileSync(`${spec}/${file}`, 'utf8') };
     const module = parseModule(source);
     expect(withoutPlaces(parseModule(sourceOf(printModule(module))))).toBe(withoutPlaces(module));
   });
 
-  it('random expressions', () => {
+  it('printing and reparsing a random expression gives the same syntax tree', () => {
     fc.assert(
       fc.property(expressions, (t) => {
         const first = exprOf(t);

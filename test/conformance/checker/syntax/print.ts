@@ -1,4 +1,4 @@
-/** Prints abstract syntax as TLA+ text; parsing the text gives the same syntax again, but for places. */
+/** Prints abstract syntax as TLA+. Parsing the output gives the same tree, except for locations. */
 import type { Expr, InstanceOf, Module, Param, Unit } from '../../../../conformance/checker/syntax/ast.ts';
 import { operatorOfSymbol } from '../../../../conformance/checker/syntax/operators.ts';
 import type { Writer } from './print-expr.ts';

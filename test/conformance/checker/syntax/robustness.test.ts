@@ -15,7 +15,7 @@ const tokens = (
   .split(' ')
   .concat(['\n', '\n  ', '\n    ', '\t', '\n/\\ ', '\n  \\/ ', '\u0000', '\ud800', '😀', '\r\n']);
 
-/** Either a module, which survives printing, or an error with a place inside of the text. */
+/** Expects either a module that survives printing and reparsing, or an error located inside the text. */
 function check(text: string): void {
   try {
     const module = parseModule(sourceOf(text));
@@ -39,8 +39,8 @@ function checkConfig(text: string): void {
   }
 }
 
-describe('nothing but a TlaError leaves the parsers', () => {
-  it('for any text', () => {
+describe('random input', () => {
+  it('the parsers throw only TlaError on random text', () => {
     fc.assert(
       fc.property(fc.string({ unit: 'binary', maxLength: 200 }), (text) => {
         check(text);
@@ -53,7 +53,7 @@ describe('nothing but a TlaError leaves the parsers', () => {
     );
   });
 
-  it('for the tokens of TLA+ in any order', () => {
+  it('the parsers throw only TlaError on random sequences of TLA+ tokens', () => {
     fc.assert(
       fc.property(fc.array(fc.constantFrom(...tokens), { maxLength: 30 }), (list) => {
         const text = list.join(' ');
@@ -65,7 +65,7 @@ describe('nothing but a TlaError leaves the parsers', () => {
     );
   });
 
-  it('for short expressions of any tokens, of which many are right', () => {
+  it('the parser throws only TlaError on short random expressions', () => {
     fc.assert(
       fc.property(fc.array(fc.constantFrom(...tokens), { maxLength: 6 }), (list) =>
         check(`---- MODULE M ----\nd == ${list.join(' ')}\n====`),

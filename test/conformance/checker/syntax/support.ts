@@ -21,7 +21,7 @@ export function unitOf(...lines: readonly string[]): Unit {
   return unit;
 }
 
-/** The body of a definition; further lines are indented as they are given, the first stands behind `d == `. */
+/** Parses the lines as the body of `d == `, keeping their indentation. */
 export function exprOf(...lines: readonly string[]): Expr {
   const unit = unitOf(`d == ${lines.join('\n')}`);
   if (unit.k !== 'opDef') throw new Error(unit.k);

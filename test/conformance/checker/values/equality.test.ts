@@ -4,7 +4,7 @@ import { Heap, NONE } from '../../../../conformance/checker/values/heap.ts';
 import { anyTree, build, canonical, comparableTrees, elems } from './support.ts';
 
 describe('equality, order and hashes', () => {
-  test('equal values have equal ids, and only they', () => {
+  test('two values have the same id and hash exactly if they are equal', () => {
     fc.assert(
       fc.property(comparableTrees, (trees) => {
         const h = new Heap();
@@ -37,7 +37,7 @@ describe('equality, order and hashes', () => {
     );
   });
 
-  test('sets of functions, records and tuples are what they hold, where one part is empty', () => {
+  test('function sets and products with an empty component compare by their elements', () => {
     const h = new Heap();
     const set = (...values: readonly number[]): number => {
       const base = h.begin();
@@ -71,7 +71,7 @@ describe('equality, order and hashes', () => {
     );
   });
 
-  test('hashes depend on the content, not on the order in which values and names came in', () => {
+  test('hashes do not depend on the order in which values and names were created', () => {
     fc.assert(
       fc.property(fc.array(anyTree, { minLength: 1, maxLength: 6 }), fc.infiniteStream(fc.nat()), (trees, random) => {
         const one = new Heap();
@@ -113,7 +113,7 @@ describe('equality, order and hashes', () => {
 });
 
 describe('TLC order', () => {
-  test('strings: by first appearance, not alphabetically; one table for strings and model values', () => {
+  test('strings and model values share one order, by first appearance', () => {
     const h = new Heap();
     h.name('z');
     h.str('b');
@@ -124,7 +124,7 @@ describe('TLC order', () => {
     expect(h.toText(build(h, { t: 'set', v: ['c', 'z'].map((v) => ({ t: 'model', v })) }))).toBe('{z, c}');
   });
 
-  test('names after the sealing: after all others, alphabetically', () => {
+  test('strings created after sealNames sort last, in alphabetical order', () => {
     const h = new Heap();
     h.str('z');
     h.sealNames();
@@ -133,7 +133,7 @@ describe('TLC order', () => {
     expect(h.toText(build(h, { t: 'set', v: ['x', 'y', 'z'].map((v) => ({ t: 'str', v })) }))).toBe('{"z", "x", "y"}');
   });
 
-  test('sets and functions: by size, then domain, then values; untyped model values first', () => {
+  test('sets and sequences sort by size and then by elements, and model values sort before numbers', () => {
     const h = new Heap();
     const int = (v: number) => ({ t: 'int', v }) as const;
     const sets = [[3], [1, 2], [], [1, 3], [2]].map((v) => ({ t: 'set', v: v.map(int) }) as const);

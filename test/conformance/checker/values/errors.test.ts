@@ -71,7 +71,7 @@ const cases: readonly [string, (h: Heap) => unknown][] = [
 ];
 
 describe('errors', () => {
-  test.each(cases)('%s', (message, run) => {
+  test.each(cases)('an invalid operation raises the evaluation error: %s', (message, run) => {
     const h = new Heap();
     expect(messageOf(() => run(h))).toBe(message);
     try {
@@ -82,7 +82,7 @@ describe('errors', () => {
     }
   });
 
-  test('no error where TLC has none', () => {
+  test('mixed-type comparisons that TLC allows raise no error', () => {
     const h = new Heap();
     const m = h.model('m');
     const mixed = setOf(h, h.int(1), m);

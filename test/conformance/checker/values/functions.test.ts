@@ -4,7 +4,7 @@ import { Heap, K_FN, K_REC, K_SEQ, NONE } from '../../../../conformance/checker/
 import { anyTree, build, comparableTrees, elems, fnOf, recOf, seqOf, setOf } from './support.ts';
 
 describe('canonical forms', () => {
-  test('a function over 1..n is a sequence, over strings a record', () => {
+  test('a function over 1..n is stored as a sequence, and a function over strings as a record', () => {
     const h = new Heap();
     const [one, two, three] = [h.int(1), h.int(2), h.int(3)];
     expect(fnOf(h, [])).toBe(h.emptySeq);
@@ -47,7 +47,7 @@ describe('canonical forms', () => {
     expect(() => h.shape(['a', 'b', 'a'])).toThrow('The field a is given twice');
   });
 
-  test('integers: the whole 32-bit range, and nothing beyond', () => {
+  test('stores every 32-bit integer, and reports an overflow beyond that range', () => {
     const h = new Heap();
     fc.assert(
       fc.property(
@@ -91,7 +91,7 @@ describe('functions', () => {
     );
   });
 
-  test('@@ takes from the left first', () => {
+  test("@@ prefers the left function's value for a shared key", () => {
     fc.assert(
       fc.property(fc.array(fc.tuple(fc.nat({ max: 6 }), fc.nat())), fc.array(fc.tuple(fc.nat({ max: 6 }), fc.nat())), (xs, ys) => {
         const h = new Heap();
@@ -105,7 +105,7 @@ describe('functions', () => {
     );
   });
 
-  test('what is not in the domain', () => {
+  test('for a key outside the domain, applyOr returns NONE and EXCEPT changes nothing', () => {
     const h = new Heap();
     const f = fnOf(h, [[h.int(3), h.int(4)]]);
     expect(h.applyOr(f, h.int(1))).toBe(NONE);
@@ -118,7 +118,7 @@ describe('functions', () => {
     expect(h.field(recOf(h, { b: 0, a: 2 }), h.str('a'))).toBe(2);
   });
 
-  test('functions with a large domain', () => {
+  test('looks up present and missing keys in a function with 100 keys', () => {
     const h = new Heap();
     const pairs = Array.from({ length: 100 }, (_, i) => [setOf(h, h.int(i)), h.int(i * i)] as const);
     const f = fnOf(h, pairs);
@@ -129,7 +129,7 @@ describe('functions', () => {
 });
 
 describe('sequences', () => {
-  test('agree with arrays', () => {
+  test('sequence operations agree with JavaScript arrays', () => {
     fc.assert(
       fc.property(
         fc.array(anyTree, { maxLength: 5 }),
@@ -170,8 +170,8 @@ describe('sequences', () => {
   });
 });
 
-describe('the heap grows', () => {
-  test('hundreds of thousands of values, long payloads and deep stacks', () => {
+describe('heap growth', () => {
+  test('the heap grows to hold 200,000 sequences and the set of all of them', () => {
     const h = new Heap();
     const ids: number[] = [];
     for (let i = 0; i < 200_000; i++) ids.push(h.append(seqOf(h, h.int(i)), h.int(i + 1)));

@@ -22,7 +22,7 @@ function renamed(tree: Tree, image: (name: string) => string): Tree {
 }
 
 describe('permute', () => {
-  test('is the value built from the permuted model values', () => {
+  test('permuting a value equals building it from the permuted model values', () => {
     fc.assert(
       fc.property(fc.array(anyTree, { minLength: 1, maxLength: 4 }), permutations, (trees, order) => {
         const h = new Heap();

@@ -13,7 +13,7 @@ const operands = fc.tuple(comparableTrees, fc.nat(), fc.nat()).map(([trees, x, y
 });
 
 describe('explicit sets', () => {
-  test('the algebra agrees with sets of ids', () => {
+  test('set operations agree with the same operations on arrays of elements', () => {
     fc.assert(
       fc.property(operands, ({ h, a, b }) => {
         const [x, y] = [elems(h, a), elems(h, b)];
@@ -30,7 +30,7 @@ describe('explicit sets', () => {
     );
   });
 
-  test('laws', () => {
+  test('union, intersection and difference obey the laws of set algebra', () => {
     fc.assert(
       fc.property(operands, ({ h, a, b, c }) => {
         expect(h.union(a, b)).toBe(h.union(b, a));
@@ -44,7 +44,7 @@ describe('explicit sets', () => {
     );
   });
 
-  test('large sets: building in any order, searching, set algebra', () => {
+  test('large sets built in any order have the correct size, members and union', () => {
     fc.assert(
       fc.property(fc.uniqueArray(fc.integer({ min: -500, max: 500 }), { minLength: 30, maxLength: 200 }), (numbers) => {
         const h = new Heap();
@@ -135,7 +135,7 @@ const lazySet: fc.Arbitrary<Lazy> = fc
   });
 
 describe('lazy sets', () => {
-  test('membership, enumeration and cardinality agree with the definition', () => {
+  test('membership, enumeration and cardinality of lazy sets agree with their definitions', () => {
     fc.assert(
       fc.property(lazySet, (lazy) => {
         const h = new Heap();
@@ -156,7 +156,7 @@ describe('lazy sets', () => {
     );
   });
 
-  test('inside other values they are enumerated, so that equal values have equal ids', () => {
+  test('a lazy set inside another value is enumerated, so that equal values have equal ids', () => {
     fc.assert(
       fc.property(lazySet, (lazy) => {
         const h = new Heap();
@@ -173,7 +173,7 @@ describe('lazy sets', () => {
     );
   });
 
-  test('membership never enumerates', () => {
+  test('tests membership in huge and infinite sets without enumerating them', () => {
     const h = new Heap();
     const huge = h.interval(0, 2 ** 31 - 1);
     const functions = h.fcnSet(h.interval(1, 20), h.subsetOf(huge));
@@ -195,7 +195,7 @@ describe('lazy sets', () => {
     expect(h.isFiniteSet(h.subsetOf(h.nat))).toBe(false);
   });
 
-  test('infinite sets inside values', () => {
+  test('a record that contains an infinite set can be read and compared', () => {
     const h = new Heap();
     const types = h.single(h.str('term'), h.nat);
     expect(h.isSettled(types)).toBe(false);
@@ -209,7 +209,7 @@ describe('lazy sets', () => {
     expect(h.eq(h.seqSet(h.nat), h.seqSet(h.intSet))).toBe(false);
   });
 
-  test('the subsets come by size, then lexicographically; functions with the last argument varying fastest', () => {
+  test('SUBSET enumerates by size and then lexicographically, and [S -> T] varies the last value fastest', () => {
     const h = new Heap();
     expect(h.toText(h.norm(h.subsetOf(h.interval(1, 3))))).toBe('{{}, {1}, {2}, {3}, {1, 2}, {1, 3}, {2, 3}, {1, 2, 3}}');
     expect(h.toText(h.norm(h.fcnSet(h.interval(1, 2), h.booleanSet)))).toBe(
@@ -217,7 +217,7 @@ describe('lazy sets', () => {
     );
   });
 
-  test('a set that is too large is refused, also when it stands inside another', () => {
+  test('enumerating or counting a huge set is an error, and nesting it keeps it lazy', () => {
     const h = new Heap();
     const large = h.subsetOf(h.interval(1, 23));
     expect(() => h.norm(large)).toThrow(`The set is too large to list: it has more than ${2 ** 22} elements`);

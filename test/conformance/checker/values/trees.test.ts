@@ -19,7 +19,7 @@ function itemsOf(heap: Heap, s: number): readonly number[] {
   return Array.from({ length: heap.len(s) }, (_, i) => heap.intVal(heap.at(s, i + 1)));
 }
 
-/** What is done to a sequence; `at` is a part of its length. */
+/** An operation on a sequence. `at` is a fraction of its length. */
 const change = fc.record({
   kind: fc.constantFrom('append', 'subSeq', 'concat', 'tail', 'except'),
   at: fc.double({ min: 0, max: 0.999, noNaN: true }),
@@ -47,7 +47,7 @@ function changed(
 }
 
 describe('long sequences as trees', () => {
-  test('are what they would be as blocks, and equal ones have equal ids', () => {
+  test('after random operations, a tree-backed sequence has the right elements and a canonical id', () => {
     fc.assert(
       fc.property(fc.array(fc.nat(3), { maxLength: 300, size: 'max' }), fc.array(change, { maxLength: 12 }), (first, changes) => {
         const heap = treeHeap();
@@ -63,7 +63,7 @@ describe('long sequences as trees', () => {
   });
 
   // At these lengths a tree gets another level, or its last block is full.
-  test.each([32, 72, 520, 4104, 32_776])('are the same however they came to have some %i elements', (length) => {
+  test.each([32, 72, 520, 4104, 32_776])('equal sequences of about %i elements have the same id, however they were built', (length) => {
     const around = fc.integer({ min: length - 2, max: length + 2 });
     const places = fc.array(fc.tuple(fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true }), fc.nat(3)), { maxLength: 6 });
     const heap = treeHeap();
@@ -88,7 +88,7 @@ describe('long sequences as trees', () => {
     );
   });
 
-  test('are in the order of blocks', () => {
+  test('tree-backed sequences sort in the same order as flat sequences', () => {
     const near = fc.tuple(fc.integer({ min: 0, max: 200 }), fc.integer({ min: 30, max: 200 }), fc.nat(2));
     fc.assert(
       fc.property(near, near, (a, b) => {
@@ -102,7 +102,7 @@ describe('long sequences as trees', () => {
     );
   });
 
-  test('find their way to another heap, however long', () => {
+  test('a sequence of 30,000 elements can be copied to another heap', () => {
     const [from, to] = [treeHeap(), treeHeap()];
     const items = Array.from({ length: 30_000 }, (_, i) => i % 7);
     const packer = new ValuePacker(from);
@@ -110,7 +110,7 @@ describe('long sequences as trees', () => {
     expect(itemsOf(to, unpackValues(to, packer.packed())(reference))).toEqual(items);
   });
 
-  test('grow and change at a cost that hardly depends on the length', () => {
+  test('Append, EXCEPT and SubSeq on a sequence of 200,000 elements allocate little memory', () => {
     const heap = treeHeap();
     let s = heap.emptySeq;
     for (let i = 0; i < 200_000; i++) s = heap.append(s, heap.int(i));
@@ -120,7 +120,7 @@ describe('long sequences as trees', () => {
     const before = heap.count;
     for (let i = 1; i <= 1000; i++) s = heap.except(s, heap.int(i * 199), heap.int(-i));
     for (let i = 1; i <= 1000; i++) expect(heap.len(heap.subSeq(s, 1, i * 199))).toBe(i * 199);
-    // For each, the nodes above one place.
+    // Each operation allocates only the nodes on one path to the root.
     expect(heap.count - before).toBeLessThan(14_000);
   });
 });

@@ -1,16 +1,16 @@
-/** What the builders of expressions and of units share: the text, each other, and the parts that both have. */
+/** The context and helpers that the builders of expressions and units share. */
 import type { Bound, Expr, Param, Pattern, Unit } from '../../../../../conformance/checker/syntax/ast.ts';
 import { operatorOfKind } from './operators.ts';
 import type { Context, Cst } from './tree.ts';
 import { childOf, fieldOf, locOf, namedOf, need, parseError, textOf, unknownNode } from './tree.ts';
 
-/** The context of one module; `expr` and `definition` tie the knot between the two builders. */
+/** The context of one module. `expr` and `definition` let the two builders call each other. */
 export interface Build extends Context {
   readonly expr: (node: Cst) => Expr;
   readonly definition: (node: Cst) => Unit;
 }
 
-/** Words that the language keeps for itself; the grammar takes some of them as names where they cannot occur otherwise. */
+/** The grammar accepts some of these words as names, although TLA+ does not. */
 export const reservedWords: ReadonlySet<string> = new Set(
   (
     'ACTION ACTIONS ASSUME ASSUMPTION AXIOM BY CASE CHOOSE CONSTANT CONSTANTS COROLLARY DEF DEFINE DEFS DOMAIN ELSE ENABLED EXCEPT ' +
@@ -90,7 +90,7 @@ export function namedPlace(cx: Build, node: Cst): { readonly name: string; reado
   return { name: declaredNameOf(cx, node), loc: locOf(cx, node) };
 }
 
-/** What a bound variable may be: `x` or `<<x, y>>`. */
+/** Parses `x` or `<<x, y>>`. */
 export function patternOf(cx: Build, node: Cst): Pattern {
   if (node.type !== 'tuple_of_identifiers') return { k: 'name', ...namedPlace(cx, node) };
   return { k: 'tuplePattern', names: operandsOf(node).map((n) => namedPlace(cx, n)), loc: locOf(cx, node) };

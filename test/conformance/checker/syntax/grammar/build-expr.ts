@@ -62,7 +62,7 @@ const builders: ReadonlyMap<string, Builder> = new Map<string, Builder>([
   ['disj_list', (cx, n) => buildJunction(cx, n, '\\/')],
 ]);
 
-/** Builds any expression, and also what only an argument may be: an operator symbol, a LAMBDA. */
+/** Builds an expression or an operator argument (a symbol or a LAMBDA). */
 export function buildExpr(cx: Build, node: Cst): Expr {
   const builder = startsWithPrefix(node) ? buildOperators : builders.get(node.type);
   return builder === undefined ? unknownNode(cx, node) : builder(cx, node);

@@ -45,7 +45,7 @@ function buildUnit(cx: Build, node: Cst): Unit {
   }
 }
 
-/** Builds a unit that may stand in LET as well. */
+/** Builds a unit that is also allowed in a LET. */
 export function buildDefinition(cx: Build, node: Cst, local: boolean): Unit {
   const loc = locOf(cx, node);
   switch (node.type) {

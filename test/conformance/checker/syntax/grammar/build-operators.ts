@@ -71,23 +71,23 @@ function splitPrefix(node: Cst): { readonly symbol: Cst; readonly rest: Cst } | 
   return inner && { symbol: inner.symbol, rest: { ...node, start: inner.rest.start, children: [inner.rest, ...others] } };
 }
 
-/** Whether the node is for the operator machine although the grammar does not call it an operator's application. */
+/** Whether the node starts with a prefix operator that the grammar mistook for a call. */
 export function startsWithPrefix(node: Cst): boolean {
   return splitPrefix(node) !== undefined;
 }
 
 interface Operand {
   readonly expr: Expr;
-  /** With the parentheses around it. */
+  /** Includes the surrounding parentheses. */
   readonly loc: Loc;
 }
 
 interface Machine {
   readonly operands: Operand[];
   readonly operators: OperatorToken[];
-  /** The operator that the previous token was, if it was one. */
+  /** The previous token, if it was an operator. */
   previous: OperatorToken | undefined;
-  /** The products of this chain: they grow, those in parentheses do not. */
+  /** The products that can take more factors, because they are not in parentheses. */
   readonly products: Set<Expr>;
 }
 

@@ -1,7 +1,7 @@
-/** The grammar of TLA+ as tree-sitter has it, in WebAssembly. */
+/** Loads the tree-sitter grammar of TLA+ from WebAssembly. */
 import { Language, Parser } from 'web-tree-sitter';
 
-/** The loaded grammar, with what the reader of trees asks of it at every node already looked up. */
+/** The loaded grammar, with lookup tables for node types and fields. */
 export interface Grammar {
   readonly language: Language;
   /** For each numeric node type: its name, whether it is a named node, whether its subtree is read. */

@@ -6,7 +6,7 @@
 
 import { endOfComment } from '../../../../../conformance/checker/syntax/tokens.ts';
 
-/** One module's text for the parser, and how to come back from it to the source. */
+/** The parser's input for one module, with the mapping back to source offsets. */
 export interface Input {
   readonly text: string;
   /** The offset in the source at which `text` begins. */

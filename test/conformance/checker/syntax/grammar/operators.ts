@@ -1,4 +1,4 @@
-/** What the grammar calls the operators of TLA+. */
+/** The grammar's names for the operators of TLA+. */
 import { type Operator, operatorOfSymbol, symbolAt } from '../../../../../conformance/checker/syntax/operators.ts';
 
 const kinds = `
@@ -26,7 +26,7 @@ export const operatorOfKind: ReadonlyMap<string, Operator> = new Map(
     }),
 );
 
-/** The length of the longest symbol at an offset; 0 for what is none, or has one character. */
+/** The length of the longest symbol at an offset, or 0 if no symbol of several characters starts there. */
 export function symbolLength(text: string, at: number): number {
   const length = symbolAt(text, at)?.text.length ?? 0;
   return length > 1 ? length : 0;

@@ -1,7 +1,4 @@
-/**
- * The oracle of our parser: the grammar that the TLA+ community keeps for editors (tree-sitter-tlaplus), and what makes our abstract syntax of its
- * trees. It reads the same texts in an entirely different way.
- */
+/** An independent parser to compare ours with. It converts the trees of tree-sitter-tlaplus, the community's grammar, to our abstract syntax. */
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { gunzipSync } from 'node:zlib';
@@ -17,10 +14,10 @@ import { readTree } from './read-tree.ts';
 import { contextOf, need } from './tree.ts';
 
 const runtime = createRequire(import.meta.url).resolve('web-tree-sitter/web-tree-sitter.wasm');
-/** Version 1.5.0 of @tlaplus/tree-sitter-tlaplus. It stands here because that package compiles a binding where it is installed. */
+/** Version 1.5.0 of @tlaplus/tree-sitter-tlaplus. It is vendored because installing that package compiles a native binding. */
 const grammarFile = new URL('./tree-sitter-tlaplus.wasm.gz', import.meta.url);
 
-/** Loads the grammar. @returns what parses the modules of a text; it throws where the grammar finds an error */
+/** Loads the grammar, and returns a function that parses the modules of a source or throws on a syntax error. */
 export async function loadOracle(): Promise<(source: Source) => readonly Module[]> {
   const grammar = await loadGrammarFrom(readFileSync(runtime), gunzipSync(readFileSync(grammarFile)));
   return (source) => modulesOf(source.text).map((extent) => parse(grammar, source, extent));

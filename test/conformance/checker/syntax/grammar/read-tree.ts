@@ -1,7 +1,6 @@
 /**
- * Copies the parser's tree into plain objects: each look at a node of web-tree-sitter crosses into WebAssembly, so it is done
- * once for each node, with a cursor. On the way two rules are checked that the grammar is too lenient about: a symbol is as long
- * as it can be (`x<-1` holds an arrow), and what belongs to an item of a list stands to the right of its bullet.
+ * Copies the parser's tree into plain objects, because each access to a web-tree-sitter node calls into WebAssembly. It also checks two rules that the grammar
+ * does not enforce: the longest symbol wins (`x<-1` contains an arrow), and a list item stays right of its bullet.
  */
 import type { TreeCursor } from 'web-tree-sitter';
 import { TlaError } from '../../../../../conformance/checker/common/errors.ts';
@@ -43,7 +42,7 @@ function read(reader: Reader, bullet: number): Cst {
     cursor.gotoParent();
     children = list;
   }
-  // A junction list ends, for the grammar, only where the next token stands.
+  // The grammar extends a junction list up to the next token, so use the end of the last child.
   const end = children.at(-1)?.end ?? sourceOffset(input, cursor.endIndex);
   if (children === none) checkToken(reader, start, cursor.endIndex, bullet);
   const field = grammar.fields[cursor.currentFieldId] ?? null;

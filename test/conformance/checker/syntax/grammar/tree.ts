@@ -1,4 +1,4 @@
-/** The concrete syntax tree as plain objects, and how to find one's way in it. */
+/** The concrete syntax tree as plain objects, with functions to navigate it. */
 import type { Loc, Source } from '../../../../../conformance/checker/common/errors.ts';
 import { TlaError } from '../../../../../conformance/checker/common/errors.ts';
 
@@ -18,7 +18,6 @@ export interface Context {
   readonly lineStarts: readonly number[];
 }
 
-/** Starts the work on a source. */
 export function contextOf(source: Source): Context {
   return { source, lineStarts: lineStartsOf(source.text) };
 }
@@ -86,12 +85,12 @@ export function namedOf(node: Cst): readonly Cst[] {
   return node.children.filter((c) => c.named);
 }
 
-/** The child that the grammar promises; its absence is a construct that we do not know. */
+/** Returns a required child, or rejects the node as unsupported. */
 export function need(cx: Context, node: Cst, child: Cst | undefined): Cst {
   return child ?? unknownNode(cx, node);
 }
 
-/** Refuses a construct of the grammar that the abstract syntax has no place for: never dropped silently. */
+/** Rejects a construct that our abstract syntax cannot represent. */
 export function unknownNode(cx: Context, node: Cst): never {
   throw new TlaError('unsupported', `${node.type.replaceAll('_', ' ')} is not supported here`, locOf(cx, node), node.type);
 }
