@@ -1,20 +1,19 @@
-/** What every decoder of messages must do: 100,000 messages with something wrong inside, and data of any other kind. */
+/** Tests that every message decoder must pass, with valid messages, corrupted messages and arbitrary data. */
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Tagged } from '../../src/core/index.ts';
 import { deepFreeze } from './freeze.ts';
 import { anyChange, anything, mutated, parts, typed, understood } from './mutations.ts';
 
-/** A decoder, with what its messages are. */
+/** A decoder, with an independent validator and a generator for its messages. */
 export interface Decoding<M extends Tagged> {
   readonly decode: (x: unknown) => M | undefined;
   readonly isMessage: (x: unknown) => boolean;
   readonly anyMessage: fc.Arbitrary<M>;
 }
 
-/** The tests of a decoder. */
 export function testDecoding<M extends Tagged>({ decode, isMessage, anyMessage }: Decoding<M>): void {
-  it('every message that is well-formed is read back as it was sent', () => {
+  it('decodes every well-formed message to the value that was sent', () => {
     fc.assert(
       fc.property(anyMessage, (m) => {
         deepFreeze(m);
@@ -25,7 +24,7 @@ export function testDecoding<M extends Tagged>({ decode, isMessage, anyMessage }
     );
   });
 
-  it('100,000 messages with something wrong: each is refused, or says what the result says', () => {
+  it('rejects each of 100,000 corrupted messages, or decodes it to a valid message equal to the input', () => {
     const count = { refused: 0, read: 0 };
     fc.assert(
       fc.property(anyMessage, fc.array(anyChange, { minLength: 10, maxLength: 10, size: 'max' }), (m, changes) => {
@@ -38,13 +37,13 @@ export function testDecoding<M extends Tagged>({ decode, isMessage, anyMessage }
       }),
       { numRuns: 10_000 },
     );
-    // Some changes change nothing that matters, as the order of a list of one.
+    // Some mutations leave the message valid, such as reversing a list of one item.
     expect(count.refused + count.read).toBeGreaterThanOrEqual(100_000);
     expect(count.refused).toBeGreaterThan(50_000);
     expect(count.read).toBeGreaterThan(1000);
   });
 
-  it('data of any kind is refused, and never throws', () => {
+  it('never throws on arbitrary data, and never returns an invalid message', () => {
     fc.assert(
       fc.property(fc.oneof(anything, typed(anyMessage)), (x) => {
         expect(understood(x, decode(x), isMessage)).toBe(true);
@@ -53,7 +52,7 @@ export function testDecoding<M extends Tagged>({ decode, isMessage, anyMessage }
     );
   });
 
-  it('what is read shares nothing with what came in', () => {
+  it('a decoded message shares no objects with the input', () => {
     fc.assert(
       fc.property(anyMessage, (m) => {
         const x = structuredClone(m);

@@ -1,4 +1,4 @@
-/** Freezes a value and all that it holds, so that a function which changes its argument fails the test that calls it. */
+/** Freezes a value recursively, so that a function that mutates its argument fails its test. */
 export function deepFreeze<T>(value: T): T {
   if (typeof value !== 'object' || value === null || Object.isFrozen(value)) return value;
   Object.freeze(value);

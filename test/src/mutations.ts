@@ -1,13 +1,13 @@
-/** Messages with something wrong inside: what a decoder must refuse, or read as what it says. */
+/** Corrupts messages. A decoder must reject a corrupted message, or decode it without altering it. */
 import fc from 'fast-check';
 
-/** The message itself and all that it is made of. */
+/** The value and all objects nested in it. */
 export function parts(x: unknown): readonly object[] {
   if (typeof x !== 'object' || x === null) return [];
   return [x, ...Object.values(x).flatMap(parts)];
 }
 
-/** What stands where it should not. Each is made anew, since a mutation may change it. */
+/** Invalid field values. They are factories, because a mutation may change the value. */
 const junk: readonly (() => unknown)[] = [
   () => undefined,
   () => null,
@@ -53,7 +53,7 @@ type Mutation = (part: object, key: string, value: unknown) => void;
 const define = (part: object, key: PropertyKey, descriptor: PropertyDescriptor): boolean =>
   Reflect.defineProperty(part, key, { configurable: true, ...descriptor });
 
-/** What can be wrong with one part of a message, at one of its keys. */
+/** Ways to corrupt one key of an object. */
 const mutations: readonly Mutation[] = [
   (part, key) => Reflect.deleteProperty(part, key),
   (part, key, value) => Reflect.set(part, key, value),
@@ -86,7 +86,7 @@ const mutations: readonly Mutation[] = [
   (part, _, value) => (Array.isArray(part) ? part.unshift(value) : Reflect.set(part, 'type', value)),
 ];
 
-/** Says `decoded` just what `x` says: the same fields, and the same values? A zero has no sign. */
+/** Whether `decoded` has exactly the fields and values of `x`. Treats 0 and -0 as equal. */
 function says(decoded: unknown, x: unknown): boolean {
   if (typeof decoded !== 'object' || decoded === null) return decoded === x;
   if (typeof x !== 'object' || x === null) return false;
@@ -95,15 +95,14 @@ function says(decoded: unknown, x: unknown): boolean {
   return keys.every((key) => says(Reflect.get(decoded, key), Object.getOwnPropertyDescriptor(x, key)?.value));
 }
 
-/** Is what came in `undefined` afterwards, or a message that says the same? */
+/** Whether the decoder either rejected `x` or returned a valid message equal to `x`. */
 export function understood(x: unknown, decoded: unknown, isMessage: (x: unknown) => boolean): boolean {
   return decoded === undefined || (isMessage(decoded) && says(decoded, x));
 }
 
-/** What decides one change: the part and its key, what is done there, and what takes the place of the value. */
+/** One corruption, as indexes that select the object, its key, the mutation and the new value. */
 export type Change = readonly [part: number, key: number, mutation: number, value: number];
 
-/** Any change of a message. */
 export const anyChange: fc.Arbitrary<Change> = fc.tuple(fc.nat(99), fc.nat(99), fc.nat(mutations.length - 1), fc.nat(junk.length - 1));
 
 /** A copy of the message with one thing wrong. */
@@ -116,7 +115,6 @@ export function mutated(m: object, [n, k, mutation, value]: Change): unknown {
   return x;
 }
 
-/** Data of any kind. */
 const options = { withDate: true, withMap: true, withSet: true, withNullPrototype: true, withSparseArray: true, withBigInt: true };
 export const anything: fc.Arbitrary<unknown> = fc.anything({
   ...options,
@@ -125,7 +123,7 @@ export const anything: fc.Arbitrary<unknown> = fc.anything({
   withBoxedValues: true,
 });
 
-/** Any object, which says that it is of the type of a message. */
+/** An arbitrary object whose `type` is a valid message type. */
 export function typed(message: fc.Arbitrary<{ readonly type: string }>): fc.Arbitrary<unknown> {
   return fc.tuple(message, fc.object(options)).map(([m, x]) => ({ ...x, type: m.type }));
 }

@@ -7,7 +7,7 @@ import * as raft from '../../src/raft/index.ts';
 import { PROTOCOLS, withProtocol } from '../../src/replica/protocols/index.ts';
 import { EncodedCluster, type Event, type Message, type Subject } from './round-trip.ts';
 
-/** A list is an array up to 64 items; after that it has parts of 32. */
+/** A list is an array up to 64 items, and is stored in chunks of 32 beyond that. */
 const LENGTHS = [63, 64, 65, 96, 97, 2049];
 
 /** Four servers in any order, including names that are properties of every object, and names that objects sort as numbers. */
@@ -102,7 +102,7 @@ function features(value: unknown, found: Set<string>): void {
 
 /** @param expected the features that the tour must reach, so that the test cannot pass by doing nothing */
 function testRoundTrips<C, S, M extends Message, D>(subject: Subject<C, S, M, D>, expected: readonly string[]): void {
-  it.each(LENGTHS)('with a log of %i entries, through random faults and changes', (length) => {
+  it.each(LENGTHS)('messages and durable state survive encoding with a log of %i entries, under random faults', (length) => {
     const operations = fc.array(anyOperation, { minLength: 1, maxLength: length > 100 ? 2 : 12, size: 'max' });
     const scenarios = fc.record({ servers: anyServers, value: anyValue, length: fc.constant(length), operations });
     fc.assert(
@@ -111,13 +111,13 @@ function testRoundTrips<C, S, M extends Message, D>(subject: Subject<C, S, M, D>
     );
   });
 
-  it('with every type of message, unsorted voters and empty values', () => {
+  it('every message type survives encoding, with unsorted voters and empty values', () => {
     const found = new Set<string>();
     play(subject, { servers: ['z', '__proto__', '10', '9'], value: '', length: 70, operations: TOUR }, (x) => features(x, found));
     expect(expected.filter((feature) => !found.has(feature))).toEqual([]);
   });
 
-  it('an unchanged log gives the same array again, and a whole state can be written as JSON', () => {
+  it('`durable` returns the same array for an unchanged log, and a long log survives JSON', () => {
     const cluster = new EncodedCluster(subject, ['a'], ['a'], () => undefined);
     cluster.on('a', { type: 'ElectionTimeout' });
     for (let n = 0; n < 70; n++) cluster.on('a', { type: 'ClientRequest', v: `${n}` });

@@ -1,9 +1,9 @@
-/** Processes of a protocol as they run: every message arrives at once and in order, but where a test cuts one off. */
+/** A test cluster that delivers every message immediately and in order, unless a process is cut off. */
 import { expect } from 'vitest';
 import type { Tagged, Taken } from '../../src/core/index.ts';
 import { deepFreeze } from './freeze.ts';
 
-/** What the code of a protocol has for one that runs. `E`: events. */
+/** The functions that run one process of a protocol. `E` is the event type. */
 export interface Steps<C, S, M, I extends Tagged, E, D> {
   init(c: C, i: string): S;
   restart(c: C, i: string, durable: D): S;
@@ -17,7 +17,7 @@ export class RunningCluster<C, S, M extends { readonly to?: string | undefined }
   /** What happened, one line for each action. */
   readonly story: string[] = [];
   readonly toClients: M[] = [];
-  /** Those that no message reaches, and that reach nobody. */
+  /** The processes that neither send nor receive. */
   readonly cutOff: Set<string> = new Set();
   private readonly c: C;
   private readonly steps: Steps<C, S, M, I, E | { readonly type: 'Receive'; readonly m: M }, D>;
@@ -33,7 +33,7 @@ export class RunningCluster<C, S, M extends { readonly to?: string | undefined }
     return state;
   }
 
-  /** One event, and all messages that come of it. */
+  /** Handles an event and all messages that follow from it. */
   on(i: string, event: E): void {
     const waiting: (readonly [string, E | { readonly type: 'Receive'; readonly m: M }])[] = [[i, event]];
     for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
@@ -57,7 +57,7 @@ export class RunningCluster<C, S, M extends { readonly to?: string | undefined }
     return this.story.splice(0);
   }
 
-  /** An action, as the story has it. */
+  /** Formats an action for `story`. */
   protected told(input: I): string {
     return input.type;
   }

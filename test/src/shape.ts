@@ -1,12 +1,12 @@
-/** Of what well-formed data is made, said as tests: to say what a protocol's data looks like independently of the code that makes it. */
+/** Predicates that describe well-formed data, independently of the code that creates it. */
 
-/** Is this data of the kind? */
+/** Whether a value is well-formed. */
 export type Test = (x: unknown) => boolean;
 
-/** The fields of a record, each with what it holds. */
+/** The predicate for each field of a record. */
 export type Shape = Readonly<Record<string, Test>>;
 
-/** Frozen data that was found well-formed stays so. A step leaves most of a state as it was, and that is not looked at again. */
+/** Caches a pass for frozen objects, because a step leaves most of a state unchanged. */
 function remembering(test: Test): Test {
   const known = new WeakSet<object>();
   return (x) => {
@@ -30,15 +30,15 @@ export const is =
   (x) =>
     values.includes(x);
 
-/** A dense list, with nothing else to it. */
+/** An array without holes or extra properties. */
 export const list = (element: Test): Test =>
   remembering((x) => Array.isArray(x) && Reflect.ownKeys(x).length === x.length + 1 && x.every((e) => element(e)));
 
-/** Each less than the next: a set as it is kept. */
+/** A strictly ascending array, which is how sets are stored. */
 export const ordered = (key: (x: unknown) => string): Test =>
   remembering((x) => Array.isArray(x) && x.every((e, n) => n === 0 || key(x[n - 1]) < key(e)));
 
-/** Just these fields, in any order, each as it should be. */
+/** An object with exactly these fields, each of them valid. */
 export function record(shape: Shape): Test {
   const fields = Object.entries(shape);
   return remembering((x) => {
@@ -67,7 +67,7 @@ export const either =
 /** A set of names. */
 export const names: Test = both(list(isName), ordered(String));
 
-/** A message of one of these types, each with its other fields, in one form or in several. */
+/** A message of one of these types. A type may have several shapes. */
 export function messageOf(types: Readonly<Record<string, Shape | readonly Shape[]>>): Test {
   const tests = new Map(
     Object.entries(types).map(([type, shapes]) => [type, either(...[shapes].flat().map((shape) => record({ type: is(type), ...shape })))]),

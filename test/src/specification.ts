@@ -1,4 +1,4 @@
-/** What a specification's text says of its names: enough to see that the code has them too. */
+/** Extracts names from a specification's source, to compare them with the code. */
 import { readFileSync } from 'node:fs';
 
 /** A file of the repository. */
@@ -26,7 +26,7 @@ export function specification(name: string): Specification {
   };
 }
 
-/** The properties that a model of `spec/PATH.cfg` checks, in its order, but for those of refinement. */
+/** The properties that `spec/PATH.cfg` checks, in order, except the refinements. */
 export function properties(path: string): readonly string[] {
   const text = /^INVARIANTS\n((?: {4}\w+\n)+)PROPERTIES\n((?: {4}\w+\n)+)/m.exec(read(`spec/${path}.cfg`));
   const names = [...`${text?.[1]}${text?.[2]}`.matchAll(/^ {4}(\w+)$/gm)].map((match) => match[1] ?? '');

@@ -1,17 +1,17 @@
 /**
- * A whole system, played step by step: each action by its name, as stories tell of them. What is sent stays in flight, so that a message
- * can come late, and again. After each step every invariant and every property of a step is looked at.
+ * Runs a whole system one action at a time, and checks every property after each step. Sent messages stay in the
+ * network, so they can be delivered late or twice.
  */
 import { expect } from 'vitest';
 import { type Model, type Network, none, type Tagged } from '../../src/core/index.ts';
 import { deepFreeze } from './freeze.ts';
 
-/** What is played, and what is looked at. */
+/** The model to run and the properties to check. */
 export interface Script<S, A extends Tagged, M> {
   readonly model: Model<S, A>;
-  /** The names of what a step violates. */
+  /** The names of the properties that a step violates. */
   readonly violated: (before: S, after: S) => readonly string[];
-  /** What an action sends, where it is enabled. */
+  /** The messages that an action sends, if it is enabled. */
   readonly sends: (before: S, action: A) => readonly M[] | undefined;
 }
 
@@ -22,7 +22,7 @@ export function startOf<S>(model: Model<S, Tagged>): S {
   return first;
 }
 
-/** The stage of a play, which each protocol's own play extends by its scenes. */
+/** The base class of each protocol's scenario helpers. */
 export class Stage<S extends { readonly network: Network<M> }, A extends Tagged, M extends Tagged & { readonly to?: string | undefined }> {
   state: S;
   private readonly script: Script<S, A, M>;
@@ -54,7 +54,7 @@ export class Stage<S extends { readonly network: Network<M> }, A extends Tagged,
     return only;
   }
 
-  /** A message that was sent at some time: that to this process, of this type, and with these fields. */
+  /** Finds the only sent message with this type, receiver and fields. */
   sent(type: M['type'], to: string, fields: Readonly<Record<string, unknown>> = {}): M {
     const fits = this.state.network.filter((m) => m.type === type && m.to === to && expect.objectContaining(fields).asymmetricMatch(m));
     const [only, ...others] = fits;

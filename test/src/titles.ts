@@ -1,8 +1,8 @@
-/** What the tests of a core are called: each names the source of what it checks. */
+/** Helpers that check that the tests of a protocol cite their sources. */
 import { readdirSync, readFileSync } from 'node:fs';
 import ts from 'typescript';
 
-/** The titles of all tests in a text, each after those of the suites around it. */
+/** The titles of all tests in a source file, each prefixed with the titles of its suites. */
 export function titles(text: string): readonly string[] {
   const found: string[] = [];
   const go = (node: ts.Node, around: string): void => {
@@ -18,18 +18,18 @@ export function titles(text: string): readonly string[] {
   return found;
 }
 
-/** The titles that name no source of the kind that is asked for. */
+/** The titles without a citation that matches `named`. */
 export function unnamed(text: string, named: RegExp): readonly string[] {
   return titles(text).filter((title) => !named.test(title));
 }
 
-/** The tests in a folder by the name of their file, without those that check something else. */
+/** The source of each test file in a folder, except the files in `beside`. */
 export function testsIn(folder: URL, beside: readonly string[]): ReadonlyMap<string, string> {
   const names = readdirSync(folder).filter((name) => name.endsWith('.test.ts') && !beside.includes(name));
   return new Map(names.map((name) => [name, readFileSync(new URL(name, folder), 'utf8')]));
 }
 
-/** Those of these functions that no test calls. */
+/** The functions that no test calls. */
 export function uncalled(functions: readonly string[], texts: ReadonlyMap<string, string>): readonly string[] {
   const all = [...texts.values()].join('\n');
   return functions.filter((name) => !new RegExp(`\\b${name}\\(`).test(all));

@@ -7,7 +7,7 @@ import { startOf } from './stage.ts';
 
 type Dice = (sides: number) => number;
 
-/** Numbers as good as random, from a seed: so that one number of fast-check decides a whole walk. */
+/** A seeded random generator, so that one number from fast-check determines a whole walk. */
 function dice(seed: number): Dice {
   let state = seed;
   return (sides) => {
@@ -18,30 +18,29 @@ function dice(seed: number): Dice {
   };
 }
 
-/** How often each type is tried; one that is not named, so often as a message comes. */
+/** The relative frequency of each action type. The default is 10. */
 export type Weights = Readonly<Record<string, number>>;
 
-/** Where walks go, and what must hold in them. */
+/** The model to walk through and the properties to check. */
 export interface Walks<S, A extends Tagged> {
   readonly model: Model<S, A>;
-  /** Where they start, if not where the model does. */
+  /** The first state. The default is the model's initial state. */
   readonly from?: S;
   readonly weights: Weights;
-  /** The names of what a step violates. */
+  /** The names of the properties that a step violates. */
   readonly violated: (before: S, after: S) => readonly string[];
   readonly steps: number;
   readonly numRuns: number;
   /**
-   * The message that an action is about. Where this is said, most steps are about one of the latest: where messages stay in flight, what
-   * they lead to would be lost among those of long ago.
+   * The message that an action handles. If given, walks prefer recent messages, because old messages stay in the
+   * network and would crowd them out.
    */
   readonly messageOf?: (action: A) => object | undefined;
 }
 
-/** How old a message is that counts as one of the latest, in steps. */
+/** The number of steps for which a message counts as recent. */
 const LATEST = 12;
 
-/** The actions by their type. */
 function byTypeOf<A extends Tagged>(actions: Iterable<A>): ReadonlyMap<string, readonly A[]> {
   const byType = new Map<string, A[]>();
   for (const action of actions) {
@@ -52,7 +51,7 @@ function byTypeOf<A extends Tagged>(actions: Iterable<A>): ReadonlyMap<string, r
   return byType;
 }
 
-/** One step: an action that is enabled and changes something; types first, so that a rare one is not lost among many. */
+/** Picks an enabled action that changes the state. Picks the type first, so that types with few instances get their turn. */
 function stepOf<S, A extends Tagged>(
   m: Model<S, A>,
   weights: Weights,
@@ -81,7 +80,7 @@ function stepOf<S, A extends Tagged>(
   return left[roll(left.length)];
 }
 
-/** Walks from the start, and what happened in them how often. A walk that goes wrong is told from the start: it is the next scenario. */
+/** Runs the walks and counts the actions by type. A failure prints every step, so that it can become a scenario test. */
 export function walk<S, A extends Tagged>(walks: Walks<S, A>, seed = SEED): ReadonlyMap<string, number> {
   const { model, weights, violated, steps, numRuns, messageOf } = walks;
   const fired = new Map<string, number>();
@@ -115,12 +114,12 @@ export function walk<S, A extends Tagged>(walks: Walks<S, A>, seed = SEED): Read
   return fired;
 }
 
-/** So many times walks are begun again until everything has happened. */
+/** The maximum number of batches in `walkUntil`. */
 const BATCHES = 10;
 
 /**
- * Walks until each of these types has fired more than `often` times, as chance decides how soon it does; that it does is what is to be
- * expected of what comes back. Walks in which nothing of it happens would keep every property as well.
+ * Repeats walks until each type has fired more than `often` times, or the batches run out. Callers should check the
+ * counts, because walks that do nothing also satisfy every property.
  */
 export function walkUntil<S, A extends Tagged>(walks: Walks<S, A>, types: readonly string[], often: number): ReadonlyMap<string, number> {
   const fired = new Map<string, number>();

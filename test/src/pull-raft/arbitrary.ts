@@ -1,6 +1,6 @@
 /**
- * Any message that is well-formed, and any state that has the right types: also those that no run reaches. Numbers are small enough to
- * meet each other, and now and then far beyond everything.
+ * Generators of well-formed messages and well-typed states, including unreachable states. Most numbers are small, so
+ * that they often collide, and a few are huge.
  */
 import fc from 'fast-check';
 import type { Entry, MemberMessage, Position, PositionMap, PullRaftMessage, PullRaftState } from '../../../src/pull-raft/index.ts';
@@ -42,13 +42,13 @@ const fields: fc.Arbitrary<PullRaftState> = fc.record({
   reading: fc.record({ queue: reads, batch: reads, round: number, acks: set }),
 });
 
-/** The state as one in which the member has written in its term, and s2 has reported all of it: chance alone seldom makes such. */
+/** Appends an entry of the current term that s2 has reported, because random states rarely contain such an entry. */
 function written(s: PullRaftState): PullRaftState {
   const log = [...s.log.slice(), { term: s.currentTerm }];
   return { ...s, log, lastPosition: { ...s.lastPosition, s2: { term: s.currentTerm, index: log.length } } };
 }
 
-/** A state that has the right types. In term 0, before the first, nobody stands, and nothing is written. */
+/** A well-typed state. Term 0 has no candidate and no primary. */
 export const anyState: fc.Arbitrary<PullRaftState> = fc.tuple(fields, fc.nat(3)).map(([s, n]) => {
   const isBeforeFirst = s.currentTerm === 0 && (s.state === 'Candidate' || s.state === 'Primary' || n === 0);
   const t = isBeforeFirst ? { ...s, currentTerm: 1 } : s;
@@ -79,7 +79,7 @@ const pullEntriesResponse = fc
   )
   .map(([m, syncSource]) => (syncSource === undefined ? m : { ...m, syncSource }));
 
-/** To s1 one message of each type that members send each other: for each handler its own. */
+/** One message to s1 for each handler. */
 const oneOfEach: fc.Arbitrary<readonly MemberMessage[]> = fc.tuple(
   fc.record({ type: fc.constant('RequestVoteRequest' as const), ...head, dryRun: fc.boolean(), position }),
   fc.record({ type: fc.constant('RequestVoteResponse' as const), ...head, dryRun: fc.boolean(), voteGranted: fc.boolean() }),
@@ -103,7 +103,7 @@ export const anyMessage: fc.Arbitrary<PullRaftMessage> = fc
   .tuple(oneOfEach, command, number, other, fc.nat(8))
   .map(([each, read, index, sender, n]) => each[n] ?? { type: 'ReadResponse', from: sender, term: 0, read, index });
 
-/** The message as one that the member can use, if any can: of its term, and the answer to what it would ask the sender. */
+/** Adapts a message so that the member probably accepts it: the term matches, and a response fits the current request. */
 function fitting(s: PullRaftState, m: MemberMessage): MemberMessage {
   if (m.type === 'PullEntriesRequest') return m;
   if (m.type !== 'PullEntriesResponse') return { ...m, term: s.currentTerm };
@@ -113,7 +113,7 @@ function fitting(s: PullRaftState, m: MemberMessage): MemberMessage {
   return { ...m, from: s.syncSource ?? m.from, term: s.currentTerm, index: s.log.length, entries: found, rollbackId };
 }
 
-/** A state, and for each handler a message; often such as the member can use, which is when most can happen. */
+/** A state and one message per handler. Most messages are adapted to the state, so that they pass the guards. */
 export const anyMeeting: fc.Arbitrary<readonly [PullRaftState, readonly MemberMessage[]]> = fc
   .tuple(anyState, oneOfEach, fc.integer({ min: 0, max: 2 }))
   .map(([s, messages, n]) => [s, n > 0 ? messages.map((m) => fitting(s, m)) : messages]);

@@ -1,4 +1,4 @@
-/** Commitment: what a primary commits, and how the others learn of it. */
+/** Tests which entries a primary commits, and how the other members learn the commit point. */
 import { describe, expect, it } from 'vitest';
 import { actions, HasCommittedInTerm, type Position, type PullRaftState } from '../../../src/pull-raft/index.ts';
 import {
@@ -17,20 +17,20 @@ import {
 
 const { AdvanceCommitPoint, HandleHeartbeatRequest, HandleHeartbeatResponse, HandlePullEntriesResponse, Rollback } = actions;
 
-/** A primary of term 3 that was told this of s2 and s3. */
+/** A primary of term 3 that knows these positions of s2 and s3. */
 function knowing(s2: Position, s3: Position = position(0, 0), changes: Partial<PullRaftState> = {}): PullRaftState {
   return primary(3, { log: entries(1, 2, 3, 3), lastPosition: positions({ s2, s3 }), ...changes });
 }
 
-/** Up to where the primary commits, if it does. */
+/** The commit point after AdvanceCommitPoint, or `undefined` if the action is disabled. */
 function committed(s: PullRaftState, config = c): Position | undefined {
   const result = AdvanceCommitPoint(config, 's1', s);
   if (result !== undefined) expect(result).toEqual({ state: { ...s, commitPoint: expect.any(Object) }, send: [] });
   return result?.state.commitPoint;
 }
 
-describe('the paper, commit: AdvanceCommitPoint', () => {
-  it('commits the newest entry of its term that a majority has reported, itself included', () => {
+describe('AdvanceCommitPoint (the paper, commit)', () => {
+  it('a primary commits the newest entry of its term that a majority has, counting itself', () => {
     expect(committed(knowing(position(3, 3)))).toEqual(position(3, 3));
     expect(committed(knowing(position(3, 4), position(3, 3)))).toEqual(position(3, 4));
   });
@@ -39,59 +39,59 @@ describe('the paper, commit: AdvanceCommitPoint', () => {
     expect(committed(knowing(position(0, 0)))).toBeUndefined();
   });
 
-  it('commits nothing twice, and never goes back', () => {
+  it('a primary moves its commit point only forward', () => {
     expect(committed(knowing(position(3, 3), position(0, 0), { commitPoint: position(3, 3) }))).toBeUndefined();
     expect(committed(knowing(position(3, 3), position(0, 0), { commitPoint: position(3, 4) }))).toBeUndefined();
     expect(committed(knowing(position(3, 4), position(0, 0), { commitPoint: position(3, 3) }))).toEqual(position(3, 4));
   });
 
-  it('only a primary commits by counting', () => {
+  it('only a primary commits an entry that a majority has reported', () => {
     const rest = { log: entries(3), lastPosition: positions({ s2: position(3, 1), s3: position(3, 1) }) };
     for (const s of [secondary({ currentTerm: 3, ...rest }), dryRunCandidate(3, rest), candidate(3, rest)])
       expect(committed(s)).toBeUndefined();
     expect(committed(primary(3, rest))).toEqual(position(3, 1));
   });
 
-  it('a position of the same term as the entry counts, and no other: who has a newer log need not have this entry', () => {
+  it('a reported position counts toward a commit only if it has the same term as the entry', () => {
     expect(committed(knowing(position(2, 4)))).toBeUndefined();
     expect(committed(knowing(position(4, 4), position(2, 9)))).toBeUndefined();
     expect(committed(knowing(position(2, 4), position(3, 4)))).toEqual(position(3, 4));
   });
 
-  it('a report from beyond its own log, as after a restart of another, commits no more than it has', () => {
+  it('a position reported beyond the primary’s log commits only up to the end of that log', () => {
     expect(committed(knowing(position(3, 9)))).toEqual(position(3, 4));
   });
 
-  it('members that do not vote report, and are not counted', () => {
+  it('the positions of non-voters do not count toward a commit', () => {
     const two = { ...c, voters: ['s1', 's2'] };
     expect(committed(knowing(position(0, 0), position(3, 4)), two)).toBeUndefined();
     expect(committed(knowing(position(3, 3), position(3, 4)), two)).toEqual(position(3, 3));
   });
 
-  it('by itself it commits at once', () => {
+  it('the primary of a single-member replica set commits without any report', () => {
     expect(committed(primary(1, { log: entries(1) }), { ...c, servers: ['s1'], voters: ['s1'] })).toEqual(position(1, 1));
   });
 });
 
-describe('Raft section 5.4.2, and the paper, commit: entries of older terms', () => {
-  it('are not committed by counting, however many have them', () => {
+describe('entries of older terms (Raft section 5.4.2, and the paper, commit)', () => {
+  it('a primary does not commit an entry of an older term, even if every member has it', () => {
     const s = primary(3, { log: entries(1, 2), lastPosition: positions({ s2: position(2, 2), s3: position(2, 2) }) });
     expect(committed(s)).toBeUndefined();
   });
 
-  it('not even by positions of its own term: what counts is the term of the entry that it has itself', () => {
+  it('reported positions of the current term do not commit an entry of an older term', () => {
     const s = primary(3, { log: entries(1, 2), lastPosition: positions({ s2: position(3, 2), s3: position(3, 2) }) });
     expect(committed(s)).toBeUndefined();
   });
 
-  it('come along with the first entry of the primary’s own term (the paper, catch-up)', () => {
+  it('committing the first entry of the primary’s term also commits the entries of older terms', () => {
     expect(committed(knowing(position(3, 3), position(3, 3)))).toEqual(position(3, 3));
     expect(HasCommittedInTerm(knowing(position(3, 3), position(0, 0), { commitPoint: position(3, 3) }))).toBe(true);
     expect(HasCommittedInTerm(knowing(position(3, 3), position(0, 0), { commitPoint: position(2, 2) }))).toBe(false);
   });
 });
 
-describe('SERVER-27123: the commit point by heartbeat', () => {
+describe('learning the commit point from a heartbeat (SERVER-27123)', () => {
   const s = secondary({ currentTerm: 3, log: entries(1, 2, 2) });
   const learned = (commitPoint: Position, changes: Partial<PullRaftState> = {}): readonly (Position | undefined)[] => {
     const member = { ...s, ...changes };
@@ -101,52 +101,52 @@ describe('SERVER-27123: the commit point by heartbeat', () => {
   };
   const both = (p: Position): readonly Position[] => [p, p];
 
-  it('is learned if it is of the term of the member’s own last entry', () => {
+  it('a member adopts a heartbeat’s commit point if its own last entry has the same term', () => {
     expect(learned(position(2, 2))).toEqual(both(position(2, 2)));
     expect(learned(position(2, 3))).toEqual(both(position(2, 3)));
   });
 
-  it('no further than the member’s log reaches (SERVER-39831)', () => {
+  it('a member caps a heartbeat’s commit point at the end of its own log (SERVER-39831)', () => {
     expect(learned(position(2, 7))).toEqual(both(position(2, 3)));
   });
 
-  it('not if it is of another term: the member cannot tell whether it is on the same branch', () => {
+  it('a member ignores a heartbeat’s commit point if its own last entry has a different term', () => {
     for (const p of [position(1, 1), position(3, 4), position(3, 1), position(0, 0)]) expect(learned(p)).toEqual(both(position(0, 0)));
   });
 
-  it('does not go back', () => {
+  it('a heartbeat never moves the commit point back', () => {
     expect(learned(position(2, 2), { commitPoint: position(2, 3) })).toEqual(both(position(2, 3)));
   });
 
-  it('with an empty log nothing is learned', () => {
+  it('a member with an empty log ignores a heartbeat’s commit point', () => {
     expect(learned(position(2, 2), { log: [] })).toEqual(both(position(0, 0)));
     expect(learned(position(0, 0), { log: [] })).toEqual(both(position(0, 0)));
   });
 });
 
-describe('SERVER-39831, and SERVER-39367: the commit point from the sync source', () => {
+describe('learning the commit point from the sync source (SERVER-39831, SERVER-39367)', () => {
   const s = secondary({ currentTerm: 3, log: entries(1), syncSource: 's2' });
 
-  it('is learned whatever its term: the member’s log is the beginning of its source’s', () => {
+  it('a member adopts its sync source’s commit point, even one of an older term', () => {
     const m = pulled(3, entries(1, 2, 3), 1, { commitPoint: position(3, 3) });
     expect(HandlePullEntriesResponse(c, s, m)?.state.commitPoint).toEqual(position(3, 3));
     const older = pulled(3, entries(1, 2, 3), 1, { commitPoint: position(1, 1) });
     expect(HandlePullEntriesResponse(c, s, older)?.state.commitPoint).toEqual(position(1, 1));
   });
 
-  it('no further than what the member got', () => {
+  it('a member caps its sync source’s commit point at the last entry that it received', () => {
     const m = { ...pulled(3, entries(1, 2), 1, { commitPoint: position(2, 3) }), position: position(3, 4) };
     expect(HandlePullEntriesResponse(c, s, m)?.state.commitPoint).toEqual(position(2, 2));
   });
 
-  it('not as long as the member’s log ends in an older term: what it has is committed only by what follows', () => {
+  it('a member ignores its sync source’s commit point while its own log ends in an older term', () => {
     const m = { ...pulled(3, entries(1, 2), 1, { commitPoint: position(3, 3) }), position: position(3, 3) };
     expect(HandlePullEntriesResponse(c, s, m)?.state.commitPoint).toEqual(position(0, 0));
     const known = { ...s, commitPoint: position(1, 1) };
     expect(HandlePullEntriesResponse(c, known, m)?.state.commitPoint).toBe(known.commitPoint);
   });
 
-  it('SERVER-54374: not from a source whose log does not meet the member’s own', () => {
+  it('a member ignores the commit point of a sync source whose log has diverged (SERVER-54374)', () => {
     const m = pulled(3, entries(2, 3), 1, { commitPoint: position(3, 2) });
     expect(HandlePullEntriesResponse(c, s, m)).toBeUndefined();
     expect(Rollback(c, s, m)?.state.commitPoint).toEqual(position(0, 0));

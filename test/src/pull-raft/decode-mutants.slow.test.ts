@@ -1,4 +1,4 @@
-/** What only resembles a message: 100,000 messages with something wrong inside, and data of any other kind. */
+/** Tests the decoder with 100,000 corrupted messages and with arbitrary data. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { decode, inputs, protocol } from '../../../src/pull-raft/index.ts';
@@ -9,18 +9,18 @@ import { anyMessage, anyState } from './arbitrary.ts';
 import { c } from './make.ts';
 import { isMessage, isState } from './shapes.ts';
 
-describe('what the fields of a message may hold', () => {
+describe('decoding corrupted messages', () => {
   testDecoding({ decode, isMessage, anyMessage });
 
-  it('a malformed message never reaches the core: what is read, and is from another member, has a defined outcome in any state', () => {
+  it('a corrupted message that the decoder accepts leaves the member’s state well-formed', () => {
     let reached = 0;
     fc.assert(
       fc.property(anyState, anyMessage, anyChange, (s, sent, change) => {
         const m = decode(mutated(sent, change));
         if (m === undefined || m.type === 'ReadResponse') return;
-        // After the last number that is exact no step could be.
+        // A step could not increment the largest safe integer.
         if (JSON.stringify(m).includes(String(Number.MAX_SAFE_INTEGER))) return;
-        // Who sends and who receives is the affair of whoever delivers.
+        // The caller of the core checks the sender and the receiver.
         if (m.to !== 's1' || !['s2', 's3'].includes(m.from)) return;
         deepFreeze([s, m]);
         for (const input of inputs(m)) expect(isState(protocol.step(c, 's1', s, input)?.state ?? s)).toBe(true);

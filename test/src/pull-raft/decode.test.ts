@@ -1,4 +1,4 @@
-/** What comes from the network is a message, exactly, or nothing. */
+/** The decoder returns a valid message or `undefined`. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { decode, type PullRaftMessage } from '../../../src/pull-raft/index.ts';
@@ -23,12 +23,12 @@ const one: readonly PullRaftMessage[] = [
 ];
 
 describe('decode', () => {
-  it.each(one.map((m) => [m.type, m] as const))('reads back what was sent: %s', (_, m) => {
+  it.each(one.map((m) => [m.type, m] as const))('decodes %s from JSON to an equal copy', (_, m) => {
     expect(decode(JSON.parse(JSON.stringify(m)))).toEqual(m);
     expect(decode(m)).not.toBe(m);
   });
 
-  it('any message, as it was sent', () => {
+  it('decodes every generated message from JSON unchanged', () => {
     fc.assert(
       fc.property(anyMessage, (m) => {
         expect(decode(JSON.parse(JSON.stringify(m)))).toEqual(m);
@@ -36,7 +36,7 @@ describe('decode', () => {
     );
   });
 
-  it('takes nothing that is not exactly a message', () => {
+  it('rejects a message with a corrupted value, or returns it unaltered', () => {
     const wrong = fc.constantFrom(undefined, null, -1, 0.5, Number.NaN, Infinity, 2 ** 53, [], {}, () => 1, Symbol('x'), [undefined]);
     fc.assert(
       fc.property(anyMessage, fc.nat(), wrong, (m, n, value) => {
@@ -49,18 +49,18 @@ describe('decode', () => {
     );
   });
 
-  it.each(one.map((m) => [m.type, m] as const))('takes no message with a field more or less: %s', (_, m) => {
+  it.each(one.map((m) => [m.type, m] as const))('rejects %s with an extra field or without a required field', (_, m) => {
     expect(decode({ ...m, extra: 1 })).toBeUndefined();
     expect(decode({ ...m, [Symbol('extra')]: 1 })).toBeUndefined();
     for (const gone of Object.keys(m)) {
       const rest = decode(Object.fromEntries(Object.entries(m).filter(([key]) => key !== gone)));
-      // Only whom the source pulls from may be left out: it pulls from nobody.
+      // Only syncSource is optional, because the sender may have no sync source.
       if (gone === 'syncSource') expect(rest).toBeDefined();
       else expect([gone, rest]).toEqual([gone, undefined]);
     }
   });
 
-  it('takes no message of another type', () => {
+  it('rejects a message whose type is unknown or does not match its fields', () => {
     for (const type of ['', 'Timeout', 'constructor', '__proto__', 'RequestVote', 1, null, undefined])
       expect(decode({ ...stepUp(1), type })).toBeUndefined();
     for (const { type } of one) {
@@ -68,7 +68,7 @@ describe('decode', () => {
     }
   });
 
-  it('takes nothing that is inherited or computed', () => {
+  it('rejects a message with inherited fields or getters', () => {
     const m = stepUp(1);
     expect(decode(Object.create(m))).toBeUndefined();
     expect(decode(Object.assign(Object.create({ term: 1 }), { type: m.type, to: m.to, from: m.from }))).toBeUndefined();
@@ -84,7 +84,7 @@ describe('decode', () => {
     expect(decode(Object.assign([], m))).toBeUndefined();
   });
 
-  it('takes a position that is one: before the first entry there is no term, and after it there is one', () => {
+  it('accepts a position only if its term and index are both 0 or both positive integers', () => {
     const at = (term: unknown, index: unknown): unknown => decode({ ...requestVote(1), position: { term, index } });
     expect(at(0, 0)).toBeDefined();
     expect(at(1, 1)).toBeDefined();
@@ -100,22 +100,22 @@ describe('decode', () => {
     expect(decode({ ...requestVote(1), position: { term: 1, index: 1, more: 1 } })).toBeUndefined();
   });
 
-  it('takes a query only without a term: it has none', () => {
+  it('rejects a pull request or read response whose term is not 0', () => {
     expect(decode(pull(1))).toBeDefined();
     expect(decode({ ...pull(1), term: 1 })).toBeUndefined();
     expect(decode({ ...read, term: 1 })).toBeUndefined();
-    // A report may have none, as where SERVER-22136 is not mended.
+    // A position report may have term 0, as it did before the fix for SERVER-22136.
     expect(decode({ ...report(0, {}) })).toBeDefined();
   });
 
-  it('takes entries that are some: a term, and a command or none', () => {
+  it('accepts an entry only with a positive term and an optional string value', () => {
     const of = (found: unknown): unknown => decode({ ...answer, entries: found });
     expect(of([noop(1), { term: 1, value: '' }])).toBeDefined();
     for (const entry of [noop(0), { term: 1, value: undefined }, { term: 1, value: 1 }, { term: 1, type: 'noop' }, { value: 'x' }, null])
       expect(of([entry])).toBeUndefined();
   });
 
-  it('takes no array with a hole or with a name', () => {
+  it('rejects a sparse array, an array with extra properties and an array-like object', () => {
     const of = (found: unknown): unknown => decode({ ...answer, entries: found });
     expect(of([])).toBeDefined();
     expect(of(new Array(1))).toBeUndefined();
@@ -123,7 +123,7 @@ describe('decode', () => {
     expect(of({ 0: noop(1), length: 1 })).toBeUndefined();
   });
 
-  it('takes positions by names, of whatever members', () => {
+  it('accepts positions only as a plain object keyed by non-empty member names', () => {
     const of = (found: unknown): unknown => decode({ ...report(1, {}), positions: found });
     expect(of({})).toBeDefined();
     expect(of({ s9: position(1, 1) })).toBeDefined();
@@ -136,7 +136,7 @@ describe('decode', () => {
     expect(Object.getPrototypeOf(Reflect.get(Object(of(strange)), 'positions'))).toBe(Object.prototype);
   });
 
-  it('takes names that are some', () => {
+  it('rejects a member name that is empty or not a string', () => {
     for (const key of ['to', 'from']) {
       expect(decode({ ...stepUp(1), [key]: '' })).toBeUndefined();
       expect(decode({ ...stepUp(1), [key]: 1 })).toBeUndefined();

@@ -1,4 +1,4 @@
-/** Elections: each rule, where it lets something happen and where it does not. */
+/** Tests each election action, both enabled and disabled. */
 import { describe, expect, it } from 'vitest';
 import { actions, type PullRaftConfig } from '../../../src/pull-raft/index.ts';
 import {
@@ -22,10 +22,10 @@ const without: PullRaftConfig = { ...c, dryRun: false };
 /** s3 replicates and reports, and does not vote. */
 const twoVote: PullRaftConfig = { ...c, voters: ['s1', 's2'] };
 
-describe('the paper, dry run, and thesis 9.6: Timeout', () => {
+describe('Timeout (the paper, dry run, and thesis 9.6)', () => {
   const s = secondary({ currentTerm: 2, votedFor: 's2', log: entries(1, 2), syncSource: 's2', cursor: 0, commitPoint: position(1, 1) });
 
-  it('asks first, and changes neither its term nor its vote nor its sync source', () => {
+  it('a timeout starts a dry run without changing the term, vote or sync source', () => {
     const ask = { type: 'RequestVoteRequest', from: 's1', term: 2, dryRun: true, position: position(2, 2) };
     expect(Timeout(c, 's1', s)).toEqual({
       state: { ...s, state: 'DryRunCandidate', votesGranted: ['s1'] },
@@ -36,31 +36,31 @@ describe('the paper, dry run, and thesis 9.6: Timeout', () => {
     });
   });
 
-  it('asks again; what it was promised before is forgotten, and nothing else changes', () => {
+  it('a timeout during a dry run discards the collected votes and changes nothing else', () => {
     expect(Timeout(c, 's1', dryRunCandidate(2, { votesGranted: ['s1', 's2'] }))?.state).toEqual(dryRunCandidate(2));
     const t = dryRunCandidate(2);
     expect(Timeout(c, 's1', t)?.state).toBe(t);
   });
 
-  it('a candidate that nobody elected asks again before it raises its term once more', () => {
+  it('a candidate that times out starts another dry run instead of raising its term', () => {
     const t = candidate(2, { votesGranted: ['s1', 's2'] });
     expect(Timeout(c, 's1', t)?.state).toEqual({ ...t, state: 'DryRunCandidate', votesGranted: ['s1'] });
   });
 
-  it('a primary has no election timer, written or not', () => {
+  it('a primary never has an election timeout, before or after its first entry', () => {
     for (const t of [primary(2), primary(2, { log: entries(2) })]) {
       expect(Timeout(c, 's1', t)).toBeUndefined();
       expect(Timeout(without, 's1', t)).toBeUndefined();
     }
   });
 
-  it('asks voters only, and whoever does not vote does not stand', () => {
+  it('a member requests votes only from voters, and a non-voter never starts an election', () => {
     expect(Timeout(twoVote, 's1', secondary())?.send.map((m) => m.to)).toEqual(['s2']);
     expect(Timeout(twoVote, 's3', secondary())).toBeUndefined();
     expect(Timeout({ ...twoVote, dryRun: false }, 's3', secondary())).toBeUndefined();
   });
 
-  it('within the bounds of a model, and without bounds always', () => {
+  it('a model’s `electable` bound limits who can time out in each term', () => {
     const electable = [['s1'], ['s2']];
     expect(Timeout(bounded({ electable }), 's1', secondary())).toBeDefined();
     expect(Timeout(bounded({ electable }), 's1', secondary({ currentTerm: 1 }))).toBeUndefined();
@@ -69,8 +69,8 @@ describe('the paper, dry run, and thesis 9.6: Timeout', () => {
   });
 });
 
-describe('Raft section 5.2, leader election: Timeout without the dry run', () => {
-  it('increments its term, votes for itself, and asks all the others with its last position', () => {
+describe('Timeout without the dry run (Raft section 5.2, leader election)', () => {
+  it('without dry runs, a member that times out raises its term, votes for itself and requests votes', () => {
     const s = secondary({ currentTerm: 2, votedFor: 's2', log: entries(1, 2), syncSource: 's3', cursor: 1 });
     const ask = { type: 'RequestVoteRequest', from: 's1', term: 3, dryRun: false, position: position(2, 2) };
     expect(Timeout(without, 's1', s)).toEqual({
@@ -82,13 +82,13 @@ describe('Raft section 5.2, leader election: Timeout without the dry run', () =>
     });
   });
 
-  it('a candidate that nobody elected starts the next election', () => {
+  it('without dry runs, a candidate that times out starts an election in the next term', () => {
     expect(Timeout(without, 's1', candidate(2, { votesGranted: ['s1', 's2'] }))?.state).toEqual(candidate(3));
   });
 });
 
-describe('the paper, dry run, and thesis 9.6: BecomeCandidate', () => {
-  it('a majority would elect it: now it stands in the next term, and asks again', () => {
+describe('BecomeCandidate (the paper, dry run, and thesis 9.6)', () => {
+  it('a member that wins the dry run becomes a candidate in the next term and requests votes', () => {
     const s = dryRunCandidate(2, { votedFor: 's3', votesGranted: ['s1', 's2'], log: entries(2), syncSource: 's2' });
     const result = BecomeCandidate(c, 's1', s);
     expect(result?.state).toEqual(candidate(3, { log: s.log, syncSource: 's2' }));
@@ -98,31 +98,31 @@ describe('the paper, dry run, and thesis 9.6: BecomeCandidate', () => {
     ]);
   });
 
-  it('not without a majority of the voters', () => {
+  it('BecomeCandidate requires dry-run votes from a majority of the voters', () => {
     expect(BecomeCandidate(c, 's1', dryRunCandidate(2))).toBeUndefined();
     expect(BecomeCandidate(twoVote, 's1', dryRunCandidate(2, { votesGranted: ['s1', 's3'] }))).toBeUndefined();
     expect(BecomeCandidate(twoVote, 's1', dryRunCandidate(2, { votesGranted: ['s1', 's2'] }))).toBeDefined();
   });
 
-  it('not in another role', () => {
+  it('BecomeCandidate is disabled outside a dry run', () => {
     const votesGranted = ['s1', 's2', 's3'];
     for (const s of [secondary({ votesGranted }), candidate(2, { votesGranted }), primary(2, { votesGranted })])
       expect(BecomeCandidate(c, 's1', s)).toBeUndefined();
   });
 
-  it('within the bounds of a model it has been asked already whether it may stand', () => {
+  it('BecomeCandidate is enabled for a member that the model makes electable in the next term', () => {
     const one = bounded({ electable: [['s1'], []] });
     expect(BecomeCandidate(one, 's1', dryRunCandidate(0, { votesGranted: ['s1', 's2'] }))).toBeDefined();
   });
 });
 
-describe('Raft section 5.1: UpdateTerm', () => {
-  it('a higher term is adopted: the member is a secondary, its vote is free, and the message stays for its own action', () => {
+describe('UpdateTerm (Raft section 5.1)', () => {
+  it('a higher term makes the member a secondary with no vote, and the message stays to be handled', () => {
     for (const s of [secondary({ currentTerm: 2, votedFor: 's2' }), dryRunCandidate(2), candidate(2)])
       expect(UpdateTerm(s, 4)).toEqual({ state: secondary({ currentTerm: 4 }), send: [], keep: true });
   });
 
-  it('a primary steps down, and drops its reads; its log, sync source and what it knows stay (SERVER-22136)', () => {
+  it('a primary that sees a higher term steps down and drops its reads, but keeps its log and positions', () => {
     const known = { log: entries(1, 2), commitPoint: position(1, 1), lastPosition: positions({ s2: position(2, 2) }), rollbackId: 3 };
     const s = primary(2, {
       ...known,
@@ -133,23 +133,23 @@ describe('Raft section 5.1: UpdateTerm', () => {
     expect(UpdateTerm(s, 3)?.state).toEqual(secondary({ currentTerm: 3, ...known, syncSource: 's3', cursor: 1 }));
   });
 
-  it('its own term and older ones change nothing', () => {
+  it('UpdateTerm is disabled for the current term and older terms', () => {
     for (const t of [0, 1, 2]) expect(UpdateTerm(candidate(2), t)).toBeUndefined();
   });
 });
 
-describe('Raft Figure 2, RequestVote, and section 5.4.1: HandleRequestVoteRequest', () => {
+describe('HandleRequestVoteRequest (Raft Figure 2, RequestVote, and section 5.4.1)', () => {
   const yes = { type: 'RequestVoteResponse', to: 's2', from: 's1', term: 2, dryRun: false, voteGranted: true };
   const no = { ...yes, voteGranted: false };
 
-  it('an old term gets no vote, and is told of the new one', () => {
+  it('a vote request of an older term is refused with the current term', () => {
     const s = secondary({ currentTerm: 2 });
     const result = HandleRequestVoteRequest('s1', s, requestVote(1, position(1, 9)));
     expect(result).toEqual({ state: s, send: [no] });
     expect(result?.state).toBe(s);
   });
 
-  it('the first that asks gets the vote, and gets it again if it asks again, since the answer may be lost', () => {
+  it('the first candidate to ask gets the vote, and gets it again if it repeats the request', () => {
     const s = secondary({ currentTerm: 2 });
     const voted = secondary({ currentTerm: 2, votedFor: 's2' });
     expect(HandleRequestVoteRequest('s1', s, requestVote(2))).toEqual({ state: voted, send: [yes] });
@@ -158,18 +158,18 @@ describe('Raft Figure 2, RequestVote, and section 5.4.1: HandleRequestVoteReques
     expect(again?.state).toBe(voted);
   });
 
-  it('nobody else does: not after a vote for another, nor for itself', () => {
+  it('a member that has voted refuses other candidates in the same term', () => {
     for (const s of [secondary({ currentTerm: 2, votedFor: 's3' }), candidate(2), primary(2)])
       expect(HandleRequestVoteRequest('s1', s, requestVote(2, position(9, 9)))).toEqual({ state: s, send: [no] });
   });
 
   it.each([
-    ['the later last term wins, however short the log', position(3, 1), true],
-    ['the earlier last term loses, however long the log', position(1, 9), false],
-    ['the same last term: the longer log wins', position(2, 4), true],
-    ['the same last term: an equal log is enough', position(2, 3), true],
-    ['the same last term: the shorter log loses', position(2, 2), false],
-    ['an empty log loses', position(0, 0), false],
+    ['a candidate with a later last term gets the vote, even with a shorter log', position(3, 1), true],
+    ['a candidate with an earlier last term is refused, even with a longer log', position(1, 9), false],
+    ['a candidate with the same last term and a longer log gets the vote', position(2, 4), true],
+    ['a candidate with an equal log gets the vote', position(2, 3), true],
+    ['a candidate with the same last term and a shorter log is refused', position(2, 2), false],
+    ['a candidate with an empty log is refused by a voter that has entries', position(0, 0), false],
   ])('%s', (_, last, voteGranted) => {
     const s = secondary({ currentTerm: 2, log: entries(1, 2, 2) });
     const result = HandleRequestVoteRequest('s1', s, requestVote(2, last));
@@ -177,12 +177,12 @@ describe('Raft Figure 2, RequestVote, and section 5.4.1: HandleRequestVoteReques
     expect(result?.state.votedFor).toBe(voteGranted ? 's2' : undefined);
   });
 
-  it('a request of a new term waits for UpdateTerm, in a dry run as well (Raft section 5.1)', () => {
+  it('a vote request of a newer term is not handled before UpdateTerm, even in a dry run', () => {
     for (const dryRun of [false, true])
       expect(HandleRequestVoteRequest('s1', secondary({ currentTerm: 2 }), requestVote(3, position(0, 0), { dryRun }))).toBeUndefined();
   });
 
-  it('SERVER-114780: after a vote in a higher term there is none left in a lower one', () => {
+  it('after voting in a higher term, a member refuses to vote in a lower term (SERVER-114780)', () => {
     const voted = HandleRequestVoteRequest('s1', secondary({ currentTerm: 3 }), requestVote(3, position(0, 0), { from: 's3' }));
     if (voted === undefined) throw new Error('no answer');
     const late = HandleRequestVoteRequest('s1', voted.state, requestVote(2, position(9, 9)));
@@ -191,11 +191,11 @@ describe('Raft Figure 2, RequestVote, and section 5.4.1: HandleRequestVoteReques
   });
 });
 
-describe('the paper, dry run: HandleRequestVoteRequest', () => {
+describe('HandleRequestVoteRequest (the paper, dry run)', () => {
   const asks = (term: number, last = position(2, 2)) => requestVote(term, last, { dryRun: true });
   const would = { type: 'RequestVoteResponse', to: 's2', from: 's1', term: 2, dryRun: true, voteGranted: true };
 
-  it('nothing is promised: only a reply is sent, even if the vote of this term is given', () => {
+  it('a member grants a dry-run vote without changing its state, even if it has already voted', () => {
     for (const s of [secondary({ currentTerm: 2 }), secondary({ currentTerm: 2, votedFor: 's3' }), candidate(2), primary(2)]) {
       const result = HandleRequestVoteRequest('s1', s, asks(2));
       expect(result?.send).toEqual([would]);
@@ -203,17 +203,17 @@ describe('the paper, dry run: HandleRequestVoteRequest', () => {
     }
   });
 
-  it('no to an old term, and no to a log that is behind', () => {
+  it('a member refuses a dry-run vote to a candidate with an older term or a stale log', () => {
     const s = secondary({ currentTerm: 2, log: entries(1, 2, 2) });
     for (const m of [asks(1, position(2, 9)), asks(2)])
       expect(HandleRequestVoteRequest('s1', s, m)).toEqual({ state: s, send: [{ ...would, voteGranted: false }] });
   });
 });
 
-describe('Raft section 5.2, and the paper, dry run: HandleRequestVoteResponse', () => {
+describe('HandleRequestVoteResponse (Raft section 5.2, and the paper, dry run)', () => {
   const dry = { dryRun: true };
 
-  it('collects votes, each once, whatever the order they come in', () => {
+  it('a candidate counts each vote once, in any order of arrival', () => {
     for (const [s, changes] of [
       [candidate(2), {}],
       [dryRunCandidate(2), dry],
@@ -227,25 +227,25 @@ describe('Raft section 5.2, and the paper, dry run: HandleRequestVoteResponse', 
   });
 
   it.each([
-    ['a refusal', candidate(2), vote(2, false)],
-    ['a refusal in a dry run', dryRunCandidate(2), vote(2, false, dry)],
+    ['a refused vote', candidate(2), vote(2, false)],
+    ['a refused dry-run vote', dryRunCandidate(2), vote(2, false, dry)],
     ['a vote of an old term', candidate(2), vote(1, true)],
     ['a vote of a new term', candidate(2), vote(3, true)],
-    ['a promise of an old term', dryRunCandidate(2), vote(1, true, dry)],
-    ['a promise that comes when it stands already', candidate(2), vote(2, true, dry)],
-    ['a vote that comes when it asks again whether it would be elected', dryRunCandidate(2), vote(2, true)],
-    ['a vote that comes when it is primary already', primary(2), vote(2, true)],
-    ['a vote that comes when it is a secondary', secondary({ currentTerm: 2 }), vote(2, true)],
-    ['a promise that comes when it is a secondary', secondary({ currentTerm: 2 }), vote(2, true, dry)],
-  ])('%s counts for nothing', (_, s, m) => {
+    ['a dry-run vote of an old term', dryRunCandidate(2), vote(1, true, dry)],
+    ['a dry-run vote that reaches a real candidate', candidate(2), vote(2, true, dry)],
+    ['a real vote that arrives during a dry run', dryRunCandidate(2), vote(2, true)],
+    ['a vote that reaches a primary', primary(2), vote(2, true)],
+    ['a vote that reaches a secondary', secondary({ currentTerm: 2 }), vote(2, true)],
+    ['a dry-run vote that reaches a secondary', secondary({ currentTerm: 2 }), vote(2, true, dry)],
+  ])('the vote count ignores %s', (_, s, m) => {
     expect(HandleRequestVoteResponse(s, m)).toBeUndefined();
   });
 });
 
-describe('Raft section 5.2, and the paper, elections: BecomePrimary', () => {
+describe('BecomePrimary (Raft section 5.2, and the paper, elections)', () => {
   const votesGranted = ['s1', 's2'];
 
-  it('a majority makes a primary: it writes nothing yet, and keeps its sync source to catch up', () => {
+  it('a candidate with a majority becomes primary, writes nothing yet and keeps its sync source', () => {
     const s = candidate(2, {
       votesGranted,
       log: entries(1, 1),
@@ -257,7 +257,7 @@ describe('Raft section 5.2, and the paper, elections: BecomePrimary', () => {
     expect(BecomePrimary(c, s)).toEqual({ state: { ...s, state: 'Primary', votesGranted: [], lastPosition: positions() }, send: [] });
   });
 
-  it('half of the voters are no majority, and members that do not vote do not count', () => {
+  it('BecomePrimary requires more than half of the voters, and ignores non-voters', () => {
     expect(BecomePrimary(c, candidate(2))).toBeUndefined();
     expect(BecomePrimary(twoVote, candidate(2, { votesGranted: ['s1', 's3'] }))).toBeUndefined();
     expect(BecomePrimary(twoVote, candidate(2, { votesGranted }))).toBeDefined();
@@ -265,12 +265,12 @@ describe('Raft section 5.2, and the paper, elections: BecomePrimary', () => {
     expect(BecomePrimary({ ...c, servers: four, voters: four }, candidate(2, { votesGranted }))).toBeUndefined();
   });
 
-  it('only a candidate is elected: promises of a dry run make no primary, and votes do not outlast the election', () => {
+  it('only a candidate can become primary, whatever votes the member has collected', () => {
     for (const s of [secondary({ votesGranted }), dryRunCandidate(2, { votesGranted }), primary(2, { votesGranted })])
       expect(BecomePrimary(c, s)).toBeUndefined();
   });
 
-  it('by itself it is a majority of one', () => {
+  it('the only member of a replica set becomes primary with its own vote', () => {
     expect(BecomePrimary({ ...c, servers: ['s1'], voters: ['s1'] }, candidate(1))).toBeDefined();
   });
 });

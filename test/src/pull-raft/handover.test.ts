@@ -5,26 +5,26 @@ import { bounded, c, candidate, dryRunCandidate, entries, position, positions, p
 
 const { HandleStepUpRequest, LoseQuorum, StepDown } = actions;
 
-describe('the paper, handover, and thesis 3.10: StepDown', () => {
+describe('StepDown (the paper, handover, and thesis 3.10)', () => {
   const log = entries(1, 2);
   const lastPosition = positions({ s2: position(2, 2), s3: position(2, 1) });
   const s = primary(2, { log, lastPosition, commitPoint: position(2, 2), reading: reading({ queue: ['r1'], round: 2 }) });
 
-  it('the primary is a secondary of its own term, drops its reads, and tells its successor to stand', () => {
+  it('on a handover, the primary steps down, drops its reads and tells its successor to run for election', () => {
     expect(StepDown(c, 's1', s, 's2')).toEqual({
       state: { ...s, state: 'Secondary', reading: reading() },
       send: [{ type: 'StepUpRequest', to: 's2', from: 's1', term: 2 }],
     });
   });
 
-  it('only to one that has all of its log', () => {
+  it('a primary hands over only to a member that has its whole log', () => {
     expect(StepDown(c, 's1', s, 's3')).toBeUndefined();
     expect(StepDown(c, 's1', { ...s, log: entries(1, 2, 2) }, 's2')).toBeUndefined();
-    // An older position at the same index is another log.
+    // An older term at the same index means a different log.
     expect(StepDown(c, 's1', { ...s, lastPosition: positions({ s2: position(1, 2) }) }, 's2')).toBeUndefined();
   });
 
-  it('to another voter: not to itself, not to one that does not vote, not to a stranger', () => {
+  it('a primary cannot hand over to itself, a non-voter or an unknown server', () => {
     const known = {
       ...s,
       lastPosition: { ...positions({ s1: position(2, 2), s2: position(2, 2), s3: position(2, 2) }), s4: position(2, 2) },
@@ -34,7 +34,7 @@ describe('the paper, handover, and thesis 3.10: StepDown', () => {
     expect(['s1', 's2', 's3', 's4'].filter((j) => StepDown(two, 's1', known, j) !== undefined)).toEqual(['s2']);
   });
 
-  it('only a primary that writes: one that is only elected has nothing to hand over', () => {
+  it('only a primary that has written an entry in its term can hand over', () => {
     for (const t of [
       secondary({ currentTerm: 2, log, lastPosition }),
       dryRunCandidate(2, { log, lastPosition }),
@@ -43,20 +43,20 @@ describe('the paper, handover, and thesis 3.10: StepDown', () => {
       expect(StepDown(c, 's1', t, 's2')).toBeUndefined();
     const elected = primary(3, { log, lastPosition });
     expect(StepDown(c, 's1', elected, 's2')).toBeUndefined();
-    // Nor one whose log is empty, as that of everybody.
+    // This also holds when all logs are empty, and therefore equal.
     expect(StepDown(c, 's1', primary(1), 's2')).toBeUndefined();
   });
 
-  it('within the bounds of a model', () => {
+  it('a model’s `successor` bound limits the target of a handover', () => {
     expect(StepDown(bounded({ successor: ['s3'] }), 's1', s, 's2')).toBeUndefined();
     expect(StepDown(bounded({ successor: ['s2'] }), 's1', s, 's2')).toBeDefined();
   });
 });
 
-describe('the paper, handover, and thesis 3.10: HandleStepUpRequest', () => {
+describe('HandleStepUpRequest (the paper, handover, and thesis 3.10)', () => {
   const s = secondary({ currentTerm: 2, votedFor: 's2', log: entries(1, 2), syncSource: 's2', cursor: 0 });
 
-  it('the member stands at once, with or without the dry run (the paper, dry run)', () => {
+  it('a step-up request starts an election immediately and skips the dry run', () => {
     for (const dryRun of [false, true]) {
       const result = HandleStepUpRequest({ ...c, dryRun }, 's1', s, stepUp(2));
       expect(result?.state).toEqual(candidate(3, { log: s.log, syncSource: 's2', cursor: 0 }));
@@ -67,22 +67,22 @@ describe('the paper, handover, and thesis 3.10: HandleStepUpRequest', () => {
     }
   });
 
-  it('not for a primary of another term: an old request, or one before UpdateTerm (Raft section 5.1)', () => {
+  it('a step-up request of a different term is not handled', () => {
     for (const term of [1, 3]) expect(HandleStepUpRequest(c, 's1', s, stepUp(term))).toBeUndefined();
   });
 
-  it('not in another role: a duplicate that comes when it stands already does nothing', () => {
+  it('only a secondary handles a step-up request', () => {
     for (const t of [dryRunCandidate(2), candidate(2), primary(2)]) expect(HandleStepUpRequest(c, 's1', t, stepUp(2))).toBeUndefined();
   });
 
-  it('only one that votes stands, and within the bounds of a model', () => {
+  it('a member ignores a step-up request if it is a non-voter or not electable in the model', () => {
     expect(HandleStepUpRequest({ ...c, voters: ['s2', 's3'] }, 's1', s, stepUp(2))).toBeUndefined();
     expect(HandleStepUpRequest(bounded({ electable: [['s1'], ['s1'], ['s2']] }), 's1', s, stepUp(2))).toBeUndefined();
     expect(HandleStepUpRequest(bounded({ electable: [[], [], ['s1']] }), 's1', s, stepUp(2))).toBeDefined();
   });
 });
 
-describe('thesis 6.2: LoseQuorum', () => {
+describe('LoseQuorum (thesis 6.2)', () => {
   const checking = { ...c, checkQuorum: true };
   const s = primary(2, { log: entries(1, 2), commitPoint: position(2, 2), reading: reading({ queue: ['r1'], round: 2 }) });
 
@@ -90,13 +90,13 @@ describe('thesis 6.2: LoseQuorum', () => {
     expect(LoseQuorum(checking, 's1', s, [])).toEqual({ state: { ...s, state: 'Secondary', reading: reading() }, send: [] });
   });
 
-  it('counts the primary itself once, and does not count non-voters', () => {
+  it('the quorum check counts the primary itself once, and does not count non-voters', () => {
     expect(LoseQuorum(checking, 's1', s, ['s3'])).toBeUndefined();
     expect(LoseQuorum(checking, 's1', s, ['s1'])?.state.state).toBe('Secondary');
     expect(LoseQuorum({ ...checking, voters: ['s1', 's2'] }, 's1', s, ['s3'])?.state.state).toBe('Secondary');
   });
 
-  it('is off by default, and only for primaries', () => {
+  it('LoseQuorum is off by default, and applies only to primaries', () => {
     expect(LoseQuorum(c, 's1', s, [])).toBeUndefined();
     expect(LoseQuorum(checking, 's1', candidate(2), [])).toBeUndefined();
   });

@@ -1,4 +1,4 @@
-/** The history variables: what they see, and that they see nothing where nothing happens. */
+/** Tests what the history variables record. */
 import { describe, expect, it } from 'vitest';
 import { actions, initHistory, invariants, stepProperties } from '../../../src/pull-raft/index.ts';
 import { deepFreeze } from '../freeze.ts';
@@ -15,7 +15,7 @@ function led(): Play {
   return p;
 }
 
-/** And its first entry is committed. */
+/** As `led`, with the first entry committed. */
 function committed(): Play {
   const p = led();
   p.replicate('s1', 's2');
@@ -23,11 +23,11 @@ function committed(): Play {
 }
 
 describe('the history', () => {
-  it('at first holds nothing: for each term an empty log, for each read that it was not asked for', () => {
+  it('the initial history has no elections, entries or reads', () => {
     expect(initHistory(c)).toEqual({ elections: [], written: [[], [], []], committed: [], asked: { r1: -1, r2: -1 } });
   });
 
-  it('holds who was elected, what was written and committed, and how much of it when a read was asked for', () => {
+  it('the history records elections, written and committed entries, and the commit index at each read', () => {
     const p = committed();
     p.act({ type: 'ClientRequest', i: 's1', v: 'v1' });
     p.act({ type: 'ClientRead', i: 's1', r: 'r1' });
@@ -40,20 +40,20 @@ describe('the history', () => {
     });
   });
 
-  it('has what a primary caught up on among what it wrote', () => {
+  it('the log recorded for a term includes the primary’s entries of earlier terms', () => {
     const p = committed();
     p.lead('s2', 's3');
     expect(p.state.history.written).toEqual([[{ term: 1 }], [{ term: 1 }, { term: 2 }], []]);
   });
 
-  it('has no read asked for twice', () => {
+  it('the same read cannot be requested twice', () => {
     const p = committed();
     p.act({ type: 'ClientRead', i: 's1', r: 'r1' });
     expect(p.may({ type: 'ClientRead', i: 's1', r: 'r1' })).toBe(false);
     expect(p.may({ type: 'ClientRead', i: 's1', r: 'r2' })).toBe(true);
   });
 
-  it('is the same object after a step that is none of its business, and so is the state after one that changes nothing', () => {
+  it('a step that leaves the history or the state unchanged returns the same object', () => {
     const p = committed();
     const s = deepFreeze(p.state);
     const m = model(c);
@@ -63,7 +63,7 @@ describe('the history', () => {
     expect(m.next(s, { type: 'Restart', i: 's3' })).toBe(s);
   });
 
-  it('sees an entry replaced that was committed', () => {
+  it('the history records the new entry when a committed entry is replaced', () => {
     const { state: s } = committed();
     const other = { term: 2 };
     const before = member(s, 's1');
@@ -79,7 +79,7 @@ describe('the history', () => {
     ]);
   });
 
-  it('keeps what was committed before, with the term in which it was, where a primary commits it again', () => {
+  it('an entry keeps the term of its first commit when a later primary commits it again', () => {
     const p = committed();
     p.lead('s2', 's3');
     p.pull('s2', 's3');
@@ -93,7 +93,7 @@ describe('the history', () => {
 });
 
 describe('the properties', () => {
-  it('are not the actions', () => {
+  it('no property has the name of an action', () => {
     expect(Object.keys(actions).filter((name) => name in invariants || name in stepProperties)).toEqual([]);
   });
 });

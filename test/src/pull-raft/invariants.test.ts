@@ -1,4 +1,4 @@
-/** Each invariant and property against a state, or a step, that violates it: one that cannot fail says nothing. */
+/** Tests each property against a state or step that violates it, because a property that cannot fail checks nothing. */
 import { describe, expect, it } from 'vitest';
 import {
   invariants,
@@ -32,7 +32,7 @@ function story(): Play {
 const { c, state: first } = story();
 const one = deepFreeze(first);
 
-/** What a test changes of it. */
+/** A test's changes to that state. */
 interface Changes {
   readonly members?: Readonly<Record<string, Partial<PullRaftState>>>;
   readonly history?: Partial<PullRaftHistory>;
@@ -49,7 +49,7 @@ const known = one.history.committed;
 const log = one.processes.s1?.log.slice() ?? [];
 const answer = (index: number): PullRaftMessage => ({ type: 'ReadResponse', from: 's1', term: 0, read: 'r1', index });
 
-/** A read that a primary has taken. */
+/** A read that waits on a primary. */
 const waiting: PullRaftState['reading'] = { queue: ['r1'], batch: [], round: 0, acks: [] };
 
 /** States that violate an invariant, each in another way. */
@@ -115,14 +115,14 @@ const wrong: Readonly<Record<string, readonly Changes[]>> = {
   ],
 };
 
-/** Steps that violate a property, from the one state. */
+/** Steps from the state `one` that violate a property. */
 const wrongSteps: Readonly<Record<string, readonly Changes[]>> = {
   MonotonicTerm: [{ members: { s3: { currentTerm: 0 } } }],
   VoteIsFinal: [{ members: { s3: { votedFor: undefined } } }, { members: { s3: { votedFor: 's2' } } }],
   TermNeedsMajority: [{ members: { s3: { currentTerm: 5 } } }],
   MonotonicCommitPoint: [
     { members: { s1: { commitPoint: position(1, 1) } } },
-    // As after a crash, but something is left.
+    // The commit point is reset as in a crash, but other volatile state remains.
     { members: { s1: { commitPoint: position(0, 0) } } },
   ],
   MonotonicLastPosition: [
@@ -146,20 +146,20 @@ const wrongSteps: Readonly<Record<string, readonly Changes[]>> = {
   NoReadIsLost: [],
 };
 
-describe('the paper, and Raft Figure 3: the invariants', () => {
-  it('hold after a story that goes well', () => {
+describe('the invariants (the paper, and Raft Figure 3)', () => {
+  it('all invariants hold after a correct run', () => {
     for (const [name, holds] of Object.entries(invariants)) expect([name, holds(c, changed({}))]).toEqual([name, true]);
   });
 
-  it.each(Object.entries(wrong))('%s fails where it should', (name, states) => {
+  it.each(Object.entries(wrong))('the invariant %s is false in states that violate it', (name, states) => {
     for (const changes of states) expect([changes, invariants[name]?.(c, changed(changes))]).toEqual([changes, false]);
   });
 
-  it('are each tried', () => {
+  it('every invariant has a test with a violating state', () => {
     expect(Object.keys(wrong)).toEqual(Object.keys(invariants));
   });
 
-  it('LeaderCompleteness asks for what was committed in older terms only, and only of primaries', () => {
+  it('LeaderCompleteness applies only to primaries, and to entries committed in older terms', () => {
     const holds = (changes: Changes): boolean => invariants.LeaderCompleteness?.(c, changed(changes)) === true;
     expect(holds({ members: { s1: { log: [noop(1)] } } })).toBe(true);
     expect(holds({ members: { s3: { state: 'Candidate', currentTerm: 3 } } })).toBe(true);
@@ -174,24 +174,24 @@ describe('the paper, and Raft Figure 3: the invariants', () => {
   });
 });
 
-describe('the paper, and Raft Figures 2 and 3: the properties of steps', () => {
-  it('hold where nothing happens', () => {
+describe('the step properties (Raft Figures 2 and 3)', () => {
+  it('all step properties hold for a step that changes nothing', () => {
     for (const [name, holds] of Object.entries(stepProperties)) expect([name, holds(c, one, one)]).toEqual([name, true]);
   });
 
-  it.each(Object.entries(wrongSteps))('%s fails where it should', (name, steps) => {
+  it.each(Object.entries(wrongSteps))('the property %s is false for steps that violate it', (name, steps) => {
     for (const changes of steps) expect([changes, stepProperties[name]?.(c, one, changed(changes))]).toEqual([changes, false]);
   });
 
-  it('are each tried', () => {
+  it('every step property is listed in the table of violating steps', () => {
     expect(Object.keys(wrongSteps)).toEqual(Object.keys(stepProperties));
   });
 
-  it('without the dry run a member may raise its term by itself (the paper, dry run)', () => {
+  it('without dry runs, TermNeedsMajority lets a member raise its term alone', () => {
     expect(stepProperties.TermNeedsMajority?.({ ...c, dryRun: false }, one, changed({ members: { s3: { currentTerm: 5 } } }))).toBe(true);
   });
 
-  it('a term that came in a message, an order to stand, and a promise of a majority are reasons (the paper, handover)', () => {
+  it('TermNeedsMajority allows a new term after a message with that term, a handover or a won dry run', () => {
     const raised = { members: { s3: { currentTerm: 3 } } };
     const holds = (s: ObservedPullRaft, t: ObservedPullRaft): boolean => stepProperties.TermNeedsMajority?.(c, s, t) === true;
     const after = (before: Changes): ObservedPullRaft => changed({ ...before, ...raised });
@@ -205,7 +205,7 @@ describe('the paper, and Raft Figures 2 and 3: the properties of steps', () => {
     expect(holds(asking(['s3']), changed(raised))).toBe(false);
   });
 
-  it('a crash takes all of the commit point, and only one that may crash (Raft Figure 2, volatile state)', () => {
+  it('MonotonicCommitPoint allows a reset to 0 only for a member that may crash', () => {
     const p = story();
     const before = p.state;
     p.act({ type: 'Restart', i: 's2' });
@@ -215,25 +215,25 @@ describe('the paper, and Raft Figures 2 and 3: the properties of steps', () => {
     expect(stepProperties.MonotonicCommitPoint?.(never, before, p.state)).toBe(false);
   });
 
-  it('a primary that is only elected may append what is not of its term (the paper, catch-up)', () => {
+  it('PrimaryAppendOnly lets a primary append entries of older terms while it catches up', () => {
     const elected = changed({ members: { s1: { currentTerm: 3 } } });
     const caughtUp = changed({ members: { s1: { currentTerm: 3, log: [...log, noop(2)] } } });
     expect(stepProperties.PrimaryAppendOnly?.(c, elected, caughtUp)).toBe(true);
   });
 
-  it('who was not primary before, or is not after, has what it has (the paper, positions)', () => {
+  it('PrimaryAppendOnly and MonotonicLastPosition do not apply to secondaries', () => {
     const s2 = { lastPosition: positions(), log: [] };
     expect(stepProperties.PrimaryAppendOnly?.(c, one, changed({ members: { s2 } }))).toBe(true);
     expect(stepProperties.MonotonicLastPosition?.(c, one, changed({ members: { s1: { state: 'Secondary', ...s2 } } }))).toBe(true);
   });
 
-  it('TransferIsToEqual: a primary that hands over to one that lacks an entry', () => {
+  it('TransferIsToEqual fails if a primary hands over to a member that lacks an entry', () => {
     const after = changed({ network: [...one.network, { type: 'StepUpRequest', to: 's2', from: 's1', term: 2 }] });
     const from = (s2: Partial<PullRaftState>) => stepProperties.TransferIsToEqual?.(c, changed({ members: { s2 } }), after);
     expect([from({}), from({ log: log.slice(0, 1) }), from({ log: [], currentTerm: 3 })]).toEqual([true, false, true]);
   });
 
-  it('NoReadIsLost: a read that waited, and then neither waits nor has an answer', () => {
+  it('NoReadIsLost fails if a primary drops a waiting read without answering it', () => {
     const before = changed({ members: { s1: { reading: waiting } } });
     const holds = (changes: Changes) => stepProperties.NoReadIsLost?.(c, before, changed(changes));
     expect(holds({})).toBe(false);
@@ -243,7 +243,7 @@ describe('the paper, and Raft Figures 2 and 3: the properties of steps', () => {
   });
 });
 
-it('all invariants hold when the log is too long to be an array (the paper, commit)', () => {
+it('all invariants hold for a log long enough to be stored in chunks (the paper, commit)', () => {
   const base = cast(['s1']);
   const p = new Play({ ...base, bounds: { ...base.bounds, maxIndex: 100 } });
   p.lead('s1');

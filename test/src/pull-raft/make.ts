@@ -1,6 +1,6 @@
 /**
- * Members, logs and messages, made in a few words: what a test does not speak of has a default. All of it is frozen, so that an
- * action which changes its argument fails the test that calls it. The member under test is s1.
+ * Builders for members, logs and messages, with defaults. The results are frozen, so that an action that mutates its
+ * argument fails its test. The member under test is s1.
  */
 import {
   type Entry,
@@ -24,10 +24,10 @@ import {
 import { deepFreeze } from '../freeze.ts';
 import { config, replicaSet } from './models.ts';
 
-/** Three members as they run: all vote, nothing is bounded. */
+/** Three voters, without model bounds. */
 export const c: PullRaftConfig = deepFreeze(replicaSet);
 
-/** The same with the bounds of a model, of which some are changed. */
+/** Three voters with model bounds, which `changes` overrides. */
 export function bounded(changes: Partial<PullRaftModelConfig['bounds']>): PullRaftModelConfig {
   const model = config();
   return deepFreeze({ ...model, bounds: { ...model.bounds, ...changes } });
@@ -38,17 +38,16 @@ export function entries(...terms: readonly number[]): readonly Entry[] {
   return deepFreeze(terms.map((term, k) => ({ term, value: `x${k + 1}` })));
 }
 
-/** What a primary begins its term with. */
+/** The first entry of a primary's term. */
 export function noop(term: number): Entry {
   return deepFreeze({ term });
 }
 
-/** Where an entry stands. */
 export function position(term: number, index: number): Position {
   return deepFreeze({ term, index });
 }
 
-/** Of nobody anything is known but this. */
+/** The positions of all members. Members missing from `known` are at position 0. */
 export function positions(known: PositionMap = {}): PositionMap {
   const nowhere = position(0, 0);
   return deepFreeze({ s1: nowhere, s2: nowhere, s3: nowhere, ...known });
@@ -59,27 +58,26 @@ export function secondary(changes: Partial<PullRaftState> = {}): PullRaftState {
   return deepFreeze({ ...protocol.init(c, 's1'), ...changes });
 }
 
-/** A candidate in a dry run, whose own vote is all that it has. */
+/** A dry-run candidate that has only its own vote. */
 export function dryRunCandidate(currentTerm: number, changes: Partial<PullRaftState> = {}): PullRaftState {
   return secondary({ currentTerm, state: 'DryRunCandidate', votesGranted: ['s1'], ...changes });
 }
 
-/** A candidate of a term, whose own vote is all that it has. */
+/** A candidate that has only its own vote. */
 export function candidate(currentTerm: number, changes: Partial<PullRaftState> = {}): PullRaftState {
   return secondary({ currentTerm, state: 'Candidate', votedFor: 's1', votesGranted: ['s1'], ...changes });
 }
 
-/** The primary of a term, which knows of nobody's position yet. */
+/** A primary that knows no positions yet. */
 export function primary(currentTerm: number, changes: Partial<PullRaftState> = {}): PullRaftState {
   return secondary({ currentTerm, state: 'Primary', votedFor: 's1', ...changes });
 }
 
-/** Reads on a primary. */
 export function reading(changes: Partial<Reading> = {}): Reading {
   return deepFreeze({ queue: [], batch: [], round: 0, acks: [], ...changes });
 }
 
-/** s2 asks s1 for its vote: its last entry is of this term and index. */
+/** s2, whose log ends at `last`, asks s1 for its vote. */
 export function requestVote(term: number, last: Position = position(0, 0), changes: Partial<RequestVoteRequest> = {}): RequestVoteRequest {
   return deepFreeze({ type: 'RequestVoteRequest', to: 's1', from: 's2', term, dryRun: false, position: last, ...changes });
 }
@@ -89,12 +87,12 @@ export function vote(term: number, voteGranted: boolean, changes: Partial<Reques
   return deepFreeze({ type: 'RequestVoteResponse', to: 's1', from: 's2', term, dryRun: false, voteGranted, ...changes });
 }
 
-/** s2 asks s1 for the entries from an index on, or for those after it. */
+/** s2 asks s1 for the entries from `index` on, or after `index` if `exclusive`. */
 export function pull(index: number, exclusive = false): PullEntriesRequest {
   return deepFreeze({ type: 'PullEntriesRequest', to: 's1', from: 's2', term: 0, index, exclusive });
 }
 
-/** What s2, a secondary with this log, answers to s1, which asked for the entries from an index on, or for those after it. */
+/** The response of s2, a secondary with this log, to a pull request from s1. */
 export function pulled(
   term: number,
   log: readonly Entry[],
@@ -118,7 +116,7 @@ export function pulled(
   });
 }
 
-/** s2 reports to s1 what it knows of everybody. */
+/** s2 reports all members' positions to s1. */
 export function report(term: number, known: PositionMap, changes: Partial<UpdatePositionRequest> = {}): UpdatePositionRequest {
   return deepFreeze({ type: 'UpdatePositionRequest', to: 's1', from: 's2', term, positions: positions(known), ...changes });
 }
@@ -135,7 +133,7 @@ export function heartbeatAnswer(term: number, last: Position, changes: Partial<H
   return deepFreeze({ type: 'HeartbeatResponse', to: 's1', from: 's2', term, position: last, ...rest, ...changes });
 }
 
-/** The primary s2, which stepped down, tells s1 to stand. */
+/** The former primary s2 tells s1 to run for election. */
 export function stepUp(term: number): StepUpRequest {
   return deepFreeze({ type: 'StepUpRequest', to: 's1', from: 's2', term });
 }

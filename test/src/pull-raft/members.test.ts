@@ -53,8 +53,8 @@ const config = { voters: ['s1', 's2'], learners: ['s4'], version: 3, term: 2 };
 const request: ConfigRequest = { type: 'ConfigRequest', to: 's1', from: 's2', term: 2, config };
 const response: ConfigResponse = { type: 'ConfigResponse', to: 's1', from: 's2', term: 2, config: { version: 3, term: 2 } };
 
-describe('what comes from the network, or from the disk', () => {
-  it('is read back as it was written', () => {
+describe('decoding configurations', () => {
+  it('messages and durable state with a configuration survive a JSON round trip', () => {
     for (const m of [request, response]) expect([decode, decodeConfig].map((f) => f(JSON.parse(JSON.stringify(m))))).toEqual([m, m]);
     const asked = requestVote(2, position(1, 1), { config: { version: 2, term: 1 } });
     expect(decode(JSON.parse(JSON.stringify(asked)))).toEqual(asked);
@@ -62,7 +62,7 @@ describe('what comes from the network, or from the disk', () => {
     expect(decodeDurable(JSON.parse(JSON.stringify(durable)))).toEqual(durable);
   });
 
-  it('has no configuration that could decide nothing, or twice', () => {
+  it('the decoders reject an invalid configuration, such as one without voters', () => {
     const wrong = [{ voters: [] }, { voters: ['s2', 's1'] }, { learners: ['s1'] }, { version: 0 }, { term: -1 }, { more: 1 }];
     for (const change of wrong) {
       const bad = { ...config, ...change };
@@ -75,7 +75,7 @@ describe('what comes from the network, or from the disk', () => {
 });
 
 describe('before the first change', () => {
-  it('nobody speaks of configurations, also after elections and restarts: older versions do not know them', () => {
+  it('no configuration is sent or stored before the first membership change, as older versions require', () => {
     const cluster = started();
     cluster.on('s1', { type: 'ClientRequest', v: 'x' });
     cluster.crash('s1');
@@ -83,13 +83,13 @@ describe('before the first change', () => {
     expect(cluster.state('s2')).toMatchObject({ state: 'Primary', currentTerm: 2 });
     expect(cluster.story.filter((text) => text.includes('Config'))).toEqual([]);
     for (const i of five.servers) expect(cluster.state(i)).not.toHaveProperty('config');
-    // Who is no member yet hears of nothing.
+    // A server that is not a member yet receives no messages.
     expect(cluster.state('s4').currentTerm).toBe(0);
   });
 });
 
-describe('a change', () => {
-  it('commits at once what the remaining voters already have', () => {
+describe('membership changes', () => {
+  it('removing a voter immediately commits the entries that the remaining voters have', () => {
     const cluster = started({ ...five, voters: ['s1', 's2'], members: ['s1', 's2'] });
     cluster.on('s1', { type: 'AddLearner', j: 's3' });
     for (const j of ['s2', 's3']) cluster.cutOff.add(j);
@@ -99,7 +99,7 @@ describe('a change', () => {
     expect(cluster.state('s1').commitPoint.index).toBe(2);
   });
 
-  it('brings a learner, gives it a vote, and spreads', () => {
+  it('a server joins as a learner and becomes a voter, and every member gets the new configuration', () => {
     const cluster = started();
     cluster.on('s1', { type: 'AddLearner', j: 's4' });
     expect(cluster.state('s4')).toMatchObject({
@@ -114,7 +114,7 @@ describe('a change', () => {
     expect(cluster.state('s4').config).toMatchObject({ version: 3 });
   });
 
-  it('gives a learner a vote that lacks a few entries, but not one that lacks many, or has never answered', () => {
+  it('a learner is promoted only if it has responded and lags by at most 64 entries', () => {
     const few = { ...five, maxEntries: 1 };
     const begins = (writes: number, after: string): boolean => {
       const cluster = started(few);
@@ -133,7 +133,7 @@ describe('a change', () => {
     ]);
   });
 
-  it('of which the next primary does not know is undone by it', () => {
+  it('a new primary undoes a membership change that it never received', () => {
     const cluster = started();
     cluster.on('s1', { type: 'AddLearner', j: 's4' });
     for (const i of ['s2', 's3']) cluster.cutOff.add(i);
@@ -149,7 +149,7 @@ describe('a change', () => {
     expect(cluster.state('s1')).not.toHaveProperty('wanted');
   });
 
-  it('that was only begun is undone by a primary that has not heard of it, once it does', () => {
+  it('a new primary cancels a change that the old primary began while it was partitioned', () => {
     const cluster = started();
     for (const i of ['s2', 's3']) cluster.cutOff.add(i);
     cluster.on('s1', { type: 'AddLearner', j: 's4' });
@@ -168,7 +168,7 @@ describe('a change', () => {
       expect(cluster.state(i).config).toEqual({ voters: ['s1', 's2', 's3'], learners: [], version: 1, term: 2 });
   });
 
-  it('ends a candidacy: its votes are a majority of other voters', () => {
+  it('a candidate that receives a new configuration discards its votes and becomes a secondary', () => {
     const { state: candidate } = step({ ...five, dryRun: false }, 's2', runningProtocol.init(five, 's2'), { type: 'ElectionTimeout' });
     expect(candidate).toMatchObject({ state: 'Candidate', votesGranted: ['s2'], currentTerm: 1 });
     const alone = { voters: ['s2'], learners: [], version: 3, term: 1 };
@@ -176,7 +176,7 @@ describe('a change', () => {
     expect(told.state).toMatchObject({ state: 'Secondary', votesGranted: [], currentTerm: 1, votedFor: 's2', config: alone });
   });
 
-  it('is told to one that has left, when it stands', () => {
+  it('a removed member learns of its removal when it runs for election', () => {
     const cluster = started();
     cluster.cutOff.add('s3');
     cluster.on('s1', { type: 'RemoveServer', j: 's3' });
@@ -187,7 +187,7 @@ describe('a change', () => {
     expect(cluster.state('s1')).toMatchObject({ state: 'Primary', currentTerm: 1 });
   });
 
-  it('of the primary itself ends with another one', () => {
+  it('a primary that removes itself steps down, and another member becomes primary', () => {
     const cluster = started();
     cluster.on('s1', { type: 'RemoveServer', j: 's1' });
     cluster.on('s1', { type: 'HeartbeatTimeout' });
@@ -196,7 +196,7 @@ describe('a change', () => {
     expect(cluster.state(leader ?? '').config).toMatchObject({ voters: ['s2', 's3'], term: 2 });
   });
 
-  it('is refused, and forgotten, as long as the present voters have not reported what is committed', () => {
+  it('a change is refused until a majority of the current voters has reported the committed entries', () => {
     const known = { s1: position(0, 0), s2: position(2, 1), s3: position(0, 0) };
     const wide = { voters: ['s1', 's2', 's3', 's4'], learners: [], version: 3, term: 2 };
     const s = primary(2, { log: entries(2), commitPoint: position(2, 1), config: wide, heldBy: wide.voters, lastPosition: known });
@@ -208,7 +208,7 @@ describe('a change', () => {
     expect(step(five, 's1', heard, change).state.config).toMatchObject({ voters: ['s1', 's2', 's3'], version: 4 });
   });
 
-  it('waits until what was committed is committed by the present voters, and a majority has confirmed the last one', () => {
+  it('Reconfigure waits until a majority has the committed entries and the current configuration', () => {
     const s = primary(2, { log: entries(2, 2), commitPoint: position(2, 1), config, heldBy: ['s1', 's2'] });
     const wanted: Members = { voters: ['s1', 's2'], learners: [] };
     expect(actions.Reconfigure(five, 's1', s, wanted)).toBeUndefined();
@@ -226,10 +226,10 @@ function majorities(all: readonly string[]): readonly (readonly string[])[] {
   return sets.filter((S) => 2 * S.length > all.length);
 }
 
-describe('several voters', () => {
+describe('changing several voters', () => {
   const some = fc.subarray(['s1', 's2', 's3', 's4', 's5', 's6'], { minLength: 1 });
 
-  it('change in steps between which every majority before and after has a member in common, and come to an end', () => {
+  it('a change of several voters finishes in steps whose old and new majorities always overlap', () => {
     fc.assert(
       fc.property(some, some, (before, after) => {
         const wanted: Members = { voters: after, learners: [] };

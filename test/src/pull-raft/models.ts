@@ -14,7 +14,7 @@ import { startOf } from '../stage.ts';
 
 export const servers: readonly string[] = ['s1', 's2', 's3'];
 
-/** A replica set as it runs: three voters, no bounds. */
+/** Three voters, without model bounds. */
 export const replicaSet: PullRaftConfig = {
   servers,
   voters: servers,
@@ -25,7 +25,7 @@ export const replicaSet: PullRaftConfig = {
   cursor: true,
 };
 
-/** The same with bounds wide enough for what a test does. */
+/** Three voters, with bounds that are wide enough for the tests. */
 export function config(changes: Partial<PullRaftModelConfig> = {}): PullRaftModelConfig {
   const bounds = {
     electable: [servers, servers, servers],
@@ -43,12 +43,10 @@ export function model(c: PullRaftModelConfig): Model<ObservedPullRaft, PullRaftA
   return observed(systemModel(pullRaft, c), pullRaftObserver(c));
 }
 
-/** Its one initial state. */
 export function start(c: PullRaftModelConfig): ObservedPullRaft {
   return startOf(model(c));
 }
 
-/** The state of one member. */
 export function member(s: ObservedPullRaft, i: string): PullRaftState {
   const state = s.processes[i];
   if (state === undefined) throw new Error(`there is no member ${i}`);

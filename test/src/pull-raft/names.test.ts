@@ -1,4 +1,4 @@
-/** Code and specification have the same names in the same order. The text is enough to see that; what the names do is checked by `conform`. */
+/** Checks that the code and the specification use the same names in the same order. `conform` checks their behaviour. */
 import { describe, expect, it } from 'vitest';
 import { actions, invariants, type MemberMessage, type PullRaftAction, pullRaft, stepProperties } from '../../../src/pull-raft/index.ts';
 import { exported, properties, read, specification } from '../specification.ts';
@@ -21,14 +21,14 @@ const messages: readonly MemberMessage[] = [
   stepUp(1),
 ];
 
-/** The actions that each message gives rise to. */
+/** The actions that can handle each message. */
 const delivered = messages.map((m): readonly PullRaftAction[] => pullRaft.deliveries?.(config(), m) ?? []);
 
 /** The actions that the specification has for messages. */
 const forMessages = next.filter((name) => name.startsWith('Handle') || ['Rollback', 'LeaveSyncSource'].includes(name));
 
 describe('PullRaft.tla and src/pull-raft', () => {
-  it('have the same actions in the same order', () => {
+  it('the code has the specification’s actions, in the same order', () => {
     expect(next.length).toBeGreaterThan(0);
     expect(exported(core)).toEqual(next.filter((name) => !name.includes('Read')));
     expect(exported(reads)).toEqual(next.filter((name) => name.includes('Read')));
@@ -36,7 +36,7 @@ describe('PullRaft.tla and src/pull-raft', () => {
     expect([...next].sort((a, b) => placeOf(a) - placeOf(b))).toEqual(next);
   });
 
-  it('have the same domains in the same order, with the same parameters', () => {
+  it('the code enumerates actions in the order of Next, with the specification’s parameters', () => {
     const c = config();
     const domain = [...model(c).actions(start(c))];
     const names = [...new Set(domain.map(({ type }) => type))];
@@ -44,7 +44,7 @@ describe('PullRaft.tla and src/pull-raft', () => {
     for (const action of domain) expect(Object.keys(action)).toEqual(['type', ...parameters(action.type)]);
   });
 
-  it('have the same actions for messages, in the same order, with the same parameters and the message', () => {
+  it('the message handlers have the specification’s names, order and parameters', () => {
     const names = delivered.flatMap((all) => all.map(({ type }) => type)).filter((name) => name !== 'UpdateTerm');
     expect(names).toEqual(forMessages);
     for (const action of delivered.flat()) {
@@ -54,18 +54,18 @@ describe('PullRaft.tla and src/pull-raft', () => {
     }
   });
 
-  it('have messages that bring a term, but for the query', () => {
+  it('every message except PullEntriesRequest can update the receiver’s term', () => {
     const bring = delivered.map((all) => all.some(({ type }) => type === 'UpdateTerm'));
     expect(messages.filter((_, n) => bring[n] === false).map(({ type }) => type)).toEqual(['PullEntriesRequest']);
   });
 
-  it('have the same properties in the same order, but for the refinements', () => {
+  it('the code has the specification’s properties in the same order, except the refinements', () => {
     const names = properties('pull-raft/models/MCPullRaft_deep').filter((name) => !name.startsWith('Refines'));
     expect(names.length).toBeGreaterThan(0);
     expect(names).toEqual([...Object.keys(invariants), ...Object.keys(stepProperties)]);
   });
 
-  it('each action names its operator and its source', () => {
+  it('each action’s comment cites its TLA+ operator and a paper or ticket', () => {
     for (const name of next)
       expect(core + reads).toMatch(new RegExp(`PullRaft!${name}, (the paper|Raft (sections?|Figure) \\d|thesis \\d|SERVER-\\d)`));
   });

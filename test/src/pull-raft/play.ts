@@ -1,4 +1,4 @@
-/** Pull-based Raft on the stage: each message by its name, as the paper and the tickets tell their stories. */
+/** Helpers that run the scenarios of the paper and of MongoDB's tickets, one message at a time. */
 import {
   inputs,
   type MemberMessage,
@@ -15,7 +15,7 @@ import { Stage } from '../stage.ts';
 import { config, member, model } from './models.ts';
 import { violated } from './properties.ts';
 
-/** A replica set for a story: all its members vote, and the bounds are far away. */
+/** A replica set for a scenario, with wide bounds. All members vote. */
 export function cast(servers: readonly string[], changes: Partial<PullRaftModelConfig> = {}): PullRaftModelConfig {
   const bounds = {
     electable: Array.from({ length: 9 }, () => servers),
@@ -28,20 +28,19 @@ export function cast(servers: readonly string[], changes: Partial<PullRaftModelC
   return deepFreeze(config({ servers, voters: servers, bounds, ...changes }));
 }
 
-/** What a member can do with the answer of its sync source. */
+/** The actions that can handle a sync source's response. */
 export type Use = 'HandlePullEntriesResponse' | 'Rollback' | 'LeaveSyncSource';
 
-/** A member answers what it is asked, and what it is sent for no answer has none. */
 function isAnswerOfSource(m: MemberMessage): m is PullEntriesResponse {
   return m.type === 'PullEntriesResponse';
 }
 
 export class Play extends Stage<ObservedPullRaft, PullRaftAction, PullRaftMessage> {
   readonly c: PullRaftModelConfig;
-  /** Which of the properties that the story may break it has broken so far. */
+  /** The properties in `may` that the scenario has violated so far. */
   readonly broken: ReadonlySet<string>;
 
-  /** `may` names properties that the story is to break; any other must hold after each step. */
+  /** `may` names the properties that the scenario may violate. All others must hold after each step. */
   constructor(c: PullRaftModelConfig, may: readonly string[] = []) {
     const broken = new Set<string>();
     const wrong = (s: ObservedPullRaft, t: ObservedPullRaft): readonly string[] => {
@@ -56,7 +55,6 @@ export class Play extends Stage<ObservedPullRaft, PullRaftAction, PullRaftMessag
     this.broken = broken;
   }
 
-  /** One member. */
   at(i: string): PullRaftState {
     return member(this.state, i);
   }
@@ -73,24 +71,24 @@ export class Play extends Stage<ObservedPullRaft, PullRaftAction, PullRaftMessag
     return this.c.servers.map((i) => this.terms(i).join(' '));
   }
 
-  /** The terms of what is committed. */
+  /** The terms of the committed entries. */
   committed(): readonly number[] {
     return this.state.history.committed.map(({ entry }) => entry.term);
   }
 
-  /** What a message may be for its receiver: of an answer of a sync source there are three uses. */
+  /** The actions that might handle a message. A sync source's response has several. */
   private handlings(m: PullRaftMessage): readonly PullRaftAction[] {
     if (m.type === 'ReadResponse') throw new Error('a client gets that');
     return inputs(m).map((input) => ({ ...input, i: m.to, j: m.from }));
   }
 
-  /** The receiver takes over the term of a message, if it is new. */
+  /** The receiver adopts the message's term, if it is newer. */
   hear(m: PullRaftMessage): void {
     const i = m.to ?? '';
     if (m.term > this.at(i).currentTerm) this.act({ type: 'UpdateTerm', i, t: m.term });
   }
 
-  /** A message comes: if its term is new, the receiver takes that over; then it handles it. Returns what it sends. */
+  /** The receiver adopts a newer term, then handles the message. Returns the messages that it sends. */
   deliver(m: PullRaftMessage): readonly PullRaftMessage[] {
     this.hear(m);
     const [only, ...others] = this.handlings(m).filter((action) => this.may(action));
@@ -98,19 +96,19 @@ export class Play extends Stage<ObservedPullRaft, PullRaftAction, PullRaftMessag
     return this.act(only);
   }
 
-  /** A message comes, and there is one answer to it. */
+  /** Delivers a message and returns the only reply. */
   answer(m: PullRaftMessage): PullRaftMessage {
     const [only, ...others] = this.deliver(m);
     if (only === undefined || others.length > 0) throw new Error(`not one answer: ${JSON.stringify(m)}`);
     return only;
   }
 
-  /** Does its receiver drop the message, as its term is? */
+  /** Whether no handler accepts the message in the receiver's current term. */
   drops(m: PullRaftMessage): boolean {
     return this.handlings(m).every((action) => !this.may(action));
   }
 
-  /** A member stands and is elected by these others. */
+  /** Elects i with the votes of `voters`. */
   elect(i: string, ...voters: readonly string[]): void {
     const askFor = (requests: readonly PullRaftMessage[]): void => {
       for (const m of requests.filter(({ to }) => voters.includes(to ?? ''))) this.deliver(this.answer(m));
@@ -120,18 +118,18 @@ export class Play extends Stage<ObservedPullRaft, PullRaftAction, PullRaftMessag
     this.act({ type: 'BecomePrimary', i });
   }
 
-  /** The same, and the primary writes its first entry. */
+  /** Elects i, which then writes its first entry. */
   lead(i: string, ...voters: readonly string[]): void {
     this.elect(i, ...voters);
     this.act({ type: 'WriteFirstEntry', i });
   }
 
-  /** A member takes another one for its sync source, if it has not. */
+  /** Makes j the sync source of i. */
   follow(i: string, j: string): void {
     if (this.at(i).syncSource !== j) this.act({ type: 'ChooseSyncSource', i, j });
   }
 
-  /** A member asks its sync source, and gets the answer, which it does not use yet. */
+  /** Sends a pull request from i, and returns the response without handling it. */
   ask(i: string, type: 'PullEntries' | 'GetMore' = 'PullEntries'): PullEntriesResponse {
     const m = this.answer(this.send({ type, i }));
     if (m.type === 'ReadResponse' || !isAnswerOfSource(m)) throw new Error(`no answer: ${JSON.stringify(m)}`);
@@ -139,7 +137,7 @@ export class Play extends Stage<ObservedPullRaft, PullRaftAction, PullRaftMessag
     return m;
   }
 
-  /** What a member can do with the answer of its sync source now. */
+  /** The actions that are enabled for a pull response. */
   uses(m: PullEntriesResponse): readonly Use[] {
     return inputs(m).flatMap(({ type }) => {
       const isUse = type === 'HandlePullEntriesResponse' || type === 'Rollback' || type === 'LeaveSyncSource';
@@ -147,12 +145,12 @@ export class Play extends Stage<ObservedPullRaft, PullRaftAction, PullRaftMessag
     });
   }
 
-  /** A member does this with the answer of its sync source. */
+  /** Handles a pull response with the given action. */
   use(type: Use, m: PullEntriesResponse): void {
     this.act({ type, i: m.to, j: m.from, m });
   }
 
-  /** These members, one after the other, pull what the other one has after their own logs. */
+  /** Each member in turn pulls new entries from j. */
   pull(j: string, ...members: readonly string[]): void {
     for (const i of members) {
       this.follow(i, j);
@@ -160,12 +158,12 @@ export class Play extends Stage<ObservedPullRaft, PullRaftAction, PullRaftMessag
     }
   }
 
-  /** These members, one after the other, tell their sync source what they know of everybody's position. */
+  /** Each member in turn sends a position report to its sync source. */
   report(...members: readonly string[]): void {
     for (const i of members) this.deliver(this.send({ type: 'UpdatePosition', i }));
   }
 
-  /** These members pull all from the primary and report it, and the primary commits. */
+  /** The members pull from the primary i and report their positions. Then i commits. */
   replicate(i: string, ...members: readonly string[]): void {
     this.pull(i, ...members);
     this.report(...members);

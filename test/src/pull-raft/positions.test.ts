@@ -8,8 +8,8 @@ const { HandleUpdatePositionRequest, UpdatePosition, UpdateTerm } = actions;
 
 const anyPosition = fc.record({ term: fc.nat(3), index: fc.nat(3) });
 
-describe('the paper, positions: which of two is the newer one', () => {
-  it('the term counts first, then the index', () => {
+describe('comparing positions (the paper, positions)', () => {
+  it('positions are compared by term first, then by index', () => {
     expect(Newer(position(2, 1), position(1, 9))).toBe(true);
     expect(Newer(position(1, 9), position(2, 1))).toBe(false);
     expect(Newer(position(2, 3), position(2, 2))).toBe(true);
@@ -17,7 +17,7 @@ describe('the paper, positions: which of two is the newer one', () => {
     expect(Newer(position(1, 1), position(0, 0))).toBe(true);
   });
 
-  it('of any two one is newer, or they are equal; the larger and the smaller of them are the two', () => {
+  it('positions are totally ordered, and MaxPosition and MinPosition follow that order', () => {
     fc.assert(
       fc.property(anyPosition, anyPosition, (p, q) => {
         const isEqual = p.term === q.term && p.index === q.index;
@@ -29,7 +29,7 @@ describe('the paper, positions: which of two is the newer one', () => {
     );
   });
 
-  it('of any three the newest is the same, whatever the order in which they are merged', () => {
+  it('MaxPosition gives the same result for three positions in any order', () => {
     fc.assert(
       fc.property(anyPosition, anyPosition, anyPosition, (p, q, r) => {
         expect(MaxPosition(p, MaxPosition(q, r))).toEqual(MaxPosition(MaxPosition(r, p), q));
@@ -37,14 +37,14 @@ describe('the paper, positions: which of two is the newer one', () => {
     );
   });
 
-  it('the last of some entries; before the first there is none', () => {
+  it('LastOf returns the position of the last entry, or position 0 for an empty log', () => {
     expect(LastOf(entries(1, 3))).toEqual(position(3, 2));
     expect(LastOf([])).toEqual(position(0, 0));
     expect(NoPositions(c)).toEqual(positions());
   });
 });
 
-describe('the paper, positions, and SERVER-22136: UpdatePosition', () => {
+describe('UpdatePosition (the paper, positions, and SERVER-22136)', () => {
   const s = secondary({
     currentTerm: 3,
     log: entries(1, 2),
@@ -53,52 +53,52 @@ describe('the paper, positions, and SERVER-22136: UpdatePosition', () => {
     commitPoint: position(1, 1),
   });
 
-  it('tells its sync source what it knows of everybody, itself included, and its term', () => {
+  it('a member reports its term and all known positions, including its own, to its sync source', () => {
     const result = UpdatePosition(c, 's1', s);
     const known = positions({ s1: position(2, 2), s3: position(1, 1) });
     expect(result?.send).toEqual([{ type: 'UpdatePositionRequest', to: 's2', from: 's1', term: 3, positions: known }]);
     expect(result?.state).toBe(s);
   });
 
-  it('without positionTerm it says no term: that is what SERVER-22136 is about', () => {
+  it('with positionTerm off, a position report carries term 0 (SERVER-22136)', () => {
     expect(UpdatePosition({ ...c, positionTerm: false }, 's1', s)?.send).toMatchObject([{ term: 0 }]);
   });
 
-  it('not without a sync source; in any role with one', () => {
+  it('a member in any role can report positions, but only if it has a sync source', () => {
     expect(UpdatePosition(c, 's1', secondary({ log: entries(1) }))).toBeUndefined();
     for (const t of [dryRunCandidate(2, { syncSource: 's2' }), candidate(2, { syncSource: 's2' }), primary(2, { syncSource: 's2' })])
       expect(UpdatePosition(c, 's1', t)).toBeDefined();
   });
 
-  it('its own position is that of its log, whatever it was told of itself (the paper, positions)', () => {
+  it('a member takes its own position from its log, not from the reports of others', () => {
     expect(Positions('s1', { ...s, lastPosition: positions({ s1: position(9, 9) }) }).s1).toEqual(position(2, 2));
   });
 });
 
-describe('the paper, positions: HandleUpdatePositionRequest', () => {
+describe('HandleUpdatePositionRequest (the paper, positions)', () => {
   const s = primary(2, { log: entries(1, 2), lastPosition: positions({ s2: position(1, 1), s3: position(2, 1) }) });
 
-  it('of each member the newest position is kept', () => {
+  it('the receiver of a report keeps the newest position of each member', () => {
     const result = HandleUpdatePositionRequest(c, 's1', s, report(2, { s2: position(2, 2), s3: position(1, 5) }));
     expect(result).toEqual({ state: { ...s, lastPosition: positions({ s2: position(2, 2), s3: position(2, 1) }) }, send: [] });
   });
 
-  it('nothing about itself', () => {
+  it('the receiver of a report ignores its own position', () => {
     const result = HandleUpdatePositionRequest(c, 's1', s, report(2, { s1: position(9, 9) }));
     expect(result?.state).toBe(s);
   });
 
-  it('what is old, or comes again, changes nothing', () => {
+  it('a stale or duplicate report changes nothing', () => {
     for (const m of [report(2, {}), report(1, { s2: position(1, 1) }), report(2, s.lastPosition)])
       expect(HandleUpdatePositionRequest(c, 's1', s, m)?.state).toBe(s);
   });
 
-  it('not of strangers, and what it does not speak of stays', () => {
+  it('a report adds no unknown server, and leaves the members that it omits unchanged', () => {
     const m = { ...report(2, {}), positions: { s2: position(2, 1), s9: position(9, 9) } };
     expect(HandleUpdatePositionRequest(c, 's1', s, m)?.state.lastPosition).toEqual(positions({ s2: position(2, 1), s3: position(2, 1) }));
   });
 
-  it('in any role: a secondary keeps it, to pass it on', () => {
+  it('a member in any role records reported positions', () => {
     for (const t of [secondary({ currentTerm: 2 }), dryRunCandidate(2), candidate(2), primary(2)])
       expect(HandleUpdatePositionRequest(c, 's1', t, report(2, { s3: position(1, 1) }))?.state).toEqual({
         ...t,
@@ -106,7 +106,7 @@ describe('the paper, positions: HandleUpdatePositionRequest', () => {
       });
   });
 
-  it('any number of reports, in any order, each as often as it comes, have one outcome', () => {
+  it('reordering or duplicating reports does not change the merged positions', () => {
     const anyReport = fc.record({ s1: anyPosition, s2: anyPosition, s3: anyPosition }).map((known) => report(2, known));
     fc.assert(
       fc.property(fc.array(anyReport, { maxLength: 6 }), fc.nat(), (reports, n) => {
@@ -119,7 +119,7 @@ describe('the paper, positions: HandleUpdatePositionRequest', () => {
   });
 });
 
-describe('SERVER-22136: the term comes first', () => {
+describe('reports with a newer term (SERVER-22136)', () => {
   const s = primary(2, { log: entries(2) });
   const m = report(3, { s2: position(2, 1) });
 
@@ -127,7 +127,7 @@ describe('SERVER-22136: the term comes first', () => {
     expect(HandleUpdatePositionRequest(c, 's1', s, m)).toBeUndefined();
   });
 
-  it('then it deposes a primary; what it says is kept, but there is no primary left to count it', () => {
+  it('a report of a newer term deposes the primary, so its positions commit nothing', () => {
     const deposed = UpdateTerm(s, 3)?.state ?? s;
     expect(deposed).toMatchObject({ state: 'Secondary', currentTerm: 3 });
     const merged = HandleUpdatePositionRequest(c, 's1', deposed, m)?.state ?? deposed;
@@ -135,7 +135,7 @@ describe('SERVER-22136: the term comes first', () => {
     expect(actions.AdvanceCommitPoint(c, 's1', merged)).toBeUndefined();
   });
 
-  it('who passes a report on has adopted its term before', () => {
+  it('a member adopts a report’s term before it forwards the positions', () => {
     const chain = secondary({ currentTerm: 2, syncSource: 's3' });
     expect(HandleUpdatePositionRequest(c, 's1', chain, m)).toBeUndefined();
     const merged = HandleUpdatePositionRequest(c, 's1', UpdateTerm(chain, 3)?.state ?? chain, m)?.state ?? chain;

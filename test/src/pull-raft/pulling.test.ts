@@ -1,4 +1,4 @@
-/** Pulling: the query, its answer, and the three things that can be done with it. */
+/** Tests pull requests, their responses, and the three actions that handle a response. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { actions, type PullEntriesResponse, type PullRaftConfig, type PullRaftState } from '../../../src/pull-raft/index.ts';
@@ -8,7 +8,7 @@ import { bounded, c, candidate, dryRunCandidate, entries, position, primary, pul
 
 const { ChooseSyncSource, GetMore, HandlePullEntriesRequest, HandlePullEntriesResponse, LeaveSyncSource, PullEntries, Rollback } = actions;
 
-/** What can be done with the answer. */
+/** The actions that are enabled for a pull response. */
 function uses(config: PullRaftConfig, s: PullRaftState, m: PullEntriesResponse): readonly string[] {
   const results = {
     HandlePullEntriesResponse: HandlePullEntriesResponse(config, s, m),
@@ -22,65 +22,65 @@ function uses(config: PullRaftConfig, s: PullRaftState, m: PullEntriesResponse):
 const log = entries(1, 2);
 const s1 = secondary({ currentTerm: 2, log, syncSource: 's2' });
 
-describe('the paper, sync source: ChooseSyncSource', () => {
-  it('any other member, in place of none or of another; what was compared with that one is no longer valid', () => {
+describe('ChooseSyncSource (the paper, sync source)', () => {
+  it('a member can choose any other member as its sync source, which resets its cursor', () => {
     expect(ChooseSyncSource(c, 's1', secondary(), 's2')).toEqual({ state: secondary({ syncSource: 's2' }), send: [] });
     const s = secondary({ syncSource: 's3', cursor: 4 });
     expect(ChooseSyncSource(c, 's1', s, 's2')?.state).toEqual(secondary({ syncSource: 's2' }));
   });
 
-  it('not itself, and not the one that it has', () => {
+  it('a member cannot choose itself or its current sync source', () => {
     expect(ChooseSyncSource(c, 's1', secondary(), 's1')).toBeUndefined();
     expect(ChooseSyncSource(c, 's1', s1, 's2')).toBeUndefined();
   });
 
-  it('in any role, but not once it writes', () => {
+  it('every member can choose a sync source, except a primary that has written in its term', () => {
     for (const s of [dryRunCandidate(2), candidate(2), primary(2), primary(2, { log: entries(1) })])
       expect(ChooseSyncSource(c, 's1', s, 's2')).toBeDefined();
     expect(ChooseSyncSource(c, 's1', primary(2, { log }), 's2')).toBeUndefined();
   });
 
-  it('within the bounds of a model', () => {
+  it('a model’s `syncFrom` bound limits the choice of a sync source', () => {
     const some = bounded({ syncFrom: { s1: ['s1', 's3'], s2: [], s3: [] } });
     expect(['s1', 's2', 's3'].filter((j) => ChooseSyncSource(some, 's1', secondary(), j) !== undefined)).toEqual(['s3']);
   });
 });
 
-describe('the paper, pulling: PullEntries', () => {
-  it('asks from its own last entry on, which is to be compared; the query carries no term (SERVER-22136)', () => {
+describe('PullEntries (the paper, pulling)', () => {
+  it('a pull request starts at the member’s last entry and carries no term (SERVER-22136)', () => {
     const result = PullEntries('s1', s1);
     expect(result?.send).toEqual([{ type: 'PullEntriesRequest', to: 's2', from: 's1', term: 0, index: 2, exclusive: false }]);
     expect(result?.state).toBe(s1);
   });
 
-  it('with an empty log it asks from the beginning', () => {
+  it('a member with an empty log pulls from index 0', () => {
     expect(PullEntries('s1', secondary({ syncSource: 's3' }))?.send).toMatchObject([{ to: 's3', index: 0 }]);
   });
 
-  it('not without a sync source', () => {
+  it('a member without a sync source cannot pull', () => {
     expect(PullEntries('s1', secondary({ log }))).toBeUndefined();
   });
 });
 
-describe('the paper, pulling: GetMore', () => {
-  it('asks for what follows its last entry, which is not compared again', () => {
+describe('GetMore (the paper, pulling)', () => {
+  it('GetMore requests only the entries after the member’s last entry', () => {
     const s = { ...s1, cursor: 0 };
     const result = GetMore(c, 's1', s);
     expect(result?.send).toEqual([{ type: 'PullEntriesRequest', to: 's2', from: 's1', term: 0, index: 2, exclusive: true }]);
     expect(result?.state).toBe(s);
   });
 
-  it('not before entries were compared, and not without a sync source', () => {
+  it('GetMore requires a sync source and an open cursor', () => {
     expect(GetMore(c, 's1', s1)).toBeUndefined();
     expect(GetMore(c, 's1', secondary({ cursor: 0 }))).toBeUndefined();
   });
 
-  it('not where there are no cursors', () => {
+  it('GetMore is disabled when cursors are turned off', () => {
     expect(GetMore({ ...c, cursor: false }, 's1', { ...s1, cursor: 0 })).toBeUndefined();
   });
 });
 
-describe('the paper, pulling: HandlePullEntriesRequest', () => {
+describe('HandlePullEntriesRequest (the paper, pulling)', () => {
   const source = secondary({
     currentTerm: 3,
     log: entries(1, 2, 2, 3),
@@ -95,7 +95,7 @@ describe('the paper, pulling: HandlePullEntriesRequest', () => {
     return m?.type === 'PullEntriesResponse' ? m.entries.map(({ term }) => term) : undefined;
   };
 
-  it('answers with what it was asked, the entries, and what it is and knows', () => {
+  it('a pull response contains the requested entries and the source’s current status', () => {
     const result = HandlePullEntriesRequest(c, 's1', source, pull(3));
     expect(result).toEqual({
       state: source,
@@ -119,15 +119,15 @@ describe('the paper, pulling: HandlePullEntriesRequest', () => {
     expect(result?.state).toBe(source);
   });
 
-  it('inclusive: from the index on; from 0, all; beyond its log, nothing', () => {
+  it('an inclusive pull returns the entries from its index on, and none beyond the end of the log', () => {
     expect([0, 1, 2, 4, 5, 9].map((index) => found(source, index))).toEqual([[1, 2, 2, 3], [1, 2, 2, 3], [2, 2, 3], [3], [], []]);
   });
 
-  it('exclusive: what follows the index', () => {
+  it('an exclusive pull returns the entries after its index', () => {
     expect([0, 1, 3, 4, 9].map((index) => found(source, index, true))).toEqual([[1, 2, 2, 3], [2, 2, 3], [3], [], []]);
   });
 
-  it('at most so many new entries as one answer carries; the one to compare is not new', () => {
+  it('a pull response has at most maxEntries new entries, plus the entry used to compare logs', () => {
     const two = { ...c, maxEntries: 2 };
     expect([0, 1, 2, 3].map((index) => found(source, index, false, two))).toEqual([
       [1, 2],
@@ -138,26 +138,26 @@ describe('the paper, pulling: HandlePullEntriesRequest', () => {
     expect([0, 1, 2, 3].map((index) => found(source, index, true, two))).toEqual([[1, 2], [2, 2], [2, 3], [3]]);
   });
 
-  it('any member answers, in any role, with no sync source as well', () => {
+  it('a member in any role answers a pull request, even if it has no sync source', () => {
     for (const s of [secondary({ log }), dryRunCandidate(2, { log }), candidate(2, { log }), primary(2), primary(2, { log })])
       expect(asked(s, 0)).toMatchObject({ term: s.currentTerm, entries: s.log, primary: s.state === 'Primary' });
     expect(asked(primary(2, { log }), 0)).not.toHaveProperty('syncSource');
   });
 });
 
-describe('the paper, pulling: HandlePullEntriesResponse', () => {
-  it('the first entry is the member’s last one: what follows is appended', () => {
+describe('HandlePullEntriesResponse (the paper, pulling)', () => {
+  it('a member appends the pulled entries if the first one matches its last entry', () => {
     const m = pulled(2, entries(1, 2, 2, 2), 2);
     expect(HandlePullEntriesResponse(c, s1, m)).toEqual({ state: { ...s1, log: entries(1, 2, 2, 2), cursor: 0 }, send: [] });
   });
 
-  it('to an empty log everything is appended: there is nothing to compare', () => {
+  it('a member with an empty log appends all pulled entries', () => {
     const s = secondary({ currentTerm: 2, syncSource: 's2' });
     expect(HandlePullEntriesResponse(c, s, pulled(2, log, 0))?.state.log).toEqual(log);
     expect(HandlePullEntriesResponse(c, s, pulled(2, [], 0, { primary: true }))?.state).toEqual({ ...s, cursor: 0 });
   });
 
-  it('no news: the log stays the same object, and an answer that changes nothing leaves the state as it is', () => {
+  it('a response without new entries leaves the log as the same object', () => {
     const m = pulled(2, log, 2, { primary: true });
     const once = HandlePullEntriesResponse(c, s1, m)?.state;
     expect(once?.log).toBe(s1.log);
@@ -166,7 +166,7 @@ describe('the paper, pulling: HandlePullEntriesResponse', () => {
     expect(HandlePullEntriesResponse(c, s, m)?.state).toBe(s);
   });
 
-  it('in any role: a candidate pulls on', () => {
+  it('a candidate handles a pull response and remains a candidate', () => {
     for (const s of [dryRunCandidate(2, { log, syncSource: 's2' }), candidate(2, { log, syncSource: 's2' })])
       expect(HandlePullEntriesResponse(c, s, pulled(2, entries(1, 2, 2), 2))?.state).toMatchObject({
         state: s.state,
@@ -174,28 +174,28 @@ describe('the paper, pulling: HandlePullEntriesResponse', () => {
       });
   });
 
-  it('SERVER-39831: the commit point of the source is learned, but no further than the member’s own log reaches', () => {
+  it('a member adopts the source’s commit point, capped at the end of its own log (SERVER-39831)', () => {
     const learned = (commitPoint: { readonly term: number; readonly index: number }, s = s1, m = entries(1, 2, 2)) =>
       HandlePullEntriesResponse(c, s, pulled(2, m, 2, { commitPoint, position: position(3, 9) }))?.state.commitPoint;
     expect(learned(position(2, 2))).toEqual(position(2, 2));
     expect(learned(position(2, 3))).toEqual(position(2, 3));
     expect(learned(position(2, 5))).toEqual(position(2, 3));
-    // A later term than its own log's: what it has is committed only by what follows.
+    // The commit point has a later term than the member's log, so it depends on entries that the member lacks.
     expect(learned(position(3, 9))).toEqual(position(0, 0));
-    // And it does not go back.
+    // The commit point never moves back.
     expect(learned(position(1, 1), { ...s1, commitPoint: position(2, 2) })).toEqual(position(2, 2));
   });
 
-  it('not where the logs do not meet: the first entry is of another term, or is not there', () => {
+  it('a member appends nothing if the response lacks its last entry or has a different term there', () => {
     expect(HandlePullEntriesResponse(c, s1, pulled(2, entries(1, 1, 2), 2))).toBeUndefined();
     expect(HandlePullEntriesResponse(c, s1, pulled(2, entries(1), 2))).toBeUndefined();
   });
 });
 
-describe('the paper, pulling: what comes late', () => {
+describe('late responses (the paper, pulling)', () => {
   const m = pulled(2, entries(1, 2, 2), 2);
 
-  it('an answer to what the member would not ask now is for none of the three', () => {
+  it('a pull response is ignored if the member’s log length or sync source has changed since the request', () => {
     expect(uses(c, s1, m)).toEqual(['HandlePullEntriesResponse']);
     expect(uses(c, { ...s1, log: entries(1) }, m)).toEqual([]);
     expect(uses(c, { ...s1, log: entries(1, 2, 2) }, m)).toEqual([]);
@@ -203,15 +203,15 @@ describe('the paper, pulling: what comes late', () => {
     expect(uses(c, { ...s1, syncSource: undefined }, m)).toEqual([]);
   });
 
-  it('an answer of a newer term waits for UpdateTerm (Raft section 5.1)', () => {
+  it('a pull response of a newer term is not handled before UpdateTerm (Raft section 5.1)', () => {
     expect(uses(c, { ...s1, currentTerm: 1 }, m)).toEqual([]);
   });
 
-  it('an answer of an older term counts: the query has no refusal (SERVER-22136)', () => {
+  it('a pull response of an older term is accepted (SERVER-22136)', () => {
     expect(uses(c, { ...s1, currentTerm: 3 }, m)).toEqual(['HandlePullEntriesResponse']);
   });
 
-  it('unless the source’s term is checked, which the paper, pulling, does not ask for', () => {
+  it('with sourceTermChecked, a pull response of an older term is ignored', () => {
     const checked = { ...c, sourceTermChecked: true };
     expect(uses(checked, { ...s1, currentTerm: 3 }, m)).toEqual([]);
     expect(uses(checked, s1, m)).toEqual(['HandlePullEntriesResponse']);
@@ -224,80 +224,80 @@ describe('the paper, pulling: what comes late', () => {
   });
 });
 
-describe('the paper, pulling: the cursor', () => {
+describe('the cursor (the paper, pulling)', () => {
   const s = { ...s1, cursor: 4 };
   const more = (changes: Partial<PullEntriesResponse> = {}) =>
     pulled(2, entries(1, 2, 2, 2), 2, { exclusive: true, rollbackId: 4, ...changes });
 
-  it('an inclusive answer sets it to the source’s rollback id', () => {
+  it('the response to an inclusive pull sets the cursor to the source’s rollback id', () => {
     expect(HandlePullEntriesResponse(c, s1, pulled(2, log, 2, { rollbackId: 7 }))?.state.cursor).toBe(7);
   });
 
-  it('an exclusive one needs it: the source has rolled back nothing since, so that all that it brings follows', () => {
+  it('a GetMore response is appended only if the cursor matches the source’s rollback id', () => {
     expect(HandlePullEntriesResponse(c, s, more())?.state).toEqual({ ...s, log: entries(1, 2, 2, 2) });
     expect(uses(c, s1, more())).toEqual(['LeaveSyncSource']);
   });
 
-  it('the source has rolled back while the query went on: it is left, newer or not, and nothing is rolled back', () => {
+  it('if the source rolls back during a query, the member leaves the source and keeps its log', () => {
     for (const m of [more({ rollbackId: 5 }), more({ rollbackId: 5, position: position(9, 9) })]) {
       expect(uses(c, s, m)).toEqual(['LeaveSyncSource']);
       expect(LeaveSyncSource(c, 's1', s, m)?.state).toEqual({ ...s, syncSource: undefined, cursor: -1 });
     }
   });
 
-  it('without cursors none is kept', () => {
+  it('a member stores no cursor when cursors are turned off', () => {
     expect(HandlePullEntriesResponse({ ...c, cursor: false }, s1, pulled(2, log, 2, { rollbackId: 7 }))?.state.cursor).toBe(-1);
   });
 });
 
-describe('the paper, chaining', () => {
+describe('chained replication (the paper, chaining)', () => {
   const none = { ...c, chaining: false };
   const m = pulled(2, entries(1, 2, 2), 2);
 
-  it('a member may pull from one that is not primary', () => {
+  it('with chaining, a member may pull from a secondary', () => {
     expect(uses(c, s1, m)).toEqual(['HandlePullEntriesResponse']);
     expect(uses(c, s1, { ...m, primary: true })).toEqual(['HandlePullEntriesResponse']);
   });
 
-  it('where that is switched off, such a source is left, and what it says counts for nothing', () => {
+  it('without chaining, a member leaves a source that is not primary and ignores its entries', () => {
     expect(uses(none, s1, m)).toEqual(['LeaveSyncSource']);
     expect(uses(none, s1, pulled(2, entries(1, 1, 3), 2))).toEqual(['LeaveSyncSource']);
     expect(uses(none, s1, { ...m, primary: true })).toEqual(['HandlePullEntriesResponse']);
   });
 });
 
-describe('the paper, sync source, and SERVER-27403: LeaveSyncSource', () => {
-  it('gives up the source and what was compared with it, and nothing else', () => {
+describe('LeaveSyncSource (the paper, sync source, and SERVER-27403)', () => {
+  it('LeaveSyncSource clears only the sync source and the cursor', () => {
     const s = { ...s1, cursor: 3, commitPoint: position(1, 1) };
     expect(LeaveSyncSource(c, 's1', s, pulled(2, entries(1), 2))).toEqual({ state: { ...s, syncSource: undefined, cursor: -1 }, send: [] });
   });
 
-  it('SERVER-27403: a source whose log does not meet the member’s own and is not newer', () => {
+  it('a member leaves a source whose log has diverged and is not newer (SERVER-27403)', () => {
     for (const log of [entries(), entries(1), entries(1, 1), entries(1, 1, 1)])
       expect(uses(c, s1, pulled(2, log, 2))).toEqual(['LeaveSyncSource']);
-    // It is at the same position, but that is not what it has there.
+    // The source reports the same position, but sends a different entry for it.
     expect(uses(c, s1, pulled(2, entries(1, 1), 2, { position: position(2, 2) }))).toEqual(['LeaveSyncSource']);
   });
 
   it.each([
-    ['has no source of its own', {}, true],
-    ['has this member', { syncSource: 's1' }, true],
-    ['has another one', { syncSource: 's3' }, false],
-    ['is primary', { primary: true }, false],
-    ['is ahead', { position: position(2, 3) }, false],
-    ['is ahead, and has this member', { position: position(2, 3), syncSource: 's1' }, false],
-  ])('a source that is not ahead and %s', (_, changes, isLeft) => {
+    ['leaves a source that is not ahead and has no source of its own', {}, true],
+    ['leaves a source that is not ahead and pulls from this member', { syncSource: 's1' }, true],
+    ['keeps a source that is not ahead but pulls from a third member', { syncSource: 's3' }, false],
+    ['keeps a source that is not ahead but is primary', { primary: true }, false],
+    ['keeps a source that is ahead', { position: position(2, 3) }, false],
+    ['keeps a source that is ahead, even if it pulls from this member', { position: position(2, 3), syncSource: 's1' }, false],
+  ])('a member %s', (_, changes, isLeft) => {
     expect(LeaveSyncSource(c, 's1', s1, pulled(2, log, 2, changes)) !== undefined).toBe(isLeft);
   });
 
-  it('not one that is of use', () => {
+  it('a member keeps a source that has a newer log, even if the logs have diverged', () => {
     expect(LeaveSyncSource(c, 's1', s1, pulled(2, entries(1, 2, 2), 2))).toBeUndefined();
     expect(LeaveSyncSource(c, 's1', s1, pulled(2, entries(1, 1, 3), 2))).toBeUndefined();
   });
 });
 
-describe('the paper, pulling: the three outcomes', () => {
-  it('of any current answer there is at least one use; to roll back excludes the others', () => {
+describe('the three actions that handle a response (the paper, pulling)', () => {
+  it('every current pull response enables an action, and Rollback is never enabled with another action', () => {
     const seen = new Map<string, number>();
     fc.assert(
       fc.property(anyMeeting, fc.boolean(), fc.boolean(), ([s, messages], chaining, sourceTermChecked) => {
@@ -313,7 +313,7 @@ describe('the paper, pulling: the three outcomes', () => {
       }),
       { numRuns: 5000 },
     );
-    // An answer whose source will not be ahead is both learned from and a reason to leave: which comes first is left open.
+    // If the source is not ahead, the member may handle the response or leave the source, in either order.
     expect([...seen.keys()].sort()).toEqual(
       ['', 'HandlePullEntriesResponse', 'HandlePullEntriesResponse and LeaveSyncSource', 'LeaveSyncSource', 'Rollback'].sort(),
     );

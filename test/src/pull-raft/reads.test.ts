@@ -8,31 +8,31 @@ const { AnswerReads, ClientRead, StartReadRound } = actions;
 const log = [...entries(1), noop(2)];
 const rest = { log, commitPoint: position(2, 2) };
 
-describe('Raft section 8, and thesis 6.4, step 1: ClientRead', () => {
-  it('the read waits', () => {
+describe('ClientRead (Raft section 8, and thesis 6.4, step 1)', () => {
+  it('a primary queues a client’s read', () => {
     const s = primary(2, rest);
     expect(ClientRead(s, 'r1')).toEqual({ state: { ...s, reading: reading({ queue: ['r1'] }) }, send: [] });
   });
 
-  it('reads that come after it wait with it, whatever the order they come in, and no round that runs is for them', () => {
+  it('a read that arrives during a round joins the queue, not the running round', () => {
     const s = primary(2, { ...rest, reading: reading({ queue: ['r2'], batch: ['r0'], round: 4, acks: ['s1'] }) });
     expect(ClientRead(s, 'r1')?.state.reading).toEqual({ ...s.reading, queue: ['r1', 'r2'] });
   });
 
-  it('not before an entry of its term is committed: until then the primary does not know what is', () => {
+  it('a primary refuses reads until it has committed an entry of its own term', () => {
     expect(ClientRead(primary(2, { log, commitPoint: position(1, 1) }), 'r1')).toBeUndefined();
     expect(ClientRead(primary(2, { log }), 'r1')).toBeUndefined();
     expect(ClientRead(primary(2), 'r1')).toBeUndefined();
   });
 
-  it('nobody else takes reads', () => {
+  it('only a primary accepts reads', () => {
     for (const s of [secondary({ currentTerm: 2, ...rest }), dryRunCandidate(2, rest), candidate(2, rest)])
       expect(ClientRead(s, 'r1')).toBeUndefined();
   });
 });
 
-describe('thesis 6.4, step 2: StartReadRound', () => {
-  it('all reads that wait become one batch, with a round of its own, which the primary confirms itself; nothing is sent for it', () => {
+describe('StartReadRound (thesis 6.4, step 2)', () => {
+  it('a new read round batches all queued reads, counts the primary’s own ack and sends nothing', () => {
     const s = primary(2, { ...rest, reading: reading({ queue: ['r1', 'r2'], round: 3 }) });
     expect(StartReadRound('s1', s)).toEqual({
       state: { ...s, reading: { queue: [], batch: ['r1', 'r2'], round: 4, acks: ['s1'] } },
@@ -40,21 +40,21 @@ describe('thesis 6.4, step 2: StartReadRound', () => {
     });
   });
 
-  it('not without reads', () => {
+  it('no read round starts while the queue is empty', () => {
     expect(StartReadRound('s1', primary(2))).toBeUndefined();
   });
 
-  it('not while another batch waits: the round that runs may have begun before these reads came', () => {
+  it('no read round starts while another round is running', () => {
     const s = primary(2, { reading: reading({ queue: ['r2'], batch: ['r1'], round: 1, acks: ['s1'] }) });
     expect(StartReadRound('s1', s)).toBeUndefined();
   });
 });
 
-describe('thesis 6.4, steps 3 and 4: AnswerReads', () => {
+describe('AnswerReads (thesis 6.4, steps 3 and 4)', () => {
   const confirmed = reading({ queue: ['r2'], batch: ['r1', 'r3'], round: 4, acks: ['s1', 's2'] });
   const s = primary(2, { ...rest, reading: confirmed });
 
-  it('a majority has confirmed the primary: the whole batch is answered, up to what is committed', () => {
+  it('once a majority confirms the round, the primary answers the whole batch at its commit index', () => {
     expect(AnswerReads(c, 's1', s)).toEqual({
       state: { ...s, reading: reading({ queue: ['r2'], round: 4 }) },
       send: [
@@ -64,14 +64,14 @@ describe('thesis 6.4, steps 3 and 4: AnswerReads', () => {
     });
   });
 
-  it('not without a majority of the voters', () => {
+  it('reads are not answered until a majority of the voters confirms the round', () => {
     for (const acks of [[], ['s1'], ['s2']]) expect(AnswerReads(c, 's1', { ...s, reading: { ...confirmed, acks } })).toBeUndefined();
     const two = { ...c, voters: ['s1', 's3'] };
     expect(AnswerReads(two, 's1', s)).toBeUndefined();
     expect(AnswerReads(two, 's1', { ...s, reading: { ...confirmed, acks: ['s1', 's2', 's3'] } })).toBeDefined();
   });
 
-  it('not before a round has begun, even on the only voter', () => {
+  it('reads are not answered before a round starts, even with a single voter', () => {
     expect(AnswerReads({ ...c, voters: ['s1'] }, 's1', primary(2, { reading: reading({ queue: ['r1'] }) }))).toBeUndefined();
   });
 });

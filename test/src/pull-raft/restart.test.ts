@@ -5,7 +5,7 @@ import { c, candidate, entries, position, positions, primary, pulled, reading, r
 
 const { Restart } = actions;
 
-describe('Raft Figure 2, persistent state: what is durable', () => {
+describe('the durable state (Raft Figure 2, persistent state)', () => {
   const s = primary(4, {
     log: entries(3, 4),
     rollbackId: 2,
@@ -17,17 +17,17 @@ describe('Raft Figure 2, persistent state: what is durable', () => {
     reading: reading({ queue: ['r1'], round: 2 }),
   });
 
-  it('term, vote, log and rollback id, and nothing else', () => {
+  it('only the term, vote, log and rollback id are durable', () => {
     expect(protocol.durable(s)).toEqual({ currentTerm: 4, votedFor: 's1', log: entries(3, 4), rollbackId: 2 });
   });
 
-  it('a member that comes back is a secondary without a sync source, and has to be told again what is committed', () => {
+  it('a restarted member is a secondary with no sync source and no commit point', () => {
     const after = secondary({ currentTerm: 4, votedFor: 's1', log: entries(3, 4), rollbackId: 2 });
     expect(Restart(c, protocol.durable(s))).toEqual(after);
     expect(protocol.restart(c, 's2', protocol.durable(s))).toEqual(after);
   });
 
-  it('one that may have been primary takes what it wrote last for lost: others compare their logs with its own anew', () => {
+  it('a member that may have been primary increments its rollback id on restart', () => {
     const idAfter = (change: Partial<PullRaftState>, config = c): number =>
       protocol.restart(config, 's1', protocol.durable({ ...s, ...change })).rollbackId;
     expect(idAfter({})).toBe(3);
@@ -36,19 +36,19 @@ describe('Raft Figure 2, persistent state: what is durable', () => {
     expect(idAfter({}, { ...c, cursor: false })).toBe(2);
   });
 
-  it('a second crash changes nothing more', () => {
+  it('restarting twice gives the same state as restarting once', () => {
     const once = Restart(c, protocol.durable(s));
     expect(Restart(c, protocol.durable(once))).toEqual(once);
   });
 
-  it('a member of which only what is volatile differs comes back the same', () => {
+  it('the state after a restart does not depend on the volatile state before it', () => {
     const other = secondary({ ...protocol.durable(s), state: 'Candidate', votesGranted: ['s1', 's2'], commitPoint: position(4, 2) });
     expect(Restart(c, protocol.durable(other))).toEqual(Restart(c, protocol.durable(s)));
   });
 });
 
-describe('Raft section 5.2, and the paper, elections: at first', () => {
-  it('a member is a secondary, in term 0, with an empty log and without a sync source', () => {
+describe('the initial state (Raft section 5.2, and the paper, elections)', () => {
+  it('a new member is a secondary in term 0, with an empty log and no sync source', () => {
     const nowhere = { term: 0, index: 0 };
     expect(protocol.init(c, 's1')).toEqual({
       currentTerm: 0,
@@ -66,37 +66,37 @@ describe('Raft section 5.2, and the paper, elections: at first', () => {
   });
 });
 
-describe('Raft Figure 2, persistent state: what a crash must not take back', () => {
+describe('changes that survive a crash (Raft Figure 2, persistent state)', () => {
   const crashed = (s: PullRaftState, input: PullRaftInput): PullRaftState => {
     const outcome = protocol.step(c, 's1', s, input);
     if (outcome === undefined) throw new Error(`not enabled: ${input.type}`);
     return Restart(c, protocol.durable(outcome.state));
   };
 
-  it('a vote: nobody else gets it in this term (Raft section 5.2)', () => {
+  it('a vote survives a crash, so no other candidate gets it in that term (Raft section 5.2)', () => {
     const voted = crashed(secondary({ currentTerm: 2 }), { type: 'HandleRequestVoteRequest', m: requestVote(2) });
     expect(voted.votedFor).toBe('s2');
     const other = protocol.step(c, 's1', voted, { type: 'HandleRequestVoteRequest', m: requestVote(2, position(0, 0), { from: 's3' }) });
     expect(other?.send).toMatchObject([{ voteGranted: false }]);
   });
 
-  it('the vote for itself (Raft section 5.2); a dry run leaves no trace (the paper, dry run)', () => {
+  it('a candidate’s vote for itself survives a crash, but a dry run stores nothing', () => {
     const ready: PullRaftState = { ...candidate(0), votedFor: undefined, state: 'DryRunCandidate', votesGranted: ['s1', 's2'] };
     expect(crashed(ready, { type: 'BecomeCandidate' })).toEqual(secondary({ currentTerm: 1, votedFor: 's1' }));
     expect(crashed(secondary(), { type: 'Timeout' })).toEqual(secondary());
   });
 
-  it('a term that it has heard of (Raft section 5.1)', () => {
+  it('an adopted term survives a crash (Raft section 5.1)', () => {
     expect(crashed(candidate(2), { type: 'UpdateTerm', t: 5 })).toEqual(secondary({ currentTerm: 5 }));
   });
 
-  it('entries that it has pulled, and will report (the paper, positions)', () => {
+  it('pulled entries survive a crash', () => {
     const s = secondary({ currentTerm: 2, syncSource: 's2' });
     const m = pulled(2, entries(1, 2), 0, { commitPoint: position(2, 2) });
     expect(crashed(s, { type: 'HandlePullEntriesResponse', m })).toEqual(secondary({ currentTerm: 2, log: entries(1, 2) }));
   });
 
-  it('that it has rolled back: otherwise who pulls from it would go on with a cursor that is void (the paper, rollback)', () => {
+  it('a rollback and the new rollback id survive a crash', () => {
     const s = secondary({ currentTerm: 3, log: entries(1, 2), syncSource: 's2' });
     const m = pulled(3, entries(1, 3), 2);
     expect(crashed(s, { type: 'Rollback', m })).toEqual(secondary({ currentTerm: 3, log: entries(1), rollbackId: 1 }));

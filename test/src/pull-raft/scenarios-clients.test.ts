@@ -12,8 +12,8 @@ function led(): Play {
   return p;
 }
 
-describe('the paper, dry run', () => {
-  it('one that was cut off deposes nobody on its return: it asks, is refused, and raises no term', () => {
+describe('dry runs (the paper, dry run)', () => {
+  it('a stale member that returns from a partition loses its dry runs and does not depose the primary', () => {
     const p = led();
     p.act({ type: 'ClientRequest', i: 's1', v: 'v1' });
     p.replicate('s1', 's2');
@@ -32,7 +32,7 @@ describe('the paper, dry run', () => {
     expect(p.terms('s3')).toEqual([1, 1]);
   });
 
-  it('a promise is no vote: two may be promised the election, and only one of them is elected', () => {
+  it('two members can both win a dry run, but only one wins the election', () => {
     const p = led();
     for (const i of ['s2', 's3']) for (const m of p.act({ type: 'Timeout', i })) p.deliver(p.answer(m));
     const requests = ['s2', 's3'].map((i) => p.act({ type: 'BecomeCandidate', i }));
@@ -48,7 +48,7 @@ describe('the paper, dry run', () => {
     ]);
   });
 
-  it('without it, one that was cut off deposes the primary by its term alone (Raft section 5.1)', () => {
+  it('without dry runs, a member that times out deposes the primary with its higher term', () => {
     const p = new Play(cast(three, { dryRun: false }));
     p.lead('s1', 's2', 's3');
     p.replicate('s1', 's2');
@@ -57,8 +57,8 @@ describe('the paper, dry run', () => {
   });
 });
 
-describe('the paper, handover, and thesis 3.10', () => {
-  it('s1 steps down, and s2 stands at once, without a dry run, and is elected', () => {
+describe('leadership handover (the paper, handover, and thesis 3.10)', () => {
+  it('after a handover, the successor skips the dry run and is elected', () => {
     const p = led();
     const m = p.send({ type: 'StepDown', i: 's1', j: 's2' });
     expect(p.at('s1')).toMatchObject({ state: 'Secondary', currentTerm: 1 });
@@ -74,11 +74,11 @@ describe('the paper, handover, and thesis 3.10', () => {
     p.replicate('s2', 's1', 's3');
     expect(p.logs()).toEqual(['1 2', '1 2', '1 2']);
     expect(p.committed()).toEqual([1, 2]);
-    // The request comes again: it is of an old term.
+    // A duplicate of the request now has an old term.
     expect(p.drops(m)).toBe(true);
   });
 
-  it('not before the successor has reported the last entry', () => {
+  it('a primary cannot hand over until the successor has reported the last entry', () => {
     const p = led();
     p.act({ type: 'ClientRequest', i: 's1', v: 'v1' });
     expect(p.may({ type: 'StepDown', i: 's1', j: 's2' })).toBe(false);
@@ -89,14 +89,14 @@ describe('the paper, handover, and thesis 3.10', () => {
     expect(p.may({ type: 'StepDown', i: 's1', j: 's3' })).toBe(false);
   });
 
-  it('if the request is lost, a timeout helps as ever (the paper, elections)', () => {
+  it('if the step-up request is lost, a normal election chooses the next primary', () => {
     const p = led();
     p.send({ type: 'StepDown', i: 's1', j: 's2' });
     p.elect('s3', 's1');
     expect(p.at('s3')).toMatchObject({ state: 'Primary', currentTerm: 2 });
   });
 
-  it('if it comes late, when another one is primary, nobody stands: it is of an old term', () => {
+  it('a step-up request is ignored if it arrives after another member was elected', () => {
     const p = led();
     const m = p.send({ type: 'StepDown', i: 's1', j: 's2' });
     p.elect('s3', 's1', 's2');
@@ -104,7 +104,7 @@ describe('the paper, handover, and thesis 3.10', () => {
     expect(p.at('s2').state).toBe('Secondary');
   });
 
-  it('reads that wait are not answered by one that stepped down (thesis 6.4)', () => {
+  it('a primary that has stepped down does not answer its waiting reads (thesis 6.4)', () => {
     const p = led();
     p.act({ type: 'ClientRead', i: 's1', r: 'r1' });
     p.act({ type: 'StartReadRound', i: 's1' });
@@ -116,7 +116,7 @@ describe('the paper, handover, and thesis 3.10', () => {
 });
 
 describe('thesis 6.4: linearizable reads', () => {
-  /** s1 does not know that s2 leads term 2 and has committed with s3 what s1 has not. */
+  /** s2 leads term 2 and has committed entries with s3. s1 still believes that it is primary. */
   function stale(p = led()): Play {
     p.lead('s2', 's3');
     p.act({ type: 'ClientRequest', i: 's2', v: 'v2' });
@@ -129,7 +129,7 @@ describe('thesis 6.4: linearizable reads', () => {
     return p;
   }
 
-  it('a read is answered once a majority has confirmed the primary, by heartbeats that flow anyway', () => {
+  it('a read is answered once a majority has confirmed the primary through heartbeats', () => {
     const p = led();
     p.act({ type: 'ClientRead', i: 's1', r: 'r1' });
     p.act({ type: 'ClientRead', i: 's1', r: 'r2' });
@@ -143,7 +143,7 @@ describe('thesis 6.4: linearizable reads', () => {
     ]);
   });
 
-  it('a stale read is not served: whoever could confirm s1 has moved on, and deposes it', () => {
+  it('a stale primary serves no read, because the heartbeat response deposes it', () => {
     const p = stale();
     p.act({ type: 'ClientRead', i: 's1', r: 'r1' });
     expect(p.state.history.asked.r1).toBe(3);
@@ -158,7 +158,7 @@ describe('thesis 6.4: linearizable reads', () => {
     expect(p.answers()).toEqual([]);
   });
 
-  it('nor is it by the answer to a heartbeat that was sent before the read came', () => {
+  it('a heartbeat sent before a read arrived does not confirm that read', () => {
     const p = led();
     const early = p.answer(p.send({ type: 'Heartbeat', i: 's1', j: 's3' }));
     stale(p);

@@ -1,11 +1,11 @@
-/** Golden scenarios: logs that part and meet again, as the paper and the tickets tell of them, message by message. */
+/** Scenarios from the paper and MongoDB's tickets in which logs diverge and converge again. */
 import { describe, expect, it } from 'vitest';
 import { cast, Play } from './play.ts';
 
 const four: readonly string[] = ['s1', 's2', 's3', 's4'];
 const five: readonly string[] = [...four, 's5'];
 
-describe('the paper, rollback: over several entries', () => {
+describe('rolling back several entries (the paper, rollback)', () => {
   /** s1 wrote three entries in term 1 of which the others have one; s2 leads term 2, and has committed two more with s3 and s4. */
   function apart(): Play {
     const p = new Play(cast(four));
@@ -21,7 +21,7 @@ describe('the paper, rollback: over several entries', () => {
     return p;
   }
 
-  /** And then s1 hears of term 2. */
+  /** As `apart`, and then s1 learns of term 2. */
   function deposed(): Play {
     const p = apart();
     expect(p.may({ type: 'ChooseSyncSource', i: 's1', j: 's3' })).toBe(false);
@@ -30,7 +30,7 @@ describe('the paper, rollback: over several entries', () => {
     return p;
   }
 
-  it('one entry with each answer, each with a source that is chosen anew, until the logs meet', () => {
+  it('a deposed primary rolls back one entry per response until its log matches the source’s', () => {
     const p = deposed();
     for (const left of [2, 1]) {
       p.follow('s1', 's3');
@@ -45,7 +45,7 @@ describe('the paper, rollback: over several entries', () => {
     expect(p.at('s1')).toMatchObject({ rollbackId: 2, commitPoint: { term: 1, index: 1 } });
   });
 
-  it('an answer that comes again takes back no more than one entry', () => {
+  it('a duplicate response does not roll back a second entry', () => {
     const p = deposed();
     p.follow('s1', 's3');
     const m = p.ask('s1');
@@ -56,7 +56,7 @@ describe('the paper, rollback: over several entries', () => {
     expect(p.terms('s1')).toEqual([1, 1]);
   });
 
-  it('a crash in between loses nothing of it: s1 goes on where it was', () => {
+  it('a member that crashes during a rollback continues it after the restart', () => {
     const p = deposed();
     p.follow('s1', 's3');
     p.use('Rollback', p.ask('s1'));
@@ -68,7 +68,7 @@ describe('the paper, rollback: over several entries', () => {
     expect(p.terms('s1')).toEqual([1, 2, 2]);
   });
 
-  it('SERVER-27403: nobody goes back to a log that is as long and older: what is committed would be taken back', () => {
+  it('a member does not roll back for a source with an equally long but older log (SERVER-27403)', () => {
     const p = apart();
     p.follow('s3', 's1');
     const m = p.ask('s3');
@@ -78,7 +78,7 @@ describe('the paper, rollback: over several entries', () => {
     expect(p.terms('s3')).toEqual([1, 2, 2]);
   });
 
-  it('SERVER-27123, SERVER-39367: before it is back s1 learns no commit point by heartbeat, for that is on another branch', () => {
+  it('a member with a diverged log ignores the commit point in heartbeats (SERVER-27123, SERVER-39367)', () => {
     const p = deposed();
     expect(p.at('s2').commitPoint).toEqual({ term: 2, index: 3 });
     p.beat('s2', 's1');
@@ -88,14 +88,14 @@ describe('the paper, rollback: over several entries', () => {
       p.use('Rollback', p.ask('s1'));
     }
     p.beat('s2', 's1');
-    // Its last entry is of term 1: it cannot tell.
+    // The last entry of s1 has term 1, so s1 cannot tell whether it is on the committed branch.
     expect(p.at('s1').commitPoint).toEqual({ term: 1, index: 1 });
     p.pull('s2', 's1');
     // From its source it learns the commit point, as far as its log reaches.
     expect(p.at('s1').commitPoint).toEqual({ term: 2, index: 3 });
   });
 
-  it('SERVER-54374: nor does it learn one from the source to which it rolls back', () => {
+  it('a member does not adopt the source’s commit point while it rolls back (SERVER-54374)', () => {
     const p = deposed();
     p.follow('s1', 's2');
     const m = p.ask('s1');
@@ -105,8 +105,8 @@ describe('the paper, rollback: over several entries', () => {
   });
 });
 
-describe('the paper, commit: by heartbeat, and SERVER-39831', () => {
-  it('a member that has the entries learns by heartbeat that they are committed, and passes that on by its own', () => {
+describe('commit points in heartbeats (the paper, commit, and SERVER-39831)', () => {
+  it('a secondary learns the commit point from a heartbeat and forwards it in its own heartbeats', () => {
     const p = new Play(cast(four));
     p.lead('s1', 's2', 's3');
     p.pull('s1', 's2', 's3', 's4');
@@ -118,7 +118,7 @@ describe('the paper, commit: by heartbeat, and SERVER-39831', () => {
     expect(four.map((i) => p.at(i).commitPoint.index)).toEqual([1, 1, 1, 0]);
   });
 
-  it('one that is behind learns it as far as its own log reaches', () => {
+  it('a lagging member learns the commit point only up to the end of its log', () => {
     const p = new Play(cast(four));
     p.lead('s1', 's2', 's3');
     p.pull('s1', 's4');
@@ -129,7 +129,7 @@ describe('the paper, commit: by heartbeat, and SERVER-39831', () => {
     expect(p.at('s4').commitPoint).toEqual({ term: 1, index: 1 });
   });
 
-  it('positions travel by heartbeat as well: a primary may commit without any report (the paper, positions)', () => {
+  it('a primary can commit using only the positions in heartbeats (the paper, positions)', () => {
     const p = new Play(cast(four));
     p.lead('s1', 's2', 's3');
     p.pull('s1', 's2', 's3');
@@ -140,7 +140,7 @@ describe('the paper, commit: by heartbeat, and SERVER-39831', () => {
 });
 
 describe('the paper, commit: a commit point of a later term than the log', () => {
-  it('says nothing yet of what s4 has: a log that forked off in between looks newer, and s4 may roll back to it', () => {
+  it('a member ignores a commit point of a later term than its log, because it may still roll back', () => {
     const p = new Play(cast(four, { voters: four.slice(0, 3), maxEntries: 1, dryRun: false }));
     // s1 and s2 wrote an entry each, in terms 1 and 2, that nobody else has; s1 leads again, and commits its own with one of term 3.
     p.lead('s1', 's3');
@@ -154,14 +154,14 @@ describe('the paper, commit: a commit point of a later term than the log', () =>
       ['1 3', '2', '1 3', ''],
       [1, 3],
     ]);
-    // s4 gets one entry at a time. What it gets first is committed, and it cannot tell.
+    // s4 pulls one entry at a time. The first entry is committed, but s4 cannot know that.
     p.pull('s1', 's4');
     expect([p.terms('s4'), p.at('s4').commitPoint]).toEqual([[1], { term: 0, index: 0 }]);
     p.follow('s4', 's2');
     p.use('Rollback', p.ask('s4'));
     p.pull('s2', 's4');
     expect(p.logs()).toEqual(['1 3', '2', '1 3', '2']);
-    // In the end it is back, and knows.
+    // Finally s4 returns to the committed branch and learns the commit point.
     p.follow('s4', 's1');
     p.use('Rollback', p.ask('s4'));
     p.pull('s1', 's4');
@@ -171,8 +171,8 @@ describe('the paper, commit: a commit point of a later term than the log', () =>
   });
 });
 
-describe('the paper, pulling: a source that rolls back while the query goes on', () => {
-  /** s3 and s4 have voted for s2 in term 2, and then pulled from s1 of term 1 an entry that s2 has not: s4 from s1, s3 from s4. */
+describe('a source that rolls back during a query (the paper, pulling)', () => {
+  /** s3 and s4 vote for s2 in term 2. Then they pull an entry of term 1 that s2 lacks: s4 from s1, and s3 from s4. */
   function pulledTooLate(): Play {
     const p = new Play(cast(five));
     p.lead('s1', 's2', 's3');
@@ -188,13 +188,13 @@ describe('the paper, pulling: a source that rolls back while the query goes on',
     return p;
   }
 
-  it('as long as it does not, more can be asked for without comparing again', () => {
+  it('GetMore needs no new log comparison while the source has not rolled back', () => {
     const p = pulledTooLate();
     const m = p.ask('s3', 'GetMore');
     expect([m.entries, p.uses(m)]).toEqual([[], ['HandlePullEntriesResponse']]);
   });
 
-  it('s4 rolls back and goes on with other entries: s3 sees the rollback id, gives up the query, and compares again', () => {
+  it('a member that sees its source’s rollback id change abandons the query and compares logs again', () => {
     const p = pulledTooLate();
     p.follow('s4', 's2');
     p.use('Rollback', p.ask('s4'));
@@ -214,7 +214,7 @@ describe('the paper, pulling: a source that rolls back while the query goes on',
     expect(p.committed()).toEqual([1, 2, 2]);
   });
 
-  it('a crash of s4 does not hide it: the rollback id is on disk (Raft Figure 2, persistent state)', () => {
+  it('a member detects its source’s rollback even after the source restarts', () => {
     const p = pulledTooLate();
     p.follow('s4', 's2');
     p.use('Rollback', p.ask('s4'));
@@ -224,8 +224,8 @@ describe('the paper, pulling: a source that rolls back while the query goes on',
   });
 });
 
-describe('the paper, catch-up: before the first entry', () => {
-  /** s2 is elected by s4 and s5 and lacks an entry of s1 that s3 has, and from which it has pulled so far. */
+describe('a new primary before its first entry (the paper, catch-up)', () => {
+  /** s4 and s5 elect s2, which lacks an entry that its sync source s3 has. */
   function elected(): Play {
     const p = new Play(cast(five));
     p.lead('s1', 's2', 's3');
@@ -239,7 +239,7 @@ describe('the paper, catch-up: before the first entry', () => {
     return p;
   }
 
-  it('it pulls on, and takes no commands; then it writes, pulls from nobody, and nobody has to roll back', () => {
+  it('a new primary catches up before it accepts commands, so no member has to roll back', () => {
     const p = elected();
     expect(p.may({ type: 'ClientRequest', i: 's2', v: 'v2' })).toBe(false);
     p.pull('s3', 's2');
@@ -255,7 +255,7 @@ describe('the paper, catch-up: before the first entry', () => {
     expect(p.committed()).toEqual([1, 1, 2, 2]);
   });
 
-  it('what it caught up on is committed by no count of it, only with its own first entry (Raft section 5.4.2)', () => {
+  it('entries pulled during catch-up commit only with the primary’s first entry (Raft section 5.4.2)', () => {
     const p = elected();
     p.pull('s3', 's2', 's4');
     p.report('s4');
@@ -267,7 +267,7 @@ describe('the paper, catch-up: before the first entry', () => {
     expect(p.committed()).toEqual([1, 1, 2]);
   });
 
-  it('if that takes too long it writes at once; an answer that comes after that counts for nothing, and s3 rolls back', () => {
+  it('a primary that ends catch-up early ignores a late response, and the member ahead rolls back', () => {
     const p = elected();
     const late = p.ask('s2');
     expect(p.uses(late)).toEqual(['HandlePullEntriesResponse']);

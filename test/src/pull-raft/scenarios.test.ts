@@ -1,4 +1,4 @@
-/** Golden scenarios: what the paper and the tickets tell of, message by message, with several members. */
+/** Scenarios from the paper and MongoDB's tickets, one message at a time. */
 import { describe, expect, it } from 'vitest';
 import type { PullRaftModelConfig } from '../../../src/pull-raft/index.ts';
 import { cast, Play } from './play.ts';
@@ -7,13 +7,13 @@ const three: readonly string[] = ['s1', 's2', 's3'];
 const four: readonly string[] = [...three, 's4'];
 const five: readonly string[] = [...four, 's5'];
 
-/** What is lost when a position is counted that was reported in no term. */
+/** The properties that fail when a primary counts a position that was reported without a term. */
 const LOST: readonly string[] = ['LeaderCompleteness', 'CommittedIsDurable', 'CommitPointIsCommitted'];
 
-describe('SERVER-22136, and the paper, why a query is not enough: the missing term', () => {
+describe('the term in position reports (SERVER-22136, and the paper, why a query is not enough)', () => {
   /**
-   * The story of spec/pull-raft/bugs/MCPullRaft_noterm_bug.cfg: s2 votes for s1, and is elected itself by s3 in the next term; then s1, which
-   * has not heard of that, writes, and s3, which has, pulls the entry and reports it.
+   * The scenario of spec/pull-raft/bugs/MCPullRaft_noterm_bug.cfg. s2 votes for s1, and s3 then elects s2 in the next
+   * term. s1 does not know that and writes an entry, which s3 pulls.
    */
   function upToTheReport(changes: Partial<PullRaftModelConfig>, may: readonly string[] = []): Play {
     const p = new Play(cast(three, { dryRun: false, cursor: false, ...changes }), may);
@@ -30,7 +30,7 @@ describe('SERVER-22136, and the paper, why a query is not enough: the missing te
     return p;
   }
 
-  it('without it s1 counts the report of s3, and commits what the primary of term 2 does not have', () => {
+  it('without the term in reports, a stale primary commits an entry that the new primary lacks', () => {
     const p = upToTheReport({ positionTerm: false }, LOST);
     p.report('s3');
     expect(p.at('s1')).toMatchObject({ state: 'Primary', currentTerm: 1, lastPosition: { s3: { term: 1, index: 1 } } });
@@ -40,7 +40,7 @@ describe('SERVER-22136, and the paper, why a query is not enough: the missing te
     expect(p.committed()).toEqual([1]);
   });
 
-  it('and then it is lost: s2 writes, s3 takes back what was committed, and s2 commits another entry in its place', () => {
+  it('without the term in reports, a committed entry is rolled back and replaced', () => {
     const p = upToTheReport({ positionTerm: false }, LOST);
     p.report('s3');
     p.act({ type: 'AdvanceCommitPoint', i: 's1' });
@@ -52,11 +52,11 @@ describe('SERVER-22136, and the paper, why a query is not enough: the missing te
     expect(p.broken).toContain('CommitPointIsCommitted');
     expect(p.logs()).toEqual(['1', '2', '2']);
     expect(p.committed()).toEqual([2]);
-    // What s1 told its clients was committed is nowhere else.
+    // Only s1 still has the entry that it reported as committed.
     expect(p.at('s1').commitPoint).toEqual({ term: 1, index: 1 });
   });
 
-  it('with it the report deposes s1, which commits nothing; the entry was never committed, and is rolled back', () => {
+  it('with the term in reports, a stale primary is deposed before it can commit', () => {
     const p = upToTheReport({});
     const m = p.send({ type: 'UpdatePosition', i: 's3' });
     expect(m).toMatchObject({ to: 's1', term: 2, positions: { s3: { term: 1, index: 1 } } });
@@ -74,7 +74,7 @@ describe('SERVER-22136, and the paper, why a query is not enough: the missing te
     expect(p.committed()).toEqual([2]);
   });
 
-  it('if s3 reports before it votes, the entry counts, and the new primary has it', () => {
+  it('an entry reported before the next election is committed, and the new primary has it', () => {
     const p = new Play(cast(three, { dryRun: false }));
     p.lead('s1', 's2');
     p.replicate('s1', 's3');
@@ -87,13 +87,13 @@ describe('SERVER-22136, and the paper, why a query is not enough: the missing te
     expect(p.committed()).toEqual([1]);
   });
 
-  it('to ignore sources of an older term is no substitute: one that has moved on may pass on what it pulled before', () => {
+  it('ignoring sources of an older term does not make reports without a term safe', () => {
     const p = new Play(cast(four, { voters: three, dryRun: false, positionTerm: false, sourceTermChecked: true }), LOST);
     p.elect('s1', 's2');
     p.act({ type: 'WriteFirstEntry', i: 's1' });
     p.pull('s1', 's4');
     p.elect('s2', 's3');
-    // s3 is in term 2: of s1 it would take nothing.
+    // s3 is in term 2, so it ignores responses from s1.
     p.follow('s3', 's1');
     expect(p.uses(p.ask('s3'))).toEqual([]);
     p.deliver(p.send({ type: 'Heartbeat', i: 's2', j: 's4' }));
@@ -117,7 +117,7 @@ describe('the paper, chaining, and the paper, positions: a chain of three', () =
     return p;
   }
 
-  it('what s3 reports to s2 counts at s1 once s2 has passed it on', () => {
+  it('a position from the end of a chain counts at the primary once the middle member forwards it', () => {
     const p = chain();
     p.report('s2');
     expect(p.may({ type: 'AdvanceCommitPoint', i: 's1' })).toBe(false);
@@ -130,7 +130,7 @@ describe('the paper, chaining, and the paper, positions: a chain of three', () =
     expect(p.committed()).toEqual([1]);
   });
 
-  it('reports that overtake each other take nothing back: of each member the newest position is kept', () => {
+  it('reports that arrive out of order never move a position back', () => {
     const p = chain();
     p.report('s3');
     const early = p.send({ type: 'UpdatePosition', i: 's2' });
@@ -147,7 +147,7 @@ describe('the paper, chaining, and the paper, positions: a chain of three', () =
     expect(p.committed()).toEqual([1, 1]);
   });
 
-  it('the commit point comes down the chain with the entries, or without any (the paper, commit)', () => {
+  it('the commit point travels down the chain in pull responses, with or without entries', () => {
     const p = chain();
     p.report('s3', 's2');
     p.act({ type: 'AdvanceCommitPoint', i: 's1' });
@@ -168,7 +168,7 @@ describe('the paper, chaining, and the paper, positions: a chain of three', () =
     expect([p.at('s2').commitPoint, p.at('s3').commitPoint].map(({ index }) => index)).toEqual([2, 2]);
   });
 
-  it('a newer term goes up the chain before what is reported in it: s1 is deposed through s2 (SERVER-22136)', () => {
+  it('a newer term travels up the chain with the reports and deposes the primary (SERVER-22136)', () => {
     const p = chain();
     p.elect('s3', 's4', 's5');
     expect(p.at('s2')).toMatchObject({ currentTerm: 1, syncSource: 's1' });
@@ -185,7 +185,7 @@ describe('the paper, chaining, and the paper, positions: a chain of three', () =
     expect(p.committed()).toEqual([1, 2]);
   });
 
-  it('where chaining is switched off, s3 leaves s2 for the primary', () => {
+  it('with chaining off, a member leaves a secondary source and pulls from the primary', () => {
     const p = new Play(cast(three, { chaining: false }));
     p.lead('s1', 's2');
     p.pull('s1', 's2');
@@ -199,7 +199,7 @@ describe('the paper, chaining, and the paper, positions: a chain of three', () =
 });
 
 describe('the paper, sync source: cycles', () => {
-  /** All have the first entry of s1, and s1 has one more; each of these pulls from the next, and the last from the first. */
+  /** All members have the first entry of s1, which has one more. Each member of `ring` pulls from the next, in a cycle. */
   function cycle(...ring: readonly string[]): Play {
     const p = new Play(cast(four));
     p.lead('s1', 's2', 's3', 's4');
@@ -209,7 +209,7 @@ describe('the paper, sync source: cycles', () => {
     return p;
   }
 
-  it('two that pull from each other get nothing; the first that asks sees it, leaves, and finds the primary', () => {
+  it('when two members pull from each other, the first to get a response can detect it and leave', () => {
     const p = cycle('s2', 's3');
     const m = p.ask('s2');
     expect(m).toMatchObject({ from: 's3', syncSource: 's2', primary: false });
@@ -225,7 +225,7 @@ describe('the paper, sync source: cycles', () => {
     expect(p.logs()).toEqual(['1 1', '1 1', '1 1', '1']);
   });
 
-  it('reports that go round in a cycle do no harm, and nothing is committed by them (the paper, positions)', () => {
+  it('reports that circulate in a cycle of secondaries commit nothing', () => {
     const p = cycle('s2', 's3');
     for (let n = 0; n < 3; n++) p.report('s2', 's3');
     expect(p.at('s2').lastPosition).toEqual({ ...p.at('s2').lastPosition, s2: { term: 0, index: 0 }, s3: { term: 1, index: 1 } });
@@ -233,7 +233,7 @@ describe('the paper, sync source: cycles', () => {
     expect(p.may({ type: 'AdvanceCommitPoint', i: 's1' })).toBe(false);
   });
 
-  it('in a longer cycle nobody sees it in an answer: it is left as any source that is slow is, for another', () => {
+  it('responses do not reveal a cycle of three, but replication resumes once one member changes source', () => {
     const p = cycle('s2', 's3', 's4');
     for (const i of ['s2', 's3', 's4']) expect(p.uses(p.ask(i))).toEqual(['HandlePullEntriesResponse']);
     p.follow('s4', 's1');

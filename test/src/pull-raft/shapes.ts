@@ -1,7 +1,4 @@
-/**
- * What well-formed states, steps and messages look like, said a second time: as tables of fields, independently of the code that makes
- * and reads them.
- */
+/** Validators for states and messages, written independently of the code that creates and decodes them. */
 import {
   both,
   either,
@@ -48,7 +45,7 @@ const metadata: Shape = { position, commitPoint: position, rollbackId: isNumber,
 const answer: Shape = { ...head, ...query, entries, ...metadata };
 const heartbeat: Shape = { ...head, position, commitPoint: position, round: isNumber };
 
-/** A message: just the fields of its type. Only one whose sender has a sync source names it. */
+/** A message with exactly the fields of its type. `syncSource` is present only if the sender has a sync source. */
 export const isMessage: Test = messageOf({
   RequestVoteRequest: { ...head, dryRun: isFlag, position },
   RequestVoteResponse: { ...head, dryRun: isFlag, voteGranted: isFlag },

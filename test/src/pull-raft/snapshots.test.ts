@@ -10,7 +10,7 @@ const { InitialSync, TakeSnapshot } = actions;
 const source =
   TakeSnapshot(c, 's1', primary(2, { log: entries(1, 2, 2, 2), commitPoint: position(2, 2) }), ['made'])?.state ?? expect.unreachable();
 
-/** What it answers to a query for what begins at an index. */
+/** The source's response to a pull request from `index`. */
 function answerTo(index: number, exclusive = false): ReturnType<typeof pulled> {
   const [m] = actions.HandlePullEntriesRequest(c, 's1', source, { ...pull(index), exclusive })?.send ?? [];
   return m?.type === 'PullEntriesResponse' ? m : expect.unreachable();
@@ -18,42 +18,42 @@ function answerTo(index: number, exclusive = false): ReturnType<typeof pulled> {
 
 const empty: PullRaftState = secondary({ currentTerm: 2, votedFor: 's1', syncSource: 's1' });
 
-describe('the paper, sync source: one whose log was cut', () => {
-  it('keeps what comes after the commit point, and where it ends', () => {
+describe('a source with a compacted log (the paper, sync source)', () => {
+  it('a snapshot replaces the entries up to the commit point, and the last position stays the same', () => {
     expect([source.snapshot, source.log]).toEqual([{ position: position(2, 2), machine: ['made'] }, entries(1, 2, 2, 2).slice(2)]);
     expect([Base(source), LastPosition(source)]).toEqual([2, position(2, 4)]);
   });
 
-  it('takes no snapshot of what it has one of already', () => {
+  it('a member takes no snapshot unless more entries have been committed', () => {
     expect(TakeSnapshot(c, 's1', source, ['again'])).toBeUndefined();
     expect(TakeSnapshot(c, 's1', secondary())).toBeUndefined();
   });
 
-  it('answers with entries where it has them; of the last one in the snapshot the term is left', () => {
+  it('a source answers with entries if the pull starts at or after the end of its snapshot', () => {
     expect(answerTo(2).entries).toEqual([{ term: 2 }, ...items(source.log)]);
     expect(answerTo(2, true).entries).toEqual(source.log);
     expect(answerTo(3)).not.toHaveProperty('snapshot');
   });
 
-  it('answers with its snapshot where it has not', () => {
+  it('a source answers with its snapshot if the requested entries were compacted', () => {
     expect(answerTo(0)).toMatchObject({ entries: [], snapshot: source.snapshot });
     expect(answerTo(1)).toMatchObject({ entries: [], snapshot: source.snapshot });
   });
 
-  it('knows after a crash that what is in it is committed', () => {
+  it('a restarted member sets its commit point to its snapshot’s position', () => {
     expect(protocol.restart(c, 's1', protocol.durable(source)).commitPoint).toEqual(position(2, 2));
   });
 });
 
-describe('the paper, sync source: a member that starts anew', () => {
-  it('has the snapshot in place of its log, and its own term and vote; it compares before it goes on', () => {
+describe('initial sync (the paper, sync source)', () => {
+  it('a member that installs a snapshot keeps its term and vote, and pulls from the snapshot’s end', () => {
     const m = { ...answerTo(0), to: 's2', from: 's1' };
     const { state } = InitialSync(c, empty, m) ?? expect.unreachable();
     expect(state).toEqual({ ...empty, snapshot: source.snapshot, commitPoint: position(2, 2) });
     expect(actions.PullEntries('s2', state)?.send).toMatchObject([{ index: 2, exclusive: false }]);
   });
 
-  it('takes none that it would not ask for now, and no entries either', () => {
+  it('a snapshot is not installed from a stale response, and never causes a rollback', () => {
     const m = { ...answerTo(0), to: 's2', from: 's1' };
     expect(InitialSync(c, { ...empty, log: entries(1) }, m)).toBeUndefined();
     expect(InitialSync(c, { ...empty, syncSource: 's3' }, m)).toBeUndefined();
@@ -62,7 +62,7 @@ describe('the paper, sync source: a member that starts anew', () => {
     expect(actions.Rollback(c, { ...empty, log: entries(1) }, { ...answerTo(1), to: 's2', from: 's1' })).toBeUndefined();
   });
 
-  it('reports what it has, and asks on', () => {
+  it('after installing a snapshot, a member reports its position and pulls again', () => {
     const running = { ...empty, primary: 's1', waiting: [] };
     const m = { ...answerTo(0), to: 's2', from: 's1' };
     const { taken, send } = step(c, 's2', running, { type: 'Receive', m });
@@ -74,15 +74,15 @@ describe('the paper, sync source: a member that starts anew', () => {
   });
 });
 
-describe('the paper, sync source: snapshots from the network and the disk', () => {
+describe('decoding snapshots (the paper, sync source)', () => {
   const m = answerTo(0);
 
-  it('are read as they were written', () => {
+  it('a snapshot in a message or in durable state is decoded unchanged', () => {
     expect(decode(JSON.parse(JSON.stringify(m)))).toEqual(m);
     expect(decodeDurable({ ...protocol.durable(source) })).toEqual(protocol.durable(source));
   });
 
-  it('are refused with something wrong', () => {
+  it('the decoders reject a malformed snapshot', () => {
     for (const snapshot of [
       {},
       { position: position(0, 0), machine: [] },
@@ -103,16 +103,16 @@ describe('the paper, sync source: entries that are retained behind a snapshot', 
   const twice = upTo(upTo(primary(2, { log }), 1, 2), 2, 3);
   const answer = (index: number): unknown => actions.HandlePullEntriesRequest(retaining, 's1', twice, pull(index))?.send[0];
 
-  it('come from the previous snapshot and from the log', () => {
+  it('a snapshot’s retained entries come from the previous snapshot and from the log', () => {
     expect(twice.snapshot?.retained).toEqual({ after: position(1, 1), entries: log.slice(1, 3) });
   });
 
-  it('spare an initial sync to a member that has the entry before them', () => {
+  it('a member that needs only retained entries gets them instead of the snapshot', () => {
     expect(answer(1)).toMatchObject({ entries: [{ term: 1 }, ...log.slice(1)] });
     expect(answer(0)).toMatchObject({ entries: [], snapshot: twice.snapshot });
   });
 
-  it('are decoded only if they end at the position of the snapshot', () => {
+  it('retained entries are decoded only if they end at the snapshot’s position', () => {
     const durable = protocol.durable(twice);
     expect(decodeDurable(JSON.parse(JSON.stringify(durable)))).toEqual(durable);
     expect(decode(JSON.parse(JSON.stringify(answer(0))))).toEqual(answer(0));

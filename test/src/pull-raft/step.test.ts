@@ -1,4 +1,4 @@
-/** A replica set as it runs: what members send each other from the first timeout to an entry that all know to be committed. */
+/** Tests the events of running members, from the first timeout until all members know that an entry is committed. */
 import { describe, expect, it } from 'vitest';
 import { mapValues, type Observed, type System } from '../../../src/core/index.ts';
 import {
@@ -38,7 +38,7 @@ class Cluster extends RunningCluster<PullRaftConfig, RunningMember, PullRaftMess
   }
 }
 
-/** Two members, so that the story has one order. */
+/** With two members, the order of the actions is fixed. */
 const pair: PullRaftConfig = { ...replicaSet, servers: ['s1', 's2'], voters: ['s1', 's2'] };
 
 /** s1 is primary. */
@@ -50,7 +50,7 @@ function led(c: PullRaftConfig): Cluster {
 }
 
 describe('a replica set', () => {
-  it('elects a primary, which writes, and from which the others pull (the paper, elections)', () => {
+  it('a timeout elects a primary, and the secondary pulls its first entry (the paper, elections)', () => {
     const two = new Cluster({ ...pair, dryRun: false });
     two.on('s1', { type: 'ElectionTimeout' });
     expect(two.take()).toEqual([
@@ -75,7 +75,7 @@ describe('a replica set', () => {
     expect([two.state('s1').primary, two.state('s2').primary]).toEqual([undefined, 's1']);
   });
 
-  it('commits an entry after one answer and one report, as a query waits for it (the paper, pulling)', () => {
+  it('with a pull request waiting, an entry commits after one response and one report (the paper, pulling)', () => {
     const two = led(pair);
     two.on('s1', { type: 'ClientRequest', v: 'x' });
     expect(two.take()).toEqual([
@@ -92,7 +92,7 @@ describe('a replica set', () => {
     expect(two.commits()).toEqual([2, 2]);
   });
 
-  it('goes on when queries, answers or reports were lost, and when a member has crashed (the paper, catch-up)', () => {
+  it('replication resumes after lost messages and after a member crashes (the paper, catch-up)', () => {
     const three = led(replicaSet);
     for (const lost of ['s2', 's3']) three.cutOff.add(lost);
     three.on('s1', { type: 'ClientRequest', v: 'x' });
@@ -107,7 +107,7 @@ describe('a replica set', () => {
     expect(three.commits()).toEqual([3, 3, 3]);
   });
 
-  it('rolls back what only a deposed primary has (the paper, rollback)', () => {
+  it('a deposed primary rolls back the entries that no other member has (the paper, rollback)', () => {
     const three = led(replicaSet);
     three.cutOff.add('s1');
     for (const v of ['a', 'b', 'c']) three.on('s1', { type: 'ClientRequest', v });
@@ -129,7 +129,7 @@ describe('a replica set', () => {
     expect(three.toClients).toEqual([{ type: 'ReadResponse', from: 's1', term: 0, read: 'r1', index: 1 }]);
   });
 
-  it('hands over to a member that has everything (the paper, and thesis 3.10)', () => {
+  it('a primary transfers leadership to an up-to-date member (thesis 3.10)', () => {
     const three = led(replicaSet);
     three.on('s1', { type: 'TransferLeadership', j: 's2' });
     expect(three.state('s2')).toMatchObject({ state: 'Primary', currentTerm: 2 });
@@ -137,8 +137,8 @@ describe('a replica set', () => {
   });
 });
 
-describe('a member by itself: a majority of one (the paper, commit)', () => {
-  it('commits and answers at once', () => {
+describe('a single-member replica set (the paper, commit)', () => {
+  it('a single member commits writes and answers reads immediately', () => {
     const one = led({ ...replicaSet, servers: ['s1'], voters: ['s1'] });
     one.on('s1', { type: 'ClientRequest', v: 'x' });
     one.on('s1', { type: 'ClientRead', r: 'r1' });
@@ -147,8 +147,8 @@ describe('a member by itself: a majority of one (the paper, commit)', () => {
   });
 });
 
-describe('what nobody wants (Raft, section 5.1)', () => {
-  it('is refused: requests to a member that is not primary, and messages of strangers or to others', () => {
+describe('invalid events (Raft, section 5.1)', () => {
+  it('a secondary ignores client requests, misaddressed messages and messages from unknown servers', () => {
     const s1 = deepFreeze(runningProtocol.init(replicaSet, 's1'));
     const m = { type: 'StepUpRequest', to: 's1', from: 's2', term: 0 } as const;
     const events: readonly PullRaftEvent[] = [
@@ -166,14 +166,14 @@ describe('what nobody wants (Raft, section 5.1)', () => {
 
 type Running = Observed<System<RunningMember, PullRaftMessage>, PullRaftHistory>;
 
-/** The state without what the specification does not have. */
+/** Removes the fields that the specification does not have. */
 function specified(s: Running): ObservedPullRaft {
   return { ...s, processes: mapValues(s.processes, ({ primary: _, waiting: __, ...member }) => member) };
 }
 
-describe('along random walks (Raft, Figure 3)', () => {
-  it('every event of a running member, with all that follows from it, keeps the properties of the specification', () => {
-    // Without a dry run, as TermNeedsMajority speaks of the state in which a member stands, which is in the midst of an event.
+describe('random walks (Raft, Figure 3)', () => {
+  it('the specification’s properties hold after every event in random walks of running members', () => {
+    // Dry runs are off, because TermNeedsMajority reads the state just before a candidacy, which lies inside an event.
     const some = config({ dryRun: false });
     const c: PullRaftModelConfig = deepFreeze({
       ...some,
@@ -195,8 +195,8 @@ describe('along random walks (Raft, Figure 3)', () => {
   });
 });
 
-describe('a member whose last entry its primary has lost', () => {
-  it('compares again when it hears that there is another one in its place (the paper, rollback)', () => {
+describe('a member with an entry that its primary has lost', () => {
+  it('a member compares logs again if a heartbeat shows another entry at its last index (the paper, rollback)', () => {
     const state = { ...secondary({ currentTerm: 5, log: entries(1, 4), syncSource: 's2', cursor: 0 }), primary: 's2', waiting: [] };
     const asks = (last: Parameters<typeof heartbeat>[1]): boolean =>
       step(replicaSet, 's1', state, { type: 'Receive', m: heartbeat(5, last) }).send.some(

@@ -1,11 +1,11 @@
-/** Each test of the core names what it checks: what the paper speaks of, a ticket, or a section of the papers on Raft. */
+/** Every test of the core must cite a topic of the paper, a ticket, or a section of the Raft paper or thesis. */
 import { readdirSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { actions } from '../../../src/pull-raft/index.ts';
 import { exported, read } from '../specification.ts';
 import { testsIn, titles, uncalled, unnamed } from '../titles.ts';
 
-/** Tests of what the papers do not speak of, each with what that is. */
+/** The test files that need no citation, with their subjects. */
 const BESIDE: Readonly<Record<string, string>> = {
   'decode.test.ts': 'what comes from the network',
   'decode-mutants.slow.test.ts': 'what comes from the network, with something wrong inside',
@@ -20,7 +20,7 @@ const folder = new URL('./', import.meta.url);
 const texts = testsIn(folder, Object.keys(BESIDE));
 const files = [...texts.keys()];
 
-/** What the paper speaks of: its sections are not numbered here, as in the specification. */
+/** The paper's topics. The specification also cites them by name instead of by section number. */
 const SUBJECTS: readonly string[] = [
   'elections',
   'dry run',
@@ -41,50 +41,50 @@ const SUBJECTS: readonly string[] = [
 const RAFT = String.raw`Raft,? (sections? (1[0-2]|[2-9])\b|Figures? (1[0-6]|[1-9])\b)|thesis ([3-9]|1[01])\b`;
 const NAMED = new RegExp(String.raw`\b(the paper, (${SUBJECTS.join('|')})\b|SERVER-\d+\b|${RAFT})`);
 
-/** Tickets of bugs of the real system that the specification's text does not name: those of commit points, and of a late vote. */
+/** MongoDB tickets about commit points and a late vote, which the specification does not cite. */
 const TICKETS: readonly string[] = ['SERVER-39367', 'SERVER-78813', 'SERVER-114780'];
 
 const ticketsIn = (text: string): readonly string[] => text.match(/\bSERVER-\d+\b/g) ?? [];
 
 describe('the tests of the core', () => {
-  it.each(files)('%s: each names what of the paper, which ticket, or which section of Raft it checks', (name) => {
+  it.each(files)('every test in %s cites a topic of the paper, a ticket or a section of Raft', (name) => {
     const text = texts.get(name) ?? '';
     expect(titles(text).length).toBeGreaterThan(0);
     expect(unnamed(text, NAMED)).toEqual([]);
   });
 
-  it('name tickets that the specification names too', () => {
+  it('every ticket in a test title appears in the specification or in the list of known tickets', () => {
     const known = [...ticketsIn(read('spec/pull-raft/PullRaft.tla')), ...TICKETS];
     const named = [...texts.values()].flatMap((text) => titles(text)).flatMap(ticketsIn);
     expect(named.length).toBeGreaterThan(0);
     expect(named.filter((ticket) => !known.includes(ticket))).toEqual([]);
   });
 
-  it('speak of all that is listed', () => {
+  it('every listed topic of the paper is cited by a test', () => {
     const all = [...texts.values()].flatMap((text) => titles(text)).join('\n');
     expect(SUBJECTS.filter((subject) => !all.includes(`the paper, ${subject}`))).toEqual([]);
   });
 
-  it('call every action except the membership changes, which members.test.ts covers', () => {
+  it('the tests call every action except the membership changes, which members.test.ts covers', () => {
     const members = exported(read('src/pull-raft/members.ts'));
     const others = Object.keys(actions).filter((name) => !members.includes(name));
     expect(uncalled(others, texts)).toEqual([]);
   });
 
-  it('are all there but those that are listed, which are there too', () => {
+  it('the citation check finds the test files, and every exempt file exists', () => {
     expect(files.length).toBeGreaterThan(10);
     expect(readdirSync(folder)).toEqual(expect.arrayContaining(Object.keys(BESIDE)));
   });
 });
 
-describe('the rule about titles', () => {
-  it('finds tests that name nothing', () => {
+describe('the citation check', () => {
+  it('the citation check reports titles without a valid citation', () => {
     const text =
       "describe('a', () => { it('b', f); }); it('section 5.2', f); it('the paper', f); it('the paper, weather', f); it(`SERVER`, f);";
     expect(unnamed(text, NAMED)).toEqual(['a: b', 'section 5.2', 'the paper', 'the paper, weather', 'SERVER']);
   });
 
-  it('finds none in tests that name it themselves, or whose suites do', () => {
+  it('the citation check accepts a citation in the title of the test or of its suite', () => {
     const text =
       "describe('the paper, commit', () => { it('b', f); }); it('c (thesis 4.1)', f); it('Raft Figure 2', f); it('SERVER-22136', f);";
     expect(titles(text)).toHaveLength(4);

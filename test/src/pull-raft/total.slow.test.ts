@@ -1,17 +1,7 @@
 /**
- * Whatever comes, whatever the state: a defined outcome. The states here have the right types and nothing more, so that most of them
- * are reached by no run. What holds of the handlers even then, and what only of states that runs reach:
- *
- * | of any state                                                        | of states that runs reach                      |
- * |---------------------------------------------------------------------|------------------------------------------------|
- * | the outcome is well-formed, and so is all that is sent              | the invariants of the specification            |
- * | terms do not go back; a vote is not taken back in its term          | a log is what a primary wrote                  |
- * | the commit point does not go back, nor what is known of the others  | the commit point is in the log                 |
- * | only to roll back shortens a log, by one entry, and no primary's    | what is committed is not rolled back           |
- * | nobody learns of its own position from others                       | only a primary has reads                       |
- * | only a term, an answer of a source and a vote change who is what    | who has a cursor has a sync source             |
- *
- * The right column is checked in walks.slow.test.ts, from where systems start.
+ * Every input has a defined outcome in every well-typed state, even an unreachable state. `wrong` lists the rules that
+ * hold in all such states. walks.slow.test.ts checks the specification's invariants, which hold only in reachable
+ * states.
  */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
@@ -34,7 +24,7 @@ import { c } from './make.ts';
 import { config } from './models.ts';
 import { isMessage, isState } from './shapes.ts';
 
-/** All switches the other way. */
+/** A configuration with every option inverted. */
 const other: PullRaftConfig = deepFreeze({
   ...c,
   voters: ['s1', 's2'],
@@ -46,7 +36,7 @@ const other: PullRaftConfig = deepFreeze({
   maxEntries: 1,
 });
 
-/** What a step does that it must not do, whatever the state. */
+/** The rules that a step violates. They must hold in any state. */
 function wrong(input: PullRaftInput, before: PullRaftState, after: PullRaftState, send: readonly PullRaftMessage[]): readonly string[] {
   const { type } = input;
   const leads = before.state === 'Primary' && after.state === 'Primary';
@@ -54,7 +44,7 @@ function wrong(input: PullRaftInput, before: PullRaftState, after: PullRaftState
   const names = Object.keys(before.lastPosition);
   const shorter = before.log.length - after.log.length;
   const isBeginning = after.log.slice(0, before.log.length).every((entry, k) => compare(entry, before.log.at(k)) === 0);
-  // What a primary commits is of its own term: that it knows of nothing committed in a newer one is for states that runs reach.
+  // A primary commits an entry of its own term. In an unreachable state, its old commit point may have a newer term.
   const advances = after.commitPoint.index > before.commitPoint.index && after.commitPoint.term === before.currentTerm;
   const goesBack = (j: string): boolean => {
     const [known, now] = [before.lastPosition[j], after.lastPosition[j]];
@@ -78,13 +68,13 @@ function wrong(input: PullRaftInput, before: PullRaftState, after: PullRaftState
   return Object.entries(holds).flatMap(([name, held]) => (held ? [] : [name]));
 }
 
-/** An input handed to the member: whether it takes it, and what goes wrong. */
+/** Applies an input. Returns whether the member accepted it, and the violated rules. */
 function handed(config: PullRaftConfig, s: PullRaftState, input: PullRaftInput): readonly [accepted: boolean, found: readonly string[]] {
   const outcome = protocol.step(config, 's1', s, input);
   return outcome === undefined ? [false, []] : [true, wrong(input, s, outcome.state, outcome.send)];
 }
 
-/** What a member does of itself, or for a client: an input of each type. */
+/** One input of each type that is not a message. */
 const acts: readonly PullRaftInput[] = [
   { type: 'Timeout' },
   { type: 'BecomeCandidate' },
@@ -104,7 +94,7 @@ const acts: readonly PullRaftInput[] = [
   { type: 'StepDown', j: 's2' },
 ];
 
-/** Counts by type what was accepted, and what was refused. */
+/** The numbers of accepted and refused inputs, by type. */
 interface Counts {
   readonly accepted: Map<string, number>;
   readonly refused: Map<string, number>;
@@ -123,7 +113,7 @@ function tryAll(config: PullRaftConfig, s: PullRaftState, all: readonly PullRaft
 const numRuns = 12_500;
 
 describe('the paper, pulling, positions and heartbeats, and Raft Figure 2: handlers are total', () => {
-  it('any message in any state gives a defined outcome, and changes neither', () => {
+  it('any message in any state gives a valid outcome, without mutating the message or the state', () => {
     const counts: Counts = { accepted: new Map(), refused: new Map() };
     let messages = 0;
     fc.assert(
@@ -135,12 +125,12 @@ describe('the paper, pulling, positions and heartbeats, and Raft Figure 2: handl
       { numRuns },
     );
     expect(messages).toBeGreaterThanOrEqual(100_000);
-    // Messages that are all refused would be harmless as well. A query is answered whatever the term.
+    // The test would also pass if every message were refused. Only pull requests are always accepted.
     expect([counts.accepted.size, counts.refused.size]).toEqual([10, 9]);
     for (const count of [...counts.accepted.values(), ...counts.refused.values()]) expect(count).toBeGreaterThan(numRuns / 200);
   });
 
-  it('and so does all that a member does of itself (the paper, writing, and the paper, handover)', () => {
+  it('any local action in any state gives a valid outcome', () => {
     const counts: Counts = { accepted: new Map(), refused: new Map() };
     fc.assert(
       fc.property(anyState, fc.boolean(), (s, flag) => {
@@ -152,7 +142,7 @@ describe('the paper, pulling, positions and heartbeats, and Raft Figure 2: handl
     for (const count of counts.accepted.values()) expect(count).toBeGreaterThan(10);
   });
 
-  it('a message from somebody who is no member, or to somebody else, or for a client, is in no domain of Next (the paper, elections)', () => {
+  it('a message from or to a non-member enables no action', () => {
     const stranger = fc.constantFrom('s4', '', 'constructor', '__proto__');
     const model = config();
     fc.assert(
@@ -168,7 +158,7 @@ describe('the paper, pulling, positions and heartbeats, and Raft Figure 2: handl
     );
   });
 
-  it('an outcome does not depend on what was asked before', () => {
+  it('the outcome of a step does not depend on earlier calls', () => {
     fc.assert(
       fc.property(anyMeeting, ([s, messages]) => {
         const all = [...acts, ...messages.flatMap(inputs)];
@@ -181,7 +171,7 @@ describe('the paper, pulling, positions and heartbeats, and Raft Figure 2: handl
     );
   });
 
-  it('a restart keeps what is durable of any state, but takes what a primary may have lost for lost (Raft Figure 2, persistent state)', () => {
+  it('a restart keeps the durable state, except that a possible former primary increments its rollback id', () => {
     fc.assert(
       fc.property(anyState, (s) => {
         const once = protocol.restart(c, 's1', protocol.durable(deepFreeze(s)));

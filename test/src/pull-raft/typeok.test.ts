@@ -1,4 +1,4 @@
-/** The values that variables may have in a model, and the first that they may not have. */
+/** Tests TypeOK with values at and just beyond the bounds of a model. */
 import { describe, expect, it } from 'vitest';
 import {
   invariants,
@@ -29,7 +29,7 @@ const far = position(3, 7);
 const command = { term: 3, value: 'v2' };
 
 describe('TypeOK', () => {
-  it('holds at first', () => {
+  it('TypeOK holds in the initial state', () => {
     expect(holds(first)).toBe(true);
   });
 
@@ -45,42 +45,42 @@ describe('TypeOK', () => {
     ['commitPoint', { commitPoint: far }],
     ['lastPosition', { lastPosition: positions({ s2: far, s3: far }) }],
     ['reading', { reading: reading({ queue: ['r1'], batch: ['r2'], round: 2, acks: ['s1', 's3'] }) }],
-  ])('holds of the greatest values: %s', (_, changes) => {
+  ])('TypeOK accepts a value at the top of the range of %s', (_, changes) => {
     expect(ofMember(changes)).toBe(true);
   });
 
   it.each<readonly [string, Partial<PullRaftState>]>([
     ['currentTerm beyond the last term', { currentTerm: 4 }],
-    ['currentTerm before the first', { currentTerm: -1 }],
-    ['currentTerm between two', { currentTerm: 1.5 }],
-    ['votedFor a stranger', { votedFor: 's4' }],
-    ['log with an entry of no term', { log: [noop(4)] }],
-    ['log with a command that nobody asks for', { log: entries(1) }],
+    ['a negative currentTerm', { currentTerm: -1 }],
+    ['a fractional currentTerm', { currentTerm: 1.5 }],
+    ['a vote for an unknown server', { votedFor: 's4' }],
+    ['an entry whose term is out of range', { log: [noop(4)] }],
+    ['an entry with an unknown command', { log: entries(1) }],
     ['rollbackId', { rollbackId: -1 }],
-    ['votesGranted of one that does not vote', { votesGranted: ['s3'] }],
-    ['votesGranted of a stranger', { votesGranted: ['s4'] }],
+    ['a vote from a non-voter', { votesGranted: ['s3'] }],
+    ['a vote from an unknown server', { votesGranted: ['s4'] }],
     ['syncSource', { syncSource: 's4' }],
     ['cursor', { cursor: -2 }],
-    ['cursor between two', { cursor: 0.5 }],
-    ['commitPoint of no term', { commitPoint: position(4, 7) }],
-    ['commitPoint of no index', { commitPoint: position(3, 8) }],
-    ['lastPosition of no index', { lastPosition: positions({ s2: position(1, -1) }) }],
+    ['a fractional cursor', { cursor: 0.5 }],
+    ['a commitPoint whose term is out of range', { commitPoint: position(4, 7) }],
+    ['a commitPoint whose index is out of range', { commitPoint: position(3, 8) }],
+    ['a lastPosition with a negative index', { lastPosition: positions({ s2: position(1, -1) }) }],
     ['lastPosition without a member', { lastPosition: { s1: position(0, 0), s2: position(0, 0) } }],
-    ['lastPosition of itself', { lastPosition: positions({ s1: position(1, 1) }) }],
-    ['reading: a read in the queue that nobody asks for', { reading: reading({ queue: ['r3'] }) }],
-    ['reading: a read in the batch that nobody asks for', { reading: reading({ batch: ['r3'] }) }],
-    ['reading: more rounds than reads', { reading: reading({ round: 3 }) }],
-    ['reading: acks of a stranger', { reading: reading({ acks: ['s4'] }) }],
-  ])('fails of %s', (_, changes) => {
+    ['a lastPosition for the member itself', { lastPosition: positions({ s1: position(1, 1) }) }],
+    ['an unknown read in the queue', { reading: reading({ queue: ['r3'] }) }],
+    ['an unknown read in the batch', { reading: reading({ batch: ['r3'] }) }],
+    ['more read rounds than reads', { reading: reading({ round: 3 }) }],
+    ['an ack from an unknown server', { reading: reading({ acks: ['s4'] }) }],
+  ])('TypeOK rejects an invalid member state: %s', (_, changes) => {
     expect(ofMember(changes)).toBe(false);
   });
 
-  it('fails where a member is missing', () => {
+  it('TypeOK rejects a state that lacks a member', () => {
     const { s3: _, ...processes } = first.processes;
     expect(holds({ ...first, processes })).toBe(false);
   });
 
-  it('of itself a member is told nothing, whichever it is', () => {
+  it('TypeOK lets a member record the positions of others, but not its own', () => {
     expect(ofMember({ lastPosition: positions({ s1: far }) }, 's2')).toBe(true);
     expect(ofMember({ lastPosition: positions({ s2: far }) }, 's2')).toBe(false);
   });
@@ -92,39 +92,39 @@ describe('TypeOK', () => {
   it.each<readonly [string, PullRaftMessage]>([
     ['a request for a vote', requestVote(3, far)],
     ['a vote', vote(3, true)],
-    ['a query', pull(7, true)],
-    ['an answer', answer],
+    ['a pull request', pull(7, true)],
+    ['a pull response', answer],
     ['a report', report(3, { s1: far, s2: far, s3: far })],
     ['a report without a term', report(0, {})],
     ['a heartbeat', beat],
-    ['an answer to one', { ...beat, type: 'HeartbeatResponse' }],
-    ['a request to stand', stepUp(3)],
+    ['a heartbeat response', { ...beat, type: 'HeartbeatResponse' }],
+    ['a step-up request', stepUp(3)],
     ['an answer to a read', read],
-  ])('holds of messages: %s', (_, m) => {
+  ])('TypeOK accepts a valid message: %s', (_, m) => {
     expect(ofMessage(m)).toBe(true);
   });
 
   it.each<readonly [string, PullRaftMessage]>([
-    ['to a stranger', { ...stepUp(1), to: 's4' }],
-    ['from a stranger', { ...stepUp(1), from: 's4' }],
-    ['from a stranger to a client', { ...read, from: 's4' }],
-    ['of no term', stepUp(4)],
-    ['a request for a vote with a position that is none', requestVote(1, position(4, 1))],
-    ['a query from no index', pull(8)],
-    ['an answer to a query from no index', { ...answer, index: 8 }],
-    ['an answer with an entry that is none', { ...answer, entries: [noop(4)] }],
-    ['an answer with a position that is none', { ...answer, position: position(3, 8) }],
-    ['an answer with a commit point that is none', { ...answer, commitPoint: position(4, 7) }],
-    ['an answer with a rollback id that is none', { ...answer, rollbackId: -1 }],
-    ['an answer of one that pulls from a stranger', { ...answer, syncSource: 's4' }],
-    ['a report with a position that is none', report(1, { s3: position(4, 1) })],
-    ['a report that does not speak of all', { ...report(1, {}), positions: { s1: far, s2: far } }],
-    ['a heartbeat with a position that is none', heartbeat(1, position(3, 8))],
-    ['a heartbeat with a commit point that is none', { ...beat, commitPoint: position(3, 8) }],
-    ['a heartbeat of no round', { ...beat, round: 3 }],
-    ['an answer to a read that nobody asks for', { ...read, read: 'r3' }],
-    ['an answer to a read up to no index', { ...read, index: 8 }],
-  ])('fails of messages: %s', (_, m) => {
+    ['an unknown receiver', { ...stepUp(1), to: 's4' }],
+    ['an unknown sender', { ...stepUp(1), from: 's4' }],
+    ['a read response from an unknown sender', { ...read, from: 's4' }],
+    ['a term out of range', stepUp(4)],
+    ['a vote request with a position out of range', requestVote(1, position(4, 1))],
+    ['a pull request with an index out of range', pull(8)],
+    ['a pull response with an index out of range', { ...answer, index: 8 }],
+    ['a pull response with an entry whose term is out of range', { ...answer, entries: [noop(4)] }],
+    ['a pull response with a position out of range', { ...answer, position: position(3, 8) }],
+    ['a pull response with a commit point out of range', { ...answer, commitPoint: position(4, 7) }],
+    ['a pull response with a negative rollback id', { ...answer, rollbackId: -1 }],
+    ['a pull response with an unknown sync source', { ...answer, syncSource: 's4' }],
+    ['a report with a position out of range', report(1, { s3: position(4, 1) })],
+    ['a report that omits a member', { ...report(1, {}), positions: { s1: far, s2: far } }],
+    ['a heartbeat with a position out of range', heartbeat(1, position(3, 8))],
+    ['a heartbeat with a commit point out of range', { ...beat, commitPoint: position(3, 8) }],
+    ['a heartbeat with a round out of range', { ...beat, round: 3 }],
+    ['a response to an unknown read', { ...read, read: 'r3' }],
+    ['a read response with an index out of range', { ...read, index: 8 }],
+  ])('TypeOK rejects an invalid message: %s', (_, m) => {
     expect(ofMessage(m)).toBe(false);
   });
 
@@ -133,21 +133,21 @@ describe('TypeOK', () => {
     ['written', { written: [[], [noop(1), command], []] }],
     ['committed', { committed: [{ entry: command, term: 3 }] }],
     ['asked', { asked: { r1: 7, r2: -1 } }],
-  ])('holds of the history: %s', (_, changes) => {
+  ])('TypeOK accepts a valid value of the history variable %s', (_, changes) => {
     expect(ofHistory(changes)).toBe(true);
   });
 
   it.each<readonly [string, Partial<PullRaftHistory>]>([
-    ['elections in no term', { elections: [{ term: 4, primary: 's1' }] }],
-    ['elections of a stranger', { elections: [{ term: 1, primary: 's4' }] }],
-    ['written in too few terms', { written: [[], []] }],
-    ['written entries that are none', { written: [[], [], [noop(4)]] }],
-    ['committed entries that are none', { committed: [{ entry: noop(4), term: 1 }] }],
-    ['committed in no term', { committed: [{ entry: noop(1), term: 4 }] }],
-    ['asked up to no index', { asked: { r1: 8, r2: -1 } }],
-    ['asked before the beginning', { asked: { r1: -2, r2: -1 } }],
-    ['asked for some reads only', { asked: { r1: 1 } }],
-  ])('fails of the history: %s', (_, changes) => {
+    ['an election in a term out of range', { elections: [{ term: 4, primary: 's1' }] }],
+    ['the election of an unknown server', { elections: [{ term: 1, primary: 's4' }] }],
+    ['logs for too few terms', { written: [[], []] }],
+    ['a written entry whose term is out of range', { written: [[], [], [noop(4)]] }],
+    ['a committed entry whose term is out of range', { committed: [{ entry: noop(4), term: 1 }] }],
+    ['a commit in a term out of range', { committed: [{ entry: noop(1), term: 4 }] }],
+    ['a read at an index above the range', { asked: { r1: 8, r2: -1 } }],
+    ['a read at an index below the range', { asked: { r1: -2, r2: -1 } }],
+    ['a missing read', { asked: { r1: 1 } }],
+  ])('TypeOK rejects a history with %s', (_, changes) => {
     expect(ofHistory(changes)).toBe(false);
   });
 });

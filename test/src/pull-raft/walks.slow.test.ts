@@ -1,6 +1,6 @@
 /**
- * Random walks of four members with everything at once: dry runs, chaining, cursors, rollbacks, reads, handing over, a member that does not
- * vote, and crashes, much as in spec/pull-raft/models/MCPullRaft_walks.cfg. After each step every invariant and every property of a step is looked at.
+ * Random walks of four members with dry runs, chaining, cursors, rollbacks, reads, handovers, a non-voter and crashes,
+ * much as in spec/pull-raft/models/MCPullRaft_walks.cfg. Every property is checked after each step.
  */
 import { describe, expect, it } from 'vitest';
 import type { ObservedPullRaft, PullRaftAction, PullRaftModelConfig } from '../../../src/pull-raft/index.ts';
@@ -20,7 +20,7 @@ const c: PullRaftModelConfig = deepFreeze({
   bounds: { ...all.bounds, crashable: ['s2'], electable: Array.from({ length: 12 }, () => three), maxIndex: 16 },
 });
 
-/** Timers and crashes seldom, or nothing would ever come of anything; what makes a primary and lets it commit, at once. */
+/** Timeouts and crashes are rare, and steps toward a commit are frequent, so that the walks make progress. */
 const WEIGHTS: Weights = {
   Timeout: 1,
   Restart: 1,
@@ -51,7 +51,7 @@ const WEIGHTS: Weights = {
   AnswerReads: 200,
 };
 
-/** Walks with these switches, in which every property holds; what happened in them how often. */
+/** Runs walks with these options and checks every property. Returns how often each action fired. */
 function walked(
   changes: Partial<PullRaftModelConfig>,
   numRuns: number,
@@ -77,22 +77,22 @@ function led(config: PullRaftModelConfig): ObservedPullRaft {
   return p.state;
 }
 
-/** What of this has happened in no walk: walks in which nothing happens would keep every property as well. */
+/** The actions that fired in no walk. Walks that do nothing would also satisfy every property. */
 function seldom(names: readonly string[], walks: readonly ReadonlyMap<string, number>[]): readonly string[] {
   return names.filter((name) => walks.every((fired) => (fired.get(name) ?? 0) === 0));
 }
 
-describe('the paper, and Raft Figure 3, along random walks', () => {
-  it('every action fires, and keeps the properties of the specification', () => {
+describe('random walks (Raft Figure 3)', () => {
+  it('random walks take every action and violate no property of the specification', () => {
     const { next } = specification('pull-raft/PullRaft');
     const walks: ReadonlyMap<string, number>[] = [];
-    // Chance decides how soon everything has happened; that it happens is what is expected.
+    // The number of walks needed to take every action depends on the seed.
     do walks.push(walked({}, 5), walked({}, 8, led));
     while (seldom(next, walks).length > 0 && walks.length < 10);
     expect(seldom(next, walks)).toEqual([]);
   });
 
-  it('with the source’s term checked, without chaining, cursors and dry runs as well (the paper, dry run)', () => {
+  it('the properties also hold with sourceTermChecked on, and with chaining, cursors and dry runs off', () => {
     const fired = walked({ sourceTermChecked: true, chaining: false, cursor: false, dryRun: false }, 6, led);
     expect([fired.has('GetMore'), fired.has('BecomeCandidate')]).toEqual([false, false]);
     expect(seldom(['Timeout', 'HandlePullEntriesResponse', 'HandleUpdatePositionRequest', 'AdvanceCommitPoint'], [fired])).toEqual([]);

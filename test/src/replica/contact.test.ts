@@ -17,13 +17,13 @@ const clusters: readonly (readonly [name: string, make: () => TestCluster])[] = 
 /** Election timeouts of the clusters, in milliseconds. */
 const ELECTION = 300;
 
-/** Cuts the leader off from the others in one direction, while clients write. @returns milliseconds until another one has written something */
+/** Cuts the leader off in one direction during writes. @returns the milliseconds until a new leader completes a write. */
 function untilAnotherServes(cluster: TestCluster, isDeaf: boolean): number {
   const first = cluster.leader();
   if (first === undefined) throw new Error('nobody leads');
   const write = (name: string, done: () => void): void =>
     cluster.servers.get(name)?.submit({ key: 'x', n: 1 }, (result) => void (result.type === 'done' && done()));
-  // Some of it is on its way when the cut comes: the others do not all have the same.
+  // Some writes are in flight when the links are cut, so the followers' logs differ.
   for (let n = 0; n < 3; n++) {
     write(first, () => {});
     cluster.run(1);
@@ -46,23 +46,20 @@ function untilAnotherServes(cluster: TestCluster, isDeaf: boolean): number {
   return passed;
 }
 
-it.each(clusters)(
-  '%s has another leader within two election timeouts where the first one can speak and hears nobody, or hears and cannot speak',
-  (_, make) => {
-    for (let n = 0; n < 8; n++) {
-      const cluster = make();
-      cluster.run(2000 + 41 * n);
-      expect(untilAnotherServes(cluster, n % 2 === 0)).toBeLessThanOrEqual(2 * ELECTION);
-      // The first one follows once it hears again.
-      cluster.delays.clear();
-      cluster.run(1000);
-      expect(NAMES.filter((name) => cluster.servers.get(name)?.status().groups[0]?.role === 'leader')).toHaveLength(1);
-      expect(cluster.failed).toEqual([]);
-    }
-  },
-);
+it.each(clusters)('%s replaces a leader that can only send or only receive within two election timeouts', (_, make) => {
+  for (let n = 0; n < 8; n++) {
+    const cluster = make();
+    cluster.run(2000 + 41 * n);
+    expect(untilAnotherServes(cluster, n % 2 === 0)).toBeLessThanOrEqual(2 * ELECTION);
+    // The old leader becomes a follower once the links heal.
+    cluster.delays.clear();
+    cluster.run(1000);
+    expect(NAMES.filter((name) => cluster.servers.get(name)?.status().groups[0]?.role === 'leader')).toHaveLength(1);
+    expect(cluster.failed).toEqual([]);
+  }
+});
 
-it.each(clusters)('a leader of %s steps down in its own term when it hears no majority, and stays while it hears one', (_, make) => {
+it.each(clusters)('a leader of %s steps down without changing its term only when it loses contact with a majority', (_, make) => {
   const cluster = make();
   cluster.run(2000);
   const leader = cluster.leader() ?? '';
@@ -79,7 +76,7 @@ it.each(clusters)('a leader of %s steps down in its own term when it hears no ma
   expect(cluster.failed).toEqual([]);
 });
 
-it('a former leader of MultiPaxos that hears nobody never disturbs its successor', () => {
+it('a former MultiPaxos leader that receives no messages never raises its ballot', () => {
   const cluster = threeServers(multiPaxos);
   cluster.run(2000);
   const deaf = cluster.leader() ?? '';
@@ -91,7 +88,7 @@ it('a former leader of MultiPaxos that hears nobody never disturbs its successor
   expect(cluster.failed).toEqual([]);
 });
 
-it('a new leader, and one whose process was paused, waits for an election timeout before it counts the voters that it hears', () => {
+it('a new leader, or a leader resuming from a pause, waits one election timeout before checking quorum', () => {
   let now = 1000;
   const view: View = {
     role: 'leader',

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { raft } from '../../../src/replica/protocols/raft.ts';
 import { openReplica } from '../../../src/replica/replica.ts';
 
-it('a Raft leader sends nothing early while it writes a configuration, because its commits may rest on that', () => {
+it('a Raft leader holds back its messages while it writes a configuration entry to disk', () => {
   const servers = ['a', 'b', 'c'];
   const config = () => raft.config(['a', 'b'], (machine) => machine, servers);
   const replica = openReplica({

@@ -4,15 +4,15 @@ import { Flow } from '../../../src/replica/flow.ts';
 import { raft } from '../../../src/replica/protocols/raft.ts';
 import { type TestCluster, threeServers } from '../node/cluster.ts';
 
-describe('what a leader sends before it has an answer', () => {
+describe('flow control of unacknowledged requests', () => {
   const log = (last: number, length = 10, first = 1) => [{ first, last }, () => length] as const;
   const to = (next: number, match: number): readonly Follower[] => [{ server: 'b', next, match }];
 
-  it('is one request until the follower has confirmed something, and then the next ones at once', () => {
+  it('a leader sends one request at a time until the follower acknowledges one, and then pipelines', () => {
     const flow = new Flow(100);
     const turns = [
       flow.entries(to(5, 0), ...log(5), false, 0),
-      // Nothing has come back: only that the leader is there.
+      // Without an acknowledgement, the leader sends only heartbeats.
       flow.entries(to(5, 0), ...log(6), false, 1),
       flow.entries(to(5, 0), ...log(6), true, 2),
     ];
@@ -25,7 +25,7 @@ describe('what a leader sends before it has an answer', () => {
     expect(turns).toEqual([{ b: 1 }, {}, { b: 0 }, { b: 1 }, { b: 2 }, {}]);
   });
 
-  it('has a bound in requests and in characters', () => {
+  it('a leader limits both the number and the total size of unacknowledged requests', () => {
     const flow = new Flow(100);
     let next = 2;
     const send = (last: number, length?: number): number => {
@@ -36,14 +36,14 @@ describe('what a leader sends before it has an answer', () => {
     expect(Array.from({ length: 100 }, (_, k) => send(k + 2)).filter((n) => n > 0)).toHaveLength(64);
     flow.begin();
     next = 2;
-    // Of entries that are long one request has few, and a few requests are all.
+    // With large entries, a request holds few entries, and few requests reach the size limit.
     expect(Array.from({ length: 8 }, () => send(1000, 2 ** 19))).toEqual([2, 2, 2, 2, 0, 0, 0, 0]);
-    // Some are confirmed, or refused: there is room again.
+    // An acknowledgement or a rejection makes room again.
     expect(flow.entries(to(next, 5), ...log(1000, 2 ** 19), false, 0)).toEqual({ b: 2 });
     expect(flow.entries(to(6, 5), ...log(1000, 2 ** 19), false, 0)).toEqual({ b: 2 });
   });
 
-  it('is a snapshot and nothing else where the entries are gone', () => {
+  it('a follower that needs compacted entries gets only the snapshot, which is resent after a delay', () => {
     const flow = new Flow(100);
     const at = (now: number, first: number): unknown => flow.entries(to(3, 0), ...log(20, 10, first), true, now);
     expect([at(0, 10), at(100, 10), at(1999, 10), at(2000, 10), at(2100, 15), at(2200, 15)]).toEqual([
@@ -61,7 +61,7 @@ describe('what a leader sends before it has an answer', () => {
 describe('a leader of Raft', () => {
   const HEARTBEAT = 50;
 
-  /** A cluster that has a leader, which is the first of the names. */
+  /** A cluster with a leader, which is first in `names`. */
   function led(): { readonly cluster: TestCluster; readonly names: readonly [string, string, string] } {
     const cluster = threeServers(raft, { heartbeat: HEARTBEAT, pipeline: 8, snapshotSize: 1e9 });
     cluster.run(2000);
@@ -73,7 +73,7 @@ describe('a leader of Raft', () => {
   const write = (cluster: TestCluster, name: string, key = 'x'): void => cluster.servers.get(name)?.submit({ key, n: 1 }, () => {});
   const last = (cluster: TestCluster, name: string): number | undefined => cluster.servers.get(name)?.status().groups[0]?.last;
 
-  /** Eight clients write for a while. @returns how often, and the entries that it took */
+  /** Eight clients write for a while. @returns the numbers of completed writes and of log entries. */
   function written(delay: number, pipeline: number): { readonly count: number; readonly entries: number } {
     const cluster = threeServers(raft, { heartbeat: 100, election: 1000, pipeline, snapshotSize: 1e9 });
     const names = [...cluster.servers.keys()];
@@ -91,12 +91,12 @@ describe('a leader of Raft', () => {
     return { count, entries: (last(cluster, 'n1') ?? 0) - before };
   }
 
-  it('appends more while the last entries are on a long way, and on a short one it does not', () => {
+  it('pipelining raises throughput on a slow network, and changes nothing on a fast network', () => {
     expect(written(10, 8).count).toBeGreaterThan(1.25 * written(10, 1).count);
     expect(written(0.2, 8)).toEqual(written(0.2, 1));
   });
 
-  it('makes good a lost request with the next heartbeat at the latest', () => {
+  it('a leader resends lost entries by the next heartbeat', () => {
     const { cluster, names } = led();
     const [leader, follower] = names;
     for (let n = 0; n < 10; n++) {
@@ -107,7 +107,7 @@ describe('a leader of Raft', () => {
       }
       expect(last(cluster, follower)).toBeLessThan(last(cluster, leader) ?? 0);
       cluster.delays.clear();
-      // The heartbeat, the refusal, and what was missing, each with a write on its way.
+      // Allows time for the heartbeat, the rejection and the missing entries, with their disk writes.
       cluster.run(HEARTBEAT + 10);
       expect(last(cluster, follower)).toBe(last(cluster, leader));
       cluster.run(n);
@@ -115,7 +115,7 @@ describe('a leader of Raft', () => {
     expect(cluster.failed).toEqual([]);
   });
 
-  it('sends no more to a follower that does not answer than the bound, however much is written', () => {
+  it('a leader sends a bounded amount of data to an unresponsive follower, however much clients write', () => {
     const { cluster, names } = led();
     const [leader, follower, silent] = names;
     for (const name of [leader, follower]) cluster.delays.set(`${silent} ${name}`, Number.POSITIVE_INFINITY);

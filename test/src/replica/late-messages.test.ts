@@ -69,7 +69,7 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
     ['two of five servers were cut off together', 5, (m, away) => away.includes(m.from) !== away.includes(m.to)],
     ['a follower could send but not receive', 3, (m, away) => away.includes(m.to)],
     ['a follower could not hear the leader', 3, (m, away, leader) => away.includes(m.to) && m.from === leader],
-  ])('the leader and its term stay after %s', (_, size, isCut) => {
+  ])('the leader and its term are unchanged after %s', (_, size, isCut) => {
     const cluster = new Cluster(protocol, size);
     const before = cluster.roles();
     const away = before.followers.slice(0, size >> 1);
@@ -98,7 +98,7 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
   });
 
   it.each(protocol === 'pull-raft' ? ['this', 'an earlier'] : ['this'])(
-    'a follower of %s release that answers a heartbeat of an old term confirms no read',
+    'a reply to a heartbeat of an old term confirms no read, with a follower of %s release',
     (release) => {
       const cluster = new Cluster(protocol);
       const { leader, followers } = cluster.roles();

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { View } from '../../../src/replica/contract/runnable.ts';
 import { Outsiders } from '../../../src/replica/outsiders.ts';
 
-it('a leader tells a server that it is out once that is committed, and it still leads', () => {
+it('a leader notifies a removed server only after the removal commits and its leadership is confirmed', () => {
   let view: View = { role: 'leader', term: 2, leader: 'n1', commit: 4, first: 1, last: 5, voters: ['n1', 'n2'], learners: [] };
   const surveys: (() => void)[] = [];
   const told: string[] = [];
@@ -20,11 +20,11 @@ it('a leader tells a server that it is out once that is committed, and it still 
   view = { ...view, commit: 5, last: 6 };
   surveys.pop()?.();
   expect(told).toEqual(['n3']);
-  // It was taken in meanwhile.
+  // The server is added again before the confirmation.
   outsiders.heard('n3');
   view = { ...view, commit: 7, learners: ['n3'] };
   surveys.pop()?.();
-  // A question of an earlier term is never answered.
+  // A confirmation requested in an earlier term never arrives, so the leader asks again.
   view = { ...view, learners: [] };
   outsiders.heard('n3');
   view = { ...view, term: 3 };

@@ -1,12 +1,12 @@
-/** What each protocol lets leave before the disk has it. */
+/** Tests which messages each protocol may send before its disk write completes. */
 import { describe, expect, it } from 'vitest';
 import { pullRaft } from '../../../src/replica/protocols/pull-raft.ts';
 import { raft } from '../../../src/replica/protocols/raft.ts';
 
 const NAMES: readonly string[] = ['n1', 'n2', 'n3'];
 
-describe('while its entries are being written', () => {
-  it('of pull-based Raft, a primary gives nothing that relies on its own disk', () => {
+describe('messages sent during a disk write', () => {
+  it('a pull-based Raft primary sends a message before its disk write only if it does not depend on it', () => {
     const c = pullRaft.config(NAMES, (machine) => machine, NAMES);
     const entry = { term: 2 };
     const [first, second] = [1, 2].map(
@@ -27,16 +27,16 @@ describe('while its entries are being written', () => {
     } as const;
     if (first === undefined || second === undefined) throw new Error('two states');
     expect(pullRaft.leavesEarly?.(m, first, second)).toBe(true);
-    // It commits alone what is on no disk yet.
+    // The commit point covers an entry that is on no disk yet.
     expect(pullRaft.leavesEarly?.({ ...m, commitPoint: { term: 2, index: 2 } }, first, second)).toBe(false);
-    // Without the first entry of its term on the disk it would not know, after a crash, that it has led.
+    // Unless the first entry of its term is on disk, a restarted member would not know that it was primary.
     expect(pullRaft.leavesEarly?.(m, { ...first, log: [] }, second)).toBe(false);
     expect(pullRaft.leavesEarly?.(m, { ...first, currentTerm: 1 }, second)).toBe(false);
     expect(pullRaft.leavesEarly?.(m, undefined, second)).toBe(false);
     expect(pullRaft.leavesEarly?.({ type: 'StepUpRequest', to: 'n2', from: 'n1', term: 2 }, first, second)).toBe(false);
   });
 
-  it('of Raft, a leader sends nothing that relies on its own disk', () => {
+  it('a Raft leader sends a message before its disk write only if it does not depend on that write', () => {
     const c = raft.config(NAMES, (machine) => machine, NAMES);
     const m = {
       type: 'AppendEntriesRequest',
@@ -51,9 +51,9 @@ describe('while its entries are being written', () => {
     const s = { ...raft.init(c, 'n1'), currentTerm: 2, votedFor: 'n1' };
     const log = [{ type: 'noop', term: 2 }] as const;
     expect(raft.leavesEarly?.({ ...m, leaderCommit: 0 }, s, { ...s, log })).toBe(true);
-    // It commits alone what is on no disk yet.
+    // The commit index covers an entry that is on no disk yet.
     expect(raft.leavesEarly?.({ ...m, leaderCommit: 1 }, s, { ...s, log })).toBe(false);
-    // After a crash it could lead in this term once more.
+    // After a crash, the server could become leader of this term again.
     expect(raft.leavesEarly?.({ ...m, leaderCommit: 0 }, { ...s, currentTerm: 1, votedFor: undefined }, s)).toBe(false);
     expect(raft.leavesEarly?.({ ...m, leaderCommit: 0 }, undefined, s)).toBe(false);
     expect(

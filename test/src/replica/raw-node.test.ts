@@ -86,7 +86,7 @@ function validated(protocol: ProtocolName, { machines }: Cluster) {
   return new Validator(new Specification(files, logs[0]?.header.groups[0] ?? {}), logs, 0, {}).run();
 }
 
-/** Proposals, reads and crashes at any moment, on a network that loses and repeats. */
+/** Runs random proposals, reads and crashes on a network that loses and duplicates messages. */
 function storm(protocol: ProtocolName, seed: number, steps: number): Cluster {
   const cluster = new Cluster(protocol, seed);
   const { random, machines } = cluster;
@@ -114,20 +114,20 @@ function storm(protocol: ProtocolName, seed: number, steps: number): Cluster {
 }
 
 describe.each(PROTOCOLS)('replicas of %s', (protocol) => {
-  it('agree on their values, and read none that is old, through crashes and loss', () => {
+  it('replicas agree on their values and serve no stale read, despite crashes and message loss', () => {
     fc.assert(
       fc.property(fc.nat(), (seed) => void storm(protocol, seed, 600)),
       { numRuns: Number(process.env.RUNS ?? 5), endOnFailure: true },
     );
   });
 
-  it('write trace logs that the specification explains', () => {
+  it('the replicas’ trace logs validate against the specification', () => {
     const cluster = storm(protocol, 3, 500);
     expect(cluster.leader()?.list.length).toBeGreaterThan(20);
     expect(validated(protocol, cluster)).toMatchObject({ verdict: 'explained' });
   });
 
-  it('write only what has changed, and say why they refuse', () => {
+  it('a replica writes only new log entries, and gives a reason when it refuses a request', () => {
     const cluster = new Cluster(protocol);
     expect(cluster.machines.get('a')?.node.propose('x')).toEqual({ accepted: false, reason: 'no leader is known', leader: undefined });
     cluster.run(3000);
@@ -147,7 +147,7 @@ describe.each(PROTOCOLS)('replicas of %s', (protocol) => {
     expect(cluster.answers.get('r')).toBe(`${name} leads`);
   });
 
-  it('take a member that nobody listed, and their trace logs then show nothing more', () => {
+  it('an unlisted server can join and lead, after which trace validation reports an incomplete log', () => {
     const cluster = new Cluster(protocol);
     cluster.run(3000);
     cluster.leader()?.node.propose('x');
@@ -167,7 +167,7 @@ describe.each(PROTOCOLS)('replicas of %s', (protocol) => {
     });
   });
 
-  it('refuse the storage of another protocol', () => {
+  it('a replica refuses to start from data stored by another protocol', () => {
     const cluster = new Cluster(protocol);
     cluster.run(3000);
     const { stored } = cluster.leader() as Machine;
@@ -176,7 +176,7 @@ describe.each(PROTOCOLS)('replicas of %s', (protocol) => {
   });
 });
 
-it('a replica that is misused says how', () => {
+it('each misuse of the API throws an error that explains the mistake', () => {
   const options = { name: 'a', members: ['a'] };
   expect(() => createRawNode({ ...options, stored: [['mine', '1']] })).toThrow('no replica wrote the record "mine"');
   expect(() => createRawNode({ ...options, protocol: 'paxos' as never })).toThrow('choose one of raft, pull-raft, multi-paxos');
