@@ -1,4 +1,4 @@
-/** The counter behind `N passed, N failed`: nothing that failed, and nothing that did not run, may read as a pass. */
+/** Tests the line `N passed, N failed`. Nothing that failed or did not run may count as a pass. */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -64,7 +64,7 @@ describe('the summary of a run', () => {
     ['no steps', '', [file('passed', test('passed'))], '3 passed, 1 failed', 1],
   ];
 
-  it.each(cases)('%s', (_, steps, files, last, status) => {
+  it.each(cases)('the CI summary gives the right totals and exit code: %s', (_, steps, files, last, status) => {
     expect(summary(steps, files)).toEqual([last, status]);
   });
 
@@ -72,7 +72,7 @@ describe('the summary of a run', () => {
     expect(summary(twoSteps, passing, [file('passed', test('passed'), one)])).toEqual(['5 passed, 1 failed', 1]);
   });
 
-  it('counts a model that failed, and fails without models', () => {
+  it('a failed model counts as a failure, and so does a run without models', () => {
     const problem = { rule: 'unexpected', message: 'a > b' } as const;
     writeModels(...(['failed', 'error', 'noted'] as const).map((verdict) => problemFinding(model, verdict, problem)));
     expect(output(twoSteps, passing)).toMatch(/^FAILED model spec\/raft\/A.cfg\n4 passed, 2 failed$/m);
@@ -84,7 +84,7 @@ describe('the summary of a run', () => {
     expect(output('tests\ttimed out\t9\n', undefined)).toMatch(/^FAILED step tests \(timed out\)$/m);
   });
 
-  it('says aloud what was skipped', () => {
+  it('prints the number of skipped tests and the reason', () => {
     expect(output(twoSteps, [file('passed', test('passed'), lacking, lacking)])).toMatch(/^SKIPPED 2 tests: no TLC;/m);
   });
 });

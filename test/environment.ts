@@ -6,16 +6,13 @@ import { CONFORM_FLAGS } from '../conformance/support/threads.ts';
 // Like `conform`, the tests compile many small models. The flags are set for each file, because a command under test may change them.
 for (const flag of CONFORM_FLAGS) setFlagsFromString(flag);
 
-/** Test files share their workers. What one has put into the environment must not reach the next, which may look at it before its first test. */
+/** Test files share workers, so one file's environment variables must not leak into the next file. */
 afterAll(() => void vi.unstubAllEnvs());
 
-/** So many bytes of buffers may be left behind by a test file. */
+/** The bytes of buffers that a test file may leave behind. */
 const RESERVED = 2 ** 31;
 
-/**
- * Searches with several threads reserve gigabytes. As long as nobody has collected them, the system refuses to start another program from here: it might need as
- * much.
- */
+/** Searches with several threads reserve gigabytes. Until those are garbage collected, the system may refuse to fork this process. */
 afterAll(() => {
   // Vitest keeps the calls of a restored spy, and with them the buffers of every search that the spy has seen.
   vi.clearAllMocks();

@@ -1,4 +1,4 @@
-/** What makes `npm ci` work everywhere: on any platform, from any mirror of the registry, with neither a compiler nor an install script. */
+/** `npm ci` must work on any platform and with any registry mirror, without a compiler or install scripts. */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
@@ -25,12 +25,12 @@ const manifest: Manifest = JSON.parse(read('package.json'));
 const entries = Object.entries(lock.packages);
 
 describe('the lockfile', () => {
-  it('names no host, so that it works with any mirror', () => {
+  it('the lockfile names no registry host, so it works with any mirror', () => {
     const named = entries.filter(([, entry]) => entry.resolved !== undefined && entry.link !== true);
     expect(named.map(([path]) => path)).toEqual([]);
   });
 
-  it('has every optional package: npm drops those that a mirror lacks, and then `npm ci` refuses the lockfile elsewhere', () => {
+  it('the lockfile lists every optional dependency, which `npm ci` requires', () => {
     const missing = entries.flatMap(([path, entry]) =>
       Object.keys(entry.optionalDependencies ?? {}).filter(
         (name) => lock.packages[`node_modules/${name}`] === undefined && lock.packages[`${path}/node_modules/${name}`] === undefined,
@@ -39,7 +39,7 @@ describe('the lockfile', () => {
     expect(missing).toEqual([]);
   });
 
-  it('needs no install script: packages that have one are for development, and work without it', () => {
+  it('only development dependencies have install scripts, and all of them are disabled', () => {
     const scripts = entries.filter(([path, entry]) => path !== '' && entry.hasInstallScript === true);
     expect(scripts.filter(([, entry]) => entry.dev !== true)).toEqual([]);
     const names = scripts.map(([path]) => path.replace(/^.*node_modules\//, ''));
@@ -48,7 +48,7 @@ describe('the lockfile', () => {
 });
 
 describe('package.json', () => {
-  it('fixes every version', () => {
+  it('package.json pins every dependency to an exact version', () => {
     const ranges = Object.entries({ ...manifest.dependencies, ...manifest.devDependencies }).filter(
       ([, version]) => !/^(npm:[\w@/-]+@)?\d+\.\d+\.\d+$/.test(version),
     );

@@ -1,5 +1,5 @@
 /**
- * Property tests see the same numbers on each push, so that a push fails for what it changes. To look for more:
+ * Property tests use a fixed seed, so that a push fails only because of its own changes. To try other seeds:
  * SEED=$RANDOM npx vitest run test/src/raft
  */
 import fc from 'fast-check';

@@ -1,8 +1,8 @@
-/** Every house rule catches what it forbids: a rule that cannot fail is worth nothing. `npm run lint` holds the repository to them. */
+/** Checks that each house rule can fail. `npm run lint` applies the rules to the repository. */
 import { describe, expect, it } from 'vitest';
 import { RULES } from '../scripts/tidy/rules.ts';
 
-/** Texts that break a rule, and texts near them that do not; each with the path that it would stand at. */
+/** Sources that break a rule and similar sources that do not, each with its path. */
 interface Planted {
   readonly bad: readonly (readonly [path: string, text: string])[];
   readonly good: readonly (readonly [path: string, text: string])[];
@@ -153,15 +153,18 @@ const planted: Readonly<Record<string, Planted>> = {
 };
 
 describe('each rule', () => {
-  it('has a planted violation', () => {
+  it('every lint rule has a test case', () => {
     expect(Object.keys(planted).sort()).toEqual(RULES.map((rule) => rule.name).sort());
   });
 
-  it.each(RULES.map((rule) => [rule.name, rule] as const))('catches what it forbids, and nothing else: %s', (_, rule) => {
-    for (const [path, text] of planted[rule.name]?.bad ?? []) {
-      expect(rule.applies(path), path).toBe(true);
-      expect(rule.check({ path, text }), text).not.toEqual([]);
-    }
-    for (const [path, text] of planted[rule.name]?.good ?? []) expect(rule.check({ path, text }), text).toEqual([]);
-  });
+  it.each(RULES.map((rule) => [rule.name, rule] as const))(
+    'the lint rule "%s" flags its bad examples and accepts its good examples',
+    (_, rule) => {
+      for (const [path, text] of planted[rule.name]?.bad ?? []) {
+        expect(rule.applies(path), path).toBe(true);
+        expect(rule.check({ path, text }), text).not.toEqual([]);
+      }
+      for (const [path, text] of planted[rule.name]?.good ?? []) expect(rule.check({ path, text }), text).toEqual([]);
+    },
+  );
 });

@@ -1,4 +1,4 @@
-/** The workflows of GitHub Actions, as far as they can be tested without it: what they call exists, and nothing is left out. */
+/** Static checks of the GitHub Actions workflows: the commands that they call exist, and no check is left out. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -49,14 +49,14 @@ const read = (path: string): string => readFileSync(`${root}/${path}`, 'utf8');
 const names = readdirSync(`${root}/.github/workflows`);
 const workflows: readonly (readonly [name: string, workflow: Workflow])[] = [
   ...names.map((name) => [name, parse(read(`.github/workflows/${name}`))] as const),
-  // What users copy is held to the same.
+  // The example workflows in the manual follow the same rules.
   ...['docs/ci.md', 'docs/review.md'].map((name) => [name, parse(/```yaml\n(.*?)```/s.exec(read(name))?.[1] ?? '')] as const),
 ];
-/** What others use of this repository, under its own name and under the one that documents give it. */
+/** Matches this repository's own action, by its local path or its name in the manual. */
 const OWN = /^(\.\/|OWNER\/REPO@v[\d.]+)$/;
 const jobs = workflows.flatMap(([name, { jobs }]) => Object.entries(jobs).map(([id, job]) => [`${name}: ${id}`, job] as const));
 
-/** What a job may do besides reading, by the step that needs it. */
+/** The extra permissions that each kind of step needs. */
 const RIGHTS: readonly (readonly [step: RegExp, permissions: Readonly<Record<string, string>>])[] = [
   [/^github\/codeql-action\/upload-sarif@/, { contents: 'read', 'security-events': 'write' }],
   [/^actions\/deploy-pages@/, { pages: 'write', 'id-token': 'write' }],
@@ -70,14 +70,14 @@ function commands(job: Job): readonly string[] {
 }
 
 describe.each(workflows)('%s', (_, workflow) => {
-  it('may read only, and ends', () => {
+  it('the workflow is read-only by default, and every job has a timeout', () => {
     expect(workflow.permissions).toEqual({ contents: 'read' });
     for (const job of Object.values(workflow.jobs)) expect(job['timeout-minutes']).toBeGreaterThan(0);
   });
 });
 
 describe.each(jobs)('%s', (_, job) => {
-  it('uses pinned actions, and has no right but what one of its steps needs', () => {
+  it('the job pins its actions, and has only the permissions that its steps need', () => {
     const used = job.steps.flatMap(({ uses }) => uses ?? []);
     for (const action of used.filter((one) => !OWN.test(one)))
       expect(action).toMatch(/^(actions\/[\w-]+|github\/codeql-action\/[\w-]+)@v\d+$/);
@@ -86,13 +86,13 @@ describe.each(jobs)('%s', (_, job) => {
     expect(job.permissions).toEqual(rights[0]);
   });
 
-  it('uploads what a failing run has written', () => {
-    // A site or a package that was not built whole goes nowhere.
+  it('the job uploads its reports even after a failure', () => {
+    // The site and the package are uploaded only after a successful build.
     const reports = job.steps.filter(({ uses, with: options }) => /upload-(?!pages-)/.test(uses ?? '') && options?.name !== 'package');
     for (const step of reports) expect(step.if).toContain('!cancelled()');
   });
 
-  it('uploads reports that it writes', () => {
+  it('every report that the job uploads is written by one of its steps', () => {
     const written = commands(job).flatMap((line) =>
       [...line.matchAll(/--reporter "\w+=\$RUNNER_TEMP\/([\w.]+)"/g)].map(([, file]) => file ?? ''),
     );
@@ -110,7 +110,7 @@ describe.each(jobs)('%s', (_, job) => {
   });
 });
 
-describe('what is called', () => {
+describe('the commands in workflows', () => {
   let folder: Folder;
   beforeAll(() => {
     folder = new Folder();
@@ -120,7 +120,7 @@ describe('what is called', () => {
   const lines = jobs.flatMap(([, job]) => commands(job));
   const scripts: Readonly<Record<string, string>> = JSON.parse(read('package.json')).scripts;
 
-  it('is a script of the package', () => {
+  it('every script that a workflow calls exists', () => {
     const called = lines.flatMap((line) => [...line.matchAll(/npm run (?:-s )?([\w:-]+)/g)].map(([, name]) => name ?? ''));
     expect(called.length).toBeGreaterThan(0);
     expect(called.filter((name) => scripts[name] === undefined)).toEqual([]);
@@ -128,11 +128,11 @@ describe('what is called', () => {
   });
 
   const calls = [...new Set(lines.flatMap((line) => /(?:npm run -s lockstep --|npx lockstep) (.*)$/.exec(line)?.[1] ?? []))];
-  it.each(calls)('is a command with these options: lockstep %s', async (call) => {
+  it.each(calls)('the command and options in a workflow exist: lockstep %s', async (call) => {
     const words = call.split(/\s+/);
     const first = words.findIndex((word) => /^["$.-]|\.tla$/.test(word));
     const command = words.slice(0, first < 0 ? words.length : first);
-    // Help is given for a command that exists; the arguments of one are not looked at then.
+    // --help succeeds for any existing command, without checking its arguments.
     const help = await folder.run([...command, '--help']);
     expect(help.code, help.err).toBe(0);
     expect(help.out).toContain(`Usage: lockstep ${command[0]}`);
@@ -144,7 +144,7 @@ describe('the action of this repository', () => {
   const { runs, inputs }: { readonly runs: { readonly steps: readonly Step[] }; readonly inputs: Readonly<Record<string, unknown>> } =
     parse(read('action.yml'));
 
-  it('calls the command with options that it has', async () => {
+  it('action.yml passes only existing options to lockstep review', async () => {
     const folder = new Folder();
     const { out } = await folder.run(['review', '--help']);
     folder.remove();
@@ -153,7 +153,7 @@ describe('the action of this repository', () => {
     for (const option of options) expect(out).toContain(` ${option}`);
   });
 
-  it('gives what a user writes to no shell, and uses a pinned action', () => {
+  it('action.yml interpolates no input into a shell script, and pins its actions', () => {
     for (const { run = '', uses = 'actions/none@v1' } of runs.steps) {
       expect(run).not.toContain('${{');
       expect(uses).toMatch(/^actions\/[\w-]+@v\d+$/);
@@ -175,7 +175,7 @@ function tlcMinutes(models: readonly { readonly name: string }[]): number {
 }
 
 describe('the engines', () => {
-  it('have enough shards that TLC needs at most a third of the time limit in each', () => {
+  it('the crosscheck job has enough shards that TLC needs under a third of the time limit in each', () => {
     const job = workflows.find(([name]) => name === 'ci.yml')?.[1].jobs.engines ?? expect.fail('There is no job');
     const shards = job.strategy?.matrix.shard ?? expect.fail('The job has no shards');
     expect(commands(job)).toContain('npm run -s lockstep -- crosscheck --shard "$SHARD"');
@@ -185,7 +185,7 @@ describe('the engines', () => {
       expect(3 * tlcMinutes(shareOf(models, { index, count: shards.length }))).toBeLessThan(job['timeout-minutes'] ?? 0);
   });
 
-  it('are kept by the hash of the file that pins them', () => {
+  it('the cache key for TLC and Apalache is the hash of the file that pins their versions', () => {
     const keys = jobs.flatMap(([, job]) =>
       job.steps.flatMap(({ uses, with: options }) => (uses?.startsWith('actions/cache@') ? [String(options?.key)] : [])),
     );
@@ -197,14 +197,14 @@ describe('the engines', () => {
   });
 });
 
-describe('the nights', () => {
+describe('the nightly workflow', () => {
   const nightly = workflows.find(([name]) => name === 'nightly.yml')?.[1];
 
-  it('come by themselves, and when they are asked for', () => {
+  it('the nightly workflow runs on a schedule and on demand', () => {
     expect(Object.keys(nightly?.on ?? {}).sort()).toEqual(['schedule', 'workflow_dispatch']);
   });
 
-  it('run each job that `npm run nightly` lists', () => {
+  it('the nightly workflow runs each job that `npm run nightly` lists', () => {
     const { list, run } = nightly?.jobs ?? {};
     expect(list?.steps.at(-1)?.run).toContain('npm run -s nightly -- --list --json');
     expect(run?.strategy).toEqual({
@@ -219,18 +219,18 @@ describe('the nights', () => {
     selected(checks, optionsOf(['--part', part, '--protocol', protocol, '--shard', shard])),
   );
 
-  it("run every check in exactly one job, within GitHub's limit of 256 jobs", () => {
+  it("every nightly check runs in exactly one job, within GitHub's limit of 256 jobs", () => {
     expect([shares.flat().length, new Set(shares.flat()).size]).toEqual([checks.length, checks.length]);
     expect(shares.filter((share) => share.length === 0)).toEqual([]);
     expect(shares.length).toBeLessThanOrEqual(256);
   });
 
-  it('give TLC no more work in a job than fits the time limit', () => {
+  it('the estimated TLC time of each nightly job is below its time limit', () => {
     const limit = nightly?.jobs.run?.steps.find(({ run }) => run?.includes('nightly'))?.['timeout-minutes'] ?? 0;
     for (const share of shares.filter(([first]) => first?.part === 'tlc')) expect(tlcMinutes(share)).toBeLessThan(limit);
   });
 
-  it('upload the folder in which failures are kept', () => {
+  it('the nightly workflow uploads the folder of failures', () => {
     const path = nightly?.jobs.run?.steps.at(-1)?.with?.path;
     expect(resolve(String(path))).toBe(optionsOf([]).out);
   });
@@ -239,7 +239,7 @@ describe('the nights', () => {
 describe('a release', () => {
   const release = workflows.find(([name]) => name === 'release.yml')?.[1];
 
-  it('gives only what was packed, to jobs that run nothing else', () => {
+  it('each privileged release job downloads the packed package and runs only one script', () => {
     for (const [id, job] of Object.entries(release?.jobs ?? {}).filter(([, { permissions }]) => permissions !== undefined)) {
       expect(
         job.steps.flatMap(({ run }) => run ?? []),
@@ -251,7 +251,7 @@ describe('a release', () => {
     }
   });
 
-  it('says where the repository is, in the form that the package reads', () => {
+  it('the release sets a repository URL from which the package can derive its issue URL', () => {
     const [, url = ''] = /"repository\.url=([^"]+)"/.exec(read('.github/workflows/release.yml')) ?? [];
     const address = url.replace('$GITHUB_SERVER_URL', 'https://github.com').replace('$GITHUB_REPOSITORY', 'someone/lockstep');
     expect(issuesOf({ type: 'git', url: address })).toBe('https://github.com/someone/lockstep/issues');
@@ -260,11 +260,11 @@ describe('a release', () => {
 });
 
 describe('every push', () => {
-  it('is alone in its group', () => {
+  it('every workflow has a concurrency group', () => {
     for (const name of names) expect(workflows.find(([n]) => n === name)?.[1].concurrency?.group, name).toBeTruthy();
   });
 
-  it('is tried on every Node that is supported, the oldest first', () => {
+  it('CI runs on the oldest supported Node version, and on Node 22 and 24', () => {
     const node = workflows.find(([name]) => name === 'ci.yml')?.[1].jobs.ci?.strategy?.matrix.node;
     const engines: string = JSON.parse(read('package.json')).engines.node;
     expect(node).toEqual([engines.replace('>=', ''), '22', '24']);

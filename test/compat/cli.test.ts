@@ -1,4 +1,4 @@
-/** The command line, held against that of each release: what was typed then means the same, and is answered with the same. */
+/** The commands of each release must still be accepted, and give compatible output. */
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
@@ -15,23 +15,26 @@ describe.each(RELEASES)('%s', (release) => {
     gunzipSync(readFileSync(new URL(`./cli/${release}.gz`, import.meta.url))).toString(),
   );
 
-  it('every command takes what it took', async () => {
+  it('every command still accepts the arguments and options of the release', async () => {
     expect(Object.keys(commands)).toContain('engines install');
     expect(brokenIn(commands, await commandLine())).toEqual([]);
   });
 
-  it.each(CASES[release].map((one, n) => [one.argv.join(' '), one, answers[n]] as const))('%s', async (_, one, old) => {
-    const now = answered.get(one) ?? (await answerTo(one));
-    answered.set(one, now);
-    expect(old).toBeDefined();
-    expect(now.code).toBe(old?.code);
-    expect(missing(old?.document, now.document, one.fieldsOnly === true)).toEqual([]);
-    expect(now.lines).toEqual(old?.lines);
-    expect(old?.written.filter((file) => !now.written.includes(file))).toEqual([]);
-  });
+  it.each(CASES[release].map((one, n) => [one.argv.join(' '), one, answers[n]] as const))(
+    'lockstep %s keeps the exit code and output of the release',
+    async (_, one, old) => {
+      const now = answered.get(one) ?? (await answerTo(one));
+      answered.set(one, now);
+      expect(old).toBeDefined();
+      expect(now.code).toBe(old?.code);
+      expect(missing(old?.document, now.document, one.fieldsOnly === true)).toEqual([]);
+      expect(now.lines).toEqual(old?.lines);
+      expect(old?.written.filter((file) => !now.written.includes(file))).toEqual([]);
+    },
+  );
 });
 
-it('what breaks a script is found', () => {
+it('the comparison detects removed commands and incompatible arguments and options', () => {
   const old: CommandLine = {
     run: {
       arguments: [{ takes: 'maybe', several: true }],

@@ -1,4 +1,4 @@
-/** The two WebAssembly files that a program hands to `loadGrammarFrom`, from the packages that it has them from; empty where these are not installed. */
+/** The two WebAssembly files that a program passes to `loadGrammarFrom`. Each is empty if its package is not installed. */
 import { readFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 

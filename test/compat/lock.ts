@@ -1,4 +1,4 @@
-/** What several programs compare: a lock that clients queue up for, with its specification. */
+/** A fair lock and its specification, shared by several programs. */
 import { anyBinding, asNames, type Binding } from 'lockstep-consensus/conformance';
 
 export const FILES: Readonly<Record<string, string>> = {
@@ -28,7 +28,7 @@ export interface State {
 }
 export type Action = { readonly type: 'Acquire'; readonly c: string } | { readonly type: 'Release'; readonly c: string };
 
-/** @param forgets the mistake: who holds the lock and asks again waits for itself */
+/** @param forgets plants a bug: a holder that requests the lock again waits for itself */
 export function lockBinding(forgets: boolean): Binding<State, Action, 'holder' | 'waiting'> {
   const next = ({ holder, waiting }: State, { type, c }: Action): State | undefined => {
     if (type === 'Release') return holder === c ? { holder: waiting[0], waiting: waiting.slice(1) } : undefined;

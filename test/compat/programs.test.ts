@@ -1,6 +1,6 @@
 /**
- * Programs as users have written them against the releases. Each is a module that asserts what it was given. They are never changed to fit a
- * later version: what breaks one of them breaks its users.
+ * Runs programs that were written against the releases. Each asserts its own results. Never edit them to fit a later version, because a change that breaks them
+ * also breaks users' programs.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { evaluateExpression } from 'lockstep-consensus/tla';
@@ -9,15 +9,15 @@ import { expect, it } from 'vitest';
 const folder = new URL('./programs/', import.meta.url);
 const programs = readdirSync(folder).filter((name) => name.endsWith('.ts'));
 
-it('nothing has to be loaded before a specification is read', () => {
+it('evaluateExpression works without loading a grammar first', () => {
   expect(evaluateExpression('Cardinality({1, 2, 2})', { extends: ['FiniteSets'] }).text).toBe('2');
 });
 
-it.each(programs)('%s works', async (name) => {
+it.each(programs)('the program %s, written against a release, still runs', async (name) => {
   await expect(import(new URL(name, folder).pathname)).resolves.toBeDefined();
 });
 
-it('every part of the package has a program', () => {
+it('every entry point of the package is imported by a compatibility program', () => {
   const { name, exports }: { readonly name: string; readonly exports: object } = JSON.parse(
     readFileSync(new URL('../../package.json', import.meta.url), 'utf8'),
   );

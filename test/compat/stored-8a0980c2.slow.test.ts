@@ -31,7 +31,7 @@ function apply({ count, hash, notes }: typeof initial, { n, note, padding = '' }
   return { state, result: state.count };
 }
 
-it.each(PROTOCOLS)('members of %s, of which d has replaced c, have their state and go on', async (protocol) => {
+it.each(PROTOCOLS)('%s members recover data of 8a0980c2 after a membership change, and accept new commands', async (protocol) => {
   const [data, ports] = [unpacked(`replicate-${protocol}`), await freePorts(4)];
   const members = Object.fromEntries([...'abcd'].map((name, n) => [name, `127.0.0.1:${ports[n]}`]));
   const options = { initial, apply, members, timeout: Number.POSITIVE_INFINITY, log: () => {} };
@@ -70,7 +70,7 @@ async function expectReplies(node: RunningNode | undefined, replies: object): Pr
   }
 }
 
-it('servers of the store have keys of every type, and acquire one cluster id', () =>
+it('store servers recover keys of every type from 8a0980c2, and agree on one cluster id', () =>
   withServers(unpacked('store'), NAMES, async (nodes) => {
     for (const node of nodes) await expectReplies(node, STRUCTURES);
     await expect.poll(() => [...new Set(nodes.map(({ server }) => server.status().clusterId))]).toEqual([expect.any(String)]);
@@ -79,7 +79,7 @@ it('servers of the store have keys of every type, and acquire one cluster id', (
 it.each([
   ['strings', STRINGS],
   ['structures', STRUCTURES],
-])('a backup of %s is restored', (name, replies) =>
+])('restores a backup of %s that 8a0980c2 wrote', (name, replies) =>
   withServers(join(scratch, name), ['n1'], async ([node]) => {
     const restore = ['restore', `${name}.ndjson.gz`, `http://127.0.0.1:${node?.httpPort}`];
     expect(await new Folder(unpacked('backups')).run(restore)).toMatchObject({ code: 0 });
@@ -87,7 +87,7 @@ it.each([
   }),
 );
 
-it('an interrupted search goes on', async () => {
+it('resumes a search from a checkpoint of 8a0980c2', async () => {
   const { code, out } = await new Folder(unpacked('checkpoint')).run(['check', 'Grid.tla', '--checkpoint', 'saved', '--resume', '--json']);
   expect([code, JSON.parse(out)]).toMatchObject([0, { verdict: 'ok', generated: 27_385, distinct: 6964, depth: 61 }]);
 });

@@ -1,4 +1,4 @@
-/** What the releases wrote is read whole: server folders, trace logs, backups and checkpoints. */
+/** The server folders, trace logs, backups and checkpoints of the releases must load without loss. */
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
@@ -21,7 +21,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(scratch, { recursive: true, force: true }));
 
-/** What stored/write.ts left in the store. */
+/** The values that stored/write.ts wrote. */
 const VALUES: Readonly<Record<string, string | null>> = {
   greeting: 'hello again',
   count: '66',
@@ -41,7 +41,7 @@ async function contentsAt(node: RunningNode | undefined): Promise<Contents> {
 }
 
 describe.each(PROTOCOLS)('%s', (protocol) => {
-  it('servers of f39d29c have all that they had, and go on', () =>
+  it('servers recover all values that f39d29c stored, and accept new writes', () =>
     withServers(join(scratch, 'f39d29c', protocol), NAMES, async (nodes) => {
       for (const node of nodes) {
         for (const [key, value] of Object.entries(VALUES)) {
@@ -54,7 +54,7 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
       expect([status?.protocol, status?.members, status?.groups.map(({ from }) => from)]).toEqual([protocol, NAMES, ['', 'm']]);
     }));
 
-  it('servers of 13ecaca0, killed after a snapshot and a membership change, have keys of every type', async () => {
+  it('servers recover all keys that 13ecaca0 stored, after a snapshot, a membership change and a kill', async () => {
     const data = join(scratch, '13ecaca0', protocol);
     const { keys } = JSON.parse(readFileSync(join(data, 'expected.json'), 'utf8'));
     await withServers(data, ['n1', 'n3', 'n4'], async (nodes) => {
@@ -70,7 +70,7 @@ it.each([
   ['13ecaca0', 'raft', 309],
   ['13ecaca0', 'pull-raft', 296],
   ['13ecaca0', 'multi-paxos', 236],
-])('trace logs of %s, %s, are explained', async (release, protocol, events) => {
+])('the trace logs that release %s wrote for %s pass validation', async (release, protocol, events) => {
   const { code, out } = await new Folder(join(scratch, release, protocol)).run(['validate', 'traces', '--json', '--workers', '1']);
   expect([code, JSON.parse(out)]).toEqual([0, expect.objectContaining({ verdict: 'explained', protocol, events })]);
 });
@@ -111,7 +111,7 @@ it.each([
 it.each([
   ['f39d29c', 816, { distinct: 9261, generated: 26_461, depth: 61 }],
   ['13ecaca0', 19_600, { distinct: 226_981, generated: 669_781, depth: 181 }],
-])('a search that %s interrupted goes on', async (release, saved, counts) => {
+])('resumes a search from a checkpoint of release %s', async (release, saved, counts) => {
   const folder = new Folder(join(scratch, release, 'checkpoint'));
   expect(JSON.parse(folder.read('saved/checkpoint.json'))).toMatchObject({ format: 1, tally: { distinct: saved } });
   const { code, out } = await folder.run(['check', 'Jugs.tla', '--checkpoint', 'saved', '--resume', '--json']);

@@ -1,4 +1,4 @@
-/** What the package exports, held against what each release exported: names may be added, and nothing that a program relies on may be gone. */
+/** Compares the package's exports with each release. Names may be added, but nothing that a program relies on may be removed. */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { gunzipSync } from 'node:zlib';
@@ -10,10 +10,10 @@ import { filesOf, moduleAt, partsOf, programOf } from './surface/program.ts';
 const root = fileURLToPath(new URL('../../', import.meta.url));
 const released = `${root}test/compat/surface/released/`;
 
-/** The parts of the package that no release had. */
+/** The entry points that these releases lacked. */
 const UNRELEASED = ['.', './replica', './live'];
 
-/** What is exported, as it was and as it is, and what is wrong with that; nothing where programs do not notice. */
+/** Each row lists the old declaration, the new declaration and the expected error. Compatible changes have no error. */
 const changes: readonly (readonly [old: string, now: string, problem?: string])[] = [
   ['const a: 1, b: 2;', 'const a: 1;', 'm.b is gone'],
   ['const a: 1;', 'const a: 1, b: 2;'],
@@ -65,7 +65,7 @@ const changes: readonly (readonly [old: string, now: string, problem?: string])[
   ['type T = 1; const T: 1;', 'type T = 1;', 'm.T is no value any more'],
 ];
 
-it('the comparison finds what breaks a program, and nothing else', () => {
+it('the API comparison reports breaking changes and accepts compatible changes', () => {
   const declared = (text: string): string => text.replaceAll(/(^|; )(?=(const|function|class|interface|type) )/g, '$1export declare ');
   const file = (n: number, which: 'old' | 'now'): string => `${released}${n}/${which}.d.ts`;
   const files = changes.flatMap(([old, now], n) => [[file(n, 'old'), declared(old)] as const, [file(n, 'now'), declared(now)] as const]);
@@ -79,7 +79,7 @@ it('the comparison finds what breaks a program, and nothing else', () => {
   }
 });
 
-it.each(RELEASES)('every program that was written against %s has what it imports', (release) => {
+it.each(RELEASES)('the exported types are compatible with release %s', (release) => {
   const record = filesOf(gunzipSync(readFileSync(`${root}test/compat/surface/${release}.gz`)).toString());
   const old = new Map([...record].map(([path, text]) => [released + path, text]));
   const builtOf = (types: string): string => types.replace('./', root);

@@ -1,6 +1,6 @@
 /**
- * The commands in the documents. `scripts/doc-commands.ts` runs them, as a step of continuous integration; here: each can be run or says why not, and the
- * reference of the command is what the program has.
+ * Checks that each documented command is runnable or gives a reason to skip it, and that the command reference is current. CI runs the commands with
+ * `scripts/doc-commands.ts`.
  */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -17,17 +17,17 @@ const pages = markdownFiles(root).flatMap((path) => {
 });
 
 describe('the commands of the documents', () => {
-  it.each(pages)('%s', (_, page) => {
+  it.each(pages)('every command in %s is runnable or gives a reason to skip it', (_, page) => {
     expect(page.wrong).toEqual([]);
   });
 
-  it('are found, and most are run', () => {
+  it('the manual contains more than 50 commands, and most of them are run', () => {
     const all = pages.flatMap(([, { commands }]) => commands);
     expect(all.length).toBeGreaterThan(50);
     expect(all.filter(({ why, test }) => why === undefined || test !== undefined).length).toBeGreaterThan(all.length / 2);
   });
 
-  it('are read with their files, marks and exit codes', () => {
+  it('parses the commands of a page with their files, skip markers and exit codes', () => {
     const page = [
       '<!-- file: A.tla -->',
       '```tla',
@@ -51,12 +51,12 @@ describe('the commands of the documents', () => {
     });
   });
 
-  it('are wrong in an indented block, where nobody runs them', () => {
+  it('reports a command in an indented block, because it would never be run', () => {
     const page = 'Text:\n\n    lockstep check A.tla\n\n```ts\nf(\n    lockstep );\n```\n';
     expect(pageCommands(page).wrong).toEqual(['3: lockstep check A.tla: is in no block of its own']);
   });
 
-  it('are wrong where they neither run nor say why not, or where a mark speaks of none', () => {
+  it('reports an unrunnable command without a reason, and a skip marker that matches nothing', () => {
     const page = '<!-- not run "java": needs Java -->\n```sh\nredis-cli get a\nlockstep check A.tla | tee log\n```\n';
     expect(pageCommands(page).wrong).toEqual([
       '3: no command has "java"',
@@ -67,8 +67,7 @@ describe('the commands of the documents', () => {
 });
 
 describe('docs/cli.md', () => {
-  // All commands are loaded for it, with all that they need.
-  it('is what the program says: npm run cli-reference', async () => {
+  it('docs/cli.md matches the output of npm run cli-reference', async () => {
     expect(read('docs/cli.md')).toBe(await reference());
   });
 });

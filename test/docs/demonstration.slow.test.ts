@@ -36,7 +36,7 @@ function copySources(): void {
   }
 }
 
-test('without the guard, the "See it" command shows the step that only the code takes', async (ctx) => {
+test('after the README\'s guard is deleted, its "See it" command shows the step that only the code takes', async (ctx) => {
   copySources();
   const compare = () =>
     spawnSync(inReadme(/^npm ci && (npm run lockstep -- conform .*)$/m), { shell: true, cwd: clone.path, env, encoding: 'utf8' });
@@ -66,7 +66,7 @@ test('without the guard, the "See it" command shows the step that only the code 
   // The catalogue has a mutant that deletes the same guard.
   await page.goto(new URL('/#paxos/small/X8', address).href);
   await shown().toContain('does not fit src/paxos/actions.ts');
-  // The page's own commands also start with what works in a clone.
+  // The commands on the page must work in a clone too.
   await page.goto(new URL('/#file/subject.json', address).href);
   await shown().toContain('"npm run lockstep -- explore SPEC.tla"');
 });

@@ -1,4 +1,4 @@
-/** The files of docs/deploy say what the command takes, and the same as each other. */
+/** The files in docs/deploy must agree with the command line and with each other. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
@@ -14,7 +14,7 @@ interface Service {
   readonly ports: readonly string[];
 }
 
-it('every option in them is one of the command', async () => {
+it('the deployment files use only existing options, and publish ports only on localhost', async () => {
   const known = Object.keys((await commandLine()).node?.options ?? {});
   const { services } = parse(read('compose.yaml'), { merge: true }) as { readonly services: Readonly<Record<string, Service>> };
   const start = /^ExecStart=lockstep node (.*)$/m.exec(read('lockstep@.service'))?.[1]?.split(' ') ?? [];
@@ -25,14 +25,14 @@ it('every option in them is one of the command', async () => {
     expect(options.length).toBeGreaterThan(2);
     expect(options.filter((option) => !known.includes(option))).toEqual([]);
   }
-  // Nobody outside of the machine reaches servers that let everybody in.
+  // These servers have no authentication, so other machines must not reach them.
   for (const [name, { command, ports }] of Object.entries(services)) {
     expect(command[command.indexOf('--name') + 1]).toBe(name);
     expect(ports.filter((port) => !port.startsWith('127.0.0.1:'))).toEqual([]);
   }
 });
 
-it('health is asked for where the server says it', () => {
+it('the health checks use the HTTP port of the server', () => {
   const port = /"--http-port", "(\d+)"/.exec(read('Containerfile'))?.[1];
   expect(read('Containerfile')).toContain(`http://127.0.0.1:${port}/health`);
   expect(read('lockstep-health@.service')).toContain(`HTTP_PORT=${port}\n`);

@@ -1,4 +1,4 @@
-/** What readers are told to break. */
+/** Tests the exercise in which the reader deletes a guard. */
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -7,7 +7,7 @@ import { expect, test } from 'vitest';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
 
-/** The complaints of the compiler about a file, with another text in its place. */
+/** The compiler's errors for a file whose contents are replaced by `text`. */
 function complaints(file: string, text: string): readonly string[] {
   const { config } = ts.readConfigFile(resolve(root, 'tsconfig.json'), ts.sys.readFile);
   const { options } = ts.convertCompilerOptionsFromJson({ ...config.compilerOptions, composite: false, noEmit: true }, root);
@@ -19,7 +19,7 @@ function complaints(file: string, text: string): readonly string[] {
   return ts.getPreEmitDiagnostics(program).map((d) => `TS${d.code}: ${ts.flattenDiagnosticMessageText(d.messageText, '\n')}`);
 }
 
-test('the line that a reader deletes is there once, and the code compiles without it', () => {
+test('the line that the tutorial deletes occurs once, and the code compiles without it', () => {
   const page = readFileSync(resolve(root, 'docs/getting-started.md'), 'utf8');
   const [, name, path, line] = /In `(\w+)` of `([\w/.]+)`, delete the line `([^`]+)`/.exec(page) ?? [];
   const file = resolve(root, path ?? '');

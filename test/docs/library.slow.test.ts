@@ -74,7 +74,7 @@ test('every block of code on the page is a file, and the examples are short', ()
   expect(lines('raw-todo.ts')).toBeLessThan(100);
 });
 
-test('the commands of the page are the ones that the tests below run', () => {
+test('the commands that the library page marks as tested match the commands tested here', () => {
   expect(page.commands.filter((command) => command.test === 'test/docs/library.slow.test.ts').map(({ line }) => line)).toEqual([
     'node --import tsx todo.ts a',
     'node --import tsx todo.ts d 127.0.0.1:7004',
@@ -83,7 +83,7 @@ test('the commands of the page are the ones that the tests below run', () => {
   ]);
 });
 
-test("the page's tests and the tests of the new project pass", () => {
+test("the library page's example tests and the generated project's tests pass", () => {
   const vitest = join(project.path, 'node_modules/vitest/vitest.mjs');
   const { stdout, stderr } = spawnSync(process.execPath, [vitest, 'run', '--reporter=json', 'stock', 'upgrade', 'my-list'], {
     cwd: project.path,
@@ -92,13 +92,13 @@ test("the page's tests and the tests of the new project pass", () => {
   expect(JSON.parse(stdout), stdout + stderr).toMatchObject({ success: true, numPassedTests: 11 });
 });
 
-test("the README's example prints what it says, and ends", async () => {
+test("the README's example prints the documented output and exits", async () => {
   const { cwd } = await project.place('readme.mjs', example('readme.mjs'), 'pull-raft');
   const ran = spawnSync(process.execPath, ['readme.mjs'], { cwd, encoding: 'utf8', timeout: 600_000 });
   expect(ran).toMatchObject({ status: 0, stdout: `${/console\.log.* \/\/ (.*)/.exec(example('readme.mjs'))?.[1]}\n` });
 });
 
-test('the easy level survives kill -9 of the leader, and takes a fourth member', async () => {
+test('the todo.ts example survives kill -9 of the leader, and adds a fourth member', async () => {
   const { start, spare } = await project.place('todo.ts', example('todo.ts'), 'raft');
   const first = NAMES.map((name) => start(name));
   const fourth = start('d', spare);
@@ -115,7 +115,7 @@ test('the easy level survives kill -9 of the leader, and takes a fourth member',
   expect(await start(leader.name).ask('list')).toBe("[ 'rye bread' ]");
 });
 
-test('the low level survives kill -9 and a torn write, and its trace logs pass validate', async () => {
+test('the raw-todo.ts example survives kill -9 and a torn write, and its trace logs pass validation', async () => {
   const { start, cwd } = await project.place('raw-todo.ts', example('raw-todo.ts'), 'raft');
   const first = NAMES.map((name) => start(name));
   expect(await askLeader(first, 'list')).toEqual(['[]']);
@@ -141,7 +141,7 @@ test('the low level survives kill -9 and a torn write, and its trace logs pass v
   expect(code, out + err).toBe(0);
 });
 
-test('the new project depends on the library when it runs, and starts as init says', async () => {
+test('a project from init lists the library as a runtime dependency, and starts as instructed', async () => {
   const { out } = await project.run(['init', 'other', '--example', 'replicated-list']);
   expect(out).toContain('  npm test\n  npm start a ');
   const { scripts, dependencies, devDependencies } = JSON.parse(project.read('other/package.json'));

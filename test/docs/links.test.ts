@@ -1,4 +1,4 @@
-/** Every link from one document to another, or to a heading, leads somewhere; links to lines are held by readme-links.test.ts. */
+/** Checks links to documents and headings. readme-links.test.ts checks links to lines of code. */
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { anchors, deadLinks, deadLinksOf, markdownFiles } from '../../scripts/site/pages.ts';
@@ -6,12 +6,12 @@ import { anchors, deadLinks, deadLinksOf, markdownFiles } from '../../scripts/si
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const files = markdownFiles(root);
 
-describe('the links of', () => {
-  it.each(files)('%s lead somewhere', (path) => {
+describe('links in the documents', () => {
+  it.each(files)('%s has no broken links', (path) => {
     expect(deadLinksOf(`${root}/${path}`)).toEqual([]);
   });
 
-  it('all documents', () => {
+  it('the link check includes the README, docs/ and spec/, but not node_modules', () => {
     expect(files).toEqual(
       expect.arrayContaining(['README.md', 'CHANGELOG.md', 'docs/adr/README.md', 'docs/cli.md', 'spec/raft/README.md']),
     );
@@ -19,14 +19,14 @@ describe('the links of', () => {
   });
 });
 
-describe('what is found', () => {
-  it('are links to files and headings that are not there', () => {
+describe('the link checker', () => {
+  it('reports links to missing files and headings', () => {
     const links = '[a](no.md) [b](README.md#no) [c](README.md#questions-and-answers) [d](https://example.org/x) [e](#here)';
     expect(deadLinks(links, `${root}/docs/notes`)).toEqual(['no.md', 'README.md#no', '#here']);
     expect(deadLinks(`${links}\n## Here`, `${root}/docs/notes`)).toEqual(['no.md', 'README.md#no']);
   });
 
-  it('are the anchors that GitHub makes', () => {
+  it('derives heading anchors as GitHub does', () => {
     const page = '# One, two: `three`\n## [Four](x.md) & five\n## Same\n## Same\n```sh\n# no heading\n```';
     expect(anchors(page)).toEqual(['one-two-three', 'four--five', 'same', 'same-1']);
   });

@@ -1,4 +1,4 @@
-/** The site of the documentation, as far as it can be tested without what renders it: where pages stand, and where links lead. */
+/** Tests the pages and links of the documentation site without rendering it. */
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { contents, markdownFiles, pageOf, siteLink } from '../../scripts/site/pages.ts';
@@ -7,14 +7,14 @@ import { sourcePage } from '../../scripts/site/source.ts';
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
 describe('the contents', () => {
-  it('have every page once', () => {
+  it('the table of contents lists every page exactly once', () => {
     const pages = markdownFiles(root).flatMap((path) => pageOf(path) ?? []);
     const links = contents(root).flatMap(({ items }) => items.map(({ link }) => link));
     expect([...links].sort()).toEqual(pages.map((page) => `/${page.replace(/(?:^|(?<=\/))index\.md$|\.md$/, '')}`).sort());
   });
 });
 
-describe('a link on the site leads', () => {
+describe('siteLink', () => {
   it.each([
     ['README.md', 'docs/adr/README.md', '/adr/index.md'],
     ['docs/notes/flp.md', '../../spec/paxos/README.md#duelling-proposers', '/spec/paxos/index.md#duelling-proposers'],
@@ -23,17 +23,17 @@ describe('a link on the site leads', () => {
     ['README.md', 'src/raft', '/source/src/raft/index.html'],
     ['docs/cli.md', '#exit-codes', '#exit-codes'],
     ['docs/cli.md', 'https://example.org/a.md', 'https://example.org/a.md'],
-  ])('from %s by %s to %s', (document, href, expected) => {
+  ])('in %s, the link %s is rewritten to %s', (document, href, expected) => {
     expect(siteLink(root, document, href).href).toBe(expected);
   });
 
-  it('nowhere only if it does in the repository', () => {
+  it('a link to a missing file is an error', () => {
     expect(() => siteLink(root, 'README.md', 'docs/no.md')).toThrow('README.md: docs/no.md is not there');
   });
 });
 
-describe('the page of a source', () => {
-  it('has an element for each line, with its marks inside', () => {
+describe('sourcePage', () => {
+  it('a source page has one element per line, with syntax highlighting inside it', () => {
     const page = sourcePage('/x/', 'spec/a/A.tla', '(* one\n   two < 3 *)\nInit == "a"\n');
     const lines = [...page.matchAll(/<span id="L(\d+)">.*?<\/a>(.*?)<\/span>(?=<span id|<\/pre>)/g)].map(([, n, text]) => [n, text]);
     expect(lines).toEqual([

@@ -1,4 +1,4 @@
-/** The benchmark measures what it says: its runs are interleaved and kept, counts that differ fail it, and its tables follow from the runs. */
+/** Tests how the benchmark schedules and saves runs, compares state counts, and computes its tables. */
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -24,49 +24,49 @@ const run = (engine: string, wall: number, change: Partial<Run> = {}): Run => ({
 });
 
 describe('median', () => {
-  it('is the middle one, in the order of numbers', () => expect(median([10, 9, 100])).toBe(10));
-  it('is the mean of the two in the middle', () => expect(median([4, 1, 2, 100])).toBe(3));
-  it('is no number where there is none', () => expect(median([])).toBeNaN());
+  it('the median of an odd count is the middle number', () => expect(median([10, 9, 100])).toBe(10));
+  it('the median of an even count is the mean of the middle two', () => expect(median([4, 1, 2, 100])).toBe(3));
+  it('the median of an empty list is NaN', () => expect(median([])).toBeNaN());
 
-  it('is taken of each figure by itself, and of a figure that only some runs told', () => {
+  it('takes the median of each measurement separately, and ignores missing values', () => {
     const runs = [run(OURS, 3), run(OURS, 1), run(OURS, 2, { cost: { wall: 2, cpu: undefined, rss: 9e6 } })];
     expect(figuresOf(runs)).toEqual({ wall: 2, cpu: 4, rss: 3e6, generated: 4000, distinct: 1000, runs: 3 });
     expect(figuresOf([])).toBeUndefined();
   });
 });
 
-describe('what TLC prints', () => {
+describe('tlcCounts', () => {
   const end = '2,808,396 states generated, 321,370 distinct states found, 0 states left on queue.';
   const depth = 'The depth of the complete state graph search is 47.';
   const progress =
     'Progress(20) at 2026-01-01 00:00:00: 900,000 states generated (1 s/min), 100,000 distinct states found (1 ds/min), 5 left.';
 
-  it('gives the counts at the end, not those on the way', () => {
+  it("reads TLC's final counts and ignores its progress lines", () => {
     const early = '9 states generated, 8 distinct states found, 7 states left on queue.';
     const found = { generated: 2_808_396, distinct: 321_370, depth: 47 };
     expect(tlcCounts([progress, early, end, depth].join('\n'))).toEqual(found);
   });
 
-  it('is refused where the search did not end', () => {
+  it('rejects TLC output from an unfinished search', () => {
     expect(() => tlcCounts(progress)).toThrow('TLC did not say what it found');
     expect(() => tlcCounts(end)).toThrow('TLC did not say what it found');
   });
 });
 
-it('another checker says what it counts in its own words, or nothing', () => {
+it("reads another checker's state count, or returns undefined if it prints none", () => {
   expect(peerCounts('Explored 12 distinct states\nDone: 9,104 unique states, 14 s').distinct).toBe(9104);
   expect(peerCounts('No error.').distinct).toBeUndefined();
 });
 
 describe('two runs of a model', () => {
-  it.each(['generated', 'distinct', 'depth'] as const)('contradict each other in %s', (count) => {
+  it.each(['generated', 'distinct', 'depth'] as const)('reports two runs of a model that differ in the count "%s"', (count) => {
     const other = run(THEIRS, 1, { counts: { ...counts, [count]: 5 } });
     expect(contradiction(run(OURS, 1), other)).toBe(
       `Ring: ${OURS} says ${count} ${counts[count]}, ${THEIRS} says 5: there is nothing to compare`,
     );
   });
 
-  it('agree where one of them does not tell', () => {
+  it('a count that only one run reports is not a mismatch', () => {
     expect(contradiction(run(OURS, 1), run('conform', 1, { counts: { ...counts, generated: undefined } }))).toBeUndefined();
   });
 });
@@ -90,7 +90,7 @@ describe('measuring', () => {
     },
   });
 
-  it('interleaves the engines, and alternates who begins', async () => {
+  it('interleaves the engines, and alternates their order between rounds', async () => {
     const calls: string[] = [];
     const engines = [engine(OURS, calls), engine(THEIRS, calls), engine('conform', calls)];
     await measure({ tasks: [task('A'), task('B')], engines, rounds: 2, commit, conditions, path: undefined, report });
@@ -98,7 +98,7 @@ describe('measuring', () => {
     expect(calls).toEqual([...first, `${THEIRS} A`, `${OURS} A`, `${THEIRS} B`, `${OURS} B`]);
   });
 
-  it('goes on where it was stopped', async () => {
+  it('resumes an interrupted benchmark without repeating saved runs', async () => {
     const path = join(folder, 'runs.json');
     const calls: string[] = [];
     const stopping: Engine = { name: THEIRS, run: () => Promise.reject(new Error('stopped')) };
@@ -111,7 +111,7 @@ describe('measuring', () => {
     expect(JSON.parse(readFileSync(path, 'utf8'))).toEqual({ conditions, runs: JSON.parse(JSON.stringify(runs)) });
   });
 
-  it('does not mix machines', async () => {
+  it('refuses to add to results from another machine', async () => {
     const path = join(folder, 'runs.json');
     const plan = { tasks: [task('A')], engines: [engine(OURS, [])], rounds: 1, commit, path, report };
     await measure({ ...plan, conditions });
@@ -120,7 +120,7 @@ describe('measuring', () => {
     );
   });
 
-  it('drops a model whose counts differ, and goes on with the others', async () => {
+  it('drops a model whose counts differ between engines, and continues with the other models', async () => {
     const [right, wrong] = [engine(THEIRS, []), engine(THEIRS, [], { ...counts, distinct: 999 })];
     const engines = [engine(OURS, []), { name: THEIRS, run: (model: Task) => (model.name === 'A' ? wrong : right).run(model) }];
     const { runs, failures } = await measure({
@@ -166,7 +166,7 @@ describe('the tables', () => {
   ];
   const text = (models: readonly Task[], runs: readonly Run[]): string => figuresText(models, { runs, conditions: ['a machine'] });
 
-  it("divide TLC's time by Lockstep's, and state the rounds of each model", () => {
+  it('the tables show the speedup over TLC and the number of rounds for each model', () => {
     const big = { group: 'workers', task: 'Big' } as const;
     const runs = [...pair('Ring', 2, 30), run(OURS, 4, { round: 2, commit: 'def' }), run(OURS, 9, big), run(TWO_WORKERS, 5, big)];
     const page = text([task('Ring'), { ...task('Big'), group: 'workers' }], runs);
@@ -175,21 +175,21 @@ describe('the tables', () => {
     expect(page).toContain('- a machine\n- Measured at commit abc, def');
   });
 
-  it('summarise the short and the long models apart', () => {
+  it('the summary lists short and long models separately', () => {
     const models: readonly Task[] = [task('A'), task('B'), task('C'), { ...task('D'), length: 'long' }];
     const page = text(models, [...pair('A', 1, 20), ...pair('B', 1, 2), ...pair('C', 2, 8), ...pair('D', 1, 1)]);
     expect(rowOf(page, 'Summary of the public models')).toEqual(['3 short models', '4.0', '6.0', '2.0 (B)', '1']);
     expect(page).toContain('| 1 long models ');
   });
 
-  it('say how many models were not compared, and leave out empty tables', () => {
+  it('the summary states how many models were compared, and empty tables are omitted', () => {
     const page = text([task('Ring'), task('Half'), task('Never')], [...pair('Ring', 1, 2), run(OURS, 1, { task: 'Half' })]);
     expect(rowOf(page, 'Summary of the public models')[0]).toBe('1 of the 3 short models');
     expect(page).not.toContain('Never');
     expect(page).not.toContain('### Two workers');
   });
 
-  it('replace those before them and nothing else', () => {
+  it('writing new figures replaces only the marked section of the page', () => {
     const page = '# Title\n<!-- figures: written by `npm run bench -- --write` -->\nold\n<!-- end of the figures -->\nbelow\n';
     const written = replaceFigures(page, 'new');
     expect(written).toContain('# Title\n');
@@ -200,7 +200,7 @@ describe('the tables', () => {
     expect(() => replaceFigures('# Title\n', 'new')).toThrow('no place for figures');
   });
 
-  it('have their place in docs/benchmarks.md', () => {
+  it('docs/benchmarks.md contains the markers for generated figures', () => {
     const page = readFileSync(new URL('../../docs/benchmarks.md', import.meta.url), 'utf8');
     expect(replaceFigures(page, 'new')).toContain('new');
   });

@@ -16,7 +16,7 @@ function cloneWith(prepare: string): () => { readonly status: number | null; rea
   return () => spawnSync(process.execPath, [join(clone.path, 'bin/lockstep.mjs')], { encoding: 'utf8' });
 }
 
-test('a clone is built once, and the build does not write to stdout', () => {
+test('the command builds an unbuilt clone on first use only, with the build output on stderr', () => {
   const run = cloneWith(`import { mkdirSync, writeFileSync } from 'node:fs';
 const folder = new URL('../dist/conformance/cli/', import.meta.url);
 mkdirSync(folder, { recursive: true });

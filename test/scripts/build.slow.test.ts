@@ -1,4 +1,4 @@
-/** The build takes types away without a look at them, so the compiler has to know every module; and it puts modules together, which they must not notice. */
+/** The build strips types without checking them, so the type checker must see every module. Bundling must not change how modules behave. */
 
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -21,13 +21,13 @@ function readFor(folder: string): readonly string[] {
   return ts.getParsedCommandLineOfConfigFile(join(folder, 'tsconfig.json'), {}, host)?.fileNames ?? [];
 }
 
-/** Built on its own, and what is in the package as it is. */
+/** The page is built separately, and the templates are shipped as source. */
 const APART: readonly string[] = [join('explorer', 'page'), join('init', 'templates')];
 
 it.each([
   ['src', ['src', 'src/node']],
   ['conformance', ['conformance', 'conformance/checker']],
-] as const)('the compiler knows every module of %s', (part, projects) => {
+] as const)('type checking covers every module in %s', (part, projects) => {
   const folder = join(root, part);
   const read = projects.flatMap((project) => readFor(join(root, project)));
   const files = readdirSync(folder, { recursive: true, withFileTypes: true })
@@ -38,7 +38,7 @@ it.each([
   expect(files.filter((file) => !read.includes(file))).toEqual([]);
 });
 
-it('a module that hands a name on is not what is loaded', () => {
+it('loadedWith follows a re-export to its source and omits the re-exporting module', () => {
   const modules = new Map([
     ['a/main.ts', "import { type All, one as first } from './door.ts';\nimport type { Two } from './two.ts';\n"],
     ['a/door.ts', "export { one } from './deep/one.ts';\nexport { two } from './two.ts';\n"],
@@ -47,7 +47,7 @@ it('a module that hands a name on is not what is loaded', () => {
   expect([...loadedWith(modules, 'a/main.ts')]).toEqual(['a/main.ts', 'a/deep/one.ts', 'a/three.ts']);
 });
 
-it('the command loads only what it needs', async () => {
+it('the built entry point is small, and the server command does not load the model checker', async () => {
   const files = await bundle(root, readSources(root));
   const imported = (name: string): readonly string[] =>
     [...String(files.get(name)).matchAll(/^(?:import|export) (?:.* from )?"([^"]+)";$/gm)].map(([, from = '']) => from);
@@ -57,7 +57,7 @@ it('the command loads only what it needs', async () => {
     './run.js',
   ]);
   expect(main.length).toBeLessThan(30_000);
-  // The engine is there for those commands that ask for it, which a server does not.
+  // A server must not load the model checker.
   const loaded = new Set(['conformance/cli/run.js', 'chunks/node.js']);
   for (const name of loaded) for (const from of imported(name)) if (from.startsWith('.')) loaded.add(posix.join(posix.dirname(name), from));
   expect(loaded).toContain('chunks/command.js');
@@ -89,7 +89,7 @@ describe('a small package', () => {
     ['conformance/cli/run.ts', "export { Shared } from '../../src/deep/shared.ts';\n"],
   ]);
 
-  it('has each module once, at the address that it would have alone', async () => {
+  it('the bundle contains each module once, and preserves its import.meta.url', async () => {
     const files = await bundle(place, readSources(place));
     write(join(place, 'dist'), files);
     const load = (name: string): Promise<Readonly<Record<string, unknown>>> => import(pathToFileURL(join(place, 'dist', name)).href);
@@ -102,7 +102,7 @@ describe('a small package', () => {
     expect(files.has('src/deep/page.css')).toBe(true);
   });
 
-  it('declares what its exports lead to, and no more', () => {
+  it('emits declarations only for modules that the exports reach', () => {
     expect([...declarations(readSources(place)).keys()].sort()).toEqual(['src/deep/shared.d.ts', 'src/one.d.ts', 'src/told.d.ts']);
   });
 });

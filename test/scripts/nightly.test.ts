@@ -25,23 +25,23 @@ describe('the list of checks', () => {
   const models = (sizes: readonly string[]): readonly string[] =>
     folders.flatMap((folder) => modelsOf(folder).flatMap(({ name, size }) => (sizes.includes(size) ? [`${folder}/${name}`] : [])));
 
-  it('has every model of the manifests that the tests leave out', () => {
+  it('the nightly run checks every default, large and simulated model', () => {
     expect(namesOf('check')).toEqual([...models(['default', 'large']), ...[...walkModels(), ...guidedModels()].map(({ name }) => name)]);
   });
 
-  it('has every recorded result for TLC and Apalache', () => {
+  it('the nightly run confirms every recorded result with TLC or Apalache', () => {
     expect(namesOf('tlc')).toEqual(models(['small', 'default', 'large']));
     expect(namesOf('apalache')).toEqual(folders.flatMap((folder) => apalacheOf(folder).map(({ name }) => `${folder}/${name}`)));
   });
 
-  it('has every model of the bindings that a push leaves out', () => {
+  it('the nightly run compares the code on every large and random-walk model', () => {
     const left = bindings.flatMap((binding) =>
       binding.models.filter(({ size }) => size === 'large' || size === 'walks').map(({ name }) => `${titleOf(binding)}/${name}`),
     );
     expect(namesOf('conform')).toEqual(expect.arrayContaining(left));
   });
 
-  it('has both kinds of mutants for every protocol with a binding', () => {
+  it('the nightly run mutates both the code and the specification of every protocol with a binding', () => {
     const protocols = new Set(bindings.map(({ protocol }) => protocol));
     const kinds = new Set(namesOf('mutate').map((name) => name.replace(/\/\d+$/, '')));
     expect([...kinds]).toEqual([...protocols].flatMap((protocol) => [`${protocol}/generated`, `${protocol}/specification`]));
@@ -49,7 +49,7 @@ describe('the list of checks', () => {
     expect(shards).toEqual(['--shard 1/4', '--shard 2/4', '--shard 3/4', '--shard 4/4']);
   });
 
-  it('has unique names, each under a protocol that --protocol accepts', () => {
+  it('nightly checks have unique names, each under a protocol that --protocol accepts', () => {
     expect(new Set(checks.map(({ part, name }) => `${part} ${name}`)).size).toBe(checks.length);
     expect(checks.filter((check) => !folders.includes(protocolOf(check)))).toEqual([]);
   });
@@ -66,7 +66,7 @@ describe('the verdict on a result', () => {
   const reason = ({ failureOf }: Judge, document: object): string | undefined =>
     failureOf({ code: 0, stdout: JSON.stringify(document), stderr: '' })?.reason;
 
-  it('compares every recorded field of a model', () => {
+  it('a model fails if any field of its result differs from the manifest', () => {
     const record = { verdict: 'safety', property: 'Safe', generated: 9, distinct: 5, depth: 2 } as const;
     const judge = byModelRecord({ ...record, trace: 2 });
     const same = { ...record, trace: { states: [{}, {}] } };
@@ -75,14 +75,14 @@ describe('the verdict on a result', () => {
     for (const [field, value] of Object.entries(changes)) expect(reason(judge, { ...same, [field]: value })).toMatch(`${field} is `);
   });
 
-  it('rejects an incomplete search, a simulation that showed nothing, and a crash', () => {
+  it('an incomplete search, an incomplete simulation and a crash count as failures', () => {
     const judge = byModelRecord({ verdict: 'ok' });
     expect(reason(judge, { verdict: 'ok', complete: false })).toBe('the check is incomplete');
     expect(reason(checkNamed('simulate', 'raft').judge, { verdict: 'incomplete', failure: null })).toBe('the verdict is incomplete');
     expect(judge.failureOf({ code: 70, stdout: '', stderr: 'out of memory\nat ...' })?.reason).toBe('exit code 70: out of memory');
   });
 
-  it('requires the recorded answer of Apalache', () => {
+  it('an Apalache check fails unless its verdict, bound and property match the manifest', () => {
     const [step, bug] = [checkNamed('apalache', 'paxos/step').judge, checkNamed('apalache', 'paxos/step_bug').judge];
     expect(reason(step, { verdict: 'ok', complete: true, bound: 1 })).toBeUndefined();
     expect(reason(step, { verdict: 'ok', complete: true, bound: 0 })).toBe('0 of 1 steps were checked');
@@ -108,7 +108,7 @@ describe('a run', () => {
     return results;
   }
 
-  it('keeps the trace and the command of a failure, goes on, and keeps nothing of a pass', async () => {
+  it('saves the trace and command of a failed check, continues, and saves nothing for a pass', async () => {
     const args = ['check', 'spec/paxos/MCPaxosBug.tla', '--config', 'spec/paxos/bugs/Paxos_TypeOK_bug.cfg'];
     const broken: Check = { part: 'check', name: 'paxos/broken', args, judge: byModelRecord({ verdict: 'ok' }) };
     const results = await run([broken, checkNamed('check', 'consensus/consensus')], {});

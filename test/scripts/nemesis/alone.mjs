@@ -1,4 +1,4 @@
-/** What `lockstep node` is not: each server keeps keys and values by itself, and forgets them when it ends. */
+/** A broken stand-in for `lockstep node`: each server keeps its keys in memory and replicates nothing. */
 import { createServer } from 'node:net';
 
 const flag = (name) => process.argv[process.argv.indexOf(`--${name}`) + 1];
@@ -32,7 +32,7 @@ function answer([name, key, value, option]) {
 }
 
 createServer((socket) => {
-  // Its clients ask for one thing at a time, and that is one packet.
+  // Clients send one request at a time, and each fits in one packet.
   socket.on('data', (data) => socket.write(answer(data.toString('latin1').match(/(?<=\$\d+\r\n)[^\r]*/g) ?? [])));
   socket.on('error', () => {});
 }).listen(Number(flag('resp-port')), '127.0.0.1');

@@ -1,4 +1,4 @@
-/** The parts of the nemesis, each by itself: what they get wrong, a run would say of the servers. */
+/** Unit tests of the nemesis, because a run would blame its bugs on the servers. */
 import { createServer, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, describe, expect, it } from 'vitest';
@@ -7,7 +7,7 @@ import { Links } from '../../../scripts/nemesis/cluster/cluster.ts';
 import { RedisClient, readReply } from '../../../scripts/nemesis/cluster/redis-client.ts';
 import { optionsOf, UsageError } from '../../../scripts/nemesis/options.ts';
 
-describe('answers of the Redis protocol', () => {
+describe('Redis replies', () => {
   it.each([
     ['+OK\r\n', { type: 'text', text: 'OK' }],
     ['$4\r\na\r\nb\r\n', { type: 'text', text: 'a\r\nb' }],
@@ -15,20 +15,20 @@ describe('answers of the Redis protocol', () => {
     ['$-1\r\n', { type: 'nothing' }],
     [':-7\r\n', { type: 'integer', value: -7 }],
     ['-UNKNOWN nobody knows\r\n', { type: 'error', code: 'UNKNOWN', message: 'nobody knows' }],
-  ])('%j is read when it is whole', (text, reply) => {
+  ])('parses the Redis reply %j only once it is complete', (text, reply) => {
     expect(readReply(`${text}rest`)).toEqual({ reply, rest: 'rest' });
     for (let n = 0; n < text.length; n++) expect(readReply(text.slice(0, n))).toBeUndefined();
   });
 
-  it('of another kind are errors', () => {
+  it('throws on an unsupported type of Redis reply', () => {
     expect(() => readReply('*1\r\n')).toThrow('an answer that is none');
   });
 });
 
-describe('what a client knows', () => {
+describe('responseOf', () => {
   const set = { type: 'set', key: 'k', value: 'v', when: 'absent' } as const;
 
-  it('depends on the first word of an error', () => {
+  it('the error code decides whether an operation is unknown, not done or failed', () => {
     const error = (code: string) => ({ type: 'error', code, message: 'why' }) as const;
     expect(responseOf(set, undefined)).toBe('unknown');
     expect(responseOf(set, error('UNKNOWN'))).toBe('unknown');
@@ -36,7 +36,7 @@ describe('what a client knows', () => {
     expect(responseOf(set, error('ERR'))).toEqual({ type: 'error', message: 'why' });
   });
 
-  it('depends on what was asked', () => {
+  it('a Redis reply is interpreted according to the operation that was sent', () => {
     const nothing = { type: 'nothing' } as const;
     expect(responseOf(set, nothing)).toEqual({ type: 'done', changed: false });
     expect(responseOf({ type: 'get', key: 'k' }, nothing)).toEqual({ type: 'value', value: null });
@@ -77,7 +77,7 @@ describe('a link between two servers', () => {
 
   const soon = (answer: Promise<unknown>): Promise<unknown> => Promise.race([answer, sleep(150, 'nothing')]);
 
-  it('that is shut lets nothing pass until it is open again', async () => {
+  it('a blocked link holds back data until it is reopened', async () => {
     const { links, ask } = await connected();
     expect(await ask()).toMatchObject({ text: 'OK' });
     links.set((from) => (from === 0 ? 'shut' : 'open'));
@@ -87,7 +87,7 @@ describe('a link between two servers', () => {
     expect(await answer).toMatchObject({ text: 'OK' });
   });
 
-  it('that was away for long has lost what was sent', async () => {
+  it('a link that is reopened without its buffered data loses the pending request', async () => {
     const { links, ask } = await connected();
     links.set(() => 'shut');
     const answer = ask();
@@ -96,7 +96,7 @@ describe('a link between two servers', () => {
     expect(await answer).toBeUndefined();
   });
 
-  it('that is slow takes its time', async () => {
+  it('a slow link delays data in both directions', async () => {
     const { links, ask } = await connected();
     links.set(() => ({ slow: 100 }));
     const began = performance.now();
@@ -108,7 +108,7 @@ describe('a link between two servers', () => {
 describe('options', () => {
   const seed = (): number => 7;
 
-  it('have defaults', () => {
+  it('parses options and fills in defaults', () => {
     expect(optionsOf([], seed)).toMatchObject({ protocols: ['raft', 'pull-raft', 'multi-paxos'], rounds: 20, seed: 7 });
     expect(optionsOf(['--time-limit', '30'], seed)).toMatchObject({ rounds: Number.POSITIVE_INFINITY, timeLimit: 30 });
     expect(optionsOf(['--faults', 'absent'], seed)).toMatchObject({ faults: [{ name: 'absent' }] });
@@ -117,7 +117,7 @@ describe('options', () => {
   });
 
   it.each([['--rounds', '0'], ['--rounds', '1.5'], ['--faults', 'kill,rain'], ['--protocol', 'zab'], ['--nonsense'], ['more']])(
-    '%s %s is refused',
+    'rejects the invalid arguments %s %s',
     (...args) => {
       expect(() => optionsOf(args, seed)).toThrow(UsageError);
     },

@@ -6,7 +6,7 @@ import { expect, it } from 'vitest';
 import { kill } from '../../../scripts/nemesis/faults/processes.ts';
 import { nemesis } from '../../../scripts/nemesis/run.ts';
 
-it('finds out servers that have nothing to do with one another, and leaves what shows it', async () => {
+it('the nemesis detects servers that do not replicate, and keeps the evidence', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'lockstep-nemesis-'));
   const report = await nemesis({
     protocol: 'raft',

@@ -11,9 +11,9 @@ function check(definitions: string, config: string): readonly [verdict: string, 
 const behaviour = 'INIT Init\nNEXT Next\n';
 
 it.each([
-  ['chosen in a loop, and read', 'Pick(next) == \\E k \\in 0..3 : next = k /\\ next # n', "Pick(n')", ['ok', 13, 4, 2]],
-  ['passed on', 'Other(next) == next # n\nPick(next) == next \\in 0..3 /\\ Other(next)', "Pick(n')", ['ok', 13, 4, 2]],
-  ['given by an action', 'Either(A, B) == A \\/ B', "Either(n' = 1 - n, n' = n)", ['ok', 5, 2, 2]],
+  ['a primed variable that is assigned and read', 'Pick(next) == \\E k \\in 0..3 : next = k /\\ next # n', "Pick(n')", ['ok', 13, 4, 2]],
+  ['a forwarded primed variable', 'Other(next) == next # n\nPick(next) == next \\in 0..3 /\\ Other(next)', "Pick(n')", ['ok', 13, 4, 2]],
+  ['two actions', 'Either(A, B) == A \\/ B', "Either(n' = 1 - n, n' = n)", ['ok', 5, 2, 2]],
 ] as const)('operator arguments in an action give the same counts as in TLC: %s', (_, definitions, next, expected) => {
   expect(check(`${definitions}\nNext == ${next}`, behaviour)).toEqual(expected);
 });

@@ -13,7 +13,7 @@ Next == Go(0) /\ (y' = y \/ y' = z) /\ z' \in 0..1`,
     8,
   ],
   [
-    'stands in a LET, or gives first values',
+    'is defined in a LET or assigns initial values',
     String.raw`RECURSIVE Start(_)
 Start(n) == IF n = 0 THEN x = 0 /\ y \in 0..1 ELSE \/ Start(n - 1) \/ (x = n /\ y = n)
 Init == Start(2) /\ z = 0
@@ -24,7 +24,7 @@ Next == LET RECURSIVE Up(_, _)
     14,
   ],
   [
-    'calls another one, which calls it',
+    'is mutually recursive',
     String.raw`Init == x = 0 /\ y = 0 /\ z = 0
 RECURSIVE A(_)
 RECURSIVE B(_)
@@ -35,7 +35,7 @@ Next == \E n \in 0..3 : A(n) /\ (x' = x \/ x' = 0 \/ x' = 1) /\ (y' = y \/ y' = 
     8,
   ],
   [
-    'assigns only through another one, which calls it',
+    'assigns only through mutual recursion',
     String.raw`Init == x = 0 /\ y = 0 /\ z = 0
 RECURSIVE Up(_), Down(_)
 Up(n) == IF n > 0 THEN x < 2 /\ Down(n - 1) ELSE x' = x + 1
@@ -45,7 +45,7 @@ Next == Up(1) /\ UNCHANGED <<y, z>>`,
     3,
   ],
   [
-    'is followed by what it has left open',
+    'leaves some assignments to later conjuncts',
     String.raw`Init == x = 0 /\ y = 0 /\ z = 0
 RECURSIVE Twice(_)
 Twice(n) == IF n = 0 THEN TRUE ELSE Twice(n - 1) /\ (IF n = 1 THEN x' = (x + 1) % 3 ELSE IF n = 2 THEN y' \in {x, x'} ELSE z' = y')
@@ -54,7 +54,7 @@ Next == Twice(3)`,
     6,
   ],
   [
-    'has another one within it',
+    'contains another recursive action',
     String.raw`Init == x = 0 /\ y = 0 /\ z = 0
 RECURSIVE Go(_)
 Go(n) == LET RECURSIVE Up(_)

@@ -51,35 +51,35 @@ function same(definition: string, kind: string, verdict: string): void {
 
 describe('invariants', () => {
   it.each([
-    ['every message anew', 'ok', '\\A m \\in msgs : m.bal \\in Ballot'],
-    ['old messages, where something else changed', 'safety', '\\A m \\in msgs : m.type = "answer" => m.bal = bal[m.from]'],
-    ['the same under a LET', 'safety', 'LET top == high IN \\A m \\in msgs : m.bal + 1 >= top'],
-    ['the same through an argument', 'safety', 'AtLeast(high - 1)'],
-    ['the same through two arguments', 'safety', 'LET P(x) == AtLeast(x - 1) IN P(high)'],
+    ['every message', 'ok', '\\A m \\in msgs : m.bal \\in Ballot'],
+    ['old messages and a changed variable', 'safety', '\\A m \\in msgs : m.type = "answer" => m.bal = bal[m.from]'],
+    ['messages and a variable in a LET', 'safety', 'LET top == high IN \\A m \\in msgs : m.bal + 1 >= top'],
+    ['messages and a variable in an argument', 'safety', 'AtLeast(high - 1)'],
+    ['messages and a variable in nested arguments', 'safety', 'LET P(x) == AtLeast(x - 1) IN P(high)'],
     ['pairs of messages', 'safety', '\\A m, n \\in msgs : m.type = "answer" /\\ n.type = "answer" => m.bal < n.bal + 2'],
     [
-      'pairs that stay',
+      'the uniqueness of answers',
       'ok',
       '\\A m, n \\in msgs : m.type = "answer" /\\ n.type = "answer" /\\ m.from = n.from => (m.bal = n.bal => m = n)',
     ],
-    ['one message for another that goes', 'safety', '\\A m \\in msgs : \\E n \\in msgs : n.type = Ask /\\ n.bal = m.bal'],
+    ['a message that is removed', 'safety', '\\A m \\in msgs : \\E n \\in msgs : n.type = Ask /\\ n.bal = m.bal'],
     ['a condition that becomes true', 'safety', 'high > 1 => \\A m \\in msgs : m.bal > 1'],
-    ['a condition that stays', 'safety', 'bal[a1] >= 0 => /\\ TRUE /\\ \\A m \\in msgs : m.type = "answer" => m.was < 2'],
+    ['a constant premise', 'safety', 'bal[a1] >= 0 => /\\ TRUE /\\ \\A m \\in msgs : m.type = "answer" => m.was < 2'],
     ['a set of messages', 'safety', 'msgs \\subseteq Known'],
     ['elements of other sets', 'safety', '\\A a \\in A : \\A m \\in msgs : (m.type = "answer" /\\ m.from = a) => bal[a] <= m.bal'],
     ['a range that grows', 'safety', '\\A n \\in 0..high : \\E m \\in msgs \\cup {[bal |-> 0]} : m.bal = n'],
     ['an operator of constants', 'safety', '\\A m \\in msgs : Bits(m.bal, 1) + Bits(m.bal, 2) < 6'],
-    ['a question about one message', 'safety', '\\A m \\in msgs : \\E b \\in Ballot : m.bal = b /\\ (m.type = Ask \\/ b < 3)'],
-    ['a field that is not there', 'error', '\\A m \\in msgs : m.was >= 0'],
+    ['a quantifier for each message', 'safety', '\\A m \\in msgs : \\E b \\in Ballot : m.bal = b /\\ (m.type = Ask \\/ b < 3)'],
+    ['a missing field', 'error', '\\A m \\in msgs : m.was >= 0'],
   ])('optimized and plain layouts agree on an invariant about %s', (_, verdict, definition) => same(definition, 'INVARIANT', verdict));
 });
 
 describe('action properties', () => {
   it.each([
-    ['that most steps say nothing of', 'ok', "[][high' >= high]_vars"],
+    ['that most steps do not affect', 'ok', "[][high' >= high]_vars"],
     ['that a step to a known state violates', 'safety', "[][Cardinality(msgs') >= Cardinality(msgs)]_vars"],
-    ['that are false where nothing that they read changes', 'safety', "[][high' > high]_vars"],
-    ['that are false so in some states only', 'safety', "[][high' > high \\/ high < 3]_vars"],
+    ['that fail when their variable is unchanged', 'safety', "[][high' > high]_vars"],
+    ['that fail only in some states', 'safety', "[][high' > high \\/ high < 3]_vars"],
     ['of two variables', 'safety', "[][high' = high => \\A a \\in A : bal'[a] # 2]_vars"],
   ])('optimized and plain layouts agree on action properties %s', (_, verdict, definition) => same(definition, 'PROPERTY', verdict));
 });
@@ -96,9 +96,9 @@ Next == Put \\/ Odd \\/ \\E i \\in 0..6 : Get(i)
 `;
   it.each([
     ['lack a field', 'error', '[type |-> "m", n |-> 1]'],
-    ['lack it, but are of another type', 'ok', '[type |-> "n", n |-> 1]'],
+    ['lack a field but have another type', 'ok', '[type |-> "n", n |-> 1]'],
     ['cannot be compared, but are of another type', 'ok', '[type |-> "n", to |-> "x", n |-> 1]'],
-    ['are model values', 'ok', '[type |-> "m", to |-> a1, n |-> 1]'],
+    ['contain model values', 'ok', '[type |-> "m", to |-> a1, n |-> 1]'],
   ])('optimized and plain layouts agree on messages that %s', (_, verdict, message) => {
     const learned = run('TRUE', 'INVARIANT', 'learned', odd(message));
     expect(learned.verdict).toBe(verdict);
