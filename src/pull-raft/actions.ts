@@ -1,18 +1,13 @@
-import {
-  append,
-  castDraft,
-  compare,
-  except,
-  insert,
-  mapOf,
-  none,
-  produce,
-  type Step,
-  same,
-  spliced,
-  update,
-  within,
-} from '../core/index.ts';
+/**
+ * The actions of spec/pull-raft/PullRaft.tla, one function each, with the same names and in the same order. Each guard is an early `return
+ * undefined`, in the order of the conjuncts. An action that handles a message takes it as a parameter, and the caller checks that the
+ * message is addressed to this member. The extensions other than cursors are in leadership.ts, reads.ts, snapshots.ts and members.ts.
+ *
+ * "The paper" is Siyuan Zhou and Shuai Mu, "Fault-Tolerant Replication with Pull-Based Consensus in MongoDB" (NSDI 2021). SERVER numbers
+ * are tickets in MongoDB's tracker. "Raft" is Diego Ongaro and John Ousterhout, "In Search of an Understandable Consensus Algorithm"
+ * (extended version, 2014). "Thesis" is Diego Ongaro, "Consensus: Bridging Theory and Practice" (2014).
+ */
+import { append, castDraft, except, insert, mapOf, none, produce, type Step, same, spliced, update, within } from '../core/index.ts';
 import {
   Agrees,
   Allowed,
@@ -42,7 +37,6 @@ import {
   pullEntriesResponse,
   requestVoteRequest,
   requestVoteResponse,
-  stepUpRequest,
   updatePositionRequest,
 } from './messages.ts';
 import type {
@@ -59,67 +53,13 @@ import type {
   Reading,
   RequestVoteRequest,
   RequestVoteResponse,
-  StepUpRequest,
   Term,
   UpdatePositionRequest,
   Value,
 } from './types.ts';
 
-/**
- * The actions of spec/pull-raft/PullRaft.tla, one function each, with the same names and in the same order. Each guard is an early `return
- * undefined`, in the order of the conjuncts. An action that handles a message takes it as a parameter, and the caller checks that the
- * message is addressed to this member.
- *
- * "The paper" is Siyuan Zhou and Shuai Mu, "Fault-Tolerant Replication with Pull-Based Consensus in MongoDB" (NSDI 2021). SERVER numbers
- * are tickets in MongoDB's tracker. "Raft" is Diego Ongaro and John Ousterhout, "In Search of an Understandable Consensus Algorithm"
- * (extended version, 2014). "Thesis" is Diego Ongaro, "Consensus: Bridging Theory and Practice" (2014).
- */
-
-// The published namespace `actions` also contains the actions of the features.
-export { BringConfig, HandleConfigRequest, HandleConfigResponse, Reconfigure, SendConfig } from './members.ts';
-export { AnswerReads, ClientRead, StartReadRound } from './reads.ts';
-export { InitialSync, TakeSnapshot } from './snapshots.ts';
-
 /** PullRaft!NoReading: no reads are waiting. */
-const NoReading: Reading = { queue: none(), batch: none(), round: 0, acks: none() };
-
-/** PullRaft!MayStand: any voter may run for election, unless the bounds of a model exclude it from the next term. */
-function MayStand(c: PullRaftConfig, i: string, s: PullRaftState): boolean {
-  return c.voters.includes(i) && (c.bounds === undefined || within(c.bounds.electable[s.currentTerm] ?? none(), i));
-}
-
-/** The vote requests that candidate i sends to the other voters. `s` is its state after the action. */
-function askForVotes(c: PullRaftConfig, i: string, s: PullRaftState, dryRun: boolean): readonly PullRaftMessage[] {
-  return c.voters.filter((j) => j !== i).map((j) => requestVoteRequest(i, s, j, dryRun));
-}
-
-/** PullRaft!StartElection: the member becomes a candidate in the next term, votes for itself, and asks the others. */
-function StartElection(c: PullRaftConfig, i: string, s: PullRaftState): Step<PullRaftState, PullRaftMessage> {
-  const state: PullRaftState = { ...s, currentTerm: s.currentTerm + 1, votedFor: i, state: 'Candidate', votesGranted: [i] };
-  return { state, send: askForVotes(c, i, state, false) };
-}
-
-// Elections follow Raft, section 5.2, and may begin with a dry run.
-
-/**
- * PullRaft!Timeout, Raft section 5.2, and thesis 9.6. The member has not heard from a primary for a while, so it runs for election. In a
- * dry run it first asks whether it would win, without raising its term, so that a member that was cut off does not depose the primary when
- * it returns.
- */
-export function Timeout(c: PullRaftConfig, i: string, s: PullRaftState): PullRaftOutcome {
-  if (!MayStand(c, i, s)) return undefined;
-  if (s.state === 'Primary') return undefined;
-  if (!c.dryRun) return StartElection(c, i, s);
-  const state = update(s, { state: 'DryRunCandidate', votesGranted: same(s.votesGranted, [i]) });
-  return { state, send: askForVotes(c, i, state, true) };
-}
-
-/** PullRaft!BecomeCandidate, thesis 9.6. The dry run has succeeded, so the member starts the real election. */
-export function BecomeCandidate(c: PullRaftConfig, i: string, s: PullRaftState): PullRaftOutcome {
-  if (s.state !== 'DryRunCandidate') return undefined;
-  if (!IsQuorum(c, s.votesGranted)) return undefined;
-  return StartElection(c, i, s);
-}
+export const NoReading: Reading = { queue: none(), batch: none(), round: 0, acks: none() };
 
 /**
  * PullRaft!UpdateTerm, Raft section 5.1, and SERVER-22136. A member that sees a higher term adopts it and becomes a secondary. The message
@@ -136,6 +76,37 @@ export function UpdateTerm(s: PullRaftState, t: Term): PullRaftOutcome {
     reading: NoReading,
   };
   return { state, send: none(), keep: true };
+}
+
+// Elections follow Raft, section 5.2.
+
+/** PullRaft!MayStand: any voter may run for election, unless the bounds of a model exclude it from the next term. */
+export function MayStand(c: PullRaftConfig, i: string, s: PullRaftState): boolean {
+  return c.voters.includes(i) && (c.bounds === undefined || within(c.bounds.electable[s.currentTerm] ?? none(), i));
+}
+
+/** The vote requests that candidate i sends to the other voters. `s` is its state after the action. */
+function askForVotes(c: PullRaftConfig, i: string, s: PullRaftState, dryRun: boolean): readonly PullRaftMessage[] {
+  return c.voters.filter((j) => j !== i).map((j) => requestVoteRequest(i, s, j, dryRun));
+}
+
+/** PullRaft!StartElection: the member becomes a candidate in the next term, votes for itself, and asks the others. */
+export function StartElection(c: PullRaftConfig, i: string, s: PullRaftState): Step<PullRaftState, PullRaftMessage> {
+  const state: PullRaftState = { ...s, currentTerm: s.currentTerm + 1, votedFor: i, state: 'Candidate', votesGranted: [i] };
+  return { state, send: askForVotes(c, i, state, false) };
+}
+
+/**
+ * PullRaft!Timeout, Raft section 5.2, and thesis 9.6. The member has not heard from a primary for a while, so it runs for election. In a
+ * dry run it first asks whether it would win, without raising its term, so that a member that was cut off does not depose the primary when
+ * it returns.
+ */
+export function Timeout(c: PullRaftConfig, i: string, s: PullRaftState): PullRaftOutcome {
+  if (!MayStand(c, i, s)) return undefined;
+  if (s.state === 'Primary') return undefined;
+  if (!c.dryRun) return StartElection(c, i, s);
+  const state = update(s, { state: 'DryRunCandidate', votesGranted: same(s.votesGranted, [i]) });
+  return { state, send: askForVotes(c, i, state, true) };
 }
 
 /**
@@ -211,18 +182,6 @@ export function ChooseSyncSource(c: PullRaftConfig, i: string, s: PullRaftState,
 export function PullEntries(i: string, s: PullRaftState): PullRaftOutcome {
   if (s.syncSource === undefined) return undefined;
   return { state: s, send: [pullEntriesRequest(i, s, s.syncSource, false)] };
-}
-
-/**
- * PullRaft!GetMore, the paper (MongoDB's getMore). A member with a cursor asks for the entries after its last one, without comparing the
- * logs again.
- */
-export function GetMore(c: PullRaftConfig, i: string, s: PullRaftState): PullRaftOutcome {
-  if (!c.cursor) return undefined;
-  if (s.cursor === -1) return undefined;
-  // This guard only narrows the type, because a member with a cursor always has a sync source.
-  if (s.syncSource === undefined) return undefined;
-  return { state: s, send: [pullEntriesRequest(i, s, s.syncSource, true)] };
 }
 
 /**
@@ -366,27 +325,6 @@ export function HandleHeartbeatResponse(s: PullRaftState, m: HeartbeatResponse):
   return { state, send: none() };
 }
 
-// Handing over.
-
-/** PullRaft!StepDown, the paper, and thesis 3.10. The primary steps down and tells j, which has its whole log, to run for election. */
-export function StepDown(c: PullRaftConfig, i: string, s: PullRaftState, j: string): PullRaftOutcome {
-  if (!Writable(s)) return undefined;
-  if (!within(c.bounds?.successor, j) || !c.voters.includes(j) || j === i) return undefined;
-  if (compare(s.lastPosition[j], LastPosition(s)) !== 0) return undefined;
-  return { state: { ...s, state: 'Secondary', reading: NoReading }, send: [stepUpRequest(i, s, j)] };
-}
-
-/**
- * PullRaft!HandleStepUpRequest, the paper, and thesis 3.10. The member runs for election without a dry run, because the primary of its
- * term has asked it to.
- */
-export function HandleStepUpRequest(c: PullRaftConfig, i: string, s: PullRaftState, m: StepUpRequest): PullRaftOutcome {
-  if (m.term !== s.currentTerm) return undefined;
-  if (s.state !== 'Secondary') return undefined;
-  if (!MayStand(c, i, s)) return undefined;
-  return StartElection(c, i, s);
-}
-
 /**
  * PullRaft!MayHaveLost. A primary may send an entry while it is still writing it to disk, so a crash can lose an entry that others have. A
  * member that may have been primary in its current term therefore counts a restart as a rollback, which makes the others compare logs with
@@ -420,16 +358,16 @@ export function Restart(c: PullRaftConfig, d: PullRaftDurable, i?: string): Pull
   return config === undefined ? cut : { ...cut, config, heldBy: none() };
 }
 
-// CheckQuorum.
+// Cursors, which are an extension.
 
 /**
- * PullRaft!LoseQuorum, thesis 6.2, as in MongoDB. During the last election timeout, the primary has heard only from the members in `heard`.
- * They are not a majority, so it steps down, and its heartbeats no longer prevent an election. It keeps its term and its vote. A member
- * gives up a dry run that has found no majority in the same way.
+ * PullRaft!GetMore, the paper (MongoDB's getMore). A member with a cursor asks for the entries after its last one, without comparing the
+ * logs again.
  */
-export function LoseQuorum(c: PullRaftConfig, i: string, s: PullRaftState, heard: readonly string[]): PullRaftOutcome {
-  if (c.checkQuorum !== true) return undefined;
-  if (s.state !== 'Primary' && s.state !== 'DryRunCandidate') return undefined;
-  if (IsQuorum(c, [...heard, i])) return undefined;
-  return { state: { ...s, state: 'Secondary', reading: NoReading, votesGranted: none() }, send: none() };
+export function GetMore(c: PullRaftConfig, i: string, s: PullRaftState): PullRaftOutcome {
+  if (!c.cursor) return undefined;
+  if (s.cursor === -1) return undefined;
+  // This guard only narrows the type, because a member with a cursor always has a sync source.
+  if (s.syncSource === undefined) return undefined;
+  return { state: s, send: [pullEntriesRequest(i, s, s.syncSource, true)] };
 }

@@ -1,6 +1,6 @@
 /** Pull-based Raft: spec/pull-raft/PullRaft.tla as pure functions. */
 
-export * as actions from './actions.ts';
+export * as actions from './all-actions.ts';
 export * as arbiters from './arbiters.ts';
 export { decode, decodeDurable } from './decode.ts';
 export { initHistory, pullRaftObserver, pullRaftStepObserver } from './history.ts';

@@ -1,7 +1,7 @@
 /** Pull-based Raft as a `Protocol`, with one input for each action of its specifications. */
 import { match, none, type Protocol } from '../core/index.ts';
 import { cachedItems } from '../core/list.ts';
-import * as actions from './actions.ts';
+import * as actions from './all-actions.ts';
 import { among } from './log.ts';
 import * as members from './members.ts';
 import * as reads from './reads.ts';

@@ -37,7 +37,7 @@ import {
   HandleUpdatePositionRequest,
   UpdatePosition,
   UpdateTerm,
-} from './actions.ts';
+} from './all-actions.ts';
 import { among, ConfigOf, HasCommittedInTerm, Id, IsQuorum, LastIndex, LastTerm, NewerConfig, Overlap, Reported } from './log.ts';
 import { ConfigIsHeld, LogIsHeld } from './members.ts';
 import { inputs, isBetweenMembers } from './messages.ts';

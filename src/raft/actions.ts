@@ -1,6 +1,6 @@
 /**
- * The actions of spec/raft/Raft.tla, one function for each, with the same names and in the same order. This file has elections,
- * replication, leadership transfer, restart and CheckQuorum. The other actions are in reads.ts, snapshots.ts and members.ts.
+ * Figure 2: the actions in Part 1 of spec/raft/Raft.tla, one function for each, with the same names and in the same order.
+ * The extensions are in leadership.ts, reads.ts, snapshots.ts and members.ts.
  *
  * Each guard is one early `return undefined`, in the order of the conjuncts. `c` holds the constants, and `s` is the state of server `i`.
  * Where the specification says `\E m \in msgs`, the function takes `m`, and the caller must pass a message that was sent to this server.
@@ -29,9 +29,8 @@ import {
   type Pipelining,
   StopLeading,
   UpToDate,
-  Voters,
 } from './log.ts';
-import { appendEntriesRequest, appendEntriesResponse, timeoutNowRequest, voteRequest, voteResponse } from './messages.ts';
+import { appendEntriesRequest, appendEntriesResponse, voteRequest, voteResponse } from './messages.ts';
 import type {
   AppendEntriesRequest,
   AppendEntriesResponse,
@@ -41,15 +40,28 @@ import type {
   RaftOutcome,
   RaftState,
   Term,
-  TimeoutNowRequest,
   Value,
   VoteRequest,
   VoteResponse,
 } from './types.ts';
 
-export * from './members.ts';
-export * from './reads.ts';
-export * from './snapshots.ts';
+/**
+ * Raft!UpdateTerm, Figure 2, all servers. A server that sees a higher term in a message adopts that term and becomes a follower. The
+ * message stays in the network, and another action handles it.
+ */
+export function UpdateTerm(c: RaftConfig, s: RaftState, t: Term): RaftOutcome {
+  if (t <= s.currentTerm) return undefined;
+  const state: RaftState = {
+    ...s,
+    currentTerm: t,
+    votedFor: undefined,
+    state: 'Follower',
+    leaderId: undefined,
+    votesGranted: none(),
+    ...StopLeading(c),
+  };
+  return { state, send: none(), keep: true };
+}
 
 // Elections, section 5.2.
 
@@ -59,7 +71,7 @@ function otherElectors(i: string, s: RaftState): readonly string[] {
 }
 
 /** Raft!StartElection, Figure 2, candidates. The server becomes a candidate in the next term, votes for itself, and requests votes. */
-function StartElection(i: string, s: RaftState): RaftOutcome {
+export function StartElection(i: string, s: RaftState): RaftOutcome {
   const state: RaftState = {
     ...s,
     currentTerm: s.currentTerm + 1,
@@ -83,61 +95,6 @@ export function Timeout(c: RaftConfig, i: string, s: RaftState): RaftOutcome {
   const votesGranted = compare(s.votesGranted, [i]) === 0 ? s.votesGranted : [i];
   const state = update(s, { state: 'PreCandidate', leaderId: undefined, votesGranted });
   return { state, send: otherElectors(i, s).map((j) => voteRequest('RequestPreVoteRequest', i, state, j)) };
-}
-
-/**
- * Raft!ForgetLeader, thesis 4.2.2 and 9.6. The election timer runs out on a server that is not a voter in its own log. The server forgets
- * its leader, because it would otherwise refuse every PreVote, and a candidate with a newer configuration may need its vote.
- */
-export function ForgetLeader(c: RaftConfig, i: string, s: RaftState): RaftOutcome {
-  if (!c.preVote) return undefined;
-  if (s.leaderId === undefined) return undefined;
-  if (s.state === 'Leader') return undefined;
-  if (MayBeNeeded(i, s)) return undefined;
-  return { state: update(s, { leaderId: undefined }), send: none() };
-}
-
-/** Raft!BecomeCandidate, thesis 9.6. A majority has granted the PreVote, so the server starts the real election. */
-export function BecomeCandidate(i: string, s: RaftState): RaftOutcome {
-  if (s.state !== 'PreCandidate') return undefined;
-  if (!Decides(s.votesGranted, Config(s))) return undefined;
-  return StartElection(i, s);
-}
-
-/**
- * Raft!UpdateTerm, Figure 2, all servers. A server that sees a higher term in a message adopts that term and becomes a follower. The
- * message stays in the network, and another action handles it.
- */
-export function UpdateTerm(c: RaftConfig, s: RaftState, t: Term): RaftOutcome {
-  if (t <= s.currentTerm) return undefined;
-  const state: RaftState = {
-    ...s,
-    currentTerm: t,
-    votedFor: undefined,
-    state: 'Follower',
-    leaderId: undefined,
-    votesGranted: none(),
-    ...StopLeading(c),
-  };
-  return { state, send: none(), keep: true };
-}
-
-/**
- * Raft!HandleRequestPreVoteRequest, thesis 9.6. The server grants a PreVote if it knows no leader and the sender's log is up to date. Its
- * state does not change, because a PreVote is not a promise.
- */
-export function HandleRequestPreVoteRequest(i: string, s: RaftState, m: VoteRequest<'RequestPreVoteRequest'>): RaftOutcome {
-  if (m.term > s.currentTerm) return undefined;
-  const granted = m.term === s.currentTerm && s.leaderId === undefined && UpToDate(s, m.lastLogIndex, m.lastLogTerm);
-  return { state: s, send: [voteResponse('RequestPreVoteResponse', i, s, m.candidateId, granted)] };
-}
-
-/** Raft!HandleRequestPreVoteResponse, thesis 9.6. A pre-candidate counts a PreVote. */
-export function HandleRequestPreVoteResponse(s: RaftState, m: VoteResponse<'RequestPreVoteResponse'>): RaftOutcome {
-  if (m.term !== s.currentTerm) return undefined;
-  if (s.state !== 'PreCandidate') return undefined;
-  if (!m.voteGranted) return undefined;
-  return { state: update(s, { votesGranted: insert(s.votesGranted, m.from) }), send: none() };
 }
 
 /**
@@ -283,38 +240,6 @@ export function Apply(c: RaftConfig, i: string, s: RaftState): RaftOutcome {
   return { state: { ...s, machine, lastApplied: s.lastApplied + 1 }, send: none() };
 }
 
-// Leadership transfer, thesis 3.10.
-
-/** Raft!TransferLeadership, thesis 3.10. The leader chooses j as its successor and stops accepting commands. */
-export function TransferLeadership(c: RaftConfig, i: string, s: RaftState, j: string): RaftOutcome {
-  if (s.state !== 'Leader') return undefined;
-  if (!within(c.bounds?.transferable, j)) return undefined;
-  if (j === i || !Voters(s).includes(j)) return undefined;
-  if (s.transferee !== undefined) return undefined;
-  return { state: { ...s, transferee: j }, send: none() };
-}
-
-/** Raft!SendTimeoutNow, thesis 3.10. Once the successor has the whole log, the leader tells it to start an election. */
-export function SendTimeoutNow(i: string, s: RaftState, j: string): RaftOutcome {
-  if (s.transferee !== j) return undefined;
-  if (s.matchIndex[j] !== LastIndex(s)) return undefined;
-  return { state: s, send: [timeoutNowRequest(i, s, j)] };
-}
-
-/** Raft!AbortTransfer, thesis 3.10. The transfer took too long, so the leader accepts commands again. */
-export function AbortTransfer(s: RaftState): RaftOutcome {
-  if (s.transferee === undefined) return undefined;
-  return { state: { ...s, transferee: undefined }, send: none() };
-}
-
-/** Raft!HandleTimeoutNowRequest, thesis 3.10. The server starts an election without PreVote, because its leader asked for it. */
-export function HandleTimeoutNowRequest(c: RaftConfig, i: string, s: RaftState, m: TimeoutNowRequest): RaftOutcome {
-  if (m.term !== s.currentTerm) return undefined;
-  if (s.state !== 'Follower') return undefined;
-  if (!MayStand(c, i, s)) return undefined;
-  return StartElection(i, s);
-}
-
 // Crash and restart.
 
 /**
@@ -335,17 +260,4 @@ export function Restart(c: RaftConfig, d: RaftDurable): RaftState {
     machine: d.snapshot.machine,
     ...StopLeading(c),
   };
-}
-
-// CheckQuorum, thesis 6.2.
-
-/**
- * Raft!LoseQuorum, thesis 6.2. During the last election timeout, the leader has heard only from the servers in `heard`. They are not a
- * quorum, so it steps down, and its heartbeats no longer prevent an election. It keeps its term and its vote.
- */
-export function LoseQuorum(c: RaftConfig, i: string, s: RaftState, heard: readonly string[]): RaftOutcome {
-  if (c.checkQuorum !== true) return undefined;
-  if (s.state !== 'Leader') return undefined;
-  if (Decides([...heard, i], Config(s))) return undefined;
-  return { state: { ...s, state: 'Follower', leaderId: undefined, ...StopLeading(c) }, send: none() };
 }

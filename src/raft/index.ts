@@ -2,7 +2,7 @@
 import { Elapse, LeaseRead } from './leases.ts';
 import type { RaftAction, RaftInput, RaftOutcome, RaftState, TimedInput } from './types.ts';
 
-export * as actions from './actions.ts';
+export * as actions from './all-actions.ts';
 export { decode, decodeDurable } from './decode.ts';
 export { extendedOf } from './extended.ts';
 export {

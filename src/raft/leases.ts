@@ -17,7 +17,7 @@ import {
   StartReadRound,
   Timeout,
   UpdateTerm,
-} from './actions.ts';
+} from './all-actions.ts';
 import { readResponse } from './messages.ts';
 import type {
   AppendEntriesRequest,

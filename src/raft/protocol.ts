@@ -1,7 +1,7 @@
 /** Raft as a `Protocol`: the initial state, the durable state, and the dispatch from inputs to actions. */
 import { match, none, type Protocol } from '../core/index.ts';
 import { cachedItems } from '../core/list.ts';
-import * as actions from './actions.ts';
+import * as actions from './all-actions.ts';
 import * as chunks from './chunks.ts';
 import { started, Upkeep } from './extended.ts';
 import * as followers from './follower-reads.ts';

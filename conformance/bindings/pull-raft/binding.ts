@@ -293,6 +293,10 @@ const models: readonly BoundModel[] = [
 ];
 
 const FILES: Partial<Readonly<Record<string, string>>> = {
+  BecomeCandidate: 'leadership',
+  StepDown: 'leadership',
+  HandleStepUpRequest: 'leadership',
+  LoseQuorum: 'leadership',
   ClientRead: 'reads',
   StartReadRound: 'reads',
   AnswerReads: 'reads',

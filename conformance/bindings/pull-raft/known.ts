@@ -18,7 +18,7 @@ export const pullRaftKnown: Readonly<Record<string, KnownMutants>> = {
         reason: 'The guard only narrows the type. Every log extends the empty log, so the last guard refuses.',
       },
       { id: 'Holds-no-operand-schua', reason: 'The actions only ask for an index that the second log has, but callers of IsHeld may not.' },
-      { id: 'StepDown-no-operand-gzguu', reason: 'A member has no position for itself, unless it receives a heartbeat in its own name.' },
+      { id: 'StepDown-no-operand-5y96e', reason: 'A member has no position for itself, unless it receives a heartbeat in its own name.' },
       {
         id: 'Committable-no-operand-1nwd8',
         reason: 'The highest index that a majority has reported in a term belongs to an entry of that term.',

@@ -263,7 +263,7 @@ const mutants: readonly Mutant[] = [
     title: 'a primary that loses its majority keeps its pending reads',
     why: 'A late confirmation can then complete a round of reads on a member that is no longer primary.',
     breaks: 'StateHasItsOwn',
-    file: ACTIONS,
+    file: 'src/pull-raft/leadership.ts',
     in: 'LoseQuorum',
     find: 'reading: NoReading',
     replace: 'reading: s.reading',

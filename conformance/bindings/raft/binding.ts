@@ -347,6 +347,7 @@ export function boundStory(name: string): Story {
 
 /** The file that implements an action. */
 export function sourceOf(name: string): { readonly file: string; readonly name: string } {
+  if (/PreVote|ForgetLeader|BecomeCandidate|Transfer|TimeoutNow|LoseQuorum/.test(name)) return { file: 'src/raft/leadership.ts', name };
   const features: Readonly<Record<string, readonly string[]>> = { reads: readActions, snapshots: snapshotActions, members: memberActions };
   const feature = Object.keys(features).find((key) => at(features, key).includes(name));
   return { file: `src/raft/${feature ?? 'actions'}.ts`, name };

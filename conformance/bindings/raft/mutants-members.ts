@@ -104,7 +104,7 @@ export const memberMutants: readonly Mutant[] = [
     title: 'a server without a vote never forgets its leader',
     why: 'Its timer has no effect, because it may not run for election. A leader that makes its learner a voter and crashes may be the only one with that entry. It needs the vote of the learner, which believes that it follows a leader, and refuses for ever.',
     breaks: 'LeaderIsForgotten',
-    file: ACTIONS,
+    file: 'src/raft/leadership.ts',
     in: 'ForgetLeader',
     find: '{ state: update(s, { leaderId: undefined }), send: none() }',
     replace: 'undefined',

@@ -7,7 +7,7 @@ import { config, model, start } from './models.ts';
 
 const { next, parameters, position: placeOf } = specification('pull-raft/PullRaft');
 
-const [core, reads] = [read('src/pull-raft/actions.ts'), read('src/pull-raft/reads.ts')];
+const files = ['actions', 'leadership', 'reads'].map((name) => read(`src/pull-raft/${name}.ts`));
 
 /** One message of each type, to s1 from s2, in term 1 where it has a term. */
 const messages: readonly MemberMessage[] = [
@@ -30,10 +30,10 @@ const forMessages = next.filter((name) => name.startsWith('Handle') || ['Rollbac
 describe('PullRaft.tla and src/pull-raft', () => {
   it('the code has the specification’s actions, in the same order', () => {
     expect(next.length).toBeGreaterThan(0);
-    expect(exported(core)).toEqual(next.filter((name) => !name.includes('Read')));
-    expect(exported(reads)).toEqual(next.filter((name) => name.includes('Read')));
+    const byFile = files.map((code) => exported(code).filter((name) => !['MayStand', 'StartElection'].includes(name)));
+    expect(byFile.flat().toSorted()).toEqual(next.toSorted());
+    for (const names of byFile) expect(names).toEqual(names.toSorted((a, b) => placeOf(a) - placeOf(b)));
     expect(Object.keys(actions)).toEqual(expect.arrayContaining([...next]));
-    expect([...next].sort((a, b) => placeOf(a) - placeOf(b))).toEqual(next);
   });
 
   it('the code enumerates actions in the order of Next, with the specification’s parameters', () => {
@@ -67,6 +67,6 @@ describe('PullRaft.tla and src/pull-raft', () => {
 
   it('each action’s comment cites its TLA+ operator and a paper or ticket', () => {
     for (const name of next)
-      expect(core + reads).toMatch(new RegExp(`PullRaft!${name}, (the paper|Raft (sections?|Figure) \\d|thesis \\d|SERVER-\\d)`));
+      expect(files.join('')).toMatch(new RegExp(`PullRaft!${name}, (the paper|Raft (sections?|Figure) \\d|thesis \\d|SERVER-\\d)`));
   });
 });

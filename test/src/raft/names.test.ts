@@ -9,18 +9,19 @@ const { next, parameters, position } = specification('raft/Raft');
 /** The actions that RaftExtended.tla adds. It gives the inherited ones names that start with X. */
 const added = [...read('spec/raft/RaftExtended.tla').matchAll(/^ {4}\\\/ \\E .* : ([^X]\w+)\(/gm)].map(([, name]) => name);
 
-const files = ['actions', 'reads', 'snapshots', 'members'].map((name) => read(`src/raft/${name}.ts`));
+const files = ['actions', 'leadership', 'reads', 'snapshots', 'members'].map((name) => read(`src/raft/${name}.ts`));
 const code = files.join('\n');
 
 describe('Raft.tla and src/raft', () => {
   it('have the same actions in the same order', () => {
     expect(next.length).toBeGreaterThan(0);
-    expect(exported(code).toSorted()).toEqual(next.toSorted());
-    for (const names of files.map(exported)) expect(names).toEqual(next.filter((name) => names.includes(name)));
+    expect(exported(code).toSorted()).toEqual([...next, 'StartElection'].toSorted());
+    for (const names of files.map(exported)) expect(names).toEqual(names.toSorted((a, b) => position(a) - position(b)));
     const dispatched = [...read('src/raft/protocol.ts').matchAll(/\.with\(\{ type: '(\w+)'/g)].map(([, name]) => name);
     expect(dispatched).toEqual([...next.filter((name) => name !== 'Restart'), 'LeaseRead', 'Elapse', ...added]);
     expect(Object.keys(actions).sort()).toEqual([...next].sort());
-    expect([...next].sort((a, b) => position(a) - position(b))).toEqual(next);
+    const figure2 = next.filter((name) => position(name) < read('spec/raft/Raft.tla').indexOf('PART 2'));
+    expect(exported(read('src/raft/actions.ts')).toSorted()).toEqual([...figure2, 'StartElection'].toSorted());
   });
 
   it('have the same domains in the same order, with the same parameters', () => {
