@@ -68,19 +68,22 @@ const CASES: readonly (readonly [string, string, string, string, boolean?])[] = 
 ];
 
 describe('the playground agrees with lockstep check', () => {
-  it.for(CASES)('on %s', async ([, module, config, verdict, needsPcal = false]) => {
-    folder.write({ 'T.tla': module, 'T.cfg': config });
-    if (needsPcal) expect((await folder.run(['pcal', 'T.tla'])).code).toBe(0);
-    const { out, err } = await folder.run(['check', 'T.tla']);
-    const document = JSON.parse((await folder.run(['check', 'T.tla', '--json'])).out);
-    const page = checked(module, config);
-    expect([page.verdict, document.verdict]).toEqual([verdict, verdict]);
-    const { distinct, generated, depth } = document;
-    expect(page.counts).toEqual(generated === 0 ? undefined : { distinct, generated, depth });
-    // The command prints no last line if it cannot load the model.
-    if (out === '') expect(err).toContain(page.error);
-    else expect(page.claim).toBe(out.trimEnd().split('\n').at(-1));
-  });
+  it.for(CASES)(
+    'the playground gives the same verdict and counts as lockstep check for %s',
+    async ([, module, config, verdict, needsPcal = false]) => {
+      folder.write({ 'T.tla': module, 'T.cfg': config });
+      if (needsPcal) expect((await folder.run(['pcal', 'T.tla'])).code).toBe(0);
+      const { out, err } = await folder.run(['check', 'T.tla']);
+      const document = JSON.parse((await folder.run(['check', 'T.tla', '--json'])).out);
+      const page = checked(module, config);
+      expect([page.verdict, document.verdict]).toEqual([verdict, verdict]);
+      const { distinct, generated, depth } = document;
+      expect(page.counts).toEqual(generated === 0 ? undefined : { distinct, generated, depth });
+      // The command prints no last line if it cannot load the model.
+      if (out === '') expect(err).toContain(page.error);
+      else expect(page.claim).toBe(out.trimEnd().split('\n').at(-1));
+    },
+  );
 });
 
 describe('the playground', () => {
@@ -98,7 +101,7 @@ describe('the playground', () => {
     expect([verdict, again.verdict, again.withoutTranslation]).toEqual(['ok', 'safety', undefined]);
   });
 
-  it('does not call a current translation stale', () => {
+  it('an up-to-date PlusCal translation is not reported as stale', () => {
     expect(checked(windows(translated(algorithm(2))), FULL)).toMatchObject({ translated: undefined, withoutTranslation: undefined });
   });
 
@@ -108,23 +111,23 @@ describe('the playground', () => {
     expect(checked(older, FULL).withoutTranslation).toBeUndefined();
   });
 
-  it('adds only the settings that a translation lacks', () => {
+  it('adds only the missing settings to the configuration of a PlusCal algorithm', () => {
     const { verdict, translated } = checked(algorithm(2), 'INIT Init\nNEXT Next');
     expect([verdict, translated?.settings]).toEqual(['ok', ['CONSTANT defaultInitValue = defaultInitValue']]);
   });
 
-  it('does not take a comment for an algorithm', () => {
+  it('does not treat "--algorithm" in a line comment as PlusCal', () => {
     expect(checked(COUNTER.replace('VARIABLE', '\\* no --algorithm here\nVARIABLE'), 'SPECIFICATION Spec').verdict).toBe('ok');
   });
 
   it.each([
     ['x := x + 1', 'x := x + z'],
     ['end while', 'end if'],
-  ])('reports an error in an algorithm at its line: %s to %s', (right, wrong) => {
+  ])('reports a PlusCal error at its line in the algorithm: %s changed to %s', (right, wrong) => {
     expect(checked(algorithm(2).replace(right, wrong), '').error).toMatch(/^T\.tla:6:\d+: .*\n6 \| {3}a: while/);
   });
 
-  it('limits the printed output, and says so', () => {
+  it('truncates printed output after 1,000 lines, and says how many were omitted', () => {
     const { printed } = checked(tla('ASSUME \\A i \\in 1..1200 : PrintT(i)'), '');
     expect([printed.length, printed.at(-1)]).toEqual([1001, '... and 200 more']);
   });

@@ -1,4 +1,4 @@
-/** The code as a page loads it: what it says of its guards is what it does. */
+/** The instrumented code that the explorer loads. Its reported guard results must match its behaviour. */
 import { describe, expect, it } from 'vitest';
 import { bindings } from '../../../conformance/bindings/index.ts';
 import { catalogues } from '../../../conformance/bindings/mutants.ts';
@@ -18,13 +18,13 @@ const code = await nodeHost.code();
 
 const WALKS = 4;
 const STEPS = 25;
-/** A disk may lose any part of what was not synced, which is many actions. */
+/** Limits the work, because a disk model has one action for each way to lose unsynced data. */
 const ENOUGH = 4000;
 
-/** What the history of a model refuses, as the world outside does not ask for it twice, is refused by no guard of the code. */
+/** The model's history disables these actions to prevent repeated requests, so no guard in the code fails. */
 const REFUSED_OUTSIDE: readonly string[] = ['ClientRead', 'ConfigClientRead', 'LeaseRead'];
 
-/** Walks through a model. @returns how often an action was asked, and where its guards said something else than it did */
+/** Takes random walks. Returns the number of actions tried, and the actions whose guard results contradicted their outcome. */
 function walked<S, A extends Tagged>(
   binding: Binding<S, A>,
   variant: Variant,
@@ -63,7 +63,7 @@ function walked<S, A extends Tagged>(
 
 describe('the guards of the code', () => {
   it.each(catalogues.map((c) => [c.protocol, c] as const))(
-    'of %s fail just where an action is not enabled',
+    'in %s, a guard is reported as false exactly when its action is disabled',
     async (protocol, catalogue) => {
       const variant = new Variant(code, protocol, undefined);
       const subject = await catalogue.subject(async () => variant.load(catalogue.entry));
@@ -73,7 +73,7 @@ describe('the guards of the code', () => {
     },
   );
 
-  it('are not what they were in a mutant that has lost one', () => {
+  it('a mutant with a deleted guard lists different guards than the original', () => {
     const [original, mutant] = ['R1', undefined].map((id) => {
       const found = catalogues.find((c) => c.protocol === 'raft')?.mutants.find((m) => m.id === id);
       return new Variant(code, 'raft', found);
@@ -85,7 +85,7 @@ describe('the guards of the code', () => {
 });
 
 describe('the binding of each protocol', () => {
-  it('names functions that the page can show', () => {
+  it('every one-to-one binding has a mutant catalogue, from which the explorer loads its code', () => {
     const names = bindings.filter((b) => b.relation !== 'refines').map(titleOf);
     expect(catalogues.map((c) => c.protocol)).toEqual(names);
   });

@@ -72,7 +72,7 @@ it('plays a story at reading speed, and Back leaves it', async (ctx) => {
   await page.locator('.start').waitFor();
 });
 
-it('obeys Space and g after a click on any control, but leaves Space to a button that Tab has reached', async (ctx) => {
+it('Space and g work after clicking any control, but Space activates a button focused with Tab', async (ctx) => {
   const page = await explorer.open(ctx, '#raft/replication?path=0.0.0.2.1.2.3.4.5.4');
   const controls = [
     '.track input',
@@ -109,7 +109,7 @@ it('obeys Space and g after a click on any control, but leaves Space to a button
   expect(await button(page, 'Pause').count()).toBe(0);
 });
 
-it('opens all lines of long logs', async (ctx) => {
+it('a log of over 1,000 lines can be navigated to its last line', async (ctx) => {
   // A snapshot could replace the last entry, which the picture must show.
   const mix = { ...EVENTFUL, server: { ...mixOf(1, []).server, snapshotSize: 2 ** 30 } };
   const logs = [...(await tracedRun({ protocol: 'raft', seed: 1, steps: 900, mix }))];
@@ -140,7 +140,7 @@ it('opens all lines of long logs', async (ctx) => {
 describe('Share', () => {
   const clipboard = (page: Page): Promise<string> => page.evaluate('navigator.clipboard.readText()');
 
-  it('copies a link to the hosted explorer that contains the specification, and never a local link', async (ctx) => {
+  it('Share copies a self-contained link to the hosted explorer, and never a localhost link', async (ctx) => {
     const page = await explorer.open(ctx, undefined, { permissions: ['clipboard-read', 'clipboard-write'] });
     await page.locator('.step').click();
     await position(page).toBe('1 of 1');

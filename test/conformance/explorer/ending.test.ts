@@ -61,7 +61,7 @@ it.each([
   ['INIT Init NEXT Next INVARIANT Listed', 'Evaluation error in Listed', /3/, '<<7, 8>>[x + 1]'],
   ['INIT Init NEXT Walk INVARIANTS Small Listed', 'Small is violated: x is 2, so x < 2 is false', /^$/, 'x < 2'],
   ['SPECIFICATION Spec PROPERTY Starts', 'Starts is violated: x is 0, so x = 1 is false', /^$/, 'x = 1'],
-])('explains the end of %s', async (config, sentence, detail, marked) => {
+])('explains the last state of the counterexample for the configuration %s', async (config, sentence, detail, marked) => {
   const { session, path } = await counterexample(config);
   const { failure } = await session.view(path);
   expect(failure?.sentence).toBe(sentence);
@@ -94,7 +94,7 @@ it('links to a cycle that closes only under a VIEW, without claiming that its st
   expect((await session.view(path)).failure).toBeUndefined();
 });
 
-it('ignores a cycle that the path does not have', async () => {
+it("ignores a link's cycle if the path does not actually repeat a state", async () => {
   const { subject, path } = await counterexample('SPECIFICATION Spec PROPERTY Back');
   if (subject.kind !== 'spec') throw new Error('The link has no specification');
   const session = await (await library).open({ ...subject, cycle: { property: 'Back', path, steps: 2 } });

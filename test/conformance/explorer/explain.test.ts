@@ -54,7 +54,7 @@ describe('the explanation of a violation', () => {
       'pc is <<"out", "in", "out">>, so All(LAMBDA i : ~In(i)) is false',
       'pc',
     ],
-  ])('names the false part of %s', (definitions, reason, reads) => {
+  ])('identifies the false subformula and its values in %s', (definitions, reason, reads) => {
     const failure = explained(definitions);
     expect([failure.sentence, readsOf(failure)]).toEqual([`P is violated: ${reason}`, reads]);
   });
@@ -65,18 +65,18 @@ describe('the explanation of a violation', () => {
     expect(failure.variables).toEqual(['pc']);
   });
 
-  it('leaves a long witness to the caption', () => {
+  it('moves a long witness value from the headline to the caption', () => {
     const { sentence, excerpt } = explained('P == \\A m \\in {[to |-> 1, text |-> "too long for a headline by far"]} : x < m.to');
     expect(sentence).toBe('P is violated: x is 1, so x < m.to is false');
     expect(excerpt?.caption).toContain('too long for a headline by far');
   });
 
-  it('follows a definition that the configuration replaces', () => {
+  it('the explanation uses the replacement of a definition that the configuration overrides', () => {
     const failure = explained('Old == Len(log) < 1\nNew == x < 1\nP == Old', 'INVARIANT P CONSTANT Old <- New');
     expect(failure.sentence).toBe('P is violated: x is 1, so x < 1 is false');
   });
 
-  it('marks the part in its source', () => {
+  it('highlights the false subformula in the source excerpt', () => {
     const { excerpt } = explained('P ==\r\n  /\\ x >= 0 \\* größer\r\n  /\\ \\A i \\in 1..3 : x + i < 4 \\* small');
     expect(excerpt).toEqual({
       path: 'T.tla',
@@ -90,12 +90,12 @@ describe('the explanation of a violation', () => {
     });
   });
 
-  it('gives up on a property that takes too long to evaluate again', () => {
+  it('omits the explanation if the property takes too long to re-evaluate', () => {
     const failure = explained('P == x = 0 \\/ \\E a, b \\in 1..2000 : a * b + x = 0');
     expect(failure).toEqual({ property: 'P', sentence: 'P is violated', servers: [], variables: [] });
   });
 
-  it('reads each of exponentially many calls only once', () => {
+  it('explains a property whose call tree is exponentially large', () => {
     const chain = Array.from({ length: 40 }, (_, n) => `D${n + 1}(a) == IF a = 0 THEN D${n}(a) ELSE D${n}(a + 1)`);
     expect(explained(['D0(a) == x + a', ...chain, 'P == D40(0) < 1'].join('\n')).variables).toEqual(['x']);
   });

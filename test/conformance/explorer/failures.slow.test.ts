@@ -149,16 +149,19 @@ async function eventsOf(subject: string, path: string): Promise<unknown> {
 }
 
 describe('a failure of a built-in protocol', () => {
-  it.each(CASES)('%s', async (subject, steps, sentence, servers, entries) => {
-    const views = await follow(subject, steps);
-    const { failure, properties = [], kept = [] } = views.at(-1) ?? {};
-    const marks = failure?.entries?.map(({ server, index, text, absent }) => `${server}[${index}] ${text} ${absent ?? ''}`.trim()) ?? [];
-    expect([failure?.sentence, failure?.servers.join(' '), marks.sort().join(', ')]).toEqual([sentence, servers, entries]);
-    expect([...properties, ...kept]).toContainEqual({ name: failure?.property, holds: false });
-    expect(views.slice(0, -1).flatMap((view) => view.failure ?? [])).toEqual([]);
-  });
+  it.each(CASES)(
+    'shows the headline and marks the servers and entries for the failure of %s',
+    async (subject, steps, sentence, servers, entries) => {
+      const views = await follow(subject, steps);
+      const { failure, properties = [], kept = [] } = views.at(-1) ?? {};
+      const marks = failure?.entries?.map(({ server, index, text, absent }) => `${server}[${index}] ${text} ${absent ?? ''}`.trim()) ?? [];
+      expect([failure?.sentence, failure?.servers.join(' '), marks.sort().join(', ')]).toEqual([sentence, servers, entries]);
+      expect([...properties, ...kept]).toContainEqual({ name: failure?.property, holds: false });
+      expect(views.slice(0, -1).flatMap((view) => view.failure ?? [])).toEqual([]);
+    },
+  );
 
-  it('has a picture in every variant that has sentences', () => {
+  it('every Raft and Paxos variant has a diagram', () => {
     const explained = library.protocols.map(({ name }) => name).filter((name) => /raft|paxos/.test(name));
     expect(explained.length).toBeGreaterThan(10);
     expect(explained.filter((name) => pictureOf(name) === undefined)).toEqual([]);
@@ -174,7 +177,7 @@ describe('a failure of a built-in protocol', () => {
     ]);
   });
 
-  it('says that too few voters had an entry at its commit', async () => {
+  it('explains that an entry was committed with too few voters because a learner was counted', async () => {
     expect(await eventsOf('raft LearnerCounts_bug', '0.0.2.0.2.3.4.5.6.5.8.0.10.11.12')).toEqual([
       '1 s2: won term 2 with votes from s2 and s3',
       '2 s1: committed the entry at index 1 while leading term 1, although only 1 of the 3 voters had it (s4 had it too, but has no vote)',
@@ -182,12 +185,12 @@ describe('a failure of a built-in protocol', () => {
     ]);
   });
 
-  it('counts the members that a server has applied, where a change takes effect only then', async () => {
+  it("shows each server's applied voters if membership changes take effect on apply", async () => {
     const view = (await follow('raft applytime_VolatileCommitIndex_bug', '0.1.0.0.0.0.0.1.2.3.0.0.2.4.4.0.0.6.0.0')).at(-1);
     expect(view?.scene?.servers.map(({ voters }) => voters)).toEqual([['s1'], ['s2']]);
   });
 
-  it('shows the members that each commit counted, if the members change', async () => {
+  it('shows the members and supporters of each commit during reconfiguration', async () => {
     const notes = (await lastOf('pull-raft/reconfig reconfig_CommitsAgree_bug'))?.failure?.notes;
     expect(notes?.flatMap(({ server, support }) => (support === undefined ? [] : [{ server, ...support }]))).toEqual([
       { server: 's1', kind: 'commit', members: ['s1'], supporters: ['s1'] },
@@ -195,7 +198,7 @@ describe('a failure of a built-in protocol', () => {
     ]);
   });
 
-  it('has the leases, the voters and the pointers that explain it', async () => {
+  it('the failure diagram includes the relevant leases, voters and log pointers', async () => {
     expect((await lastOf('raft/lease lease_LeaseIsAlone_bug'))?.scene?.servers.map(({ lease }) => lease)).toEqual([1, 0, 0]);
     expect((await lastOf('pull-raft CutCommitPoint_bug'))?.scene?.servers.at(-1)).toMatchObject({ name: 's4', voters: ['s1', 's2', 's3'] });
     expect((await lastOf('raft NextIndexAboveMatchIndex_bug'))?.failure?.pointers).toEqual([
@@ -211,17 +214,17 @@ describe('a failure of a built-in protocol', () => {
     expect(scene?.decided?.entries.map(({ text }) => text)).toEqual(['v1', 'v2']);
   });
 
-  it('does not count votes from different ballots as a choice', async () => {
+  it('a value is not shown as chosen if its votes come from different ballots', async () => {
     expect((await lastOf('paxos LearnedIsChosen_bug'))?.scene?.decided?.entries).toEqual([]);
   });
 
-  it("quotes the property's comment, and shows its source, if it has no sentence", async () => {
+  it("falls back to the property's comment and source if there is no custom headline", async () => {
     const { failure } = (await follow('paxos SameChoice_bug', '1.0.0.1.0.1.0.0.0.2.0')).at(-1) ?? {};
     expect(failure?.sentence).toMatch(/^p1 broke the rule that nothing that was forgotten counts for a choice/);
     expect(failure?.excerpt?.path).toMatch(/UnrolledDuel.tla$/);
   });
 
-  it('is shown even if the next steps cannot be evaluated in the broken state', async () => {
+  it('shows a violation even if the next steps cannot be evaluated in the violating state', async () => {
     const views = await follow('raft LeaderAppendOnly_bug', '0.0.2.3.4.3.5.0.2.3.4.5.7.9.10');
     expect(views.at(-1)?.failure?.sentence).toMatch(/^The leader s\d (removed|overwrote) the entry/);
   });

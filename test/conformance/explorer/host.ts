@@ -9,7 +9,7 @@ import { codeTexts } from '../../../conformance/explorer/code/texts-node.ts';
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 let code: Promise<Texts> | undefined;
 
-/** The mutants that these tests put into the code: to compile all of them takes a while. */
+/** Only these mutants are compiled, because compiling all of them is slow. */
 const MUTANTS: readonly string[] = ['R1', 'R16', 'S11'];
 const some = catalogues.map((c) => ({ ...c, mutants: c.mutants.filter((m) => MUTANTS.includes(m.id)) }));
 

@@ -1,4 +1,4 @@
-/** Failures in reports have a link that opens exactly their state: the command on this machine, or an address where the page is hosted. */
+/** Each reported failure links to its exact state, with a local command or a URL of the hosted explorer. */
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { parseLink, parseSubject } from '../../../conformance/explorer/api/link.ts';
@@ -16,7 +16,7 @@ afterAll(() => {
   folder.remove();
 });
 
-/** What a page shows at an address, which has to be the state that the link was made for. */
+/** Opens a link, and checks that the state has the fingerprint in the link. */
 async function opened(address: string): Promise<View> {
   const link = parseLink(new URL(address).hash);
   const session = await (await createLibrary(nodeHost)).open(await parseSubject(link?.subject ?? '', async () => undefined));
@@ -28,7 +28,7 @@ async function opened(address: string): Promise<View> {
 const HOSTED = 'https://example.org/explorer/';
 const CHECK = ['check', 'spec/Counter.tla', '--constant', 'Limit=12', '--invariant', 'Small', '--json'];
 
-it('a counterexample, with what the command line said of the configuration', async () => {
+it("a counterexample's link includes the command-line overrides and opens the violating state", async () => {
   const spec = project.read('spec/Counter.tla').replace(/\n=+\s*$/, '\nSmall == count < 8\n====\n');
   project.write({ 'spec/Counter.tla': spec });
   const command = JSON.parse((await project.run(CHECK)).out).explorer;
@@ -40,7 +40,7 @@ it('a counterexample, with what the command line said of the configuration', asy
   expect(Number(variables[0]?.value.kind === 'atom' && variables[0].value.text)).toBeGreaterThan(7);
 });
 
-it('none to a state that is too far away for a command line', async () => {
+it('prints no explorer link if the path is too long for a command line', async () => {
   const far = "---- MODULE Far ----\nEXTENDS Naturals\nVARIABLE n\nInit == n = 0\nNext == n' = n + 1\nNear == n < 50\n====\n";
   folder.write({ 'Near.tla': far.replace('Far', 'Near'), 'Far.tla': far.replace('50', '5000') });
   const see = async (name: string): Promise<string> => (await folder.run(['check', name, '--invariant', 'Near'])).out;
@@ -48,7 +48,7 @@ it('none to a state that is too far away for a command line', async () => {
   expect(await see('Far.tla')).not.toMatch(/See it/);
 });
 
-/** Code that counts one step further than its specification, as a user's file that needs nothing of this package. */
+/** A user's binding whose code counts one step further than its specification. */
 const BINDING = `const binding = {
   protocol: 'count', spec: 'Count.tla', models: [{ name: 'default', config: 'Count.cfg', size: 'default' }],
   code: () => ({ init: () => [0], actions: () => [{ type: 'Up' }], next: (n) => (n < 4 ? n + 1 : undefined) }),
@@ -59,7 +59,7 @@ export const count = { ...binding, open: (use) => use(binding) };
 `;
 const COUNT = "---- MODULE Count ----\nEXTENDS Integers\nVARIABLE n\nInit == n = 0\nUp == n < 3 /\\ n' = n + 1\n====\n";
 
-it('a difference between specification and code, in every document, with the guard that refuses', async () => {
+it('every report format links to the state where code and specification diverge', async () => {
   vi.stubEnv('LOCKSTEP_EXPLORER', HOSTED);
   folder.write({ 'binding.mjs': BINDING, 'Count.tla': COUNT, 'Count.cfg': 'INIT Init\nNEXT Up\nCHECK_DEADLOCK FALSE\n' });
   const documents = ['--report', 'report', '--reporter', 'sarif=out.sarif', '--reporter', 'junit=out.xml'];
@@ -74,7 +74,7 @@ it('a difference between specification and code, in every document, with the gua
   expect(folder.read('out.xml').split(address.replaceAll('&', '&amp;'))).toHaveLength(2);
 });
 
-it('names a specification as a command line does', () => {
+it('converts a specification and its options back into command-line arguments', () => {
   const spec = { path: 'A.tla', text: '' };
   expect(wordsFor({ spec }, { config: 'B.cfg', library: ['lib'], init: 'I', next: 'N', inv: ['P', 'Q'] })).toEqual(
     'A.tla --config B.cfg --library lib --init I --next N --inv P,Q'.split(' '),

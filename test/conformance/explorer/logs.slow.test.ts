@@ -1,4 +1,4 @@
-/** What the explorer says of the logs of a running cluster. */
+/** The explorer's view of a cluster's trace logs. */
 import { describe, expect, it } from 'vitest';
 import { traceSpecifications } from '../../../conformance/bindings/traces.ts';
 import { readerOf, sourceOf } from '../../../conformance/explorer/api/host.ts';
@@ -23,7 +23,7 @@ async function logsOf(protocol: ProtocolName, change: (line: string) => string =
 const open = async (files: readonly TextFile[]): Promise<Session> => library.open({ kind: 'logs', files });
 
 describe.each(['raft', 'pull-raft', 'multi-paxos'] as const)('logs of %s', (protocol) => {
-  it('are followed line by line', async () => {
+  it('each log line becomes one step, with its servers and delivered message', async () => {
     const files = await logsOf(protocol);
     const session = await open(files);
     const { recording, variables } = session.about;
@@ -46,7 +46,7 @@ describe.each(['raft', 'pull-raft', 'multi-paxos'] as const)('logs of %s', (prot
   });
 });
 
-describe('a line that no step explains', async () => {
+describe('a log line that the specification rejects', async () => {
   let planted = '';
   const session = await open(
     await logsOf('raft', (text) => {
@@ -58,7 +58,7 @@ describe('a line that no step explains', async () => {
   );
   const { at = 0, steps, summary } = session.about.recording ?? {};
 
-  it('is where the page opens them, with what both sides say', async () => {
+  it('the explorer opens at the rejected log line and shows the differing value', async () => {
     expect(planted).toBe('Leader');
     expect(summary).toMatch(/^n\d\.ndjson:\d+: the specification and the log disagree on currentTerm after this action/);
     expect(at).toBe(steps);
@@ -71,7 +71,7 @@ describe('a line that no step explains', async () => {
     expect(await session.guards(path, 'BecomeLeader', [])).toEqual([]);
   });
 
-  it('leaves the lines before it as they are', async () => {
+  it('guards, search and walks still work on the lines before a rejected line', async () => {
     const before = await session.view(pathTo(at - 1));
     const guards = await session.guards(before.path, before.steps[0]?.action ?? '', []);
     expect(guards.length).toBeGreaterThan(0);
@@ -90,14 +90,14 @@ describe('logs with more lines than the page keeps', async () => {
   const limited = (files: readonly TextFile[]) =>
     behaviourOf(files, { spec, config, read: readerOf(texts, librariesOf(texts, path)) }, () => {}, 10);
 
-  it('do not claim to end at the limit', async () => {
+  it('a long log cut at the display limit says that more lines follow', async () => {
     const { events, summary, end } = limited(await logsOf('raft'));
     expect(events).toHaveLength(10);
     expect(summary).toMatch(/explains all [\d,]+ lines.* shows only the first 10 lines/);
     expect(end).toMatch(/The logs continue for [\d,]+ lines/);
   });
 
-  it('keep the lines just before a rejected line', async () => {
+  it('a long log is cut to the lines just before the rejected line', async () => {
     const files = await logsOf('raft', (line) => line.replace('"AdvanceCommitIndex","seen":{"commitIndex":', '$&9'));
     const whole = await open(files);
     const { events, summary } = limited(files);
@@ -106,7 +106,7 @@ describe('logs with more lines than the page keeps', async () => {
   });
 });
 
-it('files that are no logs of one cluster are refused', async () => {
+it('rejects logs from different clusters, and files that are not logs', async () => {
   const [first, second] = await logsOf('raft');
   const [other] = await logsOf('multi-paxos');
   if (first === undefined || second === undefined || other === undefined) throw new Error('there are no logs');

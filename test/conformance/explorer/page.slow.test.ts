@@ -34,14 +34,14 @@ afterAll(async () => {
 const ELECTION = '0.0.0.2.1.2.3.4.5.4';
 
 const rows = (page: Page) => page.locator('.events li');
-/** The button of a step, which is named as the path names it. */
+/** Finds a step's button by its label in the path. */
 const step = (page: Page, name: string) =>
   page.getByRole('button', { name: `take ${name.replace('(', ' ').replace(')', '')}`, exact: true });
 /** Everything that the panels show. */
 const shown = async (page: Page): Promise<string> => String(await page.locator('.panels').textContent()).replace(/\s+/g, ' ');
 
 describe('a path', () => {
-  it('goes on, back and forward, and forks', async (ctx) => {
+  it('stepping back and taking another step forks the path, and the old branch can be restored', async (ctx) => {
     const page = await explorer.open(ctx, '#raft/replication');
     await step(page, 'Timeout(s1)').click();
     await step(page, 'UpdateTerm(s2, 1)').click();
@@ -55,7 +55,7 @@ describe('a path', () => {
     await expect.poll(() => rows(page).last().textContent()).toContain('UpdateTerm(s2, 1)');
   });
 
-  it('is in the address: who opens it sees the same', async (ctx) => {
+  it('the URL restores the same view, and warns if its state fingerprint is stale', async (ctx) => {
     const page = await explorer.open(ctx, '#raft/replication');
     await page.getByRole('button', { name: 'Walk' }).click();
     await expect.poll(() => rows(page).count()).toBe(11);
@@ -68,7 +68,7 @@ describe('a path', () => {
     expect(await stale.getByRole('alert').textContent()).toContain('the specification has changed since');
   });
 
-  it('is walked by keys', async (ctx) => {
+  it('keyboard shortcuts take steps, move along the path and open the help', async (ctx) => {
     const page = await explorer.open(ctx);
     await page.keyboard.press('j');
     await page.keyboard.press('Enter');
@@ -83,7 +83,7 @@ describe('a path', () => {
     await expect.poll(() => page.getByRole('dialog').count()).toBe(0);
   });
 
-  it('is undone by the way back of the browser', async (ctx) => {
+  it("the browser's Back button undoes a step", async (ctx) => {
     const page = await explorer.open(ctx, '#raft/replication');
     await step(page, 'Timeout(s1)').click();
     await expect.poll(() => page.locator('.player output').textContent()).toContain('1 of 1');
@@ -94,7 +94,7 @@ describe('a path', () => {
     expect(await page.locator('.server').first().textContent()).toContain('Candidate');
   });
 
-  it('is played, and dragged along its line', async (ctx) => {
+  it('Play runs the path to its end, and the slider jumps to a step', async (ctx) => {
     const page = await explorer.open(ctx, `#raft/replication?path=${ELECTION}&at=0`);
     await page.getByRole('button', { name: 'Play' }).click();
     await expect.poll(() => page.locator('.player output').textContent()).toContain('9 of 9');
@@ -107,11 +107,11 @@ describe('a path', () => {
 describe('the logs', () => {
   const entries = (page: Page) =>
     page.locator('.server .log').evaluateAll((logs) =>
-      // In the browser, whose types the tests do not know: each entry as its column and its text.
+      // Runs in the browser, and returns each entry's column and text.
       logs.map((log) => [...log.children].map((entry) => `${entry.style.gridColumnStart}: ${entry.textContent}`)),
     );
 
-  it('stand below one axis, also where a snapshot took the place of entries', async (ctx) => {
+  it('log entries with the same index line up, even after a snapshot', async (ctx) => {
     const page = await explorer.open(ctx, '#raft/snapshots');
     await page.keyboard.press('/');
     await page.getByRole('textbox').fill('snapshot[s1].lastIncludedIndex = 1 /\\ Len(log[s1]) = 1 /\\ Len(log[s2]) = 2');
@@ -123,7 +123,7 @@ describe('the logs', () => {
     expect(first?.[1]?.replace(/^2: .*term /, '')).toBe(second?.[1]?.replace(/^2: .*term /, ''));
   });
 
-  it('show no failing guard for a step that was taken', async (ctx) => {
+  it('no guard is marked as failing for a step that was taken', async (ctx) => {
     const taken = await explorer.open(ctx, `#raft/replication?path=${ELECTION}`);
     await taken.locator('.listing [data-guard=holds]').first().waitFor();
     expect(await taken.locator('.listing [data-guard=fails]').count()).toBe(0);
@@ -131,7 +131,7 @@ describe('the logs', () => {
 });
 
 describe('a failure', () => {
-  it('is the largest text on the page, above the marked servers and the entry that they lost', async (ctx) => {
+  it("a failure's headline is the largest text, above the marked servers and the lost entry", async (ctx) => {
     const page = await explorer.open(ctx, '#story/figure-8/end');
     const headline = page.locator('.failure h2');
     expect(await headline.textContent()).toBe('The committed entry v1 is gone from s3, and the leader s2 lacks it');
@@ -168,7 +168,7 @@ describe('a failure', () => {
 });
 
 describe('a message in flight', () => {
-  it('is delivered, dropped and duplicated', async (ctx) => {
+  it('a message in flight can be dropped, duplicated and delivered', async (ctx) => {
     const page = await explorer.open(ctx, '#raft/replication');
     const flying = page.locator('.stage .flight');
     const labels = () => page.locator('.stage .flight .for-readers').allTextContents();
@@ -188,7 +188,7 @@ describe('a message in flight', () => {
 });
 
 describe('a search', () => {
-  it('finds a state, or says what is wrong with the question', async (ctx) => {
+  it('search finds a violated invariant, and reports an invalid expression', async (ctx) => {
     const page = await explorer.open(ctx);
     await page.keyboard.press('/');
     await page.getByRole('textbox').fill('x = unknown');
@@ -202,7 +202,7 @@ describe('a search', () => {
 });
 
 describe('a story', () => {
-  it('is told to its end', async (ctx) => {
+  it('every story can be stepped through to its end, with a caption for each step', async (ctx) => {
     const page = await explorer.open(ctx, '');
     const stories = await page
       .locator('.stories:not(.reports) a')
@@ -214,20 +214,20 @@ describe('a story', () => {
       const count = Number(/of (\d+)/.exec(String(await told.locator('.story .count').textContent()))?.[1]);
       expect(count).toBeGreaterThan(1);
       for (let at = 2; at <= count; at++) {
-        // A click of the mouse waits for the page to stand still, each time.
+        // The keyboard is faster, because each click waits for animations to end.
         await next.press('Enter');
         await expect.poll(() => told.locator('.story .count').textContent()).toBe(`${at} of ${count}`);
         expect(await told.locator('.story p[aria-live]').textContent()).not.toBe('');
       }
       expect(await told.locator('.story').textContent()).toContain('The end');
-      // What saves the protocol is on the screen, and lit.
+      // The rule that prevents the bug is highlighted.
       await told.locator('.listing [data-rule=true]').first().waitFor();
       await told.close();
     }
   });
 });
 
-describe('a file that is dropped', () => {
+describe('dropped files', () => {
   const states = [0, 1, 2];
   const traces = {
     'a.itf.json': JSON.stringify({ vars: ['x'], states: states.map((x) => ({ x })) }),
@@ -237,7 +237,7 @@ describe('a file that is dropped', () => {
     'tlc.json': JSON.stringify({ counterexample: { state: states.map((x) => [x + 1, { x }]), action: [] } }),
   };
 
-  it.for(Object.entries(traces))('is followed: %s', async ([name, text], ctx) => {
+  it.for(Object.entries(traces))('dropping the trace file %s loads it as a path', async ([name, text], ctx) => {
     const page = await explorer.open(ctx);
     await drop(page, { name, text });
     await expect.poll(() => rows(page).count()).toBe(states.length);
@@ -245,7 +245,7 @@ describe('a file that is dropped', () => {
     await expect.poll(() => page.locator('.variable').textContent()).toContain('1 → 2');
   });
 
-  it('may be of a cluster: its logs are opened where they go wrong', async (ctx) => {
+  it('dropped cluster logs are validated, and open at the first rejected line', async (ctx) => {
     const logs = [...(await tracedRun({ protocol: 'raft', seed: 1, steps: 300 }))].map(([name, lines]) => ({
       name: `${name}.ndjson`,
       text: lines.join('\n'),
@@ -266,13 +266,13 @@ describe('a file that is dropped', () => {
     await expect.poll(() => other.getByRole('alert').textContent()).toContain('drop n1.ndjson, n2.ndjson, n3.ndjson');
   });
 
-  it('and is broken gives a clear message', async (ctx) => {
+  it('dropping a truncated trace file shows an error', async (ctx) => {
     const page = await explorer.open(ctx);
     await drop(page, { name: 'broken.itf.json', text: '{"vars": ["x"], "states": [{"x": ' });
     await expect.poll(() => page.getByRole('alert').textContent()).toMatch(/broken\.itf\.json.*ends/);
   });
 
-  it('is shown by the command that a failure comes with', async (ctx) => {
+  it('the "See it" command printed by check opens the counterexample', async (ctx) => {
     const { out } = await folder.run(['check', 'Tick.tla']);
     const [, words = ''] = /^See it: lockstep explore (.*) --open$/m.exec(out) ?? [];
     const shown = new Explorer(folder.path, ...words.split(' '));
@@ -282,7 +282,7 @@ describe('a file that is dropped', () => {
     await shown.close();
   });
 
-  it('may be a specification: the link holds it', async (ctx) => {
+  it('a dropped specification is embedded in the URL, so the link works in another browser', async (ctx) => {
     const page = await explorer.open(ctx, '');
     await drop(page, { name: 'Other.tla', text: TICK.replace('Tick', 'Other') }, { name: 'Other.cfg', text: CONFIG });
     await step(page, 'Up').click();
@@ -293,8 +293,8 @@ describe('a file that is dropped', () => {
   });
 });
 
-describe('a specification that is typed', () => {
-  it('is checked in the page, and opened where it goes wrong', async (ctx) => {
+describe('the playground', () => {
+  it('the playground checks a typed specification and opens its counterexample', async (ctx) => {
     const page = await explorer.open(ctx, '#check');
     const run = page.getByRole('button', { name: 'Check', exact: true });
     await run.click();
@@ -320,7 +320,7 @@ describe('the page', () => {
   const looks = [1280, 390].flatMap((width) => (['light', 'dark'] as const).map((colorScheme) => ({ width, colorScheme })));
 
   it.for(['', '#check', '#story/stale-read/end', '#raft/replication?path=0.0.0.0'])(
-    'can be read and used, wide and narrow, light and dark: /%s',
+    '/%s has no serious accessibility faults or overflow at either width or colour scheme',
     async (hash, ctx) => {
       const page = await explorer.open(ctx, hash);
       await page.locator('.protocols, .listing, .typed').first().waitFor();
@@ -340,7 +340,7 @@ describe('the page', () => {
     },
   );
 
-  it('weighs less than 2.5 MB', () => {
+  it('the built explorer is smaller than 2.5 MB', () => {
     const built = pageFolder(() => {});
     // No page loads the bugs' preview images. bug-pages.slow.test.ts limits their size.
     const paths = readdirSync(built, { recursive: true, encoding: 'utf8' }).filter((path) => !path.startsWith('previews'));
@@ -350,7 +350,7 @@ describe('the page', () => {
     expect(weight).toBeLessThan(2_500_000);
   });
 
-  it('has complained of nothing', () => {
+  it('no page threw an uncaught error in the earlier tests', () => {
     expect(explorer.complaints).toEqual([]);
   });
 });

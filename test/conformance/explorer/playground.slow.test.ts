@@ -34,7 +34,7 @@ async function type(page: Page, module: string, config: string = CONFIG): Promis
   await box(page, 'Configuration').fill(config);
 }
 
-it('keeps a text across a reload and a link, and the link destroys no draft', async (ctx) => {
+it("the editor's text survives a reload and sharing, and opening a link keeps existing drafts", async (ctx) => {
   const author = await explorer.open(ctx, '#check');
   await type(author, MODULE);
   await author.reload();
@@ -88,7 +88,7 @@ it('keeps the edits of two tabs apart', async (ctx) => {
 const FILL = `for (let size = 2 ** 22, n = 0; size >= 1; ) { try { localStorage.setItem('f' + n++, 'x'.repeat(size)); } catch { size /= 2; } }`;
 const BLOCK = `Object.defineProperty(window, 'localStorage', { get() { throw new DOMException('blocked', 'SecurityError'); } })`;
 
-it('warns if the storage is full or blocked, and still survives a reload', async (ctx) => {
+it('warns if localStorage is full or blocked, and still keeps the text across a reload', async (ctx) => {
   const page = await explorer.open(ctx, '#check');
   await page.evaluate(FILL);
   for (const config of ['full', 'blocked']) {
@@ -100,7 +100,7 @@ it('warns if the storage is full or blocked, and still survives a reload', async
   }
 });
 
-it('refuses a link past the limit, and stops a check that reports no progress', async (ctx) => {
+it('Share rejects an oversized module, and Stop ends a check that is stuck', async (ctx) => {
   const page = await explorer.open(ctx, '#check');
   const noise = Array.from({ length: 1000 }, (_, n) => createHash('sha512').update(String(n)).digest('base64')).join('');
   const module = `---- MODULE Slow ----\nEXTENDS Naturals\nASSUME \\A a, b, c \\in 1..100000 : a + b # c - 200000\n====\n${noise}`;

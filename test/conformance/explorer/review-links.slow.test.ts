@@ -39,7 +39,7 @@ async function shows(page: Page, headline: RegExp): Promise<void> {
   await expect.poll(() => page.locator('.failure').allTextContents()).toEqual([expect.stringMatching(headline)]);
 }
 
-it('a link from review says what differs', async (ctx) => {
+it('a link printed by review opens the explorer with a headline that describes the difference', async (ctx) => {
   const [command = ''] = await linksAfter([['src/counter.ts', '> limit', '>= limit']]);
   // A shell splits the command, so that its quotes are tested too.
   const words = execFileSync('sh', ['-c', `printf '%s\\n' ${command}`], { encoding: 'utf8' }).split('\n');
@@ -82,6 +82,6 @@ it.for([
   [['--at', '0:0123456789abcdef', '--differs', 'Add(3)'], '--differs needs a step from a report'],
   [['--differs', 'code-only:Add(3)'], '--differs needs --at'],
   [['--detail', 'count: 7 -> 10'], '--detail needs --differs'],
-] as const)('explore refuses %j', async ([flags, message]) => {
+] as const)('explore rejects the options %j', async ([flags, message]) => {
   expect(await project.run(['explore', 'spec/Counter.tla', ...flags])).toMatchObject({ code: 1, err: expect.stringContaining(message) });
 });

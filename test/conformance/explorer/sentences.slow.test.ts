@@ -168,19 +168,19 @@ function raw({ variables }: View, variable: string, server: string): string {
 }
 
 describe('a headline', () => {
-  it.each(CASES)('says what happened in %s', async (subject, steps, sentence) => {
+  it.each(CASES)('the headline describes the violation in %s', async (subject, steps, sentence) => {
     const { failure } = await viewOf(subject, steps);
     expect(failure?.sentence).toBe(sentence);
     expect(failure?.servers).not.toEqual([]);
   });
 
-  it('explains a model that is also compared with the code', async () => {
+  it('the headline explains a violation in a model that also runs the code', async () => {
     const session = await (await createLibrary(nodeHost)).open({ kind: 'model', protocol: 'pull-raft', model: 'RefinesPullLog_bug' });
     const { failure } = await session.view({ initial: 0, steps: [0, 1, 1, 2, 3, 2, 2, 2, 3, 4, 4, 5, 6] });
     expect(failure?.sentence).toBe('s1 committed an entry by counting a confirmation from s3 that names no term');
   });
 
-  it('has a note with the actual and the expected commands', async () => {
+  it('a state machine mismatch has a note with the actual and the expected commands', async () => {
     const view = await viewOf('raft/extended extended_DuplicateChunk_bug');
     expect(raw(view, 'machine', 's3')).toBe('⟨v1, v1, v2⟩');
     expect(view.failure?.notes).toEqual([

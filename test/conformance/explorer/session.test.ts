@@ -1,4 +1,4 @@
-/** What the explorer says of a model with its code, and of a specification alone. */
+/** Explorer sessions for a model with its code, and for a specification alone. */
 import { describe, expect, it } from 'vitest';
 import type { Path, Place, Session, Step } from '../../../conformance/explorer/api/types.ts';
 import { createLibrary } from '../../../conformance/explorer/session/library.ts';
@@ -9,7 +9,7 @@ const START: Path = { initial: 0, steps: [] };
 
 const textOf = ({ action, parameters }: Step): string => `${action}(${parameters.join(', ')})`;
 
-/** Takes steps by their text, one after another. */
+/** Takes the steps with these labels, in order. */
 async function follow(session: Session, names: readonly string[]): Promise<Path> {
   let path = START;
   for (const name of names) {
@@ -33,7 +33,7 @@ describe('a model with its code', async () => {
   const session = await library.open({ kind: 'model', protocol: 'raft', model: 'replication' });
   const elected = await follow(session, ELECTION);
 
-  it('is walked through step by step, the two sides together', async () => {
+  it('specification and code step together through a leader election', async () => {
     const view = await session.view(elected);
     expect(view.steps.map(textOf)).toContain('AppendEntries(s1, s2)');
     expect(view.steps.every((s) => s.side === 'both')).toBe(true);
@@ -47,7 +47,7 @@ describe('a model with its code', async () => {
     expect(view.properties).toContainEqual({ name: 'ElectionSafety', holds: true });
   });
 
-  it('shows an action as a whole, on both sides', async () => {
+  it("shows an action's full source in both the specification and the code", async () => {
     const action = session.about.actions.find((a) => a.name === 'AdvanceCommitIndex');
     const shown = async (place: Place | undefined): Promise<readonly string[]> =>
       place === undefined ? [] : (await session.text(place.path)).split('\n').slice(place.line - 1, place.endLine);
@@ -56,12 +56,12 @@ describe('a model with its code', async () => {
     expect([spec.at(-1), code.at(-1)]).toEqual([expect.stringContaining('UNCHANGED'), '}']);
   });
 
-  it('says which guards hold', async () => {
+  it('reports the failing guard of a disabled action', async () => {
     const guards = await session.guards(elected, 'Timeout', ['s1']);
     expect(guards.map((g) => [g.text, g.result])).toContainEqual(['i \\in Electable[currentTerm[i] + 1]', 'fails']);
   });
 
-  it('finds the nearest state that is like an expression, and says where an expression is none', async () => {
+  it('search finds the nearest state that satisfies an expression, and locates errors in it', async () => {
     const { path } = await session.view(elected);
     const found = await session.search(path, 'state["s1"] = 1 \\/ \\E i \\in Server : commitIndex[i] > 0', () => true).catch(String);
     expect(found).toMatch(/line 1, column/);
@@ -70,20 +70,20 @@ describe('a model with its code', async () => {
     if (result.found) expect(result.path.steps).toHaveLength(ELECTION.length + 1);
   });
 
-  it('goes the same way for the same seed', async () => {
+  it('a random walk is determined by its seed', async () => {
     const walked = await session.walk(START, 7, 12);
     expect(walked.steps).toHaveLength(12);
     expect(await session.walk(START, 7, 12)).toEqual(walked);
     expect(await session.walk(START, 8, 12)).not.toEqual(walked);
   });
 
-  it('refuses a path that leads nowhere', async () => {
+  it('rejects a path with a step that does not exist', async () => {
     await expect(session.view({ initial: 0, steps: [0, 99] })).rejects.toThrow('state 2 has no possible step 100');
   });
 });
 
 describe('a specification alone', () => {
-  it('is opened from its files', async () => {
+  it('a specification without code supports loading traces and searching', async () => {
     const spec = [
       '---- MODULE Count ----',
       'EXTENDS Integers',

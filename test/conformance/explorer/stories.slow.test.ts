@@ -1,4 +1,4 @@
-/** Each story is a behaviour, ends as it says, and its texts speak of what is there. */
+/** Each story is a valid behaviour with the stated ending, and its captions match its states. */
 import { describe, expect, it } from 'vitest';
 import type { View } from '../../../conformance/explorer/api/types.ts';
 import { createLibrary } from '../../../conformance/explorer/session/library.ts';
@@ -6,7 +6,7 @@ import { nodeHost } from './host.ts';
 
 const library = await createLibrary(nodeHost);
 
-/** The numbers that a state has for terms or ballots: of servers, entries and messages. */
+/** The terms or ballots of a state's servers, entries and messages. */
 function termsOf({ scene }: View): ReadonlySet<number> {
   const servers = scene?.servers.flatMap(({ term, log }) => [term, ...log.map((entry) => entry.term)]) ?? [];
   const messages = scene?.messages.flatMap(({ fields }) =>
@@ -15,7 +15,7 @@ function termsOf({ scene }: View): ReadonlySet<number> {
   return new Set([...servers, ...(messages ?? [])].filter((term) => term !== undefined));
 }
 
-/** What a text names that a state does not have. */
+/** The servers, terms and values that a caption mentions but the state lacks. */
 function unknownIn(text: string, view: View): readonly string[] {
   const names = new Set(view.scene?.servers.map((s) => s.name));
   const terms = termsOf(view);
@@ -35,36 +35,39 @@ const HEADLINES: Readonly<Record<string, string>> = {
 };
 
 describe('stories', () => {
-  it('are the five that everybody should know', () => {
+  it('the explorer offers five stories in a fixed order', () => {
     expect(library.stories.map((s) => s.id)).toEqual(['missing-term', 'figure-8', 'duel', 'missing-sync', 'stale-read']);
   });
 
-  it.each(library.stories.map((s) => [s.id, s] as const))('%s', async (id, { subject, path, texts }) => {
-    const session = await library.open(subject);
-    const views = await Promise.all([...path.steps, 0].map((_, n) => session.view({ ...path, steps: path.steps.slice(0, n) })));
-    const last = views.at(-1);
-    expect(texts).toHaveLength(views.length);
-    if (id === 'duel') {
-      expect(views.slice(0, -1).map((v) => v.fingerprint)).toContain(last?.fingerprint);
-      expect(texts.at(-1)).toContain('This state occurred before');
-    } else {
-      const broken = last?.properties.filter((p) => !p.holds).map((p) => p.name);
-      expect(broken).toHaveLength(1);
-      expect(texts.at(-1)).toContain(`${broken?.[0]} is violated`);
-      // The captions name the violation where it begins, and not before.
-      const first = views.findIndex((v) => v.properties.some((p) => !p.holds));
-      expect(texts.findIndex((text) => text.includes(`${broken?.[0]} is violated`))).toBe(first);
-    }
-    expect(last?.failure?.sentence).toBe(HEADLINES[id]);
-    for (const [n, text] of texts.entries()) {
-      const [view, step] = [views[n], views[n - 1]?.steps[path.steps[n - 1] ?? -1]];
-      if (view?.scene !== undefined) expect(unknownIn(text, view), text).toEqual([]);
-      if (step?.server !== undefined) expect(text).toContain(step.server);
-    }
-  });
+  it.each(library.stories.map((s) => [s.id, s] as const))(
+    'the story %s ends in its failure, and its captions match its states',
+    async (id, { subject, path, texts }) => {
+      const session = await library.open(subject);
+      const views = await Promise.all([...path.steps, 0].map((_, n) => session.view({ ...path, steps: path.steps.slice(0, n) })));
+      const last = views.at(-1);
+      expect(texts).toHaveLength(views.length);
+      if (id === 'duel') {
+        expect(views.slice(0, -1).map((v) => v.fingerprint)).toContain(last?.fingerprint);
+        expect(texts.at(-1)).toContain('This state occurred before');
+      } else {
+        const broken = last?.properties.filter((p) => !p.holds).map((p) => p.name);
+        expect(broken).toHaveLength(1);
+        expect(texts.at(-1)).toContain(`${broken?.[0]} is violated`);
+        // The captions name the violation where it begins, and not before.
+        const first = views.findIndex((v) => v.properties.some((p) => !p.holds));
+        expect(texts.findIndex((text) => text.includes(`${broken?.[0]} is violated`))).toBe(first);
+      }
+      expect(last?.failure?.sentence).toBe(HEADLINES[id]);
+      for (const [n, text] of texts.entries()) {
+        const [view, step] = [views[n], views[n - 1]?.steps[path.steps[n - 1] ?? -1]];
+        if (view?.scene !== undefined) expect(unknownIn(text, view), text).toEqual([]);
+        if (step?.server !== undefined) expect(text).toContain(step.server);
+      }
+    },
+  );
 
   it.each(library.stories.map((s) => [s.id, s.cure] as const))(
-    '%s ends with what saves the protocol',
+    'the fixed version of %s has no violation, and points to the rule that prevents it',
     async (id, { subject, path, texts, rule }) => {
       const session = await library.open(subject);
       const views = await Promise.all([...path.steps, 0].map((_, n) => session.view({ ...path, steps: path.steps.slice(0, n) })));
@@ -76,7 +79,7 @@ describe('stories', () => {
       }
       const last = views.at(-1);
       const isEnabled = last?.steps.some((s) => s.action === rule.action && s.parameters.join() === rule.parameters.join());
-      // A leader is no guard: there the rule is why the value can be learned at last.
+      // The duel's fix is a leader rather than a guard, so its rule is an enabled action.
       expect(isEnabled).toBe(id === 'duel');
       const action = session.about.actions.find((a) => a.name === rule.action);
       expect(await session.text(action?.spec.path ?? '')).toContain(rule.text);
@@ -88,7 +91,7 @@ describe('stories', () => {
     },
   );
 
-  it('have a cluster at work before them', async () => {
+  it('the running-cluster demo ends with two entries committed on all three servers', async () => {
     const { subject, path } = library.running;
     const last = await (await library.open(subject)).view(path);
     expect(last.scene?.servers.map(({ log, commitIndex }) => [log.map(({ term }) => term), commitIndex])).toEqual(
@@ -96,13 +99,13 @@ describe('stories', () => {
     );
   });
 
-  it('would not speak of what is not there', async () => {
+  it('the caption check detects servers, terms and values that are not in the state', async () => {
     const session = await library.open({ kind: 'model', protocol: 'raft', model: 'replication' });
     const view = await session.view({ initial: 0, steps: [0] });
     expect(unknownIn('s1 stands in term 1 and s9 leads term 7 with v3.', view)).toEqual(['s9', 'term 7', 'v3']);
   });
 
-  it('draw the duel of the proposers as a loop', async () => {
+  it('the duelling proposers story is drawn as a loop', async () => {
     const story = library.stories.find((s) => s.id === 'duel');
     if (story === undefined) return expect.unreachable();
     const { failure } = await (await library.open(story.subject)).view(story.path);
@@ -116,7 +119,7 @@ describe('stories', () => {
     ]);
   });
 
-  it('show where the code leaves the specification', async () => {
+  it('the Figure 8 story explains the step where the code diverges from the specification', async () => {
     const story = library.stories.find((s) => s.id === 'figure-8');
     if (story === undefined) return expect.unreachable();
     const session = await library.open(story.subject);

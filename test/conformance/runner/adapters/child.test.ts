@@ -37,19 +37,19 @@ async function expectEnded(mode: string) {
   await expect.poll(() => isAlive(Number(folder.read(`${mode}.pid`)))).toBe(false);
 }
 
-test('without a key the verdict is tested, and with one it is proved', async () => {
+test('the verdict is "tested" if the adapter gives no state key, and "proved" if it does', async () => {
   expect((await run('noisy')).claim).toMatch(/^TESTED Tested, not proved, .* the binding has no `key`/);
   expect((await run('keyed')).claim).toMatch(/^IDENTICAL Proved/);
   await expectEnded('keyed');
 });
 
-test('a crash is a finding with its path and stderr', async () => {
+test('an adapter crash is reported as a divergence with its path and stderr', async () => {
   const { divergence, details } = await run('crash');
   expect(divergence).toMatchObject({ path: ['Add', 'Add'], message: 'the code raised an error in Reset: the adapter exited with code 3' });
   expect(details).toContain('\n  index out of range\n    at counter.go:7\n');
 });
 
-test('an action that hangs is a finding, and its process is ended', async () => {
+test('a hanging action is reported as a divergence, and the adapter is killed', async () => {
   // On a busy host, a correct action may exceed a short timeout, so the run is repeated with a longer one.
   let seconds = 0.5;
   let { divergence } = await run('hang', seconds);
@@ -69,12 +69,12 @@ test.each([
   ['newer', 'it speaks version 2 of the protocol'],
   ['garbled', 'wrote a reply that is not JSON'],
   ['short', 'answered 1 of the 2 actions'],
-])('a %s adapter is an error', async (mode, message) => {
+])('a bad reply from the adapter is an error and ends its process: %s', async (mode, message) => {
   await expect(run(mode)).rejects.toThrow(message);
   await expectEnded(mode);
 });
 
-test('a command that is missing or fails at once is an error with its output', async () => {
+test('reports an adapter command that is missing or exits at startup', async () => {
   await expect(check(folder, { spec: 'Counter.tla', command: ['./missing'] })).rejects.toThrow('./missing was not found');
   const command = [process.execPath, '-e', 'console.error("undefined: Lock"); process.exitCode = 1'];
   await expect(check(folder, { spec: 'Counter.tla', command })).rejects.toThrow('exited with code 1\nundefined: Lock');
@@ -110,7 +110,7 @@ test('conform finds binding.json, and --export covers every transition and refus
   expect([...covered].sort()).toEqual(['0 Add 1', '0 Reset 0', '1 Add 2', '1 Reset 1', '2 Add 3', '2 Reset 2', '3 Add 3', '3 Reset 0']);
 });
 
-test("a counterexample ends with the specification's result", async () => {
+test('an exported counterexample ends with the result that the specification expects', async () => {
   bind('eager');
   expect((await folder.run(['conform', '--export', 'bug.jsonl'])).code).toBe(20);
   expect(lines('bug.jsonl')[1].steps).toEqual([
@@ -131,7 +131,7 @@ test.each([
   ['{ "spec": "Counter.tla", "command": "go run ./adapter" }', /command must be a list with the program and its arguments/],
   ['{ "spec": "Counter.tla", "comand": ["x"] }', /did you mean command\?/],
   ['[]', /must be a JSON object/],
-])('the binding %s is refused with the reason', async (text, reason) => {
+])('rejects the invalid binding.json %s and gives the reason', async (text, reason) => {
   folder.write({ 'binding.json': text });
   const { code, err } = await folder.run(['conform']);
   expect([code === 0 || code === 70, err]).toEqual([false, expect.stringMatching(reason)]);

@@ -22,7 +22,7 @@ function quota(limit: number) {
 }
 
 test.each([undefined, { mode: 'simulate', walks: 2, depth: 6, seed: 1 } as const])(
-  'state in a closure is no difference: %o',
+  'hidden state in a closure causes no false divergence, and real bugs are still found: %o',
   async (task) => {
     expect((await check(folder, quota(3), task)).claim).toMatch(/^TESTED .* the key does not identify the whole state/);
     expect((await check(folder, quota(4), task)).divergence?.path).toEqual(['Use', 'Use']);
@@ -30,7 +30,7 @@ test.each([undefined, { mode: 'simulate', walks: 2, depth: 6, seed: 1 } as const
   },
 );
 
-test('a difference that occurs only once is neither reported nor passed', async () => {
+test('a divergence that cannot be reproduced makes the result incomplete', async () => {
   let calls = 0;
   const { claim } = await check(folder, { ...counter, act: (c, a) => calls++ > 0 && counter.act(c, a) });
   expect(claim).toMatch(/^INCOMPLETE .* did not recur on a new system.* not deterministic/);

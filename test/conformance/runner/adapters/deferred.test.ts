@@ -40,7 +40,7 @@ test.each<[string, Parameters<typeof checked>[0], RegExp]>([
   ['a file read with a callback', (add) => () => readFile(file, add), /^TESTED .* a file operation/],
   ['cryptography', (add) => () => pbkdf2('a', 'b', 1000, 8, 'sha1', add), /^TESTED .*PBKDF2/],
   ['compression', (add) => () => gzip('a', add), /^TESTED .*ZLIB/],
-])('%s finishes before the variables are read', async (_, prepare, claim) => {
+])('deferred work finishes before the variables are read: %s', async (_, prepare, claim) => {
   const unawaited = (isWrong: boolean) =>
     checked((add) => {
       const start = prepare(add);
@@ -54,18 +54,18 @@ test.each<[string, () => unknown]>([
   ['a cleared timer', () => clearTimeout(globalThis.setTimeout(() => {}, 1e6))],
   ['synchronous work', () => [readFileSync(file), randomBytes(4), gzipSync('a')]],
   ['awaited work', () => Promise.all([read(file), setTimeout(2), promisify(gzip)('a')])],
-])('%s allows a proof', async (_, work) => {
+])('the verdict is still "proved" if an action uses %s', async (_, work) => {
   expect((await checked((add) => () => [add(), work()][1])).claim).toMatch(/^IDENTICAL Proved/);
 });
 
 test.each<[string, () => unknown]>([
   ['a real timer', () => setTimeout(1e6)],
   ['MESSAGEPORT', () => new MessageChannel().port1.unref()],
-])('%s that stays open prevents a proof', async (name, work) => {
+])('the verdict is only "tested" if an action leaves %s open', async (name, work) => {
   expect((await checked((add) => () => void [add(), work()])).claim).toMatch(new RegExp(`^TESTED .*${name}`));
 });
 
-test('a file read is noticed in a loop that is older than the system', async () => {
+test('detects a pending file read started by a loop that predates the system under test', async () => {
   let submit = (_: () => void) => {};
   void (async () => {
     for (;;) {
@@ -78,17 +78,17 @@ test('a file read is noticed in a loop that is older than the system', async () 
   expect((await checked((add) => () => submit(add))).claim).toMatch(/^TESTED .* a file operation/);
 });
 
-test('a promise that nothing handles is a finding', async () => {
+test('an unhandled promise rejection is reported as a divergence', async () => {
   const { divergence } = await checked(() => () => void Promise.reject(new Error('disk full')));
   expect(divergence?.message).toBe('the code raised an error in Set: disk full');
 });
 
-test('code that is right once its timer has fired is neither blamed nor proved', async () => {
+test('code that updates its state in a delayed timer is neither divergent nor proved', async () => {
   const { claim } = await checked((add) => () => void setTimeout(50).then(add));
   expect(claim).toMatch(/^(INCOMPLETE|TESTED) /);
 });
 
-test('work that an adapter reports prevents a proof', async () => {
+test('the verdict is only "tested" if an adapter reports pending work', async () => {
   const script = `require('readline').createInterface(process.stdin).on('line', (line) => {
     const { path = [], next = [] } = JSON.parse(line), seen = (x) => ({ variables: { x }, key: '' });
     console.log(JSON.stringify({ lockstep: 1, state: seen(Math.min(path.length, 1)), next: next.map(() => seen(1)), pending: 'a fiber' }));

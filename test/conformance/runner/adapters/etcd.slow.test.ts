@@ -30,7 +30,7 @@ it('lists the same deviations in the specification, the binding and the manual',
   expect(specified.filter((name) => !new RegExp(`^\\| [^|]*\`${name}\``, 'm').test(page))).toEqual([]);
 });
 
-it('explains every step of etcd in the default models, and counts every deviation', async (ctx) => {
+it('etcd conforms in the default models, and every listed deviation occurs', async (ctx) => {
   realToolchain(ctx, 'go');
   const { code, out, err } = await new Folder(root).run(['conform', join(adapter, 'binding.json'), '--workers', '1', '--json']);
   expect(code, err).toBe(0);
@@ -68,13 +68,13 @@ describe('a bug in a copy of etcd', () => {
     return folder.run(['conform', 'binding.json', '--model', model, '--workers', '1']);
   }
 
-  it('is found if a leader commits an entry of an old term', async (ctx) => {
+  it('detects a planted etcd bug where the leader commits an entry of an old term', async (ctx) => {
     const { code, out } = await conform(ctx, 'terms', 'log.go', 'at.index > l.committed && l.matchTerm(at)', 'at.index > l.committed');
     expect(code, out).toBe(20);
     expect(out).toContain('Committable(i) # {}');
   });
 
-  it('is found if a leader does not repeat a lost request', async (ctx) => {
+  it('detects a planted etcd bug where the leader does not resend a lost request', async (ctx) => {
     const { code, out } = await conform(ctx, 'learner', 'raft.go', 'pr.MsgAppFlowPaused = false', '');
     expect(code, out).toBe(20);
     expect(out).toContain('HandleHeartbeatResponse(s1, s2)');

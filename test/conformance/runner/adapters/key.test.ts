@@ -80,11 +80,11 @@ test.each<[unknown, string]>([
   [new Proxy({}, {}), 'the system is a proxy'],
   [Object.defineProperty({}, 'n', { get: () => 1 }), 'the field n is a function'],
   [Object.create({ inherited: 1 }), 'the system is an object that inherits from another object'],
-])('state that the key cannot see is named: %#', (state, gap) => {
+])('the state key reports a field that it cannot inspect: case %#', (state, gap) => {
   expect(keyOf(state).gap).toContain(gap);
 });
 
-test('the first difference is named by its path', () => {
+test('firstDifference returns the path of the first differing field', () => {
   const state = (calls: number) => ({ name: 'a', stats: new Map([['lock', new Box(calls)]]) });
   expect([firstDifference(state(1), state(2), same), firstDifference(state(1), state(1), same)]).toEqual([
     'the field stats.lock.#value',

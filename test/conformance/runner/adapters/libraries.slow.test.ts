@@ -41,7 +41,7 @@ describe.each(LANGUAGES)('%s', (language) => {
     return out.split('\n').flatMap((line) => (line.startsWith('{"lockstep"') ? [JSON.parse(line)] : []));
   }
 
-  it('answers requests, despite prints and exceptions', (ctx) => {
+  it("the library answers requests even if the user's code prints or throws", (ctx) => {
     realToolchain(ctx, language);
     const line = source.split('\n').findIndex((text) => text.includes('"planted"')) + 1;
     const error = expect.stringContaining(`planted\n  at ${main}:${line}`);
@@ -86,7 +86,7 @@ describe.each(LANGUAGES)('%s', (language) => {
     ]);
   });
 
-  it('uses key, copy and actions', (ctx) => {
+  it("the library calls the adapter's optional key, copy and actions functions", (ctx) => {
     realToolchain(ctx, language);
     const next = [
       { type: 'Set', set: { x: 1 } },
@@ -114,12 +114,12 @@ describe.each(LANGUAGES)('%s', (language) => {
       expect(later).toMatchObject({ pending: 'an asyncio task or timer' });
     });
 
-  it('refuses another version of the protocol', (ctx) => {
+  it('the library rejects an unsupported protocol version', (ctx) => {
     realToolchain(ctx, language);
     expect(ask([{ ...HELLO, lockstep: 2 }])).toEqual([{ lockstep: 1, error: 'this library supports version 1, not version 2' }]);
   });
 
-  it('replays the shared cases', (ctx) => {
+  it('the library gives the expected result for every shared replay case', (ctx) => {
     realToolchain(ctx, language);
     const named = Object.fromEntries(REPLAY_CASES.map(({ file }, n) => [`${n}.jsonl`, file]));
     folder.write(named);
@@ -132,7 +132,7 @@ describe.each(LANGUAGES)('%s', (language) => {
     expect(failures.at(-1)).toContain('missing.jsonl');
   });
 
-  it('is never overwritten', async () => {
+  it('init --language does not overwrite an existing copy of the library', async () => {
     const other = new Folder();
     const { out } = await other.run(['init', '--language', language, 'new']);
     expect(out).toMatch(/Next:\n {2}cd new\n[\s\S]*binding\.json/);

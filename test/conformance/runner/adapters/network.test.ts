@@ -38,14 +38,14 @@ function ballot(bug?: Bug) {
   };
 }
 
-test('nodes and a network reach the states of the specification', async () => {
+test('nodes on a simulated network reach as many states as the specification', async () => {
   const { claim, result } = await check(folder, ballot());
   const { distinct } = JSON.parse((await folder.run(['check', 'Ballot.tla', '--json', '--no-deadlock'])).out);
   expect(result).toMatchObject({ complete: true, states: distinct });
   expect(claim).toMatch(/^REFINES Proved .* no owed step is skipped.* Variables compared: vote, msgs. Deviations taken: Answer \d+\./);
 });
 
-test('walks work too', async () => {
+test('random walks over a network find a node that votes twice', async () => {
   const binding = liveBinding(ballot('votes twice'));
   await expect(expectLockstep(binding, { root: folder.path, walks: 5, seed: 1 })).rejects.toThrow('vote[i] \\in {Nil, j}');
 });
@@ -56,14 +56,14 @@ test.each<[Bug, string]>([
   ['answers once', 'The code owes Answer(n2, n1) after n2: Receive('],
   ['answers the wrong node', 'the specification can take it, but reaches another state'],
   ['hides a step', 'is bound to no step of the specification, but changes its variables'],
-])('a node that %s is refuted', async (bug, text) => {
+])('reports a divergence for a node that %s', async (bug, text) => {
   const { details, paths } = await check(folder, ballot(bug));
   expect(details).toContain(text);
   expect(paths).toHaveLength(1);
   expect(paths?.[0].steps.at(-1)).toMatchObject({ action: { type: 'Receive' }, wrong: true });
 });
 
-test('the exported paths belong to single nodes, and list what they send', async () => {
+test('exports paths per node, with the messages that each step sends', async () => {
   const { paths = [] } = await check(folder, ballot());
   expect(new Set(paths.map(({ node }) => node))).toEqual(new Set(['n1', 'n2', 'n3']));
   expect(paths.flatMap(({ steps }) => steps)).toContainEqual({
@@ -73,7 +73,7 @@ test('the exported paths belong to single nodes, and list what they send', async
   });
 });
 
-test('without reported steps, a delivery may take any one step, and the check is one-way', async () => {
+test('if nodes report no steps, the check is one-way but still finds a double vote', async () => {
   const silent = (bug: Bug) => {
     const binding = ballot(bug);
     return check(folder, {
@@ -101,6 +101,6 @@ test.each<[object, string]>([
     { act: (s: Voter, _: unknown, world: World) => [Object.assign(s, { vote: 'n1' }), world.took({ type: 'Ask', n: 1 })] },
     'unknown parameter n',
   ],
-])('a mistake in the binding is not blamed on the code: %#', async (more, message) => {
+])('a mistake in a network binding is a binding error, not a divergence: case %#', async (more, message) => {
   await expect(check(folder, { ...ballot(), ...more })).rejects.toThrow(message);
 });

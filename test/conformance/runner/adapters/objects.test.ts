@@ -7,14 +7,14 @@ import { Counter, check, counter, project } from './support.ts';
 const folder = project();
 
 describe('a class with state', () => {
-  test('is proved, and the claim names the variables', async () => {
+  test('a correct class is proved, and the claim lists the compared variables', async () => {
     const { claim, result } = await check(folder, counter);
     expect(claim).toContain('IDENTICAL Proved for Counter/default: specification and code take the same steps in all 4 reachable states');
     expect(claim).toContain('Variables compared: x.');
     expect(result).toMatchObject({ complete: true, states: 4, transitions: 4 });
   });
 
-  test('a missing guard is reported with the guard and both lines', async () => {
+  test('a missing guard is reported with its text and the source lines of specification and code', async () => {
     folder.write({ 'counter.ts': 'class Counter {\n  add() {}\n  async reset() {\n  }\n}' });
     const act = (c: Counter, { type }: { type: string }) => (type === 'Add' ? c.add() : Object.assign(c, { x: 0 }));
     const { details } = await check(folder, { ...counter, act, source: 'counter.ts' });
@@ -23,7 +23,7 @@ describe('a class with state', () => {
     expect(details).toMatch(/guard is false:\n {2}Counter.tla:6: x = 3\n\nspec: Counter.tla:6:1\ncode: counter.ts:3\n/);
   });
 
-  test('a wrong refusal is reported', async () => {
+  test('reports code that refuses a step that the specification allows', async () => {
     const { divergence } = await check(folder, { ...counter, act: (c, a) => c.x < 2 && counter.act(c, a) });
     expect(divergence).toMatchObject({ message: 'the specification takes Add here, the code does not', path: ['Add', 'Add'] });
   });
@@ -33,7 +33,7 @@ describe('a class with state', () => {
     expect(divergence?.message).toBe('the specification takes Reset here, the code does not');
   });
 
-  test('an exception is a finding', async () => {
+  test('an exception in an action is reported as a divergence', async () => {
     const act = (c: Counter) => {
       if (c.x === 1) throw new Error('full');
       c.add();
@@ -47,13 +47,13 @@ describe('a class with state', () => {
     [undefined, 'null'],
     ['0', '"0"'],
     [2 ** 40, '1099511627776'],
-  ])('the initial value %s differs from 0', async (x, shown) => {
+  ])('an initial value of %s instead of 0 is reported as a divergence', async (x, shown) => {
     const { details } = await check(folder, { ...counter, read: () => ({ x }) });
     expect(details).toContain('The code has an initial state that the specification lacks');
     expect(details).toContain(shown);
   });
 
-  test('async functions are awaited, also through expectLockstep', async () => {
+  test("expectLockstep awaits a binding's async functions", async () => {
     const binding = liveBinding({
       spec: 'Counter.tla',
       create: async () => new Counter(),
@@ -64,7 +64,7 @@ describe('a class with state', () => {
     await expect(expectLockstep(binding, { root: folder.path, walks: 2, depth: 9 })).resolves.toMatchObject({ states: 4 });
   });
 
-  test('a promise that never settles is a finding', async () => {
+  test('an action that exceeds the timeout is reported as a divergence', async () => {
     const { divergence } = await check(folder, { ...counter, timeout: 0.02, act: () => setTimeout(1e6, 0, { ref: false }) });
     expect(divergence?.message).toContain("act did not return within the binding's `timeout` of 0.02 s");
   });
@@ -87,7 +87,7 @@ describe('hidden state', () => {
     read: ({ data, copy }: Backup) => ({ data, copy }),
   });
 
-  test('two fields that share a set are refuted, and a copy of the set is proved', async () => {
+  test('finds an aliasing bug where two fields share a set, and passes once the set is copied', async () => {
     const shared = await check(
       folder,
       backup((data) => data),
@@ -121,14 +121,14 @@ describe('hidden state', () => {
 
   test.each([
     ['the default key', {}],
-    ['a key that leaves it out', { key: () => 'same' }],
-  ])('a bug in state that %s cannot see is found on other paths', async (_, more) => {
+    ['a key that omits that state', { key: () => 'same' }],
+  ])('finds a bug in closure state with %s', async (_, more) => {
     const { divergence, details } = await check(folder, { ...closure, ...more });
     expect(divergence).toMatchObject({ path: ['Reset', 'Reset'], message: 'the specification takes Add here, the code does not' });
     expect(details).toContain('The path there');
   });
 
-  test('a system with a function is only tested, unless it has a key', async () => {
+  test('an object with a function field is "tested", not "proved", unless the binding has a key', async () => {
     const create = () => Object.assign(new Counter(), { log: () => {} });
     const { claim, result } = await check(folder, { ...counter, create });
     expect(claim).toMatch(/^TESTED Tested, not proved, .* the field log is a function/);
@@ -137,7 +137,7 @@ describe('hidden state', () => {
     expect((await check(folder, { ...counter, create, key: (c) => c.x })).claim).toContain('Proved');
   });
 
-  test('a key that merges states with different choices is not trusted', async () => {
+  test('the verdict is only "tested" if the key merges states that behave differently', async () => {
     const picker = () => ({ x: 0, next: 1 });
     const act = (s: ReturnType<typeof picker>, { type }: { type: string }) => {
       if (type === 'Pick' && s.x === 0) s.x = s.next;
@@ -153,7 +153,7 @@ describe('hidden state', () => {
     expect(claim).toMatch(/^TESTED .* the key does not identify the whole state/);
   });
 
-  test('a counter that grows for ever is named', async () => {
+  test('an ever-growing field makes the result incomplete, and is named in the message', async () => {
     const create = () => Object.assign(new Counter(), { calls: 0 });
     const { verdict, claim } = await check<ReturnType<typeof create>>(folder, {
       ...counter,
@@ -164,19 +164,19 @@ describe('hidden state', () => {
     expect(claim).toMatch(/infinitely many states.*They differ in the field calls. Give the binding a `key`/);
   });
 
-  test('an unbounded specification ends the check', async () => {
+  test('an unbounded specification stops as incomplete, with a hint to add a CONSTRAINT', async () => {
     const { claim } = await check(folder, { ...counter, spec: 'Endless.tla', act: (c) => c.x++ });
     expect(claim).toMatch(/^INCOMPLETE .* more than 1000 steps. Bound the model with a CONSTRAINT/);
   });
 
-  test('a replay that differs is reported, with the field', async () => {
+  test('a nondeterministic `create` is reported with the field that differs', async () => {
     let made = 0;
     const { verdict, claim } = await check(folder, { ...counter, create: () => Object.assign(new Counter(), { id: made++ }) });
     expect(verdict).toBe('incomplete');
     expect(claim).toContain('the system is not deterministic: create gave two different keys. They differ in the field id.');
   });
 
-  test('copy replaces replays, and must be faithful and deep', async () => {
+  test('`copy` saves calls to `create`, and an inexact or shallow copy is rejected', async () => {
     const created = async (more: object) => {
       let count = 0;
       const create = () => {
@@ -210,7 +210,7 @@ describe("the specification's choices", () => {
       read: ({ x }) => ({ x }),
     });
 
-  test('those that the code never takes are listed, and so are the variables that it lacks', async () => {
+  test('the claim lists the choices that the code never takes, and the variables not compared', async () => {
     const { claim } = await picker(() => 1);
     expect(claim).toMatch(/^REFINES Proved for Pick\/default: the code takes exactly the enabled actions/);
     expect(claim).toContain('Variables compared: x. Not compared, because `read` leaves them out: picks.');
@@ -223,12 +223,12 @@ describe("the specification's choices", () => {
     expect(divergence?.differences).toMatchObject([{ path: 'x', code: '4' }]);
   });
 
-  test('a variable that is not read still guards the steps', async () => {
+  test('a specification variable that `read` omits still restricts the allowed steps', async () => {
     const { divergence } = await picker(() => 1, 3);
     expect(divergence).toMatchObject({ path: ['Pick', 'Drop', 'Pick'], guards: ['Pick.tla:6: picks < 2'] });
   });
 
-  test('a variable that the steps do not determine must be read', async () => {
+  test('`read` must return any variable that the specification chooses nondeterministically', async () => {
     await expect(check(folder, { ...counter, spec: 'Pick.tla', read: () => ({ picks: 0 }) })).rejects.toThrow(
       'After Init, the specification allows several values of x',
     );
@@ -246,16 +246,16 @@ test.each<[object, string]>([
   [{ concurrency: 2, copy: () => 0 }, 'copy cannot be combined with concurrency'],
   [{ act: (_: Counter, __: unknown, world: { took(): void }) => world.took() }, "needs relation: 'refines'"],
   [{ act: (_: Counter, __: unknown, world: { sleep(ms: number): void }) => world.sleep(1) }, 'world.sleep needs `concurrency`'],
-])('a mistake in the binding is not blamed on the code: %#', async (more, message) => {
+])('a mistake in a live binding is a binding error, not a divergence: case %#', async (more, message) => {
   await expect(check(folder, { ...counter, ...more })).rejects.toThrow(message);
 });
 
-test('a read that fills a cache prevents a proof', async () => {
+test('the verdict is only "tested" if `read` changes the system', async () => {
   const { claim } = await check(folder, { ...counter, read: (c) => ({ x: Object.assign(c, { cached: c.x }).cached }) });
   expect(claim).toMatch(/^TESTED .* `read` changes the system/);
 });
 
-test('a request that is dropped at random is refuted, although another choice takes it', async () => {
+test('reports a divergence if one branch of world.choose drops a request', async () => {
   const { divergence } = await check(folder, { ...counter, act: (c, a, world) => world.choose([true, false]) && counter.act(c, a) });
   expect(divergence).toMatchObject({ path: [], step: 'Add', differences: [{ path: 'x', spec: '1', code: '0' }] });
 });

@@ -37,7 +37,7 @@ async function deposit(db: Db) {
   if (balance < 2) await db.set(balance + 1);
 }
 
-test('a lost update is refuted with the order of the awaits', async () => {
+test('reports a lost update with the interleaving of its awaits', async () => {
   const { divergence } = await bank((db) => () => deposit(db), 2, 'Bank.cfg');
   expect(divergence).toMatchObject({
     path: [
@@ -52,7 +52,7 @@ test('a lost update is refuted with the order of the awaits', async () => {
   });
 });
 
-test('without overlap, the same code passes', async () => {
+test('code with a lost-update race passes at concurrency 1', async () => {
   expect((await bank((db) => () => deposit(db), 1)).verdict).toBe('identical');
 });
 
@@ -80,7 +80,7 @@ const CORRECT: Record<string, Parameters<typeof bank>[0]> = {
   },
 };
 
-test.each(Object.entries(CORRECT))('%s passes, as tested and not as proved', async (_, make) => {
+test.each(Object.entries(CORRECT))('race-free code gets the verdict "tested": %s', async (_, make) => {
   const { claim, result } = await bank(make);
   expect(claim).toMatch(/^TESTED Tested, not proved, .* only groups of up to 2 overlapping calls were tried/);
   expect(result.sequences?.map(({ steps }) => steps.join())).toContain('Deposit,Deposit');
@@ -101,7 +101,7 @@ test('a bug that needs three overlapping calls needs a concurrency of 3', async 
   expect([(await bank(crowded)).verdict, (await bank(crowded, 3)).verdict]).toEqual(['identical', 'divergent']);
 });
 
-test('a reply that arrives late fills a cache with an old value', async () => {
+test('finds a race where a late reply fills a cache with a stale value', async () => {
   const { divergence } = await check(folder, {
     spec: 'Cache.tla',
     concurrency: 2,
@@ -120,7 +120,7 @@ test('a reply that arrives late fills a cache with an old value', async () => {
   expect(divergence?.path).toContain('Read: db.get() runs');
 });
 
-test('a deadlock and a rejection are findings', async () => {
+test('a deadlocked call and a rejected promise are reported as divergences', async () => {
   expect((await bank(() => () => new Promise(() => {}))).divergence?.message).toContain('Deposit(a) never returns. It is deadlocked');
   const failing = await bank((db) => async () => {
     await db.get();
@@ -161,7 +161,7 @@ test('a timer that fires after its call has returned must take a step of the spe
   expect((await resetting(1)).divergence).toMatchObject({ step: 'a timer of 5 ms fires' });
 });
 
-test('polling for a lock that is never released is a finding, also with growing delays', async () => {
+test('reports endless polling for a lock that is never released, even with backoff', async () => {
   const { divergence } = await bank((db, { sleep }) => {
     let isLocked = false;
     return async () => {
@@ -173,7 +173,7 @@ test('polling for a lock that is never released is a finding, also with growing 
   expect(divergence).toMatchObject({ step: 'Deposit(a) starts', message: expect.stringContaining('a call never returns') });
 });
 
-test('work in the background may not repeat a call, and may not pile up', async () => {
+test('background work diverges if it makes an extra deposit, but not if it only reads', async () => {
   const background = (work: (db: Db) => unknown) =>
     bank(
       (db) => async () => {
@@ -204,7 +204,7 @@ test('nested and frozen clients are wrapped, and a check without any wrapped cal
   expect((await nested(false)).claim).toMatch(/^INCOMPLETE .* no race was tried/);
 });
 
-test("a read that waits for a call is the binding's mistake", async () => {
+test('a `read` that never returns is reported as a binding error', async () => {
   const read = () => new Promise<object>(() => {});
   await expect(check(folder, { spec: 'Bank.tla', concurrency: 2, timeout: 0.02, create: () => ({}), act() {}, read })).rejects.toThrow(
     'It must not wait for a lock or another call',

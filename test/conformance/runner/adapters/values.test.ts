@@ -6,7 +6,7 @@ import { Values } from '../../../../conformance/runner/adapters/values.ts';
 import { loadSpec } from '../../../../conformance/runner/project/spec-files.ts';
 import { project } from './support.ts';
 
-/** A value, the JSON that stands for it (first the form that the code receives), and JSON that does not. */
+/** Each row has a TLA+ value, its accepted JSON forms (the canonical form first), and JSON that must not match. */
 const CASES: readonly (readonly [tla: string, fits: readonly Json[], differs: readonly Json[]])[] = [
   ['0', [0], ['0', false, null, 0.5, []]],
   ['FALSE', [false], [0, null, 'FALSE']],
@@ -87,21 +87,24 @@ beforeAll(async () => {
   ids = CASES.map((_, i) => constantValue(model, `V${i}`));
 });
 
-test.each(CASES.map((one, i) => [...one, i] as const))('%s', (_, fitting, differing, i) => {
-  const id = ids[i] ?? -1;
-  expect(values.toJson(id)).toEqual(fitting[0]);
-  expect(fitting.filter((json) => !values.fits(json, id))).toEqual([]);
-  expect(differing.filter((json) => values.fits(json, id))).toEqual([]);
-  // A report must never show two equal values as the difference.
-  const text = (value: number) => values.heap.toText(value);
-  expect(differing.filter((json) => text(values.toValue(json, id)) === text(id))).toEqual([]);
-});
+test.each(CASES.map((one, i) => [...one, i] as const))(
+  'the TLA+ value %s converts to JSON, and matches only its equivalent JSON forms',
+  (_, fitting, differing, i) => {
+    const id = ids[i] ?? -1;
+    expect(values.toJson(id)).toEqual(fitting[0]);
+    expect(fitting.filter((json) => !values.fits(json, id))).toEqual([]);
+    expect(differing.filter((json) => values.fits(json, id))).toEqual([]);
+    // A report must never show two equal values as the difference.
+    const text = (value: number) => values.heap.toText(value);
+    expect(differing.filter((json) => text(values.toValue(json, id)) === text(id))).toEqual([]);
+  },
+);
 
 test('constants without a JSON form are left out', () => {
   expect(values.constants()).toEqual({ a: 'a', b: 'b', Nil: 'Nil' });
 });
 
-test('JavaScript values become JSON', () => {
+test('converts Sets, Maps and byte arrays to JSON, and rejects cycles and promises', () => {
   const value = { set: new Set([1n]), map: new Map([[1, undefined]]), pairs: new Map([[[1], 2]]), bytes: new Uint8Array([7]) };
   expect(toJson(value, 'It')).toEqual({ set: [1], map: { 1: null }, pairs: [[[1], 2]], bytes: [7] });
   const cycle: unknown[] = [];

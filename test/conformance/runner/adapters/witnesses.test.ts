@@ -33,33 +33,36 @@ describe.each([
   'Drop(t) == Remove(t)\nNext == \\E u \\in open : Drop(u)',
   'Drop(t) == Remove(t)\nStep == \\E u \\in open : Drop(<<u>>[1])\nNext == Step',
 ])('%s', (next) => {
-  test('proves the right element', async () => {
+  test('code that removes the requested element is proved', async () => {
     expect((await checked(next, right)).claim).toMatch(/^IDENTICAL Proved/);
   });
 
   test.each<[string, Drop, string]>([
-    ['another element', neighbour, 'Drop(a) leads to different states'],
-    ['the refusal of one element', (open, t) => (t !== 'b' || open.size === 1) && open.delete(t), 'Drop(b) leads to different states'],
-    ['an element outside the set', (open, t) => open.delete(t) || open.delete([...open][0] ?? ''), 'Drop('],
-  ])('refutes %s', async (_, drop, message) => {
+    ['removes the wrong element', neighbour, 'Drop(a) leads to different states'],
+    ['refuses to remove one element', (open, t) => (t !== 'b' || open.size === 1) && open.delete(t), 'Drop(b) leads to different states'],
+    ['removes another element if the requested one is absent', (open, t) => open.delete(t) || open.delete([...open][0] ?? ''), 'Drop('],
+  ])('reports a divergence for code that %s', async (_, drop, message) => {
     const { divergence } = await checked(next, drop);
     expect(divergence?.message).toContain(next.includes('\\in All') ? 'Drop' : message);
   });
 });
 
-test.each([{ relation: 'refines' }, { concurrency: 2 }])('arguments are compared with %o', async (more) => {
-  expect((await checked(PLAIN, neighbour, more)).verdict).toBe('divergent');
-  expect((await checked(PLAIN, right, more)).divergence).toBeUndefined();
-});
+test.each([{ relation: 'refines' }, { concurrency: 2 }])(
+  "an action's arguments are still compared with the binding options %o",
+  async (more) => {
+    expect((await checked(PLAIN, neighbour, more)).verdict).toBe('divergent');
+    expect((await checked(PLAIN, right, more)).divergence).toBeUndefined();
+  },
+);
 
 test.each([
   [{ field: 'id' }, 'id of Drop'],
   [{ type: 'drop' }, 't of drop'],
-])('a field that the specification does not name prevents a proof: %o', async (more, field) => {
+])('the verdict is only "tested" if an action\'s field has no match in the specification: %o', async (more, field) => {
   expect((await checked(PLAIN, neighbour, more)).claim).toMatch(new RegExp(`^TESTED .* the field ${field} was not compared`));
 });
 
-test('a reported step names its element', async () => {
+test('a step reported with world.took is proved only if it includes the chosen element', async () => {
   const reporting = (drop: Drop, isNamed: boolean) =>
     checked(PLAIN, (open, t, world) => drop(open, t, world) && world.took({ type: 'Drop', ...(isNamed && { t }) }), {
       relation: 'refines',

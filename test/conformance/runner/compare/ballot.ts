@@ -1,4 +1,4 @@
-/** Code that takes several steps of its specification at once, small enough that every way to claim too much can be planted. */
+/** A small protocol whose code takes several specification steps at once. Tests plant bugs in its code and binding. */
 
 import { loadModel, type Model as SpecModel } from '../../../../conformance/checker/index.ts';
 import { withProgram } from '../../../../conformance/checker/internal.ts';
@@ -14,7 +14,7 @@ import {
 } from '../../../../conformance/runner/compare/index.ts';
 import type { Model } from '../../../../src/core/index.ts';
 
-/** Nodes raise their terms, vote once in each, and colour what they have voted for, as they like. */
+/** Nodes raise their terms, vote once per term, and may pick any colour after voting. */
 const SPEC = `---- MODULE Ballot ----
 EXTENDS Integers
 CONSTANTS Node, Max
@@ -63,7 +63,7 @@ interface Node {
 export type Ballot = Readonly<Record<string, Node>>;
 
 export type BallotAction =
-  /** A request to vote in a term: raises the term if it is higher, and votes if that is still to be done. */
+  /** A vote request. The node adopts a higher term, and votes if it has not voted yet. */
   | { readonly type: 'Request'; readonly n: string; readonly t: number }
   /** Paints twice, with any colour first. */
   | { readonly type: 'Repaint'; readonly n: string; readonly c: number };
@@ -76,12 +76,11 @@ const ACTIONS: readonly BallotAction[] = NODES.flatMap((n) => [
 
 const START: Node = { term: 0, voted: false, colour: 0 };
 
-/** The node in a state. */
 export function nodeOf(s: Ballot, n: string): Node {
   return s[n] ?? START;
 }
 
-/** The code as it should be. */
+/** The correct code. */
 export function next(s: Ballot, a: BallotAction): Ballot | undefined {
   const node = nodeOf(s, a.n);
   switch (a.type) {
@@ -106,7 +105,7 @@ export interface Steps {
 
 type Claims = (steps: Steps, a: BallotAction, from: Ballot) => readonly SpecStep[];
 
-/** The steps as they should be claimed. */
+/** The correct mapping from code actions to specification steps. */
 export const claims: Claims = (steps, a, from) => {
   const node = nodeOf(from, a.n);
   if (a.type === 'Repaint') return [steps.paint(a.n), steps.paint(a.n)];
@@ -115,20 +114,20 @@ export const claims: Claims = (steps, a, from) => {
   return node.voted ? [] : [steps.vote(a.n)];
 };
 
-/** What a test changes about the code or the binding. */
+/** A test's changes to the code or the binding. */
 export interface Plant {
   readonly next?: (s: Ballot, a: BallotAction) => Ballot | undefined;
   readonly claims?: Claims;
-  /** What the binding says that the code owes. */
+  /** The steps that the code must not skip. */
   readonly owed?: (steps: Steps, a: BallotAction, to: Ballot) => readonly OwedStep<Ballot>[];
-  /** What holds of the code's own state, and what it has to ignore. */
+  /** Properties of the code's own state, and requests that the code must ignore. */
   readonly properties?: Refinement<Ballot, BallotAction, string>['properties'];
   readonly strangers?: Refinement<Ballot, BallotAction, string>['strangers'];
-  /** Definitions that the code is said to have, too. */
+  /** The code's versions of the specification's helper definitions. */
   readonly helpers?: (t: Tla) => Refinement<Ballot, BallotAction, string>['helpers'];
   readonly relation?: 'identical' | 'refines';
   readonly init?: readonly Ballot[];
-  /** The table of the binding does not ask for the state. */
+  /** The action mapping takes no state argument. */
   readonly stateless?: true;
 }
 
@@ -184,7 +183,7 @@ export function checkBallot(plant: Plant = {}, model: SpecModel = ballotSpec()):
   return withProgram(model, (program) => lockstep(program, ballotBinding(plant)));
 }
 
-/** The divergence that a plant must lead to. */
+/** Returns the divergence that the planted bug causes, and throws if there is none. */
 export function ballotDivergence(plant: Plant): Divergence {
   const { verdict, complete, divergence } = checkBallot(plant);
   if (divergence === undefined || verdict !== 'divergent' || complete) throw new Error(`no divergence was found: ${verdict}`);

@@ -1,12 +1,12 @@
-/** The exhaustive check: it passes what is identical, and finds every kind of difference, each of which is planted here. */
+/** The exhaustive comparison passes correct code, and finds each kind of planted difference. */
 import { describe, expect, test } from 'vitest';
 import { checkModel } from '../../../../conformance/checker/index.ts';
 import { KeptProgram } from '../../../../conformance/checker/internal.ts';
 import { lockstep } from '../../../../conformance/runner/compare/index.ts';
 import { checkToy, divergenceIn, next, type Plant, TOY_CONFIG, type Toy, toyBinding, toySpec, WITH_TICK } from './toy.ts';
 
-describe('what is identical', () => {
-  test('every pair is compared, as many as the specification has states', () => {
+describe('conforming code', () => {
+  test('the comparison visits as many states and transitions as the model checker', () => {
     const result = checkToy();
     const spec = checkModel(toySpec());
     expect(result).toMatchObject({ verdict: 'identical', complete: true, divergence: undefined, states: spec.distinct, depth: spec.depth });
@@ -14,19 +14,19 @@ describe('what is identical', () => {
     for (const { name, generated } of spec.actions) expect(result.actions.get(name)).toBe(generated);
   });
 
-  test('more than one action of the code may be the same step', () => {
+  test('several code actions may map to the same specification step', () => {
     const result = checkToy({ actions: [...WITH_TICK, { type: 'Increment', n: 'n1' }] });
     expect(result).toMatchObject({ verdict: 'identical', states: 144 });
   });
 
-  test('a constraint of the model bounds the check, and what is just outside is still compared', () => {
+  test('a CONSTRAINT bounds the search, but steps that cross it are still compared', () => {
     const model = (): ReturnType<typeof toySpec> => toySpec((t) => t, `${TOY_CONFIG}CONSTRAINT Few\n`);
     expect(checkToy({}, model())).toMatchObject({ verdict: 'identical', states: checkModel(model()).distinct });
     const outside = divergenceIn({ next: (s, a) => (a.type === 'Increment' && s.count[a.n] === 1 ? undefined : next(s, a)) }, model());
     expect(outside.message).toBe('the specification takes Increment(n1) here, the code does not');
   });
 
-  test('an action of the code alone may change what the specification does not see', () => {
+  test('a code-only action may change state that the specification does not model', () => {
     const result = checkToy({
       actions: WITH_TICK,
       next: (s, a) => (a.type === 'Tick' ? { ...s, hidden: ((s.hidden ?? 0) + 1) % 3 } : next(s, a)),
@@ -37,8 +37,8 @@ describe('what is identical', () => {
   });
 });
 
-describe('what differs', () => {
-  test('a step that the code lacks', () => {
+describe('divergent code', () => {
+  test('reports a specification step that the code does not take', () => {
     const d = divergenceIn({ next: (s, a) => (a.type === 'Reset' && a.n === 'n2' ? undefined : next(s, a)) });
     expect(d).toMatchObject({ kind: 'spec-only', message: 'the specification takes Reset(n2) here, the code does not', code: [] });
     expect(d.path.map((p) => p.label)).toEqual([undefined, 'Increment(n2)', 'Increment(n2)']);
@@ -47,12 +47,12 @@ describe('what differs', () => {
     expect(d.source).toEqual({ spec: 'spec/Toy.tla:16:1', action: 'Reset' });
   });
 
-  test('two actions that swap their results, so that only the labels differ', () => {
+  test('reports two actions that swap their results, although the reachable states are equal', () => {
     const d = divergenceIn({ next: (s, a) => next(s, a.type === 'Increment' ? { ...a, n: a.n === 'n1' ? 'n2' : 'n1' } : a) });
     expect(d).toMatchObject({ step: { label: 'Increment(n1)' }, path: [{ label: undefined }] });
   });
 
-  test('a step that the code has in excess', () => {
+  test('reports a code step that the specification does not allow', () => {
     const d = divergenceIn({
       next: (s, a) => (a.type === 'Reset' && s.count[a.n] === 1 ? { ...s, count: { ...s.count, [a.n]: 0 } } : next(s, a)),
     });
@@ -61,7 +61,7 @@ describe('what differs', () => {
     expect(d.code).toHaveLength(1);
   });
 
-  test('a step to another state', () => {
+  test('reports a step that leads to different states in code and specification', () => {
     const d = divergenceIn({
       next: (s, a) => (a.type === 'Announce' && s.count[a.n] === 2 ? { ...s, msgs: [...s.msgs, { from: a.n, value: 1 }] } : next(s, a)),
     });
@@ -70,21 +70,21 @@ describe('what differs', () => {
   });
 
   test.each<[string, (s: Toy) => Toy]>([
-    ['to the same state with a message too many', (s) => ({ ...s, msgs: [{ from: 'n1', value: 2 }] })],
-    ['to the state that it came from', (s) => s],
-  ])('an Increment %s', (_, wrong) => {
+    ['adds a message instead of counting', (s) => ({ ...s, msgs: [{ from: 'n1', value: 2 }] })],
+    ['leaves the state unchanged', (s) => s],
+  ])('reports a divergence if Increment %s', (_, wrong) => {
     const d = divergenceIn({ next: (s, a) => (a.type === 'Increment' && s.count[a.n] === 0 ? wrong(s) : next(s, a)) });
     expect(d.message).toBe('Increment(n1) leads to different states');
     expect(d.path).toHaveLength(1);
   });
 
-  test('an initial state of the code alone', () => {
+  test('reports an initial state that only the code has', () => {
     const start: Toy = { count: { n1: 0, n2: 0 }, msgs: [] };
     const d = divergenceIn({ init: [start, { ...start, count: { n1: 1, n2: 0 } }] });
     expect(d).toMatchObject({ kind: 'initial', message: 'the code has an initial state that the specification lacks', path: [] });
   });
 
-  test('an initial state of the specification alone', () => {
+  test('reports an initial state that only the specification has', () => {
     const model = toySpec((t) => t.replace('count = [n \\in Node |-> 0]', 'count \\in {[n \\in Node |-> 0], [n \\in Node |-> 1]}'));
     expect(divergenceIn({}, model)).toMatchObject({
       kind: 'initial',
@@ -92,11 +92,11 @@ describe('what differs', () => {
     });
   });
 
-  test('no initial state at all', () => {
+  test('reports code with no initial state', () => {
     expect(divergenceIn({ init: [] }).kind).toBe('initial');
   });
 
-  test('an action that is none of the specification, but changes its variables', () => {
+  test("reports a code-only action that changes the specification's variables", () => {
     const d = divergenceIn({
       actions: WITH_TICK,
       next: (s, a) => (a.type === 'Tick' ? { ...s, count: { ...s.count, n1: 2 } } : next(s, a)),
@@ -106,7 +106,7 @@ describe('what differs', () => {
     expect(d.source?.action).toBe('Tick');
   });
 
-  test('a step with a value that the specification does not have', () => {
+  test("reports a step whose parameter is outside the specification's range", () => {
     const d = divergenceIn({
       actions: [...WITH_TICK, { type: 'Lose', n: 'n1', v: 7 }],
       next: (s, a) => (a.type === 'Lose' && a.v === 7 ? s : next(s, a)),
@@ -114,7 +114,7 @@ describe('what differs', () => {
     expect(d).toMatchObject({ kind: 'no-such-step', message: 'the code took Lose(n1, 7), which is not a step of the specification' });
   });
 
-  test('an error that the code raises', () => {
+  test('reports an exception in the code with the step that threw it', () => {
     const d = divergenceIn({
       next: (s, a) => {
         if (a.type === 'Lose' && a.v === 2) throw new RangeError('out of range');
@@ -124,7 +124,7 @@ describe('what differs', () => {
     expect(d).toMatchObject({ kind: 'code-failed', message: 'the code raised an error in Lose(n1, 2): out of range' });
   });
 
-  test('a state of the code that cannot be understood', () => {
+  test("reports an exception in the binding's state mapping", () => {
     const d = divergenceIn({
       variables: (all) => ({
         ...all,
@@ -137,15 +137,15 @@ describe('what differs', () => {
     expect(d.message).toMatch(/^the code raised an error in Announce\(n\d\): too many messages$/);
   });
 
-  test('the path is a shortest one, and shows the states', () => {
+  test('a divergence has a shortest path with the values of each state', () => {
     const d = divergenceIn({ next: (s, a) => (a.type === 'Lose' && s.msgs.length === 4 ? undefined : next(s, a)) });
     expect(d.path).toHaveLength(9);
     expect(new Set(d.path.map((p) => p.values.join())).size).toBe(9);
   });
 });
 
-describe('what the abstraction ignores', () => {
-  test('states that differ only in that are different pairs', () => {
+describe('state that the specification does not model', () => {
+  test('code states that differ only in hidden fields are explored separately', () => {
     const remember = (s: Toy, a: Parameters<typeof next>[1]): Toy | undefined => {
       const to = next(s, a);
       return to === undefined ? undefined : a.type === 'Reset' ? { ...to, hidden: 1 } : to;
@@ -155,8 +155,8 @@ describe('what the abstraction ignores', () => {
     expect(result.states).toBeGreaterThan(144);
   });
 
-  test('a difference that shows only in one of them is found', () => {
-    // After a Reset the specification's state is one that was seen long before; only the code knows that it is not the same.
+  test('finds a bug that depends on a hidden field', () => {
+    // After Reset, the specification returns to a known state, but the code's hidden field differs.
     const d = divergenceIn({
       next: (s, a) => {
         if (a.type === 'Announce' && s.hidden === 1 && s.count[a.n] === 1) return undefined;
@@ -169,20 +169,20 @@ describe('what the abstraction ignores', () => {
   });
 });
 
-describe('what checked nothing is no pass', () => {
-  test('a limit that is reached', () => {
+describe('incomplete comparisons', () => {
+  test('the result is incomplete when the state limit is reached', () => {
     const result = checkToy({}, toySpec(), { maxStates: 20 });
     expect(result).toMatchObject({ verdict: 'incomplete', complete: false, message: 'the limit of 20 states was reached' });
     expect(checkToy({}, toySpec(), { maxStates: 144 }).verdict).toBe('identical');
   });
 
-  test('a limit that the initial states exceed', () => {
+  test('the result is incomplete if the initial states alone exceed the state limit', () => {
     const model = toySpec((t) => t.replace('count = [n \\in Node |-> 0]', 'count \\in [Node -> 0..99]'));
     const message = 'the specification has more initial states than the limit of 20';
     expect(checkToy({}, model, { maxStates: 20 })).toMatchObject({ verdict: 'incomplete', message });
   });
 
-  test('no step', () => {
+  test('the result is incomplete if no step is enabled', () => {
     const model = toySpec((t) => t.replace('count[n] < Max\n', 'count[n] < 0\n'));
     const result = checkToy({ next: (s, a) => (a.type === 'Increment' ? undefined : next(s, a)) }, model);
     expect(result).toMatchObject({ verdict: 'incomplete', complete: false, transitions: 0, message: 'no step was compared' });
@@ -197,14 +197,14 @@ describe('what checked nothing is no pass', () => {
   });
 });
 
-test('an error of the specification has its place', () => {
+test('an evaluation error in the specification is thrown with its line', () => {
   const model = toySpec((t) => t.replace('count[n] > 0\n', 'count[n] > "zero"\n'));
   expect(() => checkToy({}, model)).toThrow(
     expect.objectContaining({ errorClass: 'evaluation', loc: expect.objectContaining({ line: 10 }) }),
   );
 });
 
-test('progress is reported', () => {
+test('onProgress is called repeatedly during a comparison', () => {
   const seen: number[] = [];
   const plant: Plant = {
     actions: WITH_TICK,
@@ -214,7 +214,7 @@ test('progress is reported', () => {
   expect(seen.length).toBeGreaterThan(1);
 });
 
-test('a value that does not fit the learned layout is reported as a difference, not as a failure of the code', () => {
+test('a variable that changes type during the run is a divergence, not an error in the code', () => {
   const variables: Plant['variables'] = (all) => ({ ...all, count: (s) => (s.count.n1 === 2 ? all.msgs(s) : all.count(s)) });
   const learned = divergenceIn({ variables });
   const plain = KeptProgram.ofValues(toySpec()).run((program) => lockstep(program, toyBinding({ variables })));

@@ -1,4 +1,4 @@
-/** States without end are told, by what grows; what has an end is compared to it, however late that is. */
+/** Infinite state spaces are reported with the value that grows. Finite state spaces are searched to the end. */
 import { describe, expect, test } from 'vitest';
 import { loadModel } from '../../../../conformance/checker/index.ts';
 import { withProgram } from '../../../../conformance/checker/internal.ts';
@@ -9,7 +9,7 @@ interface State {
   readonly memory: unknown;
 }
 
-/** A clock of three hours, or one that never strikes; `remember`: what the code keeps besides. */
+/** Checks a clock that wraps at 3, or never if `endless`. `remember` updates the code's hidden state. */
 function check(remember: (memory: unknown) => unknown, options: LockstepOptions = {}, endless = false, config = ''): LockstepResult {
   const text = `---- MODULE Clock ----\nEXTENDS Naturals\nVARIABLE x\nInit == x = 0\nTick == x' = ${endless ? 'x + 1' : '(x + 1) % 3'}\nNext == Tick\nSmall == x < 9\n====\n`;
   const model = loadModel({ path: 'Clock.tla', text }, { path: 'Clock.cfg', text: `INIT Init NEXT Next ${config}` }, () => undefined);
@@ -31,7 +31,7 @@ function check(remember: (memory: unknown) => unknown, options: LockstepOptions 
 const counting = (m: unknown): number => (typeof m === 'number' ? m + 1 : 0);
 const listing = (m: unknown): readonly number[] => (Array.isArray(m) ? [...m, 1] : []);
 
-describe('the code has states without end', () => {
+describe('code with infinitely many states', () => {
   test.each([
     ['a list', listing, /: memory\.length is \d+, \d+, \d+, \.\.\. \d+ as Tick is taken repeatedly$/],
     ['a number', counting, /: memory is \d+, \d+, \d+, \.\.\. \d+ as Tick is taken repeatedly$/],
@@ -40,20 +40,20 @@ describe('the code has states without end', () => {
       (m: unknown) => ({ log: listing(typeof m === 'object' && m !== null && 'log' in m ? m.log : 0) }),
       /: memory\.log\.length is /,
     ],
-  ])('%s', (_, remember, says) => {
+  ])('stops as incomplete and names the field if %s grows for ever in the code', (_, remember, says) => {
     const { verdict, complete, message } = check(remember);
     expect([verdict, complete]).toEqual(['incomplete', false]);
     expect(message).toMatch(/^the code has infinitely many states, although the specification's states repeat: /);
     expect(message).toMatch(says);
   });
 
-  test('who says how many states there may be has that many', () => {
+  test('an explicit maxStates turns off the detection of unbounded growth', () => {
     expect(check(listing, { maxStates: 5000 }).message).toBe('the limit of 5000 states was reached');
   });
 });
 
-describe('the specification has states without end', () => {
-  test('a constraint that would help is named, and does', () => {
+describe('a specification with infinitely many states', () => {
+  test('suggests a constraint for an unbounded specification, and passes once it has a constraint', () => {
     expect(check(() => 0, {}, true).message).toMatch(
       /^the specification has infinitely many states: x is .* as Tick is taken repeatedly; to bound them, add Small == x <= 3 to the specification/,
     );
@@ -61,6 +61,6 @@ describe('the specification has states without end', () => {
   });
 });
 
-test('a counter of the code that turns back late has an end', () => {
+test('a counter that wraps at 20,000 is not mistaken for unbounded growth', () => {
   expect(check((m) => counting(m) % 20_000)).toMatchObject({ verdict: 'identical', complete: true, states: 60_000 });
 });

@@ -1,4 +1,4 @@
-/** A difference is told with the definition in which it arises, where the code has a function of that name. */
+/** A divergence names the helper definition that causes it, if the code has a function of the same name. */
 import { describe, expect, test } from 'vitest';
 import { multiPaxosBinding } from '../../../../conformance/bindings/multi-paxos/binding.ts';
 import { multiPaxosMutants } from '../../../../conformance/bindings/multi-paxos/mutants.ts';
@@ -34,7 +34,7 @@ const multiPaxos: Bind = async (url) => {
   return anyBinding(multiPaxosBinding(own.multiPaxos, own));
 };
 
-/** Who has the bug, the bug, a model that shows it, and the definition that is named, with the call. */
+/** A protocol, a bug, a model that exposes the bug, and the expected helper and call in the report. */
 type Bug = readonly [string, Catalogue, Bind, Edit, model: string, helper: string, call: string];
 
 const bugs: readonly Bug[] = [
@@ -82,17 +82,20 @@ const bugs: readonly Bug[] = [
 ];
 
 describe('a bug in a helper', () => {
-  test.each(bugs)('of %s is told by its name', async (_, catalogue, bind, edit, model, name, call) => {
-    const { divergence } = await new Variants(catalogue, bind).with(edit, model);
-    expect(divergence?.message).toBeDefined();
-    expect(divergence?.helper).toMatchObject({ name, call: expect.stringContaining(call) });
-  });
+  test.each(bugs)(
+    "a bug in a helper function of %s is reported with the helper's name",
+    async (_, catalogue, bind, edit, model, name, call) => {
+      const { divergence } = await new Variants(catalogue, bind).with(edit, model);
+      expect(divergence?.message).toBeDefined();
+      expect(divergence?.helper).toMatchObject({ name, call: expect.stringContaining(call) });
+    },
+  );
 });
 
-/** So many states of a model are looked at. */
+/** The number of states to visit per model. */
 const STATES = 400;
 
-/** Asks all helpers in the first states of a model, whether they differ or not. */
+/** Evaluates all helpers in a model's first states, and returns the calls on which code and specification differ. */
 function differing<S, A extends Tagged>(variants: Variants, model: string, binding: Binding<S, A>): readonly string[] {
   return variants.program(model).run((program) => {
     const sides = new Sides(program, binding);
@@ -112,23 +115,23 @@ function differing<S, A extends Tagged>(variants: Variants, model: string, bindi
   });
 }
 
-describe('the helpers as they are', () => {
-  test('say the same on both sides, whatever they are asked', () => {
+describe('unmodified helpers', () => {
+  test("the real helper functions agree with the specification in a model's first states", () => {
     expect(differing(new Variants(raftMutants, raft), 'MCRaft_terms', raftBinding())).toEqual([]);
     expect(differing(new Variants(pullRaftMutants, pullRaft), 'MCPullRaft_pair', pullRaftBinding())).toEqual([]);
     expect(differing(new Variants(multiPaxosMutants, multiPaxos), 'MCMultiPaxos_pair', multiPaxosBinding())).toEqual([]);
   });
 });
 
-describe('helpers that do not fit', () => {
+describe('invalid helpers in a binding', () => {
   test.each([
     ['Lowest', 'the specification has no definition Lowest'],
     ['Vote', 'that is an action and has no value in a state'],
-  ])('%s is a mistake of the binding', (name, text) => {
+  ])('rejects a helper that is undefined or is an action: %s', (name, text) => {
     expect(() => checkBallot({ helpers: () => ({ [name]: () => [] }) })).toThrow(`helpers.${name}: ${text}`);
   });
 
-  test('one that is asked with too many arguments is told when a check has ended, and never named', () => {
+  test('warns if the binding gives a helper too many arguments', () => {
     const helpers: Plant['helpers'] = (t) => ({ Low: () => [{ of: [t.int(1)], is: t.int(2) }] });
     const told: string[] = [];
     withProgram(ballotSpec(), (p) => lockstep(p, ballotBinding({ helpers }), { onWarning: (text) => told.push(text) }));

@@ -1,9 +1,9 @@
-/** Steps that code must not leave out, where several of them are one of its own. */
+/** Owed steps are the specification steps that multi-step code must not skip. */
 import { describe, expect, test } from 'vitest';
 import { divergenceText } from '../../../../conformance/runner/report/index.ts';
 import { type Ballot, ballotDivergence, ballotSpec, checkBallot, claims, next, nodeOf, type Plant } from './ballot.ts';
 
-/** A node that raises its term, and never votes: what it does is what it claims. */
+/** A node that raises its term but never votes, and reports its steps truthfully. */
 const mute: Plant = {
   next: (s, a) => {
     if (a.type === 'Repaint') return next(s, a);
@@ -14,13 +14,13 @@ const mute: Plant = {
 
 const votes: NonNullable<Plant['owed']> = (steps, a) => [steps.vote(a.n)];
 
-describe('what the code owes', () => {
-  test('a binding that does not say it compares one way, and the result says so', () => {
+describe('owed steps', () => {
+  test('a binding without `owed` misses skipped steps, and its result is marked one-way', () => {
     expect(checkBallot(mute)).toMatchObject({ verdict: 'identical', complete: true, oneWay: true });
     expect(checkBallot({ owed: votes })).not.toHaveProperty('oneWay');
   });
 
-  test('whoever takes all its steps is as before; whoever leaves one out is told which', () => {
+  test('with `owed`, correct code passes and a skipped step is reported by name', () => {
     expect(checkBallot({ owed: votes })).toMatchObject({ verdict: 'identical', complete: true, states: checkBallot().states });
     expect(ballotDivergence({ ...mute, owed: votes })).toMatchObject({
       message: 'the code owes Vote(n1) after Request(n1, 1), but skips it: the specification can still take it',
@@ -29,23 +29,23 @@ describe('what the code owes', () => {
     });
   });
 
-  test('an action that the code refuses is judged, too', () => {
+  test('`owed` steps are also checked when the code refuses an action', () => {
     const deaf: Plant = { next: (s, a) => (a.n === 'n1' && a.type === 'Request' ? undefined : next(s, a)) };
     const raises: Plant['owed'] = (steps, a, to) => (a.type === 'Request' && nodeOf(to, a.n).term === 0 ? [steps.raise(a.n, a.t)] : []);
     expect(checkBallot(deaf)).toMatchObject({ verdict: 'identical' });
     expect(ballotDivergence({ ...deaf, owed: raises }).omitted).toMatchObject({ step: 'Raise(n1, 1)', taken: [] });
   });
 
-  test('a step that may come again is paid when it was taken', () => {
+  test('`unless` excuses a repeatable owed step once the code has taken it', () => {
     const paints = (paid: boolean): Plant => ({
       owed: (steps, a) => (a.type === 'Repaint' ? [{ ...steps.paint(a.n), ...(paid ? { unless: [steps.paint(a.n)] } : {}) }] : []),
     });
     expect(checkBallot(paints(true))).toMatchObject({ verdict: 'identical', complete: true });
-    // An action that is refused has paid nothing, but then nothing can be painted either.
+    // Without `unless`, Paint is still enabled after Repaint, so it counts as skipped.
     expect(ballotDivergence(paints(false)).omitted).toMatchObject({ step: 'Paint(n1)', taken: ['Paint(n1)', 'Paint(n1)'] });
   });
 
-  test('a step can be judged in another state than the one that was reached', () => {
+  test('`in` checks an owed step in a given state instead of the resulting state', () => {
     const blank = (s: Ballot, n: string): Ballot => ({ ...s, [n]: { ...nodeOf(s, n), colour: 0 } });
     const washes = (before: boolean): Plant => ({
       owed: (steps, a, to) => [{ ...steps.wash(a.n), ...(before ? { in: blank(to, a.n) } : {}) }],
@@ -54,13 +54,13 @@ describe('what the code owes', () => {
     expect(checkBallot(washes(false)).verdict).toBe('divergent');
   });
 
-  test('a step that the specification does not have is a mistake of the binding', () => {
+  test('an unknown action in `owed` is a binding error', () => {
     expect(() => checkBallot({ owed: (steps) => [steps.other('Voet')] })).toThrow(
       /owed: the specification has no action Voet; did you mean Vote/,
     );
   });
 
-  test('the report says what the code did, and what it left out', () => {
+  test('the report shows the steps that the code took and the step that it skipped', () => {
     const model = ballotSpec();
     const { divergence } = checkBallot({ ...mute, owed: votes }, model);
     if (divergence === undefined) throw new Error('no divergence was found');

@@ -65,7 +65,7 @@ test.each<[string, string, (s: State, a: Action) => unknown]>([
       (a.type === 'Add' && s.x === LAST - 1 && Object.assign(s, { x: s.x + 5 })) ||
       (a.type === 'Never' && s.x > LAST && Object.assign(s, { x: s.x - 5 })),
   ],
-])('a change %s names the field', (_, field, change) => {
+])('detects a mutation of the input state %s, and names the field', (_, field, change) => {
   const next: Next = (s, a) => {
     change(s, a);
     return pure(s, a);
@@ -76,13 +76,13 @@ test.each<[string, string, (s: State, a: Action) => unknown]>([
 test.each([
   ['resolves', () => Promise.resolve()],
   ['rejects', () => Promise.reject(new Error('no'))],
-])('a promise that %s points to live bindings', (_, promise) => {
+])('suggests liveBinding if `next` returns a promise that %s', (_, promise) => {
   // JavaScript has no compiler to reject this result.
   const next: Next = (s, a) => (a.type === 'Reset' && s.x === 50 ? Object.assign(promise(), s) : pure(s, a));
   expect(() => verdictOf(next)).toThrow(/next returned a promise for Reset.*liveBinding.*docs\/bindings\.md/);
 });
 
-test('an action with several types keeps its fields in the table of actions', () => {
+test('an action whose `type` is a union keeps its field types in the action mapping', () => {
   type Order = { readonly type: 'Place' | 'Ship'; readonly o: string };
   type Table = Refinement<State, Order | { readonly type: 'Start' }, 'x'>['actions'];
   expectTypeOf<Parameters<Table['Place']>[0]>().toEqualTypeOf<Order>();

@@ -1,4 +1,4 @@
-/** Steps of the code that are sequences of steps of the specification: what is one is passed, and whatever is not is found. */
+/** Refinement: each code step must equal a sequence of specification steps. */
 import { describe, expect, test } from 'vitest';
 import { withProgram } from '../../../../conformance/checker/internal.ts';
 import { anyBinding, titleOf, walks } from '../../../../conformance/runner/compare/index.ts';
@@ -20,7 +20,7 @@ import {
 
 const labels = (plant: Plant): readonly (string | undefined)[] => ballotDivergence(plant).path.map((p) => p.label);
 
-/** The states of the code, and the steps that it takes from them, counted without the check. */
+/** Counts the code's states and transitions independently of the runner. */
 function counted(step: (s: Ballot, a: BallotAction) => Ballot | undefined, within: (s: Ballot, t: Ballot) => boolean = () => true) {
   const code = ballotBinding().code(() => 0);
   const found = new Map(code.init().map((s) => [JSON.stringify(s), s]));
@@ -36,8 +36,8 @@ function counted(step: (s: Ballot, a: BallotAction) => Ballot | undefined, withi
   return { states: found.size, transitions: steps };
 }
 
-describe('what refines', () => {
-  test('every step of the code is a sequence of steps, or none; what only the specification can do is no matter', () => {
+describe('code that refines the specification', () => {
+  test('passes if each code step is zero or more specification steps, even if some are unused', () => {
     const result = checkBallot();
     expect(result).toMatchObject({ verdict: 'identical', complete: true, divergence: undefined, ...counted(next) });
     const { actions, sequences } = result;
@@ -49,7 +49,7 @@ describe('what refines', () => {
     expect(() => checkBallot({ relation: 'identical' })).toThrow(/Request is bound to 2 steps .* needs relation: 'refines'/);
   });
 
-  test('a label of which the specification has several successors: any way that arrives will do', () => {
+  test('a nondeterministic step passes if any of its outcomes matches the code', () => {
     const once: Plant = { claims: (s, a, from) => (a.type === 'Repaint' ? [s.paint(a.n)] : claims(s, a, from)) };
     expect(checkBallot(once)).toMatchObject({ verdict: 'identical', complete: true });
     const back: Plant = {
@@ -61,7 +61,7 @@ describe('what refines', () => {
   test.each([
     ['CONSTRAINT Low\n', (_: Ballot, t: Ballot) => Object.values(t).every((n) => n.term < 2)],
     ['ACTION_CONSTRAINT Slow\n', (s: Ballot, t: Ballot) => Object.keys(t).every((n) => nodeOf(t, n).term <= nodeOf(s, n).term + 1)],
-  ])('%s bounds the check; what is just outside is still confirmed', (constraint, within) => {
+  ])('steps that cross the bound are still compared with %s', (constraint, within) => {
     const model = (): ReturnType<typeof ballotSpec> => ballotSpec(`${BALLOT_CONFIG}${constraint}`);
     expect(checkBallot({}, model())).toMatchObject({ verdict: 'identical', complete: true, ...counted(next, within) });
     const wrong: Plant = {
@@ -70,14 +70,14 @@ describe('what refines', () => {
     expect(checkBallot(wrong, model()).verdict).toBe('divergent');
   });
 
-  test('initial states of the specification alone are no difference, those of the code alone are', () => {
+  test('extra initial states are allowed in the specification, but not in the code', () => {
     const other: Ballot = { n1: { term: 0, voted: true, colour: 0 }, n2: { term: 0, voted: false, colour: 0 } };
     expect(checkBallot({ init: [other] }).divergence).toMatchObject({ kind: 'initial' });
     const more = checkBallot({}, ballotSpec(BALLOT_CONFIG.replace('INIT Init', 'INIT Either')));
     expect(more).toMatchObject({ verdict: 'identical', complete: true, states: counted(next).states });
   });
 
-  test('a table that does not ask for the state is asked once for each action', () => {
+  test('a mapping that ignores the state is called only once per action', () => {
     let asked = 0;
     const result = checkBallot({
       stateless: true,
@@ -91,25 +91,25 @@ describe('what refines', () => {
     expect(asked).toBe(8);
   });
 
-  test('nothing but stutters is no pass', () => {
+  test('the result is incomplete if the code only stutters', () => {
     const result = checkBallot({ next: (s) => s, claims: () => [] });
     expect(result).toMatchObject({ verdict: 'incomplete', message: 'no step was compared' });
   });
 
-  test('along random walks', () => {
+  test('random walks accept a correct refinement and reject a wrong one', () => {
     const run = (plant: Plant) => withProgram(ballotSpec(), (p) => walks(p, ballotBinding(plant), { walks: 20, depth: 10, seed: 1 }));
     expect(run({})).toMatchObject({ verdict: 'identical', complete: false, message: undefined });
     expect(run({ claims: (s, a, from) => claims(s, a, from).slice(0, 1) })).toMatchObject({ verdict: 'divergent' });
   });
 
-  test('its title names the part', () => {
+  test('a binding\'s title is "protocol/part", and its relation is preserved', () => {
     const binding = anyBinding(ballotBinding());
     expect([titleOf(binding), binding.relation]).toEqual(['ballot/step', 'refines']);
   });
 });
 
-describe('what does not', () => {
-  test('the wrong order: the specification cannot begin', () => {
+describe('code that does not refine the specification', () => {
+  test('steps mapped in the wrong order fail at the first disabled step', () => {
     const plant: Plant = { claims: (s, a, from) => [...claims(s, a, from)].reverse() };
     const d = ballotDivergence(plant);
     expect(d).toMatchObject({
@@ -139,27 +139,23 @@ describe('what does not', () => {
       'is bound to Raise(n1, 1); Vote(n1): the specification can take them all, but reaches another state',
     ],
     [
-      'a step too many, that is not enabled',
+      'an extra step that is disabled',
       { claims: (s, a, from) => (a.type === 'Request' ? [...claims(s, a, from), s.vote(a.n)] : claims(s, a, from)) },
       'the specification cannot take Vote(n1), step 3 of 3, after the earlier steps',
     ],
+    ['a single disabled step', { claims: (s, a) => [s.wash(a.n)] }, 'is bound to Wash(n1), which the specification cannot take here'],
     [
-      'one step, that is not enabled',
-      { claims: (s, a) => [s.wash(a.n)] },
-      'is bound to Wash(n1), which the specification cannot take here',
-    ],
-    [
-      'nothing claimed for a step that changes something',
+      'a state change mapped to no step',
       { claims: () => [] },
       "the code's action Request is bound to no step of the specification, but changes its variables",
     ],
     [
-      'no way of several that arrives',
+      'nondeterministic steps with no matching outcome',
       { claims: (s, a, from) => (a.type === 'Repaint' ? [s.paint(a.n), s.wash(a.n)] : claims(s, a, from)) },
       'is bound to Paint(n1); Wash(n1): the specification can take them all',
     ],
     [
-      'an error of the code',
+      'an exception in the code',
       {
         next: () => {
           throw new Error('no luck');
@@ -167,18 +163,18 @@ describe('what does not', () => {
       },
       'the code raised an error in',
     ],
-  ])('%s', (_, plant, message) => {
+  ])('reports a refinement failure for %s', (_, plant, message) => {
     expect(ballotDivergence(plant).message).toContain(message);
   });
 
-  test('the path there names what the code did, and what that was', () => {
+  test('the path to a divergence shows each code action with its specification steps', () => {
     const late: Plant = {
       claims: (s, a, from) => (a.type === 'Repaint' ? [s.wash(a.n), s.paint(a.n)] : claims(s, a, from)),
     };
     expect(labels(late)).toEqual([undefined, 'Request(n1, 1) = Raise(n1, 1); Vote(n1)']);
   });
 
-  test('the report says how far the specification came, and what differs from the nearest end', () => {
+  test('the report shows which mapped steps are enabled, and the closest resulting state', () => {
     const model = ballotSpec();
     const reported = (plant: Plant): string => {
       const { divergence } = checkBallot(plant, model);
@@ -202,7 +198,7 @@ describe('what does not', () => {
     expect(painted).toContain('(the closest pair of next states; the specification has 2 and the code has 1):\n  colour[n1]: spec ');
   });
 
-  test('the trace leads to where the two part, and a replay finds it again', () => {
+  test("replaying a divergence's trace reproduces it, and passes with the correct binding", () => {
     const model = ballotSpec();
     const late: Plant = { claims: (s, a, from) => (a.type === 'Repaint' ? [s.wash(a.n)] : claims(s, a, from)) };
     const { divergence } = checkBallot(late, model);

@@ -1,14 +1,14 @@
-/** What a binding says of the code where the specification says nothing: properties of its own state, and strangers that it ignores. */
+/** Rules in a binding that go beyond the specification: properties of the code's state, and requests from strangers that it must ignore. */
 import { describe, expect, test } from 'vitest';
 import { ballotDivergence, checkBallot, claims, next, nodeOf, type Plant } from './ballot.ts';
 
 describe("properties of the code's own state", () => {
-  test('one that holds changes nothing', () => {
+  test('a binding property that holds does not change the result', () => {
     const { states } = checkBallot();
     expect(checkBallot({ properties: { NeverForgets: () => true } })).toMatchObject({ verdict: 'identical', complete: true, states });
   });
 
-  test('one that an action breaks is told by its name, with the way there and what changed', () => {
+  test('a violated binding property is reported with its name and the action that broke it', () => {
     const properties: Plant['properties'] = { StaysLow: (a, to) => nodeOf(to, a.n).term < 2 };
     expect(ballotDivergence({ properties })).toMatchObject({
       rule: 'StaysLow',
@@ -18,7 +18,7 @@ describe("properties of the code's own state", () => {
     });
   });
 
-  test('it is asked where the code refuses an action, too', () => {
+  test('binding properties are also evaluated when the code refuses an action', () => {
     const seen = new Set<string>();
     const properties: Plant['properties'] = {
       Listens: (a, to, from) => {
@@ -30,7 +30,7 @@ describe("properties of the code's own state", () => {
     expect([...seen]).toEqual(['n1', 'n2']);
   });
 
-  test('one that cannot be judged does not hold', () => {
+  test('a binding property that throws counts as violated', () => {
     const properties: Plant['properties'] = {
       Reads: () => {
         throw new Error('nothing there');
@@ -43,10 +43,10 @@ describe("properties of the code's own state", () => {
 describe('strangers', () => {
   const stranger: Plant['strangers'] = (s) => [{ in: s, action: { type: 'Request', n: 'n1', t: 9 } }];
 
-  test('whoever ignores them is as before, and whoever heeds one is told', () => {
+  test('code passes if it ignores the requests listed in `strangers`, and diverges if it reacts', () => {
     const deaf: Plant = { next: (s, a) => (a.type === 'Request' && a.t > 2 ? undefined : next(s, a)), claims };
     expect(checkBallot({ ...deaf, strangers: stranger })).toMatchObject({ verdict: 'identical', complete: true });
-    // Without the rule nobody notices: no model has such a request.
+    // Without `strangers`, the bug goes unnoticed, because no model contains such a request.
     expect(checkBallot()).toMatchObject({ verdict: 'identical', complete: true });
     expect(ballotDivergence({ strangers: stranger })).toMatchObject({
       rule: 'strangers',
@@ -54,7 +54,7 @@ describe('strangers', () => {
     });
   });
 
-  test('where both sides take the same steps, they count as well', () => {
+  test("returning an equal copy of the state counts as ignoring a stranger's request", () => {
     const copy = (s: Parameters<typeof next>[0]): typeof s => ({ ...s });
     expect(checkBallot({ next: (s, a) => (a.type === 'Request' && a.t > 2 ? copy(s) : next(s, a)), strangers: stranger }).verdict).toBe(
       'identical',

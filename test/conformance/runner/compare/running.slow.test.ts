@@ -1,4 +1,4 @@
-/** Running servers that leave out what they owe, and say so truthfully: the check of their steps has to miss those that are not there. */
+/** Servers that skip a required step, and report their steps truthfully. The check must detect the omission. */
 import { describe, expect, test } from 'vitest';
 import { multiPaxosMutants } from '../../../../conformance/bindings/multi-paxos/mutants.ts';
 import { multiPaxosStepBinding } from '../../../../conformance/bindings/multi-paxos/step.ts';
@@ -16,12 +16,12 @@ type Bug = readonly [name: string, within: string, gone: string, owed: string, m
 interface Running {
   readonly catalogue: Catalogue;
   readonly bind: Bind;
-  /** Changes of a model of spec/, by its name. */
+  /** Edits a model's configuration. */
   readonly changed?: (config: string) => string;
   readonly bugs: readonly Bug[];
 }
 
-/** Two servers, of which one stands, and room for a round of reads: the model of spec/raft ends before a read is answered. */
+/** Shrinks the model to two servers and one candidate, because the original model ends before a read is answered. */
 function twoServers(config: string): string {
   const changes = [
     [/s1, s2, s3\}/g, 's1, s3}'],
@@ -98,19 +98,19 @@ const running: Readonly<Record<string, Running>> = {
 
 describe.each(Object.entries(running))('a running server of %s', (_, { catalogue, bind, changed, bugs }) => {
   const variants = new Variants(catalogue, bind, changed);
-  // What the models of spec/ say as they are, continuous integration asks.
+  // Only modified models run here, because CI checks the originals.
   const models = changed === undefined ? [] : [...new Set(bugs.map(([, , , , model]) => model))];
-  test.each(models)('as it is owes nothing in %s', async (model) => {
+  test.each(models)('the unmodified server skips no required step in %s', async (model) => {
     expect(await variants.intact(model)).toMatchObject({ verdict: 'identical', complete: true });
   });
 
-  test.each(bugs)('that never %s is told what it owes', async (_name, within, find, owed, model) => {
+  test.each(bugs)('reports the skipped step of a server that never %s', async (_name, within, find, owed, model) => {
     const file = catalogue.entry.replace('index', 'step');
     const { divergence } = await variants.with({ file, in: within, find, replace: '(run) => run' }, model);
     expect(divergence?.omitted?.step).toBe(owed);
   });
 
-  test('that listens to strangers is told so', async () => {
+  test('reports a server that accepts messages with a wrong sender or recipient', async () => {
     const file = catalogue.entry.replace('index', 'step');
     const [, , , , model = ''] = bugs[0] ?? [];
     const { divergence } = await variants.with({ file, in: 'receive', find: '|| m.to !== i', replace: '&& m.to !== i' }, model);

@@ -1,4 +1,4 @@
-/** States of the code as keys: equal data gives equal keys, anything else others, whichever way the key is computed. */
+/** Keys of code states. CodeHash and Encoder must both give equal keys exactly for equal data. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { Heap } from '../../../../conformance/checker/index.ts';
@@ -23,7 +23,7 @@ const { data } = fc.letrec((tie) => ({
 }));
 
 describe('any data', () => {
-  test('has the same key as its copy', () => {
+  test('a value and its deep copy have the same key', () => {
     fc.assert(
       fc.property(data, (x) => {
         const [hash, encoder] = [new CodeHash(), new Encoder(new Heap())];
@@ -34,7 +34,7 @@ describe('any data', () => {
     );
   });
 
-  test('has another key than other data: the two ways to compute one agree', () => {
+  test('CodeHash and Encoder agree on whether two values are equal', () => {
     fc.assert(
       fc.property(data, data, (x, y) => {
         const [hash, encoder] = [new CodeHash(), new Encoder(new Heap())];
@@ -45,7 +45,7 @@ describe('any data', () => {
     );
   });
 
-  test('has the same key when it is computed from what changed', () => {
+  test('an incrementally updated hash equals the hash computed from scratch', () => {
     fc.assert(
       fc.property(data, data, data, (x, y, shared) => {
         const hash = new CodeHash();
@@ -67,7 +67,7 @@ describe('any data', () => {
   });
 });
 
-describe('what looks alike is kept apart', () => {
+describe('similar values', () => {
   const alike: readonly (readonly [unknown, unknown])[] = [
     [1, '1'],
     [1n, 1],
@@ -87,14 +87,14 @@ describe('what looks alike is kept apart', () => {
     ['ab', ['a', 'b']],
     [true, 'true'],
   ];
-  test.each(alike.map(([x, y], i) => [i, x, y] as const))('pair %i', (_, x, y) => {
+  test.each(alike.map(([x, y], i) => [i, x, y] as const))('values that look alike get different keys: pair %i', (_, x, y) => {
     const [hash, encoder] = [new CodeHash(), new Encoder(new Heap())];
     expect(hash.of(x)).not.toEqual(hash.of(y));
     expect(encoder.encode(x)).not.toBe(encoder.encode(y));
   });
 });
 
-test('the order of keys and of elements of sets says nothing, the order of a list does', () => {
+test("a state's key ignores the order of fields, map entries and set elements, but not of arrays", () => {
   const [hash, encoder] = [new CodeHash(), new Encoder(new Heap())];
   const [ab, ba] = [
     {
@@ -121,7 +121,7 @@ test.each<readonly [string, unknown]>([
   ['a function', { f: () => 1 }],
   ['a symbol', [Symbol('s')]],
   ['an instance of a class', new Date(0)],
-])('%s is not data', (_, x) => {
+])('rejects a state that contains %s', (_, x) => {
   expect(() => new CodeHash().of(x)).toThrow(/not data/);
   expect(() => new Encoder(new Heap()).encode(x)).toThrow(/not data/);
 });

@@ -1,4 +1,4 @@
-/** A protocol of four actions, as a specification and as code, small enough that every difference between the two can be planted. */
+/** A four-action protocol, as a specification and as code. Tests plant differences between the two. */
 
 import { loadModel, type Model as SpecModel } from '../../../../conformance/checker/index.ts';
 import { withProgram } from '../../../../conformance/checker/internal.ts';
@@ -12,7 +12,7 @@ import {
 } from '../../../../conformance/runner/compare/index.ts';
 import type { Model } from '../../../../src/core/index.ts';
 
-/** Nodes count up to Max and announce what they have counted; what is announced may be lost. */
+/** Nodes count up to Max and announce their counts. Announcements may be lost. */
 export const TOY_SPEC = `---- MODULE Toy ----
 EXTENDS Integers
 CONSTANTS Node, Max
@@ -41,7 +41,7 @@ Few == \\A n \\in Node : count[n] < 2
 
 export const TOY_CONFIG = 'CONSTANTS Node = {n1, n2} Max = 2\nINIT Init\nNEXT Next\n';
 
-/** A model of the toy, or of a changed one. */
+/** Loads the toy's model, optionally with an edited specification. */
 export function toySpec(change: (text: string) => string = (text) => text, config: string = TOY_CONFIG): SpecModel {
   const text = change(TOY_SPEC);
   return loadModel({ path: 'spec/Toy.tla', text }, { path: 'spec/Toy.cfg', text: config }, () => undefined);
@@ -55,7 +55,7 @@ export interface Announced {
 export interface Toy {
   readonly count: Readonly<Record<string, number>>;
   readonly msgs: readonly Announced[];
-  /** Says nothing to the specification. */
+  /** The specification does not model this field. */
   readonly hidden?: number;
 }
 
@@ -64,7 +64,7 @@ export type ToyAction =
   | { readonly type: 'Announce'; readonly n: string }
   | { readonly type: 'Lose'; readonly n: string; readonly v: number }
   | { readonly type: 'Reset'; readonly n: string }
-  /** An action that is none of the specification's. */
+  /** An action that only the code has. */
   | { readonly type: 'Tick' };
 
 const NODES = ['n1', 'n2'];
@@ -82,7 +82,7 @@ function order(a: Announced, b: Announced): number {
   return a.from === b.from ? a.value - b.value : a.from < b.from ? -1 : 1;
 }
 
-/** The toy as it should be. */
+/** The correct code. */
 export function next(s: Toy, a: ToyAction): Toy | undefined {
   switch (a.type) {
     case 'Increment': {
@@ -106,7 +106,7 @@ export function next(s: Toy, a: ToyAction): Toy | undefined {
   }
 }
 
-/** What a test changes about the code or the binding. */
+/** A test's changes to the code or the binding. */
 export interface Plant {
   readonly init?: readonly Toy[];
   readonly actions?: readonly ToyAction[];
@@ -147,14 +147,14 @@ export function toyBinding(plant: Plant = {}): Binding<Toy, ToyAction> {
   };
 }
 
-/** All of the toy's actions, and the one that the specification does not have. */
+/** The toy's actions, plus the code-only Tick. */
 export const WITH_TICK: readonly ToyAction[] = [...ACTIONS, { type: 'Tick' }];
 
 export function checkToy(plant: Plant = {}, model: SpecModel = toySpec(), options: LockstepOptions = {}): LockstepResult {
   return withProgram(model, (program) => lockstep(program, toyBinding(plant), options));
 }
 
-/** The divergence that a plant must lead to. */
+/** Returns the divergence that the planted bug causes, and throws if there is none. */
 export function divergenceIn(plant: Plant, model: SpecModel = toySpec()): Divergence {
   const { verdict, complete, divergence } = checkToy(plant, model);
   if (divergence === undefined || verdict !== 'divergent' || complete) throw new Error(`no divergence was found: ${verdict}`);

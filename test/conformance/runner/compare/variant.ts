@@ -1,4 +1,4 @@
-/** The code of a protocol with a change in it, bound and checked on a model of spec/. */
+/** Checks an edited copy of a protocol's code on a model from spec/. */
 
 import { loadModel } from '../../../../conformance/checker/index.ts';
 import { KeptProgram, withoutProperties } from '../../../../conformance/checker/internal.ts';
@@ -9,10 +9,9 @@ import { type AnyBinding, type LockstepResult, lockstep } from '../../../../conf
 import { findSpec } from '../../../../conformance/runner/project/spec-files.ts';
 import { root } from '../replay/missing-term.ts';
 
-/** Binds the code of an entry module, which is at this address. */
+/** Binds the code of the entry module at this URL. */
 export type Bind = (url: string) => Promise<AnyBinding>;
 
-/** A protocol whose code is changed. */
 export class Variants {
   private readonly catalogue: Catalogue;
   private readonly bind: Bind;
@@ -20,14 +19,14 @@ export class Variants {
   private readonly programs: Map<string, KeptProgram> = new Map();
   private sources: Sources | undefined;
 
-  /** @param changed what is changed in the configurations of models */
+  /** `changed` edits each model's configuration. */
   constructor(catalogue: Catalogue, bind: Bind, changed: (config: string) => string = (config) => config) {
     this.catalogue = catalogue;
     this.bind = bind;
     this.changed = changed;
   }
 
-  /** Checks the code as it is. */
+  /** Checks the unmodified code. */
   async intact(model: string): Promise<LockstepResult> {
     return this.check(new URL(`../../../../${this.catalogue.entry}`, import.meta.url).href, model);
   }
@@ -43,7 +42,7 @@ export class Variants {
     }
   }
 
-  /** The program of a model, such as `MCRaft_small`: one for all changes. */
+  /** Compiles a model such as `MCRaft_small` once, for all variants. */
   program(model: string): KeptProgram {
     const { spec: path } = this.catalogue;
     const options = { config: `${path.replace(/[^/]*$/, '')}models/${model}.cfg`, library: ['spec/consensus'] };

@@ -1,4 +1,4 @@
-/** Random walks: the seed decides everything, and what they meet is compared as fully as anywhere. */
+/** Random walks are determined by their seed, and compare all steps in each state that they visit. */
 import { describe, expect, test } from 'vitest';
 import { withProgram } from '../../../../conformance/checker/internal.ts';
 import { type LockstepResult, type WalkOptions, walks } from '../../../../conformance/runner/compare/index.ts';
@@ -8,7 +8,7 @@ function walk(options: Partial<WalkOptions> = {}, plant: Plant = {}, model = toy
   return withProgram(model, (program) => walks(program, toyBinding(plant), { walks: 20, depth: 30, seed: 1, ...options }));
 }
 
-/** Where the walks went, which the order of the code's states shows. */
+/** The code states that the walks visit, in order. */
 function route(seed: number): readonly string[] {
   const seen: string[] = [];
   const plant: Plant = {
@@ -22,17 +22,17 @@ function route(seed: number): readonly string[] {
 }
 
 describe('the seed', () => {
-  test('the same one, the same walks', () => {
+  test('the same seed gives the same walks', () => {
     expect(route(7)).toEqual(route(7));
     expect(walk({ seed: 7 })).toEqual({ ...walk({ seed: 7 }), seconds: expect.any(Number) });
   });
 
-  test('another one, other walks', () => {
+  test('a different seed gives different walks', () => {
     expect(route(7)).not.toEqual(route(8));
   });
 });
 
-test('no difference is no proof', () => {
+test('walks that find no divergence are not reported as a complete search', () => {
   const result = walk();
   expect(result).toMatchObject({ verdict: 'identical', complete: false, depth: 31 });
   expect(result.states).toBeGreaterThan(50);
@@ -40,14 +40,14 @@ test('no difference is no proof', () => {
   for (const name of ['Increment', 'Announce', 'Lose', 'Reset']) expect(result.actions.get(name)).toBeGreaterThan(0);
 });
 
-test('pairs and transitions are counted once, however often a walk comes by', () => {
+test('states and transitions are counted once, however often walks revisit them', () => {
   const result = walk({ walks: 200, depth: 100 });
   expect(result.states).toBe(144);
   expect(result.transitions).toBe(768);
 });
 
-describe('a planted bug is found', () => {
-  test('with the whole path', () => {
+describe('planted bugs', () => {
+  test('a walk reports a bug with a reproducible path from the initial state', () => {
     const plant: Plant = { next: (s, a) => (a.type === 'Lose' && s.msgs.length === 4 ? undefined : next(s, a)) };
     const result = walk({}, plant);
     expect(result).toMatchObject({ verdict: 'divergent', complete: false });
@@ -58,11 +58,11 @@ describe('a planted bug is found', () => {
     expect(again.divergence?.path.map((p) => p.label)).toEqual(result.divergence?.path.map((p) => p.label));
   });
 
-  test('in the initial state', () => {
+  test('a walk reports a missing initial state', () => {
     expect(walk({}, { init: [] }).divergence?.kind).toBe('initial');
   });
 
-  test('in a step of the code alone', () => {
+  test("a walk reports a code-only action that changes the specification's variables", () => {
     const plant: Plant = { actions: WITH_TICK, next: (s, a) => (a.type === 'Tick' ? { ...s, hidden: (s.hidden ?? 0) + 1 } : next(s, a)) };
     expect(walk({}, plant).verdict).toBe('identical');
     const bad: Plant = {
@@ -73,7 +73,7 @@ describe('a planted bug is found', () => {
   });
 });
 
-test('walks that compare nothing are no pass', () => {
+test('the result is incomplete if the walks take no step', () => {
   const model = toySpec((t) => t.replace('count[n] < Max\n', 'count[n] < 0\n'));
   const result = walk({}, { next: (s, a) => (a.type === 'Increment' ? undefined : next(s, a)) }, model);
   expect(result).toMatchObject({ verdict: 'incomplete', message: 'no step was compared' });

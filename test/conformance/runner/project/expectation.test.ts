@@ -26,7 +26,7 @@ describe('an expect comment', () => {
     ['CONSTANT S = "\\\\* expect: deadlock" T = "(*"\nexpect: deadlock', undefined],
     ['\\* \\* expect: deadlock', undefined],
     ['\\* Expect deadlock if there are two servers.\n\\* Expected: 12 states', undefined],
-  ])('%j', (text, expected) => {
+  ])('reads the expected verdict, if any, from %j', (text, expected) => {
     expect(said(text)).toBe(expected);
   });
 
@@ -42,7 +42,7 @@ describe('an expect comment', () => {
     ['\\* A bug. Expect: violates Safe', /at the start of its comment/],
     ['\\* expect: holds\n\\* expect: deadlock', /contradicts the expect comment in line 1/],
     ['\\* module: A\n\\* module: B', /contradicts the module comment in line 1/],
-  ])('%j is an error', (text, message) => {
+  ])('rejects the malformed or contradictory comment %j', (text, message) => {
     expect(() => read(text)).toThrow(message);
   });
 });
@@ -61,11 +61,11 @@ describe('the module of a configuration', () => {
     ['small.cfg', '\\* Module: the lock service', ['../A.tla', '../A_TTrace_1.tla'], '../A.tla'],
     ['A.cfg', '(* Module: B.tla *)', ['./A.tla', '../../B.tla'], '../../B.tla'],
     ['A.cfg', '\\* module: ../x/B', ['../x/B.tla'], '../x/B.tla'],
-  ])('%s with %j', (name, text, paths, found) => {
+  ])('finds the module for %s with the contents %j', (name, text, paths, found) => {
     expect(find(name, text, paths)).toBe(found);
   });
 
-  it('is an error if it is unclear or missing', () => {
+  it('reports a configuration whose module is ambiguous or missing', () => {
     expect(() => find('Locks.cfg', '', ['./Lock.tla', './B.tla'])).toThrow(/could be any of B, Lock\. Name its module/);
     expect(() => find('A.cfg', '', [])).toThrow(/has no module/);
     expect(() => find('A.cfg', '\\* module: B', ['./A.tla'])).toThrow(/There is no B.tla/);

@@ -1,4 +1,4 @@
-/** In a user's project, commands check what was meant, or say why they do not. */
+/** In a user's project, commands must check the intended model or explain why they cannot. */
 import { spawnSync } from 'node:child_process';
 import { renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -23,7 +23,7 @@ describe('without an argument', () => {
   });
 
   test.for([['conform'], ['conform', '--model', 'small'], ['mutate'], ['mutate', '--specification'], ['crosscheck']])(
-    "%$: %s does not check Lockstep's protocols instead",
+    '%$: without a binding, %s fails instead of checking the built-in protocols',
     async (argv) => {
       const folder = doorProject();
       rmSync(join(folder.path, 'binding.mjs'));
@@ -32,7 +32,7 @@ describe('without an argument', () => {
     },
   );
 
-  test("a full name selects one of Lockstep's models where there is no binding", async () => {
+  test('--model paxos/small selects a built-in model in a folder without a binding', async () => {
     const folder = doorProject();
     rmSync(join(folder.path, 'binding.mjs'));
     expect((await folder.run(['conform', '--model', 'paxos/small', '--max-states', '5'])).out).toContain('paxos/small  incomplete');
@@ -55,11 +55,11 @@ describe('a name that does not exist', () => {
     [['explore', 'Door.tla', '--constant', 'Key=2', '--port', '0'], 'did you mean Keys?'],
     [['explore', 'Door.tla', '--model', 'key', '--port', '0'], '--model needs a protocol'],
     [['explore', 'paxos', '--invariant', 'Nope', '--port', '0'], '--invariant needs a specification'],
-  ] as const)('is refused in %j', async ([argv, message]) => {
+  ] as const)('rejects the unknown name or inapplicable option in %j', async ([argv, message]) => {
     expect(await doorProject().run(argv, { interrupted: () => true })).toMatchObject({ code: 1, err: expect.stringContaining(message) });
   });
 
-  test('a definition can still be given a value', async () => {
+  test('--constant can override a definition', async () => {
     expect(await doorProject().run(['check', 'Door.tla', '--constant', 'Retries=3'])).toMatchObject({ code: 0, err: '' });
   });
 
@@ -68,19 +68,19 @@ describe('a name that does not exist', () => {
     expect(ran).toMatchObject({ code: 151, err: expect.stringContaining('did you mean Retries?') });
   });
 
-  test('a leftover in the configuration is accepted, as by TLC, with a warning that --json has too', async () => {
+  test('an undeclared constant in the configuration is only a warning, which --json includes', async () => {
     const { code, out } = await doorProject(['Door.cfg', 'INIT', 'Windows = 5\nINIT']).run(['check', 'Door.tla', '--json']);
     expect([code, JSON.parse(out).warnings]).toEqual([0, [expect.stringContaining('Windows')]]);
   });
 
-  test('a model with a misspelled size is not skipped', async () => {
+  test('a model with a misspelled size is an error instead of being skipped', async () => {
     const { code, err } = await doorProject(['binding.mjs', "'small'", "'defualt'"]).run(['conform']);
     expect([code, err]).toEqual([151, expect.stringContaining('unknown size defualt; did you mean default?')]);
   });
 });
 
 describe('a named model', () => {
-  test('gets a verdict about its own actions, which names the others', async () => {
+  test('a model selected with --model passes, and lists the actions that it never takes', async () => {
     const folder = doorProject();
     const { code, out } = await folder.run(['conform', '--model', 'no_key', '--reporter', 'junit=out.xml']);
     expect(code).toBe(0);
@@ -92,8 +92,11 @@ describe('a named model', () => {
     expect(document).toMatchObject({ verdict: 'identical', neverTaken: ['door: Lock'], models: [{ bounds: 'Bounds: Keys = 0.' }] });
   });
 
-  test.for(['--require-coverage', '--require-decisive'])('must take every action with %s', async (flag) => {
-    const { code, out } = await doorProject().run(['conform', '--model', 'no_key', flag]);
-    expect([code, out]).toEqual([21, expect.stringContaining('INCOMPLETE')]);
-  });
+  test.for(['--require-coverage', '--require-decisive'])(
+    'with %s, a selected model that never takes an action is incomplete',
+    async (flag) => {
+      const { code, out } = await doorProject().run(['conform', '--model', 'no_key', flag]);
+      expect([code, out]).toEqual([21, expect.stringContaining('INCOMPLETE')]);
+    },
+  );
 });

@@ -70,7 +70,7 @@ test('private fields stay native, and stack traces keep their lines', async () =
   expect(stack).toContain('main.ts:9:');
 });
 
-test('imports follow tsconfig.json, and see later values of a variable', async () => {
+test('imports resolve tsconfig.json paths, and exported variables stay live bindings', async () => {
   const { seen } = await load({
     'tsconfig.json': '{ "compilerOptions": { "paths": { "@/*": ["./src/*"] } } }',
     'src/count.ts': 'export let n = 0;\nexport default function add() { n += 1; }',

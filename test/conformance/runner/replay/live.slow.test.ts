@@ -96,27 +96,30 @@ async function modelOf(...argv: readonly string[]) {
   return { code, ...JSON.parse(out).models[0] };
 }
 
-test.each(['aliasing.mjs', 'race.mjs', 'network.mjs', 'grudge.json'])('the trace of a divergence in %s reproduces it', async (file) => {
-  const out = `${file}.itf.json`;
-  const { divergence } = await modelOf('conform', file, '--trace-out', out);
-  const { path, step, message } = divergence;
-  expect(path).not.toEqual([]);
-  const again = await modelOf('conform', file, '--model', 'default', '--mode', 'replay', '--traces', out);
-  expect(again).toMatchObject({ code: 20, divergence: { path, step, message } });
-});
+test.each(['aliasing.mjs', 'race.mjs', 'network.mjs', 'grudge.json'])(
+  'replaying the trace of a divergence in %s reproduces the divergence',
+  async (file) => {
+    const out = `${file}.itf.json`;
+    const { divergence } = await modelOf('conform', file, '--trace-out', out);
+    const { path, step, message } = divergence;
+    expect(path).not.toEqual([]);
+    const again = await modelOf('conform', file, '--model', 'default', '--mode', 'replay', '--traces', out);
+    expect(again).toMatchObject({ code: 20, divergence: { path, step, message } });
+  },
+);
 
-test('corrected code follows the trace of its race', async () => {
+test('fixed code passes the trace that exposed its race', async () => {
   await modelOf('conform', 'race.mjs', '--trace-out', 'lost.itf.json');
   expect(await modelOf('replay', 'atomic.mjs', 'lost.itf.json')).toMatchObject({ code: 0 });
 });
 
-test('a trace of single steps finds a race, and is rejected only after the awaits', async () => {
+test('replaying a sequential trace finds a race, and passes on atomic code', async () => {
   const file = trace('deposits.json', [{ balance: 0 }, { balance: 1 }, { balance: 2 }]);
   expect(await modelOf('replay', 'atomic.mjs', file)).toMatchObject({ code: 0, transitions: 2 });
   expect((await modelOf('replay', 'race.mjs', file)).divergence.step).toContain('db.set(1)');
 });
 
-test('a child process replays generated traces, and is ended', async () => {
+test('a child process replays generated traces, and is terminated afterwards', async () => {
   const { code, out } = await folder.run(['replay', 'right.json', '--walks', '2', '--depth', '6', '--workers', '1']);
   expect([code, out]).toEqual([0, expect.stringContaining('2 traces from embedded')]);
   const binding = liveBinding({ spec: 'Counter.tla', command: [process.execPath, 'adapter.cjs'] });
@@ -128,7 +131,7 @@ describe('an async object', () => {
   const binding = liveBinding({ ...counter, act: async (c, a) => counter.act(await Promise.resolve(c), { type: a.type }) });
   replayTests(test.concurrent, binding, [counts('round.json', 0, 1, 2, 3, 0, 1), counts('short.json', 0, 1)], { root });
 
-  test('refuses a counterexample', async () => {
+  test('expectRefusal finds the step at which an async object rejects a counterexample', async () => {
     folder.write({
       'early.out':
         'Error: The behavior up to this point is:\nState 1: <Initial predicate>\nx = 0\n\nState 2: <Reset line 6, col 10 to line 6, col 24 of module Counter>\nx = 0\n',
@@ -138,7 +141,7 @@ describe('an async object', () => {
   });
 });
 
-test('the whole trace runs on one object, whatever its key', async () => {
+test('replay keeps one object for the whole trace, so it finds bugs that the key hides', async () => {
   const binding = liveBinding({
     spec: 'Counter.tla',
     create: () => Object.assign(counter.create(), { isWorn: false }),
@@ -170,13 +173,13 @@ describe('a choice that the code never takes', () => {
     { x: 2, picks: 1 },
   ]);
 
-  test('is neither a pass nor a refusal', async () => {
+  test('a trace with a choice that the code never makes is neither a pass nor a refusal', async () => {
     const message = /allows Pick, the step to state 2 of the trace .*, but the code chooses another result.*This is not a divergence/s;
     await expect(expectReplay(binding, other, { root })).rejects.toThrow(message);
     await expect(expectRefusal(binding, other, { root })).rejects.toThrow(message);
   });
 
-  test('may be an initial state', async () => {
+  test('reports a trace that starts in a valid initial state that the code never uses', async () => {
     const nine = trace('nine.json', [
       { x: 9, picks: 0 },
       { x: 0, picks: 0 },

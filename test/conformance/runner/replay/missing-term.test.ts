@@ -1,4 +1,4 @@
-/** The golden scenario of the missing term (SERVER-22136): the engine's counterexample, step by step in the code, up to the lost entry. */
+/** Replays the counterexample of the missing term (SERVER-22136) in the code, up to the lost entry. */
 import { beforeAll, describe, expect, it } from 'vitest';
 import { pullRaftBinding } from '../../../../conformance/bindings/index.ts';
 import type { Model } from '../../../../conformance/checker/index.ts';
@@ -18,7 +18,7 @@ import {
   withTerm,
 } from './missing-term.ts';
 
-/** The report of s3, which has voted in term 2, and that the primary of term 1 counts it. */
+/** s3 reports its position after voting in term 2, and the primary of term 1 counts that report. */
 const REPORT = 'UpdatePosition(s3)';
 const COUNTED = 'HandleUpdatePositionRequest(s1, s3)';
 
@@ -50,21 +50,21 @@ function last(states: readonly ObservedPullRaft[]): ObservedPullRaft {
 }
 
 describe('the counterexample of the specification without the term', () => {
-  it('is what the engine finds today', () => {
+  it('the checker still finds the stored counterexample', () => {
     const { property, trace } = counterexample(model);
     expect(property).toBe('LeaderCompleteness');
-    // Values of one heap: the same number is the same value. In which order a file lists the fields of a record says nothing.
+    // Compares parsed values, because the order of record fields in the file does not matter.
     expect(trace).toEqual(goldenTrace(model));
   });
 
-  it('is taken by the code step by step, every state the same', () => {
+  it('the code replays all 18 steps of the counterexample', () => {
     expect(labels).toHaveLength(18);
     expect(replayed(pullRaftBinding())).toMatchObject({ verdict: 'identical', steps: 18, divergence: undefined });
   });
 });
 
 describe('in the code without the term', () => {
-  it('the primary of term 1 counts a member that has voted in term 2', () => {
+  it('without the term, the primary of term 1 counts a member that has voted in term 2', () => {
     const states = play(pullRaftBinding(), labels.slice(0, labels.indexOf(COUNTED) + 1));
     const { processes } = last(states);
     expect(processes.s1).toMatchObject({ state: 'Primary', currentTerm: 1 });
@@ -72,7 +72,7 @@ describe('in the code without the term', () => {
     expect(processes.s1?.lastPosition.s3).toEqual({ term: 1, index: 1 });
   });
 
-  it('the new primary lacks the entry that is then committed', () => {
+  it('without the term, an entry is committed that the new primary lacks', () => {
     const states = play(pullRaftBinding(), labels);
     const { processes, history } = last(states);
     expect(history.committed).toEqual([{ entry: { term: 1 }, term: 1 }]);
@@ -80,7 +80,7 @@ describe('in the code without the term', () => {
     expect(processes.s2).toMatchObject({ state: 'Primary', currentTerm: 2, log: [] });
   });
 
-  it('no property of a state is violated before the last step, and after it LeaderCompleteness alone', () => {
+  it('only the last state violates an invariant, and only LeaderCompleteness', () => {
     const c = configOf(model);
     const violated = (s: ObservedPullRaft): readonly string[] =>
       Object.keys(invariants).filter((name) => invariants[name]?.(c, s) === false);
@@ -91,14 +91,14 @@ describe('in the code without the term', () => {
 });
 
 describe('in the code with the term', () => {
-  it('the trace is not taken: the report says another term', () => {
+  it('with the term, the code diverges from the counterexample at UpdatePosition', () => {
     const result = replayed(withTerm(pullRaftBinding()));
-    // A replay also looks at the steps beside the path: s3 could report as soon as it has a source.
+    // Replay compares all enabled steps, and s3 can report as soon as it has a sync source.
     expect(result).toMatchObject({ verdict: 'divergent', steps: labels.indexOf('ChooseSyncSource(s3, s1)') + 1 });
     expect(result.message).toContain(REPORT);
   });
 
-  it('the report cannot be counted: it deposes the primary, which commits nothing', () => {
+  it('with the term, UpdatePosition deposes the old primary before it can commit', () => {
     const binding = withTerm(pullRaftBinding());
     const before = labels.slice(0, labels.indexOf(COUNTED));
     const enabled = enabledIn(binding, last(play(binding, before)));

@@ -1,4 +1,4 @@
-/** The story of the missing term: what the engine finds in MCPullRaft_noterm_bug.cfg, and how the code is led along it. */
+/** Helpers that find the counterexample of MCPullRaft_noterm_bug.cfg and run the code along it. */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { pullRaftConfig } from '../../../../conformance/bindings/pull-raft/binding.ts';
@@ -26,7 +26,7 @@ export async function loadPullRaft(name: string): Promise<Model> {
   return (await loadSpec(root, 'spec/pull-raft/MCPullRaft.tla', { config, library: ['spec/consensus'] })).model;
 }
 
-/** What a model says of its constants. */
+/** Looks up a model's constants by name. */
 export function constantsOf(model: Model): (name: string) => Plain {
   return (name) => toPlain(model.heap, constantValue(model, name));
 }
@@ -51,7 +51,7 @@ export function goldenTrace(model: Model): ItfTrace {
   return readItfTrace(golden, model.heap, { modelValues: model.modelValues });
 }
 
-/** What happens in a trace: "Timeout(s1)", and so on. */
+/** The step labels of a trace, such as "Timeout(s1)". */
 export function labelsOf(model: Model, trace: ItfTrace): readonly string[] {
   return trace.states.flatMap(({ action }) =>
     action === undefined
@@ -65,12 +65,11 @@ export function labelsOf(model: Model, trace: ItfTrace): readonly string[] {
   );
 }
 
-/** An action by its name and its parameters. */
 export function labelText(name: string, parameters: readonly Plain[]): string {
   return `${name}(${parameters.join(', ')})`;
 }
 
-/** What the specification calls an action of the code. */
+/** The specification's label for a code action. */
 export function labelOf(a: CoreAction): string {
   if ('j' in a) return labelText(a.type, [a.i, a.j]);
   if (a.type === 'UpdateTerm') return labelText(a.type, [a.i, a.t]);
@@ -78,7 +77,7 @@ export function labelOf(a: CoreAction): string {
   return labelText(a.type, a.type === 'ClientRead' ? [a.i, a.r] : [a.i]);
 }
 
-/** The other states that an action of this name leads to; a state that several lead to is one. */
+/** The distinct new states that actions with this label lead to. */
 function after(code: CodeModel<ObservedPullRaft, CoreAction>, s: ObservedPullRaft, label: string): readonly ObservedPullRaft[] {
   const found: ObservedPullRaft[] = [];
   for (const action of code.actions(s)) {
@@ -88,7 +87,7 @@ function after(code: CodeModel<ObservedPullRaft, CoreAction>, s: ObservedPullRaf
   return found;
 }
 
-/** The states of the code along these actions. @throws Error unless each leads to one other state, and no more */
+/** Runs the code along these labels, and throws unless each leads to exactly one new state. */
 export function along(code: CodeModel<ObservedPullRaft, CoreAction>, labels: readonly string[]): readonly ObservedPullRaft[] {
   const states = [...code.init()];
   for (const label of labels) {
@@ -99,7 +98,7 @@ export function along(code: CodeModel<ObservedPullRaft, CoreAction>, labels: rea
   return states;
 }
 
-/** The same code, but told that the report carries its term, whatever the model says. */
+/** The same binding with PositionTerm forced to true. */
 export function withTerm(binding: PullRaftBinding): PullRaftBinding {
   return { ...binding, code: (constant) => binding.code((name) => (name === 'PositionTerm' ? true : constant(name))) };
 }

@@ -1,4 +1,4 @@
-/** Replay: good traces pass, and whatever is wrong with a trace, or with the code, is said. */
+/** Replay passes valid traces, and reports errors in the trace or the code. */
 import { describe, expect, test } from 'vitest';
 import { type Model, simulateModel, type Trace } from '../../../../conformance/checker/index.ts';
 import { withProgram } from '../../../../conformance/checker/internal.ts';
@@ -6,7 +6,7 @@ import { type ReplayResult, replay, type TraceResult } from '../../../../conform
 import { type ItfTrace, readItfTrace, writeItfTrace } from '../../../../conformance/traces/itf/index.ts';
 import { next, type Plant, type Toy, toyBinding, toySpec, WITH_TICK } from '../compare/toy.ts';
 
-/** Traces as the files in which they stand. */
+/** A trace in its JSON form. */
 interface TraceJson {
   vars: string[];
   loop?: number;
@@ -60,7 +60,7 @@ function run(traces: readonly TraceJson[], plant: Plant = {}, model: Model = toy
   return withProgram(model, (program) => replay(program, toyBinding(plant), traces.map(read)));
 }
 
-/** The one result of one trace, which the whole run must agree with. */
+/** Replays one trace, and checks that the run has the same verdict as the trace. */
 function one(trace: TraceJson, plant: Plant = {}, model: Model = toySpec()): TraceResult {
   const result = run([trace], plant, model);
   const [only] = result.traces;
@@ -74,13 +74,13 @@ function meta(trace: TraceJson, i: number): Record<string, unknown> {
 }
 
 describe('a good trace', () => {
-  test.each(['all', 'names', 'none'] as const)('with labels: %s', (labels) => {
+  test.each(['all', 'names', 'none'] as const)('a valid trace passes with any level of action labels: %s', (labels) => {
     const result = run([good(labels)]);
     expect(result).toMatchObject({ verdict: 'identical', complete: false, transitions: 5, states: 6, depth: 6 });
     expect(Object.fromEntries(result.actions)).toEqual({ Increment: 2, Announce: 1, Lose: 1, Reset: 1 });
   });
 
-  test('several in one run, and what the run says is about the worst', () => {
+  test('a run of several traces is divergent if any trace is', () => {
     const bad = good();
     meta(bad, 2).action = { name: 'Lose', parameters: ['n1', int(1)] };
     expect(run([good(), good('none')])).toMatchObject({ verdict: 'identical', transitions: 10 });
@@ -90,19 +90,19 @@ describe('a good trace', () => {
     expect(mixed.traces.map((t) => t.verdict)).toEqual(['identical', 'divergent', 'identical']);
   });
 
-  test('of the engine, in the order of another tool, with a loop', () => {
+  test('accepts variables in any order, and checks the step that closes a loop', () => {
     const trace = good('none');
     expect(one({ ...trace, vars: ['msgs', 'count'], loop: 0 }).verdict).toBe('identical');
     expect(one({ ...trace, loop: 2 })).toMatchObject({ verdict: 'divergent', message: expect.stringMatching(/^no step leads to state 7/) });
   });
 
-  test('that stutters, if it names no actions', () => {
+  test('accepts stuttering in a trace without action labels', () => {
     const trace = good('none');
     const twice = { ...trace, states: trace.states.flatMap((s) => [s, s]).map((s, index) => ({ ...s, '#meta': { index } })) };
     expect(one(twice)).toMatchObject({ verdict: 'identical', steps: 6 });
   });
 
-  test('between whose states the code takes steps of its own', () => {
+  test("accepts code that takes internal steps between the trace's states", () => {
     const plant: Plant = {
       actions: WITH_TICK,
       next: (s, a) => {
@@ -114,7 +114,7 @@ describe('a good trace', () => {
     expect(one(good(), plant).verdict).toBe('identical');
   });
 
-  test('every random behaviour of the specification', () => {
+  test('random behaviours of the specification replay on correct code', () => {
     const model = toySpec();
     const { behaviours } = simulateModel(model, { runs: 20, depth: 30, seed: 3, keep: true });
     expect(behaviours).toHaveLength(20);
@@ -170,7 +170,7 @@ describe('a trace that was tampered with', () => {
     ],
     ['a variable less', (t) => t.states.forEach((s) => Reflect.deleteProperty(s, 'msgs')), 'the trace lacks the variables msgs'],
   ];
-  test.each(tampered)('%s', (what, tamper, message) => {
+  test.each(tampered)('rejects a tampered trace and explains the change: %s', (what, tamper, message) => {
     const trace = structuredClone(good());
     tamper(trace);
     if (what === 'another variable') trace.vars.push('clock');
@@ -181,7 +181,7 @@ describe('a trace that was tampered with', () => {
     else expect(result.message).toMatch(message);
   });
 
-  test('a value, where nothing is labelled: the nearest step is named', () => {
+  test('reports the nearest enabled step for an altered value in an unlabelled trace', () => {
     const trace = good('none');
     Object.assign(trace.states[3] ?? {}, { msgs: { '#set': [] } });
     const result = one(trace);
@@ -192,8 +192,8 @@ describe('a trace that was tampered with', () => {
   });
 });
 
-describe('a trace that shows nothing is no pass', () => {
-  test('one state', () => {
+describe('traces without steps', () => {
+  test('a trace with a single state is incomplete', () => {
     const trace = good();
     expect(one({ ...trace, states: trace.states.slice(0, 1) })).toMatchObject({
       verdict: 'incomplete',
@@ -202,25 +202,25 @@ describe('a trace that shows nothing is no pass', () => {
     });
   });
 
-  test('stuttering alone', () => {
+  test('a trace that only stutters is incomplete', () => {
     const [first] = good('none').states;
     const states = [0, 1, 2].map((index) => ({ ...first, '#meta': { index } }));
     expect(one({ vars: ['count', 'msgs'], states }).verdict).toBe('incomplete');
   });
 
-  test('no trace', () => {
+  test('a replay with no traces is incomplete', () => {
     expect(run([])).toMatchObject({ verdict: 'incomplete', message: 'there is no trace to replay' });
   });
 });
 
 describe('a bug in the code', () => {
-  test('on the path of the trace', () => {
+  test('finds a code bug in a step of the trace', () => {
     const result = run([good()], { next: (s, a) => (a.type === 'Lose' ? undefined : next(s, a)) });
     expect(result).toMatchObject({ verdict: 'divergent', divergence: { kind: 'spec-only' } });
     expect(result.message).toBe('trace 0: the specification takes Lose(n1, 1) here, the code does not; this is state 3 of the trace');
   });
 
-  test('beside the path, at the last state even', () => {
+  test('finds a code bug in an enabled step that the trace does not take, even in the last state', () => {
     const trace = good();
     const short = { ...trace, states: trace.states.slice(0, 4) };
     const result = one(short, { next: (s, a) => (a.type === 'Reset' ? undefined : next(s, a)) });
@@ -232,7 +232,7 @@ describe('a bug in the code', () => {
     expect(result.divergence?.path).toHaveLength(4);
   });
 
-  test('in a state that only one of the states of the code has that the trace can stand for', () => {
+  test('finds a bug that occurs in only one of the code states that match a trace state', () => {
     const plant: Plant = {
       actions: WITH_TICK,
       next: (s: Toy, a) => {
@@ -243,7 +243,7 @@ describe('a bug in the code', () => {
     expect(one(good(), plant).divergence?.message).toBe('the specification takes Announce(n1) here, the code does not');
   });
 
-  test('in the initial state', () => {
+  test("reports code that lacks the trace's initial state", () => {
     expect(run([good()], { init: [] })).toMatchObject({ verdict: 'divergent', divergence: { kind: 'initial' } });
   });
 });

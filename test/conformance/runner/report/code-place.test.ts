@@ -108,7 +108,7 @@ describe.each(['lock.ts', 'lock.go', 'lock.rs', 'lock.py'])('%s', (file) => {
   const marked = (read(file) ?? '')
     .split('\n')
     .flatMap((line, i) => (/ <- (.*)/.exec(line)?.[1]?.split(', ') ?? []).map((name) => [name, i + 1] as const));
-  test.each(marked)('%s is in line %i', (name, line) => {
+  test.each(marked)('finds the definition of %s at line %i', (name, line) => {
     expect(codePlace({ file, name }, read)).toBe(`${file}:${line}`);
   });
 });
@@ -118,11 +118,11 @@ test.each([
   ['lock.ts', 'Store.acquire'],
   ['lock.py', 'Store.release'],
   ['missing.ts', 'acquire'],
-])('%s has no line for %s', (file, name) => {
+])('returns %s without a line if it does not define %s', (file, name) => {
   expect(codePlace({ file, name }, read)).toBe(file);
 });
 
-test('an action prefers a method to a class of the same name', () => {
+test("an action's source is the method, not the class, if both have its name", () => {
   expect(codePlace({ file: 'mutex.ts', name: 'Lock' }, read, 'Lock')).toBe('mutex.ts:2');
   expect(codePlace({ file: 'mutex.ts', name: 'Lock' }, read, 'Unlock')).toBe('mutex.ts:1');
 });
@@ -134,6 +134,6 @@ test.each([
   ['lock.ts', 'acquire', undefined],
   ['lock.ts', 'Crash', undefined],
   ['', 'acquire', undefined],
-])('the problem with %s#%s', (file, name, expected) => {
+])("warns only if the binding's source %s#%s is misspelled or its file is missing", (file, name, expected) => {
   expect(sourceProblem({ file, name }, read, 'Crash')).toBe(expected);
 });

@@ -1,4 +1,4 @@
-/** What `conform` and `review` say about each kind of difference, and that `--json` has it too. */
+/** How `conform` and `review` describe each kind of divergence, in text and JSON. */
 import { execFileSync } from 'node:child_process';
 import { describe, expect, test } from 'vitest';
 import { doorProject, type Edit, edit } from './door.ts';
@@ -23,19 +23,19 @@ describe('conform --json', () => {
     [CODE_ONLY, { state: { door: open }, next: { spec: null, code: { door: shut } }, differences: [{ spec: open, code: shut }] }],
     [ELSEWHERE, { state: { door: open }, outcomes: { spec: 1, code: 1 }, differences: [{ spec: locked, code: shut }] }],
     [INITIAL, { kind: 'initial', state: null, next: { spec: { door: open }, code: { door: shut } } }],
-  ] as const)('has the states after %j', async ([change, expected]) => {
+  ] as const)('--json includes the states on both sides of a divergence: %j', async ([change, expected]) => {
     const { out } = await doorProject(change).run(['conform', '--json', '--trace-out', 'trace.json']);
     expect(JSON.parse(out).models[0].divergence).toMatchObject(expected);
   });
 
-  test('has what a step of refining code changes', async () => {
+  test('--json includes the mapped steps and their changes for a refinement failure', async () => {
     const folder = doorProject(ELSEWHERE, ['binding.mjs', "protocol: 'door',", "protocol: 'door', relation: 'refines',"]);
     const { out } = await folder.run(['conform', '--json', '--trace-out', 'trace.json']);
     const changes = [{ path: 'door', before: open, after: locked }];
     expect(JSON.parse(out).models[0].divergence.sequence).toEqual({ steps: ['Close'], at: 1, outcomes: 1, changes });
   });
 
-  test('has what the step of a wrong trace changes, and the link to the explorer', async () => {
+  test('--json includes the changes and an explorer link for a rejected trace', async () => {
     const folder = doorProject();
     folder.write({ 'wrong.itf.json': JSON.stringify({ vars: ['door'], states: [{ door: 'shut' }, { door: 'gone' }] }) });
     const { out } = await folder.run(['conform', '--model', 'key', '--traces', 'wrong.itf.json', '--json']);
@@ -62,20 +62,20 @@ describe('review', () => {
     [CODE_ONLY, 'on Close: only the code takes it', { next: { spec: null }, path: ['Open'] }],
     [ELSEWHERE, 'on Close: Close leads to different states', { differences: [{ spec: locked, code: shut }] }],
     [INITIAL, 'on the initial states', { kind: 'initial' }],
-  ] as const)('names the right side after the specification alone changed: %j', async ([change, said, difference]) => {
+  ] as const)('review says how code and specification disagree after a specification edit: %j', async ([change, said, difference]) => {
     const { code, text, document } = await reviewed(change);
     expect([code, text]).toEqual([20, expect.stringContaining(`Code and specification disagree ${said}`)]);
     expect(document).toMatchObject({ verdict: 'refuted', models: [{ difference }] });
   });
 
-  test('does not call a change unchanged when it has no model to run', async () => {
+  test('review fails if a change moves the only default model to the size "large"', async () => {
     const { code, text } = await reviewed(SPEC_ONLY, ['binding.mjs', "size: 'default'", "size: 'large'"]);
     expect(code).toBe(20);
     expect(text).toContain('size was changed (default -> large)');
     expect(text).toContain('Not compared: door: the change may affect it, but not in a default model');
   });
 
-  test('notices a new initial state on both sides', async () => {
+  test('review reports an initial state that changed in both code and specification', async () => {
     const { document } = await reviewed(INITIAL, ['binding.mjs', "[{ door: 'shut' }]", "[{ door: 'open' }]"]);
     expect(document).toMatchObject({
       verdict: 'changed',

@@ -1,4 +1,4 @@
-/** Users' text stays text in every format, whatever it contains. */
+/** Every output format escapes users' text. */
 
 import { execFileSync } from 'node:child_process';
 import fc from 'fast-check';
@@ -31,7 +31,7 @@ const ATTACKS = [
   ...['" evil="', "' evil='", '[a](evil)', '|', '\\', '&'],
 ];
 const hostile = fc.array(fc.constantFrom(...ATTACKS), { minLength: 1, maxLength: 4 }).map((parts) => parts.join(''));
-/** A command takes too long for many runs, so its run has all attacks, in a random order. */
+/** Commands are too slow for many runs, so one run gets all hostile strings in random order. */
 const everything = fc.shuffledSubarray(ATTACKS, { minLength: ATTACKS.length }).map((parts) => parts.join(''));
 
 function expectNoControls(text: string): void {
@@ -67,7 +67,7 @@ function expectQuietMarkdown(markdown: string): void {
     expect(new Set(table.split('\n', table.split('\n').length - 1).map((row) => row.split('|').length)).size).toBe(1);
 }
 
-/** By the name of the file. */
+/** The check for each format, by output file name. */
 const FORMATS: Readonly<Record<string, (text: string) => void>> = {
   github(text) {
     expectNoControls(text);
@@ -100,8 +100,8 @@ function expectQuietDocuments(found: Run): void {
   for (const [name, write] of Object.entries(documents)) FORMATS[name]?.(write(found));
 }
 
-describe('the documents', () => {
-  it('of any finding', () => {
+describe('report formats', () => {
+  it('every report format escapes hostile text in a finding', () => {
     fc.assert(
       fc.property(hostile, hostile, fc.constantFrom('', 'https://example.org/'), (a, b, address) => {
         const places = [{ file: a, line: 1 }, { file: b }];
@@ -111,7 +111,7 @@ describe('the documents', () => {
     );
   });
 
-  it('of mutate', () => {
+  it('every report format escapes hostile text in a mutant', () => {
     fc.assert(
       fc.property(hostile, (text) => {
         const mutant = {
@@ -136,11 +136,11 @@ describe('the documents', () => {
   });
 });
 
-it('escaped JSON means the same', () => {
+it('JSON parses to the same value after terminal escaping', () => {
   fc.assert(fc.property(hostile, (text) => JSON.parse(terminalText(JSON.stringify(text))) === text));
 });
 
-it('a command line that is printed can be run', () => {
+it('a printed command with special characters passes the same arguments in bash', () => {
   const words = [...ATTACKS, "it's é\n"];
   const line = shellLine(words);
   expect(terminalText(line)).toBe(line);
@@ -180,7 +180,7 @@ describe('the commands', () => {
     );
   const SET = "x' = [x EXCEPT ![K] = 1]";
 
-  it('check: keys, Print, Assert, ALIAS and the names of files', () =>
+  it('check escapes hostile text in keys, Print, Assert, ALIAS and file names', () =>
     property(async (text, folder) => {
       folder.write(keyed(text, `PrintT(K) /\\ ${SET}`, 'INVARIANT Inv'));
       expect(await expectQuiet(folder, ['check', 'M.tla'], 12)).toContain(`* x[${terminalText(literal(text))}] =`);
@@ -191,7 +191,7 @@ describe('the commands', () => {
       await expectQuiet(folder, ['check', 'M.tla'], 12);
     }));
 
-  it('validate: processes, actions and variables', () =>
+  it('validate escapes hostile process, action and variable names', () =>
     property(async (text, folder) => {
       const lines = [
         { trace: 1, protocol: text, process: text, groups: [{}] },
@@ -218,18 +218,20 @@ export const m = anyBinding({
   source: () => ({ file: 'code.mjs', name: 'step' }),
 });`;
 
-  it.each(['return { n: 2 }', 'throw new Error(text)'])('conform and review: actions, keys and code that does %s', (wrong) =>
-    property(async (text, folder) => {
-      const code = (body: string): string => `export function step(text) { ${body}; }\n`;
-      const packaged = binding(text).replace(/'file:[^']*'/, "'lockstep-consensus/conformance'");
-      folder.write({ ...keyed(text, SET), 'binding.mjs': packaged, 'code.mjs': code('return { n: 1 }') });
-      for (const args of ['init', 'add --all', '-c user.name=A -c user.email=a@example.org commit --message Begin'])
-        execFileSync('git', args.split(' '), { cwd: folder.path, stdio: 'ignore' });
-      folder.write({ 'code.mjs': code(wrong) });
-      await expectQuiet(folder, ['review', 'HEAD', '--workers', '1', '--slips', '0', '--markdown', 'review.md'], 0);
-      expectQuietMarkdown(folder.read('review.md'));
-      folder.write({ 'binding.mjs': binding(text) });
-      await expectQuiet(folder, ['conform', './binding.mjs', '--workers', '1'], 20);
-    }),
+  it.each(['return { n: 2 }', 'throw new Error(text)'])(
+    'conform and review escape hostile action names and keys when the code runs `%s`',
+    (wrong) =>
+      property(async (text, folder) => {
+        const code = (body: string): string => `export function step(text) { ${body}; }\n`;
+        const packaged = binding(text).replace(/'file:[^']*'/, "'lockstep-consensus/conformance'");
+        folder.write({ ...keyed(text, SET), 'binding.mjs': packaged, 'code.mjs': code('return { n: 1 }') });
+        for (const args of ['init', 'add --all', '-c user.name=A -c user.email=a@example.org commit --message Begin'])
+          execFileSync('git', args.split(' '), { cwd: folder.path, stdio: 'ignore' });
+        folder.write({ 'code.mjs': code(wrong) });
+        await expectQuiet(folder, ['review', 'HEAD', '--workers', '1', '--slips', '0', '--markdown', 'review.md'], 0);
+        expectQuietMarkdown(folder.read('review.md'));
+        folder.write({ 'binding.mjs': binding(text) });
+        await expectQuiet(folder, ['conform', './binding.mjs', '--workers', '1'], 20);
+      }),
   );
 });

@@ -1,4 +1,4 @@
-/** GitHub's workflow commands: one line each, whatever stands in them, with the places; and the summary. */
+/** The GitHub reporter: workflow commands and the job summary. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { github, githubSummary } from '../../../../conformance/runner/report/github.ts';
@@ -10,7 +10,7 @@ interface Command {
   readonly message: string;
 }
 
-/** Reads workflow commands as the runner does. */
+/** Parses workflow commands as GitHub's runner does. */
 function commands(text: string): readonly Command[] {
   expect(text.endsWith('\n')).toBe(true);
   return text
@@ -28,13 +28,13 @@ function commands(text: string): readonly Command[] {
 }
 
 describe('workflow commands', () => {
-  it('are a notice of what was shown where all is well', () => {
+  it('a passing run prints a single notice with its claim', () => {
     expect(github(run([passed('A', 'one')], { claim: 'Proved: 100% of it.' }))).toBe(
       '::notice title=lockstep check::Proved: 100%25 of it.\n',
     );
   });
 
-  it('are an error at the first place of each problem and a notice at the others, and say nothing of a pass', () => {
+  it('a failure prints an error at its first location and notices at the others', () => {
     const places = [
       { file: 'src/a.ts', line: 3, role: 'code' },
       { file: 'M.tla', line: 7, column: 2, role: 'specification' },
@@ -55,12 +55,12 @@ describe('workflow commands', () => {
     ]);
   });
 
-  it('say once what several checks of a suite have in common', () => {
+  it('checks of one suite with the same problem share one annotation', () => {
     const found = commands(github(run([open('A', 'one'), open('A', 'two'), open('B', 'one')])));
     expect(found.map((c) => c.properties.title)).toEqual(['lockstep check: incomplete: A: one, two', 'lockstep check: incomplete: B: one']);
   });
 
-  it('are one line each and say the same whatever stands in them', () => {
+  it('special characters are escaped, so each annotation is one line and decodes unchanged', () => {
     const text = fc.string({ unit: fc.constantFrom('%', '\r', '\n', ':', ',', '::', '%0A', '%3A', '::error::', 'a', ' ') });
     fc.assert(
       fc.property(text, text, text, (name, message, file) => {
@@ -77,13 +77,13 @@ describe('workflow commands', () => {
 });
 
 describe('the summary', () => {
-  it('says passed only of a run without problems', () => {
+  it('the summary\'s heading says "passed" only if no check failed or was incomplete', () => {
     expect(githubSummary(run([passed('A', 'one')]))).toMatch(/^### lockstep check: passed\n/);
     expect(githubSummary(run([passed('A', 'one'), open('A', 'two')]))).toMatch(/^### lockstep check: incomplete\n/);
     expect(githubSummary(run([open('A', 'two'), failed('A', 'one')]))).toMatch(/^### lockstep check: failed\n/);
   });
 
-  it('is a table that no text of a check can break, with the report of each problem', () => {
+  it('the summary escapes Markdown and HTML in check names and details', () => {
     const text = githubSummary(run([failed('A', 'a|b\n<b>`*', { details: 'x = <<1>>\n\n</pre>' })]));
     expect(text).toContain('| A | a\\|b &lt;b&gt;\\`\\* | safety: Invariant Small is violated | 0.00 |');
     expect(text).toContain('x = &lt;&lt;1&gt;&gt;\n\n&lt;/pre&gt;</pre>\n</details>');

@@ -1,4 +1,4 @@
-/** JUnit XML: well-formed whatever stands in it, and each outcome as what it is. */
+/** The JUnit reporter writes well-formed XML for any text, with the right element for each outcome. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { junit } from '../../../../conformance/runner/report/junit.ts';
@@ -6,7 +6,7 @@ import { failed, open, passed, run } from './support.ts';
 import { elements, readXml } from './xml.ts';
 
 describe('a JUnit document', () => {
-  it('has a suite for each model and a case for each check', () => {
+  it('the report has a testsuite per model and a testcase per check', () => {
     const root = readXml(
       junit(
         run([
@@ -26,7 +26,7 @@ describe('a JUnit document', () => {
     expect(b?.attributes).toEqual({ name: 'B', tests: '2', failures: '1', errors: '0', skipped: '1', time: '0.000' });
     const [one, four, two, three] = elements(root, 'testcase');
     expect(one).toMatchObject({ attributes: { name: 'one', classname: 'A', time: '1.250' }, children: [] });
-    // What is incomplete is an error: neither a pass nor skipped.
+    // An incomplete check is an error, not a pass or a skip.
     expect(four?.children).toMatchObject([{ name: 'error', attributes: { type: 'incomplete', message: 'a limit' } }]);
     expect(two).toMatchObject({
       attributes: { file: 'spec/a b/M.tla', line: '7' },
@@ -41,13 +41,13 @@ describe('a JUnit document', () => {
     expect(three?.children).toMatchObject([{ name: 'skipped', attributes: { message: 'the search ended' } }]);
   });
 
-  it('has no dots in a class name, which readers would take for packages', () => {
+  it('replaces dots in class names, because JUnit viewers treat them as package separators', () => {
     const root = readXml(junit(run([passed('spec/M.v2.cfg', 'one')])));
     expect(elements(root, 'testcase')[0]?.attributes).toMatchObject({ classname: 'spec/M_v2_cfg' });
     expect(elements(root, 'testsuite')[0]?.attributes).toMatchObject({ name: 'spec/M.v2.cfg' });
   });
 
-  it('is well-formed with any text, and keeps all of it that XML can hold', () => {
+  it('the XML is well-formed for any text, and keeps every character that XML allows', () => {
     const allowed = (text: string): string =>
       [...text].filter((c) => /[\t\n\r\u0020-\uD7FF\uE000-\uFFFD\u{10000}-\u{10FFFF}]/u.test(c)).join('');
     const text = fc.oneof(
@@ -68,7 +68,7 @@ describe('a JUnit document', () => {
   });
 });
 
-describe('the reader of these tests', () => {
+describe("the tests' XML parser", () => {
   const head = '<?xml version="1.0" encoding="UTF-8"?>\n';
   const wrong = [
     '<a>',
@@ -83,7 +83,7 @@ describe('the reader of these tests', () => {
     '<a b=1/>',
     '<a><b></a></b>',
   ];
-  it.each(wrong)('refuses %j', (text) => {
+  it.each(wrong)("the tests' XML parser rejects the malformed document %j", (text) => {
     expect(() => readXml(`${head}${text}`)).toThrow();
   });
 });

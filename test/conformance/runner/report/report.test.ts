@@ -1,4 +1,4 @@
-/** Reports: the path, the difference down to the values, the places, and a trace that shows it again. */
+/** Divergence reports: the path, the differing values, the source locations, and a replayable trace. */
 import { describe, expect, test } from 'vitest';
 import { Heap, type Model } from '../../../../conformance/checker/index.ts';
 import { withProgram } from '../../../../conformance/checker/internal.ts';
@@ -52,7 +52,7 @@ describe('differences', () => {
       ['x[a1].log[2]: spec 2, code 3'],
     ],
     ['sequences', seqOf(h, one), seqOf(h, one, two), ['x[2]: spec nothing, code 2']],
-  ])('%s', (_, left, right, expected) => {
+  ])('lists the differences between two values: %s', (_, left, right, expected) => {
     expect(lines(h, left, right)).toEqual(expected);
     expect(differences(h, 'x', right, left)).toHaveLength(expected.length);
   });
@@ -64,7 +64,7 @@ function textOf(model: Model, divergence: Divergence): string {
 }
 
 describe('the report', () => {
-  test('another next state, in full', () => {
+  test('the report for differing next states shows the path, state, difference and source lines', () => {
     const model = toySpec();
     const plant: Plant = {
       next: (s, a) => (a.type === 'Announce' && s.count[a.n] === 2 ? { ...s, msgs: [...s.msgs, { from: a.n, value: 1 }] } : next(s, a)),
@@ -114,7 +114,7 @@ replay: lockstep conform
     ],
     ['no initial state', { init: [] }, /The state of the specification:\n {2}count = \(n1 :> 0 @@ n2 :> 0\)\n/],
   ];
-  test.each(cases)('%s', (_, plant, expected) => {
+  test.each(cases)('the divergence report shows the relevant values for: %s', (_, plant, expected) => {
     const model = toySpec();
     expect(textOf(model, divergenceIn(plant, model))).toMatch(expected);
   });
@@ -149,14 +149,14 @@ describe('the trace of a divergence', () => {
       },
     ],
   ];
-  test.each(plants)('is repeated by a replay: %s', (_, plant) => {
+  test.each(plants)("replaying a divergence's trace reproduces it: %s", (_, plant) => {
     const { divergence, result } = again(plant);
     expect(result.verdict).toBe('divergent');
     expect(result.divergence).toMatchObject({ kind: divergence.kind, message: divergence.message });
   });
 });
 
-test('a trace that fails says what the nearest step would have done', () => {
+test("a rejected trace's report compares its changes with the nearest valid step", () => {
   const model = toySpec();
   const { heap } = model;
   const state = (n: number, index: number): unknown => ({

@@ -1,4 +1,4 @@
-/** SARIF 2.1.0: what the schema requires and code scanning needs, and that a run without an answer never reads as a success. */
+/** The SARIF 2.1.0 reporter meets the requirements of the schema and of code scanning. A run without a verdict is never a success. */
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { describe, expect, it } from 'vitest';
@@ -45,7 +45,7 @@ interface Document {
   }[];
 }
 
-/** Reads a document, and holds it to what the schema requires of every document. */
+/** Parses a report, and checks the fields that the schema requires. */
 function read(text: string): Document['runs'][number] {
   const document: Document = JSON.parse(text);
   expect(document.version).toBe('2.1.0');
@@ -58,7 +58,7 @@ function read(text: string): Document['runs'][number] {
     expect(one.tool.driver.rules[result.ruleIndex]?.id).toBe(result.ruleId);
     expect(result.message.text).not.toBe('');
     const flow = (result.codeFlows ?? []).flatMap((f) => f.threadFlows.flatMap((t) => t.locations.map((l) => l.location)));
-    // GitHub's code scanning requires a place of every location, those of steps included.
+    // GitHub's code scanning requires a physicalLocation in every location, including steps.
     for (const { physicalLocation } of [...result.locations, ...(result.relatedLocations ?? []), ...flow]) {
       if (physicalLocation === undefined) throw new Error(`a location has no place: ${result.message.text}`);
       const { artifactLocation, region } = physicalLocation;
@@ -72,14 +72,14 @@ function read(text: string): Document['runs'][number] {
 }
 
 describe('a SARIF document', () => {
-  it('has no result and a success where all is well', () => {
+  it('a passing run has no results and a successful invocation', () => {
     const { results, invocations, tool } = read(sarif(run([passed('A', 'one')])));
     expect(results).toEqual([]);
     expect(invocations).toMatchObject([{ executionSuccessful: true, exitCode: 0, toolExecutionNotifications: [] }]);
     expect(tool.driver).toMatchObject({ name: 'lockstep', version: '1.2.3' });
   });
 
-  it('has a result for each problem, at its place, with the way there', () => {
+  it('a violation becomes a result with its location and its trace as a code flow', () => {
     const { results, invocations } = read(sarif(run([failed('A', 'one')], { exitCode: 12 })));
     const file = { artifactLocation: { uri: 'spec/a%20b/M.tla', uriBaseId: '%SRCROOT%' } };
     expect(results).toMatchObject([
@@ -102,13 +102,13 @@ describe('a SARIF document', () => {
       },
     ]);
     const [, up] = results[0]?.codeFlows?.[0]?.threadFlows[0]?.locations ?? [];
-    // A step whose action has no place of its own points to the file of the result.
+    // A step without a location points to the result's file.
     expect(up?.location.physicalLocation).toMatchObject({ ...file, region: { startLine: 1 } });
-    // The run did what it was to do: it found something.
+    // Finding a violation counts as a successful execution.
     expect(invocations).toMatchObject([{ executionSuccessful: true, exitCode: 12 }]);
   });
 
-  it('has both places of a divergence, and files elsewhere in full', () => {
+  it('a divergence has both locations, with an absolute URI for a file outside the project', () => {
     const outside = resolve('/elsewhere/a b.ts');
     const places = [
       { file: outside, line: 3, role: 'code' },
@@ -122,7 +122,7 @@ describe('a SARIF document', () => {
   });
 
   it.each(['incomplete', 'parse', 'config', 'evaluation', 'unsupported', 'usage', 'engine', 'internal'] as const)(
-    'is no success of a run that ended with: %s',
+    'the invocation is unsuccessful after a problem of kind "%s"',
     (rule) => {
       const of = (places: readonly { readonly file: string }[]): Document['runs'][number] =>
         read(sarif(run([passed('A', 'one'), open('A', 'two', { rule, places })])));
@@ -130,18 +130,18 @@ describe('a SARIF document', () => {
         expect(of(places).invocations).toMatchObject([
           { executionSuccessful: false, toolExecutionNotifications: [{ associatedRule: { id: rule } }] },
         ]);
-      // A result without a place is refused by code scanning, with all the others.
+      // Code scanning rejects the whole upload if one result has no location.
       expect(of([]).results).toEqual([]);
       const ofTheRun = rule === 'usage' || rule === 'engine' || rule === 'internal';
       expect(of([{ file: 'M.tla' }]).results.map((r) => r.ruleId)).toEqual(ofTheRun ? [] : [rule]);
     },
   );
 
-  it('keeps a violation even where no place of it is known', () => {
+  it('keeps a violation even if its location is unknown', () => {
     expect(read(sarif(run([failed('A', 'one', { places: [] })]))).results).toMatchObject([{ ruleId: 'safety', locations: [] }]);
   });
 
-  it('knows a problem again when lines move and values change, and tells problems apart', () => {
+  it("a result's fingerprint depends on its check and rule, not on its line or message", () => {
     const fingerprint = (...args: Parameters<typeof failed>): unknown =>
       read(sarif(run([failed(...args)]))).results[0]?.partialFingerprints['primaryLocationLineHash'];
     const one = fingerprint('A', 'one');

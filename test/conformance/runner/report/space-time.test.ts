@@ -20,7 +20,7 @@ const message = (type: string, to: number): number => recOf(h, { type: h.str(typ
 const action = (name: string, ...values: readonly number[]) => ({ name, parameters: values.map((value, i) => ({ name: `p${i}`, value })) });
 const moment = (label: string, of: ReturnType<typeof action> | undefined, values: readonly number[]) => ({ label, action: of, values });
 
-test('a message leads from the step that sent it to the one that took it from the network', () => {
+test("a message's arrow goes from the sending step to the receiving step", () => {
   const ping = message('Ping', b);
   const way = spaceTime(
     h,
@@ -38,7 +38,7 @@ test('a message leads from the step that sent it to the one that took it from th
   expect(way.messages).toEqual([{ from: 0, to: 2, text: 'Ping' }]);
 });
 
-test('a message that is lost, or taken by somebody else, was not received', () => {
+test('a message removed by a process other than its recipient gets no arrow', () => {
   const ping = message('Ping', b);
   const way = spaceTime(
     h,
@@ -53,7 +53,7 @@ test('a message that is lost, or taken by somebody else, was not received', () =
   expect(way.messages).toEqual([]);
 });
 
-test('where the network keeps messages, the step has to name the sender and the type, and only one may fit', () => {
+test('if messages stay in the network, a step gets an arrow only if it identifies exactly one', () => {
   const [ping, other] = [message('Ping', b), recOf(h, { type: h.str('Ping'), to: b, n: h.int(2) })];
   const path = (kept: readonly number[], ...handle: readonly number[]) =>
     spaceTime(
@@ -70,7 +70,7 @@ test('where the network keeps messages, the step has to name the sender and the 
   expect(path([ping, other], b, a)).toEqual([]);
 });
 
-test('without processes there are steps alone', () => {
+test('a specification without processes gives a diagram with steps but no lanes', () => {
   const one = (n: number): readonly number[] => [h.int(n)];
   const way = spaceTime(h, ['x'], [moment('initial state', undefined, one(0)), moment('Add(1)', action('Add', h.int(1)), one(1))]);
   expect(way).toEqual({ lanes: [], steps: [{ label: 'Add(1)', lane: undefined, changes: ['x: 0 -> 1'] }], messages: [] });

@@ -1,4 +1,4 @@
-/** Runs as reporters get them. */
+/** Builders of runs and findings for the reporters' tests. */
 import type { Finding, Problem, Run } from '../../../../conformance/runner/report/finding.ts';
 
 export function run(findings: readonly Finding[], what: Partial<Run> = {}): Run {

@@ -1,4 +1,4 @@
-/** A strict reader of the part of XML 1.0 that JUnit files use: it refuses everything that a real one refuses, and more. */
+/** A strict parser for the subset of XML 1.0 that JUnit files use. */
 
 export interface Element {
   readonly name: string;

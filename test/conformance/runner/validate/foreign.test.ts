@@ -1,9 +1,9 @@
-/** Logs of other implementations: they are explained, and a changed number is found where it stands. */
+/** Logs of other Raft implementations are accepted, and an altered value is reported at its line. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { type Validate, validatorOf } from './foreign-validator.ts';
 
-/** A log of a run of ours, and the specification that it is held against. */
+/** A recorded log and its validator. */
 interface Case {
   readonly lines: readonly string[];
   readonly validated: Validate;
@@ -16,7 +16,7 @@ function caseOf(format: string): Case {
   return { lines, validated: validatorOf(format, lines) };
 }
 
-/** Changes the last line that has these texts, and says in which one the explanation ends. */
+/** Edits the last line that contains all `texts`. Returns its number and the number of the rejected line. */
 function foundAfter({ lines, validated }: Case, texts: readonly string[], from: string, to: string): readonly [number, number | undefined] {
   const n = lines.findLastIndex((line) => [...texts, from].every((text) => line.includes(text)));
   const line = lines[n] ?? '';
@@ -27,7 +27,7 @@ function foundAfter({ lines, validated }: Case, texts: readonly string[], from: 
 describe('a log of etcd-io/raft, with a lost entry, a snapshot, and a transfer in a joint configuration', () => {
   const one = caseOf('etcd');
 
-  it('is explained', () => {
+  it('accepts the recorded etcd log', () => {
     expect(one.validated(one.lines)).toMatchObject({ verdict: 'explained', at: undefined });
   });
 
@@ -38,23 +38,23 @@ describe('a log of etcd-io/raft, with a lost entry, a snapshot, and a transfer i
     ['the length of a log', ['"SendAppendEntriesResponse"'], '"log":7', '"log":8'],
     ['the index of a request', ['"SendAppendEntriesRequest"', '"MsgApp"', '"entries":1'], '"index":6', '"index":7'],
     ['the term of an entry', ['"SendAppendEntriesRequest"', '"MsgApp"'], '"logTerm":3', '"logTerm":2'],
-    ['what a response confirms', ['"SendAppendEntriesResponse"', '"from":"3"'], '"index":7', '"index":6'],
-    ['what a refusal proposes', ['"SendAppendEntriesResponse"', '"reject":true'], '"rejectHint":0', '"rejectHint":1'],
+    ['the index of a response', ['"SendAppendEntriesResponse"', '"from":"3"'], '"index":7', '"index":6'],
+    ['the rejection hint', ['"SendAppendEntriesResponse"', '"reject":true'], '"rejectHint":0', '"rejectHint":1'],
     ['the index of a snapshot', ['"ReceiveAppendEntriesRequest"', '"MsgSnap"'], '"entries":5', '"entries":9'],
     ['a vote that is refused', ['"SendRequestVoteResponse"', '"from":"3"'], '"reject":false', '"reject":true'],
     ['the voters', ['"ApplyConfChange"'], '"newconf":["2","3","4"]', '"newconf":["1","3","4"]'],
-    ['who is in a majority', ['"BecomeLeader"'], '"conf":[["2","3","4"]', '"conf":[["1","2","3","4"]'],
-  ])('finds another number: %s', (_, texts, from, to) => {
+    ["the new leader's configuration", ['"BecomeLeader"'], '"conf":[["2","3","4"]', '"conf":[["1","2","3","4"]'],
+  ])('rejects an etcd log at the line with an altered field: %s', (_, texts, from, to) => {
     const [changed, found] = foundAfter(one, texts, from, to);
     expect(found).toBe(changed);
   });
 
-  it('finds a snapshot with another committed index when the follower installs it', () => {
+  it('detects a wrong snapshot index when the follower installs the snapshot', () => {
     const [changed, found] = foundAfter(one, ['"ReceiveAppendEntriesRequest"', '"MsgSnap"'], '"entries":5', '"entries":4');
     expect(found).toBe(changed + 1);
   });
 
-  it('finds a message that nobody has sent', () => {
+  it('rejects a log that receives a message that was never sent', () => {
     const changed = one.lines.filter((line) => !(line.includes('"SendAppendEntriesRequest"') && line.includes('"MsgApp"')));
     expect(one.validated(changed).at?.message).toMatch(/^no server sent this message: /);
   });
@@ -65,7 +65,7 @@ it.each([
   ['etcd', 'Tick', () => '{"event":{"name":"Tick"}}'],
   ['ccf', 'bootstrap', (line: string) => line.replace(/"function":"\w+"/, '"function":"bootstrap"')],
   ['ccf', 'step_down', () => '{"msg":{"function":"step_down"}}'],
-])('names an event of %s that it does not know, and does not blame the server: %s', (format, event, changed) => {
+])('an unknown event in a log of %s makes the result incomplete: %s', (format, event, changed) => {
   const { lines, validated } = caseOf(format);
   expect(validated(lines.map((line, n) => (n === 2 ? changed(line) : line)))).toMatchObject({
     verdict: 'incomplete',
@@ -77,7 +77,7 @@ it.each([
 describe('a log of CCF, with two leaders', () => {
   const one = caseOf('ccf');
 
-  it('is explained', () => {
+  it('accepts the recorded CCF log', () => {
     expect(one.validated(one.lines)).toMatchObject({ verdict: 'explained', at: undefined });
   });
 
@@ -87,7 +87,7 @@ describe('a log of CCF, with two leaders', () => {
     ['the length of a log', ['"send_append_entries_response"'], '"last_idx":4', '"last_idx":3'],
     ['the index of a request', ['"send_append_entries"'], '"prev_idx":4', '"prev_idx":3'],
     ['a vote', ['"recv_request_vote_response"'], '"vote_granted":true', '"vote_granted":false'],
-  ])('finds another number: %s', (_, texts, from, to) => {
+  ])('rejects a CCF log at the line with an altered field: %s', (_, texts, from, to) => {
     const [changed, found] = foundAfter(one, texts, from, to);
     expect(found).toBe(changed);
   });

@@ -1,4 +1,4 @@
-/** What must not pass: faults that are planted in the logs of a run that is explained, early on, and late where little is remembered. */
+/** Faults planted in valid logs must be found, both early and after the validator has discarded old data. */
 import { beforeAll, describe, expect, it } from 'vitest';
 import { findSpec } from '../../../../conformance/runner/project/spec-files.ts';
 import { ProcessLog } from '../../../../conformance/runner/validate/log.ts';
@@ -13,19 +13,19 @@ type Line = Record<string, unknown> & { seen: Record<string, unknown> };
 let logs: Logs;
 let spec: Specification;
 
-/** Where faults are planted: in the first line that can have them; or in the last one, when the memory was cleaned several times before. */
+/** Whether faults go into the last suitable line, after several garbage collections, instead of the first. */
 let isLate = false;
 
-/** So little that a run of a few thousand lines comes to it. */
+/** Limits that a run of a few thousand lines reaches. */
 const LITTLE: Partial<Limits> = { garbage: 5000, messages: 300 };
 
 function validated(some: Logs, limits: Partial<Limits> = isLate ? LITTLE : {}): ValidationResult {
   const sources = [...some].map(([name, lines]) => new ProcessLog({ name, lines }, 0));
-  // Values that are known from another run are no new ones.
+  // A late run needs a fresh heap, because values from earlier runs do not count towards the limit.
   return new Validator(isLate ? spec.renewed() : spec, sources, 0, limits).run();
 }
 
-/** Changes a line of which `test` holds. @returns the logs, and `file:line` of what was changed */
+/** Changes a line that satisfies `test`. Returns the new logs and the changed `file:line`. */
 function planted(test: (line: Line) => boolean, change: (line: Line) => readonly Line[]): readonly [Logs, string] {
   for (const [name, lines] of isLate ? [...logs].reverse() : logs) {
     // At the very end a message may be missing because the log of its sender has ended.
@@ -69,11 +69,11 @@ describe.each([
     isLate = late;
   });
 
-  it('none: the run is explained', () => {
+  it('accepts the unmodified logs', () => {
     expect(validated(logs)).toMatchObject({ verdict: 'explained', at: undefined });
   });
 
-  it('another term', () => {
+  it('rejects a candidate that logs a wrong term', () => {
     const { at } = expectUnexplained(
       planted(({ action }) => action === 'BecomeCandidate', withSeen({ currentTerm: 700 })),
       /disagree on currentTerm/,
@@ -81,7 +81,7 @@ describe.each([
     expect(at?.differences).toEqual([{ variable: 'currentTerm', log: 700, spec: expect.stringMatching(/^\d\d?$/) }]);
   });
 
-  it('a vote that is not shown', () => {
+  it('rejects a granted vote that does not update votedFor', () => {
     expectUnexplained(
       planted(
         ({ action, seen }) => action === 'HandleRequestVoteRequest' && 'votedFor' in seen,
@@ -91,7 +91,7 @@ describe.each([
     );
   });
 
-  it('a line that is lost in the middle', () => {
+  it('rejects a log with a missing AppendEntries line', () => {
     const isLost = ({ action, seen }: Line): boolean => action === 'HandleAppendEntriesRequest' && 'lastIndex' in seen;
     expectUnexplained(
       planted(isLost, () => []),
@@ -100,16 +100,16 @@ describe.each([
     );
   });
 
-  it('a leader that nobody has elected', () => {
+  it('rejects a server that becomes leader without a quorum', () => {
     const elected = (line: Line): readonly Line[] => [line, { g: 0, turn: line.turn, action: 'BecomeLeader', seen: { state: 'Leader' } }];
-    // Who is left as the only voter is elected at once: it had the votes before it stood.
+    // Avoids a sole voter, which could legitimately become leader at once.
     const [some] = planted(({ action, seen }) => action === 'BecomeCandidate' && 'votesGranted' in seen, elected);
     const { at } = expectUnexplained([some, ''], /not allow this action/, false);
     expect(at?.guards.map(({ text }) => text)).toEqual(['IsQuorum(S, config.voters)']);
     expect(at?.guards[0]?.at).toMatch(/^spec\/raft\/Raft\.tla:\d+:\d+$/);
   });
 
-  it('a read by a lease that is over', () => {
+  it('rejects a lease read after the lease has expired', () => {
     const seen = { promise: 0, lease: { left: 0, claim: 0, yielded: false } };
     const late = (line: Line): readonly Line[] => [{ g: 0, turn: line.turn, action: 'Elapse', d: 100_000, seen }, line];
     const [some] = planted(({ action }) => action === 'LeaseRead', late);
@@ -117,14 +117,14 @@ describe.each([
     expect(at?.guards.map(({ text }) => text)).toEqual(['lease[i].left > 0']);
   });
 
-  it('an entry that is committed before a majority has it', () => {
+  it('rejects a commit before a majority has the entry', () => {
     const early = (line: Line): readonly Line[] => [line, { g: 0, turn: line.turn, action: 'AdvanceCommitIndex', seen: {} }];
     const [some] = planted(({ action }) => action === 'ClientRequest', early);
     const { at } = expectUnexplained([some, ''], /not allow this action/, false);
     expect(at?.guards.map(({ text }) => text)).toEqual(['Committable(i) # {}']);
   });
 
-  it('a message that is ignored, a timer without effect, a majority that is not noticed', () => {
+  it('rejects a server that ignores a message, a timeout or a committable entry', () => {
     const ignored = (action: string, variable: string): readonly [Logs, string] =>
       planted(
         (line) => line.action === action && variable in line.seen,
@@ -140,7 +140,7 @@ describe.each([
     }
   });
 
-  it('lines that have changed places', () => {
+  it('rejects a commit that is swapped with the previous log line', () => {
     const isCommit = (text: string): boolean => text.includes('"AdvanceCommitIndex","seen":{"commitIndex"');
     const [name, lines] = [...logs].find(([, texts]) => texts.some(isCommit)) ?? ['', []];
     const n = lines.findIndex(isCommit);
@@ -148,8 +148,8 @@ describe.each([
     expectUnexplained([new Map([...logs, [name, swapped]]), `${name}:${n}`], /not allow this action/);
   });
 
-  // Its sender may wait for the answer: then it is not its line that is wrong.
-  it.each(['leaderCommit', 'round', 'prevLogTerm'])('a message that nobody has sent, with another %s', (field) => {
+  // The sender may be waiting for the reply, but the receiver's line must get the blame.
+  it.each(['leaderCommit', 'round', 'prevLogTerm'])('rejects a received message whose %s differs from the sent message', (field) => {
     const other = (line: Line): readonly Line[] => [{ ...line, m: { ...Object(line.m), [field]: 9999 } }];
     expectUnexplained(
       planted(({ action }) => action === 'HandleAppendEntriesRequest', other),
@@ -157,7 +157,7 @@ describe.each([
     );
   });
 
-  it('a disk that has forgotten a vote, or changed an entry in the middle of the log', () => {
+  it('rejects a restart that loses a vote or changes a log entry', () => {
     const isLater = ({ action, seen }: Line): boolean => action === 'Restart' && seen.votedFor !== 'Nil';
     expectUnexplained(planted(isLater, withSeen({ votedFor: 'Nil' })), /disagree on votedFor/);
     const hasLog = ({ action, disk }: Line): boolean => action === 'Restart' && Object(disk).log?.length > 2;
@@ -168,7 +168,7 @@ describe.each([
     expectUnexplained(planted(hasLog, copied), /disagree on (lastIndex, )?log after/);
   });
 
-  it('an entry that has another value on one server', () => {
+  it('rejects a received entry whose value differs from the sent entry', () => {
     const hasEntries = ({ m }: Line): boolean => Object(m).entries?.[0]?.type === 'value';
     const other = (line: Line): readonly Line[] => {
       const m = Object(line.m);
@@ -178,7 +178,7 @@ describe.each([
   });
 });
 
-describe('a limit that is reached', () => {
+describe('memory limits', () => {
   beforeAll(() => {
     isLate = true;
   });
@@ -186,7 +186,7 @@ describe('a limit that is reached', () => {
   it.each([
     [{ values: 1 }, /has more than 1 values/],
     [{ messages: 0 }, /^n\d:\d+ handles a message that may have been sent too long ago/],
-  ])('makes the verdict incomplete: %j', (limit, message) => {
+  ])('the verdict is incomplete when the validator reaches the limit %j', (limit, message) => {
     const result = validated(logs, { ...LITTLE, ...limit });
     expect(result).toMatchObject({ verdict: 'incomplete', message: expect.stringMatching(message), at: undefined });
   });

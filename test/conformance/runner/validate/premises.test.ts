@@ -1,6 +1,6 @@
 /**
- * What ADR 0017 relies on, read off the specifications: an action takes messages out of `msgs` by \E alone and only ever adds to it, and never asks
- * for something that is not there. So what is possible with one of the messages is possible with all of them, and stays possible.
+ * Checks the premise of ADR 0017: actions read `msgs` only with \E, never test for an absent message, and only add messages. More messages therefore
+ * never disable a step.
  */
 import { describe, expect, it } from 'vitest';
 import { loadModule } from '../../../../conformance/checker/index.ts';
@@ -10,7 +10,7 @@ import { findModule } from '../../../../conformance/runner/project/spec-files.ts
 const isMsgs = (x: X | undefined): boolean => x?.k === 'ref' && x.sym.k === 'var' && x.sym.name === 'msgs';
 const isNext = (x: X | undefined): boolean => x?.k === 'prim' && x.op === "'" && isMsgs(x.args[0]);
 
-/** The places at which a formula, with all that it calls, uses `msgs` in another way. */
+/** The locations where a formula, or a definition that it calls, uses `msgs` in any other way. */
 function misuses(x: X, positive: boolean, open: ReadonlySet<OpSym> = new Set()): readonly string[] {
   const place = `${x.loc.line}:${x.loc.col}`;
   if (isMsgs(x) || isNext(x)) return [place];
@@ -54,15 +54,18 @@ function definition(path: string, name: string, change: (text: string) => string
 }
 
 describe('the premises of validation', () => {
-  it.each(['spec/raft/Raft.tla', 'spec/pull-raft/PullRaft.tla', 'spec/multi-paxos/MultiPaxos.tla'])('hold in %s', (path) => {
-    expect(misuses(definition(path, 'Next'), true)).toEqual([]);
-  });
+  it.each(['spec/raft/Raft.tla', 'spec/pull-raft/PullRaft.tla', 'spec/multi-paxos/MultiPaxos.tla'])(
+    'actions in %s only add messages or test that a message exists',
+    (path) => {
+      expect(misuses(definition(path, 'Next'), true)).toEqual([]);
+    },
+  );
 
   it.each([
     ['asks whether a message is missing', '/\\ transferee[i] = Nil\n    /\\ LastIndex(i) < MaxIndex', '/\\ ~ \\E m \\in msgs : m.to = i'],
     ['counts messages', '/\\ transferee[i] = Nil\n    /\\ LastIndex(i) < MaxIndex', '/\\ Cardinality(msgs) < 3'],
     ['removes a message', "Send(m) == msgs' = msgs \\cup {m}", "Send(m) == msgs' = msgs \\ {m}"],
-  ])('do not hold of an action that %s', (_, find, replace) => {
+  ])('the check for monotonic use of msgs flags an action that %s', (_, find, replace) => {
     const change = (text: string): string => {
       expect(text).toContain(find);
       return text.replace(find, () => replace);

@@ -1,4 +1,4 @@
-/** What makes validation fast changes nothing: the same logs are explained by the definitions that the configurations replace. */
+/** The optimized definitions in the trace configurations accept the same logs as the original definitions. */
 import { describe, expect, it } from 'vitest';
 import { traceSpecifications } from '../../../../conformance/bindings/traces.ts';
 import { findSpec } from '../../../../conformance/runner/project/spec-files.ts';
@@ -9,7 +9,7 @@ import { type Limits, Validator } from '../../../../conformance/runner/validate/
 import { PROTOCOLS } from '../../../../src/replica/protocols/index.ts';
 import { EVENTFUL, type Logs, tracedRun } from './traced-run.ts';
 
-/** What the configurations replace, but for the bounds of models, which a running server has none of. */
+/** Matches the optimizing overrides. The overrides of model bounds stay, because real servers are unbounded. */
 const REPLACED = /^ +(Committable|CommittedBy|Votes|Put|Learned|DecidedByVoters|Electorates|LastAgain) <- .*\n/gm;
 
 function validated(logs: Logs, files: SpecificationFiles, limits: Partial<Limits> = {}): ValidationResult {
@@ -20,7 +20,7 @@ function validated(logs: Logs, files: SpecificationFiles, limits: Partial<Limits
 describe.each(PROTOCOLS)('logs of %s', (protocol) => {
   const files = findSpec(process.cwd(), traceSpecifications[protocol] ?? '', {});
 
-  it('are explained by the definitions of the specification, too', async () => {
+  it('validation gives the same result with and without the optimized definitions', async () => {
     const logs = await tracedRun({ protocol, seed: 2, steps: 200 });
     const plain = { ...files, config: { ...files.config, text: files.config.text.replace(REPLACED, '') } };
     expect(plain.config.text).not.toBe(files.config.text);
@@ -30,7 +30,7 @@ describe.each(PROTOCOLS)('logs of %s', (protocol) => {
     expect(results[0]?.events).toBeGreaterThan(300);
   });
 
-  it('are explained where what is of no use any more is dropped again and again', async () => {
+  it('valid logs still pass with frequent garbage collection of old values and messages', async () => {
     const logs = await tracedRun({ protocol, seed: 2, steps: 1000, mix: EVENTFUL });
     expect([...logs.values()].flat().filter((line) => line.includes('"TakeSnapshot"')).length).toBeGreaterThan(20);
     expect(validated(logs, files, { garbage: 3000, messages: 300 })).toMatchObject({ verdict: 'explained', at: undefined });

@@ -1,4 +1,4 @@
-/** Simulated servers that write trace logs: what `lockstep validate` is given. */
+/** Runs simulated servers to produce trace logs for `lockstep validate`. */
 import { type Mix, mixOf } from '../../../../conformance/clusters/simulation/mix.ts';
 import { type RunOptions, simulate } from '../../../../conformance/clusters/simulation/run.ts';
 import { planOf } from '../../../../src/node/server/simulation/faults.ts';
@@ -14,7 +14,7 @@ export async function tracedRun(options: Pick<RunOptions, 'protocol' | 'seed' | 
     ...options,
     nodes: 3,
     groups: 1,
-    // No trace specification allows a disk to go back.
+    // No trace specification allows a disk to revert to an older state.
     without: ['old-folder'],
     trace: (server, text) => {
       if (!logs.has(server)) logs.set(server, []);

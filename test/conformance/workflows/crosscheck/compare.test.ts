@@ -13,7 +13,6 @@ interface Said {
   readonly workers?: number;
 }
 
-/** Compares what the engines say. */
 function comparison({ record, workers = 1, ...said }: Said): Comparison {
   const outcomes = Object.fromEntries(
     ENGINE_NAMES.flatMap((name): (readonly [string, Outcome])[] => {
@@ -24,7 +23,7 @@ function comparison({ record, workers = 1, ...said }: Said): Comparison {
   return compare(outcomes, record, { workers });
 }
 
-/** The fields that differ, with what is said of them. */
+/** The differing fields, with each engine's value. */
 const differences = (said: Said) => comparison(said).differences.map(({ field, values }) => [field, values]);
 
 const error = (errorClass: 'parse' | 'evaluation' | 'unsupported'): Words => ({
@@ -36,26 +35,29 @@ const error = (errorClass: 'parse' | 'evaluation' | 'unsupported'): Words => ({
   depth: undefined,
 });
 
-describe('two engines that search everything', () => {
-  it('agree on a model that is whole, and on a violation', () => {
+describe('two exhaustive engines', () => {
+  it('engines agree if they report the same success, violation or parse error', () => {
     for (const words of [{}, violation, error('parse')]) {
       expect(comparison({ embedded: words, tlc: words })).toEqual({ verdict: 'agree', differences: [], compared: ['embedded', 'tlc'] });
     }
   });
 
-  it.each(['generated', 'distinct', 'depth'] as const)('disagree on %s, of a whole model and at a violation', (field) => {
-    for (const words of [{}, violation]) {
-      const values = { embedded: answer('embedded', words)[field], tlc: 3 };
-      expect(comparison({ embedded: words, tlc: { ...words, [field]: 3 } })).toMatchObject({
-        verdict: 'disagree',
-        differences: [{ field, values }],
-      });
-      // What one of them does not tell is not compared.
-      expect(comparison({ embedded: words, tlc: { ...words, [field]: undefined } }).verdict).toBe('agree');
-    }
-  });
+  it.each(['generated', 'distinct', 'depth'] as const)(
+    'engines disagree if their "%s" counts differ, with or without a violation',
+    (field) => {
+      for (const words of [{}, violation]) {
+        const values = { embedded: answer('embedded', words)[field], tlc: 3 };
+        expect(comparison({ embedded: words, tlc: { ...words, [field]: 3 } })).toMatchObject({
+          verdict: 'disagree',
+          differences: [{ field, values }],
+        });
+        // A count that one engine does not report is not compared.
+        expect(comparison({ embedded: words, tlc: { ...words, [field]: undefined } }).verdict).toBe('agree');
+      }
+    },
+  );
 
-  it('disagree on the verdict, and then their numbers have nothing to do with each other', () => {
+  it('if verdicts differ, only the verdict is reported and counts are ignored', () => {
     expect(differences({ embedded: {}, tlc: violation })).toEqual([['verdict', { embedded: 'ok', tlc: 'safety' }]]);
     expect(differences({ embedded: violation, tlc: { ...violation, verdict: 'deadlock' } })).toEqual([
       ['verdict', { embedded: 'safety', tlc: 'deadlock' }],
@@ -67,7 +69,7 @@ describe('two engines that search everything', () => {
     expect(differences({ embedded: { ...violation, verdict: 'assumption' }, tlc: {} })).toHaveLength(1);
   });
 
-  it('disagree on the property, and on the length of the counterexample', () => {
+  it("engines disagree if the violated property or the counterexample's length differs", () => {
     expect(differences({ embedded: violation, tlc: { ...violation, property: 'Other' } })).toEqual([
       ['property', { embedded: 'Inv', tlc: 'Other' }],
     ]);
@@ -75,13 +77,13 @@ describe('two engines that search everything', () => {
     expect(comparison({ embedded: violation, tlc: { ...violation, property: undefined } }).verdict).toBe('agree');
   });
 
-  it('at a violation of liveness are compared in verdict and property', () => {
+  it('liveness violations are compared only by verdict and property', () => {
     const lasso: Words = { ...violation, verdict: 'liveness' };
     expect(differences({ embedded: lasso, tlc: { ...lasso, generated: 1, distinct: 2, depth: 3, states: 9 } })).toEqual([]);
     expect(differences({ embedded: lasso, tlc: { ...lasso, property: 'Other' } })).toHaveLength(1);
   });
 
-  it('with several threads are compared in what is determined', () => {
+  it('multi-threaded runs are compared only on their deterministic results', () => {
     const workers = 2;
     const other: Words = { ...violation, verdict: 'deadlock', property: 'Other', generated: 1, distinct: 2, depth: 3, states: 9 };
     expect(comparison({ embedded: violation, tlc: other, workers })).toMatchObject({ verdict: 'agree', compared: ['embedded', 'tlc'] });
@@ -92,20 +94,20 @@ describe('two engines that search everything', () => {
   });
 });
 
-describe('nothing is taken for agreement', () => {
+describe('incomplete comparisons', () => {
   it.each([
     ['one engine', { embedded: {} }],
     ['one engine and the record', { embedded: {}, record: { verdict: 'ok' } }],
     ['a limit that was reached', { embedded: {}, tlc: { verdict: 'incomplete', complete: false } }],
     ['a search that says ok and is not complete', { embedded: {}, tlc: { complete: false } }],
-    ['a model that one of them cannot do', { embedded: {}, tlc: error('unsupported') }],
+    ['a model that one engine does not support', { embedded: {}, tlc: error('unsupported') }],
     ['a bounded search without a bound', { embedded: {}, apalache: {} }],
     ['a bounded engine that refuses the model', { embedded: {}, apalache: error('parse') }],
-  ] as const)('%s', (_, said: Said) => {
+  ] as const)('the comparison is incomplete with %s', (_, said: Said) => {
     expect(comparison(said)).toEqual({ verdict: 'incomplete', differences: [], compared: [] });
   });
 
-  it('an engine that failed, whatever the others say', () => {
+  it('the comparison is incomplete if one engine crashed, even if the others agree', () => {
     const outcomes = {
       embedded: outcomeOf(answer('embedded'), fake('embedded').capabilities),
       tlc: outcomeOf(answer('tlc'), fake('tlc').capabilities),
@@ -115,10 +117,10 @@ describe('nothing is taken for agreement', () => {
   });
 });
 
-describe('the record', () => {
+describe('the recorded result', () => {
   const record: Expected = { verdict: 'safety', property: 'Inv', generated: 50, distinct: 20, depth: 4, trace: 4 };
 
-  it('agrees', () => {
+  it('passes if both engines match the recorded result', () => {
     expect(comparison({ embedded: violation, tlc: violation, record }).verdict).toBe('agree');
   });
 
@@ -129,11 +131,11 @@ describe('the record', () => {
     ['distinct', { distinct: 21 }],
     ['depth', { depth: 5 }],
     ['trace', { trace: 5 }],
-  ] as const)('says something else of: %s', (field, changed) => {
+  ] as const)('reports a disagreement if the recorded result differs in "%s"', (field, changed) => {
     const result = comparison({ embedded: violation, tlc: violation, record: { ...record, ...changed } });
     expect(result.verdict).toBe('disagree');
     expect(result.differences.map((d) => d.field)).toEqual([field]);
-    // Also where there is nothing else to compare with.
+    // The recorded result is also compared with a single engine.
     expect(comparison({ embedded: violation, record: { ...record, ...changed } }).verdict).toBe('disagree');
   });
 });
@@ -141,11 +143,11 @@ describe('the record', () => {
 describe('a bounded engine', () => {
   const within = (bound: number): Words => ({ bound, generated: undefined, distinct: undefined, depth: bound });
 
-  it('agrees with a whole model within its bound', () => {
+  it('a bounded pass agrees with an exhaustive pass', () => {
     expect(comparison({ embedded: {}, apalache: within(5) })).toMatchObject({ verdict: 'agree', compared: ['embedded', 'apalache'] });
   });
 
-  it('contradicts a violation that is no longer than its bound', () => {
+  it('a bounded pass disagrees with a violation only if the violation is within the bound', () => {
     // Four states are three steps.
     expect(differences({ embedded: violation, apalache: within(3) })).toEqual([
       ['verdict', { apalache: 'ok within 3 steps', embedded: 'safety after 3 steps' }],
@@ -154,7 +156,7 @@ describe('a bounded engine', () => {
     expect(comparison({ embedded: { ...violation, trace: undefined }, apalache: within(9) }).verdict).toBe('incomplete');
   });
 
-  it('contradicts those that find nothing, each of them', () => {
+  it("a bounded engine's violation disagrees with each engine that found none", () => {
     expect(differences({ embedded: {}, tlc: {}, apalache: violation })).toEqual([
       ['verdict', { apalache: 'safety after 3 steps', embedded: 'ok' }],
       ['verdict', { apalache: 'safety after 3 steps', tlc: 'ok' }],
@@ -162,7 +164,7 @@ describe('a bounded engine', () => {
     expect(differences({ apalache: violation, record: { verdict: 'ok' } })).toHaveLength(1);
   });
 
-  it('contradicts a shortest counterexample that is not the shortest', () => {
+  it('a bounded engine disagrees if its counterexample is shorter than the supposed shortest', () => {
     expect(differences({ embedded: violation, apalache: { ...violation, states: 3 } })).toEqual([
       ['trace', { apalache: 'safety after 2 steps', embedded: 'safety after 3 steps' }],
     ]);
@@ -173,19 +175,19 @@ describe('a bounded engine', () => {
     });
   });
 
-  it('that did not look at all properties may miss a violation, and still be contradicted', () => {
+  it('a bounded engine that skipped properties may miss a violation without disagreeing', () => {
     const partial: Words = { ...within(9), complete: false };
     expect(comparison({ embedded: {}, apalache: partial })).toMatchObject({ verdict: 'agree', compared: ['embedded', 'apalache'] });
     expect(comparison({ embedded: violation, apalache: partial })).toMatchObject({ verdict: 'incomplete', differences: [], compared: [] });
   });
 
-  it('may miss a deadlock, but not a violated invariant', () => {
+  it('a bounded engine that skips the deadlock check must still find invariant violations', () => {
     const apalache: Words = { ...within(9), complete: false, unchecked: ['deadlock'] };
     expect(comparison({ embedded: { ...violation, verdict: 'deadlock' }, apalache })).toMatchObject({ differences: [], compared: [] });
     expect(comparison({ embedded: violation, apalache }).verdict).toBe('disagree');
   });
 
-  it('says nothing of liveness with fairness', () => {
+  it('liveness violations are not compared with a bounded engine', () => {
     expect(comparison({ embedded: {}, apalache: { ...violation, verdict: 'liveness' } })).toMatchObject({
       verdict: 'incomplete',
       differences: [],
@@ -196,7 +198,7 @@ describe('a bounded engine', () => {
     });
   });
 
-  it('does not make a disagreement of the others go away', () => {
+  it('a bounded pass does not hide a disagreement between the other engines', () => {
     expect(comparison({ embedded: {}, tlc: { distinct: 3 }, apalache: within(5) }).verdict).toBe('disagree');
   });
 });

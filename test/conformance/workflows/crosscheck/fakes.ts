@@ -1,9 +1,9 @@
-/** Engines that say what a test wants them to say. */
+/** Fake engines with scripted answers. */
 
 import { Heap } from '../../../../conformance/checker/index.ts';
 import type { Answer, Engine, EngineName, Question } from '../../../../conformance/engines/engine.ts';
 
-/** An answer to begin with: a model that is whole. */
+/** The default answer: a complete search with no violation. */
 const WHOLE: Omit<Answer, 'engine' | 'version'> = {
   verdict: 'ok',
   property: undefined,
@@ -18,7 +18,7 @@ const WHOLE: Omit<Answer, 'engine' | 'version'> = {
 };
 
 export interface Words extends Partial<Answer> {
-  /** States of the counterexample. */
+  /** The length of the counterexample, in states. */
   readonly states?: number;
 }
 
@@ -32,10 +32,10 @@ export function answer(engine: EngineName, { states, ...words }: Words = {}): An
   return { engine, version: '1', ...WHOLE, ...(states === undefined ? {} : { trace: { itf, heap: new Heap() } }), ...words };
 }
 
-/** A violation that is found after so many states. */
+/** A violation with a counterexample of four states. */
 export const violation: Words = { verdict: 'safety', property: 'Inv', generated: 50, distinct: 20, depth: 4, states: 4, complete: false };
 
-/** An engine that says the same of every model, or asks a function. */
+/** An engine with a fixed answer, or with an answer computed from the question. */
 export function fake(name: EngineName, says: Words | ((question: Question) => Words | Promise<Words>) = {}): Engine {
   const check = name === 'apalache' ? 'bounded' : 'exhaustive';
   return {

@@ -1,4 +1,4 @@
-/** The graph that a real TLC wrote, against the steps of our engine; and graphs that are not quite that. */
+/** Compares our checker's state graph with a graph recorded from TLC, and with altered copies of that graph. */
 import { describe, expect, it } from 'vitest';
 import type { Model } from '../../../../conformance/checker/index.ts';
 import { embeddedEngine } from '../../../../conformance/engines/embedded/engine.ts';
@@ -14,11 +14,10 @@ const question = questionOf(recorded);
 const modelOf = async (): Promise<Model> => (await ownModel(question)) ?? expect.fail('no model');
 const graph = await readDot(GRAPH);
 
-/** The graph, changed. */
 const withEdges = (edges: readonly DotEdge[]): StateGraph => ({ ...graph, edges });
 
 describe('the graph of a model', () => {
-  it('is the one that TLC wrote', async () => {
+  it("our checker's state graph equals the graph recorded from TLC", async () => {
     const found = compareGraph(await modelOf(), graph);
     expect(found).toEqual({
       states: 79,
@@ -45,11 +44,11 @@ describe('the graph of a model', () => {
       /^1 initial states, 0 of them the same$/,
     ],
   ];
-  it.each(wrong)('that %s is another', async (_, changed, tlc) => {
+  it.each(wrong)("reports a difference if TLC's graph %s", async (_, changed, tlc) => {
     expect(compareGraph(await modelOf(), changed).difference?.tlc).toMatch(tlc);
   });
 
-  it('is not compared where it would not be the same thing', async () => {
+  it('graphs are not compared for a model with action constraints or no initial predicate', async () => {
     const model = await modelOf();
     expect(graphObstacle(model)).toBeUndefined();
     const [property] = model.liveness;
@@ -71,15 +70,15 @@ describe('crosscheck with graphs', () => {
     return report ?? expect.fail('no report');
   };
 
-  it('agrees where they are the same, and says how large they are', async () => {
+  it('crosscheck passes on equal graphs and reports their size', async () => {
     expect(await ask(graph)).toMatchObject({ verdict: 'agree', graph: { states: 79 }, differences: [] });
     expect((await ask(graph, false)).graph).toBeUndefined();
   });
-  it('disagrees where counts are equal and graphs are not', async () => {
+  it('crosscheck fails if the graphs differ although the counts are equal', async () => {
     const report = await ask(withEdges(graph.edges.map((e, i) => (i === 0 ? { ...e, to: e.from } : e))));
     expect(report).toMatchObject({ verdict: 'disagree', differences: [{ field: 'graph' }] });
   });
-  it('says so where TLC wrote none', async () => {
+  it('crosscheck notes when TLC wrote no graph', async () => {
     expect((await ask(undefined)).graph).toEqual({ why: 'TLC wrote none' });
   });
 });

@@ -27,8 +27,8 @@ async function ask(result: 'ok' | 'safety', says: Words, asked: Question[] = [])
 const clean: Words = { verdict: 'ok', bound: 3, generated: undefined, distinct: undefined };
 const found: Words = { ...violation, property: 'IndInv', states: 2 };
 
-describe('a run that Apalache alone can make', () => {
-  it('is asked for by the names, the length and the features that are recorded, of no other engine', async () => {
+describe('a recorded Apalache-only run', () => {
+  it('a recorded run goes only to Apalache, with its operator names, length and features', async () => {
     const asked: Question[] = [];
     const report = await ask('ok', clean, asked);
     expect(asked).toMatchObject([{ byName, maxDepth: 3, checkDeadlock: false }]);
@@ -37,7 +37,7 @@ describe('a run that Apalache alone can make', () => {
     expect(overall([report], 1)).toBe('agree');
   });
 
-  it('agrees with a recorded violation by one of its invariants', async () => {
+  it('a violation of any listed invariant matches a recorded safety violation', async () => {
     expect(await ask('safety', found)).toMatchObject({ verdict: 'agree' });
   });
 
@@ -45,21 +45,21 @@ describe('a run that Apalache alone can make', () => {
     ['nothing where a violation is recorded', 'safety', clean, 'verdict'],
     ['a violation where none is recorded', 'ok', found, 'verdict'],
     ['nothing, but within fewer steps', 'ok', { ...clean, bound: 2 }, 'verdict'],
-    ['nothing, and not how far it looked', 'ok', { ...violation, verdict: 'ok', complete: true }, 'verdict'],
+    ['nothing, but reports no bound', 'ok', { ...violation, verdict: 'ok', complete: true }, 'verdict'],
     ['a violation of something else', 'safety', { ...found, property: 'Nontriviality' }, 'property'],
     ['a violation after more steps than it was asked for', 'safety', { ...found, states: 5 }, 'trace'],
     ['a deadlock', 'ok', { ...found, verdict: 'deadlock' }, 'verdict'],
-  ])('disagrees where Apalache says %s', async (_, result, says, field) => {
+  ])('the run disagrees with its recorded result if Apalache finds %s', async (_, result, says, field) => {
     const report = await ask(result, says);
     expect(report).toMatchObject({ verdict: 'disagree', differences: [{ field }] });
     expect(overall([report], 1)).toBe('disagree');
   });
 
   it.each<[string, Words]>([
-    ['does not come to an end', { verdict: 'incomplete', complete: false }],
-    ['does not look at all of it', { ...clean, complete: false }],
-    ['refuses it', { verdict: 'error', complete: false, message: 'no type of x' }],
-  ])('is not compared where Apalache %s', async (_, says) => {
+    ['does not finish', { verdict: 'incomplete', complete: false }],
+    ['skips some properties', { ...clean, complete: false }],
+    ['rejects the model', { verdict: 'error', complete: false, message: 'no type of x' }],
+  ])('the comparison is incomplete if Apalache %s', async (_, says) => {
     expect(await ask('ok', says)).toMatchObject({ verdict: 'incomplete', compared: [] });
   });
 });

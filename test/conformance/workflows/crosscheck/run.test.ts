@@ -12,7 +12,7 @@ const subjects: readonly Subject[] = ['a', 'b'].map((name) => ({
 const options: CrosscheckOptions = { workers: 1, bound: 6, timeLimit: 9 };
 
 describe('crosscheck', () => {
-  it('asks every engine about every model, in the same words', async () => {
+  it('runs every engine on every model with the given options', async () => {
     const asked: [string, Question][] = [];
     const engines = (['embedded', 'tlc', 'apalache'] as const).map((name) =>
       fake(name, (question) => {
@@ -25,7 +25,7 @@ describe('crosscheck', () => {
       subjects.flatMap(({ spec }) => engines.map(({ name }) => name + spec)),
     );
     expect(asked[0]?.[1]).toEqual({ spec: '/a.tla', config: '/a.cfg', libraries: ['/lib'], workers: 1, timeLimit: 9 });
-    // A limit of levels is a bound of a bounded search alone.
+    // Only the bounded engine gets a depth limit.
     expect(asked[2]?.[1].maxDepth).toBe(6);
     expect(reports.map(({ verdict, compared }) => [verdict, compared.length])).toEqual([
       ['agree', 3],
@@ -34,7 +34,7 @@ describe('crosscheck', () => {
     expect(overall(reports, 2)).toBe('agree');
   });
 
-  it('goes on after an engine that fails, and after a difference', async () => {
+  it('continues with the next model after an engine fails', async () => {
     const engines = [
       fake('embedded'),
       fake('tlc', ({ spec }) => {
@@ -52,14 +52,14 @@ describe('crosscheck', () => {
     expect(overall(reports.slice(0, 1), 1)).toBe('incomplete');
   });
 
-  it('does not swallow a defect', async () => {
+  it('rethrows an unexpected exception from an engine', async () => {
     const broken = fake('tlc', () => {
       throw new RangeError('a defect');
     });
     await expect(crosscheck(subjects, [broken], options)).rejects.toThrow('a defect');
   });
 
-  it('ends when the user wants it, and then is incomplete', async () => {
+  it('an interrupt stops after the current model, and the result is incomplete', async () => {
     let stop = false;
     const reports = await crosscheck(subjects, [fake('embedded'), fake('tlc')], {
       ...options,
@@ -72,7 +72,7 @@ describe('crosscheck', () => {
     expect(overall(reports, 2)).toBe('incomplete');
   });
 
-  it('of nothing is incomplete', () => {
+  it('a crosscheck of no models is incomplete', () => {
     expect(overall([], 0)).toBe('incomplete');
   });
 });
