@@ -1,6 +1,6 @@
 /**
- * Any message that is well-formed, and any state that has the right types: also those that no run reaches. Numbers are small enough to
- * meet each other, and now and then far beyond everything. And what is well-formed, said a second time, as tables of fields.
+ * Generators of well-formed messages and well-typed states, including unreachable states, and validators for both. Most
+ * numbers are small, so that they often collide, and a few are huge.
  */
 import fc from 'fast-check';
 import type { Entry, MultiPaxosMessage, MultiPaxosState, ReplicaMessage, Vote, WaitingRead } from '../../../src/multi-paxos/index.ts';
@@ -41,7 +41,7 @@ export const anyState: fc.Arbitrary<MultiPaxosState> = fc.record({
 
 const to = fc.constant('r1');
 
-/** To r1 one message of each type that replicas send each other: for each handler its own. */
+/** One message to r1 for each handler. */
 const oneOfEach: fc.Arbitrary<readonly ReplicaMessage[]> = fc.tuple(
   fc.record({ type: fc.constant('1a' as const), to, bal: positive, first: positive }),
   fc.record({ type: fc.constant('1b' as const), to, from, bal: positive, first: positive, votes }),
@@ -56,7 +56,7 @@ export const anyMessage: fc.Arbitrary<MultiPaxosMessage> = fc
   .tuple(oneOfEach, command, number, fc.nat(6))
   .map(([each, read, index, n]) => each[n] ?? { type: 'ReadResponse', bal: 0, read, index });
 
-/** A state, and for each handler a message; often all of them are of the ballot that the state is in, which is when most can happen. */
+/** A state and one message per handler. Half the time, the messages have the state's ballot, so that they pass the guards. */
 export const anyMeeting: fc.Arbitrary<readonly [MultiPaxosState, readonly ReplicaMessage[]]> = fc
   .tuple(anyState, oneOfEach, fc.boolean())
   .map(([s, messages, isNow]) => [s, isNow && s.maxBal > 0 ? messages.map((m) => ({ ...m, bal: s.maxBal })) : messages]);

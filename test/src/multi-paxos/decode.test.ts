@@ -1,4 +1,4 @@
-/** What comes from the network is a message, exactly, or nothing. */
+/** The decoder returns a valid message or `undefined`. */
 import { describe, expect, it } from 'vitest';
 import { decode } from '../../../src/multi-paxos/index.ts';
 import { testDecoding } from '../decoding.ts';

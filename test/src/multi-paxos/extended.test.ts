@@ -61,14 +61,14 @@ class Cluster {
 }
 
 describe('follower reads', () => {
-  it('are refused by default', () => {
+  it('a follower refuses reads by default', () => {
     const cluster = new Cluster({});
     const before = cluster.state('c');
     cluster.handle('c', { type: 'ClientRead', r: 'q' });
     expect(cluster.state('c')).toBe(before);
   });
 
-  it('wait until the follower has every command that was committed before', () => {
+  it('a follower answers a read only after it has every command committed before the read', () => {
     const cluster = new Cluster({ followerReads: true });
     cluster.commitWithoutC('x', 'y');
     cluster.handle('c', { type: 'ClientRead', r: 'q' });
@@ -81,7 +81,7 @@ describe('follower reads', () => {
 });
 
 describe('a snapshot in chunks', () => {
-  it('resumes after a loss, and carries the members', () => {
+  it('a chunked snapshot transfer resumes after a lost chunk, and includes the membership', () => {
     const cluster = new Cluster({ chunkSize: 2, voters: ['a', 'b'] });
     cluster.isLost = (m) => m.to === 'c';
     cluster.handle('a', { type: 'AddLearner', j: 'c' });

@@ -1,4 +1,4 @@
-/** Each invariant and property against a state, or a step, that violates it: one that cannot fail says nothing. */
+/** Tests each property against a state or step that violates it, because a property that cannot fail checks nothing. */
 import { describe, expect, it } from 'vitest';
 import {
   type Cast,
@@ -27,7 +27,7 @@ function story(): Play {
   return p;
 }
 
-/** What a test changes of it. */
+/** A test's changes to that state. */
 interface Changes {
   readonly replicas?: Readonly<Record<string, Partial<MultiPaxosState>>>;
   readonly history?: Partial<MultiPaxosHistory>;
@@ -51,64 +51,64 @@ const vote = (acc: string, bal: number, val: Entry): Cast => ({ acc, slot: 1, ba
 const withVotes = (...more: readonly Cast[]): Partial<MultiPaxosHistory> => ({ cast: [...one.history.cast, ...more] });
 
 describe('each invariant', () => {
-  it('holds of the story', () => {
+  it('all invariants hold after a correct run', () => {
     expect(violated({})).toEqual([]);
   });
 
-  it('TypeOK: a ballot that the model does not have, and acknowledgements for other slots', () => {
+  it('TypeOK fails for a ballot or index out of range, and for acks of the wrong slots', () => {
     expect(violated({ replicas: { r3: { maxBal: 13 } } })).toEqual(['TypeOK']);
     expect(violated({ replicas: { r2: { acks: [[]] } } })).toEqual(['TypeOK']);
     expect(violated({ network: [{ type: 'Heartbeat', to: 'r3', bal: 2, commit: 7, round: 0 }] })).toEqual(['TypeOK']);
     expect(violated({ history: { asked: { q1: -1, q2: 7 } } })).toEqual(['TypeOK']);
   });
 
-  it('Agreement: another value, chosen at another ballot', () => {
+  it('Agreement fails if a second value is chosen in another ballot', () => {
     expect(violated({ history: withVotes(vote('r3', 3, y), vote('r1', 3, y)) })).toContain('Agreement');
     expect(violated({ history: withVotes(vote('r3', 3, y), vote('r1', 4, y)) })).not.toContain('Agreement');
   });
 
-  it('Nontriviality: a value that nobody asked for', () => {
+  it('Nontriviality fails for a value that no client requested', () => {
     const input = { r1: ['y'], r2: [], r3: [] };
     const narrow = { ...c, bounds: { ...c.bounds, input } };
     const failing = Object.entries(invariants).filter(([, holds]) => !holds(narrow, one));
     expect(failing.map(([name]) => name)).toEqual(['Nontriviality']);
   });
 
-  it('OneValuePerBallot: two requests', () => {
+  it('OneValuePerBallot fails if one ballot proposes two values for the same slot', () => {
     expect(violated({ network: [{ type: '2a', to: 'r3', bal: 1, slot: 1, val: y }] })).toEqual(['OneValuePerBallot']);
     expect(violated({ network: [{ type: '2a', to: 'r3', bal: 1, slot: 2, val: y }] })).toEqual([]);
   });
 
-  it('AcceptedWasProposed: a vote without a request', () => {
+  it('AcceptedWasProposed fails for a vote without a matching proposal', () => {
     const votes = [{ bal: 2, val: x }];
     expect(violated({ replicas: { r3: { maxBal: 2, votes } }, history: withVotes(vote('r3', 2, x)) })).toEqual(['AcceptedWasProposed']);
   });
 
-  it('VotedBelowSeen: a vote above the ballot seen', () => {
+  it('VotedBelowSeen fails for a vote above the replica’s highest ballot', () => {
     expect(violated({ replicas: { r1: { maxBal: 0 } } })).toEqual(['VotedBelowSeen']);
   });
 
-  it('LastVoteRemembered: a vote that is gone, and one that was never cast', () => {
+  it('LastVoteRemembered fails if a replica forgets a vote or stores a vote that it never cast', () => {
     expect(violated({ replicas: { r3: { maxBal: 1, votes: [{ bal: 1, val: x }] } } })).toEqual(['LastVoteRemembered']);
     expect(violated({ replicas: { r1: { votes: [], commit: 0 } } })).toContain('LastVoteRemembered');
   });
 
-  it('PromisesKept: a vote below a promise, also in a slot of which nothing was known', () => {
+  it('PromisesKept fails for a vote below a promised ballot, even in a new slot', () => {
     const late: Cast = { acc: 'r1', slot: 2, bal: 1, val: y };
     expect(violated({ history: withVotes(late) })).toContain('PromisesKept');
     expect(violated({ history: withVotes({ ...late, bal: 2 }) })).not.toContain('PromisesKept');
   });
 
-  it('LearnedIsChosen and LogsAgree: a replica that takes something else for decided', () => {
+  it('LearnedIsChosen and LogsAgree fail if a replica commits a value that was not chosen', () => {
     const wrong = { maxBal: 1, votes: [{ bal: 1, val: y }], commit: 1 };
     expect(violated({ replicas: { r3: wrong } })).toEqual(['LastVoteRemembered', 'LearnedIsChosen', 'LogsAgree']);
   });
 
-  it('CommittedIsDurable: a majority without it', () => {
+  it('CommittedIsDurable fails if a majority lacks a committed value', () => {
     expect(violated({ replicas: { r1: { votes: [], commit: 0 } } })).toContain('CommittedIsDurable');
   });
 
-  it('ReadsAreLinearizable: an answer that is older than the question, and one from the future', () => {
+  it('ReadsAreLinearizable fails if a read returns a stale or uncommitted index', () => {
     const answer = (index: number): Changes => ({
       network: [{ type: 'ReadResponse', bal: 0, read: 'q1', index }],
       history: { asked: { q1: 1, q2: -1 } },
@@ -118,20 +118,20 @@ describe('each invariant', () => {
     expect(violated(answer(1))).toEqual([]);
   });
 
-  it('PhaseHasItsOwn: promises of a leader, and a read of a replica that does not lead', () => {
+  it('PhaseHasItsOwn fails if a leader keeps its promises or a non-leader queues a read', () => {
     expect(violated({ replicas: { r2: { promised: ['r2'] } } })).toEqual(['PhaseHasItsOwn']);
     const reading = { queue: [{ read: 'q1', index: 0 }], batch: [], round: 0, acks: [] };
     expect(violated({ replicas: { r3: { reading } } })).toEqual(['PhaseHasItsOwn']);
   });
 
-  it('CountedHaveAnswered: a promise, an acceptance and a reply that nobody has sent', () => {
+  it('CountedHaveAnswered fails if a replica counts a reply that was never sent', () => {
     const { reading } = replica(one, 'r2');
     expect(violated({ replicas: { r3: { phase: 'prepare', promised: ['r1'] } } })).toEqual(['CountedHaveAnswered']);
     expect(violated({ replicas: { r2: { acks: [['r3']] } } })).toEqual(['TypeOK', 'CountedHaveAnswered']);
     expect(violated({ replicas: { r2: { reading: { ...reading, acks: ['r3'] } } } })).toEqual(['CountedHaveAnswered']);
   });
 
-  it('NobodyAnswersItself: a reply to a request that nobody else has sent', () => {
+  it('NobodyAnswersItself fails if a replica sends a reply to itself', () => {
     expect(violated({ network: [{ type: '2b', to: 'r2', from: 'r2', bal: 2, slot: 1 }] })).toEqual(['NobodyAnswersItself']);
   });
 });
@@ -139,29 +139,29 @@ describe('each invariant', () => {
 describe('each property of a step', () => {
   const breaks = (name: string, changes: Changes): boolean => stepProperties[name]?.(c, one, changed(changes)) === false;
 
-  it('MonotonicMaxBal: a ballot that falls', () => {
+  it('MonotonicMaxBal fails if a replica’s ballot decreases', () => {
     expect(breaks('MonotonicMaxBal', { replicas: { r1: { maxBal: 1 } } })).toBe(true);
     expect(breaks('MonotonicMaxBal', {})).toBe(false);
   });
 
-  it('MonotonicCommit: knowledge that is lost, also in a crash', () => {
+  it('MonotonicCommit fails if the commit index decreases, even in a crash', () => {
     const crashed = { promised: [], best: [], acks: [], phase: 'idle' } as const;
     expect(breaks('MonotonicCommit', { replicas: { r1: crashed } })).toBe(false);
     expect(breaks('MonotonicCommit', { replicas: { r1: { ...crashed, commit: 0 } } })).toBe(true);
   });
 
-  it('LeaderKeepsBallot: a leader that prepares another', () => {
+  it('LeaderKeepsBallot fails if a leader goes back to the prepare phase', () => {
     expect(breaks('LeaderKeepsBallot', { replicas: { r2: { phase: 'prepare' } } })).toBe(true);
     expect(breaks('LeaderKeepsBallot', { replicas: { r2: { phase: 'idle' } } })).toBe(false);
   });
 
-  it('OnlyLeadersPropose: a request to accept from who leads no more', () => {
+  it('OnlyLeadersPropose fails if a replica sends an accept request while it is not the leader', () => {
     const again: MultiPaxosMessage = { type: '2a', to: 'r3', bal: 2, slot: 1, val: y };
     expect(breaks('OnlyLeadersPropose', { network: [again] })).toBe(false);
     expect(breaks('OnlyLeadersPropose', { network: [again], replicas: { r2: { phase: 'idle' } } })).toBe(true);
   });
 
-  it('NoReadIsLost: a read that waited, and then neither waits nor has an answer', () => {
+  it('NoReadIsLost fails if a leader drops a waiting read without answering it', () => {
     const reading = { queue: [{ read: 'q1', index: 1 }], batch: [], round: 0, acks: [] };
     const waiting = changed({ replicas: { r2: { reading } } });
     const isLost = (changes: Changes): boolean => stepProperties.NoReadIsLost?.(c, waiting, changed(changes)) === false;

@@ -1,4 +1,4 @@
-/** What a running replica makes of who takes part: src/multi-paxos/members.ts. That it is what the specification says is checked by `conform`. */
+/** Tests membership changes in a running replica. `conform` compares them with the specification. */
 import { describe, expect, it } from 'vitest';
 import {
   actions,
@@ -18,7 +18,7 @@ const FIRST = NAMES.slice(0, 3);
 const config: MultiPaxosConfig = { replicas: NAMES, order: FIRST, voters: FIRST, alpha: 4 };
 const start = protocol.init(config, 'n1');
 
-/** A leader of which all others but the absent ones have said that they miss nothing. */
+/** A leader to which all servers, except those in `absent`, have reported that they are up to date. */
 function leader(c: MultiPaxosConfig = config, absent: readonly string[] = []): MultiPaxosState {
   const prepared = step(c, 'n1', start, { type: 'ElectionTimeout' }).state;
   const { maxBal: bal } = prepared;
@@ -34,7 +34,7 @@ function leader(c: MultiPaxosConfig = config, absent: readonly string[] = []): M
     }, promised);
 }
 
-/** The same after a change that all who are there have accepted. */
+/** The leader's state after the initial voters have accepted a change. */
 function changedBy(s: MultiPaxosState, change: MembershipRequest): MultiPaxosState {
   const asked = step(config, 'n1', s, change).state;
   return FIRST.slice(1).reduce((state, from) => {
@@ -44,7 +44,7 @@ function changedBy(s: MultiPaxosState, change: MembershipRequest): MultiPaxosSta
 }
 
 describe('ballots', () => {
-  it('belong to one server each, also those of servers that joined later', () => {
+  it('each ballot belongs to exactly one server, including servers that joined later', () => {
     const owners = new Map<number, string>();
     for (const i of NAMES) {
       let s = start;
@@ -58,7 +58,7 @@ describe('ballots', () => {
     expect(owners.size).toBe(30);
   });
 
-  it('are a reason to refuse a name', () => {
+  it('a new server is refused if its name would give it the same ballots as another server', () => {
     const place = PlaceOf(config, 'n4');
     const double = Array.from({ length: 1000 }, (_, n) => `m${n}`).find((name) => PlaceOf(config, name) === place) ?? '';
     const c = { ...config, replicas: [double, ...NAMES] };
@@ -69,7 +69,7 @@ describe('ballots', () => {
 });
 
 describe('a leader', () => {
-  it('gives a vote to learners that miss nothing', () => {
+  it('a leader promotes a learner only after the learner has caught up', () => {
     const learning = changedBy(leader(config, ['n4']), { type: 'AddLearner', j: 'n4' });
     expect(membersAfter(config, 'n1', learning, { type: 'AddServer', j: 'n4' })).toBe('n4 has not caught up');
     const m = { type: 'HeartbeatReply', to: 'n1', from: 'n4', bal: learning.maxBal, round: 0, missing: 0 } as const;
@@ -77,7 +77,7 @@ describe('a leader', () => {
     expect(membersAfter(config, 'n1', told, { type: 'AddServer', j: 'n4' })).toEqual({ voters: NAMES.slice(0, 4), learners: [] });
   });
 
-  it('begins its next ballot when others vote', () => {
+  it('a leader starts a new ballot when the voters change', () => {
     const s = leader();
     const next = changedBy(s, { type: 'RemoveServer', j: 'n3' });
     expect([next.phase, next.commit, next.maxBal]).toEqual(['prepare', 1, s.maxBal + 3]);
@@ -86,20 +86,20 @@ describe('a leader', () => {
     );
   });
 
-  it('keeps as many voters as have to accept a command', () => {
+  it('a leader refuses to reduce the voters below the size of the accept quorum', () => {
     const c = { ...config, acceptSize: 3 };
     expect(membersAfter(c, 'n1', leader(), { type: 'RemoveServer', j: 'n3' })).toBe('3 members have to accept a command');
   });
 });
 
 describe('a server', () => {
-  it('wants to lead only where it votes, or did', () => {
+  it('a learner, or a server that has not joined yet, does not start a ballot', () => {
     const learning = { ...changedBy(leader(), { type: 'AddLearner', j: 'n4' }), phase: 'idle' } as const;
     const stands = (i: string, s: MultiPaxosState): boolean => step(config, i, s, { type: 'ElectionTimeout' }).taken.length > 0;
     expect([stands('n2', start), stands('n4', start), stands('n4', learning), stands('n5', learning)]).toEqual([true, false, false, true]);
   });
 
-  it('does not listen to one that was removed, unless that one knows more', () => {
+  it('a prepare request from a removed server is ignored, unless that server has committed more', () => {
     const learning = { ...changedBy(leader(), { type: 'AddLearner', j: 'n4' }), phase: 'idle' } as const;
     const bal = actions.Phase1a(config, 'n5', learning)?.state.maxBal ?? 0;
     const promises = (first: number): boolean =>
@@ -107,7 +107,7 @@ describe('a server', () => {
     expect([promises(learning.commit + 1), promises(learning.commit + 2)]).toEqual([false, true]);
   });
 
-  it('without a vote tells a voter that wants to lead of a higher ballot', () => {
+  it('a learner raises its ballot when a voter sends a prepare request with a stale ballot', () => {
     const learning = { ...changedBy(leader(), { type: 'AddLearner', j: 'n4' }), phase: 'idle', maxBal: 100 } as const;
     const told = (i: string, from: string): number | undefined => {
       const bal = Array.from({ length: 99 }, (_, n) => n + 1).findLast((b) => Owner(config, b) === from) ?? 0;
@@ -115,11 +115,11 @@ describe('a server', () => {
       return state.maxBal > 100 ? state.maxBal : undefined;
     };
     expect(told('n4', 'n2')).toBeGreaterThan(100);
-    // Whoever votes itself waits for its own turn.
+    // A voter waits for its own timeout instead.
     expect(told('n3', 'n2')).toBeUndefined();
   });
 
-  it('finds on its disk who takes part', () => {
+  it('durable state with a valid membership is decoded, and an invalid membership is rejected', () => {
     const who = { voters: ['n1', 'n4'], learners: ['n5'] };
     const votes = [{ bal: 1, val: { type: 'value', value: '', members: who } }];
     const stored = { maxBal: 1, votes, commit: 3, snapshot: { slot: 2, machine: [], members: who } };

@@ -19,10 +19,10 @@ import { Stage, startOf } from '../stage.ts';
 
 export const replicas: readonly string[] = ['r1', 'r2', 'r3'];
 
-/** A cluster as it runs: no bounds. */
+/** Three replicas, without model bounds. */
 export const cluster: MultiPaxosConfig = { replicas, order: replicas };
 
-/** The same with bounds wide enough for what a test does. */
+/** Three replicas, with bounds that are wide enough for the tests. */
 export function config(changes: Partial<MultiPaxosModelConfig> = {}): MultiPaxosModelConfig {
   const values = ['x', 'y', 'z'];
   const input = Object.fromEntries(replicas.map((i) => [i, values]));
@@ -35,26 +35,24 @@ export function model(c: MultiPaxosModelConfig): Model<ObservedMultiPaxos, Multi
   return observed(systemModel(multiPaxos, c), multiPaxosObserver(c));
 }
 
-/** Its one initial state. */
 export function start(c: MultiPaxosModelConfig): ObservedMultiPaxos {
   return startOf(model(c));
 }
 
-/** The names of what a step violates. */
+/** The names of the properties that a step violates. */
 export function violated(c: MultiPaxosModelConfig, s: ObservedMultiPaxos, t: ObservedMultiPaxos): readonly string[] {
   const ofState = Object.entries(invariants).filter(([, holds]) => !holds(c, t));
   const ofStep = Object.entries(stepProperties).filter(([, holds]) => !holds(c, s, t));
   return [...ofState, ...ofStep].map(([name]) => name);
 }
 
-/** The state of one replica. */
 export function replica(s: ObservedMultiPaxos, i: string): MultiPaxosState {
   const state = s.processes[i];
   if (state === undefined) throw new Error(`there is no replica ${i}`);
   return state;
 }
 
-/** MultiPaxos on the stage: each message by its name. */
+/** Helpers that run MultiPaxos scenarios one message at a time. */
 export class Play extends Stage<ObservedMultiPaxos, MultiPaxosAction, MultiPaxosMessage> {
   readonly c: MultiPaxosModelConfig;
 
@@ -65,7 +63,6 @@ export class Play extends Stage<ObservedMultiPaxos, MultiPaxosAction, MultiPaxos
     this.c = c;
   }
 
-  /** One replica. */
   at(i: string): MultiPaxosState {
     return replica(this.state, i);
   }
@@ -75,7 +72,7 @@ export class Play extends Stage<ObservedMultiPaxos, MultiPaxosAction, MultiPaxos
     return { ...delivery(m), i: m.to };
   }
 
-  /** A message comes. Returns what its receiver sends. */
+  /** Delivers a message, and returns the messages that its receiver sends. */
   deliver(m: MultiPaxosMessage): readonly MultiPaxosMessage[] {
     return this.act(this.handling(m));
   }
@@ -85,12 +82,12 @@ export class Play extends Stage<ObservedMultiPaxos, MultiPaxosAction, MultiPaxos
     return !this.may(this.handling(m));
   }
 
-  /** Messages and the answers to them, for these receivers. */
+  /** Delivers the messages addressed to `receivers`, and then their replies. */
   exchange(messages: readonly MultiPaxosMessage[], ...receivers: readonly string[]): void {
     for (const m of messages.filter(({ to }) => receivers.includes(to ?? ''))) for (const reply of this.deliver(m)) this.deliver(reply);
   }
 
-  /** A replica starts its next ballot, these others promise, and it leads. Returns what it proposes again. */
+  /** Makes i the leader with promises from `others`. Returns its proposals for the undecided slots. */
   elect(i: string, ...others: readonly string[]): readonly MultiPaxosMessage[] {
     this.exchange(this.act({ type: 'Phase1a', i }), ...others);
     return this.act({ type: 'BecomeLeader', i });
@@ -101,7 +98,7 @@ export class Play extends Stage<ObservedMultiPaxos, MultiPaxosAction, MultiPaxos
     this.exchange(this.act({ type: 'Propose', i, v }), ...others);
   }
 
-  /** What stands in the slots of a replica: commands, "-" for a no-op, "?" for a gap. */
+  /** A replica's slots as text: a command, "-" for a no-op, or "?" for a gap. */
   log(i: string): string {
     const text = (type: string | undefined, value: string): string => (type === undefined ? '?' : value);
     return this.at(i)

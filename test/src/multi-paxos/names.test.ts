@@ -1,4 +1,4 @@
-/** Code and specification have the same names in the same order. The text is enough to see that; what the names do is checked by `conform`. */
+/** Checks that the code and the specification use the same names in the same order. `conform` checks their behaviour. */
 import { describe, expect, it } from 'vitest';
 import { actions, invariants, stepProperties } from '../../../src/multi-paxos/index.ts';
 import { exported, properties, read, specification } from '../specification.ts';
@@ -11,7 +11,7 @@ const reads = read('src/multi-paxos/reads.ts');
 const handlers = ['Phase1b', 'ReceivePromise', 'Phase2b', 'ReceiveAccepted', 'HandleHeartbeat', 'HandleHeartbeatReply'];
 
 describe('MultiPaxos.tla and src/multi-paxos', () => {
-  it('have the same actions in the same order', () => {
+  it('the code has the specification’s actions, in the same order', () => {
     expect(next.length).toBeGreaterThan(0);
     const ofReads = exported(reads);
     expect(ofReads).toEqual(next.filter((name) => ofReads.includes(name)));
@@ -21,14 +21,14 @@ describe('MultiPaxos.tla and src/multi-paxos', () => {
     expect([...next].sort((a, b) => position(a) - position(b))).toEqual(next);
   });
 
-  it('have the same domains in the same order, with the same parameters', () => {
+  it('the code enumerates actions in the order of Next, with the specification’s parameters', () => {
     const c = config();
     const domain = [...model(c).actions(start(c))];
     expect([...new Set(domain.map(({ type }) => type))]).toEqual(next.filter((name) => !handlers.includes(name)));
     for (const action of domain) expect(Object.keys(action)).toEqual(['type', ...parameters(action.type)]);
   });
 
-  it('have the same actions for each message', () => {
+  it('a prepare request gives each receiver a Phase1b action', () => {
     const c = config({ order: ['r1'] });
     const m = model(c);
     const [asked] = [...m.actions(start(c))].flatMap((a) => (a.type === 'Phase1a' ? (m.next(start(c), a) ?? []) : []));
@@ -36,11 +36,11 @@ describe('MultiPaxos.tla and src/multi-paxos', () => {
     expect([...m.actions(asked)].flatMap((a) => ('m' in a ? [`${a.type} ${a.i}`] : []))).toEqual(['Phase1b r2', 'Phase1b r3']);
   });
 
-  it('have the same properties in the same order, but for the refinements', () => {
+  it('the code has the specification’s properties in the same order, except the refinements', () => {
     expect(properties('multi-paxos/models/MCMultiPaxos_small')).toEqual([...Object.keys(invariants), ...Object.keys(stepProperties)]);
   });
 
-  it('each action names its operator and the section of the paper', () => {
+  it('each action’s comment cites its TLA+ operator and a section of the paper', () => {
     for (const name of next) expect(code + reads).toMatch(new RegExp(`MultiPaxos!${name}, section \\d`));
   });
 });

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { Play } from './models.ts';
 
 describe('reads', () => {
-  it('wait for what the leader has proposed, and for a round of heartbeats that began after they came', () => {
+  it('a read waits for earlier proposals to commit, and for a heartbeat round that began after the read', () => {
     const play = new Play();
     play.elect('r1', 'r2');
     play.propose('r1', 'x', 'r3');

@@ -1,11 +1,11 @@
-/** What the paper tells of, message by message. After each step every invariant and every property of a step is looked at. */
+/** Scenarios from the paper, one message at a time. Every property is checked after each step. */
 import { describe, expect, it } from 'vitest';
 import { Owner, protocol } from '../../../src/multi-paxos/index.ts';
 import { MAX_GAP } from '../../../src/multi-paxos/log.ts';
 import { cluster, config, Play } from './models.ts';
 
 describe('a stable leader (section 3)', () => {
-  it('prepares once, and then takes phase 2 alone for each command', () => {
+  it('a stable leader runs phase 1 once, and only phase 2 for each command', () => {
     const play = new Play();
     play.elect('r1', 'r2');
     play.propose('r1', 'x', 'r2');
@@ -16,7 +16,7 @@ describe('a stable leader (section 3)', () => {
     expect(play.log('r2')).toBe('x y');
   });
 
-  it('commits in order, though it does not wait for the slots before', () => {
+  it('a leader proposes slots concurrently, but commits them in order', () => {
     const play = new Play();
     play.elect('r1', 'r2');
     play.propose('r1', 'x');
@@ -27,7 +27,7 @@ describe('a stable leader (section 3)', () => {
     expect(play.at('r1').commit).toBe(2);
   });
 
-  it('fills the gap with a no-op, and keeps what stands behind it', () => {
+  it('a new leader fills a gap with a no-op and keeps the later commands', () => {
     const play = new Play();
     play.elect('r1', 'r2');
     play.propose('r1', 'x');
@@ -38,7 +38,7 @@ describe('a stable leader (section 3)', () => {
     expect(play.log('r3')).toBe('- y');
   });
 
-  it('is deposed in all slots, also in those that nobody knew of (X11)', () => {
+  it('a deposed leader’s proposals are rejected, even for slots that were never used', () => {
     const play = new Play();
     play.elect('r1', 'r2');
     play.elect('r2', 'r3');
@@ -48,7 +48,7 @@ describe('a stable leader (section 3)', () => {
     expect(play.log('r3')).toBe('y');
   });
 
-  it('takes the value of the highest ballot, whoever reports it (section 2.2)', () => {
+  it('a new leader adopts the value that was accepted in the highest ballot (section 2.2)', () => {
     const play = new Play();
     play.elect('r1', 'r2');
     play.propose('r1', 'x');
@@ -62,7 +62,7 @@ describe('a stable leader (section 3)', () => {
 });
 
 describe('learning (section 2.3)', () => {
-  it('a replica learns as far as it has accepted at the ballot of the leader', () => {
+  it('a heartbeat commits only the slots that the follower accepted in the leader’s ballot', () => {
     const play = new Play();
     play.elect('r1', 'r2');
     play.propose('r1', 'x', 'r2', 'r3');
@@ -75,7 +75,7 @@ describe('learning (section 2.3)', () => {
     expect(replies.map((m) => ('missing' in m ? m.missing : -1))).toEqual([0, 2]);
   });
 
-  it('what a replica misses it is proposed again, at the ballot of the leader, a few slots at once', () => {
+  it('a leader resends a follower’s missing slots in batches, with its own ballot', () => {
     const play = new Play();
     play.elect('r1', 'r2');
     for (const v of ['x', 'y', 'z']) play.propose('r1', v, 'r2');
@@ -99,7 +99,7 @@ describe('learning (section 2.3)', () => {
     expect(play.at('r3').commit).toBe(3);
   });
 
-  it('an old heartbeat takes nothing back', () => {
+  it('a delayed heartbeat does not lower the commit index', () => {
     const play = new Play();
     play.elect('r1', 'r2');
     const old = play.act({ type: 'Heartbeat', i: 'r1' });
@@ -111,7 +111,7 @@ describe('learning (section 2.3)', () => {
 });
 
 describe('a crash (section 2.5)', () => {
-  it('leaves the highest ballot, the votes and what is decided, and no ballot is used twice', () => {
+  it('a replica keeps its ballot, votes and commit index in a crash, and never reuses a ballot', () => {
     const play = new Play();
     play.elect('r1', 'r2');
     play.propose('r1', 'x', 'r2');
@@ -125,7 +125,7 @@ describe('a crash (section 2.5)', () => {
 });
 
 describe('ballots (section 2.5)', () => {
-  it('are divided among those that may lead, and each takes the next of its own above all that it has seen', () => {
+  it('ballots rotate among the possible leaders, and each picks its next ballot above the highest seen', () => {
     const two = config({ order: ['r2', 'r3'] });
     expect([1, 2, 3, 4, 5].map((b) => Owner(two, b))).toEqual(['r2', 'r3', 'r2', 'r3', 'r2']);
     const next = (i: string, maxBal: number) =>
@@ -137,22 +137,22 @@ describe('ballots (section 2.5)', () => {
   });
 });
 
-describe('what no replica of the specification sends', () => {
+describe('messages that no correct replica sends', () => {
   const s = protocol.init(cluster, 'r1');
 
-  it('is refused: a slot so far on that the gap before it would fill the memory', () => {
+  it('an accept request is refused if its slot would leave a gap large enough to exhaust memory', () => {
     const m = { type: '2a', to: 'r1', bal: 2, slot: MAX_GAP + 1, val: { type: 'noop' } } as const;
     expect(protocol.step(cluster, 'r1', s, { type: 'Phase2b', m })).toBeUndefined();
     expect(protocol.step(cluster, 'r1', s, { type: 'Phase2b', m: { ...m, slot: 3 } })?.state.votes).toHaveLength(3);
   });
 
-  it('does not include the slot after a late snapshot, which leaves no gap', () => {
+  it('a high slot is accepted if it directly follows the snapshot', () => {
     const late = { ...s, commit: 2 * MAX_GAP, snapshot: { slot: 2 * MAX_GAP, machine: [] } };
     const m = { type: '2a', to: 'r1', bal: 2, slot: 2 * MAX_GAP + 1, val: { type: 'noop' } } as const;
     expect(protocol.step(cluster, 'r1', late, { type: 'Phase2b', m })?.state.votes).toHaveLength(1);
   });
 
-  it('is refused: a promise about other slots than were asked about', () => {
+  it('a promise is refused if it covers different slots than the prepare request', () => {
     const prepares = protocol.step(cluster, 'r1', s, { type: 'Phase1a' })?.state ?? s;
     const m = { type: '1b', to: 'r1', from: 'r2', bal: 1, first: 2, votes: [] } as const;
     expect(protocol.step(cluster, 'r1', prepares, { type: 'ReceivePromise', m })).toBeUndefined();

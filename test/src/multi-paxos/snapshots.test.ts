@@ -1,4 +1,4 @@
-/** Replicas that forget what was decided, and give others their snapshots. */
+/** Tests log compaction and snapshot transfer. */
 import { describe, expect, it } from 'vitest';
 import {
   decode,
@@ -17,7 +17,7 @@ import { exported, read, specification } from '../specification.ts';
 import { type Weights, walkUntil } from '../walk.ts';
 import { cluster, config, violated } from './models.ts';
 
-/** Three running replicas, and a network that loses nothing but what is for those that are away. */
+/** Three running replicas. Only messages to the replicas in `away` are lost. */
 class Replicas {
   readonly states: Map<string, MultiPaxosState> = new Map();
   readonly away: Set<string> = new Set();
@@ -33,7 +33,7 @@ class Replicas {
     for (const m of send) if (m.to !== undefined) this.happen(m.to, { type: 'Receive', m });
   }
 
-  /** r1 leads, and r3 misses three commands that the others forget. */
+  /** r1 leads, and r3 misses three commands that the others then compact. */
   static behind(): Replicas {
     const all = new Replicas();
     all.happen('r1', { type: 'ElectionTimeout' });
@@ -47,8 +47,8 @@ class Replicas {
 
 const whole = { slot: 3, machine: ['x', 'y', 'z'] };
 
-describe('a replica that lacks slots which the others have forgotten', () => {
-  it('gets the snapshot of its leader', () => {
+describe('a replica that lacks compacted slots', () => {
+  it('a follower that lacks compacted slots receives the leader’s snapshot', () => {
     const all = Replicas.behind();
     expect([all.at('r1').votes.length, all.at('r3').commit]).toEqual([0, 0]);
     all.happen('r1', { type: 'HeartbeatTimeout' });
@@ -58,17 +58,17 @@ describe('a replica that lacks slots which the others have forgotten', () => {
     expect([all.at('r3').commit, all.at('r3').votes.length]).toEqual([4, 1]);
   });
 
-  it('leads only once it has their snapshot, and proposes nothing in those slots', () => {
+  it('a replica that lacks compacted slots installs a snapshot before it becomes leader', () => {
     const all = Replicas.behind();
     all.happen('r3', { type: 'ElectionTimeout' });
     expect(all.at('r3')).toMatchObject({ phase: 'lead', commit: 3, snapshot: whole, votes: [] });
-    // The ballot for all slots was refused, and the next one is for those after the snapshot.
+    // The first ballot covered all slots and was refused. The second covers the slots after the snapshot.
     expect(all.at('r3').maxBal).toBe(6);
   });
 });
 
 describe('MultiPaxosSnapshots.tla and src/multi-paxos/snapshots.ts', () => {
-  it('have the same actions of their own, in the same order', () => {
+  it('the code has the specification’s snapshot actions, in the same order', () => {
     const { position } = specification('multi-paxos/MultiPaxosSnapshots');
     const own = exported(read('src/multi-paxos/snapshots.ts')).filter((name) => name.endsWith('Snapshot'));
     expect(own).toHaveLength(3);
@@ -76,7 +76,7 @@ describe('MultiPaxosSnapshots.tla and src/multi-paxos/snapshots.ts', () => {
     expect([...own].sort((a, b) => position(a) - position(b))).toEqual(own);
   });
 
-  it('keep their properties along random walks', () => {
+  it('the properties hold in random walks with snapshots and restarts', () => {
     const c = config();
     const model = observed(systemModel(multiPaxosSnapshotsStep, c), multiPaxosStepObserver(c));
     const weights: Weights = { ElectionTimeout: 1, Restart: 1, TakeSnapshot: 3, HeartbeatTimeout: 10, Receive: 200 };
@@ -90,8 +90,8 @@ describe('MultiPaxosSnapshots.tla and src/multi-paxos/snapshots.ts', () => {
   });
 });
 
-describe('what comes from outside', () => {
-  it('is a snapshot, exactly, or nothing', () => {
+describe('decoding snapshots', () => {
+  it('a valid snapshot message is decoded, and a malformed one is rejected', () => {
     const m = { type: 'Snapshot', to: 'r1', from: 'r2', slot: 1, machine: ['x'] };
     expect(decode(m)).toEqual(m);
     for (const wrong of [
@@ -102,12 +102,12 @@ describe('what comes from outside', () => {
       expect(decode(wrong)).toBeUndefined();
   });
 
-  it('is a replica with a snapshot, or one without, as older versions wrote it', () => {
+  it('durable state is decoded with a snapshot, or without one as older versions wrote it', () => {
     const durable = { maxBal: 1, votes: [{ bal: 1, val: { type: 'noop' } }], commit: 1 };
     expect(decodeDurable(durable)).toEqual(durable);
     const later = { ...durable, commit: 4, snapshot: whole };
     expect(decodeDurable(later)).toEqual(later);
-    // What is in the snapshot is known to be decided.
+    // The commit index cannot be below the snapshot's slot.
     expect(decodeDurable({ ...later, commit: 2 })).toBeUndefined();
   });
 });

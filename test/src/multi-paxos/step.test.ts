@@ -1,4 +1,4 @@
-/** A cluster as it runs: what replicas send each other from the first timeout to an entry that all know to be decided. */
+/** Tests the events of running replicas, from the first timeout until all replicas know that an entry is committed. */
 import { describe, expect, it } from 'vitest';
 import {
   type MultiPaxosConfig,
@@ -35,11 +35,11 @@ class Cluster extends RunningCluster<
   }
 }
 
-/** Two replicas, so that the story has one order. */
+/** With two replicas, the order of the actions is fixed. */
 const pair: MultiPaxosConfig = { replicas: ['r1', 'r2'], order: ['r1', 'r2'] };
 
 describe('a cluster', () => {
-  it('finds a leader, which says so at once', () => {
+  it('a timeout elects a leader, which immediately sends a heartbeat', () => {
     const two = new Cluster(pair);
     two.on('r1', { type: 'ElectionTimeout' });
     expect(two.take()).toEqual([
@@ -54,7 +54,7 @@ describe('a cluster', () => {
     expect(Owner(pair, two.state('r2').maxBal)).toBe('r1');
   });
 
-  it('decides a command, and everybody knows it', () => {
+  it('a client’s command commits on every replica', () => {
     const two = new Cluster(pair);
     two.on('r1', { type: 'ElectionTimeout' });
     two.take();
@@ -71,7 +71,7 @@ describe('a cluster', () => {
     expect(two.commits()).toEqual([1, 1]);
   });
 
-  it('brings a replica up to date that was cut off, also in slots of an earlier leader, and one that crashed has forgotten nothing', () => {
+  it('a partitioned replica catches up across a change of leader, and a restarted one keeps its commits', () => {
     const three = new Cluster({ ...cluster, maxEntries: 2 });
     three.on('r1', { type: 'ElectionTimeout' });
     three.cutOff.add('r3');
@@ -96,7 +96,7 @@ describe('a cluster', () => {
     );
   });
 
-  it('asks only for what is open when all have crashed, however long the log is', () => {
+  it('after all replicas restart, phase 1 covers only the uncommitted slots', () => {
     const three = new Cluster(cluster);
     three.on('r1', { type: 'ElectionTimeout' });
     for (const v of ['a', 'b', 'c']) three.on('r1', { type: 'ClientRequest', v });
@@ -106,7 +106,7 @@ describe('a cluster', () => {
     expect(send.map((m) => (m.type === '1a' ? m.first : m.type))).toEqual([4, 4]);
   });
 
-  it('repeats what was lost', () => {
+  it('a leader resends lost proposals with its next heartbeat', () => {
     const three = new Cluster(cluster);
     three.on('r1', { type: 'ElectionTimeout' });
     for (const i of ['r2', 'r3']) three.cutOff.add(i);
@@ -137,8 +137,8 @@ describe('a cluster', () => {
   });
 });
 
-describe('a replica by itself: a majority of one', () => {
-  it('decides and answers at once', () => {
+describe('a single-replica cluster', () => {
+  it('a single replica commits writes and answers reads immediately', () => {
     const one = new Cluster({ replicas: ['r1'], order: ['r1'] });
     one.on('r1', { type: 'ElectionTimeout' });
     one.on('r1', { type: 'ClientRequest', v: 'x' });

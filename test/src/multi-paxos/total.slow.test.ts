@@ -1,7 +1,4 @@
-/**
- * Whatever comes, whatever the state: a defined outcome. The states here have the right types and nothing more, so that most of them are
- * reached by no run.
- */
+/** Every message has a defined outcome in every well-typed state, even an unreachable state. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { compare } from '../../../src/core/index.ts';
@@ -13,7 +10,7 @@ import { cluster } from './models.ts';
 
 const c = deepFreeze({ ...cluster, maxEntries: 3 });
 
-/** What a step does that it must not do, whatever the state. */
+/** The rules that a step violates. They must hold in any state. */
 function wrong(before: MultiPaxosState, after: MultiPaxosState, send: readonly MultiPaxosMessage[]): readonly string[] {
   const holds: Readonly<Record<string, boolean>> = {
     'the state is well-formed': isState(after),
@@ -30,7 +27,7 @@ function wrong(before: MultiPaxosState, after: MultiPaxosState, send: readonly M
 const numRuns = 10_000;
 
 describe('handlers are total', () => {
-  it('any message in any state gives a defined outcome, from its handler and from a running replica', () => {
+  it('any message in any state gives a valid outcome, both in its handler and in `step`', () => {
     const refused = new Map<string, number>();
     const accepted = new Map<string, number>();
     fc.assert(
@@ -50,12 +47,12 @@ describe('handlers are total', () => {
       }),
       { numRuns },
     );
-    // Messages that are all refused would be harmless as well.
+    // The test would also pass if every message were refused.
     expect([accepted.size, refused.size]).toEqual([6, 6]);
     for (const count of [...accepted.values(), ...refused.values()]) expect(count).toBeGreaterThan(numRuns / 100);
   });
 
-  it('a message to somebody else, from somebody who is no replica, or for a client, is dropped', () => {
+  it('a message from or to an unknown replica is dropped', () => {
     const stranger = fc.constantFrom('r4', '', 'constructor', '__proto__');
     fc.assert(
       fc.property(anyState, anyMessage, stranger, (s, m, name) => {

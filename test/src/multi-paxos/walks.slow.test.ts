@@ -1,4 +1,4 @@
-/** Random walks of three replicas that all may lead and crash. After each step every invariant and every property of a step is looked at. */
+/** Random walks of three replicas that can all lead and crash. Every property is checked after each step. */
 import { describe, expect, it } from 'vitest';
 import { multiPaxosStep, multiPaxosStepObserver, type ObservedMultiPaxos } from '../../../src/multi-paxos/index.ts';
 import { observed, systemModel } from '../../../src/system/index.ts';
@@ -8,7 +8,7 @@ import { config, model, violated } from './models.ts';
 
 const c = deepFreeze(config());
 
-/** Timers and crashes seldom, or nothing would ever come of anything. */
+/** Timeouts and crashes are rare, so that the walks make progress. */
 const ACTIONS: Weights = {
   Phase1a: 1,
   Restart: 1,
@@ -22,19 +22,19 @@ const ACTIONS: Weights = {
 };
 const EVENTS: Weights = { ElectionTimeout: 1, Restart: 1, HeartbeatTimeout: 10, Receive: 200 };
 
-/** More often than this. */
+/** Each required action must fire more often than this. */
 const OFTEN = 3;
 
 const walks = { violated: (s: ObservedMultiPaxos, t: ObservedMultiPaxos) => violated(c, s, t), numRuns: 12 };
 
-describe('along random walks', () => {
-  it('every action keeps the properties of the specification', () => {
+describe('random walks', () => {
+  it('the specification’s properties hold after every action in random walks', () => {
     const types = ['Phase1b', 'BecomeLeader', 'Propose', 'Phase2b', 'Commit', 'HandleHeartbeat', 'ClientRead', 'Restart'];
     const fired = walkUntil({ ...walks, model: model(c), weights: ACTIONS, steps: 150 }, types, OFTEN);
     for (const type of types) expect(fired.get(type) ?? 0, type).toBeGreaterThan(OFTEN);
   });
 
-  it('and so does every event of a running replica, with all that follows from it', () => {
+  it('the specification’s properties hold after every event in random walks of running replicas', () => {
     const types = ['Receive', 'ElectionTimeout', 'HeartbeatTimeout', 'ClientRequest', 'ClientRead', 'Restart'];
     const running = observed(systemModel(multiPaxosStep, c), multiPaxosStepObserver(c));
     const fired = walkUntil({ ...walks, model: running, weights: EVENTS, steps: 120 }, types, OFTEN);

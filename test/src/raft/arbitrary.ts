@@ -1,6 +1,6 @@
 /**
- * Any message that is well-formed, and any state that has the right types: also those that no run reaches. Numbers are small enough to
- * meet each other, and now and then far beyond everything.
+ * Generators of well-formed messages and well-typed states, including unreachable states. Most numbers are small, so
+ * that they often collide, and a few are huge.
  */
 import fc from 'fast-check';
 import type { Configuration, Entry, RaftMessage, RaftState, ServerMessage, Snapshot, WaitingRead } from '../../../src/raft/index.ts';
@@ -26,7 +26,7 @@ const entry: fc.Arbitrary<Entry> = fc.oneof(
 );
 const entries = fc.array(entry, { maxLength: 5 });
 
-/** The index and the term of one entry. Index 0 has term 0: nothing stands there. */
+/** The index and term of an entry. Index 0 always has term 0. */
 const position = fc.tuple(number, number).map(([index, term]) => [index, index === 0 ? 0 : term] as const);
 
 const snapshot: fc.Arbitrary<Snapshot> = fc
@@ -44,7 +44,7 @@ const reads: fc.Arbitrary<readonly WaitingRead[]> = fc
 
 const perServer = fc.tuple(number, number, number).map(([s1, s2, s3]) => ({ s1, s2, s3 }));
 
-/** A state that has the right types. Its commit index may be anywhere, but not so far before the snapshot that to count would take days. */
+/** A well-typed state. Its commit index is never far below the snapshot, because a loop over that gap would take days. */
 export const anyState: fc.Arbitrary<RaftState> = fc
   .record({
     currentTerm: number,
@@ -101,7 +101,7 @@ const installSnapshotRequest = fc.tuple(to, number, from, snapshot).map(([to, te
   data: { config: s.config, machine: s.machine },
 }));
 
-/** To s1 one message of each type that servers send each other: for each handler its own. */
+/** One message to s1 for each handler. */
 const oneOfEach: fc.Arbitrary<readonly ServerMessage[]> = fc.tuple(
   request('RequestPreVoteRequest'),
   response('RequestPreVoteResponse'),
@@ -128,7 +128,7 @@ export const anyMessage: fc.Arbitrary<RaftMessage> = fc
   .tuple(oneOfEach, command, number, fc.nat(9))
   .map(([each, read, index, n]) => each[n] ?? { type: 'ReadResponse', term: 0, read, index });
 
-/** A state, and for each handler a message; often all of them are of the term that the state is in, which is when most can happen. */
+/** A state and one message per handler. Half the time, the messages have the state's term, so that they pass the guards. */
 export const anyMeeting: fc.Arbitrary<readonly [RaftState, readonly ServerMessage[]]> = fc
   .tuple(anyState, oneOfEach, fc.boolean())
   .map(([s, messages, isNow]) => [s, isNow ? messages.map((m) => ({ ...m, term: s.currentTerm })) : messages]);

@@ -17,7 +17,7 @@ describe('thesis 6.2: CheckQuorum', () => {
     });
   });
 
-  it('a leader counts itself, but no learner, and not itself after its removal', () => {
+  it('the quorum check ignores learners, and counts the leader only while it is a voter', () => {
     expect(afterTimeout(leader(2), ['s3']).state).toBe('Leader');
     expect(afterTimeout(leader(2, { log: [members(2, ['s1', 's2'], ['s3'])] }), ['s3']).state).toBe('Follower');
     expect(afterTimeout(leader(2, { log: [members(2, ['s2', 's3'])] }), ['s3']).state).toBe('Follower');
@@ -28,7 +28,7 @@ describe('thesis 6.2: CheckQuorum', () => {
     expect([['s2'], ['s3'], ['s2', 's3']].map((heard) => afterTimeout(joint, heard).state)).toEqual(['Follower', 'Follower', 'Leader']);
   });
 
-  it('the option is off by default', () => {
+  it('CheckQuorum is off by default', () => {
     expect(afterTimeout(leader(2), [], c).state).toBe('Leader');
   });
 

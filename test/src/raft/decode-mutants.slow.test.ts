@@ -1,4 +1,4 @@
-/** What only resembles a message: 100,000 messages with something wrong inside, and data of any other kind. */
+/** Tests the decoder with 100,000 corrupted messages and with arbitrary data. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { decode, protocol, step } from '../../../src/raft/index.ts';
@@ -10,14 +10,14 @@ import { anyMessage, anyState } from './arbitrary.ts';
 import { c } from './make.ts';
 import { isMessage, isState } from './shapes.ts';
 
-describe('Figures 2 and 13: what the fields of an RPC may hold', () => {
+describe('decoding corrupted messages (Figures 2 and 13)', () => {
   testDecoding({ decode, isMessage, anyMessage });
 
-  it('a malformed message never reaches the core: what is read has a defined outcome in any state', () => {
+  it('a corrupted message that the decoder accepts leaves the server’s state well-formed', () => {
     fc.assert(
       fc.property(anyState, anyMessage, anyChange, (s, sent, change) => {
         const m = decode(mutated(sent, change));
-        // After the last number that is exact no step could be.
+        // A step could not increment the largest safe integer.
         if (m === undefined || JSON.stringify(m).includes(String(Number.MAX_SAFE_INTEGER))) return;
         deepFreeze([s, m]);
         const { state } = step(c, 's1', s, { type: 'Receive', m });

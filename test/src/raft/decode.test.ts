@@ -1,4 +1,4 @@
-/** What comes from the network is a message, exactly, or nothing. */
+/** The decoder returns a valid message or `undefined`. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { decode, type Entry, type RaftMessage } from '../../../src/raft/index.ts';
@@ -64,13 +64,13 @@ const message: fc.Arbitrary<RaftMessage> = fc.oneof(
 );
 
 describe('decode', () => {
-  it('refuses a term before the first entry', () => {
+  it('rejects a nonzero prevLogTerm when prevLogIndex is 0', () => {
     const m = { type: 'AppendEntriesRequest', to: 's1', term: 1, leaderId: 's2', entries: [], leaderCommit: 0, round: 0 };
     expect(decode({ ...m, prevLogIndex: 0, prevLogTerm: 0 })).toBeDefined();
     expect(decode({ ...m, prevLogIndex: 0, prevLogTerm: 7 })).toBeUndefined();
   });
 
-  it('reads every message back that was sent', () => {
+  it('decodes every generated message from JSON unchanged', () => {
     fc.assert(
       fc.property(message, (m) => {
         expect(decode(JSON.parse(JSON.stringify(m)))).toEqual(m);
@@ -78,7 +78,7 @@ describe('decode', () => {
     );
   });
 
-  it('takes nothing that is not exactly a message', () => {
+  it('rejects a message with a corrupted value, or returns it unaltered', () => {
     const wrong = fc.constantFrom(undefined, null, -1, 0.5, Number.NaN, Infinity, 2 ** 53, [], {}, () => 1, Symbol('x'), [undefined]);
     fc.assert(
       fc.property(message, fc.nat(), wrong, (m, n, value) => {
@@ -91,7 +91,7 @@ describe('decode', () => {
     );
   });
 
-  it('takes no message with a field more or less', () => {
+  it('rejects a message with an extra or missing field', () => {
     fc.assert(
       fc.property(message, (m) => {
         expect(decode({ ...m, extra: 1 })).toBeUndefined();
@@ -102,7 +102,7 @@ describe('decode', () => {
     );
   });
 
-  it('takes nothing that is inherited or computed', () => {
+  it('rejects a message with inherited fields or getters', () => {
     const m = { type: 'TimeoutNowRequest', to: 's1', term: 1, leaderId: 's2' };
     expect(decode(m)).toEqual(m);
     expect(decode(Object.create(m))).toBeUndefined();
@@ -119,7 +119,7 @@ describe('decode', () => {
     expect(decode(Object.assign([], m))).toBeUndefined();
   });
 
-  it('takes no set that is not in order, and nobody who both votes and learns', () => {
+  it('rejects unsorted or duplicate voters, and a server that is both voter and learner', () => {
     const m = (voters: readonly string[], learners: readonly string[]): unknown => ({
       type: 'InstallSnapshotRequest',
       to: 's1',
@@ -136,7 +136,7 @@ describe('decode', () => {
     expect(decode(m([''], []))).toBeUndefined();
   });
 
-  it('takes no array with a hole or with a name', () => {
+  it('rejects a sparse array, an array with extra properties and an array-like object', () => {
     const m = (entries: unknown): unknown => ({
       type: 'AppendEntriesRequest',
       to: 's1',

@@ -65,7 +65,7 @@ class Cluster {
 }
 
 describe('thesis 6.4: follower reads', () => {
-  it('wait until the follower has applied what was committed before the read', () => {
+  it('a follower answers a read only after it applies everything committed before the read', () => {
     const cluster = new Cluster({ followerReads: true });
     cluster.loses = (m) => m.type === 'AppendEntriesRequest' && m.to === 's3';
     cluster.run('s1', { type: 'ClientRequest', v: 'a' });
@@ -80,7 +80,7 @@ describe('thesis 6.4: follower reads', () => {
     expect(cluster.machine('s3')).toEqual(['a']);
   });
 
-  it('survive a lost request', () => {
+  it('a follower retries a lost read index request', () => {
     const cluster = new Cluster({ followerReads: true });
     cluster.loses = () => true;
     cluster.run('s3', { type: 'ClientRead', r: 'r1' });
@@ -90,7 +90,7 @@ describe('thesis 6.4: follower reads', () => {
     expect(cluster.ofType('ReadResponse')).toMatchObject([{ read: 'r1' }]);
   });
 
-  it('need no round while the leader has a lease', () => {
+  it('a follower read needs no heartbeat round while the leader has a lease', () => {
     const cluster = new Cluster({ followerReads: true, leases: { electionTimeout: 10, leaseTime: 8 } });
     cluster.run('s1', { type: 'ClientRead', r: 'r1' });
     cluster.beat();
@@ -100,7 +100,7 @@ describe('thesis 6.4: follower reads', () => {
     expect(cluster.ofType('ReadResponse')).toMatchObject([{ read: 'r1' }, { read: 'r2' }]);
   });
 
-  it('are refused by default', () => {
+  it('a follower refuses reads by default', () => {
     const cluster = new Cluster({});
     cluster.run('s3', { type: 'ClientRead', r: 'r1' });
     expect(cluster.ofType('ReadIndexRequest')).toEqual([]);
@@ -122,7 +122,7 @@ describe('Figure 13: a snapshot in chunks', () => {
     return cluster;
   }
 
-  it('resumes after a lost chunk, whatever duplicates arrive', () => {
+  it('a snapshot transfer resumes after a lost chunk, and ignores duplicate chunks', () => {
     const cluster = interrupted();
     for (const m of cluster.ofType('SnapshotChunkRequest').slice(0, 2)) cluster.run('s3', { type: 'Receive', m });
     cluster.beat();
@@ -130,14 +130,14 @@ describe('Figure 13: a snapshot in chunks', () => {
     expect(cluster.states.s1?.matchIndex.s3).toBe(6);
   });
 
-  it('starts again when the follower has restarted', () => {
+  it('a snapshot transfer starts over when the follower restarts', () => {
     const cluster = interrupted();
     cluster.restart('s3');
     cluster.beat();
     expect([cluster.offsets(), cluster.machine('s3')]).toEqual([[0, 2, 4, 4, 0, 2, 4], VALUES]);
   });
 
-  it('starts again when the leader has another snapshot', () => {
+  it('a snapshot transfer starts over when the leader takes a newer snapshot', () => {
     const cluster = interrupted();
     cluster.loses = (m) => m.to === 's3';
     cluster.run('s1', { type: 'ClientRequest', v: 'f' });
@@ -147,7 +147,7 @@ describe('Figure 13: a snapshot in chunks', () => {
     expect(cluster.machine('s3')).toEqual(['u', 'v', 'w', 'x', 'y', 'z']);
   });
 
-  it('starts again when another leader has encoded the same state differently', () => {
+  it('a snapshot transfer starts over when a new leader has encoded the same state differently', () => {
     const cluster = interrupted();
     cluster.run('s2', { type: 'TakeSnapshot', machine: VALUES.toReversed() });
     expect(cluster.states.s2?.snapshot.lastIncludedIndex).toBe(cluster.states.s1?.snapshot.lastIncludedIndex);
@@ -155,7 +155,7 @@ describe('Figure 13: a snapshot in chunks', () => {
     expect(cluster.machine('s3')).toEqual(VALUES.toReversed());
   });
 
-  it('reaches a follower that does not have the option', () => {
+  it('a follower that has not enabled chunks still installs a chunked snapshot', () => {
     const cluster = new Cluster({ chunkSize: 2 });
     cluster.compactWithoutThird(...VALUES);
     const { extended: _, ...plain } = at(cluster.states, 's3');
@@ -169,7 +169,7 @@ describe('section 7: retained entries', () => {
   it.each([
     [3, 0],
     [2, 1],
-  ])('with a limit of %i, a follower that lacks three entries needs %i snapshots', (maxRetained, snapshots) => {
+  ])('with %i entries retained, a follower that lacks three entries needs %i snapshots', (maxRetained, snapshots) => {
     const cluster = new Cluster({ maxRetained });
     cluster.compactWithoutThird('a');
     cluster.compactWithoutThird('b', 'c');
@@ -178,7 +178,7 @@ describe('section 7: retained entries', () => {
     expect(cluster.machine('s3')).toEqual(['a', 'b', 'c']);
   });
 
-  it('are not durable', () => {
+  it('entries retained behind a snapshot are not part of the durable state', () => {
     const [retaining, plain] = [{ maxRetained: 3 }, {}].map((options) => {
       const cluster = new Cluster(options);
       cluster.compactWithoutThird('a');
@@ -206,7 +206,7 @@ describe('Figure 13 and thesis 6.4: decode', () => {
       for (const value of [undefined, -1, 0.5, [1]]) expect(decode({ ...m, [key]: value }), key).toBeUndefined();
   });
 
-  it('refuses a chunk of a snapshot that has a term before the first entry', () => {
+  it('rejects a snapshot chunk whose last index is 0 but whose last term is not', () => {
     expect(decode({ ...chunk, lastIncludedIndex: 0 })).toBeUndefined();
   });
 });

@@ -1,4 +1,4 @@
-/** The history variables: what they see, and that they see nothing where nothing happens. */
+/** Tests what the history variables record. */
 import { describe, expect, it } from 'vitest';
 import { actions, invariants, stepProperties } from '../../../src/raft/index.ts';
 import { deepFreeze } from '../freeze.ts';
@@ -15,7 +15,7 @@ const elected: readonly Scripted[] = [
   ['BecomeLeader', 's1'],
 ];
 
-/** And its no-op is committed. */
+/** As `elected`, with the no-op committed. */
 const committed: readonly Scripted[] = [
   ...elected,
   ['AppendEntries', 's1', 's2'],
@@ -25,7 +25,7 @@ const committed: readonly Scripted[] = [
 ];
 
 describe('the history', () => {
-  it('holds who was elected, what was committed, and how much of it when a read was asked for', () => {
+  it('the history records elections, committed entries and the commit index at each read', () => {
     const s = run(c, ...committed, ['ClientRead', 's1', 'r1']);
     expect(s.history).toEqual({
       elections: [{ term: 1, leader: 's1' }],
@@ -35,14 +35,14 @@ describe('the history', () => {
     expect(server(s, 's1').reading.queue).toEqual([{ read: 'r1', index: 1 }]);
   });
 
-  it('has no read asked for twice', () => {
+  it('the same read cannot be requested twice', () => {
     const s = run(c, ...committed, ['ClientRead', 's1', 'r1']);
     const m = model(c);
     expect(m.next(s, { type: 'ClientRead', i: 's1', r: 'r1' })).toBeUndefined();
     expect(m.next(s, { type: 'ClientRead', i: 's1', r: 'r2' })?.history.asked).toEqual({ r1: 1, r2: 1 });
   });
 
-  it('is the same object after a step that is none of its business, and so is the state after one that changes nothing', () => {
+  it('a step that leaves the history or the state unchanged returns the same object', () => {
     const s = deepFreeze(run(c, ...elected, ['AppendEntries', 's1', 's2']));
     const m = model(c);
     expect(m.next(s, { type: 'AppendEntries', i: 's1', j: 's2' })).toBe(s);
@@ -50,7 +50,7 @@ describe('the history', () => {
     expect(m.next(s, { type: 'Restart', i: 's3' })).toBe(s);
   });
 
-  it('sees an entry replaced that was committed', () => {
+  it('the history records the new entry when a committed entry is replaced', () => {
     const s = run(c, ...committed);
     const other = { term: 2, type: 'noop' } as const;
     const leader = { ...server(s, 's1'), currentTerm: 2, commitIndex: 0, log: [other, other] };
@@ -66,7 +66,7 @@ describe('the history', () => {
 });
 
 describe('the properties', () => {
-  it('hold on the way to an entry that is committed and applied', () => {
+  it('all properties hold through an election, a commit, a snapshot and a restart', () => {
     const script: readonly Scripted[] = [...committed, ['Apply', 's1'], ['TakeSnapshot', 's1'], ['Restart', 's1']];
     for (let n = 1; n <= script.length; n++) {
       const s = run(c, ...script.slice(0, n - 1));
@@ -76,7 +76,7 @@ describe('the properties', () => {
     }
   });
 
-  it('are not the actions', () => {
+  it('no property has the name of an action', () => {
     expect(Object.keys(actions).filter((name) => name in invariants || name in stepProperties)).toEqual([]);
   });
 });

@@ -1,4 +1,4 @@
-/** Each invariant and property against a state, or a step, that violates it: one that cannot fail says nothing. */
+/** Tests each property against a state or step that violates it, because a property that cannot fail checks nothing. */
 import { describe, expect, it } from 'vitest';
 import { items } from '../../../src/core/index.ts';
 import {
@@ -32,7 +32,7 @@ function story(): Play {
 const { c, state: first } = story();
 const one = deepFreeze(first);
 
-/** What a test changes of it. */
+/** A test's changes to that state. */
 interface Changes {
   readonly servers?: Readonly<Record<string, Partial<RaftState>>>;
   readonly history?: Partial<RaftHistory>;
@@ -48,10 +48,10 @@ function changed(changes: Changes): ObservedRaft {
 const known = one.history.committed;
 const answer = (index: number): RaftMessage => ({ type: 'ReadResponse', term: 0, read: 'r1', index });
 
-/** A read that a leader has taken. */
+/** A read that waits on a leader. */
 const waiting: RaftState['reading'] = { queue: [{ read: 'r1', index: 1 }], batch: [], round: 0, acks: [] };
 
-/** What stands for the first entry, and says that s3 has no vote. */
+/** A snapshot of the first entry, in which s3 is a learner. */
 const withoutS3 = snapshot(1, 1, { config: { voters: ['s1', 's2'], learners: ['s3'] } });
 
 /** States that violate an invariant, each in another way. */
@@ -132,7 +132,7 @@ const wrong: Readonly<Record<string, readonly Changes[]>> = {
   ],
 };
 
-/** Steps that violate a property, from the one state. */
+/** Steps from the state `one` that violate a property. */
 const wrongSteps: Readonly<Record<string, readonly Changes[]>> = {
   MonotonicTerm: [{ servers: { s3: { currentTerm: 0 } } }],
   TermNeedsMajority: [{ servers: { s3: { currentTerm: 5 } } }],
@@ -161,16 +161,16 @@ const wrongSteps: Readonly<Record<string, readonly Changes[]>> = {
   NoReadIsLost: [],
 };
 
-describe('Figure 3, thesis 6.4 and 9.6: the invariants', () => {
-  it('hold after a story that goes well', () => {
+describe('the invariants (Figure 3, thesis 6.4 and 9.6)', () => {
+  it('all invariants hold after a correct run', () => {
     for (const [name, holds] of Object.entries(invariants)) expect([name, holds(c, changed({}))]).toEqual([name, true]);
   });
 
-  it.each(Object.entries(wrong))('%s fails where it should', (name, states) => {
+  it.each(Object.entries(wrong))('the property %s is false for steps that violate it', (name, states) => {
     for (const changes of states) expect([changes, invariants[name]?.(c, changed(changes))]).toEqual([changes, false]);
   });
 
-  it('are each tried', () => {
+  it('every invariant has a test with a violating state', () => {
     expect(Object.keys(wrong)).toEqual(Object.keys(invariants));
   });
 });
@@ -178,26 +178,26 @@ describe('Figure 3, thesis 6.4 and 9.6: the invariants', () => {
 describe('Figures 2 and 3, thesis 9.6: the properties of steps', () => {
   const asking = { ...c, preVote: true };
 
-  it('hold where nothing happens', () => {
+  it('all step properties hold for a step that changes nothing', () => {
     for (const [name, holds] of Object.entries(stepProperties)) expect([name, holds(asking, one, one)]).toEqual([name, true]);
   });
 
-  it.each(Object.entries(wrongSteps))('%s fails where it should', (name, steps) => {
+  it.each(Object.entries(wrongSteps))('the property %s is false for steps that violate it', (name, steps) => {
     for (const changes of steps) expect([changes, stepProperties[name]?.(asking, one, changed(changes))]).toEqual([changes, false]);
   });
 
-  it('without PreVote a server may raise its term by itself (section 5.2)', () => {
+  it('without PreVote, TermNeedsMajority lets a server raise its term alone (section 5.2)', () => {
     expect(stepProperties.TermNeedsMajority?.(c, one, changed({ servers: { s3: { currentTerm: 5 } } }))).toBe(true);
   });
 
-  it('TransferStopsRequests: a leader that appends while it hands over', () => {
+  it('TransferStopsRequests fails if a leader’s log changes during a leadership transfer', () => {
     const before = changed({ servers: { s1: { transferee: 's2' } } });
     const log = entries(4);
     const holds = (s1: Partial<RaftState>) => stepProperties.TransferStopsRequests?.(c, before, changed({ servers: { s1 } }));
     expect([holds({ transferee: 's2', log }), holds({ log }), holds({ transferee: 's2' })]).toEqual([false, true, true]);
   });
 
-  it('TransferIsToEqual: a leader that tells one to stand that lacks an entry, or has no vote', () => {
+  it('TransferIsToEqual fails if TimeoutNow goes to a non-voter or to a server that lacks an entry', () => {
     const after = changed({ network: [...one.network, { type: 'TimeoutNowRequest', to: 's2', term: 2, leaderId: 's1' }] });
     const from = (before: Changes) => stepProperties.TransferIsToEqual?.(c, changed(before), after);
     const alone = [...items(one.processes.s1?.log ?? []), members(2, ['s1'])];
@@ -207,7 +207,7 @@ describe('Figures 2 and 3, thesis 9.6: the properties of steps', () => {
     expect(from({ servers: { s2: { log: [noop(1)], currentTerm: 3 } } })).toBe(true);
   });
 
-  it('NextIndexBackOnRefusal: only what was refused goes back', () => {
+  it('NextIndexBackOnRefusal lets nextIndex decrease only after a matching rejection', () => {
     const refusal = { type: 'AppendEntriesResponse', to: 's1', term: 2, from: 's3', success: false, matchIndex: 0, round: 0 } as const;
     const next = one.processes.s1?.nextIndex.s3 ?? 0;
     const back = { servers: { s1: { nextIndex: { ...one.processes.s1?.nextIndex, s3: 1 } } } };
@@ -221,7 +221,7 @@ describe('Figures 2 and 3, thesis 9.6: the properties of steps', () => {
     expect(holds({ ...refusal, prevLogIndex: next - 1, term: 1 })).toBe(false);
   });
 
-  it('StatesInOrder: a leader steps down when it has no vote any more, and in a crash', () => {
+  it('StatesInOrder lets a leader step down after its removal or in a crash', () => {
     const left = { entry: members(2, ['s2', 's3']), term: 2 };
     const history = { committed: [...known, left] };
     const down = { servers: { s1: { state: 'Follower' } }, history } as const;
@@ -232,7 +232,7 @@ describe('Figures 2 and 3, thesis 9.6: the properties of steps', () => {
     expect(stepProperties.StatesInOrder?.(same, state, play.state)).toBe(true);
   });
 
-  it('VotersHaveCaughtUp: a vote for a learner that lacks what is committed', () => {
+  it('VotersHaveCaughtUp fails if a learner is promoted while it lacks committed entries', () => {
     const learning = { voters: ['s1', 's2'], learners: ['s3'] };
     const log = items(one.processes.s1?.log ?? []);
     const from = (s3: Partial<RaftState>) => {
@@ -243,7 +243,7 @@ describe('Figures 2 and 3, thesis 9.6: the properties of steps', () => {
     expect([from({ log }), from({ log: log.slice(0, 2) }), from({ log: log.slice(0, 1) })]).toEqual([true, true, false]);
   });
 
-  it('NoReadIsLost: a read that waited, and then neither waits nor has an answer', () => {
+  it('NoReadIsLost fails if a leader drops a waiting read without answering it', () => {
     const before = changed({ servers: { s1: { reading: waiting } } });
     const holds = (changes: Changes) => stepProperties.NoReadIsLost?.(c, before, changed(changes));
     const begun = { ...waiting, queue: [], batch: waiting.queue };
@@ -253,12 +253,12 @@ describe('Figures 2 and 3, thesis 9.6: the properties of steps', () => {
     expect(holds({ network: [answer(1)] })).toBe(true);
   });
 
-  it('are each tried', () => {
+  it('every step property is listed in the table of violating steps', () => {
     expect(Object.keys(wrongSteps)).toEqual(Object.keys(stepProperties));
   });
 });
 
-it('all invariants hold when the log and the state machine are too long to be arrays (Figure 3)', () => {
+it('all invariants hold when the log and state machine are long enough to be chunked (Figure 3)', () => {
   const base = cast(['s1']);
   const p = new Play({ ...base, bounds: { ...base.bounds, maxIndex: 100 } });
   p.elect('s1');

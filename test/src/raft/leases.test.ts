@@ -29,13 +29,13 @@ describe('thesis 6.4.1: leases', () => {
     expect(timedStep(s, { type: 'Elapse', d: 1 })?.state.lease?.left).toBe(0);
   });
 
-  it('a reply without a promise answers the reads, but gives no lease', () => {
+  it('a reply without a lease promise confirms the waiting reads, but gives no lease', () => {
     const { state, send } = step(timed, 's1', asking, { type: 'Receive', m: reply });
     expect(send).toContainEqual({ type: 'ReadResponse', term: 0, read: 'r1', index: 1 });
     expect(step(timed, 's1', state, read).taken).toEqual([]);
   });
 
-  it('a follower does not run for election until its promise has run out', () => {
+  it('a follower does not run for election until its lease promise expires', () => {
     const s = play(follower({ currentTerm: 2 }), { type: 'Receive', m: append(2) }, { type: 'Elapse', d: 9 });
     expect(play(s, { type: 'ElectionTimeout' }).state).toBe('Follower');
     expect(play(s, { type: 'Elapse', d: 1 }, { type: 'ElectionTimeout' }).state).toBe('Candidate');
@@ -46,7 +46,7 @@ describe('thesis 6.4.1: leases', () => {
     expect(s.lease).toEqual({ left: 0, claim: 0, yielded: false });
   });
 
-  it('time that passes is not an action while no promise or lease is running', () => {
+  it('elapsed time causes no action while no promise or lease is active', () => {
     expect(step(timed, 's1', protocol.init(timed, 's1'), { type: 'Elapse', d: 1 }).taken).toEqual([]);
   });
 });

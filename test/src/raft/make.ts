@@ -1,6 +1,6 @@
 /**
- * Servers, logs and messages, made in a few words: what a test does not speak of has a default. All of it is frozen, so that an
- * action which changes its argument fails the test that calls it. The server under test is s1.
+ * Builders for servers, logs and messages, with defaults. The results are frozen, so that an action that mutates its
+ * argument fails its test. The server under test is s1.
  */
 import {
   type AppendEntriesRequest,
@@ -21,10 +21,10 @@ import {
 import { deepFreeze } from '../freeze.ts';
 import { cluster, config, servers } from './models.ts';
 
-/** Three servers as they run: all vote, nothing is bounded. */
+/** Three voters, without model bounds. */
 export const c: RaftConfig = deepFreeze(cluster);
 
-/** The same with the bounds of a model, of which some are changed. */
+/** Three voters with model bounds, which `changes` overrides. */
 export function bounded(changes: Partial<RaftModelConfig['bounds']>): RaftModelConfig {
   const model = config();
   return deepFreeze({ ...model, bounds: { ...model.bounds, ...changes } });
@@ -35,12 +35,11 @@ export function entries(...terms: readonly number[]): readonly Entry[] {
   return deepFreeze(terms.map((term, k) => ({ term, type: 'value', value: `x${k + 1}` }) as const));
 }
 
-/** What a leader begins its term with. */
+/** The first entry of a leader's term. */
 export function noop(term: number): Entry {
   return deepFreeze({ term, type: 'noop' });
 }
 
-/** A change of membership. */
 export function members(term: number, voters: readonly string[], learners: readonly string[] = []): Entry {
   return deepFreeze({ term, type: 'config', config: { voters, learners } });
 }
@@ -57,17 +56,17 @@ export function follower(changes: Partial<RaftState> = {}): RaftState {
   return deepFreeze({ ...protocol.init(c, 's1'), ...changes });
 }
 
-/** A pre-candidate of a term, whose own vote is all that it has. */
+/** A pre-candidate that has only its own vote. */
 export function preCandidate(currentTerm: number, changes: Partial<RaftState> = {}): RaftState {
   return follower({ currentTerm, state: 'PreCandidate', votesGranted: ['s1'], ...changes });
 }
 
-/** A candidate of a term, whose own vote is all that it has. */
+/** A candidate that has only its own vote. */
 export function candidate(currentTerm: number, changes: Partial<RaftState> = {}): RaftState {
   return follower({ currentTerm, state: 'Candidate', votedFor: 's1', votesGranted: ['s1'], ...changes });
 }
 
-/** The leader of a term, which knows of nobody's log yet. */
+/** A leader that knows nothing about its followers' logs yet. */
 export function leader(currentTerm: number, changes: Partial<RaftState> = {}): RaftState {
   const base = changes.snapshot?.lastIncludedIndex ?? 0;
   const next = base + (changes.log?.length ?? 0) + 1;
@@ -75,12 +74,11 @@ export function leader(currentTerm: number, changes: Partial<RaftState> = {}): R
   return follower({ currentTerm, state: 'Leader', votedFor: 's1', leaderId: 's1', nextIndex, ...changes });
 }
 
-/** Reads on a leader. */
 export function reading(changes: Partial<Reading>): Reading {
   return deepFreeze({ queue: [], batch: [], round: 0, acks: [], ...changes });
 }
 
-/** s2 asks s1 for its vote: its last entry is of this index and term. */
+/** s2 asks s1 for its vote. */
 export function requestVote(term: number, lastLogIndex = 0, lastLogTerm = 0, candidateId = 's2'): VoteRequest<'RequestVoteRequest'> {
   return deepFreeze({ type: 'RequestVoteRequest', to: 's1', term, candidateId, lastLogIndex, lastLogTerm });
 }
@@ -95,7 +93,7 @@ export function vote(term: number, voteGranted: boolean, from = 's2'): VoteRespo
   return deepFreeze({ type: 'RequestVoteResponse', to: 's1', term, from, voteGranted });
 }
 
-/** What a voter would answer to s1. */
+/** A pre-vote response to s1. */
 export function preVote(term: number, voteGranted: boolean, from = 's2'): VoteResponse<'RequestPreVoteResponse'> {
   return deepFreeze({ type: 'RequestPreVoteResponse', to: 's1', term, from, voteGranted });
 }
@@ -124,12 +122,12 @@ export function install(term: number, s: Snapshot): InstallSnapshotRequest {
   return deepFreeze({ type: 'InstallSnapshotRequest', to: 's1', term, leaderId: 's2', lastIncludedIndex, lastIncludedTerm, data });
 }
 
-/** s2 tells the leader s1 that it holds what the snapshot covers. */
+/** s2 tells the leader s1 that it has installed the snapshot. */
 export function installed(term: number, matchIndex: number): InstallSnapshotResponse {
   return deepFreeze({ type: 'InstallSnapshotResponse', to: 's1', term, from: 's2', matchIndex });
 }
 
-/** The leader s2 tells s1 to stand. */
+/** The leader s2 tells s1 to run for election. */
 export function timeoutNow(term: number): TimeoutNowRequest {
   return deepFreeze({ type: 'TimeoutNowRequest', to: 's1', term, leaderId: 's2' });
 }

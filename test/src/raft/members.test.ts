@@ -49,7 +49,7 @@ const {
   TakeSnapshot,
 } = actions;
 
-/** A leader of term 2 that has committed its no-op, and all that follows the log. */
+/** A leader of term 2 that has committed `log` and its own no-op. */
 function established(log: readonly Entry[], changes: Partial<RaftState> = {}): RaftState {
   return leader(2, { log: [...log, noop(2)], commitIndex: log.length + 1, matchIndex: { s1: 0, s2: 9, s3: 9 }, ...changes });
 }
@@ -58,7 +58,7 @@ const three = established([]);
 const two = established([members(1, ['s1', 's2'])]);
 const learning = established([members(1, ['s1', 's2'], ['s3'])]);
 
-describe('thesis 4.1: who takes part', () => {
+describe('the current configuration (thesis 4.1)', () => {
   it('Config: a server uses the latest configuration in its log, committed or not', () => {
     const s = follower({ log: [members(1, ['s1', 's2'], ['s3']), noop(1), members(1, ['s1'], ['s3']), noop(1)] });
     expect(Config(s)).toEqual({ voters: ['s1'], learners: ['s3'] });
@@ -67,14 +67,14 @@ describe('thesis 4.1: who takes part', () => {
     expect([1, 2, 3, 4].map((k) => ConfigAt(s, k).voters.length)).toEqual([2, 2, 1, 1]);
   });
 
-  it('Config: without one in the log it is that of the snapshot, at first the one that all begin with (section 7)', () => {
+  it('a server without a configuration in its log uses the snapshot’s, or the initial configuration', () => {
     expect(Config(follower())).toEqual({ voters: ['s1', 's2', 's3'], learners: [] });
     const config = { voters: ['s3'], learners: ['s1'] };
     expect(Config(follower({ snapshot: snapshot(2, 1, { config }), log: entries(1) }))).toEqual(config);
     expect(NoSnapshot({ ...c, initVoters: ['s3', 's1'], initLearners: ['s2'] }).config).toEqual({ voters: ['s1', 's3'], learners: ['s2'] });
   });
 
-  it('ConfigIsCommitted: is the latest one, and with it all before', () => {
+  it('ConfigIsCommitted holds once the commit index reaches the latest configuration entry', () => {
     const s = follower({ log: [noop(1), members(1, ['s1']), noop(1)], commitIndex: 1 });
     expect(ConfigIsCommitted(s)).toBe(false);
     expect(ConfigIsCommitted({ ...s, commitIndex: 2 })).toBe(true);
@@ -82,7 +82,7 @@ describe('thesis 4.1: who takes part', () => {
     expect(ConfigIsCommitted(follower({ snapshot: snapshot(3, 1), log: [members(1, ['s1'])], commitIndex: 3 }))).toBe(false);
   });
 
-  it('IsQuorum: more than half of the voters, and nobody else counts (thesis 4.2.1)', () => {
+  it('a quorum is more than half of the voters, and non-voters do not count (thesis 4.2.1)', () => {
     expect(IsQuorum(['s1', 's2'], ['s1', 's2', 's3'])).toBe(true);
     expect(IsQuorum(['s1'], ['s1', 's2', 's3'])).toBe(false);
     expect(IsQuorum(['s1', 's2'], ['s1', 's2', 's3', 's4'])).toBe(false);
@@ -91,14 +91,14 @@ describe('thesis 4.1: who takes part', () => {
     expect(IsQuorum([], [])).toBe(false);
   });
 
-  it('a change that is removed from the log takes its configuration with it', () => {
+  it('overwriting the only configuration entry restores the initial configuration', () => {
     const s = follower({ currentTerm: 2, log: [noop(1), members(1, ['s1', 's2'])], commitIndex: 1 });
     expect(Voters(s)).toEqual(['s1', 's2']);
     const m = append(2, { prevLogIndex: 1, prevLogTerm: 1, entries: [noop(2)] });
     expect(Voters(HandleAppendEntriesRequest('s1', s, m)?.state ?? s)).toEqual(['s1', 's2', 's3']);
   });
 
-  it('a change that is removed gives way to the one before it, and a new one takes effect as it is appended', () => {
+  it('overwriting a configuration entry restores the previous one, or applies its replacement', () => {
     const s = follower({ currentTerm: 2, log: [members(1, ['s1', 's2']), members(1, ['s1'])], commitIndex: 1 });
     const undone = append(2, { prevLogIndex: 1, prevLogTerm: 1, entries: [noop(2)] });
     expect(Voters(HandleAppendEntriesRequest('s1', s, undone)?.state ?? s)).toEqual(['s1', 's2']);
@@ -106,7 +106,7 @@ describe('thesis 4.1: who takes part', () => {
     expect(Voters(HandleAppendEntriesRequest('s1', s, replaced)?.state ?? s)).toEqual(['s2']);
   });
 
-  it('a snapshot brings its configuration; a later one in the part of the log that stays is used before it (section 7)', () => {
+  it('an installed snapshot sets the configuration, unless a later configuration entry stays in the log', () => {
     const s = follower({ currentTerm: 2, log: [noop(1), noop(1), members(1, ['s1'])] });
     const config = { voters: ['s2', 's3'], learners: ['s1'] };
     const kept = HandleInstallSnapshotRequest('s1', s, install(2, snapshot(2, 1, { config })))?.state ?? s;
@@ -126,22 +126,22 @@ describe('thesis 4.1: when a leader may change the configuration', () => {
     return [RemoveServer(c, s, 's2'), AddLearner(c, s, 's5'), AddServer(c, { ...taught, log }, 's4')];
   };
 
-  it('once the last change is committed, and an entry of its own term', () => {
+  it('a leader may change members once the last change and an entry of its own term are committed', () => {
     for (const result of changes(three)) expect(result).toBeDefined();
   });
 
-  it('nobody but a leader', () => {
+  it('only a leader may change the membership', () => {
     for (const state of ['Follower', 'PreCandidate', 'Candidate'] as const)
       for (const result of changes({ ...three, state })) expect(result).toBeUndefined();
   });
 
-  it('not while the last change is not committed: two at one stroke need not have a server in common', () => {
+  it('a membership change is refused while the previous change is uncommitted', () => {
     const pending = established([], { log: [noop(2), members(2, ['s1', 's2', 's3'])], commitIndex: 1 });
     for (const result of changes(pending)) expect(result).toBeUndefined();
     for (const result of changes({ ...pending, commitIndex: 2 })) expect(result).toBeDefined();
   });
 
-  it('not before an entry of its own term is committed: the repaired rule', () => {
+  it('a membership change is refused until the leader commits an entry of its own term', () => {
     for (const commitIndex of [0, 1]) {
       const fresh = leader(2, { log: [noop(1), noop(2)], commitIndex });
       for (const result of changes(fresh)) expect(result).toBeUndefined();
@@ -149,11 +149,11 @@ describe('thesis 4.1: when a leader may change the configuration', () => {
     for (const result of changes(leader(2, { log: [noop(1), noop(2)], commitIndex: 2 }))) expect(result).toBeDefined();
   });
 
-  it('not while it hands over (thesis 3.10)', () => {
+  it('a membership change is refused during a leadership transfer (thesis 3.10)', () => {
     for (const result of changes({ ...three, transferee: 's2' })) expect(result).toBeUndefined();
   });
 
-  it('not more often than a model allows for in a log', () => {
+  it('a model’s `maxConfigs` bound limits the configuration entries in a log', () => {
     const log = [members(2, ['s1', 's2', 's3'])];
     const s = leader(2, { log, commitIndex: 1 });
     expect(RemoveServer(bounded({ maxConfigs: 1 }), s, 's2')).toBeUndefined();
@@ -162,71 +162,71 @@ describe('thesis 4.1: when a leader may change the configuration', () => {
   });
 });
 
-describe('thesis 4.2.1, catching up new servers: AddLearner', () => {
-  it('a new server gets the log and has no vote; the change takes effect as it is appended', () => {
+describe('AddLearner (thesis 4.2.1, catching up new servers)', () => {
+  it('AddLearner appends a configuration entry, which takes effect immediately', () => {
     const result = AddLearner(c, two, 's3');
     const added = members(2, ['s1', 's2'], ['s3']);
     expect(result).toEqual({ state: { ...two, log: [...two.log.slice(), added] }, send: [] });
     expect(Members(result?.state ?? two)).toEqual(['s1', 's2', 's3']);
   });
 
-  it('not one who takes part already, voting or learning', () => {
+  it('AddLearner refuses a server that is already a voter or learner', () => {
     expect(AddLearner(c, two, 's2')).toBeUndefined();
     expect(AddLearner(c, learning, 's3')).toBeUndefined();
   });
 });
 
-describe('thesis 4.2.1, catching up new servers: AddServer', () => {
+describe('AddServer (thesis 4.2.1, catching up new servers)', () => {
   it('a learner that has caught up becomes a voter', () => {
     const result = AddServer(c, learning, 's3');
     expect(result).toEqual({ state: { ...learning, log: [...learning.log.slice(), members(2, ['s1', 's2', 's3'])] }, send: [] });
   });
 
-  it('not one that lacks what is committed', () => {
+  it('AddServer refuses a learner that lacks committed entries', () => {
     const { commitIndex } = learning;
     expect(AddServer(c, { ...learning, matchIndex: { s1: 0, s2: 9, s3: commitIndex - 1 } }, 's3')).toBeUndefined();
     expect(AddServer(c, { ...learning, matchIndex: { s1: 0, s2: 9, s3: commitIndex } }, 's3')).toBeDefined();
     expect(AddServer(c, { ...learning, matchIndex: {} }, 's3')).toBeUndefined();
   });
 
-  it('not one that does not learn: neither a voter nor a stranger', () => {
+  it('AddServer refuses a server that is not a learner', () => {
     expect(AddServer(c, learning, 's2')).toBeUndefined();
     expect(AddServer(c, two, 's3')).toBeUndefined();
   });
 });
 
-describe('thesis 4.1: RemoveServer', () => {
-  it('a voter leaves, and learners stay', () => {
+describe('RemoveServer (thesis 4.1)', () => {
+  it('RemoveServer removes a voter and keeps the learners', () => {
     const result = RemoveServer(c, learning, 's2');
     expect(result).toEqual({ state: { ...learning, log: [...learning.log.slice(), members(2, ['s1'], ['s3'])] }, send: [] });
   });
 
-  it('the leader itself may (thesis 4.2.2)', () => {
+  it('a leader can remove itself (thesis 4.2.2)', () => {
     expect(Voters(RemoveServer(c, three, 's1')?.state ?? three)).toEqual(['s2', 's3']);
   });
 
-  it('a learner leaves, whether it has ever started or not', () => {
+  it('RemoveServer removes a learner', () => {
     const result = RemoveServer(c, learning, 's3');
     expect(result).toEqual({ state: { ...learning, log: [...learning.log.slice(), members(2, ['s1', 's2'], [])] }, send: [] });
   });
 
-  it('not one who is no member', () => {
+  it('RemoveServer refuses a server that is not a member', () => {
     expect(RemoveServer(c, two, 's3')).toBeUndefined();
   });
 
-  it('not the last voter, but a learner beside it', () => {
+  it('RemoveServer refuses to remove the last voter, but still removes a learner', () => {
     const one = established([members(1, ['s1'], ['s3'])]);
     expect(RemoveServer(c, one, 's1')).toBeUndefined();
     expect(Config(RemoveServer(c, one, 's3')?.state ?? one)).toEqual({ voters: ['s1'], learners: [] });
   });
 
-  it('within the bounds of a model', () => {
+  it('a model’s `removable` bound limits which servers can be removed', () => {
     expect(RemoveServer(bounded({ removable: ['s3'] }), three, 's2')).toBeUndefined();
     expect(RemoveServer(bounded({ removable: ['s3'] }), three, 's3')).toBeDefined();
   });
 });
 
-describe('thesis 4.2.2, removing the current leader: Retire', () => {
+describe('Retire (thesis 4.2.2, removing the current leader)', () => {
   const removed = leader(2, {
     log: [noop(2), members(2, ['s2', 's3'])],
     commitIndex: 2,
@@ -234,7 +234,7 @@ describe('thesis 4.2.2, removing the current leader: Retire', () => {
     matchIndex: { s1: 0, s2: 2, s3: 2 },
   });
 
-  it('a leader that is no longer in the configuration stops once that is committed, and forgets what only leaders have', () => {
+  it('a removed leader steps down and clears its leader state once the removal commits', () => {
     const s = { ...removed, transferee: 's2', reading: reading({ queue: [{ read: 'r1', index: 1 }], round: 1 }) };
     const { log, commitIndex, lastApplied } = removed;
     expect(Retire(c, 's1', s)).toEqual({
@@ -243,25 +243,25 @@ describe('thesis 4.2.2, removing the current leader: Retire', () => {
     });
   });
 
-  it('not before: until then it leads, without counting itself', () => {
+  it('a removed leader does not retire before the removal commits', () => {
     expect(Retire(c, 's1', { ...removed, commitIndex: 1 })).toBeUndefined();
   });
 
-  it('not one that still votes', () => {
+  it('a leader that is still a voter does not retire', () => {
     expect(Retire(c, 's1', three)).toBeUndefined();
   });
 
-  it('one that only learns does not lead either', () => {
+  it('a leader that has become a learner retires', () => {
     expect(Retire(c, 's1', { ...removed, log: [noop(2), members(2, ['s2', 's3'], ['s1'])] })?.state.state).toBe('Follower');
   });
 
-  it('nobody retires that does not lead', () => {
+  it('Retire is disabled on a server that is not the leader', () => {
     const rest = { log: removed.log, commitIndex: 2 };
     for (const s of [follower(rest), preCandidate(2, rest), candidate(2, rest)]) expect(Retire(c, 's1', s)).toBeUndefined();
   });
 });
 
-/** s1 leads s2; s3 has learned, and takes the place of s2. */
+/** s1 leads s2. The learner s3 has caught up and will replace s2. */
 const withLearner = leader(2, {
   log: [members(1, ['s1', 's2'], ['s3']), noop(2)],
   commitIndex: 2,
@@ -272,14 +272,14 @@ const entry: Entry = { term: 2, type: 'config', config: both };
 const changing: RaftState = { ...withLearner, log: [...withLearner.log.slice(), entry] };
 const decided: RaftState = { ...changing, commitIndex: 3 };
 
-describe('thesis 4.3: ChangeVoters', () => {
-  it('s3 takes the place of s2: until that is through both have a say, and both get the log', () => {
+describe('ChangeVoters (thesis 4.3)', () => {
+  it('replacing a voter appends a joint configuration with both the old and the new voters', () => {
     expect(ChangeVoters(c, withLearner, ['s3', 's1'])).toEqual({ state: changing, send: [] });
     expect(Electors(Config(changing))).toEqual(['s1', 's2', 's3']);
     expect(Members(changing)).toEqual(['s1', 's2', 's3']);
   });
 
-  it('a majority of the old voters and one of the new ones decide, and not one of all', () => {
+  it('a joint configuration needs separate majorities of the old voters and the new voters', () => {
     const some = [
       ['s1', 's2'],
       ['s1', 's3'],
@@ -292,7 +292,7 @@ describe('thesis 4.3: ChangeVoters', () => {
     expect(BecomeLeader(c, 's1', { ...elected, votesGranted: ['s1', 's2', 's3'] })).toBeDefined();
   });
 
-  it('whoever gets a vote has learned, and has caught up; somebody votes, and something changes', () => {
+  it('ChangeVoters refuses new voters that are not caught-up learners, and an empty or unchanged set', () => {
     const without = { ...withLearner, log: [members(1, ['s1', 's2']), noop(2)], matchIndex: { s1: 0, s2: 2, s3: 0 } };
     expect(ChangeVoters(c, without, ['s1', 's3'])).toBeUndefined();
     expect(ChangeVoters(c, withLearner, ['s1', 'constructor'])).toBeUndefined();
@@ -302,15 +302,15 @@ describe('thesis 4.3: ChangeVoters', () => {
     expect(ChangeVoters(bounded({ removable: ['s1'] }), withLearner, ['s1', 's3'])).toBeUndefined();
   });
 
-  it('no other change comes until it is through', () => {
+  it('no other membership change is allowed during a joint configuration', () => {
     expect(RemoveServer(c, decided, 's3')).toBeUndefined();
     expect(AddServer(c, decided, 's3')).toBeUndefined();
     expect(ChangeVoters(c, decided, ['s1'])).toBeUndefined();
   });
 });
 
-describe('thesis 4.3: LeaveJoint', () => {
-  it('once the joint configuration is committed the new voters decide alone', () => {
+describe('LeaveJoint (thesis 4.3)', () => {
+  it('once the joint configuration commits, the leader appends a configuration with only the new voters', () => {
     expect(LeaveJoint(changing)).toBeUndefined();
     expect(LeaveJoint({ ...decided, transferee: 's3' })).toBeUndefined();
     expect(LeaveJoint({ ...decided, state: 'Follower' })).toBeUndefined();
@@ -318,7 +318,7 @@ describe('thesis 4.3: LeaveJoint', () => {
     expect(LeaveJoint(decided)).toEqual({ state: { ...decided, log: [...decided.log.slice(), members(2, ['s1', 's3'])] }, send: [] });
   });
 
-  it('a leader without a vote in the new configuration leads until that holds alone, and is committed', () => {
+  it('a leader that is not among the new voters retires only after the final configuration commits', () => {
     const leaves: Entry = { ...entry, config: { ...both, voters: ['s3'] } };
     const last = { ...decided, log: [...withLearner.log.slice(), leaves] };
     expect(Retire(c, 's1', last)).toBeUndefined();
@@ -327,15 +327,15 @@ describe('thesis 4.3: LeaveJoint', () => {
     expect(Retire(c, 's1', { ...state, commitIndex: 4 })).toBeDefined();
   });
 
-  it('who voted before stands for election until the end of that is committed: nobody else may have it', () => {
+  it('an outgoing voter may run for election until the final configuration commits', () => {
     const end = { ...decided, log: [...decided.log.slice(), members(2, ['s1', 's3'])] };
     expect(MayBeNeeded('s2', end)).toBe(true);
     expect(MayBeNeeded('s2', { ...end, commitIndex: 4 })).toBe(false);
   });
 });
 
-describe('thesis 4.3: a joint configuration on its way', () => {
-  it('is in a snapshot, and in one that another server installs', () => {
+describe('storing and sending a joint configuration (thesis 4.3)', () => {
+  it('a snapshot preserves a joint configuration, including on the server that installs it', () => {
     const { state } = TakeSnapshot(c, 's1', { ...decided, lastApplied: 3 }) ?? { state: decided };
     expect(state.snapshot.config).toEqual(both);
     expect(Config(state)).toEqual(both);
@@ -343,7 +343,7 @@ describe('thesis 4.3: a joint configuration on its way', () => {
     expect(late && Config(late.state)).toEqual(both);
   });
 
-  it('is read from messages and from the disk, and nothing that is none', () => {
+  it('a joint configuration is decoded from messages and from disk, and an invalid one is rejected', () => {
     const m = append(2, { entries: [entry] });
     expect(decode(JSON.parse(JSON.stringify(m)))).toEqual(m);
     const disk = { ...protocol.durable(follower({ snapshot: snapshot(3, 2, { config: both }) })), votedFor: undefined };
@@ -356,7 +356,7 @@ describe('thesis 4.3: a joint configuration on its way', () => {
 describe('thesis 4.3: a running server', () => {
   const types = (taken: readonly { readonly type: string }[]): readonly string[] => taken.map(({ type }) => type);
 
-  it('tells all, and ends the joint configuration as soon as that is committed', () => {
+  it('a running leader replicates a joint configuration, and leaves it as soon as it commits', () => {
     const { state, taken } = step(c, 's1', withLearner, { type: 'ChangeVoters', voters: ['s1', 's3'] });
     expect(types(taken)).toEqual(['ChangeVoters', 'AppendEntries', 'AppendEntries', 'Apply', 'Apply']);
     const one = step(c, 's1', state, { type: 'Receive', m: appended(2, 3) });

@@ -14,10 +14,10 @@ import { startOf } from '../stage.ts';
 
 export const servers: readonly string[] = ['s1', 's2', 's3'];
 
-/** A cluster as it runs: three voters, no bounds. */
+/** Three voters, without model bounds. */
 export const cluster: RaftConfig = { servers, initVoters: servers, initLearners: [], preVote: false, noOp: true };
 
-/** The same with bounds wide enough for what a test does. */
+/** Three voters, with bounds that are wide enough for the tests. */
 export function config(changes: Partial<RaftModelConfig> = {}): RaftModelConfig {
   const bounds = {
     electable: [servers, servers, servers],
@@ -37,15 +37,14 @@ export function model(c: RaftModelConfig): Model<ObservedRaft, RaftAction> {
   return observed(systemModel(raft, c), raftObserver(c));
 }
 
-/** Its one initial state. */
 export function start(c: RaftModelConfig): ObservedRaft {
   return startOf(model(c));
 }
 
-/** An action, and the server that it is about; the message is the one in flight that fits. */
+/** An action with its server and first parameter. A handler takes the matching message in flight. */
 export type Scripted = readonly [type: RaftAction['type'], i: string, about?: string | number];
 
-/** The state after the actions; one that is not enabled, or that is not the only one of its name, fails the test. */
+/** Runs a script. Throws unless each line matches exactly one enabled action. */
 export function run(c: RaftModelConfig, ...script: readonly Scripted[]): ObservedRaft {
   const m = model(c);
   return script.reduce((s, [type, i, about]) => {
@@ -60,7 +59,6 @@ export function run(c: RaftModelConfig, ...script: readonly Scripted[]): Observe
   }, start(c));
 }
 
-/** The state of one server. */
 export function server(s: ObservedRaft, i: string): RaftState {
   const state = s.processes[i];
   if (state === undefined) throw new Error(`there is no server ${i}`);

@@ -1,4 +1,4 @@
-/** Code and specification have the same names in the same order. The text is enough to see that; what the names do is checked by `conform`. */
+/** Checks that the code and the specification use the same names in the same order. `conform` checks their behaviour. */
 import { describe, expect, it } from 'vitest';
 import { actions, invariants, type RaftAction, raft, stepProperties } from '../../../src/raft/index.ts';
 import { exported, properties, read, specification } from '../specification.ts';
@@ -13,7 +13,7 @@ const files = ['actions', 'leadership', 'reads', 'snapshots', 'members'].map((na
 const code = files.join('\n');
 
 describe('Raft.tla and src/raft', () => {
-  it('have the same actions in the same order', () => {
+  it('the code has the specification’s actions, in the same order', () => {
     expect(next.length).toBeGreaterThan(0);
     expect(exported(code).toSorted()).toEqual([...next, 'StartElection'].toSorted());
     for (const names of files.map(exported)) expect(names).toEqual(names.toSorted((a, b) => position(a) - position(b)));
@@ -24,7 +24,7 @@ describe('Raft.tla and src/raft', () => {
     expect(exported(read('src/raft/actions.ts')).toSorted()).toEqual([...figure2, 'StartElection'].toSorted());
   });
 
-  it('have the same domains in the same order, with the same parameters', () => {
+  it('the code enumerates actions in the order of Next, with the specification’s parameters', () => {
     const c = config();
     const domain = raft.actions({ ...c, bounds: { ...c.bounds, newVoters: [['s1']] } });
     const names = [...new Set(domain.map(({ type }) => type))];
@@ -33,7 +33,7 @@ describe('Raft.tla and src/raft', () => {
     for (const action of domain) expect(Object.keys(action)).toEqual(['type', ...parameters(action.type)]);
   });
 
-  it('have the same actions for each message', () => {
+  it('a vote request gives each receiver a HandleRequestVoteRequest action', () => {
     const c = config({ bounds: { ...config().bounds, electable: [['s1']] } });
     const m = model(c);
     const [asked] = [...m.actions(start(c))].flatMap((a) => (a.type === 'Timeout' ? (m.next(start(c), a) ?? []) : []));
@@ -45,11 +45,11 @@ describe('Raft.tla and src/raft', () => {
     ]);
   });
 
-  it('have the same properties in the same order, but for the refinement', () => {
+  it('the code has the specification’s properties in the same order, except the refinement', () => {
     expect(properties('raft/models/MCRaft_replication')).toEqual([...Object.keys(invariants), ...Object.keys(stepProperties)]);
   });
 
-  it('each action names its operator and the section of the paper', () => {
+  it('each action’s comment cites its TLA+ operator and a section of the paper or thesis', () => {
     for (const name of next) expect(code).toMatch(new RegExp(`Raft!${name}, (section \\d|thesis \\d|Figure \\d)`));
   });
 });

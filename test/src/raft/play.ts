@@ -1,4 +1,4 @@
-/** Raft on the stage: each message by its name, as the papers tell their stories. */
+/** Helpers that run the scenarios of the paper and the thesis, one message at a time. */
 import {
   type ObservedRaft,
   protocol,
@@ -13,7 +13,7 @@ import { Stage } from '../stage.ts';
 import { config, model, server } from './models.ts';
 import { violated } from './properties.ts';
 
-/** A cluster for a story: all its servers vote, and the bounds are far away. */
+/** A cluster for a scenario, with wide bounds. All servers vote. */
 export function cast(servers: readonly string[], changes: Partial<RaftModelConfig> = {}): RaftModelConfig {
   const bounds = {
     electable: Array.from({ length: 9 }, () => servers),
@@ -38,7 +38,6 @@ export class Play extends Stage<ObservedRaft, RaftAction, RaftMessage> {
     this.c = c;
   }
 
-  /** One server. */
   at(i: string): RaftState {
     return server(this.state, i);
   }
@@ -50,51 +49,51 @@ export class Play extends Stage<ObservedRaft, RaftAction, RaftMessage> {
       .map((entry) => entry.term);
   }
 
-  /** What a message is for its receiver. */
+  /** The action that handles a message. */
   private handling(m: RaftMessage): RaftAction {
     if (!isBetweenServers(this.c, m)) throw new Error(`not between servers: ${JSON.stringify(m)}`);
     const from = 'from' in m ? m.from : 'leaderId' in m ? m.leaderId : m.candidateId;
     return { ...delivery(m), i: m.to, j: from };
   }
 
-  /** A message comes: if its term is new, the receiver takes that over; then it handles it. Returns what it sends. */
+  /** The receiver adopts a newer term, then handles the message. Returns the messages that it sends. */
   deliver(m: RaftMessage): readonly RaftMessage[] {
     const action = this.handling(m);
     this.hear(m);
     return this.act(action);
   }
 
-  /** The receiver takes over the term of a message, if it is new. */
+  /** The receiver adopts the message's term, if it is newer. */
   hear(m: RaftMessage): void {
     const i = this.handling(m).i;
     if (m.term > this.at(i).currentTerm) this.act({ type: 'UpdateTerm', i, t: m.term });
   }
 
-  /** A message comes, and there is one answer to it. */
+  /** Delivers a message and returns the only reply. */
   answer(m: RaftMessage): RaftMessage {
     const [only, ...others] = this.deliver(m);
     if (only === undefined || others.length > 0) throw new Error(`not one answer: ${JSON.stringify(m)}`);
     return only;
   }
 
-  /** Does its receiver drop the message, as its term is? */
+  /** Whether no handler accepts the message in the receiver's current term. */
   drops(m: RaftMessage): boolean {
     return !this.may(this.handling(m));
   }
 
-  /** A server stands and is elected by these others, without PreVote. */
+  /** Elects i with the votes of `voters`, without PreVote. */
   elect(i: string, ...voters: readonly string[]): void {
     const requests = this.act({ type: 'Timeout', i });
     for (const m of requests.filter(({ to }) => voters.includes(to ?? ''))) this.deliver(this.answer(m));
     this.act({ type: 'BecomeLeader', i });
   }
 
-  /** A leader sends a follower what follows nextIndex, and gets the answer. */
+  /** The leader i exchanges one AppendEntries request and response with each follower. */
   replicate(i: string, ...followers: readonly string[]): void {
     for (const j of followers) this.deliver(this.answer(this.send({ type: 'AppendEntries', i, j })));
   }
 
-  /** A leader takes a command of a client, and these followers get it. */
+  /** The leader i appends a command and replicates it to `followers`. */
   request(i: string, v: string, ...followers: readonly string[]): void {
     this.act({ type: 'ClientRequest', i, v });
     this.replicate(i, ...followers);

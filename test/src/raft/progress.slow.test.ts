@@ -1,4 +1,4 @@
-/** The properties of src/raft/progress.ts hold of the code as it is, in the models in which mutants break them. */
+/** The unmodified code satisfies the properties of src/raft/progress.ts, in the models where mutants violate them. */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
@@ -26,7 +26,7 @@ function attempt<T>(f: () => T): T[] {
   }
 }
 
-/** All that the code as it is can be asked within the bounds of a model. */
+/** Returns a function that searches the code's states for a violated property, within a model's bounds. */
 function within(config: string) {
   const model: Model = loadModel(read('raft/MCRaft.tla'), read(`raft/models/MCRaft_${config}.cfg`), module);
   const constant = (name: string) => toPlain(model.heap, constantValue(model, name));
@@ -40,14 +40,14 @@ function within(config: string) {
     );
 }
 
-describe('the properties of states, of steps and of what is enabled', () => {
-  it.each(['rivals', 'pair', 'small', 'membership'])('hold in all the states of the model %s', (config) => {
-    // Nothing that is wanted: whatever fails first is reported.
+describe('safety and progress properties', () => {
+  it.each(['rivals', 'pair', 'small', 'membership'])('all properties hold in every state of the model %s', (config) => {
+    // With no property named, the search reports the first violation of any property.
     expect(within(config)('')).toBeUndefined();
   });
 });
 
-describe('what can be reached', () => {
+describe('reachability', () => {
   it.each([
     ['EveryTermCanHaveALeader', 'pair'],
     ['NewLeaderCommits', 'pair'],

@@ -1,4 +1,4 @@
-/** Replication: each rule of Figure 2 for AppendEntries, on both sides, also for messages that come late, twice or in another order. */
+/** Tests the AppendEntries rules of Figure 2 on leaders and followers, including late, duplicate and reordered messages. */
 import { describe, expect, it } from 'vitest';
 import { actions, type RaftMessage, type RaftState } from '../../../src/raft/index.ts';
 import { Conflict, LogOk, Merged } from '../../../src/raft/log.ts';
@@ -20,28 +20,28 @@ import {
 
 const { AppendEntries, ClientRequest, HandleAppendEntriesRequest, HandleAppendEntriesResponse } = actions;
 
-/** What the one message says that an action sends. */
+/** The only message that an action sends. */
 function sent(result: { readonly send: readonly RaftMessage[] } | undefined): RaftMessage | undefined {
   expect(result?.send).toHaveLength(1);
   return result?.send[0];
 }
 
-describe('Figure 2, leaders, section 5.3: ClientRequest', () => {
-  it('a command is appended to the log, in the term of the leader; nothing is sent by that', () => {
+describe('ClientRequest (Figure 2, leaders, section 5.3)', () => {
+  it('a leader appends a client’s command with its current term, and sends nothing yet', () => {
     const s = leader(2, { log: entries(1) });
     const log = [...entries(1), { term: 2, type: 'value', value: 'y' }];
     expect(ClientRequest(c, s, 'y')).toEqual({ state: { ...s, log }, send: [] });
   });
 
-  it('nobody else takes commands (section 8)', () => {
+  it('only a leader accepts commands (section 8)', () => {
     for (const s of [follower(), preCandidate(1), candidate(1)]) expect(ClientRequest(c, s, 'y')).toBeUndefined();
   });
 
-  it('nor does a leader that hands over (thesis 3.10)', () => {
+  it('a leader refuses commands during a leadership transfer (thesis 3.10)', () => {
     expect(ClientRequest(c, leader(2, { transferee: 's2' }), 'y')).toBeUndefined();
   });
 
-  it('within the bounds of a model, and without bounds always', () => {
+  it('a model’s `maxIndex` bound stops further commands', () => {
     const two = bounded({ maxIndex: 2 });
     expect(ClientRequest(two, leader(1, { log: entries(1) }), 'y')).toBeDefined();
     expect(ClientRequest(two, leader(1, { log: entries(1, 1) }), 'y')).toBeUndefined();
@@ -50,18 +50,18 @@ describe('Figure 2, leaders, section 5.3: ClientRequest', () => {
   });
 });
 
-describe('Figure 2, leaders, section 5.3: AppendEntries', () => {
+describe('AppendEntries (Figure 2, leaders, section 5.3)', () => {
   const log = entries(1, 1, 2);
   const s = leader(2, { log, commitIndex: 2, nextIndex: { s1: 4, s2: 2, s3: 4 }, reading: reading({ round: 7 }) });
 
-  it('sends what follows nextIndex, with the entry before it, the commit index, and the round of reads (thesis 6.4)', () => {
+  it('AppendEntries carries the entries from nextIndex, the previous entry’s term and the commit index', () => {
     const result = AppendEntries(c, 's1', s, 's2');
     const rest = { prevLogIndex: 1, prevLogTerm: 1, entries: log.slice(1), leaderCommit: 2, round: 7 };
     expect(sent(result)).toEqual({ type: 'AppendEntriesRequest', to: 's2', term: 2, leaderId: 's1', ...rest });
     expect(result?.state).toBe(s);
   });
 
-  it('with pipelining nextIndex moves on as soon as the other one has confirmed something (thesis 10.2.2)', () => {
+  it('with pipelining, sending advances nextIndex once the follower has acknowledged an entry', () => {
     const pipelining = { ...c, pipelining: true };
     const known = leader(2, { log, nextIndex: { s1: 4, s2: 2, s3: 4 }, matchIndex: { s1: 0, s2: 1, s3: 0 } });
     expect(AppendEntries(pipelining, 's1', known, 's2')?.state.nextIndex).toEqual({ s1: 4, s2: 4, s3: 4 });
@@ -69,23 +69,23 @@ describe('Figure 2, leaders, section 5.3: AppendEntries', () => {
     expect(AppendEntries(pipelining, 's1', s, 's2')?.state).toBe(s);
   });
 
-  it('with nothing to send it is a heartbeat (section 5.2)', () => {
+  it('AppendEntries to an up-to-date follower is an empty heartbeat (section 5.2)', () => {
     expect(sent(AppendEntries(c, 's1', s, 's3'))).toMatchObject({ prevLogIndex: 3, prevLogTerm: 2, entries: [] });
   });
 
-  it('from the first entry on there is none before', () => {
+  it('AppendEntries from the first entry has prevLogIndex and prevLogTerm 0', () => {
     const first = leader(2, { log, nextIndex: { s1: 4, s2: 1, s3: 1 } });
     expect(sent(AppendEntries(c, 's1', first, 's2'))).toMatchObject({ prevLogIndex: 0, prevLogTerm: 0, entries: log });
   });
 
-  it('the entry before may be the last of the snapshot; what is in the snapshot cannot be sent like this (section 7)', () => {
+  it('AppendEntries can start right after the snapshot, but not inside it (section 7)', () => {
     const compacted = { snapshot: snapshot(3, 1), log: entries(2, 2) };
     const after = leader(2, { ...compacted, nextIndex: { s1: 6, s2: 4, s3: 3 } });
     expect(sent(AppendEntries(c, 's1', after, 's2'))).toMatchObject({ prevLogIndex: 3, prevLogTerm: 1, entries: entries(2, 2) });
     expect(AppendEntries(c, 's1', after, 's3')).toBeUndefined();
   });
 
-  it('goes from a leader to the other members, learners included, and to nobody else (thesis 4.2.1)', () => {
+  it('only a leader sends AppendEntries, and only to other voters and learners (thesis 4.2.1)', () => {
     expect(AppendEntries(c, 's1', s, 's1')).toBeUndefined();
     for (const other of [follower(), preCandidate(2), candidate(2)]) expect(AppendEntries(c, 's1', other, 's2')).toBeUndefined();
     const learning = leader(2, { log: [members(2, ['s1'], ['s2'])] });
@@ -93,11 +93,11 @@ describe('Figure 2, leaders, section 5.3: AppendEntries', () => {
     expect(AppendEntries(c, 's1', learning, 's3')).toBeUndefined();
   });
 
-  it('a leader that is not in its own configuration still sends (thesis 4.2.2)', () => {
+  it('a leader that has removed itself still sends AppendEntries (thesis 4.2.2)', () => {
     expect(AppendEntries(c, 's1', leader(2, { log: [members(2, ['s2', 's3'])] }), 's2')).toBeDefined();
   });
 
-  it('sends as much as fits, and all of it where no limit is set', () => {
+  it('AppendEntries carries at most maxEntries entries', () => {
     const behind = leader(2, { log, nextIndex: { s1: 4, s2: 2, s3: 4 } });
     const of = (maxEntries: number) => sent(AppendEntries({ ...c, maxEntries }, 's1', behind, 's2'));
     expect(of(1)).toMatchObject({ prevLogIndex: 1, entries: log.slice(1, 2) });
@@ -109,57 +109,57 @@ describe('Figure 2, leaders, section 5.3: AppendEntries', () => {
     });
   });
 
-  it('sends nothing to a server that claims to hold more than the leader has', () => {
+  it('AppendEntries is disabled if nextIndex is beyond the end of the leader’s log', () => {
     expect(AppendEntries(c, 's1', leader(2, { log, nextIndex: { s1: 4, s2: 9, s3: 4 } }), 's2')).toBeUndefined();
   });
 });
 
-describe('Figure 2, AppendEntries, receiver: HandleAppendEntriesRequest', () => {
+describe('HandleAppendEntriesRequest (Figure 2, AppendEntries, receiver)', () => {
   const s = follower({ currentTerm: 3, log: entries(1, 1, 2), commitIndex: 1, leaderId: 's2' });
   const reply = { type: 'AppendEntriesResponse', to: 's2', term: 3, from: 's1', success: true, prevLogIndex: 0, round: 0 };
 
-  it('rule 1: an old term is refused and told of the new one; it confirms nothing, whatever its round (thesis 6.4)', () => {
+  it('a request of an older term is rejected with the current term, and confirms no read (rule 1)', () => {
     const result = HandleAppendEntriesRequest('s1', s, append(2, { prevLogIndex: 1, prevLogTerm: 1, round: 5, leaderCommit: 9 }));
     expect(sent(result)).toEqual({ ...reply, success: false, prevLogIndex: 1, matchIndex: 0 });
     expect(result?.state).toBe(s);
   });
 
-  it('rule 1: a leader or candidate of a later term does not give up for it', () => {
+  it('a request of an older term does not make a leader or candidate step down (rule 1)', () => {
     for (const other of [leader(3), candidate(3), preCandidate(3)])
       expect(HandleAppendEntriesRequest('s1', other, append(2))?.state).toBe(other);
   });
 
-  it('a request of a new term waits for UpdateTerm (section 5.1)', () => {
+  it('an AppendEntries request of a newer term is not handled before UpdateTerm (section 5.1)', () => {
     expect(HandleAppendEntriesRequest('s1', s, append(4))).toBeUndefined();
   });
 
-  it('rule 2: without the entry before it refuses; the hint is the end of its log, where that is shorter (section 5.3)', () => {
+  it('a follower that lacks the previous entry rejects the request, with its last index as hint (rule 2)', () => {
     const result = HandleAppendEntriesRequest('s1', s, append(3, { prevLogIndex: 7, prevLogTerm: 2, entries: entries(3), round: 5 }));
     expect(sent(result)).toEqual({ ...reply, success: false, prevLogIndex: 7, matchIndex: 3, round: 5 });
     expect(result?.state).toBe(s);
   });
 
-  it('rule 2: with another term before it refuses; the hint is one entry further back (section 5.3)', () => {
+  it('a follower with another term at prevLogIndex rejects the request and hints one entry back (rule 2)', () => {
     const result = HandleAppendEntriesRequest('s1', s, append(3, { prevLogIndex: 3, prevLogTerm: 3, leaderCommit: 9 }));
     expect(sent(result)).toEqual({ ...reply, success: false, prevLogIndex: 3, matchIndex: 2 });
     expect(result?.state.commitIndex).toBe(1);
   });
 
-  it('rule 3: a conflict removes the entry and all that follow it', () => {
+  it('a follower removes a conflicting entry and all later entries (rule 3)', () => {
     const m = append(3, { prevLogIndex: 1, prevLogTerm: 1, entries: entries(3) });
     const result = HandleAppendEntriesRequest('s1', s, m);
     expect(result?.state.log).toEqual([...entries(1), ...entries(3)]);
     expect(sent(result)).toEqual({ ...reply, matchIndex: 2 });
   });
 
-  it('rule 4: entries that it lacks are appended', () => {
+  it('a follower appends the entries that it lacks (rule 4)', () => {
     const m = append(3, { prevLogIndex: 3, prevLogTerm: 2, entries: entries(3, 3) });
     const result = HandleAppendEntriesRequest('s1', s, m);
     expect(result?.state.log).toEqual([...s.log.slice(), ...entries(3, 3)]);
     expect(sent(result)).toEqual({ ...reply, matchIndex: 5 });
   });
 
-  it('rules 3 and 4: an old request, or a heartbeat, removes nothing and vouches for no more than it says', () => {
+  it('a delayed request or heartbeat removes no entries, and is acknowledged only up to its last index', () => {
     const old = HandleAppendEntriesRequest('s1', s, append(3, { entries: entries(1, 1) }));
     expect(sent(old)).toEqual({ ...reply, matchIndex: 2 });
     expect(old?.state).toBe(s);
@@ -168,14 +168,14 @@ describe('Figure 2, AppendEntries, receiver: HandleAppendEntriesRequest', () => 
     expect(heartbeat?.state).toBe(s);
   });
 
-  it('rules 3 and 4: a duplicate changes nothing and is answered again', () => {
+  it('a duplicate request changes nothing and is acknowledged again', () => {
     const m = append(3, { prevLogIndex: 2, prevLogTerm: 1, entries: entries(2), leaderCommit: 1, round: 4 });
     const result = HandleAppendEntriesRequest('s1', s, m);
     expect(result?.state).toBe(s);
     expect(sent(result)).toEqual({ ...reply, matchIndex: 3, round: 4 });
   });
 
-  it('rules 3 and 4: requests that overtake each other lead to one log', () => {
+  it('two requests produce the same log in either order', () => {
     const first = append(3, { prevLogIndex: 3, prevLogTerm: 2, entries: entries(3) });
     const second = append(3, { prevLogIndex: 3, prevLogTerm: 2, entries: entries(3, 3), leaderCommit: 4 });
     const both = [first, second].reduce<RaftState>((t, m) => HandleAppendEntriesRequest('s1', t, m)?.state ?? t, s);
@@ -185,7 +185,7 @@ describe('Figure 2, AppendEntries, receiver: HandleAppendEntriesRequest', () => 
     expect(both.log).toHaveLength(5);
   });
 
-  it('rule 5: the commit index follows the leader, but no further than the last new entry', () => {
+  it('a follower adopts the leader’s commit index, up to the last entry of the request (rule 5)', () => {
     const at = (leaderCommit: number, terms: readonly number[]): number | undefined => {
       const m = append(3, { prevLogIndex: 3, prevLogTerm: 2, entries: entries(...terms), leaderCommit });
       return HandleAppendEntriesRequest('s1', s, m)?.state.commitIndex;
@@ -195,12 +195,12 @@ describe('Figure 2, AppendEntries, receiver: HandleAppendEntriesRequest', () => 
     expect(HandleAppendEntriesRequest('s1', { ...s, commitIndex: 0 }, short)?.state.commitIndex).toBe(1);
   });
 
-  it('rule 5: the commit index never goes back, for the request may be an old one', () => {
+  it('a delayed request does not lower the follower’s commit index (rule 5)', () => {
     const t = follower({ ...s, commitIndex: 3 });
     expect(HandleAppendEntriesRequest('s1', t, append(3, { prevLogIndex: 1, prevLogTerm: 1, leaderCommit: 1 }))?.state).toBe(t);
   });
 
-  it('section 5.2: who sends it in the term is the leader, so candidates give up; the vote stays', () => {
+  it('AppendEntries of the current term makes a candidate a follower that keeps its vote (section 5.2)', () => {
     const expected = follower({ currentTerm: 3, leaderId: 's2' });
     expect(HandleAppendEntriesRequest('s1', candidate(3), append(3))?.state).toEqual({ ...expected, votedFor: 's1' });
     expect(HandleAppendEntriesRequest('s1', preCandidate(3), append(3))?.state).toEqual(expected);
@@ -210,7 +210,7 @@ describe('Figure 2, AppendEntries, receiver: HandleAppendEntriesRequest', () => 
     });
   });
 
-  it('section 5.2: it gives up also where the consistency check fails', () => {
+  it('a candidate becomes a follower even if the request fails the consistency check (section 5.2)', () => {
     const m = append(3, { prevLogIndex: 5, prevLogTerm: 2 });
     const result = HandleAppendEntriesRequest('s1', candidate(3, { votesGranted: ['s1', 's3'] }), m);
     expect(result?.state).toMatchObject({ state: 'Follower', leaderId: 's2', votesGranted: [] });
@@ -218,29 +218,29 @@ describe('Figure 2, AppendEntries, receiver: HandleAppendEntriesRequest', () => 
   });
 });
 
-describe('section 5.3, the consistency check: LogOk', () => {
+describe('LogOk (section 5.3, the consistency check)', () => {
   const s = follower({ snapshot: snapshot(3, 1), log: entries(2, 2) });
   const ok = (prevLogIndex: number, prevLogTerm: number): boolean => LogOk(s, append(2, { prevLogIndex, prevLogTerm }));
 
-  it('the entry before is there, with its term', () => {
+  it('the consistency check passes if the log has prevLogTerm at prevLogIndex', () => {
     expect([ok(5, 2), ok(4, 2), ok(4, 1), ok(5, 3), ok(6, 2), ok(6, 0)]).toEqual([true, true, false, false, false, false]);
   });
 
-  it('at the end of the snapshot its term is known, and what is before is committed (section 7)', () => {
+  it('the consistency check compares the snapshot’s last term, and passes for earlier indexes', () => {
     expect([ok(3, 1), ok(3, 2), ok(2, 1), ok(0, 0)]).toEqual([true, false, true, true]);
   });
 
-  it('before the first entry there is nothing to compare', () => {
+  it('the consistency check passes when prevLogIndex is 0', () => {
     expect(LogOk(follower(), append(1))).toBe(true);
     expect(LogOk(follower({ log: entries(1) }), append(2))).toBe(true);
   });
 });
 
-describe('Figure 2, AppendEntries, receiver, rules 3 and 4: Conflict and Merged', () => {
+describe('Conflict and Merged (Figure 2, AppendEntries, receiver, rules 3 and 4)', () => {
   const s = follower({ snapshot: snapshot(3, 1), log: entries(2, 2, 3) });
   const at = (prevLogIndex: number, ...terms: readonly number[]) => append(4, { prevLogIndex, entries: entries(...terms) });
 
-  it('a conflict is the same index with another term, after the snapshot and within the log', () => {
+  it('an entry conflicts only if the log after the snapshot has a different term at its index', () => {
     expect(Conflict(s, at(3, 2, 2, 3))).toBe(false);
     expect(Conflict(s, at(3, 2, 4))).toBe(true);
     expect(Conflict(s, at(6, 4))).toBe(false);
@@ -249,52 +249,52 @@ describe('Figure 2, AppendEntries, receiver, rules 3 and 4: Conflict and Merged'
     expect(Conflict(s, at(4))).toBe(false);
   });
 
-  it('without a conflict, and nothing new, the log is the same object', () => {
+  it('merging entries that the log already has returns the same log object', () => {
     for (const m of [at(3, 2), at(3, 2, 2, 3), at(6), at(0), at(1, 1, 1, 2), at(0, 1)]) expect(Merged(s, m)).toBe(s.log);
   });
 
-  it('new entries take the place of what follows them from the first one on', () => {
+  it('merging replaces the log from the first conflict on, and appends new entries', () => {
     expect(Merged(s, at(4, 4))).toEqual([...entries(2), ...entries(4)]);
     expect(Merged(s, at(6, 4, 4))).toEqual([...s.log.slice(), ...entries(4, 4)]);
     expect(Merged(s, at(5, 3, 4))).toEqual([...entries(2, 2), ...entries(3, 4)]);
   });
 
-  it('of entries that reach into the snapshot only the others are taken (section 7)', () => {
+  it('merging skips the entries that the snapshot covers (section 7)', () => {
     expect(Merged(s, at(1, 1, 1, 4))).toEqual(entries(1, 1, 4).slice(2));
     expect(Merged(s, at(2, 1, 2, 2, 3, 4))).toEqual(entries(1, 2, 2, 3, 4).slice(1));
     expect(Merged(follower({ snapshot: snapshot(3, 1) }), at(0, 1, 1, 1, 2))).toEqual(entries(1, 1, 1, 2).slice(3));
   });
 });
 
-describe('Figure 2, leaders, section 5.3: HandleAppendEntriesResponse', () => {
+describe('HandleAppendEntriesResponse (Figure 2, leaders, section 5.3)', () => {
   const s = leader(3, { log: entries(1, 2, 3, 3, 3), nextIndex: { s1: 6, s2: 4, s3: 6 }, matchIndex: { s1: 0, s2: 2, s3: 0 } });
 
-  it('success moves matchIndex and nextIndex on', () => {
+  it('a successful response advances matchIndex and nextIndex', () => {
     expect(HandleAppendEntriesResponse(s, appended(3, 5))).toEqual({
       state: { ...s, nextIndex: { s1: 6, s2: 6, s3: 6 }, matchIndex: { s1: 0, s2: 5, s3: 0 } },
       send: [],
     });
   });
 
-  it('never back: an old or a duplicate success changes nothing', () => {
+  it('a late or duplicate successful response does not lower matchIndex or nextIndex', () => {
     expect(HandleAppendEntriesResponse(s, appended(3, 1))?.state).toBe(s);
     expect(HandleAppendEntriesResponse(s, appended(3, 2))?.state).toBe(s);
     expect(HandleAppendEntriesResponse(s, appended(3, 3))?.state).toMatchObject({ nextIndex: { s2: 4 }, matchIndex: { s2: 3 } });
   });
 
-  it('a rejection of what nextIndex says now takes it back to the hint, and leaves matchIndex alone', () => {
+  it('a rejection of the current request lowers nextIndex to the hint, and leaves matchIndex unchanged', () => {
     const t = leader(3, { log: s.log });
     const result = HandleAppendEntriesResponse(t, rejected(3, 5, 1));
     expect(result).toEqual({ state: { ...t, nextIndex: { s1: 6, s2: 2, s3: 6 } }, send: [] });
   });
 
-  it('a rejection takes nextIndex back by at least one, and to the first entry at most', () => {
+  it('a rejection lowers nextIndex by at least one, but not below 1', () => {
     const t = leader(3, { log: s.log });
     expect(HandleAppendEntriesResponse(t, rejected(3, 5, 4))?.state.nextIndex).toEqual({ s1: 6, s2: 5, s3: 6 });
     expect(HandleAppendEntriesResponse(t, rejected(3, 5, 0))?.state.nextIndex).toEqual({ s1: 6, s2: 1, s3: 6 });
   });
 
-  it('never back behind matchIndex', () => {
+  it('a rejection never lowers nextIndex to matchIndex or below', () => {
     expect(HandleAppendEntriesResponse(s, rejected(3, 3, 0))?.state.nextIndex).toEqual({ s1: 6, s2: 3, s3: 6 });
   });
 
@@ -302,7 +302,7 @@ describe('Figure 2, leaders, section 5.3: HandleAppendEntriesResponse', () => {
     for (const prevLogIndex of [2, 4, 5]) expect(HandleAppendEntriesResponse(s, rejected(3, prevLogIndex, 0))?.state).toBe(s);
   });
 
-  it('with pipelining, a rejection of any request on its way takes nextIndex back, and an older one does not (thesis 10.2.2)', () => {
+  it('with pipelining, only the rejection of a request in flight lowers nextIndex (thesis 10.2.2)', () => {
     const t = leader(3, { log: s.log, nextIndex: { s1: 6, s2: 6, s3: 6 }, matchIndex: { s1: 0, s2: 2, s3: 0 } });
     const pipelining = { pipelining: true };
     for (const prevLogIndex of [3, 4, 5])
@@ -311,20 +311,20 @@ describe('Figure 2, leaders, section 5.3: HandleAppendEntriesResponse', () => {
     expect(HandleAppendEntriesResponse(t, rejected(3, 3, 2))?.state).toBe(t);
   });
 
-  it('replies of another term, or to somebody who does not lead, are not for it', () => {
+  it('an AppendEntries response is ignored unless it reaches the leader of the same term', () => {
     for (const m of [appended(2, 5), appended(4, 5), rejected(2, 3, 0)]) expect(HandleAppendEntriesResponse(s, m)).toBeUndefined();
     for (const other of [follower({ currentTerm: 3 }), preCandidate(3), candidate(3)])
       expect(HandleAppendEntriesResponse(other, appended(3, 5))).toBeUndefined();
   });
 
-  it('thesis 6.4: any reply to this round confirms the leader, a rejection too', () => {
+  it('any response in the current read round confirms the leader, even a rejection (thesis 6.4)', () => {
     const waiting = reading({ batch: [{ read: 'r1', index: 0 }], round: 2, acks: ['s1'] });
     const t = leader(3, { log: s.log, reading: waiting });
     for (const m of [appended(3, 5, { round: 2 }), rejected(3, 5, 1, 2)])
       expect(HandleAppendEntriesResponse(t, m)?.state.reading).toEqual({ ...waiting, acks: ['s1', 's2'] });
   });
 
-  it('thesis 6.4: a reply to another round confirms nothing, and without a batch there is nothing to confirm', () => {
+  it('a response confirms no read if its round differs or no batch is waiting (thesis 6.4)', () => {
     const batch = [{ read: 'r1', index: 0 }];
     const t = leader(3, { log: s.log, reading: reading({ batch, round: 2, acks: ['s1'] }) });
     for (const round of [0, 1, 3]) expect(HandleAppendEntriesResponse(t, appended(3, 0, { round }))?.state).toBe(t);

@@ -1,4 +1,4 @@
-/** Golden scenarios: membership and transfer, as the dissertation tells of them, message by message. */
+/** Scenarios of membership changes and leadership transfers from the thesis, one message at a time. */
 import { describe, expect, it } from 'vitest';
 import { Config } from '../../../src/raft/index.ts';
 import { cast, Play } from './play.ts';
@@ -6,7 +6,7 @@ import { cast, Play } from './play.ts';
 const three: readonly string[] = ['s1', 's2', 's3'];
 const four: readonly string[] = ['s1', 's2', 's3', 's4'];
 
-/** s1 leads term 1, and has committed its no-op with these. */
+/** s1 leads term 1, and has committed its no-op with `others`. */
 function leading(p: Play, ...others: readonly string[]): Play {
   p.elect('s1', ...others);
   p.replicate('s1', ...others);
@@ -29,7 +29,7 @@ function twoLeaders(noOp: boolean): Play {
 }
 
 describe('thesis 4.1: two leaders that do not know each other’s configuration', () => {
-  it('with the repaired rule neither changes anything before it has committed an entry of its own term', () => {
+  it('of two rival leaders, only the one that commits an entry of its term can change the membership', () => {
     const p = twoLeaders(true);
     expect(p.may({ type: 'RemoveServer', i: 's1', j: 's2' })).toBe(false);
     expect(p.may({ type: 'RemoveServer', i: 's2', j: 's1' })).toBe(false);
@@ -40,7 +40,7 @@ describe('thesis 4.1: two leaders that do not know each other’s configuration'
     p.replicate('s2', 's3');
     p.act({ type: 'AdvanceCommitIndex', i: 's2' });
     expect(p.state.history.committed).toHaveLength(2);
-    // s1 would now remove s2, and be elected by s4: the rule refuses, and will go on refusing.
+    // If s1 could remove s2, then s1 and s4 would form a second majority.
     expect(p.may({ type: 'RemoveServer', i: 's1', j: 's2' })).toBe(false);
     const refusals = ['s3', 's4'].map((j) => p.answer(p.send({ type: 'AppendEntries', i: 's1', j })));
     expect(refusals).toMatchObject([
@@ -52,7 +52,7 @@ describe('thesis 4.1: two leaders that do not know each other’s configuration'
     expect(p.at('s1')).toMatchObject({ state: 'Follower', currentTerm: 2 });
   });
 
-  it('an entry of an older term does not do instead, though it is committed', () => {
+  it('a committed entry of an older term does not allow a new leader to change the membership', () => {
     const p = leading(new Play(cast(four)), 's2', 's3');
     p.act({ type: 'Restart', i: 's1' });
     p.elect('s2', 's1', 's3');
@@ -63,7 +63,7 @@ describe('thesis 4.1: two leaders that do not know each other’s configuration'
     expect(p.may({ type: 'RemoveServer', i: 's2', j: 's1' })).toBe(true);
   });
 
-  it('without no-ops a command does, which any client may ask for', () => {
+  it('without no-ops, committing a client’s command allows a membership change', () => {
     const p = twoLeaders(false);
     expect(p.may({ type: 'RemoveServer', i: 's2', j: 's1' })).toBe(false);
     p.request('s2', 'v1', 's3', 's4');
@@ -73,7 +73,7 @@ describe('thesis 4.1: two leaders that do not know each other’s configuration'
 });
 
 describe('thesis 4.1: one change at a time', () => {
-  it('the second has to wait until the first is committed', () => {
+  it('a second membership change waits until the first commits', () => {
     const p = leading(new Play(cast(four)), 's2', 's3');
     p.act({ type: 'RemoveServer', i: 's1', j: 's4' });
     expect(Config(p.at('s1')).voters).toEqual(three);
@@ -85,7 +85,7 @@ describe('thesis 4.1: one change at a time', () => {
     expect(Config(p.at('s1')).voters).toEqual(['s1', 's2']);
   });
 
-  it('while a voter leaves, a majority of those who stay commits: fewer than a majority of all, and yet nobody is elected without', () => {
+  it('an entry committed by the smaller majority during a removal blocks a candidate that lacks it', () => {
     const p = leading(new Play(cast(four)), 's2', 's3');
     p.request('s1', 'v1', 's2');
     expect(p.may({ type: 'AdvanceCommitIndex', i: 's1' })).toBe(false);
@@ -105,7 +105,7 @@ describe('thesis 4.1: one change at a time', () => {
     expect(p.may({ type: 'BecomeLeader', i: 's3' })).toBe(false);
   });
 
-  it('a change that the next leader does not know is taken back with its entry', () => {
+  it('a new leader overwrites a membership change that it never received', () => {
     const p = leading(new Play(cast(four)), 's2', 's3');
     p.act({ type: 'RemoveServer', i: 's1', j: 's4' });
     p.act({ type: 'Restart', i: 's1' });
@@ -117,8 +117,8 @@ describe('thesis 4.1: one change at a time', () => {
   });
 });
 
-describe('thesis 4.2: servers that come and go', () => {
-  it('a new server learns first and does not count; caught up, it becomes a voter (thesis 4.2.1)', () => {
+describe('adding and removing servers (thesis 4.2)', () => {
+  it('a new server counts toward commits only after its promotion from learner to voter (thesis 4.2.1)', () => {
     const p = leading(new Play(cast(four, { initVoters: three })), 's2');
     p.act({ type: 'AddLearner', i: 's1', j: 's4' });
     expect(p.may({ type: 'Timeout', i: 's4' })).toBe(false);
@@ -137,7 +137,7 @@ describe('thesis 4.2: servers that come and go', () => {
     expect(p.may({ type: 'Timeout', i: 's4' })).toBe(true);
   });
 
-  it('a leader that removes itself leads until that is committed, does not count itself, and then retires (thesis 4.2.2)', () => {
+  it('a leader that removes itself commits the removal without counting itself, then retires', () => {
     const p = leading(new Play(cast(three)), 's2', 's3');
     p.act({ type: 'RemoveServer', i: 's1', j: 's1' });
     expect(p.may({ type: 'Retire', i: 's1' })).toBe(false);
@@ -156,7 +156,7 @@ describe('thesis 4.2: servers that come and go', () => {
 });
 
 describe('thesis 9.6: a server that was cut off does not depose a leader on its return', () => {
-  it('it asks first, those who hear from a leader say no, and no term is raised', () => {
+  it('with PreVote, a server that returns from a partition is refused and does not depose the leader', () => {
     const p = new Play(cast(three, { preVote: true }));
     for (const m of p.act({ type: 'Timeout', i: 's1' })) p.deliver(p.answer(m));
     for (const m of p.act({ type: 'BecomeCandidate', i: 's1' })) p.deliver(p.answer(m));
@@ -179,7 +179,7 @@ describe('thesis 9.6: a server that was cut off does not depose a leader on its 
 });
 
 describe('thesis 3.10: leadership transfer, with PreVote (thesis 9.6)', () => {
-  /** s1 leads, s2 follows and hears of it. */
+  /** s1 leads, and has appended a command that its followers lack. */
   function led(): Play {
     const p = new Play(cast(three, { preVote: true }));
     for (const m of p.act({ type: 'Timeout', i: 's1' })) p.deliver(p.answer(m));
@@ -190,14 +190,14 @@ describe('thesis 3.10: leadership transfer, with PreVote (thesis 9.6)', () => {
     return p;
   }
 
-  it('the leader takes no more requests, brings its successor up to date, and tells it to stand; it is elected at once', () => {
+  it('during a transfer, the leader refuses commands and updates its successor, which is then elected', () => {
     const p = led();
     p.act({ type: 'TransferLeadership', i: 's1', j: 's2' });
     expect(p.may({ type: 'ClientRequest', i: 's1', v: 'v2' })).toBe(false);
     expect(p.may({ type: 'SendTimeoutNow', i: 's1', j: 's2' })).toBe(false);
     p.replicate('s1', 's2');
     const stand = p.send({ type: 'SendTimeoutNow', i: 's1', j: 's2' });
-    // All hear from a leader, so that none would say yes to a server that asks first; s2 does not ask.
+    // The others would refuse a pre-vote because they have a leader, so s2 skips that phase.
     const requests = p.deliver(stand);
     expect(requests.map((m) => [m.type, m.to])).toEqual([
       ['RequestVoteRequest', 's1'],
@@ -210,7 +210,7 @@ describe('thesis 3.10: leadership transfer, with PreVote (thesis 9.6)', () => {
     expect(p.drops(stand)).toBe(true);
   });
 
-  it('a transfer that takes too long is given up, and the request to stand, which comes late, elects a leader all the same', () => {
+  it('a TimeoutNow that arrives after an aborted transfer cannot elect a server whose log is now stale', () => {
     const p = led();
     p.act({ type: 'TransferLeadership', i: 's1', j: 's2' });
     p.replicate('s1', 's2');
@@ -219,7 +219,7 @@ describe('thesis 3.10: leadership transfer, with PreVote (thesis 9.6)', () => {
     p.request('s1', 'v2', 's3');
     p.act({ type: 'AdvanceCommitIndex', i: 's1' });
     const votes = p.deliver(stand).map((m) => p.answer(m));
-    // Its log is behind by now: what s1 has committed without it is safe (section 5.4.1).
+    // The log of s2 is now stale, so the entries that s1 committed without it are safe (section 5.4.1).
     expect(votes).toMatchObject([{ voteGranted: false }, { voteGranted: false }]);
     for (const m of votes) expect(p.drops(m)).toBe(true);
     expect(p.may({ type: 'BecomeLeader', i: 's2' })).toBe(false);

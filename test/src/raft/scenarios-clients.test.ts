@@ -1,4 +1,4 @@
-/** Golden scenarios: reads and snapshots, as the paper and the dissertation tell of them, message by message. */
+/** Scenarios of reads and snapshots from the paper and the thesis, one message at a time. */
 import { describe, expect, it } from 'vitest';
 import { cast, Play } from './play.ts';
 
@@ -16,7 +16,7 @@ function leading(p: Play, ...commands: readonly string[]): Play {
 }
 
 describe('thesis 6.4: reads without a write to the log', () => {
-  it('two reads in one round: a majority of replies to heartbeats sent after them answers both', () => {
+  it('one round of heartbeats confirms two waiting reads', () => {
     const p = leading(new Play(cast(three)), 'v1');
     p.act({ type: 'ClientRead', i: 's1', r: 'r1' });
     p.act({ type: 'ClientRead', i: 's1', r: 'r2' });
@@ -32,7 +32,7 @@ describe('thesis 6.4: reads without a write to the log', () => {
     expect(p.at('s1').reading).toMatchObject({ queue: [], batch: [] });
   });
 
-  it('a read that comes while a round runs waits for the next one, which replies to the old round do not confirm', () => {
+  it('a read that arrives during a round waits for the next round, and ignores replies to the old one', () => {
     const p = leading(new Play(cast(three)));
     p.act({ type: 'ClientRead', i: 's1', r: 'r1' });
     p.act({ type: 'StartReadRound', i: 's1' });
@@ -50,7 +50,7 @@ describe('thesis 6.4: reads without a write to the log', () => {
     expect(p.answers()).toHaveLength(2);
   });
 
-  it('a leader that was deposed answers nothing from the past, whatever old replies it gets', () => {
+  it('a deposed leader serves no stale read, even if old replies arrive again', () => {
     const p = leading(new Play(cast(three)));
     const early = p.answer(p.send({ type: 'AppendEntries', i: 's1', j: 's3' }));
     p.elect('s2', 's3');
@@ -73,7 +73,7 @@ describe('thesis 6.4: reads without a write to the log', () => {
     expect(p.answers()).toEqual([]);
   });
 
-  it('a new leader takes no read before it has committed its no-op, though it holds all that is committed (section 8)', () => {
+  it('a new leader refuses reads until it has committed its no-op (section 8)', () => {
     const p = leading(new Play(cast(three)), 'v1');
     p.act({ type: 'Restart', i: 's1' });
     p.elect('s2', 's1');
@@ -92,7 +92,7 @@ describe('thesis 6.4: reads without a write to the log', () => {
     expect(p.answers()).toMatchObject([{ read: 'r1', index: 3 }]);
   });
 
-  it('a read is lost with the leader, and its client may not take it for answered', () => {
+  it('a read that was waiting when the leader restarted is not answered', () => {
     const p = leading(new Play(cast(three)));
     p.act({ type: 'ClientRead', i: 's1', r: 'r1' });
     p.act({ type: 'StartReadRound', i: 's1' });
@@ -100,19 +100,19 @@ describe('thesis 6.4: reads without a write to the log', () => {
     p.act({ type: 'Restart', i: 's1' });
     expect(p.drops(reply)).toBe(true);
     p.elect('s1', 's3');
-    // A round of the new term may have the number of one of the old term: the replies to that are of the old term.
+    // The new term may reuse the round number, so the reply's old term must exclude it.
     expect(p.drops(reply)).toBe(true);
     expect(p.answers()).toEqual([]);
   });
 });
 
 describe('section 7, Figure 13: snapshots', () => {
-  it('a follower that missed what is gone gets the snapshot, and then what follows it', () => {
+  it('a follower that lacks compacted entries gets the snapshot, and then the later entries', () => {
     const p = leading(new Play(cast(three)), 'v1', 'v2');
     p.act({ type: 'TakeSnapshot', i: 's1' });
     p.request('s1', 'v1', 's2');
     expect(p.at('s1')).toMatchObject({ snapshot: { lastIncludedIndex: 3, lastIncludedTerm: 1 }, log: [{ value: 'v1' }] });
-    // nextIndex of s3 is where it was when s1 was elected, and that is gone.
+    // The nextIndex of s3 has not moved since the election, and that entry is compacted.
     expect(p.may({ type: 'InstallSnapshot', i: 's1', j: 's3' })).toBe(true);
     expect(p.may({ type: 'AppendEntries', i: 's1', j: 's3' })).toBe(false);
     const m = p.send({ type: 'InstallSnapshot', i: 's1', j: 's3' });
@@ -121,28 +121,28 @@ describe('section 7, Figure 13: snapshots', () => {
     expect(p.at('s1')).toMatchObject({ matchIndex: { s3: 3 }, nextIndex: { s3: 4 } });
     p.replicate('s1', 's3');
     expect(p.at('s3').log).toEqual(p.at('s1').log);
-    // The snapshot once more, late: s3 knows all that.
+    // A late duplicate of the snapshot changes nothing.
     const before = p.at('s3');
     expect(p.answer(m)).toMatchObject({ matchIndex: 3 });
     expect(p.at('s3')).toEqual(before);
   });
 
-  it('a follower that holds what follows the snapshot keeps it', () => {
+  it('a follower that installs a snapshot keeps the matching entries after it', () => {
     const p = leading(new Play(cast(three)), 'v1');
     p.act({ type: 'ClientRequest', i: 's1', v: 'v2' });
-    // s3 gets all three entries, its answer is lost, and it does not hear what is committed after that.
+    // s3 gets all three entries, but its response is lost, and it forgets the commit index in a restart.
     const m = p.send({ type: 'AppendEntries', i: 's1', j: 's3' });
     p.deliver(m);
     p.act({ type: 'Restart', i: 's3' });
     p.act({ type: 'TakeSnapshot', i: 's1' });
     p.deliver(p.answer(p.send({ type: 'InstallSnapshot', i: 's1', j: 's3' })));
     expect(p.at('s3')).toMatchObject({ commitIndex: 2, machine: ['v1'], snapshot: { lastIncludedIndex: 2 }, log: [{ value: 'v2' }] });
-    // The entries once more, late: of those that the snapshot covers nothing comes back.
+    // A late duplicate of the request does not restore the entries that the snapshot covers.
     expect(p.answer(m)).toMatchObject({ success: true, matchIndex: 3 });
     expect(p.at('s3').log).toHaveLength(1);
   });
 
-  it('a follower whose log contradicts the snapshot loses all of it', () => {
+  it('a follower whose log conflicts with a snapshot discards the whole log', () => {
     const p = new Play(cast(three));
     p.elect('s3', 's2');
     p.act({ type: 'ClientRequest', i: 's3', v: 'v2' });
@@ -156,7 +156,7 @@ describe('section 7, Figure 13: snapshots', () => {
     expect(p.at('s3')).toMatchObject({ state: 'Follower', log: [], snapshot: { lastIncludedIndex: 1, lastIncludedTerm: 2 } });
   });
 
-  it('a server that crashes has its snapshot again, with the machine and the configuration in it', () => {
+  it('a restarted server restores its state machine and configuration from its snapshot', () => {
     const p = new Play(cast(four));
     p.elect('s1', 's2', 's3');
     p.request('s1', 'v1', 's2', 's3');

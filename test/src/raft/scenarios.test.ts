@@ -1,4 +1,4 @@
-/** Golden scenarios: elections and logs as the paper tells of them, message by message. */
+/** Scenarios of elections and replication from the paper, one message at a time. */
 import { describe, expect, it } from 'vitest';
 import { cast, Play } from './play.ts';
 
@@ -6,7 +6,7 @@ const three: readonly string[] = ['s1', 's2', 's3'];
 const five: readonly string[] = ['s1', 's2', 's3', 's4', 's5'];
 
 describe('section 5.4.2, Figure 8: why a leader does not commit entries of older terms by counting', () => {
-  /** Up to (b): a leader that began its terms with no-ops would tell another story. */
+  /** Runs Figure 8 up to (b). The figure has no no-ops, so they are turned off. */
   function upToB(): Play {
     const p = new Play(cast(five, { noOp: false }));
     p.elect('s1', 's2', 's3');
@@ -40,13 +40,13 @@ describe('section 5.4.2, Figure 8: why a leader does not commit entries of older
     return p;
   }
 
-  it('(c): the entry of term 2 is on a majority, and S1 in term 4 does not commit it', () => {
+  it('the leader of term 4 does not commit an entry of term 2 that a majority has (Figure 8c)', () => {
     const p = upToC();
     expect(p.may({ type: 'AdvanceCommitIndex', i: 's1' })).toBe(false);
     expect(p.state.history.committed).toHaveLength(1);
   });
 
-  it('(d): S1 crashes, S5 is elected in term 5 by S2, S3 and S4, and overwrites it everywhere', () => {
+  it('a later leader can overwrite an uncommitted entry that a majority has (Figure 8d)', () => {
     const p = upToC();
     p.act({ type: 'Restart', i: 's1' });
     p.elect('s5', 's2', 's3', 's4');
@@ -56,14 +56,14 @@ describe('section 5.4.2, Figure 8: why a leader does not commit entries of older
     }
     p.replicate('s5', 's4', 's4');
     expect(p.logs()).toEqual(['1 3', '1 3', '1 3', '1 3', '1 3']);
-    // Not even S5 may count it: that takes an entry of term 5.
+    // S5 cannot commit its entry of term 3 either, until it replicates an entry of term 5.
     expect(p.may({ type: 'AdvanceCommitIndex', i: 's5' })).toBe(false);
     p.request('s5', 'v2', 's1', 's2');
     p.act({ type: 'AdvanceCommitIndex', i: 's5' });
     expect(p.state.history.committed.map(({ entry }) => entry.term)).toEqual([1, 3, 5]);
   });
 
-  it('(e): S1 gets an entry of term 4 to a majority before it crashes; S5 cannot win, and all is committed', () => {
+  it('once an entry of the current term reaches a majority, a stale candidate cannot win (Figure 8e)', () => {
     const p = upToC();
     p.replicate('s1', 's2', 's3');
     expect(p.logs()).toEqual(['1 2 4', '1 2 4', '1 2 4', '1', '1 3']);
@@ -80,7 +80,7 @@ describe('section 5.4.2, Figure 8: why a leader does not commit entries of older
 });
 
 describe('section 5.2: split votes', () => {
-  it('all stand at once, nobody gets a majority, and the first to time out again is elected in the next term', () => {
+  it('after a split vote, the first candidate to time out again wins the next term', () => {
     const p = new Play(cast(three));
     const asked = three.flatMap((i) => p.act({ type: 'Timeout', i }));
     for (const m of asked) expect(p.drops(p.answer(m))).toBe(true);
@@ -90,7 +90,7 @@ describe('section 5.2: split votes', () => {
     expect(p.at('s2')).toMatchObject({ state: 'Leader', currentTerm: 2 });
   });
 
-  it('of four, two for each are not enough, and a vote that is repeated is one vote', () => {
+  it('two votes of four elect no leader, even if a vote is delivered twice', () => {
     const p = new Play(cast(['s1', 's2', 's3', 's4']));
     const [, s3] = p.act({ type: 'Timeout', i: 's1' });
     const [, , s4] = p.act({ type: 'Timeout', i: 's2' });
@@ -105,11 +105,11 @@ describe('section 5.2: split votes', () => {
       ['s2', 's4'],
     ]);
     for (const i of ['s1', 's2']) expect(p.may({ type: 'BecomeLeader', i })).toBe(false);
-    // The other one asks, too late.
+    // The request of s1 arrives after s4 has voted.
     expect(p.answer(p.sent('RequestVoteRequest', 's4', { candidateId: 's1' }))).toMatchObject({ voteGranted: false });
   });
 
-  it('a candidate that hears from the leader of its term gives up', () => {
+  it('a candidate that hears from the leader of its term becomes a follower', () => {
     const p = new Play(cast(three));
     p.act({ type: 'Timeout', i: 's1' });
     p.elect('s2', 's3');
@@ -135,7 +135,7 @@ describe('sections 5.1 and 5.3: a leader that was cut off comes back', () => {
     return p;
   }
 
-  it('nobody follows it any more: it is told of the new term and steps down', () => {
+  it('a partitioned leader steps down when a rejection tells it the new term', () => {
     const p = apart();
     const refusal = p.answer(p.send({ type: 'AppendEntries', i: 's1', j: 's3' }));
     expect(refusal).toMatchObject({ term: 2, success: false });
@@ -145,7 +145,7 @@ describe('sections 5.1 and 5.3: a leader that was cut off comes back', () => {
     expect(p.may({ type: 'ClientRequest', i: 's1', v: 'v2' })).toBe(false);
   });
 
-  it('what it had not committed is overwritten, what it had committed stays', () => {
+  it('a deposed leader loses its uncommitted entries and keeps its committed entries', () => {
     const p = apart();
     p.replicate('s2', 's1');
     p.replicate('s2', 's1');
@@ -155,7 +155,7 @@ describe('sections 5.1 and 5.3: a leader that was cut off comes back', () => {
     expect(p.at('s1').machine).toEqual(['v2']);
   });
 
-  it('its own messages of the old term, which come late, do no harm', () => {
+  it('delayed messages of a deposed leader’s term change no log', () => {
     const p = apart();
     p.replicate('s2', 's1');
     p.replicate('s2', 's1');
@@ -165,7 +165,7 @@ describe('sections 5.1 and 5.3: a leader that was cut off comes back', () => {
     expect(p.at('s2')).toMatchObject({ state: 'Leader', currentTerm: 2 });
   });
 
-  it('it cannot be elected again: its log is behind (section 5.4.1)', () => {
+  it('a deposed leader with a stale log cannot be elected again (section 5.4.1)', () => {
     const p = apart();
     p.act({ type: 'Restart', i: 's1' });
     p.act({ type: 'Timeout', i: 's1' });
@@ -198,7 +198,7 @@ describe('section 5.3, Figure 7: a follower is repaired', () => {
     return p;
   }
 
-  it('the leader goes back one entry with each rejection until the logs meet, and then the follower’s end is replaced', () => {
+  it('the leader backs up one entry per rejection until the logs match, then overwrites the rest', () => {
     const p = diverged();
     const back: number[] = [];
     for (const prevLogIndex of [4, 3, 2]) {
@@ -216,7 +216,7 @@ describe('section 5.3, Figure 7: a follower is repaired', () => {
     expect(p.at('s3').commitIndex).toBe(0);
   });
 
-  it('a rejection that comes again, or late, takes nothing back', () => {
+  it('a duplicate or late rejection does not lower nextIndex again', () => {
     const p = diverged();
     const first = p.answer(p.send({ type: 'AppendEntries', i: 's1', j: 's3' }));
     p.deliver(first);
@@ -230,7 +230,7 @@ describe('section 5.3, Figure 7: a follower is repaired', () => {
     expect(p.at('s1')).toEqual(repaired);
   });
 
-  it('a rejection of exactly what nextIndex says, after it has matched, goes back no further than that', () => {
+  it('an old rejection that matches the current nextIndex does not undo a completed repair', () => {
     const p = diverged();
     const rejection = p.answer(p.send({ type: 'AppendEntries', i: 's1', j: 's3' }));
     p.deliver(rejection);
@@ -239,7 +239,7 @@ describe('section 5.3, Figure 7: a follower is repaired', () => {
     expect(p.at('s1')).toMatchObject({ matchIndex: { s3: 4 }, nextIndex: { s3: 5 } });
   });
 
-  it('to a follower whose log is shorter it goes back in one step: the hint is the end of that log', () => {
+  it('a leader skips back to the end of a shorter follower log after a single rejection', () => {
     const p = new Play(cast(three));
     p.elect('s1', 's2');
     for (let n = 0; n < 4; n++) p.request('s1', 'v1', 's2');

@@ -1,7 +1,4 @@
-/**
- * What well-formed states, steps and messages look like, said a second time: as tables of fields, independently of the code that makes
- * and reads them.
- */
+/** Validators for states and messages, written independently of the code that creates and decodes them. */
 import {
   both,
   either,

@@ -1,4 +1,4 @@
-/** A cluster as it runs: what servers send each other from the first timeout to an entry that all have applied. */
+/** Tests the events of running servers, from the first timeout until all servers have applied an entry. */
 import { describe, expect, it } from 'vitest';
 import {
   type AppendEntriesRequest,
@@ -26,7 +26,7 @@ class Cluster extends RunningCluster<RaftConfig, RaftState, RaftMessage, RaftInp
   }
 }
 
-/** Two servers, so that the story has one order. */
+/** With two servers, the order of the actions is fixed. */
 const pair: RaftConfig = { ...cluster, servers: ['s1', 's2'], initVoters: ['s1', 's2'] };
 
 describe('a cluster', () => {
@@ -56,7 +56,7 @@ describe('a cluster', () => {
     expect(two.state('s2')).toMatchObject({ state: 'Follower', currentTerm: 1, votedFor: 's1', leaderId: 's1', commitIndex: 0 });
   });
 
-  it('replicates an entry, and tells with the next heartbeat that it is committed (section 5.3)', () => {
+  it('a leader replicates an entry, and its next heartbeat announces the commit (section 5.3)', () => {
     const two = new Cluster(pair);
     two.on('s1', { type: 'ElectionTimeout' });
     two.take();
@@ -77,7 +77,7 @@ describe('a cluster', () => {
     expect(two.state('s2').log).toEqual(two.state('s1').log);
   });
 
-  it('asks before it stands, if it is told to (thesis 9.6)', () => {
+  it('with PreVote, a server collects pre-votes before it becomes a candidate (thesis 9.6)', () => {
     const three = new Cluster({ ...cluster, preVote: true });
     three.on('s1', { type: 'ElectionTimeout' });
     expect(three.take().slice(0, 6)).toEqual([
@@ -93,7 +93,7 @@ describe('a cluster', () => {
     expect(three.state('s1')).toMatchObject({ state: 'Leader', currentTerm: 1 });
   });
 
-  it('brings a follower up to date whose log has another end (section 5.3, Figure 7)', () => {
+  it('a new leader overwrites a follower’s conflicting entries (section 5.3, Figure 7)', () => {
     const two = new Cluster(pair);
     const old = [1, 1, 1].map((term) => ({ term, type: 'value', value: 'old' }) as const);
     two.states.set('s2', deepFreeze({ ...two.state('s2'), currentTerm: 1, log: old }));
@@ -104,7 +104,7 @@ describe('a cluster', () => {
     expect(two.state('s1')).toMatchObject({ commitIndex: 2, machine: ['new'] });
   });
 
-  it('sends a snapshot to a follower that needs what is gone (section 7)', () => {
+  it('a leader sends a snapshot to a follower that needs compacted entries (section 7)', () => {
     const three = new Cluster(cluster);
     three.cutOff.add('s3');
     three.on('s1', { type: 'ElectionTimeout' });
@@ -126,7 +126,7 @@ describe('a cluster', () => {
     expect(three.toClients).toEqual([{ type: 'ReadResponse', term: 0, read: 'r1', index: 1 }]);
   });
 
-  it('hands over the leadership (thesis 3.10)', () => {
+  it('a leadership transfer makes the chosen server leader in the next term (thesis 3.10)', () => {
     const three = new Cluster({ ...cluster, preVote: true });
     three.on('s1', { type: 'ElectionTimeout' });
     three.on('s1', { type: 'TransferLeadership', j: 's2' });
@@ -134,23 +134,23 @@ describe('a cluster', () => {
     expect(three.state('s1')).toMatchObject({ state: 'Follower', leaderId: 's2', transferee: undefined });
   });
 
-  it('grows from one server to two, and the first one leaves (thesis 4)', () => {
+  it('a cluster grows from one server to two, and the second takes over when the first leaves (thesis 4)', () => {
     const two = new Cluster({ ...pair, initVoters: ['s1'] });
     two.on('s1', { type: 'ElectionTimeout' });
     expect(two.state('s1')).toMatchObject({ state: 'Leader', commitIndex: 1 });
     two.on('s1', { type: 'AddLearner', j: 's2' });
     two.on('s1', { type: 'AddServer', j: 's2' });
     two.on('s1', { type: 'RemoveServer', j: 's1' });
-    // It hands over, so that nobody has to miss it first.
+    // The removed leader hands over, so the cluster need not wait for a timeout.
     expect(two.state('s1')).toMatchObject({ state: 'Follower', commitIndex: 4 });
     expect(two.state('s2')).toMatchObject({ state: 'Leader', currentTerm: 2, commitIndex: 5 });
   });
 });
 
-describe('a server by itself: a majority of one (section 5.2)', () => {
+describe('a single-server cluster (section 5.2)', () => {
   const alone: RaftConfig = { ...cluster, servers: ['s1'], initVoters: ['s1'] };
 
-  it('commits and answers at once', () => {
+  it('a single server commits writes and answers reads immediately', () => {
     const one = new Cluster(alone);
     one.on('s1', { type: 'ElectionTimeout' });
     one.on('s1', { type: 'ClientRequest', v: 'x' });
@@ -160,11 +160,11 @@ describe('a server by itself: a majority of one (section 5.2)', () => {
   });
 });
 
-describe('what nobody wants (Figure 2, section 8)', () => {
+describe('invalid events (Figure 2, section 8)', () => {
   const s1 = deepFreeze(protocol.init(cluster, 's1'));
   const refused = { state: s1, send: [], taken: [] };
 
-  it('is dropped: messages to others, from strangers, and those that no handler accepts', () => {
+  it('a server drops messages that are misaddressed, come from unknown servers or fit no handler', () => {
     const m: AppendEntriesRequest = {
       type: 'AppendEntriesRequest',
       to: 's1',
@@ -183,7 +183,7 @@ describe('what nobody wants (Figure 2, section 8)', () => {
     expect(step(cluster, 's1', s1, { type: 'Receive', m: { type: 'ReadResponse', term: 0, read: 'r1', index: 0 } })).toEqual(refused);
   });
 
-  it('is refused: requests to a server that does not lead', () => {
+  it('a follower refuses client requests and membership changes', () => {
     expect(step(cluster, 's1', s1, { type: 'ClientRequest', v: 'x' })).toEqual(refused);
     expect(step(cluster, 's1', s1, { type: 'ClientRead', r: 'r1' })).toEqual(refused);
     expect(step(cluster, 's1', s1, { type: 'HeartbeatTimeout' })).toEqual(refused);

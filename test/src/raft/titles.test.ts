@@ -1,10 +1,10 @@
-/** Each test of the core names what it checks: a section or figure of the paper, or a section of the dissertation. */
+/** Every test of the core must cite a section or figure of the paper, or a section of the thesis. */
 import { readdirSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { actions } from '../../../src/raft/index.ts';
 import { testsIn, titles, uncalled, unnamed } from '../titles.ts';
 
-/** Tests of what the papers do not speak of, each with what that is. */
+/** The test files that need no citation, with their subjects. */
 const BESIDE: Readonly<Record<string, string>> = {
   'decode.test.ts': 'what comes from the network',
   'history.test.ts': 'the history variables of the specification',
@@ -21,29 +21,29 @@ const files = [...texts.keys()];
 const NAMED = /\b(sections? (1[0-2]|[2-9])\b|thesis ([3-9]|1[01])\b|Figures? (1[0-6]|[1-9])\b)/;
 
 describe('the tests of the core', () => {
-  it.each(files)('%s: each names the section of the paper or the dissertation that it checks', (name) => {
+  it.each(files)('every test in %s cites a section of the paper or the thesis', (name) => {
     const text = texts.get(name) ?? '';
     expect(titles(text).length).toBeGreaterThan(0);
     expect(unnamed(text, NAMED)).toEqual([]);
   });
 
-  it('call every action', () => {
+  it('the tests call every Raft action', () => {
     expect(uncalled(Object.keys(actions), texts)).toEqual([]);
   });
 
-  it('are all there but those that are listed, which are there too', () => {
+  it('the citation check finds the test files, and every exempt file exists', () => {
     expect(files.length).toBeGreaterThan(10);
     expect(readdirSync(folder)).toEqual(expect.arrayContaining(Object.keys(BESIDE)));
   });
 });
 
-describe('the rule about titles', () => {
-  it('finds tests that name nothing', () => {
+describe('the citation check', () => {
+  it('the citation check reports titles without a valid citation', () => {
     const text = "describe('a', () => { it('b', f); it.each(x)('c %s', g); }); it('section 13', f); it(`Figure`, f);";
     expect(unnamed(text, NAMED)).toEqual(['a: b', 'a: c %s', 'section 13', 'Figure']);
   });
 
-  it('finds none in tests that name it themselves, or whose suites do', () => {
+  it('the citation check accepts a citation in the title of the test or of its suite', () => {
     const text =
       "describe('section 5.2', () => { it('b', f); }); it('c (thesis 4.1)', f); describe('d', () => { it.each(x)('Figure 13, %s', f); });";
     expect(titles(text)).toHaveLength(3);

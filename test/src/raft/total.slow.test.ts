@@ -1,16 +1,7 @@
 /**
- * Whatever comes, whatever the state: a defined outcome. The states here have the right types and nothing more, so that most of them
- * are reached by no run. What holds of the handlers even then, and what only of states that runs reach:
- *
- * | of any state                                                        | of states that runs reach                      |
- * |---------------------------------------------------------------------|------------------------------------------------|
- * | the outcome is well-formed, and so is all that is sent              | the invariants of the specification            |
- * | terms do not go back; a vote is not taken back in its term          | lastApplied and the snapshot do not go back    |
- * | commitIndex does not go back                                        | what is committed is in the log                |
- * | matchIndex does not go back on a leader, nor does a leader's log     | a leader hears from no other leader in its term |
- * | nextIndex stays above matchIndex, if it was                         | only a leader has reads, or a transferee       |
- *
- * The right column is checked in walks.slow.test.ts, from where systems start.
+ * Every message has a defined outcome in every well-typed state, even an unreachable state. `wrong` lists the rules
+ * that hold in all such states. walks.slow.test.ts checks the specification's invariants, which hold only in reachable
+ * states.
  */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
@@ -24,7 +15,7 @@ import { isMessage, isState } from './shapes.ts';
 
 const asking: RaftConfig = deepFreeze({ ...c, preVote: true, noOp: false, maxEntries: 2 });
 
-/** What a step does that it must not do, whatever the state. */
+/** The rules that a step violates. They must hold in any state. */
 function wrong(before: RaftState, after: RaftState, send: readonly RaftMessage[]): readonly string[] {
   const leads = before.state === 'Leader' && after.state === 'Leader' && before.currentTerm === after.currentTerm;
   const names = Object.keys(before.nextIndex);
@@ -44,13 +35,13 @@ function wrong(before: RaftState, after: RaftState, send: readonly RaftMessage[]
   return Object.entries(holds).flatMap(([name, held]) => (held ? [] : [name]));
 }
 
-/** A message handed to its handler: whether it takes it, and what goes wrong. */
+/** Calls a handler. Returns whether it accepted the message, and the violated rules. */
 function handled(config: RaftConfig, s: RaftState, input: RaftInput): readonly [accepted: boolean, found: readonly string[]] {
   const outcome = protocol.step(config, 's1', s, input);
   return outcome === undefined ? [false, []] : [true, wrong(s, outcome.state, outcome.send)];
 }
 
-/** A message that a running server receives, with all that follows from it. */
+/** Gives a message to a running server, and returns the violated rules. */
 function received(config: RaftConfig, s: RaftState, m: RaftMessage): readonly string[] {
   const { state, send, taken } = step(config, 's1', s, { type: 'Receive', m });
   const found = taken.length > 0 || (state === s && send.length === 0) ? [] : ['what is refused changes nothing'];
@@ -61,7 +52,7 @@ function received(config: RaftConfig, s: RaftState, m: RaftMessage): readonly st
 const numRuns = 11_112;
 
 describe('Figures 2 and 13, thesis 3.10, 6.4 and 9.6: handlers are total', () => {
-  it('any message in any state gives a defined outcome, from its handler and from a running server', () => {
+  it('any message in any state gives a valid outcome, both in its handler and in `step`', () => {
     const refused = new Map<string, number>();
     const accepted = new Map<string, number>();
     fc.assert(
@@ -79,12 +70,12 @@ describe('Figures 2 and 13, thesis 3.10, 6.4 and 9.6: handlers are total', () =>
       }),
       { numRuns },
     );
-    // Messages that are all refused would be harmless as well.
+    // The test would also pass if every message were refused.
     expect([accepted.size, refused.size]).toEqual([9, 9]);
     for (const count of [...accepted.values(), ...refused.values()]) expect(count).toBeGreaterThan(numRuns / 100);
   });
 
-  it('a message to somebody else, from somebody who is no server, or for a client, is dropped', () => {
+  it('a message from or to an unknown server is dropped', () => {
     const stranger = fc.constantFrom('s4', '', 'constructor', '__proto__');
     fc.assert(
       fc.property(anyState, anyMessage, stranger, fc.boolean(), (s, m, name, isSender) => {
@@ -99,7 +90,7 @@ describe('Figures 2 and 13, thesis 3.10, 6.4 and 9.6: handlers are total', () =>
     );
   });
 
-  it('an outcome does not depend on what was asked before', () => {
+  it('the outcome of a step does not depend on earlier calls', () => {
     fc.assert(
       fc.property(anyMeeting, ([s, messages]) => {
         const outcomes = messages.map((m) => step(c, 's1', s, { type: 'Receive', m }));

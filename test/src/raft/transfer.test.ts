@@ -5,18 +5,18 @@ import { bounded, c, candidate, entries, follower, leader, members, preCandidate
 
 const { AbortTransfer, HandleTimeoutNowRequest, SendTimeoutNow, TransferLeadership } = actions;
 
-describe('thesis 3.10, step 1: TransferLeadership', () => {
+describe('TransferLeadership (thesis 3.10, step 1)', () => {
   const s = leader(2, { log: entries(1, 2) });
 
-  it('the leader remembers to whom it hands over, and changes nothing else', () => {
+  it('starting a transfer records the target and changes nothing else', () => {
     expect(TransferLeadership(c, 's1', s, 's2')).toEqual({ state: { ...s, transferee: 's2' }, send: [] });
   });
 
-  it('only a leader hands over', () => {
+  it('only a leader can start a leadership transfer', () => {
     for (const t of [follower(), preCandidate(2), candidate(2)]) expect(TransferLeadership(c, 's1', t, 's2')).toBeUndefined();
   });
 
-  it('to another voter: not to itself, not to a learner, not to a stranger (thesis 4.2.1)', () => {
+  it('a leader cannot transfer leadership to itself, a learner or an unknown server (thesis 4.2.1)', () => {
     expect(TransferLeadership(c, 's1', s, 's1')).toBeUndefined();
     const t = leader(2, { log: [members(2, ['s1', 's2'], ['s3'])] });
     expect(TransferLeadership(c, 's1', t, 's2')).toBeDefined();
@@ -24,55 +24,55 @@ describe('thesis 3.10, step 1: TransferLeadership', () => {
     expect(TransferLeadership(c, 's1', t, 's4')).toBeUndefined();
   });
 
-  it('to one at a time', () => {
+  it('a leader cannot start a transfer while another is in progress', () => {
     for (const j of ['s2', 's3']) expect(TransferLeadership(c, 's1', { ...s, transferee: 's2' }, j)).toBeUndefined();
   });
 
-  it('within the bounds of a model', () => {
+  it('a model’s `transferable` bound limits the target of a transfer', () => {
     expect(TransferLeadership(bounded({ transferable: ['s3'] }), 's1', s, 's2')).toBeUndefined();
     expect(TransferLeadership(bounded({ transferable: ['s3'] }), 's1', s, 's3')).toBeDefined();
   });
 });
 
-describe('thesis 3.10, steps 2 and 3: SendTimeoutNow', () => {
+describe('SendTimeoutNow (thesis 3.10, steps 2 and 3)', () => {
   const s = leader(2, { log: entries(1, 2), transferee: 's2', matchIndex: { s1: 0, s2: 2, s3: 2 } });
 
-  it('once the successor holds the whole log it is told to stand', () => {
+  it('the leader sends TimeoutNow once the target has the whole log', () => {
     const result = SendTimeoutNow('s1', s, 's2');
     expect(result?.send).toEqual([{ type: 'TimeoutNowRequest', to: 's2', term: 2, leaderId: 's1' }]);
     expect(result?.state).toBe(s);
   });
 
-  it('not before', () => {
+  it('the leader does not send TimeoutNow while the target lacks an entry', () => {
     expect(SendTimeoutNow('s1', { ...s, matchIndex: { s1: 0, s2: 1, s3: 2 } }, 's2')).toBeUndefined();
   });
 
-  it('nobody else is told, and nobody if there is no transfer', () => {
+  it('TimeoutNow goes only to the target of a transfer in progress', () => {
     expect(SendTimeoutNow('s1', s, 's3')).toBeUndefined();
     expect(SendTimeoutNow('s1', { ...s, transferee: undefined }, 's2')).toBeUndefined();
   });
 
-  it('the whole log is what the snapshot covers and what follows it (section 7)', () => {
+  it('the target must have both the snapshot and the later entries before TimeoutNow (section 7)', () => {
     const t = leader(2, { snapshot: snapshot(2, 2), transferee: 's2', matchIndex: { s1: 0, s2: 2, s3: 0 } });
     expect(SendTimeoutNow('s1', t, 's2')).toBeDefined();
     expect(SendTimeoutNow('s1', { ...t, log: entries(2) }, 's2')).toBeUndefined();
   });
 });
 
-describe('thesis 3.10, when the target fails: AbortTransfer', () => {
-  it('the leader resumes', () => {
+describe('AbortTransfer (thesis 3.10, when the target fails)', () => {
+  it('aborting a transfer clears the target, and the server remains leader', () => {
     expect(AbortTransfer(leader(2, { transferee: 's2' }))).toEqual({ state: leader(2), send: [] });
   });
 
-  it('not without a transfer', () => {
+  it('AbortTransfer is disabled when no transfer is in progress', () => {
     expect(AbortTransfer(leader(2))).toBeUndefined();
   });
 });
 
-describe('thesis 3.10, step 4: HandleTimeoutNowRequest', () => {
+describe('HandleTimeoutNowRequest (thesis 3.10, step 4)', () => {
   const s = follower({ currentTerm: 2, votedFor: 's2', leaderId: 's2', log: entries(1, 2) });
 
-  it('the server stands at once, with or without PreVote (thesis 9.6)', () => {
+  it('TimeoutNow starts an election immediately and skips PreVote (thesis 9.6)', () => {
     for (const preVote of [false, true]) {
       const result = HandleTimeoutNowRequest({ ...c, preVote }, 's1', s, timeoutNow(2));
       expect(result?.state).toEqual(candidate(3, { log: s.log }));
@@ -83,15 +83,15 @@ describe('thesis 3.10, step 4: HandleTimeoutNowRequest', () => {
     }
   });
 
-  it('not for a leader of another term: an old request, or one before UpdateTerm (section 5.1)', () => {
+  it('a TimeoutNow request of a different term is not handled (section 5.1)', () => {
     for (const term of [1, 3]) expect(HandleTimeoutNowRequest(c, 's1', s, timeoutNow(term))).toBeUndefined();
   });
 
-  it('not in another role: a duplicate that comes when it stands already does nothing', () => {
+  it('only a follower handles TimeoutNow', () => {
     for (const t of [preCandidate(2), candidate(2), leader(2)]) expect(HandleTimeoutNowRequest(c, 's1', t, timeoutNow(2))).toBeUndefined();
   });
 
-  it('within the bounds of a model', () => {
+  it('a server ignores TimeoutNow if the model does not make it electable in the next term', () => {
     const electable = [['s1'], ['s1'], ['s2']];
     expect(HandleTimeoutNowRequest(bounded({ electable }), 's1', s, timeoutNow(2))).toBeUndefined();
     expect(HandleTimeoutNowRequest(bounded({ electable: [[], [], ['s1']] }), 's1', s, timeoutNow(2))).toBeDefined();

@@ -1,6 +1,6 @@
 /**
- * Random walks of five servers with everything at once: PreVote, no-ops, reads, snapshots, changes of membership with a learner,
- * transfers and crashes, as in spec/raft/models/MCRaft_walks.cfg. After each step every invariant and every property of a step is looked at.
+ * Random walks of five servers with PreVote, no-ops, reads, snapshots, membership changes, transfers and crashes, as in
+ * spec/raft/models/MCRaft_walks.cfg. Every property is checked after each step.
  */
 import { describe, expect, it } from 'vitest';
 import { type ObservedRaft, type RaftModelConfig, raftStep, raftStepObserver } from '../../../src/raft/index.ts';
@@ -18,7 +18,7 @@ const c: RaftModelConfig = deepFreeze({
   bounds: { ...all.bounds, electable: Array.from({ length: 12 }, () => five), maxIndex: 10, maxConfigs: 6 },
 });
 
-/** Timers and crashes seldom, or nothing would ever come of anything; what makes a leader and lets it change things, at once. */
+/** Timeouts and crashes are rare, and steps toward a commit are frequent, so that the walks make progress. */
 const ACTIONS: Weights = {
   Timeout: 1,
   ForgetLeader: 1,
@@ -53,21 +53,20 @@ const EVENTS: Weights = {
 };
 
 /**
- * These say what comes before what. One event can hold it all: who is the only voter promises, becomes a candidate, leads and commits
- * before it answers.
+ * Properties of single actions, which a whole event can violate. For example, a sole voter becomes a candidate, leads
+ * and commits in one event.
  */
 const OF_AN_ACTION: ReadonlySet<string> = new Set(['TermNeedsMajority', 'StatesInOrder', 'OnlyLeadersCommit']);
 
-/** Each of these happened often enough. */
 function expectOften(fired: ReadonlyMap<string, number>, types: readonly string[]): void {
   for (const type of types) expect(fired.get(type) ?? 0, type).toBeGreaterThan(OFTEN);
 }
 
-/** More often than this. */
+/** Each required action must fire more often than this. */
 const OFTEN = 3;
 
-describe('Figure 3, and thesis 3.10, 4, 6.4 and 9.6, along random walks', () => {
-  it('every action keeps the properties of the specification', () => {
+describe('random walks (Figure 3, and thesis 3.10, 4, 6.4 and 9.6)', () => {
+  it('the specification’s properties hold after every action in random walks', () => {
     const types = [
       ...['BecomeCandidate', 'BecomeLeader', 'ClientRequest', 'HandleAppendEntriesRequest', 'HandleAppendEntriesResponse'],
       ...['AdvanceCommitIndex', 'Apply', 'TakeSnapshot', 'HandleInstallSnapshotRequest', 'ClientRead', 'TransferLeadership'],
@@ -76,7 +75,7 @@ describe('Figure 3, and thesis 3.10, 4, 6.4 and 9.6, along random walks', () => 
     expectOften(walkUntil({ ...walks, steps: 400, numRuns: 12 }, types, OFTEN), types);
   });
 
-  it('and so does every event of a running server, with all that follows from it', () => {
+  it('the specification’s properties hold after every event in random walks of running servers', () => {
     const types = ['Receive', 'ElectionTimeout', 'HeartbeatTimeout', 'ClientRequest', 'ClientRead', 'TakeSnapshot', 'Restart'];
     const ofEvent = (s: ObservedRaft, t: ObservedRaft): readonly string[] => violated(c, s, t).filter((name) => !OF_AN_ACTION.has(name));
     const walks = { model: observed(systemModel(raftStep, c), raftStepObserver(c)), weights: EVENTS, violated: ofEvent };
