@@ -28,13 +28,13 @@ import { genStore, genStoreCode } from './store.ts';
 export class ActionCompiler {
   private readonly g: Gen;
   private readonly init: boolean;
-  /** Called where all conjuncts hold: writes the code that hands the state over. */
+  /** Emits the code that outputs the state once all conjuncts hold. */
   private readonly emit: (ctx: Ctx) => void;
-  /** Where guards are counted. */
+  /** Set if guard coverage is collected. */
   private readonly counters: ActionCounters | undefined;
-  /** Are these the steps of the search, which counts the states that it passes? */
+  /** Whether these are the search's own steps, whose intermediate states count as generated. */
   private readonly steps: boolean;
-  /** The variable that tells whether a step was found, where one is enough: nothing else is tried then. */
+  /** Set if one step is enough. It names the JavaScript flag that stops the enumeration after that step. */
   private readonly found: string | undefined;
   private readonly recursion: Recursion;
   private readonly continuations: Continuations;
@@ -69,7 +69,7 @@ export class ActionCompiler {
     else this.counters.alternative(x, ctx, () => this.item(x, ctx, rest));
   }
 
-  /** Continues with what remains. */
+  /** Compiles the remaining conjuncts. */
   private rest(items: Rest, ctx: Ctx): void {
     if (items === undefined) return this.emit(ctx);
     const { head, tail } = items;
@@ -92,7 +92,7 @@ export class ActionCompiler {
     this.predicate(head.x, at, tail);
   }
 
-  /** Goes on only where a condition holds. */
+  /** Emits the remaining conjuncts under a condition. */
   private test(js: string, ctx: Ctx, rest: Rest, counter?: Counter): void {
     const { out } = ctx.block;
     if (counter !== undefined && js === 'true') out.line(counter.yes);
@@ -107,7 +107,7 @@ export class ActionCompiler {
     out.line('}');
   }
 
-  /** Compiles code that is never reached and throws it away: where guards are counted, its guards have to be listed too. */
+  /** Compiles unreachable code and discards it, so that coverage lists its guards too. */
   private unreached(ctx: Ctx, compile: (ctx: Ctx) => void): void {
     if (this.counters === undefined) return;
     try {
@@ -117,7 +117,7 @@ export class ActionCompiler {
     }
   }
 
-  /** A formula without primes that is taken apart below, and counts as one guard. */
+  /** Compiles an unprimed formula that may branch, but counts as one guard. */
   private whole(x: X, ctx: Ctx, rest: Rest, counters: ActionCounters): void {
     const counter = counters.of(x, ctx, 'guard');
     if (counter === undefined) return this.item(x, counters.within(ctx), rest);
@@ -196,7 +196,7 @@ export class ActionCompiler {
     ctx.block.out.parts.push(`if (${part} !== ${SKIP}) {`, inner.block.out, `}\nif (${part} === 0) W.leave();`);
   }
 
-  /** What is done for each element of a set. */
+  /** Emits the body of a loop over a set. */
   private once(ctx: Ctx, f: (ctx: Ctx) => void): void {
     if (this.found === undefined) f(ctx);
     else this.inBlock(ctx, f);
@@ -298,7 +298,7 @@ export class ActionCompiler {
     this.predicate(x, ctx, rest);
   }
 
-  /** A \cdot B: for each of its outcomes the variables that it fixes are given their values, or compared with those that they have. */
+  /** Compiles `A \cdot B`. Each outcome assigns the unassigned variables, and is compared with the assigned ones. */
   private composed(x: X & { k: 'prim' }, ctx: Ctx, rest: Rest): void {
     overOutcomes(this.g, x, ctx, { compile: compileAction, counts: this.steps }, (values, test, inner) => {
       let at = inner;
@@ -388,12 +388,12 @@ export class ActionCompiler {
     this.item(c.x, { ...ctx, env: c.env }, rest);
   }
 
-  /** A repeated definition that only tests is not taken apart again. Where guards are counted, that needs a large one. */
+  /** Whether a repeated definition can be compiled as a plain predicate. With coverage, it must also be large. */
   private isRepeatedTest(x: X, body: X, ctx: Ctx): boolean {
     return (this.counters === undefined || this.g.isLarge(body)) && onlyTests(this.g, x, ctx) && this.large?.isRepeated(body) === true;
   }
 
-  /** A large definition that is used once more. */
+  /** Compiles a repeated use of a large definition as a function call. */
   private repeated(call: LargeCall, ctx: Ctx, rest: Rest): void {
     const go = this.continuations.shared(rest, ctx);
     this.large?.call(call, ctx, (after) => this.rest(go, after));
@@ -412,7 +412,7 @@ export class ActionCompiler {
     this.followed(op, { body, params: pick(op.params), passing: pick(all), args, env, given }, ctx, rest);
   }
 
-  /** The same for the application of a function, `f[e]` or `[x \in S |-> P][e]`: TLC follows its body. */
+  /** A function application as a conjunct, `f[e]` or `[x \in S |-> P][e]`. TLC follows the function's body too. */
   private application(x: X & { k: 'fcnApply' }, ctx: Ctx, rest: Rest): void {
     const { g } = this;
     const found = functionBehind(g, x.fn, ctx);
@@ -428,7 +428,7 @@ export class ActionCompiler {
     else this.item(fn.body, g.bind({ ...ctx, env }, sym, argument), rest);
   }
 
-  /** What calls itself becomes a function, which goes on with `rest` for every way in which its body holds. */
+  /** Compiles a recursive definition to a function that continues with `rest` for each way to satisfy its body. */
   private followed(
     op: OpSym,
     {
@@ -504,7 +504,7 @@ export class ActionCompiler {
       if (n === 0) this.empty(x, ctx, undefined);
       return this.rest(before(items, rest), ctx);
     }
-    // A set that cannot be listed: the error comes up where it is reached.
+    // The set cannot be enumerated, so this code raises the error at run time.
     if (known !== undefined) return ctx.block.out.line(`${this.g.at(first.set.loc, `H.cursor(${known})`)};`);
     const each = (inner: Ctx, next: (at: Ctx) => string): void => this.item(body, inner, jump(next));
     overElements(this.g, first, ctx, (at) => this.rest(rest, at), each);

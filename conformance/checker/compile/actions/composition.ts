@@ -1,6 +1,6 @@
 /**
- * Actions one after another. A \cdot B takes, from a state, a step of A and then one of B. The state in between is in no buffer of the program: A and B
- * have buffers of their own, and what comes out are the values that B gives to variables.
+ * Action composition: `A \cdot B` takes a step of A and then a step of B. Both actions get their own buffers, so the intermediate state never enters the main
+ * program. The result is the values that B assigns.
  */
 import { linked } from '../../common/cast.ts';
 import {
@@ -24,7 +24,7 @@ import { link } from '../generator/runtime.ts';
 import { readVariable } from '../generator/state.ts';
 import { copyCode, stateCode } from './state-code.ts';
 
-/** The results of a composition: the values of the variables that B fixes, once for each way, and the number of states in between. */
+/** The number of intermediate states, and the values that B assigns in each composed step. */
 interface Outcome {
   readonly between: number;
   readonly found: readonly (readonly number[])[];
@@ -38,11 +38,11 @@ type Load = (row: Int32Array, offset: number, fpA: number, fpB: number) => numbe
 /** One of the two actions, as a program of its own. */
 interface Half {
   readonly load: Load;
-  /** Calls `each` for every step: with the row of the next state (A), or the values of the variables that it fixes (B). */
+  /** Calls `each` for every step, with the row of the next state (A) or the assigned values (B). */
   readonly run: (each: (x: never) => void, ...parameters: readonly number[]) => void;
 }
 
-/** Code that computes the outcome of a composition, from the current state; `fixes`: the variables that B fixes. */
+/** Emits code that computes a composition's outcome in the current state. `fixes` lists the variables that B assigns. */
 function genComposition(
   g: Gen,
   x: XOf<'prim'>,
@@ -52,13 +52,13 @@ function genComposition(
   const [before, after] = x.args;
   if (before === undefined || after === undefined || (from.mode === 'T' && !from.frozen))
     throw g.unsupported('Action composition of a state that is not complete', x.loc);
-  // What an argument says of the state is not the same in the state between the two steps.
+  // An argument that reads the state has a different value in the intermediate state.
   const { x: a, ctx: outer } = enclosed(g, before, from, true);
   const { x: b, ctx } = enclosed(g, after, outer, true);
   const { symbols, values } = passedSymbols(g, { ...x, args: [a, b] }, ctx, 'Action composition');
-  // As in TLC: what is fixed already is not changed by the first step.
+  // As in TLC, the first step does not change variables that are already assigned.
   const fixed = ctx.frozen ? [] : ctx.assigned.keys().sort((v, w) => v - w);
-  // Others say what becomes of variables that neither action is about.
+  // Other conjuncts assign the variables that neither action mentions.
   const about = g.analysis.variables(b);
   const first = firstHalf(g, a, symbols, fixed, (v) => !about.includes(v), compile);
   const { half: second, fixes } = secondHalf(g, b, symbols, compile);
@@ -211,8 +211,8 @@ export function overElements(
 }
 
 /**
- * An action that is compiled as a program of its own (ENABLED, and the halves of a composition) gets values for the parameters around it. That is not enough
- * where a parameter stands for an expression about the state: `A'` is its next value, so the expression itself has to be in the action.
+ * ENABLED and the operands of a composition are compiled as separate programs, which receive outer parameters by value. A parameter that reads the state must
+ * be inlined instead, because the action may prime it.
  */
 
 export const WITHIN_ITSELF = 'ENABLED, or a composition, of an action within another use of its own definition';
@@ -253,7 +253,7 @@ export function enclosed(g: Gen, action: X, ctx: Ctx, everywhere: boolean): Encl
   return { x: close(action, env, everywhere), ctx: { ...ctx, env } };
 }
 
-/** The expression with the definitions of the LETs around it that it uses. */
+/** Wraps an expression in the enclosing LET definitions that it uses. */
 function withDefinitions(g: Gen, x: X, env: Env | undefined): X {
   const [defs, seen] = [new Set<OpSym>(), new Set<OpSym>()];
   const visit = (y: X): void => {
@@ -272,7 +272,7 @@ function withDefinitions(g: Gen, x: X, env: Env | undefined): X {
   return defs.size === 0 ? x : { k: 'let', defs: [...defs], body: x, loc: x.loc };
 }
 
-/** Does a prime, or what stands for one, apply to the parameter? */
+/** Whether the parameter is primed, explicitly or by an operator such as UNCHANGED. */
 function isReadNext(g: Gen, x: X, sym: ParamSym): boolean {
   if (!g.analysis.mentions(x, sym)) return false;
   if (x.k === 'prim' && (x.op === "'" || x.op === 'UNCHANGED')) return true;

@@ -1,7 +1,4 @@
-/**
- * ENABLED A: is there a step that satisfies A from this state? It is looked for with buffers of its own, because the expression may stand
- * where the next state is under construction.
- */
+/** Compiles `ENABLED A` to a search for an A step. The search has its own buffers, because ENABLED may be evaluated while the next state is being built. */
 import { linked } from '../../common/cast.ts';
 import { type Loc, TlaError } from '../../common/errors.ts';
 import type { OwnAction, X, XOf } from '../../semantics/ir.ts';
@@ -14,7 +11,7 @@ import { ActionCompiler } from './actions.ts';
 import { enclosed, WITHIN_ITSELF } from './composition.ts';
 import { stateCode } from './state-code.ts';
 
-/** A program of its own, for one action. */
+/** A separate program that searches for a step of one action. */
 interface Finder {
   readonly load: (row: Int32Array, offset: number, fpA: number, fpB: number) => number;
   readonly find: (...parameters: readonly number[]) => boolean;
@@ -57,7 +54,7 @@ function genSearch(g: Gen, x: XOf<'prim'>, from: Ctx): Code {
   return { js: g.at(x.loc, `${name}(${values.join(', ')})`), rep: 'bool' };
 }
 
-/** Does each variable have its value, in an initial predicate? */
+/** Whether the initial predicate has assigned every variable. */
 function isComplete(g: Gen, { assigned }: Ctx): boolean {
   return g.model.module.variables.every((v) => assigned.get(v.index) === 'T');
 }
@@ -135,7 +132,7 @@ export function compileEnabled(g: Gen, action: X, sub: X | undefined, ctx: Ctx):
     if (sub === undefined || changed === undefined) return at.block.out.line(`${flag} = true;`);
     const open = g.analysis.variables(sub).filter((v) => !at.assigned.has(v));
     if (open.length > 0) {
-      // It might be said to be enabled, as they may take any value; TLC takes it for a mistake.
+      // The unassigned variables could take any value, which would enable the action, but TLC reports an error.
       const names = open.map((v) => g.model.module.variables[v]?.name).join(', ');
       g.fail(at, `The action A of <<A>>_v, WF_v(A) or SF_v(A) does not specify the next value of ${names}, which occurs in v`, sub.loc);
       return;

@@ -1,13 +1,12 @@
 /**
- * Guard coverage: counters in the code of the actions, for what decides whether a step goes on. Off unless it is asked for; the code
- * is then the same as if there were no counters.
+ * Guard coverage counts how often the conditions of each action are true and false. When it is off, the generated code has no counters.
  *
- * A guard is a conjunct of an action that is neither an assignment nor UNCHANGED (nor TRUE, FALSE, Assert or a print), also below LET, IF, CASE, \E and in definitions
- * that the action calls. Conjunctions are taken apart, those of a called definition too; any other formula without primes is one
- * guard, however it is made: a disjunction, a quantifier, a call. The condition of an IF, a CASE or an implication around actions is a guard of the kind `branch`.
+ * A guard is a conjunct of an action, except an assignment, UNCHANGED, TRUE, FALSE, Assert or a print. Guards are also found inside LET, IF, CASE, \E and
+ * called definitions. Conjunctions are split, and any other unprimed formula counts as one guard. The condition of an IF, a CASE or an implication around
+ * actions is a guard of the kind `branch`.
  *
- * An alternative is a disjunct of an action, or a branch of an IF, a CASE or an implication. Its steps are counted too, because it can be dead
- * although each of its guards is sometimes true.
+ * An alternative is a disjunct of an action, or a branch of an IF, a CASE or an implication. Its steps are counted too, because it can be dead although each of
+ * its guards is sometimes true.
  */
 import { evaluationError, formatLoc, type Loc, TlaError } from '../../common/errors.ts';
 import { writtenText } from '../../common/source-text.ts';
@@ -83,7 +82,7 @@ interface ActionEntry {
 
 interface Entry extends Place {
   readonly kind: GuardCoverage['kind'];
-  /** Is it found out whether it decides? */
+  /** Whether trials test if this guard alone prevents a step. */
   readonly tries: boolean;
 }
 
@@ -227,7 +226,7 @@ export class ActionCounters {
 /** Operators that are TRUE, or fail. */
 const ALWAYS_TRUE = new Set(['Assert', 'Print', 'PrintT', 'TLCSet'].map((name) => `TLC!${name}`));
 
-/** A conjunct that is there for what it does, or says nothing. */
+/** Whether a conjunct is a literal, UNCHANGED, or an operator that is used only for its side effect. */
 export function neverDecides(x: X): boolean {
   if (x.k === 'call') return x.op.k === 'op' && x.op.native !== undefined && ALWAYS_TRUE.has(x.op.native);
   return x.k === 'bool' || (x.k === 'prim' && x.op === 'UNCHANGED');
@@ -254,7 +253,7 @@ export function isWholeGuard(analysis: Analysis, x: X, ctx: Ctx): boolean {
   return !primed(analysis, x, ctx.env);
 }
 
-/** Is it a conjunction, through definitions? */
+/** Whether the expression is a conjunction after unfolding definitions. */
 function isConjunction(analysis: Analysis, x: X): boolean {
   if (x.k === 'let') return isConjunction(analysis, x.body);
   if (x.k !== 'call') return x.k === 'prim' && x.op === '/\\';
@@ -286,31 +285,31 @@ function textAt(loc: Loc): string {
   return text;
 }
 
-// The code around one guard. It also finds out whether the guard matters: where the guard is false, the rest of the action is tried all the same. If a
-// step comes out, the guard alone prevented it, and needs no more trials.
+// When a guard is false, a trial runs the rest of the action anyway. If the trial produces a step, the guard alone prevented that step, and needs no more
+// trials.
 
 /** No trial is under way. */
 const NONE = -1;
 
-/** After so many trials of a guard that ended with an error there are no more: to raise them takes most of the time. */
+/** A guard's trials stop after this many errors, because raising errors is slow. */
 const ENOUGH_ERRORS = 1000;
 
-/** What the counters of a program share. */
+/** The JavaScript names that all counters of a program share. */
 interface Counting {
-  /** JavaScript: the counts. */
+  /** The array of counts. */
   readonly counts: string;
-  /** JavaScript: where a trial that is under way counts its steps, or NONE. */
+  /** The index at which the current trial counts its steps, or NONE. */
   readonly trial: string;
-  /** JavaScript: a function that counts an error of a trial. */
+  /** The function that counts an error in a trial. */
   readonly failed: string;
 }
 
-/** Declares them; `counts` is a name, and `at` gives what it stands for. */
+/** Declares the shared names. `at` returns the array that `counts` names. */
 function counting(g: Gen, counts: string, at: () => Float64Array): Counting {
   const trial = g.name('W');
   g.link.globals.line(`let ${trial} = ${NONE};`);
   const failed = g.ref('F', (error: unknown, index: number): void => {
-    // Anything else is no answer about the guard: another layout is needed, or more memory.
+    // Other errors, such as a layout mismatch, say nothing about the guard.
     if (evaluationError(error) === undefined) throw error;
     const all = at();
     all[index] = (all[index] ?? 0) + 1;
@@ -323,7 +322,7 @@ function bump({ counts, trial }: Counting, index: number): string {
   return `if (${trial} === ${NONE}) ${counts}[${index}]++;`;
 }
 
-/** Writes what happens where all guards hold: a step, or the end of a trial. */
+/** Emits the code that runs when all guards hold: a step, or the end of a trial. */
 function countStep(common: Counting, index: number, out: Out, step: () => void): void {
   const { counts, trial } = common;
   out.line(`if (${trial} !== ${NONE}) ${counts}[${trial}]++;\nelse {\n${counts}[${index}]++;`);
@@ -355,7 +354,7 @@ export class Counter {
     try {
       rest(then);
     } catch (e) {
-      // What stands behind a constant that is false need not make sense.
+      // Code behind a guard that is constantly false may fail to compile.
       if (js !== 'false' || !(e instanceof TlaError)) throw e;
       return out.line(this.no);
     }
@@ -380,7 +379,7 @@ export class Counter {
     this.attempt(g, held, false, out, then.block.out);
   }
 
-  /** The rest of the action as a trial, and, with `also`, where the guard holds. It is there once, or the code would double at each guard. */
+  /** Emits the rest of the action for a trial and, with `also`, for a true guard. They share one copy, or the code would double per guard. */
   private attempt(g: Gen, holds: string, also: boolean, out: Out, rest: Out): void {
     const { counts, trial, failed } = this.common;
     const alone = this.index + 2;

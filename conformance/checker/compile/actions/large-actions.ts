@@ -1,4 +1,4 @@
-/** Large definitions within an action. One that is used again and again becomes a function, which calls its last argument for each way in which it holds. */
+/** A large definition that an action uses repeatedly becomes a function, which calls a continuation for each way to satisfy it. */
 import type { X } from '../../semantics/ir.ts';
 import { branches, primed, readsState } from '../generator/arguments.ts';
 import { type Assigned, assignedKey, type Ctx, type Home } from '../generator/code.ts';
@@ -16,7 +16,7 @@ export function onlyTests(g: Gen, x: X, ctx: Ctx): boolean {
 
 interface ActionFunction {
   readonly name: string;
-  /** The variables that have a value where the definition holds; the function passes on the position in this list. */
+  /** The possible sets of assigned variables after the call. The continuation receives an index into this list. */
   readonly ends: readonly Assigned[];
 }
 

@@ -1,4 +1,4 @@
-/** What the text of an action tells: which variables decide whether it is possible, and which conjuncts may lead to more than one state. */
+/** Static analysis of an action: which variables decide whether it is enabled, and which conjuncts may branch. */
 import type { OpSym, X, XOf } from '../../semantics/ir.ts';
 import type { Model } from '../../semantics/model.ts';
 import type { Analysis } from '../analysis/analysis.ts';
@@ -29,7 +29,7 @@ class Reader {
     this.analysis = analysis;
   }
 
-  /** @returns the variables that get their next values in this part of the action, on some way through it */
+  /** @returns the variables that this part of the action assigns on some path */
   action(x: X): readonly number[] {
     switch (x.k) {
       case 'prim':
@@ -57,7 +57,7 @@ class Reader {
     return this.guard(x);
   }
 
-  /** A condition. One on next values is met or not by what they become, and that is not looked at. */
+  /** Records the variables of a condition. The analysis gives up on a primed condition, because that depends on the assigned values. */
   private guard(x: X): readonly number[] {
     if (this.analysis.hasPrime(x) || this.analysis.dependsOnRun(x)) this.isKnown = false;
     for (const variable of this.analysis.variables(x)) this.read.add(variable);
@@ -74,7 +74,7 @@ class Reader {
     return target?.k === 'ref' && target.sym.k === 'var' && isValue ? [target.sym.index] : this.guard(x);
   }
 
-  /** Where a variable gets a value twice, the second time is a condition. */
+  /** Combines conjuncts. A second assignment to a variable is really a condition, so the analysis gives up. */
   private inTurn(parts: readonly (readonly number[])[]): readonly number[] {
     const all = new Set<number>();
     for (const part of parts) {
@@ -93,7 +93,7 @@ class Reader {
     return [];
   }
 
-  /** What a call of a definition of the specification stands for. */
+  /** The body of the called definition, if it can be inlined. */
   private bodyOf(x: XOf<'call'>): X | undefined {
     const op = this.analysis.target(x.op);
     if (op.k !== 'op' || op.native !== undefined || op.recursive || this.model.values.has(op)) return undefined;

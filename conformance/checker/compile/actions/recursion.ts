@@ -1,6 +1,6 @@
 /**
- * RECURSIVE operators that give variables their next values, such as `Go(n) == IF n = 0 THEN x' = 0 ELSE Go(n - 1)`. Each becomes a function that calls its
- * last argument for every way in which it holds. Which variables have a value by then may differ from way to way, and what follows is compiled for each.
+ * RECURSIVE operators that assign variables, such as `Go(n) == IF n = 0 THEN x' = 0 ELSE Go(n - 1)`. Each becomes a function that calls a continuation for
+ * every way to satisfy it. An "end" is the set of variables assigned by then, and the continuation is compiled once per end.
  */
 import { nth } from '../../common/cast.ts';
 import { type Arg, bodyOf, forEachChild, type OpSym, type ParamSym, type VarSym, type X } from '../../semantics/ir.ts';
@@ -10,14 +10,14 @@ import { type Assigned, assignedKey, type Binding, type Ctx, type Env, lookup, O
 import type { Gen } from '../generator/gen.ts';
 import { closureOf, follow, operatorBinding, variableOf } from '../generator/names.ts';
 
-/** A definition, for the variables that have a value when it is entered. */
+/** A definition, specialized for the variables that are assigned on entry. */
 interface Variant {
   readonly name: string;
-  /** The variables that have a value where it holds, in the order in which such ends were found. */
+  /** The sets of variables that can be assigned on exit, in order of discovery. */
   readonly ends: Map<string, Assigned>;
 }
 
-/** A call, and what follows it: written for each end of what is called. */
+/** A call site. Its continuation is emitted once for each end of the callee. */
 interface Site {
   readonly variant: Variant;
   readonly out: Out;
@@ -30,9 +30,9 @@ interface Written {
   readonly variants: Map<string, Variant>;
   readonly out: Out;
   readonly ctx: Ctx;
-  /** They are known in this block, and in those within it. */
+  /** The block in which the functions are in scope. */
   readonly home: Ctx['block'];
-  /** The arguments that stay expressions, other than variables. What they use is known where the functions stand. */
+  /** The arguments that stay expressions, except variables. Their free names are in scope in `home`. */
   readonly given: readonly Binding[];
 }
 
@@ -40,7 +40,7 @@ interface Written {
 export interface Parts {
   readonly args: readonly string[];
   readonly passing: readonly Passing[];
-  /** The names around the definition. */
+  /** The environment of the definition. */
   readonly env: Env | undefined;
   /** The arguments that are actions. Each combination of them gets its own function. */
   readonly given?: ReadonlyMap<ParamSym, Binding> | undefined;
@@ -50,12 +50,12 @@ export interface Parts {
   readonly then: (after: Ctx) => void;
 }
 
-/** More definitions within definitions than this are not written out. */
+/** The limit on nested definitions. */
 const MAX_NESTED = 100;
 
 export class Recursion {
   private readonly g: Gen;
-  /** The operators that are being followed. */
+  /** The recursive operators that are being compiled. */
   private readonly known: Map<OpSym, readonly Written[]> = new Map();
   private outermost: Written | undefined;
   private sites: Site[] = [];
@@ -72,7 +72,7 @@ export class Recursion {
 
   call(op: OpSym, from: Ctx, parts: Parts): void {
     const isOutermost = this.outermost === undefined;
-    // What comes later in the block of the call is not there yet where this is written.
+    // The continuation is compiled later, and must not use values that the block declares after the call.
     const ctx = asItIs(from);
     const given = [...(parts.given?.values() ?? [])].filter((binding) => variableGiven(binding) === undefined);
     // Each use of a LET has its own definitions.
@@ -92,7 +92,7 @@ export class Recursion {
     from.block.out.parts.push(out);
     from.block.out.line('});');
     if (!isOutermost) return;
-    // Each end may lead to others, of operators that call one another.
+    // With mutual recursion, each new end may lead to more.
     complete(this.sites);
     this.known.clear();
     this.outermost = undefined;
@@ -100,7 +100,7 @@ export class Recursion {
     this.nested = 0;
   }
 
-  /** Functions stand where the outermost call does, unless they use what stands around this call. */
+  /** Declares the functions at the outermost call, unless they need names from this call's scope. */
   private begin(op: OpSym, from: Ctx, ctx: Ctx, given: readonly Binding[]): Written {
     const { outermost } = this;
     const here = outermost === undefined || given.length > 0 || !isWithin(from.block, outermost.home);
@@ -134,7 +134,7 @@ export class Recursion {
   }
 }
 
-/** The variable that a binding stands for: it is known everywhere. */
+/** The variable that a binding refers to, if any. Variables are in scope everywhere. */
 function variableGiven(binding: Binding): VarSym | undefined {
   return binding.k === 'closure' && binding.x.k === 'ref' && binding.x.sym.k === 'var' ? binding.x.sym : undefined;
 }
@@ -206,7 +206,7 @@ function isFormula(g: Gen, x: X, inner: Ctx): boolean {
   }
 }
 
-/** Writes what follows each call, until no more ends are found. */
+/** Emits the continuation of each call until no new ends are found. */
 function complete(sites: readonly Site[]): void {
   for (let site = unfinished(sites); site !== undefined; site = unfinished(sites)) {
     const assigned = [...site.variant.ends.values()][site.written];
@@ -224,7 +224,7 @@ function unfinished(sites: readonly Site[]): Site | undefined {
   return sites.find(({ variant, written }) => written < variant.ends.size);
 }
 
-/** The context without what will be added to its blocks. */
+/** A snapshot of the context, unaffected by later additions to its blocks. */
 function asItIs(ctx: Ctx): Ctx {
   const copy = (block: Ctx['block']): Ctx['block'] => ({
     ...block,

@@ -28,14 +28,14 @@ export function jump(to: (ctx: Ctx) => string): Rest {
 /** A short rest may call definitions; it is copied only while it has at most this many times the nodes after inlining. */
 const GROWTH = 5;
 
-/** A rest, and the place of its functions. */
+/** The remaining conjuncts, and where their functions are declared. */
 interface Site {
   readonly rest: Rest;
   readonly ctx: Ctx;
   readonly out: Out;
 }
 
-/** Does a rest need no other names than the earlier rest that it comes from? */
+/** Whether `rest` uses only names that are in scope for `earlier`. */
 function needsNoMore(rest: Rest, earlier: Rest): boolean {
   const known = new Set<Rest | Env>([undefined]);
   // A rest usually starts a few conjuncts after the earlier one, so the search is kept short.

@@ -1,7 +1,6 @@
 /**
- * Splits the next-state relation into action instances, as TLC does: through disjunctions, \E over constant sets and
- * calls with constant arguments, down to what is neither. Each instance has the name of the definition that it was
- * reached through and the values of that definition's parameters.
+ * Splits the next-state relation into action instances, as TLC does. Splitting descends through disjunctions, \E over constant sets, and calls with constant
+ * arguments. Each instance records the name and arguments of the definition that led to it.
  */
 import type { Loc } from '../../common/errors.ts';
 import { type Binder, bodyOf, type OpSym, type ParamSym, type X } from '../../semantics/ir.ts';
@@ -9,7 +8,6 @@ import type { Heap } from '../../values/heap.ts';
 import { type Env, konst } from '../generator/code.ts';
 import type { Gen } from '../generator/gen.ts';
 
-/** One action instance. */
 export interface ActionInstance {
   readonly name: string;
   /** Names and values of the parameters of the definition. */
@@ -101,7 +99,7 @@ export function splitActions(
     else leaf(x, at);
   };
 
-  /** As in TLC a quantifier over an empty set is an action that never happens; it has the names of those that would. */
+  /** As in TLC, a quantifier over an empty set is an action that never fires. It is named after the actions in its body. */
   const nothing = (x: X, { calledAt: _, ...at }: At): void => {
     const parts = known.get(x) ?? disjuncts(x);
     known.set(x, parts);
@@ -129,13 +127,13 @@ export function boundTo(heap: Heap, { syms, tuple }: Binder, element: number): A
   return syms.map((sym, i) => ({ sym, value: tuple ? heap.at(element, i + 1) : element }));
 }
 
-/** A part of a disjunction below \E, with the call that it is, if it is one. */
+/** A disjunct under \E. `call` is set if the disjunct is a call. */
 interface Disjunct {
   readonly x: X;
   readonly call: (X & { readonly k: 'call' }) | undefined;
 }
 
-/** The parts of a disjunction, the quantifiers around it around each of them. */
+/** Splits a disjunction, and repeats the enclosing quantifiers around each disjunct. */
 function disjuncts(x: X): readonly Disjunct[] {
   if (x.k === 'prim' && x.op === '\\/') return x.args.flatMap(disjuncts);
   if (x.k === 'quant' && x.q === 'E') return disjuncts(x.body).map((d) => ({ ...d, x: { ...x, body: d.x } }));

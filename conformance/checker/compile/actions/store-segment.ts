@@ -119,7 +119,7 @@ function orReplace(g: Gen, v: VarSym, change: string, ctx: Ctx, whole: (ctx: Ctx
   ctx.block.out.parts.push(`if (!${change}) {`, slow.block.out, `${segmentName(v.index)}.replace(${value});\n}`);
 }
 
-/** Expressions that stand for values which have been computed. */
+/** Binds computed values to fresh parameters, so that expressions can refer to them. */
 function bindValues(g: Gen, places: readonly X[], values: readonly Code[], from: Ctx): { readonly refs: readonly X[]; readonly ctx: Ctx } {
   const syms = places.map(({ loc }): ParamSym => ({ k: 'param', name: 'v', arity: 0, loc }));
   const ctx = syms.reduce((at, sym, i) => g.bind(at, sym, nth(values, i)), from);

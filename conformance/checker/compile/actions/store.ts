@@ -72,7 +72,7 @@ function storeParts(g: Gen, to: Path, x: X, from: Ctx): boolean {
   }
 }
 
-/** @returns false if `x` is no part of the state with the same shape */
+/** @returns false unless `x` is a part of the state with the same shape */
 function copySlots(g: Gen, x: X, to: Path, ctx: Ctx): boolean {
   const from = pathOf(g, x, ctx);
   if (from === undefined || shapeKey(from.shape) !== shapeKey(to.shape)) return false;

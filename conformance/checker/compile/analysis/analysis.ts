@@ -1,10 +1,10 @@
-/** What the text of an expression tells before it is compiled: what it reads, and what it needs of the run. Every answer is computed once. */
+/** Static analysis of expressions, such as the variables that they read and their side effects. Results are memoized. */
 import { boundBy, type Callee, calledBy, forEachChild, type OpSym, type ParamSym, type X } from '../../semantics/ir.ts';
 import type { Model } from '../../semantics/model.ts';
 import type { Effects, RunOptions } from '../../semantics/run.ts';
 import { GrowingMap } from './growing-map.ts';
 
-/** Natives that ask the run that checks the specification: their values differ from state to state. */
+/** Native operators that read the checker's own state, so their values differ from state to state. */
 const READS_RUN: ReadonlySet<string> = new Set([
   'TLC!TLCGet',
   ...['TLCGetOrDefault', 'TLCGetAndSet', 'Trace', 'CounterExample', 'TLCDefer', 'TLCEvalDefinition'].map((name) => `TLCExt!${name}`),
@@ -12,14 +12,14 @@ const READS_RUN: ReadonlySet<string> = new Set([
   '_Possible!_Counts',
   '_Possible!_CheckName',
 ]);
-/** Natives whose value is a matter of chance, or of time: constant, but not the same wherever they stand. */
+/** Native operators that are random or read the clock. They are constant-level, but each evaluation may differ. */
 const CHANCE: ReadonlySet<string> = new Set([
   'TLC!RandomElement',
   'TLC!JavaTime',
   'Randomization!RandomSubset',
   'Randomization!RandomSetOfSubsets',
 ]);
-/** Natives that act when they are evaluated. */
+/** Native operators with side effects. */
 const ACTS: ReadonlySet<string> = new Set([
   'TLC!TLCSet',
   'TLC!Print',
@@ -28,9 +28,9 @@ const ACTS: ReadonlySet<string> = new Set([
   'TLCExt!AssertError',
   'TLCExt!PickSuccessor',
 ]);
-/** Those of them that nobody notices, unless they fail. */
+/** The operators in ACTS that have no visible effect unless they fail. */
 const SILENT: ReadonlySet<string> = new Set(['TLC!Assert', 'TLCExt!AssertError', 'TLCExt!PickSuccessor']);
-/** Natives that start programs: as in TLC each time, also where a definition without parameters does. */
+/** Native operators that start programs. As in TLC, they run at each use, even in a parameterless definition. */
 const STARTS: ReadonlySet<string> = new Set(
   ['IOExec', 'IOEnvExec', 'IOExecTemplate', 'IOEnvExecTemplate'].map((name) => `IOUtils!${name}`),
 );
@@ -43,7 +43,7 @@ const WRITES: ReadonlySet<string> = new Set([
   'IOUtils!IOSerialize',
   'IOUtils!Serialize',
 ]);
-/** Natives that read files: constant, unless the specification changes some itself. */
+/** Native operators that read files. They are constant unless the specification writes files too. */
 const READS_FILES: ReadonlySet<string> = new Set([
   'CSV!CSVRead',
   'CSV!CSVRecords',
@@ -57,22 +57,22 @@ interface Info {
   /** Reads a variable or the run, or contains a prime or a temporal operator. */
   readonly varies: boolean;
   readonly impure: boolean;
-  /** Reads or sets registers and the like, or depends on chance. */
+  /** Uses registers, search statistics or random operators. */
   readonly run: boolean;
-  /** It shows if it is evaluated once more. */
+  /** An extra evaluation would have a visible effect. */
   readonly shows: boolean;
   /** Parameters that are bound outside, including those that it uses through LET definitions. */
   readonly params: GrowingMap<ParamSym | OpSym, true>;
-  /** The LET definitions from outside that it names itself. */
+  /** The outer LET definitions that it references directly. */
   readonly locals: GrowingMap<ParamSym | OpSym, true>;
   /** Indices of the variables that it reads. */
   readonly variables: GrowingMap<number, true>;
 }
 
-/** The same while it is being put together. */
+/** An `Info` under construction. */
 type Gathering = { -readonly [K in keyof Info]: Info[K] };
 
-/** What is said of an expression whose analysis is under way: a recursive definition met itself. */
+/** The provisional result for a recursive reference to an expression that is still being analysed. */
 const NOTHING: Info = {
   varies: false,
   impure: false,
@@ -96,7 +96,7 @@ export class Analysis {
   private readonly loopSets: WeakMap<X, boolean> = new WeakMap();
   private readonly strict: Map<OpSym, ReadonlySet<number>> = new Map();
   private readonly selfRecursive: Map<OpSym, boolean> = new Map();
-  /** What is under way, and what has met that: it is complete once the expression at the depth `until` is. */
+  /** Provisional results. Each depends on the unfinished expression at depth `until`. */
   private readonly begun: Map<X, { readonly info: Info; readonly until: number }> = new Map();
   private readonly order: X[] = [];
   private depth = 0;
@@ -137,7 +137,7 @@ export class Analysis {
     return !i.varies && !i.impure;
   }
 
-  /** Whether it neither acts nor depends on the run. */
+  /** Whether it has no side effects and does not depend on the run. */
   isPure(x: X): boolean {
     return !this.info(x).impure;
   }
@@ -185,7 +185,7 @@ export class Analysis {
     if (this.until < depth) this.begun.set(x, { info, until: this.until });
     else {
       this.infos.set(x, info);
-      // What has met it is computed anew when it is asked for.
+      // Drop the provisional results that depended on this expression. They are recomputed on demand.
       while (this.order.length > first) this.begun.delete(this.order.pop() ?? x);
     }
     this.until = this.until < depth ? Math.min(this.until, until) : until;
@@ -206,7 +206,7 @@ export class Analysis {
       }
     }
     if (isAction(x)) out.varies = true;
-    // The states between its two steps are counted.
+    // A composition counts its intermediate states, which is a visible effect.
     if (x.k === 'prim' && x.op === '\\cdot') out.shows = true;
     if (x.k === 'call') for (const op of calledBy(x)) this.addCallee(op, out);
     const bound = boundBy(x);
@@ -488,7 +488,7 @@ export function usesChance(model: Model): boolean {
 
 /** Whether the model writes files or starts programs. If so, the engine must not skip, repeat or reorder evaluations. */
 export function hasEffects(model: Model): boolean {
-  // Where it is not allowed, it is refused.
+  // Without permission, these operators fail before they have an effect.
   if (model.run.outside?.effects === undefined) return false;
   const known = effectful.get(model.run) ?? uses(model, (_x, native) => WRITES.has(native) || STARTS.has(native));
   effectful.set(model.run, known);

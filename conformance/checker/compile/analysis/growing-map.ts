@@ -7,7 +7,7 @@ interface Layer<K, V> {
   readonly list: (readonly [K, V])[];
 }
 
-/** More layers are merged, so that a look-up stays fast. */
+/** Layers beyond this depth are merged, so that lookups stay fast. */
 const MAX_DEPTH = 8;
 
 /**

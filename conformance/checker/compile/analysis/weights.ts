@@ -28,7 +28,7 @@ export class Weights {
   of(x: X): number {
     const known = this.weights.get(x);
     if (known !== undefined) return known;
-    // A recursive function meets itself.
+    // This placeholder ends the recursion for a function that refers to itself.
     this.weights.set(x, 0);
     let n = 1;
     if (x.k === 'let') n += this.of(x.body);

@@ -22,7 +22,7 @@ function samePaths(g: Gen, p: Path, b: X, ctx: Ctx): string | undefined {
   return isOfStep ? `Z.isUnchanged(${p.offset}, ${p.shape.size})` : `sameSlots(${slotsOf(p)}, ${slotsOf(q)}, ${p.shape.size})`;
 }
 
-/** `f' = [f EXCEPT ![i] = e]`, which is most of what a refinement or a fairness condition asks of a step. */
+/** Compares `f' = [f EXCEPT ![i] = e]` in place, because refinements and fairness conditions mostly consist of such equations. */
 function sameAsExcept(g: Gen, next: Path, b: X, from: Ctx, loc: Loc): string | undefined {
   if (next.shape.k !== 'fn' || next.buffer !== 'T' || !from.frozen) return undefined;
   const { x, ctx } = unfold(g, b, from);

@@ -31,7 +31,7 @@ interface Selection {
   readonly c: number;
   /** By the ordinal of the message. */
   results: Uint8Array;
-  /** The number of the list of messages that pass in the state with the number `state`. */
+  /** The id of the list of passing messages. It is valid for the state numbered `state`. */
   list: number;
   state: number;
 }

@@ -24,13 +24,13 @@ function genApply(g: Gen, x: XOf<'fcnApply'>, ctx: Ctx): Code {
   return { js: g.at(x.loc, js), rep: 'id', ...(lazy === true ? { lazy } : {}) };
 }
 
-/** A function, which may be one that is asked argument by argument. */
+/** Compiles a function value, which may be lazy. */
 function functionValue(g: Gen, x: X, ctx: Ctx): Code {
   const c = g.gen(x, ctx);
   return c.lazy === true ? g.tmp(ctx, c) : { js: g.tmpJs(ctx, g.toId(c)), rep: 'id' };
 }
 
-/** What a configuration has put in the place of a constant, where it has no value that can be written down: as [i \in Server |-> STRING]. */
+/** The definition that replaces a constant whose value cannot be precomputed, such as [i \in Server |-> STRING]. */
 function definitionBehind(g: Gen, x: X): X {
   if (x.k !== 'ref' || x.sym.k !== 'const' || g.constantOf(x) !== undefined) return x;
   const op = g.analysis.target(x.sym);
@@ -171,7 +171,7 @@ export const FUNCTIONS: Handlers<'fcn' | 'fcnApply' | 'dot' | 'except' | 'record
   },
 };
 
-/** Functions and sets over what cannot be listed, as values: `[x \\in Nat |-> x + 1]` and `{x \\in Nat : x > 5}` are asked element by element. */
+/** Lazy values over infinite sets, such as `[x \in Nat |-> x + 1]` and `{x \in Nat : x > 5}`, are evaluated per element. */
 
 /** Whether one of the bound sets is known to be infinite. */
 export function isEndless(g: Gen, bounds: readonly Binder[]): boolean {
@@ -193,7 +193,7 @@ export function genEndlessFunction(g: Gen, fn: XOf<'fcn'>, ctx: Ctx): Code {
   return deferFunction(g, fn.bounds, name, ctx);
 }
 
-/** The function that has its values from the JavaScript function `name`. */
+/** Creates a lazy function that is backed by the JavaScript function `name`. */
 export function deferFunction(g: Gen, bounds: readonly Binder[], name: string, ctx: Ctx): Code {
   const { out } = ctx.block;
   const names = bounds.flatMap((b) => (b.tuple ? [b] : b.syms.map(() => b)));

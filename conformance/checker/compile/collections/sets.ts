@@ -13,7 +13,7 @@ import { memberOfKnown } from './membership.ts';
 
 const bool = (js: string): Code => ({ js, rep: 'bool' });
 
-/** What is known about a loop. */
+/** Hints for compiling a loop. */
 interface Loop {
   readonly wanted?: Wanted | undefined;
   /** Its body generates steps, and does not depend on the other elements. */
@@ -82,7 +82,7 @@ function overInterval(g: Gen, a: X, b: X, at: Ctx, ctx: Ctx, body: (element: Cod
   ctx.block.out.line('}');
 }
 
-/** `{x \in S : P}` needs no set of its own when it is only walked through. */
+/** Iterates over `{x \in S : P}` without building the set. */
 function overFilter(g: Gen, x: XOf<'setFilter'>, at: Ctx, ctx: Ctx, body: (element: Code, ctx: Ctx) => void, { isOfSteps }: Loop): void {
   const each = (element: Code, inner: Ctx): void => {
     const [sym] = x.bound.syms;
@@ -120,7 +120,7 @@ function overSegment(g: Gen, p: Path, ctx: Ctx, body: (element: Code, ctx: Ctx) 
   ctx.block.out.parts.push(inner.block.out, '}');
 }
 
-/** A loop over `bound` in which only elements matter that satisfy `formula`. */
+/** Hints that a loop may skip the elements that do not satisfy `formula`. */
 function wanting({ syms: [sym], tuple }: Pick<Binder, 'syms' | 'tuple'>, formula: X, ctx: Ctx, isPremise = false): Loop {
   return sym === undefined || tuple ? {} : { wanted: { sym, formula, ctx, isPremise } };
 }
@@ -221,7 +221,7 @@ export function genMember(g: Gen, element: X, set: X, ctx: Ctx): Code {
   return memberOf(g, g.tmp(ctx, g.gen(element, ctx)), set, ctx);
 }
 
-/** A flattened function in a function or record set: slot by slot. */
+/** Tests slot by slot whether a flattened value is in a set of functions or records. */
 function pathMember(g: Gen, p: Path, set: X, ctx: Ctx): Code | undefined {
   const { x, ctx: at } = unfold(g, set, ctx);
   const inner: Ctx = { ...at, block: ctx.block };
@@ -330,7 +330,7 @@ export function memberOf(g: Gen, e: Code, set: X, ctx: Ctx): Code {
   return bool(g.at(set.loc, `H.has(${g.any(set, ctx)}, ${g.toPart(e)})`));
 }
 
-/** Is it a set whose elements are told by their form, as `[a : S]`? As in TLC the elements of a union are looked for in the other set first. */
+/** Whether membership is tested by structure, as for `[a : S]`. As in TLC, a union tests its other operand first. */
 function isFormed(g: Gen, set: X, ctx: Ctx): boolean {
   const known = g.constantOf(set);
   if (known !== undefined) return ![K_SET, L_INTERVAL].includes(g.heap.kind(known));
@@ -346,7 +346,7 @@ function memberOfFunctions(g: Gen, e: Code, set: XOf<'fcnSet'>, ctx: Ctx): Code 
   const inner = g.loop(ctx);
   const test = memberOf(g, g.tmp(inner, { js: `H.fnValue(${f}, ${i})`, rep: 'id' }), set.to, inner);
   const { out } = ctx.block;
-  // A function with this domain, whatever its values are.
+  // First check only that the value is a function with this domain.
   out.line(`let ${t} = ${g.at(set.loc, `H.has(H.fcnSet(${g.any(set.from, ctx)}, ${g.heap.anySet}), ${f})`)};`);
   out.line(`if (${t}) for (let ${i} = 0, ${i}n = H.fnSize(${f}); ${i} < ${i}n; ${i}++) {`);
   out.parts.push(inner.block.out);
@@ -385,7 +385,7 @@ function both(g: Gen, first: string, sub: Ctx, second: string, ctx: Ctx, op: '&&
   return bool(t);
 }
 
-/** The value of a set-building expression, walked with `push`. */
+/** Builds a set from the elements that `fill` pushes. */
 function build(g: Gen, ctx: Ctx, loc: Loc, fill: (scope: Ctx) => void, method = 'setFrom'): Code {
   const scope = g.branch(ctx);
   fill(scope);

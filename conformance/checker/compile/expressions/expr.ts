@@ -1,4 +1,4 @@
-/** Logic, control, names and calls. Every handler returns code without side effects, and writes before it what must run first. */
+/** Compiles logic, conditionals, names and calls. Each handler emits any statements first, and returns an expression without side effects. */
 import { nth } from '../../common/cast.ts';
 import type { Loc } from '../../common/errors.ts';
 import { asWritten } from '../../semantics/chains.ts';
@@ -37,7 +37,7 @@ function genChain(g: Gen, args: readonly X[], ctx: Ctx, and: boolean): Code {
       acc = c === unit ? acc : `(${acc} ${and ? '&&' : '||'} ${c})`;
     } else {
       const t = g.name('b');
-      // The rest of the chain continues inside of the branch that found no answer yet.
+      // The next operand runs only if the result is still undecided.
       ctx.block.out.line(`let ${t} = ${acc};\nif (${and ? t : `!${t}`}) {`);
       ctx.block.out.parts.push(sub.block.out);
       ctx.block.out.line(`${t} = ${c};\n}`);
@@ -48,13 +48,13 @@ function genChain(g: Gen, args: readonly X[], ctx: Ctx, and: boolean): Code {
   return bool(acc);
 }
 
-/** Picks the representation in which two branches can meet. */
+/** Picks a common representation for the values of several branches. */
 function meet(codes: readonly Code[]): Code['rep'] {
   const [first] = codes;
   return first !== undefined && codes.every((c) => c.rep === first.rep) ? first.rep : 'id';
 }
 
-/** A chain of guarded values: IF and CASE. `otherwise` undefined: `noArm` fails. */
+/** Compiles IF and CASE. If no arm applies and there is no `otherwise`, `noArm` emits the error. */
 function genConditional(
   g: Gen,
   arms: readonly { guard: X; value: X }[],
@@ -87,7 +87,7 @@ function genConditional(
   return { js: t, rep, ...marks };
 }
 
-/** The same for many arms. */
+/** Like `genConditional`, but without nesting, for many arms. */
 function genArms(g: Gen, arms: XOf<'case'>['arms'], otherwise: X | undefined, noArm: (ctx: Ctx) => Code, ctx: Ctx): Code {
   const t = g.name('v');
   const ends: { readonly code: Code; readonly slot: Placeholder }[] = [];
@@ -172,7 +172,6 @@ export function genUnchanged(g: Gen, x: X, ctx: Ctx): Code {
   );
 }
 
-/** An argument of a primitive. */
 export function arg(x: XOf<'prim'>, i: number): X {
   return nth(x.args, i);
 }
@@ -185,7 +184,7 @@ export function genRef(g: Gen, x: XOf<'ref'>, ctx: Ctx): Code {
     const value = g.model.values.get(sym);
     if (value !== undefined) return konst(value);
     const t = g.analysis.target(sym);
-    // As in TLC an operator that stands for a constant is evaluated each time, also where chance is part of it; TLCEval prevents that.
+    // As in TLC, a random operator that replaces a constant is re-evaluated at each use, unless it uses TLCEval.
     if (t.k === 'op') return g.analysis.isDrawn(t) ? g.gen(bodyOf(t), { ...ctx, env: undefined }) : genCallee(g, t, [], undefined, ctx, x);
     return g.fail(ctx, `The constant ${sym.name} has no value`, x.loc);
   }
@@ -202,7 +201,7 @@ export function genCall(g: Gen, x: XOf<'call'>, ctx: Ctx): Code {
   return genCallee(g, x.op, x.args, ctx.env, ctx, x);
 }
 
-/** A call; `env` is where the callee's surroundings are looked up (the arguments belong to `ctx.env`). */
+/** Compiles a call. The callee is resolved in `env`, and the arguments in `ctx.env`. */
 function genCallee(g: Gen, callee: Callee, args: readonly Arg[], env: Env | undefined, ctx: Ctx, x: X): Code {
   const op = g.analysis.target(callee);
   // The replacement of an associative operator need not be associative.

@@ -1,6 +1,6 @@
 /**
- * Invariants of a state whose predecessor satisfies them. A conjunct still holds if the step changed nothing that it reads. `P(m)` still holds of a
- * message m that was there before, if P reads nothing else that changed. Only the rest is evaluated.
+ * Checks invariants incrementally, given that they held in the previous state. A conjunct is skipped if the step changed nothing that it reads. `P(m)` is
+ * skipped for an old message m if P reads nothing else that changed.
  */
 import type { Binder, X, XOf } from '../../semantics/ir.ts';
 import type { Wanted } from '../collections/filter.ts';
@@ -38,7 +38,7 @@ class Induction {
 
   /** The region outside of all loops. */
   private readonly region: number;
-  /** How often the formula at hand was already written as a part of a larger one. */
+  /** How often the current formula has been emitted as part of a larger one. */
   private copies = 0;
 
   constructor(g: Gen, region: number) {
@@ -46,13 +46,13 @@ class Induction {
     this.g = g;
   }
 
-  /** All of `x`. */
+  /** Checks `x` in full. */
   private all(x: X, ctx: Ctx): void {
     const js = this.g.bool(x, ctx);
     if (js !== 'true') ctx.block.out.line(`if (!${js}) return false;`);
   }
 
-  /** `x`, known to have held in the state before, for the same bound values. */
+  /** Checks `x`, given that it held in the previous state for the same bound values. */
   still(x: X, ctx: Ctx): void {
     const changed = anyChanged(this.g, x, ctx.env);
     if (changed === 'false') return this.when('Z.isGiven', ctx, (c) => this.all(x, c));
@@ -115,7 +115,7 @@ class Induction {
     this.all(x, ctx);
   }
 
-  /** Is there a part of it that could be passed over? */
+  /** Whether the formula has parts that could be skipped separately. */
   private divides(x: X, ctx: Ctx): boolean {
     if (x.k === 'quant') return x.q === 'A';
     if (x.k === 'prim') return x.op === '/\\' || x.op === '=>' || x.op === '\\subseteq';
@@ -123,7 +123,7 @@ class Induction {
     return x.k === 'call' && x.op.k === 'op' && x.op.native === undefined;
   }
 
-  /** A set of messages that grew is a subset of what does not change. */
+  /** Checks `msgs \subseteq S`. If S is unchanged, only the new messages need a test. */
   private subset(a: X, b: X, ctx: Ctx): boolean {
     const path = keysOf(this.g, a, ctx);
     if (path?.buffer !== 'T') return false;
@@ -155,7 +155,7 @@ class Induction {
     return true;
   }
 
-  /** `\A`, bound by bound. */
+  /** Checks `\A`, one binder at a time. */
   private forall(x: XOf<'quant'>, bounds: readonly Binder[], ctx: Ctx): void {
     // As everywhere the last name is the outermost loop; bound sets do not see the other names.
     const bound = bounds.at(-1);

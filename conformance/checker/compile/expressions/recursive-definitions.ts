@@ -14,7 +14,7 @@ import { RECURSION_AROUND_SEARCH, variableOf } from '../generator/names.ts';
 import { readsAll } from '../generator/state.ts';
 import { CallCache } from '../runtime/call-cache.ts';
 
-/** Stands for the value of a function that is being computed. It is no value's id. */
+/** Marks a function value that is being computed. No value has this id. */
 const BEGUN = -4;
 
 /** How an argument is passed: as a value, as a function that computes it, or as two such functions, for the current and the next state. */
@@ -89,7 +89,7 @@ function functionCall(g: Gen, op: OpSym, env: Env | undefined, ctx: Ctx, loc: Lo
   const { name, startsEpoch } = variant(g, op, env, ctx, 'function', (f, root, readsNext) => {
     const { analysis } = g;
     const inner = { ...g.loop(root), cached: NO_CACHES };
-    // The values are kept while the states that they depend on stay the same (see large.ts).
+    // The values are cached until a state that they depend on changes (see generator/large.ts).
     const isFixed = op.captures || !analysis.varies(bodyOf(op));
     const stamp = root.inEpoch === true ? 'EPOCH' : isFixed ? '0' : readsNext ? 'Z.es + Z.et' : 'Z.es';
     const read = stamp.startsWith('Z.') ? readsAll(g, analysis.variables(bodyOf(op)), readsNext) : '';
@@ -101,15 +101,14 @@ function functionCall(g: Gen, op: OpSym, env: Env | undefined, ctx: Ctx, loc: Lo
   return (argument) => (startsEpoch ? `(EPOCH++, ${name}(${argument}))` : `${name}(${argument})`);
 }
 
-/** What a recursive function is defined as. */
 function functionOf(op: OpSym): XOf<'fcn'> {
   if (op.body?.k !== 'fcn') throw new Error(`internal: ${op.name} is not a function`);
   return op.body;
 }
 
 /**
- * The body of a memoised function of the argument `a`, a name of its own: functions are nested. Where its values are functions, one may need itself, as in
- * f[i \in S] == [j \in T |-> IF j = 0 THEN i ELSE f[i][j - 1]]. While such a value is being computed it is asked element by element.
+ * Emits the body of a memoized function. Functions nest, so the argument `a` needs a unique name. A value that is itself a function may refer to itself, as in
+ * f[i \in S] == [j \in T |-> IF j = 0 THEN i ELSE f[i][j - 1]], so it is applied lazily until it is complete.
  */
 function fcnBody(g: Gen, op: OpSym, inner: Ctx, memo: string, a: string, loc: Loc): void {
   const fn = functionOf(op);

@@ -1,4 +1,4 @@
-/** Questions about an expression together with the arguments that its parameters stand for. Each is answered once for each argument. */
+/** Analyses of an expression that also follow its parameters to their arguments. Results are memoized per argument. */
 import type { X } from '../../semantics/ir.ts';
 import type { Analysis } from '../analysis/analysis.ts';
 import { type Binding, type Env, hasTwoStates, lookup } from './code.ts';

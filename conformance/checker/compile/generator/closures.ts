@@ -21,7 +21,7 @@ export function force(g: Gen, c: Closure, ctx: Ctx): Code {
 
 function compute(g: Gen, c: Closure, ctx: Ctx, inner: Ctx): Code {
   const { analysis } = g;
-  // A value of the next state can be another one each time around a loop, unless nothing was assigned since the declaration.
+  // A primed value can differ between loop iterations, unless nothing was assigned since the declaration.
   const isFixed = ctx.assigned === c.assigned && !analysis.shows(c.x);
   const stable = ctx.frozen || isFixed || (ctx.mode === 'S' && !primed(analysis, c.x, c.env));
   if (g.isLarge(c.x) && g.constantOf(c.x) === undefined) return g.tmp(ctx, forceLarge(g, c, stable, ctx));
@@ -39,7 +39,7 @@ function cell(g: Gen, c: Closure, ctx: Ctx, inner: Ctx): Code {
   let kept = c.cells.get(ctx.mode);
   if (kept === undefined) {
     const name = g.name('m');
-    // -2 is no value's id: even ids are not negative.
+    // No value has the id -2, because even ids are never negative.
     c.slot.text += `let ${name} = -2;`;
     kept = { js: name, rep: 'id', ...(value.lazy === undefined ? {} : { lazy: value.lazy }) };
     c.cells.set(ctx.mode, kept);

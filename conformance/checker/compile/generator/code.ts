@@ -1,4 +1,4 @@
-/** The pieces that generated JavaScript is put together from. */
+/** The building blocks of generated JavaScript. */
 import type { Loc } from '../../common/errors.ts';
 import type { Callee, OpSym, ParamSym, X } from '../../semantics/ir.ts';
 import type { GrowingMap } from '../analysis/growing-map.ts';
@@ -19,7 +19,7 @@ export interface Code {
   readonly lazy?: boolean;
   /** The value is element number `js` of the constant set `set`: its position is known without a search. */
   readonly pos?: { readonly set: number; readonly js: string };
-  /** The value is a parameter that each instance of an action has a constant for. */
+  /** Set if the value is a parameter that is constant within each action instance. */
   readonly instance?: Instances;
   /** Set if the value is an element of a set variable that is stored as a segment. */
   readonly member?: Member;
@@ -31,7 +31,7 @@ export interface Member {
   readonly variable: number;
   /** JavaScript: the element. */
   readonly js: string;
-  /** JavaScript: the number of the element, once it is asked for. */
+  /** JavaScript: the element's number, declared on first use. */
   ordinal: string | undefined;
   /** The output in which `ordinal` can be declared. */
   readonly head: Out;
@@ -212,7 +212,7 @@ export interface Ctx {
   readonly tabulating?: boolean;
   /** The innermost cached expression around this one (see memo.ts). */
   readonly cached?: Cached | undefined;
-  /** This code never runs while reads are recorded (see reads.ts), so it reads slots directly. */
+  /** This code never runs while reads are recorded (see runtime/reads.ts), so it reads slots directly. */
   readonly unrecorded?: boolean | undefined;
   /** Set only if guards are counted. */
   readonly path?: GuardPath | undefined;

@@ -23,7 +23,7 @@ export function costOf(g: Gen, x: X): number {
   known.set(g.analysis, costs);
   const before = costs.get(x);
   if (before !== undefined) return before;
-  // A recursive function meets itself.
+  // This placeholder ends the recursion for a function that refers to itself.
   costs.set(x, RECURSION);
   const cost = g.analysis.isClosedConstant(x) ? 0 : Math.min(MAX, compute(g, x));
   costs.set(x, cost);

@@ -1,4 +1,4 @@
-/** Long runs of conditions as tests that follow one another. As nested blocks, V8 would take quadratic time to compile them. */
+/** Emits long chains of conditions as sequential tests, because V8 takes quadratic time to compile nested blocks. */
 import type { X, XOf } from '../../semantics/ir.ts';
 import type { Block, Ctx } from './code.ts';
 import type { Gen } from './gen.ts';

@@ -30,7 +30,7 @@ import {
 /** Compiles one kind of node. */
 export type Handler<K extends X['k']> = (g: Gen, x: XOf<K>, ctx: Ctx) => Code;
 
-/** Handlers for some kinds of nodes; evaluate.ts puts the whole table together. */
+/** Handlers for some kinds of nodes. program/evaluate.ts assembles the whole table. */
 export type Handlers<K extends X['k'] = X['k']> = { readonly [J in K]: Handler<J> };
 
 /** Part of the error message for a primed variable that an action reads before assigning it. */
@@ -99,7 +99,7 @@ export class Gen {
     handlers: Handlers;
     evaluate: (g: Gen, x: X) => number | undefined;
     constants: WeakMap<X, { id: number | undefined }>;
-    /** The generator whose places this one goes on with. */
+    /** The generator whose table of source locations is shared. */
     places?: Gen;
   }) {
     this.heap = parts.heap;
@@ -139,7 +139,7 @@ export class Gen {
     this.site = this.usersPlace(x.loc);
     const code = known === undefined ? handlerFor<X, (g: Gen, x: X, ctx: Ctx) => Code>(this.handlers, x)(this, x, ctx) : konst(known);
     this.site = outer;
-    // The mark survives where the constant is lost, as in a branch of IF.
+    // Set `lazy` too, because `konst` can be lost later, as in a branch of IF.
     return code.konst !== undefined && this.heap.kind(code.konst) >= K_LAZY ? { ...code, lazy: true } : code;
   }
 
@@ -151,7 +151,7 @@ export class Gen {
     if (!this.analysis.isClosedConstant(x)) return undefined;
     const known = this.constants.get(x);
     if (known !== undefined) return known.id;
-    // An error here is not the user's yet: the code is compiled as it stands and fails if it is ever reached.
+    // An error is not reported here. The expression is then compiled normally, and fails only if it is reached.
     const entry: { id: number | undefined } = { id: undefined };
     this.constants.set(x, entry);
     entry.id = this.evaluate(this, x);

@@ -121,7 +121,7 @@ export function callLarge(g: Gen, op: OpSym, args: readonly Arg[], local: Env | 
   const call = definitionCall(g, op, args, local, ctx, false);
   const isPrimed = primed(analysis, x, ctx.env) || primed(analysis, call.body, local);
   const readsNext = ctx.mode === 'T' || isPrimed;
-  // As in TLC, a definition that prints or draws does so at each use.
+  // As in TLC, a definition that prints or is random is evaluated at each use.
   const stamp = analysis.shows(x) ? undefined : !readsNext ? 'Z.es' : ctx.frozen ? 'Z.es + Z.et' : 'EPOCH';
   return callFunction(g, call, stamp, ctx, isPrimed);
 }

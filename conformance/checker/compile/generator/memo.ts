@@ -1,4 +1,4 @@
-/** Caches the value of a costly expression by its arguments and by the slots that it reads, as step-cache.ts does for actions. */
+/** Caches the value of a costly expression by its arguments and the slots that it reads, as runtime/step-cache.ts does for actions. */
 import type { X } from '../../semantics/ir.ts';
 import { Heap, TRUE } from '../../values/heap.ts';
 import { Credit, EDGE_COST, MISS_COST } from '../runtime/credit.ts';
@@ -84,7 +84,7 @@ function isApart({ cached, block }: Ctx, cost: number): boolean {
 export function memoized(g: Gen, x: X, ctx: Ctx, compile: (ctx: Ctx) => Code): Code | undefined {
   const { analysis } = g;
   if (g.cache === undefined || ctx.path !== undefined || ctx.tabulating === true || ctx.recursive === true) return undefined;
-  // An action has the cache of steps.
+  // Actions use the step cache instead.
   if (!ctx.frozen) return undefined;
   const cost = costOf(g, x);
   if (cost < g.thresholds.cachedCost || !isApart(ctx, cost) || analysis.shows(x) || analysis.isClosedConstant(x)) return undefined;

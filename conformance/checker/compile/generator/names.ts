@@ -1,4 +1,4 @@
-/** What names stand for: the parameters of a call, the expression behind a definition, the variable that an action assigns. */
+/** Resolves names: the parameters of a call, the body of a definition, and the variable that an action assigns. */
 import { nth } from '../../common/cast.ts';
 import type { Arg, Binder, Callee, OpSym, ParamSym, VarSym, X, XOf } from '../../semantics/ir.ts';
 import { primed } from './arguments.ts';
@@ -24,7 +24,7 @@ export function inlinedCall(g: Gen, e: X, ctx: Ctx): { readonly x: X; readonly c
   return { x: body, ctx: { ...ctx, env: bindArgs(g, op, e.args, undefined, ctx) } };
 }
 
-/** An argument that is an expression; a parameter that is passed on keeps its closure. */
+/** The closure for an expression argument. A forwarded parameter keeps its existing closure. */
 export function closureOf(g: Gen, arg: X, ctx: Ctx): Closure {
   return closureBehind(arg, ctx.env) ?? g.closure(arg, ctx.env, ctx);
 }
@@ -34,7 +34,7 @@ function closureBehind(x: X, env: Env | undefined): Closure | undefined {
   return binding?.k === 'closure' ? binding : undefined;
 }
 
-/** An operator argument; a parameter that is passed on is looked up at once. */
+/** The binding for an operator argument. A forwarded parameter is resolved immediately. */
 export function operatorBinding(g: Gen, callee: Callee, ctx: Ctx): OperatorBinding {
   const op = g.analysis.target(callee);
   if (op.k === 'param') {
@@ -187,7 +187,7 @@ export function follow(g: Gen, x: X, ctx: Ctx): { x: X; ctx: Ctx } | undefined {
   return found?.binding.k === 'closure' ? { x: found.binding.x, ctx: { ...ctx, env: found.binding.env } } : undefined;
 }
 
-/** A function of one argument with its surroundings. */
+/** A function of one argument with its environment. */
 interface FunctionBehind {
   readonly fn: XOf<'fcn'>;
   readonly bound: Binder;

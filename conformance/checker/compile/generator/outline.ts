@@ -1,4 +1,4 @@
-/** Compiles an expression as a top-level function, which gets the values from around it as arguments. */
+/** Compiles an expression as a top-level function that takes its free names as arguments. */
 import type { OpSym, ParamSym, X } from '../../semantics/ir.ts';
 import { primed } from './arguments.ts';
 import { type Binding, type Closure, type Code, type Ctx, type Env, forced, isSimple, lookup } from './code.ts';
@@ -12,7 +12,7 @@ export interface Outline {
   readonly values: readonly string[];
   /** The arguments that may be a function which computes the value. All others are 32-bit integers. */
   readonly thunks: readonly string[];
-  /** The arguments and definitions from around it that it evaluates itself. */
+  /** The outer arguments and definitions that the function evaluates itself. */
   readonly borrowed: readonly X[];
   /** Whether an argument may be a lazy set or function, which may read the state. */
   readonly hasLazyValues: boolean;
@@ -30,7 +30,7 @@ export function outline(g: Gen, x: X, outer: Ctx): Outline | undefined {
   return part && { ...part, ctx: { ...part.ctx, env: part.envs[0] } };
 }
 
-/** The same for several expressions, each with its own environment. @param own a value that the caller makes a parameter of the function */
+/** Like `outline`, for several expressions with their own environments. @param own a value that the caller makes a parameter */
 export function outlineAll(
   g: Gen,
   parts: readonly At[],
@@ -64,7 +64,7 @@ export function outlined(g: Gen, x: X, ctx: Ctx): string | undefined {
   return part && `${declare(g, 'part', part, g.bool(x, { ...part.ctx, unrecorded: ctx.unrecorded }))}(${part.values.join(', ')})`;
 }
 
-/** The symbols around an expression, as its own function sees them. Known values are passed to it, and the others are evaluated inside. */
+/** The free symbols of an outlined expression. Known values are passed as arguments, and the others are evaluated inside the function. */
 class Surroundings {
   readonly names: string[] = [];
   readonly values: string[] = [];

@@ -1,4 +1,4 @@
-/** What generated code calls besides the heap (checked arithmetic, conversions, errors), and how its text becomes a function. */
+/** The helpers that generated code calls (checked arithmetic, conversions, errors), and the linker that turns its text into a function. */
 import { linked, nth } from '../../common/cast.ts';
 import { formatLoc, type Loc, TlaError } from '../../common/errors.ts';
 import type { Run } from '../../semantics/run.ts';
@@ -40,7 +40,7 @@ interface Runtime extends Listing {
 const MIN = -2147483648;
 const MAX = 2147483647;
 
-/** Builds the runtime for one program. `locs`: the places that generated code names by index. */
+/** Builds the runtime for one program. Generated code refers to `locs` by index. */
 function createRuntime(heap: Heap, run: Run, locs: readonly Loc[], onPrint: (text: string) => void): Runtime {
   const fail = (message: string, loc: number): never => {
     throw new TlaError('evaluation', message, locs[loc]);
@@ -73,7 +73,7 @@ function createRuntime(heap: Heap, run: Run, locs: readonly Loc[], onPrint: (tex
       cache.bits[i] = answer ? 1 : 2;
       return answer;
     },
-    // A table of values; -2: not known.
+    // Stores a value in a memo table, where -2 marks an empty entry.
     KEEP: (table, at, id) => {
       if (at < 0 || Heap.isDeferred(heap, id)) return;
       if (at >= table.of.length) {
@@ -119,7 +119,7 @@ interface Result {
   more: Results | undefined;
 }
 
-/** A table with more entries starts anew, so that a long loop does not fill the memory. */
+/** A larger table is cleared, so that a long loop cannot exhaust memory. */
 const MAX_RESULTS = 1 << 12;
 
 /** The entry for these arguments; it is made if there is none. */
@@ -189,7 +189,7 @@ function arithmetic(heap: Heap, fail: Fail): Pick<Runtime, 'I' | 'N' | 'B' | 'OV
 /** A longer sequence is merged, because insertion takes quadratic time. */
 const MAX_INSERTED = 1000;
 
-/** TLC's method. Another one may give another result if `before` is not a total order. */
+/** TLC uses insertion sort. Another algorithm could give a different result if `before` is not a total order. */
 function insertionSort(items: number[], before: (a: number, b: number) => boolean): void {
   items.forEach((item, i) => {
     let at = i;
@@ -221,7 +221,7 @@ function sequences(heap: Heap, fail: Fail): Pick<Runtime, 'AT' | 'CAT' | 'TUPLE'
   };
 }
 
-/** The runtime for the places that a program names: constants are evaluated one by one while it is compiled, and all of them need it. */
+/** One runtime per table of locations, shared by all constants that are evaluated while a program is compiled. */
 const runtimes = new WeakMap<readonly Loc[], { readonly onPrint: OnPrint; readonly rt: Runtime }>();
 
 type OnPrint = (text: string) => void;

@@ -12,10 +12,10 @@ const MAX_INDEX = 32;
 /** Whether a parameterless definition gets its own function, so that it is computed once per state. */
 export function isShared(g: Gen, op: OpSym, ctx: Ctx): boolean {
   if (op.captures || op.recursive || op.params.length > 0 || op.body === undefined || op.body.k === 'tuple') return false;
-  // What mentions the next state while it is being built depends on the path so far.
+  // While the next state is being built, its values depend on the branch taken.
   if (ctx.mode === 'T' && !ctx.frozen) return false;
   if (g.analysis.dependsOnRun(op.body)) return false;
-  // An expression that an instance repeats prints each time.
+  // An instance's substitution that prints must be evaluated at each use.
   if (op.substitute === true && g.analysis.shows(op.body)) return false;
   if (
     (op.body.k === 'quant' ? g.weights.of(op.body) : g.analysis.size(op.body)) < g.thresholds.sharedDefinition ||
@@ -76,7 +76,7 @@ export function slotsOf({ buffer, offset, shape, isRecorded }: Path): string {
   return `${buffer}, ${isRecorded ? `Z.use${buffer}(${offset}, ${shape.size})` : offset}`;
 }
 
-/** A statement for a function that keeps its results during a state. It may return without reading, so all that it could read counts as read. */
+/** Records a read of all these variables, for a memoized function that may return without reading them. */
 export function readsAll(g: Gen, variables: readonly number[], isNextRead: boolean): string {
   return g.cache === undefined || variables.length === 0 ? '' : `if (L.isOn) Z.useVariables([${variables.join(', ')}], ${isNextRead});`;
 }
@@ -129,7 +129,7 @@ export function pathOf(g: Gen, x: X, ctx: Ctx): Path | undefined {
     case 'prim':
       return x.op === "'" && x.args[0] !== undefined ? pathOf(g, x.args[0], { ...ctx, mode: 'T' }) : undefined;
     case 'fcnApply': {
-      // If the path leads nowhere, its index is compiled once more. With nested indices that would be exponential.
+      // If this is not a path, the index is compiled again, which would be exponential for nested indices.
       if (g.analysis.size(x.arg) > MAX_INDEX) return undefined;
       const p = pathOf(g, x.fn, ctx);
       if (p === undefined || p.shape.k === 'atom' || p.shape.k === 'set') return undefined;
@@ -161,7 +161,7 @@ export function step(g: Gen, p: Path, a: Code, ctx: Ctx, loc: Loc): Path {
       const before = shape.elems.slice(0, i).reduce((n, e) => n + e.size, 0);
       return { ...p, offset: plus(p.offset, String(before)), shape: nth(shape.elems, i) };
     }
-    // A field chosen at run time does not go with slots of different shapes: the variable is kept whole.
+    // A field that is chosen at run time needs slots of equal shape, so the variable must not be flattened.
     throw new LayoutMismatch(p.v.index);
   }
   if (shape.k !== 'fn') throw new Error('internal: no step from this shape');
@@ -191,7 +191,7 @@ export function positionOf(g: Gen, shape: Extract<Shape, { k: 'fn' }>, a: Code, 
   return `(${shape.keys.map((k, i) => `${t} === ${k} ? ${i} : `).join('')}${fallback(t)})`;
 }
 
-/** The same for a parameter of an action; undefined where an instance's value is not in the domain. */
+/** Like `positionOf`, for an action parameter. Undefined if any instance's value is outside the domain. */
 function instancePosition(
   g: Gen,
   { dom, keys }: Extract<Shape, { k: 'fn' }>,

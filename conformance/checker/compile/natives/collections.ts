@@ -28,7 +28,7 @@ import {
   wrongArgument,
 } from './support.ts';
 
-/** So many results are kept. */
+/** The maximum number of cached results. */
 const MOST = 1 << 14;
 
 export class Selection {
@@ -38,7 +38,7 @@ export class Selection {
   of(heap: Heap, s: number, test: (element: number) => boolean): number {
     const known = this.known.get(s);
     if (known !== undefined) return known;
-    // Back to a beginning of which the answer is known, or which is one block.
+    // Walk back to a prefix that has a cached result or fits in one block.
     const longer: number[] = [];
     let at = s;
     for (; heap.kind(at) === K_LONG && !this.known.has(at); at = this.beginning(heap, at)) longer.push(at);
@@ -54,7 +54,7 @@ export class Selection {
     return selected;
   }
 
-  /** Most sequences have grown by one element since they were asked about. */
+  /** The next prefix to try. Most sequences have grown by one element since the last call. */
   private beginning(heap: Heap, s: number): number {
     const shorter = heap.subSeq(s, 1, heap.len(s) - 1);
     return this.known.has(shorter) ? shorter : heap.beginningOf(s);
@@ -89,7 +89,7 @@ function foldSet(g: Gen, args: readonly Arg[], ctx: Ctx, loc: Loc): Code {
 function foldFunctionOnSet(g: Gen, args: readonly Arg[], ctx: Ctx, loc: Loc): Code {
   const base = g.tmpJs(ctx, g.id(value(args, 1), ctx));
   const fn = value(args, 2);
-  // A function that is written out may have a domain that cannot be enumerated: it is applied where it stands.
+  // A function literal is applied in place, because its domain may be infinite.
   const literal = unfold(g, fn, ctx, true).x.k === 'fcn';
   const f = literal ? '' : g.tmpJs(ctx, g.id(fn, ctx));
   if (!literal) ctx.block.out.line(`${g.at(loc, `${shared(g, 'foldedFunction', foldedFunction)}(H, ${f})`)};`);
@@ -172,7 +172,7 @@ function isInjective(heap: Heap, f: number): boolean {
   );
 }
 
-/** Of a set of records TLC's implementation looks at what stands for each field. */
+/** For a record set, TLC's IsInjective compares the sets of its fields. */
 const injective: Native = (g, args, ctx, loc) => {
   const { x, ctx: at } = unfold(g, value(args, 0), ctx);
   if (x.k !== 'recordSet') return library('IsInjective', isInjective, 'bool')(g, args, ctx, loc);
@@ -184,7 +184,7 @@ function areDistinct(heap: Heap, values: readonly number[]): boolean {
   return values.every((v, i) => values.slice(0, i).every((w) => !heap.eq(v, w)));
 }
 
-/** From each value back to the argument that has it. As TLC, it refuses a value that occurs twice. */
+/** The inverse of a function. As in TLC, a repeated value is an error. */
 function antiFunction(heap: Heap, f: number): number {
   if (!heap.isFn(f)) wrongArgument(heap, 'first', 'AntiFunction', 'function', f);
   const keys = elementsOf(heap, heap.domain(f));
@@ -253,7 +253,7 @@ export const FUNCTIONS_MODULE: NativeTable = {
   FoldFunctionOnSet: foldFunctionOnSet,
 };
 
-// Bags and BagsExt. A function that is no bag gets the answer that TLC gives it.
+// Bags and BagsExt. A function that is not a bag gets the same result as in TLC.
 
 /** Pairs (element, copies), in the order of the elements. */
 type Copies = Map<number, number>;
@@ -267,7 +267,7 @@ function isABag(heap: Heap, b: number): boolean {
   return true;
 }
 
-/** The elements of a function with their numbers; `check` refuses what is no bag. */
+/** The elements of a bag with their counts. `check` says whether the argument must be a valid bag or only a function. */
 function copiesOf(heap: Heap, b: number, which: string, name: string, check: 'function' | 'bag'): Copies {
   if (!heap.isFn(b) || (check === 'bag' && !isABag(heap, b))) wrongArgument(heap, which, name, check, b);
   const keys = heap.domain(b);
@@ -327,7 +327,7 @@ function copiesIn(heap: Heap, e: number, b: number): number {
   return heap.isInt(n) ? heap.intVal(n) : wrongArgument(heap, 'second', 'CopiesIn', 'bag', b);
 }
 
-/** BagOfAll(F, b): the copies of all elements that F maps to the same value come together. */
+/** BagOfAll(F, b) adds up the counts of elements that F maps to the same value. */
 function bagOfAll(g: Gen, args: readonly Arg[], ctx: Ctx, loc: Loc): Code {
   const b = g.tmpJs(ctx, g.id(value(args, 1), ctx));
   const f = passed(g, operator(args, 0), 1, ctx, loc);
@@ -343,7 +343,7 @@ function bagImage(heap: Heap, b: number, f: (e: number) => number): number {
   return bagOf(heap, sum);
 }
 
-/** FoldBag(op, base, b): every copy counts; the accumulator stands on the left, unlike in FoldSet. */
+/** FoldBag(op, base, b) visits every copy. Unlike in FoldSet, the accumulator is the left argument. */
 function foldBag(g: Gen, args: readonly Arg[], ctx: Ctx, loc: Loc): Code {
   const base = g.tmpJs(ctx, g.id(value(args, 1), ctx));
   const b = g.tmpJs(ctx, g.id(value(args, 2), ctx));

@@ -1,4 +1,4 @@
-/** Operators that read what lies outside of the specification: the environment, and files. JSON becomes the values that TLC makes of it. */
+/** Operators for files, environment variables and external programs. JSON is converted as in TLC. */
 import { TlaError } from '../../common/errors.ts';
 import type { Effects, OpenOption, Outside, Run } from '../../semantics/run.ts';
 import { FALSE, type Heap, K_REC, K_STR, TRUE } from '../../values/heap.ts';
@@ -31,7 +31,7 @@ function textOf(from: Outside, heap: Heap, name: string, path: number): string {
   return heap.kind(path) === K_STR ? from.read(heap.strVal(path)) : wrongArgument(heap, 'first', name, 'string', path);
 }
 
-/** A value of JSON: arrays are sequences, objects records, numbers integers of 32 bits; there is none for null. */
+/** Converts JSON arrays to sequences, objects to records, and numbers to 32-bit integers. null is an error. */
 function fromJson(heap: Heap, node: unknown, run: Run): number {
   if (typeof node === 'string') return heap.str(node);
   if (typeof node === 'boolean') return node ? TRUE : FALSE;
@@ -72,7 +72,7 @@ function jsonReader(name: string, read: (heap: Heap, text: string, run: Run) => 
 
 export const JSON_FILES: NativeTable = {
   JsonDeserialize: jsonReader('JsonDeserialize', parsed),
-  // One value a line; empty lines are passed over.
+  // One value per line. Empty lines are skipped.
   ndJsonDeserialize: jsonReader('ndJsonDeserialize', (heap, text, run) =>
     sequenceOf(
       heap,
@@ -88,7 +88,7 @@ function linesOf(from: Outside, heap: Heap, name: string, path: number): readonl
   return lines.at(-1) === '' ? lines.slice(0, -1) : lines;
 }
 
-/** A line as Java splits it: empty fields at the end are none. */
+/** Splits a line as Java does, which drops trailing empty fields. */
 function fieldsOf(line: string, delimiter: RegExp): readonly string[] {
   const fields: string[] = [];
   let from = 0;
@@ -153,7 +153,7 @@ export function outcome(heap: Heap, exitValue: number, stdout: string, stderr: s
   return recordOf(heap, { exitValue: heap.int(exitValue), stdout: heap.str(stdout), stderr: heap.str(stderr) });
 }
 
-/** The encodings in which texts are read and written, by the names that Java has for them. */
+/** The supported encodings, by their Java names. */
 const CHARSETS: Readonly<Record<string, string>> = { 'UTF-8': 'utf-8', 'US-ASCII': 'utf-8', 'ISO-8859-1': 'latin1' };
 
 /** Reads the options of Serialize and Deserialize. Text is the only supported format. */
@@ -171,7 +171,7 @@ export function textOptions(
   return { charset, field };
 }
 
-/** Deserialize(src, options): what fails is part of the answer. */
+/** Deserialize(src, options) reports a failure in its result record. */
 function deserialize(from: Outside, heap: Heap, path: number, options: number): number {
   const { charset } = textOptions(heap, options, 'Deserialize');
   try {
@@ -189,15 +189,12 @@ export const IO_FILES: NativeTable = {
   Deserialize: outside('IOUtils', 'Deserialize', deserialize),
 };
 
-/**
- * Operators that change what lies outside of the specification: they write files and start programs. That happens where they are evaluated, as in TLC, and
- * only where whoever runs the specification allows it.
- */
+/** Operators that write files or start programs. As in TLC, they act when they are evaluated, but only if the user allows it. */
 
-/** What an operator does, with the values of its arguments. */
+/** The side effect of an operator, given its evaluated arguments. */
 type Act<R> = (effects: Effects, heap: Heap, ...args: number[]) => R;
 
-/** The call of an operator, in generated code; refused where it is not allowed. */
+/** Compiles a call with a side effect. The call fails unless side effects are allowed. */
 function called(module: string, name: string, act: Act<unknown>): (...given: Parameters<Native>) => string {
   return (g, args, ctx, loc) => {
     const { outside } = g.model.run;
@@ -212,13 +209,13 @@ function called(module: string, name: string, act: Act<unknown>): (...given: Par
   };
 }
 
-/** An operator that is TRUE when it has acted. */
+/** Defines an operator that performs its effect and returns TRUE. */
 function acting(module: string, name: string, act: Act<void>): Native {
   const call = called(module, name, act);
   return (g, args, ctx, loc) => statement(ctx, call(g, args, ctx, loc));
 }
 
-/** An operator that says how it went. */
+/** Defines an operator that returns the outcome of its effect. */
 function telling(module: string, name: string, act: Act<number>): Native {
   const call = called(module, name, act);
   return (g, args, ctx, loc) => g.tmp(ctx, id(call(g, args, ctx, loc)));
@@ -236,7 +233,7 @@ function csvWrite(effects: Effects, heap: Heap, template: number, values: number
   effects.write(textArgument(heap, path, 'third', 'CSVWrite'), `${line}\n`, { open: APPEND });
 }
 
-/** CSVWriteRecord(record, delim, headers, file): the names of the fields first, where they are wanted. */
+/** CSVWriteRecord(record, delim, headers, file) first writes the field names if `headers` is TRUE. */
 function csvWriteRecord(effects: Effects, heap: Heap, record: number, delimiter: number, headers: number, path: number): void {
   if (heap.kind(record) !== K_REC) wrongArgument(heap, '', 'CSVWriteRecord', 'record', record);
   const between = textArgument(heap, delimiter, 'second', 'CSVWriteRecord');
@@ -287,7 +284,7 @@ function isOpenOption(text: string): text is OpenOption {
   return OPEN_OPTIONS.includes(text);
 }
 
-/** Serialize(value, dest, options): a text, in a file. What fails is part of the answer. */
+/** Serialize(value, dest, options) writes a string to a file, and reports a failure in its result record. */
 function serialize(effects: Effects, heap: Heap, text: number, path: number, options: number): number {
   const { charset, field } = textOptions(heap, options, 'Serialize');
   const wanted = field('openOptions');
@@ -316,7 +313,7 @@ function wordsOf(heap: Heap, words: number, name: string): readonly string[] {
   return Array.from({ length: heap.len(words) }, (_, i) => textArgument(heap, heap.at(words, i + 1), '', 'IOExec'));
 }
 
-/** What a record adds to the environment: strings without their quotes. */
+/** Converts a record to environment variables. Strings lose their quotes. */
 function environmentOf(heap: Heap, record: number, name: string): Readonly<Record<string, string>> {
   if (heap.kind(record) !== K_REC && !(heap.isSeq(record) && heap.len(record) === 0)) wrongArgument(heap, '', name, 'record', record);
   const names = heap.norm(heap.domain(record));
@@ -357,8 +354,6 @@ export const IO_EFFECTS: NativeTable = {
     ),
   ),
 };
-
-/** Texts as Java's `String.format` makes them, where all arguments are texts. */
 
 const SPECIFIER = /%(?:(\d+)\$|(<))?([-#+ 0,(]*)(\d+)?(?:\.(\d+))?([a-zA-Z%])/g;
 

@@ -1,6 +1,6 @@
 /**
- * The text of values that contain intervals. TLC remembers that a set was computed as `1..3` and prints it so. Values here do not, so the expression
- * that computed the value is asked instead.
+ * Prints values that contain intervals. TLC remembers that a set was computed as `1..3`, and prints it that way. Our values do not, so the form is inferred
+ * from the expression that computed the value.
  */
 import { forEachChild, type ParamSym, type VarSym, type X, type XOf } from '../../semantics/ir.ts';
 import { type Heap, K_SET } from '../../values/heap.ts';
@@ -21,7 +21,7 @@ interface Scoped {
   readonly env: Env | undefined;
 }
 
-/** Expressions that one question may visit. Beyond them the form is unknown. */
+/** The form is unknown if one query visits more expressions than this. */
 const MAX_VISITS = 2000;
 
 /**

@@ -1,6 +1,6 @@
 /**
- * Values in the bytes in which TLC keeps them (`IOSerialize`). Each begins with its kind. TLC may refer to a value or a name that it has written before by
- * its number; we write it again.
+ * TLC's binary format for values (`IOSerialize`). Each value starts with its kind. TLC may write a back-reference to an earlier value or name, but we always
+ * write it in full.
  */
 import { TlaError } from '../../common/errors.ts';
 import { FALSE, type Heap, K_FN, K_MODEL, K_REC, K_SET, K_STR, TRUE } from '../../values/heap.ts';
@@ -39,7 +39,7 @@ export function toJavaBytes(heap: Heap, value: number, modelValues: readonly str
       length(modelValues.indexOf(heap.modelName(v)));
     } else if (kind === K_SET) {
       bytes.push(KIND.set);
-      // A negative size: TLC has to bring the elements into its own order.
+      // A negative size tells TLC to sort the elements.
       int(-heap.size(v));
       for (let i = 0; i < heap.size(v); i++) write(heap.elem(v, i));
     } else if (heap.isSeq(v)) {
@@ -54,7 +54,7 @@ export function toJavaBytes(heap: Heap, value: number, modelValues: readonly str
       } else {
         bytes.push(KIND.function);
         length(heap.size(keys));
-        // The arguments are written, in no order.
+        // 2 means that the domain is listed and unsorted.
         bytes.push(2);
       }
       for (let i = 0; i < heap.size(keys); i++) {
@@ -72,7 +72,6 @@ export function fromJavaBytes(heap: Heap, bytes: Uint8Array): number {
   try {
     return new Reader(heap, bytes).value();
   } catch (error) {
-    // Beyond the end.
     if (error instanceof RangeError) throw new TlaError('evaluation', 'The file ends within a value');
     throw error;
   }
@@ -82,7 +81,7 @@ class Reader {
   private readonly heap: Heap;
   private readonly view: DataView;
   private at = 0;
-  /** What may be referred to by its number. */
+  /** The targets of back-references. */
   private readonly known: number[] = [];
 
   constructor(heap: Heap, bytes: Uint8Array) {
@@ -122,7 +121,7 @@ class Reader {
     throw new TlaError('evaluation', `The file has ${what}`);
   }
 
-  /** Its number is that of its beginning. */
+  /** Reads a value that can be referenced later. It is numbered before its parts. */
   private keeping(read: () => number): number {
     const number = this.known.push(-1) - 1;
     const v = read();
@@ -181,8 +180,8 @@ class Reader {
 }
 
 /**
- * TLC's fingerprints, for the operators that show them and for the order that follows them. A value is written as bytes, and these are divided by a
- * polynomial, as in a CRC of 64 bits. TLC draws the polynomial unless its option -fp gives the number of one.
+ * TLC's fingerprints, for operators that return them or order by them. A fingerprint is the remainder of a value's bytes modulo a polynomial, as in a 64-bit
+ * CRC. TLC picks the polynomial at random unless -fp selects one.
  */
 
 /** The polynomials of TLC, by number. */
@@ -211,14 +210,14 @@ const POLYNOMIALS: readonly string[] = `
 /** How TLC marks the kinds of values. */
 const MARK = { bool: 0, int: 1, string: 3, set: 5, function: 9, model: 21 } as const;
 
-/** What each byte leaves of a fingerprint, and with what it begins: signed halves. */
+/** The initial fingerprint and the remainder for each byte, as signed 32-bit halves. */
 interface Rests {
   readonly start: readonly [high: number, low: number];
   readonly high: Int32Array;
   readonly low: Int32Array;
 }
 
-/** The rests by polynomial. */
+/** The remainder tables, by polynomial. */
 const tables = new Map<number, Rests>();
 
 function restsOf(which: number): Rests {
@@ -250,7 +249,7 @@ export function polynomialOf(which: number): bigint {
   return BigInt(`0x${polynomial}`);
 }
 
-/** A fingerprint that grows, value by value. Its halves are signed integers. */
+/** An incremental fingerprint, as two signed 32-bit halves. */
 class Fingerprint {
   private high: number;
   low: number;
@@ -276,7 +275,7 @@ class Fingerprint {
       this.byte(MARK.bool);
       this.byte(heap.boolVal(v) ? 0x74 : 0x66);
     } else if (kind === K_STR) this.text(MARK.string, heap.strVal(v));
-    // The names of model values are those that TLC comes to know first; it numbers them.
+    // TLC hashes the number of a model value's name, and interns those names first.
     else if (kind === K_MODEL) this.marked(MARK.model, heap.name(heap.modelName(v)) + 1);
     else if (kind === K_SET) {
       this.marked(MARK.set, heap.size(v));

@@ -8,14 +8,14 @@ import { unfold } from '../generator/names.ts';
 import { entries, id, items, type Native, type NativeTable, shared, value } from './support.ts';
 
 /**
- * How an expression writes its value. TLC keeps that for a while: a record that is written out has its fields in that order, and a function on 1..n is
- * another kind of value than a sequence, of which `ToJsonObject` makes another text.
+ * The syntactic form of a value, which affects TLC's JSON. A record literal keeps its field order, and `ToJsonObject` prints a function on 1..n differently
+ * from a sequence.
  */
 interface Written {
   readonly isFunction: boolean;
   /** The fields that come first. */
   readonly fields: readonly string[];
-  /** The same of the parts, by field or index; `*` for all. */
+  /** The forms of the parts, by field or index. `*` matches all. */
   readonly parts: ReadonlyMap<string, Written>;
 }
 
@@ -46,7 +46,7 @@ function refuse(heap: Heap, v: number): never {
   throw new TlaError('evaluation', `${heap.toText(v)} cannot be written as JSON here`);
 }
 
-/** JSON with the two separators of JavaScript escaped, as gson does it. */
+/** A JSON string with U+2028 and U+2029 escaped, as in gson. */
 function jsonString(text: string): string {
   return JSON.stringify(text).replace(/[\u2028\u2029]/g, (c) => `\\u${c.charCodeAt(0).toString(16)}`);
 }
@@ -76,7 +76,7 @@ function jsonObject(heap: Heap, v: number, written: Written): string {
   return `{${[...order].map((field) => `${jsonString(field)}:${json(heap, members.get(field) ?? 0, part(written, field))}`).join(',')}}`;
 }
 
-/** What is known of that before the value is: through a name, whether it is a function. */
+/** Infers the form at compile time. If the expression is a name, only `isFunction` is kept. */
 function writtenAs(g: Gen, given: X, ctx: Ctx): Written {
   const { x, ctx: at } = unfold(g, given, ctx, true);
   const found = formOf(g, x, at);
@@ -120,7 +120,7 @@ function formOfCall(g: Gen, x: X & { readonly k: 'call' }, ctx: Ctx): Written {
     }
     case 'TLC!@@': {
       const [left, right] = [argument(0), argument(1)];
-      // Two records become one in the order of names; otherwise what the left side has comes first.
+      // Merged records sort their fields by name. Otherwise the left operand's fields come first.
       if (!left.isFunction) return { ...PLAIN, isFunction: true };
       const fields = [...left.fields, ...(right.isFunction ? right.fields : [])];
       return { isFunction: true, fields, parts: new Map([...right.parts, ...left.parts]) };

@@ -20,7 +20,7 @@ import { applyOperator, bool, certainText, id, int, library, method, type Native
 import { GRAPH_VIZ, STATISTICS, TLC_EXT_TOOLS, TLC_EXT_TRACE, VECTOR_CLOCKS } from './tools.ts';
 import { BITWISE, COMBINATORICS, IO_UTILS, SVG, TLC_EXT } from './values.ts';
 
-/** What is printed need not be listed: TLC writes `Seq(Nat)` as it is. */
+/** Compiles a value for printing. It need not be enumerable, because TLC prints `Seq(Nat)` symbolically. */
 function printed(g: Gen, x: X, ctx: Ctx): string {
   const t = g.tmpJs(ctx, g.any(x, ctx));
   return g.tmpJs(ctx, `(H.kind(${t}) !== ${L_INTERVAL} && H.isEnumerable(${t}) ? H.norm(${t}) : ${t})`);
@@ -68,10 +68,7 @@ function selectSeq(g: Gen, args: readonly Arg[], ctx: Ctx, loc: Loc): Code {
   return id(t);
 }
 
-/**
- * Where sequences are long, what was selected from their beginnings is remembered: a log with one more entry costs one more test. Only for a
- * test that depends on nothing but the element.
- */
+/** Caches SelectSeq on the prefixes of long sequences, so that a log with one more entry costs one more test. The test must depend only on the element. */
 function keptSelection(g: Gen, s: string, test: Arg, ctx: Ctx, loc: Loc): Code | undefined {
   if (!g.heap.lists || test.k !== 'opArg' || test.op.k !== 'op' || test.op.body === undefined) return undefined;
   const { body, params } = test.op;
@@ -117,7 +114,7 @@ function len(g: Gen, args: readonly Arg[], ctx: Ctx, loc: Loc): Code {
   return int(g.at(loc, `H.len(${g.id(value(args, 0), ctx)})`));
 }
 
-/** What TLC writes for a..b. */
+/** Formats a..b as TLC does. */
 function intervalText(g: Gen, low: X, high: X, ctx: Ctx): Code {
   const [a, b] = [low, high].map((x) => g.tmpJs(ctx, g.int(x, ctx)));
   return id(`H.str(${a} <= ${b} ? ${a} + '..' + ${b} : '{}')`);

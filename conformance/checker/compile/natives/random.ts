@@ -1,4 +1,4 @@
-/** RandomElement of TLC, and the module Randomization. For a seed, they draw what TLC draws from intervals and from sets that they list. */
+/** RandomElement and the module Randomization. On intervals and enumerated sets, a seed gives the same values as in TLC. */
 import { TlaError } from '../../common/errors.ts';
 import { type Chance, someOf } from '../../values/chance.ts';
 import { Heap, type Id, K_SET, L_CAP, L_CUP, L_FCNSET, L_INTERVAL, L_KSUBSET, L_PROD, L_RECSET, L_SUBSET } from '../../values/heap.ts';

@@ -1,4 +1,4 @@
-/** Operators that look at the run that checks the specification (TLCGet, TLCSet), and at chance. They answer as TLC does with one worker. */
+/** Operators that access the checker's own state, such as TLCGet and TLCSet. They behave as in TLC with one worker. */
 import { type Loc, TlaError, withTabs } from '../../common/errors.ts';
 import { levelOf, type Named, type X } from '../../semantics/ir.ts';
 import type { Model } from '../../semantics/model.ts';
@@ -38,15 +38,15 @@ export function onRun(name: string, f: (run: Run, heap: Heap, ...args: number[])
   };
 }
 
-/** TLCGet("level"): the state that the expression is about, counted from the initial one. */
+/** TLCGet("level"): the depth of the state in which the expression is evaluated. */
 function level(g: Gen, ctx: Ctx): Code {
   const run = runOf(g);
   if (ctx.mode === 'S') return int(`${run}.level`);
-  // While a state is being determined it has a level only if there is one before it.
+  // An initial state that is still being built has level 0.
   return int(ctx.frozen ? `(${run}.level + 1)` : `(${run}.level && ${run}.level + 1)`);
 }
 
-/** Java's properties: those that stand for a feature of TLC which is there, and those that were set; the others are not known to TLC either. */
+/** Java system properties for the TLC features that are always on here. */
 const PROPERTIES: ReadonlyMap<string, string> = new Map([['-Dtlc2.tool.impl.Tool.cdot', 'true']]);
 
 function stored(run: Run, heap: Heap, key: number): number | undefined {
@@ -76,14 +76,14 @@ function set(run: Run, heap: Heap, key: number, v: number): void {
   else if (name === 'exit') run.ended ||= v === TRUE;
   else if (name.startsWith('s:')) run.registers.set(name, v);
   else if (name.startsWith('-D')) run.registers.set(name, heap.str(heap.toText(v)));
-  // As TLC where nobody can press a key.
+  // Ignored, as in TLC without a terminal.
   else if (name === 'pause') return;
   else wrongArgument(heap, 'first', 'TLCSet', 'natural number', key);
 }
 
 const prepared = new WeakSet<Heap>();
 
-/** Gives the fields of records their places in TLC's order of names. Not when the model is read: searches that were saved have other values there. */
+/** Interns the field names in TLC's order. Doing so when the model loads would change the ids that existing checkpoints use. */
 function prepare(heap: Heap): void {
   if (prepared.has(heap)) return;
   prepared.add(heap);
@@ -160,7 +160,7 @@ function configuration({ options, polynomial, outside }: Run, heap: Heap): numbe
   return recordOf(heap, { ...common, depth: limit(depth), traces: limit(traces), aril: heap.str('0'), sched: heap.str('random') });
 }
 
-/** As of a TLC that was built just now, from sources without a revision: specifications ask whether it is recent enough for them. */
+/** Reports a build from the current time, because specifications use this to check that TLC is recent enough. */
 function revision(heap: Heap): number {
   const date = new Date().toISOString();
   return recordOf(heap, {
@@ -244,7 +244,7 @@ function aroundStep(action: Loc, sub: Loc): Loc {
   return { ...action, col: col === 0 ? action.col : col, endLine: sub.endLine, endCol: sub.endCol };
 }
 
-/** Each register with what it holds in each worker: there is one. */
+/** Maps each numbered register to its values per worker. There is only one worker. */
 function allRegisters({ registers }: Run, heap: Heap): number {
   const numbers = [...registers.keys()].filter((key) => typeof key === 'number').sort((a, b) => a - b);
   const domain = setOf(
@@ -266,7 +266,7 @@ export function countsOf({ possible }: Run, heap: Heap): number {
   return recordOf(heap, Object.fromEntries([...possible].map(([name, n]) => [name, heap.int(n)])));
 }
 
-/** The same for the registers that have names. */
+/** Like `allRegisters`, for the named registers. */
 function allNamed(run: Run, heap: Heap): number {
   const named = [...run.registers].filter(([key]) => typeof key === 'string' && key.startsWith('s:'));
   const all = run.possible.size === 0 ? named : [...named, [COUNTS, countsOf(run, heap)] as const];
@@ -296,7 +296,7 @@ export const TLC_RUN: NativeTable = {
 /** The values of TLCCache, by its expression and then by its closure. */
 const CACHED: WeakMap<Run, Map<X, Map<Id, Id>>> = new WeakMap();
 
-/** TLCCache(expression, closure): evaluated once for each value of the closure, which matters where that prints, or counts. */
+/** TLCCache(expression, closure) evaluates once per value of the closure, which matters if the expression has side effects. */
 const tlcCache: Native = (g, args, ctx) => {
   const x = value(args, 0);
   if (levelOf(x) > 0 || !g.analysis.dependsOnRun(x)) return g.gen(x, ctx);
@@ -319,7 +319,7 @@ const tlcCache: Native = (g, args, ctx) => {
 export const TLC_EXT_RUN: NativeTable = {
   TLCCache: tlcCache,
   TLCGetOrDefault: onRun('TLCGetOrDefault', getOrDefault),
-  // The value before it was set.
+  // Returns the previous value.
   TLCGetAndSet: (g, args, ctx, loc) => {
     const key = g.tmpJs(ctx, g.id(value(args, 0), ctx));
     const v = g.tmpJs(ctx, g.id(value(args, 2), ctx));
@@ -355,7 +355,7 @@ export const POSSIBLE: NativeTable = {
     const name = g.id(value(args, 1), ctx);
     return g.tmp(ctx, id(g.at(loc, `${shared(g, '_Track', track)}(${runOf(g)}, H, ${holds}, ${name})`)));
   },
-  // As in TLC, all counts are shown where one is missing.
+  // As in TLC, all counts are printed if a predicate was never true.
   _CheckName: (g, args, ctx) => {
     const was = g.tmpJs(ctx, `${shared(g, '_CheckName', wasTrue)}(${runOf(g)}, H, ${g.id(value(args, 0), ctx)})`);
     ctx.block.out.line(`if (${was} === ${FALSE}) print(H.toText(${shared(g, '_Counts', countsOf)}(${runOf(g)}, H)));`);

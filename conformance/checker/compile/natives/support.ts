@@ -1,4 +1,4 @@
-/** What the implementations of the standard modules' operators (natives*.ts) are made of. */
+/** Helpers for the native operators in this folder. */
 import { nth } from '../../common/cast.ts';
 import { type Loc, TlaError } from '../../common/errors.ts';
 import type { Arg, ParamSym, X } from '../../semantics/ir.ts';

@@ -1,4 +1,4 @@
-/** Operators of the modules for tools: GraphViz, Statistics, VectorClocks, and what TLCExt has for tests. */
+/** Native operators of GraphViz, Statistics, VectorClocks and TLCExt. */
 import { TlaError } from '../../common/errors.ts';
 import type { X } from '../../semantics/ir.ts';
 import type { Run } from '../../semantics/run.ts';
@@ -24,7 +24,7 @@ import {
   wrongArgument,
 } from './support.ts';
 
-/** An operator of a value, in generated code. */
+/** A compiled operator with one argument. */
 type Image = (v: number) => number;
 
 // GraphViz.
@@ -71,7 +71,7 @@ function chiSquareTail(n: number, x: number): number {
   return Math.max(0, 1 - sum);
 }
 
-/** ChiSquare(expected, actual, alpha): are the counts as expected, so far as this level of significance can tell? */
+/** ChiSquare(expected, actual, alpha): whether the counts pass a chi-square test at significance level alpha. */
 function chiSquare(heap: Heap, expected: number, actual: number, alpha: number): boolean {
   const counts = (f: number, which: string): readonly number[] => {
     if (!heap.isFn(f)) return wrongArgument(heap, which, 'ChiSquare', 'function', f);
@@ -98,7 +98,7 @@ export const STATISTICS: NativeTable = {
 
 // VectorClocks.
 
-/** An event of a log, with what has to come before it. */
+/** A log event with its causal predecessors. */
 interface Logged {
   readonly entry: number;
   readonly clock: number;
@@ -107,7 +107,7 @@ interface Logged {
   readonly causes: Set<Logged>;
 }
 
-/** The keys in the order in which a hash map of Java has them: those with one place in the table from the last that came to the first. */
+/** Orders keys as Java's HashMap does, with the newest key first within a bucket. */
 function inHashOrder({ polynomial }: Run, heap: Heap, keys: readonly number[]): readonly number[] {
   let buckets = 16;
   while (keys.length > buckets * 0.75) buckets *= 2;
@@ -120,7 +120,7 @@ function inHashOrder({ polynomial }: Run, heap: Heap, keys: readonly number[]): 
   return [...keys].reverse().sort((a, b) => (places.get(a) ?? 0) - (places.get(b) ?? 0));
 }
 
-/** The events of each host, by their time there. */
+/** The events of each host, ordered by its local time. */
 function byHost(run: Run, heap: Heap, log: number, clockOf: Image, hostOf: Image, hostsOf: Image): ReadonlyMap<number, Logged[]> {
   const events = new Map<number, Logged[]>();
   for (let i = 1; i <= heap.len(log); i++) {
@@ -136,7 +136,7 @@ function byHost(run: Run, heap: Heap, log: number, clockOf: Image, hostOf: Image
   return new Map(inHashOrder(run, heap, [...events.keys()]).map((host) => [host, events.get(host) ?? []]));
 }
 
-/** Says of each event which events of other hosts its clock knows of, and the ones before it did not. */
+/** Links each event to the events of other hosts that first appear in its vector clock. */
 function findCauses(heap: Heap, events: ReadonlyMap<number, Logged[]>): void {
   for (const [host, own] of events) {
     const seen = new Map([...events.keys()].map((h) => [h, 0]));
@@ -154,7 +154,7 @@ function findCauses(heap: Heap, events: ReadonlyMap<number, Logged[]>): void {
   }
 }
 
-/** The log with every event after what caused it. */
+/** Sorts the log so that every event follows its causes. */
 function causalOrder(run: Run, heap: Heap, log: number, clockOf: Image, hostOf: Image, hostsOf: Image): number {
   if (!heap.isSeq(log)) return wrongArgument(heap, 'first', 'CausalOrder', 'sequence', log);
   const events = byHost(run, heap, log, clockOf, hostOf, hostsOf);
@@ -218,7 +218,7 @@ function failsWith(heap: Heap, expected: number, evaluate: () => number): boolea
 
 export const TLC_EXT_TOOLS: NativeTable = {
   AssertError: assertError,
-  // The lower half: TLC has no larger integers.
+  // Only the lower 32 bits fit in a TLC integer.
   TLCFP: (g, args, ctx, loc) =>
     int(g.at(loc, `${shared(g, 'TLCFP', lowerHalf)}(${shared(g, 'run', g.model.run)}, H, ${g.tmpJs(ctx, g.id(value(args, 0), ctx))})`)),
 };
@@ -227,7 +227,7 @@ function lowerHalf({ polynomial }: Run, heap: Heap, v: number): number {
   return Number(BigInt.asIntN(32, fingerprint(heap, v, polynomial)));
 }
 
-/** Operators of TLCExt that look at behaviours: at the one that led to a state, and at the one that violates a property. */
+/** Operators of TLCExt that return the current trace or the counterexample. */
 
 /** A state as a record from variable names to values. */
 export function stateRecord(heap: Heap, variables: readonly string[], values: readonly number[]): number {
@@ -240,7 +240,7 @@ function traceTo(run: Run, heap: Heap, variables: readonly string[], last?: numb
   return sequenceOf(heap, last === undefined ? before : [...before, last]);
 }
 
-/** Trace: in an invariant, the state that it judges is the next one after that from which it was reached. */
+/** Trace. An invariant is evaluated on the next state, so that state is appended to the current behaviour. */
 const trace: Native = (g, _args, ctx, loc): Code => {
   const { variables } = g.model.module;
   const state: X = { k: 'record', fields: variables.map((sym) => ({ name: sym.name, value: { k: 'ref', sym, loc } })), loc };
@@ -253,12 +253,12 @@ const trace: Native = (g, _args, ctx, loc): Code => {
   return g.tmp(ctx, id(g.at(loc, `${shared(g, 'Trace', traceTo)}(${[runOf(g), 'H', names, ...last].join(', ')})`)));
 };
 
-/** What stands for no violation. */
+/** The value of CounterExample if nothing is violated. */
 function noCounterexample(heap: Heap): number {
   return recordOf(heap, { action: setOf(heap, []), state: setOf(heap, []) });
 }
 
-/** PickSuccessor(exp): without a person who picks, only where there is nothing to ask. */
+/** PickSuccessor(exp) is supported only where TLC would not prompt the user. */
 const pickSuccessor: Native = (g, args, ctx, loc) => {
   const js = g.bool(value(args, 0), ctx);
   // In a constraint or an invariant there is no step to be picked.
@@ -276,13 +276,13 @@ function picked(run: Run): boolean {
   );
 }
 
-/** TLCDefer(expression): a search never comes back to it. */
+/** A breadth-first search never evaluates the argument of TLCDefer. */
 function deferred(run: Run): void {
   if (run.options.mode === 'simulate')
     throw new TlaError('unsupported', 'TLCDefer in a simulation is not supported', undefined, 'TLCDefer');
 }
 
-/** TLCEvalDefinition(name): of the root module, and what that extends. */
+/** TLCEvalDefinition(name) looks in the root module and the modules that it extends. */
 const evalDefinition: Native = (g, args, ctx, loc) => {
   const key = g.constantOf(value(args, 0));
   if (key === undefined || g.heap.kind(key) !== K_STR) throw g.unsupported('TLCEvalDefinition of a name that is not constant', loc);

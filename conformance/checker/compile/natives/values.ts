@@ -1,10 +1,10 @@
-/** Operators on single values: their text and back (SVG, atoi, model values of TLCExt), their bits (Bitwise), and Combinatorics. */
+/** String conversions (SVG, atoi, TLCExt's model values), and the modules Bitwise and Combinatorics. */
 import { TlaError } from '../../common/errors.ts';
 import { type Heap, K_STR } from '../../values/heap.ts';
 import { binomial } from '../../values/sizes.ts';
 import { entries, int, library, type Native, type NativeTable, recordOf, shared, value, wrongArgument } from './support.ts';
 
-/** The text of an element: attributes in single quotes, `_` of a name as `-`. */
+/** Serializes an SVG element. Attributes use single quotes, and `_` in their names becomes `-`. */
 function svgText(heap: Heap, element: number): string {
   const field = (name: string): number => heap.field(element, heap.str(name));
   const attrs = entries(heap, field('attrs')).map(([key, value]) => ` ${heap.strVal(key).replaceAll('_', '-')}='${heap.strVal(value)}'`);
@@ -18,7 +18,7 @@ function point(heap: Heap, x: number, y: number): number {
   return recordOf(heap, { x: heap.int(Math.trunc(x) + 0), y: heap.int(Math.trunc(y) + 0) });
 }
 
-/** Place n of m on a circle. */
+/** The position of node n of m on a circle. */
 function ringNode(heap: Heap, cx: number, cy: number, r: number, n: number, m: number): number {
   const [x, y, radius, i, of] = [heap.intVal(cx), heap.intVal(cy), heap.intVal(r), heap.intVal(n), heap.intVal(m)];
   const angle = ((2 * Math.PI) / of) * i;

@@ -1,4 +1,4 @@
-/** Which handler compiles which kind of expression; and the evaluation of constant expressions, which happens while the rest is compiled. */
+/** The table of handlers for each kind of expression, and the evaluation of constants at compile time. */
 import { linked } from '../../common/cast.ts';
 import { isStackOverflow, TlaError } from '../../common/errors.ts';
 import { balanced } from '../../semantics/chains.ts';
@@ -59,7 +59,7 @@ function genDomain(g: Gen, x: XOf<'prim'>, ctx: Ctx): Code {
   const known = domainOfPath(g, arg(x, 0), ctx);
   if (known !== undefined) return konst(known);
   const f = g.gen(arg(x, 0), ctx);
-  // Of a function over a set that cannot be listed it is that set.
+  // The domain of a lazy function stays lazy.
   if (f.lazy === true) return { js: g.at(x.loc, `H.domain(${f.js})`), rep: 'id', lazy: true };
   return { js: g.at(x.loc, `H.domain(${g.toId(f)})`), rep: 'id' };
 }
@@ -116,23 +116,23 @@ function genPrimitive(g: Gen, x: XOf<'prim'>, ctx: Ctx): Code {
 // Tables of values. An expression may depend only on constants of its action, elements of constant sets and one element of a set variable, such as the
 // message `[type |-> "1a", bal |-> b]`. Each of its values is then computed once, when it is first needed.
 
-/** Smaller tests are as fast as a table. */
+/** A test with fewer nodes is as fast as a table lookup. */
 const MIN_TEST = 4;
 
-/** What a value depends on: JavaScript of indices, each with how many there are, and an element. */
+/** The dimensions of a table: JavaScript indices with their ranges, and at most one element of a set variable. */
 interface Axes {
   readonly constant: Map<string, number>;
   member: Member | undefined;
-  /** The bindings that were looked into. */
+  /** The bindings that were already visited. */
   readonly seen: Set<Binding>;
 }
 
-/** A handler for expressions of a kind that takes work to compute, or memory to build: by way of a table where that is possible. */
+/** Wraps the handler of a costly kind of expression, so that it uses a table where possible. */
 function tabulating<K extends X['k']>(handler: Handler<K>): Handler<K> {
   return (g, x, ctx) => tabulated(g, x, ctx, (inner) => handler(g, x, inner)) ?? handler(g, x, ctx);
 }
 
-/** The value of `x` by way of a table; undefined where it depends on more, or is not worth one. */
+/** Compiles `x` as a table lookup. Undefined if a table is impossible or not worthwhile. */
 function tabulated(g: Gen, x: X, ctx: Ctx, compute: (ctx: Ctx) => Code): Code | undefined {
   if (ctx.tabulating === true) return undefined;
   const axes: Axes = { constant: new Map(), member: undefined, seen: new Set() };
@@ -170,7 +170,7 @@ function ordinal(g: Gen, member: Member): string {
   return member.ordinal;
 }
 
-/** Collects what the value of `x` depends on; false where that is more than a table can have. `own`: parameters that are bound within. */
+/** Collects the dimensions for `x`, or returns false if it has other dependencies. `own` lists the parameters bound inside it. */
 function axesOf(g: Gen, x: X, env: Env | undefined, axes: Axes, own: readonly ParamSym[] = []): boolean {
   if (!g.analysis.isStable(x)) return false;
   return g.analysis.free(x).every((sym) => {
@@ -216,7 +216,7 @@ const PLAIN: Handlers = {
   },
   boxAction: (g, x, ctx) => {
     const same: X = { k: 'prim', op: 'UNCHANGED', args: [x.sub], loc: x.loc };
-    // A stuttering step satisfies [A]_v whatever A says of it, and it is the cheaper question. TLC asks for A first, which may show.
+    // Test for stuttering first, because that is cheaper. If A has visible effects, evaluate it first, as TLC does.
     const args = g.analysis.shows(x.action) ? [x.action, same] : [same, x.action];
     return g.gen({ k: 'prim', op: '\\/', args, loc: x.loc }, ctx);
   },
@@ -228,7 +228,7 @@ const PLAIN: Handlers = {
   fairness: (g, x, ctx) => temporal(g, x.strong ? 'SF' : 'WF', x, ctx),
 };
 
-/** The handler, by way of a cache where that is worth it. `isPassedOver` says where the parts of the expression are better places for one. */
+/** Wraps a handler with a cache where that pays off. `isPassedOver` is true if the subexpressions should be cached instead. */
 function memoizing<K extends X['k']>(handler: Handler<K>, isPassedOver?: (g: Gen, x: XOf<K>, ctx: Ctx) => boolean): Handler<K> {
   return (g, x, ctx) =>
     (isPassedOver?.(g, x, ctx) === true ? undefined : memoized(g, x, ctx, (inner) => handler(g, x, inner))) ?? handler(g, x, ctx);
@@ -272,7 +272,7 @@ export function createGen(model: Model, layout: Layout, onPrint: Print = discard
   });
 }
 
-/** Where `print` of TLC's Print and PrintT goes while constants are evaluated. */
+/** Receives the output of Print and PrintT while constants are evaluated. */
 type Print = (text: string) => void;
 /** Makes the environment of an expression, in the program that evaluates it. */
 type Bind = (g: Gen, ctx: Ctx) => Env | undefined;

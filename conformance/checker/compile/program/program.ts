@@ -193,7 +193,7 @@ export function loadValues(program: Program, values: readonly number[]): void {
   program.advance(program.hashA(), program.hashB());
 }
 
-/** What has to hold of the states and steps that are explored. As in TLC, predicates that are counted come after the constraints. */
+/** The constraints on states and on steps. As in TLC, the predicates of `_POSSIBLE` are evaluated after them. */
 function boundsOf({ constraints, actionConstraints, possible = [] }: Model): Readonly<Record<'ofStates' | 'ofSteps', readonly Named[]>> {
   const isOfSteps = ({ x }: Named): boolean => levelOf(x) > 1;
   return {
@@ -202,7 +202,7 @@ function boundsOf({ constraints, actionConstraints, possible = [] }: Model): Rea
   };
 }
 
-/** What the generated code gives back: its own functions, and those of the parts by their keys. */
+/** The return statement of the generated program, which exports its functions. */
 function returned(parts: ReadonlyMap<string, string>): string {
   const exported = [...parts].map(([key, name]) => `${key}: ${name}`);
   return `return { assign, init, run, moves, readS, readT, position: () => P, ${exported.join(', ')} };`;
@@ -267,7 +267,7 @@ export function isTrue(model: Model, { x }: Named, what: string, onPrint: (text:
   return withPlace(linked<() => boolean>(link(g, `${ctx.block.out}\nreturn ${js};`, onPrint).run), () => x.loc);
 }
 
-/** Writes the call of the function that hands a complete state over; there is one for each way in which variables were assigned. */
+/** Emits the call that outputs a complete state. There is one function for each set of assigned variables. */
 function emitNext(g: Gen, ctx: Ctx, action: Pick<ActionInstance, 'name' | 'loc'>): void {
   const { variables } = g.model.module;
   const missing = variables.filter((v) => !ctx.assigned.has(v.index));
@@ -336,7 +336,7 @@ function nextCode(g: Gen, guards: GuardTable | undefined, isWanted: ProgramOptio
   return instances;
 }
 
-/** Whether the steps of an action may be replayed. Its evaluation must not print, draw or count. */
+/** Whether the steps of an action may be replayed, which requires that it has no visible effects and no coverage counters. */
 function isCached(g: Gen, action: X, guards: GuardTable | undefined): boolean {
   return g.cache !== undefined && guards === undefined && !g.analysis.shows(action);
 }
@@ -345,7 +345,7 @@ function sameSyms(a: ActionInstance, b: ActionInstance): boolean {
   return a.bindings.length === b.bindings.length && a.bindings.every((p, i) => p.sym === b.bindings[i]?.sym);
 }
 
-/** One JavaScript function for all instances of an action; its parameters are their number and the constants that they differ in. */
+/** Emits one function for all instances of an action. It takes the instance's number and the constants that differ between instances. */
 function actionFunction(g: Gen, group: readonly ActionInstance[], guards: GuardTable | undefined): string {
   const inst = nth(group, 0);
   const name = g.name('A');
@@ -397,7 +397,7 @@ function laterPredicate(outer: Gen, x: X, mode: Mode, isOptimized: boolean): () 
 function stepwise(g: Gen, pred: string, { action, sub }: Model['impliedActions'][number]): { holds: string; matters: string } {
   const name = g.name('act');
   const changed = anyChanged(g, sub);
-  // What shows is evaluated as often as TLC does it.
+  // An action with visible effects is evaluated as often as in TLC.
   if (g.analysis.shows(action)) return { holds: pred, matters: 'true' };
   const read = g.analysis.variables(action);
   const covered = g.analysis.variables(sub).every((v) => read.includes(v));
@@ -424,14 +424,14 @@ function valueFunction(g: Gen, x: X, mode: Mode): string {
   return name;
 }
 
-// Definitions as functions that are called from outside, with arguments that only the caller knows.
+// Definitions that are compiled as functions, so that other code can call them with run-time arguments.
 
 /** The names of definitions that are to be called. */
 interface Calls {
   readonly actions: readonly string[];
-  /** What they are in the current state. */
+  /** Evaluated in the current state. */
   readonly values: readonly string[];
-  /** What they are in the next state, while a sink takes it. */
+  /** Evaluated in the next state, during `Sink.take`. */
   readonly next: readonly string[];
 }
 
@@ -445,7 +445,7 @@ function definitionOf(model: Model, g: Gen, name: string): OpSym {
   throw new TlaError('usage', `Module ${model.module.name} has no definition ${name}`);
 }
 
-/** The context in which the body of a definition stands, with JavaScript parameters for its own. */
+/** The context of a definition's body, with its parameters bound to JavaScript parameters. */
 function within(g: Gen, op: OpSym, root: Ctx): { readonly ctx: Ctx; readonly params: readonly string[] } {
   const params = op.params.map(() => g.name('p'));
   const ctx = op.params.reduce((at, sym, i) => g.bind(at, sym, { js: params[i] ?? '', rep: 'id' }), root);
@@ -479,7 +479,7 @@ function valueCall(g: Gen, name: string, mode: Mode): string {
   return js;
 }
 
-/** Writes the functions. @returns their names in generated code, by those of the definitions. @throws TlaError `usage` where there is none */
+/** Emits the callable definitions. @returns each definition's JavaScript name @throws TlaError `usage` for an unknown definition */
 function calledFrom(g: Gen, calls: Calls | undefined, guards: GuardTable | undefined): ReadonlyMap<string, string> {
   const { actions, values, next } = calls ?? NONE;
   return new Map([

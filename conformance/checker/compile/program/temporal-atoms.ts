@@ -32,7 +32,7 @@ export interface Test {
   readonly instances: readonly number[] | undefined;
   /** With `instances`: whether the subscript contains all variables. */
   readonly seesAll: boolean;
-  /** Takes `index`. */
+  /** Must be called with this test's `index`. */
   readonly holds: (index: number) => boolean;
   readonly index: number;
 }

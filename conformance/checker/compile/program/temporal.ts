@@ -1,6 +1,6 @@
 /**
- * Temporal formulas, as the search for counterexamples reads them: in negation normal form over atoms that are functions of a state or
- * of a step. Quantifiers over constant sets are written out, definitions are entered, fairness is what it stands for.
+ * Converts temporal formulas to negation normal form, over atoms that test a state or a step. Quantifiers over constant sets, definitions and fairness
+ * conditions are expanded.
  */
 import { type Loc, TlaError } from '../../common/errors.ts';
 import { type Arg, bodyOf, type Callee, levelOf, levelOfOperator, type OpSym, type X, type XOf } from '../../semantics/ir.ts';
@@ -28,7 +28,7 @@ export interface Temporal {
   readonly negated: readonly { readonly name: string; readonly formula: Formula }[];
 }
 
-/** `p` for all elements of constant sets: more formulas than this are not written out. */
+/** The maximum number of formulas that expanding quantifiers may produce. */
 const MAX_PARTS = 10_000;
 
 /**
@@ -115,7 +115,7 @@ export class TemporalCompiler {
     );
   }
 
-  /** Does the expression, with what its parameters stand for, say anything of more than one state? */
+  /** Whether the expression, including its arguments, is an action or a temporal formula. */
   private isTemporal(x: X, scope: Scope): boolean {
     if (levelOf(x) > 1) return true;
     for (let s = scope; s !== undefined; s = s.outer)
@@ -151,7 +151,7 @@ export class TemporalCompiler {
           ? eventually(both([part(0, false), always(part(1, true))]))
           : always(either([part(0, true), eventually(part(1, false))]));
       default:
-        // An operator of values, whose parameters turned out to be no temporal formulas.
+        // The arguments are not temporal after all, so this is a state predicate.
         if (levelOf(x) <= 1) return this.predicate(x, negated, scope);
         throw this.refused(x.loc);
     }

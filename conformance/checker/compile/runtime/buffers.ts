@@ -38,8 +38,8 @@ export function mixB(h: number, slot: number): number {
 }
 
 /**
- * A step starts with its length in words, the position of its changes to segments, and the two halves of what it adds to the fingerprint. Then
- * come a slot and a value for each write, and a segment, a key and an element for each change. The key `NONE` replaces a whole segment.
+ * An encoded step starts with its length in words, the offset of its segment changes, and the two halves of its fingerprint delta. Then come a slot and a value
+ * for each write, and a segment, a key and an element for each change. The key `NONE` replaces a whole segment.
  */
 const HEAD = 4;
 
@@ -107,7 +107,7 @@ export class Buffers {
   moves: () => boolean = () => false;
   /** Whether the next state was given without a step. All variables count as changed then. */
   isGiven = true;
-  /** The numbers of the current and the next state, by which generated code knows that a kept value is stale. */
+  /** Version counters of the current and the next state. Generated code uses them to detect stale cached values. */
   es = 1;
   et = 0;
   /** A bit for each slot in which the current state differs from the one before, modulo 32. */
@@ -200,7 +200,7 @@ export class Buffers {
 
   // ---- fingerprints -----------------------------------------------------------------------------------------------------
 
-  /** Computes the fingerprint of the current state, in case the one given to `load` was another. */
+  /** Recomputes the fingerprint of the current state, in case `load` was given a different one. */
   rehash(): void {
     this.hashA = this.current.a;
     this.hashB = this.current.b;
@@ -282,7 +282,7 @@ export class Buffers {
 
   // ---- steps ------------------------------------------------------------------------------------------------------------
 
-  /** Writes down the step that an action has built by assigning these variables. @returns where it ends */
+  /** Encodes the step that an action has built by assigning these variables. @returns the end offset */
   describe(variables: Int32Array, step: Int32Array, start: number): number {
     const { S, T, segmentOf, starts } = this;
     const { isBuilding } = this.reads;

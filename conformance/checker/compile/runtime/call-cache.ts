@@ -1,6 +1,6 @@
 /** Remembers the results of a recursive operator that reads no state. */
 
-/** So many results are kept of one operator: they take little memory. */
+/** The number of results that are cached per operator. */
 const ENTRIES = 1 << 14;
 
 /** A cache of one operator's recent results, keyed by its arguments. */

@@ -1,11 +1,11 @@
 /**
- * Decides whether a cache is worth using. Hits earn what they save, and misses spend what they cost. A cache without credit is bypassed for a while,
- * and each time for twice as long. The amounts are estimates in nanoseconds, so that no run depends on a clock.
+ * Decides whether a cache is worth using. A hit earns the time that it saves, and a miss spends the time that it costs. A cache without credit is bypassed,
+ * with exponential backoff. The amounts are estimates in nanoseconds, so that no run depends on a clock.
  */
 
 /** The cost of following one edge of a decision tree. */
 export const EDGE_COST = 6;
-/** What a miss adds to an evaluation with about ten reads. */
+/** The overhead of a miss for an evaluation with about ten reads. */
 export const MISS_COST = 400;
 /** The balance is capped at this multiple of the initial credit. */
 const MAX_SAVINGS = 8;

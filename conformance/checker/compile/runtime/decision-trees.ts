@@ -5,7 +5,7 @@
 import { withRoom } from '../../values/storage.ts';
 import type { Reads } from './reads.ts';
 
-/** The state is not in the tree. Like `UNCACHED`, it is no value's id. */
+/** The state is not in the tree. No value has the id `MISS` or `UNCACHED`. */
 export const MISS = -2;
 /** The leaf of evaluations that read too much, and must be repeated each time. */
 export const UNCACHED = -4;

@@ -89,7 +89,7 @@ export function learnShape(heap: Heap, samples: readonly number[]): Shape {
   return shape.size > Heap.thresholdsOf(heap).maxSlots ? ATOM : shape;
 }
 
-/** The same for functions whose domains are different sets of such elements. */
+/** Whether the samples are functions with varying domains of structured elements, such as a bag of messages. */
 function isBag(heap: Heap, samples: readonly number[]): boolean {
   if (!samples.every((v) => v === heap.emptySeq || heap.kind(v) === K_FN)) return false;
   const domains = samples.map((v) => heap.domain(v));
@@ -135,7 +135,7 @@ function commonShape(heap: Heap, values: readonly number[], depth: number): Shap
   if (!isFunction || heap.fnSize(first) > Heap.thresholdsOf(heap).maxSlots) return ATOM;
   if (!values.every((v) => heap.kind(v) === kind && heap.fnSize(v) === heap.fnSize(first) && heap.domain(v) === heap.domain(first)))
     return ATOM;
-  // A sequence that has had one length so far may still grow: only when there is more than one value is it taken for a function.
+  // A sequence may still grow, so its length counts as fixed only if several different samples share it.
   const dom = heap.domain(first);
   const n = heap.size(dom);
   const keys = Array.from({ length: n }, (_, i) => heap.elem(dom, i));

@@ -1,4 +1,4 @@
-/** What generated code calls to list a lazy set. An error names the place of the expression that is too large. */
+/** Runtime helpers that enumerate lazy sets. Their errors give the location of the expression that is too large. */
 import { type Loc, TlaError, withPlace } from '../../common/errors.ts';
 import { Heap, K_FN, K_LAZY, K_REC, K_SET, L_FILTER, L_FUNCTION, L_SUBSET } from '../../values/heap.ts';
 

@@ -1,4 +1,4 @@
-/** Gives each pair of integers a number, starting from 1. A list gets its number pair by pair: that of the list so far, and the next item. */
+/** Numbers pairs of integers, starting from 1. A list is numbered by pairing the number of its prefix with its last item. */
 export class Numbering {
   count = 0;
   private readonly most: number;

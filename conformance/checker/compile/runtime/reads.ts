@@ -6,7 +6,7 @@
  */
 import { withRoom } from '../../values/storage.ts';
 
-/** In a recorded step, a slot of the next state that keeps its current value, whatever that is. It is no value's id. */
+/** Marks a slot that a recorded step leaves unchanged. No value has this id. */
 export const KEPT = -6;
 
 /** Answers questions that are not a single slot, such as "is this message in the set?". */
@@ -47,7 +47,7 @@ export class Reads {
   /** Where the innermost recording starts. */
   start = 0;
   private readonly slots: number;
-  /** Stands in the log where an evaluation read more than questions can describe. */
+  /** The question that is logged when an evaluation reads too much to be cached. */
   private readonly everything: number;
   private readonly others: Question[] = [];
   /** The latest position of each question in the log. It may be stale. */
@@ -68,7 +68,7 @@ export class Reads {
     return this.everything + 1 + this.others.length;
   }
 
-  /** Starts a recording, which may be part of another one. @returns what `close` needs */
+  /** Starts a recording, which may be nested in another. @returns the argument for `close` */
   open(): number {
     const outer = this.isOn ? this.start : ~this.start;
     this.isOn = true;
@@ -130,7 +130,7 @@ export class Reads {
     return this.answer(source.numbers.get(argument) ?? this.add(source, argument));
   }
 
-  /** The answer to a question now. It counts as a read, but what a source reads to find it does not. */
+  /** Answers a question in the current state. The question is logged, but the source's own reads are not. */
   answer(question: number): number {
     const other = question > this.everything ? this.others[question - this.everything - 1] : undefined;
     if (!this.isOn) return other === undefined ? (this.words[question] as number) : other.source.answer(other.argument);

@@ -184,7 +184,7 @@ export class Segment {
     return this.t === this.s ? this.value() : this.box(this.t, n);
   }
 
-  /** A small number for each key that was ever asked for, or -1 for an integer. Tables by key stay small that way. */
+  /** A dense index for a key, or -1 for an integer. It keeps tables that are indexed by key small. */
   ordinal(key: number): number {
     if ((key & 1) !== 0) return -1;
     this.ordinals = withRoom(this.ordinals, key >> 1);
@@ -436,7 +436,7 @@ export class Segment {
     try {
       orders[at + 2] = this.heap.cmp(a, b);
     } catch (error) {
-      // In a single slot, the variable gives the error at the right place.
+      // Fall back to a single slot, so that the error is raised at the right location.
       throw error instanceof TlaError ? new LayoutMismatch(this.variable) : error;
     }
     orders[at] = a;

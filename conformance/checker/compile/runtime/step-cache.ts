@@ -30,17 +30,17 @@ const ALWAYS_IDLE = 0;
 const NEVER_IDLE = 1;
 /** Deeper parts are recorded with the part around them. */
 const MAX_NESTING = 6;
-/** What a hit saves (see credit.ts) if the action is enabled, and if it is not. */
+/** The time that a hit saves (see credit.ts) for an enabled action, and for a disabled one. */
 const STEP_GAIN = 300;
 const GUARD_GAIN = 30;
-/** What it takes to run an action from its start to a part. */
+/** The cost of rerunning an action from its start to a part. */
 const RESTART_COST = 120;
 /** A new loop has to record each message again. */
 const LOOP_COST = 4 * MISS_COST;
 /** A record may take this many words for each read that it may have. */
 const WORDS_A_READ = 4;
 
-/** What generated code is told at the start of a part, besides the position of the one message to visit. */
+/** The special results of `enter`. Any other result is the position of the one message to visit. */
 export const SKIP = -1;
 export const RUN_ALL = -2;
 
@@ -49,9 +49,9 @@ const TOO_LONG = new Error('too many steps to record');
 
 interface Instance {
   readonly number: number;
-  /** 0 if its evaluation has visible effects. */
+  /** The root of its decision tree, or 0 if its evaluation has visible effects. */
   readonly root: number;
-  /** Of the instance itself, and of its parts by their sites. */
+  /** The credit of the instance itself, and then of each part, by site. */
   credits: (Credit | undefined)[];
   isSplit: boolean;
   isToSplit: boolean;
@@ -231,7 +231,7 @@ export class StepCache {
 
   /** @param site where the leaf's own part starts, or 0 */
   private replay(instance: Instance, site: number, leaf: number, level: number): void {
-    // A part may add records, and so replace the array. Those that are there stay the same.
+    // Recording a part may replace the array, but existing records do not change.
     const { code, buffers } = this;
     for (let at = leaf; code[at] !== END; ) {
       const length = code[at] as number;
@@ -303,7 +303,7 @@ export class StepCache {
     const { readsStart } = this;
     const to = this.readsEnd < 0 ? reads.length : this.readsEnd;
     const leaf = reads.isFull || reads.completeUntil(reads.start, to) < to ? UNCACHED : this.finish();
-    // What the insertion asks again must not get into the log.
+    // The insertion repeats reads, which must not be logged.
     reads.isOn = false;
     try {
       trees.insert(root, key, readsStart, reads.completeUntil(readsStart, to), leaf);
