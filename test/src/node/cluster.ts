@@ -1,4 +1,4 @@
-/** A few servers in one thread, on a clock of their own: no faults, but those that a test asks for. */
+/** Runs a few servers in one thread, on a simulated clock. Faults happen only when a test injects them. */
 import type { Tagged } from '../../../src/core/index.ts';
 import type { Application } from '../../../src/node/server/application.ts';
 import { type Cutting, createServer } from '../../../src/node/server/create-server.ts';
@@ -7,7 +7,7 @@ import type { Envelope } from '../../../src/node/server/world/envelope.ts';
 import type { Change, Key, World } from '../../../src/node/server/world/world.ts';
 import type { Runnable } from '../../../src/replica/contract/runnable.ts';
 
-/** Adds to counters: the least that shows whether something was done twice. */
+/** Adds to a counter, which reveals a command that runs twice. */
 export interface Add {
   readonly key: string;
   /** 0: a read. */
@@ -38,7 +38,7 @@ interface Due {
   readonly f: () => void;
 }
 
-/** Everything that can be on a disk, by group, part and index. */
+/** The records on a disk, by group, part and index. */
 type Records = Map<string, readonly [Key, string]>;
 
 type Running<O, R, V> = Server<O, R> & Cutting<V>;
@@ -46,26 +46,26 @@ type Running<O, R, V> = Server<O, R> & Cutting<V>;
 export class TestCluster<O = Add, R = number, V = Counters> {
   readonly servers: Map<string, Running<O, R, V>> = new Map();
   readonly disks: Map<string, Records> = new Map();
-  /** Servers that hear and say nothing. */
+  /** The servers that neither send nor receive. */
   readonly cut: Set<string> = new Set();
-  /** How long messages take from one server to another, as `n1 n2`; 1 where nothing is said. */
+  /** The delay of each link in milliseconds, keyed like `n1 n2`. The default is 1. */
   readonly delays: Map<string, number> = new Map();
   readonly failed: Error[] = [];
   /** By how much a server's clock is ahead. */
   readonly ahead: Map<string, number> = new Map();
-  /** How many characters one server has sent to another, as `n1 n2`. */
+  /** The number of characters sent on each link, keyed like `n1 n2`. */
   readonly sent: Map<string, number> = new Map();
   /** How long a write takes. */
   latency = 1;
   /** Overrides `latency` for some servers. */
   readonly latencies: Map<string, number> = new Map();
-  /** So much has happened: timers, messages, writes. */
+  /** The number of timers, messages and writes handled so far. */
   steps = 0;
   private now = 0;
   private order = 0;
   private seed = 7;
   private queue: Due[] = [];
-  /** Servers that stand still until then. What they were to do comes first, and then what they were told. */
+  /** The time until which each server is paused. Its overdue events then run in the order in which they were queued. */
   private readonly still: Map<string, number> = new Map();
   private readonly epochs: Map<string, number> = new Map();
   private readonly start: (self: string, world: World) => Running<O, R, V>;
@@ -81,18 +81,18 @@ export class TestCluster<O = Add, R = number, V = Counters> {
     this.servers.set(name, this.start(name, this.world(name)));
   }
 
-  /** It stops at once; what was on its way to the disk is lost. */
+  /** Stops a server immediately. Its unfinished writes are lost. */
   crash(name: string): void {
     this.servers.delete(name);
     this.queue = this.queue.filter((due) => due.server !== name);
   }
 
-  /** A server does nothing for so many milliseconds, as its process gets no time. */
+  /** Pauses a server, as if its process were not scheduled. */
   stall(name: string, milliseconds: number): void {
     this.still.set(name, this.now + milliseconds);
   }
 
-  /** Lets so many milliseconds pass. */
+  /** Advances the simulated clock. */
   run(milliseconds: number): void {
     const end = this.now + milliseconds;
     const when = (due: Due): number => Math.max(due.at, this.still.get(due.server) ?? 0);
@@ -165,7 +165,7 @@ export class TestCluster<O = Add, R = number, V = Counters> {
   }
 }
 
-/** Three servers of a protocol, or those of the settings, of which these three are members at first. */
+/** A cluster of counters whose initial members are n1, n2 and n3, unless `settings` overrides them. */
 export function threeServers<C, S, M, I extends Tagged, D>(
   runnable: Runnable<C, S, M, I, D>,
   settings: Partial<Settings> = {},
@@ -174,7 +174,7 @@ export function threeServers<C, S, M, I extends Tagged, D>(
   return threeServersOf(counters, runnable, settings, own);
 }
 
-/** The same with any application. @param own what one of them has for itself */
+/** As `threeServers`, for any application. `own` returns the settings of an individual server. */
 export function threeServersOf<V, O, R, C, S, M, I extends Tagged, D>(
   app: Application<V, O, R>,
   runnable: Runnable<C, S, M, I, D>,
@@ -208,7 +208,7 @@ export function threeServersOf<V, O, R, C, S, M, I extends Tagged, D>(
 
 export const NAMES: readonly string[] = ['n1', 'n2', 'n3'];
 
-/** Asks a server for an operation. The answer stands in what is returned, once it is there. */
+/** Submits an operation. `result` is set when the answer arrives. */
 export function ask(cluster: TestCluster, server: string, op: Add): { result?: Result<number> } {
   const box: { result?: Result<number> } = {};
   cluster.servers.get(server)?.submit(op, (result) => {
@@ -217,7 +217,7 @@ export function ask(cluster: TestCluster, server: string, op: Add): { result?: R
   return box;
 }
 
-/** What the counter of `a` is. */
+/** Reads the counter `a`. */
 export function total(cluster: TestCluster, server = 'n1'): number | undefined {
   const asked = ask(cluster, server, { key: 'a', n: 0 });
   cluster.run(2000);

@@ -19,9 +19,9 @@ describe('after a restart', () => {
     ['rejects a command', (total, n) => (n === 7 ? reject() : original(total, n))],
     ['accepts a command', sum.apply],
     ['gives an invalid state', (total, n) => ({ ...original(total, n), state: Number.NaN })],
-    ['gives another state', (total, n) => original(total + 1, n)],
-    ['gives another result', (total, n) => ({ ...original(total, n), result: -n })],
-  ])('a single member whose apply now %s stops, and keeps its data', async (_, apply) => {
+    ['gives a different state', (total, n) => original(total + 1, n)],
+    ['gives a different result', (total, n) => ({ ...original(total, n), result: -n })],
+  ])('a member stops and keeps its data if, on replay after a restart, apply %s', async (_, apply) => {
     const cluster = createTestCluster({ initial: 0, apply: original, members: ['a'] });
     for (const n of [1, 0, 7, 2]) await Promise.allSettled([cluster.member('a').submit(n)]);
     for (const [code, answer] of [
@@ -34,7 +34,7 @@ describe('after a restart', () => {
     }
   });
 
-  it('a member with digests: false accepts the changed states, also when digests are on again', async () => {
+  it('a member restarted with `digests: false` accepts a changed apply, even after digests are re-enabled', async () => {
     const cluster = createTestCluster({ ...sum, members: ['a'] });
     for (const n of [7, 2]) await cluster.member('a').submit(n);
     for (const digests of [false, true]) {
@@ -43,7 +43,7 @@ describe('after a restart', () => {
     }
   });
 
-  it('a member whose codec lost a part of the state in a snapshot stops', async () => {
+  it('a member stops after a restart if its codec lost part of the state in a snapshot', async () => {
     const state = { encode: (n: number) => n, decode: (n: number) => Math.floor(n) };
     const cluster = createTestCluster({ ...sum, codec: { state }, members: ['a'] });
     await cluster.member('a').submit(1.5);
@@ -54,7 +54,7 @@ describe('after a restart', () => {
   });
 });
 
-it.each(PROTOCOLS)('a leader of %s that deviates stops alone, and returns with the right code', async (protocol) => {
+it.each(PROTOCOLS)('a leader of %s whose state diverges is the only member to stop, and recovers with the right code', async (protocol) => {
   const cluster = createTestCluster({ ...deviant, protocol });
   restart(cluster.deploy(sum), 'b', 'c');
   await cluster.member('a').transferLeadership('a');
@@ -64,7 +64,7 @@ it.each(PROTOCOLS)('a leader of %s that deviates stops alone, and returns with t
   expect(await cluster.start('a').read()).toBe(7);
 });
 
-it('a member that deviates while it catches up answers no read', async () => {
+it('a member whose state diverges while it catches up answers no read', async () => {
   const cluster = createTestCluster(sum);
   await cluster.member('a').submit(1);
   cluster.crash('c');
@@ -73,7 +73,7 @@ it('a member that deviates while it catches up answers no read', async () => {
   expect(await answersOf(cluster)).toEqual([8, 8, STOPPED]);
 });
 
-it('without a third opinion, reads wait, and the member that started later stops', async () => {
+it('when the only two running members disagree on the state, the one that started later stops', async () => {
   const cluster = createTestCluster(sum);
   await cluster.member('a').submit(1);
   cluster.crash('c');
@@ -85,7 +85,7 @@ it('without a third opinion, reads wait, and the member that started later stops
   expect(await answersOf(cluster)).toEqual([STOPPED, 8, 8]);
 });
 
-it('an apply that differs on every member stops them, and a corrected one goes on', async () => {
+it('a nondeterministic apply stops all members, and they recover once it is corrected', async () => {
   let calls = 0;
   const cluster = createTestCluster({ ...sum, apply: (_, n: number) => sum.apply(++calls, n) });
   await cluster.member('a').submit(1);
@@ -95,7 +95,7 @@ it('an apply that differs on every member stops them, and a corrected one goes o
   expect(await answersOf(cluster)).toEqual([1, 1, 1]);
 });
 
-it('another order of keys and another wording of a refusal raise no alarm', async () => {
+it('a different key order or rejection message is not reported as divergence', async () => {
   let calls = 0;
   const cluster = createTestCluster({
     initial: {},
@@ -111,7 +111,7 @@ it('another order of keys and another wording of a refusal raise no alarm', asyn
   expect(await answersOf(cluster)).toEqual(NAMES.map(() => ({ x: 3, y: 2 })));
 });
 
-it('digests tell similar values apart, and stay as members have stored them', () => {
+it('similar values get different digests, and the digest algorithm matches stored digests', () => {
   const long = 'x'.repeat(300);
   const values = [0, 1, 0.1, '0', '', null, false, [], {}, [[]], [1, 2], [2, 1], { a: 1, b: 2 }, { a: 2, b: 1 }, `${long}a`, `${long}b`];
   expect(new Set(values.map((x) => runAll(digestOf(x, 'plain')).digest)).size).toBe(values.length);
@@ -123,7 +123,7 @@ it('digests tell similar values apart, and stay as members have stored them', ()
   `);
 });
 
-it.each(['state', 'result'])('a revoked draft in the %s fails only its own call', async (part) => {
+it.each(['state', 'result'])('a revoked immer draft in the %s fails only that call', async (part) => {
   const apply = (state: object, _: null) => {
     let draft: unknown;
     produce({}, (x) => {

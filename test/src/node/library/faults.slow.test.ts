@@ -1,4 +1,4 @@
-/** Random runs of the library with crashes, partitions and members that nobody listed. */
+/** Random runs of the library with crashes, partitions and members that join later. */
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { createTestCluster, PROTOCOLS, ReplicationError } from '../../../../src/node/library/index.ts';
@@ -7,7 +7,7 @@ const KINDS = ['submit', 'submit', 'submit', 'read', 'crash', 'restart', 'partit
 const steps = fc.array(fc.tuple(fc.constantFrom(...KINDS), fc.nat(9), fc.nat(9), fc.nat(1500)), { minLength: 30, maxLength: 50 });
 const numRuns = Number(process.env.RUNS ?? 8);
 
-it.each(PROTOCOLS)('%s applies each command as its answer says, and every call gets an answer', async (protocol) => {
+it.each(PROTOCOLS)('under random faults, %s answers every call and applies each acknowledged command exactly once', async (protocol) => {
   const property = fc.asyncProperty(fc.nat(), steps, async (seed, plan) => {
     const cluster = createTestCluster({
       protocol,

@@ -5,7 +5,7 @@ import { answersOf, NAMES, restart, sum } from './changes.ts';
 
 const range = (length: number): number[] => Array.from({ length }, (_, n) => n);
 
-it.each(PROTOCOLS)('members of %s pause inside a batch, and snapshots of a state that changes in place stay exact', async (protocol) => {
+it.each(PROTOCOLS)('members of %s yield during a large batch, and snapshots of a mutable state remain correct', async (protocol) => {
   const perMoment = new Map<number, number>();
   const clock = { now: (): number => 0 };
   const cluster = createTestCluster({
@@ -31,7 +31,7 @@ it.each(PROTOCOLS)('members of %s pause inside a batch, and snapshots of a state
   expect(await answersOf(cluster)).toEqual(NAMES.map(() => ({ count: 18_000 })));
 });
 
-it('members that all restart with another apply stop, although their state is large', async () => {
+it('a changed apply is detected after a full restart, even with a large state', async () => {
   const machine = (step: number) => ({
     initial: range(100_000),
     apply: (items: number[], n: number) => ({ state: items.with(n, n === 14 ? -step : 0) }),
@@ -62,7 +62,7 @@ it.each([10_000, 100_000])('digests and snapshots of %i values encode fewer than
   expect(values / 1000).toBeLessThan(2000);
 });
 
-it('a codec that lists a set in another order after a snapshot raises no alarm', async () => {
+it('a codec that reorders a set after a snapshot is not reported as divergence', async () => {
   const cluster = createTestCluster({
     initial: new Set<number>(),
     apply: (items, n: number) => ({ state: items.add(n) }),
@@ -96,7 +96,7 @@ it.each(PROTOCOLS.flatMap((protocol) => [[protocol, 'running'] as const, [protoc
   },
 );
 
-it.each(PROTOCOLS)('a leader of %s that deviates under load saves no wrong snapshot, so the right code repairs it', async (protocol) => {
+it.each(PROTOCOLS)('a leader of %s that diverges under load saves no wrong snapshot, so the right code repairs it', async (protocol) => {
   const machine = (step: number) => ({ initial: 0, apply: (count: number, text: string) => ({ state: count + (text === '' ? 1 : step) }) });
   const cluster = createTestCluster({ ...machine(1000), protocol });
   restart(cluster.deploy(machine(1)), 'a', 'b');
@@ -106,7 +106,7 @@ it.each(PROTOCOLS)('a leader of %s that deviates under load saves no wrong snaps
   for (const _ of range(40)) await cluster.member('a').submit('x'.repeat(400));
   await cluster.advance(1000);
   expect(await answersOf(cluster)).toEqual([41, 41, 'DivergenceError']);
-  // The leader's snapshot would hide a wrong one.
+  // Otherwise the leader's snapshot could replace a wrong snapshot before the check.
   cluster.partition('c');
   cluster.start('c');
   await cluster.advance(100);

@@ -19,7 +19,7 @@ const failure = (call: Promise<unknown>) =>
   );
 
 describe.each(PROTOCOLS)('with %s', (protocol) => {
-  it('commands without a result survive snapshots, a full restart, and the trip to a member that was away', async () => {
+  it('commands without a result survive snapshots and a full restart, and reach a member that was down', async () => {
     const cluster = createTestCluster({ ...list, protocol });
     cluster.crash('c');
     const items = Array.from({ length: 200 }, (_, n) => ({ n }));
@@ -30,7 +30,7 @@ describe.each(PROTOCOLS)('with %s', (protocol) => {
     expect(await cluster.settle()).toEqual(items);
   });
 
-  it('all first members can be replaced, from any member, while one of them is away', async () => {
+  it('two initial members can be replaced while the third is down, which then rejoins', async () => {
     const cluster = createTestCluster({ ...list, protocol });
     await cluster.member('a').submit(1);
     cluster.crash('c');
@@ -40,7 +40,7 @@ describe.each(PROTOCOLS)('with %s', (protocol) => {
     await cluster.member('b').removeMember('b');
     for (const name of ['a', 'b']) cluster.crash(name);
     expect((await cluster.leader()).status.voters).toEqual(['c', 'd', 'e']);
-    // It has never heard of d or e.
+    // c has never heard of d or e.
     await cluster.start('c').submit(2);
     expect(await cluster.settle()).toEqual([1, 2]);
     await cluster.member('d').transferLeadership('d');
@@ -49,7 +49,7 @@ describe.each(PROTOCOLS)('with %s', (protocol) => {
     expect(await cluster.start('c').read()).toEqual([1, 2, 3]);
   });
 
-  it('a learner gets the state and no vote, and impossible changes fail at once', async () => {
+  it('a learner receives the state without becoming a voter, and invalid membership changes fail', async () => {
     const cluster = createTestCluster({ ...list, protocol, members: ['a'] });
     const a = cluster.member('a');
     await a.submit(1);
@@ -81,7 +81,7 @@ it('MultiPaxos refuses a name that would share the ballots of a member, and that
   expect(await cluster.settle()).toEqual([1]);
 });
 
-describe('a value that would not survive', () => {
+describe('values that JSON cannot represent', () => {
   const circle: { self?: unknown } = {};
   circle.self = circle;
 
@@ -95,7 +95,7 @@ describe('a value that would not survive', () => {
     [undefined, 'command', 'undefined'],
     [circle, 'command', 'contains itself'],
     [{ ['x'.repeat(2 ** 22)]: 1 }, 'command', 'the limit is 4194304'],
-  ])('is refused alone, with its path: case %#', async (bad, path, words) => {
+  ])('an invalid command is refused with the path of the bad value, and others still run: case %#', async (bad, path, words) => {
     const cluster = createTestCluster(list);
     const a = cluster.member('a');
     const [, error] = await Promise.all([a.submit(1), failure(a.submit(bad)), a.submit(2)]);
@@ -104,7 +104,7 @@ describe('a value that would not survive', () => {
     expect(await cluster.settle()).toEqual([1, 2]);
   });
 
-  it('in the state refuses its command, and in the result is reported as applied', async () => {
+  it('a non-JSON state rejects its command, but a non-JSON result is reported after the command applies', async () => {
     const cluster = createTestCluster({
       initial: { n: 0 } as object,
       apply: (_, bad: string) => ({ state: bad === 'state' ? { seen: [new Set()] } : { n: 1 }, result: bad === 'result' ? 1n : 1 }),
@@ -115,20 +115,20 @@ describe('a value that would not survive', () => {
     expect(await cluster.settle()).toEqual({ n: 1 });
   });
 
-  it('in the initial state is refused at the start', () => {
+  it('a non-JSON initial state is refused at startup', () => {
     expect(() => createTestCluster({ initial: { m: new Map() }, apply: (state) => ({ state }) })).toThrow(
       'initial.m is an instance of Map',
     );
   });
 
-  it('is a state that grows too deep, although each command adds one level', async () => {
+  it('a command is refused once it would nest the state too deeply', async () => {
     const cluster = createTestCluster({ members: ['a'], initial: null as unknown, apply: (next, _: 1) => ({ state: { next } }) });
     const outcomes = await Promise.allSettled(Array.from({ length: 502 }, () => cluster.member('a').submit(1)));
     expect(outcomes.filter(({ status }) => status === 'rejected')).toHaveLength(2);
   });
 });
 
-it('the state is what JSON would make of it, so a member that loads a snapshot has the same', async () => {
+it('the state is normalised as JSON would store it, so it equals a state loaded from a snapshot', async () => {
   const cluster = createTestCluster({
     initial: {} as object,
     apply: (_, command: object) => ({ state: { ...command, zero: -0, none: undefined, match: /a/.exec('a') } }),
@@ -157,7 +157,7 @@ describe('codecs', () => {
     },
   };
 
-  it.each(PROTOCOLS)('let a state of any kind change in place, through snapshots and restarts of %s', async (protocol) => {
+  it.each(PROTOCOLS)('with a codec, a mutable Map state survives snapshots and restarts of %s', async (protocol) => {
     const cluster = createTestCluster({ ...options, protocol });
     for (let n = 1n; n <= 150n; n++) {
       if (n % 40n === 0n) cluster.crash('c');
@@ -168,7 +168,7 @@ describe('codecs', () => {
     expect(options.initial.size).toBe(0);
   });
 
-  it('that lose a part of a command, or throw, refuse it', async () => {
+  it('a command is refused if its codec throws or loses part of it', async () => {
     const command = { encode: (x: unknown) => JSON.stringify(x), decode: (text: string) => JSON.parse(text) };
     const a = createTestCluster({ ...list, codec: { command } }).member('a');
     expect(await failure(a.submit({ a: [{ due: new Date(0) }] }))).toMatchObject({ path: 'command.a[0].due', mayHaveApplied: false });
@@ -176,7 +176,7 @@ describe('codecs', () => {
     await a.submit({ optional: undefined });
   });
 
-  it('that lose a part of the state are found by settle', async () => {
+  it('settle() detects a codec that loses part of the state', async () => {
     const cluster = createTestCluster({ ...options, codec: { ...options.codec, state: { ...entries, decode: () => new Map() } } });
     await cluster.member('a').submit(1n);
     await expect(cluster.settle()).rejects.toThrow('state is different after encode and decode');
@@ -184,7 +184,7 @@ describe('codecs', () => {
 });
 
 describe('an application that throws', () => {
-  it('a RejectedError, or in a query, fails that call alone', async () => {
+  it('a RejectedError from apply, or an exception from a query, fails only that call', async () => {
     const apply = (sum: number, n: number) => {
       if (n < 0) throw new RejectedError('negative');
       return { state: sum + n, result: sum + n };
@@ -195,7 +195,7 @@ describe('an application that throws', () => {
     expect([error instanceof QueryError, error.cause.name, sum]).toEqual([true, 'SyntaxError', 3]);
   });
 
-  it('anything else stops its member, answers every call, and goes on from that command once it is corrected', async () => {
+  it('an unexpected exception in apply stops the member, which resumes at that command once fixed', async () => {
     let isFixed = false;
     const apply = (sum: number, text: string | null) => ({ state: sum + (isFixed ? (text?.length ?? 10) : (text as string).length) });
     const cluster = createTestCluster({ initial: 0, apply });
@@ -222,21 +222,21 @@ describe('an application that throws', () => {
     [(items: number[]) => ({ state: items, result: items.push(1) }), 'the state is frozen: return a changed copy'],
     [new Function('items', 'items[0] = 1; return { state: items }'), 'the state is frozen: return a changed copy'],
     [(items: number[]) => [...items, 1], 'apply must return { state }'],
-  ])('because it is misused says how: case %#', async (apply, words) => {
+  ])('an apply that mutates the state or returns the wrong shape gets a helpful error: case %#', async (apply, words) => {
     const cluster = createTestCluster({ members: ['a'], initial: [] as number[], apply: apply as never });
     expect((await failure(cluster.member('a').submit(1))).message).toContain(words);
   });
 });
 
-it('settle finds an apply that depends on more than its arguments', async () => {
+it('settle() detects a nondeterministic apply', async () => {
   let calls = 0;
   const cluster = createTestCluster({ initial: { id: 0 }, apply: (_, __: null) => ({ state: { id: ++calls } }) });
   await cluster.member('a').submit(null);
   await expect(cluster.settle()).rejects.toThrow('differ at state.id');
 });
 
-describe('a call that is given up', () => {
-  it('before it has left is never applied, and the others of its batch are', async () => {
+describe('timeouts and aborted calls', () => {
+  it('a command that times out or is aborted before it is sent is never applied, but the others are', async () => {
     const cluster = createTestCluster(list);
     const a = cluster.member('a');
     const controller = new AbortController();
@@ -254,7 +254,7 @@ describe('a call that is given up', () => {
     expect(await cluster.settle()).toEqual([1, 4]);
   });
 
-  it('after it has left may be applied, once', async () => {
+  it('a command that times out after it was sent reports mayHaveApplied, and is applied only once', async () => {
     const cluster = createTestCluster(list);
     const leader = await cluster.leader();
     await leader.submit(1);
@@ -269,7 +269,7 @@ describe('a call that is given up', () => {
     expect(await cluster.settle()).toEqual([1, 2, 3]);
   });
 
-  it('waits longer than the default if it is told to', async () => {
+  it('a call with its own timeout can wait longer than the default', async () => {
     const cluster = createTestCluster(list);
     cluster.partition('a');
     const calls = Promise.all([
@@ -283,7 +283,7 @@ describe('a call that is given up', () => {
   });
 });
 
-it('events tell of the leader and the state, until the listener is removed', async () => {
+it('listeners receive role and state events until they are removed', async () => {
   const cluster = createTestCluster(list);
   await cluster.member('b').transferLeadership('b');
   await cluster.settle();
@@ -300,7 +300,7 @@ it('events tell of the leader and the state, until the listener is removed', asy
   expect([roles.at(-1), states]).toEqual(['leader a', [[1]]]);
 });
 
-it('20,000 calls at once keep their order', async () => {
+it('20,000 concurrent calls are applied in order', async () => {
   const cluster = createTestCluster({ initial: 0, apply: (last, n: number) => ({ state: n, result: n - last }) });
   const steps = await Promise.all(Array.from({ length: 20_000 }, (_, n) => cluster.member('a').submit(n + 1)));
   expect(new Set(steps)).toEqual(new Set([1]));
@@ -316,7 +316,7 @@ it('the same seed gives the same run', async () => {
   expect(await run(5)).not.toEqual(await run(6));
 });
 
-it('long results come back in several answers, and one past the limit is reported', async () => {
+it('large results are split across several responses, and a result over the size limit is an error', async () => {
   const cluster = createTestCluster({ initial: 0, apply: (n, length: number) => ({ state: n + 1, result: `${n}`.padEnd(length) }) });
   const a = cluster.member('a');
   const results = await Promise.all(Array.from({ length: 12 }, () => a.submit(1_500_000)));
@@ -327,7 +327,7 @@ it('long results come back in several answers, and one past the limit is reporte
   expect(app.machine.execute(app.machine.init, ['0', 1, 2, 3, 4, 5]).response).toHaveLength(3);
 });
 
-it('a caller may change its result', async () => {
+it('a caller can mutate a result without affecting the member', async () => {
   const cluster = createTestCluster({ members: ['a'], initial: 0, apply: (state, _: string) => ({ state, result: { self: {} } }) });
   for (let n = 0; n < 5; n++) {
     const result = await cluster.member('a').submit('x'.repeat(3000));
@@ -336,7 +336,7 @@ it('a caller may change its result', async () => {
   expect(await cluster.settle()).toBe(0);
 });
 
-it('members with different initial states agree on one, also after restarts', async () => {
+it('members with different initial states agree on one of them, even after restarts', async () => {
   let starts = 0;
   const cluster = createTestCluster({
     get initial() {
@@ -366,7 +366,7 @@ it('a machine may be an instance of a class, and misspelt options are refused', 
   expect(() => createTestCluster({ ...list, codec: { encode: String, decode: String } as never })).toThrow('codec.encode is wrong');
 });
 
-it('results have the types of all branches of apply', async () => {
+it('the result type is the union of the results of all branches of apply', async () => {
   const a = createTestCluster({
     initial: [],
     apply(items: readonly string[], verb: 'add' | 'has' | 'clear') {

@@ -39,7 +39,7 @@ const { json } = fc.letrec((tie) => ({
 const size = fc.integer({ min: 1, max: 100 });
 
 describe('pieces', () => {
-  it('restore any data, wherever they are cut', () => {
+  it('any JSON value is restored from its snapshot pieces, whatever the piece size', () => {
     const restores = (data: unknown, length: number, freezes: boolean): void => {
       const restored = joined([...split(data, 'state', length)].map(again), freezes);
       expect(JSON.stringify(restored)).toBe(JSON.stringify(data));
@@ -50,7 +50,7 @@ describe('pieces', () => {
     fc.assert(fc.property(json, size, fc.boolean(), restores), { numRuns: 500 });
   });
 
-  it('that lack the last one, or have one too many, are refused', () => {
+  it('joining fails if the last piece is missing or an extra piece follows', () => {
     const refuses = (data: unknown, length: number): void => {
       const pieces = [...split(data, 'state', length)];
       expect(joined(pieces.slice(0, -1))).toBeUndefined();
@@ -59,7 +59,7 @@ describe('pieces', () => {
     fc.assert(fc.property(json, size, refuses));
   });
 
-  it('of arbitrary tokens give frozen JSON data or nothing', () => {
+  it('joining arbitrary tokens returns either frozen JSON data or undefined', () => {
     const token = fc.constantFrom<unknown>([0], [1], [2], [], [], [], [3], 'a', '__proto__', 1, Infinity, {}, undefined);
     const isSafe = (tokens: readonly unknown[]): boolean => {
       const data = joined([[[0], ...tokens, []]]);
@@ -71,18 +71,18 @@ describe('pieces', () => {
   it.each([
     ['a key that is a number', [[1], 1, 1, []]],
     ['a key without a value', [[1], 'a', []]],
-    ['a key twice', [[1], 'a', 1, 'a', 2, []]],
+    ['a duplicate key', [[1], 'a', 1, 'a', 2, []]],
     ['an unfinished string', [[0], [2], 'a', []]],
-    ['a part that is no string', [[0], [2], 1, 'a', 'b', []]],
+    ['a string fragment that is not a string', [[0], [2], 1, 'a', 'b', []]],
     ['an end without a start', [[]]],
     ['too many levels', [...range(MAX_DEPTH + 1, () => [0]), ...range(MAX_DEPTH + 1, () => [])]],
-  ])('with %s are refused', (_, piece) => expect(joined([piece])).toBeUndefined());
+  ])('a snapshot piece with %s is rejected', (_, piece) => expect(joined([piece])).toBeUndefined());
 
-  it('keep their stored format', () => {
+  it('the stored format of snapshot pieces is unchanged', () => {
     expect(JSON.stringify([...split({ a: [1, 'long'] }, 'state', 22)])).toBe('[[[1],"a",[0],1,[2],"lo"],["ng",[],[]]]');
   });
 
-  it('keep the depth of a loaded state, so that all members reach the limit at the same command', () => {
+  it('a loaded state keeps its nesting depth, so all members reach the depth limit at the same command', () => {
     const state = joined(split(nested(MAX_DEPTH - 1), 'state'));
     expect(frozen([state])).toEqual([state]);
     expect(frozen([[state]])).toContain('levels deep');
@@ -94,7 +94,7 @@ describe('a state without a codec', () => {
     ['a wide object', () => Object.fromEntries([...range(30_000, (n) => [n % 2 ? `key ${n}` : n, n]), ['toString', undefined]])],
     ['a long list', () => range(30_000, (n) => [n / 7])],
     ['a long key and a long string, deep down', () => nested(MAX_DEPTH - 1, { ['k'.repeat(300_000)]: '😀'.repeat(200_000) })],
-  ])('with %s is saved in short pieces', (_, create) => {
+  ])('a state with %s is saved in short pieces', (_, create) => {
     const [app, state] = [appOf<unknown>(0), frozen(create())];
     const texts = Array.from(app.save({ state }), (piece) => JSON.stringify(piece));
     expect(texts.length).toBeGreaterThan(2);
@@ -105,14 +105,14 @@ describe('a state without a codec', () => {
     expect(Array.from(app.save(box), (piece) => JSON.stringify(piece)).join() === texts.join()).toBe(true);
   });
 
-  it('is read only as far as the pieces are taken', () => {
+  it('saving a state traverses it lazily, as the pieces are consumed', () => {
     const state = ['x'.repeat(500_000), new Map()];
     const pieces = appOf<unknown>(0).save({ state })[Symbol.iterator]();
     expect(pieces.next().done).toBe(false);
     expect(() => range(5, () => pieces.next())).toThrow('state[1] is an instance of Map');
   });
 
-  it('loads from the older format, but not from a mix of both', () => {
+  it('a state loads from the older snapshot format, but not from a mix of both formats', () => {
     const app = appOf<unknown>(0);
     expect(app.load(['{"a":', '[1]}'])).toEqual({ state: { a: [1] } });
     expect([app.load(['1', [1]]), app.load([[1], '1'])]).toEqual([undefined, undefined]);
@@ -124,7 +124,7 @@ describe('a state with a codec', () => {
   type Counters = Map<number, { count: number }>;
   const codec: Codec<Counters> = { encode: (map) => [...map], decode: (pairs: [number, { count: number }][]) => new Map(pairs) };
 
-  it('is saved as it was at the first piece, although it then changes in place', () => {
+  it('a state with a codec is saved consistently, even if it is mutated during the save', () => {
     const [app, state] = [appOf(new Map(), codec), new Map(range(20_000, (n) => [n, { count: 0 }]))];
     const pieces: unknown[] = [];
     for (const piece of app.save({ state })) {
@@ -136,7 +136,7 @@ describe('a state with a codec', () => {
     expect(counters.filter((counter) => counter.count === 0 && !Object.isFrozen(counter))).toHaveLength(20_000);
   });
 
-  it('is not saved if it could not be loaded', () => {
+  it('saving throws if the encoded state could not be loaded again', () => {
     const app = appOf<unknown>(0, { encode: (x) => x, decode: (x) => (x === 1 ? expect.unreachable('decode refuses') : x) });
     const cycle: unknown[] = [];
     cycle.push(cycle);

@@ -46,7 +46,7 @@ async function start(name: string, more: Partial<Options> = {}): Promise<Member<
   return member;
 }
 
-it.each(PROTOCOLS)('members of %s learn the addresses of new ones, even if they were away, and keep them', async (protocol) => {
+it.each(PROTOCOLS)('members of %s learn and store the addresses of new members, even after being down', async (protocol) => {
   const [a, b, c] = await Promise.all([start('a', { protocol }), start('b', { protocol }), start('c', { protocol })]);
   expect(await c.submit('x')).toBe(0);
   await c.stop();
@@ -68,7 +68,7 @@ it.each(PROTOCOLS)('members of %s learn the addresses of new ones, even if they 
   ]);
 });
 
-it('a wrong address can be corrected until the member votes', async () => {
+it('a wrong address can be corrected until the learner becomes a voter', async () => {
   const members = first('a');
   const [a, d] = await Promise.all([start('a', { members }), start('d', { members })]);
   await a.submit('x');
@@ -79,7 +79,7 @@ it('a wrong address can be corrected until the member votes', async () => {
   await expect(a.addMember('d', at.f ?? '')).rejects.toThrow(`d is a member already, at ${at.d}`);
 });
 
-it.each(PROTOCOLS)('with %s, a member that the majority needs moves, and the latest change of its address counts', async (protocol) => {
+it.each(PROTOCOLS)('with %s, a member needed for the majority can change its address, and the latest change wins', async (protocol) => {
   const options = { protocol, members: first('ab') };
   const [a, b] = await Promise.all([start('a', options), start('b', options)]);
   await expect(a.changeAddress('z', at.e ?? '')).rejects.toThrow('z is not a member');
@@ -98,7 +98,7 @@ it.each(PROTOCOLS)('with %s, a member that the majority needs moves, and the lat
   expect([await last.read(), last.clusterId]).toEqual([['x'], moved.clusterId ?? 'an id']);
 });
 
-it('a member with a stalled disk names the disk and stops, and its folder is locked until the write ends', async () => {
+it('a member with a stalled disk reports it and can stop, but holds its folder lock until the write ends', async () => {
   const members = first('a');
   const a = await start('a', { members });
   // A fast disk must not make the member switch to blocking writes.
@@ -120,7 +120,7 @@ it('a member with a stalled disk names the disk and stops, and its folder is loc
   await expect.poll(async () => (await (await start('a', { members })).read()).length).toBeGreaterThanOrEqual(30);
 });
 
-it.each(['a', 'd'])('%s stops if it comes back without its folder', async (name) => {
+it.each(['a', 'd'])('member %s stops with an error if it restarts without its data folder', async (name) => {
   const members = first('a');
   const [a, d] = await Promise.all([start('a', { members }), start('d', { members })]);
   await a.addMember('d', at.d ?? '');
@@ -131,7 +131,7 @@ it.each(['a', 'd'])('%s stops if it comes back without its folder', async (name)
   expect([error.name, error.message]).toEqual(['StoreError', expect.stringContaining(`${name} has taken part before`)]);
 });
 
-it('a member that is left over from an earlier cluster stops nobody', async () => {
+it('a leftover member of an earlier cluster causes a warning, and does not stop the new cluster', async () => {
   const members = first('ab');
   const [a] = await Promise.all([start('a', { members }), start('b', { members }), start('d', { members })]);
   await a.addMember('d', at.d ?? '');
@@ -159,14 +159,14 @@ it('a wrong list of members is explained, and can be corrected', async () => {
   expect(await again.submit('x')).toBe(0);
 });
 
-it('the wait for the others at the first start can be aborted', async () => {
+it('an abort signal cancels the wait for the other members at the first start', async () => {
   await expect(start('a', { signal: AbortSignal.timeout(50) })).rejects.toMatchObject({
     name: 'AbortError',
     cause: { name: 'TimeoutError' },
   });
 });
 
-it('a member whose apply throws frees its folder and port, and goes on after a correction', async () => {
+it('a member whose apply throws releases its folder and port, and resumes once apply is fixed', async () => {
   const members = first('a');
   const broken = await start('a', { members, apply: (_, item) => JSON.parse(item) });
   const failed = new Promise<Error>((resolve) => broken.on('error', resolve));
@@ -186,7 +186,7 @@ it('a member that is stopped finishes the calls that it has accepted, and refuse
   expect(await b.read()).toEqual(['x', 'y']);
 });
 
-it('calls that wait when a member is stopped fail, and say that they were not sent', async () => {
+it('unsent calls fail with StoppedError when their member stops', async () => {
   const a = await start('a', { isNew: true });
   const calls = Promise.allSettled([a.submit('x'), a.read()]);
   await a.stop();

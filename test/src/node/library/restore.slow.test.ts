@@ -40,26 +40,29 @@ function options(cluster: string, name: string, first = 'a', protocol: ProtocolN
   return { ...list, ...timing, cluster, name, members, protocol, log, address: at(name), data: join(scratch, cluster, name) };
 }
 
-it.each(PROTOCOLS)('the survivor of %s founds a cluster with all its writes, which old members cannot join', async (protocol) => {
-  const old = (name: string) => kept(replicate(options('old', name, 'abc', protocol)));
-  const [a, b] = await Promise.all([old('a'), old('b'), old('c')]);
-  await b.submit('x');
-  await a.snapshot();
-  await b.submit('y');
-  await a.read();
-  const [source, fresh] = [join(scratch, 'old/a'), options('new', 'a', 'a', protocol)];
-  await expect(restore(source, fresh)).rejects.toThrow('in use');
-  await stopAll();
-  await expect(restore(source, { ...fresh, apply: (state) => ({ state }) })).rejects.toMatchObject({ name: 'DivergenceError' });
-  await (await restore(source, fresh)).stop();
-  const [founder, joiner] = await Promise.all([kept(replicate(fresh)), kept(replicate(options('new', 'b', 'a', protocol))), old('c')]);
-  await founder.addMember('b', at('b'));
-  await expect.poll(() => logged).toContain('c has cluster old');
-  await joiner.submit('z');
-  expect(await joiner.read()).toEqual(['x', 'y', 'z']);
-});
+it.each(PROTOCOLS)(
+  'a surviving folder of %s restores a new cluster with all its writes, which old members cannot join',
+  async (protocol) => {
+    const old = (name: string) => kept(replicate(options('old', name, 'abc', protocol)));
+    const [a, b] = await Promise.all([old('a'), old('b'), old('c')]);
+    await b.submit('x');
+    await a.snapshot();
+    await b.submit('y');
+    await a.read();
+    const [source, fresh] = [join(scratch, 'old/a'), options('new', 'a', 'a', protocol)];
+    await expect(restore(source, fresh)).rejects.toThrow('in use');
+    await stopAll();
+    await expect(restore(source, { ...fresh, apply: (state) => ({ state }) })).rejects.toMatchObject({ name: 'DivergenceError' });
+    await (await restore(source, fresh)).stop();
+    const [founder, joiner] = await Promise.all([kept(replicate(fresh)), kept(replicate(options('new', 'b', 'a', protocol))), old('c')]);
+    await founder.addMember('b', at('b'));
+    await expect.poll(() => logged).toContain('c has cluster old');
+    await joiner.submit('z');
+    expect(await joiner.read()).toEqual(['x', 'y', 'z']);
+  },
+);
 
-it('a log of MultiPaxos gives the commands after a gap, although it lacks their session and commit', async () => {
+it('restore recovers the commands after a gap in a MultiPaxos log, even without their session or commit', async () => {
   const old = options('old', 'a', 'a', 'multi-paxos');
   const a = await replicate(old);
   for (const item of ['missed', 'x', 'y']) await a.submit(item);

@@ -26,7 +26,7 @@ it.each(PROTOCOLS)('a rolling upgrade of %s migrates once, after the last member
   expect(await cluster.deploy(second).start('b').read()).toEqual({ cents: 300 });
 });
 
-it('previous is needed until a snapshot follows the migration', async () => {
+it('the `previous` option is required until a snapshot is taken after the migration', async () => {
   const cluster = createTestCluster({ ...sum, members: ['a'] });
   await cluster.member('a').submit(3);
   restart(cluster.deploy(second), 'a');
@@ -39,7 +39,7 @@ it('previous is needed until a snapshot follows the migration', async () => {
   expect(await cluster.member('a').read()).toEqual({ cents: 300 });
 });
 
-it('a migration that fails stops the member, and a corrected one can pass several versions', async () => {
+it('a failing migration stops the member, and corrected migrations can span several versions', async () => {
   const cluster = createTestCluster({ ...sum, members: ['a'] });
   await cluster.member('a').submit(3);
   restart(cluster.deploy({ ...second, migrate: () => ({ cents: Number.NaN }) }), 'a');
@@ -59,6 +59,6 @@ it.each([
   [{ ...second, version: 3 }, 'previous must be'],
   [{ ...second, previous: undefined }, 'previous must be'],
   [{ ...second, migrate: async () => 1 }, 'migrate must be'],
-])('wrong options are refused: case %#', (options, words) => {
+])('invalid version or migration options are refused: case %#', (options, words) => {
   expect(() => createTestCluster(options as never)).toThrow(words);
 });

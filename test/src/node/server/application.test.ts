@@ -1,4 +1,4 @@
-/** What a server does with an application that steps outside of JSON, or throws. */
+/** Tests a server whose application throws or uses values that JSON cannot represent. */
 import { expect, it } from 'vitest';
 import type { Application } from '../../../../src/node/server/application.ts';
 import type { Result } from '../../../../src/node/server/server.ts';
@@ -43,7 +43,7 @@ function started(application = app) {
 const DONE = { type: 'done', response: undefined };
 const refused = (words: string) => ({ type: 'timeout', message: expect.stringContaining(words) });
 
-it('a response may be undefined, at any server and through snapshots', () => {
+it('an undefined response is delivered by any server, and survives snapshots', () => {
   const { cluster, leader, follower, ask } = started();
   for (let x = 0; x < 15; x++)
     for (const server of [leader, follower]) expect(ask(server, { x }, { read: 'nothing' })).toEqual([DONE, DONE]);
@@ -54,7 +54,7 @@ it('a response may be undefined, at any server and through snapshots', () => {
   expect(ask(follower, { read: 'all' })).toMatchObject([{ response: { length: 30 } }]);
 });
 
-it('an operation that JSON or decode would not keep is refused alone', () => {
+it('an operation that does not survive JSON or decode is refused, and the others in its batch run', () => {
   const { follower, ask } = started();
   expect(ask(follower, { x: 1 }, { x: [new Map([[1, 2]])] }, { x: 1n }, { x: 'bad' }, { x: 1n, read: 'all' }, { x: 2 })).toEqual([
     DONE,
@@ -67,12 +67,12 @@ it('an operation that JSON or decode would not keep is refused alone', () => {
   expect(ask(follower, { read: 'all' })).toEqual([{ type: 'done', response: [1, 2] }]);
 });
 
-it('an operation that decode rebuilds is taken', () => {
+it('an operation with a non-JSON value is accepted if decode rebuilds that value', () => {
   const { follower, ask } = started({ ...app, decode: (op) => ({ x: new Date((op as { x: string }).x) }) });
   expect(ask(follower, { x: new Date(5) })).toEqual([DONE]);
 });
 
-it('a query that throws fails alone', () => {
+it('a query that throws fails without affecting other queries or the server', () => {
   const { cluster, leader, follower, ask } = started();
   for (const server of [leader, follower])
     expect(ask(server, { read: 'throw' }, { read: 'all' })).toEqual([
@@ -90,14 +90,14 @@ it('a command that throws stops the server, which names the entry and answers ea
   expect(ask(leader, { x: 1 })).toMatchObject([{ type: 'stopped' }]);
 });
 
-it('a state that JSON would empty stops the server before the log is shortened', () => {
+it('a snapshot that would lose data as JSON stops the server before the log is compacted', () => {
   const { cluster, leader, ask } = started({ ...app, save: (list) => [{ items: new Set(list) }] });
   for (let x = 0; x < 30 && cluster.failed.length === 0; x++) ask(leader, { x });
   expect(cluster.failed[0]?.message).toContain('save gave a Set at "items"');
   expect(cluster.servers.get(leader)?.status().groups[0]?.first).toBe(1);
 });
 
-it('an application that copies keyValue and replaces save and load gets its state back', () => {
+it('an application that extends keyValue with its own save and load recovers its state after a restart', () => {
   const own: typeof keyValue = {
     ...keyValue,
     save: (store) => [Object.fromEntries(store)],

@@ -4,7 +4,7 @@ import type { View } from '../../../../src/replica/contract/runnable.ts';
 import { raft } from '../../../../src/replica/protocols/raft.ts';
 import { type TestCluster, threeServers } from '../cluster.ts';
 
-/** A client of a server that adds one. */
+/** Submits an increment to a server. */
 function add(cluster: TestCluster, server: string): { result?: Result<number> } {
   const box: { result?: Result<number> } = {};
   cluster.servers.get(server)?.submit({ key: 'a', n: 1 }, (result) => {
@@ -14,7 +14,7 @@ function add(cluster: TestCluster, server: string): { result?: Result<number> } 
 }
 
 describe('a server whose state is broken', () => {
-  /** Raft, whose replica on one of the servers shows something else from some moment on. */
+  /** A Raft cluster in which n1 reports a corrupted view after `spoil` is called. */
   const broken = (change: (view: View) => View): { readonly cluster: TestCluster; spoil(): void } => {
     let isSpoilt = false;
     const view: typeof raft.view = (c, self, state) => {
@@ -35,7 +35,7 @@ describe('a server whose state is broken', () => {
     ['fewer entries are committed than before', (view) => ({ ...view, commit: 1 })],
     ['an entry is committed that the replica does not have', (view) => ({ ...view, commit: view.last + 1 })],
     ['the log lacks entries that were not applied', (view) => ({ ...view, first: view.last + 1 })],
-  ])('ends before it does anything else: %s', (message, change) => {
+  ])('a server stops immediately on the failed assertion "%s"', (message, change) => {
     const { cluster, spoil } = broken(change);
     cluster.run(3000);
     for (let n = 0; n < 5; n++) {
@@ -49,17 +49,17 @@ describe('a server whose state is broken', () => {
     expect(cluster.failed.map((error) => error.message)).toEqual([expect.stringContaining(`assertion failed: ${message}`)]);
     const { sent, turns } = server?.status() ?? {};
     cluster.run(5000);
-    // It says nothing any more, and the others go on without it.
+    // The server sends nothing more, and the others continue without it.
     expect(server?.status()).toMatchObject({ sent, turns });
     expect([cluster.failed.length, asked.result]).toEqual([1, { type: 'done', response: 6 }]);
   });
 });
 
-describe('a server of Raft whose state breaks what the specification says of every server', () => {
+describe('a Raft server’s runtime checks of the invariants', () => {
   const c = raft.config(['n1', 'n2', 'n3'], (machine) => machine, ['n1', 'n2', 'n3']);
   const start = raft.init(c, 'n1');
 
-  it('acts in a state that the specification allows', () => {
+  it('a Raft server takes a step in a valid state', () => {
     expect(raft.step(c, 'n1', start, { type: 'ElectionTimeout' }).taken).toHaveLength(1);
   });
 
@@ -69,7 +69,7 @@ describe('a server of Raft whose state breaks what the specification says of eve
     ['TermsGrow', { log: [{ term: 1, type: 'noop' as const }] }],
     ['OnlyLeadersLead', { state: 'Leader' as const, leaderId: 'n2' }],
     ['StateHasItsOwn', { transferee: 'n2' }],
-  ])('does not act where it breaks %s', (broken, changes) => {
+  ])('a Raft server throws in a state that violates an invariant (%s)', (broken, changes) => {
     expect(() => raft.step(c, 'n1', { ...start, ...changes }, { type: 'HeartbeatTimeout' })).toThrow(broken);
   });
 });

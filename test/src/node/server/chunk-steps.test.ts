@@ -17,9 +17,9 @@ function slowMachine() {
 }
 
 it.each([
-  ['with its base', undefined, [30, 30, 30, 30, 30, 0]],
+  ['from its base', undefined, [30, 30, 30, 30, 30, 0]],
   ['to catch up', 0, [...Array(10).fill(15), 0]],
-])('loading a snapshot %s yields between the slow commands of one log value', (_, known, expected) => {
+])('loading a snapshot %s yields to the event loop between slow commands of one entry', (_, known, expected) => {
   const { machine, parts } = slowMachine();
   const manifest = { index: 9, base: { count: 0, chunks: [] }, commands: [], tail: [{ value: 'ten commands', from: 0 }] };
   const events: string[] = [];
@@ -45,7 +45,7 @@ it.each([
   expect(events).toEqual(['finished at 9', 'done']);
 });
 
-it('writing a snapshot rests three times as long as it has worked, unless it is in a hurry', () => {
+it('a snapshot writer pauses three times as long as it worked, unless it is told to hurry', () => {
   const { machine, parts } = slowMachine();
   function* lines() {
     for (;;) {
@@ -59,7 +59,7 @@ it('writing a snapshot rests three times as long as it has worked, unless it is 
   expect(machine.waiting.map(({ delay }) => delay)).toEqual([36, 0]);
 });
 
-it.each([[['']], [['a', '', 'b', '']], [['é€', '😀']]])('a chunk gives back the lines %j', (lines) => {
+it.each([[['']], [['a', '', 'b', '']], [['é€', '😀']]])('the lines %j are read back unchanged from a chunk', (lines) => {
   const files = new Map();
   const store: ChunkStore = {
     names: () => [],
@@ -84,7 +84,7 @@ function chunksWith(file: Uint8Array) {
   return new Chunks(store as ChunkStore, 0, (run) => run());
 }
 
-it.each([HASH + CRC, HASH])('the chunk %s is read and accepted only with its own bytes', (name) => {
+it.each([HASH + CRC, HASH])('the chunk %s is rejected if its bytes do not match its name', (name) => {
   const other = Buffer.from('123456780');
   const found: Uint8Array[] = [];
   chunksWith(DIGITS).bytes(name, (bytes) => found.push(bytes));

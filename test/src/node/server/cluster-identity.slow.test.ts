@@ -28,7 +28,7 @@ it.each([
   { protocol: 'pull-raft', host: 'replicate', hasId: true },
   { protocol: 'multi-paxos', host: 'startServer', hasId: false },
 ] as const)(
-  '$host with $protocol refuses a foreign folder (with an id: $hasId), and then accepts a new one',
+  '$host with $protocol refuses another cluster’s folder (id stored: $hasId), but accepts an empty one',
   async ({ protocol, host, hasId }) => {
     scratch = mkdtempSync(join(tmpdir(), 'lockstep-identity-'));
     const [names, ports] = [[...'xyz'], await new Ports().any(3)];

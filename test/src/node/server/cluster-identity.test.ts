@@ -8,25 +8,25 @@ function roster(text: string): Roster {
 }
 
 it.each([
-  ['a new folder joins', 'a1 b1 / X', 'c1', true],
-  ['strangers with the same id connect', 'd1 / X', 'e1 / X', true],
-  ['two ids that arose in one cluster do not split it', 'a1 b1 / X', 'c1 b1 / Y', true],
-  ['acquaintances from before the upgrade stay together', 'a1 b1 c1', 'b1 a1 c2', true],
-  ['a dispute about a later member does not split a cluster', 'a1 b1 d1', 'c1 b1 d2', true],
-  ['another cluster is refused', 'a1 b1 / X', 'c2 b2 / Y', false],
-  ['another cluster is refused before either has an id', 'a1 b1', 'c2 b2', false],
-  ['a stranger is refused although it has heard of this server', 'a1 b1 / X', 'c2 b2 a1', false],
-  ['another id is refused if no name is shared', 'a1 b1 / X', 'd2 e2 / Y', false],
+  ['a server with a new folder may join', 'a1 b1 / X', 'c1', true],
+  ['servers that have never met connect if their cluster ids match', 'd1 / X', 'e1 / X', true],
+  ['servers with different cluster ids connect if they know the same folder of a member', 'a1 b1 / X', 'c1 b1 / Y', true],
+  ['servers that knew each other before cluster ids existed still connect', 'a1 b1 c1', 'b1 a1 c2', true],
+  ['servers connect even if they disagree on the folder of a member that joined later', 'a1 b1 d1', 'c1 b1 d2', true],
+  ['a server of another cluster is refused', 'a1 b1 / X', 'c2 b2 / Y', false],
+  ['a server of another cluster is refused even before either cluster has an id', 'a1 b1', 'c2 b2', false],
+  ['a server of another cluster is refused even if it knows this server’s folder', 'a1 b1 / X', 'c2 b2 a1', false],
+  ['a server with a different cluster id and no member in common is refused', 'a1 b1 / X', 'd2 e2 / Y', false],
 ])('%s', (_, one, other, expected) => {
   const [a, b, first] = [roster(one), roster(other), [...'abc']];
   expect([isSameCluster(a, b, first), isSameCluster(b, a, first)]).toEqual([expected, expected]);
 });
 
-it('a server believes that it has lost its folder only if it knows no third server', () => {
+it('a server accepts a peer’s claim that it lost its folder only if it knows no third server', () => {
   expect(['b1', 'b1 c2', 'b1 a1', 'b2'].map((own) => hasLostFolder(roster(own), roster('c2 b2 a1')))).toEqual([true, true, false, false]);
 });
 
-it('the id from a later term is greater', () => {
+it('a cluster id created in a later term sorts after earlier ids', () => {
   const ids = [9, 16, 2 ** 30, Number.MAX_SAFE_INTEGER].map(newClusterId);
   expect(ids.toSorted()).toEqual(ids);
 });

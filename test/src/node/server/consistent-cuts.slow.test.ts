@@ -8,7 +8,7 @@ import { type Counters, type TestCluster, threeServers } from '../cluster.ts';
 const KEYS = ['a', 'm', 'z'] as const;
 const SETTINGS = { boundaries: ['h', 't'] } as const;
 
-/** Adds to the counter of one group after the other, as soon as the last is acknowledged; says how often that was so. */
+/** Increments the groups' counters in rotation, one at a time. Returns a function that counts the acknowledged writes. */
 function writeForEver(cluster: TestCluster, server: string, at = 0): () => number {
   let count = 0;
   const next = (n: number): void =>
@@ -39,13 +39,13 @@ function countersIn({ result }: Taken): readonly number[] {
   return result.response.map((value, n) => value[KEYS[n] ?? ''] ?? 0);
 }
 
-describe.each(PROTOCOLS)('a cut through the groups of %s', (protocol) => {
+describe.each(PROTOCOLS)('a consistent cut across the groups of %s', (protocol) => {
   const start = (settings: Partial<Settings>): TestCluster => withProtocol(protocol, (runnable) => threeServers(runnable, settings));
 
-  it('is one moment of all of them, with all that was acknowledged before', () => {
+  it('a cut shows all groups at one instant, and includes every write acknowledged before it', () => {
     const cluster = start(SETTINGS);
     cluster.run(3000);
-    // Its questions reach the leader of the last group late, when all others have gone on.
+    // The requests of `asks` reach the last group's leader late, when the other groups have moved on.
     const [asks = '', writes = ''] = ['n1', 'n2', 'n3'].filter((name) => name !== cluster.leader(2));
     for (const group of [0, 1])
       cluster.servers.get(cluster.leader(group) ?? '')?.change(group, { type: 'TransferLeadership', j: writes }, () => {});
@@ -62,12 +62,12 @@ describe.each(PROTOCOLS)('a cut through the groups of %s', (protocol) => {
       // Each counter follows the one before it, and they never differ by more than 1.
       const differences = [a - m, m - z, a - z];
       expect(differences.filter((more) => more !== 0 && more !== 1)).toEqual([]);
-      // Nobody has to wait for long.
+      // The cut does not block writes for long.
       expect(written() - before).toBeGreaterThan(10);
     }
   });
 
-  it('waits until a server that lags has all of it', () => {
+  it('a cut on a lagging server waits until that server has every acknowledged write', () => {
     const cluster = start({});
     cluster.run(3000);
     const written = writeForEver(cluster, 'n1');
@@ -83,7 +83,7 @@ describe.each(PROTOCOLS)('a cut through the groups of %s', (protocol) => {
     );
   });
 
-  it('needs nobody to wait where one group is looked at', () => {
+  it('reading the state of a single group is up to date and does not block writes', () => {
     const cluster = start(SETTINGS);
     cluster.run(3000);
     const written = writeForEver(cluster, 'n1');
@@ -103,7 +103,7 @@ describe.each(PROTOCOLS)('a cut through the groups of %s', (protocol) => {
     }
   });
 
-  it('is refused where nobody leads', () => {
+  it('a cut times out on a server that cannot reach a leader', () => {
     const cluster = start(SETTINGS);
     cluster.run(3000);
     cluster.cut.add('n1');
@@ -117,7 +117,7 @@ describe.each(PROTOCOLS)('a cut through the groups of %s', (protocol) => {
   });
 });
 
-it('a server that was brought up to date with a snapshot takes its cut after that', () => {
+it('a cut on a server that needs a snapshot includes every acknowledged write', () => {
   const cluster = threeServers(raft, { ...SETTINGS, snapshotSize: 600 });
   cluster.run(3000);
   const written = writeForEver(cluster, cluster.leader(0) ?? '');

@@ -1,4 +1,4 @@
-/** Messages with something wrong inside, of each protocol, to servers that run. */
+/** Sends corrupted messages to running servers of each protocol. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Tagged } from '../../../../src/core/index.ts';
@@ -8,7 +8,7 @@ import { type TestCluster, threeServers } from '../cluster.ts';
 
 const NAMES: readonly string[] = ['n1', 'n2', 'n3'];
 
-/** A cluster that has a leader and some entries, with all messages that its servers were sent. */
+/** A cluster with a leader and some entries, and all messages that its servers received. */
 interface Running {
   readonly cluster: TestCluster;
   readonly heard: readonly unknown[];
@@ -27,7 +27,7 @@ function listening<C, S, M, I extends Tagged, D>(runnable: Runnable<C, S, M, I, 
     for (const name of NAMES) cluster.servers.get(name)?.submit({ key: 'a', n: 1 }, () => {});
     cluster.run(20);
   }
-  // Until all of them know what is committed.
+  // Lets all servers learn the commit index.
   cluster.run(200);
   return { cluster, heard: [...heard], decode: runnable.decode };
 }
@@ -36,14 +36,14 @@ function start(protocol: ProtocolName): Running {
   return withProtocol(protocol, (runnable) => listening(runnable));
 }
 
-/** What is put in the place of something: of another kind, or a number or a name that could stand there. */
+/** Replacement values, some of the wrong type and some plausible. */
 const wrong = fc.oneof(
   fc.jsonValue({ maxDepth: 2 }),
   fc.nat(20),
   fc.constantFrom<unknown>(-1, 0.5, 2 ** 31, 2 ** 53, 1e300, '', 'n1', 'n2', '__proto__', 'constructor', [], {}, null),
 );
 
-/** The message with something else in one place; the place is found by going down, at each step by one of the numbers. */
+/** Replaces one nested value. Each number in `path` selects a key at the next level. */
 function spoilt(x: unknown, path: readonly number[], value: unknown): unknown {
   const [first = 0, ...rest] = path;
   if (typeof x !== 'object' || x === null || Object.keys(x).length === 0 || path.length === 0) return value;
@@ -61,7 +61,7 @@ function views({ cluster }: Running): readonly (View | undefined)[] {
 }
 
 describe.each(PROTOCOLS)('servers of %s', (protocol) => {
-  it('take no notice of what is no message, and go on', () => {
+  it('servers ignore messages that fail to decode, and keep serving', () => {
     const running = start(protocol);
     const { cluster, heard, decode } = running;
     fc.assert(
@@ -85,7 +85,7 @@ describe.each(PROTOCOLS)('servers of %s', (protocol) => {
     expect(total).toEqual({ type: 'done', response: 30 });
   });
 
-  it('are not brought down by a message that no server would send', () => {
+  it('corrupted messages do not crash a server or prevent its restart', () => {
     fc.assert(
       fc.property(changes, (all) => {
         const running = start(protocol);
@@ -97,7 +97,7 @@ describe.each(PROTOCOLS)('servers of %s', (protocol) => {
         cluster.run(500);
         expect(cluster.failed).toEqual([]);
         for (const view of views(running)) expect((view?.first ?? 0) <= (view?.last ?? 0) + 1).toBe(true);
-        // What they have written down is something that they can begin with.
+        // The servers must be able to start from the data that they stored.
         for (const name of NAMES) cluster.crash(name);
         for (const name of NAMES) cluster.boot(name);
       }),

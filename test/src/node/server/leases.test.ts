@@ -1,4 +1,4 @@
-/** Servers that read by leases, on a clock of the test (thesis 6.4.1). */
+/** Tests lease reads on a simulated clock (thesis 6.4.1). */
 import { describe, expect, it } from 'vitest';
 import { leaseTimesFor } from '../../../../src/node/server/create-server.ts';
 import type { Result, Settings } from '../../../../src/node/server/server.ts';
@@ -25,10 +25,10 @@ function started(settings: Partial<Settings> = {}): { readonly cluster: TestClus
 }
 
 describe('a leader with a lease', () => {
-  it('answers reads at once, and one without asks the others first', () => {
+  it('a leader answers a read immediately with a lease, and contacts its followers without one', () => {
     for (const leaseReads of [true, false]) {
       const { cluster, leader } = started({ leaseReads });
-      // Nothing that it says now would be answered within the time of the test.
+      // The delay makes a round trip longer than the first wait below.
       for (const other of ['n1', 'n2', 'n3']) cluster.delays.set(`${leader} ${other}`, 40);
       const asked = ask(cluster, leader, READ);
       cluster.run(5);
@@ -38,7 +38,7 @@ describe('a leader with a lease', () => {
     }
   });
 
-  it('answers nothing once it is over', () => {
+  it('a partitioned leader answers no read after its lease expires', () => {
     const { cluster, leader } = started();
     cluster.cut.add(leader);
     cluster.run(ELECTION);
@@ -47,7 +47,7 @@ describe('a leader with a lease', () => {
     expect(asked.result).toBeUndefined();
   });
 
-  it('hands over at once, in spite of promises, and answers nothing by its lease after that', () => {
+  it('a leadership transfer does not wait for the lease to expire', () => {
     const { cluster, leader } = started();
     const next = ['n1', 'n2', 'n3'].find((name) => name !== leader) ?? '';
     let refusal: string | undefined = 'none';
@@ -58,7 +58,7 @@ describe('a leader with a lease', () => {
     expect({ refusal, leader: cluster.leader() }).toEqual({ refusal: undefined, leader: next });
   });
 
-  it('is followed by another one soon after it has crashed', () => {
+  it('a crashed leader with a lease is replaced within about two election timeouts', () => {
     const { cluster, leader } = started();
     cluster.crash(leader);
     cluster.run(2 * ELECTION + 100);
@@ -67,8 +67,8 @@ describe('a leader with a lease', () => {
   });
 });
 
-describe('clocks that run as badly as they may', () => {
-  /** A leader that is cut off answers from what it had while the others have gone on, if it still takes itself for the leader. */
+describe('clock drift', () => {
+  /** Cuts off the leader, commits a write on the other servers, and returns the old leader's answer to a read. */
   const staleRead = (protocol: typeof raft): Result<number> | undefined => {
     const cluster = threeServers(protocol, { leaseReads: true, election: ELECTION });
     cluster.run(3000);
@@ -84,14 +84,14 @@ describe('clocks that run as badly as they may', () => {
     return asked.result;
   };
 
-  it('lead to no stale read, and to one beyond the bound', () => {
+  it('a deposed leader serves no stale read with a correct clock, but does if its clock stops', () => {
     expect(staleRead(raft)).toBeUndefined();
     expect(staleRead(leadersClockStands.protocol?.(raft) ?? raft)).toEqual({ type: 'done', response: 0 });
   });
 });
 
 describe('a server that restarts', () => {
-  it('elects nobody for an election timeout', () => {
+  it('with leases, restarted servers elect no leader for one election timeout', () => {
     const { cluster, leader } = started();
     const others = ['n1', 'n2', 'n3'].filter((name) => name !== leader);
     // The leader still has its lease, and both others have forgotten it.
@@ -108,8 +108,8 @@ describe('a server that restarts', () => {
   });
 });
 
-describe('servers of which only some have leases', () => {
-  /** Is the leader's own read answered although nobody hears it? Whose leases are on: as many servers as `count`, the leader among them. */
+describe('a cluster in which only some servers enable leases', () => {
+  /** Whether a partitioned leader answers a read when `count` servers, including the leader, enable leases. */
   const readsAlone = (count: number): boolean => {
     const names = ['n1', 'n2', 'n3'];
     for (const first of names) {
@@ -125,23 +125,26 @@ describe('servers of which only some have leases', () => {
     throw new Error('nobody leads that should');
   };
 
-  it('give the leader none until a majority promises', () => {
+  it('a leader gets no lease if its followers have not enabled leases', () => {
     expect([1, 3].map(readsAlone)).toEqual([false, true]);
   });
 });
 
-describe('the time of a lease', () => {
+describe('the duration of a lease', () => {
   const settings = { election: 1000, leaseReads: true } as Settings;
 
-  it.each([0, 1, 20, 50, 99])('is over by a slow clock before a fast one shows an election timeout: %s percent', (clockDrift) => {
-    const { electionTimeout = 0, leaseTime = 0 } = leaseTimesFor({ ...settings, clockDrift }) ?? {};
-    // Each shows whole milliseconds: the slow one may be behind by one, and the fast one ahead by one.
-    const latest = (leaseTime + 1) / (1 - clockDrift / 100);
-    const earliest = (electionTimeout - 1) / (1 + clockDrift / 100);
-    expect(latest).toBeLessThanOrEqual(earliest + 1e-9);
-  });
+  it.each([0, 1, 20, 50, 99])(
+    'with %s percent drift, a lease expires on a slow clock before an election starts on a fast clock',
+    (clockDrift) => {
+      const { electionTimeout = 0, leaseTime = 0 } = leaseTimesFor({ ...settings, clockDrift }) ?? {};
+      // Clocks show whole milliseconds, so each may be off by one more.
+      const latest = (leaseTime + 1) / (1 - clockDrift / 100);
+      const earliest = (electionTimeout - 1) / (1 + clockDrift / 100);
+      expect(latest).toBeLessThanOrEqual(earliest + 1e-9);
+    },
+  );
 
-  it('is nothing where no leases are wanted', () => {
+  it('no lease duration is computed when lease reads are off', () => {
     expect(leaseTimesFor({ ...settings, leaseReads: false })).toBeUndefined();
   });
 });

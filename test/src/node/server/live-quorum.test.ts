@@ -23,7 +23,7 @@ function started(protocol: ProtocolName, size: number, more: { acceptQuorum?: nu
 }
 
 describe.each(PROTOCOLS)('%s', (protocol) => {
-  it('a member cannot remove a voter that is needed because another has just crashed, unless it forces that', async () => {
+  it('removing a voter that the quorum needs after another’s crash is refused, unless it is forced', async () => {
     const cluster = createTestCluster({ protocol, initial: 0, apply: (sum: number, n: number) => ({ state: sum + n }) });
     const leader = await cluster.leader();
     await leader.submit(1);
@@ -37,7 +37,7 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
     expect(leader.status.voters).not.toContain(up);
   });
 
-  it('a learner that has caught up and then crashed gets no vote while a voter is down', () => {
+  it('a crashed learner is not promoted while a voter is also down', () => {
     const { cluster, leader, followers, change } = started(protocol, 3);
     const [down = ''] = followers;
     expect(change({ type: 'AddLearner', j: 'spare' })).toBe('accepted');

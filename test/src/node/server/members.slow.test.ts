@@ -1,4 +1,4 @@
-/** Clusters whose members change, with each protocol that has that. */
+/** Tests membership changes with each protocol. */
 import { describe, expect, it } from 'vitest';
 import type { Change } from '../../../../src/node/server/server.ts';
 import type { NewVoters } from '../../../../src/replica/contract/runnable.ts';
@@ -6,8 +6,8 @@ import { PROTOCOLS, withProtocol } from '../../../../src/replica/protocols/index
 import { raft } from '../../../../src/replica/protocols/raft.ts';
 import { ask, NAMES, type TestCluster, threeServers, total } from '../cluster.ts';
 
-describe.each(PROTOCOLS)('three servers of %s, which has changes of membership', (protocol) => {
-  it('take in a server, let one go, and hand over', () => {
+describe.each(PROTOCOLS)('membership changes with %s', (protocol) => {
+  it('a cluster adds a server, removes its leader, transfers leadership and refuses invalid changes', () => {
     const cluster = withProtocol(protocol, (runnable) => threeServers(runnable, { servers: ['n1', 'n2', 'n3', 'n4'] }));
     cluster.run(3000);
     const change = (type: Change['type'], j: string): string | undefined => {
@@ -38,7 +38,7 @@ describe.each(PROTOCOLS)('three servers of %s, which has changes of membership',
     expect(change('TransferLeadership', next)).toBeUndefined();
     expect(cluster.leader()).toBe(next);
     expect(change('AddLearner', 'n9')).toBe('n9 is not a server that this one knows');
-    // Who was removed hears of nothing any more.
+    // Reads from a remaining member, because the removed server receives no messages.
     expect(total(cluster, next)).toBe(1);
     expect(cluster.servers.get('n4')?.status().groups[0]?.voters).toEqual(['n1', 'n2', 'n3', 'n4'].filter((s) => s !== leader));
   });
@@ -64,7 +64,7 @@ describe.each(PROTOCOLS)('servers of %s that change several voters at once', (pr
     return { cluster, change };
   };
 
-  it('answer whatever is read while the voters change', () => {
+  it('all reads are answered while the voters change', () => {
     const { cluster } = start();
     const leader = cluster.leader() ?? '';
     cluster.servers.get(leader)?.change(0, { type: 'ChangeVoters', voters: [leader] }, () => {});
@@ -76,7 +76,7 @@ describe.each(PROTOCOLS)('servers of %s that change several voters at once', (pr
     expect(reads.filter(({ result }) => result?.type !== 'done')).toEqual([]);
   });
 
-  it('replace two of three, the leader among them, in one change', () => {
+  it('one change replaces two of three voters, including the leader', () => {
     const { cluster, change } = start();
     const [stays = ''] = NAMES.filter((name) => name !== cluster.leader());
     const voters = [stays, ...NEW];
@@ -90,7 +90,7 @@ describe.each(PROTOCOLS)('servers of %s that change several voters at once', (pr
     expect(total(cluster, 'n5')).toBe(2);
   });
 
-  it('wait until a majority of the old voters and one of the new ones are there', () => {
+  it('a change of voters waits until majorities of both the old and the new voters are up', () => {
     const { cluster, change } = start();
     const first = cluster.leader() ?? '';
     const [stays = '', away = ''] = NAMES.filter((name) => name !== first);
@@ -108,7 +108,7 @@ describe.each(PROTOCOLS)('servers of %s that change several voters at once', (pr
     expect(group()).not.toHaveProperty('outgoing');
   });
 
-  it('say why not', () => {
+  it('an invalid change of voters is refused with the reason', () => {
     const { cluster, change } = start();
     const refused = (...voters: readonly string[]): string | undefined => change({ type: 'ChangeVoters', voters });
     expect(refused()).toBe('the leader cannot do that now: there must be at least one voter');
@@ -116,7 +116,7 @@ describe.each(PROTOCOLS)('servers of %s that change several voters at once', (pr
     expect(refused('n1', 'n9')).toBe('n9 is not a server that this one knows');
     expect(change({ type: 'RemoveServer', j: 'n5' })).toBeUndefined();
     expect(refused('n1', 'n5')).toBe('the leader cannot do that now: add n5 as a learner first');
-    // Another leader has heard nothing of n4, which lacks its first entry.
+    // The next leader has never heard from n4, which lacks that leader's first entry.
     const old = cluster.leader() ?? '';
     for (const name of ['n4', old]) cluster.crash(name);
     cluster.run(3000);
@@ -143,35 +143,32 @@ describe('a server that is removed', () => {
   };
   const follower = (cluster: TestCluster): string => NAMES.find((name) => name !== cluster.leader()) ?? '';
 
-  it.each(PROTOCOLS)(
-    'hears of it when it stands for election, also after a start, and is a member again when it is taken in (%s)',
-    (protocol) => {
-      const cluster = withProtocol(protocol, (runnable) => threeServers(runnable));
-      cluster.run(3000);
-      const out = follower(cluster);
-      ask(cluster, out, { key: 'a', n: 1 });
-      cluster.run(100);
-      const others = NAMES.filter((name) => name !== out);
-      const change = (type: Change['type']): void => {
-        cluster.servers.get(cluster.leader() ?? '')?.change(0, { type, j: out }, () => {});
-        cluster.run(1500);
-      };
-      change('RemoveServer');
-      const asked = ask(cluster, out, { key: 'a', n: 1 });
-      cluster.run(10);
-      expect([seen(cluster, out), asked.result]).toEqual([['learner', others], MESSAGE]);
-      cluster.crash(out);
-      cluster.boot(out);
+  it.each(PROTOCOLS)('a removed server learns of its removal, even after a restart, and can be added again (%s)', (protocol) => {
+    const cluster = withProtocol(protocol, (runnable) => threeServers(runnable));
+    cluster.run(3000);
+    const out = follower(cluster);
+    ask(cluster, out, { key: 'a', n: 1 });
+    cluster.run(100);
+    const others = NAMES.filter((name) => name !== out);
+    const change = (type: Change['type']): void => {
+      cluster.servers.get(cluster.leader() ?? '')?.change(0, { type, j: out }, () => {});
       cluster.run(1500);
-      expect(seen(cluster, out)).toEqual(['learner', others]);
-      change('AddLearner');
-      change('AddServer');
-      expect(seen(cluster, out)).toEqual(['follower', NAMES]);
-      expect(total(cluster, out)).toBe(1);
-    },
-  );
+    };
+    change('RemoveServer');
+    const asked = ask(cluster, out, { key: 'a', n: 1 });
+    cluster.run(10);
+    expect([seen(cluster, out), asked.result]).toEqual([['learner', others], MESSAGE]);
+    cluster.crash(out);
+    cluster.boot(out);
+    cluster.run(1500);
+    expect(seen(cluster, out)).toEqual(['learner', others]);
+    change('AddLearner');
+    change('AddServer');
+    expect(seen(cluster, out)).toEqual(['follower', NAMES]);
+    expect(total(cluster, out)).toBe(1);
+  });
 
-  it.each(PROTOCOLS)('does not keep others from joining (%s)', (protocol) => {
+  it.each(PROTOCOLS)('a removed server that keeps running does not prevent a new server from joining (%s)', (protocol) => {
     const cluster = withProtocol(protocol, (runnable) => threeServers(runnable, { servers: [...NAMES, 'n4'] }));
     cluster.run(3000);
     const change = (type: Change['type'], j: string): string | undefined => {
@@ -185,13 +182,13 @@ describe('a server that is removed', () => {
     const out = follower(cluster);
     ask(cluster, 'n1', { key: 'a', n: 1 });
     expect(change('RemoveServer', out)).toBeUndefined();
-    // It has no vote any more, but wants to lead, and newcomers cannot tell that it may not.
+    // The removed server may still run for election, and a new server cannot know that it was removed.
     cluster.run(10_000);
     expect([change('AddLearner', 'n4'), change('AddServer', 'n4')]).toEqual([undefined, undefined]);
     expect(total(cluster, 'n4')).toBe(1);
   });
 
-  it('is nobody who is only behind', () => {
+  it('a lagging server does not conclude that it was removed', () => {
     const cluster = threeServers(raft);
     cluster.run(3000);
     const behind = follower(cluster);
@@ -212,7 +209,7 @@ describe('a server that is removed', () => {
     expect([roles, asked.result]).toEqual([new Set(['candidate', 'follower']), { type: 'done', response: 21 }]);
   });
 
-  it('is nobody whose removal is not committed', () => {
+  it('a server does not consider itself removed while its removal is uncommitted', () => {
     const cluster = threeServers(raft);
     cluster.run(3000);
     const leader = cluster.leader() ?? '';

@@ -3,7 +3,7 @@ import type { Embedded } from '../../../../src/node/server/create-server.ts';
 import { PROTOCOLS, withProtocol } from '../../../../src/replica/protocols/index.ts';
 import { type Add, type Counters, threeServers } from '../cluster.ts';
 
-it.each(PROTOCOLS)('with %s, a learner that is farther away than the voters gets its vote while clients write', (protocol) => {
+it.each(PROTOCOLS)('with %s, a learner on a slow link is promoted while clients keep writing', (protocol) => {
   const servers = ['n1', 'n2', 'n3', 'n4'];
   const cluster = withProtocol(protocol, (runnable) => threeServers(runnable, { servers, acceptsUnlisted: true, snapshotSize: 1e6 }));
   for (const name of servers) cluster.delays.set(`${name} n4`, 15).set(`n4 ${name}`, 15);
@@ -27,7 +27,7 @@ it.each(PROTOCOLS)('with %s, a learner that is farther away than the voters gets
   expect(written).toBeGreaterThan(200);
 });
 
-it('a removal that leaves one voter survives a crash once it is reported, even to a second caller', () => {
+it('a removal that leaves one voter is durable as soon as either of two callers is told it succeeded', () => {
   const members = ['n1', 'n2'];
   const cluster = withProtocol('raft', (runnable) => threeServers(runnable, { members, servers: members, acceptsUnlisted: true }));
   cluster.run(2000);

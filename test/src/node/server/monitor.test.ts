@@ -55,7 +55,7 @@ class Monitored extends Operated {
 }
 
 describe.each(PROTOCOLS)('the log of servers with %s', (protocol) => {
-  it('has one line for a handover, with the same cause on every server', async () => {
+  it('every server logs a leadership handover once, with the same cause', async () => {
     const m = new Monitored(protocol);
     const [old, [next = '', third = '']] = [m.leader, m.followers];
     for (const name of NAMES) expect(await m.log(name, /leader/)).toMatchObject([{ leader: old, cause: 'timeout' }]);
@@ -66,7 +66,7 @@ describe.each(PROTOCOLS)('the log of servers with %s', (protocol) => {
     expect(await m.log(old, /leader/, 0)).toMatchObject([{ leader: next, cause: 'handover' }]);
   });
 
-  it('tells a timeout from a lost quorum', async () => {
+  it('after a partition, the old leader logs a lost quorum and a follower logs an election timeout', async () => {
     const m = new Monitored(protocol);
     const [old, [other = '']] = [m.leader, m.followers];
     for (const name of NAMES) await m.log(name, /./, 200);
@@ -79,7 +79,7 @@ describe.each(PROTOCOLS)('the log of servers with %s', (protocol) => {
     ]);
   });
 
-  it('names a removed member', async () => {
+  it('the event log names a member that was removed', async () => {
     const m = new Monitored(protocol);
     const [j = '', other] = m.followers;
     m.server(m.leader).change(0, { type: 'RemoveServer', j }, () => {});
@@ -87,7 +87,7 @@ describe.each(PROTOCOLS)('the log of servers with %s', (protocol) => {
   });
 });
 
-it('a member that stays behind is logged, and so is its return', async () => {
+it('the leader logs when a member falls behind and when it catches up', async () => {
   const m = new Monitored('raft');
   const [leader, [member = '']] = [m.leader, m.followers];
   m.cluster.cut.add(member);
@@ -98,7 +98,7 @@ it('a member that stays behind is logged, and so is its return', async () => {
   expect(await m.log(leader, /caught-up/, 1000)).toMatchObject([{ member, entries: 0 }]);
 });
 
-it('limits, the disk and snapshots get one line for each change', async () => {
+it('each change in limits, disk health or snapshot status is logged once', async () => {
   const m = new Monitored('raft');
   const names = async (milliseconds?: number): Promise<string> =>
     (await m.log(m.leader, /^(limit|disk|snapshot|rollback)/, milliseconds))
@@ -162,7 +162,7 @@ it.each(['is over at once', 'waits'])('a recovery from an old folder that %s is 
   expect((await events()).at(-1)).toBe(how === 'waits' ? 'rollback-recovered' : undefined);
 });
 
-it('the lag of a member that keeps its distance stays the same', () => {
+it('a member that stays 100 entries behind has a constant reported lag', () => {
   const meter = new LagMeter();
   const lags = Array.from({ length: 1000 }, (_, n) => meter.measure(n, new Map([['n2', Math.max(0, n - 100)]]), 200 * n)[0]);
   for (const lag of lags.slice(100)) expect(lag).toMatchObject({ entries: 100, seconds: 19.8 });

@@ -5,7 +5,7 @@ import { ask, NAMES } from '../cluster.ts';
 import { KEYS, Operated } from './operated.ts';
 
 describe.each(PROTOCOLS)('a planned stop with %s', (protocol) => {
-  it('of each server in turn refuses or finishes every command, and no client waits for a retry or an election', async () => {
+  it('a rolling restart finishes or refuses every command, and no client waits for a retry or an election', async () => {
     const operated = new Operated(protocol);
     const { cluster, answers } = operated;
     for (const from of NAMES) for (const to of NAMES) cluster.delays.set(`${from} ${to}`, from < to ? 4 : 9);
@@ -32,7 +32,7 @@ describe.each(PROTOCOLS)('a planned stop with %s', (protocol) => {
     expect(operated.events.map(({ event }) => event)).toEqual(['stopping', 'stopping', 'stopping']);
   });
 
-  it('hands over although the leader always has further commands to append', async () => {
+  it('a stopping leader hands over even under continuous writes', async () => {
     const operated = new Operated(protocol, { boundaries: [] });
     const { cluster, leader, followers } = operated;
     const busy = operated.server(followers[0] ?? '');
@@ -46,7 +46,7 @@ describe.each(PROTOCOLS)('a planned stop with %s', (protocol) => {
     expect(followers).toContain(cluster.leader());
   });
 
-  it.each([0, 1])('passes over follower %i if it is far behind, or stopping', async (n) => {
+  it.each([0, 1])('a stopping leader does not hand over to follower %i if it lags or is also stopping', async (n) => {
     for (const trouble of ['behind', 'stopping']) {
       const operated = new Operated(protocol, { boundaries: [] });
       const { cluster, leader, followers } = operated;
@@ -65,7 +65,7 @@ describe.each(PROTOCOLS)('a planned stop with %s', (protocol) => {
     }
   });
 
-  it('ends without a quorum, and calls only the commands that were sent uncertain', async () => {
+  it('a planned stop finishes without a quorum, and reports an unknown outcome only for sent commands', async () => {
     const operated = new Operated(protocol);
     const { cluster, leader, followers } = operated;
     ask(cluster, leader, { key: 'a', n: 1 });

@@ -3,7 +3,7 @@ import { quietLog } from '../../../../src/node/server/start.ts';
 
 afterEach(() => void vi.useRealTimers());
 
-it('a log says the same thing once in a while, and not everything that anybody makes it say', () => {
+it('the log suppresses repeated messages for a while, and caps the number of distinct messages', () => {
   vi.useFakeTimers({ toFake: ['performance'] });
   const said: string[] = [];
   const log = quietLog((message) => said.push(message), 50);

@@ -1,10 +1,10 @@
-/** Servers of MultiPaxos, whose phases have quorums of different sizes. */
+/** Tests MultiPaxos with different quorum sizes for its two phases. */
 import { expect, it } from 'vitest';
 import type { Result } from '../../../../src/node/server/server.ts';
 import { multiPaxos } from '../../../../src/replica/protocols/multi-paxos.ts';
 import { type TestCluster, threeServers } from '../cluster.ts';
 
-/** Adds to the counter, and says what came of it within a second. */
+/** Adds to the counter, and returns the result if it arrives within a second. */
 function add(cluster: TestCluster, server: string | undefined, n: number): Result<number> | undefined {
   let said: Result<number> | undefined;
   cluster.servers.get(server ?? '')?.submit({ key: 'a', n }, (result) => {
@@ -14,7 +14,7 @@ function add(cluster: TestCluster, server: string | undefined, n: number): Resul
   return said;
 }
 
-it('where one of three has to accept, a leader goes on alone, and the next one needs all', () => {
+it('with an accept quorum of 1, a leader commits alone, but an election needs all three servers', () => {
   const cluster = threeServers(multiPaxos, { acceptQuorum: 1 });
   cluster.run(3000);
   const leader = cluster.leader() ?? '';

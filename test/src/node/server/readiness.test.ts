@@ -12,7 +12,7 @@ async function verdictAt(operated: Operated, name: string): Promise<Verdict> {
 const reasonsAt = async (operated: Operated, name: string): Promise<readonly string[]> => (await verdictAt(operated, name)).reasons;
 
 describe.each(PROTOCOLS)('the readiness of voters with %s', (protocol) => {
-  it('holds under load, and ends at the moment when a voter begins to stop or dies', async () => {
+  it('the readiness check passes under load, and fails as soon as a voter begins to stop or crashes', async () => {
     const operated = new Operated(protocol, { boundaries: [] });
     const [asked = '', other = ''] = operated.followers;
     operated.load([asked]);
@@ -29,7 +29,7 @@ describe.each(PROTOCOLS)('the readiness of voters with %s', (protocol) => {
     expect(await reasonsAt(operated, asked)).toEqual([]);
   });
 
-  it('fails while a voter answers but gets no entries in one group', async () => {
+  it('the readiness check fails while a voter responds but lacks entries in one group', async () => {
     const operated = new Operated(protocol);
     const slow = ['n1', 'n2', 'n3'].find((name) => name !== operated.cluster.leader(1)) ?? '';
     const server = operated.server(slow);
@@ -56,7 +56,7 @@ it('the leader is not ready while the other voters cannot reach each other', asy
   expect(await reasonsAt(operated, operated.leader)).toContain(`${other} does not hear ${one}`);
 });
 
-it('a voter that takes the inquiry for a read, as earlier releases do, counts as up with an unknown lag', async () => {
+it('a voter of an earlier release, which treats the probe as a read, counts as up with unknown lag', async () => {
   const operated = new Operated('raft', { boundaries: [] });
   const { leader, followers } = operated;
   const [asked = '', old = ''] = followers;
@@ -69,6 +69,6 @@ it('a voter that takes the inquiry for a read, as earlier releases do, counts as
 it.each([
   ['raft', { members: ['n1', 'n2'] }, 'a quorum needs 2 of 2 voters, so none can be spared'],
   ['multi-paxos', { acceptQuorum: 1 }, 'a quorum needs 3 of 3 voters, so none can be spared'],
-] as const)('%s with %j is never ready', async (protocol, settings, reason) => {
+] as const)('%s with %j is never ready, because it cannot spare a voter', async (protocol, settings, reason) => {
   expect(await reasonsAt(new Operated(protocol, settings), 'n1')).toEqual([reason]);
 });

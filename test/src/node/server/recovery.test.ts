@@ -1,4 +1,4 @@
-/** The elections of a server with an old folder, while the servers disagree on the voters. */
+/** Tests the election limits of a server with an old folder, while the servers disagree on the voters. */
 import { expect, it } from 'vitest';
 import { type Answer, recoveryOf } from '../../../../src/node/server/rollback/recovery.ts';
 import { type Limits, NO_LIMITS } from '../../../../src/replica/limits.ts';
@@ -14,13 +14,13 @@ function limitsOf(own: Answer, ...answers: readonly Answer[]): Limits {
   return recoveryOf({ self: own.server, own, answers, commit: 0, floor: 0, witness: 'b', gone: [], acceptQuorum: undefined }).limits;
 }
 
-it('a server neither wins with an outdated list of voters, nor votes for a candidate with one', () => {
+it('a recovering server with outdated voters may not win, and votes only for an up-to-date candidate', () => {
   const outdated = [['a', 'c']];
   const limits = limitsOf(standing('a', 1, 5, outdated, true), standing('b', 1, 9, [['a', 'b']]), standing('c', 1, 4, outdated, true));
   expect(limits).toMatchObject({ mayWin: false, candidates: ['b'] });
 });
 
-it('old folders elect nobody without the intact server, while its removal is not committed in their logs', () => {
+it('a server with an old folder votes only for the intact server while that one’s removal is uncommitted', () => {
   const [all, rest] = [
     ['a', 'b', 'c'],
     ['a', 'c'],
@@ -29,13 +29,13 @@ it('old folders elect nobody without the intact server, while its removal is not
   expect(limitsOf(old('a', 4), standing('b', 1, 9, [rest, all]), old('c', 5))).toMatchObject({ mayWin: false, candidates: ['b'] });
 });
 
-it('a server above the term of the only voter runs for election, unless it could win alone', () => {
+it('a recovering server with a higher term than the only voter may campaign, unless it could win alone', () => {
   const leader = standing('b', 3, 9, [['b']]);
   expect(limitsOf(standing('a', 7, 5, [['b'], ['a', 'b']], true), leader)).toMatchObject({ mayWin: false, mayCampaign: true });
   expect(limitsOf(standing('a', 7, 5, [['a', 'b'], ['a']], true), leader)).toMatchObject({ mayWin: false, mayCampaign: false });
 });
 
-it('a server supports only the polls of candidates that it may vote for', () => {
+it('a server grants a pre-election poll only to a candidate that it may vote for', () => {
   const servers = ['a', 'b', 'c', 'removed'];
   const config = () => multiPaxos.config(['a', 'b', 'c'], (machine) => machine, servers);
   const replica = openReplica({

@@ -78,7 +78,7 @@ class Scene {
 }
 
 describe.each(PROTOCOLS)('old copies of folders, with %s', (protocol) => {
-  it('a follower catches up without an election', () => {
+  it('a follower restored from an old folder catches up without an election', () => {
     const scene = new Scene(protocol);
     const termOf = (): unknown => scene.cluster.servers.get('n1')?.status().groups[0]?.term;
     const term = termOf();
@@ -87,7 +87,7 @@ describe.each(PROTOCOLS)('old copies of folders, with %s', (protocol) => {
     expect(termOf()).toBe(term);
   });
 
-  it.each(['runs', 'restarts', 'pauses'])('the leader and a follower catch up from a third server that %s', (what) => {
+  it.each(['runs', 'restarts', 'pauses'])('two servers restored from old folders catch up from a third server that %s', (what) => {
     const scene = new Scene(protocol);
     const [leader, second, third] = scene.names;
     scene.restore([leader, second]);
@@ -96,7 +96,7 @@ describe.each(PROTOCOLS)('old copies of folders, with %s', (protocol) => {
     scene.expectTotal(3);
   });
 
-  it('a server that has noticed waits for every voter, also after a restart and a second rollback', () => {
+  it('a server that detects its old folder waits for every voter, even after a restart or second restore', () => {
     const scene = new Scene(protocol);
     const [leader, second, third] = scene.names;
     // Only the leader and the second server have the fourth write.
@@ -115,7 +115,7 @@ describe.each(PROTOCOLS)('old copies of folders, with %s', (protocol) => {
     scene.expectTotal(4);
   });
 
-  it('copies of all folders from different moments yield the newest state', () => {
+  it('restoring all folders from different times recovers the newest of their states', () => {
     const scene = new Scene(protocol);
     const middle = scene.copy();
     scene.write('n1');
@@ -125,7 +125,7 @@ describe.each(PROTOCOLS)('old copies of folders, with %s', (protocol) => {
     scene.expectTotal(4);
   });
 
-  it('the operator can declare the only intact server gone', () => {
+  it('recoverWithout lets restored servers recover without the only intact server', () => {
     const scene = new Scene(protocol);
     const [leader, second, third] = scene.names;
     const later = scene.copy();
@@ -138,7 +138,7 @@ describe.each(PROTOCOLS)('old copies of folders, with %s', (protocol) => {
     scene.expectTotal(3, [leader, second]);
   });
 
-  it.each(['paused', 'down'])('a server that was %s while the others went on stops, and keeps its log', (what) => {
+  it.each(['paused', 'down'])('an intact server that was %s while restored servers accepted writes stops, and keeps its log', (what) => {
     const scene = new Scene(protocol);
     const { cluster } = scene;
     const [leader, second, third] = scene.names;
@@ -157,7 +157,7 @@ describe.each(PROTOCOLS)('old copies of folders, with %s', (protocol) => {
     scene.expectTotal(2, [second, third]);
   });
 
-  it('the operator can return to the history of a server that has stopped', () => {
+  it('restoring the other servers again brings back the data of a server that stopped as diverged', () => {
     const scene = new Scene(protocol);
     const [leader, second, third] = scene.names;
     scene.cluster.crash(leader);
@@ -172,7 +172,7 @@ describe.each(PROTOCOLS)('old copies of folders, with %s', (protocol) => {
     scene.expectTotal(3);
   });
 
-  it('an ordinary restart ends its check at once, and a majority can start alone', () => {
+  it('a normal restart passes the old-folder check quickly, and a majority can start without the rest', () => {
     const scene = new Scene(protocol);
     scene.restart('n1');
     expect(scene.recoveryOf('n1')).toEqual({ state: 'checking', waitingFor: ['n2', 'n3'] });
@@ -207,7 +207,7 @@ describe.each(PROTOCOLS)('a copy from the time when n1 was the only voter, with 
     return cluster;
   }
 
-  it('catches up from the later voters, even if they answer slowly and then fall silent for a while', () => {
+  it('a server restored to when it was the only voter catches up from later voters, even on a bad link', () => {
     const cluster = restored(VOTERS);
     for (const name of ['n2', 'n3']) cluster.delays.set(`${name} n1`, ELECTION / 5);
     const hasNoticed = (): boolean => cluster.servers.get('n1')?.status().groups[0]?.recovery?.noticedBy !== undefined;
@@ -219,10 +219,10 @@ describe.each(PROTOCOLS)('a copy from the time when n1 was the only voter, with 
     expect([totals(cluster), cluster.failed]).toEqual([[1, 1, 1], []]);
   });
 
-  it.each([0, 5])('stops if it has led by itself and added %i, and the other voters go on', (n) => {
+  it.each([0, 5])('a restored former sole voter that led alone (adding %i) stops, and the other voters continue', (n) => {
     const cluster = restored(VOTERS);
     cluster.cut.add('n1');
-    // The paused servers still take n1 for their leader afterwards.
+    // After the pause, these servers still consider n1 their leader.
     for (const name of ['n2', 'n3']) cluster.stall(name, 3 * ELECTION);
     const own = ask(cluster, 'n1', { key: 'a', n });
     cluster.run(3 * ELECTION);
@@ -232,7 +232,7 @@ describe.each(PROTOCOLS)('a copy from the time when n1 was the only voter, with 
     expect(cluster.failed.map(({ message }) => message)).toEqual([expect.stringContaining('it has led as the only voter')]);
   });
 
-  it('does not stop a server that knows of its removal', () => {
+  it('restoring the only voter from an old folder does not stop a server that was removed', () => {
     const cluster = withProtocol(protocol, (runnable) => threeServers(runnable, { members: ['n1'], election: ELECTION }));
     cluster.run(2 * ELECTION);
     const copy = new Map(cluster.disks.get('n1'));
@@ -249,27 +249,27 @@ describe.each(PROTOCOLS)('a copy from the time when n1 was the only voter, with 
     expect(cluster.failed).toEqual([]);
   });
 
-  it('stops its learners, which hold the only copies of the lost writes', () => {
+  it('restoring the only voter from an old folder stops its learners, which hold the lost writes', () => {
     const cluster = restored(['AddLearner']);
     expect(total(cluster)).toBe(0);
     expect(cluster.failed).toEqual([expect.any(DivergedError), expect.any(DivergedError)]);
   });
 });
 
-describe('a history', () => {
+describe('comparing a folder’s history with a peer’s memory of it', () => {
   const memory = { runs: [1, 2], writes: 20, time: 2 };
   const start = [
     { id: 1, time: 1, from: 0 },
     { id: 2, time: 2, from: 10, outcome: 'committed' },
   ] as const;
 
-  it('is old if it lacks a remembered write or run', () => {
+  it('a folder counts as old if it lacks a write or a server run that a peer remembers', () => {
     expect(examine([...start, { id: 3, time: 3, from: 20 }], memory)).toBe('intact');
     expect(examine([...start, { id: 3, time: 3, from: 19 }], memory)).toBe('old');
     expect(examine([start[0], { id: 3, time: 3, from: 30 }], memory)).toBe('old');
   });
 
-  it('is judged by the first outcome after the rollback', () => {
+  it('the first outcome after a rollback decides whether a folder counts as diverged or recovered', () => {
     const finding = (outcome: 'committed' | 'recovered'): string =>
       examine(
         [...start, { id: 3, time: 3, from: 15 }, { id: 4, time: 4, from: 16, outcome }, { id: 5, time: 5, from: 90, outcome: 'committed' }],
@@ -278,12 +278,12 @@ describe('a history', () => {
     expect([finding('committed'), finding('recovered')]).toEqual(['diverged', 'recovered']);
   });
 
-  it('is not judged by an unknown run that the copy already contained', () => {
+  it('a commit in a run from before the folder was copied does not count as divergence', () => {
     const unknown = { id: 7, time: 1, from: 5, outcome: 'committed' } as const;
     expect(examine([start[0], unknown, { id: 3, time: 3, from: 30 }], memory)).toBe('old');
   });
 
-  it('is trusted if restarts have pushed out the remembered run', () => {
+  it('if the remembered run has aged out of a folder’s history, the write count decides whether it is old', () => {
     const runs = (from: number): Run[] => Array.from({ length: MAX_RUNS }, (_, n) => ({ id: 9 + n, time: 9 + n, from: from + n }));
     expect([examine(runs(20), memory), examine(runs(1), memory)]).toEqual(['intact', 'old']);
   });

@@ -8,7 +8,7 @@ import { ask, counters, NAMES, type TestCluster, threeServers, threeServersOf, t
 describe.each(PROTOCOLS)('three servers of %s', (protocol) => {
   const start = (settings: Partial<Settings> = {}): TestCluster => withProtocol(protocol, (runnable) => threeServers(runnable, settings));
 
-  it('elect one leader, that all of them know', () => {
+  it('the servers elect one leader, and all of them know it', () => {
     const cluster = start();
     cluster.run(3000);
     const leader = cluster.leader();
@@ -16,13 +16,13 @@ describe.each(PROTOCOLS)('three servers of %s', (protocol) => {
     expect([...cluster.servers.values()].map((s) => s.status().groups[0]?.leader)).toEqual([leader, leader, leader]);
   });
 
-  it('wait for no leader where one of them is alone', () => {
+  it('a single member becomes leader without waiting for an election timeout', () => {
     const cluster = start({ members: ['n1'] });
     cluster.run(150);
     expect(cluster.leader()).toBe('n1');
   });
 
-  it('execute commands of any of them, in one order', () => {
+  it('commands submitted to different servers execute in a single order', () => {
     const cluster = start();
     cluster.run(3000);
     const asked = ['n1', 'n2', 'n3'].flatMap((s) => Array.from({ length: 20 }, () => ask(cluster, s, { key: 'a', n: 1 })));
@@ -30,11 +30,11 @@ describe.each(PROTOCOLS)('three servers of %s', (protocol) => {
     const responses = asked.map((a) => (a.result?.type === 'done' ? a.result.response : -1));
     expect(responses.toSorted((a, b) => a - b)).toEqual(Array.from({ length: 60 }, (_, n) => n + 1));
     expect(total(cluster)).toBe(60);
-    // Sixty commands were a few batches.
+    // The sixty commands were batched into a few entries.
     expect(cluster.servers.get('n1')?.status().groups[0]?.last).toBeLessThan(20);
   });
 
-  it('lose nothing that was answered, and do nothing twice, when leaders crash', () => {
+  it('no command is lost or executed twice when leaders crash or are partitioned', () => {
     const cluster = start();
     cluster.run(3000);
     const asked: { result?: Result<number> }[] = [];
@@ -55,8 +55,8 @@ describe.each(PROTOCOLS)('three servers of %s', (protocol) => {
     expect(new Set(asked.map((a) => (a.result?.type === 'done' ? a.result.response : 0))).size).toBe(60);
   });
 
-  it('have a command in their log once, although it is asked for again while they are slow', () => {
-    // Nobody takes the leader for dead.
+  it('a command is logged only once, although it is retried while the disks are slow', () => {
+    // A long timeout prevents elections.
     const cluster = start({ election: 5000 });
     cluster.run(15_000);
     const leader = cluster.leader() ?? '';
@@ -64,7 +64,7 @@ describe.each(PROTOCOLS)('three servers of %s', (protocol) => {
     cluster.run(200);
     const commands = (): number => cluster.servers.get(leader)?.status().groups[0]?.commands ?? 0;
     const before = commands();
-    // No server has written anything before the gateways have asked again, and again.
+    // The gateways retry before any disk write completes.
     cluster.latency = 600;
     const asked = Array.from({ length: 3 }, () => ask(cluster, leader, { key: 'a', n: 1 }));
     cluster.run(200);
@@ -74,7 +74,7 @@ describe.each(PROTOCOLS)('three servers of %s', (protocol) => {
     expect(commands() - before).toBe(6);
   });
 
-  it('come back from their disks', () => {
+  it('the state survives a restart of all servers', () => {
     const cluster = start();
     cluster.run(3000);
     for (let n = 0; n < 30; n++) {
@@ -87,7 +87,7 @@ describe.each(PROTOCOLS)('three servers of %s', (protocol) => {
     expect(total(cluster)).toBe(30);
   });
 
-  it('hear one another while they apply a long log', () => {
+  it('a restarted server applies a long log over several turns instead of blocking', () => {
     const known = new Map<string, Set<number>>();
     const execute: typeof counters.machine.execute = (value, op) => {
       known.get(op.key)?.add(cluster.steps);
@@ -113,7 +113,7 @@ describe.each(PROTOCOLS)('three servers of %s', (protocol) => {
     expect(asked.result).toEqual({ type: 'done', response: 40 });
   });
 
-  it('follow the same leader after they stood still, as they could not hear it', () => {
+  it('a pause of all servers causes no election', () => {
     const cluster = start();
     cluster.run(3000);
     const leader = cluster.leader() ?? '';
@@ -128,7 +128,7 @@ describe.each(PROTOCOLS)('three servers of %s', (protocol) => {
     expect(term()).toBe(before);
   });
 
-  it('bring one up that was away', () => {
+  it('a server that was down catches up after its restart', () => {
     const cluster = start();
     cluster.run(3000);
     const away = NAMES.find((s) => s !== cluster.leader()) ?? '';
@@ -145,7 +145,7 @@ describe.each(PROTOCOLS)('three servers of %s', (protocol) => {
     expect(total(cluster, away)).toBe(100);
   });
 
-  it('answer a read with all that was answered before it was asked for, also where a leader does not know that it is none', () => {
+  it('a read sees every acknowledged write, even on a leader that does not know it was deposed', () => {
     const cluster = start();
     cluster.run(3000);
     for (let round = 1; round <= 4; round++) {
@@ -166,7 +166,7 @@ describe.each(PROTOCOLS)('three servers of %s', (protocol) => {
     }
   });
 
-  it('share their sockets and disks among groups', () => {
+  it('with several groups, each command runs in the group that owns its key', () => {
     const cluster = start({ boundaries: ['h', 'p'] });
     cluster.run(3000);
     const asked = ['a', 'k', 'z', 'p', 'h'].map((key) => ask(cluster, 'n2', { key, n: 1 }));
@@ -181,7 +181,7 @@ describe.each(PROTOCOLS)('three servers of %s', (protocol) => {
     ).toEqual([2, 3, 3]);
   });
 
-  it('keep their own sessions alive, and find out that one has expired', () => {
+  it('a server keeps its idle session alive, and opens a new session after a partition expires it', () => {
     const cluster = start({ sessionTimeout: 10_000 });
     cluster.run(3000);
     ask(cluster, 'n1', { key: 'a', n: 1 });
@@ -189,7 +189,7 @@ describe.each(PROTOCOLS)('three servers of %s', (protocol) => {
     const late = ask(cluster, 'n1', { key: 'a', n: 1 });
     cluster.run(1000);
     expect(late.result).toEqual({ type: 'done', response: 2 });
-    // Longer than its session lives, it reaches nobody; others go on, and with them the time of the log.
+    // This server is cut off for longer than its session lasts, while other writes advance the log's time.
     const away = ['n1', 'n2', 'n3'].find((s) => s !== cluster.leader()) ?? '';
     const other = ['n1', 'n2', 'n3'].find((s) => s !== away) ?? '';
     ask(cluster, away, { key: 'a', n: 1 });
@@ -208,7 +208,7 @@ describe.each(PROTOCOLS)('three servers of %s', (protocol) => {
     expect([expired.result?.type, again.result]).toEqual(['unknown', { type: 'done', response: 4 }]);
   });
 
-  it('tell a client that nobody leads', () => {
+  it('reads and writes fail after a timeout when there is no leader', () => {
     const cluster = start();
     cluster.run(3000);
     cluster.cut.add('n1').add('n2').add('n3');
@@ -220,10 +220,10 @@ describe.each(PROTOCOLS)('three servers of %s', (protocol) => {
   });
 });
 
-describe.each(['raft', 'pull-raft'] as const)('three servers of %s, which has snapshots', (protocol) => {
+describe.each(['raft', 'pull-raft'] as const)('snapshots with %s', (protocol) => {
   const start = (): TestCluster => withProtocol(protocol, (runnable) => threeServers(runnable, { snapshotSize: 300 }));
 
-  it('come back from their disks, from snapshots and what follows them', () => {
+  it('restarted servers recover their state from a snapshot and the later entries', () => {
     const cluster = start();
     cluster.run(3000);
     for (let n = 0; n < 30; n++) {
@@ -237,7 +237,7 @@ describe.each(['raft', 'pull-raft'] as const)('three servers of %s, which has sn
     expect(total(cluster)).toBe(30);
   });
 
-  it('bring one up that was away by a snapshot', () => {
+  it('a server that was down catches up from a snapshot', () => {
     const cluster = start();
     cluster.run(3000);
     const away = ['n2', 'n3'].find((s) => s !== cluster.leader()) ?? '';
@@ -255,8 +255,8 @@ describe.each(['raft', 'pull-raft'] as const)('three servers of %s, which has sn
   });
 });
 
-describe('three servers of Raft, which has transfers', () => {
-  it('go on under their leader when the one that it hands over to is away', () => {
+describe('leadership transfer with Raft', () => {
+  it('a leader keeps serving if the target of a leadership transfer is down', () => {
     const cluster = threeServers(raft);
     cluster.run(3000);
     const leader = cluster.leader() ?? '';
@@ -272,7 +272,7 @@ describe('three servers of Raft, which has transfers', () => {
 });
 
 describe('three servers of pull-based Raft', () => {
-  it('hand over', () => {
+  it('a pull-based Raft leader transfers leadership to the chosen server', () => {
     const cluster = threeServers(pullRaft);
     cluster.run(3000);
     const next = NAMES.find((s) => s !== cluster.leader()) ?? '';
@@ -286,14 +286,14 @@ describe('three servers of pull-based Raft', () => {
 });
 
 describe('a leader', () => {
-  // Its own write, and those of the others, at the same time.
+  // The leader and its followers write to their disks in parallel.
   it.each(['raft', 'pull-raft', 'multi-paxos'] as const)(
-    'of %s gives others its entries while it writes them: a command takes one write',
+    'a leader of %s replicates while it writes, so a command waits for only one disk write',
     (protocol) => {
       const cluster = withProtocol(protocol, (runnable) => threeServers(runnable, {}));
       cluster.run(3000);
       const leader = cluster.leader() ?? '';
-      // With the first command it has a session.
+      // The first command opens the session.
       ask(cluster, leader, { key: 'a', n: 1 });
       cluster.run(100);
       cluster.latency = 50;

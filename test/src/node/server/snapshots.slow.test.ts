@@ -139,7 +139,7 @@ function withFollowerAway(protocol: ProtocolName) {
 }
 
 describe.each(PROTOCOLS)('snapshots of %s', (protocol) => {
-  it('reach a follower in small messages, and resume after its restart', () => {
+  it('a snapshot reaches a follower in small messages, and the transfer resumes after its restart', () => {
     const { c, away } = withFollowerAway(protocol);
     c.machines.boot(away);
     c.until(() => (c.status(away)?.snapshot?.receiving?.bytes ?? 0) > DATA / 2);
@@ -153,7 +153,7 @@ describe.each(PROTOCOLS)('snapshots of %s', (protocol) => {
     expect(Math.max(...c.sent.map(({ envelope }) => JSON.stringify(envelope).length))).toBeLessThan(DATA / 8);
   });
 
-  it('reach a follower over a slow and lossy link while the leader keeps writing', () => {
+  it('a snapshot reaches a follower over a lossy link while the leader keeps writing', () => {
     const { c, away } = withFollowerAway(protocol);
     let count = 0;
     c.hooks.send = (_, __, envelope) => (envelope.kind === 'chunk' && ++count % 9 === 0 ? undefined : envelope);
@@ -165,7 +165,7 @@ describe.each(PROTOCOLS)('snapshots of %s', (protocol) => {
     c.catchUp(away);
   });
 
-  it('cost a follower that is a little behind only the commands that it lacks', () => {
+  it('a follower that is slightly behind fetches only a small part of the snapshot', () => {
     const c = clusterOf(protocol);
     const away = c.start();
     c.write(KEYS + 100);
@@ -185,7 +185,7 @@ describe.each(PROTOCOLS)('snapshots of %s', (protocol) => {
     c.catchUp(away);
   });
 
-  it('stay whole while a member may run an earlier release, and move to chunks afterwards', () => {
+  it('snapshots are not chunked until every member is known to support chunks', () => {
     const c = clusterOf(protocol);
     c.hooks.send = (from, _, envelope) => (from === 'n3' && 'report' in envelope ? undefined : envelope);
     c.start();
@@ -202,7 +202,7 @@ describe.each(PROTOCOLS)('snapshots of %s', (protocol) => {
 });
 
 describe('a follower that loads its snapshot', () => {
-  it.each(PROTOCOLS)('helps to replace a dead leader, but does not run itself, with %s', (protocol) => {
+  it.each(PROTOCOLS)('with %s, a follower that is loading its snapshot votes in an election but does not become leader', (protocol) => {
     const c = clusterOf(protocol);
     const slow = c.start();
     c.write(60);
@@ -217,7 +217,7 @@ describe('a follower that loads its snapshot', () => {
     c.write(1);
   });
 
-  it('keeps its chunks although a newer snapshot arrives', () => {
+  it('a follower keeps the chunks that it is loading when a newer snapshot arrives', () => {
     const { c, away } = withFollowerAway('raft');
     const loading = gate();
     loading.close();
@@ -229,7 +229,7 @@ describe('a follower that loads its snapshot', () => {
     c.catchUp(away);
   });
 
-  it('drops a base that it was writing from an older state', () => {
+  it('a follower that installs a newer snapshot discards the snapshot that it was still writing', () => {
     const c = clusterOf('raft');
     const writing = gate();
     c.hooks.store = (self, store) =>
@@ -249,8 +249,8 @@ describe('a follower that loads its snapshot', () => {
   });
 });
 
-describe('a transfer', () => {
-  it('follows the sender to its next snapshot', () => {
+describe('a snapshot transfer', () => {
+  it('a snapshot transfer switches promptly to the sender’s newer snapshot', () => {
     const { c, away } = withFollowerAway('raft');
     c.hooks.send = (_, __, envelope) => (envelope.kind === 'fetch' ? undefined : envelope);
     c.machines.boot(away);
@@ -263,7 +263,7 @@ describe('a transfer', () => {
     expect(c.machines.now - began).toBeLessThan(3000);
   });
 
-  it('keeps its chunks while the protocol waits for the disk', () => {
+  it('received chunks are kept while the disk write that installs them is stalled', () => {
     const c = clusterOf('raft', ['2']);
     const away = c.start();
     c.machines.crash(away);
@@ -282,7 +282,7 @@ describe('a transfer', () => {
     ).toEqual([true, true]);
   });
 
-  it('moves to a new leader at once, because the protocol would reject the old one', () => {
+  it('a snapshot transfer switches to the new leader as soon as leadership changes', () => {
     const { c, away } = withFollowerAway('raft');
     const old = c.leader();
     c.machines.network.conditions = { ...CALM, least: 60, most: 60 };
@@ -296,7 +296,7 @@ describe('a transfer', () => {
     expect(c.sent.filter(({ from, envelope }) => from === old && envelope.kind === 'chunk').length).toBeLessThan(30);
   });
 
-  it.each(PROTOCOLS)('shares its window with the other groups of %s', (protocol) => {
+  it.each(PROTOCOLS)('with %s, the snapshot transfers of all groups share one limit on requested chunks', (protocol) => {
     const c = clusterOf(protocol, ['2', '4', '6']);
     const away = c.start();
     c.machines.crash(away);
@@ -322,7 +322,7 @@ describe('a transfer', () => {
     expect(most).toBe(4);
   });
 
-  it('starts with a short offer, also after a rebuild', () => {
+  it('the message that offers a snapshot stays small, even after the snapshot is rebuilt', () => {
     const c = clusterOf('raft');
     const away = c.start();
     c.machines.crash(away);
@@ -340,7 +340,7 @@ describe('a transfer', () => {
 });
 
 describe('the chunks on the disk', () => {
-  it('may stay plain only while the server is quiet', () => {
+  it('chunks may skip compression only while the server is idle', () => {
     const c = clusterOf('raft');
     const asked = new Set<boolean | undefined>();
     c.hooks.store = (_, store) => ({
@@ -357,7 +357,7 @@ describe('the chunks on the disk', () => {
     expect([...asked]).toEqual([false, true]);
   });
 
-  it('are deleted if a crash has left them behind, as soon as no transfer can need them', () => {
+  it('chunks orphaned by a crash are deleted once no transfer can need them', () => {
     const c = clusterOf('raft');
     const follower = c.start();
     c.write(60);
@@ -371,7 +371,7 @@ describe('the chunks on the disk', () => {
     expect([...c.machines.folder(follower).chunks.keys()]).toEqual([...chunks.keys()]);
   });
 
-  it('are written once if two writers produce the same one, so that no removal can land between the writes', () => {
+  it('a chunk that two writers produce at the same time is written only once', () => {
     const writes: (() => void)[] = [];
     const store = {
       names: () => [],
@@ -386,7 +386,7 @@ describe('the chunks on the disk', () => {
     expect(names.filter((name) => chunks.has(name))).toHaveLength(2);
   });
 
-  it('take at most three times the data while it is overwritten, and are freed when it is deleted', () => {
+  it('chunks use less than three times the data’s size under overwrites, and are freed after a delete', () => {
     const c = clusterOf('raft');
     const follower = c.start();
     let most = 0;
@@ -402,7 +402,7 @@ describe('the chunks on the disk', () => {
 
   const flipped = (bytes: Uint8Array): Buffer => Buffer.from(bytes.map((byte, n) => (n === 9 ? byte ^ 1 : byte)));
 
-  it('are fetched again if they arrive damaged', () => {
+  it('a chunk that arrives damaged is fetched again', () => {
     const { c, away } = withFollowerAway('raft');
     let count = 0;
     c.hooks.send = (_, __, envelope) =>
@@ -414,7 +414,7 @@ describe('the chunks on the disk', () => {
     expect(c.machines.process(away)?.status().dropped).toBe(3);
   });
 
-  it('stop a server that finds one changed or missing', () => {
+  it('a server stops if a chunk on its disk is corrupted or missing', () => {
     const c = clusterOf('raft');
     const follower = c.start();
     c.write(60);
@@ -432,7 +432,7 @@ describe('the chunks on the disk', () => {
     expect(() => c.machines.boot(follower)).toThrow(/chunk-0-[0-9a-f]{32}-[0-9a-f]{8} is missing/);
   });
 
-  it('are not offered to a server that is not known to understand them', () => {
+  it('a chunked snapshot is not offered to a server that is not known to support chunks', () => {
     const { c, away } = withFollowerAway('raft');
     for (const name of NAMES) c.machines.crash(name);
     c.hooks.send = (from, _, envelope) => (from === away && 'report' in envelope ? undefined : envelope);

@@ -5,7 +5,7 @@ import { Operated } from './operated.ts';
 
 const FAST = { boundaries: [], heartbeat: 50, election: 300 };
 
-it.each(PROTOCOLS)('a leader of %s whose disk stalls steps down, blames the disk, and follows once the write ends', (protocol) => {
+it.each(PROTOCOLS)('a leader of %s whose disk stalls steps down, reports the disk, and recovers as a follower', (protocol) => {
   const operated = new Operated(protocol, FAST);
   const { cluster, leader, followers } = operated;
   ask(cluster, leader, { key: 'a', n: 1 });
@@ -27,14 +27,14 @@ it.each(PROTOCOLS)('a leader of %s whose disk stalls steps down, blames the disk
   expect([total(cluster, leader), roles, cluster.failed]).toEqual([11, ['leader', 'follower'], []]);
 });
 
-it('a planned stop ends although a write never does', async () => {
+it('a planned stop finishes even if a disk write never completes', async () => {
   const operated = new Operated('raft', FAST);
   operated.cluster.latencies.set(operated.leader, Number.POSITIVE_INFINITY);
   operated.server(operated.leader).enqueue({ key: 'a', n: 1 }, () => {});
   expect(await operated.stop(operated.leader)).toBeLessThan(3500);
 });
 
-it.each(PROTOCOLS)('the only voter of %s leads again after a stall', (protocol) => {
+it.each(PROTOCOLS)('the only voter of %s leads again after a disk stall ends', (protocol) => {
   const cluster = withProtocol(protocol, (runnable) => threeServers(runnable, { members: ['n1'], servers: ['n1'] }));
   cluster.run(500);
   cluster.latencies.set('n1', 1000);

@@ -73,9 +73,9 @@ async function newLeader(): Promise<Name> {
 describe('a cluster of servers', () => {
   useLoopClock();
 
-  it('has after a restart what it had, and knows a server that has lost its folder', async () => {
+  it('a cluster keeps its data across a restart, and refuses a server that has lost its folder', async () => {
     const cluster = 'one';
-    // So small that there are snapshots.
+    // A small snapshotSize forces snapshots.
     await startAll(cluster, { groups: 2, protocol: 'raft', tuning: { heartbeat: 50, election: 500, snapshotSize: 1000 } });
     for (let n = 0; n < 20; n++) await submit(running.get('n1'), { type: 'set', key: `b${n}`, value: 'x'.repeat(200) });
     expect(await submit(running.get('n1'), { type: 'set', key: 'a', value: 'é\0' })).toEqual({ type: 'done', changed: true });
@@ -87,7 +87,7 @@ describe('a cluster of servers', () => {
     await expect.poll(() => JSON.parse(readFileSync(join(scratch, cluster, 'n1', 'server.json'), 'utf8')).format).toBe(2);
     for (const name of NAMES) await stop(name);
 
-    // What was agreed on is in the folder.
+    // The agreed settings are read from the folder.
     await startAll(cluster);
     expect(await submit(running.get('n3'), { type: 'get', key: 'a' })).toEqual({ type: 'value', value: 'é\0' });
     expect(await submit(running.get('n3'), { type: 'get', key: 'z' })).toEqual({ type: 'value', value: '2' });
@@ -100,7 +100,7 @@ describe('a cluster of servers', () => {
     await expect(start('n3', cluster, { groups: 2 })).rejects.toThrow(
       /^n[12] refuses: n3 has taken part before, and has lost what it knew/,
     );
-    // Whoever says that it is new all the same is heard by nobody.
+    // The others refuse the server even if it claims to be new.
     const said: string[] = [];
     await start('n3', cluster, { groups: 2, isNew: true, log: (line) => line.includes('connection-problem') && said.push(line) });
     for (const name of ['n1', 'n2']) await expect.poll(() => said.join()).toContain(`${name}: n3 has taken part before`);
@@ -128,8 +128,8 @@ describe('a cluster of servers', () => {
   });
 });
 
-describe('a start', () => {
-  it('waits for the snapshot on its own disk, but not for a newer one that arrives meanwhile', async () => {
+describe('starting a server', () => {
+  it('startup waits for the local snapshot to load, but not for a newer one that arrives meanwhile', async () => {
     let [loads, isSlow] = [0, () => false];
     const loader = () => {
       const pieces: unknown[] = [];
@@ -169,22 +169,22 @@ describe('a start', () => {
     }
   });
 
-  it('waits for the others at first, and can be given up', async () => {
+  it('a first start waits for the other servers, and can be aborted', async () => {
     const stopping = new AbortController();
     const said: string[] = [];
     const starting = startNode(optionsFor('n1', 'alone', { signal: stopping.signal, log: (message) => said.push(message) }));
     setTimeout(() => stopping.abort(), 200);
     await expect(starting).rejects.toThrow('stopped before it took part');
-    // It has let go of its folder and its port.
+    // The aborted start has released its folder and port.
     const again = await start('n1', 'alone', { isNew: true });
     expect(again.server.status().groups[0]?.role).toBe('follower');
   });
 
-  it('can be given up before it waits', async () => {
+  it('a start fails immediately if its signal is already aborted', async () => {
     await expect(startNode(optionsFor('n1', 'early', { signal: AbortSignal.abort() }))).rejects.toThrow('stopped before it took part');
   });
 
-  it('is refused where the folder is not its own', async () => {
+  it('a server refuses a folder that is in use, damaged, or made for another server or other settings', async () => {
     const node = await start('n1', 'mine', { isNew: true });
     const folder = join(scratch, 'mine', 'n1');
     await expect(startNode(optionsFor('n1', 'mine'))).rejects.toThrow(`${folder} is in use by another server`);
@@ -209,7 +209,7 @@ describe('a start', () => {
     await expect(other({})).rejects.toThrow(`${path} cannot be read`);
     writeFileSync(path, text.replace('"joined": true', '"joined": "yes"'));
     await expect(other({})).rejects.toThrow('is damaged, or is not a lockstep file');
-    // One bit, in the name of a store that JSON does not know.
+    // Flips one bit in the store's id, which leaves the JSON valid.
     writeFileSync(
       path,
       text.replace(/"store": ".*"/, (store) => store.replace(/\d/, (digit) => `${Number(digit) ^ 1}`)),
@@ -223,18 +223,18 @@ describe('a start', () => {
   it.each<readonly [string, Partial<NodeOptions>, string]>([
     ['a name that is not among the servers', { self: 'n9' }, 'n9 is not among the servers: n1, n2, n3'],
     ['an address without a port', { peers: { n1: 'localhost' } }, 'not HOST:PORT: "localhost"'],
-    ['a member that is no server', { members: ['n7'] }, 'the member n7 is not among the servers'],
+    ['a member that is not among the servers', { members: ['n7'] }, 'the member n7 is not among the servers'],
     ['boundaries that descend', { boundaries: ['b', 'a'] }, 'the boundaries of groups must ascend'],
     ['too many groups', { groups: 1001 }, 'a server has at most 1000 groups'],
     ['a short key', { key: 'secret' }, 'a key needs 16 characters or more'],
-    ['a port for all the world', { listen: '0.0.0.0:1' }, 'servers would connect on 0.0.0.0 without authentication'],
-  ])('is refused with %s', (_, more, why) => {
+    ['a public address and no authentication', { listen: '0.0.0.0:1' }, 'servers would connect on 0.0.0.0 without authentication'],
+  ])('a server refuses to start with %s', (_, more, why) => {
     expect(() => checkOptions(optionsFor('n1', 'x', { peers: { n1: 'localhost:1', n2: '[::1]:2', n3: '127.0.0.3:3' }, ...more }))).toThrow(
       why,
     );
   });
 
-  it('may be heard by all the world with a key, or if that is said', () => {
+  it('listening on a public address is allowed with a key or with `insecure`', () => {
     const open = { listen: '0.0.0.0:1' };
     expect(() => checkOptions(optionsFor('n1', 'x', { ...open, key: 'x'.repeat(16) }))).not.toThrow();
     expect(() => checkOptions(optionsFor('n1', 'x', { ...open, insecure: true }))).not.toThrow();
@@ -243,7 +243,7 @@ describe('a start', () => {
   });
 });
 
-it('the boundaries of groups ascend, and share letters and digits', () => {
+it('default group boundaries are distinct and ascending, and divide the letters and digits', () => {
   expect(boundariesFor(1)).toEqual([]);
   expect(boundariesFor(3).map((key) => key[0])).toEqual(['I', 'b']);
   const many = boundariesFor(1000);

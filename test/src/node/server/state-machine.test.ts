@@ -8,7 +8,7 @@ import { type Add, counters } from '../cluster.ts';
 
 const TIMEOUT = 1_000_000;
 
-/** Entries of a few clients, some of them twice, with sessions that they may or may not have. */
+/** Entries from a few clients, including duplicates and invalid sessions. */
 const entry: fc.Arbitrary<Entry<Add>> = fc.oneof(
   fc.record({ type: fc.constant('register' as const), client: fc.constantFrom('x', 'y'), time: fc.nat(1000) }),
   fc.record({
@@ -21,7 +21,7 @@ const entry: fc.Arbitrary<Entry<Add>> = fc.oneof(
     op: fc.record({ key: fc.constantFrom('a', 'b'), n: fc.integer({ min: 1, max: 3 }) }),
   }),
 );
-/** The values of a log: batches, and what is no client's. */
+/** Log values: batches, and `undefined` for entries without commands. */
 const values = fc.array(
   fc.option(
     fc.array(entry, { maxLength: 4 }).map((entries) => encodeBatch(entries.map(encodeEntry))),
@@ -35,7 +35,7 @@ function state(m: Replicated<Add, number>): unknown {
 }
 
 describe('a batch', () => {
-  it('is what it was made of', () => {
+  it('a batch decodes to the entries that were encoded', () => {
     fc.assert(
       fc.property(fc.array(entry), (entries) => {
         expect(decodeBatch(encodeBatch(entries.map(encodeEntry)), counters.decode)).toEqual(entries);
@@ -44,7 +44,7 @@ describe('a batch', () => {
   });
 
   it.each(['', '{}', '[1]', '[["x"]]', '[["",1]]', '[["x",-1]]', '[["x",1,2]]', '[["x",1,2,3,4,{},5]]', '[["x",1,2,3,4]]'])(
-    'is not %s',
+    'the malformed batch %s is rejected',
     (text) => {
       expect(decodeBatch(text, counters.decode)).toBeUndefined();
     },
@@ -71,7 +71,7 @@ function withTexts() {
   });
 }
 
-/** Another server's machine, from what a snapshot has. */
+/** A new state machine, loaded from a snapshot. */
 function loaded(index: number, machine: readonly string[]) {
   const m = withTexts();
   m.install({ index, machine });
@@ -79,8 +79,8 @@ function loaded(index: number, machine: readonly string[]) {
 }
 
 describe('a replicated state machine', () => {
-  it('goes on from each snapshot as if nothing had happened', () => {
-    // Values, and what happens after them: nothing, the next piece is written, all pieces are, a snapshot is taken, or the server starts again.
+  it('a state machine restored from any snapshot matches one that applied every entry', () => {
+    // Each group of values is followed by nothing, writing one or all pieces, a snapshot or a restart.
     const deeds = fc.array(fc.tuple(values, fc.constantFrom('none', 'piece', 'pieces', 'snapshot', 'restart')), { maxLength: 12 });
     fc.assert(
       fc.property(deeds, (all) => {
@@ -105,7 +105,7 @@ describe('a replicated state machine', () => {
     );
   });
 
-  it('writes the pieces of its value anew only when as much has followed them', () => {
+  it('snapshots rewrite the whole state rarely enough that the total work stays linear', () => {
     const m = withTexts();
     const add = (serial: number, key: string): string =>
       encodeBatch([encodeEntry({ type: 'command', client: 'x', time: 1, session: 1, serial, lowest: serial, op: { key, n: 1 } })]);
@@ -121,17 +121,17 @@ describe('a replicated state machine', () => {
     }
     const all = (keys / 10) * rounds;
     expect(m.query({ key: `key ${all - 1}`, n: 0 })).toBe(1);
-    // Each key is a piece here: all of them at every snapshot would be rounds / 2 times as many.
+    // Each key is one piece. Rewriting all keys in every snapshot would write `rounds / 2` times `all`.
     expect(written).toBeGreaterThan(all / 2);
     expect(written).toBeLessThan(all * 5);
   });
 
-  it('has a snapshot sooner while it is small', () => {
+  it('a small state is snapshotted more often than a large state', () => {
     const m = withTexts();
     const add = (session: number, serial: number, key: string): string =>
       encodeBatch([encodeEntry({ type: 'command', client: 'x', time: 1, session, serial, lowest: serial, op: { key, n: 1 } })]);
     const sizes = { snapshotSize: 100_000, leastSnapshotSize: 1000 };
-    /** How much is applied until there is a snapshot. */
+    /** Applies entries until a snapshot is due, and returns their total size. */
     const applied = (): number => {
       const value = add(1, 1, 'a');
       let size = 0;
@@ -149,7 +149,7 @@ describe('a replicated state machine', () => {
     expect(applied()).toBeGreaterThan(20 * sizes.leastSnapshotSize);
   });
 
-  it('counts an entry without commands, and never skips one that it cannot decode', () => {
+  it('an entry without commands counts as applied, and an undecodable entry throws', () => {
     const m = replicated(counters, TIMEOUT);
     expect([m.apply(undefined), m.applied(), m.commands()]).toEqual([[], 1, 0]);
     expect(() => m.apply('garbage')).toThrow('committed entry 2 has a command that this version cannot decode');
@@ -157,7 +157,7 @@ describe('a replicated state machine', () => {
     expect(() => m.install({ index: 3, machine: ['[["x"]]'] })).toThrow('a snapshot has a command that this version cannot decode');
   });
 
-  it('refuses what is no snapshot', () => {
+  it('installing a malformed snapshot throws', () => {
     for (const text of [
       '{',
       '{}',

@@ -19,7 +19,7 @@ if (formats === undefined) throw new Error('the store has no log formats');
 const SET: StoreOp = { type: 'set', key: 'a', value: '1' };
 const PUSH: StoreOp = { type: 'call', key: 'l', words: ['rpush', 'l', 'x'] };
 const LENGTH: StoreOp = { type: 'ask', key: 'l', words: ['llen', 'l'] };
-/** It stands for a command that a later version adds. */
+/** Represents a command that a later version adds. */
 const LATER: StoreOp = { type: 'set', key: 'later', value: '1' };
 
 const VERSIONS = {
@@ -35,7 +35,7 @@ type Version = keyof typeof VERSIONS;
 
 class Mixed {
   readonly cluster: TestCluster<StoreOp, KvResponse, Store>;
-  /** The servers that have shut earlier releases out of their disks. */
+  /** The servers that have marked their folders as unreadable by earlier releases. */
   readonly upgraded = new Set<string>();
   private readonly versions: Map<string, Version>;
   private starts = 0;
@@ -60,7 +60,7 @@ class Mixed {
     this.cluster.run(2000);
   }
 
-  /** `done`, or why not. */
+  /** Returns `done` or the error message. */
   submit(name: string, op: StoreOp): string {
     let result: Result<KvResponse> | undefined;
     this.cluster.servers.get(name)?.submit(op, (given) => {
@@ -94,7 +94,7 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
     ['first', 'today', PUSH, 2],
     ['today', 'later', LATER, 3],
     ['second', 'later', LATER, 3],
-  ] as const)('from %s to %s, a new command is refused until the last member is upgraded', (from, to, op, format) => {
+  ] as const)('upgrading from version "%s" to "%s", a new command is refused until all members are upgraded', (from, to, op, format) => {
     const mixed = new Mixed(protocol, [from, from, from]);
     for (const [name, lacking] of [
       ['n1', 'n2, n3 are'],
@@ -113,7 +113,7 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
     expect(mixed.cluster.failed).toEqual([]);
   });
 
-  it('a release that has lists, but does not announce it, serves them throughout an upgrade', () => {
+  it('list commands work throughout an upgrade from a release that has them but announces no log format', () => {
     const mixed = new Mixed(protocol, ['second', 'second', 'second']);
     for (const name of NAMES) {
       expect(mixed.upgraded.size).toBe(0);
@@ -124,14 +124,14 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
     expect([...mixed.upgraded].toSorted()).toEqual(NAMES);
   });
 
-  it('a format stays enabled through a full restart without one member', () => {
+  it('a log format stays enabled after a full restart, even with one member down', () => {
     const mixed = new Mixed(protocol, ['today', 'today', 'today']);
     for (const name of NAMES) mixed.cluster.crash(name);
     for (const name of ['n1', 'n2']) mixed.restart(name, 'today');
     expect([mixed.submit('n1', PUSH), mixed.submit('n2', PUSH)]).toEqual(['done', 'done']);
   });
 
-  it('data that needs a format enables it, although a member is gone', () => {
+  it('a log format is enabled if stored data already uses it, even with one member down', () => {
     const mixed = new Mixed(protocol, ['second', 'second', 'second']);
     expect(mixed.submit('n1', PUSH)).toBe('done');
     for (const name of NAMES) mixed.cluster.crash(name);
@@ -139,7 +139,7 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
     expect(mixed.submit('n1', PUSH)).toBe('done');
   });
 
-  it('the last two servers serve if the leader is of the earlier release, and the other one has just restarted', () => {
+  it('a leader of an earlier release and a just-restarted new server keep serving with the third down', () => {
     const mixed = new Mixed(protocol, ['second', 'today', 'today']);
     mixed.lead('n1');
     mixed.cluster.crash('n3');
@@ -147,7 +147,7 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
     expect([mixed.submit('n1', PUSH), mixed.submit('n2', PUSH)]).toEqual(['done', 'done']);
   });
 
-  it('a leader appends nothing for a server that checks no formats, while another member lacks the format', () => {
+  it('a leader does not append a command forwarded by an older server if a member cannot decode it', () => {
     const mixed = new Mixed(protocol, ['today', 'second', 'first']);
     mixed.lead('n1');
     expect(mixed.submit('n2', PUSH)).toContain('no answer came in time');
@@ -163,7 +163,7 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
     expect(mixed.status('n4')?.groups[0]?.commands).toBe(mixed.status('n1')?.groups[0]?.commands);
   });
 
-  it('a server stops at a committed entry that it cannot decode, and has everything after its upgrade', () => {
+  it('a server stops at a committed entry that it cannot decode, and catches up after its upgrade', () => {
     const mixed = new Mixed(protocol, ['second', 'second', 'first']);
     mixed.lead('n1');
     expect([mixed.submit('n1', PUSH), mixed.submit('n1', SET)]).toEqual(['done', 'done']);
@@ -205,7 +205,7 @@ it('a membership change that the first release would ignore is refused, unless i
   expect(mixed.submit('n2', PUSH)).toBe('done');
 });
 
-it('an operation that would not decode from the log is refused alone, and stops no server', () => {
+it('an operation that could not be decoded from the log is refused, and stops no server', () => {
   const mixed = new Mixed('raft', ['today', 'today', 'today']);
   for (const name of NAMES) {
     expect(mixed.submit(name, { type: 'increment', key: 'a', by: Number.NaN })).toContain('op.by is NaN');
@@ -214,7 +214,7 @@ it('an operation that would not decode from the log is refused alone, and stops 
   expect(mixed.cluster.failed).toEqual([]);
 });
 
-it('a command that 13ecaca0 did not have needs a later log format', () => {
+it('every command added after release 13ecaca0 requires a newer log format', () => {
   const released = new Set(COMMANDS.map(([command]) => command.split(' ')[0]?.toLowerCase()));
   const added = [...calls.keys()].filter((name) => !released.has(name));
   expect(added.filter((name) => formats.of({ type: 'call', key: '', words: [name] }) <= 2)).toEqual([]);

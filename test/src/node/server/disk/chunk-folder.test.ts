@@ -19,7 +19,7 @@ afterEach(() => {
 const opened = () => openDataFolder(folder, { name: 'n1', asked: {}, defaults: {} });
 const chunkFiles = (): string[] => readdirSync(folder).filter((file) => file.startsWith('chunk-'));
 
-it('raises the format, syncs a chunk, names it and syncs the folder, before it reports the write', async () => {
+it('a chunk write completes only after the format is raised and the file and folder are synced', async () => {
   const data = await opened();
   const steps: string[] = [];
   for (const call of ['fdatasync', 'fsync'] as const)
@@ -44,7 +44,7 @@ it('deletes a chunk that a crash has left unfinished', async () => {
   await data.close();
 });
 
-it('removes a chunk, also if it is already gone, and reports any other failure', async () => {
+it('removing a chunk succeeds even if it is already gone, and reports any other failure', async () => {
   const data = await opened();
   const removed = (name: string) => new Promise((done) => data.chunks.remove(name, done));
   await new Promise((done) => data.chunks.write('0-a', Buffer.from('x'), done));

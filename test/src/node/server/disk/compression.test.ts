@@ -15,7 +15,7 @@ it.each([
   expect(text.equals(await expand(bytes))).toBe(true);
 });
 
-it('copies Base64 as it is, behind a byte that Brotli rejects', async () => {
+it('stores Base64 uncompressed when speed is preferred, with a marker byte that Brotli rejects', async () => {
   const original = noise(750_000).toString('base64');
   const text = Buffer.from(original);
   const bytes = await compress(text, true);
@@ -26,15 +26,15 @@ it('copies Base64 as it is, behind a byte that Brotli rejects', async () => {
   expect(() => brotliDecompressSync(bytes)).toThrow('Decompression failed');
 });
 
-it('compresses Base64 too, unless speed is preferred', async () => {
+it('compresses Base64 when speed is not preferred', async () => {
   const text = Buffer.from(noise(750_000).toString('base64'));
   expect((await compress(text, false)).length).toBeLessThan(0.8 * text.length);
 });
 
-it.each(['', '\x11', 'é\n€'])('restores the short text %j', async (text) => {
+it.each(['', '\x11', 'é\n€'])('the short text %j survives compression and expansion', async (text) => {
   expect(Buffer.from(await expand(await compress(Buffer.from(text), true))).toString()).toBe(text);
 });
 
-it('expands Brotli with other settings', async () => {
+it('expands Brotli data that was compressed with other settings', async () => {
   expect(Buffer.from(await expand(brotliCompressSync('["a","b"]'))).toString()).toBe('["a","b"]');
 });

@@ -43,7 +43,7 @@ it.for([
   [200, 'a file'],
   [200, 'a socket'],
 ] as const)(
-  'a folder with a name of %i letters is locked by %s against another container until its holder is killed',
+  'a folder with a %i-letter name, locked by %s, excludes another container until the holder dies',
   async ([length, token], ctx) => {
     const [folder, prefix] = [newFolder('x'.repeat(length)), realContainer(ctx)];
     const holder = await run((token === 'a socket' ? WITHOUT_FLOCK : '') + locking(folder), prefix);
@@ -53,7 +53,7 @@ it.for([
   },
 );
 
-it('without flock, a paused holder keeps its socket in the folder, however many servers try to start', async () => {
+it('without flock, a paused process keeps its lock however many servers try to start', async () => {
   const folder = newFolder();
   (await run(WITHOUT_FLOCK + locking(folder))).child.kill('SIGSTOP');
   const before = readdirSync(join(folder, 'lock'));
@@ -62,7 +62,7 @@ it('without flock, a paused holder keeps its socket in the folder, however many 
   expect(readdirSync(join(folder, 'lock'))).toEqual(before);
 });
 
-it('a locked folder can be copied, and a server without flock does not guess whether the copy is free', async (ctx) => {
+it('a copy of a locked folder can be locked with flock, and gives a clear error without flock', async (ctx) => {
   const [folder, copy] = [newFolder(), newFolder()];
   await run(locking(folder), realContainer(ctx));
   cpSync(folder, copy, { recursive: true });
@@ -70,7 +70,7 @@ it('a locked folder can be copied, and a server without flock does not guess whe
   expect((await run(locking(copy))).said).toBe('held');
 });
 
-it('one of many simultaneous starts gets the folder of a killed server, and leaves it clean', async () => {
+it('exactly one of 20 concurrent starts locks a killed server’s folder, and leaves no lock files behind', async () => {
   const folder = newFolder('ü'.repeat(100));
   await (await run(locking(folder))).kill();
   mkdirSync(join(folder, 'lock-0123456789abcdef'));
@@ -80,7 +80,7 @@ it('one of many simultaneous starts gets the folder of a killed server, and leav
   expect(readdirSync(folder)).toEqual([]);
 });
 
-it('an earlier release and this one keep each other out', async (ctx) => {
+it('the folder locks of an earlier release and of this release exclude each other', async (ctx) => {
   const folder = newFolder();
   const { dev, ino } = statSync(folder, { bigint: true });
   const name = `lockstep-${createHash('sha256').update(`${dev} ${ino}`).digest('hex').slice(0, 32)}`;

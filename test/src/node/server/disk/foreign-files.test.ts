@@ -12,7 +12,7 @@ function folderWith(files: Readonly<Record<string, string>>): Folder {
   return folder;
 }
 
-it('a new server takes a folder with logs, but not one with records whose owner is unknown', async () => {
+it('a new server accepts a folder with text logs, but refuses one with data files and no server.json', async () => {
   const open = (files: Readonly<Record<string, string>>): ReturnType<typeof openDataFolder> =>
     openDataFolder(folderWith(files).path, { name: 'n1', asked: {}, defaults: {} });
   const store = await open({ log: 'starting', 'n1.pid': '1' });
@@ -21,7 +21,7 @@ it('a new server takes a folder with logs, but not one with records whose owner 
   await expect(open({ log: '', 'log-1': '' })).rejects.toThrow('no server.json (it contains "log-1")');
 });
 
-it('the output of a process is not foreign to its folder, whatever its name', () => {
+it('files that receive the process’s stdout or stderr do not count as foreign, whatever their names', () => {
   const folder = folderWith({ 'notes.txt': '', 'n1.log': 'earlier' });
   const [out, err] = [openSync(join(folder.path, 'ready.json'), 'w'), openSync(join(folder.path, 'messages'), 'w')];
   const module = JSON.stringify(new URL('../../../../../src/node/server/disk/foreign-files.ts', import.meta.url));

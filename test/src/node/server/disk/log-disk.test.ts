@@ -38,7 +38,7 @@ const write = (disk: LogDisk, changes: readonly Change[]): Promise<void> =>
 
 const UNFINISHED = 'base-1000000.new';
 
-/** What is on the disk, by name. */
+/** The stored values, by key. */
 type Content = Readonly<Record<string, string>>;
 
 const after = (before: Content, changes: readonly Change[]): Content => {
@@ -51,7 +51,7 @@ const after = (before: Content, changes: readonly Change[]): Content => {
   return result;
 };
 
-/** Reads a folder as a server does that starts. */
+/** Reads a folder as a starting server does. */
 async function contentOf(folder: string): Promise<Content> {
   const disk = new LogDisk(folder, STORE, SIZE);
   try {
@@ -61,7 +61,10 @@ async function contentOf(folder: string): Promise<Content> {
   }
 }
 
-/** Does the writes, and leaves a file that was not finished. `isKilled`: before the end of the log was marked. @returns the folder */
+/**
+ * Performs the writes in a new folder, adds an unfinished file, and returns the folder. With `isKilled`, the end of the
+ * log is not marked.
+ */
 async function writtenTo(writes: readonly (readonly Change[])[], isKilled = false): Promise<string> {
   const folder = mkdtempSync(join(scratch, 'd'));
   const disk = new LogDisk(folder, STORE, SIZE);
@@ -84,7 +87,7 @@ function recordsOf(path: string): FileContents {
   }
 }
 
-/** The log that was written to last, and where its last record is. */
+/** The newest log file with changes, and the offsets of its last record. */
 function lastRecord(folder: string): { readonly path: string; readonly last: number; readonly end: number } {
   const names = readdirSync(folder).filter((name) => /^log-\d+$/.test(name));
   const paths = names.sort((a, b) => Number(b.slice(4)) - Number(a.slice(4))).map((name) => join(folder, name));
@@ -106,7 +109,7 @@ const change: fc.Arbitrary<Change> = fc.record({
 const write1 = fc.array(change, { minLength: 1, maxLength: 4 });
 
 describe('the disk of a server', () => {
-  it('has after a restart what was written, over many files', async () => {
+  it('all writes are read back after a restart, even across many log files', async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(write1, { minLength: 1, maxLength: 25 }), async (writes) => {
         const folder = await writtenTo(writes);
@@ -119,7 +122,7 @@ describe('the disk of a server', () => {
     );
   });
 
-  it('has all of a write that was torn, or nothing of it', async () => {
+  it('a torn write is recovered either completely or not at all', async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(write1, { minLength: 2, maxLength: 12 }), fc.infiniteStream(fc.nat(2)), async (writes, fates) => {
         const folder = await writtenTo(writes, true);
@@ -134,7 +137,7 @@ describe('the disk of a server', () => {
         writeFileSync(path, bytes);
         const before = writes.slice(0, -1).reduce(after, {});
         expect([before, after(before, writes.at(-1) ?? [])]).toContainEqual(await contentOf(folder));
-        // What is behind the last record is erased, and never taken for one.
+        // The bytes after the last record are zeroed, so that they are never mistaken for a record.
         expect(
           readFileSync(path)
             .subarray(recordsOf(path).end)
@@ -145,7 +148,7 @@ describe('the disk of a server', () => {
     );
   });
 
-  it('has all that it had, or refuses to be read, whatever happens to one of its files after it was closed', async () => {
+  it('after damage to any file, a cleanly closed folder either loads completely or is refused', async () => {
     const writes = Array.from({ length: 14 }, (_, n): readonly Change[] => [
       { key: { group: 0, part: 'log', index: n }, value: `${n}`.repeat(3000) },
     ]);
@@ -183,7 +186,7 @@ describe('the disk of a server', () => {
     expect([...refusals.keys()].sort()).toEqual(['cut', 'flipped', 'old', 'swapped', 'zeroed']);
   });
 
-  it('writes nothing to a folder that it refuses', async () => {
+  it('a damaged log file is refused and left unmodified', async () => {
     const put = (index: number): Change => ({ key: { group: 0, part: 'log', index }, value: 'x'.repeat(9000) });
     const folder = await writtenTo([[put(1)], [put(2)]]);
     const { path, last } = lastRecord(folder);
@@ -194,7 +197,7 @@ describe('the disk of a server', () => {
     expect(readFileSync(path).equals(bytes)).toBe(true);
   });
 
-  it('refuses to be read where a file is missing, or shorter', async () => {
+  it('a folder with a missing or truncated file is reported as damaged', async () => {
     const writes = Array.from({ length: 12 }, (_, n): readonly Change[] => [
       { key: { group: 0, part: 'log', index: n }, value: 'x'.repeat(9000) },
     ]);
@@ -203,7 +206,7 @@ describe('the disk of a server', () => {
     const numberOf = (name: string): number => Number(/-(\d+)$/.exec(name)?.[1] ?? 0);
     const bases = readdirSync(folder).filter((name) => /^base-\d+$/.test(name));
     const base = Math.max(0, ...bases.map(numberOf));
-    // What a base has taken the place of may still be there, and is not missed; nor is a file that was made ready.
+    // Skips the log files that a base has replaced, and a preallocated file, because they are not needed.
     const logs = readdirSync(folder).filter(
       (name) => /^log-\d+$/.test(name) && numberOf(name) > base && numberOf(name) <= numberOf(current),
     );
@@ -220,7 +223,7 @@ describe('the disk of a server', () => {
     }
   });
 
-  it('has what it has said to have, after the process was killed', async () => {
+  it('an acknowledged write survives when the process is killed', async () => {
     const folder = mkdtempSync(join(scratch, 'k'));
     const child = spawn(process.execPath, ['--import', 'tsx', fileURLToPath(new URL('./writer.ts', import.meta.url)), folder]);
     let said = '';
@@ -235,13 +238,13 @@ describe('the disk of a server', () => {
     expect([last, last + 1]).toContain(written);
   });
 
-  it('tells a tail that was being written from a record that the disk has lost', async () => {
+  it('an unfinished last record is dropped, but a lost earlier record is reported as damage', async () => {
     const put = (index: number): Change => ({ key: { group: 0, part: 'log', index }, value: `${index}` });
     const file = (name: string, records: readonly (readonly [Kind, readonly Change[]])[]): Buffer => {
       const bytes = records.map(([kind, changes], n) => encodeRecord(seedOf(STORE, name), n, kind, changes));
       return Buffer.concat([...bytes, Buffer.alloc(SIZE - bytes.length * BLOCK)]);
     };
-    // What is left by a server that is killed before it has made a base of its first file.
+    // The files of a server that was killed before it compacted its first log file.
     const [first, second] = [
       file('log-1', [
         ['begin', []],
@@ -255,7 +258,7 @@ describe('the disk of a server', () => {
         ['changes', [put(4)]],
       ]),
     ];
-    /** The folder without what stands in one block. */
+    /** Zeroes one block, then returns the number of values read, or the error. */
     const without = async (name: string, block: number): Promise<number | string> => {
       const folder = mkdtempSync(join(scratch, 'l'));
       for (const [n, bytes] of [first, second].entries()) {
@@ -276,7 +279,7 @@ describe('the disk of a server', () => {
     expect(await without('log-1', 2)).toBe('a record of log-1 cannot be read, but later ones exist');
   });
 
-  it('keeps no values in memory: who writes them has them', async () => {
+  it('the disk layer does not keep written values in memory', async () => {
     setFlagsFromString('--expose-gc');
     const collect: () => void = runInNewContext('gc');
     const used = (): number => {
@@ -292,12 +295,12 @@ describe('the disk of a server', () => {
       await write(disk, [{ key: { group: 0, part: 'log', index }, value: `${index}`.repeat(2 ** 19) }]);
     await disk.closed();
     expect(used() - before).toBeLessThan(2 ** 23);
-    // It is still there.
+    // Keeps `disk` alive until after the measurement.
     disk.close();
     expect(Object.keys(await contentOf(folder))).toHaveLength(32);
   });
 
-  it('makes no base of what the disk has changed: that would get a new checksum', async () => {
+  it('compaction fails on a corrupted record instead of giving it a new checksum', async () => {
     const folder = mkdtempSync(join(scratch, 'b'));
     const disk = new LogDisk(folder, STORE, SIZE);
     await disk.begin();
@@ -307,7 +310,7 @@ describe('the disk of a server', () => {
     const bytes = readFileSync(join(folder, 'log-1'));
     bytes[BLOCK + 100] = (bytes[BLOCK + 100] ?? 0) ^ 16;
     writeFileSync(join(folder, 'log-1'), bytes);
-    // A base is made beside the writes, as long as these let others have their turn.
+    // Compaction runs in the background, so the writes must yield to it.
     const writes = async (): Promise<void> => {
       for (let index = 2; ; index++) {
         await put(index);
@@ -319,21 +322,21 @@ describe('the disk of a server', () => {
     expect(readdirSync(folder)).not.toContain('base-1');
   });
 
-  it('makes one write at a time, and says so before anything is written', async () => {
+  it('a second concurrent write throws and stores nothing', async () => {
     const folder = mkdtempSync(join(scratch, 'd'));
     const disk = new LogDisk(folder, STORE, SIZE);
     await disk.begin();
     disk.read();
     const change = (value: string): readonly Change[] => [{ key: { group: 0, part: 'meta', index: 0 }, value }];
     const first = write(disk, change('first'));
-    // A first write is never made at once, as nothing is known of the disk.
+    // The first write is always asynchronous, because the disk's speed is still unknown.
     expect(() => disk.write(change('second'), () => {})).toThrow('assertion failed: two writes at once');
     await first;
     await disk.closed();
     expect(await contentOf(folder)).toEqual({ '0 meta 0': 'first' });
   });
 
-  it('is not that of another store', async () => {
+  it('log files written by a different store are refused', async () => {
     const folder = await writtenTo([[{ key: { group: 0, part: 'meta', index: 0 }, value: '1' }]]);
     expect(() => new LogDisk(folder, 'another store', SIZE).read()).toThrow('damaged: log-1 cannot be read');
   });

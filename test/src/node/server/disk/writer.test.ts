@@ -17,7 +17,7 @@ afterAll(() => {
 });
 
 interface Written {
-  /** Was it done before the call returned? */
+  /** Whether the write completed synchronously. */
   readonly isAtOnce: boolean;
   readonly error: Error | undefined;
 }
@@ -30,10 +30,10 @@ function write(writer: Writer, file: number, bytes: Buffer, at = 0): Promise<Wri
   });
 }
 
-/** A writer on a disk that takes so many milliseconds for each write, as `disk.takes` says at that time. */
+/** A writer whose clock advances by the current `disk.takes` milliseconds in each write. */
 function onDisk(disk: { takes: number }): Writer {
   let [time, calls] = [0, 0];
-  // It is asked before and after each write.
+  // The writer reads the clock before and after each write.
   return new Writer(() => {
     calls += 1;
     if (calls % 2 === 0) time += disk.takes;
@@ -47,7 +47,7 @@ async function howMany(writer: Writer, count: number): Promise<number> {
   return atOnce;
 }
 
-it('writes on its own thread as long as the disk is quick', async () => {
+it('writes synchronously while the disk is fast, and asynchronously while it is slow', async () => {
   const disk = { takes: 0.2 };
   const writer = onDisk(disk);
   expect(await howMany(writer, 50)).toBeGreaterThan(35);
@@ -57,7 +57,7 @@ it('writes on its own thread as long as the disk is quick', async () => {
   expect(await howMany(writer, 100)).toBeGreaterThan(50);
 });
 
-it('lets another thread write what is long', async () => {
+it('writes a large buffer asynchronously, even on a fast disk', async () => {
   const writer = onDisk({ takes: 0.2 });
   await howMany(writer, 50);
   const long = Buffer.alloc(2 ** 20, 'long');
@@ -67,7 +67,7 @@ it('lets another thread write what is long', async () => {
   expect(readFileSync(join(scratch, 'file'), 'latin1').slice(0, 7)).toBe('soshort');
 });
 
-it('says what went wrong, whoever writes', async () => {
+it('reports errors from both synchronous and asynchronous writes', async () => {
   const writer = onDisk({ takes: 0.2 });
   const readOnly = openSync(join(scratch, 'file'), 'r');
   const first = await write(writer, readOnly, Buffer.from('x'));

@@ -1,8 +1,8 @@
-/** A process that writes numbers to a disk until it is killed, and says of each when it is there. */
+/** Writes numbers to a disk until the process is killed, and prints each number once it is durable. */
 import { LogDisk } from '../../../../../src/node/server/disk/log-disk.ts';
 
 const [folder = ''] = process.argv.slice(2);
-// A small file, so that there are many.
+// A small file size forces many log files.
 const disk = new LogDisk(folder, 'a store', 100_000);
 await disk.begin();
 disk.read();

@@ -9,7 +9,7 @@ const SEALS: readonly (readonly [name: string, () => Seal])[] = [
   ['a key', () => authentication(KEY)],
 ];
 
-/** What a reader finds, until it finds that something is wrong. */
+/** The frames that a reader decodes, followed by its error if there is one. */
 function read(chunks: readonly Buffer[], seal: Seal, limit = 1000): readonly string[] {
   const reader = new FrameReader(seal, limit);
   const found: string[] = [];
@@ -36,7 +36,7 @@ describe.each(SEALS)('frames with %s', (_, seal) => {
     return texts.map((text) => encodeFrame(text, own));
   };
 
-  it('are the same however their bytes are cut', () => {
+  it('frames decode correctly however the byte stream is split', () => {
     fc.assert(
       fc.property(fc.array(fc.string({ unit: 'grapheme', maxLength: 50 })), fc.array(fc.nat()), (texts, at) => {
         expect(read(cut(Buffer.concat(encode(texts)), at), seal())).toEqual(texts);
@@ -44,7 +44,7 @@ describe.each(SEALS)('frames with %s', (_, seal) => {
     );
   });
 
-  it('end the connection when a bit has changed, or what follows is waited for', () => {
+  it('a frame with a flipped bit is never delivered', () => {
     fc.assert(
       fc.property(fc.array(fc.string(), { minLength: 1, maxLength: 5 }), fc.nat(), fc.nat(7), (texts, at, bit) => {
         const bytes = Buffer.concat(encode(texts));
@@ -58,7 +58,7 @@ describe.each(SEALS)('frames with %s', (_, seal) => {
     );
   });
 
-  it('are refused by their first bytes if they are too long', () => {
+  it('an oversized frame is rejected from its length prefix alone', () => {
     const head = Buffer.from([0, 0, 3, 233]);
     expect(read([head], seal())).toEqual(['FrameError: a frame of 1001 bytes, where 1000 are the most']);
     expect(read([Buffer.from([255, 255, 255, 255])], seal())).toHaveLength(1);
@@ -66,7 +66,7 @@ describe.each(SEALS)('frames with %s', (_, seal) => {
   });
 });
 
-it('a frame with a key is good at its place in its connection, and nowhere else', () => {
+it('an authenticated frame is rejected if it is replayed, out of order or made with another key', () => {
   const seal = authentication(KEY);
   const [a, b, c] = ['a', 'b', 'c'].map((text) => encodeFrame(text, seal));
   if (a === undefined || b === undefined || c === undefined) throw new Error('three frames');

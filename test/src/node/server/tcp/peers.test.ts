@@ -16,7 +16,7 @@ afterEach(async () => {
   for (const close of closing.splice(0)) await close();
 });
 
-/** A server without anything but its connections. */
+/** The connection layer of one server. */
 interface Side {
   readonly peers: Peers;
   readonly party: Party;
@@ -28,9 +28,9 @@ interface Side {
 interface Changes {
   readonly party?: Partial<Party>;
   readonly tls?: Certificates;
-  /** Why nobody is welcome. */
+  /** If set, every peer is refused with this reason. */
   readonly unwelcome?: string;
-  /** Where it listens: anywhere, if nothing is said. */
+  /** The port to listen on. The default is any free port. */
   readonly port?: number;
 }
 
@@ -76,7 +76,7 @@ async function isTold({ a, b }: { readonly a: Side; readonly b: Side }): Promise
   for (const text of texts) a.peers.send('b', [envelope(text), envelope(1)]);
   await until(() => b.received.length === 2 * texts.length);
   const sent = texts.flatMap((text) => [envelope(text), envelope(1)]).map((e) => ['a', e]);
-  // What is long may be overtaken.
+  // Short messages may overtake long messages.
   const isShort = (said: unknown): boolean => JSON.stringify(said).length < 1000;
   expect(b.received.filter(isShort)).toEqual(sent.filter(isShort));
   expect(b.received.filter((said) => !isShort(said))).toEqual(sent.filter((said) => !isShort(said)));
@@ -93,20 +93,31 @@ const certificates = (of: string): Certificates => ({
 describe('a server', () => {
   const key = keyFrom('what only servers know');
 
-  it('is told what another one says, as it was said', async () => isTold(await pair()));
-  it('is told so with a key', async () => isTold(await pair({ party: { key } }, { party: { key } })));
-  it('is told so with certificates', async () =>
+  it('a server receives a peer’s messages unchanged', async () => isTold(await pair()));
+  it('a server receives a peer’s messages over a connection with a shared key', async () =>
+    isTold(await pair({ party: { key } }, { party: { key } })));
+  it('a server receives a peer’s messages over TLS', async () =>
     isTold(await pair({ tls: certificates('authority') }, { tls: certificates('authority') })));
 
   it.each<readonly [string, Changes, Changes, string]>([
-    ['another key', { party: { key: keyFrom('what nobody else knows') } }, { party: { key } }, 'b: b does not have the key of a'],
-    ['no key', {}, { party: { key } }, 'b: b has a key, and a has none'],
-    ['a key where there is none', { party: { key } }, {}, 'b: a has a key, and b has none'],
-    ['another protocol', { party: { agreed: { cluster: 'c', protocol: 'paxos' } } }, {}, 'b: a has protocol paxos, and b has raft'],
-    ['something more to agree on', { party: { agreed: { cluster: 'c', protocol: 'raft', x: '1' } } }, {}, 'b: a has x 1, and b has unset'],
-    ['another name for it', {}, { party: { self: 'c' } }, 'b: this is c, not b'],
-    ['no welcome', {}, { unwelcome: 'no' }, 'b: no'],
-  ])('refuses one with %s, which is told why', async (_, ofA, ofB, why) => {
+    ['has a different key', { party: { key: keyFrom('what nobody else knows') } }, { party: { key } }, 'b: b does not have the key of a'],
+    ['lacks the required key', {}, { party: { key } }, 'b: b has a key, and a has none'],
+    ['has a key when none is expected', { party: { key } }, {}, 'b: a has a key, and b has none'],
+    [
+      'uses a different protocol',
+      { party: { agreed: { cluster: 'c', protocol: 'paxos' } } },
+      {},
+      'b: a has protocol paxos, and b has raft',
+    ],
+    [
+      'has an extra cluster setting',
+      { party: { agreed: { cluster: 'c', protocol: 'raft', x: '1' } } },
+      {},
+      'b: a has x 1, and b has unset',
+    ],
+    ['addresses it by the wrong name', {}, { party: { self: 'c' } }, 'b: this is c, not b'],
+    ['its `meet` callback rejects', {}, { unwelcome: 'no' }, 'b: no'],
+  ])('a server refuses a peer that %s, and sends the reason', async (_, ofA, ofB, why) => {
     const { a, b } = await pair(ofA, ofB);
     await until(() => a.broken.length > 0);
     expect(a.broken[0]).toBe(why);
@@ -116,17 +127,17 @@ describe('a server', () => {
   });
 
   it.each<readonly [string, Changes, Changes]>([
-    ['a stranger signed for the dialer', { tls: certificates('stranger') }, { tls: certificates('authority') }],
-    ['a stranger signed for the acceptor', { tls: certificates('authority') }, { tls: certificates('stranger') }],
-    ['only one of them has one', {}, { tls: certificates('authority') }],
-  ])('has no connection where %s', async (_, ofA, ofB) => {
+    ['an unknown authority signed the dialer’s certificate', { tls: certificates('stranger') }, { tls: certificates('authority') }],
+    ['an unknown authority signed the listener’s certificate', { tls: certificates('authority') }, { tls: certificates('stranger') }],
+    ['only the listener uses TLS', {}, { tls: certificates('authority') }],
+  ])('no connection is established if %s', async (_, ofA, ofB) => {
     const { a, b } = await pair(ofA, ofB);
     await until(() => a.broken.length + b.broken.length > 0);
     expect(a.peers.isThere('b')).toBe(false);
     expect(b.received).toEqual([]);
   });
 
-  it('is told as much at once as may wait, where there is more than a text can have', async () => {
+  it('a 600 MB burst is delivered in order, up to the limit of the send queue', async () => {
     const { a, b } = await pair();
     await until(() => a.peers.isThere('b'));
     const long = 'x'.repeat(2 ** 20);
@@ -140,7 +151,7 @@ describe('a server', () => {
     for (const [n, [, received]] of b.received.entries()) expect(received).toMatchObject({ m: { n } });
   });
 
-  it('hears what is short before what is long, and all of that', async () => {
+  it('a short message overtakes a long message, and both arrive intact', async () => {
     const { a, b } = await pair();
     await until(() => a.peers.isThere('b'));
     const entries = Array.from({ length: 5 }, (_, n) => `${n}`.repeat(2 ** 20));
@@ -150,7 +161,7 @@ describe('a server', () => {
     expect(b.received).toEqual([envelope('a leader is there'), envelope({ entries })].map((e) => ['a', e]));
   });
 
-  it('hears an entry that clients wait for before those that it has missed', async () => {
+  it('an entry that clients wait for overtakes catch-up traffic', async () => {
     const { a, b } = await pair();
     await until(() => a.peers.isThere('b'));
     const entry = 'x'.repeat(2 ** 18);
@@ -160,10 +171,10 @@ describe('a server', () => {
     expect(b.received).toMatchObject([{ m: { entry } }, { m: { missed: entry } }].map((e) => ['a', e]));
   });
 
-  it('that comes back and calls is called at once', async () => {
+  it('a server redials a restarted peer as soon as that peer connects to it', async () => {
     const gone = await side('b', {});
     await gone.peers.close();
-    // No pause ends by itself.
+    // With fake timers, the reconnect delay never ends by itself.
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
     const a = await side('a', { b: gone.port });
     a.peers.dial(a.party);
@@ -174,7 +185,7 @@ describe('a server', () => {
     expect(b.peers.isThere('a')).toBe(true);
   });
 
-  it('stays connected when it stood still, as all that was said to it waits', async () => {
+  it('a connection survives a process pause that is longer than its timeout', async () => {
     const { a, b } = await pair();
     await until(() => a.peers.isThere('b'));
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, TIMES.beat * (TIMES.patience + 1));
@@ -183,7 +194,7 @@ describe('a server', () => {
     expect([...a.broken, ...b.broken]).toEqual([]);
   });
 
-  it('is connected again when it comes back', async () => {
+  it('a server reconnects to a peer that has restarted', async () => {
     const { a, b } = await pair();
     await until(() => a.peers.isThere('b'));
     await b.peers.close();
@@ -195,8 +206,8 @@ describe('a server', () => {
   });
 });
 
-describe('whoever connects', () => {
-  /** A connection that sends these bytes; what it was told when it ended. */
+describe('invalid incoming connections', () => {
+  /** Connects and sends raw bytes. `ended` resolves to the reply when the connection closes. */
   const strange = (port: number, bytes: Buffer | string): { readonly socket: Socket; readonly ended: Promise<string> } => {
     const socket = connect(port, HOST);
     let said = '';
@@ -224,30 +235,30 @@ describe('whoever connects', () => {
 
   it.each<readonly [string, string | Buffer, RegExp]>([
     ['speaks HTTP', 'GET / HTTP/1.1\r\nHost: b\r\n\r\n', /it sent a frame of 1195725856 bytes/],
-    ['sends what is no JSON', encodeFrame('{', checksum), /it sent what is no hello/],
-    ['sends another hello', encodeFrame('{"a":1}', checksum), /it sent what is no hello/],
-    ['sends half a hello', hello({ from: 7 }), /it sent what is no hello/],
-    ['sends a long hello', hello({ from: 'x'.repeat(9000) }), /it sent a frame of 9\d+ bytes/],
+    ['sends invalid JSON', encodeFrame('{', checksum), /it sent what is no hello/],
+    ['sends JSON that is not a hello', encodeFrame('{"a":1}', checksum), /it sent what is no hello/],
+    ['sends a hello with an invalid field', hello({ from: 7 }), /it sent what is no hello/],
+    ['sends an oversized hello', hello({ from: 'x'.repeat(9000) }), /it sent a frame of 9\d+ bytes/],
     ['sends a hello with a wrong checksum', Buffer.concat([hello({}).subarray(0, -1), Buffer.from('!')]), /not as it was sent/],
     ['speaks another version', hello({ lockstep: 2, more: [] }), /b speaks version 1 .* not 2/],
-  ])('and %s is told off', async (_, bytes, why) => {
+  ])('a peer that %s is disconnected, and the reason is reported', async (_, bytes, why) => {
     const b = await side('b', {});
     const { ended } = strange(b.port, bytes);
     const said = await ended;
     expect(b.broken).toHaveLength(1);
     expect(b.broken[0]).toMatch(why);
-    // Who speaks another version must learn why: that answer is the same in all versions.
+    // A peer of another version must learn the reason, so this reply is the same in all versions.
     if (bytes.includes('"lockstep":2')) expect(said).toContain('{"refusal":"b speaks version 1 ');
   });
 
-  it('and has no proof that it has the key, is cut off', async () => {
+  it('a peer that cannot prove it has the key is disconnected', async () => {
     const b = await side('b', {}, { party: { key: keyFrom('what only servers know') } });
     const { ended } = strange(b.port, Buffer.concat([hello({ keyed: true }), encodeFrame(`{"proof":"${'00'.repeat(32)}"}`, checksum)]));
     await ended;
     expect(b.broken).toEqual(['127.0.0.1: it sent no proof that it has the key']);
   });
 
-  it('and sends once more what a server has sent, is found out where there is a key', async () => {
+  it('a replayed frame is detected on a connection with a key', async () => {
     const key = keyFrom('what only servers know');
     const b = await side('b', {}, { party: { key } });
     let isRepeating = false;
@@ -271,7 +282,7 @@ describe('whoever connects', () => {
     expect(b.received.length).toBeLessThan(2);
   });
 
-  it('and then sends what no server sends, is cut off', async () => {
+  it('a peer that sends a malformed message after the handshake is disconnected', async () => {
     const b = await side('b', {});
     const { ended } = strange(
       b.port,
@@ -282,7 +293,7 @@ describe('whoever connects', () => {
     expect(b.received).toEqual([]);
   });
 
-  it('and says nothing does no harm, however many there are', async () => {
+  it('idle connections are limited in number, time out, and do not block real peers', async () => {
     vi.useFakeTimers({ toFake: ['performance'] });
     const b = await side('b', {});
     const silent = Array.from({ length: MAX_STRANGERS + 100 }, () => strange(b.port, ''));

@@ -5,7 +5,7 @@ import { isLong } from '../../../../../src/replica/length.ts';
 
 const data = fc.jsonValue({ maxDepth: 4, stringUnit: 'binary' });
 
-it('the pieces of a text are the same data as what JSON makes at once, and none is much longer than the limit', () => {
+it('a value serialised in pieces gives the same JSON, and the pieces respect the size limit', () => {
   fc.assert(
     fc.property(data, fc.integer({ min: 1, max: 50 }), (x, limit) => {
       expect(JSON.parse([...piecesOf(x, limit)].join(''))).toEqual(JSON.parse(JSON.stringify(x)));
@@ -18,7 +18,7 @@ it('the pieces of a text are the same data as what JSON makes at once, and none 
   expect(Math.max(...pieces.map((piece) => piece.length))).toBeLessThan(200);
 });
 
-it('data is long where its text is', () => {
+it('isLong reports whether a value’s serialised size exceeds a limit', () => {
   expect(isLong({ a: ['x'.repeat(50), 'y'.repeat(50)] }, 99)).toBe(true);
   expect(isLong({ a: ['x'.repeat(50), 'y'.repeat(50)] }, 200)).toBe(false);
 });
