@@ -1,7 +1,6 @@
 /**
- * The real programs, for the tests that run them. A test without its program is skipped and says why: vitest shows it, and the summary of
- * continuous integration counts it apart, never as passed. This is the one place where a test may be skipped.
- * Only the slow tests may use it, which .dependency-cruiser.cjs enforces.
+ * Finds the external programs that tests need. If a program is missing, the test is skipped with a reason, and CI counts it separately. Tests may be
+ * skipped only here. Only slow tests may import this file, which .dependency-cruiser.cjs enforces.
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
@@ -40,7 +39,7 @@ export function realRedisTools(ctx: TestContext): void {
   for (const program of ['redis-cli', 'redis-benchmark']) if (!succeeds(program, '--version')) lacks(ctx, `no ${program}`);
 }
 
-/** A Python with redis-py: that of PYTHON, the one in PATH, or that of the system. */
+/** Finds a Python with redis-py in PYTHON, PATH or /usr/bin. */
 export function realRedisPy(ctx: TestContext): string {
   const named = process.env.PYTHON;
   const pythons = named === undefined ? ['python3', '/usr/bin/python3'] : [named];
@@ -57,7 +56,7 @@ export function realRedis(ctx: TestContext): void {
   if (!succeeds('redis-server', '--version')) lacks(ctx, 'no redis-server');
 }
 
-/** The path of Chromium: that of CHROMIUM_PATH, or where systems put it. */
+/** Finds Chromium in CHROMIUM_PATH or the usual system locations. */
 export function realChromium(ctx: TestContext): string {
   const named = process.env.CHROMIUM_PATH ?? '';
   if (named !== '') return named;

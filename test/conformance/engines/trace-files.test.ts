@@ -1,4 +1,4 @@
-/** A folder reads what a named file reads, and lists everything else. */
+/** Reading a folder finds every trace in it, and lists the files that it skips. */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -21,7 +21,7 @@ function folderWith(files: Readonly<Record<string, string | Uint8Array>>): strin
   return cwd;
 }
 
-test('a trace is found however it was saved', () => {
+test('finds traces in hidden files, long logs, UTF-16 files and files with several traces', () => {
   const cwd = folderWith({
     '.hidden': TRACE,
     '2.log': `${'compiling\n'.repeat(50_000)}${TRACE}`,
@@ -35,7 +35,7 @@ test('a trace is found however it was saved', () => {
   expect(readTraces([pathToFileURL(join(cwd, 't'))]).traces).toHaveLength(8);
 });
 
-test('every other entry is listed, and says whether a trace was lost', () => {
+test('lists each skipped file with the reason, and whether it may contain a trace', () => {
   const cwd = folderWith({
     '.gitkeep': '',
     'a.out': TRACE,
@@ -56,7 +56,7 @@ test('every other entry is listed, and says whether a trace was lost', () => {
   ]);
 });
 
-test('a file is read once, and a subfolder that is named is not left out', () => {
+test('reads a file once if it is given twice, and reads a subfolder that is given explicitly', () => {
   const cwd = folderWith({ 'a.out': TRACE, 'more/b.out': TRACE });
   expect(findTraces(cwd, ['t', './t/a.out', 't/more'])).toEqual({ files: ['t/a.out', 't/more/b.out'], leftOut: [] });
 });
@@ -65,11 +65,11 @@ test.each([
   ['empty.out', '', /empty\.out:1:1: the file is empty/],
   ['cut.out', TRACE.slice(0, 700), /cut\.out:\d+:\d+: .*truncated/],
   ['wrong.itf.json', '{}', /wrong\.itf\.json:1:1: "vars" is missing/],
-])('%s is an error, because it was meant to be a trace', (name, content, message) => {
+])('the damaged trace file %s is an error instead of being skipped', (name, content, message) => {
   expect(() => readTraces('t', folderWith({ 'a.out': TRACE, [name]: content }))).toThrow(message);
 });
 
-test('a folder without a trace says why each file is none, and a broken link is an error', () => {
+test('a folder with no readable trace or with a broken link is an error that gives the reason', () => {
   const cwd = folderWith({ 'b.bin': BINARY });
   expect(() => findTraces(cwd, ['t'])).toThrow(/no trace in the folder t\n {2}t\/b\.bin: .*use -dumpTrace json or tla/);
   symlinkSync('nowhere', join(cwd, 't/link'));

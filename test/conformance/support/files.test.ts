@@ -20,7 +20,7 @@ Next == /\\ x = "é"
 `;
 const config = 'INIT Init\nNEXT Next\nCHECK_DEADLOCK FALSE \\* it ends\n';
 
-it.each(SAVED)('a specification and its configuration in %s', async (_, saved) => {
+it.each(SAVED)('reads and checks a specification and configuration saved as %s', async (_, saved) => {
   writeFileSync(join(place, 'Saved.tla'), saved(spec));
   writeFileSync(join(place, 'Saved.cfg'), saved(config));
   const [module, cfg] = ['Saved.tla', 'Saved.cfg'].map((path) => ({ path, text: readText(place, path, 'The file') }));
@@ -30,7 +30,7 @@ it.each(SAVED)('a specification and its configuration in %s', async (_, saved) =
   expect(checkModel(model)).toMatchObject({ verdict: 'ok', distinct: 2 });
 });
 
-it('an empty file is an empty text', () => {
+it('an empty file is read as an empty string', () => {
   writeFileSync(join(place, 'Empty.tla'), '');
   expect(readText(place, 'Empty.tla', 'The file')).toBe('');
 });

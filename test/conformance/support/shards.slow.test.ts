@@ -1,4 +1,4 @@
-/** Runs on several machines: each does its share, and together they say what one would. */
+/** Sharded runs: the merged result equals the result of a single run. */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
@@ -10,7 +10,7 @@ const folder = new Folder();
 beforeEach(() => rmSync(join(folder.path, SHARDS), { recursive: true, force: true }));
 afterAll(() => folder.remove());
 
-/** The document of a run on one machine, and that of the same run on several. */
+/** Returns the JSON output of a single run and of the merged shards. */
 async function both(command: readonly string[], machines: number): Promise<readonly unknown[]> {
   const alone = await folder.run([...command, '--json']);
   const codes: number[] = [];
@@ -22,24 +22,24 @@ async function both(command: readonly string[], machines: number): Promise<reado
   return [alone, merged].map(({ out }) => JSON.parse(out, (key, value) => (key === 'seconds' || key === 'command' ? 0 : value)));
 }
 
-describe('several machines say what one says', () => {
-  it('of models, also where there are more machines than models', async () => {
+describe('merged shards', () => {
+  it('merged conform shards equal a single run, even with more shards than models', async () => {
     const [alone, merged] = await both(['conform', 'storage/page-store', '--model', 'small'], 2);
     expect(merged).toEqual(alone);
   });
 
-  it('of mutants', async () => {
+  it('merged mutate shards equal a single run', async () => {
     const [alone, merged] = await both(['mutate', 'storage/page-store', '--only', 'S10,S11,S12'], 2);
     expect(merged).toEqual(alone);
   });
 
-  it('of simulated clusters', async () => {
+  it('merged simulate shards equal a single run', async () => {
     const [alone, merged] = await both(['simulate', 'raft', '--seeds', '11', '--steps', '100', '--validate', '0'], 2);
     expect(merged).toEqual(alone);
   });
 });
 
-it('random walks are others on each machine, and as many as were asked for', async () => {
+it('shards take different random walks, which add up to the requested number', async () => {
   const command = ['conform', 'storage/page-store', '--model', 'small', '--mode', 'simulate', '--walks', '41', '--depth', '60'];
   expect((await folder.run([...command, '--shard', '1/2'])).err).toContain('need the same --seed');
   for (const share of ['1/2', '2/2']) await folder.run([...command, '--seed', '7', '--shard', share]);
@@ -49,7 +49,7 @@ it('random walks are others on each machine, and as many as were asked for', asy
   expect(randomShare(5, 7, { index: 1, count: 2 }).seed).not.toBe(randomShare(5, 7, { index: 2, count: 2 }).seed);
 });
 
-it('a share that is missing is an error that names it', async () => {
+it('merge names the missing shards, and an invalid --shard is rejected', async () => {
   await folder.run(['conform', 'storage/page-store', '--model', 'small', '--shard', '2/3']);
   const { code, err } = await folder.run(['merge']);
   expect(err).toContain('lacks share 1, 3 of 3 of: lockstep conform storage/page-store --model small');
@@ -58,7 +58,7 @@ it('a share that is missing is an error that names it', async () => {
   expect((await folder.run(['conform', '--shard', '3/2'])).err).toContain('--shard needs the number of the share');
 });
 
-it('the shares are all there is, each thing once, and have its order again', () => {
+it('shards partition the items, and merging restores their order', () => {
   const property = fc.property(fc.nat(20), fc.integer({ min: 1, max: 6 }), (length, count) => {
     const all = Array.from({ length }, (_, i) => i);
     const shards = Array.from({ length: count }, (_, i) => ({ index: i + 1, count }));
@@ -68,7 +68,7 @@ it('the shares are all there is, each thing once, and have its order again', () 
   fc.assert(property, { numRuns: 50 });
 });
 
-it('random behaviours of a specification are reported together', async () => {
+it('shards of check --simulate merge into one report', async () => {
   folder.write({ 'Up.tla': "---- MODULE Up ----\nEXTENDS Naturals\nVARIABLE n\nInit == n = 0\nNext == n' = n + 1\nInv == n < 9\n====\n" });
   folder.write({ 'Up.cfg': 'INIT Init\nNEXT Next\nINVARIANT Inv\n' });
   const command = ['check', 'Up.tla', '--simulate', '3', '--depth', '5', '--seed', '1'];

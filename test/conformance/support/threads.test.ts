@@ -1,8 +1,8 @@
-/** Jobs that several threads share out among themselves. */
+/** The worker pool. */
 import { expect, it } from 'vitest';
 import { inThreads, type Pool } from '../../../conformance/support/threads.ts';
 
-/** A thread that says that it has begun a job, and then, as the job asks, answers, waits until it hears that the run is over, or never ends. */
+/** A worker that announces each job. The job's name selects whether it answers, waits for the stop flag, hangs or dies. */
 const program = new URL(
   `data:text/javascript,${encodeURIComponent(`
     import { parentPort, threadId, workerData } from "node:worker_threads";
@@ -35,14 +35,14 @@ const pool = (more: Partial<Pool<Message, Done>> = {}): Pool<Message, Done> => (
   ...more,
 });
 
-it('answers in the order of the jobs, from no more threads than there are to be', async () => {
+it('returns results in job order, using at most `size` threads', async () => {
   const answers = await inThreads(['a', 'b', 'c', 'd', 'e'], pool());
   expect(answers.map((answer) => answer?.job)).toEqual(['a', 'b', 'c', 'd', 'e']);
   expect(new Set(answers.map((answer) => answer?.thread)).size).toBeLessThanOrEqual(2);
   expect(await inThreads([], pool())).toEqual([]);
 });
 
-it('fails as soon as one job has failed, whatever runs beside it', async () => {
+it('fails as soon as one job fails, without waiting for the others', async () => {
   const take = (message: Message, job: number): undefined => {
     if (message.k === 'done' && job === 1) throw new Error('the second one');
   };
@@ -52,7 +52,7 @@ it('fails as soon as one job has failed, whatever runs beside it', async () => {
 it.each([
   { job: 'until stopped', endsAtOnce: false, answer: 'stopped' },
   { job: 'for ever', endsAtOnce: true, answer: undefined },
-])('has an answer of a job that runs $job when the user stops it: $answer', async ({ job, endsAtOnce, answer }) => {
+])('an interrupted job that runs $job has the result $answer', async ({ job, endsAtOnce, answer }) => {
   let hasBegun = false;
   const take = (message: Message): Done | undefined => {
     hasBegun = true;

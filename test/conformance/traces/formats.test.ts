@@ -1,4 +1,4 @@
-/** Traces as TLC and Apalache write them: read without loss, or recognised; and nothing that is wrong with them passes. */
+/** Reads the trace formats of TLC and Apalache, and rejects damaged traces. */
 import { describe, expect, test } from 'vitest';
 import { Heap } from '../../../conformance/checker/index.ts';
 import { whyNoTrace } from '../../../conformance/traces/open.ts';
@@ -17,15 +17,15 @@ const LASSO = [
 ];
 
 describe('TLC, as TLA+ text', () => {
-  test.each(['lasso.txt', 'lasso-tool.txt', 'lasso.tla'])('%s: the step that closes the loop is one more', (name) => {
+  test.each(['lasso.txt', 'lasso-tool.txt', 'lasso.tla'])('reads the lasso in %s, with an extra step that closes the loop', (name) => {
     expect(text(name)).toEqual(LASSO);
   });
 
-  test('a behaviour that stutters takes no further step', () => {
+  test('a trace that ends in stuttering gets no extra step', () => {
     expect(text('stuttering.txt')).toEqual(LASSO.slice(0, 3));
   });
 
-  test('the same counterexample in all forms', () => {
+  test('plain output, -tool output and a TLA+ dump give the same counterexample', () => {
     const expected = text('output.txt');
     expect(expected).toHaveLength(10);
     expect(expected[9]).toMatch(/^Learn\(l1,1,v1\) bal = \(p1 :> 1 @@ p2 :> -1\) learned = \(l1 :> v1\)/);
@@ -33,7 +33,7 @@ describe('TLC, as TLA+ text', () => {
     expect(text('counterexample.tla')).toEqual(expected);
   });
 
-  test('several counterexamples of one variable', () => {
+  test('reads several single-variable counterexamples from one output', () => {
     const heap = new Heap();
     const traces = read(recorded('several.txt'), heap);
     expect(traces.map((t) => t.states.length)).toEqual([3, 4, 4, 5, 5]);
@@ -44,7 +44,7 @@ describe('TLC, as TLA+ text', () => {
     ]);
   });
 
-  test('a file of the simulation', () => {
+  test("reads a trace file written by TLC's simulation mode", () => {
     const found = text('simulation');
     expect(found.length).toBeGreaterThan(5);
     expect(found[1]).toMatch(/^Phase1a\(/);
@@ -52,15 +52,15 @@ describe('TLC, as TLA+ text', () => {
 
   const unnamed = LASSO.map((state) => state.replace(/^\w+\(\w*\) /, ''));
 
-  test('a _TTrace module has the states and the loop', () => {
+  test('reads the states and the loop from a _TTrace module', () => {
     expect(text('lasso-ttrace.tla')).toEqual(unnamed);
   });
 
-  test.each(['lasso-tlcplain.tla', 'lasso-tlcTESpec.tla'])('%s has only the states', (name) => {
+  test.each(['lasso-tlcplain.tla', 'lasso-tlcTESpec.tla'])('reads %s, which has states but no actions or loop', (name) => {
     expect(text(name)).toEqual(unnamed.slice(0, 4));
   });
 
-  test('-dfid names no actions, and a violation in the initial state has no number', () => {
+  test('reads -dfid output without action names, and an unnumbered initial-state violation', () => {
     expect(text('dfid.txt')).toEqual(unnamed.slice(0, 3));
     expect(text('initial.txt')).toEqual(unnamed.slice(0, 1));
   });
@@ -76,23 +76,23 @@ describe('TLC, as TLA+ text', () => {
     return `TLC2 Version ${banner}\n${printed.join('')}Finished in 1s\n`;
   };
 
-  test('with -difftrace, newer versions compare the last but one state with the state two steps before it', () => {
+  test("reads newer TLC's -difftrace, whose second-to-last state is relative to two states earlier", () => {
     const states = statesOf(changes('2026.04', 'x=0 y=0 z=0', 'x=1 z=1', 'x=1 y=1', 'x=2 y=1 z=0'));
     expect(states[2]).toBe('Step() x = 1 y = 1 z = 0');
   });
 
-  test('with -difftrace, a value that depends on the version is not guessed', () => {
+  test('rejects a -difftrace value that is ambiguous in newer TLC versions', () => {
     const states = ['x=0 y=0', 'x=1', 'y=1', 'x=2 y=1'];
     expect(statesOf(changes('2.19 of 08 August 2024', ...states))[2]).toBe('Step() x = 1 y = 1');
     expect(() => read(changes('2026.04', ...states))).toThrow(/^f:9:1: .* the value of x in state 3; run it without that option/);
   });
 
-  test('a state that lost a line is not mistaken for one of -difftrace', () => {
+  test('a state with a missing variable is an error, and is not mistaken for -difftrace output', () => {
     expect(() => read(recorded('lasso.txt').replace('/\\ x = 2\n', ''))).toThrow(/state 3 lacks x/);
   });
 
   test.each(['lasso.txt', 'lasso-tool.txt', 'lasso.tla', 'lasso-ttrace.tla', 'lasso-tlcplain.tla', 'simulation'])(
-    '%s twice in one file is two traces',
+    'reads two traces from a file that contains %s twice',
     (name) => {
       const heap = new Heap();
       expect(read(`${recorded(name)}\n${recorded(name)}`, heap).map((trace) => shown(trace, heap))).toEqual([text(name), text(name)]);
@@ -104,12 +104,12 @@ describe('TLC, as TLA+ text', () => {
     ['lasso-tool.txt', /^\d: /],
     ['simulation', /^STATE_/],
     ['lasso-ttrace.tla', /^ +\(\[r|^_TTraceLassoStart/],
-  ])('%s: each state has its line', (name, heading) => {
+  ])('records the line number of each state in %s', (name, heading) => {
     const lines = recorded(name).split('\n');
     expect(only(recorded(name)).lines).toEqual(lines.flatMap((line, i) => (heading.test(line) ? [i + 1] : [])));
   });
 
-  test('any value', () => {
+  test('parses intervals, sets, tuples, escaped strings, functions and records in a state', () => {
     const values = '1..3, {TRUE, FALSE}, <<>>, <<"\\\\\\"\\n", -7>>, (<<1, a>> :> {} @@ <<2, b>> :> {{}}), [q |-> (1 :> "x" @@ 2 :> "y")]';
     const heap = new Heap();
     const { states } = only(`State 1: <Initial predicate>\nx = <<${values}>>\n`, heap);
@@ -120,7 +120,7 @@ describe('TLC, as TLA+ text', () => {
 });
 
 describe('TLC, as JSON', () => {
-  test.each(['counterexample', 'lasso'])('%s: every value of the lossless form fits, and no other of its variable', (name) => {
+  test.each(['counterexample', 'lasso'])('each value in the JSON dump of "%s" matches only its counterpart in the TLA+ dump', (name) => {
     const heap = new Heap();
     const exact = only(recorded(`${name}.tla`), heap);
     const lossy = only(recorded(`${name}.json.txt`), heap);
@@ -140,7 +140,7 @@ describe('TLC, as JSON', () => {
     );
   });
 
-  test('a self-loop names no action: TLC means that nothing happens any more', () => {
+  test('a final self-loop in a JSON dump is read as stuttering, with no action', () => {
     const { states } = only(recorded('stuttering.json.txt'));
     expect(states.map((s) => s.action?.name)).toEqual([undefined, 'Up', 'Up', undefined]);
     expect(states[3]?.values).toEqual(states[2]?.values);
@@ -156,7 +156,7 @@ describe('TLC, as JSON', () => {
     ['[[1],[2],[2]]', ['<<{1}, {2}, {2}>>'], ['{{1}, {2}}']],
     ['["a","b"]', ['{a, b}', '{a, "b"}', '<<"a", b>>'], ['{a, "a"}', '<<b, a>>']],
     ['true', ['TRUE'], ['FALSE', '"true"']],
-  ])('%s could be %j and not %j', (json, could, couldNot) => {
+  ])('the JSON value %s matches the TLA+ values %j, but not %j', (json, could, couldNot) => {
     const heap = new Heap();
     const { states, notation } = only(`{"x":${json}}\n{"x":0}\n`, heap);
     const fits = (x: string): boolean => {
@@ -167,7 +167,7 @@ describe('TLC, as JSON', () => {
     expect(couldNot.filter(fits)).toEqual([]);
   });
 
-  test('lines, with the name of the action', () => {
+  test('reads JSON lines with the action name in `_action`', () => {
     const { states, vars } = only('{"x":0,"_action":"Init"}\n{"_action":"Up","x":1}\n{"x":2,"_action":{"name":"Up"}}\n');
     expect(vars).toEqual(['x']);
     expect(states.map((s) => s.action?.name)).toEqual([undefined, 'Up', 'Up']);
@@ -184,11 +184,11 @@ describe('other JSON', () => {
     expect(values('{"x":1,"y":2}\n{"y":3,"x":4}\n')).toEqual(['1,2', '4,3']);
   });
 
-  test('an array of states', () => {
+  test('reads a trace from a JSON array of states', () => {
     expect(values('[{"x":1,"y":2},\n{"x":4,"y":3}]')).toEqual(['1,2', '4,3']);
   });
 
-  test('a counterexample without an object around it', () => {
+  test('reads a JSON counterexample without its wrapper object', () => {
     const whole = recorded('lasso.json.txt');
     expect(values(JSON.stringify(JSON.parse(whole).counterexample))).toEqual(values(whole));
   });
@@ -197,7 +197,7 @@ describe('other JSON', () => {
 describe('Apalache', () => {
   const variables = ['f', 'r', 's', 'v', 'x'];
 
-  test.each(['kinds.tla', 'kinds.out', 'kinds.json.txt'])('%s has the states of the ITF file', (name) => {
+  test.each(['kinds.tla', 'kinds.out', 'kinds.json.txt'])("Apalache's %s gives the same states as its ITF file", (name) => {
     const expected = statesOf(recorded('kinds.itf.json.txt', 'apalache'), variables);
     expect(expected[1]).toBe(
       'f = (a :> {<<-1, "s">>} @@ b :> {}) r = [e |-> <<FALSE, FALSE>>, t |-> "one"] s = <<{a, b}>> v = [Some |-> -1] x = 0',
@@ -205,32 +205,32 @@ describe('Apalache', () => {
     expect(statesOf(recorded(name, 'apalache'), variables)).toEqual(expected);
   });
 
-  test('the constants that it lists in each state are left out, but no variable is', () => {
+  test('drops the constants that Apalache lists in each state, but keeps all variables', () => {
     const output = recorded('constants.out', 'apalache');
     expect(statesOf(output, ['x'])).toEqual(['x = 0', 'x = 1', 'x = 2']);
     expect(statesOf(output, ['N'])).toEqual(['N = 2 x = 0', 'N = 2 x = 1', 'N = 2 x = 2']);
   });
 
-  test('a module that ends between two states is refused', () => {
+  test('rejects an Apalache module that is truncated between two states', () => {
     const module = recorded('kinds.tla', 'apalache');
     expect(() => read(module.slice(0, module.indexOf('(* State2')))).toThrow(/^f:\d+:1: the module has no end/);
   });
 });
 
-describe('a format without behaviours is named, with the option to use instead', () => {
+describe('unsupported formats', () => {
   test.each([
     ['lasso.bin', '-dumpTrace tlc ', true],
     ['lasso-tlcaction.tla', '-dumpTrace tlcaction', true],
     ['lasso.dot', '-dumpTrace dot', true],
     ['graph.dot', 'state graph of -dump dot', false],
     ['states.dump', 'all states of -dump,', false],
-  ])('%s', (name, format, holdsTrace) => {
+  ])('rejects the unsupported format of %s, and suggests -dumpTrace json', (name, format, holdsTrace) => {
     expect(() => read(recorded(name))).toThrow(new RegExp(`${format}.*; use -dumpTrace json or tla`));
     expect(whyNoTrace(recorded(name))?.holdsTrace).toBe(holdsTrace);
   });
 
   test.each(['{"name":"ApalacheIR"}', '---- MODULE M ----\nTrace == <<[x |-> 1]>>\n====\n', 'SPECIFICATION Spec\n', '# Title\n'])(
-    '%j is no trace',
+    'recognises that %j is not a trace',
     (other) => {
       expect(whyNoTrace(other)).toEqual({ reason: expect.stringMatching(/^this is not a trace/), holdsTrace: false });
     },
@@ -241,7 +241,7 @@ describe('ITF of other tools', () => {
   const itf = (vars: readonly string[], ...states: readonly object[]): string =>
     JSON.stringify({ vars, params: ['N'], states: states.map((s) => ({ ...s, N: { '#bigint': '3' } })) });
 
-  test('Apalache: its own variables are left out, and its model values are ours', () => {
+  test("drops Apalache's internal variables from ITF, and maps names like p1_OF_P to model values", () => {
     const heap = new Heap();
     const state = { __InLoop: false, __saved_x: 'p1_OF_P', x: { '#set': ['p1_OF_P', 'q_OF_P', 'v1'] } };
     const trace = only(itf(['__InLoop', '__saved_x', 'x'], state), heap);
@@ -249,7 +249,7 @@ describe('ITF of other tools', () => {
     expect(only(itf(['__InLoop', '__saved_x', 'x'], state), heap, ['x', '__saved_x']).vars).toEqual(['__saved_x', 'x']);
   });
 
-  test('Quint: plain numbers, and the action in a variable', () => {
+  test("reads Quint's ITF, with plain numbers and the action in mbt::actionTaken", () => {
     const heap = new Heap();
     const state = (taken: string, x: number): object => ({
       x,
@@ -261,7 +261,7 @@ describe('ITF of other tools', () => {
   });
 });
 
-describe('what is wrong is said with its place', () => {
+describe('malformed traces', () => {
   const header = 'State 1: <Initial predicate>\n/\\ x = 0\n/\\ y = 1\n\n';
   test.each<[string, string | RegExp]>([
     ['', 'f:1:1: the file is empty'],
@@ -287,21 +287,21 @@ describe('what is wrong is said with its place', () => {
     ['{"x":1}\n{"x":1.5}\n', 'f:2:6: 1.5 is not an integer'],
     ['{"x":1}\n{"y":1}\n', /^f:2:1: state 2 lacks x/],
     ['{"x":1}\n{"x":', /^f:2:6: the file ends where a value is expected/],
-  ])('%j', (input, message) => {
+  ])('rejects the malformed trace %j with its line and column', (input, message) => {
     const failed = (): unknown => read(input);
     expect(failed).toThrow(expect.objectContaining({ errorClass: 'usage' }));
     expect(failed).toThrow(message instanceof RegExp ? message : new RegExp(`^${message.replace(/[.*+?^${}()|[\]\\]/g, '\\$&')}$`));
   });
 
   test.each(['counterexample.json.txt', 'counterexample.tla', 'output.txt', 'output-tool.txt', 'simulation', 'lasso-tlcplain.tla'])(
-    '%s, wherever it ends',
+    'rejects %s when truncated at any of 59 points',
     (name) => {
       const whole = recorded(name).trimEnd();
       for (let i = 1; i < 60; i++) expect(() => read(whole.slice(0, Math.floor((whole.length * i) / 60)))).toThrow(/^f:\d+:\d+: /);
     },
   );
 
-  test('a counterexample whose step has another state than the list', () => {
+  test('rejects a JSON counterexample whose actions disagree with its list of states', () => {
     const json = recorded('lasso.json.txt');
     const at = json.indexOf('"x":2');
     expect(() => read(`${json.slice(0, at)}"x":9${json.slice(at + 5)}`)).toThrow(/this state 3 is not the one in the list of states/);

@@ -19,7 +19,7 @@ const DECORATIONS: Readonly<Record<string, (line: string, i: number) => string>>
 describe.each(['output.txt', 'lasso.txt', 'lasso-tool.txt', 'difftrace.txt'])('%s', (name) => {
   const clean = recorded(name);
 
-  test.each(Object.entries(DECORATIONS))('with %s', (_, decorate) => {
+  test.each(Object.entries(DECORATIONS))('reads the same trace from a TLC log with %s', (_, decorate) => {
     const log = clean.split('\n').map(decorate).join('\n');
     expect(statesOf(log)).toEqual(statesOf(clean));
     expect(only(log).lines).toEqual(only(clean).lines);
@@ -35,10 +35,10 @@ test('a no-break space in a string is kept', () => {
   expect(statesOf('State 1: <Initial predicate>\nx =\u00a0"a\u00a0b"\n')).toEqual(['x = "a\u00a0b"']);
 });
 
-test('an error names the column in the file', () => {
+test("an error's column includes the width of the log prefix", () => {
   expect(() => read('12:00 State 1: <Initial predicate>\n12:01 x = ?\n')).toThrow(/^f:2:11: /);
 });
 
-test('a line of another program inside a state is reported', () => {
+test("another program's output in the middle of a state causes an error", () => {
   expect(() => read(recorded('lasso.txt').replace('/\\ x = 2\n', 'npm warn deprecated\n$&'))).toThrow(/state 3 lacks x/);
 });

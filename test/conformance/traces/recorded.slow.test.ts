@@ -67,7 +67,7 @@ const PROTOCOLS: Readonly<Record<string, Protocol>> = {
 describe.each(Object.entries(PROTOCOLS))('%s', (protocol, { module, model, decided, broken }) => {
   replayTests(test, protocol, `${TRACES}/${protocol}/good`, { model: `${protocol}/${model}` });
 
-  test('each good trace ends with a decision', async () => {
+  test('each valid recorded trace ends with a decided value', async () => {
     const spec = `spec/${protocol}/MC${module}`;
     const loaded = (await loadSpec('.', spec, { config: `${spec}_${model}` })).model;
     const decisions = readTraces(`${TRACES}/${protocol}/good`).traces.map(({ trace }) => {
@@ -77,16 +77,19 @@ describe.each(Object.entries(PROTOCOLS))('%s', (protocol, { module, model, decid
     expect(decisions).toEqual(Array(3).fill(expect.stringMatching(/\bv\d|term \|-> \d/)));
   });
 
-  test('each counterexample is listed', () => {
+  test('the table of expected refusals covers every recorded counterexample', () => {
     expect(readdirSync(`${TRACES}/${protocol}/broken`).sort()).toEqual(broken.map(([file]) => file));
   });
 
-  test.each(broken)('%s is refused in state %i, at %s', async (file, stateNumber, step, specGuard, codeGuard) => {
-    const config = `spec/${protocol}/${module}_${/-(\w+)/.exec(file)?.[1]}_bug.cfg`;
-    const refusal = await expectRefusal(protocol, `${TRACES}/${protocol}/broken/${file}`, { config });
-    expect(refusal).toMatchObject({ stateNumber, step });
-    expect(refusal.specGuard?.text).toBe(specGuard);
-    expect(refusal.codeGuard?.text).toEqual(codeGuard === undefined ? undefined : expect.stringContaining(codeGuard));
-    if (specGuard === undefined) expect(refusal.differences).toContainEqual({ path: 'currentTerm[s3]', trace: '0', code: '1' });
-  });
+  test.each(broken)(
+    'the code rejects the counterexample %s at state %i, step %s',
+    async (file, stateNumber, step, specGuard, codeGuard) => {
+      const config = `spec/${protocol}/${module}_${/-(\w+)/.exec(file)?.[1]}_bug.cfg`;
+      const refusal = await expectRefusal(protocol, `${TRACES}/${protocol}/broken/${file}`, { config });
+      expect(refusal).toMatchObject({ stateNumber, step });
+      expect(refusal.specGuard?.text).toBe(specGuard);
+      expect(refusal.codeGuard?.text).toEqual(codeGuard === undefined ? undefined : expect.stringContaining(codeGuard));
+      if (specGuard === undefined) expect(refusal.differences).toContainEqual({ path: 'currentTerm[s3]', trace: '0', code: '1' });
+    },
+  );
 });

@@ -1,4 +1,4 @@
-/** States and actions in the words of TLC. */
+/** Parses states and action labels as TLC prints them. */
 import { describe, expect, it } from 'vitest';
 import { printedAction, printedState } from '../../../conformance/traces/tlc-text.ts';
 import { ValueReader } from '../../../conformance/traces/value.ts';
@@ -6,7 +6,7 @@ import { ValueReader } from '../../../conformance/traces/value.ts';
 const reader = (text: string): ValueReader => new ValueReader({ path: 'f', text });
 
 describe('a state', () => {
-  it('has its variables in the order of the text', () => {
+  it('a parsed state keeps its variables in the printed order', () => {
     expect([...printedState(reader('/\\ b = <<1>>\n/\\ ä2 = {}\n')).keys()]).toEqual(['b', 'ä2']);
     expect([...printedState(reader('x = 0'))]).toMatchObject([['x', { k: 'int', text: '0' }]]);
   });
@@ -16,7 +16,7 @@ describe('a state', () => {
     ['/\\ a 1', /^f:1:6: unexpected "1" where "=" is expected$/],
     ['/\\ = 1', /^f:1:4: unexpected "=" where a variable is expected$/],
     ['', /^f:1:1: the text ends where a variable is expected/],
-  ])('%j is none', (text, message) => expect(() => printedState(reader(text))).toThrow(message));
+  ])('rejects the malformed state %j', (text, message) => expect(() => printedState(reader(text))).toThrow(message));
 });
 
 describe('an action', () => {
@@ -26,16 +26,19 @@ describe('an action', () => {
     [`<Step ${place}`, 'Step', 0],
     [`<I!J!Step(1) ${place}`, 'I!J!Step', 1],
     ['<Up>', 'Up', 0],
-  ])('%s', (heading, name, parameters) => {
+  ])('parses the action name and parameters from %s', (heading, name, parameters) => {
     const action = printedAction(reader(heading));
     expect([action?.name, action?.parameters.length]).toEqual([name, parameters]);
   });
 
-  it.each(['', `<Action ${place}`, '<Initial predicate>', `<I(1)!Step ${place}`, `Step ${place}`])('is not told by %j', (heading) => {
-    expect(printedAction(reader(heading))).toBeUndefined();
-  });
+  it.each(['', `<Action ${place}`, '<Initial predicate>', `<I(1)!Step ${place}`, `Step ${place}`])(
+    'returns no action for the heading %j',
+    (heading) => {
+      expect(printedAction(reader(heading))).toBeUndefined();
+    },
+  );
 
-  it('has parameters that are values', () => {
+  it('rejects an action label with a missing parameter value', () => {
     expect(() => printedAction(reader(`<Step(p1, ) ${place}`))).toThrow(/^f:1:11: unexpected "\)" where a value is expected$/);
   });
 });

@@ -5,7 +5,7 @@ import { Heap, TlaError } from '../../../conformance/checker/index.ts';
 import type { Id } from '../../../conformance/checker/internal.ts';
 import { decodeTla, ValueReader } from '../../../conformance/traces/value.ts';
 
-/** One value; any name is a model value. */
+/** Parses one value, and treats any identifier as a model value. */
 function readValue(heap: Heap, text: string): Id {
   const source = { path: 'f', text };
   const reader = new ValueReader(source);
@@ -14,7 +14,7 @@ function readValue(heap: Heap, text: string): Id {
   return decodeTla({ heap, modelValues: undefined, source }, node);
 }
 
-/** Values of one type each, so that sets of them are values too; as TLA+ text. */
+/** Generators of TLA+ values as text. The elements of a set have one type, so they are comparable. */
 const text = fc.string().map((s) => JSON.stringify(s.replace(/[^ -~\n\t]/g, '').replaceAll('\b', '')));
 const leaf = fc.oneof(fc.integer({ min: -(2 ** 31), max: 2 ** 31 - 1 }).map(String), text, fc.constantFrom('TRUE', 'FALSE', 'p1', 'v_2'));
 const { value } = fc.letrec<{ value: string }>((tie) => ({
@@ -29,12 +29,12 @@ const { value } = fc.letrec<{ value: string }>((tie) => ({
 }));
 
 describe('a value', () => {
-  it('may have characters that were escaped for a terminal', () => {
+  it('decodes Unicode escapes in a string', () => {
     const heap = new Heap();
     expect(readValue(heap, '"\\u001b##\\u005b"')).toBe(heap.str('\u001b##['));
   });
 
-  it('is read as it was printed', () => {
+  it('parsing a printed value returns the same value', () => {
     fc.assert(
       fc.property(value, (written) => {
         const heap = new Heap();
@@ -56,18 +56,18 @@ describe('a value', () => {
     ['{é_1, ß}', '{é_1, ß}'],
     ['(7)', '7'],
   ];
-  it.each(equal)('%s', (written, printed) => {
+  it.each(equal)('parses %s and prints its normal form', (written, printed) => {
     const heap = new Heap();
     expect(heap.toText(readValue(heap, written))).toBe(printed);
   });
 
-  it('may have thousands of keys', () => {
+  it('parses a function with 5,000 keys', () => {
     const keys = Array.from({ length: 5000 }, (_, i) => `${i * 2} :> ${i}`);
     const heap = new Heap();
     expect(heap.size(heap.domain(readValue(heap, `(${keys.join(' @@ ')})`)))).toBe(5000);
   });
 
-  it('is a model value only if the model has it, where that is known', () => {
+  it("rejects an identifier that is not one of the model's model values", () => {
     const source = { path: 'f', text: '{p1,\n p3}' };
     const node = new ValueReader(source).value();
     const decode = (modelValues: ReadonlySet<string>): Id => decodeTla({ heap: new Heap(), modelValues, source }, node);
@@ -75,7 +75,7 @@ describe('a value', () => {
     expect(decode(new Set(['p1', 'p3']))).toBeGreaterThan(0);
   });
 
-  it('may be an interval whose numbers our own engine would not list either', () => {
+  it('parses a huge interval without enumerating it', () => {
     const heap = new Heap();
     expect(heap.toText(readValue(heap, '0..2000000000'))).toBe('0..2000000000');
     expect(readValue(heap, '0..5000')).toBe(readValue(heap, `{${Array.from({ length: 5001 }, (_, i) => i).join(', ')}}`));
@@ -100,7 +100,7 @@ describe('a value', () => {
     ['<<\n{1, "a"}>>', /^f:1:1: ./],
     [`${'<<'.repeat(600)}${'>>'.repeat(600)}`, /nested deeper than 500 levels/],
   ];
-  it.each(wrong)('that is none: %s', (written, message) => {
+  it.each(wrong)('rejects the malformed value %s', (written, message) => {
     const heap = new Heap();
     const before = heap.sp;
     expect(() => readValue(heap, written)).toThrow(TlaError);

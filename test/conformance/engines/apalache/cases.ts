@@ -1,4 +1,4 @@
-/** Runs of Apalache on small specifications: what is asked, and what must come out. Each is recorded under test/fixtures/apalache/. */
+/** Apalache runs on small specifications, with their expected outcomes. The recordings are in test/fixtures/apalache/. */
 import { fileURLToPath } from 'node:url';
 import type { Apalache, CheckOutcome, SimulateOptions, Unchecked } from '../../../../conformance/engines/apalache/index.ts';
 
@@ -8,7 +8,7 @@ export interface Case {
   readonly command: 'check' | 'simulate' | 'typecheck' | 'parse';
   readonly spec: string;
   readonly options: SimulateOptions;
-  /** A part of the outcome, in short. */
+  /** The expected fields of the outcome. */
   readonly outcome: object;
 }
 
@@ -79,7 +79,6 @@ export const CASES: Readonly<Record<string, Case>> = {
   parse: { ...lift, command: 'parse', options: {}, outcome: { kind: 'ok' } },
 };
 
-/** Asks a case of an Apalache. */
 export async function outcomeOf(
   apalache: Apalache,
   { command, spec, options }: Case,

@@ -1,4 +1,4 @@
-/** TLC's configurations as Apalache can be given them. */
+/** Converts TLC configurations for Apalache. */
 import { describe, expect, it } from 'vitest';
 import { parseConfig } from '../../../../conformance/checker/internal.ts';
 import { amended, configText, hasModelValues, passedOver } from '../../../../conformance/engines/apalache/engine.ts';
@@ -12,7 +12,7 @@ const types = (constants: Readonly<Record<string, string>>) => ({
 });
 
 describe('a configuration', () => {
-  it('keeps what Apalache does of it', () => {
+  it('keeps only the configuration entries that Apalache supports', () => {
     const text =
       'NEXT B INIT A CONSTANTS N = 3 S = "s" T = {TRUE, FALSE} O <- Op INVARIANTS I J PROPERTY P CHECK_DEADLOCK FALSE SYMMETRY Y';
     expect(configText(read(text), undefined)).toEqual({
@@ -22,7 +22,7 @@ describe('a configuration', () => {
     expect(configText(read('SPECIFICATION Spec'), undefined).text).toBe('SPECIFICATION Spec\n');
   });
 
-  it('has model values with the types that their constants have', () => {
+  it("renames model values after their constant's type, as in a1_OF_ACCEPTOR", () => {
     const config = read('SPECIFICATION S CONSTANTS A = {a1, a2} Q = {{a1}, {}} N = none W = word');
     expect(hasModelValues(config)).toBe(true);
     expect(configText(config, types({ A: 'Set(ACCEPTOR)', Q: 'Set(Set(ACCEPTOR))', N: 'VALUE', W: 'Str' }))).toEqual({
@@ -43,7 +43,7 @@ describe('a configuration', () => {
     expect(hasModelValues(read('SPECIFICATION S CONSTANTS A = {1, "a"}'))).toBe(false);
   });
 
-  it('tells what Apalache passes over', () => {
+  it('lists the properties and constraints that Apalache ignores', () => {
     const config = read('SPECIFICATION S PROPERTIES P Q CONSTRAINT C ACTION_CONSTRAINT D POSTCONDITION E VIEW V ALIAS L');
     expect(passedOver(config)).toEqual({
       unchecked: ['PROPERTY P', 'PROPERTY Q', 'POSTCONDITION E'],
@@ -51,7 +51,7 @@ describe('a configuration', () => {
     });
   });
 
-  it('is amended by what is asked for by name', () => {
+  it('the init, next and inv options override the configuration', () => {
     const text = (config: string, by: Parameters<typeof amended>[1]) => configText(amended(read(config), by), undefined).text;
     expect(text('', {})).toBe('');
     expect(text('', { init: 'A' })).toBe('INIT A\nNEXT Next\n');
@@ -62,7 +62,7 @@ describe('a configuration', () => {
     expect(() => text('SPECIFICATION S', { next: 'B' })).toThrow('Only one of the initial predicate and the next-state relation');
   });
 
-  it('for one module only is refused', () => {
+  it('rejects a constant override that is scoped to one module', () => {
     expect(() => configText(read('SPECIFICATION S CONSTANT A =[M] 3'), undefined)).toThrow('Apalache: constants of one module only');
     expect(() => configText(read('SPECIFICATION S CONSTANT A <-[M] B'), undefined)).toThrow('Apalache: constants of one module only');
   });
@@ -75,7 +75,7 @@ describe('the types of declarations', () => {
     { kind: 'TlaOperDecl', name: 'Init', type: '(() => Bool)' },
   ];
 
-  it('are read from the intermediate form', () => {
+  it("reads declared types from Apalache's JSON intermediate representation", () => {
     const { constants, variables, operators } = declaredTypes(JSON.stringify({ modules: [{ declarations }] }));
     expect([...constants, ...variables, ...operators]).toEqual([
       ['A', 'Set(ACCEPTOR)'],
@@ -85,7 +85,7 @@ describe('the types of declarations', () => {
   });
 
   it.each(['', '{', '[]', '{"modules":[]}', '{"modules":[{"declarations":[{"kind":"TlaVarDecl","name":"x"}]}]}'])(
-    'are not read from %j',
+    'rejects the malformed intermediate representation %j',
     (json) => {
       expect(() => declaredTypes(json)).toThrow('cannot be understood');
     },

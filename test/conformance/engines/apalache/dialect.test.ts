@@ -1,4 +1,4 @@
-/** Traces of any tool, made into what Apalache reads. */
+/** Converts other tools' ITF values to the form that Apalache expects. */
 import { describe, expect, it } from 'vitest';
 import { inDialect, typesIn } from '../../../../conformance/engines/apalache/validate.ts';
 import type { Json } from '../../../../conformance/traces/itf/index.ts';
@@ -33,9 +33,9 @@ describe('a value', () => {
     ['NAME -> Seq(Int)', { '#map': [['a', [1]]] }, { '#map': [['a_OF_NAME', [int(1)]]] }],
     ['{ n: Int, s: Set(NAME) }', { n: 1, s: { '#set': ['a'] } }, { n: int(1), s: { '#set': ['a_OF_NAME'] } }],
     ['Some(Int) | None(Str)', { tag: 'Some', value: 1 }, { tag: 'Some', value: int(1) }],
-    // As our engine has it.
+    // Our checker writes variants in this form.
     ['Some(Int) | None(Str)', { Some: 1 }, { tag: 'Some', value: int(1) }],
-  ])('of the type %s: %j', (type, written, read) => {
+  ])("converts a value of type %s to Apalache's form: %j", (type, written, read) => {
     expect(inDialect({ x: written }, new Map([['x', readType(type)]]))).toEqual({ x: read });
   });
 
@@ -47,12 +47,12 @@ describe('a value', () => {
     ['Int -> Int', { '#set': [] }],
     ['{ n: Int }', 'n'],
     ['Some(Int)', { tag: 'Other', value: 1 }],
-  ])('that is not of the type %s stays as it is, for Apalache to refuse: %j', (type, value) => {
+  ])('leaves a value unchanged if it does not have the type %s: %j', (type, value) => {
     expect(inDialect({ x: value }, new Map([['x', readType(type)]]))).toEqual({ x: value });
   });
 });
 
-it('the types are those in the head of a trace', () => {
+it("reads variable types from a trace's #meta.varTypes", () => {
   expect(typesIn({ '#meta': { varTypes: { x: 'Set(Int)' } }, states: [] })).toEqual(new Map([['x', readType('Set(Int)')]]));
   expect([typesIn(undefined), typesIn({ vars: [] }), typesIn([])]).toEqual([new Map(), new Map(), new Map()]);
 });

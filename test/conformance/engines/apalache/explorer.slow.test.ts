@@ -1,11 +1,11 @@
-/** The client of the explorer server, with programs that play the server: only our own child is listened to, and only what makes sense. */
+/** The client of Apalache's explorer server, tested with fake servers. It trusts only its own child process, and validates replies. */
 import { describe, expect, it } from 'vitest';
 import { EngineFailure, type Explorer, RpcError, validateTrace, withExplorer } from '../../../../conformance/engines/apalache/index.ts';
 import { launcherThat, temporaryFolder } from './support.ts';
 
 const READY = "console.log('JSON-RPC server running on http://localhost:' + port + '/rpc (gzip+zstd compression enabled)')";
 
-/** A server that answers with `answer(method, params)`, an expression of `call`. */
+/** The source of a fake server. The code in `answer` can use `call`, `reply` and `response`. */
 const serverThat = (answer: string, ready = READY): string => `
   require('node:http').createServer((request, response) => {
     let text = '';
@@ -27,7 +27,7 @@ const explore = <T>(text: string, work: (explorer: Explorer) => Promise<T>, star
 const load = (explorer: Explorer) => explorer.loadSpec({ sources: ['---- MODULE é ----'], invariants: ['A'] });
 
 describe('the explorer', () => {
-  it('loads a specification as the server wants it, and asks for what it is asked', async () => {
+  it('loads a specification and passes session calls and their results through JSON-RPC', async () => {
     const text = serverThat(`if (call.method === 'loadSpec') return reply({ ...${LOADED}, });
       if (call.method === 'query') return reply({ trace: null, state: { x: true }, operatorValue: call.params });
       if (call.method === 'disposeSpec') return reply({ sessionId: '1' });
@@ -66,27 +66,27 @@ describe('the explorer', () => {
     ['a snapshot that is no number', `reply({ ...${LOADED}, snapshotId: '0' })`],
     ['no parameters', `reply({ ...${LOADED}, specParameters: null })`],
     ['half an answer', "response.writeHead(200, { 'content-length': 100 }); response.write('{'); setTimeout(() => response.destroy(), 50)"],
-  ])('does not take %s for an answer', async (_, answer) => {
+  ])('rejects a malformed server reply: %s', async (_, answer) => {
     await expect(explore(serverThat(answer), load)).rejects.toThrow(EngineFailure);
   });
 
-  it('fails when the server ends in the middle of the work, and says so', async () => {
+  it('reports the exit code if the server exits during a call', async () => {
     await expect(explore(serverThat('process.exit(3)'), load)).rejects.toThrow('The explorer server has ended: exit code 3');
   });
 
-  it('fails when the server ends at once, or never is there', async () => {
+  it('fails if the server exits at startup or never becomes ready', async () => {
     await expect(explore('console.log("no Java"); process.exit(1)', load)).rejects.toThrow('has ended: exit code 1');
     await expect(explore('setInterval(() => {}, 1000)', load, 0.5)).rejects.toThrow('did not start within 0.5 seconds');
   });
 
-  it('listens to nobody but its own child, whatever answers at the port', async () => {
-    // The child listens and is well, but never says so: it could be anyone.
+  it('does not use a port until the child process announces that it listens there', async () => {
+    // The port answers, but without the announcement it could belong to another program.
     await expect(explore(serverThat('reply({})', ''), load, 1)).rejects.toThrow('did not start within 1 seconds');
     const wrong = 'console.log(`JSON-RPC server running on http://localhost:1/rpc`)';
     await expect(explore(serverThat('reply({})', wrong), load, 1)).rejects.toThrow('did not start');
   });
 
-  it('takes another port when somebody else has taken it', async () => {
+  it('retries with another port if the port is taken, up to five times', async () => {
     const folder = temporaryFolder();
     const tried = JSON.stringify(`${folder}/tried`);
     const text = `const fs = require('node:fs');
@@ -99,7 +99,7 @@ describe('the explorer', () => {
   });
 });
 
-/** A server of which transition t leads from the state n to 2n + t; it says what it was asked on the way. */
+/** A fake server whose transition t leads from state n to state 2n + t. */
 const DOUBLING = serverThat(`
   globalThis.states ??= [1];
   const { method, params } = call;
@@ -117,25 +117,25 @@ describe('a trace', () => {
   const validate = (states: readonly { readonly x?: number }[], options = {}) =>
     explore(DOUBLING, (explorer) => validateTrace(explorer, { sources: [''] }, states, options));
 
-  it('is explained by the transitions that lead along it', async () => {
+  it('a valid trace is accepted, with the transitions that produce it', async () => {
     expect(await validate([{ x: 2 }, { x: 5 }, { x: 10 }])).toEqual({ kind: 'explained', transitions: [0, 1, 0] });
   });
 
-  it('is explained where it leaves states open, by trying all ways', async () => {
+  it('a trace with unspecified states is validated by backtracking', async () => {
     expect(await validate([{}, {}, {}, { x: 23 }])).toEqual({ kind: 'explained', transitions: [0, 1, 1, 1] });
   });
 
-  it('is not explained from the step on that nothing leads to', async () => {
+  it('an invalid trace is rejected at its first impossible step', async () => {
     expect(await validate([{ x: 2 }, { x: 5 }, { x: 12 }, { x: 24 }])).toEqual({ kind: 'unexplained', step: 2 });
     expect(await validate([{ x: 3 }])).toEqual({ kind: 'unexplained', step: 0 });
   });
 
-  it('is not decided where the solver does not answer, or too many ways are tried', async () => {
+  it('the result is unknown if the solver gives up or the attempt limit is reached', async () => {
     expect(await validate([{ x: 2 }, { x: 5 }, { x: 11 }, { x: 23 }, { x: 47 }, { x: 94 }])).toEqual({ kind: 'unknown', step: 5 });
     expect(await validate([{}, {}, {}, { x: 23 }], { attempts: 6 })).toMatchObject({ kind: 'unknown' });
   });
 
-  it('has a state', async () => {
+  it('rejects an empty trace', async () => {
     await expect(validate([])).rejects.toThrow(RangeError);
   });
 });

@@ -1,4 +1,4 @@
-/** With a real Apalache, which APALACHE_HOME names; without one these tests are skipped, and counted as that. */
+/** Tests with the real Apalache in APALACHE_HOME. They are skipped if it is not set. */
 import { spawn } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -16,11 +16,11 @@ import { temporaryFolder } from './support.ts';
 const LIFT = join(FIXTURES, 'Lift.tla');
 
 describe('a real Apalache', () => {
-  it.for(Object.entries(CASES))('says what was recorded: %s', async ([, asked], ctx) => {
+  it.for(Object.entries(CASES))('the real Apalache gives the recorded outcome for the case "%s"', async ([, asked], ctx) => {
     expect(await outcomeOf(apalache(realApalache(ctx)), asked)).toMatchObject(asked.outcome);
   });
 
-  it('tells the types of constants and variables', async (ctx) => {
+  it('typecheck returns the types of constants and variables', async (ctx) => {
     const { outcome } = await apalache(realApalache(ctx)).typecheck(LIFT);
     const { constants, variables } = declaredTypes(outcome.kind === 'ok' ? outcome.json : '');
     expect([...constants, ...variables].sort()).toEqual([
@@ -31,7 +31,7 @@ describe('a real Apalache', () => {
   });
 });
 
-/** Asks the engine about the lock, with a configuration. */
+/** Checks Lock.tla with these extra configuration lines. */
 async function lock(path: string, config: string, more: Partial<Question> = {}): Promise<Answer> {
   const file = join(temporaryFolder(), 'Lock.cfg');
   writeFileSync(file, `SPECIFICATION Spec\nCONSTANTS Client = {c1, c2} First = c1\n${config}\n`);
@@ -40,7 +40,7 @@ async function lock(path: string, config: string, more: Partial<Question> = {}):
 }
 
 describe('the engine', () => {
-  it('finds no violation within a bound, and says what it did not look at', async (ctx) => {
+  it('a bounded pass lists the properties that Apalache did not check', async (ctx) => {
     const answer = await lock(realApalache(ctx), 'CONSTANT Careless = FALSE INVARIANTS AtMostOne KnownOnly PROPERTY Freed');
     expect(answer).toMatchObject({ engine: 'apalache', verdict: 'ok', bound: 3, depth: 3, complete: false, trace: undefined });
     expect(answer.message).toBe('no violation within 3 steps; not checked: PROPERTY Freed, deadlock');
@@ -62,13 +62,13 @@ describe('the engine', () => {
     expect(['{c1, c2}', '{c2, c1}']).toContain(texts[2]?.[0]);
   });
 
-  it('does not call a violation one where the configuration may exclude it', async (ctx) => {
+  it('a violation is reported as incomplete if an ignored CONSTRAINT might exclude it', async (ctx) => {
     const answer = await lock(realApalache(ctx), 'CONSTANT Careless = FALSE INVARIANT NeverFirst CONSTRAINT Small');
     expect(answer).toMatchObject({ verdict: 'incomplete', complete: false });
     expect(answer.message).toBe('a violation of NeverFirst was found, but perhaps outside the model: not checked: CONSTRAINT Small');
   });
 
-  it('goes through random behaviours', async (ctx) => {
+  it('a simulation passes without claiming a bound or a seed', async (ctx) => {
     const simulate = { runs: 2, depth: 2, seed: 1 };
     const answer = await lock(realApalache(ctx), 'CONSTANT Careless = FALSE INVARIANT AtMostOne', { simulate });
     expect(answer).toMatchObject({ verdict: 'ok', complete: false });
@@ -77,12 +77,12 @@ describe('the engine', () => {
     expect(answer.seed).toBeUndefined();
   });
 
-  it('ends at its time limit', async (ctx) => {
+  it('the verdict is incomplete when Apalache reaches the time limit', async (ctx) => {
     const answer = await lock(realApalache(ctx), 'CONSTANT Careless = FALSE INVARIANT AtMostOne', { timeLimit: 0.5 });
     expect(answer).toMatchObject({ verdict: 'incomplete', message: 'time limit reached', complete: false });
   });
 
-  it('tells where a type is wrong', async (ctx) => {
+  it('reports a type error with its line and column', async (ctx) => {
     const config = join(temporaryFolder(), 'Typo.cfg');
     writeFileSync(config, 'INIT Init\nNEXT Next\n');
     const engine = await apalacheEngine(realApalache(ctx));
@@ -95,7 +95,7 @@ describe('the engine', () => {
 describe('the explorer', () => {
   const state = (floor: number): ItfValues => ({ floor: { '#bigint': String(floor) } });
 
-  it('validates traces step by step', async (ctx) => {
+  it('the explorer server accepts valid traces and finds the first invalid step', async (ctx) => {
     const spec = { sources: [readFileSync(LIFT, 'utf8')] };
     await withExplorer(realApalache(ctx), { cinit: 'ConstInit' }, async (explorer) => {
       const validate = (floors: readonly (number | undefined)[]) =>
@@ -108,16 +108,16 @@ describe('the explorer', () => {
       expect(await validate([0, 1, 3])).toEqual({ kind: 'unexplained', step: 2 });
       expect(await validate([0, undefined, undefined, 3])).toMatchObject({ kind: 'explained' });
       expect(await validate([0, undefined, undefined, 2])).toEqual({ kind: 'unexplained', step: 3 });
-      // The lift has no floor above Top: the constants have their values.
+      // Top bounds the floors, so the constants were initialized.
       expect(await validate([0, 1, 2, 3, 4])).toEqual({ kind: 'unexplained', step: 4 });
       await expect(validateTrace(explorer, spec, [{ floor: 'ground' }])).rejects.toThrow(RpcError);
-      // As others write integers.
+      // Other tools write plain integers.
       expect(await validateTrace(explorer, spec, [{ floor: 0 }, { floor: 1 }])).toMatchObject({ kind: 'explained' });
       expect(await validateTrace(explorer, spec, [{ floor: 0 }, { floor: 2 }])).toEqual({ kind: 'unexplained', step: 1 });
     });
   });
 
-  it('reads the traces of other engines', async (ctx) => {
+  it("the explorer server validates traces in other engines' ITF dialect", async (ctx) => {
     const spec = { sources: [SHAPES] };
     const state = { who: 'a', held: { a: 1 }, pair: [1, 'x'], seat: [true], log: ['b'] };
     await withExplorer(realApalache(ctx), {}, async (explorer) => {
@@ -126,7 +126,7 @@ describe('the explorer', () => {
     });
   });
 
-  it('has the methods of the server', async (ctx) => {
+  it('a session supports stepping, invariant checks, queries, rollback and disposal', async (ctx) => {
     await withExplorer(realApalache(ctx), { cinit: 'ConstInit' }, async (explorer) => {
       const session = await explorer.loadSpec({ sources: [readFileSync(LIFT, 'utf8')], invariants: ['StaysLow'], exports: ['View'] });
       expect(session.parameters).toMatchObject({
@@ -169,7 +169,7 @@ Next == x' = x + 1
 ====
 `;
 
-/** Shapes that other engines write in another way than Apalache does. */
+/** Types that other engines encode differently from Apalache. */
 const SHAPES = `---- MODULE Shapes ----
 EXTENDS Integers, Sequences
 VARIABLES
@@ -189,7 +189,7 @@ Next == UNCHANGED <<who, held, pair, seat, log>>
 `;
 
 describe('compacting', () => {
-  it('keeps the state that was reached, and nothing of the way', async (ctx) => {
+  it('compacting a session keeps the current state and drops the path to it', async (ctx) => {
     await withExplorer(realApalache(ctx), {}, async (explorer) => {
       const session = await explorer.loadSpec({ sources: [TICK] });
       for (let i = 0; i < 4; i++) {
@@ -215,14 +215,14 @@ function processesOf(folder: string): readonly string[] {
   });
 }
 
-it('nothing is left of it when its parent is killed', async (ctx) => {
+it("Apalache's processes and scratch folder are removed when the parent is killed", async (ctx) => {
   const path = realApalache(ctx);
   const program = fileURLToPath(new URL('./parent.ts', import.meta.url));
   const parent = spawn(process.execPath, ['--import', 'tsx', program, path], { stdio: ['ignore', 'pipe', 'inherit'] });
   let folder = '';
   if (parent.stdout !== null) createInterface({ input: parent.stdout }).on('line', (line) => (folder = line));
   await expect.poll(() => folder !== '').toBe(true);
-  // The guard and Java.
+  // The watchdog process and Java.
   expect([existsSync(folder), processesOf(folder).length]).toEqual([true, 2]);
   parent.kill('SIGKILL');
   await expect.poll(() => !existsSync(folder) && processesOf(folder).length === 0).toBe(true);

@@ -1,4 +1,4 @@
-/** What recorded runs of Apalache say; and that nothing that is cut, mixed or made up says that a model is all right. */
+/** Parses recorded Apalache runs. Truncated, mixed or forged output must never count as a pass. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { DEFAULT_LENGTH } from '../../../../conformance/engines/apalache/options.ts';
@@ -20,7 +20,7 @@ function judge({ command, options }: Case, run: Evidence): CheckOutcome | Unchec
   return checkOutcome(run, options.length ?? DEFAULT_LENGTH, command);
 }
 
-/** What is made of a run that something was done to: an outcome's kind, or that there is none. */
+/** The kind of a run's outcome, or 'failure' if its output is rejected. */
 function kindOf(asked: Case, run: Evidence): string {
   try {
     return judge(asked, run).kind;
@@ -32,7 +32,7 @@ function kindOf(asked: Case, run: Evidence): string {
 
 const named = Object.entries(CASES);
 const checks = named.filter(([, { command }]) => command === 'check' || command === 'simulate');
-/** A run that went well, and what was asked. */
+/** A passing run and its request. */
 const good = { asked: CASES.ok ?? fail(), run: recorded('ok') };
 const bad = { asked: CASES.violation ?? fail(), run: recorded('violation') };
 
@@ -41,31 +41,31 @@ function fail(): never {
 }
 
 describe('a recorded run', () => {
-  it.each(named)('%s', (name, asked) => {
+  it.each(named)('parses the recorded run "%s" into its expected outcome', (name, asked) => {
     expect(judge(asked, recorded(name))).toMatchObject(asked.outcome);
   });
 
-  it.each(named)('%s: cut after any line, has no outcome', (name, asked) => {
+  it.each(named)('rejects the run "%s" if its output is truncated at any line', (name, asked) => {
     const run = recorded(name);
     const kinds = run.stdout.map((_, length) => kindOf(asked, { ...run, stdout: run.stdout.slice(0, length) }));
     expect(kinds.every((kind) => kind === 'failure')).toBe(true);
   });
 
-  it.each(named)('%s: with another exit code, has no outcome', (name, asked) => {
+  it.each(named)('rejects the run "%s" if its exit code contradicts its output', (name, asked) => {
     const run = recorded(name);
     for (const exit of [0, 1, 12, 75, 120, 134, 137, 150, 255, undefined]) {
       if (exit !== run.exit) expect([exit, kindOf(asked, { ...run, exit })]).toEqual([exit, 'failure']);
     }
   });
 
-  it.each(named)('%s: that was stopped, is not judged by what it had written', (name, asked) => {
+  it.each(named)('ignores the output of the run "%s" if it hit a limit or crashed', (name, asked) => {
     expect(judge(asked, { ...recorded(name), exit: undefined, cut: 'time limit' })).toEqual({ kind: 'cut', cut: 'time limit' });
     expect(kindOf(asked, { ...recorded(name), cut: 'output limit' })).toBe('failure');
     expect(kindOf(asked, { ...recorded(name), exit: undefined, signal: 'SIGSEGV' })).toBe('failure');
   });
 
   it.each(checks.filter(([name]) => recorded(name).exit !== 0))(
-    '%s: that says at its end that all is well, is not believed',
+    'rejects the failed run "%s" with a forged success at its end',
     (name, asked) => {
       const run = recorded(name);
       const stdout = [...run.stdout.slice(0, -1), 'EXITCODE: OK'];
@@ -83,26 +83,29 @@ function replaced(run: Evidence, from: RegExp, to: string): Evidence {
   return { ...run, stdout: run.stdout.map((line) => line.replace(from, to)) };
 }
 
-describe('no violation', () => {
+describe('a reported pass', () => {
   it.each([
     ['up to another length', replaced(good.run, /length 4/, 'length 3')],
-    ['and steps that were not taken', replaced(good.run, /^Step 4: picking/, 'Step 3: picking')],
-    ['and a step in the middle that was not', replaced(good.run, /^Step 2: picking/, 'Step 1: picking')],
+    ['without its last step', replaced(good.run, /^Step 4: picking/, 'Step 3: picking')],
+    ['without one of its middle steps', replaced(good.run, /^Step 2: picking/, 'Step 1: picking')],
     ['and a violation', replaced(good.run, /state invariant 0 holds\./, 'state invariant 0 violated.')],
-    ['and the trace of one', { ...good.run, files: recorded('violation').files }],
-    ['and an outcome that is none', replaced(good.run, /NoError/, 'Interrupted')],
-    ['said twice', { ...good.run, stdout: good.run.stdout.flatMap((line) => (/^The outcome/.test(line) ? [line, line] : [line])) }],
-    ['and then more', { ...good.run, stdout: [...good.run.stdout, 'Exception in thread "main"'] }],
+    ['and has a counterexample file', { ...good.run, files: recorded('violation').files }],
+    ['with the outcome "Interrupted"', replaced(good.run, /NoError/, 'Interrupted')],
+    [
+      'with a duplicated outcome line',
+      { ...good.run, stdout: good.run.stdout.flatMap((line) => (/^The outcome/.test(line) ? [line, line] : [line])) },
+    ],
+    ['followed by an exception', { ...good.run, stdout: [...good.run.stdout, 'Exception in thread "main"'] }],
     ['twice', { ...good.run, stdout: [...good.run.stdout, ...good.run.stdout] }],
-  ])('%s, is no outcome', (_, run) => {
+  ])('rejects output that reports a pass %s', (_, run) => {
     expect(kindOf(good.asked, run)).toBe('failure');
   });
 
-  it('for another length than was asked for, is no outcome', () => {
+  it('rejects a pass for a different length than requested', () => {
     expect(() => checkOutcome(good.run, 5, 'check')).toThrow('does not say that it looked at all behaviours of 5 steps');
   });
 
-  it('where the solver did not answer in time, is not known', () => {
+  it('the outcome is unknown if the SMT solver timed out', () => {
     const timeout = 'state invariant 0 => TIMEOUT. Assuming it holds true.';
     expect(kindOf(good.asked, replaced(good.run, /state invariant 0 holds\./, timeout))).toBe('unknown');
     expect(kindOf(good.asked, replaced(good.run, /outcome is: NoError/, 'outcome is: SmtTimeout'))).toBe('unknown');
@@ -120,30 +123,30 @@ describe('a violation', () => {
     ['with a trace of another length', replaced(bad.run, /State 2: state invariant 3 violated/, 'State 1: state invariant 3 violated')],
     ['with a trace that is empty', withFile('')],
     ['with a trace of no state', withFile('{"vars":["floor"],"states":[]}')],
-    ['with a trace that is something else', withFile('[1, 2, 3]')],
-    ['of another number than is said', replaced(bad.run, /^Found 1 error/, 'Found 2 error')],
-  ])('%s, is no outcome', (_, run) => {
+    ['with a trace that is not ITF', withFile('[1, 2, 3]')],
+    ['with a wrong error count', replaced(bad.run, /^Found 1 error/, 'Found 2 error')],
+  ])('rejects output that reports a violation %s', (_, run) => {
     expect(kindOf(bad.asked, run)).toBe('failure');
   });
 
-  it('with a trace that is cut anywhere, is no outcome', () => {
+  it('rejects a violation whose trace file is truncated', () => {
     for (let length = 0; length < text.trimEnd().length; length += 7)
       expect(kindOf(bad.asked, withFile(text.slice(0, length)))).toBe('failure');
   });
 
-  it('of several invariants is named only where the output tells which it is', () => {
+  it('the violated invariant is unnamed if the output does not identify it', () => {
     const outcome = checkOutcome(replaced(bad.run, /VCGen produced/, 'VCGen has'), 4, 'check');
     expect(outcome).toMatchObject({ kind: 'violation', violations: [{ property: undefined }] });
   });
 });
 
-it('errors of Apalache itself are no outcome', () => {
+it('an internal or unexplained Apalache error is an engine failure', () => {
   const run = recorded('name');
   expect(kindOf(good.asked, { ...run, stderr: ['Please report an issue at [https://example.org]: java.lang.Error'] })).toBe('failure');
   expect(kindOf(good.asked, { ...run, stdout: run.stdout.filter((line) => !/ E@/.test(line)) })).toBe('failure');
 });
 
-it('lines of runs that ended badly never make one that went well', () => {
+it('random mixes of lines from failed runs are never parsed as a pass', () => {
   const lines = named.filter(([name]) => recorded(name).exit !== 0).flatMap(([name]) => recorded(name).stdout);
   const line = fc.oneof(fc.constantFrom(...lines), fc.string(), fc.constantFrom('EXITCODE: OK', 'EXITCODE: ERROR (12)'));
   fc.assert(
@@ -153,7 +156,7 @@ it('lines of runs that ended badly never make one that went well', () => {
   );
 });
 
-it('lines left out of a run that went well never make a violation', () => {
+it('a passing run with lines removed is never parsed as a violation', () => {
   fc.assert(
     fc.property(fc.array(fc.boolean(), { minLength: good.run.stdout.length, maxLength: good.run.stdout.length }), (kept) => {
       const kind = kindOf(good.asked, { ...good.run, stdout: good.run.stdout.filter((_, i) => kept[i]) });

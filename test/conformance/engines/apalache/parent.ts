@@ -1,4 +1,4 @@
-/** Started by live.slow.test.ts: runs Apalache on what takes it long, and says where its scratch folder is. */
+/** Starts a long Apalache run for live.slow.test.ts, and prints its scratch folder. */
 import { apalache } from '../../../../conformance/engines/apalache/index.ts';
 import { FIXTURES } from './cases.ts';
 

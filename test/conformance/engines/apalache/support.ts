@@ -1,4 +1,4 @@
-/** What the tests of Apalache's adapter share: recorded runs, programs that play Apalache, and a real one where there is one. */
+/** Helpers for the Apalache tests: recorded runs and fake launchers. */
 import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -12,14 +12,14 @@ export function recorded(name: string): Evidence {
   return { exit, signal: undefined, cut: undefined, stdout, stderr, files };
 }
 
-/** A folder that is gone when the test that asks for it is over. */
+/** A folder that is removed after the current test. */
 export function temporaryFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), 'lockstep-test-'));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   return folder;
 }
 
-/** A launcher that runs this text of Node's instead of Apalache. `args` are its arguments, `port` that of `--port`. */
+/** Writes a launcher that runs this JavaScript instead of Apalache. The script can use `args` and `port`. */
 export function launcherThat(folder: string, text: string, name = 'apalache-mc'): string {
   const path = join(folder, name);
   const head = "const args = process.argv.slice(2); const port = Number(/^--port=(\\d+)$/m.exec(args.join('\\n'))?.[1]);";

@@ -1,4 +1,4 @@
-/** Apalache's notation of types, and what cannot be read of it. */
+/** The parser of Apalache's type notation. */
 import { describe, expect, it } from 'vitest';
 import { type ApalacheType, readType } from '../../../../conformance/traces/itf/types.ts';
 
@@ -20,7 +20,7 @@ describe('a type', () => {
     ['((Int, (Str) => Bool) => Int)', { k: 'operator', parameters: [Int, expectOperator()], result: Int }],
     ['Some(Int) | None(UNIT)', { k: 'variant', options: new Map([...someOrNone()]), row: undefined }],
   ];
-  it.each(read)('%s', (text, type) => {
+  it.each(read)('parses the Apalache type %s', (text, type) => {
     expect(readType(text)).toEqual(type);
   });
 
@@ -37,7 +37,7 @@ describe('a type', () => {
     'Some(Int) |',
     '9',
   ];
-  it.each(wrong)('is not %j', (text) => {
+  it.each(wrong)('rejects the malformed type %j', (text) => {
     expect(() => readType(text)).toThrow('Apalache writes a type that cannot be read');
   });
 });

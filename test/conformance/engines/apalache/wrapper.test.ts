@@ -1,4 +1,4 @@
-/** The wrapper and its options, with programs that play Apalache. */
+/** The Apalache wrapper and its options, tested with fake launchers. */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -9,7 +9,7 @@ import { launcherThat, recorded, temporaryFolder } from './support.ts';
 
 const LIFT = join(FIXTURES, 'Lift.tla');
 
-/** A program that writes what a recorded run wrote; `change` is done to it before. */
+/** A fake Apalache that replays a recorded run, after the code in `change` has edited it. */
 function replaying(name: string, change = ''): Apalache {
   const text = `
     const fs = require('node:fs');
@@ -25,7 +25,7 @@ function replaying(name: string, change = ''): Apalache {
 const lift = CASES.ok?.options ?? {};
 
 describe('options', () => {
-  it('become arguments', () => {
+  it("options are converted to Apalache's command-line arguments", () => {
     const options = {
       init: 'Init',
       next: 'Steps!Next',
@@ -79,13 +79,13 @@ describe('options', () => {
     [{ tuning: { a: '1:b=2' } }],
     [{ tuning: { 'a=b': 1 } }],
     [{ features: ['a,b'] }],
-  ])('that would be read as something else are refused: %j', (options) => {
+  ])('rejects options that Apalache would misparse: %j', (options) => {
     expect(() => checkArguments(options)).toThrow(RangeError);
   });
 });
 
-describe('a program', () => {
-  it('that writes what Apalache wrote, is understood', async () => {
+describe('running Apalache', () => {
+  it("parses the outcome, version and warnings from Apalache's output", async () => {
     const { outcome, version, warnings } = await replaying('short').check(LIFT, { length: 5 });
     expect(outcome).toMatchObject(CASES.short?.outcome ?? {});
     expect(version).toContain('0.62.1');
@@ -99,33 +99,33 @@ describe('a program', () => {
     ['that ends in the middle', 'run.stdout.length = 40; run.exit = 0'],
     ['that is killed', 'process.kill(process.pid, "SIGKILL")'],
     ['that loses the trace', 'run.files = []'],
-  ])('%s, is a failure', async (_, change) => {
+  ])('throws EngineFailure for an Apalache process %s', async (_, change) => {
     await expect(replaying('violation', change).check(LIFT, CASES.violation?.options)).rejects.toThrow(EngineFailure);
   });
 
-  it('that writes no intermediate form, is a failure', async () => {
+  it('typecheck fails if Apalache writes no output file', async () => {
     await expect(replaying('typecheck').typecheck(LIFT)).rejects.toThrow('did not write the file');
   });
 
-  it('that is not there, is a failure', async () => {
+  it('reports a launcher that does not exist', async () => {
     await expect(apalache('/no/such/launcher').check(LIFT)).rejects.toThrow(
       '/no/such/launcher cannot be started: there is no such program',
     );
   });
 
-  it('is given a time limit', async () => {
+  it('stops Apalache at the time limit', async () => {
     const { outcome } = await apalache(launcherThat(temporaryFolder(), 'setInterval(() => {}, 1000)')).check(LIFT, {
       limits: { seconds: 0.5 },
     });
     expect(outcome).toEqual({ kind: 'cut', cut: 'time limit' });
   });
 
-  it('is not started for a specification that is not there', async () => {
+  it('rejects a missing specification or library folder', async () => {
     await expect(replaying('ok').check(`${LIFT}x`)).rejects.toThrow('Lift.tlax cannot be read: there is no such file');
     await expect(replaying('ok').check(LIFT, { libraries: ['/no/such/folder'] })).rejects.toThrow('The library folder /no/such/folder');
   });
 
-  it('works in a scratch folder that is gone afterwards, with settings of ours alone', async () => {
+  it('runs Apalache with isolated settings in a scratch folder, then deletes the folder', async () => {
     const folder = temporaryFolder();
     const told = join(folder, 'told.json');
     const text = `require('node:fs').writeFileSync(${JSON.stringify(told)}, JSON.stringify({ args, cwd: process.cwd(), env: process.env,
@@ -147,14 +147,14 @@ describe('a program', () => {
     expect(existsSync(cwd)).toBe(false);
   });
 
-  it('tells its version, or is a failure', async () => {
+  it("version() returns Apalache's version, and fails on other output", async () => {
     const saying = (line: string) => apalache(launcherThat(temporaryFolder(), `console.log(${JSON.stringify(line)})`)).version();
     expect(await saying('0.62.1')).toBe('0.62.1');
     await expect(saying('command not found')).rejects.toThrow('does not tell its version');
   });
 });
 
-it('the recorded runs are of the cases', () => {
+it('every test case has a specification and a recording', () => {
   for (const [name, { spec }] of Object.entries(CASES)) {
     expect(existsSync(join(FIXTURES, spec)), spec).toBe(true);
     expect(recorded(name).stdout.length, name).toBeGreaterThan(5);

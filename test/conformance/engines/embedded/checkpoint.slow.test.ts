@@ -19,7 +19,7 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 class Enough extends Error {}
 
-/** Runs until that many states are known, and then stops as the user does. */
+/** Interrupts the search once it has found this many states. */
 function interrupted(states: number, options: ParallelOptions): void {
   const onProgress: ParallelOptions['onProgress'] = (p) => {
     if (p.distinct >= states) throw new Enough();
@@ -27,26 +27,25 @@ function interrupted(states: number, options: ParallelOptions): void {
   expect(() => loaded(VALUES, CFG).run({ ...options, onProgress })).toThrow(Enough);
 }
 
-describe('a search that is saved', () => {
+describe('checkpoints', () => {
   it.each([
     { workers: 1, memory: 2 ** 30 },
     { workers: 2, memory: 1 },
-  ])('goes on as if nothing had happened, also twice: %o', (way) => {
+  ])('a search resumed twice has the same counts as an uninterrupted search: %o', (way) => {
     const expected = counts(checkModel(loaded(VALUES, CFG).model));
     const checkpoint = join(folder, 'saved');
     interrupted(1, { ...way, checkpoint });
     interrupted(30_000, { ...way, checkpoint, resume: true });
     expect(existsSync(join(checkpoint, 'checkpoint.json'))).toBe(true);
-    // What was saved is more than nothing, and less than all.
     const saved: { readonly tally: { readonly distinct: number } } = JSON.parse(readFileSync(join(checkpoint, 'checkpoint.json'), 'utf8'));
     expect(saved.tally.distinct).toBeGreaterThanOrEqual(30_000);
     const result = loaded(VALUES, CFG).run({ ...way, checkpoint, resume: true });
     expect(counts(result)).toEqual(expected);
-    // A search that is over leaves nothing behind.
+    // A finished search deletes its checkpoint.
     expect(existsSync(checkpoint)).toBe(false);
   });
 
-  it('loses nothing but the time since the last checkpoint when it is killed', () => {
+  it('a killed search resumes from its last periodic checkpoint with correct counts', () => {
     const checkpoint = join(folder, 'saved');
     const copy = join(folder, 'copy');
     loaded(VALUES, CFG).run({
@@ -55,7 +54,7 @@ describe('a search that is saved', () => {
       checkpoint,
       checkpointEvery: 0,
       onProgress() {
-        // What a kill would leave at this moment.
+        // Copies the files that a kill would leave at this moment.
         if (existsSync(join(checkpoint, 'checkpoint.json'))) {
           rmSync(copy, { recursive: true, force: true });
           cpSync(checkpoint, copy, { recursive: true });
@@ -66,7 +65,7 @@ describe('a search that is saved', () => {
     expect(counts(result)).toEqual(counts(checkModel(loaded(VALUES, CFG).model)));
   });
 
-  it('finds a violation whose trace began before it was saved', () => {
+  it('a resumed search builds a full trace through states found before the checkpoint', () => {
     const cfg = CFG.replace('INVARIANT Short', 'INVARIANT Few');
     const checkpoint = join(folder, 'saved');
     let n = 0;
@@ -84,7 +83,7 @@ describe('a search that is saved', () => {
     expect(m.model.heap.toText(result.trace?.states[0]?.values[0] ?? -1)).toBe('<<>>');
   });
 
-  it('is refused if it has two slots for a long sequence, as version 0.1.0 wrote it', () => {
+  it('rejects a 0.1.0 checkpoint that stored only two elements of a long sequence', () => {
     const checkpoint = join(folder, 'saved');
     const spec = `EXTENDS Naturals\nVARIABLES row, n\nInit == row = [i \\in 1..1500 |-> 0] /\\ n = 0\nNext == n' = (n + 1) % 9 /\\ UNCHANGED row`;
     const cfg = 'INIT Init\nNEXT Next';
@@ -108,7 +107,7 @@ describe('a search that is saved', () => {
     ['sym', { generated: 384, distinct: 63, depth: 14 }],
     ['view', { generated: 84, distinct: 27, depth: 7 }],
     ['both', { generated: 57, distinct: 18, depth: 8 }],
-  ])('keeps the fingerprints of format 1 under SYMMETRY and VIEW, also when it is saved again: %s', (name, expected) => {
+  ])('a format 1 checkpoint with SYMMETRY or VIEW resumes correctly after a second save: %s', (name, expected) => {
     unpack(readFileSync(new URL('../../../fixtures/reduced-checkpoints.gz', import.meta.url)), folder);
     const text = (file: string): string => readFileSync(join(folder, file), 'utf8');
     const run = (options: ParallelOptions) =>
@@ -122,7 +121,7 @@ describe('a search that is saved', () => {
     expect(run({ workers: 1 })).toMatchObject({ verdict: 'ok', ...expected });
   });
 
-  it('is not taken for that of another model, and not overwritten', () => {
+  it('refuses to overwrite a checkpoint, or to resume a mismatched, missing or corrupt one', () => {
     const checkpoint = join(folder, 'saved');
     interrupted(1, { workers: 1, checkpoint });
     expect(() => loaded(VALUES, CFG).run({ workers: 1, checkpoint })).toThrow(/saved already has a checkpoint: continue it \(--resume\)/);

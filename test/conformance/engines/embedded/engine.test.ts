@@ -10,7 +10,7 @@ beforeEach(() => {
 });
 afterEach(() => folder.remove());
 
-/** Asks about a module S. */
+/** Checks a module S with this body. */
 function ask(body: string, config?: string, more: Partial<Question> = {}): Promise<Answer> {
   folder.write(spec('S', body, config));
   return embeddedEngine().check({ spec: join(folder.path, 'S.tla'), config: join(folder.path, 'S.cfg'), libraries: [], ...more });
@@ -20,7 +20,7 @@ const counter = "Init == x = 0\nNext == x' = (x + 1) % 5\nSmall == x < 3\n";
 const endless = "Init == x = 0\nNext == x' = x + 1\n";
 
 describe('the embedded engine', () => {
-  it('counts, with any number of threads', async () => {
+  it('reports the same state counts with one thread or two', async () => {
     for (const workers of [1, 2])
       expect(await ask(counter, undefined, { workers })).toMatchObject({
         engine: 'embedded',
@@ -34,42 +34,42 @@ describe('the embedded engine', () => {
       });
   });
 
-  it('shows a counterexample', async () => {
+  it('returns a counterexample for a violated invariant', async () => {
     const answer = await ask(counter, 'INIT Init\nNEXT Next\nINVARIANT Small\n');
     expect(answer).toMatchObject({ verdict: 'safety', property: 'Small' });
     expect(answer.trace?.itf.vars).toEqual(['x']);
     expect(answer.trace?.itf.states).toHaveLength(4);
   });
 
-  it('shows it as the configuration wants it shown', async () => {
+  it("applies the configuration's ALIAS to the counterexample", async () => {
     const answer = await ask(`${counter}Shown == [twice |-> x * 2]\n`, 'INIT Init\nNEXT Next\nINVARIANT Small\nALIAS Shown\n');
     expect(answer.trace?.itf).toMatchObject({ vars: ['twice'], states: [0, 2, 4, 6].map((n) => ({ values: [(n << 1) | 1] })) });
   });
 
-  it('finds modules in the libraries', async () => {
+  it('finds modules in library folders', async () => {
     folder.write({ 'lib/Lib.tla': '---- MODULE Lib ----\nOne == 1\n====\n' });
     const body = "Lib == INSTANCE Lib\nInit == x = 0\nNext == x' = Lib!One\n";
     expect(await ask(body)).toMatchObject({ verdict: 'error', error: { errorClass: 'parse' } });
     expect(await ask(body, undefined, { libraries: [join(folder.path, 'lib')] })).toMatchObject({ verdict: 'ok', distinct: 2 });
   });
 
-  it('has errors of the model in its answer', async () => {
+  it('returns parse and evaluation errors as a verdict instead of throwing', async () => {
     expect(await ask('Init == x = y\n')).toMatchObject({ verdict: 'error', error: { errorClass: 'parse' }, complete: false });
     expect(await ask('Init == x = 1 + "a"\nNext == x\' = x\n')).toMatchObject({ verdict: 'error', error: { errorClass: 'evaluation' } });
   });
 
-  it('of nothing says that nothing was checked', async () => {
+  it('the verdict is incomplete if there is no initial state', async () => {
     expect(await ask("Init == x \\in {}\nNext == x' = x\n")).toMatchObject({ verdict: 'incomplete' });
     expect(await ask("ASSUME 1 + 1 = 2\nInit == x \\in {}\nNext == x' = x\n")).toMatchObject({ verdict: 'incomplete' });
     expect(await ask("Init == FALSE /\\ x = 0\nNext == x' = x\n")).toMatchObject({ verdict: 'incomplete' });
   });
 
-  it('holds where the model is an expression only, as the Toolbox writes it', async () => {
+  it('passes a Toolbox-style model that only evaluates an expression', async () => {
     const body = "ASSUME PrintT(1 + 1)\nNone == FALSE /\\ x = 0\nInit == None\nNext == FALSE /\\ x' = x\n";
     expect(await ask(body)).toMatchObject({ verdict: 'ok', distinct: 0 });
   });
 
-  it('ends at a limit of time, of depth, and when the user wants it', async () => {
+  it('stops as incomplete at a time limit, at a depth limit and on an interrupt', async () => {
     expect(await ask(endless, undefined, { timeLimit: 0.2 })).toMatchObject({
       verdict: 'incomplete',
       message: 'the time limit of 0.2 s',
@@ -80,13 +80,13 @@ describe('the embedded engine', () => {
     expect(await ask(endless, undefined, { interrupted: () => true })).toMatchObject({ verdict: 'incomplete', message: 'interrupted' });
   });
 
-  it('takes a deadlock for none if it is told so', async () => {
+  it('ignores a deadlock if checkDeadlock is false', async () => {
     const once = "Init == x = 0\nNext == x = 0 /\\ x' = 1\n";
     expect(await ask(once)).toMatchObject({ verdict: 'deadlock' });
     expect(await ask(once, undefined, { checkDeadlock: false })).toMatchObject({ verdict: 'ok' });
   });
 
-  it('goes random ways', async () => {
+  it('a random simulation of a correct model passes', async () => {
     expect(await ask(counter, undefined, { simulate: { runs: 3, depth: 4, seed: 1 } })).toMatchObject({ verdict: 'ok' });
   });
 });

@@ -46,7 +46,7 @@ function whileWaiting(...steps: (() => void)[]): void {
 afterEach(() => vi.restoreAllMocks());
 
 describe('a pause for a checkpoint', () => {
-  it('ends without saving if another thread ends the search', () => {
+  it('a checkpoint pause ends without saving if another thread ends the search', () => {
     const [saver, other] = twoThreads();
     other.take(() => {});
     whileWaiting(() => other.end());
@@ -55,7 +55,7 @@ describe('a pause for a checkpoint', () => {
     expect(save).not.toHaveBeenCalled();
   });
 
-  it('waits for a thread that is just taking a block', () => {
+  it('a checkpoint pause waits for a thread that is in the middle of taking a block', () => {
     const [saver, other, shared] = twoThreads();
     // The first control word is the lock, which the other thread holds in `take`.
     const lock = new Int32Array(shared.control, 0, 1).fill(1);
@@ -82,7 +82,7 @@ describe('a thread that has run out of blocks', () => {
   it.each([
     { least: 4, kept: [1, 2], given: [3, 4, 5] },
     { least: 6, kept: [1, 2, 3, 4, 5], given: undefined },
-  ])('gets half of the remaining rows, if there are at least $least', ({ least, kept, given }) => {
+  ])("an idle thread gets half of a busy thread's states, if at least $least remain", ({ least, kept, given }) => {
     const [busy, idle] = twoThreads();
     const block = busy.take(() => {});
     if (block === undefined) throw new Error('the queue is empty');

@@ -11,12 +11,12 @@ const WAYS: readonly ParallelOptions[] = [{ workers: 1, memory: 1 }, { workers: 
 afterEach(() => vi.restoreAllMocks());
 
 describe('a search by several threads', () => {
-  it.each(WAYS)('has the counts of a search by one: %o', (way) => {
+  it.each(WAYS)('a parallel or disk-backed search has the same counts as a plain search: %o', (way) => {
     const alone = checkModel(loaded(VALUES, CFG).model);
     expect(alone.distinct).toBeGreaterThan(9_000);
     const result = loaded(VALUES, CFG).run(way);
     expect(counts(result)).toEqual(counts(alone));
-    // 9,000 states at the least that memory holds went to disk several times.
+    // With minimal memory, 9,000 states spill to disk several times.
     if (way.memory === undefined) expect(result.memory.disk).toBe(0);
     else expect(result.memory.disk).toBeGreaterThan(100_000);
   });
@@ -27,7 +27,7 @@ describe('a search by several threads', () => {
     ['CONSTRAINT Bounded'],
     ['ACTION_CONSTRAINT Forward\nCONSTRAINT Bounded'],
     ['CONSTRAINT Bounded\nSYMMETRY Permuted\nVIEW Half'],
-  ])('the same under %s', (line) => {
+  ])('parallel and single-threaded counts are equal with %s', (line) => {
     const body = `EXTENDS Naturals, FiniteSets, TLC
 CONSTANT P
 VARIABLES at, votes
@@ -47,7 +47,7 @@ Forward == \\A p \\in P : at'[p] >= at[p]`;
 
   const broken = (line: string): string => CFG.replace('INVARIANT Short', `INVARIANT ${line}`);
 
-  it.each(WAYS)('finds a violation at the depth where one thread finds it: %o', (way) => {
+  it.each(WAYS)('finds a violation at the same depth as a single-threaded search: %o', (way) => {
     const m = loaded(VALUES, broken('Few'));
     const alone = checkModel(m.model);
     const result = m.run(way);
@@ -65,7 +65,7 @@ Forward == \\A p \\in P : at'[p] >= at[p]`;
     logs.slice(1).forEach((log, i) => expect(log === logs[i] || log.startsWith((logs[i] ?? '').slice(0, -2))).toBe(true));
   });
 
-  it('an error of evaluation is that of one thread', () => {
+  it('a parallel search reports the same evaluation error as a single thread', () => {
     const way = { workers: 3, memory: 1 };
     const body = VALUES.replace('ToString(x) \\o', '(IF Len(log) = 4 THEN 1 ELSE ToString(x)) \\o');
     const alone = checkModel(loaded(body, CFG).model);
@@ -79,7 +79,7 @@ Forward == \\A p \\in P : at'[p] >= at[p]`;
     ]);
   });
 
-  it('a deadlock is found, and limits are kept', () => {
+  it('a parallel search finds a deadlock, and stops at maxDepth and maxStates', () => {
     const way = { workers: 2, memory: 1 };
     const body = VALUES.replace('Len(log) < N\n', 'Len(log) < N /\\ seen = {}\n').replace("seen' =", "log[i].value = 2 /\\ seen' =");
     const cfg = CFG.replace('CHECK_DEADLOCK FALSE\n', '');
@@ -102,7 +102,7 @@ Forward == \\A p \\in P : at'[p] >= at[p]`;
     { verdict: 'deadlock', next: "x = 1 /\\ x' = 2", depth: 1 },
     { verdict: 'error', next: "x' = 3 + 1 \\div (2 - x)", depth: 2 },
     { verdict: 'safety', next: "x' = 3", depth: 2 },
-  ])('has the depth of one thread if a helper does all the work: $next', ({ verdict, next, depth }) => {
+  ])('counts and depth match a single thread even if a helper thread does all the work: $next', ({ verdict, next, depth }) => {
     const body = `EXTENDS Naturals\nVARIABLE x\nInit == x \\in 1..2\nNext == ${next}\nStep == [][x = 2 => x' # 3]_x`;
     const cfg = 'INIT Init\nNEXT Next\nPROPERTY Step';
     const alone = checkModel(loaded(body, cfg).model);
@@ -116,7 +116,7 @@ Forward == \\A p \\in P : at'[p] >= at[p]`;
     expect(counts(loaded(body, cfg).run({ workers: 2 }))).toEqual(counts(alone));
   });
 
-  it('waits for a working helper when a latecomer joins and leaves', () => {
+  it('keeps waiting for a busy helper thread while another thread joins and leaves', () => {
     const control = new Int32Array(new SharedArrayBuffer(CONTROL_BYTES));
     control[JOINED] = 1;
     vi.spyOn(Atomics, 'load').mockImplementationOnce((_, index) => {
@@ -133,13 +133,13 @@ Forward == \\A p \\in P : at'[p] >= at[p]`;
     expect(control[LEFT]).toBe(2);
   });
 
-  it('the guards that all threads saw are put together', () => {
+  it('guard coverage from all threads adds up to the single-threaded coverage', () => {
     const alone = checkModel(loaded(VALUES, CFG).model, { coverage: true });
     expect(alone.coverage?.length).toBeGreaterThan(0);
     expect(loaded(VALUES, CFG).run({ workers: 2, coverage: true }).coverage).toEqual(alone.coverage);
   });
 
-  it('begins again where a value does not fit the layout that was learned', () => {
+  it('counts stay correct if a record changes shape late in the search and forces a restart', () => {
     const body = `EXTENDS Naturals
 VARIABLES n, f
 Init == n = 0 /\\ f = [a |-> 0, b |-> 0]

@@ -1,4 +1,4 @@
-/** Random simulation by several threads: whatever their number, the result is that of one. */
+/** A random simulation gives the same result with any number of threads. */
 import { describe, expect, it } from 'vitest';
 import {
   type ActionLabel,
@@ -20,7 +20,7 @@ interface Told extends Record<string, unknown> {
   readonly generated: number;
 }
 
-/** All that a simulation says but the time that it took; values as text. */
+/** Returns a simulation's result without time and memory, and with values as text. */
 function simulate(body: string, cfg: string, options: Partial<ParallelSimulateOptions>): Told {
   const spec = { path: 'M.tla', text: `---- MODULE M ----\n${body}\n====\n` };
   const config = { path: 'M.cfg', text: cfg };
@@ -65,7 +65,7 @@ function labelText({ heap }: Model, { name, parameters }: ActionLabel): string {
   return `${name}(${parameters.map((p) => `${p.name}=${heap.toText(p.value)}`)})`;
 }
 
-/** Values of all kinds, strings and sets of them that are made on the way among them, and more initial states than one. */
+/** Has several initial states and all kinds of values, including strings created during the run. */
 const BODY = `EXTENDS Integers, Sequences, FiniteSets, TLC
 CONSTANTS P, Q
 VARIABLES log, seen, votes, odd
@@ -110,21 +110,21 @@ const CASES: readonly (readonly [what: string, verdict: string, body: string, cf
   ['what is printed', 'safety', BODY.replace('Drop ==', 'Drop == PrintT(<<"drop", log, seen>>) /\\'), CFG.replace('Short', 'Few'), 3],
 ];
 
-describe('a simulation by several threads is that of one', () => {
-  it.each(CASES)('%s', (_, verdict, body, cfg, workers) => {
+describe('a parallel simulation', () => {
+  it.each(CASES)('a parallel simulation has the same result as a single thread: %s', (_, verdict, body, cfg, workers) => {
     const one = simulate(body, cfg, { workers: 1 });
     expect(one).toMatchObject({ verdict });
     expect(simulate(body, cfg, { workers })).toEqual(one);
   });
 
-  it('the level of a state', () => {
+  it('TLCGet("level") gives the same result with one thread or three', () => {
     const body = BODY.replace('Short ==', 'Short == TLCGet("level") < 9 /\\');
     const one = simulate(body, CFG, { workers: 1 });
     expect(one).toMatchObject({ verdict: 'safety', property: 'Short', depth: 9 });
     expect(simulate(body, CFG, { workers: 3 })).toEqual(one);
   });
 
-  it.each([41, 77, 60, 88])('a temporal property, whose counterexample has values that another thread made: %i', (rare) => {
+  it.each([41, 77, 60, 88])('a liveness counterexample is the same with one thread or five (target state %i)', (rare) => {
     const body = `EXTENDS Naturals, Sequences, TLC
 VARIABLES n, text
 vars == <<n, text>>
@@ -146,7 +146,7 @@ Slow == \\A i \\in 1..2000 : i % 7 # n + 10`;
     expect(simulate(body, cfg, { ...options, workers: 5 })).toEqual(one);
   });
 
-  it('where a value does not fit the layout that was learned, and something is printed', () => {
+  it('a restart after a record changes shape does not repeat printed output', () => {
     const body = `EXTENDS Naturals, TLC
 VARIABLES n, f
 Init == n = 0 /\\ f = [a |-> 0, b |-> 0]
@@ -155,13 +155,13 @@ Spec == Init /\\ [][Next]_<<n, f>>`;
     const run = (workers: number): Told => simulate(body, 'SPECIFICATION Spec', { workers, runs: 12, depth: 1300, keep: false });
     const one = run(1);
     expect(one).toMatchObject({ verdict: 'ok', depth: 1301 });
-    // Twelve behaviours, three steps from 0 in each: it began again, for values such as [c |-> TRUE], and did not say it again.
+    // Twelve behaviours each evaluate three steps from 0. The restart caused by [c |-> TRUE] must not print them again.
     expect(one.prints.filter((text) => text === '0').length).toBe(36);
     expect(one.prints.some((text) => Number(text) > 2400)).toBe(true);
     expect(run(2)).toEqual(one);
   });
 
-  it('a behaviour prefers states that were not met in earlier rounds, whoever met them', () => {
+  it('the preference for unvisited states gives the same result with one thread or two', () => {
     const body =
       "EXTENDS Naturals\nVARIABLE n\nInit == n = 1\nNext == \\E k \\in 0..1 : n' = (2 * n + k) % 4099\nSpec == Init /\\ [][Next]_n";
     const options = { runs: 130, depth: 14, keep: false };
@@ -171,7 +171,7 @@ Spec == Init /\\ [][Next]_<<n, f>>`;
   });
 });
 
-describe('one thread goes through the behaviours in their order, whatever the number asked for', () => {
+describe('specifications that need sequential simulation', () => {
   const body = `EXTENDS Naturals, TLC
 VARIABLE n
 Init == n = 1
@@ -188,27 +188,27 @@ Lucky == RandomElement(1..(n + 300)) # 7`;
 
   it.each([
     ['registers', 'INVARIANT Count\nPOSTCONDITION Told', 'ok', 40],
-    ['the end that it asks for', 'INVARIANT Until\nPOSTCONDITION Told', 'ok', 9],
-    ['the step that led to the state', 'INVARIANT Count\nACTION_CONSTRAINT Led', 'ok', 40],
+    ['TLCSet("exit")', 'INVARIANT Until\nPOSTCONDITION Told', 'ok', 9],
+    ['TLCGet("action")', 'INVARIANT Count\nACTION_CONSTRAINT Led', 'ok', 40],
     ['a postcondition that is false', 'INVARIANT Count\nPOSTCONDITION Never', 'assumption', 40],
-    ['chance', 'INVARIANT Lucky', 'safety', expect.any(Number)],
-  ])('%s', (_, cfg, verdict, runs) => {
+    ['RandomElement', 'INVARIANT Lucky', 'safety', expect.any(Number)],
+  ])('the number of workers does not affect a simulation that uses %s', (_, cfg, verdict, runs) => {
     const one = simulated(cfg, 1);
     expect(one).toMatchObject({ verdict, simulation: { runs } });
     if (cfg.includes('Told')) expect(one.prints).toEqual([`<<${runs}, ${runs}, ${cfg.includes('Count') ? one.generated : 0}>>`]);
-    // What ends the simulation cuts its behaviour short, too.
+    // An early exit also truncates the current behaviour.
     const whole = one.behaviours.filter((b) => b.length === 13);
     expect(whole.length).toBe(one.behaviours.length - (runs === 40 ? 0 : 1));
     expect(simulated(cfg, 3)).toEqual(one);
   });
 });
 
-it('the first behaviours of a longer simulation are those of a shorter one', () => {
+it('a longer simulation starts with the same behaviours as a shorter run with the same seed', () => {
   const of = (runs: number): readonly unknown[] => simulate(BODY, CFG, { workers: 1, runs }).behaviours;
   expect(of(45).slice(0, 20)).toEqual(of(20));
 });
 
-it('who looks at the progress, which never goes back, can end a simulation by several threads', () => {
+it('progress counts never decrease, and throwing from onProgress stops a parallel simulation', () => {
   const progress: Progress[] = [];
   const interrupt = (p: Progress): void => {
     progress.push(p);
@@ -220,7 +220,7 @@ it('who looks at the progress, which never goes back, can end a simulation by se
   expect(distinct.at(-1)).toBeGreaterThan(100);
 });
 
-it('a layout means the same in a heap that has other values', () => {
+it("a state layout can be packed and unpacked into another thread's heap", () => {
   const here = new Heap();
   const there = new Heap();
   there.str('first');
@@ -233,7 +233,7 @@ it('a layout means the same in a heap that has other values', () => {
   expect(moved).not.toEqual(layout);
 });
 
-it('a counterexample means the same in a heap that has other values', () => {
+it("a counterexample can be packed and unpacked into another thread's heap", () => {
   const [here, there] = [new Heap(), new Heap()];
   there.str('first');
   const traceIn = (heap: Heap): Trace => {

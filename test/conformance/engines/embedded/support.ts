@@ -2,7 +2,7 @@ import { type CheckResult, loadModel, type Model } from '../../../../conformance
 import { checkInParallel, type ParallelOptions } from '../../../../conformance/engines/embedded/check.ts';
 import { remembering } from '../../../../conformance/engines/embedded/load.ts';
 
-/** A model, and a search of it by threads that all begin together. */
+/** A model, and a parallel search that starts all threads at once. */
 export interface Loaded {
   readonly model: Model;
   readonly run: (options: ParallelOptions) => CheckResult;
@@ -16,13 +16,13 @@ export function loaded(body: string, cfg: string): Loaded {
   return { model, run: (options) => checkInParallel(model, { ...sources, cwd: '.' }, { alone: 0, ...options }) };
 }
 
-/** What must not depend on how a search is done. Which action is first to find a state does. */
+/** The counts that do not depend on scheduling. Distinct states per action do, so only their sum is included. */
 export function counts({ verdict, generated, distinct, depth, initial, complete, actions }: CheckResult): unknown {
   const found = actions.reduce((n, a) => n + a.distinct, 0);
   return { verdict, generated, distinct, depth, initial, complete, found, taken: actions.map((a) => [a.name, a.generated]) };
 }
 
-/** Sequences, sets, records and strings that are made on the way: every thread makes values that others make, too. */
+/** Creates sequences, sets, records and strings during the search, so threads create the same values concurrently. */
 export const VALUES = `EXTENDS Naturals, Sequences, TLC
 CONSTANT N
 VARIABLES log, seen, last

@@ -34,15 +34,15 @@ function interrupted(): string {
 }
 
 describe('vacuity warnings', () => {
-  it('count what any thread has found', () => {
+  it("a premise that is true in any thread's states gets no vacuity warning", () => {
     expect(warnings({ workers: 2, memory: 1 })).toEqual(['Never premise']);
   });
 
-  it('count what was found before a checkpoint', () => {
+  it('a premise that was true before a checkpoint gets no vacuity warning after resuming', () => {
     expect(warnings({ workers: 1, checkpoint: interrupted(), resume: true })).toEqual(['Never premise']);
   });
 
-  it('are undecided after a checkpoint that has no record of them', () => {
+  it('vacuity is undecided after resuming a checkpoint without vacuity data', () => {
     const checkpoint = interrupted();
     const file = join(checkpoint, 'checkpoint.json');
     writeFileSync(file, JSON.stringify({ ...JSON.parse(readFileSync(file, 'utf8')), witnesses: undefined }));

@@ -66,34 +66,34 @@ describe.each(['embedded', 'tlc'] as const)('%s', (engine) => {
   });
 });
 
-it('TLC takes another step if one leaves the constraints', async (ctx) => {
+it('TLC picks another step if a step violates the CONSTRAINT', async (ctx) => {
   await realTlc(ctx);
   expect(await lengths(request('tlc', 'CONSTANT Top = 99 CONSTRAINT Even'))).toEqual([6, 6, 6]);
 });
 
 describe('apalache', () => {
-  it('generates behaviours, whatever the invariants say', async (ctx) => {
+  it('Apalache generates full-length behaviours even if an invariant is violated', async (ctx) => {
     realApalache(ctx);
     expect(await lengths(request('apalache', 'CONSTANT Top = 99 INVARIANT Low'))).toEqual([6, 6, 6]);
   });
 
-  it('ends a behaviour at a deadlock', async (ctx) => {
+  it('Apalache ends a behaviour at a deadlock', async (ctx) => {
     realApalache(ctx);
     expect(await lengths(request('apalache', 'CONSTANT Top = 1'))).toEqual([1, 1, 1]);
   });
 
-  it('names the other engines for a module without types', async (ctx) => {
+  it('suggests the other engines if Apalache gets a module without type annotations', async (ctx) => {
     realApalache(ctx);
     const untyped = request('apalache', undefined, MODULE.replace(/.*@type.*\n/g, ''));
     await expect(generateBehaviours(untyped)).rejects.toThrow(/^Apalache cannot run Climb\.tla; use --engine tlc or --engine embedded/);
   });
 });
 
-it.each(['tlc', 'apalache'] as const)('says how to install %s', async (engine) => {
+it.each(['tlc', 'apalache'] as const)('explains how to install %s if it is missing', async (engine) => {
   const env = { HOME: temporaryFolder(), PATH: '' };
   await expect(generateBehaviours({ ...request(engine), env })).rejects.toThrow(`is not available: run lockstep engines install ${engine}`);
 });
 
-it('reports an error of the model', async () => {
+it('fails with the configuration error if a constant has no value', async () => {
   await expect(generateBehaviours(request('embedded', ''))).rejects.toThrow(/Top/);
 });

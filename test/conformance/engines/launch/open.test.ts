@@ -1,4 +1,4 @@
-/** The engines are opened where they are found; where one is not, it is said why. */
+/** `openEngine` returns an engine, or the reason why it is unavailable. */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -10,11 +10,11 @@ import { launcherThat, temporaryFolder } from '../apalache/support.ts';
 const nowhere = () => ({ LOCKSTEP_ENGINES: temporaryFolder(), PATH: '' });
 
 describe('Apalache', () => {
-  it('that is nowhere, is missed', async () => {
+  it('suggests the install command if Apalache is missing', async () => {
     expect(await openEngine('apalache', nowhere())).toEqual({ why: expect.stringContaining('lockstep engines install apalache') });
   });
 
-  it('in PATH, is opened with the Java that is there; without one it is not', async () => {
+  it('opens Apalache from PATH only if Java is available', async () => {
     const folder = temporaryFolder();
     launcherThat(folder, "console.log('0.62.1')");
     expect(await openEngine('apalache', { ...nowhere(), PATH: folder })).toEqual({ why: expect.stringContaining('it needs Java') });
@@ -25,7 +25,7 @@ describe('Apalache', () => {
     expect(opened).toMatchObject({ engine: { name: 'apalache', version: '0.62.1', capabilities: { check: 'bounded' } } });
   });
 
-  it('that does not answer, is a failure', async () => {
+  it('throws EngineFailure if Apalache crashes at startup', async () => {
     const folder = temporaryFolder();
     launcherThat(folder, "console.error('UnsupportedClassVersionError'); process.exit(1)");
     launcherThat(folder, `console.error('openjdk version "8.0.1"')`, 'java');
@@ -34,7 +34,7 @@ describe('Apalache', () => {
 });
 
 describe('TLC', () => {
-  /** A machine with a class path, and a Java that says this of itself and that of TLC. @returns it, and how often Java was started */
+  /** A fake Java that runs `java` for -version and `tlc` otherwise. Returns its environment and a count of its starts. */
   function machine(java: string, tlc: string): { readonly env: Record<string, string>; readonly starts: () => number } {
     const folder = temporaryFolder();
     const jar = join(folder, 'tla2tools.jar');
@@ -47,13 +47,13 @@ describe('TLC', () => {
   const works = `console.error('openjdk version "21.0.1"')`;
   const fails = 'process.exit(1)';
 
-  it('is opened with one start of Java', async () => {
+  it('opening TLC starts Java only once', async () => {
     const { env, starts } = machine(works, "console.log('TLC2 Version 2.19 of 08 August 2024')");
     expect(await openEngine('tlc', env)).toMatchObject({ engine: { name: 'tlc', version: '2.19 of 08 August 2024' } });
     expect(starts()).toBe(1);
   });
 
-  it('that does not answer is a failure, or else Java is missed', async () => {
+  it('distinguishes a broken TLC from a broken Java', async () => {
     await expect(openEngine('tlc', machine(works, fails).env)).rejects.toThrow(EngineFailure);
     expect(await openEngine('tlc', machine(fails, fails).env)).toEqual({ why: expect.stringContaining('it needs Java') });
   });

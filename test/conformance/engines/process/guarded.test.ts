@@ -1,4 +1,4 @@
-/** External programs leave nothing behind, whatever becomes of the process that started them. */
+/** External programs leave no processes or files behind, even if their parent is killed. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,12 +8,12 @@ import { describe, expect, it } from 'vitest';
 import { CannotStart, runProgram, withScratch } from '../../../../conformance/engines/process/guarded.ts';
 import { isAlive } from '../../../processes.ts';
 
-/** A program of Node's, from its text. */
+/** A command that runs this JavaScript. */
 const node = (text: string, ...args: readonly string[]) => ({ program: process.execPath, args: ['-e', text, '--', ...args] });
 const FOREVER = 'setInterval(() => {}, 1000)';
 
 describe('a program', () => {
-  it('is given its arguments as they are, and its output and exit code come back', async () => {
+  it('passes arguments without shell expansion, and returns the output and exit code', async () => {
     const args = ['$HOME', 'a b', "it's", '*', '; exit 9'];
     const ended = await runProgram(
       node('console.log(JSON.stringify(process.argv.slice(1))); console.error("no"); process.exitCode = 12', ...args),
@@ -22,7 +22,7 @@ describe('a program', () => {
     expect(JSON.parse(ended.stdout)).toEqual(args);
   });
 
-  it('ends by a signal', async () => {
+  it('reports the signal that ended a program', async () => {
     expect(await runProgram(node('process.kill(process.pid, "SIGTERM")'))).toMatchObject({
       exit: undefined,
       signal: 'SIGTERM',
@@ -30,30 +30,30 @@ describe('a program', () => {
     });
   });
 
-  it('that is not there is named', async () => {
+  it('reports a program that is missing or not executable', async () => {
     await expect(runProgram({ program: 'no-such-program-here', args: [] })).rejects.toThrow(
       'no-such-program-here cannot be started: there is no such program',
     );
     await expect(runProgram({ program: fileURLToPath(import.meta.url), args: [] })).rejects.toThrow(CannotStart);
   });
 
-  it('has a time limit', async () => {
+  it('stops a program at its time limit', async () => {
     expect(await runProgram(node(FOREVER), { limits: { seconds: 0.3 } })).toMatchObject({ exit: undefined, cut: 'time limit' });
   });
 
-  it('has a limit of its output, also without line feeds', async () => {
+  it('stops a program at its output limit, even if the output has no newline', async () => {
     const text = 'const s = "x".repeat(1e5); (function f() { process.stdout.write(s, f) })()';
     const ended = await runProgram(node(text), { limits: { outputBytes: 1e6 } });
     expect(ended.cut).toBe('output limit');
     expect(ended.stdout.length).toBeLessThan(2e6);
   });
 
-  it('is interrupted', async () => {
+  it('stops a program on an interrupt', async () => {
     const before = performance.now();
     expect(await runProgram(node(FOREVER), { interrupted: () => performance.now() - before > 200 })).toMatchObject({ cut: 'interrupted' });
   });
 
-  it('takes what it started with it', async () => {
+  it("kills a program's child processes when the program exits", async () => {
     let started = 0;
     const text = `require("node:child_process").spawn("sleep", ["1000"], { stdio: "inherit" }).once("spawn", function () { console.log(this.pid); process.exit(3) })`;
     const ended = await withScratch((scratch) => scratch.run(node(text), { onLine: (line) => (started = Number(line)) }));
@@ -64,7 +64,7 @@ describe('a program', () => {
 });
 
 describe('a scratch folder', () => {
-  it('is there for the work, for this user alone, and gone afterwards', async () => {
+  it('a scratch folder has mode 0700 and is deleted afterwards', async () => {
     let known = '';
     const result = await withScratch(async ({ folder, run: _ }) => {
       known = folder;
@@ -75,7 +75,7 @@ describe('a scratch folder', () => {
     expect(existsSync(known)).toBe(false);
   });
 
-  it('is gone after an error, too', async () => {
+  it('a scratch folder is deleted after an error', async () => {
     let known = '';
     const failing = withScratch(async ({ folder }) => {
       known = folder;
@@ -86,7 +86,7 @@ describe('a scratch folder', () => {
   });
 });
 
-/** Starts the process that never ends. @returns it, its scratch folder, and the processes that it started */
+/** Starts parent.ts, and returns its process, its scratch folder and its descendants' pids. */
 async function startParent(): Promise<{ readonly parent: ChildProcess; readonly folder: string; readonly pids: readonly number[] }> {
   const parent = spawn(process.execPath, ['--import', 'tsx', fileURLToPath(new URL('./parent.ts', import.meta.url))], {
     stdio: ['ignore', 'pipe', 'inherit'],
@@ -98,11 +98,14 @@ async function startParent(): Promise<{ readonly parent: ChildProcess; readonly 
   return { parent, folder, pids: pids.split(' ').map(Number) };
 }
 
-describe('when the process that started it is killed', () => {
-  it.each(['SIGKILL', 'SIGTERM', 'SIGINT'] as const)('by %s, nothing is left', async (signal) => {
-    const { parent, folder, pids } = await startParent();
-    expect([existsSync(folder), ...pids.map(isAlive)]).toEqual([true, true, true]);
-    parent.kill(signal);
-    await expect.poll(() => !existsSync(folder) && !pids.some(isAlive)).toBe(true);
-  });
+describe('a killed parent', () => {
+  it.each(['SIGKILL', 'SIGTERM', 'SIGINT'] as const)(
+    'child processes and the scratch folder are removed if the parent gets %s',
+    async (signal) => {
+      const { parent, folder, pids } = await startParent();
+      expect([existsSync(folder), ...pids.map(isAlive)]).toEqual([true, true, true]);
+      parent.kill(signal);
+      await expect.poll(() => !existsSync(folder) && !pids.some(isAlive)).toBe(true);
+    },
+  );
 });

@@ -1,4 +1,4 @@
-/** Started by guarded.test.ts: runs a program that starts another one and never ends, and says where and who they are. */
+/** Starts an endless child and grandchild for guarded.test.ts, and prints the scratch folder and their pids. */
 import { withScratch } from '../../../../conformance/engines/process/guarded.ts';
 
 await withScratch(async (scratch) => {

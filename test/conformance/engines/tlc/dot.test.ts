@@ -1,4 +1,4 @@
-/** The graph that TLC writes. */
+/** Parses the state graph of TLC's `-dump dot`. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -21,7 +21,7 @@ function file(lines: readonly string[]): string {
 const lines = readFileSync(GRAPH, 'utf8').split('\n');
 
 describe('a state graph', () => {
-  it('has the states and steps of the model', async () => {
+  it("reads all states and labelled transitions from TLC's dot file", async () => {
     const { nodes, edges } = await readDot(GRAPH);
     expect(nodes.size).toBe(79);
     expect([...nodes.values()].filter((node) => node.initial)).toHaveLength(1);
@@ -31,7 +31,7 @@ describe('a state graph', () => {
     expect(edges[0]).toEqual({ from: '4345235186478296148', to: '-1445478012547589398', action: 'Step(p1,1)' });
   });
 
-  it('has states that can be read', async () => {
+  it('every node label parses into a distinct state', async () => {
     const { nodes } = await readDot(GRAPH);
     const heap = new Heap();
     const values = new Set([...nodes.values()].map(({ state }) => [...readState(heap, state, 'label').values()].join()));
@@ -44,7 +44,7 @@ describe('a state graph', () => {
     ['without a state', lines.filter((line) => !line.startsWith('-1445478012547589398 [')), /and not both states/],
     ['with another line', ['strict digraph DiskGraph {', 'rm -rf', '}'], /g\.dot:2: this is no line of a state graph: "rm -rf"/],
   ];
-  it.each(wrong)('%s is refused', async (_, text, message) => {
+  it.each(wrong)('rejects a damaged dot file: %s', async (_, text, message) => {
     await expect(readDot(file(text))).rejects.toThrow(TlaError);
     await expect(readDot(file(text))).rejects.toThrow(message);
   });

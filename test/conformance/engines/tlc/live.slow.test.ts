@@ -1,4 +1,4 @@
-/** The adapter with a real TLC: the models that were recorded give the same answers, and nothing is left behind. */
+/** The adapter with a real TLC, which must reproduce the recordings and leave nothing behind. */
 import { execFileSync, spawn } from 'node:child_process';
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -20,7 +20,7 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 const endless = { spec: join(SPECS, 'Endless.tla'), config: join(SPECS, 'Endless.cfg'), libraries: [] };
 
-/** What does not depend on the run. */
+/** The parts of an answer that are the same in every run. */
 function lasting({ version: _, seconds: _s, trace, error, ...rest }: Answer): object {
   const { heap, itf, back } = trace ?? {};
   const states = itf?.states.map(({ action, values }) => [
@@ -56,7 +56,7 @@ function processesWith(text: string): readonly string[] {
 }
 
 describe('a real TLC', () => {
-  it.for(RECORDED.map((r) => [r.name, r] as const))('answers as it was recorded: %s', async ([, r], ctx) => {
+  it.for(RECORDED.map((r) => [r.name, r] as const))('the real TLC gives the recorded answer for "%s"', async ([, r], ctx) => {
     const tlc = await realTlc(ctx);
     const [answer, old] = [await tlc.check(questionOf(r)), isRelease174(tlc)];
     if (old && WITH_POSTCONDITION.includes(r.name)) {
@@ -76,7 +76,7 @@ describe('a real TLC', () => {
     expect(readdirSync(join(folder, 'behaviours'))).toHaveLength(3);
   });
 
-  it('has a time limit, and can be interrupted', async (ctx) => {
+  it('TLC stops as incomplete at a time limit and on an interrupt', async (ctx) => {
     const tlc = await realTlc(ctx);
     const limited = await tlc.check({ ...endless, timeLimit: 8 });
     expect(limited).toMatchObject({ verdict: 'incomplete', complete: false, message: 'the time limit of 8 s is reached' });
@@ -85,20 +85,20 @@ describe('a real TLC', () => {
     expect(interrupted).toMatchObject({ verdict: 'incomplete', message: 'interrupted' });
   });
 
-  it('is refused where a class path holds none', async (ctx) => {
+  it('rejects a class path that does not contain TLC', async (ctx) => {
     await realTlc(ctx);
     const java = await locateJava(process.env);
     await expect(tlcEngine({ java: java?.program ?? '', classPath: folder })).rejects.toThrow(EngineFailure);
   });
 
-  it('leaves nothing behind when who asked is killed', async (ctx) => {
+  it("TLC's process and scratch folder are removed when the parent is killed", async (ctx) => {
     await realTlc(ctx);
     const parent = spawn(
       process.execPath,
       ['--import', 'tsx', fileURLToPath(new URL('./parent.ts', import.meta.url)), endless.spec, endless.config],
       { stdio: ['ignore', 'pipe', 'inherit'], env: { ...process.env, TMPDIR: folder } },
     );
-    // The folder of the search stands in Java's command line.
+    // Java's command line contains the scratch folder.
     await expect.poll(() => processesWith(`-Djava.io.tmpdir=${folder}`).length > 0).toBe(true);
     await expect.poll(() => readdirSync(folder, { recursive: true, encoding: 'utf8' }).some((f) => f.includes('meta'))).toBe(true);
     parent.kill('SIGKILL');

@@ -1,4 +1,4 @@
-/** What TLC writes is understood, and whatever it could not have written is no verdict. */
+/** Parses recorded TLC output. Damaged output must never give a verdict. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { formatLoc } from '../../../../conformance/checker/index.ts';
@@ -27,7 +27,7 @@ function behaviour({ trace }: Answer): readonly string[] {
   });
 }
 
-/** A verdict, or undefined where the output is refused. Anything else that is thrown is a defect. */
+/** Returns the answer, or undefined if the output is rejected with an EngineFailure. */
 function verdictOf(lines: readonly string[], exit: number, r: Recorded): Answer | undefined {
   try {
     return answerTo(lines, exit, questionOf(r));
@@ -38,11 +38,11 @@ function verdictOf(lines: readonly string[], exit: number, r: Recorded): Answer 
 }
 
 describe('a recording', () => {
-  it.each(RECORDED.map((r) => [r.name, r] as const))('%s', async (name, r) => {
+  it.each(RECORDED.map((r) => [r.name, r] as const))('parses the recorded TLC run "%s" into its expected answer', async (name, r) => {
     expect(await answer(name)).toMatchObject({ engine: 'tlc', exit: r.exit, ...r.expected });
   });
 
-  it('has a behaviour, with the actions and their parameters', async () => {
+  it('parses a counterexample with its actions and their parameters', async () => {
     expect(behaviour(await answer('action'))).toEqual([
       'count = (p1 :> 0 @@ p2 :> 0), log = <<>>, owner = None',
       'Step(p1, 1): count = (p1 :> 1 @@ p2 :> 0), log = <<[by |-> p1, what |-> {-1, 1}, text |-> "a \\"b\\"\\n/\\\\ c"]>>, owner = p1',
@@ -51,7 +51,7 @@ describe('a recording', () => {
     for (const name of ['initial', 'property-initial', 'half', 'typed']) expect(behaviour(await answer(name))).toHaveLength(1);
   });
 
-  it('that ends in a loop, or stutters', async () => {
+  it('parses a liveness counterexample that ends in a loop or in stuttering', async () => {
     const lasso = await answer('lasso');
     expect(lasso.trace?.itf.loop).toBe(0);
     expect(lasso.trace?.back).toEqual({ name: 'FlipNext', parameters: [] });
@@ -78,14 +78,14 @@ describe('a recording', () => {
     ['missing', 'config', /^The constant parameter None is not assigned a value/, undefined],
     ['configsyntax', 'config', /^TLC found an error in the configuration file at line 3/, 'configsyntax.cfg:3:1'],
   ];
-  it.each(errors)('%s names the error and its place', async (name, errorClass, message, place) => {
+  it.each(errors)('extracts the error\'s class, message and location from the run "%s"', async (name, errorClass, message, place) => {
     const { error } = await answer(name);
     expect(error?.errorClass).toBe(errorClass);
     expect(error?.message).toMatch(message);
     expect(error?.loc === undefined ? undefined : formatLoc(error.loc)).toBe(place === undefined ? undefined : `${SPECS}/${place}`);
   });
 
-  it('tells what the specification prints, and how far it is', async () => {
+  it('passes Print output and progress to the callbacks', async () => {
     const r = recorded('talks');
     const printed: string[] = [];
     const depths: number[] = [];
@@ -95,8 +95,8 @@ describe('a recording', () => {
   });
 });
 
-describe('the last release without action parameters (1.7.4; its form, not its output)', () => {
-  it('is read as well', async () => {
+describe('a recording edited into the format of TLC 1.7.4', () => {
+  it('parses the format of TLC 1.7.4, which omits action parameters and temporal property names', async () => {
     const old = (line: string): string =>
       line
         .replace(/^TLC2 Version .*/, 'TLC2 Version 2.19 of 08 August 2024 (rev: 5a47802)')
@@ -105,13 +105,13 @@ describe('the last release without action parameters (1.7.4; its form, not its o
     const safety = await answer('safety', (lines) => lines.map(old));
     expect(safety).toMatchObject({ verdict: 'safety', property: 'Few', version: '2.19 of 08 August 2024 (rev: 5a47802)' });
     expect(safety.trace?.itf.states[1]?.action).toEqual({ name: 'Step', parameters: [] });
-    // Which one it does not tell.
+    // That release does not name the violated property.
     expect(await answer('lasso', (lines) => lines.map(old))).toMatchObject({ verdict: 'liveness', property: 'Settles' });
   });
 });
 
-describe('output that is not as TLC writes it is no verdict:', () => {
-  it('cut off at any line', () => {
+describe('damaged output', () => {
+  it('rejects TLC output that is truncated at any line', () => {
     for (const r of RECORDED) {
       const lines = linesOf(r);
       for (let n = 0; n < lines.length; n++)
@@ -120,7 +120,7 @@ describe('output that is not as TLC writes it is no verdict:', () => {
     }
   });
 
-  it('with the exit code of another outcome', () => {
+  it('rejects TLC output whose exit code contradicts its verdict', () => {
     for (const r of RECORDED) {
       const lines = linesOf(r);
       const good = r.exit === 0;
@@ -139,11 +139,11 @@ describe('output that is not as TLC writes it is no verdict:', () => {
     ['success without statistics', 'ok', (lines) => without(lines, 2199)],
     ['success without a depth', 'ok', (lines) => without(lines, 2194)],
     ['no verdict at all', 'ok', (lines) => without(lines, 2193)],
-    ['no word of its end', 'ok', (lines) => without(lines, 2186)],
-    ['states left', 'ok', (lines) => lines.map((l) => l.replace('found, 0 states left', 'found, 3 states left'))],
-    ['numbers that are no numbers', 'ok', (lines) => lines.map((l) => l.replace('137 states generated, 79', '1e9 states generated, 79'))],
+    ['no "Finished" message', 'ok', (lines) => without(lines, 2186)],
+    ['success but a non-empty queue', 'ok', (lines) => lines.map((l) => l.replace('found, 0 states left', 'found, 3 states left'))],
+    ['a malformed count', 'ok', (lines) => lines.map((l) => l.replace('137 states generated, 79', '1e9 states generated, 79'))],
     [
-      'numbers too large to be one',
+      'an overflowing count',
       'ok',
       (lines) => lines.map((l) => l.replace('137 states generated, 79', `${'9'.repeat(40)} states generated, 79`)),
     ],
@@ -152,22 +152,26 @@ describe('output that is not as TLC writes it is no verdict:', () => {
     ['a state without a number', 'safety', (lines) => lines.filter((l) => l !== '1: <Initial predicate>')],
     ['a lasso that does not end', 'lasso', (lines) => without(lines, 2122)],
     ['a lasso back to nowhere', 'lasso', (lines) => lines.map((l) => l.replace('1: Back to state', '7: Back to state'))],
-    ['a state that is no value', 'safety', (lines) => lines.map((l) => l.replace('owner = p1', 'owner = p1 p2'))],
+    ['an unparsable state', 'safety', (lines) => lines.map((l) => l.replace('owner = p1', 'owner = p1 p2'))],
     ['a state without a variable', 'safety', (lines) => lines.filter((l) => l !== '/\\ owner = p1')],
     ['an end without a beginning', 'ok', (lines) => ['@!@!@ENDMSG 2199 @!@!@', ...lines]],
     ['a message inside another one', 'ok', (lines) => ['@!@!@STARTMSG 2262:0 @!@!@', ...lines]],
-    ['an envelope that is none', 'ok', (lines) => ['@!@!@STARTMSG two @!@!@', ...lines]],
+    ['a malformed STARTMSG line', 'ok', (lines) => ['@!@!@STARTMSG two @!@!@', ...lines]],
     ['the end of another message', 'ok', (lines) => lines.map((l) => l.replace('ENDMSG 2199', 'ENDMSG 2198'))],
     ['NUL characters', 'ok', (lines) => [...lines, '\0']],
     ['a second end', 'ok', (lines) => [...lines, ...lines]],
-    ['both', 'ok', (lines) => [...lines.slice(0, 3), ...message(2110, 1, 'Invariant Few is violated.'), ...lines.slice(3)]],
+    [
+      'both a violation and a success',
+      'ok',
+      (lines) => [...lines.slice(0, 3), ...message(2110, 1, 'Invariant Few is violated.'), ...lines.slice(3)],
+    ],
   ];
-  it.each(planted)('%s', async (_, name, change) => {
+  it.each(planted)('rejects TLC output with %s', async (_, name, change) => {
     await expect(answer(name, change)).rejects.toThrow(EngineFailure);
     await expect(answer(name)).resolves.toBeDefined();
   });
 
-  it('a violation that was damaged is never a success', () => {
+  it('randomly damaged output of a failed run is never parsed as a success', () => {
     const bad = RECORDED.filter((r) => r.exit !== 0).map((r) => ({ r, lines: linesOf(r) }));
     fc.assert(
       fc.property(
@@ -183,7 +187,7 @@ describe('output that is not as TLC writes it is no verdict:', () => {
     );
   });
 
-  it('garbage is never a success', () => {
+  it('random lines never produce a verdict', () => {
     const ok = recorded('ok');
     const pieces = fc.oneof(
       fc.constantFrom(...linesOf(ok).filter((l) => !l.includes('2193'))),
@@ -239,11 +243,11 @@ describe('a simulation by release 1.7.4, which prints no statistics', () => {
       .replace(/@!@!@STARTMSG 2210[\s\S]*?ENDMSG 2210 @!@!@\n/, '')
       .split('\n');
 
-  it('succeeds with the requested number of behaviours', async () => {
+  it('a TLC 1.7.4 simulation passes and reports the requested number of behaviours', async () => {
     expect(await answer('simulate', pinned)).toMatchObject({ verdict: 'ok', complete: false, runs: 5 });
   });
 
-  it('is no success if it is cut short, exits with an error, or answers a search', async () => {
+  it('rejects 1.7.4 simulation output if it is truncated, exits with an error, or was not requested', async () => {
     await expect(answer('simulate', (lines) => pinned(lines).slice(0, -3))).rejects.toThrow(EngineFailure);
     await expect(answer('simulate', pinned, 255)).rejects.toThrow(EngineFailure);
     await expect(answer('ok', () => pinned(linesOf(recorded('simulate'))))).rejects.toThrow(EngineFailure);

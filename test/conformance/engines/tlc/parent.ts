@@ -1,4 +1,4 @@
-/** Started by live.slow.test.ts: asks TLC about a model without end. */
+/** Runs TLC on an infinite model for live.slow.test.ts. */
 import { openEngine } from '../../../../conformance/engines/launch/open.ts';
 
 const [spec = '', config = ''] = process.argv.slice(2);

@@ -1,4 +1,4 @@
-/** Output of TLC that was recorded (see the README beside it), and what it means. */
+/** Recorded TLC runs (see the README beside the recordings), with their expected answers. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -15,9 +15,9 @@ export interface Recorded {
   readonly config: string;
   /** TLC's exit code. */
   readonly exit: number;
-  /** What is asked besides. */
+  /** Extra options of the run. */
   readonly ask?: Partial<Question>;
-  /** What the answer has. */
+  /** The expected fields of the answer. */
   readonly expected: Partial<Answer>;
 }
 
@@ -90,7 +90,7 @@ export function questionOf({ module, config, ask }: Recorded): Question {
 export const SPECS: string = join(root, 'specs');
 export const GRAPH: string = join(root, 'recorded', 'live.dot');
 
-/** The lines; where they name the folder of the model they name the one beside. */
+/** The recorded lines, with the original folder replaced by the fixtures' folder. */
 export function linesOf({ name }: Recorded): readonly string[] {
   const text = readFileSync(join(root, 'recorded', `${name}.txt`), 'utf8');
   return text.replaceAll('/tmp/lockstep-recorded/', `${SPECS}/`).replace(/\n$/, '').split('\n');

@@ -24,7 +24,7 @@ it.for([
   ['a search with a view', 'VIEW Held', false, ['property Returns']],
   ['a search with a constraint and fairness', 'CONSTRAINT Held', false, ['property Returns']],
   ['a simulation', '', true, ['property Held', 'property Returns']],
-] as const)('%s', ([, more, random, expected]) => {
+] as const)('lists the properties that TLC does not check reliably in %s', ([, more, random, expected]) => {
   const config = { path: 'Token.cfg', text: `CONSTANT S = {a, b} ${ALL} ${more}` };
   const model = loadModel({ path: 'Token.tla', text }, config, () => undefined);
   expect(uncheckedByTlc(parseConfig(config), model, random)?.unchecked).toEqual(expected);
@@ -33,6 +33,6 @@ it.for([
 it.for([
   [ALL, undefined],
   [`${ALL} VIEW Held`, ['property Held', 'property Moves', 'property Returns']],
-] as const)('a model that only TLC can load: %s', ([config, expected]) => {
+] as const)("lists TLC's unreliable checks from the configuration if we cannot load the model: %s", ([config, expected]) => {
   expect(uncheckedByTlc(parseConfig({ path: 'Token.cfg', text: config }), undefined, false)?.unchecked).toEqual(expected);
 });

@@ -1,4 +1,4 @@
-/** Writes tar archives, also such as nobody should unpack. */
+/** Writes tar archives, including malicious ones. */
 import { gzipSync } from 'node:zlib';
 
 export interface Entry {
@@ -10,7 +10,7 @@ export interface Entry {
   readonly mode?: number;
 }
 
-/** One entry as it stands in an archive. */
+/** Encodes one entry with its header and padding. */
 function entry({ name, text = '', type = '0', link = '', mode = 0o644 }: Entry): Buffer {
   const data = Buffer.from(text);
   const header = Buffer.alloc(512);

@@ -29,7 +29,7 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 const launcher = (says: string): string => `#!/bin/sh\necho '${says}'\n`;
 
-/** Writes files that can be run. */
+/** Writes executable files. */
 function programs(files: Readonly<Record<string, string>>): void {
   for (const [name, text] of Object.entries(files)) {
     const path = join(folder, name);
@@ -39,7 +39,7 @@ function programs(files: Readonly<Record<string, string>>): void {
   }
 }
 
-/** A Java of this version, which runs TLC as it says. */
+/** Installs a fake Java of this version, which runs the shell code `tlc` in place of TLC. */
 function java(version: string, tlc = 'echo "TLC2 Version 2.19 of today"; exit 1'): void {
   programs({ 'bin/java': `#!/bin/sh\nif [ "$1" = -version ]; then echo 'openjdk version "${version}"' >&2; exit 0; fi\n${tlc}\n` });
 }
@@ -57,7 +57,7 @@ async function finding(name: Finding['name'], more: Readonly<Record<string, stri
 }
 
 describe('where nothing is installed', () => {
-  it('the embedded engine works, and what is missing has a cost and a remedy', async () => {
+  it('with nothing installed, doctor gives the consequence and remedy for each missing tool', async () => {
     const found = await examine(env(), lock);
     expect(found.map(({ name, state }) => [name, state])).toEqual([
       ['embedded', 'works'],
@@ -70,7 +70,7 @@ describe('where nothing is installed', () => {
 });
 
 describe('TLC', () => {
-  it('works, as pinned, where it is installed', async () => {
+  it('reports an installed TLC as working, with a matching checksum', async () => {
     java('17.0.1');
     programs({ 'engines/tlc-1/tla2tools.jar': 'jar' });
     expect(await finding('tlc')).toEqual({
@@ -83,7 +83,7 @@ describe('TLC', () => {
     });
   });
 
-  it('is broken where what is installed is damaged, or half of it is gone', async () => {
+  it('reports an installed tool as broken if a file is corrupt or missing', async () => {
     java('17.0.1');
     programs({ 'engines/tlc-1/tla2tools.jar': 'damaged', 'engines/apalache-1/bin/apalache-mc': launcher('0.52.2') });
     expect(await finding('tlc')).toMatchObject({
@@ -94,7 +94,7 @@ describe('TLC', () => {
     expect(await finding('apalache')).toMatchObject({ state: 'broken', problem: 'it is damaged: there is no lib/apalache.jar' });
   });
 
-  it('of the user need not be the pinned one, but must run', async () => {
+  it('a TLC in TLA2TOOLS_JAR may differ from the pinned release, but must run', async () => {
     java('17.0.1');
     programs({ 'mine.jar': 'other' });
     const TLA2TOOLS_JAR = join(folder, 'mine.jar');
@@ -113,7 +113,7 @@ describe('TLC', () => {
     });
   });
 
-  it('is broken without a Java, or with one that is too old for the pinned version', async () => {
+  it('reports TLC as broken if Java is missing or too old', async () => {
     programs({ 'engines/tlc-1/tla2tools.jar': 'jar' });
     expect(await finding('tlc')).toMatchObject({ state: 'broken', problem: 'there is no Java to run it with' });
     java('1.8.0_292');
@@ -123,7 +123,7 @@ describe('TLC', () => {
 });
 
 describe('Apalache', () => {
-  it('works where it says its version, and only there', async () => {
+  it('reports Apalache as working only if it prints its version and exits with 0', async () => {
     java('17.0.1');
     programs({ 'engines/apalache-1/bin/apalache-mc': launcher('0.52.2'), 'engines/apalache-1/lib/apalache.jar': 'jar' });
     expect(await finding('apalache')).toMatchObject({ state: 'works', version: '0.52.2', checksum: 'as pinned' });
@@ -137,7 +137,7 @@ describe('Apalache', () => {
     expect(await finding('apalache', { APALACHE_HOME: join(folder, 'home') })).toMatchObject({ state: 'broken' });
   });
 
-  it('in PATH is run by its launcher', async () => {
+  it('finds and runs an Apalache launcher in PATH', async () => {
     java('17.0.1');
     programs({ 'bin/apalache-mc': launcher('0.62.1') });
     expect(await finding('apalache')).toMatchObject({ state: 'works', origin: 'PATH', checksum: 'not the pinned one', version: '0.62.1' });

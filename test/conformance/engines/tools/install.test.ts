@@ -30,7 +30,7 @@ function pinned(bytes: Buffer, more: Partial<PinnedTool> = {}): PinnedTool {
   return { title: 'Tool', version: '1', url: server.url, sha256, size: bytes.length, java: 11, unpack: 'file', files, note: '', ...more };
 }
 
-/** What is in the folder besides the installed tool. */
+/** The folder's entries other than the installed tool. */
 const leftovers = (): readonly string[] => readdirSync(folder).filter((name) => name !== 'tlc-1');
 const received = (): number => Math.max(0, ...leftovers().map((name) => statSync(join(folder, name)).size));
 const target = (): string => join(folder, 'tlc-1');
@@ -61,7 +61,7 @@ const serve = (behave: Behaviour): void => {
 };
 
 describe('a download', () => {
-  it('is installed, once', async () => {
+  it('installs a download, and does not download it again', async () => {
     const seen: number[] = [];
     expect((await install(pinned(jar), { onProgress: (received) => seen.push(received) })).done).toBe('installed');
     expect(readFileSync(join(target(), 'tool.jar')).equals(jar)).toBe(true);
@@ -71,7 +71,7 @@ describe('a download', () => {
     expect(leftovers()).toEqual([]);
   });
 
-  it('follows redirects', async () => {
+  it('a download follows redirects', async () => {
     serve((request, response, n) => {
       if (request.url === '/tool') response.writeHead(302, { location: '/elsewhere' }).end();
       else ranged(jar)(request, response, n);
@@ -79,7 +79,7 @@ describe('a download', () => {
     expect((await install(pinned(jar))).done).toBe('installed');
   });
 
-  it('with a wrong checksum is refused, and nothing of it is left', async () => {
+  it('rejects and deletes a download with a wrong checksum', async () => {
     const other = Buffer.from(jar);
     other[1000] = 0;
     serve(whole(other));
@@ -89,17 +89,17 @@ describe('a download', () => {
     expect(readdirSync(folder)).toEqual([]);
   });
 
-  it('that is longer than it may be is cut off', async () => {
+  it('aborts a download that exceeds the expected size', async () => {
     serve((_, response) => {
       response.writeHead(200);
       response.write(Buffer.concat([jar, jar]));
-      // It would go on for ever.
+      // The response never ends.
     });
     expect(await refusal(pinned(jar))).toContain(`gives more than the ${jar.length} bytes`);
     expect(readdirSync(folder)).toEqual([]);
   });
 
-  it('that ends early in good order is none', async () => {
+  it('rejects a short download even if the response ends cleanly', async () => {
     serve((_, response) => void response.writeHead(200).end(jar.subarray(0, 5000)));
     expect(await refusal(pinned(jar))).toContain('it ended after 5000 of 200000 bytes. 5000 bytes are kept');
     const { size: _, ...unknown } = pinned(jar);
@@ -108,7 +108,7 @@ describe('a download', () => {
     expect(readdirSync(folder)).toEqual([]);
   });
 
-  it('that is not there says so, and what else can be done', async () => {
+  it('reports a 404 and suggests --from', async () => {
     serve((_, response) => void response.writeHead(404).end());
     expect(await refusal(pinned(jar))).toBe(
       `${server.url} could not be downloaded: the server answers 404 Not Found. Without a network, download it elsewhere and use --from FILE, or set TLA2TOOLS_JAR to your own jar.`,
@@ -116,7 +116,7 @@ describe('a download', () => {
     expect(readdirSync(folder)).toEqual([]);
   });
 
-  it('without a network is one error', async () => {
+  it('reports a refused connection and suggests --from', async () => {
     const tool = pinned(jar);
     await server.stop();
     const message = await refusal(tool);
@@ -126,7 +126,7 @@ describe('a download', () => {
     server = await FileServer.start(whole(jar));
   });
 
-  it('on which nothing comes any more is given up', async () => {
+  it('gives up on a stalled download', async () => {
     serve((_, response) => {
       response.writeHead(200, { 'content-length': jar.length });
       response.flushHeaders();
@@ -136,7 +136,7 @@ describe('a download', () => {
 });
 
 describe('an interrupted download', () => {
-  it('goes on at once where the server knows ranges', async () => {
+  it('resumes a dropped download if the server supports range requests', async () => {
     serve((request, response, n) => (n < 2 ? dying(jar, 60_000, received) : ranged(jar))(request, response, n));
     const { done, notes } = await install(pinned(jar));
     expect(done).toBe('installed');
@@ -145,13 +145,13 @@ describe('an interrupted download', () => {
     expect(leftovers()).toEqual([]);
   });
 
-  it('starts again where it knows none', async () => {
+  it('restarts a dropped download if the server ignores range requests', async () => {
     serve((request, response, n) => (n === 0 ? dying(jar, 60_000, received) : whole(jar))(request, response, n));
     expect((await install(pinned(jar))).done).toBe('installed');
     expect(server.ranges).toEqual(['', 'bytes=60000-']);
   });
 
-  it('is gone on with by the next command', async () => {
+  it('the next install resumes a failed download', async () => {
     serve((request, response, n) =>
       (n === 0 ? dying(jar, 60_000, received) : (_: unknown, r: typeof response) => void r.destroy())(request, response, n),
     );
@@ -165,7 +165,7 @@ describe('an interrupted download', () => {
     expect(leftovers()).toEqual([]);
   });
 
-  it('by Ctrl-C is gone on with too', async () => {
+  it('the next install resumes a download interrupted by Ctrl-C', async () => {
     let stop = false;
     serve((_, response) => {
       response.writeHead(200, { 'content-length': jar.length });
@@ -180,7 +180,7 @@ describe('an interrupted download', () => {
     expect(server.ranges.at(-1)).toBe('bytes=30000-');
   });
 
-  /** A partial file of a process that has ended, or of one that runs. */
+  /** Writes a partial download that belongs to the process `owner`. */
   function partial(bytes: Buffer, owner: number | null): string {
     const name = `.${digest(jar).slice(0, 16)}.${owner}.${randomUUID()}.part`;
     writeFileSync(join(folder, name), bytes);
@@ -188,7 +188,7 @@ describe('an interrupted download', () => {
   }
   const ended = (): number => spawnSync(process.execPath, ['-e', '']).pid;
 
-  it('whose process was killed is gone on with; that of a process that runs is left alone', async () => {
+  it("resumes a dead process's partial download, and leaves a running process's file alone", async () => {
     serve(ranged(jar));
     partial(jar.subarray(0, 100), ended());
     partial(jar.subarray(0, 5000), ended());
@@ -198,16 +198,16 @@ describe('an interrupted download', () => {
     expect(leftovers()).toEqual([running]);
   });
 
-  it('of which all had come needs nothing more', async () => {
+  it('installs from a partial file that is already complete', async () => {
     serve(ranged(jar));
     partial(jar, ended());
     expect((await install(pinned(jar))).done).toBe('installed');
   });
 
   it.each([
-    ['a beginning', jar.length - 1],
-    ['more than there is', jar.length + 5],
-  ])('that does not fit, %s, is started again', async (_, length) => {
+    ['has the wrong contents', jar.length - 1],
+    ['is too long', jar.length + 5],
+  ])('restarts the download if the partial file %s', async (_, length) => {
     serve(ranged(jar));
     partial(Buffer.alloc(length, 7), ended());
     const { done, notes } = await install(pinned(jar));
@@ -218,8 +218,8 @@ describe('an interrupted download', () => {
   });
 });
 
-describe('a file of the user', () => {
-  it('is verified in the same way, and stays', async () => {
+describe('--from', () => {
+  it('a --from file is verified like a download, and is not deleted', async () => {
     const from = join(folder, 'mine.jar');
     writeFileSync(from, jar);
     expect((await install(pinned(jar), { from })).done).toBe('installed');
@@ -235,7 +235,7 @@ describe('a file of the user', () => {
 });
 
 describe('an installed tool', () => {
-  it('that is damaged is replaced', async () => {
+  it('replaces a corrupt installation', async () => {
     await install(pinned(jar));
     writeFileSync(join(target(), 'tool.jar'), 'damaged');
     const { done, notes } = await install(pinned(jar));
@@ -245,7 +245,7 @@ describe('an installed tool', () => {
     expect(leftovers()).toEqual([]);
   });
 
-  it('that is damaged stays as it is if there is no other', async () => {
+  it('leaves a corrupt installation unchanged if the new download is invalid', async () => {
     await install(pinned(jar));
     writeFileSync(join(target(), 'tool.jar'), 'damaged');
     serve(whole(Buffer.from('no jar')));
@@ -254,7 +254,7 @@ describe('an installed tool', () => {
     expect(leftovers()).toEqual([]);
   });
 
-  it('is whole also where several are installed at the same time, over a damaged one', async () => {
+  it('concurrent installs leave one intact copy, even over a corrupt installation', async () => {
     serve(ranged(jar));
     for (const damaged of [false, true]) {
       if (damaged) writeFileSync(join(target(), 'tool.jar'), 'damaged');
@@ -264,7 +264,7 @@ describe('an installed tool', () => {
     }
   });
 
-  it('cannot be where no folder can be', async () => {
+  it('reports an install folder that cannot be created', async () => {
     rmSync(folder, { recursive: true });
     writeFileSync(folder, '');
     expect(await refusal(pinned(jar))).toContain('cannot be installed in');
@@ -282,7 +282,7 @@ describe('an archive', () => {
     return pinned(bytes, { unpack: 'tgz', files });
   };
 
-  it('is unpacked without its topmost folder, with the rights to run programs', async () => {
+  it('unpacks an archive without its top folder, and keeps executable bits and long names', async () => {
     const pax = `${8 + long.length} path=${long}\n`;
     const archive = tgz([
       { name: 'tool-1/', type: '5' },
@@ -305,21 +305,21 @@ describe('an archive', () => {
   });
 
   const hostile: Readonly<Record<string, readonly [Entry, string]>> = {
-    'a name that climbs': [{ name: 'tool-1/../../out', text: 'x' }, 'leads out of its folder'],
+    '".." in a file name': [{ name: 'tool-1/../../out', text: 'x' }, 'leads out of its folder'],
     'an absolute name': [{ name: '/tmp/out', text: 'x' }, 'leads out of its folder'],
-    'a name of Windows that climbs': [{ name: 'tool-1/..\\..\\out', text: 'x' }, 'leads out of its folder'],
-    'a folder that climbs': [{ name: 'tool-1/../..', type: '5' }, 'leads out of its folder'],
+    '".." and backslashes in a file name': [{ name: 'tool-1/..\\..\\out', text: 'x' }, 'leads out of its folder'],
+    '".." in a folder name': [{ name: 'tool-1/../..', type: '5' }, 'leads out of its folder'],
     'a symbolic link': [{ name: 'tool-1/lib', type: '2', link: '/etc' }, 'neither a file nor a folder'],
     'a hard link': [{ name: 'tool-1/lib', type: '1', link: '../../x' }, 'neither a file nor a folder'],
     'a device': [{ name: 'tool-1/null', type: '3' }, 'neither a file nor a folder'],
     'one name twice': [launcher, 'cannot be written'],
   };
-  it.each(Object.entries(hostile))('with %s is refused whole', async (_, [entry, words]) => {
+  it.each(Object.entries(hostile))('rejects an archive with %s, and leaves no files', async (_, [entry, words]) => {
     expect(await refusal(tool(tgz([launcher, entry])))).toContain(words);
     expect(readdirSync(folder)).toEqual([]);
   });
 
-  it('that is damaged is refused, with nothing left', async () => {
+  it('rejects a corrupt archive, and leaves no files', async () => {
     const good = tgz([launcher]);
     expect(await refusal(tool(tgz([launcher], Buffer.alloc(0))))).toContain('it ends in the middle');
     expect(await refusal(tool(tgz([launcher], Buffer.alloc(512, 1))))).toContain('The archive is damaged');
@@ -328,7 +328,7 @@ describe('an archive', () => {
     expect(readdirSync(folder)).toEqual([]);
   });
 
-  it('that lacks what it must hold is refused', async () => {
+  it('rejects an archive whose required file is missing or has a wrong checksum', async () => {
     expect(await refusal(tool(tgz([{ name: 'tool-1/other', text: 'x' }])))).toContain('does not hold what it must: there is no bin/tool');
     expect(await refusal(tool(tgz([{ ...launcher, text: 'other' }])))).toContain('the SHA-256 of bin/tool is');
     expect(readdirSync(folder)).toEqual([]);

@@ -22,7 +22,7 @@ function files(...names: readonly string[]): string {
 const env = (variables: Readonly<Record<string, string>>) => ({ LOCKSTEP_ENGINES: join(folder, 'engines'), ...variables });
 
 describe('the lock file', () => {
-  it('is whole', () => {
+  it('the lock file has a URL, a Java version and checksums for every tool', () => {
     const lock = pinnedTools();
     expect(Object.keys(lock)).toEqual(TOOL_NAMES);
     for (const name of TOOL_NAMES) {
@@ -33,19 +33,19 @@ describe('the lock file', () => {
       expect(['file', 'tgz']).toContain(tool.unpack);
       for (const digest of [tool.sha256, ...Object.values(tool.files)]) expect(digest).toMatch(/^[0-9a-f]{64}$/);
     }
-    // A file that is kept as it is has one digest.
+    // The jar is not unpacked, so the download and the installed file have the same digest.
     expect(Object.values(lock.tlc.files)).toEqual([lock.tlc.sha256]);
     expect(lock.tlc.size).toBe(2_274_532);
   });
 });
 
-describe('TLC is found', () => {
-  it('where TLA2TOOLS_JAR says', () => {
+describe('locating TLC', () => {
+  it('finds TLC through TLA2TOOLS_JAR', () => {
     const jar = files('a/tla2tools.jar');
     expect(locateTlc(env({ TLA2TOOLS_JAR: jar }))).toEqual({ path: jar, origin: 'TLA2TOOLS_JAR' });
   });
 
-  it('on a class path of several entries, each of which must be there', () => {
+  it('accepts a class path in TLA2TOOLS_JAR only if every entry exists', () => {
     const jar = files('a/tla2tools.jar', 'lib/gson.jar');
     const path = [jar, join(folder, 'lib', '*'), join(folder, 'a')].join(delimiter);
     expect(locateTlc(env({ TLA2TOOLS_JAR: path }))?.path).toBe(path);
@@ -55,7 +55,7 @@ describe('TLC is found', () => {
       );
   });
 
-  it('where it was installed, before PATH; and not where another version is', () => {
+  it('prefers the installed TLC to PATH, and ignores other installed versions', () => {
     const { version } = pinnedTools().tlc;
     const other = files('bin/tla2tools.jar', 'engines/tlc-0.0.1/tla2tools.jar');
     const PATH = join(folder, 'bin');
@@ -64,14 +64,14 @@ describe('TLC is found', () => {
     expect(locateTlc(env({ PATH }))).toEqual({ path: jar, origin: 'installed' });
   });
 
-  it('nowhere: a program named tlc may be anything', () => {
+  it('does not assume that a program named tlc is TLC', () => {
     files('bin/tlc');
     expect(locateTlc(env({ PATH: join(folder, 'bin'), TLA2TOOLS_JAR: '' }))).toBeUndefined();
   });
 });
 
-describe('Apalache is found', () => {
-  it('where APALACHE_HOME says, if that is its folder', () => {
+describe('locating Apalache', () => {
+  it('finds Apalache through APALACHE_HOME, which must contain its jar', () => {
     files('home/bin/apalache-mc');
     const APALACHE_HOME = join(folder, 'home');
     expect(() => locateApalache(env({ APALACHE_HOME }))).toThrow(`APALACHE_HOME names ${APALACHE_HOME}, which holds no lib/apalache.jar`);
@@ -79,7 +79,7 @@ describe('Apalache is found', () => {
     expect(locateApalache(env({ APALACHE_HOME }))).toEqual({ path: APALACHE_HOME, origin: 'APALACHE_HOME' });
   });
 
-  it('where it was installed, whole, before PATH', () => {
+  it('prefers a complete Apalache installation to PATH', () => {
     const { version } = pinnedTools().apalache;
     const launcher = files('bin/apalache-mc', `engines/apalache-${version}/bin/apalache-mc`);
     const PATH = join(folder, 'bin');
@@ -88,14 +88,14 @@ describe('Apalache is found', () => {
     expect(locateApalache(env({ PATH }))).toEqual({ path: join(folder, 'engines', `apalache-${version}`), origin: 'installed' });
   });
 
-  it('nowhere', () => {
+  it('returns undefined if Apalache is not installed', () => {
     expect(locateApalache(env({ PATH: '' }))).toBeUndefined();
     expect(inPath({}, 'apalache-mc')).toBeUndefined();
   });
 });
 
 describe('the folder of the engines', () => {
-  it('is named, or in the cache', () => {
+  it("the engines folder is LOCKSTEP_ENGINES, or else in the user's cache folder", () => {
     expect(enginesFolder({ LOCKSTEP_ENGINES: folder })).toBe(folder);
     expect(enginesFolder({ XDG_CACHE_HOME: folder })).toBe(join(folder, 'lockstep', 'engines'));
     expect(enginesFolder({ LOCKSTEP_ENGINES: '', XDG_CACHE_HOME: '' })).toMatch(/\.cache[/\\]lockstep[/\\]engines$/);

@@ -1,7 +1,7 @@
-/** A server on this machine that gives one file, well or badly, and remembers what it was asked. */
+/** A local HTTP server that serves one file with scripted faults, and records its requests. */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 
-/** What it does with a request: `n` counts from 0. */
+/** Handles request number `n`, counted from 0. */
 export type Behaviour = (request: IncomingMessage, response: ServerResponse, n: number) => void;
 
 export class FileServer {
@@ -36,7 +36,7 @@ export class FileServer {
   }
 }
 
-/** All of it, at once; no ranges. */
+/** Sends the whole file, and ignores range requests. */
 export const whole =
   (bytes: Buffer): Behaviour =>
   (_, response) => {
@@ -44,7 +44,7 @@ export const whole =
     response.end(bytes);
   };
 
-/** With ranges. */
+/** Supports range requests. */
 export const ranged =
   (bytes: Buffer): Behaviour =>
   (request, response, n) => {

@@ -1,4 +1,4 @@
-/** The catalogue fits the code, and a mutant that does not fit is an error. */
+/** The mutant catalogues are consistent with the code, and a stale mutant is an error. */
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -31,22 +31,22 @@ const planted: Mutant = {
   replace: 'y',
 };
 
-/** Constants of a model of Raft, of either kind, in which nobody does anything. */
+/** Minimal constants for a model of Raft or pull-based Raft. */
 function constantOf(name: string): Plain {
   if (name === 'PreVote' || name === 'NoOp') return false;
   return /^Max(Entries|Index|Configs|Appends|Refusals)$/.test(name) ? 0 : [];
 }
 
 describe.each(catalogues.map((c) => [c.protocol, c] as const))('the mutants of %s', (_, catalogue) => {
-  it('each have a name of their own', () => {
+  it('mutant ids are unique within a catalogue', () => {
     expect(new Set(catalogue.mutants.map((m) => m.id)).size).toBe(catalogue.mutants.length);
   });
 
-  it('have a control among them', () => {
+  it('each catalogue includes a harmless control mutant', () => {
     expect(catalogue.mutants.some((m) => m.control === true)).toBe(true);
   });
 
-  it('have a small model and a default one to be checked on, and those that they name', () => {
+  it('each catalogue has a small model, a default model, and every model that its mutants name', () => {
     // The small model of Paxos is itself a default.
     expect(catalogue.models.map((m) => m.size)).toContain('default');
     expect(catalogue.models.filter((m) => m.size === 'small' || (m.name === 'small' && m.size === 'default'))).not.toEqual([]);
@@ -55,7 +55,7 @@ describe.each(catalogues.map((c) => [c.protocol, c] as const))('the mutants of %
     for (const { model } of catalogue.mutants) if (model !== undefined) expect(names).toContain(model);
   });
 
-  it('have their models and stories in files that are there', () => {
+  it('all specification and configuration files named by a catalogue exist', () => {
     const stories = catalogue.mutants.flatMap(({ story }) => (story === undefined ? [] : [story.spec, story.config]));
     const configs = catalogue.models.map((m) => join(dirname(catalogue.spec), m.config));
     for (const file of [catalogue.spec, ...configs, ...stories])
@@ -64,14 +64,14 @@ describe.each(catalogues.map((c) => [c.protocol, c] as const))('the mutants of %
 });
 
 describe('the catalogue of Paxos', () => {
-  it('is X1 to X12, and X12 is the control', () => {
+  it('the Paxos mutants are X1 to X12, with X12 as the control', () => {
     expect(paxosMutants.mutants.map((m) => m.id)).toEqual(Array.from({ length: 12 }, (_, i) => `X${i + 1}`));
     expect(paxosMutants.mutants.filter((m) => m.control === true).map((m) => m.id)).toEqual(['X12']);
   });
 });
 
 describe('the catalogue of MultiPaxos', () => {
-  it('is M1 to M23, of which the first are those of Paxos, and M12 is the control', () => {
+  it('the MultiPaxos mutants are M1 to M23, where M1 to M11 mirror Paxos and M12 is the control', () => {
     expect(multiPaxosMutants.mutants.map((m) => m.id)).toEqual(Array.from({ length: 23 }, (_, i) => `M${i + 1}`));
     expect(multiPaxosMutants.mutants.filter((m) => m.control === true).map((m) => m.id)).toEqual(['M12']);
     for (const [n, mutant] of multiPaxosMutants.mutants.slice(0, 11).entries()) expect(mutant.why).toContain(`(X${n + 1})`);
@@ -79,18 +79,18 @@ describe('the catalogue of MultiPaxos', () => {
 });
 
 describe('the catalogue of MultiPaxos with snapshots', () => {
-  it('is N1 to N6, and N7, the control', () => {
+  it('the MultiPaxos snapshot mutants are N1 to N7, with N7 as the control', () => {
     expect(multiPaxosSnapshotsMutants.mutants.map((m) => m.id)).toEqual(Array.from({ length: 7 }, (_, i) => `N${i + 1}`));
     expect(multiPaxosSnapshotsMutants.mutants.filter((m) => m.control === true).map((m) => m.id)).toEqual(['N7']);
   });
 });
 
 describe('the catalogue of Raft', () => {
-  it('is R1 to R56, of which R44 is the control', () => {
+  it('the Raft mutants are R1 to R56', () => {
     expect(raftMutants.mutants.map((m) => m.id)).toEqual(Array.from({ length: 56 }, (_, i) => `R${i + 1}`));
   });
 
-  it('names for each bug a property of the code that it breaks', () => {
+  it('each Raft bug names an existing property that it violates', () => {
     const { states, steps, enabled = {}, reachable = {} } = raftProperties(constantOf);
     const known = Object.keys({ ...states, ...steps, ...enabled, ...reachable });
     for (const { control, breaks } of raftMutants.mutants) if (control !== true) expect(known).toContain(breaks);
@@ -98,12 +98,12 @@ describe('the catalogue of Raft', () => {
 });
 
 describe('the catalogue of pull-based Raft', () => {
-  it('is P1 to P19, of which P16 is the control', () => {
+  it('the pull-based Raft mutants are P1 to P19, with P16 as the control', () => {
     expect(pullRaftMutants.mutants.map((m) => m.id)).toEqual(Array.from({ length: 19 }, (_, i) => `P${i + 1}`));
     expect(pullRaftMutants.mutants.filter((m) => m.control === true).map((m) => m.id)).toEqual(['P16']);
   });
 
-  it('names for each bug a property of the code that it breaks', () => {
+  it('each pull-based Raft bug names an existing property that it violates', () => {
     const { states, steps, enabled = {}, reachable = {} } = pullRaftProperties(constantOf);
     const known = Object.keys({ ...states, ...steps, ...enabled, ...reachable });
     for (const { control, breaks } of pullRaftMutants.mutants) if (control !== true) expect(known).toContain(breaks);
@@ -111,7 +111,7 @@ describe('the catalogue of pull-based Raft', () => {
 });
 
 describe('the catalogue of clients', () => {
-  it('is C1 to C19, of which C17 is the control', () => {
+  it('the client mutants are C1 to C19, with C17 as the control', () => {
     expect(clientMutants.mutants.map((m) => m.id)).toEqual(Array.from({ length: 19 }, (_, i) => `C${i + 1}`));
     expect(clientMutants.mutants.filter((m) => m.control === true).map((m) => m.id)).toEqual(['C17']);
   });
@@ -120,13 +120,13 @@ describe('the catalogue of clients', () => {
 describe('the catalogues of storage', () => {
   const mutants = storageMutants.flatMap((c) => c.mutants);
 
-  it('are S1 to S8, what the layouts add, and a control for each part', () => {
+  it('the storage mutants are S1 to S16, with S9, S13 and S16 as controls', () => {
     const ids = mutants.map((m) => m.id).sort((a, b) => Number(a.slice(1)) - Number(b.slice(1)));
     expect(ids).toEqual(Array.from({ length: 16 }, (_, i) => `S${i + 1}`));
     expect(mutants.filter((m) => m.control === true).map((m) => m.id)).toEqual(['S9', 'S13', 'S16']);
   });
 
-  it('name for each bug a property of the code that it breaks', () => {
+  it('each storage bug names an existing invariant that it violates', () => {
     const known = [logFile.invariants, pageStore.invariants, raftOnDisk.invariants].map((all) => Object.keys(all));
     const ofPart = storageMutants.map((c) => c.mutants.filter((m) => m.control !== true).map((m) => m.breaks));
     for (const [n, breaks] of ofPart.entries()) expect(known[n]).toEqual(expect.arrayContaining([...breaks]));
@@ -136,12 +136,12 @@ describe('the catalogues of storage', () => {
 describe('the models of a mutant', () => {
   const usual = ['small', 'default'];
   it.each([
-    ['are the usual ones', {}, usual],
-    ['begin with its own', { model: 'default' }, ['default', 'small']],
-    ['begin with its own, even if that is no usual one', { model: 'large' }, ['large', 'small', 'default']],
-    ['are its own alone, for a control', { model: 'large', control: true } as const, ['large']],
-    ['are the usual ones for a control that has none of its own', { control: true } as const, usual],
-  ])('%s', (_, changes, models) => {
+    ['the standard models by default', {}, usual],
+    ['its own model first', { model: 'default' }, ['default', 'small']],
+    ['its own model first, even if that model is large', { model: 'large' }, ['large', 'small', 'default']],
+    ['only its own model if it is a control', { model: 'large', control: true } as const, ['large']],
+    ['the standard models if it is a control without a model', { control: true } as const, usual],
+  ])('a mutant is checked on %s', (_, changes, models) => {
     expect(modelsFor({ ...planted, ...changes }, usual)).toEqual(models);
   });
 });
@@ -158,14 +158,14 @@ describe('a run', () => {
     });
 
   it.each([
-    ['whose text is gone', { ...planted, find: 'not there' }, StaleMutant],
-    ['of a file that the protocol does not use', { ...planted, file: 'src/system/lift.ts' }, StaleMutant],
-    ['that is no program', { ...planted, find: 'export function Phase1a(', replace: 'export function (' }, MutationSetupError],
-  ])('does not start with a mutant %s', async (_, mutant, error) => {
+    ['no longer matches the source', { ...planted, find: 'not there' }, StaleMutant],
+    ['edits a file that the protocol does not use', { ...planted, file: 'src/system/lift.ts' }, StaleMutant],
+    ['has a syntax error', { ...planted, find: 'export function Phase1a(', replace: 'export function (' }, MutationSetupError],
+  ])('a run fails before it starts if a mutant %s', async (_, mutant, error) => {
     await expect(run(mutant)).rejects.toThrow(error);
   });
 
-  it('says which source is missing', async () => {
+  it('reports a missing source file by name', async () => {
     await expect(readSources(root, { ...paxosMutants, entry: 'src/paxos/nothing.ts' })).rejects.toThrow(
       /Cannot read the source .*nothing\.ts/,
     );
@@ -173,11 +173,11 @@ describe('a run', () => {
 });
 
 describe('a copy', () => {
-  it('can be loaded where it is, has the change in it, and can be removed', async () => {
+  it('a mutated copy of the sources can be imported and then removed', async () => {
     const [first] = paxosMutants.mutants;
     if (first === undefined) return expect.unreachable();
     const copy = writeCopy(await readSources(root, paxosMutants), first);
-    // Others may make copies at the same time, so only this one is looked for.
+    // Looks only for this copy, because other tests make copies concurrently.
     const [folder = ''] = /^.*lockstep-mutant-[^/\\]+/.exec(fileURLToPath(copy.url)) ?? [];
     expect(existsSync(folder)).toBe(true);
     const opened = (await paxosMutants.subject(async () => import(copy.url))).open((s) => [s.mutant.protocol, s.mutant === s.original]);

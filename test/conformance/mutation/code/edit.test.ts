@@ -31,20 +31,25 @@ const apply = (edit: Edit, ...also: Edit[]): string => mutate({ id: 'T1', title:
 describe('an edit', () => {
   it.each<[string, Edit, string, string]>([
     ['deletes a guard', { file, in: 'Vote', guard: 'm.term' }, '  if (m.term !== s.term) return undefined;\n', ''],
-    ['prefers a whole condition', { file, in: 'Vote', guard: 'm.granted' }, '  if (m.granted) return undefined;\n', ''],
+    [
+      'prefers an exact match of a guard to a partial match',
+      { file, in: 'Vote', guard: 'm.granted' },
+      '  if (m.granted) return undefined;\n',
+      '',
+    ],
     ['replaces a condition', { file, in: 'Vote', guard: 'has(', condition: 'x' }, "m.granted &&\n    has(s.votes, ')')", 'x'],
     ['ignores formatting', { file, in: 'Vote', find: '{ votes: 1 }', replace: '$&' }, '{\n    votes: 1,\n  }', '$&'],
-    ['finds a constant', { file, in: 'Other', find: '1', replace: '2' }, '{ votes: 1 }', '{ votes: 2 }'],
-  ])('%s', (_, edit, before, after) => {
+    ['finds a function declared with const', { file, in: 'Other', find: '1', replace: '2' }, '{ votes: 1 }', '{ votes: 2 }'],
+  ])("a mutant's edit %s", (_, edit, before, after) => {
     expect(apply(edit)).toBe(SOURCE.replace(before, () => after));
   });
 
-  it('adds the imports that are missing', () => {
+  it('an edit adds only the missing imports', () => {
     const text = apply({ file, in: 'Vote', guard: 'm.term', imports: { './core.ts': ['update', 'insert'] } });
     expect(text.match(/^import.*/gm)).toEqual(["import { insert } from './core.ts';", "import { update } from './core.ts';"]);
   });
 
-  it('is followed by the other edits of the same file', () => {
+  it("applies all of a mutant's edits to the file, and ignores edits to other files", () => {
     const text = apply(
       { file, in: 'Vote', guard: 'm.term' },
       { file, in: 'Other', guard: 'm.term' },
@@ -66,7 +71,7 @@ describe('an edit', () => {
     ['there is no code to find', { file, in: 'Vote', find: '', replace: 'x' }, 'occurs 0 times'],
     ['it changes only the formatting', { file, in: 'Vote', find: 'votes: 1', replace: 'votes:1' }, 'changes nothing'],
     ['the text has moved', { file, at: 1, find: 'import', replace: '' }, 'no longer at 1'],
-  ])('is stale if %s', (_, edit, message) => {
+  ])('a mutant is reported as stale if %s', (_, edit, message) => {
     expect(() => apply(edit)).toThrow(StaleMutant);
     expect(() => apply(edit)).toThrow(message);
   });

@@ -1,4 +1,4 @@
-/** Mutants made from syntax trees: which ones there are, that their names last, and where a copy notes that it came. */
+/** Mutants generated from syntax trees: their kinds, their stable ids, and `mutate --generated`. */
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, it } from 'vitest';
@@ -26,7 +26,7 @@ const STEP = `export function Step(s: State, m: Message) {
 const changesOf = (text: string): readonly string[] => mutantsOf(ts, 'step.ts', text).map((m) => `${m.line} ${m.title}`);
 
 describe('the mutants of a file', () => {
-  it('are a guard deleted, negated and moved by one, a field left as it was, and a number off by one', () => {
+  it('generates deleted, negated and shifted guards, skipped updates and off-by-one values', () => {
     expect(changesOf(STEP)).toEqual([
       '2 Step: if (m.term < s.term) return undefined; becomes nothing',
       '2 Step: m.term < s.term becomes !(m.term < s.term)',
@@ -39,7 +39,7 @@ describe('the mutants of a file', () => {
     ]);
   });
 
-  it('drop each operand once, and take the neighbour of a quorum', () => {
+  it('drops each operand of &&, changes > to >=, and swaps some for every', () => {
     expect(changesOf('const IsQuorum = (n: number) => a && b && 2 * n > size;')).toEqual([
       '1 IsQuorum: a && b && 2 * n > size becomes (a && b)',
       '1 IsQuorum: a && b becomes (b)',
@@ -49,7 +49,7 @@ describe('the mutants of a file', () => {
     expect(changesOf('const some = quorums.some(holds);')).toEqual(['1 some: quorums.some(holds) becomes quorums.every(holds)']);
   });
 
-  it('drop each write of a recipe, and change its value or key by one', () => {
+  it('drops each write in an immer recipe, and shifts numeric values and indexes by one', () => {
     const recipe = `function Step(s, m) {
       log(s);
       return produce(s, (next) => {
@@ -72,7 +72,7 @@ describe('the mutants of a file', () => {
     ]);
   });
 
-  it('delete an early return of any value in a definition of the specification, and a guard that returns false anywhere', () => {
+  it('deletes any early return in an action, but only `return false` guards in a helper', () => {
     const code = `function Step(s) { if (s.stale) return { s }; return s.big ? undefined : next(s); }
       function helper(s) { if (s.cached) return s.cached; if (s.big) return false; return s.small ? undefined : s; }`;
     expect(changesOf(code)).toEqual([
@@ -82,7 +82,7 @@ describe('the mutants of a file', () => {
     ]);
   });
 
-  it('disable each arm that dispatches, and drop each condition of a pattern', () => {
+  it('disables each match arm that calls an action, and drops extra conditions from patterns', () => {
     const dispatch = `const step = (s, input) => match(input)
       .with({ type: 'Timeout' }, () => Timeout(s))
       .with({ type: 'Reply', ok: true }, () => s)
@@ -95,7 +95,7 @@ describe('the mutants of a file', () => {
     ]);
   });
 
-  it('keep their names when other code changes, and have different ones where the same is written twice', () => {
+  it('mutant ids survive unrelated edits, and are unique for duplicated code', () => {
     const ids = (text: string): readonly string[] => mutantsOf(ts, 'step.ts', text).map((m) => m.id);
     const before = ids(STEP);
     expect(ids(`// More.\nconst more = 1 > 2;\n${STEP.replaceAll('  ', '    ')}`).slice(1)).toEqual(before);
@@ -105,11 +105,11 @@ describe('the mutants of a file', () => {
   });
 });
 
-describe('what has changed since a revision', () => {
+describe('changedLines', () => {
   const git = (...args: readonly string[]): void =>
     void execFileSync('git', ['-c', 'user.name=t', '-c', 'user.email=t@localhost', ...args], { cwd: folder.path, stdio: 'ignore' });
 
-  it('is each line that is new or beside one that is gone, and every line of a new file', () => {
+  it('changed lines include edits, the neighbours of deletions, and all lines of new files', () => {
     folder.write({ 'a b.ts': '1\n2\n3\n4\n5\n6\n', 'same.ts': '1\n' });
     git('init');
     git('add', '.');
@@ -131,7 +131,7 @@ describe('lockstep mutate --generated', () => {
   };
   const run = (...more: readonly string[]) => folder.run(['mutate', 'paxos', '--generated', '--model', 'small', ...more]);
 
-  it('says who was killed and who survived, where, and leaves out what no model runs', async () => {
+  it('reports killed and surviving mutants, and lists functions that no model runs', async () => {
     const killed = await mutant('Phase1b', 'm.bal <= s.maxBal', 'compare');
     // The small model has too few ballots for two votes to differ.
     const survivor = await mutant('HighestVotes', 's.promises.every((n) => n.maxVBal <= m.maxVBal)', 'quantifier');
@@ -148,7 +148,7 @@ describe('lockstep mutate --generated', () => {
     expect(code).toBe(22);
   });
 
-  it('takes a mutant that is listed as equivalent for a control, which is an error once it is killed or gone', () => {
+  it('reports an error if a mutant listed as equivalent is killed, or a listed id is stale', () => {
     const [first, ...others] = withReasons(mutantsOf(ts, 'step.ts', STEP), [], [], 'mutants');
     if (first === undefined) return expect.unreachable();
     const [control, second] = withReasons([first, ...others], [{ id: first.id, reason: 'So it seemed.' }], [], 'mutants');
@@ -190,7 +190,7 @@ describe('lockstep mutate --generated', () => {
     expect(report.states).toBeLessThan(100);
   });
 
-  it('refuses a mutant that nobody can make, and --since without --generated', async () => {
+  it('rejects an unknown mutant id, and --since without --generated', async () => {
     expect((await run('--only', 'X1')).err).toMatch(/No mutant X1 can be generated/);
     expect((await folder.run(['mutate', 'paxos', '--since', 'HEAD'])).err).toMatch(/needs --generated/);
   });

@@ -7,7 +7,7 @@ import { Folder } from '../../cli/support.ts';
 const folder = new Folder();
 afterAll(() => folder.remove());
 
-test('a package is imported as Node would import it, and is not copied even if the project is an installed package', () => {
+test('packages resolve as in Node and are not copied, even if the project is inside node_modules', () => {
   folder.write({
     'node_modules/dual/package.json': '{ "exports": { "require": "./index.cjs", "import": "./index.mjs" } }',
     'node_modules/dual/index.cjs': '',

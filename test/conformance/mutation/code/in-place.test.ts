@@ -40,7 +40,7 @@ class Queue extends Object {
 
 const mutants = mutantsOf(ts, 'queue.ts', QUEUE, false);
 
-it('makes mutants in every kind of member', () => {
+it('generates mutants in constructors, accessors, arrow fields and all kinds of methods', () => {
   expect(mutants.map(({ title }) => title)).toEqual([
     "Queue.constructor: owners.set(this, 'me') becomes nothing",
     'Queue.count: Queue.made++ becomes nothing',
@@ -60,7 +60,7 @@ it('makes mutants in every kind of member', () => {
   ]);
 });
 
-it('switches each of them on alone, and stops those that never end', async () => {
+it('each mutant can be switched on at runtime, and an infinite loop is stopped', async () => {
   const { copy, sites, ofMemory } = schemataOf(ts, { texts: new Map([['queue.ts', QUEUE]]) }, mutants, false);
   const { switch: state } = new Shadows({ sites, ofMemory, alive: [] });
   const use = `return async () => {
@@ -82,12 +82,12 @@ it('switches each of them on alone, and stops those that never end', async () =>
   expect(results.at(-1)).toBe('Error: this never ends');
 });
 
-it('makes mutants in JavaScript', () => {
+it('generates mutants in a JavaScript file', () => {
   const code = "export function ask(s, { send }) { send(s.to, { type: 'ask', from: s.id.toString() }); }";
   expect(mutantsOf(ts, 'ask.mjs', code, false).map(({ after }) => after)).toEqual(['undefined']);
 });
 
-it('records what is reached without changing patterns and optional chains', () => {
+it('instrumentation preserves destructuring assignments and optional chains', () => {
   const code = `function f(o: number[], list?: number[]) {
     let x = 0;
     [x = 1] = [];

@@ -1,4 +1,4 @@
-/** What the check says of a mutant, on a specification and a program that are small enough to see through. */
+/** The verdict on a mutant, tested with a tiny counter. */
 import { beforeAll, describe, expect, it } from 'vitest';
 import { loadModel } from '../../../../conformance/checker/index.ts';
 import { KeptProgram } from '../../../../conformance/checker/internal.ts';
@@ -8,7 +8,7 @@ import { type Finding, judge } from '../../../../conformance/mutation/code/judge
 import { type MutantReport, overall, reportOf } from '../../../../conformance/mutation/verdict.ts';
 import type { Binding } from '../../../../conformance/runner/compare/binding.ts';
 
-/** One for all mutants, as in a run of them. */
+/** All mutants share one compiled program, as in a real run. */
 let program: KeptProgram;
 beforeAll(async () => {
   program = new KeptProgram(
@@ -67,13 +67,13 @@ function find(mutant: Next, original: Next = right, initial?: number, maxStates?
 }
 
 describe('a mutant', () => {
-  it('that does too much is killed by the first step that it has alone, and what it breaks is found', () => {
+  it('a mutant with an extra step is killed, and the property that it violates is reported', () => {
     const finding = find((s, a) => (a.type === 'Up' && s.x < 6 ? { x: s.x + a.n } : right(s, a)));
     expect(finding).toMatchObject({ verdict: 'killed', by: 'lockstep: code-only Up(2)', depth: 3 });
     expect(finding.violation).toEqual({ property: 'AtMostFour', depth: 3 });
   });
 
-  it('that does too little is killed by the first step that it lacks', () => {
+  it('a mutant with a missing step is killed at that step', () => {
     expect(find((s, a) => (a.type === 'Reset' ? undefined : right(s, a)))).toMatchObject({
       verdict: 'killed',
       by: 'lockstep: spec-only Reset',
@@ -82,14 +82,14 @@ describe('a mutant', () => {
     });
   });
 
-  it('that goes elsewhere is killed by the step', () => {
+  it('a mutant whose step reaches a different state is killed', () => {
     expect(find((s, a) => (a.type === 'Reset' && s.x === 4 ? { x: 1 } : right(s, a)))).toMatchObject({
       verdict: 'killed',
       by: 'lockstep: Reset leads elsewhere',
     });
   });
 
-  it('that fails with an error is killed by it', () => {
+  it('a mutant that throws an exception is killed', () => {
     const finding = find((s, a) => {
       if (s.x === 3) throw new Error('three');
       return right(s, a);
@@ -98,7 +98,7 @@ describe('a mutant', () => {
     expect(finding.by).toMatch(/^lockstep: the code raised an error in Up\(1\): three/);
   });
 
-  it('that starts elsewhere is killed before the first step', () => {
+  it('a mutant with a wrong initial state is killed at depth 0', () => {
     expect(find(right, right, 1)).toMatchObject({
       verdict: 'killed',
       by: 'lockstep: the code has an initial state that the specification lacks',
@@ -106,35 +106,35 @@ describe('a mutant', () => {
     });
   });
 
-  it('that does the same is identical, after a complete check', () => {
+  it('a mutant with the same behaviour is reported as identical', () => {
     expect(find((s, a) => right({ ...s }, a))).toMatchObject({ verdict: 'identical', by: undefined, states: 5 });
   });
 
-  it('is not called identical where a limit was reached', () => {
+  it("a mutant's verdict is incomplete if the state limit is reached", () => {
     expect(find(right, right, 0, 2)).toMatchObject({ verdict: 'incomplete', by: undefined });
   });
 
-  it('is not credited with a difference that the original has, too', () => {
+  it('a mutant does not count as killed if the original has the same divergence', () => {
     const wrong: Next = (s, a) => (a.type === 'Reset' ? undefined : right(s, a));
     expect(find(wrong, wrong)).toMatchObject({ verdict: 'blind', violation: undefined });
   });
 
-  it('is killed if it damages hidden state, and the original would fail from that state too', () => {
+  it('a mutant that corrupts hidden state is killed when a later step diverges', () => {
     const original: Next = (s, a) => ('stuck' in s ? undefined : right(s, a));
     const mutant: Next = (s, a) => (s.x === 0 && a.type === 'Up' ? { x: a.n, stuck: true } : original(s, a));
     expect(find(mutant, original)).toMatchObject({ verdict: 'killed', by: 'lockstep: spec-only Up(1)', depth: 2 });
   });
 });
 
-describe('what a bug leads to', () => {
+describe('the search for a property that a mutant violates', () => {
   const up: Next = (s, a) => (a.type === 'Up' ? { x: s.x + a.n } : undefined);
   const start = [{ state: { x: 0 }, depth: 10 }];
 
-  it('is found with the fewest steps when it is near', () => {
+  it('finds a nearby property violation by a shortest path', () => {
     expect(consequence(code(up), start, properties, 'AtMostFour')).toEqual({ property: 'AtMostFour', depth: 13 });
   });
 
-  it('is found far away by walking, and always the same way', () => {
+  it('finds a distant violation with deterministic random walks', () => {
     const far = { states: { Under30: (s: Counter) => s.x < 30 }, steps: {} };
     const limits = { states: 5, walks: 10, steps: 40 };
     const found = consequence(code(up), start, far, 'Under30', { limits });
@@ -143,12 +143,12 @@ describe('what a bug leads to', () => {
     expect(consequence(code(up), start, far, 'Under30', { limits: { ...limits, walks: 0 } })).toBeUndefined();
   });
 
-  it('is another property, where the wanted one is not met', () => {
+  it('reports another violated property if the expected property holds', () => {
     const stuck: Next = (s, a) => (a.type === 'Up' && s.x < 4 ? { x: s.x } : undefined);
     expect(consequence(code(stuck), start, properties, 'AtMostFour')).toEqual({ property: 'Moves', depth: 11 });
   });
 
-  it('is looked for within bounds: what lies beyond them is seen, but nothing is that comes after it', () => {
+  it('checks states just outside the bounds, but does not expand them', () => {
     const within = (s: Counter): boolean => s.x <= 2;
     expect(consequence(code(up), start, properties, 'AtMostFour', { within })).toBeUndefined();
     expect(consequence(code(up), start, { states: { AtMostTwo: (s: Counter) => s.x <= 2 }, steps: {} }, 'AtMostTwo', { within })).toEqual({
@@ -157,14 +157,14 @@ describe('what a bug leads to', () => {
     });
   });
 
-  it('may be that an action is not enabled which should be', () => {
+  it('detects that a required action is disabled', () => {
     const stuck: Next = (s, a) => (s.x === 4 ? undefined : right(s, a));
     const enabled = { Resets: (s: Counter, can: readonly Action[]) => s.x < 4 || can.some((a) => a.type === 'Reset') };
     expect(consequence(code(right), start, { ...properties, enabled }, 'Resets')).toBeUndefined();
     expect(consequence(code(stuck), start, { ...properties, enabled }, 'Resets')).toEqual({ property: 'Resets', depth: 12 });
   });
 
-  it('may be that a state is not reached, which takes all of them from the beginning', () => {
+  it('reports an unreachable goal only after a complete search from the initial state', () => {
     const short: Next = (s, a) => (a.type === 'Up' && s.x < 2 ? right(s, a) : undefined);
     const reachable = { Four: (s: Counter) => s.x === 4 };
     const beginning = [{ state: { x: 0 }, depth: 0 }];
@@ -176,13 +176,13 @@ describe('what a bug leads to', () => {
     expect(of(short, beginning, { states: 2, walks: 0, steps: 0 })).toBeUndefined();
   });
 
-  it('is nothing but what was asked for, if that is all that is looked for', () => {
+  it('with `alone`, only the requested property is checked', () => {
     const stuck: Next = (s, a) => (a.type === 'Up' && s.x < 4 ? { x: s.x } : undefined);
     expect(consequence(code(stuck), start, properties, 'AtMostFour', { alone: true })).toBeUndefined();
     expect(consequence(code(up), start, properties, 'AtMostFour', { alone: true })).toEqual({ property: 'AtMostFour', depth: 13 });
   });
 
-  it('is not claimed where nothing breaks', () => {
+  it('finds no violation in correct code', () => {
     expect(consequence(code(right), start, properties, 'AtMostFour')).toBeUndefined();
   });
 });
@@ -207,7 +207,7 @@ describe('the verdict', () => {
       failure,
     );
 
-  it('believes that a mutant is equivalent only of a control', () => {
+  it('an undetected mutant is "equivalent" if it is a control, and "survived" otherwise', () => {
     expect(of(control, ['identical', 'identical'])).toMatchObject({ verdict: 'equivalent', models: ['model0', 'model1'], states: 14 });
     expect(of(bug, ['identical', 'identical'])).toMatchObject({ verdict: 'survived', by: 'lockstep: identical (model0, model1)' });
   });
@@ -215,13 +215,13 @@ describe('the verdict', () => {
   it.each([
     ['a process that failed', of(control, ['identical'], 'out of memory')],
     ['a limit', of(control, ['identical', 'incomplete'])],
-    ['a difference of the original', of(bug, ['blind'])],
+    ['a divergence in the original code', of(bug, ['blind'])],
     ['no finding at all', of(bug, [])],
   ])('leaves a mutant undecided after %s', (_, report) => {
     expect(report.verdict).toBe('incomplete');
   });
 
-  it('of a run is the worst of them all', () => {
+  it("a run's verdict is the worst verdict of its mutants", () => {
     const [killed, survived, equivalent] = [of(bug, ['identical', 'killed']), of(bug, ['identical']), of(control, ['identical'])];
     const undecided = of(bug, []);
     expect(overall([killed, equivalent])).toBe('ok');

@@ -1,4 +1,4 @@
-/** What is known of generated mutants goes by their ids: when the text changes, the list has to change with it. */
+/** The lists of equivalent and surviving mutants use generated ids, so they must be updated when the code changes. */
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { catalogues, known } from '../../../../conformance/bindings/mutants.ts';
@@ -9,7 +9,7 @@ const root = fileURLToPath(new URL('../../../..', import.meta.url));
 const own = catalogues.filter(({ beside }) => beside === undefined);
 
 it.each(own.map((catalogue) => [catalogue.protocol, catalogue] as const))(
-  'the list of mutants of %s has only such as can be made',
+  'every listed equivalent or surviving mutant of %s is still generated',
   async (protocol, catalogue) => {
     const { mutants } = await generateAll(projectOf(root, catalogue));
     expect(withReasons(mutants, known[protocol]?.equivalent ?? [], known[protocol]?.surviving ?? [], 'mutants of the code')).toHaveLength(
@@ -18,7 +18,7 @@ it.each(own.map((catalogue) => [catalogue.protocol, catalogue] as const))(
   },
 );
 
-it('the lists of mutants are those of protocols that have some', () => {
+it('every list of known mutants belongs to a protocol with a catalogue', () => {
   const protocols = catalogues.map(({ protocol }) => protocol);
   expect(protocols).toEqual(expect.arrayContaining(Object.keys(known)));
   const withCode = Object.entries(known).filter(([, lists]) => 'equivalent' in lists || 'surviving' in lists);

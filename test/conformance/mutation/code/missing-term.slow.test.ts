@@ -1,4 +1,4 @@
-/** P1 is the missing term of the specification: the mutant, with the switch on, does what the specification does with the switch off. */
+/** The mutant P1 omits the term from UpdatePosition, so it behaves like the specification with PositionTerm = FALSE. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
@@ -27,7 +27,7 @@ import {
   withTerm,
 } from '../../runner/replay/missing-term.ts';
 
-/** How one came to a state: by which action, and from where. */
+/** A state, with the action and the predecessor that led to it. */
 interface Way {
   readonly state: ObservedPullRaft;
   readonly label: string;
@@ -51,7 +51,7 @@ beforeAll(async () => {
   report = await loadPullRaft('report');
 });
 
-/** The actions of the specification in the order of Next, which is the one in which the engine looks at them. */
+/** The position of each action in Next, which is the checker's search order. */
 function orderOf(model: Model): ReadonlyMap<string, number> {
   return withProgram(model, (program) => {
     const labels = program.instances.map((x) =>
@@ -74,7 +74,7 @@ function stepsFrom(code: CodeModel<ObservedPullRaft, CoreAction>, from: Way, ord
     .sort((a, b) => (order.get(a.label) ?? 0) - (order.get(b.label) ?? 0));
 }
 
-/** The shortest way of the code, alone, to a state where the property does not hold; of several the first in that order. */
+/** The code's shortest path to a violation of the property. Ties follow the order of Next. */
 function shortest(code: CodeModel<ObservedPullRaft, CoreAction>, model: Model, property: string): readonly string[] {
   return withProgram(withoutProperties(model), (program) => search(code, model, property, boundsOf(program, pullRaftBinding())));
 }
@@ -108,7 +108,7 @@ function labelsTo(way: Way): readonly string[] {
 }
 
 describe('the mutant P1', () => {
-  it('breaks LeaderCompleteness by the steps of the shortest counterexample of the specification without the term', () => {
+  it('P1 violates LeaderCompleteness by the same 18 steps as the specification without the term', () => {
     const { property, trace } = counterexample(noTerm);
     expect(property).toBe('LeaderCompleteness');
     const steps = shortest(mutant.code(constantsOf(report)), report, 'LeaderCompleteness');
@@ -116,7 +116,7 @@ describe('the mutant P1', () => {
     expect(steps).toEqual(labelsOf(noTerm, trace));
   });
 
-  it('takes that counterexample state by state although it is told to send the term, and the original does not', () => {
+  it('with PositionTerm on, P1 replays the missing-term counterexample but the original does not', () => {
     const verdict = (binding: PullRaftBinding): string => {
       const named = { name: 'golden', trace: goldenTrace(noTerm) };
       return withProgram(noTerm, (program) => replay(program, withTerm(binding), [named])).verdict;
@@ -125,7 +125,7 @@ describe('the mutant P1', () => {
     expect(verdict(pullRaftBinding())).toBe('divergent');
   });
 
-  it('has a story in which the original breaks nothing, with the bounds of that counterexample', () => {
+  it("P1's demo model has the counterexample's bounds, and the original shows no violation in it", () => {
     const { story } = pullRaftMutants.mutants.find((m) => m.id === 'P1') ?? expect.unreachable('no P1');
     const bounds = (file: string): readonly string[] => {
       const text = readFileSync(join(root, file), 'utf8');

@@ -29,7 +29,7 @@ describe('order', () => {
     ]);
   });
 
-  it('swaps neighbouring stages', () => {
+  it('swaps adjacent stages of a pipeline', () => {
     const code = `type Stage = (run: { state: number }) => { state: number };
       declare function chain(...stages: Stage[]): Stage;
       const settle = (a: Stage, b: Stage, c: Stage) => chain(a, b, c);`;
@@ -49,7 +49,7 @@ describe('order', () => {
     ]);
   });
 
-  it('can switch swapped writes on and off in the schemata', () => {
+  it('a swapped-writes mutant can be switched on and off at runtime', () => {
     const mutants = mutantsOf(ts, 'step.ts', WRITES);
     const { copy, sites } = schemataOf(ts, { texts: new Map([['step.ts', WRITES]]) }, mutants);
     const load = new Function('globalThis', `${mutate({ ...copy, id: '', title: '' }, 'step.ts', WRITES)}; return Step;`);
@@ -63,7 +63,7 @@ describe('order', () => {
 describe('indexes', () => {
   const DECLARED = 'type Index = number; declare function Last(): Index; declare function Term(): number;';
 
-  it('moves the index of an element and the bounds of a slice', () => {
+  it('shifts array indexes and slice bounds by one', () => {
     const code =
       'const f = (a: number[], r: Record<string, number>, n: number, j: string) => [a[n], r[j], a[n - 1], a.slice(0, n), a.at(-1)];';
     expect(changes('off-by-one', code)).toEqual([
@@ -75,7 +75,7 @@ describe('indexes', () => {
     ]);
   });
 
-  it('moves the result of a call that returns an index, once for each sum', () => {
+  it('adds one to the result of a call that returns an index, once per sum', () => {
     const code = `${DECLARED} const f = (a: number[], n: number) => [Last(), Term(), n - Last(), Last() + 1, 2 * Last(), a.indexOf(n)];`;
     expect(changes('off-by-one', code)).toEqual([
       'Last() becomes Last() + 1',
@@ -85,7 +85,7 @@ describe('indexes', () => {
     ]);
   });
 
-  it('moves the boundary of a comparison in the direction that the neighbouring operator does not', () => {
+  it("shifts a comparison's bound in the direction that swapping < and <= does not cover", () => {
     expect(changes('off-by-one', `${DECLARED} const f = (n: number) => [n <= Last(), n < Last(), Last() < n];`)).toEqual([
       'n <= Last() becomes n <= Last() + 1',
       'n < Last() becomes n < Last() - 1',
@@ -93,7 +93,7 @@ describe('indexes', () => {
     ]);
   });
 
-  it('exchanges minimum and maximum, and drops a bound', () => {
+  it('swaps min and max, and replaces each by one of its arguments', () => {
     const code = `declare function MinOf(a: string, b: string): string; declare function MaxOf(a: string, b: string): string;
       const f = (n: number, p: string, q: string) => [Math.max(0, n), MinOf(p, q)];`;
     expect(changes('min-max', code)).toEqual(['Math.max(0, n) becomes Math.min(0, n)', 'MinOf(p, q) becomes MaxOf(p, q)']);
@@ -109,7 +109,7 @@ describe('old values', () => {
     declare function update<T>(before: T, changes: Partial<T>): T;
     declare function produce<T>(before: T, recipe: (next: T) => void): T;`;
 
-  it('uses the state before an update', () => {
+  it('replaces an updated state by the state before the update', () => {
     const code = `${DECLARED} function Step(s: State) {
       const state = { ...s, term: 2 };
       return { state, sent: send(state.term), seen: send(See(s, 3)), isIdle: state === s };
@@ -117,7 +117,7 @@ describe('old values', () => {
     expect(changes('old-value', code)).toEqual(['send(state.term) becomes send(s.term)', 'send(See(s, 3)) becomes send(s)']);
   });
 
-  it('uses the field before it was written, but only after the write', () => {
+  it("replaces a field's new value by its old value, only in uses after the write", () => {
     const code = `${DECLARED} function Learn(s: State, commit: number) {
       send(commit, 'before');
       return [update(s, { commit }), send(commit)];
@@ -128,7 +128,7 @@ describe('old values', () => {
     expect(changes('old-value', code)).toEqual(['send(commit) becomes send(s.commit)', 'send(m.term) becomes send(s.term)']);
   });
 
-  it('leaves a field unchanged in a record that is built anew, and in a part of a state', () => {
+  it("keeps a field's old value in a rebuilt record or a partial state", () => {
     const code = `${DECLARED} const Start = (s: State): State => ({ ...s, reading: { kind: 'reading', round: 1, acks: s.reading.acks } });
       const Clear = (old: Reading): Reading => ({ kind: 'reading', round: old.round, acks: [] });
       const First = (): Reading => ({ kind: 'reading', round: 0, acks: ['first'] });
@@ -141,7 +141,7 @@ describe('quorums', () => {
   const DECLARED = `interface Config { voters: string[]; learners: string[]; outgoing?: string[] }
     declare function IsQuorum(S: string[], voters: string[]): boolean;`;
 
-  it('counts another set of the configuration, and ignores one half of a joint configuration', () => {
+  it('makes a quorum count learners or outgoing voters, or ignore half of a joint configuration', () => {
     const code = `${DECLARED} function Decides(S: string[], c: Config): boolean { return IsQuorum(S, c.voters); }
       const Elect = (S: string[], c: Config) => [Decides(S, c), { copy: c.voters }];`;
     expect(changes('wrong-set', code)).toEqual([
@@ -151,13 +151,13 @@ describe('quorums', () => {
     ]);
   });
 
-  it('takes the voters for the members', () => {
+  it('replaces the set of members by the set of voters', () => {
     const code = `${DECLARED} declare function Members(c: Config): string[]; declare function Voters(c: Config): string[];
       const isKnown = (c: Config, j: string) => Members(c).includes(j);`;
     expect(changes('wrong-set', code)).toEqual(['Members(c) becomes Voters(c)', 'Members(c).includes(j) becomes c.voters.includes(j)']);
   });
 
-  it('tests for the quorum of the other phase, or of the default voters', () => {
+  it("replaces a quorum test by the other phase's test, or drops its voters argument", () => {
     const code = `function IsQuorum(S: string[], voters: string[] = []): boolean { return true; }
       function IsPrepareQuorum(S: string[], voters: string[] = []): boolean { return true; }
       const Lead = (S: string[], now: string[]) => IsPrepareQuorum(S, now);`;

@@ -82,7 +82,7 @@ interface Judged {
   readonly line: number;
 }
 
-test('judges the mutants of every file that the binding imports, and changes none', async () => {
+test('tests mutants of every file that the binding imports, without modifying the files', async () => {
   const { code, out } = await folder.run(['mutate', 'check/binding.ts', '--json', '--workers', '1']);
   const { mutants, leftOut }: { readonly mutants: readonly Judged[]; readonly leftOut: unknown } = JSON.parse(out);
   expect(mutants.filter((m) => m.verdict !== 'killed').map((m) => `${m.verdict} ${m.file}:${m.line} ${m.title}`)).toEqual([
@@ -114,20 +114,20 @@ test('finds the binding, and with --since mutates only changed lines and new fil
   expect(code).toBe(0);
 });
 
-test('stops if the original code fails', async () => {
+test('mutate stops with an error if the unmodified code does not conform', async () => {
   folder.write({ 'src/limit.txt': '3' });
   const ran = await folder.run(['mutate', 'check/binding.ts', '--generated']);
   folder.write(FILES);
   expect(ran).toMatchObject({ code: 1, err: expect.stringMatching(/original code must pass .* fails in the model default of Counter/) });
 });
 
-test('calls no mutant a survivor in an interrupted run, and fails any --min-score', async () => {
+test('an interrupted run reports no survivors, and fails even with --min-score 0', async () => {
   const { code, out } = await folder.run(['mutate', 'check/binding.ts', '--min-score', '0'], { interrupted: () => true });
   expect(out).toMatch(/0 mutants killed, 0 survived/);
   expect(code).toBe(21);
 });
 
-test('says what to do with code in another language', async () => {
+test('suggests another mutation tool for a binding in another language', async () => {
   expect(await folder.run(['mutate', 'other.json'])).toMatchObject({ code: 1, err: expect.stringContaining('Use a mutation tool for') });
 });
 

@@ -1,4 +1,4 @@
-/** Mutants of pull-based Raft that are two bugs in one line of the catalogue. */
+/** Some catalogue entries of pull-based Raft combine two bugs. Each bug must also be caught alone. */
 import { beforeAll, describe, expect, it } from 'vitest';
 import { pullRaftMutants } from '../../../../conformance/bindings/pull-raft/mutants.ts';
 import { loadModel, type Model } from '../../../../conformance/checker/index.ts';
@@ -29,7 +29,7 @@ async function found(mutant: Mutant, model: Model): Promise<Finding> {
   }
 }
 
-/** The model `rounds` without reads: the primary may send one heartbeat, and what s3 pulls says nothing of the commit point. */
+/** The model `rounds` without reads and with one heartbeat, which is the only way for s3 to learn the commit point. */
 async function oneHeartbeat(): Promise<Model> {
   await loadPullRaft('small');
   const options = { config: 'spec/pull-raft/models/MCPullRaft_rounds.cfg', library: ['spec/consensus'] };
@@ -39,7 +39,7 @@ async function oneHeartbeat(): Promise<Model> {
 }
 
 describe('each half of a mutant is caught by itself', () => {
-  it('P4: lastPosition is what was reported last', async () => {
+  it('kills the half of P4 that lets a stale report overwrite lastPosition', async () => {
     const { also: _, ...half } = known('P4');
     expect(await found(half, await loadPullRaft('nonvoter'))).toMatchObject({
       verdict: 'killed',
@@ -47,13 +47,13 @@ describe('each half of a mutant is caught by itself', () => {
     });
   });
 
-  it('P4: lastPosition survives an election', async () => {
+  it('kills the half of P4 that keeps lastPosition across an election', async () => {
     const { also, ...half } = known('P4');
     const finding = await found({ ...half, ...also?.[0] }, await loadPullRaft('pair'));
     expect(finding).toMatchObject({ verdict: 'killed', by: 'lockstep: BecomePrimary(s2) leads elsewhere' });
   });
 
-  it('P8: the commit point is learned from the sync source alone', async () => {
+  it('kills the half of P8 that ignores the commit point in heartbeats', async () => {
     const learned = 'MaxPosition(s.commitPoint, MinPosition(m.commitPoint, LastPosition(s)))';
     const file = 'src/pull-raft/actions.ts';
     const half: Mutant = {

@@ -1,4 +1,4 @@
-/** Mutants in processes of their own: caught, surviving, equivalent, without end, interrupted; and nothing is left behind. */
+/** Runs mutants in child processes, and checks that no temporary copy is left behind. */
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -43,7 +43,7 @@ function run(mutants: readonly Mutant[], options: Partial<MutationOptions> = {})
 }
 
 const known = (id: string): Mutant => paxosMutants.mutants.find((m) => m.id === id) ?? expect.unreachable(id);
-/** Where these tests have their copies: those of others are none of their business. */
+/** A private temporary folder, so that other tests' copies are not counted. */
 const place = mkdtempSync(join(tmpdir(), 'lockstep-test-'));
 const copies = (): readonly string[] => readdirSync(place).filter((name) => name.startsWith('lockstep-mutant-'));
 
@@ -52,17 +52,17 @@ afterEach(() => expect(copies()).toEqual([]));
 afterAll(() => rmSync(place, { recursive: true, force: true }));
 
 describe('a run', () => {
-  it('stops a mutant that does not end, and calls it neither killed nor identical', async () => {
+  it('a mutant that loops for ever is stopped at the time limit and reported as incomplete', async () => {
     const reports = await run([endless], { limits: { seconds: 3, megabytes: 512 } });
     expect(reports).toMatchObject([{ id: 'N2', verdict: 'incomplete', message: 'the limit of 3 seconds was reached' }]);
   });
 
-  it('says what went wrong in a process that failed', async () => {
+  it("reports the error of a mutant's process that fails to start", async () => {
     const reports = await run([none], { program: new URL('file:///nowhere/to/be/found.js') });
     expect(reports).toMatchObject([{ verdict: 'incomplete', message: expect.stringMatching(/Cannot find module/) }]);
   });
 
-  it('ends at once when it is interrupted', async () => {
+  it('an interrupt marks running and waiting mutants as incomplete', async () => {
     const abort = new AbortController();
     setTimeout(() => abort.abort(), 300);
     const reports = await run([endless, known('X5')], { signal: abort.signal, workers: 1 });
@@ -77,7 +77,7 @@ describe('lockstep mutate', () => {
   const folder = new Folder();
   afterEach(() => folder.remove());
 
-  it('says that a mutant survived a model which is too small for it, with exit code 22', async () => {
+  it('exits with 22 if a mutant survives because the model is too small', async () => {
     const { code, out } = await folder.run(['mutate', 'paxos', '--only', 'X2,X12', '--model', 'small', '--json']);
     const document: unknown = JSON.parse(out);
     expect(document).toMatchObject({
@@ -90,7 +90,7 @@ describe('lockstep mutate', () => {
     expect(code).toBe(22);
   });
 
-  it('shows a table, and in the last line what was shown', async () => {
+  it('prints a table of mutants and a summary in the last line', async () => {
     const { code, out } = await folder.run(['mutate', '--only', 'X5', '--model', 'small'], { columns: 200 });
     expect(out).toMatch(
       /^mutant +bug +verdict +depth +by +then breaks\nX5 +maxBal not durable +killed +3 +lockstep: RestartAcceptor\(a1\) leads elsewhere +\w+ after \d+ steps\n/,
@@ -101,7 +101,7 @@ describe('lockstep mutate', () => {
     expect(code).toBe(0);
   });
 
-  it('checks a mutant of Raft on the model that it names, and shows what gets stuck', async () => {
+  it('kills a Raft mutant on its own model, and reports the violated progress property', async () => {
     const { code, out } = await folder.run(['mutate', 'raft', '--only', 'R32,R44', '--json']);
     expect(JSON.parse(out)).toMatchObject({
       verdict: 'ok',
@@ -113,7 +113,7 @@ describe('lockstep mutate', () => {
     expect(code).toBe(0);
   });
 
-  it('checks a mutant of pull-based Raft, and shows what never gets known', async () => {
+  it('kills a pull-based Raft mutant, and reports the violated property', async () => {
     const { code, out } = await folder.run(['mutate', 'pull-raft', '--only', 'P8,P16', '--json']);
     expect(JSON.parse(out)).toMatchObject({
       verdict: 'ok',
@@ -125,7 +125,7 @@ describe('lockstep mutate', () => {
     expect(code).toBe(0);
   });
 
-  it('is incomplete when it is interrupted, with exit code 21', async () => {
+  it('an interrupted run is incomplete, with exit code 21', async () => {
     const { code, out, lastWords } = await folder.run(['mutate', 'all', '--json'], { interrupted: () => true });
     expect(JSON.parse(out)).toMatchObject({ verdict: 'incomplete' });
     expect(code).toBe(21);
@@ -138,7 +138,7 @@ describe('lockstep mutate', () => {
     [['mutate', '--only', ','], /--only needs the ids/],
     [['mutate', 'paxos', '--model', 'huge'], /paxos has no model huge; it has: small, votes, .*default/],
     [['mutate', '--workers', '0'], /--workers needs a positive whole number/],
-  ])('refuses %j', async (argv, message) => {
+  ])('rejects the arguments %j as a usage error', async (argv, message) => {
     const { code, err } = await folder.run(argv);
     expect(err).toMatch(message);
     expect(code).toBe(1);

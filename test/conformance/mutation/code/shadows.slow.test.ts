@@ -1,4 +1,4 @@
-/** One copy of the code that is each of its mutants: where it notes that it came, and when a mutant is suspected. */
+/** One instrumented copy of the code contains all mutants. A mutant becomes a suspect when a call's result differs from the original's. */
 import { afterEach, expect, it } from 'vitest';
 import { catalogues } from '../../../../conformance/bindings/mutants.ts';
 import { SWITCH, schemataOf } from '../../../../conformance/mutation/code/schemata.ts';
@@ -43,7 +43,7 @@ interface Code {
 
 let loaded = 0;
 
-/** The code with its mutants, as a module of its own each time. */
+/** Loads a fresh instance of the instrumented code. */
 async function load(): Promise<{ readonly code: Code; readonly shadows: Shadows; titled(suspects: Iterable<number>): readonly string[] }> {
   const mutants = mutantsOf(ts, FILE, CODE);
   const compile = (_: string, text: string): string => ts.transpile(text, { target: ts.ScriptTarget.ES2023, module: ts.ModuleKind.ESNext });
@@ -57,7 +57,7 @@ async function load(): Promise<{ readonly code: Code; readonly shadows: Shadows;
   return { code, shadows, titled: (numbers) => [...numbers].map((n) => mutants[n]?.title.replace(/^\w+: /, '') ?? '') };
 }
 
-it('suspects each mutant that gives something else in a call, one that never ends, and none that a memory of the original would hide', async () => {
+it("flags mutants that change a call's result or loop for ever, despite the code's caches", async () => {
   const { code, shadows, titled } = await load();
   expect(titled(shadows.fixed)).toEqual([
     'if ((memory.get(s) ?? 0) > 2) return false; becomes nothing',
@@ -77,7 +77,7 @@ it('suspects each mutant that gives something else in a call, one that never end
   expect(other.titled(other.shadows.suspects.keys())).toContain('s.term > 0 becomes s.term >= 0');
 });
 
-it('leaves all mutants of a statement that uses a cache to be checked alone', () => {
+it('mutants of a statement that uses a cache are marked to be checked separately', () => {
   const text = `const least = new WeakMap();
     function note(s, times) { least.set(s, times.reduce((a, b) => Math.min(...[a, b]))); return s.size > 0; }`;
   const mutants = mutantsOf(ts, FILE, text);
@@ -88,19 +88,19 @@ it('leaves all mutants of a statement that uses a cache to be checked alone', ()
   ]);
 });
 
-it('stops a mutant that calls itself again and again, before what it collects uses up the memory', async () => {
+it('stops a mutant with infinite recursion before it exhausts memory', async () => {
   const { code, shadows, titled } = await load();
   expect(code.Settle({ term: 0 }, [], 2)).toEqual([0, 1]);
   const suspects = [...shadows.suspects.keys()];
   expect(titled(suspects)).toContain('s.term + 1 becomes (s.term)');
   const endless = suspects.find((n) => titled([n])[0] === 's.term + 1 becomes (s.term)') ?? expect.unreachable();
   expect(() => shadows.as(endless, () => code.Settle({ term: 0 }, [], 2))).toThrow('this never ends');
-  // Each call has turns of its own.
+  // The iteration limit applies to each call separately.
   const terms = shadows.as(endless, () => [1500, 1501, 1502].map((t) => code.Step({ term: 1, log: 0 }, t)?.term));
   expect(terms).toEqual([1500, 1501, 1502]);
 });
 
-it('looks for a difference where the arguments are parts of the state, and everywhere if they are of none', async () => {
+it("a flagged mutant is rechecked in states that contain the call's arguments, or else in all", async () => {
   const { code, shadows } = await load();
   const s = { term: 1, log: 0 };
   code.Step(s, 2);
@@ -111,7 +111,7 @@ it('looks for a difference where the arguments are parts of the state, and every
   expect(suspicion?.concerns(partsOf({ processes: {} }))).toBe(true);
 });
 
-it('suspects what a function in a result may have kept, and shadows it', async () => {
+it('flags a mutant inside a returned closure, and can switch it on', async () => {
   const { code, shadows, titled } = await load();
   expect(code.moves.of(2).input(2)).toBe(true);
   expect(titled(shadows.suspects.keys())).toEqual(['m >= t becomes m > t']);
@@ -121,7 +121,7 @@ it('suspects what a function in a result may have kept, and shadows it', async (
   expect(shadows.suspects.size).toBe(0);
 });
 
-it('is the original again after it was a mutant, whatever the code remembers', async () => {
+it('running a mutant leaves no cached results that affect the original code', async () => {
   const catalogue = catalogues.find((c) => c.protocol === 'multi-paxos') ?? expect.unreachable();
   const { sources, compiler, mutants } = await generateAll(projectOf(process.cwd(), catalogue));
   const { copy, sites, ofMemory } = schemataOf(compiler, sources, mutants);
@@ -133,7 +133,7 @@ it('is the original again after it was a mutant, whatever the code remembers', a
     const members = { voters: ['n2'], learners: [] };
     const s = { maxBal: 1, votes: [{ bal: 1, val: { type: 'value', value: '', members } }], commit: 1 } as const;
     const votersOf = (): readonly string[] => code.Newest({ replicas: ['n1', 'n2'], order: ['n1'] }, s).voters;
-    // It does not see that the log says who votes.
+    // This mutant ignores membership changes in the log.
     const blind = mutants.findIndex((m) => m.within === 'changePlaces');
     expect(shadows.as(blind, votersOf)).toEqual(['n1', 'n2']);
     expect(votersOf()).toEqual(['n2']);

@@ -95,7 +95,7 @@ describe.each([
   const key = (values: string[]) => (extra.startsWith('VIEW') ? values.join().replace(/had \|-> \d+/g, '') : values.join());
   const check = (modules: Modules, some: string[]) => checkModel(loadSetup(setupOf(modules, config(some))), { maxStates: MAX_STATES });
 
-  it('each mutant ends as the edited text does', () => {
+  it("each mutant's verdict matches a normal check of the specification edited the same way", () => {
     const reports = judged([setupOf(QUEUE, config(properties))], { maxStates: MAX_STATES, only: /^(?!Init|Spec)/ });
     expect(new Set(reports.map(({ verdict }) => verdict))).toEqual(new Set(['killed', 'survived', 'equivalent']));
     const original = graphOf(QUEUE, config([]), key);
@@ -137,7 +137,7 @@ const small = (body: string, config: string, options: Parameters<typeof judged>[
   judged([setupOf(tla('M', body), `INIT Init\nNEXT Next\nCHECK_DEADLOCK FALSE\n${config}`)], options);
 
 describe('a dropped fairness condition', () => {
-  it('is killed, is implied by the others, or allows a behaviour that is shown', () => {
+  it('a dropped fairness condition is killed, equivalent if implied, or survives with a lasso', () => {
     const body = String.raw`VARIABLES x, y
 A == x = 0 /\ x' = 1 /\ UNCHANGED y
 B == y' = 1 - y /\ UNCHANGED x
@@ -154,7 +154,7 @@ Done == <>(x = 1)`;
     expect(survivor).toMatchObject({ verdict: 'survived', path: { shows: 'behaviour', loop: 1, steps: [{}, { action: 'A' }] } });
   });
 
-  it('is decided if it takes its action as an argument', () => {
+  it('kills a dropped fairness condition whose action is an operator parameter', () => {
     const body = "VARIABLE x\nA == x' = 1\nFair(B) == WF_x(B)\nSpec == x = 0 /\\ [][A]_x /\\ Fair(A)\nDone == <>(x = 1)";
     const reports = judged([setupOf(tla('M', body), 'SPECIFICATION Spec\nPROPERTY Done')], { only: /WF_/ });
     expect(said(reports)).toEqual(['Fair without WF_x(B): killed, Done']);
@@ -162,7 +162,7 @@ Done == <>(x = 1)`;
 });
 
 describe('a dropped conjunct of Init', () => {
-  it('gives the variable of each instance its own later values', () => {
+  it("an Init mutant in a module instantiated twice uses each instance's own reachable values", () => {
     const modules = {
       ...tla(
         'M',
@@ -174,7 +174,7 @@ describe('a dropped conjunct of Init', () => {
     expect(reports).toMatchObject([{ verdict: 'survived' }]);
   });
 
-  it('lets the variable start with the values that it reaches later', () => {
+  it('an Init mutant lets a variable start with any value that it reaches later', () => {
     const body =
       "VARIABLES x, y, z\nInit == x = 0 /\\ y = 0 /\\ z = 0\nNext == x < 2 /\\ x' = x + 1 /\\ y' = y + 1 /\\ z' = z\nInv == y <= x";
     const reports = small(body, 'INVARIANT Inv', { only: /^Init/ });
@@ -187,17 +187,17 @@ describe('a dropped conjunct of Init', () => {
 });
 
 describe('a property', () => {
-  it('keeps the original of a predicate that it shares with a guard', () => {
+  it('an invariant uses the unmutated version of a predicate that it shares with a guard', () => {
     const body = "VARIABLE x\nLow == x < 2\nInit == x = 0\nNext == Low /\\ x' = x + 1\nInv == ~Low => x = 2";
     expect(said(small(body, 'INVARIANT Inv', { only: /^Low/ }))).toEqual(['Low with x <= 2 for x < 2: killed, Inv']);
   });
 
-  it('sees the mutated action, even if the state graph stays the same', () => {
+  it('ENABLED in an invariant uses the mutated action, even if the state graph is unchanged', () => {
     const body = "VARIABLE x\nA == x = 0 /\\ x' = 1\nB == x' = 1\nInit == x = 0\nNext == A \\/ B\nInv == ENABLED A => x = 0";
     expect(said(small(body, 'INVARIANT Inv', { only: /^A without/, maxStates: 10 }))).toEqual(['A without x = 0: killed, Inv']);
   });
 
-  it('may be an assertion or a postcondition', () => {
+  it('an assertion or a postcondition can kill a mutant', () => {
     const body = `VARIABLE x\nInit == x = 0\nNext == x < 2 /\\ Assert(x < 3, "large") /\\ x' = x + 1\nThree == TLCGet("stats").diameter = 3`;
     expect(said(small(body, 'POSTCONDITION Three', { only: /x < 2/ }))).toEqual([
       'Next without x < 2: killed, an assertion',
@@ -205,7 +205,7 @@ describe('a property', () => {
     ]);
   });
 
-  it('in any of several models kills a mutant', () => {
+  it('a mutant is killed if any one of several models detects it', () => {
     const modules = tla('M', "CONSTANT N\nVARIABLE x\nInit == x = 0\nNext == x < N /\\ x # 2 /\\ x' = x + 1\nInv == x < 3");
     const setups = [1, 4].map((n) =>
       setupOf(modules, `CONSTANT N = ${n}\nINIT Init\nNEXT Next\nINVARIANT Inv\nCHECK_DEADLOCK FALSE`, `n${n}`),
@@ -216,25 +216,25 @@ describe('a property', () => {
 });
 
 describe('a mutant', () => {
-  it('is equivalent if another action already takes its new steps', () => {
+  it('a mutant is equivalent if another action already takes its new steps', () => {
     const body = "VARIABLE x\nA == x = 0 /\\ x' = 1\nB == x' = 1\nInit == x \\in {0, 2}\nNext == A \\/ B";
     expect(small(body, '', { only: /^A / })).toMatchObject([{ verdict: 'equivalent' }, { verdict: 'equivalent' }]);
   });
 
-  it('deadlocks if it loses a step that changes nothing', () => {
+  it('a mutant that removes the only self-loop is killed by deadlock', () => {
     const body = "VARIABLE x\nInit == x = 0\nNext == \\E k \\in 0..0 : x' = k /\\ IF x < 0 THEN FALSE ELSE TRUE";
     const reports = judged([setupOf(tla('M', body), 'INIT Init\nNEXT Next')], { only: /<=/ });
     expect(said(reports)).toEqual(['Next with x <= 0 for x < 0: killed, deadlock']);
   });
 
-  it('may allow the steps of other actions, if an action constraint names its action', () => {
+  it('an action constraint uses the mutated action, so it may admit new steps', () => {
     const body = "VARIABLE x\nA == x = 0 /\\ x' = 1\nB == x' = 1\nInit == x \\in {0, 2}\nNext == A \\/ B\nOnlyA == A";
     expect(small(body, 'ACTION_CONSTRAINT OnlyA', { only: /^A without/ })).toMatchObject([
       { verdict: 'survived', path: { shows: 'step' } },
     ]);
   });
 
-  it('of an expression that INSTANCE substitutes also applies below ENABLED', () => {
+  it('a mutant of an INSTANCE substitution also applies inside ENABLED', () => {
     const modules = {
       ...tla('M', "VARIABLES n, m\nI == INSTANCE C WITH on <- m > 0\nInit == n = 0 /\\ m = 0\nNext == I!Go /\\ m' = m\nInv == n = 0"),
       ...tla('C', "VARIABLES n, on\nUp == on /\\ n' = 1\nGo == ENABLED Up /\\ Up"),
@@ -243,7 +243,7 @@ describe('a mutant', () => {
     expect(reports).toMatchObject([{ verdict: 'killed', by: 'Inv' }]);
   });
 
-  it('deletes only one use of a name that INSTANCE substitutes', () => {
+  it('deleting a guard affects only that use of a name substituted by INSTANCE', () => {
     const modules = {
       ...tla('M', 'VARIABLES n, on\nI == INSTANCE C\nInit == n = 0 /\\ on \\in BOOLEAN\nNext == I!Up\nInv == n # 7'),
       ...tla('C', "VARIABLES n, on\nUp == on /\\ n' = (IF on THEN 1 ELSE 7) /\\ on' = on"),
@@ -252,7 +252,7 @@ describe('a mutant', () => {
     expect(said(reports)).toEqual(['Up without on: killed, Inv']);
   });
 
-  it('with infinitely many states is bounded by its states or by its depth', () => {
+  it('the search of a mutant with infinitely many states stops at a state or depth limit', () => {
     const wide = "VARIABLE s\nInit == s = <<>>\nNext == Len(s) # 2 /\\ \\E v \\in 1..2 : s' = Append(s, v)";
     expect(said(small(wide, '', { only: /# 2/, maxStates: 500 }))).toEqual([
       'Next without Len(s) # 2: survived, no property notices it in the first 501 states',
@@ -261,7 +261,7 @@ describe('a mutant', () => {
     expect(deep).toMatchObject({ verdict: 'survived', isExhaustive: false, states: 1000, path: { shows: 'state', steps: { length: 4 } } });
   });
 
-  it('whose values leave the layout of the original is still compared with it', () => {
+  it('a mutant whose records gain a field is still compared with the original', () => {
     const body =
       "VARIABLE f\nInit == f = [a |-> 0]\nNext == \\/ f.a # 3 /\\ f' = [f EXCEPT !.a = @ + 1]\n        \\/ f.a = 9 /\\ f' = [a |-> 0, b |-> 0]";
     expect(small(body, '', { only: /= 9/ })).toMatchObject([
@@ -269,7 +269,7 @@ describe('a mutant', () => {
     ]);
   });
 
-  it('that differs only in the last of many states is found in a later round', () => {
+  it('a mutant that differs only in the last of many states is still killed', () => {
     const body =
       "VARIABLES x, y\nInit == x = 0 /\\ y = 0\nNext == \\/ x < 150 /\\ x' = x + 1 /\\ y' = y\n        \\/ y < 150 /\\ y' = y + 1 /\\ x' = x\n        \\/ x + y > 300 /\\ x # 999 /\\ x' = -1 /\\ y' = y\nInv == x >= 0";
     expect(said(small(body, 'INVARIANT Inv', { only: /for x \+ y|999/ }))).toEqual([

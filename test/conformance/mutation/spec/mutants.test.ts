@@ -7,7 +7,7 @@ const listed = (modules: Modules, config = 'INIT Init\nNEXT Next') =>
   mutantsOf(setupOf(modules, config)).map(({ kind, title }) => `${kind}: ${title}`);
 
 describe('the mutants of a specification', () => {
-  it('cover guards, conditions inside guards, comparisons, assignments, Init and fairness', () => {
+  it('mutates guards, conditions inside guards, comparisons, assignments, Init and fairness', () => {
     const body = String.raw`VARIABLES n, r
 Low == n < 3
 Ready == Low /\ n # 7
@@ -47,7 +47,7 @@ Spec == Init /\ [][Next]_<<n, r>> /\ WF_n(Add) /\ \A k \in 1..2 : SF_n(Rest) /\ 
     ]);
   });
 
-  it('never delete a conjunct that assigns a variable through a parameter', () => {
+  it('never deletes a conjunct that assigns a variable through a parameter', () => {
     const body = String.raw`VARIABLE x
 Put(old, new) == old # 2 /\ new = old + 1
 Both(g, A) == g /\ A
@@ -61,7 +61,7 @@ Next == Put(x, x') \/ Both(x = 2, x' = 0)`;
     ]);
   });
 
-  it('list an expression once, although its module is instantiated twice', () => {
+  it('generates each mutant once, even if its module is instantiated twice', () => {
     const modules = {
       ...tla(
         'M',
@@ -76,7 +76,7 @@ Next == Put(x, x') \/ Both(x = 2, x' = 0)`;
     ]);
   });
 
-  it('never delete a conjunct that assigns a variable in only one call, or through mutual recursion', () => {
+  it('never deletes a conjunct that assigns a variable in only one call, or by mutual recursion', () => {
     const body = String.raw`VARIABLES x, y
 Eq(a, b) == a = b /\ b # 3
 Pick == x' \in 0..1 /\ y # 4
@@ -94,7 +94,7 @@ Next == (Eq(x, 1) /\ Eq(y', 2) /\ x' = x /\ Pick) \/ (Pick /\ y' = y) \/ Up(1)`;
     ]);
   });
 
-  it('include the guards that test the next state', () => {
+  it('mutates guards that test primed variables', () => {
     const body = String.raw`VARIABLE x
 Even == x' % 2 = 0
 Init == x = 0
@@ -106,7 +106,7 @@ Next == x' \in 0..9 /\ Even /\ (x = 0 => x' # 2) /\ \A k \in 4..5 : x' # k`;
     ]);
   });
 
-  it('follow Init through definitions and arguments, and name the definition of each condition', () => {
+  it('finds Init and fairness mutants in nested definitions, and names each definition', () => {
     const body = String.raw`VARIABLES x, y, z
 Bit == x \in 0..1
 Zero(v) == v = 0 /\ v # 1
@@ -129,7 +129,7 @@ Whole == Start /\ [][Next]_x /\ Fairness /\ SF_y(Next)`;
     ]);
   });
 
-  it('are named and placed as they are written, also where INSTANCE substitutes a name', () => {
+  it('mutants have the text and location of the source, even under an INSTANCE substitution', () => {
     const modules = {
       ...tla('M', 'VARIABLES n, b\nI == INSTANCE C WITH on <- b\nInit == I!Init\nNext == I!Up'),
       ...tla(
@@ -151,12 +151,12 @@ Whole == Start /\ [][Next]_x /\ Fairness /\ SF_y(Next)`;
     ['x <= 2 + IF x = 0 THEN 1 ELSE 0', 'x <= (2 + IF x = 0 THEN 1 ELSE 0) + 1'],
     ['x ≤ (* a (* b *) c *) Len(<<x % 2>>) - 1', 'x <= Len(<<x % 2>>) - 1 + 1'],
     [String.raw`x < Len("\\* (* *)")`, String.raw`x <= Len("\\* (* *)")`],
-  ])('give the comparison %s a title that means what was changed', (before, after) => {
+  ])('the title of a mutant of %s has the right parentheses and no comments', (before, after) => {
     const [, title] = listed(tla('M', `VARIABLE x\nInit == x = 0\nNext == IF ${before} THEN x' = x ELSE FALSE`));
     expect(title?.split(' for ')[0]).toBe(`comparison: Next with ${after}`);
   });
 
-  it('keep their ids when other lines change', () => {
+  it('mutant ids are stable when other parts of the specification change', () => {
     const body = "VARIABLE x\nInit == x = 0\nNext == x < 3 /\\ x # 7 /\\ x' = x + 1";
     const ids = (text: string) => mutantsOf(setupOf(tla('M', text), 'INIT Init\nNEXT Next')).map(({ id }) => id);
     const [before, after] = [ids(body), ids(`\n\n${body.replace('# 7', '# 8')}`)];
@@ -164,7 +164,7 @@ Whole == Start /\ [][Next]_x /\ Fairness /\ SF_y(Next)`;
     expect(after.filter((id) => before.includes(id))).toHaveLength(4);
   });
 
-  it('lie in the algorithm of a PlusCal module, and leave pc alone', () => {
+  it('PlusCal mutants point into the algorithm, and never change pc', () => {
     const algorithm = `(* --algorithm Count {
 variables n = 0;
 { a: while (n < 3) {

@@ -11,7 +11,7 @@ function inPieces(bytes: Uint8Array, size: number): readonly string[] {
   return [...lines, ...decoder.end()];
 }
 
-it.each(SAVED)('%s gives the same lines whole and in pieces of any size', (_, saved) => {
+it.each(SAVED)('decodes %s to the same lines whether read whole or in small chunks', (_, saved) => {
   const lines = ['{"a": "é€😀"}', '', '😀😀', '\ufffd last'];
   const bytes = saved(`${lines.join('\n')}\n`);
   const whole = decodeText(bytes).split(/\r?\n/);
@@ -19,7 +19,7 @@ it.each(SAVED)('%s gives the same lines whole and in pieces of any size', (_, sa
   for (let size = 1; size < 9; size++) expect(inPieces(bytes, size)).toEqual(whole);
 });
 
-it('loses no byte that is not UTF-8, and marks exactly the files that have one', () => {
+it('preserves invalid UTF-8 bytes, and flags exactly the inputs that contain them', () => {
   const byte = fc.constantFrom(0x41, 0x80, 0x8f, 0x90, 0x9f, 0xa0, 0xbf, 0xc0, 0xc2, 0xe0, 0xe4, 0xed, 0xf0, 0xf4, 0xf5, 0xfc, 0xff);
   const encoded = (c: string): Buffer => (hasInvalidBytes(c) ? Buffer.of(c.charCodeAt(0) & 0xff) : Buffer.from(c));
   fc.assert(
@@ -34,7 +34,7 @@ it('loses no byte that is not UTF-8, and marks exactly the files that have one',
   );
 });
 
-it('marks UTF-16 that ends within a character', () => {
+it('flags UTF-16 that is truncated inside a character', () => {
   const bytes = Buffer.from('\ufeffab😀', 'utf16le');
   expect([1, 2, 3].map((n) => hasInvalidBytes(decodeText(bytes.subarray(0, -n))))).toEqual([true, true, true]);
 });

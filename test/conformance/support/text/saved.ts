@@ -1,4 +1,4 @@
-/** The forms in which people save one text. */
+/** Common encodings and line endings of a text file. */
 const utf16 = (text: string): Buffer => Buffer.from(text, 'utf16le');
 const windows = (text: string): string => text.replaceAll('\n', '\r\n');
 

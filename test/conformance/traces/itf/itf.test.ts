@@ -11,7 +11,7 @@ function decode(h: Heap, text: string): number {
 }
 
 describe('values', () => {
-  test('round trip, within a heap and into another', () => {
+  test('values survive an ITF round trip, into the same heap or another', () => {
     fc.assert(
       fc.property(anyTree, (tree) => {
         const [h, other] = [new Heap(), new Heap()];
@@ -45,7 +45,7 @@ describe('values', () => {
     ['{"__proto__":true}', (h) => fnOf(h, [[h.str('__proto__'), 2]])],
     ['{"tag":"Some","value":{"#bigint":"1"}}', (h) => recOf(h, { tag: h.str('Some'), value: h.int(1) })],
   ];
-  test.each(forms)('%s', (text, make) => {
+  test.each(forms)('encodes and decodes the ITF value %s', (text, make) => {
     const h = new Heap();
     const mark = h.begin();
     h.model('n1');
@@ -67,12 +67,12 @@ describe('values', () => {
     [' { "#map" : [ [ "k" , -2147483648 ] ] } ', (h) => recOf(h, { k: h.int(-(2 ** 31)) })],
     ['"\\u0041\\n\\/"', (h) => h.str('A\n/')],
   ];
-  test.each(alternatives)('accepted: %s', (text, make) => {
+  test.each(alternatives)('decodes the non-canonical ITF value %s', (text, make) => {
     const h = new Heap();
     expect(decode(h, text)).toBe(make(h));
   });
 
-  test('lazy sets are enumerated; what cannot be is marked', () => {
+  test('encodes lazy sets by enumeration, and infinite sets as #unserializable', () => {
     const h = new Heap();
     expect(encodeValue(h, h.subsetOf(h.interval(1, 1)))).toEqual({ '#set': [{ '#set': [] }, { '#set': [{ '#bigint': '1' }] }] });
     expect(encodeValue(h, h.nat)).toEqual({ '#unserializable': 'Nat' });
@@ -90,7 +90,7 @@ const APALACHE = `{
 }`;
 
 describe('traces', () => {
-  test('one of Apalache', () => {
+  test('reads an ITF trace written by Apalache', () => {
     const h = new Heap();
     const trace = readItfTrace(APALACHE, h);
     expect(trace.vars).toEqual(['msgs', 'x']);
@@ -102,7 +102,7 @@ describe('traces', () => {
     ]);
   });
 
-  test('round trip, with actions and a loop', () => {
+  test('a trace with actions and a loop survives a round trip', () => {
     fc.assert(
       fc.property(
         fc.array(fc.tuple(anyTree, anyTree, fc.array(anyTree, { maxLength: 2 })), { minLength: 1, maxLength: 4 }),
@@ -123,7 +123,7 @@ describe('traces', () => {
     );
   });
 
-  test('the text: one line for each state, the action in its #meta', () => {
+  test('writes one line per state, with the action in #meta', () => {
     const h = new Heap();
     const states = [
       { index: 0, action: undefined, values: [h.int(0)] },
@@ -178,7 +178,7 @@ describe('traces', () => {
     [`{"vars":["x"],"states":[{"x":${'['.repeat(600)}`, 'f:1:530: nested deeper than 500 levels'],
     ['{"vars":["\\q"]}', 'f:1:11: invalid escape in a string'],
   ];
-  test.each(wrong)('refused: %s', (text, message) => {
+  test.each(wrong)('rejects invalid ITF with its line and column: %s', (text, message) => {
     const h = new Heap();
     expect(messageOf(() => readItfTrace(text, h, { path: 'f' }))).toBe(message);
     try {
@@ -196,12 +196,12 @@ describe('traces', () => {
     }
   });
 
-  test('a state without a value for each variable is not written', () => {
+  test('writing fails if a state lacks a value for a variable', () => {
     const trace = { vars: ['x'], states: [{ index: 0, action: undefined, values: [] }], loop: undefined, description: undefined };
     expect(() => writeItfTrace(trace, new Heap())).toThrow('State 0 of the trace has no value for x.');
   });
 
-  test('agrees with JSON.parse on what is JSON', () => {
+  test('parseJson accepts the same inputs as JSON.parse', () => {
     fc.assert(
       fc.property(fc.json(), (text) => {
         expect(() => parseJson(text, 'f')).not.toThrow();
@@ -224,7 +224,7 @@ describe('traces', () => {
     // A record that only looks like a variant.
     ['{ tag: Str, value: Int }', '{"tag":"Some","value":1}', '[tag |-> "Some", value |-> 1]'],
     ['what is this?', '{"tag":"Some","value":1}', '[tag |-> "Some", value |-> 1]'],
-  ])('a value of the type %s', (type, written, value) => {
+  ])('uses varTypes to tell variants from records, for the type %s', (type, written, value) => {
     const h = new Heap();
     const meta = JSON.stringify({ varTypes: { x: type } });
     const texts = new KnownTexts();

@@ -1,4 +1,4 @@
-/** `lockstep init --from`: the project that it writes for a specification compiles, says what is still to be written, and passes when that is written. */
+/** `lockstep init --from` writes a project that compiles, reports each unwritten action, and passes once all are written. */
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { AnyBinding } from '../../../../conformance/runner/compare/index.ts';
@@ -40,7 +40,7 @@ async function compare(project: string): Promise<string> {
 
 const FIRST = /^fair-lock\/default: Acquire is not written yet: the specification takes Acquire\(c1\) here, the code does not\./;
 
-test('the project compiles, and says what is to be written first, then next', async () => {
+test('the generated project compiles, names each unwritten action, and passes when all are written', async () => {
   folder.write({ 'FairLock.tla': SPEC, 'FairLock.cfg': CONFIG });
   const { code, err } = await folder.run(['init', 'p', '--from', 'FairLock.tla']);
   expect([code, err]).toEqual([0, '']);
@@ -73,7 +73,7 @@ describe('with --live', () => {
     ['one method', [acquire], /Release is not written yet.*code: \S*src\/fair-lock\.ts:\d+/s],
     ['both methods', [acquire, release], /take the same steps in all 16 reachable states/],
     ['a missing guard', [acquire.replace('this.holder.includes(c) || ', ''), release], /FairLock\.tla:7: c \\notin holder/],
-  ])('the class with %s', async (_, bodies, report) => {
+  ])('a --live project gives the expected report for a class with %s', async (_, bodies, report) => {
     folder.write({ 'FairLock.tla': SPEC, 'FairLock.cfg': CONFIG });
     expect(await folder.run(['init', 'p', '--from', 'FairLock.tla', '--live'])).toMatchObject({ code: 0, err: '' });
     const code = bodies.reduce((text, body) => text.replace(/notWritten\('\w+', c\);/, body), folder.read('p/src/fair-lock.ts'));
@@ -81,7 +81,7 @@ describe('with --live', () => {
     expect(await compare('p')).toMatch(report);
   });
 
-  test('the types are plain JSON, and the command in their header writes them again', async () => {
+  test('--live generates plain JSON types, and the command in their header reproduces them', async () => {
     const text = SPEC.replace('\nCONSTANT Client', ', Naturals\nCONSTANTS Client, Groups, Mode, Any, Rank(_)\nOne(c) == 1');
     const config = `${CONFIG}CONSTANTS Groups = {{c1}, {c2}} Mode = "fair" Any <- Nat Rank <- One\n`;
     folder.write({ 'FairLock.tla': text, 'FairLock.cfg': config });
@@ -97,31 +97,31 @@ describe('with --live', () => {
   });
 });
 
-describe('files as people save them', () => {
+describe('input files', () => {
   test.each<[string, Readonly<Record<string, string>>, string]>([
     [
-      'with a mark at the beginning and the line ends of Windows',
+      'with a byte order mark and CRLF',
       {
         'my specs/FairLock.tla': `\uFEFF${SPEC.replaceAll('\n', '\r\n')}`,
         'my specs/FairLock.cfg': `\uFEFF${CONFIG.replaceAll('\n', '\r\n')}`,
       },
       'my specs/FairLock.tla',
     ],
-    ['under another name than the module', { 'a lock.tla': SPEC, 'a lock.cfg': CONFIG }, 'a lock.tla'],
+    ['whose file name differs from its module name', { 'a lock.tla': SPEC, 'a lock.cfg': CONFIG }, 'a lock.tla'],
     [
-      'with configurations of other names alone',
+      'whose configurations all have other names',
       { 'FairLock.tla': SPEC, 'three.cfg': CONFIG, 'Other.tla': '', 'Other.cfg': 'nonsense' },
       'FairLock',
     ],
     ['without a configuration', { 'FairLock.tla': SPEC }, 'FairLock.tla'],
-  ])('%s', async (_, files, from) => {
+  ])('init --from accepts a specification %s', async (_, files, from) => {
     folder.write(files);
     expect(await folder.run(['init', 'p', '--from', from])).toMatchObject({ code: 0, err: '' });
     expect(await compare('p')).toMatch(FIRST);
   });
 });
 
-test('of several configurations the one with the name of the specification is the first; one that does not fit is named', async () => {
+test('the configuration named after the module is the default, and an invalid one is reported', async () => {
   folder.write({ 'FairLock.tla': SPEC, 'FairLock.cfg': CONFIG, 'FairLock_a.cfg': CONFIG, 'FairLock_b.cfg': 'INIT Init\nNEXT Next\n' });
   const { out } = await folder.run(['init', 'p', '--from', 'FairLock.tla']);
   expect(out).toContain('FairLock_b.cfg was left out: The configuration gives no value to the constant Client');
@@ -130,7 +130,7 @@ test('of several configurations the one with the name of the specification is th
   );
 });
 
-test('what a guess cannot give is asked for, and nothing is written', async () => {
+test('asks for a configuration and writes nothing if none can be guessed', async () => {
   folder.write({ 'FairLock.tla': SPEC.replace('Init ==', 'Start ==').replace('CONSTANT Client', 'CONSTANTS Client, Weight(_)') });
   const { code, err } = await folder.run(['init', 'p', '--from', 'FairLock.tla']);
   expect(code).toBe(1);
@@ -140,7 +140,7 @@ test('what a guess cannot give is asked for, and nothing is written', async () =
   expect(folder.list()).toEqual(['FairLock.tla']);
 });
 
-test('names that mean something in TypeScript, tuples, messages, and choices within an action', async () => {
+test('the generated code compiles despite TypeScript keywords, tuples, messages and inner choices', async () => {
   const text = `---- MODULE Odd ----
 EXTENDS Integers
 CONSTANTS Node, None
@@ -240,7 +240,7 @@ test.each([
   ['\\E t \\in tx : Close(t)', 'Close is chosen from tx, which changes: choose from TxId, and keep t \\in tx as a guard.'],
   ['\\E t \\in tx \\cap TxId : Close(t)', 'choose from a constant set, and keep t \\in tx \\cap TxId as a guard.'],
   ["tx' = {}", 'Some steps of Next have no name.'],
-])('the alternative %s of Next is explained', async (alternative, hint) => {
+])('init explains how to handle the unnamed or state-dependent step %s', async (alternative, hint) => {
   const text = `---- MODULE Tx ----
 CONSTANTS Other, TxId
 VARIABLE tx
@@ -257,8 +257,8 @@ Next == (\\E t \\in TxId : Open(t)) \\/ (${alternative})
   expect(out.includes('have no name')).toBe(hint.includes('have no name'));
 });
 
-describe('nothing is overwritten', () => {
-  test('in a folder with a project, its package.json and tsconfig.json stay; the specification is used where it is', async () => {
+describe('existing files', () => {
+  test('keeps an existing package.json, and uses the specification in place', async () => {
     const mine = { 'package.json': '{ "type": "module" }', 'FairLock.tla': SPEC, 'FairLock.cfg': CONFIG };
     folder.write(mine);
     const { code, out } = await folder.run(['init', '--from', 'FairLock.tla']);
@@ -267,14 +267,14 @@ describe('nothing is overwritten', () => {
     expect(folder.read('binding.ts')).toContain("spec: 'FairLock.tla'");
   });
 
-  test('a configuration that does not fit; the project uses a guessed one beside it', async () => {
+  test('writes a guessed configuration to a new file if the existing one is incomplete', async () => {
     folder.write({ 'FairLock.tla': SPEC, 'FairLock.cfg': 'INIT Init\nNEXT Next\n' });
     const { out } = await folder.run(['init', '--from', 'FairLock.tla']);
     expect(out).toContain('so init wrote FairLock_guess.cfg');
     expect(await compare('.')).toMatch(FIRST);
   });
 
-  test('a binding that is there', async () => {
+  test('refuses to overwrite an existing binding.ts', async () => {
     folder.write({ 'FairLock.tla': SPEC, 'FairLock.cfg': CONFIG, 'binding.ts': 'mine' });
     const { code, err } = await folder.run(['init', '--from', 'FairLock.tla']);
     expect([code, err]).toEqual([1, expect.stringContaining('binding.ts is already in this folder. Nothing was written')]);

@@ -1,4 +1,4 @@
-/** `lockstep init`: each project passes as it is written, fails where its README says that it will, and is written whole or not at all. */
+/** `lockstep init`: each example passes unmodified, fails with the bug that its README suggests, and is never partly written. */
 import { readFileSync, realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -14,7 +14,7 @@ beforeEach(() => {
 });
 afterEach(() => folder.remove());
 
-/** What each README tells to break, and what the test then says. */
+/** The bug that each README suggests, and the expected failure. */
 const BROKEN = {
   counter: {
     file: 'src/counter.ts',
@@ -52,7 +52,7 @@ test('every example is tested here, in replay-project.slow.test.ts or in test/do
 });
 
 describe.each(examples)('%s', (example) => {
-  test('passes as it is written', async () => {
+  test('the unmodified example project passes with full guard coverage', async () => {
     expect(await folder.run(['init', 'project', '--example', example])).toMatchObject({ code: 0, err: '' });
     const test = folder.list().find((path) => path.endsWith('.test.ts'));
     expect(folder.read(test ?? '')).toContain("{ coverage: 'guards' }");
@@ -61,12 +61,12 @@ describe.each(examples)('%s', (example) => {
     expect(claim).toContain('specification and code take the same steps');
   });
 
-  test('has models that hold, and models that must not', async () => {
+  test("the example's normal models pass, and its bug models are violated", async () => {
     await folder.run(['init', 'project', '--example', example]);
     const configs = folder.list().filter((path) => path.endsWith('.cfg'));
     expect(configs).not.toEqual([]);
     for (const config of configs) {
-      // What stands in for an operator is defined in the module of the mistakes.
+      // The Bug module defines the replacement operators.
       const mistakes = / <- /.test(folder.read(config)) ? 'Bug' : '';
       const spec = config.replace(/(_\w+)?\.cfg$/, `${mistakes}.tla`);
       const { code, out } = await folder.run(['check', spec, '--config', config]);
@@ -74,7 +74,7 @@ describe.each(examples)('%s', (example) => {
     }
   });
 
-  test('fails where its README says that it will', async () => {
+  test('the example fails with the bug that its README suggests', async () => {
     await folder.run(['init', 'project', '--example', example]);
     const { file, right, wrong, says } = BROKEN[example];
     const code = folder.read(`project/${file}`);
@@ -84,7 +84,7 @@ describe.each(examples)('%s', (example) => {
   });
 });
 
-test('the versions are those that this repository is tested with, and this package is the one that wrote the project', async () => {
+test("a new project uses this repository's dependency versions and this copy of Lockstep", async () => {
   await folder.run(['init', 'My Project!']);
   const written = JSON.parse(folder.read('My Project!/package.json'));
   const root = dirname(fileURLToPath(new URL('../../../../package.json', import.meta.url)));
@@ -103,7 +103,7 @@ test.each([
   ['github:someone/lockstep', 'github:someone/lockstep'],
   ['https://example.org/lockstep-consensus-0.1.0.tgz', 'https://example.org/lockstep-consensus-0.1.0.tgz'],
   [undefined, 'file:../node_modules/lockstep-consensus'],
-])('who installed %s gets a project with %s', (wanted, origin) => {
+])('if Lockstep was installed as %s, a new project depends on %s', (wanted, origin) => {
   folder.write({ 'user/package.json': JSON.stringify({ devDependencies: { 'lockstep-consensus': wanted } }) });
   const user = join(realpathSync(folder.path), 'user');
   const own = { name: 'lockstep-consensus', version: '0.1.0' };
@@ -122,12 +122,12 @@ test.for([
   expect(npmSettings(origin)).toEqual(settings);
 });
 
-test('names of folders become names of packages', () => {
+test('folder names are converted to valid npm package names', () => {
   expect(['/a/Queue', '/a/.hidden', '/', '/a/Größe 2', '/a/_x_'].map(packageName)).toEqual(['queue', 'hidden', 'example', 'gr-e-2', 'x_']);
 });
 
-describe('nothing is written', () => {
-  test('over what is there', async () => {
+describe('a failed init', () => {
+  test('init writes nothing if any of its files already exists', async () => {
     folder.write({ 'p/src/counter.ts': 'mine', 'p/package.json': '{}' });
     const { code, err } = await folder.run(['init', 'p']);
     expect(code).toBe(1);
@@ -136,7 +136,7 @@ describe('nothing is written', () => {
     expect(folder.read('p/src/counter.ts')).toBe('mine');
   });
 
-  test('where a file is in the way of a folder: what was written before is gone again', async () => {
+  test('init removes its partial output if a file blocks one of its folders', async () => {
     folder.write({ 'p/test': 'a file', 'p/mine.txt': 'mine' });
     const { code, err } = await folder.run(['init', 'p']);
     expect(code).toBe(1);
@@ -144,7 +144,7 @@ describe('nothing is written', () => {
     expect(folder.list()).toEqual(['p', 'p/mine.txt', 'p/test']);
   });
 
-  test('of an example that there is not', async () => {
+  test('init rejects an unknown example and lists the available examples', async () => {
     const { code, err } = await folder.run(['init', 'p', '--example', 'raft']);
     expect(code).toBe(1);
     expect(err).toContain('counter, two-phase-commit, bounded-queue');

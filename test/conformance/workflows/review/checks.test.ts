@@ -29,7 +29,7 @@ test.each<[Edit, readonly string[]]>([
   [['Dial.tla', 'Top == 5', '\n\nTop == (* five *) 5'], []],
   [['Dial.tla', 'x + 1', '1 + x'], []],
   [['Dial.cfg', 'Safe Nested', 'Nested Init Safe'], []],
-])('the edit %j may weaken %j', (edit, expected) => {
+])('review reports which checks an edit may weaken: %j gives %j', (edit, expected) => {
   const dial = new Dial();
   expect(weakened(checksIn(dial), checksIn(dial.edit(edit)))).toEqual(expected);
 });
@@ -39,12 +39,12 @@ test.each([
   [{}, { relation: 'refines' }, 'relation changed'],
   [{}, { protocol: 'other' }, 'model removed'],
   [{}, { models: [{ name: 'default', config: 'Dial.cfg', size: 'large' }] }, 'size changed'],
-])('a binding that goes from %j to %j has its %s', (before, after, expected) => {
+])('changing a binding from %j to %j is reported as a weakened check: %s', (before, after, expected) => {
   const dial = new Dial();
   expect(weakened(checksIn(dial, before), checksIn(dial, after))).toEqual([expected]);
 });
 
-test('every format reports a smaller bound', async () => {
+test('a reduced constant is reported as a changed check in text, JSON, Markdown and JUnit', async () => {
   const dial = new Dial().commit().edit(['Dial.cfg', '4', '2']);
   const { code, out } = await dial.run([...REVIEW, 'HEAD', '--json', '--markdown', 'out.md', '--reporter', 'junit=out.xml']);
   expect(code).toBe(20);

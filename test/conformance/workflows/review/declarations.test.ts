@@ -1,4 +1,4 @@
-/** How a change is followed through modules to what can notice it. */
+/** Finds the declarations that a binding depends on, across modules. */
 import { expect, test } from 'vitest';
 import { loadCompiler } from '../../../../conformance/mutation/code/sources-node.ts';
 import { changedArms, Declarations } from '../../../../conformance/workflows/review/declarations-node.ts';
@@ -30,7 +30,7 @@ const modules = {
     export function decode() { return 'nobody asks'; }`,
 };
 
-test('what a binding runs is what it names, in whatever module that is', () => {
+test('a binding depends only on the declarations that it references, through re-exports', () => {
   const declarations = declarationsOf(modules);
   const neededBy = (element: number): readonly string[] =>
     [...declarations.neededBy(declarations.rootsOf('binding.ts', 'all', element)).keys()].sort();
@@ -43,7 +43,7 @@ test.each([
   ['a type', 'n: number', 'n: Kind', true],
   ['blanks, and a comma that a formatter adds', 'step(n: number)', 'step(\n n: number,\n)', true],
   ['a number', 'n + 1', 'n + 2', false],
-])('%s is what it means, or is not', (_, right, wrong, isSame) => {
+])('only an edit that affects runtime behaviour counts as a change: %s', (_, right, wrong, isSame) => {
   const meaningOf = (text: string): string | undefined => {
     const declarations = declarationsOf({ ...modules, 'src/step.ts': text });
     return declarations.neededBy([{ file: 'src/step.ts', name: 'step' }]).get('src/step.ts step')?.meaning;
@@ -66,7 +66,7 @@ const PROTOCOL = `
 const protocolOf = (text: string, name: string) =>
   declarationsOf({ 'code.ts': text, 'other.ts': 'export const next = 1, reading = 2;' }).neededBy([{ file: 'code.ts', name }]);
 
-test('a recipe does not use the declarations that have the name of its draft or of its fields', () => {
+test('an immer draft or field is not confused with an imported declaration of the same name', () => {
   expect([...protocolOf(PROTOCOL, 'Timeout').keys()]).toEqual(['code.ts Timeout']);
   expect([...protocolOf(PROTOCOL, 'Read').keys()]).toEqual(['code.ts Read', 'other.ts next']);
 });
@@ -76,7 +76,7 @@ test.each([
   ['an arm for two types', 'Read(s, r)', 'Read(s, 0)', ['Read', 'Write']],
   ['a new arm', '.exhaustive', ".with({ type: 'Stop' }, () => s).exhaustive", ['Stop']],
   ['the code around the arms', 'match(input)', 'match(s)', []],
-])('a change to %s of a match is attributed to the types that it affects', (_, before, after, types) => {
+])('a change to %s of a match is attributed to the input types that it affects', (_, before, after, types) => {
   const stepOf = (text: string) => protocolOf(text, 'step').get('code.ts step') ?? expect.unreachable();
   const [old, now] = [stepOf(PROTOCOL), stepOf(PROTOCOL.replace(before, after))];
   expect(changedArms(old, now)).toEqual(types);
@@ -88,7 +88,7 @@ test.each([
   ['a default value', "import Lock from './lock.ts';", 'export default { held: 1 };'],
   ['an import that is exported again', "import { Lock } from './index.ts';", 'export class Lock { held = 1; }'],
   ['a statement that runs at load time', "import { Lock } from './lock.ts';", 'export class Lock {}\nLock.prototype.held = 1;'],
-])('a change to %s is seen', (_, imported, code) => {
+])('detects a change to %s', (_, imported, code) => {
   const meanings = (text: string): readonly string[] => {
     const index = "import { Lock } from './lock.ts';\nexport { Lock };";
     const declarations = declarationsOf({ 'binding.ts': `${imported}\nexport const b = [Lock];`, 'index.ts': index, 'lock.ts': text });
@@ -97,7 +97,7 @@ test.each([
   expect(meanings(code.replace('1', '2'))).not.toEqual(meanings(code));
 });
 
-test('a class has its members, and a parameter property differs from a parameter', () => {
+test("lists a class's members, and distinguishes a parameter property from a plain parameter", () => {
   const membersOf = (parameter: string) =>
     protocolOf(`class Lock {\n constructor(${parameter}) {}\n get a() {}\n set a(x) {}\n #b = () => 1;\n}`, 'Lock').get('code.ts Lock')
       ?.members ?? [];

@@ -1,4 +1,4 @@
-/** Which definitions of a specification decide which steps there are. */
+/** Finds the definitions that determine a specification's steps. */
 import { afterAll, expect, test } from 'vitest';
 import { definitionsOf } from '../../../../conformance/workflows/review/places-node.ts';
 import { Folder } from '../../cli/support.ts';
@@ -16,7 +16,7 @@ const stepsWith = (step: string): ReadonlyMap<string, string> => {
   return definitionsOf(folder.path, 'Main.tla', 'Main.cfg', '').steps;
 };
 
-test('a definition is told from another one of its name, in a module that the specification refines', () => {
+test('a definition is not confused with a definition of the same name in an instantiated module', () => {
   const steps = stepsWith('1 - x');
   expect([...steps]).toEqual([
     ['Main Init', 'Init == x = 0'],

@@ -38,7 +38,7 @@ test.each<[string, string, string, string, Files?]>([
   ['a JSON import', "import n from './n.json' with { type: 'json' }; export const stride = n;", 'n.json', '2'],
   ['a data file', reading("new URL('./n.md', import.meta.url)"), 'n.md', '2'],
   ['an unused declaration', from('./own.js'), 'own.js', 'export let stride; const unused = (stride = 2);'],
-])('a change that arrives through %s is compared', (_, code, file, text, more = {}) => {
+])('review compares the true old and new versions of code loaded through %s', (_, code, file, text, more = {}) => {
   const dial = new Dial(
     { 'stride.js': code, 'gear/package.json': GEAR, [file]: text, ...more },
     { 'node_modules/@own/gear': '../../gear' },
@@ -64,7 +64,7 @@ test.each([
   expect(review(dial.edit([file, '1', '3']))).toMatch(/^REFUTED/m);
 });
 
-test('a changed dependency matters only to code that may use it', () => {
+test('a changed lockfile makes the review incomplete only if the code imports a package', () => {
   const gear = { 'node_modules/gear/package.json': GEAR, 'node_modules/gear/index.js': 'export const stride = 1;', 'yarn.lock': '7' };
   const dial = new Dial({ ...gear, 'stride.js': from('gear') }).commit();
   expect(review(dial.edit(['package.json', '{', '{ "version": "2.0.0",']))).toMatch(/^UNCHANGED/m);
@@ -74,13 +74,13 @@ test('a changed dependency matters only to code that may use it', () => {
   expect(review(new Dial(gear).commit().edit(['yarn.lock', '7', '8']))).toMatch(/^UNCHANGED/m);
 });
 
-test('a package that is linked from outside the repository has no known earlier version', () => {
+test('the review is incomplete if a package is linked from outside the repository', () => {
   const gear = new Dial({ 'package.json': GEAR, 'index.js': from('./stride.js') });
   const dial = new Dial({ 'stride.js': from('gear') }, { 'node_modules/gear': gear.path });
   expect(review(dial.commit())).toMatch(/is outside the repository.*\nINCOMPLETE/s);
 });
 
-test('each version has its own commit of a submodule', () => {
+test('the old version runs with the old commit of a submodule', () => {
   const dial = new Dial({ 'stride.js': from('./sub/own.js'), 'sub/own.js': WRONG });
   for (const args of ['init', 'add --all', 'commit --message Begin']) dial.git('-C', 'sub', ...args.split(' '));
   expect(review(dial.commit().edit(['sub/own.js', '2', '1']))).toMatch(REPAIRED);
@@ -102,39 +102,39 @@ test('global state does not hide a change', () => {
   expect(review(last.commit().edit(['stride.js', '2', '1']))).toMatch(/share global state.*\nINCOMPLETE/s);
 });
 
-test('code that ends its thread is an error', () => {
+test('code that calls process.exit makes the review fail with an error', () => {
   const dial = new Dial().commit().edit(['binding.js', 'act(dial) {', 'act(dial) { process.exit(0);']);
   expect(review(dial)).toMatch(/Dial\/one was not compared, because the thread exited with code 0.*exit 1$/s);
 });
 
-test('a binding that is no longer exported is a change', () => {
+test('a binding that is no longer exported is reported as a removed model', () => {
   expect(review(new Dial().commit().edit(['binding.js', 'export ', '']))).toMatch(/A model was removed: Dial\/one\n.*\nCHANGED.*exit 20/s);
 });
 
-test('a new invariant is checked', () => {
+test('a newly added invariant is checked even if no step changed', () => {
   const dial = new Dial().commit().edit(['Dial.cfg', 'Safe', 'Safe Init']);
   expect(review(dial, 'HEAD', '--reporter', 'junit=out.xml')).toMatch(/^VIOLATED No step changed. The specification violates Init/m);
   expect(dial.read('out.xml')).toMatch(/<failure.*violates Init/);
 });
 
-test('a configuration that selects another specification changes the steps', () => {
+test('selecting another SPECIFICATION in the configuration is reported as changed steps', () => {
   expect(review(new Dial().commit().edit(['Dial.cfg', 'Spec', 'Idle']))).toContain('Turn is no longer possible where it was before');
 });
 
-test('a data file of the specification is an input', () => {
+test('the review is incomplete if a JSON file read by the specification has changed', () => {
   const dial = new Dial({ 'top.json': '[5]' }).edit(['Dial.tla', 'TLC', 'Json'], ['Dial.tla', '== 5', '== JsonDeserialize("top.json")[1]']);
   expect(review(dial.commit())).toMatch(/^UNCHANGED/m);
   expect(review(dial.edit(['top.json', '5', '6']))).toMatch(/top.json has changed.*\nINCOMPLETE/s);
 });
 
-test('a model with its own module runs, and the last line names a model that does not', () => {
+test('review runs a model with its own module, and lists the large models that it skips', () => {
   const models = "{ name: 'wide', spec: 'Wide.tla', config: 'Wide.cfg' }, { name: 'huge', config: 'Wide.cfg', size: 'large' },";
   const dial = new Dial({ 'Wide.tla': '---- MODULE Wide ----\nEXTENDS Dial\n====', 'Wide.cfg': 'CONSTANT Size = 5 SPECIFICATION Spec' });
   dial.edit(['binding.js', 'models: [', `models: [${models}`]).commit();
   expect(review(dial.edit(['stride.js', '1', '5']))).toMatch(/^REFUTED .* in 1 of 2 models. Not run: Dial\/huge/m);
 });
 
-test('a binding that stops reading a variable is not unchanged', () => {
+test('the review is incomplete if the binding stops reading a variable', () => {
   const dial = new Dial().edit(
     ['Dial.tla', 'VARIABLE x', 'VARIABLE x, y'],
     ['Dial.tla', 'Init ==', 'Init == y = 0 /\\'],
@@ -144,7 +144,7 @@ test('a binding that stops reading a variable is not unchanged', () => {
   expect(review(dial.commit().edit(['binding.js', ', y: 0', '']))).toMatch(/no longer reads y from the code.*\nINCOMPLETE/s);
 });
 
-test('code that leaves work pending is not unchanged', () => {
+test('the review is incomplete if the new code leaves a timer pending', () => {
   const dial = new Dial().commit().edit(['binding.js', 'act(dial) {', 'act(dial) { setTimeout(() => dial.x++, 1e9);']);
   expect(review(dial)).toMatch(/Partly compared: Dial\/one.*\nINCOMPLETE/s);
 });

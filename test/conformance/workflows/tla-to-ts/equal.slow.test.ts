@@ -18,7 +18,7 @@ const all = Object.entries(TYPED_SPECS);
 const folders = (folder: string): readonly string[] => [join(SPEC, folder), join(SPEC, 'consensus')];
 const found = new Map<string, { readonly model: Model; readonly learned: Learned }>();
 
-/** What our own generator finds. */
+/** The types learned from the model's states. */
 function ours(name: string, { folder, rows, model: { spec, config } }: TypedSpec): Structures {
   const known = found.get(name);
   const model = known?.model ?? loadModel(spec, config, moduleReader(SPEC, folders(folder)));
@@ -29,7 +29,7 @@ function ours(name: string, { folder, rows, model: { spec, config } }: TypedSpec
 
 const modules = new Map<string, ReturnType<typeof loadModule>>();
 
-/** What the other generator finds, if Apalache tells these types. */
+/** The types generated from these Apalache types. */
 function theirs(name: string, { folder, rows, next }: TypedSpec, types: TypeTexts): Structures {
   const path = join(SPEC, folder, `${name}.tla`);
   const module = modules.get(name) ?? loadModule({ path, text: readFileSync(path, 'utf8') }, moduleReader(SPEC, folders(folder)));
@@ -38,11 +38,11 @@ function theirs(name: string, { folder, rows, next }: TypedSpec, types: TypeText
 }
 
 describe.each(all)('the types of %s', (name, spec) => {
-  it('are the same for both generators', () => {
+  it('types learned from states equal the types inferred by Apalache', () => {
     expect(theirs(name, spec, recordedTypes(name))).toEqual(ours(name, spec));
   });
 
-  it('are no longer the same if one of them is changed', () => {
+  it('the comparison detects each planted change to an Apalache type', () => {
     const types = recordedTypes(name);
     const unchanged = ours(name, spec);
     let changes = 0;
@@ -56,7 +56,7 @@ describe.each(all)('the types of %s', (name, spec) => {
     expect(changes).toBeGreaterThan(0);
   });
 
-  it('are what was recorded', async (ctx) => {
+  it('the real Apalache still infers the recorded types', async (ctx) => {
     const { folder, rows } = spec;
     const { outcome } = await apalache(realApalache(ctx)).typecheck(join(SPEC, folder, `${name}.tla`), {
       ...(rows ? {} : { features: ['no-rows'] }),
@@ -69,12 +69,12 @@ describe.each(all)('the types of %s', (name, spec) => {
   });
 });
 
-it('is every specification that Apalache is given', () => {
+it('the type comparison covers every Apalache module in spec/', () => {
   const modules = readdirSync(SPEC, { recursive: true, encoding: 'utf8' }).flatMap((file) => /(AP\w+)\.tla$/.exec(file)?.[1] ?? []);
   expect(Object.keys(TYPED_SPECS).sort()).toEqual(modules.sort());
 });
 
-/** The text of a type, changed in one place: one type for another, a field that has another name or is not there. */
+/** Variants of a type with one change each: a replaced type, a renamed field or a removed field. */
 function changesOf(text: string): readonly string[] {
   const other = (word: string): string => (word === 'Int' ? 'Str' : word === 'Seq' ? 'Set' : word === 'Set' ? 'Seq' : 'Int');
   const result = text.lastIndexOf(' => ');

@@ -1,4 +1,4 @@
-/** Our specifications that have types for Apalache, each with a model in which everything that it can hold occurs. */
+/** Our specifications with Apalache types, each with a model that exercises every part of those types. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -9,7 +9,7 @@ export const SPEC: string = fileURLToPath(new URL('../../../../spec/', import.me
 
 export interface TypedSpec {
   readonly folder: 'consensus' | 'paxos' | 'pull-raft' | 'raft';
-  /** Whether Apalache's newer types of records will do. */
+  /** Whether the module supports Apalache's row-typed records. */
   readonly rows: boolean;
   /** The next-state relation for Apalache. */
   readonly next: string;
@@ -21,7 +21,7 @@ function model(folder: string, module: string, config: string): TypedSpec['model
   return { spec: source(`${module}.tla`), config: source(`${config}.cfg`) };
 }
 
-/** Next of ReplicatedLog says what a step must not do, and names no action; the steps that Apalache is given have to end somewhere. */
+/** ReplicatedLog's Next names no action, so this model uses ChooseSome and bounds the log's length. */
 const SHORT_LOG: TypedSpec['model'] = {
   spec: {
     path: join(SPEC, 'consensus', 'Short.tla'),
@@ -31,9 +31,9 @@ const SHORT_LOG: TypedSpec['model'] = {
 };
 
 /**
- * All that Raft can do, in one history as far as possible: a server alone commits a command, takes a second one as a learner, sends it the
- * snapshot with both, makes it a voter through a joint configuration, answers a read and hands over; at any time the second may ask whether it would be elected.
- * A third one only learns, and is sent nothing but a snapshot with the joint configuration.
+ * Exercises all of Raft in few states. A single server commits a command, adds a learner, sends it a snapshot, promotes it through a joint configuration,
+ * answers a read and transfers leadership. The second server may start a pre-vote at any time. A third server is a learner that receives only a snapshot
+ * with the joint configuration.
  */
 const WHOLE_RAFT: TypedSpec['model'] = {
   spec: {
@@ -61,7 +61,7 @@ Transferable = {s2} Removable = {} MaxEntries = 9 MaxIndex = 2 MaxConfigs = 2 Ne
   },
 };
 
-/** By the module that Apalache is given. */
+/** Keyed by the name of the Apalache module. */
 export const TYPED_SPECS: Readonly<Record<string, TypedSpec>> = {
   APConsensus: { folder: 'consensus', rows: true, next: 'Next', model: model('consensus', 'MCConsensus', 'MCConsensus') },
   APVoting: { folder: 'consensus', rows: true, next: 'Next', model: model('consensus', 'MCVoting', 'models/MCVoting_small') },
@@ -75,7 +75,7 @@ export const TYPED_SPECS: Readonly<Record<string, TypedSpec>> = {
 
 type Recorded = Readonly<Record<string, { readonly [K in keyof TypeTexts]: Readonly<Record<string, string>> }>>;
 
-/** The types that a real Apalache told of a module, as they were recorded; of definitions only those of the actions that have parameters. */
+/** A module's types as recorded from a real Apalache. The only operators recorded are actions with parameters. */
 export function recordedTypes(module: string): TypeTexts {
   const path = fileURLToPath(new URL('../../../fixtures/apalache/declared.json', import.meta.url));
   const all: Recorded = JSON.parse(readFileSync(path, 'utf8'));

@@ -51,15 +51,15 @@ export interface Structures {
   readonly actions: readonly (readonly [name: string, parameters: readonly (readonly [name: string, type: string])[]])[];
 }
 
-/** What decides how wide a type is. */
+/** The settings for widening a type. */
 interface Width {
   readonly sorts: SortOf;
-  /** False: a record may lack fields of its type, as Apalache has it with no-rows, and messages that stand at one place have one type everywhere. */
+  /** If false, records may lack fields and messages that occur together share one type, as with Apalache's `no-rows`. */
   readonly rows: boolean;
   readonly families: Families;
 }
 
-/** With each message all those that have one type with it, as they stand at one place somewhere. */
+/** Maps each message to the messages that share its type because they occur in the same position. */
 type Families = ReadonlyMap<Variant, ReadonlySet<Variant>>;
 
 /** @param rows whether Apalache's newer types of records are used */
@@ -103,23 +103,23 @@ function structureOf(shape: Shape, width: Width): string {
     ...(fn === undefined ? [] : [functionOf(of(fn.key), of(fn.value))]),
     ...(records.size === 0 ? [] : [recordOf(widened([...records.values()], width), of, width.rows)]),
   ]);
-  // A place where nothing was seen, or things of several kinds, is like no type of Apalache's.
+  // A position with no values, or with several kinds of values, matches no Apalache type.
   return kinds.size === 0 ? 'nothing' : [...kinds].sort().join(' or ');
 }
 
-/** A place that holds some of the messages of a family has the type of all. */
+/** A position that holds some messages of a family gets the type of the whole family. */
 function widened(variants: readonly Variant[], { rows, families }: Width): readonly Variant[] {
   return rows ? variants : [...new Set(variants.flatMap((v) => [v, ...(families.get(v) ?? [])]))];
 }
 
-/** Of values a pair of numbers cannot be told from a sequence of two; so a tuple whose parts have one type is a sequence here. */
+/** A tuple whose parts have one type becomes a sequence, because their values are indistinguishable. */
 function sequenceOf(items: readonly string[], lengths: ReadonlySet<number>): string {
   const different = [...new Set(items)];
   if (different.length === 1) return `Seq(${different.join('')})`;
   return lengths.size === 1 ? `<<${items.join(', ')}>>` : `Seq(${different.sort().join(' or ') || 'nothing'})`;
 }
 
-/** Of values a function over 1 .. n is a sequence. */
+/** A function over integers becomes a sequence, because a function with domain 1..n is the same value. */
 function functionOf(key: string, value: string): string {
   return key === 'Int' ? `Seq(${value})` : `(${key} -> ${value})`;
 }

@@ -1,4 +1,4 @@
-/** Names come from our own reading of a specification, which is that of a model as far as it can be; and types that cannot be written are refused. */
+/** Code generation from Apalache's types. Action names come from our parser, and types without a TypeScript form are rejected. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -19,13 +19,13 @@ function named(module: ResolvedModule): readonly (readonly [name: string, parame
   return actionsOf(next).map((action) => [action.name, parametersOf(action).map((p) => p.name)]);
 }
 
-describe('without a model the actions are named as in one', () => {
+describe('action names', () => {
   it.each([
     ['paxos/MCPaxos', PAXOS],
-    // The model that the generated file is of has no reads, and so no values of a read's parameters.
+    // The generated file's model has no reads, so it lacks the parameters of ClientRead.
     ['raft/MCRaft', { ...RAFT, ClientRead: ['i', 'r'] }],
     ['pull-raft/MCPullRaft', PULL_RAFT],
-  ])('%s', (name, generated) => {
+  ])('actions found by parsing %s match the actions learned from its model', (name, generated) => {
     const path = join(SPEC, `${name}.tla`);
     const module = loadModule({ path, text: readFileSync(path, 'utf8') }, moduleReader(SPEC, [join(SPEC, 'consensus')]));
     expect(named(module)).toEqual(Object.entries(generated));
@@ -58,7 +58,7 @@ const box = (last: string, put = '((ITEM) => Bool)') => {
 };
 
 describe('types from Apalache', () => {
-  it('are those of actions, too, and of what they are called with where that is constant', () => {
+  it('generates types for variables, and for action parameters drawn from constant sets', () => {
     const text = box('Int');
     expect(text).toContain('/** An element of Item, to Apalache of type ITEM. */\nexport type Item = string;');
     expect(text).toContain('  readonly held: ReadonlySet<Item>;\n  readonly last: number;');
@@ -66,7 +66,7 @@ describe('types from Apalache', () => {
     expect(text).toContain("{ readonly type: 'Put'; readonly i: Item }");
   });
 
-  it('are written as the emitter writes what was learned', () => {
+  it("converts Apalache's function, record and uninterpreted types to TypeScript", () => {
     expect(box('(KEY -> { a: Bool, b: Seq(<<Int, Str>>) })')).toContain(
       'readonly last: Readonly<Record<KEY, { readonly a: boolean; readonly b: readonly (readonly [number, string])[] }>>;',
     );
@@ -82,11 +82,11 @@ describe('types from Apalache', () => {
     ['Some(Int) | None(UNIT)', /^The type that Apalache finds for last is a variant/],
     ['((Int) => Int)', /^The type that Apalache finds for last is that of an operator$/],
     ['Set(', /^Apalache writes a type that cannot be read: Set\($/],
-  ])('are refused: %s', (type, message) => {
+  ])('rejects the unsupported Apalache type %s', (type, message) => {
     expect(() => box(type)).toThrow(message);
   });
 
-  it('are refused where an action has none that fits', () => {
+  it('rejects an action whose Apalache type is polymorphic or lacks its parameters', () => {
     expect(() => box('Int', '((a1) => Bool)')).toThrow('The type that Apalache finds for the parameter i of Put is left open');
     expect(() => box('Int', '(() => Bool)')).toThrow('The type that Apalache finds for Put is not that of an operator with parameters');
     expect(() => box('Int', 'Bool')).toThrow('The type that Apalache finds for Put is not that of an operator');

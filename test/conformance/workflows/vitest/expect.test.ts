@@ -1,4 +1,4 @@
-/** `expectLockstep`: what passes, and that whatever was not compared does not. */
+/** `expectLockstep` passes only if the comparison was complete and found no difference. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -16,7 +16,7 @@ interface State {
 }
 type Action = { readonly type: 'Add'; readonly k: number } | { readonly type: 'Remove' };
 
-/** The counter with other code, or otherwise changed. */
+/** The counter's binding, with changed fields or another Add. */
 function binding(changed: Partial<Binding<State, Action, 'count'>> = {}, next = Add): Binding<State, Action, 'count'> {
   return {
     protocol: 'counter',
@@ -36,7 +36,7 @@ function binding(changed: Partial<Binding<State, Action, 'count'>> = {}, next = 
   };
 }
 
-/** A folder with the specification, changed. */
+/** A folder with an edited copy of the specification. */
 function brought(change: (spec: string) => string): Folder {
   const folder = new Folder();
   const [spec, config] = ['spec/Counter.tla', 'spec/Counter.cfg'].map((file) => readFileSync(join(root, file), 'utf8'));
@@ -53,14 +53,14 @@ async function messageOf(run: Promise<unknown>): Promise<string> {
   throw new Error('it passed');
 }
 
-test('says what was compared', async () => {
+test('expectLockstep returns the state and transition counts and the claim', async () => {
   const found = await expectLockstep(counter, { root, coverage: 'guards' });
   expect(found).toMatchObject({ states: 11, transitions: 28 });
   expect(found.claim).toContain('Limit = 10');
   await expect(expectLockstep(binding(), { root, model: 'default' })).resolves.toMatchObject({ states: 11 });
 });
 
-test('a difference is shown with the shortest path, the difference, and both places', async () => {
+test('a failure shows the shortest path, the differing values and both source locations', async () => {
   const wrong = binding({}, (limit, s, k) => (s.count === 4 && k === 3 ? { count: 8 } : Add(limit, s, k)));
   const message = await messageOf(expectLockstep(wrong, { root }));
   expect(message).toMatch(/^counter\/default: Add\(3\) leads to different states\.\n\n/);
@@ -69,7 +69,7 @@ test('a difference is shown with the shortest path, the difference, and both pla
   expect(message).toMatch(/spec: .*Counter\.tla:23:1\ncode: .*counter\.ts:10\nSee it: lockstep explore .*Counter\.tla .* --open$/);
 });
 
-test('a source that is misspelled is mentioned, and a missing one is left out', async () => {
+test('a failure notes a misspelled `source` name, and omits the code location without `source`', async () => {
   const wrong: typeof Add = (limit, s, k) => (s.count === 4 ? undefined : Add(limit, s, k));
   const misspelled = binding({ source: () => ({ file: 'src/counter.ts', name: 'Addd' }) }, wrong);
   expect(await messageOf(expectLockstep(misspelled, { root }))).toContain('Addd, which was not found in src/counter.ts; did you mean Add?');
@@ -78,15 +78,15 @@ test('a source that is misspelled is mentioned, and a missing one is left out', 
   expect(await messageOf(expectLockstep(without, { root }))).toMatch(/\nspec: .*\nSee it: /);
 });
 
-describe('what was not compared does not pass', () => {
+describe('incomplete comparisons', () => {
   const fails = async (options: Parameters<typeof expectLockstep>[1], of: AnyBinding | Binding<State, Action, 'count'> = binding()) =>
     messageOf(expectLockstep(of, { root, ...options }));
 
-  test('a limit', async () => {
+  test('expectLockstep fails when maxStates is reached', async () => {
     expect(await fails({ maxStates: 5 })).toContain('the limit of 5 states was reached');
   });
 
-  test('an action that was never taken, unless that is known', async () => {
+  test('expectLockstep fails if an action is never taken, unless coverage is "none"', async () => {
     const folder = brought((spec) => spec.replace('count > 0', 'count > 10'));
     const code = binding({}, Add).code(() => 0);
     const stays = binding({ code: () => ({ ...code, next: (s, a) => (a.type === 'Add' ? Add(10, s, a.k) : undefined) }) });
@@ -99,23 +99,23 @@ describe('what was not compared does not pass', () => {
     }
   });
 
-  test('guard coverage that the relation refines cannot reach', async () => {
+  test('explains why full guard coverage is unreachable with the relation "refines"', async () => {
     const refines = binding({ relation: 'refines' });
     expect(await fails({ coverage: 'guards' }, refines)).toMatch(/never false.*With the relation refines.*check --require-coverage/s);
   });
 
-  test('no model', async () => {
+  test('expectLockstep fails for an unknown model or a binding without models', async () => {
     expect(await fails({ model: 'huge' })).toContain('There is no model huge; there are: counter/default');
     expect(await fails({}, binding({ models: [] }))).toContain('There is no default model');
   });
 
-  test('walks, which say their seed when they find something', async () => {
+  test('a failing random walk reports its seed', async () => {
     await expect(expectLockstep(binding(), { root, walks: 20, depth: 30, seed: 1 })).resolves.toMatchObject({ states: 11 });
     const wrong = binding({}, (limit, s, k) => (s.count === 2 ? undefined : Add(limit, s, k)));
     expect(await fails({ walks: 20, depth: 30, seed: 1 }, wrong)).toContain('To repeat the walks, use the seed 1.');
   });
 
-  test('a specification that is not there, or cannot be read', async () => {
+  test('expectLockstep reports a missing or unparsable specification', async () => {
     expect(await messageOf(expectLockstep(binding()))).toMatch(/Counter\.tla cannot be read.*\n.*\{ root: FOLDER \}/);
     const folder = brought((spec) => spec.replace('count > 0', 'count >'));
     try {
