@@ -4,8 +4,8 @@ import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config
 import manifest from './package.json' with { type: 'json' };
 
 /**
- * These put a module in the place of another one, or load a project that imports this package by its name, so vitest has to load their modules. All others are loaded
- * by Node.js itself: in what vitest makes of a module each use of an import is a call of a getter, and the engine takes twice as long.
+ * These tests need vitest's loader, because they mock modules or load a project that imports this package by name. Node.js loads all other tests, because
+ * vitest turns each use of an import into a getter call, which halves the engine's speed.
  */
 const REPLACING: readonly string[] = [
   ...['bindings-page', 'crosscheck', 'replay-project'].map((name) => `test/conformance/cli/${name}`),
@@ -14,7 +14,7 @@ const REPLACING: readonly string[] = [
   'test/conformance/traces/recorded',
 ];
 
-/** Projects of users import the parts of this package by its name, as package.json has them; in tests these are the sources. */
+/** Maps the package's entry points to the sources, for test projects that import it by name. */
 const parts = Object.entries(manifest.exports).flatMap(([path, target]) =>
   typeof target === 'string' ? [] : [[`${manifest.name}${path.slice(1)}`, sourceOf(target.default)] as const],
 );
@@ -53,7 +53,7 @@ export default defineConfig({
     testTimeout: 600_000,
     hookTimeout: 600_000,
     expect: { poll: { timeout: 240_000, interval: 20 } },
-    // The default leaves one processor to a browser that there is not.
+    // The default would leave one processor unused.
     maxWorkers: availableParallelism(),
     env: {
       // Printed commands are then the same wherever the tests run. test/conformance/cli/terminal.slow.test.ts tests the other forms.

@@ -1,6 +1,6 @@
 /**
- * A cluster of three nodes beside etcd's, on this machine, with the same clients: `npm run bench-cluster`. docs/benchmarks.md says what is
- * measured, and `--write` writes its table.
+ * `npm run bench-cluster` compares a local three-node cluster with etcd, using the same clients. docs/benchmarks.md describes the method, and `--write` updates
+ * its table.
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -17,10 +17,9 @@ const root = fileURLToPath(new URL('..', import.meta.url));
 const PAGE = join(root, 'docs/benchmarks.md');
 const OPERATIONS: readonly Operation[] = ['put', 'get'];
 
-/** What every cluster does first. Servers run for months, and ours are compiled while they run. */
+/** Every cluster runs this load first, so that JIT compilation is not measured. */
 const WARM_UP: Load = { clients: 50, operation: 'put', seconds: 5, warmUpSeconds: 0, keys: 10_000, valueLength: 256 };
 
-/** One measurement. */
 interface Measured {
   readonly system: string;
   readonly clients: number;
@@ -34,17 +33,17 @@ interface Plan {
   readonly clients: readonly number[];
   readonly rounds: number;
   readonly seconds: number;
-  /** Also with the load generators that others wrote? */
+  /** Whether to run the third-party load generators too. */
   readonly tools: boolean;
 }
 
-/** Measurements of one kind, and writes a second that other load generators found, by systems. */
+/** Our own measurements, and the write rates from the third-party load generators. */
 interface All {
   readonly own: readonly Measured[];
   readonly tools: readonly { readonly system: string; readonly rate: number }[];
 }
 
-/** In each round every system once, on an empty disk; who begins changes from round to round. */
+/** Each round runs every system once, on an empty disk. The order changes between rounds. */
 async function measure({ systems, operations, clients, rounds, seconds, tools }: Plan, scratch: string): Promise<All> {
   const own: Measured[] = [];
   const rates: { system: string; rate: number }[] = [];
@@ -74,7 +73,7 @@ async function measure({ systems, operations, clients, rounds, seconds, tools }:
   return { own, tools: rates };
 }
 
-/** A cluster of its own for some measurements, which is gone after them. */
+/** Starts a fresh cluster, and stops it after `use`. */
 async function withCluster(system: System, scratch: string, use: (running: Running) => Promise<void>): Promise<void> {
   const running = await system.start(scratch);
   try {

@@ -1,6 +1,6 @@
 /**
- * The library's easy level beside SET of `lockstep cluster`, on this machine, with the same load: `npm run bench-library`. docs/benchmarks.md says what is
- * measured, and `--write` writes its table.
+ * `npm run bench-library` compares `replicate` with SET on a local `lockstep cluster`, under the same load. docs/benchmarks.md describes the method, and
+ * `--write` updates its table.
  */
 import { type ChildProcess, fork } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -99,7 +99,7 @@ interface Measured {
   readonly rate: number;
 }
 
-/** In each round every contender once, on an empty disk; the order changes from round to round. */
+/** Each round runs every contender once, on an empty disk. The order changes between rounds. */
 async function measure(rounds: number, seconds: number, scratch: string): Promise<readonly Measured[]> {
   const all: Measured[] = [];
   for (let round = 0; round < rounds; round++) {

@@ -12,7 +12,7 @@ import { until } from './until.ts';
 
 type Figures = Readonly<Record<string, string | number>>;
 
-/** Milliseconds in which the servers finish the snapshots that a bulk load has left them. */
+/** Milliseconds to wait for the snapshots that a bulk load triggers. */
 const SETTLE = 30_000;
 
 const megabytes = (bytes: number): number => Math.round(bytes / 1e6);

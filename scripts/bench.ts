@@ -17,7 +17,7 @@ import { figuresText, replaceFigures } from './bench/tables.ts';
 const root = fileURLToPath(new URL('..', import.meta.url));
 const PAGE = join(root, 'docs/benchmarks.md');
 
-/** The models of the groups and the names that are asked for; with none, all. @throws Error for what is no model */
+/** Selects models by name or group, or all if no name is given. @throws Error for an unknown name */
 function chosen(all: readonly Task[], names: readonly string[]): readonly Task[] {
   for (const name of names) {
     if (!all.some((task) => task.name === name || task.group === name))

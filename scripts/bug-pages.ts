@@ -23,7 +23,7 @@ async function updateStates(folder: string): Promise<void> {
     console.log(`${bug.key} violates ${state.property} in the model ${state.model}`);
     states[bug.key] = state;
   }
-  // An untouched file saves a build.
+  // Rewriting an unchanged file would trigger a rebuild.
   if (json(states) !== json(stored)) writeFileSync(STATES_FILE, json(states));
 }
 

@@ -22,7 +22,7 @@ function filesBelow(folder: string, pattern: RegExp): readonly string[] {
     .sort();
 }
 
-/** By size and time: to read everything would take longer than many commands. */
+/** Hashes sizes and modification times, because reading all sources would be slower than many commands. */
 function fingerprint(): string {
   const hash = createHash('sha256');
   for (const path of [
@@ -36,7 +36,7 @@ function fingerprint(): string {
   return hash.digest('hex');
 }
 
-/** Compressed here, as not every server does it; the page unpacks. */
+/** Not every web server compresses, so the build does, and the page decompresses. */
 function emit(name: string, content: string | Uint8Array): void {
   writeFileSync(join(out, `${name}.gz`), gzipSync(content, { level: 9 }));
 }
@@ -47,7 +47,7 @@ function texts(paths: readonly string[]): string {
 
 async function buildPage(): Promise<void> {
   setFlagsFromString(OPTIMIZE_LATER_STILL);
-  // To load these takes longer than to see that nothing has changed.
+  // Imported lazily, because loading these takes longer than the check for changes.
   const { build } = await import('vite');
   const { catalogues } = await import('../conformance/bindings/mutants.ts');
   const { codeTexts } = await import('../conformance/explorer/code/texts-node.ts');

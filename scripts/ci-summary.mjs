@@ -1,6 +1,6 @@
 /**
- * The end of .ci/run: counts the steps, the reports of both tiers of tests and the models of spec/, and prints `N passed, N failed` as its last line.
- * Plain JavaScript without dependencies, because it must also speak when the installation failed.
+ * The last step of .ci/run. It counts the steps, tests and models, and prints `N passed, N failed` as its last line. It is plain JavaScript without
+ * dependencies, because it must also run after a failed installation.
  * Usage: node scripts/ci-summary.mjs STEPS_FILE MODELS_JUNIT FAST_VITEST_JSON SLOW_VITEST_JSON
  */
 import { readFileSync } from 'node:fs';
@@ -8,7 +8,7 @@ import { readFileSync } from 'node:fs';
 const [stepsFile = '', modelsFile = '', fastFile = '', slowFile = ''] = process.argv.slice(2);
 const failures = [];
 let passed = 0;
-/** How many tests were skipped, by the reason that they give themselves: the program that they need is not there. @type {Map<string, number>} */
+/** The number of skipped tests for each missing program. @type {Map<string, number>} */
 const skipped = new Map();
 
 /** @param {boolean} ok @param {string} name */
@@ -27,8 +27,8 @@ function countSteps() {
 }
 
 /**
- * Every test of every file; a file that could not be loaded has no tests, and counts as one failure. A test that did not run is not a pass:
- * one that says why (see test/conformance/engines/real.ts) is counted apart if its tier may skip, any other is a failure.
+ * Counts the tests of a report. A file that failed to load counts as one failure. A skipped test counts as a failure too, unless its tier may skip and it gives
+ * a reason (see test/conformance/engines/real.ts).
  * @param {string} reportFile @param {boolean} maySkip
  */
 function countTests(reportFile, maySkip) {

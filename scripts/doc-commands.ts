@@ -1,9 +1,9 @@
 /**
- * Runs every command of the documents that can be run here, as a reader would, and holds its exit code against what the document says
- * (scripts/site/commands.ts). It needs dist/. The same command is run once, wherever it stands. Arguments are documents, in place of all.
+ * Runs the commands in the manual, and checks their documented exit codes (see scripts/site/commands.ts). It needs dist/. A repeated command runs once.
+ * Arguments select documents.
  *
- * A check of a small model of spec/, without other options, is not run again: CI runs `lockstep check spec/`, and here
- * the document is compared with the model's expected verdict. `conform PROTOCOL` is not run again either, because CI runs `conform` for all protocols.
+ * Two kinds of command are not run, because CI already runs them: a plain check of a small model in spec/, whose documented exit code is compared with the
+ * model's expected verdict instead, and `conform PROTOCOL`.
  */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -32,7 +32,7 @@ function testedChecks(): ReadonlyMap<string, number> {
   );
 }
 
-/** A folder that looks like the repository to a command, so that what one writes is gone afterwards. */
+/** Creates a temporary folder that mirrors the repository, so that commands leave no files behind. */
 function workshop(): string {
   const place = mkdtempSync(join(tmpdir(), 'lockstep-docs-'));
   mkdirSync(join(place, 'node_modules'));
@@ -49,13 +49,13 @@ interface Ran {
 
 // As the command itself does (conformance/cli/main.ts).
 setFlagsFromString(OPTIMIZE_LATER);
-/** The command as it was built. All run in this process: to load it takes longer than most of them. */
+/** All commands run in this process, because loading the built program takes longer than most of them. */
 const command: typeof import('../conformance/cli/run.ts') = await import(new URL('../dist/conformance/cli/run.js', import.meta.url).href);
 
-/** Lockstep's part of a command. */
+/** Strips the launcher from a command. */
 const argumentsOf = (one: string): string => one.replace(/^(?:npm run lockstep --|npx lockstep|lockstep) /, '');
 
-/** Runs a line, one command after another until one fails. Words are those between spaces: no document quotes any. */
+/** Runs the commands of a line until one fails. It splits at spaces, because no document quotes an argument. */
 async function runLine(place: string, line: string): Promise<Ran> {
   const before = process.cpuUsage();
   let said = '';

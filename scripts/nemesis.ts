@@ -1,4 +1,4 @@
-/** Real servers, real clients, and faults: `npm run nemesis`. docs/nemesis.md says what is done, and what it shows. */
+/** `npm run nemesis` injects faults into real servers under load. See docs/nemesis.md. */
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -8,7 +8,7 @@ import { HELP, type Options, optionsOf, UsageError } from './nemesis/options.ts'
 import { type PlantedReport, runPlanted } from './nemesis/planted/run.ts';
 import { nemesis, type RunReport } from './nemesis/run.ts';
 
-/** As of the command: TLC's for a violation. */
+/** The same exit codes as `lockstep`, which uses TLC's codes for violations. */
 const EXIT: Readonly<Record<RunVerdict, number>> = { ok: 0, incomplete: 21, liveness: 13, safety: 12 };
 
 /** One line that says what was shown, and within which bounds. */
@@ -40,7 +40,7 @@ function claimOf({
 
 const say = (text: string): void => void process.stderr.write(`${text}\n`);
 
-/** Puts bugs into servers, and tells of each who has seen it. @returns 22 if one that shows here was not seen */
+/** Plants bugs in the servers, and reports which check caught each. @returns 22 if a bug that should be caught was missed */
 async function runBugs(
   mode: Exclude<Options['mode'], 'clusters'>,
   { protocols, rounds, seed, recovery, port, json }: Options,
@@ -89,7 +89,7 @@ async function runAll({ protocols, timeLimit, json, ...options }: Options): Prom
   const reports: RunReport[] = [];
   const began = performance.now();
   for (const [n, protocol] of protocols.entries()) {
-    // What time is left is shared by those that are left.
+    // The remaining protocols share the remaining time.
     const now = performance.now();
     const until = now + (began + timeLimit * 1000 - now) / (protocols.length - n);
     const folder = mkdtempSync(join(tmpdir(), `lockstep-nemesis-${protocol}-`));
@@ -106,7 +106,7 @@ async function runAll({ protocols, timeLimit, json, ...options }: Options): Prom
   return EXIT[verdict];
 }
 
-// Servers end with this process, also those that stand still.
+// Exit normally, so that all servers are killed, including paused servers.
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => process.exit(130));
 
 try {

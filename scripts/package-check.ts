@@ -18,23 +18,23 @@ import { createInterface } from 'node:readline';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { LANGUAGES } from '../conformance/workflows/init/language.ts';
 
-/** A user of the package: an empty folder outside of this repository, a cache of npm that is not the developer's, and no more than npm to work with. */
+/** A simulated user, with an empty folder outside this repository and a separate npm cache. */
 
 export interface User {
   readonly folder: string;
-  /** Runs a program there. @returns what it wrote to stdout @throws with everything that it said, where it fails or the command complains */
+  /** Runs a program in the folder. @returns its stdout @throws with all its output if it fails or Lockstep prints a warning */
   readonly run: (program: string, ...args: readonly string[]) => string;
 }
 
-/** What `npm run` and this repository have put into the environment is not there for a user. */
+/** The environment without the variables that `npm run` and this repository add. */
 function environment(root: string, cache: string): NodeJS.ProcessEnv {
   const own =
     /^(INIT_CWD|NODE_PATH|NODE_OPTIONS|npm_(command|execpath|lifecycle_.*|package_.*|config_(local_prefix|global|ignore_scripts|yes)))$/;
   const kept = Object.entries(process.env).filter(([name]) => !own.test(name));
   const path = (process.env.PATH ?? '').split(delimiter).filter((folder) => !folder.startsWith(root));
-  // What is in the cache is some minutes old at most.
+  // The cache is only minutes old, so it needs no revalidation.
   const fromCache = { npm_config_cache: cache, npm_config_prefer_offline: 'true', npm_config_audit: 'false' };
-  // A command that is not there must not be looked for in the registry.
+  // npx must not download a missing command.
   return { ...Object.fromEntries(kept), PATH: path.join(delimiter), ...fromCache, npm_config_yes: 'false' };
 }
 
@@ -66,7 +66,7 @@ Small == x \\in 0..3
 ====
 `;
 
-/** What the documents say first: the command compares, checks, and shows. */
+/** Runs the manual's first commands: conform, check and explore. */
 export async function useCommand({ folder, run }: User): Promise<void> {
   run('npx', 'lockstep', 'conform', 'paxos', '--model', 'small');
   writeFileSync(join(folder, 'Tick.tla'), tick);
@@ -85,7 +85,7 @@ export async function useCommand({ folder, run }: User): Promise<void> {
   await explore(folder);
 }
 
-/** `lockstep explore` says where its page is, serves it with all that the page names, and ends when it is told to. */
+/** Checks that `lockstep explore` prints its URL, serves the page and its assets, and stops on a signal. */
 async function explore(folder: string): Promise<void> {
   const program = spawn(join(folder, 'node_modules/.bin/lockstep'), ['explore', '--port', '0'], {
     cwd: folder,
@@ -114,7 +114,7 @@ async function firstLine(stream: NodeJS.ReadableStream): Promise<string> {
   throw new Error('lockstep explore ended before it had a page');
 }
 
-/** Programs that import every part of the package by its name and use it. @param programs the folder of these modules, as compiled */
+/** Runs programs that use every entry point of the package. @param programs the folder of the compiled programs */
 export function usePackage({ folder, run }: User, programs: string): void {
   cpSync(programs, join(folder, 'compiled'), { recursive: true });
   const names = readdirSync(join(folder, 'compiled/programs')).filter((name) => name.endsWith('.js'));
@@ -122,7 +122,7 @@ export function usePackage({ folder, run }: User, programs: string): void {
   run('node', '--input-type=module', '-e', names.map((name) => `await import('./compiled/programs/${name}');`).join('\n'));
 }
 
-/** The project that the command writes installs, from where the user has the package, and passes. */
+/** Checks that a project from `lockstep init` installs and passes its tests. */
 export function beginProject({ run }: User): void {
   run('npx', 'lockstep', 'init', 'project');
   run('npm', '--prefix', 'project', 'install');
@@ -130,10 +130,9 @@ export function beginProject({ run }: User): void {
 }
 
 /**
- * Does what a user does: installs the package from a folder, from a tarball and from a git address, each time in an empty folder, and uses there what
- * the documents promise. The folder is a new clone, so it has what is committed. To install it builds it, and what is packed is what was built there;
- * publint and Are the types wrong look at it, too. The cache of npm is empty at first, and each way finds there what the ways before it have downloaded.
- * Where the git address brings the same files as the tarball, the command is not used again.
+ * Installs the package from a folder, a tarball and a git URL, each into an empty project, and tries the documented features there. The folder is a fresh
+ * clone, so only committed files count. Installing builds it, and that build is packed and checked with publint and attw. The three installations share an npm
+ * cache that starts empty. The commands are not repeated if git and the tarball give the same files.
  */
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..');
@@ -154,8 +153,8 @@ function lint(packed: string): void {
 }
 
 /**
- * Compiles the programs of test/compat as a user would, with the strictest types, in both ways to look for a package, and with both compilers.
- * @returns the folder with the programs in JavaScript
+ * Compiles the programs of test/compat with the strictest settings, both module resolution modes and both compilers.
+ * @returns the folder of the compiled programs
  */
 function compile({ folder }: User): string {
   const sources = join(folder, 'sources');
@@ -179,13 +178,13 @@ function compile({ folder }: User): string {
   return out;
 }
 
-/** A hash of the package as a user has it; undefined where that is a link to the folder. */
+/** A hash of the installed package, or undefined if it is a symlink. */
 function installedFiles({ folder }: User): string | undefined {
   const installed = join(folder, 'node_modules', manifest.name);
   if (lstatSync(installed).isSymbolicLink()) return undefined;
   const hash = createHash('sha256');
   for (const path of readdirSync(installed, { recursive: true, encoding: 'utf8' }).sort()) {
-    // The stamp has the times of the sources.
+    // The stamp depends on modification times.
     if (path === join('dist', 'explorer.stamp') || !statSync(join(installed, path)).isFile()) continue;
     hash.update(`${path}\n`).update(readFileSync(join(installed, path)));
   }
@@ -202,7 +201,7 @@ async function main(place: string): Promise<void> {
   const use = async (way: string, ...source: readonly string[]): Promise<User> => {
     const user = newUser(root, join(place, way), join(place, 'cache'));
     user.run('npm', 'install', ...source);
-    // With npm 12, this is what builds a folder.
+    // With npm 12, this first run builds a package that was installed from a folder.
     assertEqual('lockstep --version', user.run('npx', 'lockstep', '--version').trim(), manifest.version);
     say(`${way}: installed`);
     programs ??= compile(user);

@@ -1,7 +1,6 @@
 /**
- * Builds the package where npm gets it as source: from a git address, from a folder, and before it is packed. npm runs it by itself, as
- * `prepare`, and the command runs it in a clone that is not built.
- * It is plain JavaScript, because in a folder that was only cloned nothing is installed yet.
+ * Builds the package when npm packs it, or installs it from a git URL or a folder. npm runs this as `prepare`, and the command runs it in an unbuilt clone. It
+ * is plain JavaScript, because a fresh clone has no dependencies installed.
  */
 import { execSync } from 'node:child_process';
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
@@ -16,10 +15,10 @@ const {
   npm_config_local_prefix: project = '',
 } = process.env;
 
-/** What is installed from a tarball is built already, and has no sources to build it from. */
+/** A package from a tarball is already built, and has no sources. */
 const isSource = existsSync(join(root, 'scripts/build-explorer.ts'));
 
-/** In a clone, `npm ci` stays fast: whatever needs `dist/` there builds it first. And before npm packs it, `prepack` has built it. */
+/** Skip the build for `npm ci` in a clone, where scripts build `dist/` on demand, and for packing, where `prepack` has built it. */
 const isDone =
   event === 'prepare' &&
   ['ci', 'install', 'pack', 'publish'].includes(command) &&
@@ -27,13 +26,13 @@ const isDone =
   existsSync(project) &&
   realpathSync(project) === realpathSync(root);
 
-/** Whether all that the build may need is installed. */
+/** Whether all development dependencies are installed. */
 function hasTools() {
   const { devDependencies } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
   return Object.keys(devDependencies).every((name) => existsSync(join(root, 'node_modules', name)));
 }
 
-/** Runs npm in this folder, whatever the npm that called was told to do. Stdout belongs to that one. @param {string} what */
+/** Runs npm in this folder. Its output goes to stderr, because the calling npm owns stdout. @param {string} what */
 function npm(what) {
   execSync(`npm ${what}`, { cwd: root, stdio: ['ignore', 2, 2] });
 }

@@ -1,12 +1,10 @@
 /**
- * The READMEs of spec/ walk through a paper rule by rule, and the pages of docs/ through several of them side by side; they link each rule
- * to the line of the specification and of the code that says it. Lines move; so each link quotes what stands there:
+ * The manual links to lines of specifications and code. Lines move, so each link quotes its line:
  *
  *     `Definition` [`the quoted text`](path/of/file#L123)
  *
- * and the number follows from the quotation: it is the only line of that definition that contains the text. This script writes the
- * numbers anew and says which quotations are gone, and which other links of any document lead nowhere; `--check` writes nothing. A test
- * does the latter.
+ * The target is the only line of that definition that contains the text. This script updates the line numbers, and reports missing quotations and other broken
+ * links. With `--check` it writes nothing. A test makes the same check.
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
@@ -15,13 +13,13 @@ import { deadLinksOf, markdownFiles } from './site/pages.ts';
 
 const LINK = /`(\w+)` \[`([^`]+)`\]\(([^()#\s]+)#L(\d+)\)/g;
 
-/** What a definition begins with, in each language, at the beginning of a line. */
+/** Matches the first line of a definition, for each language. */
 const DEFINES = {
   tla: /^(\w+)(?:\(.*\))?\s*==(?!=)/,
   ts: /^(?:export )?(?:async )?(?:function\*?|const|interface|type|class) (\w+)/,
 };
 
-/** The number of the line that a link means, or why there is none. */
+/** The target line of a link, or an error message. */
 export function lineOf(file: string, text: string, definition: string, quoted: string): number | string {
   const defines = file.endsWith('.tla') ? DEFINES.tla : DEFINES.ts;
   const lines = text.split('\n');
@@ -29,7 +27,7 @@ export function lineOf(file: string, text: string, definition: string, quoted: s
   const at = starts.find((n) => defines.exec(lines[n] ?? '')?.[1] === definition);
   if (at === undefined) return `${file} does not define ${definition}`;
   const end = starts.find((n) => n > at) ?? lines.length;
-  // The comment above the next definition is not part of this one, and no comment is what a rule means.
+  // Links never point to comments, and a comment may belong to the next definition.
   const found = lines.flatMap((line, n) => (at <= n && n < end && !isComment(line) && line.includes(quoted) ? [n + 1] : []));
   if (found.length === 1 && found[0] !== undefined) return found[0];
   return `${definition} in ${file} has ${found.length === 0 ? 'no' : 'more than one'} line with \`${quoted}\``;
@@ -40,21 +38,21 @@ function isComment(line: string): boolean {
 }
 
 export interface Relinked {
-  /** The document with the numbers as they should be. */
+  /** The document with updated line numbers. */
   readonly text: string;
   readonly links: number;
-  /** Links of this form that mean no line, and links to a line that are not of this form and so cannot be kept. */
+  /** Links whose quotation was not found, and links to a line that quote nothing. */
   readonly broken: readonly string[];
 }
 
-/** Recomputes the numbers in one document; `read` gives the text of a file by its path from there, or undefined. */
+/** Updates the line numbers in one document. `read` takes a path relative to the document. */
 export function relink(document: string, read: (path: string) => string | undefined): Relinked {
   const broken: string[] = [];
   let links = 0;
   const text = document.replace(LINK, (link, definition: string, quoted: string, path: string, number: string) => {
     links += 1;
     const target = read(path);
-    // In a table a bar ends the cell, so it is written with a backslash.
+    // A bar is escaped in a table, because it would end the cell.
     const line = target === undefined ? `${path} is not there` : lineOf(path, target, definition, quoted.replaceAll('\\|', '|'));
     if (typeof line === 'number') return link.replace(new RegExp(`#L${number}\\)$`), `#L${line})`);
     broken.push(line);
@@ -71,7 +69,7 @@ export function documents(): readonly string[] {
   return markdownFiles(root).map((path) => join(root, path));
 }
 
-/** Reads what a document links to: paths are relative to its own folder. */
+/** Returns a reader for paths relative to the document. */
 export function readFrom(document: string): (path: string) => string | undefined {
   return (path) => {
     const file = join(dirname(document), path);

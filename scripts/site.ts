@@ -1,9 +1,9 @@
 /**
- * Builds the site of the documentation into dist/site (`npm run docs`), or serves it while one writes (`npm run docs:dev`). What VitePress does
- * not render is made first, into a folder that it copies as it is: pages of the sources, the API by TypeDoc, and the explorer, if it was built.
+ * Builds the documentation site into dist/site (`npm run docs`), or serves it (`npm run docs:dev`). The source pages, the TypeDoc API and the explorer, if
+ * built, go first into a folder that VitePress copies unchanged.
  *
- * Unless SITE_BASE names the path on which the site will stand, it can stand on any. VitePress wants to know the path when it builds; so it is given one
- * that exists nowhere, and each page finds out where it stands.
+ * Without SITE_BASE, the site works under any path. VitePress needs a base path at build time, so it gets a placeholder, and each page computes the real path
+ * when it loads.
  */
 import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
@@ -19,36 +19,36 @@ const root = fileURLToPath(new URL('..', import.meta.url));
 const docs = `${root}docs`;
 const apart = `${root}dist/site-parts/public`;
 
-/** Runs a program in docs/, and ends this one if it fails. */
+/** Runs a program in docs/, and exits if it fails. */
 function run(program: string, ...argv: readonly string[]): void {
   const { status, error } = spawnSync(program, argv, { cwd: docs, stdio: 'inherit', shell: process.platform === 'win32' });
   if (error !== undefined) throw error;
   if (status !== 0) process.exit(status ?? 1);
 }
 
-/** What builds the site is not installed with the package (docs/adr/0018), but when it is first needed, and when it has changed. */
+/** Installs the site's tools if they are missing or outdated. They are not installed with the package (docs/adr/0018). */
 function install(): void {
   const changed = (path: string): number => statSync(`${docs}/${path}`, { throwIfNoEntry: false })?.mtimeMs ?? 0;
   if (changed('node_modules/.package-lock.json') < changed('package-lock.json')) run('npm', 'ci');
 }
 
-/** The path that exists nowhere, and the name by which scripts know the one that does. */
+/** The placeholder base path, and the global variable that holds the real path. */
 const NOWHERE = '/lockstep-site/';
 const ROOT = 'lockstepSite';
 
-/** Lets a page begin at its own place. @param up from its folder to that of the site */
+/** Makes a page independent of the base path. @param up the relative path from the page to the site's root */
 function pageAnywhere(html: string, up: string): string {
-  // A folder by itself is no page where files are opened without a server.
+  // Links need an explicit index.html to work without a server.
   const linked = html.replace(/(\s(?:href|src)=")\/lockstep-site\/([^"#?]*)/g, (_, head: string, path: string) =>
     path === '' || path.endsWith('/') ? `${head}${up}${path}index.html` : `${head}${up}${path}`,
   );
   const found = `<script>window.${ROOT}=new URL(${JSON.stringify(up)},location.href).pathname</script>`;
-  // The links are made absolute for VitePress, which goes from page to page without loading them.
+  // VitePress navigates without reloading, so its links must be absolute.
   const settled = `<script>if(window.__VP_SITE_DATA__){__VP_SITE_DATA__=JSON.parse(JSON.stringify(__VP_SITE_DATA__).replaceAll(${JSON.stringify(NOWHERE)},${ROOT}));for(const a of document.querySelectorAll('a[href]:not([href^="#"])'))a.href=a.href}</script>`;
   return linked.replace('<head>', `<head>${found}`).replace('</body>', `${settled}</body>`);
 }
 
-/** Lets a script ask where the site is, wherever one of its texts has the path that exists nowhere. */
+/** Replaces the placeholder in a script's strings with the real base path at run time. */
 function scriptAnywhere(path: string, js: string): string {
   const edits: { readonly at: number; readonly end: number; readonly text: string }[] = [];
   const visit = (node: ts.Node): void => {
@@ -70,7 +70,7 @@ function scriptAnywhere(path: string, js: string): string {
   return edits.reverse().reduce((text, { at, end, text: by }) => text.slice(0, at) + by + text.slice(end), js);
 }
 
-/** Takes the path that exists nowhere out of the whole site. */
+/** Removes the placeholder from the whole site. */
 function anywhere(site: string): void {
   for (const entry of readdirSync(site, { recursive: true, withFileTypes: true })) {
     const path = join(entry.parentPath, entry.name);

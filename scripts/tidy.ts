@@ -1,4 +1,4 @@
-/** Holds the repository to the house rules (tidy/rules.ts). Part of `npm run lint`. */
+/** Checks the repository against the house rules (tidy/rules.ts). Part of `npm run lint`. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -6,7 +6,7 @@ import { RULES, type TidyFile } from './tidy/rules.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
-/** Not ours, or made by a program. Anything else in the repository obeys. */
+/** Third-party and generated files, which are exempt. */
 const NOT_READ: readonly string[] = [
   '.git',
   'node_modules',
@@ -41,5 +41,5 @@ const wrong = files.flatMap((file) =>
 );
 for (const line of wrong) console.error(line);
 console.log(`${files.length} files held to ${RULES.length} house rules, ${wrong.length} breaks`);
-// Where nothing was read, nothing was shown.
+// A run that read no sources must not pass.
 process.exitCode = wrong.length === 0 && files.some(({ path }) => path === 'src/core/index.ts') ? 0 : 1;

@@ -1,6 +1,6 @@
 /**
- * Compares the embedded engine with TLC on public models: `npm run yardstick -- --examples DIR`, where DIR is a clone of
- * https://github.com/tlaplus/Examples. Each model runs in its own process. What TLC says of it stands in yardstick.json.
+ * `npm run yardstick -- --examples DIR` compares the embedded engine with TLC's results in yardstick.json. DIR is a clone of
+ * https://github.com/tlaplus/Examples. Each model runs in its own process.
  */
 import { spawn } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
@@ -19,17 +19,17 @@ interface Expected {
   readonly distinct: number | null;
   readonly depth: number | null;
   readonly tlcSeconds: number;
-  /** Where the counts depend on chance: TLC's -seed. */
+  /** TLC's -seed, if the counts are random. */
   readonly seed?: number;
-  /** So many random behaviours (TLC: -simulate num=N) instead of a search. */
+  /** Simulates this many behaviours (TLC: -simulate num=N) instead of searching. */
   readonly simulate?: number;
   /** Further options of `lockstep check`. */
   readonly options?: readonly string[];
-  /** Where `lockstep check` has another answer on purpose: its exit code, and why. `lockstep tlc` has to have TLC's. */
+  /** The exit code and the reason if `lockstep check` differs on purpose. `lockstep tlc` must still match TLC. */
   readonly deviation?: { readonly exit: number; readonly why: string };
 }
 
-/** What of the JSON document of `lockstep check` is compared. */
+/** The compared fields of `lockstep check --json`. */
 interface Found {
   readonly verdict: string;
   readonly generated: number;
@@ -176,7 +176,7 @@ function totalsText(rows: readonly Row[]): string {
   return [...refused, line].join('\n');
 }
 
-/** Runs the models, `jobs` at a time, and hands the rows over in the order of the list. */
+/** Runs the models, `jobs` at a time, and reports the rows in list order. */
 async function runAll(
   models: readonly Expected[],
   jobs: number,

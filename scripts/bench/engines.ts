@@ -1,11 +1,11 @@
-/** What is measured: this engine, TLC, and `lockstep conform`, each as the program that a user starts. */
+/** Runs Lockstep's checker, TLC and `lockstep conform` as separate processes, as a user would. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { delimiter, dirname, join, resolve } from 'node:path';
 import { manifestLibraries } from '../../conformance/runner/project/manifest.ts';
 import type { Group, Task } from './models.ts';
 import { type Cost, type Ended, runProcess } from './process.ts';
 
-/** What an engine says that it found. */
+/** The counts that an engine reports. */
 export interface Counts {
   readonly generated: number | undefined;
   readonly distinct: number | undefined;
@@ -32,7 +32,7 @@ export interface Places {
   readonly bin: string;
   /** TLC's class path. */
   readonly classPath: string;
-  /** A folder for what TLC writes. */
+  /** The folder for TLC's output. */
   readonly scratch: string;
   /** The command of another model checker, with `{spec}` and `{config}` where the files are named. */
   readonly peer: string | undefined;
@@ -56,7 +56,7 @@ const MAKERS: Readonly<Record<string, (name: string, places: Places) => Engine>>
 
 export const ENGINES: readonly string[] = Object.keys(MAKERS);
 
-/** The engines that a group's models are for. */
+/** The engines that run each group of models. */
 const ENGINES_OF: Readonly<Record<Group, readonly string[]>> = {
   public: [OURS, THEIRS, PEER],
   vanlightly: [OURS, THEIRS, PEER],
@@ -69,7 +69,7 @@ export function enginesOf(group: Group): readonly string[] {
   return ENGINES_OF[group];
 }
 
-/** @throws Error for a name that no engine has */
+/** @throws Error for an unknown name */
 export function engineOf(name: string, places: Places): Engine {
   const make = MAKERS[name];
   if (make === undefined) throw new Error(`There is no engine ${name}; there are: ${ENGINES.join(', ')}`);
@@ -105,7 +105,7 @@ function conform(name: string, { root, bin }: Places): Engine {
       const { name: model } = task;
       const [protocol = ''] = model.split('/');
       const ended = await runProcess(process.execPath, [bin, 'conform', protocol, '--model', model, '--workers', '1', '--json'], root);
-      // One model need not take every action, which the exit code says of all models together; what counts is what is said of this one.
+      // Use the model's own verdict, because the exit code also reports actions that this one model never takes.
       const found: {
         readonly models?: readonly {
           readonly verdict: string;
@@ -140,7 +140,7 @@ function tlc(name: string, { root, classPath, scratch }: Places): Engine {
   };
 }
 
-/** A model checker of which nothing is known but its command: it must exit with 0 unless the model is violated, and any count that it prints must be right. */
+/** Runs any other checker. It must exit with 0 unless the model is violated, and any count that it prints must match. */
 function other(name: string, { peer = '' }: Places): Engine {
   return {
     name,
@@ -162,7 +162,7 @@ export function peerCounts(printed: string): Counts {
 
 /** Reads the counts from what TLC prints. */
 export function tlcCounts(printed: string): Counts {
-  // Reports of progress have the same form: the last one is that of the end.
+  // Progress lines have the same form, so take the last match.
   const states = [...printed.matchAll(/(\d[\d,]*) states generated, (\d[\d,]*) distinct states found/g)].at(-1);
   const depth = /The depth of the complete state graph search is (\d+)/.exec(printed);
   const number = (text: string | undefined): number => Number(text?.replaceAll(',', '') ?? Number.NaN);
@@ -170,7 +170,7 @@ export function tlcCounts(printed: string): Counts {
   return { generated: number(states[1]), distinct: number(states[2]), depth: number(depth[1]) };
 }
 
-/** What TLC says of itself and of the memory that it takes, on a model of one state. @throws Error where there is no TLC */
+/** Runs a one-state model to read TLC's version and heap size. @throws Error if TLC is missing */
 export async function tlcVersion({ classPath, scratch }: Places, idle: Pick<Task, 'spec' | 'cfg'>): Promise<string> {
   const args = ['-XX:+UseParallelGC', '-cp', classPath, 'tlc2.TLC', '-metadir', scratch, '-config', idle.cfg, idle.spec];
   const { stdout, stderr } = await runProcess('java', args, scratch);
@@ -178,7 +178,7 @@ export async function tlcVersion({ classPath, scratch }: Places, idle: Pick<Task
   const java = /\(\S+ \S+ \S+, ([^,]+),/.exec(stdout)?.[1];
   if (memory === undefined)
     throw new Error(`TLC does not run from the class path ${classPath}:\n${stdout.slice(-500)}${stderr.slice(-500)}`);
-  // A build from sources has the time of the start in the place of a version.
+  // A build from source prints its start time instead of a version.
   const version = /^TLC2 Version (\d+\.\d+ .*)$/m.exec(stdout)?.[1] ?? 'built from sources';
   return `TLC ${version}, ${memory}, Java: ${java ?? 'unknown'}`;
 }

@@ -3,13 +3,13 @@ import { readFileSync } from 'node:fs';
 import { availableParallelism, cpus, release, totalmem, type } from 'node:os';
 import { fileURLToPath } from 'node:url';
 
-/** A program run to its end, with the processor time and the memory that it took. */
+/** Runs a program, and measures its CPU time and memory. */
 
 const POLL_MS = 50;
-/** Linux counts in ticks of which a second has 100, whatever the kernel's own clock does (proc(5), USER_HZ). */
+/** Linux reports 100 ticks per second, regardless of the kernel's clock (proc(5), USER_HZ). */
 const TICKS_PER_SECOND = 100;
 
-/** What a run took; what only Linux tells is undefined elsewhere. */
+/** A run's time and memory. `cpu` and `rss` are measured only on Linux. */
 export interface Cost {
   /** Seconds from start to end. */
   readonly wall: number;
@@ -82,18 +82,18 @@ export function runProcess(command: string, args: readonly string[], cwd: string
   });
 }
 
-/** What a measurement was made with. */
+/** The environment of a measurement. */
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
-/** The processor, the memory and the system; of its release the version alone, as what follows names whoever built it. */
+/** Describes the processor, memory and OS. The kernel's build suffix is omitted, because it identifies the builder. */
 export function machineText(): string {
   const processor = cpus()[0]?.model ?? 'unknown processor';
   const memory = Math.round(totalmem() / 2 ** 30);
   return `${processor}, ${availableParallelism()} threads, ${memory} GB, ${type()} ${release().split('-')[0]}`;
 }
 
-/** Returns a function that tells which share of the processors' time since this call the host of a virtual machine gave to others. It needs Linux. */
+/** Returns a function that reports the share of CPU time that the hypervisor has stolen since this call. It needs Linux. */
 export function watchSteal(): () => number {
   // The first line counts the ticks in each state, and the eighth state is steal (proc_stat(5)).
   const ticks = (): readonly number[] => readFileSync('/proc/stat', 'utf8').split(/\s+/, 9).slice(1).map(Number);
@@ -104,7 +104,7 @@ export function watchSteal(): () => number {
   };
 }
 
-/** The commit that is checked out, in short. */
+/** The short hash of HEAD. */
 export function commitText(): string {
   return execFileSync('git', ['rev-parse', '--short', 'HEAD'], { cwd: root, encoding: 'utf8' }).trim();
 }

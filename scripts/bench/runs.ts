@@ -3,7 +3,7 @@ import { messageOf } from '../../conformance/support/text/message.ts';
 import { type Engine, enginesOf, type Outcome } from './engines.ts';
 import type { Group, Task } from './models.ts';
 
-/** Interleaved runs, and the file that keeps them, so that a measurement of hours goes on where it was stopped. */
+/** Runs the engines in turn, and saves each result so that a long benchmark can resume. */
 
 /** One run of one engine on one model. */
 export interface Run extends Outcome {
@@ -16,7 +16,7 @@ export interface Run extends Outcome {
 }
 
 export interface Measured {
-  /** Machine and versions, in words: runs under other conditions are not mixed. */
+  /** The machine and the versions. Runs under different conditions are never mixed. */
   readonly conditions: readonly string[];
   readonly runs: readonly Run[];
 }
@@ -25,7 +25,7 @@ export function readMeasured(path: string): Measured {
   return JSON.parse(readFileSync(path, 'utf8'));
 }
 
-/** The runs that an earlier call left. @throws Error if they were made under other conditions */
+/** Loads the saved runs. @throws Error if they were made under other conditions */
 function earlierRuns(path: string | undefined, conditions: readonly string[]): readonly Run[] {
   if (path === undefined || !existsSync(path)) return [];
   const before = readMeasured(path);
@@ -39,7 +39,7 @@ function save(path: string, measured: Measured): void {
   renameSync(`${path}.tmp`, path);
 }
 
-/** What the two runs of a model say differently; an engine that does not tell a number contradicts nobody. */
+/** Describes a mismatch between the counts of two runs. A missing count is not a mismatch. */
 export function contradiction(one: Run, other: Run): string | undefined {
   for (const count of ['generated', 'distinct', 'depth'] as const) {
     const [a, b] = [one.counts[count], other.counts[count]];
@@ -55,9 +55,9 @@ export interface Plan {
   readonly rounds: number;
   readonly commit: string;
   readonly conditions: readonly string[];
-  /** Where runs are kept, if anywhere. */
+  /** The file that saves the runs, if any. */
   readonly path: string | undefined;
-  /** Told of each run. */
+  /** Called for each run. */
   readonly report: (line: string) => void;
 }
 
@@ -93,9 +93,9 @@ export async function measure(plan: Plan): Promise<Measured & { readonly failure
   return { conditions, runs, failures: [...failures.values()] };
 }
 
-/** From runs to figures: medians, ratios, bytes. */
+/** Statistics of the runs. */
 
-/** An engine's medians on a model; what no run told is undefined. */
+/** An engine's medians on a model. A figure that no run reported is undefined. */
 export interface Figures {
   /** Seconds of the whole process. */
   readonly wall: number;
@@ -104,11 +104,11 @@ export interface Figures {
   readonly rss: number | undefined;
   readonly generated: number | undefined;
   readonly distinct: number | undefined;
-  /** How many runs these are the medians of. */
+  /** The number of runs behind the medians. */
   readonly runs: number;
 }
 
-/** The middle one, or the mean of the two in the middle; NaN of none. */
+/** Returns NaN for an empty list. */
 export function median(values: readonly number[]): number {
   const sorted = values.toSorted((a, b) => a - b);
   const half = Math.floor(sorted.length / 2);

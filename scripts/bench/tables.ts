@@ -14,7 +14,7 @@ const begin = (script: string): string =>
   `<!-- figures: written by \`npm run ${script}${script.includes(' -- ') ? '' : ' --'} --write\` -->`;
 const END = '<!-- end of the figures -->';
 
-/** The document with new tables, in the place of the script that writes them. @throws Error if it has no place for them */
+/** Replaces the tables between the script's markers. @throws Error if the markers are missing */
 export function replaceFigures(document: string, figures: string, script = 'bench'): string {
   const line = begin(script);
   const from = document.indexOf(line);
@@ -48,7 +48,7 @@ function byEngine(task: Task, runs: readonly Run[]): ReadonlyMap<string, Figures
   );
 }
 
-/** A table in Markdown: the first `words` columns are words, the others are numbers; nothing if there is no row. */
+/** A Markdown table with `words` text columns followed by numeric columns. It is empty if there are no rows. */
 function table(words: number, heading: readonly string[], rows: readonly (readonly string[])[]): string {
   if (rows.length === 0) return '';
   const widths = heading.map((title, column) => Math.max(4, title.length, ...rows.map((row) => row[column]?.length ?? 0)));

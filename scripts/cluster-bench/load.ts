@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { connect } from 'node:http2';
 import { RedisClient } from '../nemesis/cluster/redis-client.ts';
 
-/** So many clients, each with a connection of its own and one operation at a time, for so long. */
+/** A closed-loop load generator. Each client has its own connection and sends one operation at a time. */
 
 /** A connection that does one operation at a time. */
 export interface Client {
@@ -13,7 +13,7 @@ export interface Client {
 
 export type Operation = 'put' | 'get';
 
-/** What was measured: operations a second, and how long one took, in milliseconds. */
+/** Operations per second, and latencies in milliseconds. */
 export interface Figures {
   readonly rate: number;
   readonly p50: number;
@@ -25,7 +25,7 @@ export interface Load {
   readonly clients: number;
   readonly operation: Operation;
   readonly seconds: number;
-  /** Not counted: until everything is compiled, and every connection is there. */
+  /** Unmeasured time for JIT compilation and for connecting. */
   readonly warmUpSeconds: number;
   readonly keys: number;
   readonly valueLength: number;
@@ -41,13 +41,9 @@ function quantile(sorted: Float64Array, q: number): number {
   return sorted[Math.min(sorted.length - 1, Math.floor(q * sorted.length))] ?? Number.NaN;
 }
 
-/**
- * Runs a load.
- * @param connect makes the n-th client; they are spread over this many nodes
- * @throws Error as soon as an operation fails
- */
+/** Runs a load. @param connect creates the n-th client, on one of `nodes` nodes @throws Error as soon as an operation fails */
 export async function run(load: Load, connect: (n: number) => Promise<Client>, nodes: number): Promise<Figures> {
-  // An operation takes longer where the node does not lead, and nobody knows which one will: a single client is at each of them for a while.
+  // Followers are slower and the leader is unknown, so a single client takes turns at each node.
   const places = load.clients < nodes ? nodes : 1;
   let times: readonly number[] = [];
   for (let place = 0; place < places; place++) {
@@ -58,7 +54,7 @@ export async function run(load: Load, connect: (n: number) => Promise<Client>, n
   return { rate: times.length / load.seconds, p50: quantile(sorted, 0.5), p99: quantile(sorted, 0.99), operations: times.length };
 }
 
-/** How long each operation took that began and ended while it was measured. */
+/** The latency of each operation that started and ended in the measured period. */
 async function timesOf(load: Load, connect: (n: number) => Promise<Client>): Promise<readonly number[]> {
   const clients = await Promise.all(Array.from({ length: load.clients }, (_, n) => connect(n)));
   const value = 'x'.repeat(load.valueLength);
@@ -66,7 +62,7 @@ async function timesOf(load: Load, connect: (n: number) => Promise<Client>): Pro
   const end = begin + load.seconds * 1000;
   const times: number[] = [];
   const one = async (client: Client, n: number): Promise<void> => {
-    // A linear congruence with a period of 2^32: every client walks through the keys in an order of its own.
+    // A linear congruential generator with period 2^32 gives each client its own order of keys.
     let seed = ((n + (load.firstClient ?? 0)) * 2654435761) >>> 0;
     for (;;) {
       seed = (Math.imul(seed, 1664525) + 1013904223) >>> 0;
@@ -110,7 +106,7 @@ function frame(message: Buffer): Buffer {
   return Buffer.concat([head, message]);
 }
 
-/** Connects to a node. Reads are linearizable, as they are by default. @throws Error where nobody listens */
+/** Connects to a node. Reads are linearizable by default. @throws Error if the connection fails */
 export async function etcdClient(port: number): Promise<Client> {
   const session = connect(`http://127.0.0.1:${port}`);
   await once(session, 'connect');
@@ -143,9 +139,7 @@ export async function etcdClient(port: number): Promise<Client> {
   };
 }
 
-/** The client of the Redis protocol as one that is measured: it waits for each answer. */
-
-/** Connects to a node. @throws Error where nobody listens */
+/** Connects to a node with the Redis protocol. @throws Error if the connection fails */
 export async function respClient(port: number): Promise<Client> {
   const client = await RedisClient.open(port);
   if (client === undefined) throw new Error(`nobody listens on port ${port}`);

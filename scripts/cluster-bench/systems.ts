@@ -8,14 +8,14 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type Client, etcdClient, respClient } from './load.ts';
 
 /**
- * The load generators that others wrote, each for the protocol that it knows: redis-benchmark, in C, and `etcdctl check perf`, in Go. The clients of
- * load.ts all run in Node, where one of etcd's costs more than one of ours; these cost little in either case.
+ * Starts the measured clusters, and runs the third-party load generators redis-benchmark and `etcdctl check perf`. Both generators are cheap, whereas load.ts
+ * spends more on an etcd client than on a Redis client.
  */
 
-/** What `etcdctl check perf --load l` has, and therefore all: clients, and the bytes of a key and of a value. */
+/** The clients, key bytes and value bytes of `etcdctl check perf --load l`. All systems get this load. */
 export const TOOL_LOAD = { clients: 500, key: 276, value: 1024 } as const;
 
-/** So many writes each redis-benchmark makes. */
+/** The number of writes per redis-benchmark process. */
 const WRITES = 50_000;
 
 /** Runs a program. @throws Error where it cannot be started */
@@ -25,14 +25,14 @@ async function output(program: string, args: readonly string[]): Promise<string>
   return said;
 }
 
-/** The number that a pattern finds in what a program said. @throws Error with all of that, if there is none */
+/** Extracts a number from a program's output. @throws Error with the end of the output if there is none */
 function numberIn(said: string, pattern: RegExp, program: string): number {
   const found = Number(pattern.exec(said)?.[1]);
   if (!Number.isFinite(found)) throw new Error(`${program} said no rate, but: ${said.trim().slice(-500)}`);
   return found;
 }
 
-/** One redis-benchmark for each node, all at once. @returns writes a second, of all together */
+/** Runs one redis-benchmark per node in parallel. @returns the total writes per second */
 export async function redisBenchmark(ports: readonly number[]): Promise<number> {
   const clients = String(Math.ceil(TOOL_LOAD.clients / ports.length));
   // Twelve digits take the place of __rand_int__.
@@ -49,16 +49,15 @@ export async function etcdCheckPerf(ports: readonly number[]): Promise<number> {
   return numberIn(said, /Throughput (?:is|too low:) (\d+) writes/, 'etcdctl');
 }
 
-/** Three nodes on this machine: ours with a protocol, or etcd; started anew for each measurement, on an empty disk. */
+/** Each measurement starts three local nodes of Lockstep or etcd on an empty disk. */
 
 const NODES = 3;
 const START_MS = 60_000;
 
-/** A cluster that runs. */
 export interface Running {
-  /** Makes a client; they are spread over the nodes. */
+  /** Creates the n-th client. Clients are spread over the nodes. */
   connect(n: number): Promise<Client>;
-  /** Clients of one node only: n counts clients, not nodes. */
+  /** Creates a client of the given node. */
   connectTo(node: number): Promise<Client>;
   /** The port of each node for clients. */
   readonly ports: readonly number[];
@@ -67,12 +66,12 @@ export interface Running {
 
 export interface System {
   readonly name: string;
-  /** Writes a second, as a load generator that others wrote for such clients finds it. @throws Error where that program is not there */
+  /** Writes per second, as measured by the third-party load generator. @throws Error if it is not installed */
   toolRate(ports: readonly number[]): Promise<number>;
   start(scratch: string): Promise<Running>;
 }
 
-/** So many ports that nobody has at the moment, one after another. */
+/** Finds `count` consecutive free ports, and returns the first. */
 export async function freePorts(count: number): Promise<number> {
   for (let first = 20_000; first < 60_000; first += 97) {
     const taken = await Promise.all(Array.from({ length: count }, (_, n) => isFree(first + n)));
@@ -97,7 +96,7 @@ export async function stopped(child: ChildProcess): Promise<void> {
   await once(child, 'exit');
 }
 
-/** Waits until a write is acknowledged on each node. @throws Error after a minute, or when one has ended; none runs on then */
+/** Waits until each node acknowledges a write. @throws Error after a minute or if a node exits, and then stops all nodes */
 async function serving(
   name: string,
   children: readonly ChildProcess[],
@@ -123,7 +122,7 @@ async function serving(
   }
 }
 
-/** What a protocol is called whose leader reads by leases. */
+/** The suffix of a protocol name that turns on lease reads. */
 const LEASES = '+leases';
 
 /** A cluster of ours. @param bin the built command @param called `raft`, or `raft+leases` */
@@ -167,7 +166,7 @@ export function lockstep(bin: string, called: string): System {
   };
 }
 
-/** What `etcd --version` says; `undefined` where there is no such program. */
+/** The version of etcd, or `undefined` if it is not installed. */
 export function etcdVersion(program: string): string | undefined {
   const { stdout, status } = spawnSync(program, ['--version'], { encoding: 'utf8' });
   return status === 0 ? stdout.split('\n')[0]?.replace('Version: ', '') : undefined;

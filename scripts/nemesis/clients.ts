@@ -1,4 +1,4 @@
-/** Clients that keep a record of what they asked and what they were told. */
+/** Clients that record their requests and responses in a history. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Operation } from '../../conformance/clusters/linearizability/index.ts';
 import type { KeyOp, KeyResponse } from '../../src/node/store/kv/operations.ts';
@@ -13,13 +13,13 @@ export interface ClientsOptions {
   readonly count: number;
   readonly ports: readonly number[];
   readonly seed: number;
-  /** Milliseconds after which a client gives an operation up, and says that it does not know. */
+  /** Milliseconds after which an operation times out with an unknown outcome. */
   readonly patience: number;
-  /** Milliseconds between two operations of a client, at most. */
+  /** The longest pause between a client's operations, in milliseconds. */
   readonly pause: number;
 }
 
-/** The words of the command for an operation. */
+/** The Redis command for an operation. */
 export function commandOf(op: KeyOp): readonly string[] {
   switch (op.type) {
     case 'get':
@@ -38,8 +38,8 @@ export function commandOf(op: KeyOp): readonly string[] {
 }
 
 /**
- * What an answer says of an operation. `unknown`: nobody can say whether it was done; `not done`: it was not, and will not be.
- * @throws Error on an answer that the command does not have
+ * Interprets a reply. An `unknown` operation may or may not take effect, and one that is `not done` never will.
+ * @throws Error for a reply that does not fit the command
  */
 export function responseOf(op: KeyOp, reply: Reply | undefined): KeyResponse | 'unknown' | 'not done' {
   const isValue = op.type === 'get' || ((op.type === 'set' || op.type === 'delete') && op.old === true);
@@ -59,13 +59,13 @@ export function responseOf(op: KeyOp, reply: Reply | undefined): KeyResponse | '
   }
 }
 
-/** One client of so many only reads. Whoever writes gives a leader up that was cut off, before there is another one whose writes it could miss. */
+/** Every n-th client only reads. A writer would abandon an isolated leader before that leader could serve a stale read. */
 const READERS = 4;
 
 type Outcome = 'answered' | 'unknown' | 'not done';
 
 export class Clients {
-  /** All operations in the order in which they were asked for; those without an answer may get one. `undefined`: it was not done. */
+  /** All operations in order of invocation, including pending ones. `undefined` marks an operation that had no effect. */
   private readonly operations: (Operation<KeyOp, KeyResponse> | undefined)[] = [];
   private readonly options: ClientsOptions;
   private readonly work: Work = new Work();
@@ -77,22 +77,22 @@ export class Clients {
     this.running = Array.from({ length: options.count }, (_, n) => this.run(n));
   }
 
-  /** From now on all clients use other keys: what is judged together stays small. */
+  /** Switches all clients to fresh keys, which keeps each linearizability check small. */
   turnPage(): void {
     this.work.turnPage();
   }
 
-  /** So many operations were asked for. */
+  /** The number of operations invoked so far. */
   get count(): number {
     return this.operations.length;
   }
 
-  /** What was asked for and answered so far. @param from leaves out so many operations, the first ones */
+  /** The history so far. @param from the number of operations to skip */
   history(from = 0): History {
     return this.operations.slice(from).filter((operation) => operation !== undefined);
   }
 
-  /** No client begins anything more; resolves when all have ended. */
+  /** Stops the clients, and waits for their pending operations. */
   async end(): Promise<void> {
     this.isOver = true;
     await Promise.all(this.running);
@@ -133,7 +133,7 @@ export class Clients {
       await sleep(random.between(0, pause));
       if (connection === undefined) server += 1;
       else if ((await this.ask(connection, `c${n + 1}.${lives}`, next(), patience)) === 'unknown') {
-        // Whoever does not know what he has done is somebody else from now on: his old operation may still be under way.
+        // The operation may still take effect, so the client continues under a new identity.
         connection.close();
         [connection, lives, server] = [undefined, lives + 1, server + 1];
       }
@@ -141,7 +141,7 @@ export class Clients {
     connection?.close();
   }
 
-  /** Does an operation, and remembers it. */
+  /** Performs an operation and records it. */
   private async ask(connection: RedisClient | undefined, client: string, op: KeyOp, patience: number): Promise<Outcome> {
     const asked = performance.now();
     const place = this.operations.push({ client, op, asked }) - 1;

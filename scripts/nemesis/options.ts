@@ -9,7 +9,7 @@ import { absent, members } from './faults/members.ts';
 import { drift, partition } from './faults/network.ts';
 import { kill, pause } from './faults/processes.ts';
 
-/** What is done to a cluster while clients use it. Each kind is in a file of `faults/`. */
+/** The faults, which are defined in `faults/`. */
 const FAULTS: readonly Fault[] = [kill, pause, partition, drift, diskFull, corrupt, absent, members];
 
 const PROGRAM = fileURLToPath(new URL('../../dist/conformance/cli/main.js', import.meta.url));
@@ -37,7 +37,7 @@ Exit codes: 0; 12 something happened that must not; 13 the cluster did not come 
 
 export interface Options {
   readonly protocols: readonly ProtocolName[];
-  /** Infinite where only time ends a run. */
+  /** Infinity if only the time limit ends the run. */
   readonly rounds: number;
   readonly faults: readonly Fault[];
   readonly seed: number;
@@ -49,11 +49,10 @@ export interface Options {
   readonly program: string;
   readonly keep: boolean;
   readonly json: boolean;
-  /** What is run: clusters as they are, or bugs, those with these names or all. */
+  /** Runs the unmodified servers, or the bugs with these ids (all if empty). */
   readonly mode: 'clusters' | { readonly bugs: 'mutants' | 'planted'; readonly ids: readonly string[] };
 }
 
-/** The options cannot be meant. */
 export class UsageError extends Error {}
 
 function numberOf(name: string, text: string, least: number, most: number): number {
@@ -63,7 +62,7 @@ function numberOf(name: string, text: string, least: number, most: number): numb
   return n;
 }
 
-/** The faults that a list names. */
+/** Parses a comma-separated list of faults. */
 function faultsOf(list: string): readonly Fault[] {
   const names = FAULTS.map(({ name }) => name);
   const wanted = list.split(',').map((name) => oneOf('faults', name, names));
@@ -76,7 +75,7 @@ function oneOf<T extends string>(name: string, text: string, known: readonly T[]
   return found;
 }
 
-/** @returns undefined where help is asked for @throws UsageError */
+/** @returns undefined for --help @throws UsageError */
 export function optionsOf(args: readonly string[], anySeed: () => number): Options | undefined {
   const text = { type: 'string' } as const;
   const flag = { type: 'boolean', default: false } as const;
@@ -116,7 +115,7 @@ export function optionsOf(args: readonly string[], anySeed: () => number): Optio
   };
 }
 
-/** Node's own errors say what is wrong, too. */
+/** Converts Node's argument errors to a UsageError. */
 function parsed<T>(parse: () => T): T {
   try {
     return parse();

@@ -1,4 +1,4 @@
-/** One run: a cluster, clients, faults one after another, and at the end a judgement of what the clients saw. */
+/** One run: starts a cluster and clients, injects faults in turn, and checks the clients' history. */
 import { execFile } from 'node:child_process';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -19,14 +19,14 @@ export interface RunOptions {
   readonly seed: number;
   /** The built command. */
   readonly program: string;
-  /** For data, logs and what is left of a failure. */
+  /** The folder for data, logs and the evidence of a failure. */
   readonly folder: string;
   readonly port: number;
-  /** Seconds in which all servers have to serve again once nothing is wrong any more. */
+  /** Seconds within which all servers must serve again after a fault ends. */
   readonly recovery: number;
-  /** When no other round begins, on the clock of `performance.now`. */
+  /** No round starts after this time, as measured by `performance.now`. */
   readonly until: number;
-  /** Leaves data, logs and history also where nothing went wrong. */
+  /** Keeps the data, logs and history even if the run passes. */
   readonly keep?: boolean;
   readonly say: (text: string) => void;
 }
@@ -45,21 +45,21 @@ export interface RunReport {
   readonly writes: number;
   readonly unanswered: number;
   readonly keys: number;
-  /** Actions in the servers' trace logs that the specification explains, and how long that took; undefined where there are no logs. */
+  /** The number of validated actions in the trace logs, and the time taken. Undefined without logs. */
   readonly explained: Explained | undefined;
   readonly seconds: number;
   readonly problems: readonly { readonly by: Witness; readonly message: string }[];
-  /** What is left of a run that failed, or that was to be kept. */
+  /** The files of a run that failed or was kept. */
   readonly folder?: string;
 }
 
-/** The built command: whatever servers are run, it judges their logs. */
+/** The built command, which validates the logs even if the servers run another program. */
 const COMMAND = fileURLToPath(new URL('../../dist/conformance/cli/main.js', import.meta.url));
 const NODES = 3;
-/** So many times each server can be replaced. */
+/** How many times each server can be replaced. */
 const SPARES = 3;
 const CLIENTS = 8;
-/** Rounds after which clients use other keys: what is judged after each round stays small. */
+/** Clients switch to fresh keys after this many rounds, which keeps each check small. */
 const PAGE = 10;
 
 interface Ended {
@@ -68,7 +68,7 @@ interface Ended {
   readonly stderr: string;
 }
 
-/** Runs a program of Node's to its end. */
+/** Runs a Node program to completion. */
 function ended(args: readonly string[]): Promise<Ended> {
   return new Promise((resolve) => {
     const child = execFile(process.execPath, [...args], { maxBuffer: 1e8 }, (_, stdout, stderr) =>
@@ -77,7 +77,7 @@ function ended(args: readonly string[]): Promise<Ended> {
   });
 }
 
-/** @throws Problem where no order of the operations explains all answers */
+/** @throws Problem if the history is not linearizable */
 function judge(history: History): void {
   const { verdict, violations, incomplete } = judgeHistory(keyValueModel, history);
   if (verdict === 'violation') throw new Problem('safety', violations.map(violationText).join('\n\n'), 'clients');
@@ -103,7 +103,7 @@ class Run {
     const died = (server: string, how: string): void => {
       this.dead ??= `${server} ended by itself: ${how}`;
     };
-    // A log whose disk is full has a gap, and nothing explains that.
+    // A full disk leaves a gap in the trace log, which would fail validation.
     this.traces = !faults.some(({ leavesGaps }) => leavesGaps);
     const spares = faults.some(({ hasSpares }) => hasSpares) ? SPARES : 0;
     const args = (server: number): ServerArgs => {
@@ -145,7 +145,7 @@ class Run {
     return report;
   }
 
-  /** Holds the logs of all servers against the specification. @returns what it does not explain */
+  /** Validates the logs of all servers against the specification. */
   private async validated(): Promise<readonly Problem[]> {
     const { status, stdout, stderr } = await ended([COMMAND, 'validate', ...this.cluster.traces(), '--json']);
     if (status === 20) return [new Problem('safety', `The trace logs are no behaviour of the specification: ${stdout}`, 'logs')];
@@ -192,7 +192,7 @@ class Run {
     await this.served();
   }
 
-  /** Waits until every server does what it is asked for. */
+  /** Waits until every server answers requests. */
   private async served(): Promise<void> {
     const began = performance.now();
     const since = (): number => Math.round(performance.now() - began);
@@ -217,7 +217,7 @@ class Run {
     this.note(`all serve; each listened/served after so many ms: ${(await Promise.all(steps)).join(', ')}`);
   }
 
-  /** What there is to say of a server that does not serve: what all servers say of themselves. */
+  /** Describes an unresponsive server, with the status of all servers. */
   private async missing(server: number): Promise<string> {
     const { cluster, options } = this;
     const views = await Promise.all(
@@ -241,7 +241,7 @@ class Run {
     this.options.say(line);
   }
 
-  /** Leaves what shows the failure beside the data and the logs of the servers. */
+  /** Saves the report and the history beside the servers' data and logs. */
   private leave(report: object, history: History): string {
     const { folder } = this.options;
     writeFileSync(join(folder, 'history.ndjson'), history.map((o) => `${JSON.stringify(o)}\n`).join(''));

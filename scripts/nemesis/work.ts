@@ -1,8 +1,8 @@
-/** What clients ask for: on a few keys, so that they are in one another's way, with values that are written once, so that it is known where they are from. */
+/** The clients' workload. It uses few keys, so that operations conflict, and unique values, so that each read identifies its write. */
 import type { KeyOp, KeyResponse } from '../../src/node/store/kv/operations.ts';
 import type { Random } from '../../src/replica/random.ts';
 
-/** So many keys are used at the same time by all clients, beside those of their own. */
+/** The number of keys that all clients share at a time. */
 const SHARED = 6;
 
 export class Work {
@@ -11,18 +11,18 @@ export class Work {
   private page = 0;
   private count = 0;
 
-  /** From now on all clients use other keys: what is judged together stays small. */
+  /** Switches all clients to fresh keys, which keeps each linearizability check small. */
   turnPage(): void {
     this.page += 1;
     this.seen.clear();
   }
 
-  /** A client was told something. */
+  /** Records a response. */
   told({ key }: KeyOp, response: KeyResponse): void {
     if (response.type === 'value') this.seen.set(key, response.value);
   }
 
-  /** A read of what others write. */
+  /** A read of a shared key. */
   read(random: Random): KeyOp {
     return { type: 'get', key: this.shared(random) };
   }
@@ -54,7 +54,7 @@ export class Work {
       case 8:
         return { type: 'increment', key: `${this.page}.count`, by: 1 };
       default:
-        // A key of its own: if this write is lost, nothing hides that.
+        // A unique key, so that no later write can hide the loss of this one.
         return { type: 'set', key: `${this.page}.${value}`, value, when: 'absent' };
     }
   }

@@ -1,12 +1,12 @@
 /**
- * The commands that the documents tell a reader to type. Each of them is run, or says above its block why not:
+ * Extracts the shell commands from a document. Each is run, unless a marker above its block gives a reason:
  *
  *     <!-- not run: needs Java -->                        the whole block
  *     <!-- not run "mutate raft": takes two minutes -->   the lines with this text
  *     <!-- run by test/docs/a.test.ts -->                 that test runs the block, because it needs several processes
  *
- * A command ends with 0, or with what its comment says (`# exit 12: ...`). A block below `<!-- file: NAME -->` is a file that the commands of its
- * page find.
+ * A command must exit with 0, or with the code in its comment (`# exit 12: ...`). A block below `<!-- file: NAME -->` is saved as a file for the page's
+ * commands.
  */
 
 export interface Command {
@@ -24,13 +24,13 @@ export interface Command {
 export interface Page {
   readonly files: Readonly<Record<string, string>>;
   readonly commands: readonly Command[];
-  /** Marks that speak of no command, and commands that can neither be run nor say why. */
+  /** Markers that match no command, and unrunnable commands without a marker. */
   readonly wrong: readonly string[];
 }
 
 const BLOCK = /((?:^<!-- .*? -->\n+)*)^```(\w*)\n([\s\S]*?)^```/gm;
 const MARK = /^<!-- not run((?: ?,? ?"[^"]+")*): (.*?) -->$/gm;
-/** One command of Lockstep or several, one after another, and nothing else. */
+/** Matches one or more Lockstep commands joined by &&. */
 const RUNNABLE = /^(?:(?:npm run lockstep --|npx lockstep|lockstep) [^|;&]*(?: && |$))+$/;
 
 interface Mark {
@@ -47,7 +47,7 @@ function commandsOf(block: string, first: number, marks: readonly Mark[]): reado
   });
 }
 
-/** What a command in an indented block looks like: nobody would run it. */
+/** Matches a command in an indented block, which would never be run. */
 const INDENTED = /^ {4}(?:npm|npx|lockstep) .*$/gm;
 
 /** The commands and files of a document. */

@@ -2,8 +2,8 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
 
 /**
- * Where the files of the repository stand on the site, and where the links between them lead there. Nothing is written twice: README.md, the
- * pages of docs/ and the READMEs of spec/ stay as they are, for those who read them in the repository, and VitePress renders them from there.
+ * Maps the repository's documents and links to paths on the site. VitePress renders README.md, docs/ and the pages of spec/ in place, so the same files can be
+ * read in the repository.
  */
 
 /** The documents that are pages, each with its path on the site. */
@@ -18,7 +18,7 @@ const PAGES: readonly (readonly [from: RegExp, to: string])[] = [
   [/^(spec\/[\w-]+\/[\w-]+\.md)$/, '$1'],
 ];
 
-/** The path on the site of a document of the repository; undefined if it is no page. */
+/** A document's path on the site, or undefined if it is not published. */
 export function pageOf(path: string): string | undefined {
   const found = PAGES.find(([from]) => from.test(path));
   return found === undefined ? undefined : path.replace(found[0], found[1]);
@@ -39,7 +39,7 @@ export interface SiteLink {
   readonly apart: boolean;
 }
 
-/** What a link in a document leads to on the site. Throws where it leads nowhere in the repository. */
+/** Rewrites a document's link for the site. Throws if the target does not exist. */
 export function siteLink(root: string, document: string, href: string): SiteLink {
   if (/^(?:[a-z]+:|#)/.test(href)) return { href, apart: false };
   const [path = '', anchor] = href.split('#');
@@ -52,14 +52,14 @@ export function siteLink(root: string, document: string, href: string): SiteLink
   return { href: `/source/${target}${found.isDirectory() ? '/index' : ''}.html${hash}`, apart: true };
 }
 
-/** Where the site will stand below its host: `/`, or `/name/` for the pages of a project. SITE_BASE in the environment says so. */
+/** The site's base path from SITE_BASE, such as `/` or `/name/`. */
 export function siteBase(): string {
   return `/${process.env.SITE_BASE ?? ''}/`.replace(/\/+/g, '/');
 }
 
 /** The documents of the repository, and the links between them. */
 
-/** The folders that have documents; what is installed or built below them is not ours. */
+/** The folders that contain documents. Installed and built files in them are skipped. */
 const FOLDERS: readonly string[] = ['docs', 'spec', 'test'];
 
 /** All Markdown files of the repository, as paths from its root. */
@@ -78,7 +78,7 @@ function prose(document: string): string {
   return document.replace(/^```[\s\S]*?^```/gm, '');
 }
 
-/** The anchors of a document, as GitHub makes them of its headings: a heading that comes again gets a number. */
+/** The heading anchors of a document. As on GitHub, a repeated heading gets a number. */
 export function anchors(document: string): readonly string[] {
   const seen = new Map<string, number>();
   return [...prose(document).matchAll(/^#+ (.*)$/gm)].map(([, title = '']) => {
@@ -89,7 +89,7 @@ export function anchors(document: string): readonly string[] {
   });
 }
 
-/** The links of a document that lead nowhere; those to other sites are not followed, and lines are held by `relink`. */
+/** The broken links of a document. External links are not followed, and `relink` checks line numbers. */
 export function deadLinks(document: string, folder: string): readonly string[] {
   return [...prose(document).matchAll(/\]\(([^()\s]+)\)/g)].flatMap(([, link = '']) => {
     if (/^[a-z]+:/.test(link)) return [];
@@ -101,12 +101,11 @@ export function deadLinks(document: string, folder: string): readonly string[] {
   });
 }
 
-/** The dead links of a file. */
 export function deadLinksOf(file: string): readonly string[] {
   return deadLinks(readFileSync(file, 'utf8'), dirname(file));
 }
 
-/** The contents of the site, in the order in which one would read it. A test holds that every page stands here once. */
+/** The table of contents, in reading order. A test checks that it lists every page once. */
 
 export interface Entry {
   readonly text: string;
@@ -164,7 +163,7 @@ const SECTIONS: Readonly<Record<string, readonly (readonly [path: string, title?
   ],
 };
 
-/** Folders whose pages are listed as they are there, by their headings. */
+/** Folders whose pages are all listed, under their own headings. */
 const LISTED = { 'Questions and answers': 'docs/notes', Decisions: 'docs/adr' };
 
 /** The heading of a document, without its markup. */
@@ -187,7 +186,7 @@ function featurePages(root: string, readme: string): readonly string[] {
   return names.sort().map((name) => `${folder}/${name}`);
 }
 
-/** The contents, for the side of every page. */
+/** The sidebar. */
 export function contents(root: string): readonly Section[] {
   const named = Object.entries(SECTIONS).map(([text, items]) => ({
     text,

@@ -1,11 +1,11 @@
 /**
- * Pages that show the sources. The documents link to lines of specifications and code, the API to where things are defined; both lead to the
- * text that the site was built from, so no line can have moved. They are plain pages: `#L12` works without a script, and a browser marks the line.
+ * Renders source files as pages, so that links from the manual and the API point to the version that the site was built from. The pages are static HTML, in
+ * which `#L12` highlights a line without a script.
  */
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
 
-/** Comments, strings and keywords: enough to find one's way. */
+/** Only comments, strings and keywords are highlighted. */
 const TOKENS = {
   tla: /(?<c>\\\*.*|\(\*[\s\S]*?\*\)|^[-=]{4,}.*)|(?<s>"(?:\\.|[^"\\\n])*")|(?<k>\b(?:MODULE|EXTENDS|INSTANCE|WITH|LOCAL|CONSTANTS?|VARIABLES?|ASSUME|THEOREM|RECURSIVE|LET|IN|IF|THEN|ELSE|CASE|OTHER|CHOOSE|EXCEPT|DOMAIN|SUBSET|UNION|UNCHANGED|ENABLED|LAMBDA|SPECIFICATION|INVARIANTS?|PROPERTY|PROPERTIES|INIT|NEXT|SYMMETRY|VIEW|CONSTRAINTS?|ACTION_CONSTRAINTS?|CHECK_DEADLOCK)\b)/gm,
   ts: /(?<c>\/\/.*|\/\*[\s\S]*?\*\/)|(?<s>'(?:\\.|[^'\\\n])*'|"(?:\\.|[^"\\\n])*"|`(?:\\.|[^`\\])*`)|(?<k>\b(?:import|from|export|type|interface|function|const|let|return|if|else|for|of|in|while|switch|case|default|readonly|class|extends|implements|new|throw|try|catch|finally|async|await|yield|typeof|satisfies|undefined|true|false|null)\b)/g,
@@ -22,7 +22,7 @@ pre a{display:inline-block;width:4.5em;margin-right:1.2em;text-align:right;color
 
 const escaped = (text: string): string => text.replace(/&/g, '&amp;').replace(/</g, '&lt;').replace(/"/g, '&quot;');
 
-/** The text with marked tokens. None of them goes on over the end of a line: each line is an element. */
+/** Highlights the text. Tokens are split at line ends, because each line is its own element. */
 function marked(path: string, text: string): string {
   const tokens = /\.(?:tla|cfg)$/.test(path) ? TOKENS.tla : /\.[mc]?ts$/.test(path) ? TOKENS.ts : undefined;
   if (tokens === undefined) return escaped(text);

@@ -1,6 +1,6 @@
 /**
- * The house rules that a program can decide. Each rule reads one file and returns what is wrong with it, as `line: message`.
- * The rules go by the syntax tree, not by text, so that a comment or a string may speak of what the code must not do.
+ * The house rules that can be checked automatically. Each reads one file and returns its violations as `line: message`. Rules about code use the syntax tree,
+ * so comments and strings may mention forbidden constructs.
  */
 import ts from 'typescript';
 
@@ -22,7 +22,7 @@ const isPure = (path: string): boolean => path.startsWith('src/') && !path.start
 const isFunctional = (path: string): boolean => isPure(path) && !path.startsWith('src/replica/');
 const isTest = (path: string): boolean => path.startsWith('test/') && isCode(path);
 
-/** The files that may cast, one for each part: each cast there is explained, and everything else calls it by name. */
+/** The only files that may cast. They explain each cast, and other code calls their helpers. */
 export const CAST_HELPERS: readonly string[] = [
   'src/core/assert.ts',
   'conformance/runner/compare/cast.ts',
@@ -76,7 +76,7 @@ function checkNonNull(file: TidyFile): readonly string[] {
   });
 }
 
-/** `as const` says more than the compiler knew, not less. In the engine, `typed[i] as number` states an index that is in bounds by construction. */
+/** Allows `as const`, which only narrows a type, and the engine's `typed[i] as number` for an index that is known to be in bounds. */
 function isHonestCast(file: TidyFile, type: ts.TypeNode): boolean {
   if (ts.isTypeReferenceNode(type) && type.typeName.getText() === 'const') return true;
   return /^conformance\/(checker|engines\/embedded)\//.test(file.path) && type.kind === ts.SyntaxKind.NumberKeyword;
@@ -100,7 +100,7 @@ function checkSilencers(file: TidyFile): readonly string[] {
 const TEST_CALLS: ReadonlySet<string> = new Set(['it', 'test', 'describe', 'suite', 'bench', 'context']);
 const TEST_EVASIONS: ReadonlySet<string> = new Set(['skip', 'only', 'todo', 'fails', 'skipIf', 'runIf']);
 
-/** Where tests that need a program which is not there are skipped, aloud. */
+/** The only file that may skip tests. It reports the missing program. */
 const SKIPS_ALOUD = 'test/conformance/engines/real.ts';
 
 function checkSkipped(file: TidyFile): readonly string[] {
@@ -128,7 +128,7 @@ function checkTimeouts(file: TidyFile): readonly string[] {
   });
 }
 
-/** Names through which code reaches the world outside of its arguments. */
+/** Globals that make code impure. */
 const IMPURE: ReadonlySet<string> = new Set(
   (
     'process console Date performance setTimeout setInterval setImmediate clearTimeout clearInterval queueMicrotask crypto globalThis global ' +
@@ -137,7 +137,7 @@ const IMPURE: ReadonlySet<string> = new Set(
   ).split(' '),
 );
 
-/** A name that stands for the thing itself: not a member, a key, or a name that the file declares. */
+/** Whether an identifier is a global, and not a member, a key or a name that the file declares. */
 function isFreeName(node: ts.Identifier, declared: ReadonlySet<string>): boolean {
   const parent = node.parent;
   if (declared.has(node.text)) return false;
@@ -178,7 +178,7 @@ function checkNoClassNoPromise(file: TidyFile): readonly string[] {
   });
 }
 
-/** Whatever is declared as data is declared unchangeable, down to the arrays and collections it holds. */
+/** Properties must be readonly, including their arrays and collections. */
 function checkReadonly(file: TidyFile): readonly string[] {
   return walk(file, (node, report) => {
     if (!ts.isPropertySignature(node) && !ts.isIndexSignatureDeclaration(node)) return;

@@ -6,12 +6,12 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { RedisClient } from './redis-client.ts';
 
-/** The connections between servers, each through a door that can be shut: the network, as far as it can fail on one machine. */
+/** A local cluster whose servers connect through proxies that can block or delay traffic. */
 
-/** What becomes of what one server sends to another. `shut`: it waits; `slow`: it comes late by so many milliseconds. */
+/** `shut` holds back a link's data, and `slow` delays it by that many milliseconds. */
 export type Condition = 'open' | 'shut' | { readonly slow: number };
 
-/** From one server to another: messages go only this way, as every server has connections of its own for what it says. */
+/** A one-way link. Each server sends on its own outgoing connections. */
 class Link {
   private readonly server: Server;
   private readonly pairs: Set<readonly [Socket, Socket]> = new Set();
@@ -41,7 +41,7 @@ class Link {
     });
   }
 
-  /** @param keeps does what has waited still come? Otherwise the connections end, as they do when a network is away for long. */
+  /** @param keeps whether held-back data is still delivered. Otherwise the connections close, as after a long outage. */
   set(condition: Condition, keeps: boolean): void {
     this.condition = condition;
     if (condition === 'shut') return;
@@ -55,7 +55,7 @@ class Link {
   }
 
   private forward(from: Socket, to: Socket): void {
-    // What is late keeps its order, and holds up what comes behind it.
+    // Delayed data keeps its order, and blocks later data.
     const late: Buffer[] = [];
     const next = (): void => {
       const chunk = late.shift();
@@ -78,7 +78,7 @@ class Link {
   }
 }
 
-/** All links among servers that are numbered from 0. One that takes the place of another has a number that is greater by the number of places. */
+/** The links between all servers, which are numbered from 0. The replacement of server n has the number n + `places`. */
 export class Links {
   private readonly places: number;
   private readonly count: number;
@@ -96,7 +96,7 @@ export class Links {
     for (const [from, to] of this.pairs()) await this.links.get(`${from} ${to}`)?.listen(this.port(from, to));
   }
 
-  /** Where a server finds another one. */
+  /** The proxy port through which `from` reaches `to`. */
   port(from: number, to: number): number {
     return this.first + from * this.count + to;
   }
@@ -116,7 +116,7 @@ export class Links {
   }
 }
 
-/** Servers that are processes of this machine, and what can be done to them from outside. */
+/** Starts, stops and inspects local server processes. */
 
 export interface ClusterOptions {
   /** The built command. */
@@ -125,30 +125,29 @@ export interface ClusterOptions {
   readonly nodes: number;
   /** Data and logs of all servers. */
   readonly folder: string;
-  /** Ports are counted from here. */
+  /** The first port to use. */
   readonly port: number;
-  /** So many times another server can take the place of each: of protocols that can change their members. */
+  /** How many times each server can be replaced. */
   readonly spares: number;
-  /** What a server is told more. */
+  /** Extra arguments for a server. */
   readonly args: (server: number) => ServerArgs;
   /** Does each server write a trace log? */
   readonly traces: boolean;
-  /** Is told that a server ended which nobody has ended. */
+  /** Called when a server exits unexpectedly. */
   readonly died: (server: string, how: string) => void;
 }
 
-/** Arguments beside those that all servers have. */
 export interface ServerArgs {
-  /** Node's own, such as `--import` of a module that changes what a server sees of its machine. */
+  /** Arguments for Node, such as an `--import` that changes the server's clock. */
   readonly node: readonly string[];
-  /** Those of `lockstep node`. */
+  /** Arguments for `lockstep node`. */
   readonly command: readonly string[];
 }
 
-/** Milliseconds: an election timeout of the servers. */
+/** The servers' election timeout, in milliseconds. */
 export const ELECTION = 500;
 
-/** Ports of one kind: one for each server that there may ever be. */
+/** The size of each port range, which has a port for every possible server. */
 const STRIDE = 20;
 
 export class Cluster {
@@ -156,9 +155,9 @@ export class Cluster {
   readonly servers: readonly number[];
   private readonly options: ClusterOptions;
   private readonly processes: Map<number, ChildProcess> = new Map();
-  /** All that were ever started, by name. */
+  /** The names of all servers that were ever started. */
   private readonly started: Set<string> = new Set();
-  /** How many servers there were in each place before this one. */
+  /** How many times each server has been replaced. */
   private readonly replaced: number[];
 
   constructor(options: ClusterOptions) {
@@ -183,12 +182,12 @@ export class Cluster {
     return (this.replaced[server] ?? 0) < this.options.spares;
   }
 
-  /** From now on the server in this place is another one, which has not started yet. */
+  /** Assigns this position to a new server, which is not started yet. */
   rename(server: number): void {
     this.replaced[server] = (this.replaced[server] ?? 0) + 1;
   }
 
-  /** The name of a server that the others know, and that is on no machine. */
+  /** The name of a configured peer that never starts. */
   absent(): string {
     return `n${this.options.nodes * (this.options.spares + 1) + 1}`;
   }
@@ -207,12 +206,12 @@ export class Cluster {
     return join(this.options.folder, this.name(server));
   }
 
-  /** The trace logs of all servers that there ever were. */
+  /** The trace logs of all servers that were ever started. */
   traces(): readonly string[] {
     return [...this.started].map((name) => this.traceOf(name));
   }
 
-  /** Starts the process; whether it serves is another question. */
+  /** Starts the process without waiting until it is ready. */
   start(server: number, program: string = this.options.program): void {
     const { protocol, folder, died, traces } = this.options;
     const name = this.name(server);
@@ -235,7 +234,6 @@ export class Cluster {
     });
   }
 
-  /** Ends the process: with SIGKILL it is not asked. */
   async end(server: number, signal: 'SIGKILL' | 'SIGTERM' = 'SIGKILL'): Promise<void> {
     const child = this.processes.get(server);
     if (child === undefined) return;
@@ -247,9 +245,8 @@ export class Cluster {
   }
 
   /**
-   * Waits until the process ends by itself, which is right this time.
-   * @param isOver is there nothing to wait for any more?
-   * @returns its exit code or the signal; undefined where it has not ended
+   * Waits for an expected exit.
+   * @param isOver returns true to stop waiting @returns the exit code or signal, or undefined if the process is still running
    */
   async endOf(server: number, milliseconds: number, isOver: () => boolean = () => false): Promise<number | string | undefined> {
     const child = this.processes.get(server);
@@ -265,23 +262,22 @@ export class Cluster {
     return how;
   }
 
-  /** What a server has told its operator. */
+  /** The server's log output. */
   logOf(server: number): string {
     return readFileSync(join(this.options.folder, `${this.name(server)}.log`), 'utf8');
   }
 
-  /** Its files cannot grow beyond so many bytes: `unlimited` ends that. @returns false where this machine cannot do that */
+  /** Limits the size of the server's files. @returns false if `prlimit` fails or is missing */
   limitFiles(server: number, bytes: number | 'unlimited'): boolean {
     const pid = this.processes.get(server)?.pid;
     return spawnSync('prlimit', ['--pid', String(pid), `--fsize=${bytes}:`]).status === 0;
   }
 
-  /** The process stands still, and later goes on as if no time had passed. */
   pause(server: number, isPaused: boolean): void {
     this.processes.get(server)?.kill(isPaused ? 'SIGSTOP' : 'SIGCONT');
   }
 
-  /** Who says of itself that it leads. */
+  /** A server that reports itself as the leader. */
   async leader(): Promise<number | undefined> {
     const views = await Promise.all(this.servers.map((server) => this.view(server)));
     const leader = views.findIndex((view) => view?.startsWith('role=leader,'));
@@ -295,7 +291,7 @@ export class Cluster {
     process.off('exit', this.killAll);
   }
 
-  /** Who is in this place now, of all servers that there may ever be. */
+  /** The unique number of the server that now holds this position. */
   private numberOf(server: number): number {
     return server + (this.replaced[server] ?? 0) * this.options.nodes;
   }
@@ -304,7 +300,7 @@ export class Cluster {
     return join(this.options.folder, `${name}.ndjson`);
   }
 
-  /** Where a server finds all others that there may ever be, and where it listens itself. */
+  /** The server's own address, and its addresses for all possible peers. */
   private peersOf(server: number): string {
     const { nodes, port, spares } = this.options;
     const own = this.numberOf(server);
@@ -317,14 +313,14 @@ export class Cluster {
     return all.join(',');
   }
 
-  /** What a server is told where there are spares. They are not there at its first start, so that it cannot wait for all others. */
+  /** The membership arguments if there are spares. Spares start later, so a new server must not wait for all its peers. */
   private membersOf(name: string): readonly string[] {
     if (this.options.spares === 0) return [];
     const members = this.servers.map((server) => `n${server + 1}`);
     return ['--members', members.join(','), ...(this.started.has(name) ? [] : ['--new'])];
   }
 
-  /** What a server says of its replica; undefined where it says nothing. */
+  /** The server's replica status, or undefined if it does not answer. */
   async view(server: number): Promise<string | undefined> {
     const client = await RedisClient.open(this.respPort(server));
     const late = setTimeout(() => client?.close(), 1000);

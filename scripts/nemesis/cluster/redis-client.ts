@@ -1,7 +1,6 @@
-/** A client of the Redis protocol that asks once, and says when it does not know what became of that. */
+/** A Redis client that never retries, and reports when an outcome is unknown. */
 import { connect, type Socket } from 'node:net';
 
-/** An answer. `null`: there is nothing. */
 export type Reply =
   | { readonly type: 'text'; readonly text: string }
   | { readonly type: 'integer'; readonly value: number }
@@ -10,7 +9,7 @@ export type Reply =
 
 const CRLF = '\r\n';
 
-/** The first answer in a text, and what follows it; `undefined` where it is not there as a whole. @throws Error on answers that no command here has */
+/** Parses the first reply, or returns `undefined` if it is incomplete. @throws Error for an unsupported reply type */
 export function readReply(text: string): { readonly reply: Reply; readonly rest: string } | undefined {
   const end = text.indexOf(CRLF);
   if (end < 0) return undefined;
@@ -55,7 +54,7 @@ export class RedisClient {
     });
   }
 
-  /** @returns undefined where nobody listens */
+  /** @returns undefined if the connection fails */
   static async open(port: number): Promise<RedisClient | undefined> {
     const socket = connect({ port, host: '127.0.0.1', noDelay: true });
     const isOpen = await new Promise<boolean>((resolve) => {
@@ -70,7 +69,7 @@ export class RedisClient {
     return this.socket.writable;
   }
 
-  /** Asks for something; keys and values are bytes. @returns undefined where no answer came before the connection ended */
+  /** Sends a command whose arguments are byte strings. @returns undefined if the connection closes before the reply */
   ask(...words: readonly string[]): Promise<Reply | undefined> {
     if (this.socket.destroyed) return Promise.resolve(undefined);
     return new Promise((resolve) => {
@@ -79,7 +78,7 @@ export class RedisClient {
     });
   }
 
-  /** Ends the connection at once; whoever waits for an answer gets none. */
+  /** Closes the connection at once. Pending commands get no reply. */
   close(): void {
     this.socket.destroy();
   }

@@ -9,37 +9,36 @@ import { RedisClient } from '../cluster/redis-client.ts';
 import { type Fault, Problem } from './fault.ts';
 import { replace } from './members.ts';
 
-/** Disks that have changed what was written to them, and disks that are full. */
+/** Disk faults: corrupted data and full disks. */
 
-/** What becomes of the folder of a server that does not run: of what the server knows to be there, and of a write that had not ended. */
+/** Damage to the folder of a stopped server affects either durable data or an unfinished write. */
 
 const IDENTITY = 'server.json';
 
-/** Bytes of a file that belong together: a record, without what fills its last block, or a whole file. */
+/** A byte range: a record without its padding, or a whole file. */
 interface Piece {
   readonly file: string;
   readonly from: number;
   readonly to: number;
 }
 
-/** What is in a folder. */
 interface Contents {
   readonly folder: string;
-  /** What the server knows to be on the disk. Each is needed. */
+  /** The data that the server knows to be durable, all of which it needs. */
   readonly known: readonly Piece[];
-  /** The file that was written to last, and the number and the place that its next record would have. */
+  /** The last written file, with the number and offset of its next record. */
   readonly file: string;
   readonly next: number;
   readonly end: number;
 }
 
-/** The records of a file, whether or not they are good: each says how long it is. */
+/** Splits a file into records by their length fields, without validating them. */
 function piecesOf(folder: string, file: string): readonly Piece[] {
   const bytes = readFileSync(join(folder, file));
   const pieces: Piece[] = [];
   for (let at = 0; at + BLOCK <= bytes.length; ) {
     const head = headOf(bytes.subarray(at, at + BLOCK));
-    // Behind the last record there are zeros.
+    // Zeros follow the last record.
     if (head === undefined || head.checksum === 0 || head.number !== pieces.length) break;
     pieces.push({ file, from: at, to: at + HEAD + head.length });
     at += spaceFor(head.length);
@@ -47,7 +46,7 @@ function piecesOf(folder: string, file: string): readonly Piece[] {
   return pieces;
 }
 
-/** Reads a folder that is as its server has left it. */
+/** Reads an undamaged folder. */
 function contentsOf(folder: string): Contents {
   const numbers = (kind: string): readonly number[] =>
     readdirSync(folder)
@@ -55,7 +54,7 @@ function contentsOf(folder: string): Contents {
       .sort((a, b) => a - b);
   const base = numbers('base').at(-1) ?? 0;
   const mark = new MarkFile(folder, storeOf(folder)).read() ?? { log: base + 1, count: 1 };
-  // Without what follows the object, that is an earlier version's.
+  // The text after the object is excluded, because the file is valid without it in an earlier format.
   const known: Piece[] = [{ file: IDENTITY, from: 0, to: readFileSync(join(folder, IDENTITY)).lastIndexOf('}') }];
   if (base > 0) known.push(...piecesOf(folder, `base-${base}`));
   let last = { file: '', next: 0, end: 0 };
@@ -63,7 +62,7 @@ function contentsOf(folder: string): Contents {
     const pieces = piecesOf(folder, `log-${number}`);
     if (number <= mark.log) known.push(...pieces.slice(0, number < mark.log ? pieces.length : mark.count));
     const end = pieces.at(-1)?.to ?? 0;
-    // The next file is there before it is needed.
+    // The next log file is created in advance, so it may still be unused.
     if (last.next === 0 || pieces.length > 1) last = { file: `log-${number}`, next: pieces.length, end: Math.ceil(end / BLOCK) * BLOCK };
   }
   return { folder, known, ...last };
@@ -79,14 +78,14 @@ function anyOf<T>(random: Random, all: readonly T[]): T {
   return found;
 }
 
-/** Changes the bytes of a file in their place. */
+/** Edits a file in place. */
 function edit(folder: string, file: string, change: (bytes: Buffer) => void): void {
   const bytes = readFileSync(join(folder, file));
   change(bytes);
   writeFileSync(join(folder, file), bytes);
 }
 
-/** Something of what is known, in each file as often as in another. */
+/** Picks a piece of durable data, with equal probability for each file. */
 function pieceOf(random: Random, { known }: Contents): Piece {
   const file = anyOf(random, [...new Set(known.map((piece) => piece.file))]);
   return anyOf(
@@ -95,18 +94,18 @@ function pieceOf(random: Random, { known }: Contents): Piece {
   );
 }
 
-/** A block of it. */
+/** Picks a block of durable data. */
 function blockOf(random: Random, contents: Contents): Omit<Piece, 'to'> {
   const { file, from, to } = pieceOf(random, contents);
   return { file, from: from + BLOCK * random.below(Math.ceil((to - from) / BLOCK)) };
 }
 
-/** What has to become of a server that starts with the damage. */
+/** How a server must react when it starts with the damage. */
 type Expected = 'refuses' | 'drops a write';
 
 interface Damage {
   readonly expected: Expected;
-  /** @returns what was done, or `undefined` where there is nothing that it can be done to */
+  /** @returns a description of the damage, or `undefined` if it does not apply to this folder */
   readonly make: (contents: Contents, random: Random, older: string | undefined) => string | undefined;
 }
 
@@ -149,7 +148,7 @@ const DAMAGES: readonly Damage[] = [
     const now = (file: string): Buffer => readFileSync(join(contents.folder, file));
     const files = readdirSync(older).filter((file) => {
       const before = readFileSync(join(older, file));
-      // What an old one of these lacks, the other servers say again.
+      // A stale identity file is harmless, because the peers resend the missing information.
       return file !== IDENTITY && contents.known.some((piece) => piece.file === file && !isSame(piece, before, now(file)));
     });
     if (files.length === 0) return undefined;
@@ -184,10 +183,7 @@ function isSame({ from, to }: Piece, a: Buffer, b: Buffer): boolean {
   return a.subarray(from, to).equals(b.subarray(from, to));
 }
 
-/**
- * Damages a folder.
- * @param older what the folder was some time ago
- */
+/** Damages a folder. @param older an earlier copy of the folder */
 function damage(folder: string, random: Random, older: string | undefined): { readonly what: string; readonly expected: Expected } {
   const contents = contentsOf(folder);
   for (;;) {
@@ -197,9 +193,9 @@ function damage(folder: string, random: Random, older: string | undefined): { re
   }
 }
 
-/** Milliseconds in which a server has to notice: on a busy machine it takes long to start. */
+/** Milliseconds for a server to detect the damage. Starting is slow on a busy machine. */
 const NOTICED = 180_000;
-/** So long can a file be on a disk that is full: there is room for what a server says, and a few more writes. */
+/** The file size limit that simulates a full disk. It leaves room for log output and a few more writes. */
 const FULL = 1_000_000;
 
 /** Writes long values through another server, until the disk of this one would have to grow. */
@@ -211,8 +207,8 @@ async function fill(cluster: Cluster, server: number, isOver: () => boolean): Pr
 }
 
 /**
- * The files of a server cannot grow any more. Nobody knows then what is on its disk, so that it has to end, and to say why; the others go on. It
- * starts again when there is room.
+ * A server's files can no longer grow. The state of its disk is then unknown, so it must exit with an explanation while the others continue. It is restarted
+ * once there is room.
  */
 export const diskFull: Fault = {
   name: 'disk-full',
@@ -236,10 +232,10 @@ export const diskFull: Fault = {
   },
 };
 
-/** What a server says when its folder cannot be used, when it has dropped a write that had not ended, and when it serves. */
+/** The log messages for an unusable folder, a dropped unfinished write, and a successful start. */
 const [REFUSAL, DROPPED, SERVES] = [/damaged|cannot be read|has lost/, /dropped the last write/, /serving clients/];
 
-/** The server has to notice what has become of its folder. @throws Problem */
+/** Checks that the server detects the damage to its folder. @throws Problem */
 async function notice(cluster: Cluster, server: number, what: string, expected: Expected): Promise<void> {
   const before = cluster.logOf(server).length;
   const said = (): string => cluster.logOf(server).slice(before);
@@ -254,8 +250,8 @@ async function notice(cluster: Cluster, server: number, what: string, expected: 
 }
 
 /**
- * The folder of a server is damaged. What the server knows to be there it must miss, say so, and not serve, and the others go on. Then the disk is as it was before, or
- * another server takes the place of this one. A write that had not ended it drops, and says so.
+ * Damages a server's folder. If durable data is lost, the server must report that and refuse to start. Its folder is then restored, or the server is replaced.
+ * If only an unfinished write is damaged, the server must drop that write and report it.
  */
 export const corrupt: Fault = {
   name: 'corrupt',

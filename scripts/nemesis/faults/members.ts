@@ -6,12 +6,12 @@ import { RedisClient } from '../cluster/redis-client.ts';
 import { type Fault, Problem } from './fault.ts';
 import { kill, pause } from './processes.ts';
 
-/** Another server takes the place of one that has lost its folder, as docs/operating.md says. */
+/** Membership faults, such as replacing a server that has lost its folder (see docs/operating.md). */
 
-/** Milliseconds in which a change of the members has to hold. */
+/** The timeout for a membership change, in milliseconds. */
 const PATIENCE = 60_000;
 
-/** Asks a server for something that operators ask for. @returns the answer, or why there is none */
+/** Calls a server's admin API. @returns the response or the error message */
 async function ask(port: number, path: string, body?: object): Promise<string> {
   const post = body === undefined ? {} : { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) };
   return fetch(`http://127.0.0.1:${port}${path}`, { ...post, signal: AbortSignal.timeout(2000) }).then(
@@ -22,7 +22,7 @@ async function ask(port: number, path: string, body?: object): Promise<string> {
 
 type List = 'voters' | 'learners';
 
-/** What a leader says of its group. */
+/** The leader's status of its group. */
 interface Group {
   readonly role: string;
   readonly term: number;
@@ -30,11 +30,11 @@ interface Group {
   readonly last: number;
   readonly voters: readonly string[];
   readonly learners: readonly string[];
-  /** While several voters change at once: those from before. */
+  /** The old voters during joint consensus. */
   readonly outgoing?: readonly string[];
 }
 
-/** What operators send, and where. */
+/** An admin request. */
 interface Wish {
   readonly path: '/members' | '/leader';
   readonly body: object;
@@ -43,14 +43,13 @@ interface Wish {
 const wish = (change: string, more: object): Wish => ({ path: '/members', body: { change, ...more } });
 
 /**
- * Asks the leader for one change after another until nothing is left to wish for, and that is committed: there are moments in which it takes none.
- * @param next what is to be asked for next; undefined: nothing
- * @throws Problem
+ * Sends changes to the leader until none is left and all are committed. It retries, because a leader may refuse changes for a while.
+ * @param next returns the next request, or undefined when done @throws Problem
  */
 async function settle(cluster: Cluster, what: string, next: (group: Group, leader: string) => Wish | undefined): Promise<void> {
   const end = performance.now() + PATIENCE;
   let said = 'nobody leads';
-  /** With nothing left to wish for, a leader of this term had entries up to this one. */
+  /** The leader's term and last index when no change was left. */
   let wanted: { readonly term: number; readonly last: number } | undefined;
   while (performance.now() < end) {
     const leader = await cluster.leader();
@@ -71,14 +70,14 @@ async function settle(cluster: Cluster, what: string, next: (group: Group, leade
   throw new Problem('liveness', `${what} did not hold within ${PATIENCE / 1000} s: ${said}`);
 }
 
-/** Asks for a change until it holds. @throws Problem */
+/** Repeats a change until it takes effect. @throws Problem */
 function change(cluster: Cluster, wanted: string, server: string, list: List, isThere: boolean): Promise<void> {
   return settle(cluster, `${wanted} ${server}`, (group) =>
     group[list].includes(server) === isThere ? undefined : wish(wanted, { server }),
   );
 }
 
-/** @throws Problem where the members do not change */
+/** @throws Problem if the membership does not change */
 export async function replace(cluster: Cluster, server: number, say: (text: string) => void, isAtOnce = true): Promise<void> {
   const old = cluster.name(server);
   cluster.rename(server);
@@ -89,8 +88,8 @@ export async function replace(cluster: Cluster, server: number, say: (text: stri
 }
 
 /**
- * A server is added whose machine never comes up. It gets no vote, and neither what clients write nor the next change of the members waits for
- * it: the next one is that it is removed, or that another server is replaced before that.
+ * Adds a server that never starts. It must not become a voter, and must block neither writes nor the next membership change, which either removes it or
+ * replaces another server.
  */
 export const absent: Fault = {
   name: 'absent',
@@ -111,7 +110,7 @@ export const absent: Fault = {
   },
 };
 
-/** Asks for a vote for a server that has no entry of the log. @throws Problem where it gets one */
+/** Tries to promote a server with an empty log. @throws Problem if it becomes a voter */
 async function promoted(cluster: Cluster, name: string): Promise<void> {
   const leader = await cluster.leader();
   if (leader === undefined) return;
@@ -119,7 +118,7 @@ async function promoted(cluster: Cluster, name: string): Promise<void> {
   if (answer.includes('"taken":true')) throw new Problem('safety', `${name} gets a vote, and has never started`);
 }
 
-/** Writes through any server until that is done. @throws Problem */
+/** Retries a write on any server until it succeeds. @throws Problem */
 async function written(cluster: Cluster): Promise<void> {
   const end = performance.now() + PATIENCE;
   for (let n = 0; performance.now() < end; n++) {
@@ -134,12 +133,12 @@ async function written(cluster: Cluster): Promise<void> {
   throw new Problem('liveness', `nothing could be written within ${PATIENCE / 1000} s while a learner was away`);
 }
 
-/** The members change all the time. Everything that operators do to them is done here, one after another. */
+/** The `members` fault runs every kind of membership operation in turn. */
 
 const isSame = (some: readonly string[], others: readonly string[]): boolean =>
   some.length === others.length && some.every((name) => others.includes(name));
 
-/** These servers get the votes, each first as a learner: one after another, or all at once. */
+/** Makes these servers the voters, one by one or all at once. Each joins as a learner first. */
 function elect(cluster: Cluster, wanted: readonly string[], isAtOnce: boolean): Promise<void> {
   return settle(cluster, `votes for ${wanted.join(', ')}`, ({ voters, learners }) => {
     if (isSame(voters, wanted)) return undefined;
@@ -154,7 +153,7 @@ function elect(cluster: Cluster, wanted: readonly string[], isAtOnce: boolean): 
   });
 }
 
-/** Some of the servers in any order, at least so many. */
+/** A random subset of at least `least` elements, in random order. */
 function some<T>(random: Random, all: readonly T[], least: number): readonly T[] {
   const left = [...all];
   return Array.from({ length: least + random.below(all.length - least + 1) }, () => left.splice(random.below(left.length), 1)).flat();
@@ -171,7 +170,7 @@ const otherVoters: Step = async (cluster, random, say) => {
   await elect(cluster, wanted, isAtOnce);
 };
 
-/** A leader hands over to another server, which gets a vote first if it has none. */
+/** Transfers leadership to a server, after promoting it if necessary. */
 const otherLeader: Step = async (cluster, random, say) => {
   const name = cluster.name(random.below(cluster.servers.length));
   say(`${name} takes the lead`);
@@ -182,7 +181,7 @@ const otherLeader: Step = async (cluster, random, say) => {
   });
 };
 
-/** A server and its folder are lost, while all have a vote: the others are still enough. A new one takes its place. */
+/** Replaces a server that has lost its folder. All servers vote at that time, so the others still form a quorum. */
 const otherServer: Step = async (cluster, random, say) => {
   const server = random.below(cluster.servers.length);
   if (!cluster.hasSpare(server)) return;
@@ -192,7 +191,7 @@ const otherServer: Step = async (cluster, random, say) => {
   await replace(cluster, server, say, random.chance(0.5));
 };
 
-/** In the end any three or all have a vote, and the others learn: all serve, and one may be lost. */
+/** Ends with at least three voters and the rest as learners, so all servers serve and one may fail. */
 export const members: Fault = {
   name: 'members',
   hasSpares: true,
@@ -200,7 +199,7 @@ export const members: Fault = {
   happen: async (cluster, random, say) => {
     for (let n = 1 + random.below(3); n > 0; n--) {
       const step = [otherVoters, otherVoters, otherLeader, otherServer][random.below(4)] ?? otherVoters;
-      // Who has lost its folder cannot start again.
+      // A server that has lost its folder cannot restart.
       const trouble = step !== otherServer && random.chance(0.3) ? [kill, pause][random.below(2)] : undefined;
       await Promise.all([step(cluster, random, say), trouble?.happen(cluster, random, say)]);
     }

@@ -2,10 +2,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type Cluster, type Condition, ELECTION } from '../cluster/cluster.ts';
 import type { Fault } from './fault.ts';
 
-/** Milliseconds between two looks at who leads. */
+/** Milliseconds between polls for the leader. */
 const POLL = 20;
 
-/** The ways in which a network is divided, as conditions of its links. `one` is a server, the leader if there is one. */
+/** The kinds of partition, as link conditions. `one` is the target server, which is the leader if there is one. */
 const partitions: readonly (readonly [name: string, condition: (one: number, from: number, to: number) => Condition])[] = [
   ['nothing reaches, and nothing leaves', (one, from, to) => (from === one || to === one ? 'shut' : 'open')],
   ['nothing leaves', (one, from) => (from === one ? 'shut' : 'open')],
@@ -14,7 +14,7 @@ const partitions: readonly (readonly [name: string, condition: (one: number, fro
   ['everything is slow around', (one, from, to) => (from === one || to === one ? { slow: 100 } : 'open')],
 ];
 
-/** Lets so many milliseconds pass. @returns how many of them until another server led than one, in election timeouts; undefined: none did */
+/** Waits for this long. @returns the election timeouts until a server other than `one` led, or undefined if none did */
 async function succession(cluster: Cluster, one: number, milliseconds: number): Promise<number | undefined> {
   const began = performance.now();
   const left = (): number => milliseconds - (performance.now() - began);
@@ -49,15 +49,15 @@ export const partition: Fault = {
   },
 };
 
-/** So many percent the clocks of the servers are wrong: as much as they are told that it may be. */
+/** The clock drift in percent, which is the maximum that the servers are configured to tolerate. */
 const DRIFT = 20;
 const RATES = [1 - DRIFT / 100, 1 + DRIFT / 100, 1];
 
-/** The process sees another clock: this is run before its program. */
+/** A module that is preloaded to change the speed of a process's clock. */
 const clockAt = (rate: number): string =>
   `data:text/javascript,const now=performance.now.bind(performance);performance.now=()=>now()*${rate}`;
 
-/** Each server has a clock of its own, and those of Raft read by leases. So a leader that is cut off must not answer for longer than the others wait for it. */
+/** Runs each server's clock at a different speed, with lease reads in Raft. An isolated leader must stop answering before the others elect a successor. */
 export const drift: Fault = {
   name: 'drift',
   args: (server, protocol) => ({

@@ -3,9 +3,9 @@ import type { Random } from '../../../src/replica/random.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { Fault } from './fault.ts';
 
-/** Processes that end, and processes that stand still. */
+/** Faults that kill or pause processes. */
 
-/** Some servers: any one, the one that leads, any majority, or all of them. */
+/** Picks a random server, the leader, a random majority, or all servers. */
 async function victims(cluster: Cluster, random: Random): Promise<readonly number[]> {
   const { servers } = cluster;
   const one = random.below(servers.length);
@@ -23,7 +23,7 @@ async function victims(cluster: Cluster, random: Random): Promise<readonly numbe
 
 const names = (cluster: Cluster, servers: readonly number[]): string => servers.map((server) => cluster.name(server)).join(', ');
 
-/** `kill -9`, at once for all victims; each of them starts again a little later than the one before. */
+/** Kills all victims at once with SIGKILL, and restarts them one after another. */
 export const kill: Fault = {
   name: 'kill',
   happen: async (cluster, random, say) => {
@@ -37,7 +37,7 @@ export const kill: Fault = {
   },
 };
 
-/** SIGSTOP: to the others it is as if the server were away; it wakes up with all that it believed. */
+/** Pauses servers with SIGSTOP. They resume with an outdated view of the cluster. */
 export const pause: Fault = {
   name: 'pause',
   happen: async (cluster, random, say) => {

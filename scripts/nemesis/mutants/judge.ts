@@ -1,4 +1,4 @@
-/** What the two judges say of a trial: the specification of its logs, and the definition of linearizability of its history. */
+/** Checks a trial's logs against the specification, and its history for linearizability. */
 import { createHash } from 'node:crypto';
 import { judgeHistory, violationText } from '../../../conformance/clusters/linearizability/index.ts';
 import { keyValueModel } from '../../../conformance/clusters/linearizability/key-value.ts';
@@ -8,7 +8,6 @@ import { Specification } from '../../../conformance/runner/validate/specificatio
 import { Validator } from '../../../conformance/runner/validate/validator.ts';
 import type { Trial } from './trial.ts';
 
-/** All that the judges are given, in short. */
 export function digestOf({ logs, history }: Trial): string {
   return createHash('sha256')
     .update(JSON.stringify([[...logs], history]))
@@ -18,11 +17,11 @@ export function digestOf({ logs, history }: Trial): string {
 export interface Judged {
   /** Why the clients' history is not linearizable. */
   readonly history: string | undefined;
-  /** Why the logs are no behaviour of the specification. */
+  /** Why the specification rejects the logs. */
   readonly logs: string | undefined;
 }
 
-/** @param spec the specification of logs @throws Error where a judge could not end */
+/** @param spec the trace specification @throws Error if a check could not finish */
 export function judgeTrial(root: string, spec: string, { logs, history }: Trial): Judged {
   const judged = judgeHistory(keyValueModel, history);
   const open = (): readonly ProcessLog[] => [...logs].map(([name, lines]) => new ProcessLog({ name, lines }, 0));

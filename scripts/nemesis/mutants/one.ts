@@ -1,27 +1,25 @@
-/** The process in which one bug is tried: `run.ts` starts it. It may run without end, or use up the memory. */
+/** Tests one mutant. `run.ts` starts this as a separate process, because a mutant may hang or exhaust memory. */
 import { traceSpecifications } from '../../../conformance/bindings/traces.ts';
 import type { ProtocolName } from '../../../src/replica/protocols/index.ts';
 import { digestOf, judgeTrial } from './judge.ts';
 import type { Setting } from './trial.ts';
 
-/** What the process is told. */
 export interface Job {
   readonly root: string;
   readonly protocol: ProtocolName;
-  /** The address of `trial.ts` as it is with the bug. */
+  /** The URL of `trial.ts` built with the mutant. */
   readonly url: string;
-  /** The trials, and what each comes to without the bug. */
+  /** The trials, each with its digest on the correct code. */
   readonly trials: readonly (Setting & { readonly digest: string })[];
 }
 
-/** What was found. */
 export interface Finding {
   /** The trial in which the bug was seen. */
   readonly seen: Setting | undefined;
-  /** So many trials were made, and in so many of them the bug made a difference. */
+  /** The number of trials, and how many of them the mutant changed. */
   readonly tried: number;
   readonly different: number;
-  /** What the clients say, and why the logs are no behaviour of the specification. */
+  /** The errors of the linearizability check and of trace validation. */
   readonly history: string | undefined;
   readonly logs: string | undefined;
 }
@@ -33,7 +31,7 @@ async function find({ root, protocol, url, trials }: Job): Promise<Finding> {
   let different = 0;
   for (const [n, { digest, ...setting }] of trials.entries()) {
     const tried = trial(protocol, setting);
-    // Where the bug made no difference at all, there is nothing to judge.
+    // A trial that the mutant did not change needs no check.
     if (digestOf(tried) === digest) continue;
     different += 1;
     const { history, logs } = judgeTrial(root, spec, tried);

@@ -1,4 +1,4 @@
-/** Bugs of a protocol, each put into servers that run: is it seen in their logs, or by their clients? */
+/** Runs servers with each mutant of a protocol, to see whether trace validation or the clients catch it. */
 import { execFile } from 'node:child_process';
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
@@ -11,7 +11,7 @@ import type { Finding, Job } from './one.ts';
 import { scenes } from './scenes.ts';
 import { type Setting, trial } from './trial.ts';
 
-/** `failed`: the servers do not run with the bug, or do not end. */
+/** The verdict `failed` means that the mutant makes the servers crash or hang. */
 export interface MutantReport {
   readonly id: string;
   readonly title: string;
@@ -23,7 +23,7 @@ export interface MutantReport {
 
 export interface MutantOptions {
   readonly protocol: ProtocolName;
-  /** Those with these ids; none: all. */
+  /** The mutants to run. Empty means all. */
   readonly ids: readonly string[];
   readonly seeds: number;
   readonly onReport: (report: MutantReport) => void;
@@ -58,7 +58,7 @@ async function tried(sources: Sources, protocol: ProtocolName, trials: Job['tria
   }
 }
 
-/** Tries the mutants that `lockstep mutate` has of a protocol. @throws StaleMutant, MutationSetupError */
+/** Tests the mutants in a protocol's catalogue. @throws StaleMutant, MutationSetupError */
 export async function runMutants(options: MutantOptions): Promise<readonly MutantReport[]> {
   const { protocol, ids, seeds, onReport } = options;
   const catalogue = catalogues.find((c) => c.protocol === protocol);

@@ -4,19 +4,19 @@ import type { World } from '../../../src/node/server/world/world.ts';
 import type { NewVoters, View } from '../../../src/replica/contract/runnable.ts';
 import { MAX_ENTRIES } from '../../../src/replica/protocols/raft.ts';
 
-/** So many messages are remembered, to be repeated. */
+/** The number of recent messages that are kept for redelivery. */
 const REMEMBERED = 200;
 
-/** Plays a scene: it watches the servers of a simulated world, and does what the scene says. */
+/** Runs a scripted scenario (a scene) on simulated servers. */
 export class Director<Op, Response> {
   private readonly machines: Machines<Server<Op, Response>>;
   private readonly sent: Sent[] = [];
   private readonly scene: ReturnType<Scene>;
   private mend: () => void = () => {};
-  /** What the scene waits for; undefined: it is over. */
+  /** The condition that the scene waits for, or undefined once it has ended. */
   private awaited: (() => boolean) | undefined = () => true;
 
-  /** @param ask has a client ask a server for a write */
+  /** @param ask sends a client write to a server */
   constructor(machines: Machines<Server<Op, Response>>, play: Scene, ask: (server: string) => void) {
     this.machines = machines;
     this.scene = play(this.stage(ask));
@@ -34,13 +34,13 @@ export class Director<Op, Response> {
     }
   }
 
-  /** Everybody reaches everybody again. */
+  /** Ends the scene, and heals the network. */
   end(): void {
     this.awaited = undefined;
     this.mend();
   }
 
-  /** The world of a server, whose messages are overheard. */
+  /** Wraps a server's environment to record the messages that it sends. */
   overheard(from: string, world: World): World {
     return {
       ...world,
@@ -84,8 +84,8 @@ export class Director<Op, Response> {
 }
 
 /**
- * Situations of Raft that seldom come about by themselves, because several things have to happen in one order: a director watches the servers,
- * and cuts the network and repeats messages at the right moments. What the servers do then is their own affair.
+ * Raft scenarios that random faults rarely produce, because several events must happen in order. A scene partitions the network and redelivers messages at the
+ * right moments, but does not control how the servers react.
  */
 
 /** A message of the protocol, as it was sent. */
@@ -95,44 +95,44 @@ export interface Sent {
   readonly m: Readonly<Record<string, unknown>>;
 }
 
-/** What a director sees, and can do. */
+/** The observations and actions that are available to a scene. */
 export interface Stage {
   readonly servers: readonly string[];
   /** Simulated milliseconds. */
   now(): number;
-  /** What a server says of itself; one that does not run says nothing. */
+  /** The server's status, or undefined if it is down. */
   view(server: string): View | undefined;
-  /** From now on servers reach those of their own group alone. */
+  /** Partitions the network into these groups. */
   divide(...groups: readonly (readonly string[])[]): void;
-  /** Until the next `divide`, what one says does not reach the other. */
+  /** Blocks messages in one direction until the next `divide`. */
   silence(from: string, to: string): void;
   /** A client asks this server for a write. */
   ask(server: string): void;
   /** An operator asks a leader for a change. */
   change(leader: string, change: Change | NewVoters): void;
-  /** The last message that is such. */
+  /** The last message that matches. */
   last(isSuch: (sent: Sent) => boolean): Sent | undefined;
-  /** The message arrives once more, after so many milliseconds. */
+  /** Redelivers the message after `after` milliseconds. */
   repeat(sent: Sent, after: number): void;
 }
 
-/** Says what has to be before it goes on; that is looked at after every event. */
+/** A scene yields each condition that it waits for. The condition is tested after every event. */
 export type Scene = (stage: Stage) => Generator<() => boolean, void>;
 
 const leads = (stage: Stage, server: string): boolean => stage.view(server)?.role === 'leader';
 const lastOf = (stage: Stage, server: string): number => stage.view(server)?.last ?? 0;
 const commitOf = (stage: Stage, server: string): number => stage.view(server)?.commit ?? 0;
 
-/** So much time goes by: what was on its way arrives, and is on the disk. */
+/** Waits, so that messages in flight arrive and are written to disk. */
 function* passed(stage: Stage, milliseconds: number): Generator<() => boolean, void> {
   const later = stage.now() + milliseconds;
   yield () => stage.now() > later;
 }
 
-/** So many entries there are when all servers have sessions of their own: before, they could not take what a client asks for. */
+/** The log length by which every server has opened its session, and can accept client requests. */
 const BEGUN = 20;
 
-/** The leader and the others, once all hold the same and know it to be committed. */
+/** Waits until all servers have committed the same log. @returns the leader and the followers */
 function* settled(stage: Stage): Generator<() => boolean, readonly [leader: string, a: string, b: string]> {
   const { servers } = stage;
   const leader = (): string | undefined => servers.find((one) => leads(stage, one));
@@ -146,8 +146,8 @@ function* settled(stage: Stage): Generator<() => boolean, readonly [leader: stri
 }
 
 /**
- * Figure 8: a new leader has an entry of an older term that is on no majority, and the last entry that fits into its first message to somebody who
- * was away is this one: it is on a majority before the leader's own first entry is. Then the rejection comes again that told the leader where to begin.
+ * Figure 8 of the Raft paper. A new leader has an uncommitted entry of an older term. Its first message to a lagging follower ends with that entry, which
+ * therefore reaches a majority before any entry of the new term. Then the follower's earlier rejection is redelivered.
  */
 function* oldEntry(stage: Stage): Generator<() => boolean, void> {
   for (;;) {
@@ -185,7 +185,7 @@ function* caughtUp(stage: Stage, heir: string, away: string): Generator<() => bo
   stage.divide([heir, away]);
 }
 
-/** A leader that was cut off holds more entries than those who have elected another one, but older ones; and then it can be elected. */
+/** An isolated leader builds a longer log than the new leader's, but with older terms, and then gets a chance to be elected. */
 function* longLog(stage: Stage): Generator<() => boolean, void> {
   for (;;) {
     const [leader, a, b] = yield* settled(stage);
@@ -205,7 +205,7 @@ function* longLog(stage: Stage): Generator<() => boolean, void> {
   }
 }
 
-/** A leader may refuse a change for now: it is asked until the change is there. */
+/** Retries a change until it takes effect, because a leader may refuse it for a while. */
 function* changed(stage: Stage, leader: string, change: Change, isThere: () => boolean): Generator<() => boolean, void> {
   while (!isThere()) {
     stage.change(leader, change);
@@ -214,7 +214,7 @@ function* changed(stage: Stage, leader: string, change: Change, isThere: () => b
   }
 }
 
-/** A leader leads again, in another term, when it is told once more that somebody has its snapshot. */
+/** A re-elected leader receives a duplicate snapshot acknowledgement from its earlier term. */
 function* oldSnapshot(stage: Stage): Generator<() => boolean, void> {
   const [leader, heir, away] = yield* settled(stage);
   stage.divide([leader, heir], [away]);
@@ -234,9 +234,8 @@ function* oldSnapshot(stage: Stage): Generator<() => boolean, void> {
 }
 
 /**
- * A leader hands all votes over to one server, and then only some can be reached: neither may it decide without a majority of the old voters, nor without the new
- * one.
- * @param choose who is to vote, and whom the leader reaches
+ * A leader makes one server the only voter, and is then partitioned. It must commit nothing without both a majority of the old voters and the new voter. @param
+ * choose picks the new voter, and the servers that the leader can reach
  */
 function handedOver(choose: (leader: string, a: string, b: string) => readonly [voter: string, ...reached: readonly string[]]): Scene {
   return function* (stage) {
@@ -252,7 +251,7 @@ function handedOver(choose: (leader: string, a: string, b: string) => readonly [
   };
 }
 
-/** By name; for each the length of a state machine of which a snapshot is taken. */
+/** The scenes by name, each with its snapshot threshold. */
 export const scenes: Readonly<Record<string, { readonly play: Scene; readonly snapshotSize: number }>> = {
   'an old entry on a majority': { play: oldEntry, snapshotSize: 1e9 },
   'a long log of an old term': { play: longLog, snapshotSize: 1e9 },

@@ -1,6 +1,6 @@
 /**
- * A cluster in a simulated world, with what a real one leaves behind: the trace log of each server, and the history of the clients. This module is
- * loaded with a bug in what it imports, so it judges nothing.
+ * Runs a simulated cluster, and returns the servers' trace logs and the clients' history. This module checks nothing itself, because it is loaded with mutated
+ * imports.
  */
 
 import type { Operation } from '../../../conformance/clusters/linearizability/index.ts';
@@ -21,7 +21,7 @@ import { Director, scenes } from './scenes.ts';
 
 type KvServer = Server<KvOp, KvResponse>;
 
-/** What a cluster goes through: the faults of a seed; or a scene, in which nothing else goes wrong. */
+/** Either the random faults of a seed, or a scene without other faults. */
 export interface Setting {
   readonly seed: number;
   /** The name of one of `scenes`. */
@@ -32,32 +32,32 @@ export interface Trial {
   /** The lines of each server's log. */
   readonly logs: ReadonlyMap<string, readonly string[]>;
   readonly history: readonly Operation<KeyOp, KeyResponse>[];
-  /** Was the scene played to its end? Also where there is none. */
+  /** Whether the scene finished. True if there is no scene. */
   readonly isPlayed: boolean;
 }
 
 const MEMBERS: readonly string[] = ['n1', 'n2', 'n3'];
 const OTHERS: readonly string[] = ['n4', 'n5'];
 const CLIENTS = 5;
-/** Simulated milliseconds: with faults, without, and to read everything in the end. */
+/** The simulated milliseconds with faults, without faults, and for the final reads. */
 const [FAULTS, PEACE, READING] = [5000, 2500, 1500];
 
-/** What a cluster is put through: many bugs need something that seldom comes about by itself. */
+/** The parameters of a trial. They vary, because many bugs need rare conditions. */
 interface Course {
   readonly plan: Plan;
-  /** The least time without a leader: where messages take longer, there are many candidates, and answers to elections that are over. */
+  /** The minimum election timeout. Slower messages cause competing candidates and stale votes. */
   readonly election: number;
-  /** Milliseconds between two operations of a client, at most: what only happens while little is asked for needs a quiet cluster. */
+  /** The longest pause between a client's operations, in milliseconds. Some bugs show only in a quiet cluster. */
   readonly pause: number;
-  /** Milliseconds between two changes of the members, at most; undefined: there are none. */
+  /** The longest pause between membership changes, in milliseconds. Without it, the members never change. */
   readonly changes?: number;
   readonly snapshotSize: number;
 }
 
-/** Messages of one term come in another. */
+/** Some messages are late enough to arrive in a later term. */
 const CONDITIONS = { least: 0.1, most: 20, loss: 0.03, duplication: 0.1, lateness: 0.1, late: 150 };
 
-/** Each seed has one of four kinds of courses. */
+/** The seed selects one of four kinds of trial. */
 function courseOf({ seed, scene }: Setting): Course {
   if (scene !== undefined) {
     const plan: Plan = { ...planOf(seed), kinds: [], conditions: CALM, latency: [0.1, 2], drift: 0 };
@@ -67,7 +67,7 @@ function courseOf({ seed, scene }: Setting): Course {
   const plan: Plan = { ...drawn, kinds: ['crash', 'pause', 'partition', 'one-way'], conditions: CONDITIONS, gap: 60, length: 80 };
   switch (seed % 4) {
     case 0: {
-      // Whatever the simulation of the servers draws.
+      // The simulator's usual random faults.
       const usual = { plan: drawn, election: random.pick([30, 100, 300]), pause: random.pick([20, 100, 500]), snapshotSize: 1000 };
       return random.chance(0.5) ? usual : { ...usual, changes: 1500 };
     }
@@ -75,10 +75,10 @@ function courseOf({ seed, scene }: Setting): Course {
       // Leaders come and go many times a second.
       return { plan, election: 30, pause: random.pick([20, 100]), snapshotSize: 1000 };
     case 2:
-      // So do members.
+      // The members change often too.
       return { plan: { ...plan, gap: 150 }, election: 30, pause: 100, changes: 40, snapshotSize: random.pick([1000, 1e9]) };
     default:
-      // Who was away lacks more than one message has room for.
+      // A returning server lags by more entries than one message can carry.
       return { plan: { ...plan, gap: 400, length: 500 }, election: 50, pause: 2, snapshotSize: 1e9 };
   }
 }
@@ -168,7 +168,7 @@ class Cluster<C, S, M, I extends Tagged, D> {
     return this.servers.find((name) => this.machines.process(name)?.status().groups[0]?.role === 'leader');
   }
 
-  /** A client asks for something, and for the next thing when it was told what became of that, or has waited for long. */
+  /** Runs a client, which sends its next operation after a response or a timeout. */
   private ask(n: number): void {
     const { machines, random } = this;
     if (machines.now > FAULTS + PEACE) return;
@@ -182,7 +182,7 @@ class Cluster<C, S, M, I extends Tagged, D> {
     machines.after(2000, next);
   }
 
-  /** Asks a server for an operation, any by default, and remembers it: as one without an answer until there is one. */
+  /** Submits an operation to the chosen or a random server, and records it as pending until it is answered. */
   private submit(client: string, op: KeyOp, done: () => void, chosen?: string): void {
     const { machines, history } = this;
     const place = history.length;
@@ -195,13 +195,13 @@ class Cluster<C, S, M, I extends Tagged, D> {
       }
       done();
     };
-    // Who is no member any more, or not yet, would keep its clients waiting.
+    // Skip servers that are not members, because they would keep clients waiting.
     const able = this.servers.filter((name) => machines.process(name)?.status().groups[0]?.leader !== undefined);
     const server = chosen ?? able[this.random.below(able.length)];
     if (server !== undefined) machines.tell(server, (process) => process.submit(op, settle));
   }
 
-  /** An operator changes the members, or who leads. */
+  /** Changes the membership or transfers leadership. */
   private operate(): void {
     const { machines, random } = this;
     const { changes } = this.course;

@@ -1,8 +1,8 @@
-/** What the command line takes, as data: each command with its arguments and options. */
+/** Describes the command line as data: each command with its arguments and options. */
 import type { Argument, Command, Option } from 'commander';
 
 interface Taken {
-  /** `value`: with a value always. `maybe`: with or without one. */
+  /** `value` requires a value, and `maybe` takes an optional value. */
   readonly takes: 'nothing' | 'value' | 'maybe';
   readonly several?: true;
   readonly default?: unknown;
@@ -61,7 +61,7 @@ function changed(old: Taken, now: Taken | undefined, place: string): readonly st
   ];
 }
 
-/** Which command lines that were right once are not any more, or mean something else. */
+/** Lists the changes that make an old command line invalid or change its meaning. */
 export function brokenIn(old: CommandLine, now: CommandLine): readonly string[] {
   return Object.entries(old).flatMap(([name, command]) => {
     const today = now[name];

@@ -1,9 +1,9 @@
-/** The command line of today. */
+/** The current command line. */
 import { Command } from 'commander';
 import { addAllCommands } from '../../../conformance/cli/run.ts';
 import { type CommandLine, commandLineOf } from './definitions.ts';
 
-/** The definitions as the program has them, and nothing that could run them. */
+/** Loads the command definitions with a host that cannot run them. */
 export async function commandLine(): Promise<CommandLine> {
   const refuse = (): never => {
     throw new Error('a definition has run its command');

@@ -1,4 +1,4 @@
-/** Command lines as people and their scripts run them, on small files, and what they are answered. */
+/** Runs typical commands on small files, and collects their output. */
 import { Folder } from '../../conformance/cli/support.ts';
 import type { RELEASES } from '../releases.ts';
 
@@ -52,7 +52,7 @@ export default anyBinding({
 
 interface Case {
   readonly argv: readonly string[];
-  /** Only the fields of the answer are promised, and not what is in them: a protocol may get one more action, or one more state. */
+  /** Compares only the fields and not their values, because a protocol may gain actions or states. */
   readonly fieldsOnly?: true;
   /** Matches the parts of stdout that scripts parse. */
   readonly parsed?: RegExp;
@@ -83,7 +83,7 @@ const TLC_LINES =
 /** The codes of `-tool` for the start, the verdicts, the states, the counts and the end. */
 const TOOL_CODES = /^@!@!@STARTMSG (2185|2193|2110|2114|2116|2121|2217|2218|2199|2194|2186):\d+ @!@!@$/gm;
 
-/** What was recorded of each release, oldest first. */
+/** The recorded cases of each release, oldest first. */
 export const CASES: Readonly<Record<(typeof RELEASES)[number], readonly Case[]>> = {
   f39d29c: FIRST,
   '13ecaca0': [
@@ -105,7 +105,7 @@ export const CASES: Readonly<Record<(typeof RELEASES)[number], readonly Case[]>>
 
 export interface Answer {
   readonly code: number;
-  /** The document on stdout, where one is asked for. */
+  /** The output of --json. */
   readonly document?: unknown;
   readonly lines?: readonly string[];
   /** The files that were written. */
@@ -132,7 +132,7 @@ export async function answerTo({ argv, parsed }: Case): Promise<Answer> {
 /** The resources that a run needs, and explanations, which may be reworded. */
 const NOT_PROMISED: ReadonlySet<string> = new Set(['seconds', 'memory', 'collisionProbability', 'message', 'time', 'claim', 'explorer']);
 
-/** What was in a document, and is not in it now. Fields may be added. */
+/** Lists the fields of the old document that are now missing or changed. Added fields are allowed. */
 export function missing(old: unknown, now: unknown, fieldsOnly: boolean, path = ''): readonly string[] {
   const isSame = fieldsOnly ? typeof old === typeof now : old === now;
   if (typeof old !== 'object' || old === null || typeof now !== 'object' || now === null) {

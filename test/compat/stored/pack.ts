@@ -1,4 +1,4 @@
-/** Folders as one file each. Logs are made longer than they are with zeros, which are not worth keeping. */
+/** Packs a folder into one file, without the zeros that pad the logs. */
 import { mkdirSync, readdirSync, readFileSync, truncateSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
@@ -6,7 +6,7 @@ import { gunzipSync, gzipSync } from 'node:zlib';
 interface Packed {
   readonly path: string;
   readonly length: number;
-  /** So many bytes come before the zeros at the end. */
+  /** The length without the trailing zeros. */
   readonly kept: number;
 }
 

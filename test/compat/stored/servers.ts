@@ -7,7 +7,6 @@ import { type KvOp, type KvResponse, type RunningNode, startNode } from 'lockste
 
 export const NAMES: readonly string[] = ['n1', 'n2', 'n3'];
 
-/** Ports of this machine that nobody listens on. */
 export async function freePorts(count: number): Promise<readonly number[]> {
   const servers = Array.from({ length: count }, () => createServer().listen(0, '127.0.0.1'));
   await Promise.all(servers.map((server) => once(server, 'listening')));

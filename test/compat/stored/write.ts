@@ -14,7 +14,7 @@ import { freePorts, NAMES, submit, untilLed } from './servers.ts';
 
 const BYTES = String.fromCharCode(...Array.from({ length: 256 }, (_, n) => n));
 
-/** What is written before the servers stop for the first time, and after that. */
+/** The operations before and after the first restart. */
 const OPS: readonly (readonly KvOp[])[] = [
   [
     { type: 'set', key: 'greeting', value: 'hello' },

@@ -1,13 +1,13 @@
 /**
- * Does what is exported today do for all programs that were written against what was exported once? Types are compared by how they are used:
- * what a program is given may say more than before, and what it hands over may be less than what could be taken.
+ * Checks that the current exports are compatible with a release. Types are compared by variance: a value that a program receives may become more specific, and
+ * a value that it passes in may be accepted by a wider type.
  */
 import ts from 'typescript';
 
 /** `given`: the program gets such a value. `taken`: the program makes one. */
 type Use = 'given' | 'taken';
 
-/** What is wrong, each with its place. */
+/** The incompatibilities, each with its path. */
 type Problems = readonly string[];
 
 const FINE: Problems = [];
@@ -23,9 +23,9 @@ const opposite = (use: Use): Use => (use === 'given' ? 'taken' : 'given');
 const isPrivate = (symbol: ts.Symbol): boolean =>
   symbol.declarations?.some((d) => (ts.getCombinedModifierFlags(d) & (ts.ModifierFlags.Private | ts.ModifierFlags.Protected)) !== 0) ??
   false;
-/** A class has this for what it makes, which is compared as what it makes. */
+/** A class's prototype is skipped, because its instance type is compared separately. */
 const isPrototype = (symbol: ts.Symbol): boolean => (symbol.flags & ts.SymbolFlags.Prototype) !== 0;
-/** A name that is a symbol has a number in it, which is another one in each declaration. */
+/** Strips the id from a symbol-keyed name, because it differs between declarations. */
 const nameOf = (symbol: ts.Symbol): string => symbol.name.replace(/^(__@.*)@\d+$/, '$1');
 const isOptional = (symbol: ts.Symbol): boolean => (symbol.flags & ts.SymbolFlags.Optional) !== 0;
 const isExternal = (type: ts.Type): boolean =>
@@ -37,16 +37,16 @@ function isObject(type: ts.Type): boolean {
 
 export class Comparison {
   private readonly checker: ts.TypeChecker;
-  /** What was compared already, or is being compared: types speak of themselves. */
+  /** Finished and pending comparisons, because types can be recursive. */
   private readonly known: Record<Use, WeakMap<ts.Type, Map<ts.Type, Problems>>> = { given: new WeakMap(), taken: new WeakMap() };
-  /** Type parameters of today by those that stood in their place. */
+  /** Pairs each old type parameter with its current counterpart. */
   private readonly parameters: WeakMap<ts.Type, ts.Type> = new WeakMap();
 
   constructor(checker: ts.TypeChecker) {
     this.checker = checker;
   }
 
-  /** What is wrong with all that a module exports, each once, at the first place that it was found at. */
+  /** The incompatibilities in a module's exports. Each is reported once, at its first path. */
   of(old: ts.Symbol, now: ts.Symbol, path: string): Problems {
     return [...new Set(this.modules(old, now, path))];
   }
@@ -78,7 +78,7 @@ export class Comparison {
     return problems;
   }
 
-  /** A type with a name: a program may be given such values, or make them, and where it does neither only the names in it count. */
+  /** Compares a named type. If programs neither receive nor create its values, only its member names matter. */
   private declared(old: ts.Symbol, now: ts.Symbol, path: string): Problems {
     const problems = this.typeParameters(parametersOf(old), parametersOf(now), path);
     const [before, after] = [this.checker.getDeclaredTypeOfSymbol(old), this.checker.getDeclaredTypeOfSymbol(now)];
@@ -107,7 +107,7 @@ export class Comparison {
     return now.slice(old.length).every((p) => p.default !== undefined) ? narrower : [...narrower, `${path} needs more type parameters`];
   }
 
-  /** Compares what has parts once; while that goes on, and a type speaks of itself, it is taken to be right. */
+  /** Compares each pair of object types once. A recursive reference is assumed to be compatible. */
   private types(old: ts.Type, now: ts.Type, use: Use, path: string): Problems {
     if (old === now) return FINE;
     if (!isObject(old) || !isObject(now)) return this.compare(old, now, use, path);
@@ -149,11 +149,11 @@ export class Comparison {
   private assignable(old: ts.Type, now: ts.Type, use: Use, path: string): Problems {
     const [from, to] = use === 'given' ? [now, old] : [old, now];
     if (this.checker.isTypeAssignableTo(from, to)) return FINE;
-    // What depends on type parameters is known by its text alone.
+    // A type that depends on type parameters is compared by its text.
     return this.checker.typeToString(old) === this.checker.typeToString(now) ? FINE : [this.changed(old, now, path)];
   }
 
-  /** Each kind of value that comes must be one that was known. */
+  /** Every member that the producer may send must be known to the consumer. */
   private unions(old: ts.Type, now: ts.Type, use: Use, path: string): Problems {
     const kinds = (type: ts.Type): readonly ts.Type[] => (type.isUnion() ? type.types : [type]);
     const [come, expected] = use === 'given' ? [kinds(now), kinds(old)] : [kinds(old), kinds(now)];
@@ -163,10 +163,10 @@ export class Comparison {
         problems: use === 'given' ? this.types(to, from, use, path) : this.types(from, to, use, path),
       }));
       if (tried.some(({ problems }) => problems.length === 0)) return FINE;
-      // One kind may be several of the others: an object with one of three names in its `type` is taken where each has a kind of its own.
+      // One member may match several, as `{ type: 'a' | 'b' }` matches `{ type: 'a' } | { type: 'b' }`.
       if (this.checker.isTypeAssignableTo(from, use === 'given' ? old : now)) return FINE;
       if (use === 'given' && this.isNewInputOrMessage(from, expected)) return FINE;
-      // What was meant is the one other thing that has parts.
+      // If only one candidate is an object type, report the differences from that candidate.
       const [alike, ...others] = isObject(from) ? tried.filter(({ to }) => isObject(to)) : [];
       if (alike !== undefined && others.length === 0) return alike.problems;
       return [`${path}: ${this.text(from)} ${use === 'given' ? 'was never given before' : 'is taken no more'}`];
@@ -199,7 +199,7 @@ export class Comparison {
     });
   }
 
-  /** What stands in an array or a tuple. */
+  /** The element types of an array or tuple. */
   private elements(type: ts.Type): readonly ts.Type[] | undefined {
     return this.checker.isArrayLikeType(type) ? this.argumentsOf(type) : undefined;
   }
@@ -254,7 +254,7 @@ export class Comparison {
     return this.types(this.checker.getTypeOfSymbol(old), this.checker.getTypeOfSymbol(now), use, path);
   }
 
-  /** The type of what is there, where it may be missing. */
+  /** Removes `undefined` from an optional type. */
   private without(type: ts.Type, isMissing: boolean): ts.Type {
     if (!isMissing || !type.isUnion()) return type;
     const isNull = type.types.some((member) => member.flags & ts.TypeFlags.Null);

@@ -1,4 +1,4 @@
-/** What the recorded declarations and those of today are read with. */
+/** Loads the recorded and the current declarations into the TypeScript compiler. */
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import ts from 'typescript';
@@ -41,7 +41,7 @@ export function filesOf(record: string): ReadonlyMap<string, string> {
 /** The files on disk, which all programs share. */
 const parsed = new Map<string, ts.SourceFile | undefined>();
 
-/** A program of files, of which some are nowhere but here: `unwritten`, by their paths. */
+/** Creates a TypeScript program. `unwritten` contains in-memory files by path. */
 export function programOf(files: readonly string[], unwritten: ReadonlyMap<string, string> = new Map()): ts.Program {
   const host = ts.createCompilerHost(COMPILER_OPTIONS);
   const { fileExists, readFile, getSourceFile, directoryExists } = host;

@@ -8,7 +8,7 @@ import { join, relative, resolve } from 'node:path';
 import ts from 'typescript';
 import { HEADING, moduleAt, partsOf, programOf } from './program.ts';
 
-/** The inside of the engine, which a program can hold and hand on, and not look into. */
+/** The engine's internal types, which are opaque to programs. */
 const INSIDE: readonly RegExp[] = [
   /(tla-to-ts|checker)\/syntax\/(?!grammar)/,
   /(tla-to-ts|checker)\/semantics\/(?!model\.|modules\.)/,
@@ -34,7 +34,7 @@ function statementOf(node: ts.Node): ts.Statement | undefined {
 const isPrivate = (node: ts.Node): boolean =>
   ts.isClassElement(node) && (ts.getCombinedModifierFlags(node) & (ts.ModifierFlags.Private | ts.ModifierFlags.Protected)) !== 0;
 
-/** Keeps what declares a symbol, and all that this speaks of. */
+/** Keeps a symbol's declarations and everything that they reference. */
 function keep(symbol: ts.Symbol): void {
   for (const declaration of symbol.declarations ?? []) {
     const file = declaration.getSourceFile();
@@ -58,7 +58,7 @@ function keep(symbol: ts.Symbol): void {
 
 for (const file of files) for (const exported of checker.getExportsOfModule(moduleAt(program, file))) keep(resolved(exported));
 
-/** A file with what is kept of it; names that it imports or passes on stay only where they lead to something. */
+/** Prints the kept declarations of a file, without the imports and re-exports of dropped names. */
 function textOf(file: ts.SourceFile): string {
   const isKept = (element: ts.ImportSpecifier | ts.ExportSpecifier): boolean => {
     const symbol = checker.getSymbolAtLocation(element.name);
