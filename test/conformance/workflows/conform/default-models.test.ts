@@ -30,7 +30,7 @@ describe('default walks', () => {
   const check = (models: readonly BoundModel[], plant?: Plant) =>
     expectLockstep({ ...toyBinding(plant), models }, { root, coverage: 'none' });
 
-  test('run beside the exhaustive models, and are not called a proof', async () => {
+  test('default walks run alongside exhaustive models, and are reported as tested, not proved', async () => {
     const { claim } = await check([...toyBinding().models, walked()]);
     expect(claim).toMatch(
       /^IDENTICAL Proved for toy\/default: .* in all 144 reachable states, 768 transitions\. Tested, not proved, for toy\/w: .* 5 random walks/,
@@ -38,16 +38,16 @@ describe('default walks', () => {
     expect((await check([walked()])).claim).not.toMatch(/Proved|IDENTICAL/);
   });
 
-  test('are the same in every run', async () => {
+  test('default walks give the same result in every run', async () => {
     expect(await check([walked()])).toEqual(await check([walked()]));
   });
 
-  test('find a bug', async () => {
+  test('default walks find a planted bug', async () => {
     const plant: Plant = { next: (s, a) => (a.type === 'Lose' && s.msgs.length === 2 ? undefined : next(s, a)) };
     await expect(check([walked()], plant)).rejects.toThrow(/The specification takes Lose/);
   });
 
-  test('take rare actions seldom', async () => {
+  test('default walks take an action much less often if it is listed as rare', async () => {
     const statesWithMessages = async (rare?: readonly string[]): Promise<number> => {
       let seen = 0;
       const counting: Plant['next'] = (s, a) => {
@@ -70,15 +70,15 @@ describe('a deep model', () => {
       coverage: 'none',
     });
 
-  test('starts where its run ends', async () => {
+  test('a deep model starts in the final state of its scripted run', async () => {
     expect((await check([[{ type: 'Increment', n: 'n1' }]])).states).toBe(144);
   });
 
-  test('fails if the recorded state is out of date', async () => {
+  test('a deep model fails if its recorded initial state differs from the scripted run', async () => {
     await expect(check([{ type: 'Increment', n: 'n1' }])).rejects.toThrow(/initial state that the specification lacks/);
   });
 
-  test('names a step that is not enabled, or that never ends', async () => {
+  test('reports a scripted step that is disabled or repeats for ever', async () => {
     await expect(check([{ type: 'Reset' }])).rejects.toThrow(/step 1 of the run is not enabled/);
     await expect(check([[{ type: 'Increment' }, { type: 'Reset' }]])).rejects.toThrow(/step 1 of the run does not end/);
   });

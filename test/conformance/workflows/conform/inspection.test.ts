@@ -54,7 +54,7 @@ describe.each([
     ['PROPERTY Always', /Always does not hold/],
     ['PROPERTY Slow', /Property Slow does not hold.*1 step.*x = 2/s],
     ['INVARIANT Broken', /invariant Broken could not be evaluated/],
-  ])('%s fails', async (config, message) => {
+  ])('the comparison fails if the model violates %s', async (config, message) => {
     write(config);
     await expect(expectLockstep(binding, { root, ...options })).rejects.toThrow(message);
   });
@@ -67,7 +67,7 @@ describe.each([
   });
 });
 
-test('a violation does not hide a later difference', async () => {
+test('an invariant violation does not hide a later divergence', async () => {
   write('INVARIANT Positive');
   await expect(
     expectLockstep(
@@ -77,7 +77,7 @@ test('a violation does not hide a later difference', async () => {
   ).rejects.toThrow('Add leads to different states');
 });
 
-test('pure code that swaps its choices is not proved', async () => {
+test('the verdict is only "tested" if pure code swaps the results of two choices', async () => {
   write('');
   const { claim } = await expectLockstep(
     pure((x, n) => x + 3 - n),
@@ -86,7 +86,7 @@ test('pure code that swaps its choices is not proved', async () => {
   expect(claim).toMatch(/^TESTED .* Add\(1\) has the result that Add gives for another n.* compared as a set, not per choice: Add\./);
 });
 
-test('the command exits as check does', async () => {
+test("conform uses check's exit codes for a violated invariant or assumption", async () => {
   folder.write({
     'binding.mjs': `import { liveBinding } from '${new URL('../../../../conformance/runner/adapters/index.ts', import.meta.url)}';
 export const m = liveBinding({ spec: 'M.tla', create: () => ({ x: 0 }), act: (s) => s.x < 2 && (s.x += s.x + 1), read: (s) => s });`,

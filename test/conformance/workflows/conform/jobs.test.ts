@@ -1,4 +1,4 @@
-/** The traces of one model, shared out in parts: what is said of them while some parts have not begun is no pass. */
+/** A replay splits its traces into batches. The result must stay incomplete until every batch has finished. */
 import { readFileSync } from 'node:fs';
 import { afterAll, expect, test } from 'vitest';
 import { replayAll } from '../../../../conformance/workflows/conform/jobs.ts';
@@ -19,14 +19,14 @@ const observer = { soFar() {}, warn() {}, outOfMemory() {}, interrupted: () => f
 const told = (reports: readonly ModelReport[] = []): unknown =>
   reports.map(({ traces, result }) => [traces.length, result.verdict, result.message]);
 
-test('parts that have not begun leave the run incomplete, though all that was replayed is identical', async () => {
+test('a partial replay result is incomplete until all batches of traces have run', async () => {
   const heard: (readonly ModelReport[])[] = [];
   const found = await replayAll(job, 1, { ...observer, soFar: (reports) => heard.push(reports) });
   expect(told(heard[0])).toEqual([[50, 'incomplete', 'interrupted']]);
   expect(told(found)).toEqual([[101, 'identical', undefined]]);
 });
 
-test.each([0, 2])('a part that was cut after %i traces leaves the run incomplete, though all parts have begun', async (most) => {
+test.each([0, 2])('a replay interrupted after %i traces of its only batch is incomplete', async (most) => {
   let asked = 0;
   const few = { ...job, task: { ...task, files: files.slice(0, 3) } };
   expect(told(await replayAll(few, 1, { ...observer, interrupted: () => ++asked > most }))).toEqual([[most, 'incomplete', 'interrupted']]);
