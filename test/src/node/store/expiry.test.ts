@@ -1,4 +1,4 @@
-/** Keys expire by the clock of whoever leads, and stay away whoever leads next. */
+/** Keys expire by the leader's clock, and never reappear under a later leader. */
 import { describe, expect, it } from 'vitest';
 import { createServer } from '../../../../src/node/server/create-server.ts';
 import type { Server } from '../../../../src/node/server/server.ts';
@@ -20,7 +20,7 @@ function begin(protocol: (typeof PROTOCOLS)[number]): Cluster {
   return cluster;
 }
 
-/** What is said to an operation, within so many milliseconds. */
+/** The response to an operation, if it arrives within `milliseconds`. */
 function ask(cluster: Cluster, op: StoreOp, milliseconds = 100): unknown {
   const [server] = [...cluster.servers].find(([name]) => !cluster.cut.has(name)) ?? [''];
   let said: unknown;
@@ -38,7 +38,7 @@ const [one, none] = [
   { type: 'value', value: null },
 ];
 
-/** A read of a key that was there before: when it was asked for, when it was answered, and whether the key was gone. */
+/** A read of a key that was set earlier: when it began and ended, and whether the key had expired. */
 interface Seen {
   readonly asked: number;
   readonly answered: number;
@@ -81,7 +81,7 @@ class DryRun {
   run(): void {
     for (let n = 0; n < 160; n++) {
       this.machines.run(this.random.between(0, 50));
-      // Most of the time nothing is written that would bring the time to all.
+      // Most steps only read, because a write would also advance the log's time on all servers.
       if (n % 40 < 10) this.set(`k${++this.keys}`);
       else this.read(`k${Math.max(1, this.keys - this.random.below(10))}`);
     }
@@ -114,16 +114,16 @@ class DryRun {
 const entries = (cluster: Cluster): number | undefined => cluster.servers.get(cluster.leader() ?? '')?.status().groups[0]?.last;
 
 describe.each(PROTOCOLS)('servers with %s', (protocol) => {
-  it('tell nobody of a key that is due, although nothing was written since', () => {
+  it('an expired key is not returned, even if nothing was written since it was set', () => {
     const cluster = begin(protocol);
     ask(cluster, set);
     const before = entries(cluster) ?? 0;
     expect([ask(cluster, get, 800), ask(cluster, get, 200), ask(cluster, get)]).toEqual([one, one, none]);
-    // One entry has brought the time, and is enough for all that read later.
+    // One log entry advanced the time, and later reads need no further entry.
     expect([ask(cluster, get), ask(cluster, { type: 'get', key: 'b' }), entries(cluster)]).toEqual([none, none, before + 1]);
   });
 
-  it('do not bring a key back when the next leader has a slow clock', () => {
+  it('an expired key does not reappear when the next leader’s clock is behind', () => {
     const cluster = begin(protocol);
     const leader = cluster.leader() ?? '';
     for (const name of cluster.servers.keys()) if (name !== leader) cluster.ahead.set(name, -60_000);
@@ -133,12 +133,12 @@ describe.each(PROTOCOLS)('servers with %s', (protocol) => {
     cluster.cut.add(leader);
     cluster.run(3000);
     expect(ask(cluster, get, 1000)).toEqual(none);
-    // Time goes on in the log, if slowly: what is set now is gone after twice the time at most.
+    // The log's time advances at half speed, so a new key expires within twice its TTL.
     expect(ask(cluster, set)).toEqual({ type: 'done', changed: true });
     expect([ask(cluster, get, 1000), ask(cluster, get, 1000), ask(cluster, get)]).toEqual([one, one, none]);
   });
 
-  it('never bring a key back, whatever fails, and remove all in the end', () => {
+  it('under random faults, an expired key never reappears and all keys eventually expire', () => {
     const changed = { seen: 0, gone: 0 };
     for (const seed of [4, 5]) {
       const trial = new DryRun(protocol, seed);
@@ -158,7 +158,7 @@ describe.each(PROTOCOLS)('servers with %s', (protocol) => {
       trial.machines.run(3000);
       expect(size, `seed ${seed}`).toEqual({ type: 'integer', value: 0 });
     }
-    // The comparison must not become one of nothing.
+    // Makes sure that the reads saw some keys expire.
     expect(changed.gone).toBeGreaterThan(3);
   });
 });

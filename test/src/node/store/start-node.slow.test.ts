@@ -38,7 +38,7 @@ afterAll(async () => {
   rmSync(scratch, { recursive: true, force: true });
 });
 
-it('every metric that the alert rules and the manual name has a sample', async () => {
+it('/metrics exports every metric that the alert rules or the manual mention', async () => {
   const [, node] = await leaderAndFollower();
   const rules: readonly { readonly alert: string; readonly expr: string }[] = parse(readDoc('deploy/alerts.yaml')).groups[0].rules;
   const table = /^\| subject \|[^#]*?\n\n/m.exec(readDoc('operating.md'))?.[0] ?? '';
@@ -61,7 +61,7 @@ it('/ready needs no password', async () => {
   await expect.poll(async () => (await fetchAt(node, '/ready', { headers })).status).toBe(200);
 });
 
-it('a stopping leader finishes what it has accepted, refuses the rest, and leaves a cluster that is not ready', async () => {
+it('a stopping leader finishes accepted commands and refuses new ones, and /ready then returns 503', async () => {
   const [leader, other] = await leaderAndFollower();
   const connect = (): Promise<RawClient> => RawClient.to(leader.respPort);
   const [pipeline, script, blocked, multi] = await Promise.all([connect(), connect(), connect(), connect()]);

@@ -18,7 +18,7 @@ const NO_COMMAND = /^-NOPERM this user has no permissions to run the '\w+' comma
 const NO_KEY = /^-NOPERM this user has no permissions to access one of the keys used as arguments/;
 
 describe('a file of users', () => {
-  it('says who may connect, and do what', () => {
+  it('the users file decides who can log in, and which commands and keys each user may use', () => {
     const access = accessOf(USERS);
     expect(access.guest).toBeUndefined();
     expect(access.enter('default', 'secret')?.isFree).toBe(true);
@@ -29,7 +29,7 @@ describe('a file of users', () => {
     expect(access.enter('ops', 'o1')?.mayRun('info')).toBe(true);
   });
 
-  it('may have flags that grant nothing, and rules that undo earlier ones', () => {
+  it('later ACL rules override earlier ones, and flags without effect are accepted', () => {
     const access = accessOf('user a on >old +@all reset on sanitize-payload >one >two <one %RW~k* resetchannels &* alldbs +@string -set');
     expect(['old', 'one'].map((password) => access.enter('a', password))).toEqual([undefined, undefined]);
     const user = access.enter('a', 'two');
@@ -37,7 +37,7 @@ describe('a file of users', () => {
     expect(['k1', 'x'].map((key) => user?.mayUse(key))).toEqual([true, false]);
   });
 
-  it('lets anybody in where the default user needs no password', () => {
+  it('clients need no login if the default user has nopass', () => {
     expect(accessOf('user default on nopass ~* +@all -flushall').guest?.mayRun('flushall')).toBe(false);
     expect(accessOf('user default on nopass ~* +@all -flushall').guest?.isFree).toBe(false);
     expect(accessBy('пароль').enter('default', Buffer.from('пароль').toString('latin1'))?.isFree).toBe(true);
@@ -54,12 +54,12 @@ describe('a file of users', () => {
     ['user a on >one <two', /removes a password that the user does not have$/],
     ['user a on constructor', /"constructor" is not a rule/],
     ['user a on nopass\nuser a on nopass', /line 2 of the users: a already has a line/],
-  ])('is refused by a reason: %j', (text, why) => {
+  ])('the invalid users file %j is refused with a reason', (text, why) => {
     expect(() => accessOf(text)).toThrow(why);
   });
 });
 
-/** What is answered to these commands on one connection. */
+/** The reply lines for these commands, sent on one connection. */
 async function said(port: number, lines: readonly string[]): Promise<readonly string[]> {
   const client = await RawClient.to(port);
   client.send([...lines, 'quit', ''].join('\r\n'));
@@ -69,7 +69,7 @@ async function said(port: number, lines: readonly string[]): Promise<readonly st
 }
 
 describe('clients', () => {
-  it('of Redis are let in by AUTH and HELLO, and may do what their user may', async () => {
+  it('a Redis client must authenticate, and is then limited to its user’s commands and keys', async () => {
     const listening = await serveResp(new StubServer(), { host: '127.0.0.1', port: 0, access: accessOf(USERS) });
     try {
       const lines = ['get a', 'hello 3', 'auth bad', 'auth secret', 'set app:1 x', 'auth alice a1', 'get app:1', 'set app:1 y', 'get b'];
@@ -105,7 +105,7 @@ describe('clients', () => {
     }
   });
 
-  it('of HTTP show who they are, and anybody may ask whether a node is well', async () => {
+  it('HTTP requests need a user with the right permissions, except for /health', async () => {
     const server = new StubServer();
     const listening = await serveHttp(server, { host: '127.0.0.1', port: 0, cut: (done) => server.cut(done), access: accessOf(USERS) });
     const status = async (path: string, user?: string, method = 'GET'): Promise<number> => {

@@ -15,7 +15,7 @@ const ROWS: readonly Row[] = [
 
 const written = (rows: readonly Row[] = ROWS): Buffer => Buffer.concat([...backupOf({ ...HEAD, keys: rows.length }, rows)]);
 
-/** The rows in a text, which comes in pieces of this size. */
+/** Reads the rows of a backup that arrives in chunks of `size` bytes. */
 async function rowsIn(bytes: Buffer, size = bytes.length): Promise<readonly Row[]> {
   async function* pieces(): AsyncGenerator<Buffer> {
     for (let n = 0; n < bytes.length; n += size) yield bytes.subarray(n, n + size);
@@ -25,14 +25,14 @@ async function rowsIn(bytes: Buffer, size = bytes.length): Promise<readonly Row[
   return rows;
 }
 
-/** As somebody writes it who follows the documentation, or does not. */
+/** Builds a backup with a valid checksum from raw lines, independently of the product. */
 function signed(lines: readonly string[], keys: number): Buffer {
   const text = lines.map((line) => `${line}\n`).join('');
   return Buffer.from(`${text}{"end":true,"keys":${keys},"sha256":"${createHash('sha256').update(text).digest('hex')}"}\n`);
 }
 
 describe('a backup', () => {
-  it('is lines that are read without lockstep', () => {
+  it('a backup consists of plain JSON lines and a final SHA-256 checksum', () => {
     const lines = written().toString().trimEnd().split('\n');
     expect(lines.slice(0, -1)).toEqual([
       '{"format":"lockstep-backup","version":1,"keys":3,"protocol":"raft","groups":1,"time":"2026-12-21T17:00:00.000Z"}',
@@ -43,7 +43,7 @@ describe('a backup', () => {
     expect(written()).toEqual(signed(lines.slice(0, -1), 3));
   });
 
-  it('gives back any keys and values, however it comes in', async () => {
+  it('any keys and values survive a backup, however the stream is split', async () => {
     const bytes = fc.uint8Array({ maxLength: 20 }).map((x) => Buffer.from(x).toString('latin1'));
     const text = fc.string({ unit: 'grapheme' }).map((x) => Buffer.from(x).toString('latin1'));
     const either = fc.oneof(bytes, text);
@@ -57,7 +57,7 @@ describe('a backup', () => {
     expect(await rowsIn(written(long), 65_536)).toEqual(long);
   });
 
-  it('is refused wherever it is cut off, or changed', async () => {
+  it('a backup is rejected if it is truncated or altered at any byte', async () => {
     const whole = written();
     for (let length = 0; length < whole.length; length++) await expect(rowsIn(whole.subarray(0, length))).rejects.toThrow('it is');
     for (let n = 0; n < whole.length; n++) {
@@ -68,7 +68,7 @@ describe('a backup', () => {
     await expect(rowsIn(Buffer.concat([whole, whole]))).rejects.toThrow('there is data after its end');
   });
 
-  it('is refused where it says what this version does not know', async () => {
+  it('a backup with an invalid row, an invalid header or a newer format is rejected', async () => {
     const head = headLine(HEAD).trimEnd();
     expect(await rowsIn(signed([head, '{"key":"a","value":"1"}'], 1))).toEqual([{ key: 'a', value: '1' }]);
     for (const row of [
@@ -87,7 +87,7 @@ describe('a backup', () => {
       await expect(rowsIn(Buffer.from(text))).rejects.toThrow('not a lockstep backup');
   });
 
-  it('says at once how many keys there are', async () => {
+  it('the header gives the number of keys without reading the rest of the backup', async () => {
     async function* begun(): AsyncGenerator<Buffer> {
       yield written().subarray(0, 200);
       throw new Error('more was read');
@@ -96,7 +96,7 @@ describe('a backup', () => {
   });
 });
 
-it('a backup pauses while it skips expired keys', async () => {
+it('a backup yields regularly while it skips expired keys', async () => {
   let store = Store.EMPTY.set('live', '1');
   for (let n = 0; n < 10_000; n++) store = store.set(`k${n}`, '', 5);
   const pieces = [...backupOf({ ...HEAD, keys: 1 }, rowsOf([store.at(5)]))];

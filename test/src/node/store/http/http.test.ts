@@ -48,7 +48,7 @@ async function json(method: string, path: string, body?: unknown): Promise<unkno
 }
 
 describe('keys over HTTP', () => {
-  it('are written, read and deleted', async () => {
+  it('PUT, GET and DELETE write, read and delete a key', async () => {
     expect(await json('GET', '/kv/a')).toEqual([404, { error: 'no-key', message: 'there is no such key' }]);
     expect(await json('PUT', '/kv/a%2Fb%C3%A9', { value: 'é' })).toEqual([200, { changed: true }]);
     expect(await json('GET', '/kv/a%2Fb%C3%A9')).toEqual([200, { value: 'é' }]);
@@ -57,13 +57,13 @@ describe('keys over HTTP', () => {
     expect(await json('DELETE', '/kv/a%2Fb%C3%A9')).toMatchObject([404, {}]);
   });
 
-  it('may have values that are no text', async () => {
+  it('a binary value is written and read as Base64', async () => {
     expect(await json('PUT', '/kv/a', { base64: 'AP8=' })).toEqual([200, { changed: true }]);
     expect(server.store.get('a')).toBe('\0\xff');
     expect(await json('GET', '/kv/a')).toEqual([200, { base64: 'AP8=' }]);
   });
 
-  it('are written on conditions', async () => {
+  it('a conditional PUT returns 412 if its condition does not hold', async () => {
     const failed = [412, { error: 'condition-failed', message: 'the condition does not hold: nothing was changed' }];
     expect(await json('PUT', '/kv/a', { value: '1', when: 'present' })).toEqual(failed);
     expect(await json('PUT', '/kv/a', { value: '1', expected: null })).toEqual([200, { changed: true }]);
@@ -72,7 +72,7 @@ describe('keys over HTTP', () => {
     expect(server.store.get('a')).toBe('2');
   });
 
-  it('are gone after a time', async () => {
+  it('a key written with `seconds` expires after that time', async () => {
     expect(await json('PUT', '/kv/a', { value: '1', when: 'absent', seconds: 5 })).toEqual([200, { changed: true }]);
     server.time += 4999;
     expect(await json('GET', '/kv/a')).toEqual([200, { value: '1' }]);
@@ -92,12 +92,12 @@ describe('keys over HTTP', () => {
     [{ value: 'a', seconds: '5' }],
     [{ value: 'a', seconds: 5, expected: null }],
     [null],
-  ])('are not written for %j', async (body) => {
+  ])('a PUT with the invalid body %j returns 400', async (body) => {
     expect(await json('PUT', '/kv/a', body)).toMatchObject([400, { error: 'bad-body' }]);
     expect(server.asked).toEqual([]);
   });
 
-  it('say whether something may have been executed', async () => {
+  it('a request that was not executed returns 503, and one with an unknown outcome returns 504', async () => {
     server.failure = { type: 'timeout', message: 'no' };
     expect(await json('GET', '/kv/a')).toEqual([503, { error: 'cluster-down', message: 'no' }]);
     server.failure = { type: 'unknown', message: 'perhaps' };
@@ -105,15 +105,15 @@ describe('keys over HTTP', () => {
   });
 });
 
-describe('operators over HTTP', () => {
-  it('see the state and whether it is ready', async () => {
+describe('the administration endpoints', () => {
+  it('/status reports the server’s state, and /health returns 503 without a leader', async () => {
     expect(await json('GET', '/status')).toMatchObject([200, { self: 'n1', groups: [{ role: 'leader', term: 2 }], latencies: { sum: 0 } }]);
     expect(await json('GET', '/health')).toEqual([200, { ready: true }]);
     server.current = { ...server.current, groups: server.current.groups.map((g) => ({ ...g, leader: undefined })) };
     expect(await json('GET', '/health')).toEqual([503, { ready: false, groupsWithoutLeader: [0] }]);
   });
 
-  it('change who takes part, and who leads', async () => {
+  it('POST /members and /leader pass valid changes to the server, and reject invalid bodies', async () => {
     expect(await json('POST', '/members', { change: 'add-learner', server: 'n3' })).toEqual([202, { taken: true }]);
     expect(await json('POST', '/leader', { server: 'n2', group: 0 })).toEqual([202, { taken: true }]);
     expect(server.changes).toEqual([
@@ -145,7 +145,7 @@ describe('operators over HTTP', () => {
     expect(server.changes).toHaveLength(length);
   });
 
-  it('have metrics, each with its help and its type', async () => {
+  it('/metrics returns Prometheus text with HELP and TYPE for every metric', async () => {
     await json('PUT', '/kv/a', { value: '1' });
     const { status, text } = await ask('GET', '/metrics');
     expect(status).toBe(200);
@@ -168,7 +168,7 @@ describe('operators over HTTP', () => {
 });
 
 describe('backups over HTTP', () => {
-  it('have all keys, as they are when they are asked for', async () => {
+  it('GET /backup returns the current keys, or 503 if the cluster is down', async () => {
     await json('PUT', '/kv/a', { value: '1' });
     const { status, text } = await ask('GET', '/backup');
     expect(status).toBe(200);
@@ -180,7 +180,7 @@ describe('backups over HTTP', () => {
     expect(await json('GET', '/backup')).toEqual([503, { error: 'cluster-down', message: 'no' }]);
   });
 
-  it('leave a server its time, and end with the client that takes them', async () => {
+  it('a large backup does not block the event loop, and the server survives a client that disconnects', async () => {
     for (let n = 0; n < 1000; n++) server.store = server.store.set(`key${n}`, 'v'.repeat(10_000));
     let [turns, isOver] = [0, false];
     const count = (): void => {
@@ -191,7 +191,7 @@ describe('backups over HTTP', () => {
     const { text } = await ask('GET', '/backup');
     isOver = true;
     expect(text.length).toBeGreaterThan(10_000_000);
-    // One for each piece of it, at least.
+    // At least one turn per chunk.
     expect(turns).toBeGreaterThan(140);
     const left = request({ host: '127.0.0.1', port: listening.port, path: '/backup' }, (response) =>
       response.once('data', () => left.destroy()),
@@ -201,7 +201,7 @@ describe('backups over HTTP', () => {
     expect(await json('GET', '/health')).toEqual([200, { ready: true }]);
   });
 
-  it('are written many rows at once, in the group of each key', async () => {
+  it('POST /restore writes rows in one batch per group, and rejects invalid rows', async () => {
     server.boundary = 'm';
     const rows = [
       { key: 'z', valueBase64: 'AP8=' },
@@ -226,7 +226,7 @@ describe('backups over HTTP', () => {
     expect(await json('POST', '/restore', rows)).toEqual([503, { error: 'cluster-down', message: 'no' }]);
   });
 
-  it('have keys that expire, but none that is gone', async () => {
+  it('a backup includes expiry times and omits expired keys', async () => {
     const soon = server.time + 1000;
     const rows = [
       { key: 'a', value: '1', expires: soon + 1 },
@@ -242,7 +242,7 @@ describe('backups over HTTP', () => {
     expect(text.split('\n').slice(1, -2)).toEqual([`{"key":"a","value":"1","expires":${soon + 1}}`]);
   });
 
-  it('are nothing for web pages', async () => {
+  it('cross-origin requests cannot back up or restore', async () => {
     const headers = { origin: 'http://evil.test' };
     expect((await ask('GET', '/backup', undefined, headers)).status).toBe(403);
     expect((await ask('POST', '/restore', '[{"key":"a","value":""}]', { ...JSON_TYPE, ...headers })).status).toBe(403);
@@ -252,7 +252,7 @@ describe('backups over HTTP', () => {
 });
 
 describe('HTTP', () => {
-  it('has paths and methods', async () => {
+  it('an unknown path returns 404, and a wrong method returns 405', async () => {
     expect(await json('GET', '/')).toMatchObject([404, { error: 'no-path' }]);
     expect(await json('GET', '/kv/')).toMatchObject([404, { error: 'no-path' }]);
     expect(await json('GET', '/kv/%ff')).toMatchObject([400, { error: 'bad-key' }]);
@@ -261,7 +261,7 @@ describe('HTTP', () => {
     expect(await ask('HEAD', '/health')).toMatchObject({ status: 200, text: '' });
   });
 
-  it('takes JSON of a limited length', async () => {
+  it('a request body must be valid JSON within the size limit', async () => {
     expect((await ask('PUT', '/kv/a', '{"value":"1"}', {})).status).toBe(415);
     expect((await ask('PUT', '/kv/a', '{"value":"1"}', { 'content-type': 'text/plain' })).status).toBe(415);
     expect((await ask('PUT', '/kv/a', '{')).status).toBe(400);
@@ -270,17 +270,20 @@ describe('HTTP', () => {
     expect(server.asked).toEqual([]);
   });
 
-  it.each(['content-length', 'chunked'])('lets a client finish a body that is too long, and names the limit: %s', async (kind) => {
-    const body = JSON.stringify({ value: 'v'.repeat(20_000_000) });
-    const rest =
-      kind === 'chunked'
-        ? `transfer-encoding: chunked\r\n\r\n${body.length.toString(16)}\r\n${body}\r\n0\r\n\r\n`
-        : `content-length: ${body.length}\r\n\r\n${body}`;
-    const client = await RawClient.to(listening.port);
-    const text = `PUT /kv/a HTTP/1.1\r\nhost: localhost\r\ncontent-type: application/json\r\n${rest}`;
-    expect(await new Promise((sent) => client.socket.write(text, sent))).toBeFalsy();
-    expect(await client.rest()).toMatch(/^HTTP\/1.1 413 .*more than 8388608 bytes/s);
-  });
+  it.each(['content-length', 'chunked'])(
+    'a client can finish sending an oversized body (%s), and gets a 413 that names the limit',
+    async (kind) => {
+      const body = JSON.stringify({ value: 'v'.repeat(20_000_000) });
+      const rest =
+        kind === 'chunked'
+          ? `transfer-encoding: chunked\r\n\r\n${body.length.toString(16)}\r\n${body}\r\n0\r\n\r\n`
+          : `content-length: ${body.length}\r\n\r\n${body}`;
+      const client = await RawClient.to(listening.port);
+      const text = `PUT /kv/a HTTP/1.1\r\nhost: localhost\r\ncontent-type: application/json\r\n${rest}`;
+      expect(await new Promise((sent) => client.socket.write(text, sent))).toBeFalsy();
+      expect(await client.rest()).toMatch(/^HTTP\/1.1 413 .*more than 8388608 bytes/s);
+    },
+  );
 
   it('refuses a body that is not UTF-8', async () => {
     const body = Buffer.from('{"value":"caf\xe9"}', 'latin1');
@@ -288,7 +291,7 @@ describe('HTTP', () => {
     expect([response.status, server.asked]).toEqual([400, []]);
   });
 
-  it('refuses what a web page could make a browser send', async () => {
+  it('a request with a foreign Host or Origin header is refused', async () => {
     const port = listening.port;
     const put = (headers: Readonly<Record<string, string>>): Promise<Said> =>
       ask('PUT', '/kv/a', '{"value":"1"}', { ...JSON_TYPE, ...headers });
@@ -303,7 +306,7 @@ describe('HTTP', () => {
 });
 
 describe('latencies', () => {
-  it('have quantiles, as bounds', () => {
+  it('a latency quantile is the upper bound of its histogram bucket', () => {
     const counts = BOUNDS.map(() => 0);
     expect(quantile([...counts, 0], 0.5)).toBeUndefined();
     expect(quantile([98, 1, 1, ...counts.slice(2)], 0.99)).toBe(BOUNDS[1]);

@@ -1,13 +1,13 @@
 import type { Store } from '../../../../../src/node/store/kv/data/store.ts';
 import { keyStore } from '../../../../../src/node/store/kv/key-store.ts';
 
-/** A store that is told commands in their words. */
+/** A store that runs commands given as words. */
 export class Told {
   store: Store = keyStore.machine.init;
-  /** For what is drawn by chance: another number for each command. */
+  /** The seed for random commands such as SPOP. It changes with each command. */
   seed = 0;
 
-  /** What a command says, as it is kept in the response. */
+  /** Runs a command and returns its decoded reply. */
   say(...words: readonly (string | number)[]): unknown {
     this.seed += 1;
     const op = { type: 'call' as const, key: String(words[1]), words: words.map(String), seed: this.seed };
@@ -17,14 +17,14 @@ export class Told {
     return JSON.parse(response.value ?? 'null');
   }
 
-  /** The same where it says several texts, in whatever way. */
+  /** Runs a command whose reply is a collection, and returns the items as strings. */
   list(...words: readonly (string | number)[]): readonly string[] {
     const said = this.say(...words);
     const [all] = Array.isArray(said) ? [said] : Object.values(Object(said));
     return Array.isArray(all) ? all.map(String) : [];
   }
 
-  /** All that is found from the first cursor to the last. @param between what is done after each step */
+  /** Runs a full scan and returns all items. Calls `between` after each step. */
   scan(command: string, key: string, count: number, between: () => void): readonly string[] {
     const found: string[] = [];
     let cursor = '0';

@@ -31,10 +31,10 @@ const timed: fc.Arbitrary<StoreKeyOp> = fc.oneof(
   fc.record({ type: fc.constant('increment' as const), key, by: fc.constant(1) }),
   fc.record({ type: fc.constantFrom('get' as const, 'exists' as const, 'delete' as const), key }),
 );
-/** Operations, and how long after the one before. */
+/** Operations, each with its delay after the previous one. */
 const steps = fc.array(fc.tuple(fc.integer({ min: 0, max: 2000 }), timed), { maxLength: 20 });
 
-/** A Map of values and times, from which what is due is removed at once. */
+/** A model that removes each key as soon as it expires. */
 class Model {
   readonly map: Map<string, { value: string; due: number }> = new Map();
   now = 0;
@@ -82,7 +82,7 @@ class Model {
 }
 
 describe('the store of a node', () => {
-  it('lets keys expire as a Map would from which they are removed in time', () => {
+  it('key expiry matches a simple model that deletes each key on time', () => {
     fc.assert(
       fc.property(steps, (all) => {
         const expected = new Model();
@@ -101,7 +101,7 @@ describe('the store of a node', () => {
     );
   });
 
-  it('does a conditional transaction if all keys have their marks, and otherwise nothing', () => {
+  it('a conditional transaction runs only if none of the watched keys has changed', () => {
     const marks = (store: Store, now: number): readonly Expected[] =>
       ['a', 'b', 'c'].map((k) => {
         const response = machine.query(store, { type: 'mark', key: k }, now);
@@ -126,7 +126,7 @@ describe('the store of a node', () => {
     );
   });
 
-  it('says whether a read finds something gone by a time that the log does not know', () => {
+  it('isEarly detects a read of a key that has expired by the clock but not yet by the log’s time', () => {
     const set: StoreOp = { type: 'put', key: 'a', value: '1', due: { at: 5000 } };
     const { value: store } = machine.execute(machine.init, set, 4000);
     const get = (k: string): StoreOp => ({ type: 'get', key: k });
@@ -150,7 +150,7 @@ describe('the store of a node', () => {
     ).toBe(true);
   });
 
-  it('is the store of version 0.1.0 to operations of that version, and writes what that version reads', () => {
+  it('the operations of version 0.1.0 behave the same, and both versions read each other’s snapshots', () => {
     fc.assert(
       fc.property(fc.array(knownOp), (ops) => {
         let [store, known] = [machine.init, keyValue.machine.init];
@@ -165,7 +165,7 @@ describe('the store of a node', () => {
     );
   });
 
-  it('does not keep what is due for ever', () => {
+  it('later writes gradually remove expired keys from memory', () => {
     let store: Store = machine.init;
     const count = 500;
     for (let n = 0; n < count; n++) store = machine.execute(store, { type: 'put', key: `k${n}`, value: '', due: { after: 1000 } }, n).value;
@@ -174,7 +174,7 @@ describe('the store of a node', () => {
     expect([...store].map(([k]) => k)).toEqual(['one']);
   });
 
-  it('takes no other data', () => {
+  it('malformed operations and snapshot pieces are rejected', () => {
     for (const x of [{}, { value: 1 }, { value: '', at: -1 }, { value: '', at: 2 ** 40 }])
       expect(decode({ type: 'write', key: 'a', ...x })).toBeUndefined();
     const put = { type: 'put', key: 'a', value: 'b' };

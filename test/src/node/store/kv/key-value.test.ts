@@ -5,7 +5,7 @@ import { type KeyOp, type KvOp, type KvResponse, MAX_ANSWER, MAX_KEY, MAX_VALUE 
 import { keyOp, op, transaction } from './operations.ts';
 
 const { machine, decode, decodeResponse, isRead, save, load } = keyValue;
-/** The store as a Map that changes: what each operation does, said another way. */
+/** An independent model of each operation, on a mutable Map. */
 function byMap(store: Map<string, string>, o: KeyOp): unknown {
   const before = store.get(o.key) ?? null;
   const old = { type: 'value', value: before };
@@ -28,7 +28,7 @@ function filled(ops: readonly KvOp[]): KvValue {
 }
 
 describe('the key-value store', () => {
-  it('does what a Map does, and never changes', () => {
+  it('the store behaves like a Map, and never mutates an earlier state', () => {
     fc.assert(
       fc.property(fc.array(keyOp), (ops) => {
         const map = new Map<string, string>();
@@ -45,7 +45,7 @@ describe('the key-value store', () => {
     );
   });
 
-  it('does several operations as one as it does them one by one', () => {
+  it('a pipeline gives the same result as running its operations one by one', () => {
     fc.assert(
       fc.property(fc.array(op), fc.array(fc.oneof(keyOp, transaction), { minLength: 1 }), (before, ops) => {
         const start = filled(before);
@@ -62,7 +62,7 @@ describe('the key-value store', () => {
     );
   });
 
-  it('changes nothing at what it says to be a read', () => {
+  it('an operation classified as a read changes nothing', () => {
     fc.assert(
       fc.property(fc.array(op), op, (before, o) => {
         const store = filled(before);
@@ -71,7 +71,7 @@ describe('the key-value store', () => {
     );
   });
 
-  it('reads back what it has written as JSON', () => {
+  it('operations, responses and the state survive a JSON round trip', () => {
     const again = (x: unknown): unknown => JSON.parse(JSON.stringify(x));
     fc.assert(
       fc.property(fc.array(op), op, (before, o) => {
@@ -84,7 +84,7 @@ describe('the key-value store', () => {
     );
   });
 
-  it('takes no other data', () => {
+  it('malformed operations, responses and snapshot pieces are rejected', () => {
     for (const x of [null, 1, 'get', [], {}, { type: 'get' }, { type: 'set', key: 'a' }, { type: 'transaction', ops: [] }])
       expect([decode(x), decodeResponse(x)]).toEqual([undefined, undefined]);
     expect(decode({ type: 'set', key: 'a', value: 'b', when: 'later' })).toBeUndefined();
@@ -92,7 +92,7 @@ describe('the key-value store', () => {
     for (const pieces of [['a'], [['a']], [['a', 1]]]) expect(load(pieces)).toBeUndefined();
   });
 
-  it('has limits, and says so', () => {
+  it('an oversized key or value, or an integer overflow, returns an error', () => {
     const said = (o: KvOp): KvResponse => machine.execute(machine.init, o).response;
     expect(said({ type: 'get', key: 'k'.repeat(MAX_KEY + 1) })).toEqual({
       type: 'error',
@@ -107,7 +107,7 @@ describe('the key-value store', () => {
     });
   });
 
-  it('answers as much of a pipeline as fits, and a transaction as a whole or not at all', () => {
+  it('at the reply size limit, a pipeline stops early and a transaction fails as a whole', () => {
     const store = filled([{ type: 'set', key: 'big', value: 'v'.repeat(MAX_VALUE) }]);
     const get = { type: 'get', key: 'big' } as const;
     const fitting = MAX_ANSWER / MAX_VALUE;
@@ -115,13 +115,13 @@ describe('the key-value store', () => {
     const set = { type: 'set', key: 'a', value: 'b' } as const;
     const { value: after, response } = machine.execute(store, { type: 'pipeline', ops: [...gets, set] });
     expect(response).toMatchObject({ type: 'pipeline', responses: { length: fitting } });
-    // Nothing after the cut has happened.
+    // The operations after the limit did not run.
     expect(after).toBe(store);
     expect(machine.execute(store, { type: 'transaction', ops: [set, ...gets] })).toMatchObject({
       value: store,
       response: { type: 'error' },
     });
-    // One alone is answered, whatever its length.
+    // A single operation is always answered.
     expect(machine.execute(store, { type: 'pipeline', ops: [get] }).response).toMatchObject({ responses: { length: 1 } });
   });
 });

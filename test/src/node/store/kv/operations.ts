@@ -1,4 +1,4 @@
-/** Operations of the key-value store, as its first version has them. */
+/** Generators of the operations that the store's first version had. */
 import fc from 'fast-check';
 import type { KeyOp, KvOp } from '../../../../../src/node/store/kv/operations.ts';
 

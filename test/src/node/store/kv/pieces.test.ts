@@ -11,7 +11,7 @@ const { machine, save, saveToFiles = save, load, size = () => 0 } = keyStore;
 const piecesOf = (store: Store, how = save): readonly unknown[] => JSON.parse(JSON.stringify([...how(store)]));
 
 describe('loading a store', () => {
-  it('accepts keys in any order, and keeps the last value of a repeated key', () => {
+  it('loading accepts keys in any order, and keeps the last value of a repeated key', () => {
     const check = (seed: number): void => {
       const below = seeded(seed);
       let expected = machine.init;
@@ -31,7 +31,7 @@ describe('loading a store', () => {
     fc.assert(fc.property(fc.nat(), check), { numRuns: 3, endOnFailure: true });
   });
 
-  it('restores structures of many parts', () => {
+  it('large sets, hashes, lists and sorted sets are restored from several snapshot pieces', () => {
     const told = new Told();
     const members = Array.from({ length: 600 }, (_, n) => String(n).padEnd(100));
     told.say('sadd', 's', ...members);
@@ -46,7 +46,7 @@ describe('loading a store', () => {
     expect(load(pieces.slice(1))).toBeUndefined();
   });
 
-  it('accepts the members of a sorted set in any order, and repeated', () => {
+  it('loading accepts the members of a sorted set in any order, and keeps a repeated member’s last score', () => {
     const told = new Told();
     const loaded = (...items: readonly unknown[]): readonly string[] => {
       told.store = load([{ key: 'z', revision: 1, part: { type: 'zset', from: 0, items } }]) ?? machine.init;
@@ -64,7 +64,7 @@ describe('pages in a snapshot', () => {
     ['only short strings', 0],
     ['a few long strings and structures', 1],
     ['many long strings and structures', 15],
-  ])('restore a store with %s, which can then be changed', (_, others) => {
+  ])('a store with %s is restored from snapshot pages, and can then be changed', (_, others) => {
     const check = (seed: number): void => {
       const below = seeded(seed);
       const changed = (before: Store, count: number, pick: typeof below): Store => {
@@ -94,7 +94,7 @@ describe('pages in a snapshot', () => {
     .map((key) => (key === 'a' ? '$a0one' : '%bc1@\x59\0\0\0\0\0\0two'));
   const page = (...entries: readonly string[]): unknown => [entries.join(''), entries.map(({ length }) => length)];
 
-  it('keep their stored form', () => {
+  it('pages in the released on-disk format still load', () => {
     const loaded = load([{ pages: [page(first, second)] }]);
     expect([...(loaded ?? [])].sort()).toEqual([
       ['a', 'one', NEVER],
@@ -105,19 +105,19 @@ describe('pages in a snapshot', () => {
   it.each([
     ['no page', []],
     ['an empty page', [['', []]]],
-    ['a page that is no list', ['$a0one']],
+    ['a page that is not a list', ['$a0one']],
     ['lengths that are too short', [['$a0one', [5]]]],
     ['lengths that are too long', [['$a0one', [7]]]],
-    ['a length that is no whole number', [['$a0$b0', [3.5, 2.5]]]],
+    ['a fractional length', [['$a0$b0', [3.5, 2.5]]]],
     ['a key that is longer than its entry', [page('9a0one')]],
     ['a value without a tag', [page('$a')]],
-    ['a structure', [page('$a2one')]],
+    ['an entry tagged as a data structure', [page('$a2one')]],
     ['an incomplete expiry time', [page('$a1one')]],
     ['entries out of order', [page(second, first)]],
     ['pages out of order', [page(second), page(first)]],
     ['a repeated key', [page('$a0one', '$a0two')]],
     ['a repeated page', [page('$a0one'), page('$a0one')]],
-  ])('are refused with %s', (_, pages) => {
+  ])('a snapshot piece with %s is rejected', (_, pages) => {
     expect(load([{ pages }])).toBeUndefined();
   });
 });
@@ -153,7 +153,7 @@ describe('the size of a store', () => {
       ['msetnx', 'k', long, 'short', 'a'],
       ['rename', 'short', 'k'],
     ],
-  ])('follows a value that grows and shrinks (%#)', (grow, shrink) => {
+  ])('the store’s reported size tracks a value that grows and shrinks (case %#)', (grow, shrink) => {
     const told = new Told();
     told.say(...grow);
     expect(size(told.store)).toBeGreaterThan(long.length);

@@ -32,24 +32,24 @@ const STATUS: Status = {
   dropped: 0,
 };
 
-/** A server without a cluster: it does what it is asked, or what it is told to say, one turn later. */
+/** A server without a cluster. It runs each operation, or returns `failure`, in the next turn of the event loop. */
 export class StubServer implements Server<StoreOp, KvResponse>, Cutting<Store> {
   /** Milliseconds since 1970. */
   time = 1_000_000_000_000;
   readonly asked: StoreOp[] = [];
-  /** Says this in place of doing anything. */
+  /** If set, operations return this result instead of running. */
   failure: Result<KvResponse> | undefined;
   current: Status = STATUS;
   refusal: string | undefined;
   readonly changes: unknown[] = [];
-  /** Keys from here on are of group 1. */
+  /** The first key of group 1. */
   boundary: string | undefined;
-  /** What each group has. */
+  /** The state of each group. */
   readonly stores: Store[] = [keyStore.machine.init, keyStore.machine.init];
   private readonly watchers: Set<{ readonly group: number; see(store: Store): void }> = new Set();
   private waiting: (() => void)[] | undefined;
 
-  /** What the first group has. */
+  /** The state of the first group. */
   get store(): Store {
     return this.stores[0] ?? keyStore.machine.init;
   }
@@ -72,7 +72,7 @@ export class StubServer implements Server<StoreOp, KvResponse>, Cutting<Store> {
     else this.waiting.push(run);
   }
 
-  /** From now on nothing is done before `release`. */
+  /** Queues all operations until `release` is called. */
   hold(): void {
     this.waiting = [];
   }
@@ -83,7 +83,7 @@ export class StubServer implements Server<StoreOp, KvResponse>, Cutting<Store> {
     for (const run of waiting) run();
   }
 
-  /** What all groups have. */
+  /** Returns the state of all groups. */
   cut(done: (result: Result<readonly Store[]>) => void): void {
     const { stores, failure } = this;
     setImmediate(() => done(failure?.type === undefined || failure.type === 'done' ? { type: 'done', response: stores } : failure));

@@ -3,10 +3,10 @@ import { describe, expect, it } from 'vitest';
 import { doubleOf, doubleText, nearestDoubleOf } from '../../../../../src/node/store/parsing/numbers.ts';
 import '../../../../seed.ts';
 
-/** All doubles that there are, but those that are no number. */
+/** Any double except NaN. */
 const double = fc.double({ noNaN: true });
 
-/** A double as `%a` of C writes it. */
+/** Formats a double like C's `%a`. */
 function hexadecimal(n: number): string {
   const bits = new DataView(new ArrayBuffer(8));
   bits.setFloat64(0, n);
@@ -16,7 +16,7 @@ function hexadecimal(n: number): string {
 }
 
 describe('doubles', () => {
-  it('are read as they were written', () => {
+  it('formatting and then parsing a double returns the same value', () => {
     fc.assert(
       fc.property(double, (n) => {
         expect(doubleOf(doubleText(n))).toBe(n);
@@ -24,7 +24,7 @@ describe('doubles', () => {
     );
   });
 
-  it('are read in hexadecimal, the smallest ones, too', () => {
+  it('hexadecimal doubles are parsed exactly, including very small ones', () => {
     const small = fc.double({ noNaN: true, min: -1e-300, max: 1e-300 });
     fc.assert(
       fc.property(fc.oneof(double, small).filter(Number.isFinite), (n) => {
@@ -47,11 +47,11 @@ describe('doubles', () => {
     ['nan', undefined],
     ['', undefined],
     [' 1', undefined],
-  ])('are rounded to the nearest one, and refused where there is none: %s', (text, n) => {
+  ])('"%s" parses to the nearest double, or is refused if invalid or out of range', (text, n) => {
     expect(doubleOf(text)).toBe(n);
   });
 
-  it('are infinite, or 0, where a bound is too great or too small', () => {
+  it('nearestDoubleOf rounds an overflow to infinity and an underflow to 0', () => {
     expect(['1e400', '-1e400', '1e-400', '0x1p99999'].map(nearestDoubleOf)).toEqual([
       Number.POSITIVE_INFINITY,
       Number.NEGATIVE_INFINITY,
@@ -68,10 +68,10 @@ describe('doubles', () => {
     [123_456_789_012_345_680, '1.2345678901234568e+17'],
     [12_345_678_901_234_568, '12345678901234568'],
     [-0, '-0'],
-    // Half way between two texts: the even one.
+    // A tie rounds to the even digit.
     [1 + 2 ** -17, '1.0000076293945312'],
     [1 + 3 * 2 ** -17, '1.0000228881835938'],
-  ])('are written as C writes them: %d', (n, text) => {
+  ])('the double %d is formatted as C’s printf formats it', (n, text) => {
     expect(doubleText(n)).toBe(text);
   });
 });

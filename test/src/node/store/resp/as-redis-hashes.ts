@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { line, perhaps, some } from './lines.ts';
 
-/** What clients say to both servers, by command, as in as-redis.ts: commands on hashes. */
+/** Hash commands to compare with Redis, in the format of as-redis.ts. */
 export const HASHES: Readonly<Record<string, readonly string[]>> = {
   HSET: ['hset a f 1; hget a f; hset a f 2 g 3 g 4; hget a g; hset l f 1; hset a f; hset a f 1 g; hset l f 1 g'],
   HMSET: [
@@ -49,7 +49,7 @@ const number = fc.oneof(
   fc.double({ min: -1000, max: 1000, noNaN: true }).map((n) => n.toFixed(2)),
 );
 
-/** Commands on hashes as clients say them, with words by chance. */
+/** Random hash commands. */
 export const HASH_LINES: fc.Arbitrary<string> = fc.oneof(
   line(fc.constantFrom('hset', 'hmset'), key, some(line(field, number))),
   line('hsetnx', key, field, number),

@@ -1,4 +1,4 @@
-/** What clients say to both servers, by command, as in as-redis.ts: commands on lists. */
+/** List commands to compare with Redis, in the format of as-redis.ts. */
 export const LISTS: Readonly<Record<string, readonly string[]>> = {
   LPUSH: ['lpush a 1 2 3; lrange a 0 -1', 'lpush l x; lrange l 0 -1; lpush s x; lpush a', 'lpush a ""; llen a'],
   RPUSH: ['rpush a 1 2 3; rpush a 4; lrange a 0 -1', 'rpush s x; rpush'],

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { line, perhaps, some } from './lines.ts';
 
-/** What clients say to both servers, by command, as in as-redis.ts: commands on sets. */
+/** Set commands to compare with Redis, in the format of as-redis.ts. */
 export const SETS: Readonly<Record<string, readonly string[]>> = {
   SADD: ['sadd a x y x; scard a; sadd a x; sadd s x; sadd a', 'sadd a x; expireat a 4102444800; sadd a y; expiretime a'],
   SREM: ['sadd a x y z; srem a x x none; smembers a; srem a y z; exists a; srem a x; srem s x; srem a'],
@@ -56,7 +56,7 @@ const key = fc.constantFrom('m', 'm', 'n', 'n', 'o', 's', 'none');
 const member = fc.constantFrom('1', '2', '3', 'a', 'b', 'c', '""');
 const keys = some(key);
 
-/** Commands on sets as clients say them, with words by chance. */
+/** Random set commands. */
 export const SET_LINES: fc.Arbitrary<string> = fc.oneof(
   line('sadd', key, some(member)),
   line('sadd', key, some(member)),

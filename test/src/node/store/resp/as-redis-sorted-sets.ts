@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { line, type Part, perhaps, some } from './lines.ts';
 
-/** What clients say to both servers, by command, as in as-redis.ts: commands on sorted sets. */
+/** Sorted-set commands to compare with Redis, in the format of as-redis.ts. */
 
-/** Scores that repeat, and one that is no integer. */
+/** Includes a repeated score and a fractional score. */
 const SOME = 'zadd z 1 a 2 b 2 c 3.5 d 10 e';
-/** One score for all: only then names have an order. */
+/** All scores are equal, as lexicographic ranges require. */
 const NAMES = 'zadd z 0 a 0 b 0 c 0 d 0 dd 0 e';
 /** Two sorted sets, and a set. */
 const SEVERAL = 'zadd z 1 a 2 b 3 c; zadd y 10 b 20 c 30 d 40 e; sadd x c a f';
@@ -158,7 +158,7 @@ const weighted = sources((n) => [
 ]);
 const plain = sources(() => []);
 
-/** Commands on sorted sets as clients say them, with words by chance. */
+/** Random sorted-set commands. */
 export const SORTED_SET_LINES: fc.Arbitrary<string> = fc.oneof(
   line('zadd', key, options, some(line(score, member))),
   line('zadd', key, some(line('0', member))),

@@ -1,10 +1,10 @@
-/** Some entries, of which one has gone. */
+/** A stream with one deleted entry. */
 const FILLED = 'xadd x 1-1 a 1; xadd x 1-2 b 2 c 3; xadd x 5 d 4; xadd x 7-3 e 5; xdel x 1-2';
 
-/** They are read by a group, and of two of them one consumer has said that they are done. */
+/** A stream with a consumer group, in which two consumers have pending entries. */
 const SHARED = `${FILLED}; xadd x 8-1 f 6; xgroup create x g 0; xreadgroup group g c count 2 streams x >; xreadgroup group g d count 1 streams x >`;
 
-/** What clients say to both servers, by command, as in as-redis.ts: commands on streams. */
+/** Stream commands to compare with Redis, in the format of as-redis.ts. */
 export const STREAMS: Readonly<Record<string, readonly string[]>> = {
   XADD: [
     'xadd x 1-1 a 1; xadd x 1-1 a 1; xadd x 1-0 a 1; xadd x 0-0 a 1; xadd x 0 a 1; xadd x 1 a 1; xadd x 2 a 1; xrange x - +; type x',

@@ -1,4 +1,4 @@
-/** What clients say to both servers, by command, as in as-redis.ts: commands that wait until there is something. */
+/** Blocking commands to compare with Redis, in the format of as-redis.ts. */
 export const WAITING: Readonly<Record<string, readonly string[]>> = {
   BLPOP: [
     'blpop l 0; blpop none l 0.1; blpop none 0.01; blpop s 0.01; blpop none s 0.01; blpop l 5; blpop l 1; exists l',

@@ -23,10 +23,10 @@ const BEGIN = 'flushall; set s text; set n 42; set t later exat 4102444800; rpus
 const requestsOf = (line: string): readonly string[] =>
   line.split('; ').map((text) => command(...text.split(' ').map((word) => (word === '""' ? '' : word))));
 
-/** What is said, and what comes before it: lines of words, or requests. */
+/** Setup commands, and then either a line of commands or the words of one request. */
 type Conversation = readonly [before: string, line: string | readonly string[]];
 
-/** What a server says to conversations, one after another; where it closes the connection it says nothing more. */
+/** A server's replies to each conversation. The replies end if the server closes the connection. */
 async function hear(port: number, all: readonly Conversation[]): Promise<readonly string[]> {
   const client = await RawClient.to(port);
   for (const [before, line] of all) {
@@ -44,15 +44,15 @@ async function hear(port: number, all: readonly Conversation[]): Promise<readonl
   return said;
 }
 
-/** The words of a script, in both versions of the protocol. */
+/** Runs a script in RESP2 and in RESP3. */
 const scriptWays = (script: string | readonly string[]): readonly Conversation[] =>
   ['', 'hello 3; '].map((before) => [before, ['eval', ...(typeof script === 'string' ? [script, '0'] : script)]]);
 
-/** A conversation as it is, and as a transaction; in both versions of the protocol. */
+/** Runs a conversation directly and in a transaction, in RESP2 and in RESP3. */
 const waysOf = (line: string): readonly Conversation[] =>
   ['', 'hello 3; '].flatMap((before) => [line, `multi; ${line}; exec`].map((said) => [before, said] as const));
 
-/** Words that commands are made of: names, keys, values, options, and what is none of these. */
+/** Arguments for random commands: keys, values, options and invalid words. */
 const WORDS = [
   's',
   'n',
@@ -82,7 +82,7 @@ const WORDS = [
   'exat',
   'PXAT',
 ];
-/** What there is when random commands begin, beside the keys of all conversations. */
+/** Extra keys that exist before the random commands run. */
 const STRUCTURES = 'hset h a 1 1 x x -1; sadd m a 1 x; sadd o 1 s; zadd z 1 a 2 1 -1 x; xadd q 1-1 a 1; ';
 const RANDOM = Object.keys(CONVERSATIONS).filter(
   (name) =>
@@ -90,9 +90,9 @@ const RANDOM = Object.keys(CONVERSATIONS).filter(
 );
 const words = fc.tuple(fc.constantFrom(...RANDOM), fc.array(fc.constantFrom(...WORDS, 'keepttl', 'persist'), { maxLength: 5 }));
 const conversation = fc.array(
-  // No value is that long.
+  // These offsets exceed a node's limit on the size of a value.
   words.map(([name, args]) => [name, ...args].join(' ')).filter((line) => !/^SETRANGE \S+ \d{7}/.test(line)),
-  // fast-check makes no more than 10 otherwise.
+  // Without `size`, fast-check generates at most 10 items.
   { maxLength: 30, size: 'max' },
 );
 
@@ -100,7 +100,7 @@ let redis: RealRedis | undefined;
 let own: Listening | undefined;
 let server: StubServer;
 
-/** What a node and Redis say to the same, where that is not the same. */
+/** Runs the conversations on a node and on Redis, and returns the replies that differ. */
 async function differences(ctx: TestContext, all: readonly Conversation[]): Promise<readonly string[]> {
   realRedis(ctx);
   redis ??= await startRedis();
@@ -117,19 +117,19 @@ beforeAll(() => {
   return async () => void (await Promise.all([own?.close(), redis?.stop()]));
 });
 
-describe('clients of Redis', () => {
-  it.for(Object.entries(CONVERSATIONS))('are answered to %s as Redis does', async ([name, lines], ctx) => {
+describe('comparison with a real Redis server', () => {
+  it.for(Object.entries(CONVERSATIONS))('%s gives the same replies as in Redis', async ([name, lines], ctx) => {
     const ways = lines.flatMap(waysOf);
-    // Nobody hears anything after QUIT.
+    // QUIT closes the connection, so each conversation needs its own.
     const batches = name === 'QUIT' ? ways.map((way) => [way]) : [ways];
     for (const batch of batches) expect((await differences(ctx, batch)).join('\n')).toBe('');
   });
 
-  it.for(Object.entries(SCRIPTS))('run scripts as Redis does: %s', async ([, scripts], ctx) => {
+  it.for(Object.entries(SCRIPTS))('Lua scripts give the same replies as in Redis: %s', async ([, scripts], ctx) => {
     expect((await differences(ctx, scripts.flatMap(scriptWays))).join('\n')).toBe('');
   });
 
-  it('run scripts in another way where the list of differences says so', async (ctx) => {
+  it('each script in the list of intended differences really differs from Redis', async (ctx) => {
     const found = await differences(
       ctx,
       OTHERWISE.map(([script]) => ['', ['eval', script, '0']]),
@@ -137,7 +137,7 @@ describe('clients of Redis', () => {
     expect(found.map((text) => text.split('\n', 1)[0])).toEqual(OTHERWISE.map(([script]) => `eval,${script},0`));
   });
 
-  it('are answered in another way where the list of differences says so', async (ctx) => {
+  it('each command in the list of intended differences really differs from Redis', async (ctx) => {
     const found = await differences(
       ctx,
       INTENDED.map(([line]) => ['', line]),
@@ -145,7 +145,7 @@ describe('clients of Redis', () => {
     expect(found.map((text) => text.split('\n', 1)[0])).toEqual(INTENDED.map(([line]) => line));
   });
 
-  it('are answered as Redis does, whatever they say', async (ctx) => {
+  it('random command sequences give the same replies as in Redis', async (ctx) => {
     await fc.assert(
       fc.asyncProperty(fc.array(conversation, { minLength: 1, maxLength: 10 }), async (lines) => {
         const all = lines.map((line) => [STRUCTURES, [...line, 'discard'].join('; ')] as const);
@@ -164,7 +164,7 @@ describe('clients of Redis', () => {
       'sadd m a b; zadd z 0 a 1 b 1 c 2 d 3 e; zadd y 0 a 0 b 0 c 0 d; ',
       'zrange z 0 -1 withscores; zrange y 0 -1 withscores',
     ],
-  ] as const)('are answered as Redis does, whatever %s they have', async ([, anyLine, before, after], ctx) => {
+  ] as const)('random commands on %s give the same replies as in Redis', async ([, anyLine, before, after], ctx) => {
     await fc.assert(
       fc.asyncProperty(fc.array(anyLine, { minLength: 1, maxLength: 40, size: 'max' }), async (lines) => {
         expect((await differences(ctx, [[before, [...lines, after].join('; ')]])).join('\n')).toBe('');
@@ -172,7 +172,7 @@ describe('clients of Redis', () => {
     );
   });
 
-  it('find the same sums of numbers with a point, to the last digit', async (ctx) => {
+  it('INCRBYFLOAT and HINCRBYFLOAT match Redis to the last digit', async (ctx) => {
     const digits = fc.stringMatching(/^\d{1,20}$/);
     const number = fc.oneof(
       fc.tuple(fc.constantFrom('', '-', '+'), digits, digits).map(([sign, whole, part]) => `${sign}${whole}.${part}`),
@@ -191,7 +191,7 @@ describe('clients of Redis', () => {
     );
   });
 
-  it('run scripts as Redis does, whatever commands they have', async (ctx) => {
+  it('random commands called from a script give the same replies as in Redis', async (ctx) => {
     await fc.assert(
       fc.asyncProperty(fc.array(conversation, { minLength: 1, maxLength: 10 }), async (lines) => {
         const all = lines.map(
@@ -203,7 +203,7 @@ describe('clients of Redis', () => {
     );
   });
 
-  it('find each command in the documents, and here', () => {
+  it('every command is documented in the manual, and all but CAS are compared with Redis', () => {
     const names = ['multi', 'exec', 'discard', 'watch', 'unwatch', ...keyCommands.keys(), ...clientCommands.keys()].map((name) =>
       name.toUpperCase(),
     );

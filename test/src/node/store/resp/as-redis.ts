@@ -6,8 +6,8 @@ import { STREAMS } from './as-redis-streams.ts';
 import { WAITING } from './as-redis-waiting.ts';
 
 /**
- * What clients say to both servers, by command: each line is a conversation, with `; ` between its commands, and `""` for an empty word. It begins with
- * these keys: s a text, n an integer, t a text that expires in the year 2100, l a list.
+ * Conversations to compare with Redis, by command. `; ` separates commands, and `""` is an empty argument. Each
+ * conversation starts with four keys: the string s, the integer n, the string t that expires in 2100, and the list l.
  */
 const TEXTS: Readonly<Record<string, readonly string[]>> = {
   GET: ['get s', 'get n', 'get t', 'get none', 'get ""', 'GeT s'],
@@ -174,7 +174,6 @@ const TEXTS: Readonly<Record<string, readonly string[]>> = {
   CONFIG: ['config get nonsense; config get save; config get; config; config nonsense'],
 };
 
-/** All of them. */
 export const CONVERSATIONS: Readonly<Record<string, readonly string[]>> = {
   ...TEXTS,
   ...LISTS,
@@ -185,7 +184,7 @@ export const CONVERSATIONS: Readonly<Record<string, readonly string[]>> = {
   ...WAITING,
 };
 
-/** Where a node answers something else, and why. */
+/** The intended differences from Redis, with their reasons. */
 export const INTENDED: readonly (readonly [line: string, reason: string])[] = [
   ['incrby none 9007199254740993', 'integers are exact up to 2^53 - 1'],
   ['set a 9007199254740991; incr a', 'integers are exact up to 2^53 - 1'],

@@ -72,11 +72,11 @@ let redis: RealRedis | undefined;
 afterAll(() => redis?.stop());
 
 describe('a blocked client', () => {
-  it.for(SCENARIOS)('of a node: %s; %s; meanwhile %s', async (scenario) => {
+  it.for(SCENARIOS)('after "%s", a client blocked in "%s" gets the expected reply when another runs "%s"', async (scenario) => {
     expect(await playOnNode(scenario)).toBe(scenario[3]);
   });
 
-  it('of Redis gets the same answers', async (ctx) => {
+  it('a real Redis server gives the expected reply in every blocking scenario', async (ctx) => {
     realRedis(ctx);
     redis = await startRedis();
     for (const scenario of SCENARIOS) {
@@ -87,7 +87,7 @@ describe('a blocked client', () => {
     }
   });
 
-  it('goes on waiting if its key gets another type just before it asks', async () => {
+  it('a blocked client keeps waiting if its key changes type just before the retry', async () => {
     let retries = 0;
     const answer = await playOnNode(['ping', 'blpop a b 0', 'rpush a x; rpush b y', ''], (server, op) => {
       if (op.type === 'pipeline' && retries++ === 0) server.store = server.store.set('a', 'text');

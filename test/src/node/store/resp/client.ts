@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 
-/** A client of Redis that sees bytes: what it sends, and what comes back, is text of one character each. */
+/** A Redis client that sends and receives raw bytes, as strings with one character per byte. */
 export class RawClient {
   readonly socket: Socket;
   private said = '';
@@ -28,7 +28,7 @@ export class RawClient {
     this.socket.write(text, 'latin1');
   }
 
-  /** Waits until what has come is enough, or the connection is closed. */
+  /** Waits until `isEnough` holds or the connection closes. */
   private async wait(isEnough: () => boolean): Promise<void> {
     while (!isEnough() && !this.socket.closed) {
       await new Promise<void>((resolve) => {
@@ -37,14 +37,14 @@ export class RawClient {
     }
   }
 
-  /** Waits until this comes, and takes all up to its end. */
+  /** Reads up to and including `end`. */
   async until(end: string): Promise<string> {
     await this.wait(() => this.said.includes(end));
     const at = this.said.indexOf(end);
     return this.take(at < 0 ? this.said.length : at + end.length);
   }
 
-  /** Waits until so much has come, or the connection is closed, and takes it. */
+  /** Reads `length` bytes, or fewer if the connection closes. */
   async take(length: number): Promise<string> {
     await this.wait(() => this.said.length >= length);
     const taken = this.said.slice(0, length);
@@ -52,7 +52,7 @@ export class RawClient {
     return taken;
   }
 
-  /** All that comes until the connection is closed. */
+  /** Reads until the connection closes. */
   rest(): Promise<string> {
     return this.take(Number.POSITIVE_INFINITY);
   }
@@ -62,7 +62,7 @@ export class RawClient {
   }
 }
 
-/** A command as clients send it. */
+/** Encodes a command in RESP. */
 export function command(...words: readonly string[]): string {
   return `*${words.length}\r\n${words.map((w) => `$${w.length}\r\n${w}\r\n`).join('')}`;
 }

@@ -1,4 +1,4 @@
-/** Programs that know nothing of Lockstep, and take a cluster for Redis. */
+/** Runs unmodified Redis clients and libraries against a cluster. */
 import { execFile } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -19,7 +19,7 @@ const run = promisify(execFile);
 const scratch = mkdtempSync(join(tmpdir(), 'lockstep-clients-'));
 const closing: (() => Promise<unknown>)[] = [];
 let nodes: readonly RunningNode[] = [];
-/** The port of each node: every client is one of them all. */
+/** The Redis port of each node. */
 let ports: readonly number[] = [];
 
 beforeAll(async () => {
@@ -48,11 +48,11 @@ beforeEach(async () => {
   await (await redisClient(ports[0])).flushAll();
 });
 
-/** Seconds that are left, of very many: some may have passed. */
+/** Rounds a TTL up to a multiple of 10,000 seconds, because some time passes during a test. */
 const about = (seconds: number): number => Math.ceil(seconds / 10_000) * 10_000;
 
 describe('clients of a cluster', () => {
-  it('express-session keeps its sessions there, and they expire', async () => {
+  it('express-session stores sessions in the cluster, and they expire', async () => {
     const [client, other] = await Promise.all([redisClient(ports[0]), redisClient(ports[1])]);
     const [store, elsewhere] = [client, other].map((one) => new RedisStore({ client: one, ttl: 50_000 }));
     if (store === undefined || elsewhere === undefined) throw new Error('no store');
@@ -70,7 +70,7 @@ describe('clients of a cluster', () => {
     expect(await store.length()).toBe(0);
   });
 
-  it('ioredis has its pipelines, transactions and scans', async () => {
+  it('ioredis pipelines, transactions and scans work against the cluster', async () => {
     const [client, other] = ports.slice(0, 2).map((port) => new Redis(port));
     if (client === undefined || other === undefined) throw new Error('no client');
     closing.push(
@@ -98,7 +98,7 @@ describe('clients of a cluster', () => {
     expect(new Set(found).size).toBe(20);
   });
 
-  it('BullMQ has its queues there: workers at all nodes do each job once, and later, and again', async () => {
+  it('BullMQ workers on all nodes run each job once, and handle delayed jobs and retries', async () => {
     const connection = (n: number) => ({ host: '127.0.0.1', port: ports[n] ?? 0, maxRetriesPerRequest: null });
     const queue = new Queue('jobs', { connection: connection(0) });
     const events = new QueueEvents('jobs', { connection: connection(1) });
@@ -131,7 +131,7 @@ describe('clients of a cluster', () => {
       failed: 0,
       wait: 0,
     });
-    // A node knows its own clients.
+    // A node counts only its own clients.
     expect(await queue.getWorkersCount()).toBe(1);
     await Promise.all([...workers.map((worker) => worker.close()), events.close()]);
     await queue.close();
@@ -196,7 +196,7 @@ print(one.exists('lock'))
     ]);
   });
 
-  it('rate-limiter-flexible lets through as many as it is told, whichever nodes they ask', async () => {
+  it('rate-limiter-flexible enforces one limit across all nodes', async () => {
     const limiters = ports.map((port) => {
       const client = new Redis(port);
       closing.push(() => client.quit());
@@ -211,7 +211,7 @@ print(one.exists('lock'))
     expect(about(refused[0].msBeforeNext / 1000)).toBe(50_000);
   });
 
-  it('redis-cli finds all keys', async (ctx) => {
+  it('redis-cli --scan lists the keys of all groups', async (ctx) => {
     realRedisTools(ctx);
     const client = await redisClient(ports[1]);
     const names = Array.from({ length: 100 }, (_, n) => `${'amz'.charAt(n % 3)}${n}`);

@@ -6,7 +6,7 @@ import { PROTOCOLS, withProtocol } from '../../../../../src/replica/protocols/in
 import { threeServersOf } from '../../cluster.ts';
 import { command, RawClient } from './client.ts';
 
-/** Three servers on a clock of their own, which runs as long as the test does, and a client of each. */
+/** Three servers on a simulated clock that runs in the background, with one client each. */
 async function begin(protocol: (typeof PROTOCOLS)[number], boundaries: readonly string[]) {
   const cluster = withProtocol(protocol, (runnable) => threeServersOf(keyStore, runnable, { boundaries }));
   cluster.run(3000);
@@ -30,12 +30,12 @@ const ends: (() => Promise<void>)[] = [];
 afterAll(async () => void (await Promise.all(ends.map((end) => end()))));
 
 describe.each(PROTOCOLS)('three servers with %s', (protocol) => {
-  it('do what clients of any of them send without waiting, in their order', async () => {
+  it('pipelined commands from clients of all servers each run once, in each client’s order', async () => {
     const { cluster, clients, end } = await begin(protocol, ['m']);
     ends.push(end);
     expect(cluster.leader()).toBeDefined();
     const rounds = 30;
-    // Both keys are written by all clients; each reads at once what it has written to one that is its own.
+    // All clients increment both shared keys. Each client also writes its own key and immediately reads it.
     const said = clients.map(async (client, n) => {
       const own = `own${n}`;
       let answers = '';
@@ -57,7 +57,7 @@ describe.each(PROTOCOLS)('three servers with %s', (protocol) => {
     expect([counts(0), counts(4)]).toEqual([expected, expected]);
   });
 
-  it('lose nothing that scripts of several clients count', async () => {
+  it('concurrent read-modify-write scripts on different servers lose no update', async () => {
     const { clients, end } = await begin(protocol, []);
     ends.push(end);
     const rounds = 10;

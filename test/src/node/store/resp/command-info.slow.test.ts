@@ -1,4 +1,4 @@
-/** What a node knows about its commands, compared with Redis: their descriptions, and who may run them. */
+/** Compares a node's command descriptions and ACL checks with Redis. */
 import fc from 'fast-check';
 import { afterAll, expect, it, type TestContext } from 'vitest';
 import { CATEGORIES } from '../../../../../src/node/store/access/categories.ts';
@@ -62,13 +62,13 @@ it('COMMAND gives the arities, flags, keys and categories that Redis gives', asy
       step,
       categories,
     ],
-    // Where the places are fixed, Redis may have several specifications for what a node has one.
+    // For keys at fixed positions, Redis may use several key specifications where a node uses one.
     list(flags).includes('movablekeys') || last === '1' ? list(specs).map((spec) => list(spec).slice(-4)) : [],
   ];
   expect(shared.map(essence)).toEqual(list(theirs).map(list).map(essence));
 });
 
-it('a user as Redis saves it may run the commands that Redis allows', async (ctx) => {
+it('random ACL rules allow the same commands as in Redis, also in the form that Redis saves', async (ctx) => {
   const port = await redisPort(ctx);
   // AUTH, HELLO and QUIT are always allowed, and a command with subcommands never runs alone.
   const runnable = shared.filter((fields) => list(fields[9]).length === 0 && !/^(auth|hello|quit)$/.test(String(fields[0])));

@@ -10,7 +10,7 @@ let client: RawClient;
 
 const MARK = 'end-of-answer';
 
-/** What is answered to commands of words with spaces between them, with `; ` between commands; `""` is an empty word. */
+/** Sends commands and returns the replies. `; ` separates commands, and `""` is an empty argument. */
 async function ask(lines: string): Promise<string> {
   const requests = lines.split('; ').map((line) => command(...line.split(' ').map((word) => (word === '""' ? '' : word))));
   client.send(requests.join('') + command('echo', MARK));
@@ -20,7 +20,7 @@ async function ask(lines: string): Promise<string> {
   return text.slice(0, -end.length);
 }
 
-/** Commands with their answers, in which lines end in a space. */
+/** Checks lines of the form `COMMAND -> REPLY`, in which a space represents a line break in the reply. */
 async function check(...dialogue: readonly string[]): Promise<void> {
   for (const line of dialogue) {
     const [words = '', answer = ''] = line.split(' -> ');
@@ -39,7 +39,7 @@ beforeEach(async () => {
 });
 
 describe('commands about keys', () => {
-  it('read and write', () =>
+  it('GET, SET, DEL and their variants read, write and delete keys', () =>
     check(
       'GET a -> $-1',
       'SET a 1 -> +OK',
@@ -61,7 +61,7 @@ describe('commands about keys', () => {
       'UNLINK c -> :1',
     ));
 
-  it('count', () =>
+  it('INCR and DECR change an integer, and reject overflows and non-integers', () =>
     check(
       'INCR n -> :1',
       'INCRBY n 9007199254740990 -> :9007199254740991',
@@ -76,7 +76,7 @@ describe('commands about keys', () => {
       'INCR n -> -ERR value is not an integer or out of range',
     ));
 
-  it('let keys expire', async () => {
+  it('the expiry commands set, report and clear a TTL, and keys expire on time', async () => {
     await check(
       'SET a 1 EX 10 -> +OK',
       'TTL a -> :10',
@@ -115,9 +115,10 @@ describe('commands about keys', () => {
     await check('GET b -> $-1', 'PTTL b -> :-2', 'INCR b -> :1', 'TTL b -> :-1');
   });
 
-  it('set one value for another', () => check('CAS a "" 1 -> :0', 'SET a 1 -> +OK', 'CAS a 2 3 -> :0', 'CAS a 1 3 -> :1', 'GET a -> $1 3'));
+  it('CAS sets a key only if it has the expected value', () =>
+    check('CAS a "" 1 -> :0', 'SET a 1 -> +OK', 'CAS a 2 3 -> :0', 'CAS a 1 3 -> :1', 'GET a -> $1 3'));
 
-  it('take several keys, as one whole in each group', async () => {
+  it('a command with several keys runs as one atomic operation per group', async () => {
     await check(
       'MSET a 1 b 2 a 3 -> +OK',
       'MGET a none b -> *3 $1 3 $-1 $1 2',
@@ -140,7 +141,7 @@ describe('commands about keys', () => {
     ]);
   });
 
-  it('find all keys, in all groups', async () => {
+  it('DBSIZE, KEYS, SCAN and FLUSHDB cover all groups', async () => {
     server.boundary = 'n';
     const names = Array.from({ length: 40 }, (_, n) => `${n < 20 ? 'a' : 'z'}${n}`);
     await ask(`MSET ${names.map((name) => `${name} 1`).join(' ')}`);
@@ -169,7 +170,7 @@ describe('commands about keys', () => {
     );
   });
 
-  it('are refused where they are not understood', async () => {
+  it('an unknown or malformed command gets an error and never reaches the cluster', async () => {
     await check(
       "NONSENSE a b -> -ERR unknown command 'NONSENSE', with args beginning with: 'a' 'b'",
       "GET -> -ERR wrong number of arguments for 'get' command",
@@ -191,7 +192,7 @@ describe('commands about keys', () => {
     expect(server.asked).toEqual([]);
   });
 
-  it('say whether they may have been executed', async () => {
+  it('a command that was not executed gets CLUSTERDOWN, and one with an unknown outcome gets UNKNOWN', async () => {
     server.failure = { type: 'timeout', message: 'it was not executed' };
     await check('INCR a -> -CLUSTERDOWN it was not executed');
     server.failure = { type: 'unknown', message: 'nobody\r\nknows' };
@@ -201,20 +202,20 @@ describe('commands about keys', () => {
   });
 });
 
-/** Sends commands at once, and says what comes back until the connection is closed. */
+/** Pipelines the commands and QUIT, and returns all replies. */
 async function all(...lines: readonly string[]): Promise<string> {
   client.send([...lines, 'quit'].map((line) => command(...line.split(' '))).join(''));
   return (await client.rest()).replaceAll('\r\n', ' ').trimEnd();
 }
 
 describe('transactions', () => {
-  it('are done as one', async () => {
+  it('the commands between MULTI and EXEC run as one operation', async () => {
     const said = await all('multi', 'set a 1', 'ping', 'incr a', 'mget a b', 'exec', 'get a');
     expect(said).toBe('+OK +QUEUED +QUEUED +QUEUED +QUEUED *4 +OK +PONG :2 *2 $1 2 $-1 $1 2 +OK');
     expect(server.asked.map((op) => op.type)).toEqual(['pipeline']);
   });
 
-  it('are not done where a command was wrong, or they were given up', async () => {
+  it('a transaction does not run after a malformed command or DISCARD', async () => {
     const wrong = "-ERR wrong number of arguments for 'get' command";
     const aborted = '-EXECABORT Transaction discarded because of previous errors.';
     expect(await all('multi', 'set a 1', 'get', 'exec', 'multi', 'set a 1', 'discard', 'exec', 'multi', 'multi', 'exec')).toBe(
@@ -223,7 +224,7 @@ describe('transactions', () => {
     expect(server.asked).toEqual([]);
   });
 
-  it('have the refusal of a command among their answers, and do the others', async () => {
+  it('a command that fails during EXEC returns its error, and the other commands still run', async () => {
     const long = 'x'.repeat(1_048_577);
     const said = await all('multi', 'set a 1 badly', `set b ${long}`, 'set c 1', 'incrby c x', 'exec', 'get c');
     const answers = [
@@ -235,14 +236,14 @@ describe('transactions', () => {
     expect(said).toBe(`+OK +QUEUED +QUEUED +QUEUED +QUEUED *4 ${answers.join(' ')} $1 1 +OK`);
   });
 
-  it('are done only if the keys that are watched are as they were', async () => {
+  it('EXEC aborts if a watched key has changed or expired', async () => {
     const other = await RawClient.to(listening.port);
     for (const change of ['set a 3', 'set b 1', 'expire a 10', 'persist a', 'del a']) {
       await check('WATCH a b -> +OK');
       other.send(command(...change.split(' ')));
       expect(await other.take(4)).toMatch(/^(\+OK\r|:1\r\n)$/);
       if (change.startsWith('set')) await other.take(1);
-      // The next transaction depends on nothing.
+      // EXEC clears the watches, so the second transaction runs.
       await check('MULTI; SET a 9; EXEC -> +OK +QUEUED *-1', 'MULTI; EXEC -> +OK *0');
     }
     other.close();
@@ -250,18 +251,18 @@ describe('transactions', () => {
     server.time += 100;
     await check('MULTI; PING; EXEC -> +OK +QUEUED *-1', 'GET a -> $-1');
     await check('WATCH a; SET a 1; UNWATCH; MULTI; EXEC -> +OK +OK +OK +OK *0');
-    // What comes at once is as good as what comes one by one.
+    // WATCH also works in a pipeline.
     expect(await all('watch a b', 'get a', 'multi', 'incr a', 'exec', 'get a')).toBe('+OK $1 1 +OK +QUEUED *1 :2 $1 2 +OK');
   });
 
-  it('are not done where nobody knows what the watched keys were', async () => {
+  it('EXEC aborts if the preceding WATCH failed', async () => {
     server.failure = { type: 'timeout', message: 'late' };
     await check('WATCH a -> -CLUSTERDOWN late');
     server.failure = undefined;
     await check('MULTI; SET a 1; EXEC -> +OK +QUEUED *-1', 'GET a -> $-1');
   });
 
-  it('are not done where the keys are in two groups', async () => {
+  it('a transaction with keys in two groups fails with CROSSSLOT', async () => {
     server.boundary = 'b';
     const refused = '-CROSSSLOT the keys are not all in one group';
     expect(await all('multi', 'set a 1', 'set b 1', 'exec', 'watch b', 'multi', 'set a 1', 'exec')).toBe(
@@ -272,7 +273,7 @@ describe('transactions', () => {
 });
 
 describe('commands about the connection', () => {
-  it('greet, and name', async () => {
+  it('PING, CLIENT, SELECT, CONFIG, COMMAND and INFO return the expected replies', async () => {
     await check(
       'PING -> +PONG',
       'PING hi -> $2 hi',
@@ -295,7 +296,7 @@ describe('commands about the connection', () => {
     expect(await ask('INFO')).toContain('group0:role=leader,term=2,leader=n1,commit=5,applied=4,last=6\r\n');
   });
 
-  it('change to RESP3 and back', async () => {
+  it('HELLO switches a connection to RESP3 and back', async () => {
     expect(await ask('HELLO 3 SETNAME me')).toMatch(/^%7\r\n\$6\r\nserver\r\n\$8\r\nlockstep\r\n/);
     await check(
       'GET a -> _',
@@ -309,15 +310,15 @@ describe('commands about the connection', () => {
 });
 
 describe('a connection', () => {
-  it('gets its answers in order, and a read sees the writes before it', async () => {
+  it('pipelined commands are answered in order, and a read sees the writes before it', async () => {
     expect(await all('set a 1', 'get a', 'ping', 'incr a', 'get b', 'get a', 'del a', 'get a')).toBe(
       '+OK $1 1 +PONG :2 $-1 $1 2 :1 $-1 +OK',
     );
-    // All of it came at once, and was one operation.
+    // The whole pipeline was submitted as one operation.
     expect(server.asked).toHaveLength(1);
   });
 
-  it('asks for what comes while it waits when the answer is there, and not before', async () => {
+  it('commands that arrive during an operation are batched and submitted after it completes', async () => {
     server.hold();
     client.send(command('set', 'a', '1'));
     while (server.asked.length === 0) await new Promise(setImmediate);
@@ -332,36 +333,36 @@ describe('a connection', () => {
     other.close();
   });
 
-  it('asks again for what a pipeline had no room to answer', async () => {
+  it('a pipeline whose replies exceed the size limit is completed in several operations', async () => {
     const value = 'v'.repeat(1_000_000);
     client.send(command('set', 'a', value) + command('get', 'a').repeat(10) + command('incr', 'n') + command('quit'));
     expect(await client.rest()).toBe(`+OK\r\n${`$1000000\r\n${value}\r\n`.repeat(10)}:1\r\n+OK\r\n`);
     expect(server.asked.length).toBeGreaterThan(2);
   });
 
-  it('gets all answers after it has said that it will say no more', async () => {
+  it('a client that half-closes its connection still gets all replies', async () => {
     client.socket.end(command('set', 'a', '1') + command('get', 'a'), 'latin1');
     expect(await client.rest()).toBe('+OK\r\n$1\r\n1\r\n');
   });
 
-  it('is closed after what is no request, once all before it is answered', async () => {
+  it('a protocol error closes the connection after the earlier commands are answered', async () => {
     client.send(`${command('set', 'a', '1')}*1\r\n!\r\n${command('set', 'a', '2')}`);
     expect(await client.rest()).toBe("+OK\r\n-ERR Protocol error: expected '$', got '!'\r\n");
     expect(server.store.get('a')).toBe('1');
   });
 
-  it('is closed where a browser speaks', async () => {
+  it('an HTTP request on the Redis port closes the connection and runs nothing', async () => {
     client.send('POST / HTTP/1.1\r\nHost: localhost\r\n\r\nset a 1\r\n');
     expect(await client.rest()).toBe('');
     expect(server.asked).toEqual([]);
   });
 
-  it('is one of so many', async () => {
+  it('a connection beyond maxClients is refused until another closes', async () => {
     const second = await RawClient.to(listening.port);
     const third = await RawClient.to(listening.port);
     expect(await third.rest()).toBe('-ERR max number of clients reached\r\n');
     second.close();
-    // Until the server has heard of it.
+    // Retries until the server has noticed the closed connection.
     for (let said = ''; said !== '+PONG\r\n'; ) {
       const next = await RawClient.to(listening.port);
       next.send(command('ping'));
@@ -370,7 +371,7 @@ describe('a connection', () => {
     }
   });
 
-  it('that does not read is read no further', async () => {
+  it('a client that stops reading causes bounded work, and gets all replies when it resumes', async () => {
     const value = 'v'.repeat(1_000_000);
     client.send(command('set', 'a', value));
     expect(await client.take(5)).toBe('+OK\r\n');
@@ -378,7 +379,7 @@ describe('a connection', () => {
     const get = command('get', 'a');
     for (let n = 0; n < 100; n++) client.send(get);
     let asked = -1;
-    // Until nothing is asked for any more.
+    // Waits until the server submits no more operations.
     while (asked !== server.asked.length) {
       asked = server.asked.length;
       await new Promise((resolve) => setTimeout(resolve, 100));

@@ -25,7 +25,7 @@ async function answers(requests: readonly (readonly string[])[]): Promise<readon
   return (await client.rest()).replaceAll(VALUE, 'VALUE').split('\r\n').slice(0, -2);
 }
 
-it('MGET never says that keys are missing because their values are too long', async () => {
+it('MGET returns an error, not nulls, if the values are too long for one reply', async () => {
   const script = "return redis.pcall('mget', unpack(KEYS))";
   expect(
     await answers([
@@ -37,24 +37,24 @@ it('MGET never says that keys are missing because their values are too long', as
   ).toEqual([...[TOO_LONG, TOO_LONG], ...[':1', '*2', '$-1', '$900000', 'VALUE']]);
 });
 
-it('a transaction whose answers are too long together changes nothing', async () => {
+it('a transaction whose combined replies are too long changes nothing', async () => {
   const said = await answers([['multi'], ['set', 'b', '1'], ['mget', 'a', 'a', 'a'], ['mget', 'a', 'a'], ['exec'], ['exists', 'b']]);
   expect(said.slice(4)).toEqual(['*3', TOO_LONG, TOO_LONG, TOO_LONG, ':0']);
 });
 
-it('WATCH says when it cannot watch so many keys', async () => {
+it('WATCH returns an error if there are too many keys to watch', async () => {
   const keys = Array.from({ length: 55_000 }, (_, n) => `k${n}`);
   server.store = keys.reduce((store, key) => store.set(key, 'v'.repeat(64), server.time + 1000), server.store);
   expect(await answers([['watch', ...keys]])).toEqual([TOO_LONG]);
 });
 
-it('a transaction with too many commands names the limit', async () => {
+it('a transaction with too many commands fails with an error that names the limit', async () => {
   const said = await answers([['multi'], ...Array.from({ length: 10_001 }, () => ['incr', 'n']), ['exec'], ['exists', 'n']]);
   const why = 'a transaction has at most 10000 commands';
   expect(said.slice(-4)).toEqual(['+QUEUED', `-ERR ${why}`, `-EXECABORT Transaction discarded because of: ${why}`, ':0']);
 });
 
-it('a transaction that is too long for a message between servers names the limit', async () => {
+it('a transaction too large to send between servers fails with an error that names the limit', async () => {
   const said = await answers([['multi'], ...Array.from({ length: 21 }, () => ['set', 'b', '\0'.repeat(1_000_000)]), ['exec']]);
   expect(said.at(-1)).toBe('-EXECABORT Transaction discarded because of: a transaction has at most 125829120 bytes as JSON');
   expect(server.asked).toEqual([]);
@@ -74,7 +74,7 @@ it('a client that is still sending gets the error that ends its connection', asy
   expect(await client.rest()).toBe('-ERR Protocol error: too big inline request\r\n');
 });
 
-it('no command makes a key that is too long to be read', async () => {
+it('RENAME, COPY, MSETNX and BRPOPLPUSH refuse to create a key over the length limit', async () => {
   const key = 'k'.repeat(4097);
   const said = await answers([
     ['rename', 'a', key],

@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 
-/** Of which random commands are made. */
+/** A fixed or random part of a command. */
 
 export type Part = string | fc.Arbitrary<string>;
 
-/** Words one after another; an empty one is left out. */
+/** Joins the non-empty parts with spaces. */
 export const line = (...parts: readonly Part[]): fc.Arbitrary<string> =>
   fc.tuple(...parts.map((part) => (typeof part === 'string' ? fc.constant(part) : part))).map((all) => all.filter(Boolean).join(' '));
 export const perhaps = (...options: readonly string[]): fc.Arbitrary<string> => fc.constantFrom('', ...options);

@@ -36,7 +36,7 @@ it.each([
   'scan 123456789 count 8192 match *1',
   'scan 0 count 99999 type hash',
   'scan 4294967296 count 5000',
-])('%s answers as in a transaction', async (request) => {
+])('"%s" gives the same reply inside and outside a transaction', async (request) => {
   // A transaction cannot cover two groups.
   if (request.startsWith('scan')) [server.boundary, server.stores[1]] = ['z', filled('z', 20)];
   const said = await ask(request);
@@ -44,13 +44,13 @@ it.each([
   expect(said).toBe(await atOnce(request));
 });
 
-it('a long scan stops at the limit of a reply', async () => {
+it('at the reply size limit, KEYS fails and SCAN stops early', async () => {
   server.store = filled('k'.repeat(400), 6000);
   expect(await ask('keys *')).toBe('-ERR there are too many keys for one answer (at most 2097152 bytes): use SCAN\r\n');
   expect((await ask('scan 0 count 9000')) === (await atOnce('scan 0 count 9000'))).toBe(true);
 });
 
-it('KEYS lets other work run, and does not see its changes', async () => {
+it('KEYS yields to the event loop, and does not see writes made while it runs', async () => {
   const { scan } = Store.prototype;
   let turns = 0;
   const steps: (readonly [turn: number, count: number])[] = [];

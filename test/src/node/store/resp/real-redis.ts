@@ -1,4 +1,4 @@
-/** A server of Redis itself, which keeps nothing on the disk. */
+/** A real Redis server without persistence. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer } from 'node:net';

@@ -8,7 +8,7 @@ const request = fc.array(bytes, { minLength: 1, maxLength: 5 });
 
 const encoded = (words: Request): string => `*${words.length}\r\n${words.map((w) => `$${w.length}\r\n${w}\r\n`).join('')}`;
 
-/** The same text in pieces, cut where these numbers say. */
+/** Splits a string at the given positions. */
 function cut(text: string, places: readonly number[]): readonly string[] {
   const at = [0, ...places.map((p) => p % (text.length + 1)), text.length].sort((a, b) => a - b);
   return at.slice(1).map((end, n) => text.slice(at[n], end));
@@ -26,7 +26,7 @@ function read(chunks: readonly string[], limits = LIMITS): Read {
 }
 
 describe('the requests of a connection', () => {
-  it('are those that were sent, however they are cut', () => {
+  it('requests are parsed correctly however the byte stream is split', () => {
     fc.assert(
       fc.property(fc.array(request), fc.array(fc.nat()), (requests, places) => {
         expect(read(cut(requests.map(encoded).join(''), places))).toEqual({ requests, error: undefined });
@@ -34,8 +34,8 @@ describe('the requests of a connection', () => {
     );
   });
 
-  it('are the same for any bytes, however they are cut, and so is what is wrong with them', () => {
-    // Pieces of the protocol in any order: most of it is wrong sooner or later.
+  it('arbitrary bytes give the same requests and error however the stream is split', () => {
+    // Protocol fragments in random order, so most inputs become invalid at some point.
     const piece = fc.oneof(
       request.map(encoded),
       fc.constantFrom('*', '$', '\r\n', '\n', '\r', ' ', '"', "'", '\\', '-1', '0', '3', '*2\r\n$1\r\na\r\n', 'PING\r\n', 'set a "b c"\n'),
@@ -58,7 +58,7 @@ describe('the requests of a connection', () => {
     ["set a 'b\\' \\n'", ['set', 'a', "b' \\n"]],
     ['set a\xa0b ""', ['set', 'a\xa0b', '']],
     ['set a b"c d"', ['set', 'a', 'bc d']],
-  ])('may be lines: %s', (line, words) => {
+  ])('the inline command `%s` is split into the right arguments', (line, words) => {
     expect(read([`\r\n${line}\r\n`])).toEqual({ requests: [words], error: undefined });
   });
 
@@ -72,13 +72,13 @@ describe('the requests of a connection', () => {
     ['set "a\r\n', 'unbalanced quotes in request'],
     ['set "a"b\r\n', 'unbalanced quotes in request'],
     ['x'.repeat(65_537), 'too big inline request'],
-  ])('are refused where they make no sense: %j', (text, error) => {
+  ])('the malformed request %j is a protocol error', (text, error) => {
     const ping = encoded(['ping']);
-    // What came before is done, what comes after is not.
+    // Requests before the error are returned, and later requests are not.
     expect(read([ping + text, ping])).toEqual({ requests: [['ping']], error: `Protocol error: ${error}` });
   });
 
-  it('are skipped beyond the limits, however they are cut, and the next one is read', () => {
+  it('an oversized request is refused without being buffered, and the next request is parsed', () => {
     const [most, many] = [['x'.repeat(150), 'y'.repeat(150)], Array.from({ length: 11 }, () => '')];
     const text = [most, [...most, '\n', '*1'], ['\r\n'.repeat(151)], many, many.slice(1)].map(encoded).join('');
     const long = { refusal: 'the request is too long: at most 300 bytes' };
@@ -90,7 +90,7 @@ describe('the requests of a connection', () => {
     expect(reader.held).toBe(0);
   });
 
-  it('hold no more than what is incomplete', () => {
+  it('the parser buffers only the incomplete request', () => {
     const reader = new RequestReader({ words: 1000, request: 10_000_000 });
     expect(reader.push(`${encoded(['ping']).repeat(1000)}*3\r\n$3\r\nset\r\n$1\r\na\r\n$1`)).toHaveLength(1000);
     expect(reader.held).toBe(6);
@@ -102,7 +102,7 @@ describe('the requests of a connection', () => {
     ['many words', encoded(Array.from({ length: 1000 }, () => 'word'))],
     ['a long word', encoded(['x'.repeat(10_000)])],
     ['a long line', `set ${' '.repeat(10_000)}a\r\n`],
-  ])('are not parsed or copied again for every byte that arrives: %s', (_, text) => {
+  ])('a request with %s that arrives byte by byte is parsed in linear time', (_, text) => {
     const reader = new RequestReader({ words: 100_000, request: 10_000_000 });
     const inner = reader as unknown as { text: string; keep(known: number): void };
     const keep = inner.keep.bind(reader);

@@ -19,7 +19,7 @@ const clients: RawClient[] = [];
 const MARK = 'end-of-answer';
 const END = command(MARK).slice('*1\r\n'.length);
 
-/** What a client is told to commands that it sends at once, with spaces for the ends of lines. */
+/** Pipelines the commands and returns the replies, with spaces for line breaks. */
 async function say(client: RawClient | undefined, ...commands: readonly (string | readonly string[])[]): Promise<string> {
   const words = commands.map((one) => (typeof one === 'string' ? one.split(' ') : one));
   client?.send([...words, ['echo', MARK]].map((one) => command(...one)).join(''));
@@ -46,19 +46,19 @@ beforeEach(() => {
 });
 
 describe('scripts', () => {
-  it('are done in the order of what their client sends', async () => {
+  it('scripts and commands from one client run in the order sent', async () => {
     const [client] = clients;
     expect(await say(client, 'set a 1', COUNT, 'incr a', COUNT, 'get a')).toBe('+OK :2 :3 :4 $1 4');
   });
 
-  it('of many clients share their reads and writes', async () => {
+  it('concurrent scripts from many clients are batched and lose no update', async () => {
     const said = await Promise.all(clients.map((client) => say(client, COUNT, COUNT, COUNT)));
     expect(server.store.get('a')).toBe('30');
     expect(said.join(' ').split(' ').toSorted()).toEqual(Array.from({ length: 30 }, (_, n) => `:${n + 1}`).toSorted());
     expect(server.asked.length).toBeLessThan(30);
   });
 
-  it('may name keys that they were not given, of the same group', async () => {
+  it('a script may use undeclared keys, but only within one group', async () => {
     const script = "return redis.call('get', redis.call('get', KEYS[1]) .. ARGV[1])";
     const [client] = clients;
     expect(await say(client, 'mset a b b1 x z1 y', ['eval', script, '1', 'a', '1'])).toBe('+OK $1 x');
@@ -70,7 +70,7 @@ describe('scripts', () => {
     expect(await say(client, 'set z1 2', ['eval', "return redis.call('get', 'z1')", '0'])).toBe('+OK $1 2');
   });
 
-  it('are done in a transaction if its keys are as they were', async () => {
+  it('a script runs inside a transaction, unless a watched key has changed', async () => {
     const [client, other] = clients;
     expect(await say(client, 'set a 1', 'watch a', 'multi', 'incr a', COUNT, 'get a', 'exec')).toBe(
       '+OK +OK +OK +QUEUED +QUEUED +QUEUED *3 :2 :3 $1 3',
@@ -83,14 +83,14 @@ describe('scripts', () => {
     );
   });
 
-  it('that cannot be read are told so, however often they come', async () => {
+  it('a script with a syntax error gets the same error every time, and valid scripts still run', async () => {
     const [client] = clients;
     const wrong = "-ERR Error compiling script (new function): user_script:1: unexpected symbol near '<eof>'";
     for (let n = 0; n < 4; n++) expect(await say(client, ['eval', 'return 1 +', '0'])).toBe(wrong);
     for (let n = 0; n < 4; n++) expect(await say(client, ['eval', 'return 1 + ARGV[1]', '0', String(n)])).toBe(`:${n + 1}`);
   });
 
-  it('are the same after one that has needed much memory', async () => {
+  it('a cached script still works after another script has used a lot of memory', async () => {
     const [client] = clients;
     const slow = (word: string) => say(client, ['eval', 'for _ = 1, 1e6 do end return ARGV[1]', '0', word]);
     for (const word of ['a', 'b', 'c']) expect(await slow(word)).toBe(`$1 ${word}`);
@@ -98,7 +98,7 @@ describe('scripts', () => {
     expect(await slow('d')).toBe('$1 d');
   });
 
-  it('that take long are done once, in another thread', async () => {
+  it('a slow script, which moves to another thread, takes effect exactly once', async () => {
     const [client] = clients;
     const long = [
       'for _ = 1, 1e6 do end',
@@ -120,8 +120,8 @@ describe('scripts', () => {
 
   it.each([
     ['a loop', ENDLESS],
-    ['a pattern search, which is one step to Lua,', ['eval', "return ('a'):rep(40):find(('a?'):rep(40) .. ('a'):rep(40))", '0']],
-  ])('are stopped if %s exceeds the time limit, and only other scripts wait for that', async (_, script) => {
+    ['a single pattern match', ['eval', "return ('a'):rep(40):find(('a?'):rep(40) .. ('a'):rep(40))", '0']],
+  ])('a script is stopped if %s exceeds the time limit, and blocks only other scripts', async (_, script) => {
     const [client, other] = clients;
     const timers = vi.spyOn(globalThis, 'setTimeout');
     onTestFinished(() => timers.mockRestore());
@@ -135,14 +135,14 @@ describe('scripts', () => {
     expect(await Promise.all([endless, waiting])).toEqual(['-ERR a script may run for 3600 seconds; this one was stopped', ':2']);
   });
 
-  it('are ended by SCRIPT KILL', async () => {
+  it('SCRIPT KILL stops an endless script', async () => {
     const [client, other] = clients;
     const endless = say(client, ENDLESS);
     while ((await say(other, 'script kill')) !== '+OK') await new Promise(setImmediate);
     expect(await endless).toBe('-ERR Script killed by user with SCRIPT KILL...');
   });
 
-  it('have so much memory, and leave nothing in it', async () => {
+  it('a script has limits on memory and writes, and leaves no global state behind', async () => {
     const [client] = clients;
     const long = "local s = ('x'):rep(1024) for _ = 1, 10 do s = s .. s end";
     const hoard = ['eval', `${long} redis.call('set', 'a', 1) local t = {} while true do t[#t + 1] = s .. #t end`, '0'];
@@ -156,7 +156,7 @@ describe('scripts', () => {
     );
   });
 
-  it('do what their user may do', async () => {
+  it('a script is restricted to its user’s commands and keys', async () => {
     const [client] = clients;
     const read = (key: string): readonly string[] => ['eval', 'return redis.pcall(unpack(ARGV))', '0', 'get', key];
     expect(await say(client, 'auth reader x', read('a'), read('b'), ['eval', "return redis.pcall('set', 'a', 1)", '0'])).toBe(
@@ -171,11 +171,11 @@ describe('scripts', () => {
     );
   });
 
-  it('say so where the cluster does not answer', async () => {
+  it('a script returns UNKNOWN or CLUSTERDOWN if the cluster does not answer', async () => {
     const [client] = clients;
     server.failure = { type: 'unknown', message: 'late' };
     expect(await say(client, COUNT)).toBe('-UNKNOWN late');
-    // Who does not lead has to ask before anything is written.
+    // A follower must read from the cluster first, so it fails before anything is written.
     server.current = { ...server.current, groups: server.current.groups.map((group) => ({ ...group, role: 'follower' })) };
     expect(await say(client, COUNT)).toBe('-CLUSTERDOWN late');
   });

@@ -1,6 +1,6 @@
 /**
- * Scripts that both servers run, by what they are about. One that has keys or arguments is what follows `EVAL`. Each finds these keys: s a text, n an
- * integer, t a text that expires in the year 2100.
+ * Scripts to compare with Redis, by topic. An array holds all arguments of `EVAL`. Each script starts with the keys
+ * described in as-redis.ts.
  */
 export const SCRIPTS: Readonly<Record<string, readonly (string | readonly string[])[]>> = {
   'what they are given': [
@@ -185,7 +185,7 @@ export const SCRIPTS: Readonly<Record<string, readonly (string | readonly string
   ],
 };
 
-/** Does all of its arguments, which are commands, and returns what they say. */
+/** A script that runs each argument as a command, and returns the replies. */
 export const ALL_COMMANDS = `
 local said = {}
 for n, line in ipairs(ARGV) do
@@ -196,7 +196,7 @@ end
 return said
 `;
 
-/** Where a node answers a script in another way, and why. */
+/** The scripts whose replies intentionally differ from Redis, with the reasons. */
 export const OTHERWISE: readonly (readonly [script: string, reason: string])[] = [
   ["return string.sub('hello', 2, 2^40)", 'a place in a text has 32 bits'],
   ['string.format = 1', 'what is in a library can be replaced, for the rest of the script'],

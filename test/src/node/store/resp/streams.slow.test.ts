@@ -10,7 +10,7 @@ import '../../../../seed.ts';
 
 const END = '$3\r\nend\r\n';
 
-/** What a server says to lines of commands, each of which begins with nothing. What depends on the clock is left out, and how large the tree of Redis is. */
+/** A server's replies to each conversation, starting from an empty store. Masks times and the sizes of Redis's radix tree. */
 async function hear(port: number, lines: readonly (readonly string[])[]): Promise<readonly string[]> {
   const client = await RawClient.to(port);
   const all = lines.flatMap((line) => ['flushall', ...line, 'echo end']);
@@ -28,9 +28,9 @@ async function hear(port: number, lines: readonly (readonly string[])[]): Promis
 }
 
 const either = (...texts: readonly string[]): fc.Arbitrary<string> => fc.constantFrom(...texts);
-/** The ID of an entry, as they are counted, or one next to it. */
+/** The ID of an entry, or an ID just after it. */
 const id = fc.integer({ min: 0, max: 9 }).chain((n) => either(`${n}`, `${n}`, `${n}`, `${n}-1`));
-/** Becomes the next number: so most entries are there, and many numbers mean one. */
+/** A placeholder for the next ascending ID, so that most XADDs succeed and random IDs often exist. */
 const NEXT = 'NEXT';
 const key = either('x', 'x', 'x', 'x', 'x', 'x', 'x', 'y');
 const group = either('g', 'g', 'g', 'g', 'h');
@@ -47,7 +47,7 @@ const end = fc.oneof(
   id.map((text) => `(${text}`),
 );
 
-/** Words in turn, of which some may be missing. */
+/** Joins the non-empty words with spaces. */
 const line = (...words: readonly (string | fc.Arbitrary<string>)[]): fc.Arbitrary<string> =>
   fc
     .tuple(...words.map((word) => (typeof word === 'string' ? fc.constant(word) : word)))
@@ -83,7 +83,7 @@ const spoken = fc.oneof(
   line('xgroup destroy', key, either('g', 'h', 'h', 'h')),
   line('xsetid', key, either(NEXT), maybe('entriesadded', either('20', '50')), maybe('maxdeletedid', id)),
 );
-/** Words with their numbers, and a look at the whole at their end. */
+/** Fills in the IDs, and appends commands that dump the final state. */
 function numbered(lines: readonly string[]): readonly string[] {
   let next = 0;
   const all = lines.map((text) => text.replace(NEXT, () => String(++next)));
@@ -99,7 +99,7 @@ describe('streams', () => {
 
   afterAll(async () => void (await Promise.all([own?.close(), redis?.stop()])));
 
-  it('and their groups are those of Redis, whatever is done to them', async (ctx: TestContext) => {
+  it('random stream and consumer-group commands give the same replies as in Redis', async (ctx: TestContext) => {
     realRedis(ctx);
     const [{ port }, listening] = await Promise.all([startRedis(), serveResp(server, { host: '127.0.0.1', port: 0 })]).then((both) => {
       [redis, own] = both;
@@ -114,7 +114,7 @@ describe('streams', () => {
       { numRuns: 30 },
     );
   });
-  it('give each new entry to one of the consumers that wait for it', async () => {
+  it('each new stream entry goes to only one of the blocked consumers in a group', async () => {
     const waiting = new StubServer();
     const node = await serveResp(waiting, { host: '127.0.0.1', port: 0 });
     const [one, two, other] = await Promise.all([RawClient.to(node.port), RawClient.to(node.port), RawClient.to(node.port)]);

@@ -1,8 +1,6 @@
-/**
- * What servers say to commands, with what has no order put into one: hashes and sets of Redis have another order than ours, and both are right.
- */
+/** Sorts the unordered parts of replies, because Redis and a node may list hashes and sets in different orders. */
 
-/** A reply of RESP2 or RESP3: the line it begins with, and what it consists of. */
+/** A RESP2 or RESP3 reply: its first line and its elements. */
 interface Reply {
   readonly text: string;
   readonly parts: readonly Reply[];
@@ -36,14 +34,14 @@ function repliesIn(said: string): readonly Reply[] {
 
 const textOf = ({ text, parts }: Reply): string => text + parts.map(textOf).join('');
 
-/** @param size so many belong together */
+/** Sorts a reply's elements in groups of `size`. */
 function sorted({ text, parts }: Reply, size: number): Reply {
   const groups = parts.flatMap((_, n) => (n % size === 0 ? [parts.slice(n, n + size)] : []));
   const key = (group: readonly Reply[]): string => group.map(textOf).join('');
   return { text, parts: groups.sort((a, b) => (key(a) < key(b) ? -1 : 1)).flat() };
 }
 
-/** What has no order in the answers to these commands: so many elements belong together. */
+/** The commands with unordered replies, and the number of elements per item. */
 const ALL: Readonly<Record<string, number>> = {
   KEYS: 1,
   HGETALL: 2,
@@ -55,10 +53,10 @@ const ALL: Readonly<Record<string, number>> = {
   SDIFF: 1,
   SPOP: 1,
 };
-/** The same where a cursor comes first. */
+/** As `ALL`, for replies that begin with a cursor. */
 const SCANS: Readonly<Record<string, number>> = { SCAN: 1, HSCAN: 2, SSCAN: 1, ZSCAN: 2 };
 
-/** @param line the command, with what it is told */
+/** Normalises the reply to the command `line`. */
 function ordered(reply: Reply, line: string): Reply {
   const name = line.split(' ', 1)[0]?.toUpperCase() ?? '';
   const [all, scan] = [ALL[name], SCANS[name]];
@@ -67,7 +65,7 @@ function ordered(reply: Reply, line: string): Reply {
   return { text: reply.text, parts: reply.parts.map((part, n) => (n === 1 ? sorted(part, scan) : part)) };
 }
 
-/** The answers to commands, of which some may be a transaction. */
+/** Normalises the replies to `commands`, including replies inside EXEC. */
 export function inOrder(said: string, commands: readonly string[]): string {
   const queued: string[] = [];
   const replies = repliesIn(said).map((reply, n) => {
@@ -82,7 +80,7 @@ export function inOrder(said: string, commands: readonly string[]): string {
   return replies.map(textOf).join('');
 }
 
-/** The answers to a script that does these commands, and returns what they say; and what comes after it. */
+/** Normalises the reply of a script that runs `commands`. Later replies stay unchanged. */
 export function inOrderOfScript(said: string, commands: readonly string[]): string {
   const [first, ...others] = repliesIn(said);
   if (first === undefined) return said;

@@ -16,13 +16,13 @@ async function connect(): Promise<RawClient> {
   return client;
 }
 
-/** Sends a command, and reads its answer, which ends with these words. */
+/** Sends a command, and reads its reply up to `end`. */
 async function say(client: RawClient, words: string, end: string): Promise<string> {
   client.send(command(...words.split(' ')));
   return (await client.until(`${end}\r\n`)).replaceAll('\r\n', ' ').trim();
 }
 
-/** Until the server was asked so often: it has seen what clients want who get no answer yet. */
+/** Waits until the server has received `times` operations, which shows that the clients are blocked. */
 async function asked(times: number): Promise<void> {
   while (server.asked.length < times) await new Promise(setImmediate);
   await new Promise(setImmediate);
@@ -38,7 +38,7 @@ afterAll(async () => {
 });
 
 describe('a client that waits for an item', () => {
-  it('gets it when there is one, and then its other answers', async () => {
+  it('BLPOP returns when an item is pushed, and the client’s later commands run after it', async () => {
     const [one, other] = [await connect(), await connect()];
     one.send(command('blpop', 'a', 'b', '0') + command('echo', 'later'));
     await asked(1);
@@ -48,7 +48,7 @@ describe('a client that waits for an item', () => {
     expect(await say(other, 'llen b', ':1')).toBe(':1');
   });
 
-  it('has its turn when those before it have had theirs', async () => {
+  it('blocked clients are served in the order in which they blocked', async () => {
     const all = await Promise.all([connect(), connect(), connect()]);
     const other = await connect();
     const answers = all.map((client, n) => client.until(`${n + 1}\r\n`));
@@ -60,11 +60,11 @@ describe('a client that waits for an item', () => {
     await say(other, 'lpush a 1 2 3', ':3');
     await Promise.all(answers);
     expect(keyStore.machine.query(server.store, { type: 'exists', key: 'a' })).toEqual({ type: 'done', changed: false });
-    // One command has come, and each client has asked once more.
+    // One LPUSH, and one retry per client.
     expect(server.asked.length - before).toBe(4);
   });
 
-  it('takes nothing once it has left', async () => {
+  it('a blocked client that disconnects consumes no item', async () => {
     const [one, other] = [await connect(), await connect()];
     one.send(command('blpop', 'a', '0'));
     await asked(1);
@@ -76,13 +76,13 @@ describe('a client that waits for an item', () => {
     expect(await say(other, 'llen a', ':1')).toBe(':1');
   });
 
-  it('hears after a while that there is none', async () => {
+  it('a blocking pop returns null after its timeout', async () => {
     const one = await connect();
     expect(await say(one, 'blpop a 0.02', '*-1')).toBe('*-1');
     expect(await say(one, 'brpoplpush a b 0.02', '*-1')).toBe('*-1');
   });
 
-  it('hears of all that is new in a stream, with others', async () => {
+  it('every client blocked in XREAD receives a new stream entry', async () => {
     const [one, two, other] = [await connect(), await connect(), await connect()];
     await say(other, 'xadd x 1-1 a 1', '1-1');
     for (const client of [one, two]) client.send(command('xread', 'block', '0', 'streams', 'x', 'none', '$', '$'));
@@ -92,7 +92,7 @@ describe('a client that waits for an item', () => {
       expect((await client.until('$1\r\n2\r\n')).replaceAll('\r\n', ' ')).toBe('*1 *2 $1 x *1 *2 $3 1-2 *2 $1 a $1 2 ');
   });
 
-  it('does not wait in a transaction', async () => {
+  it('BLPOP does not block inside a transaction', async () => {
     const one = await connect();
     one.send(['multi', 'blpop a 0', 'exec', 'echo end'].map((words) => command(...words.split(' '))).join(''));
     expect((await one.until('end\r\n')).replaceAll('\r\n', ' ')).toBe('+OK +QUEUED *1 *-1 $3 end ');

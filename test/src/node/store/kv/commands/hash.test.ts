@@ -6,7 +6,7 @@ import { Told } from '../commands.ts';
 const field = fc.constantFrom('a', 'b', 'c', 'd', '');
 const value = fc.constantFrom('', 'x', '7', '-1');
 
-/** A command, and the same to a Map; both say what is said. */
+/** A command, and the equivalent operation on a Map, which returns the expected reply. */
 type Step = readonly [words: readonly (string | number)[], model: (map: Map<string, string>) => unknown];
 
 const steps: fc.Arbitrary<Step> = fc.oneof(
@@ -44,7 +44,7 @@ const pairsOf = (words: readonly string[]): readonly (readonly string[])[] =>
   words.flatMap((_, n) => (n % 2 === 0 ? [words.slice(n, n + 2)] : []));
 
 describe('a hash', () => {
-  it('has the fields that a Map has after the same changes, and is not there without any', () => {
+  it('a hash behaves like a Map, and its key is deleted when it becomes empty', () => {
     fc.assert(
       fc.property(fc.array(steps, { maxLength: 60, size: 'max' }), (all) => {
         const [told, map] = [new Told(), new Map<string, string>()];
@@ -59,13 +59,13 @@ describe('a hash', () => {
     );
   });
 
-  it('is told in parts in which each field is that is there all the time, with its value', () => {
+  it('HSCAN returns every field that exists throughout the scan, with its value', () => {
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 600 }), fc.integer({ min: 1, max: 100 }), (size, count) => {
         const told = new Told();
         for (let n = 0; n < size; n++) told.say('hset', 'h', `f${n}`, n);
         let step = 0;
-        // Every third field goes while it is told, and others come.
+        // Every third field is deleted during the scan, and new fields are added.
         const found = told.scan('hscan', 'h', count, () => {
           for (let n = 0; n < 5; n++) {
             told.say('hdel', 'h', `f${3 * step}`);
@@ -80,7 +80,7 @@ describe('a hash', () => {
     );
   });
 
-  it('is told at once where it is small', () => {
+  it('HSCAN returns a hash of up to 128 fields in one reply', () => {
     const told = new Told();
     for (let n = 0; n < 128; n++) told.say('hset', 'h', n, n);
     expect(told.say('hscan', 'h', 0, 'count', 1)).toEqual(['0', told.list('hgetall', 'h')]);
@@ -88,7 +88,7 @@ describe('a hash', () => {
     expect(told.say('hscan', 'h', 0, 'count', 1)).not.toEqual(['0', told.list('hgetall', 'h')]);
   });
 
-  it('gives different fields, or those that may be the same, with their values', () => {
+  it('HRANDFIELD returns distinct fields for a positive count, and allows repeats for a negative count', () => {
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 300 }), fc.integer({ min: 0, max: 400 }), fc.nat(), (size, count, seed) => {
         const told = new Told();

@@ -27,7 +27,7 @@ const change: fc.Arbitrary<StoreKeyOp> = fc.oneof(
 );
 
 describe('a scan', () => {
-  it('finds each key that is there all the time, and none that never was, whatever happens meanwhile', () => {
+  it('a scan under concurrent writes returns every key that exists throughout, and no unknown key', () => {
     const rounds = fc.array(fc.array(change, { maxLength: 20 }), { minLength: 1, maxLength: 30 });
     fc.assert(
       fc.property(fc.array(change, { maxLength: 100 }), rounds, fc.integer({ min: 1, max: 12 }), (before, changes, count) => {
@@ -54,7 +54,7 @@ describe('a scan', () => {
     );
   });
 
-  it('counts what there is, also where some of it is due and was not removed', () => {
+  it('the key count excludes expired keys that have not been removed yet', () => {
     const put = (n: number): StoreKeyOp => ({ type: 'put', key: `k${n}`, value: '', due: { at: 500 * (n + 1) } });
     const store = Array.from({ length: 10 }, (_, n) => put(n)).reduce((s, op) => machine.execute(s, op, 0).value, machine.init);
     const size: StoreKeyOp = { type: 'size', key: '' };
@@ -77,12 +77,12 @@ describe('a pattern', () => {
     ['[ab', ['a', 'b'], ['[ab', 'ab']],
     ['a\\', ['a\\'], ['a']],
     ['', [''], ['a']],
-  ])('%s', (pattern, matching, others) => {
+  ])('the glob pattern "%s" matches only the expected keys', (pattern, matching, others) => {
     const matches = matcher(pattern);
     expect([matching.filter((name) => !matches(name)), others.filter(matches)]).toEqual([[], []]);
   });
 
-  it('takes no time that explodes', () => {
+  it('a pattern with 1,000 wildcards does not take exponential time', () => {
     expect(matcher(`${'*a'.repeat(1000)}*b`)('a'.repeat(4000))).toBe(false);
   });
 });

@@ -12,7 +12,7 @@ const keys = fc.array(key, { minLength: 1, maxLength: 3 });
 const member = fc.nat(12).map(String);
 const members = fc.array(member, { minLength: 1, maxLength: 8 });
 
-/** Does a command, and the same to the model. */
+/** Runs a command on the store and on the model. */
 type Step = (told: Told, model: Model) => void;
 
 const combine = {
@@ -69,7 +69,7 @@ const steps: fc.Arbitrary<Step> = fc.oneof(
   ),
 );
 
-/** How often each member is drawn, with so many seeds. */
+/** How often SRANDMEMBER returns each member in `times` calls. */
 function drawn(size: number, times: number): readonly number[] {
   const told = new Told();
   for (let n = 0; n < size; n++) told.say('sadd', 'x', n);
@@ -82,7 +82,7 @@ function drawn(size: number, times: number): readonly number[] {
 }
 
 describe('a set', () => {
-  it('has the members that a Set has after the same changes, and is not there without any', () => {
+  it('a set behaves like a JavaScript Set, and its key is deleted when it becomes empty', () => {
     fc.assert(
       fc.property(fc.array(steps, { maxLength: 60, size: 'max' }), (all) => {
         const told = new Told();
@@ -99,7 +99,7 @@ describe('a set', () => {
     );
   });
 
-  it('is told in parts in which each member is that is there all the time', () => {
+  it('SSCAN returns every member that exists throughout the scan', () => {
     const told = new Told();
     for (let n = 0; n < 1000; n++) told.say('sadd', 'x', n);
     let step = 0;
@@ -109,13 +109,13 @@ describe('a set', () => {
     expect(left.filter((m) => !found.has(m))).toEqual([]);
   });
 
-  // The seeds are always the same, so it is no matter of luck whether this holds.
-  it('gives each member as often as any other, or nearly so where there are many', () => {
+  // The seeds are fixed, so this test is deterministic.
+  it('SRANDMEMBER picks members about uniformly', () => {
     const few = drawn(50, 10_000);
     // 200 each, with a standard deviation of 14.
     expect([Math.min(...few) > 140, Math.max(...few) < 260]).toEqual([true, true]);
     const many = drawn(500, 50_000);
-    // 100 each, with one of 10 by chance, and of 12 by the distances between neighbours.
+    // 100 each. Sampling adds a standard deviation of 10, and the uneven gaps between hashes add 12.
     expect([Math.min(...many) > 40, Math.max(...many) < 170]).toEqual([true, true]);
   });
 });

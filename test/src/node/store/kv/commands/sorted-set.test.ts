@@ -9,7 +9,7 @@ const { machine, save, load } = keyStore;
 type Scores = ReadonlyMap<string, number>;
 type Words = readonly [name: string, ...args: string[]];
 
-/** What a sorted set is: members in the order of their scores, and then of their names. */
+/** The expected order of a sorted set: by score, then by name. */
 const ordered = (scores: Scores): readonly (readonly [string, number])[] =>
   [...scores].toSorted(([a, x], [b, y]) => x - y || (a < b ? -1 : 1));
 
@@ -17,7 +17,7 @@ const member = fc.constantFrom(...'abcdefghijklmnopqrstuvwxyz');
 const score = fc.integer({ min: -5, max: 5 });
 const place = fc.integer({ min: -6, max: 6 });
 
-/** A command on the key `z`, and what it leaves of some scores. */
+/** A command on the key `z`, and its effect on the model. */
 interface Step {
   readonly words: Words;
   leave(scores: Scores): Scores;
@@ -81,7 +81,7 @@ const pairsOf = (members: readonly (readonly [string, number])[]): unknown => ({
 });
 
 describe('a sorted set', () => {
-  it('has what a table of scores has, in its order', () => {
+  it('ranges, ranks and scores match a simple sorted model after random commands', () => {
     fc.assert(
       fc.property(fc.array(steps, { maxLength: 40 }), score, score, (all, min, max) => {
         const [store, scores] = run(all);
@@ -95,13 +95,13 @@ describe('a sorted set', () => {
         expect(ask(store, ['zrangebyscore', String(min), String(max), 'withscores', 'limit', '1', '3'])).toEqual(
           pairsOf(between.slice(1, 4)),
         );
-        // A key without members is not there.
+        // An empty sorted set is deleted.
         expect(store.has('z')).toBe(members.length > 0);
       }),
     );
   });
 
-  it('is read again as it was', () => {
+  it('a sorted set survives save and load, including infinite and tiny scores', () => {
     fc.assert(
       fc.property(fc.array(steps, { maxLength: 20 }), (all) => {
         const [store] = run([...all, { words: ['zadd', 'inf', 'a', '-inf', 'b', '0.1', 'c', '-0', 'd', '5e-324', 'e'], leave: (s) => s }]);

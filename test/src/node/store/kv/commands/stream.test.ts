@@ -9,7 +9,7 @@ import '../../../../../seed.ts';
 const { machine, save, load } = keyStore;
 const again = (x: unknown): unknown => JSON.parse(JSON.stringify(x));
 
-/** One server that is told commands, each a second after the one before. */
+/** A store that runs one command per simulated second. */
 class Told {
   store: Store = machine.init;
   now = 1000;
@@ -38,7 +38,7 @@ interface Due {
   count: number;
 }
 
-/** What a stream and its group are, as lists that are gone through. IDs have a second number that is 0. */
+/** A simple model of a stream with one consumer group. Every ID has sequence number 0. */
 class Model {
   entries: readonly number[] = [];
   last = 0;
@@ -83,7 +83,7 @@ const texts = (ids: readonly number[]): readonly string[] => ids.map((n) => `${n
 const idsIn = (said: unknown): unknown => (Array.isArray(said) ? said.map(([first]) => first) : said);
 
 describe('streams', () => {
-  it('are what a list is that is gone through, also after they were saved', () => {
+  it('a stream and its consumer group match a simple list model, even across save and load', () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
         const [told, model] = [new Told(), new Model()];
@@ -126,7 +126,7 @@ describe('streams', () => {
     );
   });
 
-  it('come back with all that is pending, however much it is', () => {
+  it('a long list of pending entries survives save and load', () => {
     const told = new Told();
     for (let n = 1; n <= 250; n++) told.say('xadd', 'x', n, 'a', 'b');
     told.say('xgroup', 'create', 'x', 'g', 0);
@@ -147,7 +147,7 @@ describe('streams', () => {
     ]);
   });
 
-  it('have IDs of the time in the log, and never one that is not above the last', () => {
+  it('generated stream IDs use the log’s time, and increase even if the clock goes back', () => {
     const told = new Told();
     expect(told.say('xadd', 'x', '*', 'a', 'b')).toBe('2000-0');
     told.now = 1000;
@@ -158,7 +158,7 @@ describe('streams', () => {
     expect(told.say('xadd', 'x', '*', 'a', 'b')).toBe('9001-0');
   });
 
-  it('say how long an entry waits', () => {
+  it('XPENDING, XINFO and XCLAIM track the idle time of pending entries', () => {
     const told = new Told();
     told.say('xadd', 'x', 1, 'a', 'b');
     told.say('xgroup', 'create', 'x', 'g', 0);
@@ -175,7 +175,7 @@ describe('streams', () => {
     expect(told.say('xpending', 'x', 'g', '-', '+', 9)).toEqual([['1-0', 'd', told.now - 3000, 8]]);
   });
 
-  it('are read again whatever the numbers that they were told', () => {
+  it('a stream with maximal counters can be saved and loaded, and IDs beyond 2^53 are refused', () => {
     const told = new Told();
     const most = Number.MAX_SAFE_INTEGER;
     told.say('xadd', 'x', 1, 'a', 'b');
@@ -197,12 +197,12 @@ describe('streams', () => {
         expect(told.say(...words)).toEqual(expect.objectContaining({ type: 'error' }));
     told.reload();
   });
-  it('are named after a word, which others may have as their name', () => {
+  it('the keys after STREAMS are found even if a group, consumer or key is named "streams"', () => {
     const keys = (line: string): readonly string[] => keysIn(line.split(' '), STREAMS);
     expect(keys('xread count 5 streams x y 0 0')).toEqual(['x', 'y']);
     expect(keys('xreadgroup COUNT 1 GROUP streams streams noack STREAMS x y > >')).toEqual(['x', 'y']);
     expect(keys('xreadgroup GROUP g streams BLOCK 0 streams streams >')).toEqual(['streams']);
-    // These are refused, whatever they are about.
+    // These commands are invalid, so they have no keys.
     for (const line of ['xread count streams x 0', 'xread badly streams x 0', 'xread constructor streams x 0', 'xread'])
       expect(keys(line)).toEqual([]);
   });

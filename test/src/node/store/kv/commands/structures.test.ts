@@ -11,7 +11,7 @@ import '../../../../../seed.ts';
 const { machine, save, load, decode } = keyStore;
 const again = (x: unknown): unknown => JSON.parse(JSON.stringify(x));
 
-/** Commands that fill structures, in the keys named after them, so that the random ones find something. */
+/** Commands that create one key of each type, so that random commands find data. */
 const FILLING: readonly (readonly string[])[] = [
   ['rpush', 'l', 'a', 'b', 'a', '\xff'],
   ['hset', 'h', 'a', '1', 'b', '\xc3\xa9'],
@@ -59,7 +59,7 @@ const op: fc.Arbitrary<StoreKeyOp> = fc.oneof(
   fc.record({ type: fc.constant('set' as const), key, value: fc.constantFrom('', '1') }),
 );
 
-/** A store after operations, one every 10 milliseconds, and what was said. */
+/** Runs one operation every 10 milliseconds. Returns the store and the responses. */
 function run(start: Store, ops: readonly StoreKeyOp[], from: number): readonly [Store, readonly unknown[]] {
   let store = start;
   const said = ops.map((one, n) => {
@@ -71,7 +71,7 @@ function run(start: Store, ops: readonly StoreKeyOp[], from: number): readonly [
 }
 
 describe('structures', () => {
-  it('are the same to a server that begins with a snapshot', () => {
+  it('a store loaded from a snapshot answers later commands exactly as the original does', () => {
     fc.assert(
       fc.property(fc.array(op, { maxLength: 40, size: 'max' }), fc.array(op, { maxLength: 20, size: 'max' }), (before, after) => {
         const [store] = run(machine.init, before, 1000);
@@ -89,7 +89,7 @@ describe('structures', () => {
     );
   });
 
-  it('are not sent whole where they are too long for one answer', () => {
+  it('a command whose reply would exceed the size limit fails and changes nothing', () => {
     let store: Store = machine.init;
     const words = ['rpush', 'l', ...Array.from({ length: 5 }, () => 'x'.repeat(1_000_000))];
     store = machine.execute(store, { type: 'call', key: 'l', words }, 0).value;
@@ -106,7 +106,7 @@ describe('structures', () => {
     expect(machine.execute(store, { type: 'call', key: 'l', words: ['lrange', 'l', '0', '3'] }, 0).response.type).toBe('value');
   });
 
-  it('come back from a backup, in as many parts as they have', async () => {
+  it('every data type is restored from a backup, however it is split into parts', async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(op, { maxLength: 40, size: 'max' }), fc.integer({ min: 1, max: 20 }), async (ops, length) => {
         const [store] = run(machine.init, ops, 1000);
@@ -132,7 +132,7 @@ describe('structures', () => {
             : { type: 'put', key: row.key, value: row.value, due: { at: due } };
         });
         expect(filled.map((one) => decode(again(one)))).toEqual(filled);
-        // To write all of it twice changes nothing.
+        // Restoring twice gives the same result.
         const [restored] = run(machine.init, [...filled, ...filled], 0);
         const content = (s: Store): unknown =>
           [...s].map(([name, value, due]) => [name, typeof value === 'string' ? value : [...partsOf(value, 1e9)], due]);

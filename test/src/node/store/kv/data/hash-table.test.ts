@@ -66,29 +66,32 @@ function versions(seed: number, hash: (key: string) => number): readonly (readon
 }
 
 describe('a hash table', () => {
-  it.each(HASHES.map((hash, n) => [n, hash] as const))('holds what a Map holds, in hash order, and never changes (hash %i)', (_, hash) => {
-    const check = (seed: number): void => {
-      for (const [table, entries] of versions(seed, hash)) {
-        expect(JSON.stringify([...entriesOf(table)]) === JSON.stringify(entries)).toBe(true);
-        expect([countOf(table), table?.weight ?? 0]).toEqual([entries.length, entries.reduce((sum, one) => sum + weightOf(one), 0)]);
+  it.each(HASHES.map((hash, n) => [n, hash] as const))(
+    'the table matches a Map in hash order, and old versions stay unchanged (hash function %i)',
+    (_, hash) => {
+      const check = (seed: number): void => {
+        for (const [table, entries] of versions(seed, hash)) {
+          expect(JSON.stringify([...entriesOf(table)]) === JSON.stringify(entries)).toBe(true);
+          expect([countOf(table), table?.weight ?? 0]).toEqual([entries.length, entries.reduce((sum, one) => sum + weightOf(one), 0)]);
 
-        const hashes = [...new Set(entries.map((one) => one.hash))];
-        const start = seed % hashes.length;
-        const from = hashes[start] ?? 0;
-        for (const count of [0, 1, 63]) expect(hashAfter(table, from, count)).toBe(hashes[(start + count) % hashes.length]);
-        expect(entriesAt(table, from)).toEqual(entries.filter((one) => one.hash === from));
+          const hashes = [...new Set(entries.map((one) => one.hash))];
+          const start = seed % hashes.length;
+          const from = hashes[start] ?? 0;
+          for (const count of [0, 1, 63]) expect(hashAfter(table, from, count)).toBe(hashes[(start + count) % hashes.length]);
+          expect(entriesAt(table, from)).toEqual(entries.filter((one) => one.hash === from));
 
-        const found: string[] = [];
-        for (let next: number | undefined = 0; next !== undefined; ) {
-          const step: Scanned = scanned(table, next, 7, 10_000, ({ key }) => [key]);
-          found.push(...step.found);
-          next = step.next;
+          const found: string[] = [];
+          for (let next: number | undefined = 0; next !== undefined; ) {
+            const step: Scanned = scanned(table, next, 7, 10_000, ({ key }) => [key]);
+            found.push(...step.found);
+            next = step.next;
+          }
+          expect(found).toEqual(entries.map(({ key }) => key));
         }
-        expect(found).toEqual(entries.map(({ key }) => key));
-      }
-    };
-    fc.assert(fc.property(fc.nat(), check), { numRuns: 2, endOnFailure: true });
-  });
+      };
+      fc.assert(fc.property(fc.nat(), check), { numRuns: 2, endOnFailure: true });
+    },
+  );
 
   it('hashes keys as earlier releases do', () => {
     expect(['', 'a', 'key:1\xff'].map(hashOf)).toEqual([447841614, 187539957, 1576449460]);

@@ -19,7 +19,7 @@ function depthOf(s: Sequence<unknown>): number {
   return s === undefined ? 0 : 1 + Math.max(depthOf(s.before), depthOf(s.after));
 }
 
-/** A change to a sequence, and the same to an array. */
+/** A change applied to both a sequence and an array. */
 type Step = (s: Sequence<number>, a: readonly number[]) => readonly [Sequence<number>, readonly number[]];
 
 const place = fc.nat(1000);
@@ -62,7 +62,7 @@ const steps = fc.oneof(
 );
 
 describe('a sequence', () => {
-  it('has what an array has after the same changes, and stays balanced', () => {
+  it('a sequence matches an array after random changes, and its tree stays balanced', () => {
     fc.assert(
       fc.property(fc.array(steps, { maxLength: 60, size: 'max' }), place, (all, n) => {
         let [s, a]: readonly [Sequence<number>, readonly number[]] = [undefined, []];
@@ -71,7 +71,7 @@ describe('a sequence', () => {
           s = slice(s, 0, 5000);
           expect([...itemsOf(s)]).toEqual(a.slice(0, 5000));
           a = a.slice(0, 5000);
-          // Each side has at most 1 - 0.29 of the weight of both.
+          // Each subtree has at most 71% of its parent's weight.
           expect(depthOf(s)).toBeLessThanOrEqual(Math.log(a.length + 1) / Math.log(1 / 0.71) + 1);
         }
         const at = within(n, a.length);
@@ -84,7 +84,7 @@ describe('a sequence', () => {
     );
   });
 
-  it('finds where something ends that is so from its beginning on', () => {
+  it('countWhile returns the length of the prefix that satisfies a predicate', () => {
     const s = sequenceOf(Array.from({ length: 100 }, (_, n) => 2 * n));
     expect([-1, 0, 1, 50, 198, 500].map((least) => countWhile(s, (x) => x < least))).toEqual([0, 0, 1, 25, 99, 100]);
   });
