@@ -1,4 +1,4 @@
-/** Starts threads and processes, distributes jobs among them, and passes errors between them. */
+/** Starts threads and processes, and passes errors between them. */
 import { createRequire } from 'node:module';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { getHeapStatistics } from 'node:v8';
@@ -60,18 +60,6 @@ export function unpackError(packed: PackedError): Error {
   return error;
 }
 
-/** A thread of a pool exited, or crashed outside its job's function. */
-export class ThreadDied extends Error {
-  /** The number of the thread's last job. */
-  readonly job: number;
-
-  constructor(job: number, how: string) {
-    super(`the thread ${how}`);
-    this.name = 'ThreadDied';
-    this.job = job;
-  }
-}
-
 /** Whether an error means that memory ran out, which is reported as a limit and not as a bug. */
 export function outOfMemory(error: unknown): boolean {
   return error instanceof RangeError && /array length|allocation|maximum size exceeded|invalid string length/i.test(error.message);
@@ -121,142 +109,6 @@ export function threadProgram(source: URL): URL {
   const loader = new URL('./esm/api/index.mjs', pathToFileURL(tsx())).href;
   return new URL(
     `data:text/javascript,${encodeURIComponent(`import { register } from '${loader}'; register(); await import('${source.href}');`)}`,
-  );
-}
-
-/** The `workerData` of a pool's threads. */
-export interface PoolStart {
-  /** Nonzero once the user wants to stop. A thread then answers with its partial result. */
-  readonly stop: Int32Array;
-}
-
-/** Threads that do jobs of one kind. */
-export interface Pool<Message, Answer> {
-  /** The threads' source file. Each thread receives one job at a time as a message. */
-  readonly program: URL;
-  readonly size: number;
-  /** Handles a message about the job with this number. Returns the answer, or `undefined` to keep waiting. If it throws, the run ends. */
-  take(message: Message, job: number): Answer | undefined;
-  /** Does the user want to stop? */
-  interrupted(): boolean;
-  /** Set it if the threads do not poll `stop`. They are then terminated on interruption, and no more jobs are started. */
-  readonly endsAtOnce?: boolean;
-  /** Once this returns true, the threads that still have a job count as dead. */
-  readonly isStuck?: (() => boolean) | undefined;
-}
-
-/** Milliseconds between two polls of `interrupted`. */
-const LOOK = 50;
-
-/**
- * Runs jobs in order on a pool of threads. Threads are reused, because their code is already compiled.
- * @returns the answers in the order of the jobs, with `undefined` for a job that `endsAtOnce` has cancelled
- * @throws ThreadDied, or Node's error if a thread runs out of memory
- */
-export async function inThreads<Job, Message, Answer>(
-  jobs: readonly Job[],
-  pool: Pool<Message, Answer>,
-): Promise<readonly (Answer | undefined)[]> {
-  const answers: (Answer | undefined)[] = jobs.map(() => undefined);
-  const waiting = jobs.entries();
-  const stop = new Int32Array(new SharedArrayBuffer(4));
-  const threads = new Set<Worker>();
-  const end = (): Promise<unknown> => Promise.all([...threads].map((thread) => thread.terminate()));
-  const look = setInterval(() => {
-    if (pool.isStuck?.() === true) void end();
-    if (Atomics.load(stop, 0) !== 0 || !pool.interrupted()) return;
-    Atomics.store(stop, 0, 1);
-    if (pool.endsAtOnce === true) void end();
-  }, LOOK);
-  const isCancelled = (): boolean => pool.endsAtOnce === true && Atomics.load(stop, 0) !== 0;
-  const work = (): Promise<void> =>
-    new Promise((resolve, reject) => {
-      const thread = startThread(pool.program, { stop } satisfies PoolStart);
-      threads.add(thread);
-      let current = 0;
-      const startNext = (): void => {
-        const next = waiting.next();
-        if (next.done === true || isCancelled()) return resolve();
-        current = next.value[0];
-        thread.postMessage(next.value[1]);
-      };
-      // The listeners stay for the thread's whole life, so that it cannot die unnoticed between two jobs.
-      thread.on('error', (error: unknown) =>
-        reject(threadOutOfMemory(error) ? error : new ThreadDied(current, `crashed: ${String(error)}`)),
-      );
-      thread.on('exit', (code) =>
-        isCancelled()
-          ? resolve()
-          : reject(
-              new ThreadDied(current, pool.isStuck?.() === true ? 'stopped responding' : `exited with code ${code} before it finished`),
-            ),
-      );
-      thread.on('message', (message: Message) => {
-        try {
-          answers[current] ??= pool.take(message, current);
-          if (answers[current] !== undefined) startNext();
-        } catch (error) {
-          reject(error);
-        }
-      });
-      startNext();
-    });
-  try {
-    await Promise.all(Array.from({ length: Math.min(pool.size, jobs.length) }, work));
-  } finally {
-    clearInterval(look);
-    await end();
-  }
-  return answers;
-}
-
-/** The API that a module's `work` function gets from its thread. */
-export interface Workplace<Word> {
-  /** Does the user want to stop? */
-  isStopped(): boolean;
-  say(word: Word): void;
-  /** Like `say`, but rate-limited, for progress reports. */
-  mention(word: Word): void;
-}
-
-/** A message from a thread about its job. */
-export type Said<Word, Answer> =
-  | { readonly k: 'word'; readonly word: Word }
-  | { readonly k: 'done'; readonly answer: Answer }
-  | { readonly k: 'failed'; readonly error: PackedError };
-
-/** Jobs that are done by the function `work` of a module. */
-export interface Duty<Word, Answer> extends Pick<Pool<never, never>, 'size' | 'interrupted' | 'endsAtOnce' | 'isStuck'> {
-  /** The module's source file. Its `work(job, workplace)` returns the answer. Jobs and answers must be plain data. */
-  readonly module: URL;
-  /** Receives the messages about the job with this number. */
-  hear?(word: Word, job: number): void;
-  /** Receives each answer as soon as it arrives. */
-  heed?(answer: Answer): void;
-}
-
-/** Like `inThreads`, for a module's `work` function. @throws the error that `work` throws */
-export function workInThreads<Job, Word, Answer>(jobs: readonly Job[], duty: Duty<Word, Answer>): Promise<readonly (Answer | undefined)[]> {
-  const { size, isStuck, endsAtOnce = false } = duty;
-  const module = moduleAddress(duty.module);
-  return inThreads(
-    jobs.map((job) => ({ module, job })),
-    {
-      program: new URL('./pool/serve.ts', import.meta.url),
-      size,
-      endsAtOnce,
-      isStuck,
-      interrupted: () => duty.interrupted(),
-      take(said: Said<Word, Answer>, job): Answer | undefined {
-        if (said.k === 'failed') throw unpackError(said.error);
-        if (said.k === 'word') {
-          duty.hear?.(said.word, job);
-          return undefined;
-        }
-        duty.heed?.(said.answer);
-        return said.answer;
-      },
-    },
   );
 }
 

@@ -8,7 +8,7 @@ import { expectationText } from '../../runner/project/expectation.ts';
 import { briefText, countsOf, refuseImpossible, verdictOf, wrongCounts, wrongVerdict } from '../../runner/project/unexpected.ts';
 import { type Place, type Problem, placeAt, problemsOf } from '../../runner/report/finding.ts';
 import { shellLine } from '../../support/command-line.ts';
-import type { Workplace } from '../../support/threads.ts';
+import type { JobContext } from '../../support/pool/messages.ts';
 import { loadSharedModel } from '../../workflows/conform/modules.ts';
 import { answerDocument } from '../print/check.ts';
 import { checkReport } from '../print/check-findings.ts';
@@ -28,7 +28,7 @@ export interface Job {
 /** A model that is known to have fewer states is checked faster without learning a layout for them. */
 const FEW_STATES = 4000;
 
-export async function work(job: Job, workplace: Workplace<number>): Promise<Row> {
+export async function work(job: Job, { progress }: JobContext<number>): Promise<Row> {
   const { cwd, model, flags, argv } = job;
   try {
     const task = await embeddedTask({ io: { cwd }, argv }, model.spec, { ...flags, config: model.config }, loadSharedModel);
@@ -38,7 +38,7 @@ export async function work(job: Job, workplace: Workplace<number>): Promise<Row>
       // Only a model that holds gets vacuity warnings.
       vacuity: task.question.vacuity === true && model.expectation.verdict === 'holds',
       ...((model.counts.distinct ?? FEW_STATES) < FEW_STATES && { layout: 'plain' }),
-      onProgress: ({ distinct }) => workplace.mention(distinct),
+      onProgress: ({ distinct }) => progress(() => distinct),
     });
     return rowOf(job, task, answer);
   } catch (error) {

@@ -1,7 +1,7 @@
 /** `lockstep check FOLDER` checks every configuration below a folder, and compares each result with the expected one. */
 
 import { createHash } from 'node:crypto';
-import { availableParallelism } from 'node:os';
+import { availableParallelism, totalmem } from 'node:os';
 import { basename } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 import type { Command, Option } from 'commander';
@@ -11,7 +11,7 @@ import { modelsBelow } from '../../runner/project/folder-models.ts';
 import { colorsFor } from '../../runner/report/colors.ts';
 import { shellLine } from '../../support/command-line.ts';
 import { isFolder } from '../../support/files.ts';
-import { type Loss, runIsolated } from '../../support/isolated.ts';
+import { type Ending, type PoolWorker, runInPool } from '../../support/pool/pool.ts';
 import { foundIn, type SavedShare, shareOf } from '../../support/shards.ts';
 import { counted, grouped, sumOf } from '../../support/text/format.ts';
 import { OPTIMIZE_LATER_STILL } from '../../support/threads.ts';
@@ -124,19 +124,22 @@ async function runJobs({ io }: Host, jobs: readonly Job[], threads: number, flag
   };
   setFlagsFromString(OPTIMIZE_LATER_STILL);
   const line = flags.quiet === true ? undefined : statusLine(io, progress);
+  const pool = { module: new URL('./check-folder-job.ts', import.meta.url), size: threads, interrupted: () => io.interrupted() };
+  const isOutOfMemory = memoryLimit(running, flags.memory);
   try {
-    await runIsolated<Job, Row>(jobs, {
-      module: new URL('./check-folder-job.ts', import.meta.url),
-      threads,
-      memory: flags.memory,
-      secondsFor,
-      interrupted: () => io.interrupted(),
-      onProgress: (job, states) => void running.set(job, states),
-      onEnd(job, ending, seconds) {
-        const row = ending.k === 'done' ? ending.answer : lostRow(job, ending, running.get(job) ?? 0, secondsFor(job));
-        running.delete(job);
-        rows.push({ ...row, seconds });
-      },
+    await runInPool(jobs, pool, async (worker: PoolWorker<Job, number, Row>, job) => {
+      const started = performance.now();
+      const elapsed = (): number => (performance.now() - started) / 1000;
+      running.set(job, 0);
+      const ending = await worker.run(job, {
+        onMessage: (states) => running.set(job, states),
+        limit() {
+          if (elapsed() > secondsFor(job)) return `stopped at the time limit of ${grouped(secondsFor(job))} s (--time-limit)`;
+          return isOutOfMemory(job) ? NO_MEMORY : undefined;
+        },
+      });
+      rows.push({ ...rowOf(job, ending, running.get(job) ?? 0), seconds: elapsed() });
+      running.delete(job);
     });
   } finally {
     line?.end();
@@ -144,18 +147,29 @@ async function runJobs({ io }: Host, jobs: readonly Job[], threads: number, flag
   return rows;
 }
 
-function lostRow(job: Job, loss: Loss, states: number, limit: number): Row {
+const NO_MEMORY = 'stopped because the memory ran out';
+
+/** Returns a test that picks the job with the most states once the process uses too much memory, by default three quarters of the machine's. */
+function memoryLimit(running: ReadonlyMap<Job, number>, given: number | undefined): (job: Job) => boolean {
+  const bytes = given ?? 0.75 * Math.min(totalmem(), process.constrainedMemory() || Number.POSITIVE_INFINITY);
+  let picked: Job | undefined;
+  return (job) => {
+    // The previous pick keeps its memory until its thread has ended.
+    if (picked !== undefined && running.has(picked)) return false;
+    if (running.get(job) === Math.max(...running.values()) && process.memoryUsage.rss() > bytes) picked = job;
+    return picked === job;
+  };
+}
+
+function rowOf(job: Job, ending: Ending<Row>, states: number): Row {
+  if (ending.k === 'done') return ending.answer;
   const row = { ...about(job), counts: states === 0 ? {} : { distinct: states }, seconds: 0, warnings: [] };
   const problem = { places: [{ file: job.model.config, line: 1 }], trace: [], details: '' };
-  if (loss.k === 'crash') {
-    const message = `internal error: ${loss.message}`;
+  if (ending.k === 'crash' || ending.k === 'threw' || ending.k === 'outside') {
+    const message = `internal error: ${ending.message}`;
     return { ...row, status: 'error', exit: EXIT.internal, problem: { ...problem, rule: 'internal', message } };
   }
-  const message = {
-    interrupted: INTERRUPTED,
-    time: `stopped at the time limit of ${grouped(limit)} s (--time-limit)`,
-    memory: 'stopped because the memory ran out',
-  }[loss.k];
+  const message = { interrupted: INTERRUPTED, limit: ending.message, memory: NO_MEMORY }[ending.k];
   return { ...row, status: 'incomplete', exit: EXIT.incomplete, problem: { ...problem, rule: 'incomplete', message } };
 }
 

@@ -12,9 +12,9 @@ import type { Unexplained } from '../../runner/validate/result.ts';
 import { Specification } from '../../runner/validate/specification.ts';
 import { Validator } from '../../runner/validate/validator.ts';
 import { shellLine } from '../../support/command-line.ts';
+import { answerOf, type PoolWorker, runInPool } from '../../support/pool/pool.ts';
 import { type Shard, shareOf } from '../../support/shards.ts';
 import { counted } from '../../support/text/format.ts';
-import { workInThreads } from '../../support/threads.ts';
 import {
   added,
   emptyTally,
@@ -225,8 +225,12 @@ export async function simulateAll(
   interrupted: () => boolean,
 ): Promise<boolean> {
   const module = new URL('./seeds-node.ts', import.meta.url);
-  const tallies = await workInThreads<Job, never, Tally>(jobs, { module, size: workers, heed, interrupted, endsAtOnce: true });
-  return tallies.every((tally) => tally !== undefined);
+  const finished = await runInPool(jobs, { module, size: workers, interrupted }, async (worker: PoolWorker<Job, never, Tally>, job) => {
+    const ending = await worker.run(job);
+    if (ending.k !== 'interrupted') heed(answerOf(ending));
+    return ending.k === 'done';
+  });
+  return !finished.includes(false);
 }
 
 /** Adds a tally to the total of its protocol. */

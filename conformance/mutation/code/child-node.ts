@@ -10,23 +10,17 @@ import type { SearchOptions } from '../../runner/compare/search.ts';
 import { bindingsIn } from '../../runner/project/catalogue.ts';
 import { importFile } from '../../runner/project/import-file.ts';
 import { loadSpec } from '../../runner/project/spec-files.ts';
+import type { JobContext } from '../../support/pool/messages.ts';
+import { messageOf } from '../../support/text/message.ts';
 import type { AnySubject, Bound, Catalogue } from '../catalogue.ts';
 import type { NamedFinding } from '../verdict.ts';
 import { conformOnce } from './conform-node.ts';
 import { type Finding, judge } from './judge.ts';
-import type { ChildMessage, Job } from './run-node.ts';
+import type { ChildAnswer, ChildMessage, Job } from './run-node.ts';
 import { SWITCH } from './schemata.ts';
 import { Shadows, walkWithAll } from './shadows.ts';
 
-/** Milliseconds between two reports of progress. */
-const PROGRESS_MS = 250;
-
 const PARENT = process.ppid;
-
-/** Sends a message to the parent process. */
-function sendToParent(message: ChildMessage): void {
-  process.send?.(message);
-}
 
 /** The compiled specification of each model, by configuration. Later mutants reuse it, after V8 has optimized it. */
 const programs = new Map<string, KeptProgram>();
@@ -44,10 +38,6 @@ async function programOf(binding: AnyBinding, { root }: Job, bound: BoundModel):
 
 /** The modules of a mutant cannot be loaded. */
 class Unloadable extends Error {}
-
-function textOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
-}
 
 /** Makes the link that opens the explorer with the mutant of a job, at the end of a path. */
 export type Linker = (job: Job, model: string, kept: KeptProgram, subject: AnySubject, way: Finding['way']) => string | undefined;
@@ -72,24 +62,26 @@ async function load(job: Job, catalogues: readonly Catalogue[], shadows: Shadows
 }
 
 /** Returns a function that tells the parent how far the search of a model is. */
-function progressReporter(model: string): (p: LockstepProgress) => void {
-  let spoken = 0;
+function progressReporter(model: string, parent: JobContext<ChildMessage>): (p: LockstepProgress) => void {
   return ({ states, depth }) => {
     // The parent was killed, so nobody would receive the result.
     if (process.ppid !== PARENT) process.exit(1);
-    if (performance.now() - spoken < PROGRESS_MS) return;
-    spoken = performance.now();
-    sendToParent({ k: 'progress', progress: { model, states, depth } });
+    parent.progress(() => ({ k: 'progress', progress: { model, states, depth } }));
   };
 }
 
-async function work(job: Job, catalogues: readonly Catalogue[], explorerOf: Linker): Promise<void> {
+async function judgeMutant(
+  job: Job,
+  parent: JobContext<ChildMessage>,
+  catalogues: readonly Catalogue[],
+  explorerOf: Linker,
+): Promise<void> {
   const { together, breaks } = job;
-  sendToParent({ k: 'alive' });
+  parent.send({ k: 'alive' });
   const shadows = together && new Shadows(together);
   Reflect.set(globalThis, SWITCH, shadows?.switch);
   const { binding, subject } = await load(job, catalogues, shadows).catch((error: unknown) => {
-    throw new Unloadable(textOf(error));
+    throw new Unloadable(messageOf(error));
   });
   const story = job.story === undefined ? undefined : (await loadSpec(job.root, job.story.spec, { config: job.story.config })).model;
   const check = async (model: string, program: KeptProgram, options: SearchOptions): Promise<NamedFinding> => {
@@ -106,9 +98,9 @@ async function work(job: Job, catalogues: readonly Catalogue[], explorerOf: Link
     const bound = binding.models.find((m) => m.name === name);
     if (bound === undefined) throw new Error(`${job.protocol} has no model ${name}`);
     const program = await programOf(binding, job, bound);
-    sendToParent({ k: 'alive' });
-    const finding = await check(name, program, { walks: bound.walks, onProgress: progressReporter(name) });
-    sendToParent({ k: 'finding', finding });
+    parent.send({ k: 'alive' });
+    const finding = await check(name, program, { walks: bound.walks, onProgress: progressReporter(name, parent) });
+    parent.send({ k: 'finding', finding });
     if (finding.verdict !== 'identical') return;
   }
 }
@@ -118,20 +110,23 @@ function stubbable(): readonly unknown[] {
   return [Date, Date.now, performance.now, Math.random, setTimeout, setInterval, setImmediate, fetch];
 }
 
-/** Serves the parent until it disconnects. */
-export function serveJobs(catalogues: readonly Catalogue[], explorerOf: Linker): void {
+/** Returns the `work` function of the pool's processes. */
+export function mutantWorker(
+  catalogues: readonly Catalogue[],
+  explorerOf: Linker,
+): (job: Job, parent: JobContext<ChildMessage>) => Promise<ChildAnswer> {
   const globals = stubbable();
+  const isReusable = (): boolean => stubbable().every((value, i) => value === globals[i]);
   let folder: string | undefined;
   // The parent removes each copy, unless it is killed first.
   process.on('exit', () => process.ppid !== PARENT && folder !== undefined && rmSync(folder, { recursive: true, force: true }));
-  process.on('message', async (job: Job) => {
+  return async (job, parent) => {
     folder = job.folder;
     try {
-      await work(job, catalogues, explorerOf);
+      await judgeMutant(job, parent, catalogues, explorerOf);
+      return { isReusable: isReusable() };
     } catch (error) {
-      sendToParent({ k: 'failed', message: textOf(error), unloadable: error instanceof Unloadable });
+      return { isReusable: isReusable(), failure: messageOf(error), fault: error instanceof Unloadable ? 'unloadable' : 'refused' };
     }
-    sendToParent({ k: 'done', isReusable: stubbable().every((value, i) => value === globals[i]) });
-  });
-  process.on('disconnect', () => process.exit());
+  };
 }

@@ -3,8 +3,8 @@
  * few as possible undecided. The remaining time goes into finding the other properties that each killed mutant violates.
  */
 
+import type { JobContext } from '../../support/pool/messages.ts';
 import { counted, sumOf } from '../../support/text/format.ts';
-import type { Workplace } from '../../support/threads.ts';
 import type { SpecMutant } from './mutants.ts';
 import { type CheckedModel, Original, type Outcome } from './original.ts';
 import { ASSERTION, EVALUATION_ERROR, type Path, type SpecReport } from './report.ts';
@@ -60,8 +60,8 @@ interface Entry {
 }
 
 /** The entry point of a thread. It reports a mutant after each search, so the thread may be terminated at any time. */
-export function work(job: Job, workplace: Pick<Workplace<SpecReport>, 'say'>): true {
-  new Judge(job, (report) => workplace.say(report)).run();
+export function work(job: Job, { send }: Pick<JobContext<SpecReport>, 'send'>): true {
+  new Judge(job, send).run();
   return true;
 }
 

@@ -1,12 +1,13 @@
 /** Checks the models of a specification, selects their mutants, and judges these in several threads. */
+
 import { availableParallelism } from 'node:os';
 import { basename, dirname, resolve } from 'node:path';
 import { usageError } from '../../checker/common/errors.ts';
 import { checkInParts } from '../../checker/internal.ts';
 import { boundsText } from '../../runner/project/subject.ts';
+import { answerOf, type PoolWorker, runInPool } from '../../support/pool/pool.ts';
 import { type Shard, shareOf } from '../../support/shards.ts';
 import { counted, sumOf } from '../../support/text/format.ts';
-import { threadOutOfMemory, workInThreads } from '../../support/threads.ts';
 import { type Changed, changedLines, MutationSetupError } from '../code/sources-node.ts';
 import { type Job, undecided } from './judge.ts';
 import { acceptedSurvivors } from './known-node.ts';
@@ -176,19 +177,13 @@ async function judgeInThreads(
     { length: size },
     (_, part): Job => ({ models, maxStates, verdictsOnly, mutants: mutants.filter((_, n) => n % size === part) }),
   );
-  try {
-    const ended = await workInThreads<Job, SpecReport, true>(jobs, {
-      module: new URL('./judge.ts', import.meta.url),
-      size,
-      hear,
-      // A single evaluation of a mutant may never end.
-      endsAtOnce: true,
-      interrupted: () => watcher.interrupted() || watcher.elapsed() > seconds,
-    });
-    if (ended.every((isDone) => isDone)) return undefined;
-    return watcher.interrupted() ? { k: 'interrupted' } : { k: 'time', seconds };
-  } catch (error) {
-    if (threadOutOfMemory(error)) return { k: 'memory' };
-    throw error;
-  }
+  const interrupted = (): boolean => watcher.interrupted() || watcher.elapsed() > seconds;
+  const pool = { module: new URL('./judge.ts', import.meta.url), size, interrupted };
+  const endings = await runInPool(jobs, pool, async (worker: PoolWorker<Job, SpecReport, true>, job) => {
+    const ending = await worker.run(job, { onMessage: hear });
+    return ending.k === 'memory' || ending.k === 'interrupted' ? ending.k : answerOf(ending);
+  });
+  if (endings.includes('memory')) return { k: 'memory' };
+  if (!endings.includes('interrupted')) return undefined;
+  return watcher.interrupted() ? { k: 'interrupted' } : { k: 'time', seconds };
 }

@@ -5,8 +5,9 @@ import { basename, join, resolve } from 'node:path';
 import { usageError } from '../../checker/common/errors.ts';
 import { loadModule } from '../../checker/index.ts';
 import { isFolder, reason } from '../../support/files.ts';
+import type { JobContext } from '../../support/pool/messages.ts';
+import { answerOf, type PoolWorker, runInPool } from '../../support/pool/pool.ts';
 import { readLines } from '../../support/read.ts';
-import { type Workplace, workInThreads } from '../../support/threads.ts';
 import { packageRoot, typedPath } from '../project/folder.ts';
 import { findSpec } from '../project/spec-files.ts';
 import { type ForeignLine, foreignConstants, foreignLines, processesIn } from './foreign.ts';
@@ -76,7 +77,7 @@ export interface GroupReport extends ValidationResult {
 }
 
 /** Validates one group, in this thread or in another one. @throws TlaError */
-export async function work(job: GroupJob, { mention, isStopped }: Omit<Workplace<number>, 'say'>): Promise<GroupReport> {
+export async function work(job: GroupJob, { progress, isStopped }: Omit<JobContext<number>, 'send'>): Promise<GroupReport> {
   const { cwd, logs, group, config, library, constants, foreign } = job;
   const started = performance.now();
   const files = findSpec(cwd, job.spec, { library, config });
@@ -89,7 +90,7 @@ export async function work(job: GroupJob, { mention, isStopped }: Omit<Workplace
       ? new Validator(specification, logs.map(open), group)
       : foreignValidator(specification, cwd, logs[0] ?? '', foreign, onNote);
   const result = validator.run((events) => {
-    mention(events);
+    progress(() => events);
     return isStopped();
   });
   return { ...result, group, notes, seconds: (performance.now() - started) / 1000 };
@@ -191,12 +192,12 @@ function packaged(cwd: string, path: string | undefined): string | undefined {
 
 async function validateAll(jobs: readonly GroupJob[], { workers, onProgress, interrupted }: LogsRequest): Promise<readonly GroupReport[]> {
   if (workers > 1 && jobs.length > 1) {
-    const module = new URL('./files-node.ts', import.meta.url);
-    const reports = await workInThreads<GroupJob, number, GroupReport>(jobs, { module, size: workers, hear: onProgress, interrupted });
-    if (reports.every((report) => report !== undefined)) return reports;
-    throw new Error('a thread ended before it finished');
+    const pool = { module: new URL('./files-node.ts', import.meta.url), size: workers, interrupted, stopsItself: true };
+    return runInPool(jobs, pool, (worker: PoolWorker<GroupJob, number, GroupReport>, job) =>
+      worker.run(job, { onMessage: (events) => onProgress(events, job.group) }).then(answerOf),
+    );
   }
   const reports: GroupReport[] = [];
-  for (const job of jobs) reports.push(await work(job, { mention: (events) => onProgress(events, job.group), isStopped: interrupted }));
+  for (const job of jobs) reports.push(await work(job, { progress: (events) => onProgress(events(), job.group), isStopped: interrupted }));
   return reports;
 }

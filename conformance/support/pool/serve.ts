@@ -1,36 +1,35 @@
-/** A pool thread that runs jobs in sequence. Each job names a module, whose function `work` is called. */
+/** The program of a pool's threads and processes. It runs one job after another. */
 import { parentPort, workerData } from 'node:worker_threads';
-import { type PoolStart, packError, type Said, type Workplace } from '../threads.ts';
+import { packError } from '../threads.ts';
+import type { JobContext, Order, Reply } from './messages.ts';
 
-/** The minimum milliseconds between two `mention` messages. */
-const EVERY = 200;
+const PROGRESS_MS = 200;
 
-interface Order {
-  readonly module: string;
-  readonly job: unknown;
+const stop: Int32Array = workerData ?? new Int32Array(1);
+
+function reply(message: Reply<unknown, unknown>): void {
+  if (parentPort === null) process.send?.(message);
+  else parentPort.postMessage(message);
 }
 
-const { stop }: PoolStart = workerData;
-const say = (message: Said<unknown, unknown>): void => parentPort?.postMessage(message);
-
-async function done({ module, job }: Order): Promise<Said<unknown, unknown>> {
-  let mentioned = Number.NEGATIVE_INFINITY;
-  const workplace: Workplace<unknown> = {
+async function run({ module, job }: Order): Promise<void> {
+  let reported = Number.NEGATIVE_INFINITY;
+  const context: JobContext<unknown> = {
     isStopped: () => Atomics.load(stop, 0) !== 0,
-    say: (word) => say({ k: 'word', word }),
-    mention(word) {
-      const now = performance.now();
-      if (now - mentioned < EVERY) return;
-      mentioned = now;
-      say({ k: 'word', word });
+    send: (message) => reply({ k: 'message', message }),
+    progress(message) {
+      if (performance.now() - reported < PROGRESS_MS) return;
+      reported = performance.now();
+      context.send(message());
     },
   };
   try {
-    const { work }: { work(job: unknown, workplace: Workplace<unknown>): unknown } = await import(module);
-    return { k: 'done', answer: await work(job, workplace) };
+    const { work }: { work(job: unknown, context: JobContext<unknown>): unknown } = await import(module);
+    reply({ k: 'done', answer: await work(job, context) });
   } catch (error) {
-    return { k: 'failed', error: packError(error) };
+    reply({ k: 'threw', error: packError(error) });
   }
 }
 
-parentPort?.on('message', (order: Order) => void done(order).then(say));
+if (parentPort === null) process.on('message', run).on('disconnect', () => process.exit());
+else parentPort.on('message', run);

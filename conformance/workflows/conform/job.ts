@@ -13,6 +13,8 @@ import { type Catalogue, expectedStates, pathsOf, type Selected, selectModels, s
 import { packageRoot } from '../../runner/project/folder.ts';
 import { refuseMisspelledOverrides } from '../../runner/project/overrides.ts';
 import { loadSpec } from '../../runner/project/spec-files.ts';
+import type { JobContext } from '../../support/pool/messages.ts';
+import { Interrupted } from '../../support/threads.ts';
 import { catalogueFor } from './load.ts';
 import type { ModelReport, Search, Task, Walking } from './model-report.ts';
 import { loadSharedModel } from './modules.ts';
@@ -63,6 +65,21 @@ export interface Outcome {
 export function outOfMemoryOutcome(job: Job, soFar: ModelReport | undefined): Outcome {
   const { result, ...report } = soFar ?? emptyReport(job.name, OUT_OF_MEMORY);
   return { reports: [{ ...report, result: { ...result, message: OUT_OF_MEMORY } }], trace: undefined, cut: false };
+}
+
+export type JobMessage =
+  | { readonly k: 'warning'; readonly text: string }
+  | { readonly k: 'progress'; readonly progress: LockstepProgress | undefined; readonly soFar: ModelReport };
+
+/** Performs a job in a thread of the pool. */
+export function work(job: Job, context: JobContext<JobMessage>): Promise<Outcome> {
+  return perform(job, {
+    warn: (text) => context.send({ k: 'warning', text }),
+    progress(progress, soFar) {
+      if (progress !== undefined && context.isStopped()) throw new Interrupted();
+      context.progress(() => ({ k: 'progress', progress, soFar: soFar() }));
+    },
+  });
 }
 
 export async function perform(job: Job, watcher: Watcher): Promise<Outcome> {

@@ -11,8 +11,8 @@ import { writeWhole } from '../../support/files.ts';
 import { counted } from '../../support/text/format.ts';
 import type { Job, Outcome } from './job.ts';
 import { byModel, type ModelReport, type Replaying } from './model-report.ts';
-import { runJobs } from './pool.ts';
 import { emptyReport, INTERRUPTED } from './run.ts';
+import { runJobs } from './schedule.ts';
 
 /** Follows a run. Jobs are identified by the names of their models. */
 export interface Observer {

@@ -1,10 +1,12 @@
 /** Runs the models of a review in threads. Every model gets a result, or the review fails. */
+
 import { usageError } from '../../checker/common/errors.ts';
-import { type Duty, ThreadDied, workInThreads } from '../../support/threads.ts';
+import { answerOf, type PoolOptions, type PoolWorker, runInPool } from '../../support/pool/pool.ts';
 import type { ModelJob, ModelReview } from './model-node.ts';
 import type { Plan } from './plan-node.ts';
 
-interface Threads extends Pick<Duty<number, ModelReview>, 'size' | 'interrupted' | 'heed'> {
+interface Threads extends Pick<PoolOptions, 'size' | 'interrupted'> {
+  heed(review: ModelReview): void;
   onProgress(name: string, states: number): void;
 }
 
@@ -45,25 +47,26 @@ function confirmed(model: ModelReview, alone: ModelReview, digest: string | unde
 /** After the time limit, the threads may be silent for this long, because not every phase of a model reports progress. */
 const SILENCE_MS = 60_000;
 
-async function run(jobs: readonly ModelJob[], { onProgress, ...threads }: Threads): Promise<readonly ModelReview[]> {
-  const nameOf = (job: number): string => `${jobs[job]?.binding}/${jobs[job]?.model}`;
+function run(jobs: readonly ModelJob[], { onProgress, heed, ...threads }: Threads): Promise<readonly ModelReview[]> {
+  const pool = { ...threads, module: new URL('./model-node.ts', import.meta.url), stopsItself: true };
   let heard = Date.now();
-  const answers = await workInThreads<ModelJob, number, ModelReview>(jobs, {
-    ...threads,
-    module: new URL('./model-node.ts', import.meta.url),
-    hear(states, job) {
-      heard = Date.now();
-      onProgress(nameOf(job), states);
-    },
-    isStuck: () => jobs.every(({ until }) => Date.now() > Math.max(until, heard) + SILENCE_MS),
-  }).catch((error: unknown) => {
-    if (!(error instanceof ThreadDied)) throw error;
-    throw usageError(
-      `${nameOf(error.job)} was not compared, because ${error.message}. Look for process.exit, an uncaught error or an endless loop in the code`,
-    );
-  });
-  return answers.map((answer, job) => {
-    if (answer === undefined) throw new Error(`internal: ${nameOf(job)} has no result`);
-    return answer;
+  return runInPool(jobs, pool, async (worker: PoolWorker<ModelJob, number, ModelReview>, job) => {
+    const name = `${job.binding}/${job.model}`;
+    heard = Date.now();
+    const ending = await worker.run(job, {
+      onMessage(states) {
+        heard = Date.now();
+        onProgress(name, states);
+      },
+      limit: () =>
+        jobs.every(({ until }) => Date.now() > Math.max(until, heard) + SILENCE_MS) ? 'the thread stopped responding' : undefined,
+    });
+    if (ending.k === 'crash' || ending.k === 'limit')
+      throw usageError(
+        `${name} was not compared, because ${ending.message}. Look for process.exit, an uncaught error or an endless loop in the code`,
+      );
+    const review = answerOf(ending);
+    heed(review);
+    return review;
   });
 }

@@ -21,7 +21,7 @@ import { bindingsIn, modelsOf } from '../../runner/project/catalogue.ts';
 import { findModule, findSpec, NO_PROPERTIES } from '../../runner/project/spec-files.ts';
 import { type DivergenceDocument, divergenceDocument } from '../../runner/report/documents.ts';
 import { isFile } from '../../support/files.ts';
-import type { Workplace } from '../../support/threads.ts';
+import type { JobContext } from '../../support/pool/messages.ts';
 import { readsData } from './checks-node.ts';
 import { differenceOf, type ExampleContext, type ShownExample, shownExample, shownInitial, wayTo } from './examples-node.ts';
 import {
@@ -145,7 +145,7 @@ export function emptyReview(name: string, binding: string): ModelReview {
 }
 
 /** Compares two versions in one model, in a thread. @throws TlaError if the new version cannot be loaded */
-export async function work(job: ModelJob, { mention, isStopped }: Workplace<number>): Promise<ModelReview> {
+export async function work(job: ModelJob, { progress, isStopped }: JobContext<number>): Promise<ModelReview> {
   const started = performance.now();
   const seconds = (): number => (performance.now() - started) / 1000;
   if (job.watched !== undefined) await startWatching();
@@ -156,7 +156,7 @@ export async function work(job: ModelJob, { mention, isStopped }: Workplace<numb
   const nothing = emptyReview(name, job.binding);
   const unread = (why: string): ModelReview => ({ ...nothing, seconds: seconds(), unread: why });
   const onProgress = (states: number): boolean => {
-    mention(states);
+    progress(() => states);
     return Date.now() <= job.until && !isStopped();
   };
   if (!onProgress(0)) return unread('the time limit was reached');

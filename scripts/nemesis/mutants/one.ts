@@ -24,7 +24,7 @@ export interface Finding {
   readonly logs: string | undefined;
 }
 
-async function find({ root, protocol, url, trials }: Job): Promise<Finding> {
+export async function work({ root, protocol, url, trials }: Job): Promise<Finding> {
   const spec = traceSpecifications[protocol];
   if (spec === undefined) throw new Error(`the logs of ${protocol} have no specification`);
   const { trial }: typeof import('./trial.ts') = await import(url);
@@ -39,5 +39,3 @@ async function find({ root, protocol, url, trials }: Job): Promise<Finding> {
   }
   return { seen: undefined, tried: trials.length, different, history: undefined, logs: undefined };
 }
-
-process.stdout.write(JSON.stringify(await find(JSON.parse(process.argv[2] ?? ''))));

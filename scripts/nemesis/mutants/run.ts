@@ -1,10 +1,11 @@
-/** Runs servers with each mutant of a protocol, to see whether trace validation or the clients catch it. */
-import { execFile } from 'node:child_process';
+/** Bugs of a protocol, each put into servers that run: is it seen in their logs, or by their clients? */
+
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { catalogues } from '../../../conformance/bindings/mutants.ts';
 import type { Catalogue, Mutant } from '../../../conformance/mutation/catalogue.ts';
 import { readSources, type Sources, writeCopy } from '../../../conformance/mutation/code/sources-node.ts';
+import { answerOf, type PoolWorker, runInPool } from '../../../conformance/support/pool/pool.ts';
 import type { ProtocolName } from '../../../src/replica/protocols/index.ts';
 import { digestOf } from './judge.ts';
 import type { Finding, Job } from './one.ts';
@@ -30,25 +31,23 @@ export interface MutantOptions {
 }
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
-const PROGRAM = fileURLToPath(new URL('one.ts', import.meta.url));
 const MINUTES = 15;
 
-function run(job: Job): Promise<Finding> {
-  const options = { cwd: ROOT, timeout: MINUTES * 60_000, killSignal: 'SIGKILL', maxBuffer: 1e8 } as const;
-  return new Promise((resolve, reject) => {
-    execFile(process.execPath, ['--import', 'tsx', '--stack-size=3900', PROGRAM, JSON.stringify(job)], options, (error, stdout, stderr) => {
-      if (error === null) return resolve(JSON.parse(stdout));
-      const said = stderr.split('\n').find((line) => /^\w*Error\b/.test(line));
-      reject(new Error(error.killed ? `it did not end within ${MINUTES} minutes` : (said ?? error.message)));
-    });
-  });
-}
+type Worker = PoolWorker<Job, never, Finding>;
 
-async function tried(sources: Sources, protocol: ProtocolName, trials: Job['trials'], mutant: Mutant): Promise<MutantReport> {
+async function tried(
+  worker: Worker,
+  sources: Sources,
+  protocol: ProtocolName,
+  trials: Job['trials'],
+  mutant: Mutant,
+): Promise<MutantReport> {
   const { id, title, control = false } = mutant;
   const copy = writeCopy(sources, mutant);
   try {
-    const finding = await run({ root: ROOT, protocol, url: copy.url, trials });
+    const deadline = performance.now() + MINUTES * 60_000;
+    const limit = (): string | undefined => (performance.now() > deadline ? `it did not end within ${MINUTES} minutes` : undefined);
+    const finding = answerOf(await worker.run({ root: ROOT, protocol, url: copy.url, trials }, { limit }));
     const isCaught = finding.history !== undefined || finding.logs !== undefined;
     return { id, title, control, verdict: isCaught ? 'caught' : 'not caught', finding };
   } catch (error) {
@@ -70,14 +69,15 @@ export async function runMutants(options: MutantOptions): Promise<readonly Mutan
   const settings: Setting[] = Array.from({ length: seeds }, (_, n) => ({ seed: n + 1 }));
   if (protocol === 'raft') settings.push(...Object.keys(scenes).map((scene) => ({ seed: 1, scene })));
   const trials = settings.map((setting) => ({ ...setting, digest: digestOf(trial(protocol, setting)) }));
-  const reports: MutantReport[] = [];
-  const lane = async (): Promise<void> => {
-    for (let mutant = waiting.shift(); mutant !== undefined; mutant = waiting.shift()) {
-      const report = await tried(sources, protocol, trials, mutant);
-      reports.push(report);
-      onReport(report);
-    }
+  const pool = {
+    module: new URL('./one.ts', import.meta.url),
+    size: availableParallelism(),
+    interrupted: () => false,
+    processMegabytes: 4096,
   };
-  await Promise.all(Array.from({ length: availableParallelism() }, lane));
-  return reports;
+  return runInPool(waiting, pool, async (worker: Worker, mutant) => {
+    const report = await tried(worker, sources, protocol, trials, mutant);
+    onReport(report);
+    return report;
+  });
 }

@@ -2,7 +2,6 @@ import { rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { packageRoot } from '../../../conformance/runner/project/folder.ts';
-import { runIsolated } from '../../../conformance/support/isolated.ts';
 import { Folder, spec } from './support.ts';
 
 let folder: Folder;
@@ -150,21 +149,6 @@ describe('lockstep check FOLDER', () => {
     const until = performance.now() + 200;
     const { code, out } = await folder.run(['check', '.', '--workers', '1'], { interrupted: () => performance.now() > until });
     expect([code, lastLine(out)]).toEqual([21, matching(/^Interrupted: 0 of 2 .*; 2 incomplete/)]);
-  });
-
-  it('replaces a thread that crashes or does not end', async () => {
-    const code = 'export function work(job) { if (job === 0) process.exit(3); while (job === 1); return job; }';
-    const endings: string[] = [];
-    await runIsolated([0, 1, 2], {
-      module: new URL(`data:text/javascript,${encodeURIComponent(code)}`),
-      threads: 1,
-      memory: undefined,
-      secondsFor: (job) => (job === 1 ? 0.3 : 100),
-      interrupted: () => false,
-      onProgress() {},
-      onEnd: (_, { k }) => void endings.push(k),
-    });
-    expect(endings).toEqual(['crash', 'time', 'done']);
   });
 
   it('merge combines shards, and fails if one is missing or saw different configurations', async () => {

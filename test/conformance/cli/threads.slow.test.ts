@@ -129,7 +129,7 @@ describe('several models', () => {
       'whose thread ends',
       "short('a', { actions: () => process.exit(0) }), short('b')",
       70,
-      /the thread that checked a\/m ended with code 0/,
+      /a\/m was not compared, because the thread exited with code 0/,
     ],
   ])('a parallel run fails with the error of the first model %s', async (_, list, code, message) => {
     const ran = await conform(list, ['--workers', '3']);

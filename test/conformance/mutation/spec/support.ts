@@ -40,7 +40,7 @@ export function judged(
     only.test(title),
   );
   const reports = new Map<string, SpecReport>();
-  work({ models: setups.map(checked), mutants, maxStates, verdictsOnly: false }, { say: (report) => reports.set(report.id, report) });
+  work({ models: setups.map(checked), mutants, maxStates, verdictsOnly: false }, { send: (report) => reports.set(report.id, report) });
   return mutants.flatMap((mutant) =>
     [reports.get(mutant.id)].flatMap((report) => (report === undefined ? [] : [{ ...mutant, ...report }])),
   );

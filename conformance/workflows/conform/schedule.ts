@@ -1,0 +1,88 @@
+/** Runs jobs in this thread or in a pool of threads. */
+
+import type { LockstepProgress } from '../../runner/compare/result.ts';
+import { type PoolWorker, runInPool } from '../../support/pool/pool.ts';
+import { CONFORM_LIMITS, Interrupted } from '../../support/threads.ts';
+import type { JobMessage } from './job.ts';
+import { type Job, type Outcome, outOfMemoryOutcome, perform } from './job.ts';
+import type { ModelReport } from './model-report.ts';
+
+/** Follows the jobs, which are identified by their positions in the list. */
+interface Listener {
+  warn(job: number, text: string): void;
+  started?(job: number): void;
+  progress?(job: number, p: LockstepProgress | undefined, soFar: () => ModelReport): void;
+  ended(job: number, outcome: Outcome | undefined): void;
+  /** Called when a job in a thread fails, unless an earlier job of the list has failed already. */
+  failed?(job: number): void;
+  outOfMemory(): void;
+  interrupted(): boolean;
+}
+
+/**
+ * Runs the jobs, `workers` at a time. Threads start them in the given order, but the result is the same as if they ran in the order of the list:
+ * an error ends the run once all earlier jobs of the list are done.
+ * @returns the outcomes in the order of the list, with undefined for each job that did not finish
+ */
+export async function runJobs(
+  jobs: readonly Job[],
+  order: readonly number[],
+  workers: number,
+  listener: Listener,
+): Promise<readonly (Outcome | undefined)[]> {
+  if (Math.min(workers, jobs.length) > 1) return runInThreads(jobs, order, workers, listener);
+  const outcomes: (Outcome | undefined)[] = jobs.map(() => undefined);
+  for (const [i, job] of jobs.entries()) {
+    listener.started?.(i);
+    const outcome = await perform(job, {
+      warn: (text) => listener.warn(i, text),
+      progress(p, soFar) {
+        listener.progress?.(i, p, soFar);
+        if (p !== undefined && listener.interrupted()) throw new Interrupted();
+      },
+    });
+    outcomes[i] = outcome;
+    listener.ended(i, outcome);
+    if (outcome.cut) break;
+  }
+  return outcomes;
+}
+
+async function runInThreads(
+  jobs: readonly Job[],
+  order: readonly number[],
+  size: number,
+  listener: Listener,
+): Promise<readonly (Outcome | undefined)[]> {
+  const outcomes: (Outcome | undefined)[] = jobs.map(() => undefined);
+  const module = new URL('./job.ts', import.meta.url);
+  const pool = { module, size, interrupted: listener.interrupted, stopsItself: true, threadLimits: CONFORM_LIMITS };
+  let firstFailed = jobs.length;
+  let error: Error | undefined;
+  await runInPool(order, pool, async (worker: PoolWorker<Job, JobMessage, Outcome>, i) => {
+    const job = jobs[i];
+    if (job === undefined || worker.isStopped || i > firstFailed) return;
+    let soFar: ModelReport | undefined;
+    listener.started?.(i);
+    const ending = await worker.run(job, {
+      onMessage(message) {
+        if (message.k === 'warning') return listener.warn(i, message.text);
+        soFar = message.soFar;
+        listener.progress?.(i, message.progress, () => message.soFar);
+      },
+      limit: () => (i > firstFailed ? 'an earlier job failed' : undefined),
+    });
+    if (ending.k === 'done') outcomes[i] = ending.answer;
+    else if (ending.k === 'memory') {
+      listener.outOfMemory();
+      outcomes[i] = outOfMemoryOutcome(job, soFar);
+    } else if (i < firstFailed) {
+      firstFailed = i;
+      error = ending.k === 'threw' ? ending.error : new Error(`${job.name} was not compared, because ${ending.message}`);
+      listener.failed?.(i);
+    }
+    listener.ended(i, outcomes[i]);
+  });
+  if (error !== undefined) throw error;
+  return outcomes;
+}
