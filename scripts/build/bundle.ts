@@ -223,7 +223,9 @@ function groupsOf(root: string, modules: ReadonlyMap<string, string>): CodeSplit
 /** The packages whose code is in the bundle: they ask for their licence wherever they are copied to. */
 function licences(root: string, moduleIds: readonly string[]): ReadonlyMap<string, string | Uint8Array> {
   const names = new Set(moduleIds.flatMap((id) => /\/node_modules\/((?:@[^/]+\/)?[^/]+)\//.exec(id.replaceAll('\\', '/'))?.[1] ?? []));
-  return new Map([...names].map((name) => [`chunks/${name}.LICENSE`, readFileSync(join(root, 'node_modules', name, 'LICENSE'))]));
+  const textIn = (folder: string): Uint8Array =>
+    readFileSync(join(folder, readdirSync(folder).find((file) => /^LICENSE/.test(file)) ?? 'LICENSE'));
+  return new Map([...names].map((name) => [`chunks/${name}.LICENSE`, textIn(join(root, 'node_modules', name))]));
 }
 
 /** The files of `dist/`, by their names there. */

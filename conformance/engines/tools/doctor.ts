@@ -1,7 +1,7 @@
 /** Diagnoses and installs the engines. An engine counts as working only after it has responded. */
 
 import { randomUUID } from 'node:crypto';
-import { copyFileSync, createReadStream, mkdirSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
+import { copyFileSync, mkdirSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { checkModel, loadModel, TlaError } from '../../checker/index.ts';
 import { lockstepCommand } from '../../support/command-line.ts';
@@ -214,7 +214,7 @@ async function install(name: ToolName, tool: PinnedTool, folder: string, options
   const archive = options.from === undefined ? await download(tool, folder, options) : await taken(options.from, tool);
   try {
     mkdirSync(staging);
-    await unpack(archive, tool, staging);
+    unpack(archive, tool, staging);
     const wrong = await damageOf(staging, tool);
     if (wrong !== undefined) throw new InstallError(`The archive of ${tool.title} ${tool.version} does not hold what it must: ${wrong}`);
     await appear(staging, target, tool, folder);
@@ -248,10 +248,10 @@ async function taken(path: string, tool: PinnedTool): Promise<string> {
   throw new InstallError(`${path} is not ${tool.title} ${tool.version}: ${wrong}. It must be the file of ${tool.url}.`);
 }
 
-async function unpack(archive: string, tool: PinnedTool, staging: string): Promise<void> {
+function unpack(archive: string, tool: PinnedTool, staging: string): void {
   const [first = ''] = Object.keys(tool.files);
   if (tool.unpack === 'file') return copyFileSync(archive, join(staging, first));
-  await untar(createReadStream(archive), staging);
+  untar(archive, staging);
 }
 
 function stagingFolder(folder: string): string {

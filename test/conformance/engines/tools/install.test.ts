@@ -3,6 +3,7 @@ import { createHash, randomUUID } from 'node:crypto';
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { gunzipSync, gzipSync } from 'node:zlib';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { type InstallOptions, installTool } from '../../../../conformance/engines/tools/doctor.ts';
 import { InstallError } from '../../../../conformance/engines/tools/download.ts';
@@ -321,7 +322,7 @@ describe('an archive', () => {
 
   it('rejects a corrupt archive, and leaves no files', async () => {
     const good = tgz([launcher]);
-    expect(await refusal(tool(tgz([launcher], Buffer.alloc(0))))).toContain('it ends in the middle');
+    expect(await refusal(tool(gzipSync(gunzipSync(good).subarray(0, 515))))).toContain('The archive is damaged');
     expect(await refusal(tool(tgz([launcher], Buffer.alloc(512, 1))))).toContain('The archive is damaged');
     expect(await refusal(tool(good.subarray(0, good.length - 12)))).toContain('The archive is damaged');
     expect(await refusal(tool(Buffer.from('no archive at all')))).toContain('The archive is damaged');
