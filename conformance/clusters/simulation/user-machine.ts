@@ -4,7 +4,7 @@ import type { Machine } from '../../../src/node/library/machine.ts';
 import { prepare } from '../../../src/node/library/prepare.ts';
 import { messageOf } from '../../../src/node/server/world/errors.ts';
 import { usageError } from '../../checker/common/errors.ts';
-import { importFile } from '../../runner/project/import-file.ts';
+import { importFile } from '../../runner/loader/import-file.ts';
 
 /** A state machine for `replicate`, and the commands to try on it. The file of `--machine` has these exports. */
 export interface UserMachine<S = unknown, C = unknown> {

@@ -8,9 +8,9 @@ import { dirname, join, posix, relative, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { getTsconfig, type TsConfigJson } from 'get-tsconfig';
 import type { CompilerOptions, Node, SourceFile, TypeChecker } from 'typescript';
+import type { Resolve } from '../../runner/loader/resolve.ts';
 import { decodeText } from '../../support/text/decode.ts';
 import { type Edits, filesOf, mutate, StaleMutant } from '../edit.ts';
-import type { Resolve } from './imports-node.ts';
 
 /** The types of syntax nodes. */
 export type {
@@ -78,7 +78,7 @@ export async function readSources(folder: string, { entry }: { readonly entry: s
   const ts = await loadCompiler(root);
   const tsconfig = readTsconfig(root);
   const options = classOptions(tsconfig?.config.compilerOptions ?? {});
-  const locate = (await import('./imports-node.ts')).resolverFor(root, tsconfig?.path);
+  const locate = (await import('../../runner/loader/resolve.ts')).resolverFor(root, tsconfig?.path);
   const texts = new Map<string, string>();
   const compiled = new Map<string, string>();
   const visit = (path: string): string => {

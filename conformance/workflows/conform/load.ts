@@ -7,9 +7,9 @@ import { liveBinding } from '../../runner/adapters/binding.ts';
 import { type AnyBinding, titleOf } from '../../runner/compare/binding.ts';
 import { requireParts } from '../../runner/compare/fit.ts';
 import { errorText } from '../../runner/compare/misfit.ts';
+import { importFile } from '../../runner/loader/import-file.ts';
 import { bindingsIn, type Catalogue, modelsOf } from '../../runner/project/catalogue.ts';
 import { packageRoot } from '../../runner/project/folder.ts';
-import { importFile } from '../../runner/project/import-file.ts';
 import { readText } from '../../support/read.ts';
 import { parseJson } from '../../traces/itf/json.ts';
 

@@ -5,7 +5,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { getTsconfig } from 'get-tsconfig';
 import { loadCompiler, transpile } from '../../mutation/code/sources-node.ts';
 import { liveBinding } from '../../runner/adapters/binding.ts';
-import { importFile } from '../../runner/project/import-file.ts';
+import { importFile } from '../../runner/loader/import-file.ts';
 import { isFile } from '../../support/files.ts';
 import { decodeText } from '../../support/text/decode.ts';
 import { ENGINE_PACKAGE, isInPackage, reexportOf, type Snapshot, writeText } from './snapshot-node.ts';
@@ -35,7 +35,7 @@ export async function readVersion(snapshot: Snapshot, entry: string): Promise<Ve
     isFile(root, 'package.json') &&
     JSON.parse(read('package.json')).name === ENGINE_PACKAGE;
   const home = isOwn ? '' : posix.dirname(entry);
-  const resolve = (await import('../../mutation/code/imports-node.ts')).resolverFor(root, getTsconfig(join(root, home))?.path);
+  const resolve = (await import('../../runner/loader/resolve.ts')).resolverFor(root, getTsconfig(join(root, home))?.path);
   const locate = (name: string, from: string): readonly (readonly [string, string])[] => {
     const found = name.split('/')[0] === ENGINE_PACKAGE ? undefined : resolve(name, join(root, from), false);
     const path = found && snapshot.adopt(found.file);

@@ -1,7 +1,7 @@
 import { realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { resolverFor } from '../../../../conformance/mutation/code/imports-node.ts';
+import { resolverFor } from '../../../../conformance/runner/loader/resolve.ts';
 import { Folder } from '../../cli/support.ts';
 
 const folder = new Folder();

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { importCompiled } from '../../../../conformance/runner/project/typescript.ts';
+import { importCompiled } from '../../../../conformance/runner/loader/typescript.ts';
 import { LOCKSTEP } from '../../../processes.ts';
 import { Folder, spec } from '../../cli/support.ts';
 

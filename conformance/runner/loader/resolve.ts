@@ -5,7 +5,7 @@ import { createRequire, isBuiltin } from 'node:module';
 import { dirname, isAbsolute, join, relative, sep } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { createJiti } from 'jiti';
-import { packageRoot } from '../../runner/project/folder.ts';
+import { packageRoot } from '../project/folder.ts';
 
 /** The file that a specifier names. */
 export interface Imported {
