@@ -1,11 +1,36 @@
-/** The verdicts on single mutants and on a whole run. */
-import type { Mutant } from './catalogue.ts';
-import type { Violation } from './code/consequence.ts';
-import type { Finding } from './code/judge.ts';
-import type { SharedFinding } from './code/shadows.ts';
-
 /** The message of a mutant that was still alive when the run was stopped. */
 export const INTERRUPTED = 'interrupted';
+
+/** An error that prevents the run from starting. */
+export class MutationSetupError extends Error {
+  constructor(message: string) {
+    super(message);
+    this.name = 'MutationSetupError';
+  }
+}
+
+/** A violated property, and the number of steps from an initial state to the violation. A shorter path may exist. */
+export interface Violation {
+  readonly property: string;
+  readonly depth: number;
+}
+
+/** Describes how a mutant was caught. */
+export interface Caught {
+  readonly mutant: number;
+  readonly by: string;
+  /** The number of steps from an initial state to the difference. */
+  readonly depth: number;
+}
+
+/** The results of one model for all mutants. */
+export interface SharedFinding {
+  readonly killed: readonly Caught[];
+  /** The mutants whose site the model reaches. */
+  readonly met: readonly number[];
+  /** The mutants that may behave differently but were not caught. Each must be checked alone. */
+  readonly open: readonly number[];
+}
 
 /** The result for one mutant. It is `incomplete` if the mutant was neither caught nor shown to be identical, and `message` says why. */
 export interface MutantReport {
@@ -58,33 +83,4 @@ export function overall(reports: readonly MutantReport[]): MutationVerdict {
 export function scoreOf(reports: readonly Pick<MutantReport, 'verdict'>[]): number | undefined {
   const scored = reports.filter((r) => r.verdict !== 'equivalent');
   return scored.length === 0 ? undefined : Math.floor((100 * scored.filter((r) => r.verdict === 'killed').length) / scored.length);
-}
-
-/** A finding and the name of its model. */
-export interface NamedFinding extends Finding {
-  readonly model: string;
-  readonly shared?: SharedFinding;
-  readonly explorer?: string | undefined;
-}
-
-/** Combines the findings for one mutant. They must be in the order in which the models were checked. */
-export function reportOf(mutant: Mutant, findings: readonly NamedFinding[], seconds: number, failure: string | undefined): MutantReport {
-  const { id, title } = mutant;
-  const control = mutant.control === true;
-  const last = findings.at(-1);
-  const models = findings.map((f) => f.model);
-  const states = findings.reduce((sum, f) => sum + f.states, 0);
-  const more = {
-    ...(last?.shared === undefined ? {} : { shared: last.shared }),
-    ...(last?.explorer === undefined ? {} : { explorer: last.explorer }),
-  };
-  const common = { id, title, control, models, states, depth: last?.depth, violation: last?.violation, seconds, ...more };
-  if (last?.verdict === 'killed') return { ...common, verdict: 'killed', by: last.by, message: last.message };
-  if (failure !== undefined || last?.verdict !== 'identical') {
-    const message = failure ?? last?.message ?? 'no model was checked';
-    return { ...common, verdict: 'incomplete', by: last?.by, message };
-  }
-  // Only a control counts as equivalent. Any other mutant without a difference is a survivor.
-  const verdict = control ? 'equivalent' : 'survived';
-  return { ...common, verdict, by: `lockstep: identical (${models.join(', ')})`, message: last.message };
 }

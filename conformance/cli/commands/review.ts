@@ -5,7 +5,7 @@ import { type Command, Option } from 'commander';
 import { known } from '../../bindings/mutants.ts';
 import { usageError } from '../../checker/common/errors.ts';
 import { protocolNames } from '../../explorer/open/subjects-node.ts';
-import { MutationSetupError } from '../../mutation/code/sources-node.ts';
+import { MutationSetupError } from '../../mutation/verdict.ts';
 import { hostedExplorer } from '../../runner/project/settings.ts';
 import { colorsFor } from '../../runner/report/colors.ts';
 import { shellLine } from '../../support/command-line.ts';

@@ -7,15 +7,15 @@ import { KeptProgram, withoutProperties } from '../../checker/internal.ts';
 import { type AnyBinding, anyBinding, type BoundModel, titleOf } from '../../runner/compare/binding.ts';
 import type { LockstepProgress } from '../../runner/compare/result.ts';
 import type { SearchOptions } from '../../runner/compare/search.ts';
-import { importFile } from '../../runner/loader/import-file.ts';
+import { importBindings } from '../../runner/loader/import-bindings.ts';
 import { bindingsIn } from '../../runner/project/catalogue.ts';
 import { loadSpec } from '../../runner/project/spec-files.ts';
 import type { JobContext } from '../../support/pool/messages.ts';
 import { messageOf } from '../../support/text/message.ts';
 import type { AnySubject, Bound, Catalogue } from '../catalogue.ts';
-import type { NamedFinding } from '../verdict.ts';
 import { conformOnce } from './conform-node.ts';
 import { type Finding, judge } from './judge.ts';
+import type { NamedFinding } from './report.ts';
 import type { ChildAnswer, ChildMessage, Job } from './run-node.ts';
 import { SWITCH } from './schemata.ts';
 import { Shadows, walkWithAll } from './shadows.ts';
@@ -50,7 +50,7 @@ interface Loaded {
 
 async function load(job: Job, catalogues: readonly Catalogue[], shadows: Shadows | undefined): Promise<Loaded> {
   if (job.exportsBindings) {
-    const binding = bindingsIn(await importFile(fileURLToPath(job.url))).find((one) => titleOf(one) === job.protocol);
+    const binding = bindingsIn(await importBindings(job.root, fileURLToPath(job.url))).find((one) => titleOf(one) === job.protocol);
     if (binding === undefined) throw new Error(`there is no binding ${job.protocol}`);
     return { binding };
   }

@@ -1,15 +1,11 @@
 /** Searches for a property that a mutant violates after it has diverged from its specification. */
+
 import type { Model as CodeModel, Tagged } from '../../../src/core/index.ts';
 import { Heap } from '../../checker/index.ts';
 import { Random } from '../../checker/internal.ts';
 import { Encoder } from '../../runner/compare/encode.ts';
 import type { ConsequenceLimits, Properties } from '../catalogue.ts';
-
-/** A violated property, and the number of steps from an initial state to the violation. A shorter path may exist. */
-export interface Violation {
-  readonly property: string;
-  readonly depth: number;
-}
+import type { Violation } from '../verdict.ts';
 
 /** The state where a search starts, and its distance from an initial state. */
 export interface Start<S> {

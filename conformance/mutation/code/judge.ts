@@ -10,7 +10,8 @@ import { type SearchOptions, search } from '../../runner/compare/search.ts';
 import { Sides } from '../../runner/compare/sides.ts';
 import { toPlain } from '../../runner/compare/tla.ts';
 import type { AnySubject, Subject } from '../catalogue.ts';
-import { consequence, type Start, type Violation } from './consequence.ts';
+import type { Violation } from '../verdict.ts';
+import { consequence, type Start } from './consequence.ts';
 
 /** The result of one model for one mutant. */
 export interface Finding {

@@ -3,9 +3,10 @@
 import { availableParallelism } from 'node:os';
 import { POLL_MS, type PoolWorker, runInPool } from '../../support/pool/pool.ts';
 import type { Catalogue, Mutant, Story } from '../catalogue.ts';
-import { INTERRUPTED, type MutantReport, type NamedFinding, reportOf } from '../verdict.ts';
+import { INTERRUPTED, type MutantReport, MutationSetupError } from '../verdict.ts';
+import { type NamedFinding, reportOf } from './report.ts';
 import type { Together } from './shadows.ts';
-import { type Copy, compileMutant, MutationSetupError, readSources, type Sources, writeCopy } from './sources-node.ts';
+import { type Copy, compileMutant, readSources, type Sources, writeCopy } from './sources-node.ts';
 
 export interface MutationOptions {
   /** The folder that the paths of the sources and the specifications are relative to. */

@@ -8,11 +8,11 @@ import { packageRoot } from '../../runner/project/folder.ts';
 import { type Shard, shareOf } from '../../support/shards.ts';
 import { counted } from '../../support/text/format.ts';
 import { type Bound, type Catalogue, type Equivalent, type KnownMutants, type Mutant, modelsFor } from '../catalogue.ts';
+import { changedLines } from '../changes-node.ts';
 import { locate } from '../edit.ts';
 import type { MutantReport } from '../verdict.ts';
 import type { GeneratedMutant } from './generate.ts';
 import { runMutants } from './run-node.ts';
-import { changedLines } from './sources-node.ts';
 import { type Asked, type Generated, generateAll, type Project, projectOf, reportOf, survey } from './survey-node.ts';
 
 /** The catalogues of all protocols, and the lists of mutants that no model catches. */

@@ -4,6 +4,7 @@
  *
  * This only saves time: a mutant that it does not decide is checked alone. It is sound only for pure functions, so other code skips it.
  */
+
 import { compare, type Tagged } from '../../../src/core/index.ts';
 import { type KeptProgram, LayoutMismatch, type Program } from '../../checker/internal.ts';
 import type { Binding } from '../../runner/compare/binding.ts';
@@ -15,6 +16,7 @@ import type { Divergence } from '../../runner/compare/result.ts';
 import { type SearchOptions, search } from '../../runner/compare/search.ts';
 import { type Pair, Sides } from '../../runner/compare/sides.ts';
 import type { AnySubject } from '../catalogue.ts';
+import type { Caught, SharedFinding } from '../verdict.ts';
 import { differenceText, type Finding, hasPassed } from './judge.ts';
 
 /** The mutants to check together, by number. `sites` gives each one's site, `ofMemory` lists those that change a cache, and `alive` the uncaught ones. */
@@ -223,23 +225,6 @@ function holdsFunctions(value: unknown): boolean {
 
 // One search of a model checks all mutants. A mutant takes the same steps as the original until its first difference, so it shares the
 // original's state pairs and is compared only where it is a suspect.
-
-/** Describes how a mutant was caught. */
-interface Caught {
-  readonly mutant: number;
-  readonly by: string;
-  /** The number of steps from an initial state to the difference. */
-  readonly depth: number;
-}
-
-/** The results of one model for all mutants. */
-export interface SharedFinding {
-  readonly killed: readonly Caught[];
-  /** The mutants whose site the model reaches. */
-  readonly met: readonly number[];
-  /** The mutants that may behave differently but were not caught. Each must be checked alone. */
-  readonly open: readonly number[];
-}
 
 /**
  * Limits the state pairs at which a suspect is compared. A `fresh` pair is one at which a call has just differed, and most mutants are

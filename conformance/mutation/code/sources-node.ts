@@ -1,16 +1,18 @@
 /** Reads the sources of a project, and writes a mutated copy of them as JavaScript. */
 
-import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { dirname, join, posix, relative, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { getTsconfig, type TsConfigJson } from 'get-tsconfig';
+import type { TsConfigJson } from 'get-tsconfig';
 import type { CompilerOptions, Node, SourceFile, TypeChecker } from 'typescript';
 import type { Resolve } from '../../runner/loader/resolve.ts';
+import { resolverFor } from '../../runner/loader/resolve.ts';
+import { definesClassFields, readTsconfig } from '../../runner/loader/tsconfig.ts';
 import { decodeText } from '../../support/text/decode.ts';
 import { type Edits, filesOf, mutate, StaleMutant } from '../edit.ts';
+import { MutationSetupError } from '../verdict.ts';
 
 /** The types of syntax nodes. */
 export type {
@@ -45,14 +47,6 @@ export interface Sources {
   compile(path: string, text: string): string;
 }
 
-/** An error that prevents the run from starting. */
-export class MutationSetupError extends Error {
-  constructor(message: string) {
-    super(message);
-    this.name = 'MutationSetupError';
-  }
-}
-
 /** The compiler's API is missing from version 7. */
 const INSTALL = 'npm install --save-dev typescript@6';
 
@@ -78,7 +72,7 @@ export async function readSources(folder: string, { entry }: { readonly entry: s
   const ts = await loadCompiler(root);
   const tsconfig = readTsconfig(root);
   const options = classOptions(tsconfig?.config.compilerOptions ?? {});
-  const locate = (await import('../../runner/loader/resolve.ts')).resolverFor(root, tsconfig?.path);
+  const locate = await resolverFor(root, tsconfig?.path);
   const texts = new Map<string, string>();
   const compiled = new Map<string, string>();
   const visit = (path: string): string => {
@@ -108,21 +102,11 @@ export async function readSources(folder: string, { entry }: { readonly entry: s
   return { root, entry, texts, compiled, compile };
 }
 
-function readTsconfig(folder: string): ReturnType<typeof getTsconfig> {
-  try {
-    return getTsconfig(folder);
-  } catch (error) {
-    throw new MutationSetupError(
-      `The tsconfig.json of ${folder} cannot be read: ${error instanceof Error ? error.message : String(error)}`,
-    );
-  }
-}
-
 /** The options of a tsconfig.json that change what a class does. Imports of types are dropped even if they are not marked. */
-function classOptions({ target, useDefineForClassFields, experimentalDecorators }: TsConfigJson.CompilerOptions): CompilerOptions {
+function classOptions(options: TsConfigJson.CompilerOptions): CompilerOptions {
   return {
-    useDefineForClassFields: useDefineForClassFields ?? !/^es([356]|201\d|202[01])$/i.test(target ?? ''),
-    experimentalDecorators: experimentalDecorators === true,
+    useDefineForClassFields: definesClassFields(options),
+    experimentalDecorators: options.experimentalDecorators === true,
     verbatimModuleSyntax: false,
     rewriteRelativeImportExtensions: false,
   };
@@ -272,71 +256,4 @@ export function writeCopy(sources: Sources, mutant: Edits): Copy {
     throw error;
   }
   return { folder, url: pathToFileURL(join(folder, copyName(sources.entry, sources.texts))).href, remove };
-}
-
-/** Returns whether any line from `first` to `last` of a file has changed. */
-export type Changed = (file: string, first: number, last: number) => boolean;
-
-/**
- * Finds the lines that differ from a revision, committed or not. All lines of an untracked file count as changed.
- * @param until a second revision to compare with instead of the working tree @throws MutationSetupError
- */
-export function changedLines(root: string, revision: string, until?: string): Changed {
-  const git = (...args: readonly string[]): string => {
-    try {
-      return execFileSync('git', args, { cwd: root, encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'], maxBuffer: 2 ** 28 });
-    } catch (error) {
-      const stderr = error instanceof Error && 'stderr' in error ? String(error.stderr).trim() : '';
-      throw new MutationSetupError(`git cannot list the changes since ${revision}: ${stderr || String(error)}`);
-    }
-  };
-  // `--end-of-options` keeps a name that starts with a dash from being read as an option.
-  const commit = git('rev-parse', '--verify', '--end-of-options', `${revision}^{commit}`).trim();
-  const diff = git(
-    '-c',
-    'core.quotePath=false',
-    'diff',
-    '--no-color',
-    '--no-ext-diff',
-    '--no-renames',
-    '--no-relative',
-    '--unified=0',
-    '--src-prefix=a/',
-    '--dst-prefix=b/',
-    commit,
-    ...(until === undefined ? [] : [until]),
-  );
-  const fresh = new Set(
-    until === undefined ? git('ls-files', '--others', '--exclude-standard', '--full-name', '-z', ':/').split('\0') : [],
-  );
-  const changes = hunksOf(diff);
-  // The code may be outside the folder of its binding, so paths are compared from the top of the repository.
-  const prefix = git('rev-parse', '--show-prefix').trim();
-  return (file, first, last) => {
-    const path = posix.join(prefix, file);
-    return fresh.has(path) || (changes.get(path) ?? []).some((hunk) => hunk.first <= last && first <= hunk.last);
-  };
-}
-
-interface Hunk {
-  readonly first: number;
-  readonly last: number;
-}
-
-/** Returns the new lines of each file. For a pure deletion, it returns the two neighbouring lines. */
-function hunksOf(diff: string): ReadonlyMap<string, readonly Hunk[]> {
-  const hunks = new Map<string, Hunk[]>();
-  let file: Hunk[] = [];
-  for (const line of diff.split('\n')) {
-    const name = /^\+\+\+ b\/(.*?)\t?$/.exec(line)?.[1];
-    if (name !== undefined) {
-      file = [];
-      hunks.set(name, file);
-    }
-    const [, start, count = '1'] = /^@@ -\S+ \+(\d+)(?:,(\d+))? @@/.exec(line) ?? [];
-    if (start === undefined) continue;
-    const first = Number(start);
-    file.push(count === '0' ? { first, last: first + 1 } : { first, last: first + Number(count) - 1 });
-  }
-  return hunks;
 }

@@ -3,11 +3,11 @@
  * reaches. Each of those mutants is then checked alone, in a copy of its own.
  */
 import type { Catalogue, Mutant } from '../catalogue.ts';
-import { INTERRUPTED, type MutantReport } from '../verdict.ts';
+import { INTERRUPTED, type MutantReport, MutationSetupError } from '../verdict.ts';
 import { type GeneratedMutant, generate, type Scope } from './generate.ts';
 import { type MutationOptions, runMutants } from './run-node.ts';
 import { schemataOf } from './schemata.ts';
-import { type Compiler, loadCompiler, MutationSetupError, readSources, type Sources } from './sources-node.ts';
+import { type Compiler, loadCompiler, readSources, type Sources } from './sources-node.ts';
 
 /** The code to mutate, and how it is bound. */
 export interface Project extends Scope {

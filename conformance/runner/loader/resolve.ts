@@ -4,7 +4,6 @@ import { existsSync, realpathSync } from 'node:fs';
 import { createRequire, isBuiltin } from 'node:module';
 import { dirname, isAbsolute, join, relative, sep } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { createJiti } from 'jiti';
 import { packageRoot } from '../project/folder.ts';
 
 /** The file that a specifier names. */
@@ -18,7 +17,8 @@ export interface Imported {
 export type Resolve = (specifier: string, from: string, isRequired: boolean) => Imported | undefined;
 
 /** Resolves specifiers as `conform` does, which includes the `paths` of a tsconfig.json. @param root the folder of the project */
-export function resolverFor(root: string, tsconfig: string | undefined): Resolve {
+export async function resolverFor(root: string, tsconfig: string | undefined): Promise<Resolve> {
+  const { createJiti } = await import('jiti');
   const jiti = createJiti(join(root, 'index.js'), { fsCache: false, tsconfigPaths: tsconfig ?? false });
   const lockstep = realpathSync(packageRoot());
   const isCopied = (file: string): boolean => {

@@ -1,5 +1,7 @@
 /** A Babel plugin for the classes that jiti would compile differently from TypeScript, without saying so. */
+
 import type { TsConfigJson } from 'get-tsconfig';
+import { definesClassFields } from './tsconfig.ts';
 
 /** The fields of Babel's syntax tree that the plugin uses. Babel changes the tree in place. */
 interface Node {
@@ -34,7 +36,7 @@ type Plugin = (babel: { readonly types: Builders }) => { readonly visitor: { Pro
 
 export function classesPlugin(options: TsConfigJson.CompilerOptions): Plugin {
   // TypeScript's default depends on the target, and the default target is recent.
-  const definesFields = options.useDefineForClassFields ?? !/^es([356]|201\d|202[01])$/i.test(options.target ?? '');
+  const definesFields = definesClassFields(options);
   return ({ types }) => ({
     visitor: {
       // jiti's own plugins have not touched the classes yet.

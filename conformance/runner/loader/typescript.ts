@@ -1,7 +1,8 @@
 /** Compiles and runs a user's modules with jiti, which keeps line numbers and leaves `#private` fields native. */
+
 import { dirname } from 'node:path';
-import { getTsconfig } from 'get-tsconfig';
 import { createJiti } from 'jiti';
+import { readTsconfig } from './tsconfig.ts';
 import { classesPlugin } from './typescript-classes.ts';
 
 type Exports = Readonly<Record<string, unknown>>;
@@ -10,7 +11,7 @@ type Exports = Readonly<Record<string, unknown>>;
 const SYNTAX_ERROR = /^\w+: (.*?)\s*\n (.+):(\d+):(\d+)$/s;
 
 export async function importCompiled(file: string): Promise<Exports> {
-  const tsconfig = readTsconfig(file);
+  const tsconfig = readTsconfig(dirname(file));
   const jiti = createJiti(file, {
     // The cache would be in a shared temporary folder, and would not notice a changed tsconfig.json.
     fsCache: false,
@@ -25,13 +26,5 @@ export async function importCompiled(file: string): Promise<Exports> {
     const [, message, path, line, column] = (error instanceof Error && SYNTAX_ERROR.exec(error.message)) || [];
     if (message === undefined) throw error;
     throw new SyntaxError(`${path}${line === '0' ? '' : `:${line}:${Number(column) + 1}`}: ${message.split('\n')[0]}`);
-  }
-}
-
-function readTsconfig(file: string): ReturnType<typeof getTsconfig> {
-  try {
-    return getTsconfig(dirname(file));
-  } catch (error) {
-    throw new Error(`its tsconfig.json cannot be read: ${error instanceof Error ? error.message : String(error)}`);
   }
 }

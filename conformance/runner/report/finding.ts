@@ -1,7 +1,6 @@
 /** The common form of a run's results. The reporters convert it to JUnit, GitHub annotations, SARIF and the page of `--report`. */
 
 import type { Loc } from '../../checker/index.ts';
-import type { MutantReport } from '../../mutation/verdict.ts';
 import type { ProtocolCoverage } from './coverage.ts';
 import type { SpaceTime } from './index.ts';
 
@@ -193,8 +192,21 @@ export interface Exhibits {
   readonly models: readonly ModelExhibit[];
   readonly coverage: readonly ProtocolCoverage[];
   readonly actions: readonly ActionsExhibit[];
-  readonly mutants: readonly MutantReport[];
+  readonly mutants: readonly MutantRow[];
   readonly ways: readonly WayExhibit[];
+}
+
+/** The fields of a mutant's result that reports show. */
+export interface MutantRow {
+  readonly id: string;
+  readonly title: string;
+  readonly control: boolean;
+  readonly verdict: string;
+  readonly by: string | undefined;
+  readonly depth: number | undefined;
+  readonly violation: { readonly property: string; readonly depth: number } | undefined;
+  readonly message: string | undefined;
+  readonly explorer?: string;
 }
 
 export const NO_EXHIBITS: Exhibits = { models: [], coverage: [], actions: [], mutants: [], ways: [] };

@@ -4,11 +4,11 @@ import { readFileSync } from 'node:fs';
 import { stripVTControlCharacters } from 'node:util';
 import { type ActionCoverage, summarizeCoverage } from '../../checker/index.ts';
 import { deadAlternatives } from '../../checker/internal.ts';
-import type { MutantReport } from '../../mutation/verdict.ts';
 import { htmlText, markdownText } from '../../support/text/escape.ts';
 import { counted, duration, grouped, truncate } from '../../support/text/format.ts';
 import { colorsFor } from './colors.ts';
 import { coverageLine, type ProtocolCoverage } from './coverage.ts';
+import type { MutantRow } from './finding.ts';
 import {
   type ActionsExhibit,
   type Exhibits,
@@ -195,12 +195,12 @@ function score({ mutants }: Exhibits): readonly string[] {
 }
 
 /** Whether a mutant has the expected verdict: a bug is killed, and a control is equivalent. */
-function isWanted({ verdict, control }: MutantReport): boolean {
+function isWanted({ verdict, control }: MutantRow): boolean {
   return verdict === (control ? 'equivalent' : 'killed');
 }
 
 /** For example, `44 of 45 bugs caught; 2 of 2 controls (harmless changes) found identical`. */
-function scoreText(mutants: readonly MutantReport[]): string {
+function scoreText(mutants: readonly MutantRow[]): string {
   const score = (control: boolean): readonly [number, number] => {
     const own = mutants.filter((m) => m.control === control);
     return [own.filter(isWanted).length, own.length];
@@ -210,8 +210,8 @@ function scoreText(mutants: readonly MutantReport[]): string {
   return `${caught} of ${counted(bugs, 'bug')} caught${others}`;
 }
 
-function scoreboard(mutants: readonly MutantReport[]): Html {
-  const idOf = ({ id, explorer = '' }: MutantReport): Html => (isAddress(explorer) ? html`<a href="${explorer}">${id}</a>` : text(id));
+function scoreboard(mutants: readonly MutantRow[]): Html {
+  const idOf = ({ id, explorer = '' }: MutantRow): Html => (isAddress(explorer) ? html`<a href="${explorer}">${id}</a>` : text(id));
   const rows = mutants.map(
     (m) =>
       html`<tr><th scope="row">${idOf(m)}</th><td>${m.title}</td><td class="word ${isWanted(m) ? 'good' : 'bad'}">${m.verdict}</td><td class="n">${m.depth ?? ''}</td><td>${m.by ?? m.message ?? ''}</td><td>${m.violation === undefined ? '' : `${m.violation.property} after ${counted(m.violation.depth, 'step')}`}</td></tr>\n`,

@@ -71,7 +71,10 @@ export async function compareAll(jobs: readonly Job[], options: CompareOptions, 
       interrupted: observer.interrupted,
     });
     if (options.exportTo !== undefined) writePaths(jobs[0]?.cwd ?? '', options.exportTo, outcomes, observer);
-    return withTraces(jobs[0]?.cwd ?? '', outcomes, traceOut);
+    const finished = withTraces(jobs[0]?.cwd ?? '', outcomes, traceOut);
+    // An interruption between two jobs cuts neither, but the run must not pass.
+    const skipped = outcomes.some((outcome) => outcome?.cut) ? -1 : outcomes.indexOf(undefined);
+    return skipped < 0 ? finished : [...finished, emptyReport(nameOf(skipped), INTERRUPTED)];
   } finally {
     // Warnings from threads are held back, so that they appear in the order of the models.
     for (const text of warnings.slice(0, firstFailed + 1).flat()) observer.warn(text);

@@ -1,17 +1,15 @@
 /** Loads the bindings that a command names: Lockstep's own, or the exports of a user's file. */
+
 import { existsSync } from 'node:fs';
 import { dirname, resolve, sep } from 'node:path';
 import { bindings } from '../../bindings/index.ts';
 import { usageError } from '../../checker/common/errors.ts';
-import { liveBinding } from '../../runner/adapters/binding.ts';
-import { type AnyBinding, titleOf } from '../../runner/compare/binding.ts';
+import { titleOf } from '../../runner/compare/binding.ts';
 import { requireParts } from '../../runner/compare/fit.ts';
 import { errorText } from '../../runner/compare/misfit.ts';
-import { importFile } from '../../runner/loader/import-file.ts';
+import { importBindings } from '../../runner/loader/import-bindings.ts';
 import { bindingsIn, type Catalogue, modelsOf } from '../../runner/project/catalogue.ts';
 import { packageRoot } from '../../runner/project/folder.ts';
-import { readText } from '../../support/read.ts';
-import { parseJson } from '../../traces/itf/json.ts';
 
 /** Whether a name such as `raft/small` is a model of one of Lockstep's own protocols. */
 export function isOwnModel(name: string | undefined): boolean {
@@ -35,22 +33,14 @@ export async function catalogueFor(argument: string, cwd: string): Promise<Catal
 async function fileCatalogue(path: string, cwd: string): Promise<Catalogue> {
   const file = resolve(cwd, path);
   if (!existsSync(file)) throw usageError(`The binding ${path} cannot be read: there is no such file or folder`);
-  if (file.endsWith('.json')) return { bindings: [jsonBinding(cwd, path)], root: dirname(file) };
-  const exported = await importFile(file).catch((error: unknown) => {
+  const exported = await importBindings(cwd, path).catch((error: unknown) => {
+    if (file.endsWith('.json')) throw error;
     throw usageError(`The binding ${path} cannot be loaded: ${errorText(error).replaceAll(`${cwd}${sep}`, '')}`);
   });
   const found = bindingsIn(exported);
   for (const binding of found) binding.open(requireParts);
   if (found.length === 0) throw usageError(`${path} exports no binding; ${whatToExport(exported)}`);
   return { bindings: found, root: dirname(file) };
-}
-
-/** @throws TlaError */
-function jsonBinding(cwd: string, path: string): AnyBinding {
-  const text = readText(cwd, path, 'binding');
-  // This parser names the line of a syntax error.
-  if (parseJson(text, path).kind !== 'object') throw usageError(`The binding ${path} must be a JSON object with "spec" and "command"`);
-  return liveBinding(JSON.parse(text));
 }
 
 function whatToExport(exported: Readonly<Record<string, unknown>>): string {

@@ -2,6 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import { dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import type { Tagged } from '../../../src/core/index.ts';
 import { type ActionLabel, checkModel, Heap, loadModule, type Model, type ModuleReader, type Source } from '../../checker/index.ts';
 import { buildModel, type Config, KeptProgram, parseConfig, withoutProperties } from '../../checker/internal.ts';
@@ -17,6 +18,7 @@ import { initialPairs } from '../../runner/compare/initial.ts';
 import type { Divergence, LockstepProgress, LockstepResult } from '../../runner/compare/result.ts';
 import { callText, Sides } from '../../runner/compare/sides.ts';
 import { finished } from '../../runner/compare/waiting.ts';
+import { importBindings } from '../../runner/loader/import-bindings.ts';
 import { bindingsIn, modelsOf } from '../../runner/project/catalogue.ts';
 import { findModule, findSpec, NO_PROPERTIES } from '../../runner/project/spec-files.ts';
 import { type DivergenceDocument, divergenceDocument } from '../../runner/report/documents.ts';
@@ -39,7 +41,6 @@ import {
   SpecSide,
 } from './graph.ts';
 import { reviewLink, type Target } from './links-node.ts';
-import { importBindings } from './versions-node.ts';
 import { sharedInput, startWatching, type Watched } from './watch-node.ts';
 
 /** A version whose modules are ready to be loaded. */
@@ -225,7 +226,7 @@ function blameOldVersion(error: unknown): never {
 
 /** The binding of a job in one version. If the model has its own module, that becomes the binding's specification. */
 async function bindingOf({ url }: LoadedVersion, job: ModelJob): Promise<AnyBinding | undefined> {
-  const bindings = bindingsIn(await importBindings(url)).filter((binding) => titleOf(binding) === job.binding);
+  const bindings = bindingsIn(await importBindings('', fileURLToPath(url))).filter((binding) => titleOf(binding) === job.binding);
   const found = modelsOf({ bindings, root: '' }).find(({ model }) => model.name === job.model);
   return found === undefined ? bindings[0] : { ...found.binding, spec: found.model.spec ?? found.binding.spec };
 }

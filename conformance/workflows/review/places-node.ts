@@ -5,7 +5,7 @@ import { dirname, join, posix } from 'node:path';
 import { loadModule } from '../../checker/index.ts';
 import { type CfgValue, type Config, forEachChild, type OpSym, parseConfig, type ResolvedModule, type X } from '../../checker/internal.ts';
 import { definitionPlace } from '../../explorer/api/host.ts';
-import type { Changed } from '../../mutation/code/sources-node.ts';
+import type { Changed } from '../../mutation/changes-node.ts';
 import { type AnyBinding, titleOf } from '../../runner/compare/binding.ts';
 import { findSpec } from '../../runner/project/spec-files.ts';
 import { readTextFile } from '../../support/read.ts';

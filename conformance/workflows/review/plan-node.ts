@@ -1,8 +1,12 @@
 /** Plans a review. It prepares both versions for loading, and locates the change in each binding. */
+
 import { join, posix } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { usageError } from '../../checker/common/errors.ts';
-import { type Changed, type Compiler, changedLines, loadCompiler } from '../../mutation/code/sources-node.ts';
+import { type Changed, changedLines } from '../../mutation/changes-node.ts';
+import { type Compiler, loadCompiler } from '../../mutation/code/sources-node.ts';
 import { type AnyBinding, titleOf } from '../../runner/compare/binding.ts';
+import { importBindings } from '../../runner/loader/import-bindings.ts';
 import { bindingsIn, modelsOf } from '../../runner/project/catalogue.ts';
 import { isFile } from '../../support/files.ts';
 import { messageOf } from '../../support/text/message.ts';
@@ -13,7 +17,7 @@ import { type Counterpart, counterparts, type Definitions, definitionsOf, pieces
 import type { Repository } from './repository-node.ts';
 import { Scope, type ScopeOptions } from './scope-node.ts';
 import { Snapshot } from './snapshot-node.ts';
-import { importBindings, loadable, readVersion, type Version } from './versions-node.ts';
+import { loadable, readVersion, type Version } from './versions-node.ts';
 
 /** A version whose modules can be loaded. */
 export type Ready = Version & { readonly loaded: LoadedVersion; readonly bindings: readonly Exported[]; readonly checks: Checks };
@@ -101,7 +105,7 @@ async function versionOf(snapshot: Snapshot, name: string, entry: string): Promi
   };
   const version = await readVersion(snapshot, entry).catch(refuse);
   const { url } = await loadable(version);
-  const exported = await importBindings(url).catch(refuse);
+  const exported = await importBindings('', fileURLToPath(url)).catch(refuse);
   const bindings = bindingsIn(exported);
   const home = join(snapshot.root, version.home);
   const twice = modelsOf({ bindings, root: home }).find((one, i, all) => all.findIndex((other) => other.name === one.name) < i);

@@ -1,4 +1,5 @@
 /** Copies a whole version of a repository, so that its code finds modules and data files in the usual way. */
+
 import {
   copyFileSync,
   cpSync,
@@ -13,8 +14,8 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { basename, dirname, isAbsolute, join, posix, relative, sep } from 'node:path';
-import { getTsconfig } from 'get-tsconfig';
 import { orUndefined } from '../../checker/common/errors.ts';
+import { readTsconfig } from '../../runner/loader/tsconfig.ts';
 import { isFolder, isRegularFile } from '../../support/files.ts';
 import { packageOf } from '../../support/package.ts';
 import { moduleAddress } from '../../support/threads.ts';
@@ -43,7 +44,7 @@ export class Snapshot {
     writeEngine(join(folder, 'node_modules', ENGINE_PACKAGE));
     for (let below = this.working; below !== dirname(below); below = dirname(below))
       this.linkPackages(join(dirname(below), 'node_modules'), join(folder, 'node_modules'));
-    const above = existsSync(join(this.root, 'tsconfig.json')) ? undefined : getTsconfig(dirname(this.working));
+    const above = existsSync(join(this.root, 'tsconfig.json')) ? undefined : readTsconfig(dirname(this.working));
     writeText(join(folder, 'tsconfig.json'), JSON.stringify({ extends: above?.path }));
   }
 

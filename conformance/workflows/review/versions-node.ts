@@ -1,11 +1,11 @@
 /** Finds and loads the modules of one version. The running engine compares the versions, even if one was written for another engine. */
+
 import { readFileSync, realpathSync } from 'node:fs';
 import { join, posix } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
-import { getTsconfig } from 'get-tsconfig';
+import { pathToFileURL } from 'node:url';
 import { loadCompiler, transpile } from '../../mutation/code/sources-node.ts';
-import { liveBinding } from '../../runner/adapters/binding.ts';
-import { importFile } from '../../runner/loader/import-file.ts';
+import { resolverFor } from '../../runner/loader/resolve.ts';
+import { readTsconfig } from '../../runner/loader/tsconfig.ts';
 import { isFile } from '../../support/files.ts';
 import { decodeText } from '../../support/text/decode.ts';
 import { ENGINE_PACKAGE, isInPackage, reexportOf, type Snapshot, writeText } from './snapshot-node.ts';
@@ -35,7 +35,7 @@ export async function readVersion(snapshot: Snapshot, entry: string): Promise<Ve
     isFile(root, 'package.json') &&
     JSON.parse(read('package.json')).name === ENGINE_PACKAGE;
   const home = isOwn ? '' : posix.dirname(entry);
-  const resolve = (await import('../../runner/loader/resolve.ts')).resolverFor(root, getTsconfig(join(root, home))?.path);
+  const resolve = await resolverFor(root, readTsconfig(join(root, home))?.path);
   const locate = (name: string, from: string): readonly (readonly [string, string])[] => {
     const found = name.split('/')[0] === ENGINE_PACKAGE ? undefined : resolve(name, join(root, from), false);
     const path = found && snapshot.adopt(found.file);
@@ -98,10 +98,4 @@ export async function loadable(
   }
   for (const path of engine) writeText(fileOf(path), reexportOf(new URL('./engine.ts', import.meta.url)));
   return { folder, url: pathToFileURL(fileOf(entry)).href };
-}
-
-/** Loads the entry that `loadable` has prepared. */
-export async function importBindings(url: string): Promise<Readonly<Record<string, unknown>>> {
-  const file = fileURLToPath(url);
-  return file.endsWith('.json') ? { binding: liveBinding(JSON.parse(decodeText(readFileSync(file)))) } : importFile(file);
 }

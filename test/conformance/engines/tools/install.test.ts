@@ -283,8 +283,8 @@ describe('an archive', () => {
     return pinned(bytes, { unpack: 'tgz', files });
   };
 
-  it('unpacks an archive without its top folder, and keeps executable bits and long names', async () => {
-    const pax = `${8 + long.length} path=${long}\n`;
+  it('is unpacked without its topmost folder, with the rights to run programs', async () => {
+    const pax = `${10 + long.length} path=${long}\n`;
     const archive = tgz([
       { name: 'tool-1/', type: '5' },
       launcher,

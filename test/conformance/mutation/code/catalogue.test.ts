@@ -13,8 +13,9 @@ import { raftMutants, raftProperties } from '../../../../conformance/bindings/ra
 import { storageMutants } from '../../../../conformance/bindings/storage/mutants.ts';
 import { type Mutant, modelsFor } from '../../../../conformance/mutation/catalogue.ts';
 import { runMutants } from '../../../../conformance/mutation/code/run-node.ts';
-import { MutationSetupError, readSources, writeCopy } from '../../../../conformance/mutation/code/sources-node.ts';
+import { readSources, writeCopy } from '../../../../conformance/mutation/code/sources-node.ts';
 import { StaleMutant } from '../../../../conformance/mutation/edit.ts';
+import { MutationSetupError } from '../../../../conformance/mutation/verdict.ts';
 import type { Plain } from '../../../../conformance/runner/compare/binding.ts';
 import { logFile, pageStore, raftOnDisk } from '../../../../src/storage/index.ts';
 

@@ -4,11 +4,13 @@ import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, it } from 'vitest';
 import { paxosMutants } from '../../../../conformance/bindings/paxos/mutants.ts';
 import { generatedText } from '../../../../conformance/cli/print/mutation.ts';
+import { changedLines } from '../../../../conformance/mutation/changes-node.ts';
 import type { GeneratedMutant } from '../../../../conformance/mutation/code/generate.ts';
+import { reportOf } from '../../../../conformance/mutation/code/report.ts';
 import { withReasons } from '../../../../conformance/mutation/code/select-node.ts';
-import { changedLines, loadCompiler, MutationSetupError } from '../../../../conformance/mutation/code/sources-node.ts';
+import { loadCompiler } from '../../../../conformance/mutation/code/sources-node.ts';
 import { generateAll, reportOf as generatedReport, projectOf } from '../../../../conformance/mutation/code/survey-node.ts';
-import { overall, reportOf } from '../../../../conformance/mutation/verdict.ts';
+import { MutationSetupError, overall } from '../../../../conformance/mutation/verdict.ts';
 import { Folder } from '../../cli/support.ts';
 import { mutantsOf } from './mutants-of.ts';
 

@@ -5,7 +5,8 @@ import { KeptProgram } from '../../../../conformance/checker/internal.ts';
 import { anySubject, type Properties } from '../../../../conformance/mutation/catalogue.ts';
 import { consequence } from '../../../../conformance/mutation/code/consequence.ts';
 import { type Finding, judge } from '../../../../conformance/mutation/code/judge.ts';
-import { type MutantReport, overall, reportOf } from '../../../../conformance/mutation/verdict.ts';
+import { reportOf } from '../../../../conformance/mutation/code/report.ts';
+import { type MutantReport, overall } from '../../../../conformance/mutation/verdict.ts';
 import type { Binding } from '../../../../conformance/runner/compare/binding.ts';
 
 /** All mutants share one compiled program, as in a real run. */

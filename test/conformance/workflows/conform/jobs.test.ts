@@ -1,7 +1,9 @@
-/** A replay splits its traces into batches. The result must stay incomplete until every batch has finished. */
+/** The traces of one model, shared out in parts: what is said of them while some parts have not begun is no pass. */
+
 import { readFileSync } from 'node:fs';
 import { afterAll, expect, test } from 'vitest';
-import { replayAll } from '../../../../conformance/workflows/conform/jobs.ts';
+import { compareAll, replayAll } from '../../../../conformance/workflows/conform/jobs.ts';
+import { catalogueFor } from '../../../../conformance/workflows/conform/load.ts';
 import type { ModelReport } from '../../../../conformance/workflows/conform/model-report.ts';
 import { Folder } from '../../cli/support.ts';
 
@@ -30,4 +32,28 @@ test.each([0, 2])('a replay interrupted after %i traces of its only batch is inc
   let asked = 0;
   const few = { ...job, task: { ...task, files: files.slice(0, 3) } };
   expect(told(await replayAll(few, 1, { ...observer, interrupted: () => ++asked > most }))).toEqual([[most, 'incomplete', 'interrupted']]);
+});
+
+test('an interruption that cuts no model but keeps one from starting leaves the run incomplete', async () => {
+  folder.write({
+    'One.tla': "---- MODULE One ----\nVARIABLE n\nInit == n = 0\nStay == n' = n\n====\n",
+    'One.cfg': 'INIT Init\nNEXT Stay\n',
+    'one.mjs': `import { workerData } from 'node:worker_threads';
+      const binding = {
+        protocol: 'one', spec: 'One.tla', models: ['a', 'b', 'c'].map((name) => ({ name, config: 'One.cfg', size: 'default' })),
+        code() {
+          // Waits until the pool has noticed the interruption.
+          while (Atomics.load(workerData, 0) === 0);
+          return { init: () => [{ n: 0 }], actions: () => [{ type: 'Stay' }], next: (s) => s };
+        },
+        refinement: (t) => ({ variables: { n: (s) => t.int(s.n) }, actions: { Stay: () => [{ name: 'Stay', parameters: [] }] } }),
+        source: (name) => ({ file: 'one.mjs', name }),
+      };
+      export const one = { ...binding, open: (use) => use(binding) };`,
+  });
+  const search = { ...job, argument: 'one.mjs', model: undefined, task: { mode: 'exhaustive', maxStates: undefined } } as const;
+  const jobs = ['a', 'b', 'c'].map((name, index) => ({ ...search, name, index }));
+  const options = { catalogue: await catalogueFor('one.mjs', folder.path), workers: 2, traceOut: undefined };
+  const reports = await compareAll(jobs, options, { ...observer, interrupted: () => true });
+  expect(reports.map(({ result }) => result.verdict)).toEqual(['identical', 'identical', 'incomplete']);
 });

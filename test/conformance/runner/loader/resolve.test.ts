@@ -7,7 +7,7 @@ import { Folder } from '../../cli/support.ts';
 const folder = new Folder();
 afterAll(() => folder.remove());
 
-test('packages resolve as in Node and are not copied, even if the project is inside node_modules', () => {
+test('a package is imported as Node would import it, and is not copied even if the project is an installed package', async () => {
   folder.write({
     'node_modules/dual/package.json': '{ "exports": { "require": "./index.cjs", "import": "./index.mjs" } }',
     'node_modules/dual/index.cjs': '',
@@ -16,7 +16,7 @@ test('packages resolve as in Node and are not copied, even if the project is ins
   });
   const packages = realpathSync(join(folder.path, 'node_modules'));
   const from = join(packages, 'project/main.ts');
-  const resolve = resolverFor(join(packages, 'project'), undefined);
+  const resolve = await resolverFor(join(packages, 'project'), undefined);
   expect(resolve('dual', from, false)).toEqual({ file: join(packages, 'dual/index.mjs'), isCopied: false });
   expect(resolve('dual', from, true)).toEqual({ file: join(packages, 'dual/index.cjs'), isCopied: false });
   expect(resolve('./own.js', from, false)).toEqual({ file: join(packages, 'project/own.ts'), isCopied: true });

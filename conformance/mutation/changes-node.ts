@@ -1,0 +1,71 @@
+/** Finds the lines that `--since` selects. */
+import { execFileSync } from 'node:child_process';
+import { posix } from 'node:path';
+import { MutationSetupError } from './verdict.ts';
+
+/** Returns whether any line from `first` to `last` of a file has changed. */
+export type Changed = (file: string, first: number, last: number) => boolean;
+
+/**
+ * Finds the lines that differ from a revision, committed or not. All lines of an untracked file count as changed.
+ * @param until a second revision to compare with instead of the working tree @throws MutationSetupError
+ */
+export function changedLines(root: string, revision: string, until?: string): Changed {
+  const git = (...args: readonly string[]): string => {
+    try {
+      return execFileSync('git', args, { cwd: root, encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'], maxBuffer: 2 ** 28 });
+    } catch (error) {
+      const stderr = error instanceof Error && 'stderr' in error ? String(error.stderr).trim() : '';
+      throw new MutationSetupError(`git cannot list the changes since ${revision}: ${stderr || String(error)}`);
+    }
+  };
+  // `--end-of-options` keeps a name that starts with a dash from being read as an option.
+  const commit = git('rev-parse', '--verify', '--end-of-options', `${revision}^{commit}`).trim();
+  const diff = git(
+    '-c',
+    'core.quotePath=false',
+    'diff',
+    '--no-color',
+    '--no-ext-diff',
+    '--no-renames',
+    '--no-relative',
+    '--unified=0',
+    '--src-prefix=a/',
+    '--dst-prefix=b/',
+    commit,
+    ...(until === undefined ? [] : [until]),
+  );
+  const fresh = new Set(
+    until === undefined ? git('ls-files', '--others', '--exclude-standard', '--full-name', '-z', ':/').split('\0') : [],
+  );
+  const changes = hunksOf(diff);
+  // The code may be outside the folder of its binding, so paths are compared from the top of the repository.
+  const prefix = git('rev-parse', '--show-prefix').trim();
+  return (file, first, last) => {
+    const path = posix.join(prefix, file);
+    return fresh.has(path) || (changes.get(path) ?? []).some((hunk) => hunk.first <= last && first <= hunk.last);
+  };
+}
+
+interface Hunk {
+  readonly first: number;
+  readonly last: number;
+}
+
+/** Returns the new lines of each file. For a pure deletion, it returns the two neighbouring lines. */
+function hunksOf(diff: string): ReadonlyMap<string, readonly Hunk[]> {
+  const hunks = new Map<string, Hunk[]>();
+  let file: Hunk[] = [];
+  for (const line of diff.split('\n')) {
+    const name = /^\+\+\+ b\/(.*?)\t?$/.exec(line)?.[1];
+    if (name !== undefined) {
+      file = [];
+      hunks.set(name, file);
+    }
+    const [, start, count = '1'] = /^@@ -\S+ \+(\d+)(?:,(\d+))? @@/.exec(line) ?? [];
+    if (start === undefined) continue;
+    const first = Number(start);
+    file.push(count === '0' ? { first, last: first + 1 } : { first, last: first + Number(count) - 1 });
+  }
+  return hunks;
+}
