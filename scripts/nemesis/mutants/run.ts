@@ -1,5 +1,3 @@
-/** Bugs of a protocol, each put into servers that run: is it seen in their logs, or by their clients? */
-
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { catalogues } from '../../../conformance/bindings/mutants.ts';

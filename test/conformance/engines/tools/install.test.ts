@@ -283,7 +283,7 @@ describe('an archive', () => {
     return pinned(bytes, { unpack: 'tgz', files });
   };
 
-  it('is unpacked without its topmost folder, with the rights to run programs', async () => {
+  it('unpacks an archive without its top-level folder, and keeps programs executable', async () => {
     const pax = `${10 + long.length} path=${long}\n`;
     const archive = tgz([
       { name: 'tool-1/', type: '5' },

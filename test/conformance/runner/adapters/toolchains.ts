@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 
 /** All Rust projects share one target folder, so that serde is compiled only once. */
 export const TOOLCHAIN_ENV: Readonly<Record<string, string>> = {
-  CARGO_TARGET_DIR: fileURLToPath(new URL('../../../.ci/out/cargo', import.meta.url)),
+  CARGO_TARGET_DIR: fileURLToPath(new URL('../../../../.ci/out/cargo', import.meta.url)),
   CARGO_PROFILE_DEV_DEBUG: '0',
   CARGO_INCREMENTAL: '0',
   PYTHONDONTWRITEBYTECODE: '1',

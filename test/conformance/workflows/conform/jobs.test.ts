@@ -1,4 +1,4 @@
-/** The traces of one model, shared out in parts: what is said of them while some parts have not begun is no pass. */
+/** A run must not pass while one of its jobs is unfinished. */
 
 import { readFileSync } from 'node:fs';
 import { afterAll, expect, test } from 'vitest';
