@@ -22,7 +22,7 @@ import { LANGUAGES } from '../conformance/workflows/init/language.ts';
 
 export interface User {
   readonly folder: string;
-  /** Runs a program in the folder. @returns its stdout @throws with all its output if it fails or Lockstep prints a warning */
+  /** Runs a program in the folder. @returns its stdout @throws with all its output if it fails or prints an error */
   readonly run: (program: string, ...args: readonly string[]) => string;
 }
 

@@ -1,12 +1,12 @@
 /** Chooses the states to audit. It counts work instead of time, so that one thread always chooses the same states. */
 import type { ActionInstance } from '../compile/actions/split.ts';
 
-/** The interpreter's work that every run may spend, and the generated states that pay for each further unit. */
+/** Every run may spend FREE_WORK on the interpreter, plus one unit for every STATES_PER_UNIT generated states. */
 const FREE_WORK = 30_000;
 const STATES_PER_UNIT = 20;
 /** Beyond this depth, the audited levels are further and further apart. */
 const DENSE_LEVELS = 64;
-/** After this much work that the run has not paid for, each audited level is half as deep again as the last. */
+/** Once the audit is this far over budget, each audited level is 1.5 times as deep as the last. */
 const DENSE_WORK = 1_000_000;
 
 export class Sample {
@@ -41,7 +41,7 @@ export class Sample {
     });
   }
 
-  /** Whether the current state has a new action or starts a level, or else whether the run has paid for another state. */
+  /** Whether to audit the current state, because it has a new action, starts a level, or fits the budget. */
   includes(level: number, generated: number, work: number): boolean {
     this.seen += 1;
     const unpaid = work - generated / STATES_PER_UNIT;

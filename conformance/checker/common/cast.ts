@@ -1,4 +1,4 @@
-/** The engine's one place for what the type system cannot see. Every function says why it is safe. */
+/** The engine's unchecked casts. Each function explains why it is safe. */
 
 /** Reads an element without a bounds check, because the caller has already checked the index. */
 export function nth<T>(xs: ArrayLike<T>, i: number): T {

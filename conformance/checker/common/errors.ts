@@ -1,6 +1,6 @@
 /**
- * The one error type that the engine raises for anything that is the user's to mend: a file, a spec, a configuration or
- * an evaluation that TLC would refuse as well. Everything else that escapes is a defect of the engine.
+ * The error type for everything that the user can fix: a file, a specification, a configuration or a failed evaluation. Any other exception is a bug in the
+ * engine.
  */
 
 /** A source file. `path` is shown to the user, and `text` is kept so that errors can quote the line. */
@@ -127,7 +127,7 @@ export function evaluationError(e: unknown): TlaError | undefined {
   return error;
 }
 
-/** Of a longer line, only the part around the place is shown. */
+/** A longer line is shortened to the part around the error. */
 const MAX_LINE = 400;
 
 /** Returns the first source line of a location, with a line of carets under it that marks the region. */

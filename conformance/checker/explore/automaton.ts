@@ -1,7 +1,7 @@
 /**
- * Automata of temporal formulas: a behaviour satisfies the formula if and only if the automaton has a run over it that comes by each
- * of the accepting sets infinitely often. The construction is that of R. Gerth, D. Peled, M. Vardi and P. Wolper, "Simple On-the-fly
- * Automatic Verification of Linear Temporal Logic" (1995), for formulas of [] and <>. What says nothing of the future stays whole.
+ * Builds the automaton of a temporal formula. A behaviour satisfies the formula exactly if some run over it visits each accepting set infinitely often. The
+ * construction follows R. Gerth, D. Peled, M. Vardi and P. Wolper, "Simple On-the-fly Automatic Verification of Linear Temporal Logic" (1995), for formulas of
+ * [] and <>. Subformulas without temporal operators are not split.
  */
 import type { Formula } from '../compile/program/temporal.ts';
 
@@ -38,7 +38,7 @@ export function isImmediate(f: Formula): boolean {
   }
 }
 
-/** A node under construction: what is still to be looked at, what holds now, and what must hold from the next step on. */
+/** A node under construction, with its unprocessed formulas and its obligations for this step and the next. */
 interface Draft {
   readonly todo: readonly Formula[];
   readonly now: ReadonlySet<string>;
@@ -51,7 +51,7 @@ export function automatonOf(formula: Formula): Automaton {
   const drafts: Draft[] = [];
   const numbers = new Map<string, number>();
   const nextOf: number[][] = [];
-  /** The nodes that what is to hold leads to. */
+  /** The nodes in which all these formulas hold. */
   const nodesFor = (formulas: readonly Formula[]): number[] => {
     const found: number[] = [];
     for (const draft of expand({ todo: formulas, now: new Set(), must: [], next: new Map() })) {
@@ -71,7 +71,7 @@ export function automatonOf(formula: Formula): Automaton {
   return {
     nodes: drafts.map((d, n) => ({ must: d.must, next: nextOf[n] ?? [], isFree: d.now.size === 0 })),
     initial,
-    // A promise is kept where it was not made, or where what was promised holds.
+    // A node is accepting for `<>g` if it does not require `<>g`, or if g holds in it.
     accepting: promises.map((p) => drafts.map((d) => !d.now.has(keyOf(p)) || d.now.has(keyOf(p.body)))),
   };
 }
@@ -112,7 +112,7 @@ function eventualitiesOf(formula: Formula): readonly (Formula & { readonly k: 'e
   return [...found.values()];
 }
 
-/** A text that is the same for the same formula only. */
+/** A unique key for a formula. */
 function keyOf(f: Formula): string {
   switch (f.k) {
     case 'const':
@@ -129,12 +129,12 @@ function keyOf(f: Formula): string {
   }
 }
 
-// A formula as cases.
+// Disjunctive normal form.
 
-/** A case: all of this is true. */
+/** A conjunction. */
 type Case = readonly Formula[];
 
-/** More cases than anybody counts. */
+/** The maximum number of cases. */
 const MANY = 100_000;
 
 /** The disjunctive normal form; undefined where there are too many cases. */
@@ -191,7 +191,7 @@ function bodyWithin(f: Formula): readonly Formula[] {
   return 'body' in f && 'body' in f.body ? [f.body.body] : [];
 }
 
-/** As for TLC, an atom is another one where it is written again. */
+/** As in TLC, each occurrence of an atom gets its own key. */
 function placedKey(f: Formula, places: Map<Formula, number>): string {
   switch (f.k) {
     case 'const':
@@ -212,7 +212,7 @@ function placedKey(f: Formula, places: Map<Formula, number>): string {
  * fairness afterwards.
  */
 export function decidedEarly(formulas: readonly Formula[]): readonly Automaton[] {
-  // With fairness, which says nothing of the beginning, there is no such case: there may be many others.
+  // With fairness, every case depends on cycles, so skip the costly expansion.
   if (formulas.some((f) => casesOf(f)?.every((one) => one.some(isOfCycles)))) return [];
   const cases = casesOf({ k: 'and', parts: formulas }) ?? [];
   const automata = cases.filter((one) => !one.some(isOfCycles)).map((parts) => automatonOf({ k: 'and', parts }));

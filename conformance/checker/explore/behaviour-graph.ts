@@ -317,7 +317,7 @@ export class GrowingRuns {
   private readonly graph: BehaviourGraph;
   private readonly automaton: Automaton;
   private readonly words: number;
-  /** The nodes with which runs have come to each state. */
+  /** The automaton nodes with which each state has been reached. */
   private reached = new Int32Array(MIN_CAPACITY);
 
   constructor(graph: BehaviourGraph, automaton: Automaton) {
@@ -342,12 +342,12 @@ export class GrowingRuns {
     return false;
   }
 
-  /** Takes all steps from a state with a node. Where they lead to a state that was expanded before, there is more to do. */
+  /** Follows all steps from a state and a node. Targets that were already expanded go on `todo`. */
   private follow(state: number, { must, next }: Node, todo: number[]): boolean {
     const { graph, automaton } = this;
     const end = graph.ends(state);
     for (let step = graph.begins(state) - 1; step < end; step++) {
-      // The first round is for the step that changes nothing.
+      // The first iteration is the stuttering step.
       const over = step < graph.begins(state) ? -1 : step;
       if (!graph.satisfiesAll(must, state, over)) continue;
       const target = graph.target(state, over);
@@ -363,7 +363,7 @@ export class GrowingRuns {
     return get(this.reached, state * this.words, n);
   }
 
-  /** @returns whether no run has come there before */
+  /** @returns whether the pair is new */
   private reach(state: number, n: number): boolean {
     while ((state + 1) * this.words > this.reached.length) this.reached = doubled(this.reached);
     if (this.has(state, n)) return false;

@@ -1,6 +1,6 @@
 /**
- * Breadth-first search over a compiled model: what TLC's ModelChecker does with one worker, in the same order, with the
- * same counts. It stops at the first violation, whose trace is therefore a shortest one.
+ * Breadth-first search over a compiled model, with the same order and counts as TLC with one worker. It stops at the first violation, whose trace is therefore
+ * a shortest one.
  */
 import type { ActionCoverage } from '../compile/actions/guards.ts';
 import { compileProgram, type Program } from '../compile/program/program.ts';
@@ -62,7 +62,7 @@ export interface Explored {
   readonly diskBytes: number;
   /** The states in the queue, excluding the current state and a violating one. A search on several threads does not count them. */
   readonly waiting?: number;
-  /** What had no value, either, in the other steps from a state with a successor for which an invariant has none. */
+  /** After an evaluation error in an invariant, a further error in another step from the same state. */
   readonly otherError?: CheckResult['otherError'];
   /** If requested, the distribution of out-degrees: how many states led to each number of new states. */
   readonly degrees?: ReadonlyMap<number, number> | undefined;
@@ -73,15 +73,15 @@ export interface Explored {
   trace(): Trace | undefined;
 }
 
-/** The specification asked for the end, which is no violation. */
+/** The specification ended the search, which is not a violation. */
 const ENDED: Stop = { verdict: 'ok', message: 'the specification ended the search by TLCSet("exit", TRUE)', at: -1 };
 
-/** Less probable collisions are not worth a look at all fingerprints. */
+/** Below this collision probability, the fingerprints are not scanned. */
 const NEGLIGIBLE = 1e-10;
 
 /** How often the clock is read. */
 const PROGRESS_EVERY = 1024;
-/** So many states are expanded without a pause. */
+/** The number of states that are expanded between pauses. */
 const PART = 64;
 
 /** Whether a stopped search had found a state of the next level. As in TLC, the reported depth is that of the last new state. */
@@ -108,14 +108,14 @@ export class Search implements Explored {
   private current = new Frontier();
   private following = new Frontier();
   private firstOfLevel = 0;
-  /** Where the row of the next state stands in this level. */
+  /** The offset of the next row to expand in this level. */
   private row = 0;
-  /** What is to be told of, once the state in hand is expanded. */
+  /** The violations to report once the current state is expanded. */
   private readonly violations: Stop[] = [];
-  /** What else failed once the search was over, and how many states there were before that. */
+  /** A further failure after the search stopped, and the number of states before it. */
   private other: Stop | undefined;
   private judged = Infinity;
-  /** For questions about the behaviour that led to a state. */
+  /** A second program, which rebuilds traces while the first is busy. */
   private second: Program | undefined;
 
   constructor(program: Program, options: SearchOptions) {
@@ -171,7 +171,7 @@ export class Search implements Explored {
     this.swap();
   }
 
-  /** Expands the states of this level from the one to before the other. */
+  /** Expands this level's states from `from` up to, but excluding, `to`. */
   private expand(from: number, to: number, started: number): void {
     const { current, options, visited, expander } = this;
     const { run } = this.program.model;
@@ -197,8 +197,8 @@ export class Search implements Explored {
   }
 
   /**
-   * Where an invariant has no value, TLC takes the steps from the state once more to see why. The new state is known by then, so this finds the other
-   * successors. They are judged, and counted as distinct states, but not as generated ones.
+   * After an evaluation error in an invariant, TLC expands the state again to explain it. The failing successor is known by then, so TLC reaches the other
+   * successors. They are checked and count as distinct states, but not as generated states.
    */
   private takeOthers(stop: Stop, row: number, n: number): void {
     const { current, visited, expander } = this;
@@ -242,7 +242,7 @@ export class Search implements Explored {
     });
   }
 
-  /** What TLCGet tells of the search. */
+  /** The statistics for TLCGet. */
   private statistics(): Statistics {
     const { generated, visited, initial, depth, current } = this;
     const over = this.complete || this.stop !== undefined;
@@ -290,7 +290,7 @@ export class Search implements Explored {
   /** States that were found but not expanded. */
   get queue(): number {
     if (this.complete) return 0;
-    // The state that was being expanded counts, unless that was brought to its end.
+    // The current state counts too, unless its expansion finished.
     const { expanding } = this.expander;
     return Math.max(0, this.visited.count - Math.max(0, this.stop === ENDED ? expanding + 1 : expanding));
   }
@@ -333,7 +333,7 @@ export class Search implements Explored {
     return degrees;
   }
 
-  /** The behaviour up to the state that is being expanded. The program is in the middle of that, so another one goes the way again. */
+  /** The behaviour up to the current state. A second program rebuilds it, because the first is in the middle of a step. */
   private leading(): readonly (readonly number[])[] {
     const { expanding } = this.expander;
     if (expanding < 0) return [];

@@ -103,21 +103,21 @@ export function joinsStates(model: Model): boolean {
   return model.liveness.length > 0 && (model.symmetry !== undefined || joiningView(model) !== undefined);
 }
 
-/** Where a VIEW stands for more states than this, and for so many times those that are counted, there may be no end of them. */
+/** The search without the VIEW may be infinite, so it stops once it exceeds both this many states and this multiple of the VIEW's count. */
 const BEHIND_VIEW = 5000;
 const TIMES_VIEW = 100;
 
-/** Counts, and judges what is to hold of states and steps, as the configuration asks; then judges temporal properties on the graph of all states. */
+/** Checks safety and counts states with SYMMETRY and VIEW, and then checks temporal properties on the unreduced graph. */
 function* withAllStates(model: Model, options: Settings, explore: Explore | undefined, seconds: () => number): InParts<CheckResult> {
   const { run, liveness } = model;
   const view = joiningView(model);
   const plain = { ...model, postconditions: [] };
   const { coverage: _, onInitial: __, witness: ___, onViolation: ____, showAsTlc, ...others } = options;
-  // What the specification prints has been printed.
+  // The first search has already printed the output.
   const again = { ...others, onPrint: () => {} };
   const ended = (result: CheckResult): CheckResult =>
     withPostconditions(model, { ...result, seconds: seconds() }, seconds, options.onPrint);
-  // A path of states that count as one ends this search as in TLC; whether it is one of the specification is seen below.
+  // As in TLC, a violating path of merged states ends this search. The code below checks whether the path is real.
   let joined = yield* explored(plain, { ...options, cycles: 'never', showAsTlc: undefined }, explore, seconds);
   const isMet = joined.verdict === 'safety' && liveness.some(({ name }) => name === joined.property);
   if (!isMet && (!joined.complete || joined.verdict !== 'ok')) return ended(joined);
@@ -140,7 +140,7 @@ function* withAllStates(model: Model, options: Settings, explore: Explore | unde
   return ended({ ...joined, verdict, property, message, error, trace, complete, ...more });
 }
 
-/** A behaviour of states that count as one need not be one of the specification. */
+/** A counterexample of merged states may not be a real behaviour. */
 function* amongViews(judge: InParts<CheckResult>): InParts<CheckResult> {
   try {
     return yield* judge;
@@ -152,7 +152,7 @@ function* amongViews(judge: InParts<CheckResult>): InParts<CheckResult> {
   }
 }
 
-/** Searches the states, on a layout that fits, and judges them. */
+/** Chooses a layout, and searches and checks the states. */
 function* explored(model: Model, options: Settings, explore: Explore | undefined, seconds: () => number): InParts<CheckResult> {
   const permutations = permutationsOf(model);
   const search: SearchOptions = {
@@ -169,7 +169,7 @@ function* explored(model: Model, options: Settings, explore: Explore | undefined
     showAsTlc: options.showAsTlc,
     onInitial: options.onInitial,
   };
-  // Nobody is told of a step twice.
+  // A restart with another layout would report steps twice.
   const isWitnessed = options.witness !== undefined || options.onViolation !== undefined;
   const wanted = isWitnessed ? 'plain' : options.layout;
   const isPlain = explore === undefined && permutations.length === 0 && (wanted ?? 'learned') === 'learned' && !hasEffects(model);
@@ -195,7 +195,7 @@ function* explored(model: Model, options: Settings, explore: Explore | undefined
  * @returns the result, or the layout for the search of all states
  */
 function* firstStates(model: Model, options: CheckOptions, search: SearchOptions, seconds: () => number): InParts<CheckResult | Layout> {
-  // What a search that begins anew has printed would be printed twice.
+  // Output is held back, because a restarted search would print it twice.
   const said: (() => void)[] = [];
   const samples = new Samples(model);
   const onPrint = (text: string): void => void said.push(() => options.onPrint?.(text));
@@ -210,7 +210,7 @@ function* firstStates(model: Model, options: CheckOptions, search: SearchOptions
   return result;
 }
 
-/** Searches, and judges what was found. @throws LayoutMismatch */
+/** Runs the search and builds its result. @throws LayoutMismatch */
 function* searched(
   program: Program,
   options: SearchOptions,
@@ -337,7 +337,7 @@ export function emptyResult(verdict: Verdict, seconds: number): CheckResult {
 function resultOf(program: Program, found: Explored, seconds: number): CheckResult {
   const { stop, distinct } = found;
   const { heap } = program.model;
-  // Before the trace is made, for which some steps are taken again.
+  // Read the coverage first, because building the trace repeats some steps.
   const coverage = found.coverage();
   return {
     verdict: stop?.verdict ?? 'ok',
@@ -387,7 +387,7 @@ export function counterexampleOf(model: Model, { variables, states, loop, back }
   const taken = states.slice(1).map(({ action }, i) => step(i, action, i + 1));
   const edges = taken.map((one, i) => sequenceOf(heap, [nodes[i] ?? 0, one, nodes[i + 1] ?? 0]));
   if (loop !== undefined) {
-    // Where the last state stays as it is for ever, TLC names the step that led to it.
+    // If the last state stutters forever, TLC repeats the step that led to it.
     const closing = back === undefined ? (taken.at(-1) ?? step(last, undefined, last)) : step(last, back, loop);
     edges.push(sequenceOf(heap, [nodes[last] ?? 0, closing, nodes[loop] ?? 0]));
   }

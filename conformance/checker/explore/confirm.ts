@@ -78,7 +78,7 @@ function confirmCounterexample(model: Model, { verdict, property, trace }: Check
   return opinion.unevaluated;
 }
 
-/** Demands that something near the end of the trace has no value, if all parts of the expressions are evaluated. */
+/** Requires that eager evaluation also fails somewhere near the end of the trace. */
 function confirmError(model: Model, { error, trace }: CheckResult): void {
   const { init, next, view } = model;
   // The interpreter knows neither the engine's limits nor the other places where an error can arise.

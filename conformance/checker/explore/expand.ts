@@ -1,6 +1,6 @@
 /**
- * Judges each generated state, in TLC's order: is it new, is it within the constraints, does it violate anything? Then the state waits to be expanded
- * itself. The search decides where states are recorded, where they wait, and which thread expands them.
+ * Checks each generated state in TLC's order: whether it is new, satisfies the constraints, or violates a property. New states are then queued. The search
+ * provides the visited set and the queue, and decides which thread expands each state.
  */
 
 import type { Audit } from '../audit/audit.ts';
@@ -135,9 +135,9 @@ export class Expander implements Sink {
   private readonly observer: Observer | undefined;
   private readonly audit: Audit | undefined;
   private successors = 0;
-  /** The count of distinct states beyond which the state at hand is not expanded further. */
+  /** Expansion of the current state stops at this number of distinct states. */
   private most = Infinity;
-  /** The number of the state that is being judged, where it is new. */
+  /** The number of the state being checked, if it is new. */
   private n = -1;
   private a = 0;
   private b = 0;
@@ -155,7 +155,7 @@ export class Expander implements Sink {
     this.observer = options.watch?.observer(program);
     this.audit = options.audit;
     this.isWitnessed = options.witness?.step !== undefined;
-    // As in TLC, constraints are evaluated for known states, too. Where that does not show, it is left out.
+    // TLC evaluates constraints on known states too. We skip that unless it has a visible effect.
     const isWatched = this.isWitnessed || constraintsShow(model);
     this.whole = this.canonical !== undefined || isWatched || (options.graph !== undefined && cutsStepsToKnown(model));
     const canSkip = this.canonical?.evaluatesView === false && !isWatched && options.graph === undefined && actionConstraints.length === 0;
@@ -226,7 +226,7 @@ export class Expander implements Sink {
     witness?.step?.(this.program, { from: this.action < 0 ? -1 : this.expanding, to, action: this.action, isNew: n >= 0 });
   }
 
-  /** A state is new (`n`: its number), or (-1) known and only the step to it is of interest. */
+  /** Checks a new state with the number `n`. If `n` is -1, the state is known and only the step is checked. */
   private accept(n: number): void {
     if (n >= 0) this.check(n);
     if (this.steps && this.action >= 0) this.checkStep(n);

@@ -1,4 +1,4 @@
-/** Why a formula is false: which part of it, and for which values of its quantifiers. */
+/** Explains a violation by finding the false subformula and the values of its bound variables. */
 
 import { nth } from '../common/cast.ts';
 import { type Loc, orUndefined, TlaError } from '../common/errors.ts';
@@ -24,7 +24,7 @@ export interface Reason {
   readonly names: readonly { readonly name: string; readonly value: string }[];
 }
 
-/** What was found, by whichever engine; the values of the variables in the states that led there. */
+/** A violation from any engine, with the values of the variables along its trace. */
 interface Violation extends Pick<CheckResult, 'verdict' | 'property' | 'error'> {
   readonly states: readonly (readonly number[])[];
 }
@@ -36,7 +36,7 @@ interface Violation extends Pick<CheckResult, 'verdict' | 'property' | 'error'> 
 export function reasonsOf(model: Model, { verdict, property, error, states: path }: Violation): readonly Reason[] {
   if (error !== undefined || (verdict !== 'safety' && verdict !== 'assumption')) return [];
   const [last, before = last] = [...path].reverse();
-  // What is to hold of an initial state may well be false later.
+  // Initial-state properties apply only to a trace of one state.
   const states = [...model.invariants, ...(path.length === 1 ? model.impliedInits : []), ...model.assumes];
   const named = (formulas: readonly Named[]): readonly Named[] => formulas.filter(({ name }) => name === property);
   model.run.level = path.length;
@@ -48,7 +48,7 @@ export function reasonsOf(model: Model, { verdict, property, error, states: path
     for (const { x } of named(states)) if (ofState.valueOf(x) === FALSE) return ofState.parts(x);
     for (const { x } of named(stepFormulas(model))) if (ofStep.valueOf(x) === FALSE) return ofStep.parts(x);
   } catch (error) {
-    // A part that was never evaluated by itself may have no value, or need more of the stack. The violation stands without a reason.
+    // A subformula may fail or overflow the stack when it is evaluated alone. The violation is then reported without a reason.
     if (!(error instanceof TlaError) && !(error instanceof RangeError)) throw error;
   }
   return [];
@@ -63,7 +63,7 @@ export function stepFormulas({ impliedActions }: Model): readonly Named[] {
 export interface Place {
   /** Makes a closed formula of a part. */
   readonly around: (part: X) => X;
-  /** What is bound there, the innermost last. */
+  /** The bound names, innermost last. */
   readonly names: readonly ParamSym[];
   /** The meaning of every name that `around` binds. */
   readonly meanings: ReadonlyMap<ParamSym, Meaning>;
@@ -88,7 +88,7 @@ export function inCall(x: XOf<'call'>, op: OpSym, place: Place): Place {
   };
 }
 
-/** A part whose value is not what it should be. */
+/** A subformula whose value causes the violation. */
 export interface Culprit {
   readonly x: X;
   readonly value: boolean;
@@ -97,7 +97,7 @@ export interface Culprit {
 
 /** No name of a specification has this character. */
 const ASKED = '$asked';
-/** Longer formulas are cut: their place is told. */
+/** Longer formulas are truncated. */
 const MAX_TEXT = 160;
 /** The explanation ends at a part this deep, because each level evaluates everything below it again. */
 const MAX_DEPTH = 64;
@@ -108,7 +108,7 @@ export class Explainer {
   private readonly budget: Budget | undefined;
   private readonly now: readonly number[] | undefined;
   private readonly next: readonly number[] | undefined;
-  /** The values that quantifiers were found to be false for. */
+  /** The witnesses of the quantifiers. */
   private readonly constants: Map<ConstSym, number> = new Map();
 
   /** @param now the values of the variables, @param next those of the next state; none for constant formulas */
@@ -132,7 +132,7 @@ export class Explainer {
     return program.value(ASKED);
   }
 
-  /** What makes a formula false. */
+  /** The subformulas that make a formula false. */
   parts(x: X): readonly Reason[] {
     const all = [...this.culprits(x)];
     // The reasons are the definitions on the way and the innermost part. A call at the location of its body only supplies arguments.
@@ -163,7 +163,7 @@ export class Explainer {
       case 'prim':
         return this.withinPrimitive(x, value, place);
       case 'quant':
-        // For which values `\A` is false, and `\E` true.
+        // Only a false `\A` or a true `\E` has a witness.
         return (x.q === 'A') === value ? undefined : this.witness(x, value, place);
       case 'let':
         return { x: x.body, value, place: inLet(x, place) };
@@ -186,12 +186,12 @@ export class Explainer {
     if (op === '\\/') return value ? this.first(args, true, place) : undefined;
     if (op === '~' && left !== undefined) return { x: left, value: !value, place };
     if (op !== '=>' || value || right === undefined) return undefined;
-    // Of a simple conclusion the condition is worth to be seen, too.
+    // If the conclusion cannot be split, show the whole implication.
     const inner: Culprit = { x: right, value, place };
     return right.k === 'call' || this.within(inner) !== undefined ? inner : undefined;
   }
 
-  /** The first of some formulas that has a value. */
+  /** The first formula that evaluates to `value`. */
   private first(formulas: readonly X[], value: boolean, place: Place): Culprit | undefined {
     const { loc } = nth(formulas, 0);
     const position = (i: number): X => ({ k: 'num', value: BigInt(i), loc });
@@ -242,12 +242,12 @@ export class Explainer {
     const misfit = value ? undefined : this.misfit(x, place);
     if (misfit === undefined) return { formula: textAt(x.loc), loc: x.loc, value, names };
     const found = this.model.heap.toText(misfit.value);
-    // An element of a set is its own name.
+    // The path of a set element is already its value.
     const told = found === misfit.path ? [] : [{ name: misfit.path, value: found }];
     return { formula: `${misfit.path} \\in ${textAt(misfit.set.loc)}`, loc: x.loc, value, names: [...names, ...told] };
   }
 
-  /** Of `x \in S` and `x \subseteq S` the part of x that makes it false, if it is not x itself. */
+  /** For a false `x \in S` or `x \subseteq S`, the offending part of x, unless that is x itself. */
   misfit(x: X, place: Place): Misfit | undefined {
     const [left, right] = x.k === 'prim' && (x.op === '\\in' || x.op === '\\subseteq') ? x.args : [];
     if (x.k !== 'prim' || left === undefined || right === undefined) return undefined;
@@ -259,7 +259,7 @@ export class Explainer {
     });
   }
 
-  /** One of some values that is not in a set. @throws TlaError where they cannot be compared */
+  /** Finds a value that is not in the set. @throws TlaError if the values cannot be compared */
   private outside(values: readonly number[], set: X, place: Place): number | undefined {
     const { heap } = this.model;
     const { loc } = set;
@@ -292,7 +292,7 @@ export function textAt(loc: Loc): string {
   return text.length > MAX_TEXT ? `${text.slice(0, MAX_TEXT - 3)}...` : text;
 }
 
-/** Which part of a value keeps it out of a set: of a function that is not in [P -> S] it is a value that is not in S. */
+/** The part of a value that keeps it out of a set. For a function and [P -> S], that is an entry outside S. */
 
 export interface Misfit {
   /** The path to the part as TLA+ text, such as `votes[p1].term`. An element of a set is shown as its value. */
@@ -304,7 +304,7 @@ export interface Misfit {
   readonly set: X;
 }
 
-/** Of some values one that is not in the set of an expression; undefined where all are. */
+/** Returns one of the values that is not in the set, if any. */
 type Outside = (values: readonly Id[], set: X) => Id | undefined;
 
 /** The smallest part of a value that keeps it from being an element of its set. */

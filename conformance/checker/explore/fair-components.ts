@@ -39,7 +39,7 @@ export type OnFair = (nodes: Int32Array, edges: Int32Array) => boolean;
 
 /** The index of a node whose component is known. It is larger than all others. */
 const DONE = 0x3fffffff;
-/** So many nodes are looked at without a pause. */
+/** The number of nodes that are visited between pauses. */
 export const PART: number = 1 << 14;
 
 /** @returns whether `onFair` stopped the search */
@@ -152,7 +152,7 @@ class Finder {
       this.judge(stack.subarray(base, top), inner.subarray(0, count));
   }
 
-  // Each long loop ends its function. V8 optimizes a loop while it runs, and would leave that code again and again at whatever follows.
+  // Each long loop has its own function, because V8 optimizes a running loop and would deoptimize at the code after it.
 
   /** Lists the edges within the component in `inner`. @returns their number */
   private innerEdges(base: number): number {

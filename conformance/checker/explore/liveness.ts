@@ -1,6 +1,6 @@
 /**
- * Does every fair behaviour satisfy a temporal property? A counterexample is a behaviour that is fair and violates it: a cycle of the
- * product of the graph with the automaton of the negated property that fulfils all that must happen infinitely often.
+ * Checks that every fair behaviour satisfies a temporal property. A counterexample is a fair, accepting cycle in the product of the state graph with the
+ * automaton of the negated property.
  */
 
 import { compileProgram } from '../compile/program/program.ts';
@@ -241,8 +241,6 @@ function negation(f: Formula): Formula {
   }
 }
 
-/** How many cases TLC makes of the question whether the temporal properties can be violated: it names their number. */
-
 /** The number of branches in which TLC checks the temporal properties. It is 0 if they are trivially true, and undefined if there are too many cases. */
 export function branchesOf(model: Model): number | undefined {
   const { liveness } = model;
@@ -264,7 +262,7 @@ function partsOf(f: Formula): readonly Formula[] {
   return f.k === 'and' || f.k === 'or' ? f.parts.flatMap(partsOf) : [f];
 }
 
-/** Is there <> of something with [] in it? */
+/** Whether the formula contains [] inside <>. */
 function promisesForEver(f: Formula): boolean {
   const hasAlways = (part: Formula): boolean =>
     part.k === 'always' || (part.k === 'eventually' ? hasAlways(part.body) : partsOf(part).some((one) => one !== part && hasAlways(one)));

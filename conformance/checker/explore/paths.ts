@@ -1,4 +1,4 @@
-/** The states along a path of fingerprints: what a search keeps of a state is enough to find it again. */
+/** Rebuilds the states of a trace from the fingerprints that a search has recorded. */
 import type { Program, Sink } from '../compile/program/program.ts';
 import { all, fingerprintOf, type Stop } from './expand.ts';
 import type { Lasso } from './liveness.ts';
@@ -95,7 +95,7 @@ class Replayer implements Sink {
     this.hit = { row, values: program.readT(), action: this.action, fpA: this.a, fpB: this.b };
   }
 
-  /** What `take` left; a call, because the compiler cannot know that generated code called it. */
+  /** The result of `take`. It is a method, because TypeScript cannot see that generated code calls `take`. */
   private taken(): Replayer['hit'] {
     return this.hit;
   }
@@ -107,7 +107,7 @@ class Replayer implements Sink {
     const { run } = program.model;
     run.leave();
     for (const n of path) {
-      // Steps may depend on chance, which belongs to the state that they are taken in.
+      // Random operators are seeded from the current state.
       if (out.length > 0) run.enter(out.length, fingerprintOf(program));
       this.wantA = reached.fingerprintA(n);
       this.wantB = reached.fingerprintB(n);

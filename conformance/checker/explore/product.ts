@@ -148,7 +148,7 @@ export class Product {
     const place = this.places[n] ?? 0;
     const next = nodes[place]?.next;
     const allowed = this.allowed[place];
-    // Nothing is known of what follows a state that was not expanded yet.
+    // The successors of an unexpanded state are unknown.
     if (next !== undefined && allowed !== undefined && state < graph.states) {
       const end = graph.first[state + 1] ?? 0;
       for (let edge = graph.first[state] ?? 0; edge < end; edge++) {
@@ -186,7 +186,7 @@ export class Product {
       cycle = cycle.concat(this.path(isInner, at, is));
       at = to[cycle.at(-1)?.edge ?? 0] ?? 0;
     };
-    // What happened on the way already need not happen again.
+    // Skip a demand that the cycle already meets.
     const goBy = (is: (t: Taken) => boolean): void => void (cycle.some(is) || goOn(is));
     for (const set of this.automaton.accepting) goBy(({ from }) => set[places[from] ?? 0] === true);
     for (const { then } of demands.each) if (meets(edges, over, then)) goBy(({ edge }) => get(then, 0, over[edge] ?? 0));
@@ -196,7 +196,7 @@ export class Product {
     return { prefix: this.pathTo(start), cycle: withoutRepetition(round).slice(1, -1) };
   }
 
-  /** The shortest way within a component that ends with an edge that is looked for. */
+  /** The shortest path within a component that ends with an edge for which `is` holds. */
   private path(isInner: Uint8Array, start: number, is: (t: Taken) => boolean): readonly Taken[] {
     const before = new Map<number, Taken>();
     const queue = [start];
@@ -226,7 +226,7 @@ export class Product {
   }
 }
 
-/** A path without the steps that change nothing. */
+/** Removes stuttering steps. */
 function withoutRepetition(states: readonly number[]): readonly number[] {
   return states.filter((s, i) => i === 0 || s !== states[i - 1]);
 }

@@ -1,4 +1,4 @@
-/** What a check reports, and what it says of the coverage of actions and guards. */
+/** The result of a check, including the coverage of actions and guards. */
 
 import type { AuditSummary } from '../audit/opinion.ts';
 import type { Loc, TlaError } from '../common/errors.ts';
@@ -78,7 +78,7 @@ export interface CheckResult {
   readonly properties?: readonly string[];
   /** A property that the deadlocked state also violates. */
   readonly besides?: Pick<CheckResult, 'verdict' | 'property' | 'properties' | 'trace'>;
-  /** Where an invariant has no value, the same step is not all that failed: TLC goes on to the other successors of its state, and this failed there. */
+  /** After an evaluation error in an invariant, TLC continues with the state's other successors. This is a further error among them. */
   readonly otherError?: { readonly error: TlaError; readonly trace: Trace | undefined; readonly isOfAction: boolean } | undefined;
   /** The temporal properties that hold only because no fair behaviour stays within the constraints. */
   readonly vacuous?: readonly string[];
@@ -131,7 +131,7 @@ function sum(a: GuardCoverage, b: GuardCoverage): GuardCoverage {
   return { ...b, true: a.true + b.true, false: a.false + b.false, ...(decides === undefined ? {} : { decides }) };
 }
 
-/** What says most comes first. */
+/** The strongest result comes first. */
 const DECIDES: readonly Decides[] = ['alone', 'error', 'never'];
 
 /** How many of the actions and guards were covered. */
@@ -174,7 +174,7 @@ export function meetsDemand(actions: readonly ActionCoverage[], demand: Coverage
   return demand === false || (full && (demand === true || idle === 0));
 }
 
-/** The options of a command that speak of coverage. */
+/** The coverage options of a command. */
 interface CoverageFlags {
   readonly coverage?: boolean;
   readonly requireCoverage?: boolean;

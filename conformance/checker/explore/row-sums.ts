@@ -5,7 +5,7 @@ import type { Buffers } from '../compile/runtime/buffers.ts';
 import type { Segment } from '../compile/runtime/segment.ts';
 import { Heap, NONE } from '../values/heap.ts';
 
-/** Writes what a cell adds to each sum, from `out[at]` on. `cell` is a slot, or for a segment the number of slots plus its variable. */
+/** Writes a cell's term for each sum, from `out[at]` on. `cell` is a slot, or for a segment the number of slots plus its variable. */
 export type Terms = (cell: number, value: number, out: Int32Array, at: number) => void;
 
 /** The cache starts with 2 to this power entries. */

@@ -14,7 +14,7 @@ import { Frontier, Visited } from './visited.ts';
 
 const UNLIMITED = { maxStates: Infinity, maxDepth: Infinity, checkDeadlock: false, permutations: [], onProgress: undefined } as const;
 
-/** A walk goes deeper than the search may ever go, where values can grow exponentially. It gives up after so many rounds of loops, or this growth of the heap. */
+/** A walk may go deeper than the search, where values can grow exponentially. These limit its loop iterations and its heap growth. */
 const MAX_WALK_ROUNDS = 2 ** 19;
 const MAX_WALK_BYTES = 2 ** 22;
 

@@ -1,6 +1,6 @@
 /**
- * Random behaviours of a model, for those that are too large to explore, and as traces for others to replay. Invariants are checked
- * on every state that is generated, not only on those that the behaviour goes through.
+ * Generates random behaviours, to check models that are too large to search and to produce traces for replay. Invariants are checked on every generated state,
+ * including the successors that are not taken.
  */
 
 import { type Audit, auditOf } from '../audit/audit.ts';
@@ -91,7 +91,7 @@ export function simulateModel(model: Model, options: SimulateOptions, gather: Ga
   const { guided = false } = options;
   if (guided && ordered)
     throw usageError('guided behaviours repeat steps, so the specification must use no registers, random operators or side effects');
-  // A behaviour must not depend on those before it: not on the names that they made, either.
+  // A behaviour must not depend on earlier behaviours, even through the order of the strings that they created.
   if (!ordered) model.heap.sealNames();
   model.run.start({ mode: 'simulate', checkDeadlock, seed, depth, traces: runs });
   const early = withoutSearch(model, seconds, options.onPrint);
@@ -150,19 +150,18 @@ export function walkAlone(walker: Walker, first: number, count: number, look: ()
   return done;
 }
 
-/** Behaviours of a round, at most, where each may depend on those of the rounds before and on nothing else. */
+/** The maximum number of behaviours in a round. Each depends only on earlier rounds. */
 const ROUND = 128;
 
 /**
- * The size of a round. Behaviours prefer states that earlier rounds did not visit. Those of one round know nothing of each other, so threads can take them
- * at the same time. The first rounds are short, because most is learned at the start. Where a behaviour depends on the one before it (by registers or
- * chance), a round has one behaviour.
+ * The size of a round. Behaviours prefer states that earlier rounds did not visit. Within a round they are independent, so threads can run them in parallel.
+ * The first rounds are short, because most states are new then. With registers or random operators, a round has one behaviour.
  */
 function roundFrom(first: number, atMost: number): number {
   return Math.min(Math.max(1, first), atMost);
 }
 
-/** What all behaviours up to one have done. */
+/** Accumulates the results of the behaviours so far. */
 class Simulation {
   private readonly program: Program;
   private readonly options: SimulateOptions;
@@ -171,7 +170,7 @@ class Simulation {
   private readonly walker: Walker;
   private readonly crew: Crew;
   private readonly audit: Audit | undefined;
-  /** Behaviours of a round, at most. */
+  /** The maximum number of behaviours in a round. */
   private readonly round: number;
   private readonly known: Visited = new Visited();
   private readonly taken: Float64Array;
@@ -184,7 +183,7 @@ class Simulation {
   private generated = 0;
   private initial = 0;
   private depth = 0;
-  /** States that there are at least. */
+  /** A lower bound on the number of states. */
   private atLeast = 0;
 
   constructor(program: Program, options: SimulateOptions, transcript: Transcript, started: number, gather: Gather | undefined) {
@@ -235,7 +234,7 @@ class Simulation {
     this.initial = run.initial ?? this.initial;
     const { length } = run.instances;
     this.depth = Math.max(this.depth, length);
-    // The first of them is the initial state. As in TLC, a behaviour that violates something has no length.
+    // The initial state is not a step. As in TLC, a violating behaviour counts as length 0.
     const steps = run.end === undefined ? Math.max(0, length - 1) : 0;
     this.steps += steps;
     this.squares += steps ** 2;
@@ -272,7 +271,7 @@ class Simulation {
     return (performance.now() - this.started) / 1000;
   }
 
-  /** What TLCGet tells of the simulation in this behaviour, counted from 1. */
+  /** The statistics for TLCGet during behaviour number `traces`, counted from 1. */
   private statistics(traces: number): Statistics {
     const { known, walker, crew, depth } = this;
     const initial = walker.initial ?? this.initial;

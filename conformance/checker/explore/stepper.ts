@@ -1,7 +1,4 @@
-/**
- * A specification, step by step: load a state, see its labelled successors. What the lockstep check, the replay of traces and
- * an explorer need of the engine.
- */
+/** Single steps of a specification: load a state and list its labelled successors. `conform`, `replay` and the explorer use this. */
 
 import { evaluationError, TlaError } from '../common/errors.ts';
 import type { ActionInstance } from '../compile/actions/split.ts';
@@ -178,13 +175,13 @@ export class Steps {
       try {
         program.step(i);
       } catch (error) {
-        // It may have led there before it failed.
+        // The action may have reached the target before it failed.
         if (evaluationError(error) === undefined) throw error;
       }
       return isFound;
     };
     const found = program.model.run.aside(() => instances.find((one, i) => (name === undefined || one.name === name) && leads(i)));
-    // Where chance decides, the step may not be there again.
+    // A random step may not be reproducible.
     return found ?? instances.find((one) => one.name === name);
   }
 }
@@ -215,13 +212,13 @@ export function aliased(model: Model, trace: Trace): Trace {
   const names = new Set(shown.flatMap((state) => [...state.keys()]));
   const order = written(alias.x).find((fields) => fields.length === names.size && fields.every((name) => names.has(name))) ?? [];
   const variables = [...new Set([...order, ...names])];
-  // Each state of a trace has all names: what only another state shows is `_` there.
+  // All states of a trace need the same fields, so a missing field is shown as `_`.
   const missing = heap.model('_');
   const states = trace.states.map((state, i) => ({ ...state, values: variables.map((name) => shown[i]?.get(name) ?? missing) }));
   return { ...trace, variables, states };
 }
 
-/** The fields of the records that an expression may be, in the order in which they stand there. */
+/** The field names, in source order, of each record that the expression may produce. */
 function written(x: X): readonly (readonly string[])[] {
   switch (x.k) {
     case 'call':
@@ -237,7 +234,7 @@ function written(x: X): readonly (readonly string[])[] {
   }
 }
 
-/** The value of the alias in a state with its successor, `level` states into the behaviour; a text says why there is none. */
+/** Evaluates the alias for a state at `level` and its successor. A string result is an error message. */
 type Evaluate = (values: readonly number[], next: readonly number[], level: number) => number | string;
 
 function evaluator(model: Model, alias: Named): Evaluate {

@@ -29,13 +29,13 @@ type Term =
   | { readonly k: 'and' | 'or'; readonly parts: readonly [number, number] }
   | { readonly k: 'always' | 'eventually' | 'next'; readonly body: number };
 
-/** What has to hold at one point of a behaviour. */
+/** The formulas that must hold at one point of a behaviour. */
 type Particle = readonly number[];
 
-/** A formula, and the two that it stands for: both of them, or one. */
+/** A formula that expands to a conjunction or disjunction of two others. */
 type Rule = readonly [whole: number, left: number, right: number];
 
-/** Nobody waits for larger ones. */
+/** Larger tableaux would take too long. */
 const MAX_NODES = 1000;
 
 /** @returns undefined where there are too many nodes */
@@ -69,7 +69,7 @@ function isSame(a: Particle, b: Particle): boolean {
 class Terms {
   private readonly all: Term[] = [];
   private readonly numbers = new Map<string, number>();
-  /** An atom is the same only where it stands in the same place. */
+  /** Each occurrence of an atom is a separate term. */
   private readonly places = new Map<Formula, number>();
 
   of(f: Formula): number {
@@ -110,7 +110,7 @@ class Terms {
     return this.number({ k: 'next', body });
   }
 
-  /** The formulas of a particle that speak of the state at hand. */
+  /** The formulas of a particle that constrain the current state. */
   now(particle: Particle): readonly Formula[] {
     return particle.flatMap((n) => {
       const term = this.all[n];
@@ -118,7 +118,7 @@ class Terms {
     });
   }
 
-  /** What a particle asks of the next state. */
+  /** The formulas that a particle requires of the next state. */
   later(particle: Particle): Particle {
     return particle.flatMap((n) => {
       const term = this.all[n];
@@ -173,7 +173,7 @@ class Terms {
       const rule = this.isBoth(here[i] ?? -1) ? this.ruleOf(here[i] ?? -1) : undefined;
       if (rule !== undefined) here.push(...rule.slice(1).filter((part) => !here.includes(part)));
     }
-    // What its parts say holds, too.
+    // Add each formula that follows from its parts.
     for (let before = -1; before < here.length; ) {
       before = here.length;
       for (const [whole, left, right] of both) if (here.includes(left) && here.includes(right) && !here.includes(whole)) here.push(whole);

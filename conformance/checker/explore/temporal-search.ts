@@ -24,7 +24,7 @@ export function joiningView(model: Model): Model['view'] {
   return view !== undefined && analysisOf(model).deep(view.x, new WeakMap(), isLevel) ? undefined : view;
 }
 
-/** A search that keeps the graph, and what the graph says of the temporal properties. */
+/** Runs a search that records the graph, and checks the temporal properties on it. */
 export function* withLiveness(
   program: Program,
   temporal: Temporal,
@@ -54,7 +54,7 @@ export function* withLiveness(
       isPath || result.complete ? counterexampleOfTlc(program, search, { ...options, graph, audit: undefined }, isPath) : undefined;
     const behaviour = shown === undefined ? found.behaviour : isPath ? shown.prefix : shown;
     if (joiningView(program.model) !== undefined && 'prefix' in behaviour) {
-      // Where states count as one, it has to be possible to go round more than once.
+      // With merged states, the cycle is real only if it can be repeated.
       const { prefix, cycle } = behaviour;
       const round = [...cycle, ...prefix.slice(-1)];
       search.behaviour([...prefix, ...round, ...round, ...round]);
@@ -85,16 +85,16 @@ function violationOf(
 /** Temporal properties are judged again when the graph has grown by this factor. */
 const JUDGED_AGAIN = 4;
 
-/** Judges temporal properties while the graph grows: at once what a path of states violates, and now and then what only a cycle does. */
+/** Checks temporal properties while the graph grows: finite violations at once, and cycles periodically. */
 class TemporalJudge {
-  /** A property that is violated, and how. */
+  /** A violated property with its counterexample. */
   found: { readonly name: string; readonly behaviour: Lasso | readonly number[] } | undefined;
   private readonly temporal: Temporal;
   private readonly graph: BehaviourGraph;
   private readonly watched: readonly { readonly name: string; readonly formula: Formula; readonly runs: GrowingRuns }[];
   private due: number;
 
-  /** @param due so many states are expanded before cycles are looked for */
+  /** @param due the number of expanded states at the first check for cycles */
   constructor(temporal: Temporal, graph: BehaviourGraph, due: number) {
     this.due = due;
     this.temporal = temporal;
@@ -104,12 +104,12 @@ class TemporalJudge {
     );
   }
 
-  /** No path of states can violate anything by itself. */
+  /** Whether no property can be violated by a finite path. */
   get isIdle(): boolean {
     return this.watched.length === 0;
   }
 
-  /** The state `at` has been expanded. */
+  /** Called after the state `at` has been expanded. @returns the reason to stop, if any */
   stop(roots: number, at: number): Stop | undefined {
     const { graph, watched, temporal } = this;
     const violated = watched.find(({ runs }) => runs.goOn(at < roots));

@@ -1,4 +1,4 @@
-/** Random behaviours, one after another. Each tells what it did, so that several threads can share them out and put their findings together. */
+/** Generates random behaviours. Each returns a record, so that the results of several threads can be merged. */
 
 import type { AuditMode } from '../audit/opinion.ts';
 import { evaluationError, type TlaError } from '../common/errors.ts';
@@ -73,7 +73,7 @@ export interface Run {
   readonly states: readonly (readonly number[])[];
   /** The two halves of the fingerprint of each state that the behaviour went through; a last one that violates a property has none. */
   readonly fingerprints: Int32Array;
-  /** What was printed, if it was held back. */
+  /** The output that was held back. */
   readonly prints: readonly string[];
   readonly end: End | undefined;
   /** The specification asked the simulation to end with this behaviour. */
@@ -132,7 +132,7 @@ class Violation extends Error {
   }
 }
 
-/** A generated state that the behaviour may go to; its row stands in the frontier. */
+/** A possible successor. Its row is stored in the frontier. */
 interface Candidate extends Arrival {
   readonly offset: number;
 }
@@ -160,7 +160,7 @@ export class Walker implements Sink {
   initial: number | undefined;
   private readonly program: Program;
   private readonly options: WalkOptions;
-  /** States that a behaviour had better avoid. Whoever owns them adds to them, between two behaviours. */
+  /** The visited states, which behaviours try to avoid. The caller adds to them between behaviours. */
   private readonly known: Visited;
   private readonly transcript: Transcript;
   private rows: Frontier = new Frontier();
@@ -170,7 +170,7 @@ export class Walker implements Sink {
   private guide: Guide | undefined;
   private instances: number[] = [];
   private readonly everTaken: Set<number> = new Set();
-  /** The action that led to the state that is being judged, which is not yet one of the behaviour. */
+  /** The action that led to the candidate being checked. */
   private judged = -1;
   private states: number[][] = [];
   private fingerprints: number[] = [];
@@ -206,14 +206,14 @@ export class Walker implements Sink {
   take(): void {
     const { program, rows } = this;
     const { run } = program.model;
-    // What is checked here is about the state that was generated.
+    // TLCGet("action") must refer to the generated state during these checks.
     const before = run.action;
     run.action = this.stepTaken(this.action);
     this.judged = this.action;
     this.demand(program.invariants, 'Invariant');
     if (this.action >= 0) this.demand(program.impliedActions, 'Action property');
     else if (!this.options.skipsInitial) this.demand(program.impliedInits, 'Property');
-    // As TLC does: states outside of the constraints are checked, but no behaviour goes on from them.
+    // As in TLC, states outside the constraints are checked but never continued.
     const inModel = program.constraints.every((p) => p.holds());
     run.action = before;
     this.judged = -1;
@@ -263,7 +263,7 @@ export class Walker implements Sink {
     this.transcript.held = hold ? prints : undefined;
     const outcome = this.guarded(index, goesOn);
     this.transcript.held = undefined;
-    // What is told now is no longer at hand.
+    // The caller counts these states from now on.
     this.fresh = 0;
     if (outcome === undefined) return undefined;
     const { generated, initial, taken, instances, options, program } = this;
@@ -317,7 +317,7 @@ export class Walker implements Sink {
     }
   }
 
-  /** Does a temporal property fail on the behaviour that was just made? */
+  /** Checks the temporal properties on the behaviour that was just generated. */
   private withoutEnd(): Stopped | undefined {
     const { program, states, instances } = this;
     const { temporal } = program;
@@ -328,7 +328,7 @@ export class Walker implements Sink {
     return { verdict: trace.loop === undefined ? 'safety' : 'liveness', message: `Property ${name} is violated`, property: name, trace };
   }
 
-  /** @param isTold what is said and counted here belongs to the first behaviour, whichever thread makes it */
+  /** @param isTold whether to print and count, which only the first behaviour does, on whichever thread it runs */
   private initialStates(isTold: boolean): NonNullable<Walker['start']> {
     const { program, transcript } = this;
     const { run } = program.model;
@@ -414,8 +414,7 @@ export class Walker implements Sink {
   }
 }
 
-// Temporal properties of one behaviour. It stands for those without end that repeat a part of it for ever, or stay in one of its states. That it was cut
-// off violates nothing.
+// A finite behaviour represents the infinite behaviours that repeat one of its cycles or stutter in one of its states. Being cut off is not a violation.
 
 type States = Trace['states'];
 
@@ -436,9 +435,9 @@ function failsOn(program: Program, temporal: Temporal, path: States): { name: st
 /** The different states of a behaviour, numbered, and the steps between them. */
 class Walk {
   private readonly path: States;
-  /** For each state of the behaviour its number: that of the first one with the same values. */
+  /** The number of each state of the behaviour. Equal states share a number. */
   private readonly numbers: readonly number[];
-  /** For each number, where the state stands first. */
+  /** The position at which each numbered state first occurs. */
   private readonly places: readonly number[];
 
   constructor(path: States) {

@@ -1,7 +1,6 @@
 /**
- * The standard and community modules. Some are implemented by the engine throughout (Naturals, Sequences, TLC, ...): their names and arities are below.
- * The others are written in TLA+, in texts of our own, which are strings so that a browser has them too. As in TLC, a module beside the specification
- * wins over one of the same name here.
+ * The standard and community modules. Some are fully native (Naturals, Sequences, TLC, ...), and only their signatures are listed here. The others are our own
+ * TLA+ texts, stored as strings so that they work in a browser. As in TLC, a user's module overrides a text of the same name.
  */
 import { COLLECTIONS } from './collections.ts';
 import { MATHEMATICS, PROOFS } from './mathematics.ts';
@@ -70,10 +69,7 @@ export function isStandardText(text: string): boolean {
   return STANDARD_TEXTS.has(text);
 }
 
-/**
- * Operators of these modules that the engine computes itself (compile/natives-*.ts), for speed or because TLC's result is not
- * that of a definition.
- */
+/** The operators that are implemented in compile/natives/, for speed or because TLC's result differs from the definition. */
 const COMPUTED: Readonly<Record<string, readonly string[]>> = {
   Bags: ['IsABag', 'BagIn', 'CopiesIn', '(+)', '(-)', '\\sqsubseteq', 'BagUnion', 'BagOfAll', 'BagCardinality'],
   BagsExt: ['FoldBag'],

@@ -174,8 +174,8 @@ QuorumSystem(S) ==
 export const MATHEMATICS: readonly string[] = [BITWISE, COMBINATORICS, DYADIC_RATIONALS, GRAPHS, UNDIRECTED_GRAPHS, VECTOR_CLOCKS, QUORUM];
 
 /**
- * Modules of theorems. A model needs none of their theorems: they are here so that a specification which extends them resolves,
- * with the modules that they pass on and the few operators that they define.
+ * Stubs of the theorem modules, so that specifications that extend them resolve. They contain only the imports and operators, because a model needs no
+ * theorems.
  */
 
 const WELL_FOUNDED = String.raw`
@@ -244,7 +244,7 @@ SeqToBag(seq) == [e \in Range(seq) |-> Cardinality({i \in DOMAIN seq : seq[i] = 
 =============================================================================
 `;
 
-/** A module that only passes others on. */
+/** A module that only re-exports others. */
 function passing(name: string, ...names: readonly string[]): string {
   return `---- MODULE ${name} ----\nEXTENDS ${names.join(', ')}\n====\n`;
 }

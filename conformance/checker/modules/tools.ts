@@ -1,6 +1,6 @@
 /**
- * Modules of the tools around TLA+: of the model checkers, and those whose operators reach outside of the specification (files, processes, chance, drawings).
- * These have their names and arities here, so that a specification which extends them resolves. What the engine does not compute is refused when it is used.
+ * The modules of the model checkers, and the modules for files, processes, randomness and drawings. All operators are declared, so that specifications resolve.
+ * Using an unimplemented operator is an error.
  */
 
 const APALACHE = String.raw`
@@ -52,7 +52,7 @@ VariantGetUnsafe(tagName, variant) == variant[tagName]
 =============================================================================
 `;
 
-/** What asks TLC about its own run. */
+/** Operators that access TLC's own state. */
 const TLC_EXT = String.raw`
 ------------------------------- MODULE TLCExt -------------------------------
 LOCAL INSTANCE TLC
@@ -81,7 +81,7 @@ ToTrace(CE) == [i \in 1..Cardinality(CE.state) |-> (CHOOSE s \in CE.state : s[1]
 =============================================================================
 `;
 
-/** Elements of a drawing as records, and their text. What writes files or lays out graphs is refused. */
+/** SVG elements as records. The operators that write files or lay out graphs are unsupported. */
 const SVG = String.raw`
 -------------------------------- MODULE SVG --------------------------------
 LOCAL INSTANCE Integers
@@ -188,7 +188,7 @@ RTnow(v) == TRUE
 =============================================================================
 `;
 
-/** The behaviour that an editor looks at: the configuration says which. */
+/** The trace that an editor explores, which the configuration supplies. */
 const TOOLBOX = String.raw`
 ------------------------------ MODULE Toolbox ------------------------------
 LOCAL INSTANCE Naturals
@@ -202,7 +202,7 @@ _TEPosition ==
 =============================================================================
 `;
 
-/** Who took the steps of a behaviour of a PlusCal algorithm, and how often, for ShiViz. */
+/** The process and the clock of each step of a PlusCal behaviour, for ShiViz. */
 const SHI_VIZ = String.raw`
 ------------------------------- MODULE ShiViz -------------------------------
 LOCAL INSTANCE Integers
@@ -242,7 +242,7 @@ DotDiGraph(G, VL(_), EL(_)) == ""
 =============================================================================
 `;
 
-/** As in TLC, the solution has no value: whoever needs one replaces Integrate. */
+/** As in TLC, Integrate cannot be evaluated, so a model must replace it. */
 const DIFFERENTIAL_EQUATIONS = String.raw`
 ----------------------- MODULE DifferentialEquations ------------------------
 LOCAL INSTANCE Naturals
@@ -251,7 +251,7 @@ Integrate(D, a, b, InitVals) == LET solution == CHOOSE f : TRUE IN [i \in 1..Len
 =============================================================================
 `;
 
-/** What is counted for `_POSSIBLE`. */
+/** The counters for `_POSSIBLE`. */
 const POSSIBLE = String.raw`
 ----------------------------- MODULE _Possible ------------------------------
 LOCAL INSTANCE TLC

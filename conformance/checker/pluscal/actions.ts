@@ -11,7 +11,7 @@ export interface Exploded {
   readonly left: Algorithm<Step>;
 }
 
-/** Steps that became actions, and what is left of them in the tree. */
+/** The actions made from some steps, and the remaining tree for the checksum. */
 interface ExplodedSteps {
   readonly actions: readonly Step[];
   readonly left: readonly Step[];
@@ -52,7 +52,7 @@ class Exploder {
   private readonly procedures: readonly Procedure<Step>[];
   private readonly hasCounter: boolean;
   private current: string | undefined;
-  /** What follows a loop without end never becomes an action. */
+  /** Code after an infinite loop never becomes an action. */
   private isReached: boolean = true;
 
   constructor(procedures: readonly Procedure<Step>[], hasCounter: boolean) {
@@ -114,18 +114,18 @@ class Exploder {
     };
   }
 
-  /** Where an action is written, the parts of its assignments are sorted in the tree, too. */
+  /** Writing an action also sorts the parts of its assignments in the tree. */
   private leftOf(statements: readonly Statement[]): readonly Statement[] {
     return this.isReached ? sorted(statements) : statements;
   }
 
-  /** Statements that go on at a label, if they do not go elsewhere themselves. */
+  /** Translates statements that continue at `next` unless they jump elsewhere. */
   private sequence(statements: readonly Statement[], next: string): ExplodedStatements {
     const found = this.last(statements, next);
     return found.needsJump ? { ...found, statements: [...found.statements, jump(next)], needsJump: false } : found;
   }
 
-  /** Only the last statement of a step can go anywhere. */
+  /** Only the last statement of a step can jump. */
   private last(statements: readonly Statement[], next: string): ExplodedStatements {
     const before = statements.slice(0, -1);
     const last = statements.at(-1);
@@ -178,7 +178,7 @@ class Exploder {
     return { statements, more: found.flatMap(({ more }) => more), needsJump, left: statements };
   }
 
-  /** There are labels within: each clause goes to its first one, or on to what is next. */
+  /** Translates a branch that contains labels. Each clause jumps to its first label, or to `next`. */
   private broken(
     branching: Extract<Statement, { kind: 'if' | 'either' }>,
     blocks: readonly Block[],
@@ -186,7 +186,7 @@ class Exploder {
     next: string,
   ): ExplodedStatements {
     const begun = (block: Block): ExplodedStatements => this.sequence(block.first, block.steps[0]?.label ?? next);
-    // Mistakes are told in the order of the Java translator, which begins both clauses of an `if` first.
+    // Errors are reported in the order of the Java translator, which starts both clauses of an `if` first.
     const firsts = branching.kind === 'if' ? blocks.map(begun) : [];
     const found = blocks.map((block, i) => ({ first: firsts[i] ?? begun(block), below: this.steps(block.steps, next) }));
     const within = found.flatMap(({ first }) => first.more);
@@ -195,7 +195,7 @@ class Exploder {
         ? [...found.flatMap(({ below }) => below.actions), ...within]
         : found.flatMap(({ first, below }) => [...first.more, ...below.actions]);
     const instead = found.map(({ first }) => block(first.statements));
-    // The tree of the Java translator keeps a clause empty that begins with a label.
+    // In the Java translator's tree, a clause that starts with a label stays empty.
     const left = found.map(({ first, below }, i) => block(blocks[i]?.first.length === 0 ? [] : first.statements, below.left));
     return {
       statements: [...before, { ...withBlocks(branching, instead), isBroken: false }],
@@ -211,7 +211,7 @@ class Exploder {
     return found;
   }
 
-  /** The caller's variables and its place go onto the stack, and the procedure begins. */
+  /** Pushes a stack frame with the saved variables and the return label, and enters the procedure. */
   private call({ to, args }: CallTo, next: string, at: Place): readonly Statement[] {
     const procedure = this.procedure(to, at);
     const frame = frameOf(
@@ -257,7 +257,7 @@ class Exploder {
     ];
   }
 
-  /** A call in place of the procedure that it is in, whose caller is returned to. */
+  /** A tail call, which returns to the caller of the current procedure. */
   private callReturn({ to, args, from }: CallTo & { readonly from: string | undefined }, at: Place): readonly Statement[] {
     if (from === undefined) throw new Mistake('There is a "return" outside procedures', at);
     const caller = this.procedure(from, at);
@@ -326,7 +326,7 @@ function frameOf({ name, declarations, params }: Procedure<Step>, pc: readonly N
   return Expression.of([...lines, below].map((line, i) => placed(line, i === 0 || i === fields.length ? 1 : 6)));
 }
 
-/** Words of a frame, with the arrows one below the other. */
+/** Lays out a line of a stack frame, with the arrows aligned. */
 function placed(line: readonly NewWord[], start: number): readonly NewWord[] {
   let next = start;
   return line.map(([kind, text]): NewWord => {
@@ -378,7 +378,7 @@ function isTrue(test: Expression): boolean {
   return test.wordLines().length === 1 && ['TRUE', '( TRUE )'].includes(text.join(' '));
 }
 
-/** The parts of each assignment by the names of their variables, as they stand in the translation. */
+/** Sorts the parts of each assignment by the translated names of their variables. */
 function sorted(statements: readonly Statement[]): readonly Statement[] {
   const within = ({ first, steps }: Block): Block => block(sorted(first), steps);
   return statements.map((statement) => {

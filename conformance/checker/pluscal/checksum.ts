@@ -1,6 +1,6 @@
 /**
- * The two checksums of a translation: that of its lines, and that of the algorithm, as the Java translator prints its tree. The tree's text is
- * nothing that anyone reads; it only has to be the same, so that either translator finds the other's translations up to date.
+ * The checksums of a translation and of its algorithm. The algorithm's tree is serialized exactly as in the Java translator, so that each translator accepts
+ * the other's translations as up to date.
  */
 import type { Expression } from './expression.ts';
 import type { Algorithm, Assignment, Block, Declaration, Fairness, Procedure, Process, Statement, Step } from './tree.ts';
@@ -23,7 +23,7 @@ export function treeText(algorithm: Algorithm<Step>, isEarly: boolean): string {
   return new TreeText(isEarly).algorithm(algorithm);
 }
 
-/** Fields begin below one another: each part knows how far it is indented. */
+/** Tracks the indentation, because fields are aligned. */
 class TreeText {
   private readonly isEarly: boolean;
   private indent: number = 0;
@@ -192,7 +192,7 @@ class TreeText {
     ].join(this.newLine());
   }
 
-  /** The line after the arguments of a call still belongs to them. */
+  /** The line after a call's arguments keeps their indentation. */
   private newLineWithin(): string {
     return `\n${' '.repeat(this.indent + 'args     |-> '.length)}`;
   }

@@ -1,6 +1,6 @@
 /**
- * Expressions as they are laid out. Where a name becomes something longer, what follows on the line moves, and a line below moves with the word that
- * it stood under, so that lists of conjuncts stay lists.
+ * Expressions with their layout. If a replacement is longer than the name, the rest of the line shifts. Each later line shifts with the word above its start,
+ * so that junction lists stay aligned.
  */
 import type { Token, WordKind } from './lexer.ts';
 import { Mistake, type Origin, type Place, type Span, spanAt } from './mistake.ts';
@@ -14,10 +14,10 @@ interface Word {
   origin: Origin;
 }
 
-/** `own`: a variable that the translation itself put here, of which each process has one. `initial`: the value of what has none. */
+/** `own` is a per-process variable that the translator inserted. `initial` is the default value of an uninitialized variable. */
 type Kind = Exclude<WordKind, 'end'> | 'own' | 'initial';
 
-/** A word above the beginning of a line, and where it was when the line was last moved. */
+/** The word that a line is aligned to, and its column at the last alignment. */
 interface Anchor {
   readonly word: Word;
   column: number;
@@ -196,7 +196,7 @@ export class Expression {
     result.lines[0]?.unshift({ kind: 'symbol', text: '[', column: 0, origin: [] });
     const last = result.lines.at(-1);
     const end = last?.at(-1);
-    // The quotes of a string do not count here, which shows in lines below only.
+    // A string's quotes are not counted, which affects only the alignment of later lines.
     if (end !== undefined) last?.push({ kind: 'symbol', text: ']', column: end.column + end.text.length, origin: [] });
     return result;
   }
@@ -232,7 +232,7 @@ export class Expression {
     });
   }
 
-  /** Moves each line by as much as the word has moved that it stands under. */
+  /** Shifts each line by as much as its anchor has moved. */
   private follow(): void {
     this.lines.forEach((line, i) => {
       const anchor = this.anchors[i];
@@ -301,7 +301,7 @@ export class Expression {
     return this.after({ line: last, index }, 1);
   }
 
-  /** Puts several words in the place of the last one of a line. @returns the line where they end */
+  /** Replaces the last word of a line with several words. @returns the line where they end */
   private insert(at: number, line: Word[], word: Word, other: Expression, brackets: boolean): number {
     const [first = [], ...below] = other.lines;
     for (const moved of first) moved.column += word.column + (brackets ? 1 : 0);

@@ -60,7 +60,7 @@ export class FormulaWriter {
     output.line();
   }
 
-  /** A list of one conjunct is no list. */
+  /** Removes the bullet from a list with one conjunct. */
   private withoutList(firstLine: number, column: number): void {
     const { lines } = this.output;
     for (let i = firstLine; i < lines.length; i++) {
@@ -79,7 +79,7 @@ export class FormulaWriter {
     });
   }
 
-  /** @param before what stands on the line before the formula */
+  /** @param before the text before the formula on its line */
   private statement(statement: Statement, changes: Changes, before: string): void {
     const { output } = this;
     output.statement = statement.at.line === 0 ? undefined : statement.at;
@@ -202,7 +202,7 @@ export class FormulaWriter {
     if (otherwise.first.length === 0) output.line(`${indent}ELSE ${and}TRUE`);
     else this.list(otherwise.first, inElse, `${indent}ELSE ${and}`, next);
     this.unchanged(next, inElse.unchanged(inThen));
-    // Only now is it known what the first branch has to leave as it is.
+    // The UNCHANGED of the first branch is known only after the second branch.
     const rest = output.lines.splice(end);
     this.unchanged(then.first.length === 0 ? begin : next, inThen.unchanged(inElse));
     output.lines.push(...rest);
@@ -273,7 +273,7 @@ function spanOf(statement: Statement): Span | undefined {
   return 'value' in statement ? statement.value.spanFrom(statement.at) : undefined;
 }
 
-/** By the variable; several parts of one variable are one formula. */
+/** Groups assignments by variable, because all parts of one variable become one formula. */
 function grouped(parts: readonly Assignment[]): readonly (readonly Assignment[])[] {
   const groups = new Map<string, Assignment[]>();
   for (const part of sortedParts(parts)) {

@@ -1,4 +1,4 @@
-/** The words of an algorithm. Most are TLA+'s; `;` is PlusCal's own, and words of statements are names like others. */
+/** The lexer of PlusCal. It has the tokens of TLA+ plus `;`, and treats statement keywords as names. */
 import { symbolAt } from '../syntax/operators.ts';
 import { Mistake } from './mistake.ts';
 
@@ -13,7 +13,7 @@ export interface Token {
   readonly column: number;
 }
 
-/** Words of TLA+ that no name can be. */
+/** The reserved words of TLA+. */
 const RESERVED: ReadonlySet<string> = new Set(
   [
     '_ ASSUME ASSUMPTION AXIOM BOOLEAN CASE CONSTANT CONSTANTS EXCEPT EXTENDS FALSE IF INSTANCE LOCAL MODULE OTHER STRING THEOREM TRUE',
@@ -74,7 +74,7 @@ export class Lexer {
     }
   }
 
-  /** Only what follows the algorithm still has comments. */
+  /** Comments remain only in the text after the algorithm. */
   private skipComment(): void {
     let depth = 0;
     for (; this.line < this.lines.length; this.line++, this.column = 0) {
@@ -112,7 +112,7 @@ export class Lexer {
     if (first === ';') return ['symbol', first];
     if ('ℕℤℝ'.includes(first)) return ['name', first];
     const named = match(NAMED_SYMBOL)?.[0];
-    // PlusCal has no `::`: there a label would follow another.
+    // PlusCal has no `::` token, so it is read as two colons.
     const symbol = symbolAt(text, at)?.text.replace(/^::$/, ':');
     if (symbol !== undefined && (named === undefined || named === symbol) && !/^(-{3}|={3})/.test(text.slice(at, at + 3)))
       return ['symbol', symbol];

@@ -35,7 +35,7 @@ function expanded(call: Extract<Statement, { kind: 'macro' }>, macros: readonly 
   return first === undefined ? [] : [{ ...first, label: call.label }, ...others];
 }
 
-/** A statement of a macro as it stands where the macro is called. */
+/** Instantiates a macro's statement for one call. */
 function filled(statement: Statement, args: Arguments, call: Place): Statement {
   const at: Place = { line: statement.at.line, col: statement.at.col, call };
   const value = (expression: Expression): Expression => expression.normalized().with(args, true);

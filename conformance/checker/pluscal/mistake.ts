@@ -1,4 +1,4 @@
-/** What keeps an algorithm from its translation, and where. */
+/** Translation errors and their locations. */
 
 /** A location in the file, counted from 1. A tab advances to the next multiple of eight. */
 export interface Place {

@@ -1,4 +1,4 @@
-/** Names: each variable, label, procedure and process gets one that nothing else has, since TLA+ has one space of names for all of them. */
+/** Gives each variable, label, procedure and process a unique name, because TLA+ has a single namespace. */
 import { Expression } from './expression.ts';
 import { Mistake, type Place } from './mistake.ts';
 import type { Algorithm, Assignment, Block, Declaration, Procedure, Process, Statement, Step } from './tree.ts';
@@ -92,7 +92,7 @@ class Names {
     }
   }
 
-  /** Adds to names that several things have first `_`, then letters of the context, then digits. */
+  /** Resolves name clashes by appending `_`, then letters of the context, then digits. */
   distinguish(): readonly string[] {
     const report: string[] = [];
     for (const [number, kind] of KINDS.entries())
@@ -267,7 +267,7 @@ class Renamer {
   }
 }
 
-/** For each procedure those that it calls, and those that they call in turn. */
+/** The procedures that each procedure calls, directly or indirectly. */
 function reachable(procedures: readonly Procedure<Step>[]): (name: string) => ReadonlySet<string> {
   return (name) => {
     const found = new Set<string>();

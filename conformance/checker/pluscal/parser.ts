@@ -21,7 +21,7 @@ export interface Parsed {
   readonly isFairBody: boolean;
 }
 
-/** No label stands before these, whatever follows. */
+/** These keywords are never labels. */
 const STATEMENT_WORDS: ReadonlySet<string> = new Set(
   'while if assert print else elsif either or end with when await skip call return goto'.split(' '),
 );
@@ -30,7 +30,7 @@ const INITIAL = Expression.line([['initial', 'defaultInitValue']]);
 
 export class Parser {
   private readonly reader: Reader;
-  /** What a process is without the word `fair`. */
+  /** The fairness of a process without `fair`. */
   private readonly fairness: Fairness;
   private readonly mayHaveFairBody: boolean;
   private readonly labels: Set<string> = new Set();
@@ -41,7 +41,7 @@ export class Parser {
   private hasGoto: boolean = false;
   private hasGotoDone: boolean = false;
   private hasDefault: boolean = false;
-  /** Of the last procedure or process; what follows it adds to them, as in the Java translator, whose checksum shows them. */
+  /** These belong to the last procedure or process. As in the Java translator, later code adds to them, which affects the checksum. */
   private plus: string[] = [];
   private plusSpans: Span[] = [];
   private minus: string[] = [];
@@ -251,7 +251,7 @@ export class Parser {
     return [label === '' ? first : { ...first, label }, ...others];
   }
 
-  /** The label that stands next, or ''. */
+  /** Reads a label, or returns ''. */
   private label(): string {
     const { reader } = this;
     reader.isNext();
@@ -351,7 +351,7 @@ export class Parser {
     return { kind: 'either', at, label, clauses, isBroken: false };
   }
 
-  /** From the name on; further names are statements within the first. */
+  /** Reads a `with` from its first name on. Further names become nested statements. */
   private withStatement(label: string): Statement {
     const { reader } = this;
     const at = reader.place;
@@ -469,7 +469,7 @@ export class Parser {
     return { kind: 'assign', at, label, parts };
   }
 
-  /** What is wrong with a further part is told at the last word before it. */
+  /** An error in a further part of an assignment is reported at the preceding word. */
   private furtherAssigned(): Assignment {
     const { reader } = this;
     try {

@@ -1,4 +1,4 @@
-/** Reads an algorithm word by word, and whole expressions, which end where a word of PlusCal stands. */
+/** Reads the tokens and expressions of an algorithm. An expression ends at a PlusCal keyword. */
 import { Expression } from './expression.ts';
 import { Lexer, type Token } from './lexer.ts';
 import { Mistake, type Place } from './mistake.ts';

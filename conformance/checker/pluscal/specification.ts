@@ -214,7 +214,7 @@ export class SpecificationWriter {
     });
   }
 
-  /** A procedure or a process is any of its actions. */
+  /** Defines a procedure or process as the disjunction of its actions. */
   private disjunction({ name, body }: Procedure<Step> | Process<Step>, isSet: boolean): void {
     const { output } = this;
     const argument = isSet ? '(self)' : '';
@@ -324,7 +324,7 @@ function anyOf(set: Expression): Expression {
 /** The first label. Without a statement there is none, for which `pcal.trans` writes "null". */
 const entryOf = (body: readonly Step[]): string => body[0]?.label ?? 'null';
 
-// `Spec`: what an algorithm has to do at last, by the fairness of its processes, labels and options.
+// `Spec`, with the fairness from processes, labels and options.
 
 const SAFETY = 'Init /\\ [][Next]_vars';
 const BEGIN = 'Spec == /\\ ';

@@ -78,7 +78,7 @@ export function locate(original: readonly string[]): Located {
   return { lines, plain: withoutComments(plain, line, column), line, column, isFair, translation };
 }
 
-/** The line where the comment ends that has the algorithm. */
+/** The last line of the comment that contains the algorithm. */
 function endOfComment(lines: readonly string[], line: number, column: number): number {
   let depth = 1;
   for (let i = line; i < lines.length; i++) {
@@ -97,7 +97,7 @@ function endOfComment(lines: readonly string[], line: number, column: number): n
   throw new Mistake('The algorithm is not in a comment that ends', { line: line + 1, col: column + 1 });
 }
 
-/** The lines with spaces for the comments of the algorithm. What follows the algorithm on its last line goes. */
+/** Replaces the algorithm's comments with spaces, and drops the rest of its last line. */
 function withoutComments(lines: readonly string[], first: number, column: number): readonly string[] {
   const result = [...lines];
   let depth = 0;
@@ -115,7 +115,7 @@ function withoutComments(lines: readonly string[], first: number, column: number
       if (found === '*)') depth--;
       const isComment = depth > 0 || found === '*)';
       if (isComment) {
-        // Only brackets mean something in a comment.
+        // Inside a comment, only comment delimiters matter.
         const width = found === '(*' || found === '*)' ? 2 : 1;
         part.lastIndex -= found.length - width;
         plain += ' '.repeat(width);

@@ -37,7 +37,7 @@ export function translatePlusCal(source: Source, words: readonly string[] = []):
     if (!(error instanceof Mistake)) throw error;
     if (!isReading) throw new TlaError('usage', error.message);
     const { message, place } = error;
-    // What the translation itself puts into an algorithm stands nowhere.
+    // Code that the translator inserted has no location.
     const loc = place === undefined || place.line === 0 ? undefined : locOf(source, place);
     const where = place?.call === undefined ? message : `${message}, in the macro called at ${placeText(place.call)}`;
     throw new TlaError('parse', where, loc);
@@ -96,7 +96,7 @@ export function analysed(lines: readonly string[], given: PlusCalOptions): Analy
   const read = readAlgorithm(file, options);
   const { algorithm, report } = renamed(read.algorithm, read.shape.hasDefault);
   const { actions, left } = explode(algorithm, read.shape.hasCounter);
-  // For a fair algorithm the Java translator sums up the word "fair" alone.
+  // For a fair algorithm, the Java translator computes the checksum of the word "fair" alone.
   const pcal = checksum(file.isFair ? 'fair' : treeText(left, options.version < 1500));
   return { file, read, options, report, actions, pcal };
 }
@@ -177,7 +177,7 @@ function courseOfAll(
   };
 }
 
-// Whether the translation in a module is still that of its algorithm: its checksums tell, as they tell TLC.
+// Whether a translation is up to date. As in TLC, the checksums decide.
 
 export interface TranslationState {
   /** There is an algorithm without any translation. */
@@ -230,7 +230,7 @@ export function linesOfTranslation({ actions, read, report }: Analysed): readonl
   }
 }
 
-// The configuration of a translation: what the translator knows comes first, and what users add stays as it is.
+// The generated configuration goes above this line, and the user's additions below it are preserved.
 
 const DELIMITER = '\\* Add statements after this line.';
 
@@ -256,7 +256,7 @@ interface PlusCalOptions {
   readonly fairness: 'nof' | 'wf' | 'sf' | 'wfNext' | '';
   /** Termination is checked, which needs some fairness. */
   readonly termination: boolean;
-  /** `Next` does not let an algorithm stutter that is done. */
+  /** `Next` does not allow a finished algorithm to stutter. */
   readonly noDoneDisjunct: boolean;
   /** Missing labels are added. */
   readonly label: boolean;
@@ -281,10 +281,10 @@ const DEFAULTS: PlusCalOptions = {
   noold: false,
 };
 
-/** What the Java translator takes in a file with a dash only. */
+/** The options that need a dash even inside a file, as in the Java translator. */
 const DASHED: ReadonlySet<string> = new Set(['nocfg', 'noold', 'lineWidth']);
 
-/** Reads options, and lets them come before those that are given. @param place where they stand, in a file */
+/** Parses options on top of the earlier ones. @param place their location, if they come from a file */
 function withOptions(before: PlusCalOptions, words: readonly string[], place?: Place): PlusCalOptions {
   let options = before;
   let fairness: PlusCalOptions['fairness'] | undefined;
@@ -312,7 +312,7 @@ function withOptions(before: PlusCalOptions, words: readonly string[], place?: P
         options = { ...options, [name]: true };
         break;
       case 'reportLabels':
-        // Added labels are told in any case.
+        // Added labels are always reported.
         options = { ...options, label: true };
         break;
       case 'unixEOL':

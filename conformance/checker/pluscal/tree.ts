@@ -34,7 +34,7 @@ export interface Step {
 
 export type Statement = { readonly at: Place; readonly label: string } & (
   | { readonly kind: 'assign'; readonly parts: readonly Assignment[] }
-  /** `isBroken`: there are labels within, so that several steps come of it. */
+  /** `isBroken` means that the statement contains labels, and so spans several steps. */
   | { readonly kind: 'if'; readonly test: Expression; readonly then: Block; readonly else: Block; readonly isBroken: boolean }
   | { readonly kind: 'either'; readonly clauses: readonly Block[]; readonly isBroken: boolean }
   | { readonly kind: 'while'; readonly test: Expression; readonly body: Block }

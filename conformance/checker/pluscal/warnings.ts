@@ -1,4 +1,4 @@
-/** The translation has the bytes of pcal.trans, and so its faults. They are reported at their place in the algorithm. */
+/** The translation matches pcal.trans byte for byte, including its bugs. This file warns about them at their location in the algorithm. */
 import { allOf, formatLoc, type Loc, orUndefined, type Source, TlaError } from '../common/errors.ts';
 import { NATIVE_MODULES, STANDARD_SOURCES } from '../modules/index.ts';
 import { type ModuleReader, resolveModule } from '../semantics/modules.ts';

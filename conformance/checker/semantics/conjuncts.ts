@@ -1,7 +1,7 @@
-/** The conjuncts of a temporal formula, through definitions, LET, and what their parameters stand for. */
+/** Splits a temporal formula into conjuncts, looking through definitions, LET and arguments. */
 import { type Arg, type Callee, isClosed, levelOf, type Named, type OpSym, type ParamSym, withArguments, type X, type XOf } from './ir.ts';
 
-/** Where a part of a formula stands: within calls, whose arguments are closed, and LETs. */
+/** The calls and LETs around a subformula. The arguments of the calls are closed. */
 type Place =
   | undefined
   | { readonly k: 'call'; readonly op: OpSym; readonly args: readonly Arg[]; readonly outer: Place }
@@ -36,16 +36,16 @@ export function stepsOf({ x }: Conjunct): XOf<'boxAction'> | undefined {
   return always?.k === 'boxAction' ? always : undefined;
 }
 
-/** Definitions whose names say less than those of the formulas that call them; `Spec` is that of a refinement. */
+/** Names that are less informative than the caller's name. `Spec` usually belongs to a refined specification. */
 const NAMELESS: ReadonlySet<string> = new Set(['LAMBDA', 'Spec']);
 
-/** What a configuration has put in the place of definitions. */
+/** The configuration's overrides of definitions. */
 interface Given {
   readonly values: ReadonlyMap<Callee, number>;
   readonly replaced: ReadonlyMap<Callee, OpSym>;
 }
 
-/** What stands around a part: bound variables stay free in what is closed, until the quantifiers are put around the whole. */
+/** The context of a subformula. Bound variables stay free until the quantifiers are added around the closed formula. */
 interface Around {
   readonly within: Place;
   readonly quantifiers: readonly XOf<'quant'>[];
@@ -56,7 +56,7 @@ export function conjunctsOf({ name, x }: Named, given: Given, throughSets: boole
   const visit = (part: X, { within, quantifiers }: Around, via: string): readonly Conjunct[] => {
     if (part.k === 'prim' && part.op === '/\\') return part.args.flatMap((a) => visit(a, { within, quantifiers }, via));
     const closed = close(part, within);
-    // What is passed on is closed: it is looked at without its surroundings.
+    // An argument is already closed, so it needs no context.
     if (part.k === 'ref' && closed !== part) return visit(closed, { within: undefined, quantifiers }, via);
     const whole: Conjunct = {
       name: via,
@@ -76,13 +76,13 @@ export function conjunctsOf({ name, x }: Named, given: Given, throughSets: boole
     const bounds = part.bounds.map((b) => ({ ...b, set: close(b.set, within) }));
     if (bounds.some((b) => levelOf(b.set) > 0)) return [whole];
     const parts = visit(part.body, { within, quantifiers: [...quantifiers, { ...part, bounds }] }, via);
-    // Where there is nothing to take out it stays whole.
+    // Keep the formula whole if all its parts are temporal.
     return parts.every((p) => kindOf(p) === 'temporal') ? [whole] : parts;
   };
   return visit(x, { within: undefined, quantifiers: [] }, name);
 }
 
-/** The definition that is called, where its body can be looked into. */
+/** The called definition, if its body can be unfolded. */
 function entered(callee: Callee, within: Place, { values, replaced }: Given): (OpSym & { readonly body: X }) | undefined {
   const arg = callee.k === 'param' ? argumentOf(callee, within) : undefined;
   const meant = arg?.k === 'opArg' ? arg.op : callee;
@@ -92,7 +92,7 @@ function entered(callee: Callee, within: Place, { values, replaced }: Given): (O
   return body && { ...op, body };
 }
 
-/** The expression with everything that it takes from its surroundings. */
+/** Closes an expression over its context. */
 function close(x: X, within: Place): X {
   if (within === undefined || isClosed(x)) return x;
   if (x.k === 'ref' && x.sym.k === 'param') {
@@ -122,7 +122,7 @@ function argumentOf(sym: ParamSym, within: Place): Arg | undefined {
   return undefined;
 }
 
-/** Puts the LETs around a part of what stands in them, and gives its parameters their arguments, which are closed. */
+/** Wraps a subformula in its LETs, and binds its parameters to their closed arguments. */
 function wrap(x: X, within: Place): X {
   let body = x;
   for (let at = within; at !== undefined; at = at.outer) if (at.k === 'let') body = { k: 'let', defs: at.x.defs, body, loc: x.loc };

@@ -117,7 +117,7 @@ export type X = { readonly loc: Loc } & (
       readonly k: 'case';
       readonly arms: readonly { readonly guard: X; readonly value: X }[];
       readonly other: X | undefined;
-      /** What is said where no arm applies. */
+      /** The error message if no arm applies. */
       readonly none?: string;
     }
   | { readonly k: 'let'; readonly defs: readonly OpSym[]; readonly body: X }
@@ -282,7 +282,7 @@ function freeParameters(x: X): ReadonlySet<ParamSym> {
   };
   if (x.k === 'ref' && x.sym.k === 'param') free.add(x.sym);
   if (x.k === 'let') {
-    // What is bound in one definition may be free in another.
+    // A name that one definition binds may be free in another.
     for (const d of x.defs) add(d.body, d.params);
     add(x.body, []);
     return free;
@@ -336,13 +336,13 @@ export function levelOf(x: X): number {
   }
 }
 
-/** Parameters whose argument gives its level to the call: all but those that stand under ENABLED only. */
+/** Whether a parameter's argument affects the level of the call. It does not if it occurs only under ENABLED. */
 const weights = new WeakMap<ParamSym, boolean>();
 
 function hasWeight(param: ParamSym, op: OpSym): boolean {
   const known = weights.get(param);
   if (known !== undefined || op.body === undefined || op.native !== undefined) return known ?? true;
-  weights.set(param, false); // a recursive definition has its answer from the rest of its body
+  weights.set(param, false); // the provisional answer for a recursive call
   const weight = weighs(param, op.body) || !freeParameters(op.body).has(param);
   weights.set(param, weight);
   return weight;
@@ -368,7 +368,7 @@ function reaches(op: Callee, param: ParamSym): boolean {
 }
 
 function compute(x: X): number {
-  // What a LET defines counts where it is used.
+  // A LET definition counts only where it is used.
   if (x.k === 'let') return levelOf(x.body);
   let level = 0;
   if (x.k === 'call') {

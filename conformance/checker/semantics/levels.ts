@@ -1,9 +1,9 @@
-/** What SANY refuses for the level of its parts (Specifying Systems, 17.2): formulas that are not TLA, and next values of next values. */
+/** SANY's level checks (Specifying Systems, 17.2), which reject ill-formed temporal formulas and double primes. */
 import type { Loc } from '../common/errors.ts';
 import { type ConstSym, forEachChild, levelOf, levelOfOperator, type OpSym, type ParamSym, type VarSym, type X, type XOf } from './ir.ts';
 import { type Entry, LevelError, type Mistakes } from './scope.ts';
 
-/** Operators that take states or behaviours, and no steps. */
+/** Operators whose operands must not be actions. */
 const TEMPORAL: ReadonlySet<string> = new Set(['~>', '-+->']);
 const LOGICAL: ReadonlySet<string> = new Set(['/\\', '\\/', '=>', '<=>']);
 
@@ -64,7 +64,7 @@ export function checkSubstitutions(
   }
 }
 
-/** Does it call an operator of module TLC? What is only printed, for example, says nothing about what the value is about. */
+/** Whether it calls an operator of module TLC, whose arguments may not affect its level, as with Print. */
 function asksTlc(x: X, seen: Set<OpSym> = new Set()): boolean {
   let found = false;
   if (x.k === 'call' && x.op.k === 'op' && !seen.has(x.op)) {
@@ -102,11 +102,11 @@ function checkCall({ op, args, loc }: XOf<'call'>, known: Map<ParamSym, boolean>
   });
 }
 
-/** Does the definition take the next value of its parameter? */
+/** Whether the definition primes this parameter. */
 function isPrimed(op: OpSym, param: ParamSym, known: Map<ParamSym, boolean>): boolean {
   const before = known.get(param);
   if (before !== undefined) return before;
-  known.set(param, false); // a recursive definition has its answer from the rest of its body
+  known.set(param, false); // the provisional answer for a recursive call
   const visit = (x: X, below: boolean): boolean => {
     if (x.k === 'ref') return below && x.sym === param;
     let found = false;

@@ -1,4 +1,4 @@
-/** A model: a resolved module together with what a `.cfg` says of it, in the form that the compiler reads. */
+/** A model is a resolved module with its configuration applied. It is the input of the compiler. */
 import { formatLoc, type Loc, TlaError, withinStack } from '../common/errors.ts';
 import type { CfgName, CfgValue, Config } from '../syntax/ast.ts';
 import type { Heap } from '../values/heap.ts';
@@ -120,7 +120,7 @@ function modelOf(module: ResolvedModule, config: Config, heap: Heap): Model {
   };
 }
 
-/** What has its value in one state (1), or in none (0). @throws TlaError `config` for more */
+/** Checks that a formula is constant (0) or at most a state function (1). @throws TlaError `config` otherwise */
 function upTo<T extends Named | undefined>(level: 0 | 1, part: T, what: string): T {
   if (part === undefined || levelOf(part.x) <= level) return part;
   throw new TlaError('config', `The ${what} ${part.name} ${level === 0 ? 'is not constant' : 'is about more than one state'}`, part.x.loc);
@@ -192,7 +192,7 @@ function bindConstants(module: ResolvedModule, config: Config, heap: Heap, model
       continue;
     }
     const sym = module.lookup(a.name);
-    // As TLC does: a value for a name that the specification does not have is ignored, aloud.
+    // As in TLC, a value for an unknown name is ignored with a warning.
     if (sym === undefined || sym.k === 'var') {
       warnings.push(unknownName(a, module.name));
       continue;
@@ -208,7 +208,7 @@ function bindConstants(module: ResolvedModule, config: Config, heap: Heap, model
   return { values, replaced, replacedIn, replacedWithin, warnings };
 }
 
-/** Does it use what it stands for, as in `Next <- Mine` with `Mine == Next /\ x < 3`? Then it calls itself. */
+/** Whether a replacement becomes recursive, as in `Next <- Mine` with `Mine == Next /\ x < 3`. */
 function usesItself(by: OpSym, replaced: ReadonlyMap<Callee, OpSym>): boolean {
   const seen = new Set<Callee>();
   const isUsed = (op: Callee): boolean => {
@@ -230,13 +230,13 @@ function usesItself(by: OpSym, replaced: ReadonlyMap<Callee, OpSym>): boolean {
   return by.body !== undefined && isIn(by.body);
 }
 
-/** The name of a module that the specification has read. */
+/** Checks that the specification includes a module of this name. */
 function partOf(module: ResolvedModule, name: string, loc: Loc): string {
   if (module.has(name)) return name;
   throw new TlaError('config', `The configuration names module ${name}, which the specification does not use`, loc);
 }
 
-/** `C = [Mod] v`: what stands for the definition C of Mod, and has the value. */
+/** The placeholder operator that carries the value of `C = [Mod] v`. */
 function valueOperator(name: string, module: string, loc: Loc): OpSym {
   const none = { body: undefined, native: undefined, recursive: false, captures: false };
   return { k: 'op', name, module, loc, params: [], instanceParams: 0, ...none };
@@ -249,7 +249,7 @@ function unknownName({ name, loc, module = '' }: Assignment, root: string): stri
   return `${formatLoc(loc)}: the configuration gives a value to ${name}, which is no constant or definition of module ${of}; it is ignored`;
 }
 
-/** The operators that are given value by value, as in `Op(1) = v`, `Op(2) = w`. The first line that fits says the value. */
+/** The operators that the configuration defines as tables, as in `Op(1) = v`, `Op(2) = w`. The first matching line wins. */
 function tablesOf(
   lines: readonly Assignment[],
   toValue: (value: CfgValue) => number,
@@ -278,7 +278,7 @@ function tablesOf(
   });
 }
 
-/** What stands for what, while it is read. */
+/** The overrides that have been read so far. */
 interface Given {
   readonly values: Map<Callee, number>;
   readonly replaced: Map<Callee, OpSym>;
@@ -324,7 +324,7 @@ function replaceBy(module: ResolvedModule, r: Replaced, by: OpSym, into: Given):
   const sym = replacedSymbol(module, r);
   checkSignature(r, sym, by);
   if (sym.k === 'const' && sym.arity === 0 && by.body !== undefined && levelOf(by.body) > 0) throw notConstant(r, by.name, by.body);
-  // There is one symbol for what the engine computes itself, and for other definitions one in each instance.
+  // A native operator has a single symbol, but other definitions have one per instance.
   if (r.module !== undefined && r.module !== module.name && sym.k === 'op' && sym.native === undefined) {
     into.replacedIn.set(`${sym.module}!${r.name}`, by);
     return;
@@ -336,7 +336,7 @@ function replaceBy(module: ResolvedModule, r: Replaced, by: OpSym, into: Given):
 const replacedSymbol = (module: ResolvedModule, { name, module: part, loc }: Replaced): ConstSym | OpSym =>
   part === undefined || part === module.name ? target(module, name, loc) : targetIn(module, part, name, loc);
 
-/** `C <- TRUE`, and the like: the language has these without a definition. As in TLC, an operator has that value for all arguments. */
+/** Wraps a built-in value, as in `C <- TRUE`, in a definition. As in TLC, an operator gets that value for all arguments. */
 function builtIn(module: ResolvedModule, r: Config['replacements'][number]): OpSym | undefined {
   const { by, loc } = r;
   const isTruth = by === 'TRUE' || by === 'FALSE';
@@ -347,7 +347,7 @@ function builtIn(module: ResolvedModule, r: Config['replacements'][number]): OpS
   return { ...valueOperator(by, '', loc), params, body };
 }
 
-/** Is it a definition of this or an extended module? It is replaced where that module uses it, and so within every instance of the module, too. */
+/** Whether this or an extended module defines it. A replacement then also applies inside every instance of that module. */
 function isExtended(sym: ConstSym | OpSym): sym is OpSym {
   return sym.k === 'op' && sym.outside !== true && sym.body !== undefined;
 }
@@ -367,7 +367,7 @@ function target(module: ResolvedModule, name: string, loc: Loc): ConstSym | OpSy
   return sym;
 }
 
-/** What `[Mod]` says: a definition of that module, or of one that it extends. */
+/** Resolves a name with `[Mod]` in that module or a module that it extends. */
 function targetIn(module: ResolvedModule, part: string, name: string, loc: Loc): OpSym {
   const found = module.definitionIn(partOf(module, part, loc), name);
   if (found === undefined)
@@ -455,7 +455,7 @@ function specificationOf(name: CfgName, spec: X, binding: ConstantBinding, hasVa
   return { init: { name: 'Init', x: init }, next, vars, fairness };
 }
 
-/** Can it be an assumption about fairness? @throws TlaError if not */
+/** Checks that a conjunct is allowed as a fairness condition. @throws TlaError if not */
 function checkConjunct(name: CfgName, { x, close }: Conjunct): void {
   const always = alwaysOf(x);
   // TLC refuses it, too. A constraint bounds the states in the same way, and says so.

@@ -32,11 +32,11 @@ interface Context {
   readonly assumes: { name: string | undefined; body: X }[];
   /** The scopes of the modules of this context, with their names. */
   readonly scopes: Map<Scope, string>;
-  /** In an instance: its variables, with what stands for them. */
+  /** In an instance: its variables with their substitutes. */
   readonly replaced: { readonly sym: VarSym; readonly value: X }[];
-  /** In an instance: the same module once more, with variables of its own. */
+  /** In an instance: resolves the module again, with its own variables. */
   readonly again: (() => Context) | undefined;
-  /** Is this such a second reading? */
+  /** Whether this context comes from `again`. */
   readonly own: boolean;
 }
 
@@ -75,7 +75,7 @@ export function resolveModule(root: Module, options: LoaderOptions): ResolvedMod
     );
   } catch (error) {
     if (!(error instanceof TlaError) || error.errorClass !== 'parse' || error instanceof Unreadable) throw error;
-    // Who mends a module wants to know all mistakes, and who has none does not wait for that.
+    // Resolve again to collect all errors. The first pass does not, so that correct modules load quickly.
     const mistakes = new Mistakes();
     mistakes.keeping(
       () =>
@@ -99,7 +99,7 @@ class Loader {
   private readonly reading: Module[] = [];
   private readonly used: string[] = [];
   private readonly all: OpSym[] = [];
-  /** What is checked of instances once all definitions are known. */
+  /** Checks of instances that must wait until all definitions are known. */
   private readonly instances: (() => void)[] = [];
   /** The names of each module, as it was read first. */
   private readonly scopes: Map<string, Scope> = new Map();
@@ -158,7 +158,7 @@ class Loader {
     };
   }
 
-  /** The definitions of the specification and of what it extends, but for those of the engine's own library. */
+  /** The definitions of the specification and the modules that it extends, except the engine's library. */
   private ownDefinitions({ scopes }: Context): Iterable<OpSym> {
     const found = new Set<OpSym>();
     for (const [scope, name] of scopes) {
@@ -181,7 +181,7 @@ class Loader {
     if (source === undefined)
       throw new Unreadable('parse', `Cannot find module ${name} (looked beside ${from.path} and among the standard modules)`, loc);
     const module = this.parse(source);
-    // The parser may have known the text from before, under another object.
+    // A cached parse result may refer to a different Source object.
     if (this.standard.has(source)) this.standard.add(module.source);
     if (module.name !== name) throw new Unreadable('parse', `File ${source.path} holds module ${module.name}, not ${name}`, module.loc);
     this.parsed.set(name, module);
@@ -357,7 +357,7 @@ class Loader {
     };
   }
 
-  /** A declared name: a symbol of the root context, or what an instance puts in its place. */
+  /** Declares a name as a symbol of the root context, or as its substitute in an instance. */
   private declare(scope: Scope, ctx: Context, sym: ConstSym | VarSym): void {
     if (scope.declares(sym.name, sym)) return ctx.substitution === undefined ? this.ignore(sym.name, sym.loc, 'declaration') : undefined;
     if (ctx.substitution !== undefined) return scope.define(sym.name, replacedBy(ctx, ctx.substitution(sym), sym), sym.loc);
@@ -429,14 +429,14 @@ class Loader {
 }
 
 /**
- * A definition of an instance, as the module that instantiates it has it: another one than that by which the definitions of the instance call
- * each other. `Op <- ...` in a configuration replaces the one or the other.
+ * Copies an instance's definition for the instantiating module. The instance's own definitions keep calling the original, so `Op <- ...` in a configuration
+ * replaces only one of the two.
  */
 function seenFromOutside(e: Entry): Entry {
   return e.k === 'op' ? { ...e, op: { ...e.op, outside: true } } : e;
 }
 
-/** What a declared name of an instance stands for; variables are noted, and stand for themselves where the module is read once more. */
+/** Records the substitute of an instance's variable. In a context from `again`, the variable stands for itself. */
 function replacedBy(ctx: Context, entry: Entry, sym: ConstSym | VarSym): Entry {
   if (sym.k !== 'var' || entry.k !== 'subst') return entry;
   const own: VarSym = { ...sym, index: ctx.replaced.length };
@@ -445,7 +445,7 @@ function replacedBy(ctx: Context, entry: Entry, sym: ConstSym | VarSym): Entry {
   return { ...entry, value: ctx.own ? { k: 'ref', sym: own, loc: sym.loc } : value };
 }
 
-/** A place in an instance that does not just rename variables, as a place of the module by itself. */
+/** The matching scope with the module's own variables, if the instance does more than rename them. */
 function ownPlace(ctx: Context, scope: Scope): ReturnType<ResolveContext['own']> {
   const variables = ctx.replaced.flatMap(({ value }) => (value.k === 'ref' && value.sym.k === 'var' ? [value.sym] : []));
   if (ctx.again === undefined || new Set(variables).size === ctx.replaced.length) return undefined;
@@ -454,7 +454,7 @@ function ownPlace(ctx: Context, scope: Scope): ReturnType<ResolveContext['own']>
   return place && { scope: place, variables: own.replaced.map((r) => r.sym), values: own.replaced.map((r) => r.value) };
 }
 
-/** The scope with the same bound names in another reading of the module; none below definitions of a LET, which are of one reading. */
+/** The matching scope in another context of the module. Undefined under a LET, whose definitions belong to one context. */
 function samePlace(scope: Scope, from: Context, to: Context): Scope | undefined {
   const module = from.scopes.get(scope);
   if (module !== undefined) return [...to.scopes].find(([, name]) => name === module)?.[0];

@@ -1,12 +1,11 @@
 /**
- * The order in which TLC comes to know names. TLC orders strings and model values by the moment at which their text first
- * entered its one table of names, and identifiers, keywords and strings share that table. So the order of a set of strings,
- * and with it what CHOOSE returns, depends on where else these words occur: first in the configuration, then as words of the
- * modules, which are read breadth-first from the root, then as strings of the modules, each after those that it imports.
+ * Reproduces the order in which TLC interns names. TLC sorts strings and model values in that order, and identifiers, keywords and strings share one table. So
+ * the result of CHOOSE depends on where else a word occurs. The configuration comes first, then the words of the modules, breadth-first from the root, and then
+ * their strings, each module after its imports.
  */
 import type { Module } from '../syntax/ast.ts';
 
-/** What matters of a module's text. */
+/** The parts of a module's text that affect the order. */
 interface Words {
   /** EXTENDS, then INSTANCE, in their order. */
   readonly imports: readonly string[];
@@ -36,7 +35,7 @@ function standard(imports: string, words: string, ...strings: readonly string[])
   return { imports: imports.split(' ').filter((s) => s !== ''), words: words.split(' '), strings };
 }
 
-/** The words of the standard modules as TLC has them; the engine's own versions have others. */
+/** The words of TLC's standard modules, which differ from ours. */
 const STANDARD: ReadonlyMap<string, Words> = new Map([
   ['Naturals', standard('', 'Naturals Nat a b CHOOSE n TRUE')],
   ['Integers', standard('Naturals', 'Integers EXTENDS Naturals Int a 0')],
@@ -125,7 +124,7 @@ const COMMENT_OR_STRING = /\(\*|\\\*[^\n]*|"(?:[^"\\]|\\.)*"/g;
 const TOKEN = /={4,}|-{4,}\s*(?=MODULE)|\\[A-Za-z]+|\w+|\S/g;
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', t: '\t', r: '\r', f: '\f' };
 
-/** Modules whose words were looked for: the models of a specification have theirs in common. */
+/** A cache, because the models of a specification share their modules. */
 const scanned = new WeakMap<Module, Words>();
 
 function wordsIn(module: Module): Words {
@@ -136,7 +135,7 @@ function wordsIn(module: Module): Words {
   return words;
 }
 
-/** The words of a module's text: what stands between its first line and its last, comments left out. */
+/** The words between a module's first and last lines, without comments. */
 function scan(found: readonly string[]): Words {
   const words: string[] = [];
   const strings: string[] = [];

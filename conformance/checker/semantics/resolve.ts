@@ -94,7 +94,7 @@ class Resolver {
     if (unit.k === 'opDef') {
       target.body = this.expr(unit.body, inner);
     } else if (ctx.instanceParams.length > 0 && declared === undefined) {
-      // What such a function is depends on the arguments of the instance, and it may call itself: it is one of its own for each use.
+      // The function depends on the instance's arguments and may be recursive, so each use gets its own copy in a LET.
       const { loc } = unit;
       target.body = this.letIn({ k: 'let', defs: [unit], body: { k: 'id', name: unit.name, loc }, loc }, scope);
     } else {
@@ -171,7 +171,7 @@ class Resolver {
     }
   }
 
-  /** Sets, functions, records, tuples and what binds variables. */
+  /** Sets, functions, records, tuples and binders. */
   private collection(
     e: ExprOf<
       | 'tuple'
@@ -321,13 +321,13 @@ class Resolver {
     return { k: 'prim', op: e.name, args, loc: e.loc };
   }
 
-  /** An action of ENABLED in the variables of its own module, where they are not those of the specification. */
+  /** The action of an ENABLED in terms of its own module's variables, if an instance substitutes them. */
   private own(action: Expr, sub: Expr | undefined, s: Scope): OwnAction | undefined {
     const own = this.ctx.own(s);
     if (own === undefined) return undefined;
     const { scope, variables, values } = own;
     const x = this.expr(action, scope);
-    // An action that is passed is about the variables of who passes it.
+    // An action that is passed as an argument refers to the caller's variables.
     if (sub === undefined && x.k === 'ref' && x.sym.k === 'param') return undefined;
     return { action: x, sub: sub && this.expr(sub, scope), variables, values };
   }
@@ -433,7 +433,7 @@ class Resolver {
     throw new TlaError('parse', `The parameter ${name} of a label is no variable that is bound around it`, loc);
   }
 
-  /** Where in a path the selectors of a subexpression begin: after its first step that is no name space. */
+  /** The index at which a path's subexpression selectors start, which is after its first step that is not an instance. */
   private selectorsOf(steps: readonly PathStep[], s: Scope): number {
     let entry = s.lookup(nth(steps, 0).name);
     for (let i = 1; i < steps.length; i++) {

@@ -1,7 +1,4 @@
-/**
- * What a specification can see, and change, of the run that checks it: TLC's registers, counts, and chance. Each model has
- * one, which all code generated for the model shares.
- */
+/** The checker state that a specification can read and change: TLC's registers, statistics and random numbers. All generated code of a model shares one Run. */
 import { type Loc, TlaError } from '../common/errors.ts';
 import { Chance } from '../values/chance.ts';
 import { levelOf, type Named, type OpSym, type ParamSym, type X } from './ir.ts';
@@ -11,7 +8,7 @@ export interface Statistics {
   readonly generated: number;
   readonly distinct: number;
   readonly initial: number;
-  /** States that were found and still wait. */
+  /** The number of queued states. */
   readonly queue: number;
   /** The level of the deepest state so far. */
   readonly diameter: number;
@@ -115,7 +112,7 @@ export class Run {
   /** Warnings for the user, keyed by location or subject so that each appears once. */
   readonly warnings: Map<string, string> = new Map();
   private started = 0;
-  /** Chance as it was before the initial states. */
+  /** The random generator as it was before the initial states. */
   private first: Chance | undefined;
   private saved: { readonly registers: Run['registers']; readonly chance: Chance } | undefined;
 
@@ -208,7 +205,7 @@ export class Run {
   }
 }
 
-// What `_POSSIBLE` of a configuration asks for: each predicate is counted in every state, or in every step, and has to be true in one.
+// `_POSSIBLE` counts each predicate in every state or step, and requires it to be true at least once.
 
 /** Wraps each predicate so that it counts the times that it holds, and always returns TRUE. */
 export function counted(predicates: readonly Named[]): readonly Named[] {

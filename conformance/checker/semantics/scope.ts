@@ -1,4 +1,4 @@
-/** What a name means at a point of a module, and the symbols that the resolver makes for it. */
+/** Scopes, and the symbols that the resolver creates for names. */
 import { formatLoc, type Loc, type Source, TlaError } from '../common/errors.ts';
 import { NATIVE_MODULES, type NativeModule } from '../modules/index.ts';
 import type { Param } from '../syntax/ast.ts';
@@ -96,13 +96,13 @@ export function arityError(name: string, expected: number, given: number, loc: L
 /** The meaning of a name in a scope. */
 export type Entry =
   | { readonly k: 'sym'; readonly sym: ConstSym | VarSym | ParamSym; readonly local: boolean }
-  /** A definition; `prefix`: the parameters of the instance that it stands in, passed on by every reference from inside. */
+  /** A definition. `prefix` lists the parameters of the enclosing instance, which every reference from inside passes on. */
   | {
       readonly k: 'op';
       readonly op: OpSym;
       readonly prefix: readonly ParamSym[];
       readonly local: boolean;
-      /** Whether a standard module passes it on in some versions of it and in others not. It is there, and any other thing may have its name. */
+      /** Whether only some versions of a standard module re-export it. It is visible, but may be redefined. */
       readonly lent?: boolean;
     }
   /** A constant or variable of an instantiated module: the expression or operator that is put in its place. */
@@ -211,7 +211,7 @@ export class Scope {
     return copy;
   }
 
-  /** What has taken a name, so that nothing else can have it. */
+  /** The entry that prevents a redefinition of this name, if any. */
   private taken(name: string): Entry | undefined {
     for (let s: Scope | undefined = this; s !== undefined; s = s.outer) {
       const e = s.names.get(name);
@@ -261,7 +261,7 @@ const isLent = (e: Entry): boolean => e.k === 'op' && e.lent === true;
 /** Whether an earlier entry takes the place of an imported one. */
 function staysFor(old: Entry, entry: Entry, how: 'extends' | 'instance'): boolean {
   if (old.k === 'op' && entry.k === 'op') return how === 'extends' || ownArity(old) === ownArity(entry);
-  // A module that the surroundings extend, met again within an instance: its declarations stand for those of the surroundings.
+  // The instance extends the same module as the outer scope, so its declarations refer to the outer ones.
   if (old.k === 'sym' && entry.k === 'subst') return entry.value.k === 'ref' && entry.value.sym === old.sym;
   return old.k === 'sym' && entry.k === 'substOp' && entry.op === old.sym;
 }

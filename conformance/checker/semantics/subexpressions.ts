@@ -11,7 +11,7 @@ import { arityError } from './scope.ts';
 /** The label of an expression. */
 interface Label {
   readonly name: string;
-  /** Bound symbols that its name takes values for. */
+  /** The bound variables that the label takes as parameters. */
   readonly params: readonly ParamSym[];
 }
 
@@ -24,7 +24,7 @@ export function labelled(x: X, name: string, params: readonly ParamSym[]): X {
   return own;
 }
 
-/** A part of a definition, and what is needed around it. */
+/** A subexpression with the context that it needs. */
 interface Part {
   readonly x: X;
   /** LETs whose definitions the part may use, the outermost first. */
@@ -37,7 +37,7 @@ interface Part {
   readonly isArm?: true;
 }
 
-/** What gives the parameters on the way their values; undefined where the name stands for an operator, which takes them as arguments. */
+/** Resolves the arguments along the path. Undefined if the name is used as an operator, which takes them later. */
 type Resolve = ((arg: Expr, param: ParamSym) => Arg) | undefined;
 
 /**
@@ -115,7 +115,7 @@ function armsOf({ arms, other, loc }: XOf<'case'>): readonly X[] {
   return [...arms, ...last].map(({ guard, value }) => ({ k: 'tuple', items: [guard, value], loc: value.loc }));
 }
 
-/** The operands of an expression, as they are counted from 1; what binds variables has its sets as operands. */
+/** The operands of an expression, in the order of their selectors. The operands of a binder are its sets. */
 function operands(x: X): readonly X[] {
   switch (x.k) {
     case 'prim':
@@ -136,7 +136,7 @@ function operands(x: X): readonly X[] {
     case 'dot':
       return [x.rec, { k: 'str', value: x.field, loc: x.loc }];
     case 'except':
-      // What is put into it may use @, which means nothing outside.
+      // The new values cannot be selected, because they may use @.
       return [x.fn];
     case 'boxAction':
     case 'angleAction':

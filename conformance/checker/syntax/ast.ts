@@ -1,7 +1,4 @@
-/**
- * The abstract syntax of TLA+ modules: what `parseModule` delivers and the semantic phase reads. It is close to the
- * text: names are not resolved, operators carry their symbol, and every node knows its place.
- */
+/** The abstract syntax of TLA+ modules, from `parseModule`. Names are not resolved yet, operators keep their symbols, and every node has a location. */
 import type { Loc } from '../common/errors.ts';
 
 /** A declared parameter: `arity` 0 is an ordinary one, `Op(_, _)` has arity 2. */

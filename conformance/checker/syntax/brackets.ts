@@ -1,4 +1,4 @@
-/** What stands in brackets, behind the opening one: sets, functions, records, tuples, and actions with their subscripts. */
+/** Parses the text after an opening bracket: sets, functions, records, tuples, and actions with subscripts. */
 import type { Bound, Expr, ExprOf, PathStep, Pattern, Selector } from './ast.ts';
 import { readArguments, readBounds, readNamed, takeName, takeWord } from './names.ts';
 import { close, commaList, expect, fail, isToken, lastTaken, placeFrom, type Reader, sees, spanOf, takes, tokenAt } from './reader.ts';
@@ -83,7 +83,7 @@ function readFields(r: Reader, open: Token, k: 'record' | 'recordSet', between: 
   return { k, fields, loc: placeFrom(r, open) };
 }
 
-/** `x \in S` and `<<x, y>> \in S`, read as expressions, as bounds. @param start the first token: parentheses make a value of it */
+/** Reinterprets `x \in S` or `<<x, y>> \in S` as a bound. @param start the first token, because a bound cannot be in parentheses */
 function asBound(e: Expr, start: Token): Bound | undefined {
   if (e.k !== 'apply' || e.name !== '\\in' || start.text === '(') return undefined;
   const [left, set] = e.args;
@@ -131,7 +131,7 @@ export function readParentheses(r: Reader, open: Token): Expr {
   return inner;
 }
 
-/** What may stand behind `]_` and `>>_`: a name, or something in brackets. */
+/** Reads the subscript after `]_` or `>>_`, which is a name or a bracketed expression. */
 function readSubscript(r: Reader): Expr {
   return readBracketed(r) ?? (tokenAt(r).kind === 'word' ? readNamed(r) : fail(r, 'a name or something in brackets'));
 }

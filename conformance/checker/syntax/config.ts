@@ -1,4 +1,4 @@
-/** Reads TLC configuration files as TLC reads them. Any token may stand where a definition is named; none is defined that has no name. */
+/** Parses configuration files as TLC does. Any token is accepted as a definition's name, and an invalid name is later reported as undefined. */
 import { type Loc, type Source, TlaError } from '../common/errors.ts';
 import type { CfgName, CfgValue, Config } from './ast.ts';
 import { canonicalSymbol } from './operators.ts';
@@ -30,7 +30,7 @@ interface CfgToken {
   readonly loc: Loc;
 }
 
-/** In the order of preference: longer symbols before their beginnings. */
+/** In order of preference, with longer symbols before their prefixes. */
 const lexemes: readonly (readonly [CfgToken['kind'] | 'blank', RegExp])[] = [
   ['blank', /\s+|\\\*[^\n]*/y],
   ['word', /[0-9_]*[A-Za-z][A-Za-z0-9_]*/y],
@@ -83,7 +83,7 @@ const singles: ReadonlyMap<string, Single> = new Map([
   ['ALIAS', 'alias'],
   ['SYMMETRY', 'symmetry'],
   ['_PERIODIC', 'periodic'],
-  // It weighs the choices of a simulation that learns, which nobody can ask for here.
+  // The reward for TLC's reinforcement-learning simulation, which Lockstep does not offer.
   ['_RL_REWARD', 'reward'],
 ]);
 
@@ -104,7 +104,7 @@ const lists: ReadonlyMap<string, List> = new Map([
 
 const keywords: ReadonlySet<string> = new Set([...singles.keys(), ...lists.keys(), 'CONSTANT', 'CONSTANTS', 'CHECK_DEADLOCK']);
 
-/** The tokens, and what has been read of them so far. */
+/** The tokens, and the sections parsed so far. */
 interface Draft {
   readonly tokens: readonly CfgToken[];
   at: number;
@@ -161,7 +161,7 @@ function take(draft: Draft): CfgToken {
   return token;
 }
 
-/** Whether the next token is this one; then it is taken. */
+/** Consumes the next token if it is this symbol. */
 function accept(draft: Draft, text: string): boolean {
   if (peek(draft).text !== text || peek(draft).kind !== 'symbol') return false;
   draft.at++;
@@ -220,7 +220,7 @@ function readCheckDeadlock(draft: Draft, keyword: CfgToken): void {
 /** `C = v`, `C = [Mod] v`, `C <- Op`, `C <-[Mod] Op`, `Op(1, 2) = v`; the left side may be a path such as `A!B!C`, or an operator symbol. */
 function readConstant(draft: Draft): void {
   const first = take(draft);
-  const symbolOnly = first.kind === 'symbol' && peek(draft).text !== '<-' && peek(draft).text !== '='; // left over from what stands before
+  const symbolOnly = first.kind === 'symbol' && peek(draft).text !== '<-' && peek(draft).text !== '='; // left over from the previous entry
   let name =
     (symbolOnly ? undefined : definedName(first)) ?? fail(first.loc, `the name of a constant is expected here, not ${shown(first)}`);
   let { loc } = first;
@@ -240,7 +240,7 @@ function readConstant(draft: Draft): void {
   draft.assignments.push({ name, module, ...(args === undefined ? {} : { args }), value: readValue(draft), loc });
 }
 
-/** What a definition may be called: a word or an operator symbol. */
+/** The name of a definition is a word or an operator symbol. */
 function definedName(token: CfgToken): string | undefined {
   if (token.kind === 'word') return token.text;
   return token.kind === 'symbol' && token.text !== '=' ? canonicalSymbol(token.text) : undefined;
@@ -274,7 +274,7 @@ function readValue(draft: Draft): CfgValue {
         : { k: 'model', name: token.text };
     case 'symbol':
       if (token.text === '{') return { k: 'set', items: accept(draft, '}') ? [] : readItems(draft, '}') };
-      // TLC has no negative numbers here; Apalache has, and nothing else can be meant.
+      // TLC rejects negative numbers here, but Apalache accepts them and they are unambiguous.
       if (token.text === '-' && peek(draft).kind === 'number') return { k: 'num', value: -readInt(take(draft)) };
       break;
     case 'end':

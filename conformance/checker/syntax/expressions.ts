@@ -66,8 +66,8 @@ function valueOfString(r: Reader, token: Token): string {
     });
 }
 
-// Chains of operators and operands: `a + b * c'`. Each operator has a range of precedence; of two neighbours the one whose range
-// is higher binds the operand between them, and ranges that overlap are an error.
+// Chains of operators and operands, such as `a + b * c'`. Each operator has a precedence range. The neighbour with the higher range binds the operand between
+// them, and overlapping ranges are an error.
 
 /** An operand from its first to its last token, parentheses included. */
 interface Operand {
@@ -81,11 +81,11 @@ interface Pending {
   readonly token: Token;
 }
 
-/** What has been read of a chain and is not yet put together. */
+/** The operands and operators that have not been reduced yet. */
 interface Chain {
   readonly operands: Operand[];
   readonly operators: Pending[];
-  /** The products of this chain: they grow, those in parentheses do not. */
+  /** The products that can take more factors, because they are not in parentheses. */
   readonly products: Set<Expr>;
 }
 
@@ -93,7 +93,7 @@ function newChain(): Chain {
   return { operands: [], operators: [], products: new Set() };
 }
 
-/** @param follows whether it stands right behind another operator */
+/** @param follows whether it directly follows another operator */
 function pushPrefix(r: Reader, chain: Chain, right: Pending, follows: boolean): void {
   const left = chain.operators.at(-1);
   // `a * -b`: a minus sign right after an operator that binds tighter is a conflict, too.
@@ -101,7 +101,7 @@ function pushPrefix(r: Reader, chain: Chain, right: Pending, follows: boolean): 
   chain.operators.push(right);
 }
 
-/** An infix operator takes what binds tighter on its left as its operand. */
+/** Reduces the tighter operators on the left, and pushes an infix operator. */
 function pushInfix(r: Reader, chain: Chain, right: Pending): void {
   settle(r, chain, right);
   chain.operators.push(right);
@@ -214,7 +214,7 @@ function isCallOfTwo(r: Reader): boolean {
   }
 }
 
-/** What binds tightest: `x'`, `f[x]`, `r.a`. */
+/** Reads the suffixes, which bind tightest: `x'`, `f[x]`, `r.a`. */
 function readSuffixes(r: Reader, chain: Chain): void {
   for (;;) {
     const token = tokenAt(r);
@@ -233,7 +233,7 @@ function readSuffixes(r: Reader, chain: Chain): void {
   }
 }
 
-/** `f[x, y]` and `r.a`, behind the bracket or the dot. */
+/** Reads the rest of `f[x, y]` or `r.a` after the bracket or dot. */
 function readPart(r: Reader, whole: Expr, first: Token, opening: Token): Expr {
   if (opening.text === '.') {
     const field = takeWord(r, 'the name of a field').text;
@@ -246,7 +246,7 @@ function readPart(r: Reader, whole: Expr, first: Token, opening: Token): Expr {
 
 type Opening = (r: Reader, first: Token) => Expr;
 
-/** What follows a first token that was taken. */
+/** The parsers of operands, by their first token, which is already consumed. */
 const openings: ReadonlyMap<string, Opening> = new Map<string, Opening>([
   ['(', readParentheses],
   ['[', readBracket],
@@ -297,7 +297,7 @@ function readOperand(r: Reader, chain: Chain): Expr {
   return fail(r, left === undefined ? 'an expression' : `an operand of ${left.text}`);
 }
 
-/** A list whose bullets stand below one another. An item ends where something stands below its bullet, or to the left of it. */
+/** Reads a bulleted list. An item ends at a token in or left of its bullet's column. */
 function readJunction(r: Reader, first: Token, op: ExprOf<'junction'>['op']): Expr {
   const outer = r.bullet;
   const items: Expr[] = [];

@@ -1,4 +1,4 @@
-/** Names, and what begins with one: declarations, bound variables, calls, labels, and names of several steps such as `Inst!Op(x)` and `Op!1!<<`. */
+/** Parses constructs that start with a name: declarations, bound variables, calls, labels, and paths such as `Inst!Op(x)` and `Op!1!<<`. */
 import { TlaError } from '../common/errors.ts';
 import type { Bound, Expr, Param, PathStep, Pattern } from './ast.ts';
 import { operatorOfSymbol } from './operators.ts';

@@ -54,7 +54,7 @@ export const operatorOfSymbol: ReadonlyMap<string, Operator> = new Map(
   ),
 );
 
-/** Each canonical symbol that can be written otherwise, and how. */
+/** Each canonical symbol with its alternative spellings. */
 const spellings = `
   ~ \\lnot \\neg ¬      [] □             <> ◇ ⋄          ^+ ⁺              => ⇒ ⟹           -+-> ⇸ ⥅
   <=> \\equiv ≡ ⇔ ⟺     ~> ↝ ⇝           /\\ \\land ∧      \\/ \\lor ∨         := ≔             ::= ⩴
@@ -89,7 +89,7 @@ export function canonicalSymbol(text: string): string | undefined {
 
 const punctuation = '( ) [ ] { } , : ! . @ ]_ >>_ << >> -> <- |-> :: == \\A \\E \\AA \\EE'.split(' ');
 
-/** A way to write a symbol, and what it is. */
+/** A spelling of a symbol with its canonical form. */
 interface Spelling {
   readonly text: string;
   readonly symbol: string;

@@ -7,7 +7,7 @@ import { outsideLists, type Reader, spanOf, tokenAt } from './reader.ts';
 import { nextModule, tokensOf } from './tokens.ts';
 import { readDefinition, readModule } from './units.ts';
 
-/** Modules that were parsed lately, by path and text: the models of a specification have most of theirs in common. */
+/** Recently parsed modules, by path and text, because the models of a specification share most modules. */
 const parsed = new Map<string, Module>();
 const MAX_PARSED = 64;
 

@@ -1,7 +1,4 @@
-/**
- * What all parts of the parser share: the tokens with the place that has been reached, and what is said where a token does not fit. The parser goes
- * through the tokens once and never comes back, so the first token that does not fit is the one to name.
- */
+/** The parser's token cursor and syntax errors. The parser does not backtrack, so it reports the first unexpected token. */
 import type { Loc, Source } from '../common/errors.ts';
 import { TlaError } from '../common/errors.ts';
 import type { Expr, Unit } from './ast.ts';
@@ -125,7 +122,7 @@ export function fail(r: Reader, expected: string): never {
   throw new TlaError('parse', message, spanOf(r, token, token));
 }
 
-/** The name that a line begins with, if the next token, a ==, defines it: who forgot an operand above has it taken for one. */
+/** The name that the next token, a ==, defines. After a missing operand on the previous line, that name was read as the operand. */
 function definedBefore(r: Reader): Token | undefined {
   let at = r.at - 1;
   if (closers.has(r.tokens[at]?.text ?? '')) {

@@ -52,7 +52,7 @@ export function tokensOf(source: Source, from: number): readonly Token[] {
   const { text } = source;
   const lineStart = text.lastIndexOf('\n', from - 1) + 1;
   const lexer: Lexer = { source, text, tokens: [], at: lineStart, line: lineOf(text, from), lineStart, shift: 0 };
-  // What stands before the module on its line counts for the columns.
+  // Text before the module on its first line counts for the columns.
   while (lexer.at < from) skipCharacter(lexer);
   let depth = 0;
   for (;;) {
@@ -219,7 +219,7 @@ function isWordCode(code: number): boolean {
   return isLetter(code) || isDigit(code) || code === 95;
 }
 
-/** A name has a letter; without one digits are a number, and an underscore stands for itself. No name begins with `WF_` or `SF_`. */
+/** A name needs a letter, and cannot start with `WF_` or `SF_`. Digits alone are a number, and an underscore alone is a symbol. */
 function wordAt(lexer: Lexer): Token {
   const { text, at } = lexer;
   if (text.startsWith('F_', at + 1) && (text.charAt(at) === 'W' || text.charAt(at) === 'S')) return take(lexer, 'word', 3);

@@ -49,7 +49,7 @@ function readModuleName(r: Reader): Module['extends'][number] {
 
 type Reading = (r: Reader, first: Token) => Unit | undefined;
 
-/** Units by the word that they begin with, which was taken. USE and HIDE steer only the prover. */
+/** The parsers of units, by their first word, which is already consumed. USE and HIDE matter only to the prover. */
 const readings: ReadonlyMap<string, Reading> = new Map<string, Reading>([
   ...['VARIABLE', 'VARIABLES'].map((word): [string, Reading] => [
     word,
@@ -66,7 +66,7 @@ const readings: ReadonlyMap<string, Reading> = new Map<string, Reading>([
   ['LOCAL', readDefinition],
 ]);
 
-/** Reads a unit; undefined for what means nothing to the engine. */
+/** Reads a unit. Returns undefined for units that the engine ignores. */
 function readUnit(r: Reader): Unit | undefined {
   const first = tokenAt(r);
   if (first.kind === 'line') {
@@ -149,7 +149,7 @@ function expectBody(r: Reader, begin: number): void {
   if (takes(r, '==')) return;
   const before = r.tokens[begin - 1];
   const first = r.tokens[begin];
-  // A token that begins no definition, in the middle of a line, was meant to belong to what stands before it.
+  // A token in mid-line that starts no definition probably belongs to the previous expression.
   if (!isToken(tokenAt(r), '=') && before?.line === first?.line && before?.kind !== 'line') {
     r.at = begin;
     fail(r, 'an operator or the next definition');
@@ -192,7 +192,7 @@ function proofBegins(r: Reader): boolean {
 function levelOf(r: Reader, text: string): number {
   const sign = text.charAt(1);
   if (sign === '*') return Math.max(1, r.level);
-  // The numbers of levels begin with 0 as they please.
+  // Add 1, because proof levels may start at 0.
   return sign === '+' ? r.level + 1 : Number.parseInt(text.slice(1), 10) + 1;
 }
 
@@ -226,7 +226,7 @@ function readSteps(r: Reader, withWord: boolean): void {
   if (proofBegins(r)) readProof(r);
 }
 
-/** The facts and definitions of BY, USE and HIDE. `check` is told of each fact that is no module. */
+/** Reads the facts and definitions of BY, USE or HIDE. `check` is called for each fact that is not a module. */
 function readFacts(r: Reader, check: (fact: Expr) => void = () => {}): void {
   const fact = (): void => {
     if (takes(r, 'MODULE')) takeWord(r, 'the name of a module');
@@ -251,7 +251,7 @@ function readHidden(r: Reader): undefined {
   });
 }
 
-/** A step behind its number. */
+/** Reads a proof step after its number. */
 function readStep(r: Reader): void {
   if (takes(r, 'USE')) return readUsed(r);
   if (takes(r, 'HIDE')) return readHidden(r);

@@ -1,6 +1,6 @@
 /**
- * Random numbers from a seed. `Chance` draws what TLC draws for operators such as RandomElement. `Random` picks the steps of random behaviours. The
- * sequence of each belongs to its seed for good: seeds stand in reports.
+ * Seeded random numbers. `Chance` matches TLC for operators such as RandomElement, and `Random` picks the steps of simulations. A seed's sequence must never
+ * change, because reports quote seeds.
  */
 const MULTIPLIER = 0x5deece66dn;
 const INCREMENT = 0xbn;
@@ -10,7 +10,7 @@ const MASK = (1n << 48n) - 1n;
 export class Chance {
   private readonly seed: bigint;
   private state: bigint;
-  /** Is the next number the first one for the state with this fingerprint? If not, it goes on from the last number. */
+  /** Whether the next draw must first reseed from the state's fingerprint. */
   private fresh = false;
   private key: () => bigint = () => 0n;
 
@@ -29,7 +29,7 @@ export class Chance {
     if ((n & (n - 1)) === 0) return Number((BigInt(n) * this.bits(31)) >> 31n);
     for (;;) {
       const drawn = Number(this.bits(31));
-      // The last numbers would make some remainders likelier than others.
+      // Reject the highest values, which would bias the remainder.
       if (drawn - (drawn % n) + n <= 2 ** 31) return drawn % n;
     }
   }
@@ -80,7 +80,7 @@ export function someOf(chance: Chance, k: number, n: number): readonly number[] 
   if (n === 0) return [];
   let modulus = Math.max(n, 9);
   let factors = factorsOf(modulus);
-  // It needs a factor that it has twice, other than 2.
+  // The modulus needs a repeated prime factor other than 2.
   while (modulus % 4 === 0 || new Set(factors).size === factors.length) factors = factorsOf(++modulus);
   const multiplier = BigInt([...new Set(factors)].reduce((product, factor) => product * factor, 1) + 1);
   primes ??= Array.from({ length: PRIMES.last - PRIMES.first + 1 }, (_, i) => PRIMES.first + i).filter(
@@ -98,7 +98,7 @@ export function someOf(chance: Chance, k: number, n: number): readonly number[] 
 /** Seeds are whole numbers from 0 to this. */
 export const MAX_SEED = 0xffffffff;
 
-/** One step in so many is taken without regard to what was met before. */
+/** One in this many steps ignores which states were visited. */
 const NOVELTY = 4;
 
 /** The properties of a step that influence the random choice among steps. */

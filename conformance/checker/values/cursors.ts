@@ -1,6 +1,6 @@
 /**
- * One element after another, in TLC's order of enumeration, without building the set: for quantifiers and CHOOSE over lazy sets.
- * The order of each cursor is the order of `cmp`, given that the operands are explicit (ordered) sets.
+ * Cursors enumerate a lazy set without building it, for quantifiers and CHOOSE. They follow TLC's order, which is the order of `cmp` if the operands are
+ * explicit sets.
  */
 
 import type { Id } from './kinds.ts';

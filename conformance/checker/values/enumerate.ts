@@ -27,7 +27,7 @@ import { HeapSizes } from './sizes.ts';
 import { fail } from './store.ts';
 
 const MAX_INT = 2 ** 31 - 1;
-/** So many functions and sets that are asked element by element are kept at least. */
+/** The deferred values are cleared once there are more than this. */
 const DEFERRED = 10_000;
 
 /** Throws the error for a set with more elements than the limit. */
@@ -37,9 +37,9 @@ export function tooMany(bound: number): never {
 
 export abstract class HeapEnumerate extends HeapSizes {
   private readonly explicit: Map<Id, Id> = new Map();
-  /** Sets that `isListable` has tried in vain. */
+  /** Sets that `isListable` found too large. */
   private readonly tooLarge: Set<Id> = new Set();
-  /** The sets 1..n that were asked for, or `NONE`. */
+  /** A cache of the sets 1..n, or `NONE`. */
   private readonly initial: Int32Array = new Int32Array(this.thresholds.listedInterval + 1).fill(NONE);
 
   // ---- constructors -----------------------------------------------------------------------------------------------------
@@ -122,7 +122,7 @@ export abstract class HeapEnumerate extends HeapSizes {
     return this.intern(kind, base);
   }
 
-  // ---- what is asked element by element ---
+  // ---- deferred values, which are evaluated per element ---
 
   private readonly deferred: Map<Id, (x: Id) => Id> = new Map();
   private deferrals = 0;
@@ -153,7 +153,7 @@ export abstract class HeapEnumerate extends HeapSizes {
     return false;
   }
 
-  // Programs that use this package see the members of a heap; these are for the engine alone, and generated code.
+  // These are static to keep them out of the public members of a heap.
 
   static isDeferred(heap: HeapEnumerate, id: Id): boolean {
     return heap.isDeferred(id);
@@ -376,7 +376,7 @@ export abstract class HeapEnumerate extends HeapSizes {
     return false;
   }
 
-  /** Cardinality(s), without listing the set where possible. Throws for what is not a finite set, and on overflow. */
+  /** Cardinality(s), without listing the set where possible. Throws unless `s` is a finite set, and on overflow. */
   cardinality(s: Id): number {
     const kind = this.kind(s);
     if (kind === K_SET) return this.words(s);

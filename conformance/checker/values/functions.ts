@@ -125,7 +125,7 @@ export abstract class HeapFunctions extends HeapLazy {
     return at < 0 ? -1 : at + 1;
   }
 
-  /** What is at a place that `slotOf` has found. */
+  /** The value at an index from `slotOf`. */
   private valueAt(f: Id, at: number): Id {
     return this.kindOf(f) === K_LONG ? this.itemOf(f, at) : this.part(f, at);
   }

@@ -149,7 +149,7 @@ export abstract class HeapLazy extends HeapEnumerate {
     return true;
   }
 
-  /** As in TLC what is listed is looked into first: `-1 \in [a : S] \cup {-1}` does not ask whether -1 is a record. */
+  /** As in TLC, an explicit operand is tested first, so `-1 \in [a : S] \cup {-1}` raises no type error. */
   private inUnion(a: Id, b: Id, x: Id): boolean {
     const [first, second] = this.isExplicit(b) ? [b, a] : [a, b];
     return this.has(first, x) || this.has(second, x);
@@ -157,7 +157,7 @@ export abstract class HeapLazy extends HeapEnumerate {
 
   // ---- algebra ----------------------------------------------------------------------------------------------------------
 
-  /** Intervals become explicit: TLC computes with them at once. */
+  /** Enumerates an interval, because TLC computes with intervals eagerly. */
   private operand(s: Id): Id {
     return this.kind(s) === L_INTERVAL ? this.norm(s) : s;
   }

@@ -274,7 +274,7 @@ export abstract class HeapOrder extends HeapScalars {
   }
 
   private eqFunctions(a: Id, ka: number, b: Id, kb: number): boolean {
-    // Of the same length only if both are long.
+    // The lengths can be equal only if both sequences are long.
     if (ka === K_LONG || kb === K_LONG) return this.cmpLong(a, ka, b, kb) === 0;
     if (ka === K_SEQ && kb === K_SEQ) return this.words(a) === this.words(b) && this.eqParts(a, b, 0);
     const n = ka === K_SEQ ? this.words(a) : this.words(a) - 1;

@@ -121,9 +121,9 @@ export abstract class HeapScalars extends HeapTrees {
     return index;
   }
 
-  /** Where names are shared: a number for each, then its length, then its UTF-16 units, a word each. */
+  /** The shared table of names. Each entry is a number, a length, and one word per UTF-16 unit. */
   private area: { readonly control: Int32Array; readonly words: Int32Array } | undefined;
-  /** End of what was read of it. */
+  /** The offset up to which this thread has read that table. */
   private readNames = 0;
 
   protected shareNames(): void {

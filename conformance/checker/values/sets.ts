@@ -1,6 +1,4 @@
-/**
- * Explicit sets: building, searching, the set algebra. What involves a lazy set is delegated to lazy.ts.
- */
+/** Explicit sets: construction, search and set algebra. Operations on lazy sets are in lazy.ts. */
 
 import type { Id } from './kinds.ts';
 import { K_BOOL, K_LAZY, K_MODEL, K_SET, K_STR, NONE } from './kinds.ts';
@@ -177,7 +175,7 @@ export abstract class HeapSets extends HeapOrder {
     return this.search(set, o, n, x);
   }
 
-  /** `x` is not among the elements: -1, or the error. In an ordered set the last element tells the kind of nearly all. */
+  /** Returns -1 for an absent `x`, or throws if it is incomparable. The last element of an ordered set usually has the kind of all. */
   private absent(set: Id, o: number, n: number, x: Id): number {
     const last = this.arena[o + n - 1] as number;
     if ((x & last & 1) !== 0) return -1;
@@ -393,7 +391,7 @@ export abstract class HeapSets extends HeapOrder {
     return true;
   }
 
-  /** Some element is not found: false, or the error that TLC raises before it comes to it. */
+  /** An element is missing. Returns false, or throws the error that TLC would raise first. */
   private restIncluded(a: Id, from: number, b: Id): boolean {
     const n = this.words(a);
     for (let i = from; i < n; i++) if (this.posIn(b, this.elem(a, i)) < 0) return false;

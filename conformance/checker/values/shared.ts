@@ -1,18 +1,18 @@
 /**
- * Values that several threads have in common: the arena, the intern table and the names of a heap in shared memory, so that an id means the same
- * value in every thread. Buffers are reserved at the size that they may grow to; the system gives memory only to what is touched.
+ * Puts a heap's arena, intern table and names in shared memory, so that an id means the same value in every thread. Buffers are reserved at their maximum size,
+ * because the system allocates only the pages that are touched.
  */
 
-// The gate. A thread that has to change a shared structure asks the others to stop, works alone, and lets them go on; they look at the structure anew.
-// Each thread asks at safe places whether it is to stop, which costs one read of a word.
+// The gate is a stop-the-world lock. A thread that must replace a shared structure closes it, works alone, and reopens it. The other threads poll the gate at
+// safe points, which costs one read, and then reload the structures.
 
-/** Words of the gate: is it closed; how many threads are inside; how often something was replaced. */
+/** The gate's words: whether it is closed, the number of threads inside, and the number of replacements. */
 const CLOSED = 0;
 const INSIDE = 1;
 const EPOCH = 2;
 /** Bytes of a gate. */
 const GATE_BYTES = 12;
-/** Nobody is waited for longer than this many milliseconds without a look at the words themselves. */
+/** A waiting thread rechecks the gate after this many milliseconds. */
 const LOOK = 100;
 
 export class Gate {
@@ -111,7 +111,7 @@ export const NAMES_LOCK = 4;
 export const NAMES_END = 5;
 const CONTROL_WORDS = 8;
 
-/** Bytes: as much as an array of words may have (4 GiB, and a page less where that is one word too many). */
+/** The largest buffer in bytes: 4 GiB minus a page, to stay within the limit of typed arrays. */
 const MOST = 2 ** 32 - 4096;
 const LEAST = 2 ** 24;
 const NAMES_BYTES = 2 ** 26;

@@ -1,4 +1,4 @@
-/** What the form of a lazy set says about its size. Nothing here enumerates a set. */
+/** Computes the size of a lazy set from its form, without enumerating it. */
 import type { Id } from './kinds.ts';
 import { K_LAZY, K_SET, L_CAP, L_CUP, L_DIFF, L_FCNSET, L_FILTER, L_INTERVAL, L_KSUBSET, L_PROD, L_RECSET, L_SUBSET } from './kinds.ts';
 import { HeapSets } from './sets.ts';

@@ -135,7 +135,6 @@ function commonShape(heap: Heap, values: readonly number[], depth: number): Shap
   if (!isFunction || heap.fnSize(first) > Heap.thresholdsOf(heap).maxSlots) return ATOM;
   if (!values.every((v) => heap.kind(v) === kind && heap.fnSize(v) === heap.fnSize(first) && heap.domain(v) === heap.domain(first)))
     return ATOM;
-  // A sequence may still grow, so its length counts as fixed only if several different samples share it.
   const dom = heap.domain(first);
   const n = heap.size(dom);
   const keys = Array.from({ length: n }, (_, i) => heap.elem(dom, i));
