@@ -36,6 +36,11 @@ export function takeAll<S, M, I>(step: (state: S, input: I) => Outcome<S, M>, in
   };
 }
 
+/** Runs a stage only if the state at that point meets the condition. */
+export function when<S, M, I>(condition: (state: S) => boolean, course: Course<S, M, I>): Course<S, M, I> {
+  return (run) => (condition(run.state) ? course(run) : run);
+}
+
 /** Runs the stages in order. */
 export function inTurn<S, M, I>(...courses: readonly Course<S, M, I>[]): Course<S, M, I> {
   return (run) => courses.reduce((r, course) => course(r), run);

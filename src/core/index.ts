@@ -1,4 +1,5 @@
 /** The types, assertions and immutable collections that all protocols share. */
+export { match } from 'ts-pattern';
 export { assert, unreachable } from './assert.ts';
 export {
   at,
@@ -17,10 +18,9 @@ export {
   update,
   within,
 } from './collections.ts';
-export { andThen, type Course, inTurn, type Taken, take, takeAll, unlessIdle, unlessRefused } from './course.ts';
+export { andThen, type Course, inTurn, type Taken, take, takeAll, unlessIdle, unlessRefused, when } from './course.ts';
 export { castDraft, type Draft, produce } from './immer.ts';
 export { append, changedPlaces, finder, items, type List, replaced, spliced } from './list.ts';
-export { match } from './match.ts';
 export { moveOf, received } from './move.ts';
 export { observerOfActions, observerOfEvents } from './observers.ts';
 export type { Reader } from './read.ts';

@@ -1,11 +1,10 @@
-import { P } from 'ts-pattern';
+import { match, P } from 'ts-pattern';
 import {
   changedPlaces,
   compare,
   except,
   insert,
   mapOf,
-  match,
   none,
   type Observer,
   observerOfActions,

@@ -1,4 +1,5 @@
-import { at, compare, items, match } from '../core/index.ts';
+import { match } from 'ts-pattern';
+import { at, compare, items } from '../core/index.ts';
 import { Base, IsQuorum, LastSlot, Owner, VoteAt, VoteOf } from './log.ts';
 import type {
   Cast,

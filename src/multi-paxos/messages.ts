@@ -1,4 +1,5 @@
-import { match, none } from '../core/index.ts';
+import { match } from 'ts-pattern';
+import { none } from '../core/index.ts';
 import { Base, LastSlot, Owner, VoteOf } from './log.ts';
 import type {
   Ballot,

@@ -1,4 +1,5 @@
-import { match, none, type Outcome, type Protocol } from '../core/index.ts';
+import { match } from 'ts-pattern';
+import { none, type Outcome, type Protocol } from '../core/index.ts';
 import { cachedItems } from '../core/list.ts';
 import * as actions from './actions.ts';
 import { ReceiveChunk, SendChunk } from './chunks.ts';
@@ -31,16 +32,16 @@ export function step(
   return match(input)
     .with({ type: 'Phase2b' }, ({ m }) => actions.Phase2b(c, i, s, m))
     .with({ type: 'ReceiveAccepted' }, ({ m }) => actions.ReceiveAccepted(s, m))
+    .with({ type: 'Commit' }, () => actions.Commit(c, s))
     .with({ type: 'HandleHeartbeat' }, ({ m }) => actions.HandleHeartbeat(c, i, s, m))
     .with({ type: 'HandleHeartbeatReply' }, ({ m }) => actions.HandleHeartbeatReply(c, s, m))
     .with({ type: 'Propose' }, ({ v, members }) => actions.Propose(c, i, s, v, members))
+    .with({ type: 'Heartbeat' }, () => actions.Heartbeat(c, i, s))
     .with({ type: 'Phase1a' }, () => actions.Phase1a(c, i, s))
     .with({ type: 'Phase1b' }, ({ m }) => actions.Phase1b(c, i, s, m))
     .with({ type: 'ReceivePromise' }, ({ m }) => actions.ReceivePromise(s, m))
     .with({ type: 'BecomeLeader' }, () => actions.BecomeLeader(c, i, s))
     .with({ type: 'Resend' }, () => actions.Resend(c, i, s))
-    .with({ type: 'Commit' }, () => actions.Commit(c, s))
-    .with({ type: 'Heartbeat' }, () => actions.Heartbeat(c, i, s))
     .with({ type: 'ClientRead' }, ({ r }) => ClientRead(s, r))
     .with({ type: 'StartReadRound' }, () => StartReadRound(i, s))
     .with({ type: 'AnswerReads' }, () => AnswerReads(c, s))

@@ -1,23 +1,9 @@
-import {
-  andThen,
-  type Course as CourseOf,
-  compare,
-  inTurn,
-  match,
-  none,
-  type Outcome,
-  type Taken as TakenBy,
-  take as takeAction,
-} from '../core/index.ts';
-import { BecomeLeader, Commit, Heartbeat } from './actions.ts';
-import { AnswerFollowerReads, RequestReadIndexes } from './follower-reads.ts';
-import { Electorates, IsQuorum, Newest, Owner } from './log.ts';
-import { type MembershipRequest, membersAfter, Retire } from './members.ts';
+import { match } from 'ts-pattern';
+import { andThen, type Course as CourseOf, compare, inTurn, none, type Taken as TakenBy, take as takeAction, when } from '../core/index.ts';
+import { Electorates, IsQuorum, IsSettled, Newest, Owner } from './log.ts';
+import { type MembershipRequest, membersAfter } from './members.ts';
 import { asksForSlots, delivery, isBetweenReplicas, sender } from './messages.ts';
 import { protocol } from './protocol.ts';
-import { AnswerReads } from './reads.ts';
-import { SendRetained } from './retained.ts';
-import { SendSnapshot } from './snapshots.ts';
 import type { Members, MultiPaxosConfig, MultiPaxosInput, MultiPaxosMessage, MultiPaxosState, Value } from './types.ts';
 
 /**
@@ -46,22 +32,17 @@ type Actions = CourseOf<MultiPaxosState, MultiPaxosMessage, MultiPaxosInput>;
 
 const nothing: Actions = (run) => run;
 
-/** Takes an action if it is enabled. */
+/** Takes an action if it is enabled. A dispatch costs more than most actions, so callers use `when` to skip hopeless attempts. */
 function take(c: MultiPaxosConfig, i: string, input: MultiPaxosInput): Actions {
   return takeAction((s) => protocol.step(c, i, s, input), input);
 }
 
-/** Like `take`, but saves the cost of dispatch. `action` must be the function that `protocol.step` calls for this input. */
-function takeDirectly(input: MultiPaxosInput, action: (s: MultiPaxosState) => Outcome<MultiPaxosState, MultiPaxosMessage>): Actions {
-  return takeAction(action, input);
-}
-
 /** Takes the actions that another action may have enabled, and announces a new leader or a new commit with a heartbeat. */
 function advance(c: MultiPaxosConfig, i: string): Actions {
-  const lead = takeDirectly({ type: 'BecomeLeader' }, (s) => BecomeLeader(c, i, s));
-  const commit = takeDirectly({ type: 'Commit' }, (s) => Commit(c, s));
-  const announce = takeDirectly({ type: 'Heartbeat' }, (s) => Heartbeat(c, i, s));
-  const answer = takeDirectly({ type: 'AnswerReads' }, (s) => AnswerReads(c, s));
+  const lead = when((s) => s.phase === 'prepare', take(c, i, { type: 'BecomeLeader' }));
+  const commit = when((s) => s.acks.length > 0, take(c, i, { type: 'Commit' }));
+  const announce = take(c, i, { type: 'Heartbeat' });
+  const answer = when((s) => s.reading.batch.length > 0, take(c, i, { type: 'AnswerReads' }));
   return inTurn(andThen(lead, announce), andThen(commit, announce), answer);
 }
 
@@ -71,7 +52,7 @@ function takeAndAdvance(c: MultiPaxosConfig, i: string, input: MultiPaxosInput):
 
 /** Starts a ballot if the replica's state at that point meets the condition. */
 function startBallotIf(c: MultiPaxosConfig, i: string, condition: (s: MultiPaxosState) => boolean): Actions {
-  return (run) => (condition(run.state) ? takeAndAdvance(c, i, { type: 'Phase1a' })(run) : run);
+  return when(condition, (run) => takeAndAdvance(c, i, { type: 'Phase1a' })(run));
 }
 
 /** Whether replica j votes in any of the next slots, according to state `s`. */
@@ -118,10 +99,9 @@ function handle(c: MultiPaxosConfig, i: string, before: MultiPaxosState, m: Mult
   }
   const handled = takeAndAdvance(c, i, delivery(m));
   if (!asksForSlots(m)) return handled;
-  const sendSnapshot = takeDirectly({ type: 'SendSnapshot', m }, (s) => SendSnapshot(c, i, s, m));
+  const sendSnapshot = take(c, i, { type: 'SendSnapshot', m });
   if (m.type === '1a') return inTurn(sendSnapshot, handled);
-  const sendRetained = takeDirectly({ type: 'SendRetained', m }, (s) => SendRetained(c, s, m));
-  return inTurn(sendSnapshot, sendRetained, handled);
+  return m.missing === 0 ? handled : inTurn(sendSnapshot, take(c, i, { type: 'SendRetained', m }), handled);
 }
 
 function receive(c: MultiPaxosConfig, i: string, before: MultiPaxosState, m: MultiPaxosMessage): Actions {
@@ -135,7 +115,7 @@ function receive(c: MultiPaxosConfig, i: string, before: MultiPaxosState, m: Mul
 }
 
 function requestReadIndexes(c: MultiPaxosConfig, i: string): Actions {
-  return takeDirectly({ type: 'RequestReadIndexes' }, (s) => RequestReadIndexes(c, i, s));
+  return when((s) => s.asking !== undefined, take(c, i, { type: 'RequestReadIndexes' }));
 }
 
 /**
@@ -187,7 +167,7 @@ function continueRecovery(c: MultiPaxosConfig, i: string): Actions {
 
 /** A leader that has lost its vote hands over to a voter that is caught up, and steps down. */
 function retire(c: MultiPaxosConfig, i: string, s: MultiPaxosState): Actions {
-  if (Retire(c, i, s) === undefined) return nothing;
+  if (Newest(c, s).voters.includes(i) || !IsSettled(c, s)) return nothing;
   const j = Newest(c, s).voters.find((name) => s.reading.current?.includes(name));
   return j === undefined ? nothing : inTurn(take(c, i, { type: 'HandOver', j }), take(c, i, { type: 'Retire' }));
 }
@@ -207,7 +187,8 @@ export function step(c: MultiPaxosConfig, i: string, state: MultiPaxosState, eve
   const start: Taken = { state, send: none(), taken: none() };
   const run = actionsForEvent(c, i, state, event)(start);
   if (run === start) return run;
-  return takeDirectly({ type: 'AnswerFollowerReads' }, AnswerFollowerReads)(advanceMembership(c, i, run));
+  const answer = when((s) => s.waiting !== undefined, take(c, i, { type: 'AnswerFollowerReads' }));
+  return answer(advanceMembership(c, i, run));
 }
 
 /** The actions of the specification that an event leads to, in order. */

@@ -1,4 +1,5 @@
-import { at, compare, match } from '../core/index.ts';
+import { match } from 'ts-pattern';
+import { at, compare } from '../core/index.ts';
 import { AcceptedBy, HasQuorum } from './log.ts';
 import {
   type AcceptorState,

@@ -1,4 +1,5 @@
-import { type Assembly, type Move, match } from '../core/index.ts';
+import { match } from 'ts-pattern';
+import type { Assembly, Move } from '../core/index.ts';
 import { protocol } from './protocol.ts';
 import type { PaxosAction, PaxosDurable, PaxosInput, PaxosMessage, PaxosModelConfig, PaxosState } from './types.ts';
 

@@ -1,4 +1,5 @@
-import { match, type Outcome, type Protocol } from '../core/index.ts';
+import { match } from 'ts-pattern';
+import type { Outcome, Protocol } from '../core/index.ts';
 import { Learn, Phase1a, Phase1b, Phase2a, Phase2b, ReceivePromise, RestartAcceptor, RestartLearner, RestartProposer } from './actions.ts';
 import { NO_BALLOT, type PaxosDurable, type PaxosInput, type PaxosMessage, type PaxosModelConfig, type PaxosState } from './types.ts';
 

@@ -1,4 +1,5 @@
-import { at, compare, countIn, kept, type Model, match, none } from '../core/index.ts';
+import { match } from 'ts-pattern';
+import { at, compare, countIn, kept, type Model, none } from '../core/index.ts';
 import { Overlap } from './log.ts';
 import {
   BecomePrimary,

@@ -1,4 +1,5 @@
-import { match, type Reader, read } from '../core/index.ts';
+import { match } from 'ts-pattern';
+import { type Reader, read } from '../core/index.ts';
 import type {
   ConfigId,
   Entry,

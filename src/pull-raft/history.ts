@@ -1,10 +1,10 @@
+import { match } from 'ts-pattern';
 import {
   compare,
   except,
   insert,
   items,
   mapOf,
-  match,
   none,
   type Observer,
   observerOfActions,

@@ -1,4 +1,5 @@
-import { at, compare, items, kept, match, none } from '../core/index.ts';
+import { match } from 'ts-pattern';
+import { at, compare, items, kept, none } from '../core/index.ts';
 import { IsQuorum, LastIndex, LastOf, LastTerm, Newer, NoPosition } from './log.ts';
 import { protocol } from './protocol.ts';
 import type {

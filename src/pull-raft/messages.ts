@@ -1,4 +1,5 @@
-import { type List, match, none } from '../core/index.ts';
+import { match } from 'ts-pattern';
+import { type List, none } from '../core/index.ts';
 import { Base, Id, LastIndex, LastPosition, Positions, Retained } from './log.ts';
 import type {
   ConfigRequest,

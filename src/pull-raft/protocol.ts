@@ -1,5 +1,6 @@
 /** Pull-based Raft as a `Protocol`, with one input for each action of its specifications. */
-import { match, none, type Protocol } from '../core/index.ts';
+import { match } from 'ts-pattern';
+import { none, type Protocol } from '../core/index.ts';
 import { cachedItems } from '../core/list.ts';
 import * as actions from './all-actions.ts';
 import { among } from './log.ts';
@@ -16,7 +17,18 @@ export function init(c: PullRaftConfig): PullRaftState {
 /** Applies one input to member i. As in the specification, Next checks that the servers named in an input exist. */
 export function step(constants: PullRaftConfig, i: string, s: PullRaftState, input: PullRaftInput): PullRaftOutcome {
   const c = among(constants, s);
+  // The most frequent inputs come first, because `match` tries its patterns in order.
   return match(input)
+    .with({ type: 'HandlePullEntriesRequest' }, ({ m }) => actions.HandlePullEntriesRequest(c, i, s, m))
+    .with({ type: 'HandlePullEntriesResponse' }, ({ m }) => actions.HandlePullEntriesResponse(c, s, m))
+    .with({ type: 'UpdatePosition' }, () => actions.UpdatePosition(c, i, s))
+    .with({ type: 'HandleUpdatePositionRequest' }, ({ m }) => actions.HandleUpdatePositionRequest(c, i, s, m))
+    .with({ type: 'GetMore' }, () => actions.GetMore(c, i, s))
+    .with({ type: 'AdvanceCommitPoint' }, () => actions.AdvanceCommitPoint(c, i, s))
+    .with({ type: 'ClientRequest' }, ({ v }) => actions.ClientRequest(c, s, v))
+    .with({ type: 'Heartbeat' }, ({ j }) => actions.Heartbeat(c, i, s, j))
+    .with({ type: 'HandleHeartbeatRequest' }, ({ m }) => actions.HandleHeartbeatRequest(i, s, m))
+    .with({ type: 'HandleHeartbeatResponse' }, ({ m }) => actions.HandleHeartbeatResponse(s, m))
     .with({ type: 'Timeout' }, () => actions.Timeout(c, i, s))
     .with({ type: 'BecomeCandidate' }, () => actions.BecomeCandidate(c, i, s))
     .with({ type: 'UpdateTerm' }, ({ t }) => actions.UpdateTerm(s, t))
@@ -24,20 +36,10 @@ export function step(constants: PullRaftConfig, i: string, s: PullRaftState, inp
     .with({ type: 'HandleRequestVoteResponse' }, ({ m }) => actions.HandleRequestVoteResponse(s, m))
     .with({ type: 'BecomePrimary' }, () => actions.BecomePrimary(c, s))
     .with({ type: 'WriteFirstEntry' }, () => actions.WriteFirstEntry(s))
-    .with({ type: 'ClientRequest' }, ({ v }) => actions.ClientRequest(c, s, v))
     .with({ type: 'ChooseSyncSource' }, ({ j }) => actions.ChooseSyncSource(c, i, s, j))
     .with({ type: 'PullEntries' }, () => actions.PullEntries(i, s))
-    .with({ type: 'GetMore' }, () => actions.GetMore(c, i, s))
-    .with({ type: 'HandlePullEntriesRequest' }, ({ m }) => actions.HandlePullEntriesRequest(c, i, s, m))
-    .with({ type: 'HandlePullEntriesResponse' }, ({ m }) => actions.HandlePullEntriesResponse(c, s, m))
     .with({ type: 'Rollback' }, ({ m }) => actions.Rollback(c, s, m))
     .with({ type: 'LeaveSyncSource' }, ({ m }) => actions.LeaveSyncSource(c, i, s, m))
-    .with({ type: 'UpdatePosition' }, () => actions.UpdatePosition(c, i, s))
-    .with({ type: 'HandleUpdatePositionRequest' }, ({ m }) => actions.HandleUpdatePositionRequest(c, i, s, m))
-    .with({ type: 'AdvanceCommitPoint' }, () => actions.AdvanceCommitPoint(c, i, s))
-    .with({ type: 'Heartbeat' }, ({ j }) => actions.Heartbeat(c, i, s, j))
-    .with({ type: 'HandleHeartbeatRequest' }, ({ m }) => actions.HandleHeartbeatRequest(i, s, m))
-    .with({ type: 'HandleHeartbeatResponse' }, ({ m }) => actions.HandleHeartbeatResponse(s, m))
     .with({ type: 'ClientRead' }, ({ r }) => reads.ClientRead(s, r))
     .with({ type: 'StartReadRound' }, () => reads.StartReadRound(i, s, c))
     .with({ type: 'AnswerReads' }, () => reads.AnswerReads(c, i, s))

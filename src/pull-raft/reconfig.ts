@@ -1,4 +1,5 @@
-import { at, compare, countIn, except, insert, kept, type Model, mapOf, match, none } from '../core/index.ts';
+import { match } from 'ts-pattern';
+import { at, compare, countIn, except, insert, kept, type Model, mapOf, none } from '../core/index.ts';
 import { IsMajority, NewerConfig, Overlap } from './log.ts';
 import type { Election, Index, Term } from './types.ts';
 

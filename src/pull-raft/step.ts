@@ -12,6 +12,7 @@
  * - The primary carries out a membership change in as many steps as it needs. If it is deposed first, the operator must ask again. A
  *   primary that removes itself hands over at the end.
  */
+import { match } from 'ts-pattern';
 import { sortedSet } from '../core/collections.ts';
 import {
   andThen,
@@ -19,30 +20,18 @@ import {
   compare,
   insert,
   inTurn,
-  match,
   none,
   type Outcome,
   type Protocol,
   type Taken as TakenBy,
   take as takeIfEnabled,
+  when,
 } from '../core/index.ts';
 import { changeMembers, type MemberChange, notCaughtUp } from '../core/members.ts';
-import {
-  AdvanceCommitPoint,
-  BecomeCandidate,
-  BecomePrimary,
-  GetMore,
-  HandlePullEntriesRequest,
-  HandlePullEntriesResponse,
-  HandleUpdatePositionRequest,
-  UpdatePosition,
-  UpdateTerm,
-} from './all-actions.ts';
 import { among, ConfigOf, HasCommittedInTerm, Id, IsQuorum, LastIndex, LastTerm, NewerConfig, Overlap, Reported } from './log.ts';
 import { ConfigIsHeld, LogIsHeld } from './members.ts';
 import { inputs, isBetweenMembers } from './messages.ts';
 import { protocol } from './protocol.ts';
-import { AnswerReads } from './reads.ts';
 import type {
   ConfigRequest,
   HeartbeatRequest,
@@ -101,14 +90,9 @@ function running(s: RunningMember, outcome: PullRaftOutcome): Outcome<RunningMem
   return { state: { ...state, primary: state.currentTerm === s.currentTerm ? s.primary : undefined, waiting: s.waiting }, send };
 }
 
-/** Takes an action if it is enabled. */
+/** Takes an action if it is enabled. A dispatch costs more than most actions, so callers use `when` to skip hopeless attempts. */
 function take(c: PullRaftConfig, i: string, input: PullRaftInput): Course {
-  return takeDirectly(input, (s) => protocol.step(c, i, s, input));
-}
-
-/** Like `take`, but calls the action directly. The actions that run for every write use this, to save the cost of the dispatch. */
-function takeDirectly(input: PullRaftInput, action: (s: PullRaftState) => PullRaftOutcome): Course {
-  return takeIfEnabled((s) => running(s, action(s)), input);
+  return takeIfEnabled((s) => running(s, protocol.step(c, i, s, input)), input);
 }
 
 /** Sends a heartbeat to every other member. */
@@ -118,12 +102,12 @@ function heartbeats(c: PullRaftConfig, i: string): Course {
 
 /** Answers a query now. */
 function sendEntries(c: PullRaftConfig, i: string, m: PullEntriesRequest): Course {
-  return takeDirectly({ type: 'HandlePullEntriesRequest', m }, (s) => HandlePullEntriesRequest(c, i, s, m));
+  return take(c, i, { type: 'HandlePullEntriesRequest', m });
 }
 
 /** Reports the known positions to the sync source. */
 function report(c: PullRaftConfig, i: string): Course {
-  return takeDirectly({ type: 'UpdatePosition' }, (s) => UpdatePosition(c, i, s));
+  return when((s) => s.syncSource !== undefined, take(c, i, { type: 'UpdatePosition' }));
 }
 
 /** Answers the waiting queries if the end of the log has moved. */
@@ -138,14 +122,14 @@ function answerWaiting(c: PullRaftConfig, i: string): Course {
 
 /** Takes the actions that the last change may have enabled, because no later event would trigger them. */
 function settle(c: PullRaftConfig, i: string): Course {
+  const lead = andThen(take(c, i, { type: 'BecomePrimary' }), (run) =>
+    inTurn(take(c, i, { type: 'WriteFirstEntry' }), heartbeats(c, i))(run),
+  );
   return inTurn(
-    takeDirectly({ type: 'BecomeCandidate' }, (s) => BecomeCandidate(c, i, s)),
-    andThen(
-      takeDirectly({ type: 'BecomePrimary' }, (s) => BecomePrimary(c, s)),
-      inTurn(take(c, i, { type: 'WriteFirstEntry' }), heartbeats(c, i)),
-    ),
-    takeDirectly({ type: 'AdvanceCommitPoint' }, (s) => AdvanceCommitPoint(c, i, s)),
-    takeDirectly({ type: 'AnswerReads' }, (s) => AnswerReads(c, i, s)),
+    when((s) => s.state === 'DryRunCandidate', take(c, i, { type: 'BecomeCandidate' })),
+    when((s) => s.state === 'Candidate', lead),
+    when((s) => s.state === 'Primary' && s.commitPoint.index < LastIndex(s), take(c, i, { type: 'AdvanceCommitPoint' })),
+    when((s) => s.reading.batch.length > 0, take(c, i, { type: 'AnswerReads' })),
     answerWaiting(c, i),
   );
 }
@@ -180,9 +164,9 @@ function follow(c: PullRaftConfig, i: string, j: string): Course {
 function receiveEntries(c: PullRaftConfig, i: string, m: PullEntriesResponse): Course {
   return (run) => {
     const { log, currentTerm } = run.state;
-    const taken = takeDirectly({ type: 'HandlePullEntriesResponse', m }, (s) => HandlePullEntriesResponse(c, s, m))(run);
+    const taken = take(c, i, { type: 'HandlePullEntriesResponse', m })(run);
     if (taken !== run) {
-      const getMore = takeDirectly({ type: 'GetMore' }, (s) => GetMore(c, i, s));
+      const getMore = take(c, i, { type: 'GetMore' });
       return inTurn(taken.state.log === log ? ignore : report(c, i), getMore)(taken);
     }
     const again = m.primary && m.term === currentTerm ? follow(c, i, m.from) : ignore;
@@ -201,7 +185,7 @@ function installSnapshot(c: PullRaftConfig, i: string, m: PullEntriesResponse): 
 /** Merges a report of positions, and forwards it to the sync source if it contains anything new. */
 function receiveReport(c: PullRaftConfig, i: string, m: UpdatePositionRequest): Course {
   return (run) => {
-    const after = takeDirectly({ type: 'HandleUpdatePositionRequest', m }, (s) => HandleUpdatePositionRequest(c, i, s, m))(run);
+    const after = take(c, i, { type: 'HandleUpdatePositionRequest', m })(run);
     return after.state.lastPosition === run.state.lastPosition ? after : report(c, i)(after);
   };
 }
@@ -240,7 +224,7 @@ function handle(c: PullRaftConfig, i: string, message: MemberMessage): Course {
 /** Adopts the term of a message and then handles it. A message from a stranger, or for another member, is dropped. */
 function receive(c: PullRaftConfig, i: string, m: PullRaftMessage): Course {
   if (!isBetweenMembers(c, m) || m.to !== i) return ignore;
-  const updateTerm = takeDirectly({ type: 'UpdateTerm', t: m.term }, (s) => UpdateTerm(s, m.term));
+  const updateTerm = when((s) => m.term > s.currentTerm, take(c, i, { type: 'UpdateTerm', t: m.term }));
   return inTurn(updateTerm, handle(c, i, m));
 }
 
@@ -336,8 +320,8 @@ function advanceChange(c: PullRaftConfig, i: string): Course {
     if (wanted === undefined && state.config === undefined) return run;
     if (state.state !== 'Primary') return wanted === undefined ? run : { ...run, state: withoutWanted(state) };
     const config = ConfigOf(c, state);
-    const brought = andThen(take(c, i, { type: 'BringConfig' }), announce(c, i, allMembers(config)))(run);
-    if (brought !== run || wanted === undefined) return brought;
+    if (config.term < state.currentTerm) return andThen(take(c, i, { type: 'BringConfig' }), announce(c, i, allMembers(config)))(run);
+    if (wanted === undefined) return run;
     const { voters, learners } = config;
     if (compare([voters, learners], [wanted.voters, wanted.learners]) === 0) {
       if (!ConfigIsHeld(state)) return run;

@@ -2,7 +2,8 @@
  * Decoders for untrusted data, such as the result of `JSON.parse`. A decoder returns a copy that shares nothing with its input, or
  * `undefined` if a field is missing, unknown or invalid.
  */
-import { match, type Reader, read } from '../core/index.ts';
+import { match } from 'ts-pattern';
+import { type Reader, read } from '../core/index.ts';
 import { Electors } from './log.ts';
 import type { AppendEntriesResponse, Configuration, Entry, Index, RaftDurable, RaftMessage, Snapshot, Term, VoteRequest } from './types.ts';
 

@@ -1,5 +1,6 @@
 /** The history variables of Raft.tla. The properties read them, but no server stores them. */
-import { compare, except, insert, mapOf, match, none, type Observer, observerOfActions, observerOfEvents, update } from '../core/index.ts';
+import { match } from 'ts-pattern';
+import { compare, except, insert, mapOf, none, type Observer, observerOfActions, observerOfEvents, update } from '../core/index.ts';
 import { Base, EntryAt } from './log.ts';
 import type { RaftExtendedAction, RaftExtendedStepAction, RaftLeaseAction, RaftStepAction } from './next.ts';
 import { protocol } from './protocol.ts';

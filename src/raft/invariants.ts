@@ -2,7 +2,8 @@
  * The invariants and action properties of spec/raft/Raft.tla and RaftLease.tla, under the same names, for checking the code in tests and
  * simulations. The refinement properties are missing, because they relate two specifications.
  */
-import { at, compare, items, match, within } from '../core/index.ts';
+import { match } from 'ts-pattern';
+import { at, compare, items, within } from '../core/index.ts';
 import { leaseOf, NoLease } from './leases.ts';
 import { Base, Config, ConfigAt, Decides, Electors, EntryAt, IsJoint, LastIndex, LastTerm, NoSnapshot, TermAt, Voters } from './log.ts';
 import { protocol } from './protocol.ts';

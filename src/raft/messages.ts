@@ -2,7 +2,7 @@
  * The constructors of Raft's messages. Each message is built in one place, because `compare` needs equal messages to have their fields in
  * the same order. Server `i`, whose state is `s`, sends the message to server `j`.
  */
-import { match } from '../core/index.ts';
+import { match } from 'ts-pattern';
 import { LastIndex, LastTerm, TermAt } from './log.ts';
 import type {
   AppendEntriesRequest,
@@ -138,12 +138,12 @@ export function isBetweenServers(c: RaftConfig, m: RaftMessage): m is ServerMess
 /** The input that makes a server handle a message. */
 export function delivery(m: ServerMessage): Delivery {
   return match<ServerMessage, Delivery>(m)
+    .with({ type: 'AppendEntriesRequest' }, (m) => ({ type: 'HandleAppendEntriesRequest', m }))
+    .with({ type: 'AppendEntriesResponse' }, (m) => ({ type: 'HandleAppendEntriesResponse', m }))
     .with({ type: 'RequestPreVoteRequest' }, (m) => ({ type: 'HandleRequestPreVoteRequest', m }))
     .with({ type: 'RequestPreVoteResponse' }, (m) => ({ type: 'HandleRequestPreVoteResponse', m }))
     .with({ type: 'RequestVoteRequest' }, (m) => ({ type: 'HandleRequestVoteRequest', m }))
     .with({ type: 'RequestVoteResponse' }, (m) => ({ type: 'HandleRequestVoteResponse', m }))
-    .with({ type: 'AppendEntriesRequest' }, (m) => ({ type: 'HandleAppendEntriesRequest', m }))
-    .with({ type: 'AppendEntriesResponse' }, (m) => ({ type: 'HandleAppendEntriesResponse', m }))
     .with({ type: 'InstallSnapshotRequest' }, (m) => ({ type: 'HandleInstallSnapshotRequest', m }))
     .with({ type: 'InstallSnapshotResponse' }, (m) => ({ type: 'HandleInstallSnapshotResponse', m }))
     .with({ type: 'TimeoutNowRequest' }, (m) => ({ type: 'HandleTimeoutNowRequest', m }))

@@ -1,5 +1,6 @@
 /** Raft as a `Protocol`: the initial state, the durable state, and the dispatch from inputs to actions. */
-import { match, none, type Protocol } from '../core/index.ts';
+import { match } from 'ts-pattern';
+import { none, type Protocol } from '../core/index.ts';
 import { cachedItems } from '../core/list.ts';
 import * as actions from './all-actions.ts';
 import * as chunks from './chunks.ts';
@@ -22,10 +23,21 @@ export function step(c: RaftConfig, i: string, s: RaftState, input: RaftInput): 
   return result && Upkeep(c, s, result);
 }
 
-/** The actions in the order of Raft!Next, and then those of the extensions. With leases, the actions of RaftLease.tla replace some of them. */
+/** With leases, the actions of RaftLease.tla replace some actions of Raft.tla. */
 function dispatch(c: RaftConfig, i: string, s: RaftState, input: RaftInput): RaftOutcome {
   const { leases } = c;
+  // The most frequent inputs come first, because `match` tries its patterns in order.
   return match(input)
+    .with({ type: 'AppendEntries' }, ({ j, n }) => actions.AppendEntries(c, i, s, j, n))
+    .with({ type: 'HandleAppendEntriesRequest' }, ({ m }) =>
+      leases ? timed.TimedHandleAppendEntriesRequest(c, leases, i, s, m) : actions.HandleAppendEntriesRequest(i, s, m),
+    )
+    .with({ type: 'HandleAppendEntriesResponse' }, ({ m }) =>
+      leases ? timed.TimedHandleAppendEntriesResponse(c, leases, s, m) : actions.HandleAppendEntriesResponse(s, m, c),
+    )
+    .with({ type: 'Apply' }, () => actions.Apply(c, i, s))
+    .with({ type: 'AdvanceCommitIndex' }, () => actions.AdvanceCommitIndex(i, s))
+    .with({ type: 'ClientRequest' }, ({ v }) => actions.ClientRequest(c, s, v))
     .with({ type: 'Timeout' }, () => (leases ? timed.TimedTimeout(c, i, s) : actions.Timeout(c, i, s)))
     .with({ type: 'ForgetLeader' }, () => actions.ForgetLeader(c, i, s))
     .with({ type: 'BecomeCandidate' }, () => actions.BecomeCandidate(i, s))
@@ -39,16 +51,6 @@ function dispatch(c: RaftConfig, i: string, s: RaftState, input: RaftInput): Raf
     )
     .with({ type: 'HandleRequestVoteResponse' }, ({ m }) => actions.HandleRequestVoteResponse(s, m))
     .with({ type: 'BecomeLeader' }, () => actions.BecomeLeader(c, i, s))
-    .with({ type: 'ClientRequest' }, ({ v }) => actions.ClientRequest(c, s, v))
-    .with({ type: 'AppendEntries' }, ({ j, n }) => actions.AppendEntries(c, i, s, j, n))
-    .with({ type: 'HandleAppendEntriesRequest' }, ({ m }) =>
-      leases ? timed.TimedHandleAppendEntriesRequest(c, leases, i, s, m) : actions.HandleAppendEntriesRequest(i, s, m),
-    )
-    .with({ type: 'HandleAppendEntriesResponse' }, ({ m }) =>
-      leases ? timed.TimedHandleAppendEntriesResponse(c, leases, s, m) : actions.HandleAppendEntriesResponse(s, m, c),
-    )
-    .with({ type: 'AdvanceCommitIndex' }, () => actions.AdvanceCommitIndex(i, s))
-    .with({ type: 'Apply' }, () => actions.Apply(c, i, s))
     .with({ type: 'ClientRead' }, ({ r }) => actions.ClientRead(s, r))
     .with({ type: 'StartReadRound' }, () => (leases ? timed.TimedStartReadRound(leases, i, s) : actions.StartReadRound(i, s)))
     .with({ type: 'AnswerReads' }, () => (leases ? timed.TimedAnswerReads(s) : actions.AnswerReads(s)))

@@ -1,5 +1,6 @@
 /** Binds src/pull-raft to spec/pull-raft/PullRaft.tla. The bindings of the features reuse this mapping of states and messages. */
-import { type Assembly, at, items, type List, type Model, match } from '../../../src/core/index.ts';
+import { match } from 'ts-pattern';
+import { type Assembly, at, items, type List, type Model } from '../../../src/core/index.ts';
 import type {
   CommittedEntry,
   ConfigId,

@@ -1,5 +1,6 @@
 /** The rules that a running member follows during membership changes. The specification leaves open when it takes each action. */
-import { at, compare, match, none, within } from '../../../src/core/index.ts';
+import { match } from 'ts-pattern';
+import { at, compare, none, within } from '../../../src/core/index.ts';
 import type { MemberChange } from '../../../src/core/members.ts';
 import {
   ConfigIsHeld,

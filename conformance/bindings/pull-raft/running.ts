@@ -2,8 +2,8 @@
  * The rules that every running member follows, in all three bindings of src/pull-raft/step.ts. The specification only says which steps are
  * allowed, so without these rules, code that did nothing would pass.
  */
-import { P } from 'ts-pattern';
-import { at, compare, kept, mapOf, match, none, type Observed, type System, within } from '../../../src/core/index.ts';
+import { match, P } from 'ts-pattern';
+import { at, compare, kept, mapOf, none, type Observed, type System, within } from '../../../src/core/index.ts';
 import {
   ConfigIsHeld,
   ConfigOf,

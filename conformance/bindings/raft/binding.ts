@@ -1,5 +1,6 @@
 /** The binding between spec/raft/Raft.tla and src/raft. It maps every variable and every action. */
-import { type Assembly, at, items, type List, type Model, match } from '../../../src/core/index.ts';
+import { match } from 'ts-pattern';
+import { type Assembly, at, items, type List, type Model } from '../../../src/core/index.ts';
 import * as code from '../../../src/raft/index.ts';
 import {
   type CommittedEntry,

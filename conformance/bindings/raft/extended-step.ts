@@ -1,5 +1,6 @@
 /** The binding between spec/raft/RaftExtended.tla and running servers (src/raft/step.ts), with or without leases. */
-import { at, type Model, mapValues, match } from '../../../src/core/index.ts';
+import { match } from 'ts-pattern';
+import { at, type Model, mapValues } from '../../../src/core/index.ts';
 import * as code from '../../../src/raft/index.ts';
 import { observed } from '../../../src/system/index.ts';
 import type { Binding, OwedStep, Refinement } from '../../runner/compare/binding.ts';

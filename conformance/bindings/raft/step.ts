@@ -2,7 +2,8 @@
  * The binding between spec/raft/Raft.tla and running servers (src/raft/step.ts). Each event is a sequence of actions of the specification,
  * and `plan` reports which ones.
  */
-import { at, kept, type Model, mapOf, match } from '../../../src/core/index.ts';
+import { match } from 'ts-pattern';
+import { at, kept, type Model, mapOf } from '../../../src/core/index.ts';
 import * as code from '../../../src/raft/index.ts';
 import {
   delivery,

@@ -1,4 +1,5 @@
-import { except, match, none, read } from '../../core/index.ts';
+import { match } from 'ts-pattern';
+import { except, none, read } from '../../core/index.ts';
 import { notCaughtUp, whyNoSuccessor } from '../../core/members.ts';
 import {
   Base,

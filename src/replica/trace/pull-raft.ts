@@ -2,8 +2,8 @@
  * Writes pull-based Raft to a trace log, with the names of spec/pull-raft/PullRaft.tla. Long variables are abbreviated as in
  * TracePullRaft.tla.
  */
-import { P } from 'ts-pattern';
-import { items, match, type Taken } from '../../core/index.ts';
+import { match, P } from 'ts-pattern';
+import { items, type Taken } from '../../core/index.ts';
 import {
   Base,
   type Entry,

@@ -1,6 +1,6 @@
 /** Raft in a trace log. The names come from spec/raft/Raft.tla, and from spec/raft/TraceRaft.tla for variables that are too long to log. */
-import { P } from 'ts-pattern';
-import { items, match, type Taken } from '../../core/index.ts';
+import { match, P } from 'ts-pattern';
+import { items, type Taken } from '../../core/index.ts';
 import {
   Base,
   delivery,

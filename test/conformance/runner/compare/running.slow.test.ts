@@ -41,14 +41,8 @@ const running: Readonly<Record<string, Running>> = {
     },
     changed: twoServers,
     bugs: [
-      [
-        'commits',
-        'settle',
-        "takeDirectly((s) => actions.AdvanceCommitIndex(i, s), { type: 'AdvanceCommitIndex' })",
-        'AdvanceCommitIndex(s1)',
-        'MCRaft_step_reads',
-      ],
-      ['answers a read', 'answerReads', "poll(c, i, { type: 'AnswerReads' }, actions.AnswerReads)", 'AnswerReads(s1)', 'MCRaft_step_reads'],
+      ['commits', 'settle', "take(c, i, { type: 'AdvanceCommitIndex' })", 'AdvanceCommitIndex(s1)', 'MCRaft_step_reads'],
+      ['answers a read', 'answerReads', "take(c, i, { type: 'AnswerReads' })", 'AnswerReads(s1)', 'MCRaft_step_reads'],
       ['replies', 'receive', 'take(c, i, delivery(m))', 'HandleRequestPreVoteRequest(s3, s1)', 'MCRaft_step_reads'],
     ],
   },
@@ -59,20 +53,8 @@ const running: Readonly<Record<string, Running>> = {
       return anyBinding(pullRaftStepBinding(own));
     },
     bugs: [
-      [
-        'commits',
-        'settle',
-        "takeDirectly({ type: 'AdvanceCommitPoint' }, (s) => AdvanceCommitPoint(c, i, s))",
-        'AdvanceCommitPoint(s1)',
-        'MCPullRaft_step_reads',
-      ],
-      [
-        'answers a read',
-        'settle',
-        "takeDirectly({ type: 'AnswerReads' }, (s) => AnswerReads(c, i, s))",
-        'AnswerReads(s1)',
-        'MCPullRaft_step_reads',
-      ],
+      ['commits', 'settle', "take(c, i, { type: 'AdvanceCommitPoint' })", 'AdvanceCommitPoint(s1)', 'MCPullRaft_step_reads'],
+      ['answers a read', 'settle', "take(c, i, { type: 'AnswerReads' })", 'AnswerReads(s1)', 'MCPullRaft_step_reads'],
       ['replies', 'handle', 'take(c, i, input)', 'HandleRequestVoteRequest(s2, s1)', 'MCPullRaft_step_reads'],
     ],
   },
@@ -84,13 +66,7 @@ const running: Readonly<Record<string, Running>> = {
     },
     bugs: [
       ['commits', 'advance', 'andThen(commit, announce)', 'Commit(r1)', 'MCMultiPaxos_step'],
-      [
-        'answers a read',
-        'advance',
-        "takeDirectly({ type: 'AnswerReads' }, (s) => AnswerReads(c, s))",
-        'AnswerReads(r1)',
-        'MCMultiPaxos_step',
-      ],
+      ['answers a read', 'advance', "take(c, i, { type: 'AnswerReads' })", 'AnswerReads(r1)', 'MCMultiPaxos_step'],
       ['replies', 'handle', 'takeAndAdvance(c, i, delivery(m))', 'Phase1b(r2, 1)', 'MCMultiPaxos_step'],
     ],
   },
