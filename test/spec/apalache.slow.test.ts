@@ -1,6 +1,6 @@
 /**
- * The models for Apalache are in order without Apalache: the engine reads their modules, what a run names is defined there,
- * and each inductive invariant has its three runs and one that must fail. With a real Apalache the runs are made, too.
+ * Checks the Apalache runs in the manifests. Their modules must define the operators that they name, and each inductive
+ * invariant needs three passing runs and one failing run. If Apalache is installed, the runs are also executed.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -20,7 +20,7 @@ function source(folder: string, name: string): Source | undefined {
   return { path, text: readFileSync(path, 'utf8') };
 }
 
-/** Those of these names that a module of a folder does not define, itself or through what it extends. */
+/** The operators in `wanted` that a module neither defines nor inherits. */
 async function undefinedIn(folder: string, name: string, wanted: readonly string[]): Promise<readonly string[]> {
   const module = source(folder, name);
   if (module === undefined) return wanted;
@@ -28,7 +28,10 @@ async function undefinedIn(folder: string, name: string, wanted: readonly string
   return wanted.filter((operator) => resolved.lookup(operator) === undefined);
 }
 
-/** Runs that take more CPU seconds are not made, unless it is asked for: APALACHE_SECONDS=1000 npm run test:slow -- spec/apalache --testTimeout 0 */
+/**
+ * Runs that need more CPU seconds are skipped. To include them:
+ * APALACHE_SECONDS=1000 npm run test:slow -- spec/apalache --testTimeout 0 .
+ */
 const PATIENCE = Number(process.env.APALACHE_SECONDS ?? 20);
 
 const withRuns = folders.filter((folder) => apalacheOf(folder).length > 0);
@@ -37,21 +40,24 @@ describe.each(withRuns)('spec/%s under Apalache', (folder) => {
   const runs = apalacheOf(folder);
   const modules = readdirSync(join(root, folder)).flatMap((file) => /^(AP\w+)\.tla$/.exec(file)?.[1] ?? []);
 
-  it('runs every module that is there for it, under names of their own', () => {
+  it('every Apalache module has a run in the manifest, and run names are unique', () => {
     expect([...new Set(runs.map((run) => run.module))].sort()).toEqual(modules.sort());
     expect(new Set(runs.map((run) => run.name)).size).toBe(runs.length);
   });
 
-  it.each(runs.map((run) => [run.name, run] as const))('%s names what its module defines', async (_, run) => {
-    const { cinit, init, next, inv } = run.args;
-    expect(await undefinedIn(folder, run.module, [cinit, init, next, ...inv])).toEqual([]);
-    expect(Object.keys(run).filter((field) => !FIELDS.includes(field))).toEqual([]);
-    expect(Object.keys(run.args).filter((option) => !OPTIONS.includes(option))).toEqual([]);
-    expect(run.cpuSeconds).toBeGreaterThan(0);
-  });
+  it.each(runs.map((run) => [run.name, run] as const))(
+    'the Apalache run %s uses only known options and operators that its module defines',
+    async (_, run) => {
+      const { cinit, init, next, inv } = run.args;
+      expect(await undefinedIn(folder, run.module, [cinit, init, next, ...inv])).toEqual([]);
+      expect(Object.keys(run).filter((field) => !FIELDS.includes(field))).toEqual([]);
+      expect(Object.keys(run.args).filter((option) => !OPTIONS.includes(option))).toEqual([]);
+      expect(run.cpuSeconds).toBeGreaterThan(0);
+    },
+  );
 
   const quick = runs.filter((run) => run.cpuSeconds <= PATIENCE);
-  it.for(quick.map((run) => [run.name, run] as const))('%s says what it is recorded to say', async ([, run], ctx) => {
+  it.for(quick.map((run) => [run.name, run] as const))('the Apalache run %s gives its recorded result', async ([, run], ctx) => {
     realApalache(ctx);
     const { module, args, result } = run;
     const ran = await new Folder(root).run([
@@ -76,7 +82,7 @@ it.for([
   [`${TEMPLATES}/two-phase-commit/spec/TwoPhaseCommit.tla`],
   ['storage/MCPageStore.tla'],
   ['multi-paxos/MCMultiPaxos.tla', '--config', 'multi-paxos/models/MCMultiPaxos_small.cfg', '--features', 'no-rows', '--inv', 'Agreement'],
-])('Apalache checks %s', async (args, ctx) => {
+])('Apalache finds no error in the first two steps of %s', async (args, ctx) => {
   realApalache(ctx);
   const { out } = await new Folder(root).run(['check', ...args, '--engine', 'apalache', '--length', '2', '--json']);
   expect(JSON.parse(out)).toMatchObject({ verdict: 'ok', bound: 2 });
@@ -86,7 +92,7 @@ describe('an inductive invariant', () => {
   const all = withRuns.flatMap((folder) => apalacheOf(folder));
   const modules = [...new Set(all.filter((run) => run.args.inv.includes('IndInv')).map((run) => run.module))];
 
-  it.each(modules)('of %s holds at first, is kept, implies what is wanted, and is no longer so without a part', (module) => {
+  it.each(modules)('the inductive invariant of %s has runs for the base case, the step, safety and a failing variant', (module) => {
     const runs = all.filter((run) => run.module === module);
     const steps = ({ args }: ApalacheEntry): boolean => args.init !== 'Init' && args.length === 1;
     const ok = runs.filter((run) => run.result === 'ok');
@@ -96,7 +102,7 @@ describe('an inductive invariant', () => {
     expect(runs.some((run) => steps(run) && run.result === 'safety')).toBe(true);
   });
 
-  it('is there for Voting, Paxos and the core of Raft', () => {
+  it('Voting, Paxos and the Raft core each have an inductive invariant', () => {
     expect(modules.sort()).toEqual(['APPaxos', 'APRaftCore', 'APVoting']);
   });
 });

@@ -11,18 +11,18 @@ import { defaultModelsTable, modelsPage } from '../../scripts/models/page.ts';
 const all = await allCoverage();
 
 describe.each(all.map((coverage) => [coverage.title, coverage] as const))('%s', (_, { pairs, apart, unexercised }) => {
-  it('has an exhaustive model for every pair of features, or a reason', () => {
+  it('every pair of features has an exhaustive model, or a stated reason why not', () => {
     const gaps = pairs.filter(({ exhaustive }) => exhaustive === 0).map(({ features }) => features.join(', '));
-    // A reason for a pair that does meet is as wrong as none for a pair that does not.
+    // Also fails if a pair has both a model and a reason.
     expect(gaps.toSorted()).toEqual(Object.keys(apart).toSorted());
   });
 
-  it('has a model for every setting, and for the settings of running servers', () => {
+  it('every setting is covered by a model, including the settings of running servers', () => {
     expect(unexercised).toEqual([]);
   });
 });
 
-it('reports a setting and a server that no model has', async () => {
+it('the coverage check reports a setting or server configuration that no model covers', async () => {
   const sources = raftFeatures.sources.map((source) => ({
     ...source,
     binding: { ...source.binding, models: source.binding.models.slice(0, 1) },
@@ -38,7 +38,7 @@ it.each([...modelPages(all)].map(([path, text]) => [relative('.', path), text]))
   expect(readFileSync(path, 'utf8')).toBe(text);
 });
 
-it('gives the servers, counts and default status of a model', () => {
+it('the generated models page lists each model’s constants, state counts and default status', () => {
   const rows = modelsPage('paxos', []).split('\n');
   const row = (config: string) => rows.find((line) => line.startsWith(`| [\`${config}\`]`));
   expect(row('MCPaxos_small.cfg')).toMatch(/`Acceptor = \{a1, a2, a3\}`.* \| 72,831 \| 6,521 \| 22 \| yes \| \*\*`paxos\/small`\*\* \|$/);

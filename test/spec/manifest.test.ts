@@ -1,6 +1,6 @@
 /**
- * The manifests of spec/: what each model is expected to say. That it says so is checked by `lockstep check spec/`; here, that no model is left
- * out, and that each property has a model that violates it.
+ * Checks that the manifests of spec/ list every model, and that each property has a model that violates it. `lockstep
+ * check spec/` checks the verdicts themselves.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -15,7 +15,7 @@ function checked(folder: string, config: string): readonly string[] {
   return [...sections].flatMap((match) => (match[1] ?? '').split(/\s+/).filter((word) => word !== ''));
 }
 
-/** The module whose properties a model has: one that plants mistakes, or adds crashes, snapshots or members to it, has the same. */
+/** The base module of a model. Variants that add bugs, crashes, snapshots or members share its properties. */
 function moduleOf(model: { readonly module: string }): string {
   return model.module.replace(/(OnDisk|Snapshots|Members|ApplyTime)?(Bug|Symmetry|Deep)?$/, '');
 }
@@ -32,29 +32,29 @@ const PARENTS: Readonly<Record<string, readonly string[]>> = {
 
 describe.each(folders)('spec/%s', (folder) => {
   const models = modelsOf(folder);
-  // Trace*.cfg are for the logs of running servers: they have no states of their own.
+  // Trace*.cfg validate the logs of running servers, so they have no state space of their own.
   const files = readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' }).filter((file) => !/^Trace.*\.cfg$/.test(file));
 
-  it('names every configuration once, and modules that are there', () => {
+  it('the manifest lists every configuration exactly once, and only modules that exist', () => {
     expect(models.map((model) => model.config).sort()).toEqual(files.filter((file) => file.endsWith('.cfg')).sort());
     expect(new Set(models.map((model) => model.name)).size).toBe(models.length);
     for (const model of models) expect(files).toContain(`${model.module}.tla`);
   });
 
-  it('leaves no model out of `lockstep check spec/` but the larger ones and the configurations for logs', () => {
+  it('`lockstep check spec/` covers exactly the small models of the manifest', () => {
     const found = modelsBelow(join(root, folder), '.');
     const checked = found.models.filter(({ mark }) => mark === undefined).map(({ config }) => config);
     expect(checked).toEqual(models.flatMap(({ size, config }) => (size === 'small' ? [config] : [])).sort());
     expect([found.unusable, found.foreign, found.models.filter(({ isStated }) => !isStated)]).toEqual([[], [], []]);
   });
 
-  it('keeps a configuration beside its module only if it has the same name, and otherwise in models or bugs', () => {
+  it('a configuration is in models/ or bugs/, unless it is named after its module', () => {
     for (const { module, config, result } of models) {
       if (config !== `${module}.cfg`) expect(config).toMatch(result === 'ok' ? /^models\// : /^bugs\//);
     }
   });
 
-  it('says of every model what a checker will say', () => {
+  it('every model records an expected result, and every explored model records its state counts', () => {
     for (const model of models) {
       const isBug = model.config.endsWith('_bug.cfg');
       const wasExplored = model.result !== 'assumption' && model.size !== 'walks' && model.size !== 'steps';
@@ -66,7 +66,7 @@ describe.each(folders)('spec/%s', (folder) => {
     }
   });
 
-  it('has a model that violates each property', () => {
+  it('every checked property has a bug model that violates it', () => {
     const violated = new Set(models.map((model) => `${moduleOf(model)} ${model.violates}`));
     for (const model of models.filter(({ result }) => result === 'ok')) {
       const properties = checked(folder, model.config);

@@ -1,7 +1,6 @@
 /**
- * docs/notes answers questions and says which command shows the answer. Here: its commands name models that are there,
- * and these say what the page says they do. What a small model says is in its expect comment, which `lockstep check spec/` confirms;
- * `npm run doc-commands` runs them as the page has them.
+ * Checks that the commands in docs/notes name existing models, and that their documented exit codes match the expected
+ * verdicts. `lockstep check spec/` confirms the verdicts of the small models.
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -18,7 +17,7 @@ const EXIT: Readonly<Record<ModelEntry['result'], number>> = { ok: 0, assumption
 
 interface Command {
   readonly argv: readonly string[];
-  /** The exit code that the page says, if it says one. */
+  /** The documented exit code, if there is one. */
   readonly exit: number | undefined;
 }
 
@@ -46,7 +45,7 @@ const all = pages.flatMap((name) => commands(text(name)).map((command) => [comma
 const checks = all.filter(([, { argv }]) => argv[0] === 'check');
 
 describe.each(pages)('docs/notes/%s', (name) => {
-  it('is in the index, and has a command and its sources', () => {
+  it('each note is linked from the index, and has a command and a Sources section', () => {
     if (name === 'README.md') return;
     expect(text('README.md')).toContain(`](${name})`);
     expect(commands(text(name)).length).toBeGreaterThan(0);
@@ -55,12 +54,12 @@ describe.each(pages)('docs/notes/%s', (name) => {
 });
 
 describe('the commands of docs/notes', () => {
-  it.each(checks)('%s ends with what the manifest says', (_, command) => {
+  it.each(checks)('the documented exit code of `%s` matches the manifest', (_, command) => {
     const entry = entryOf(command);
     expect(typeof entry === 'string' ? entry : EXIT[entry.result]).toBe(command.exit);
   });
 
-  it('are of known kinds, and the others name a protocol', () => {
+  it('the notes use only check, conform and mutate, and name only existing protocols', () => {
     for (const [, { argv }] of all) {
       const [kind = '', protocol = ''] = argv;
       expect(['check', 'conform', 'mutate']).toContain(kind);
@@ -70,10 +69,10 @@ describe('the commands of docs/notes', () => {
   });
 });
 
-describe('what is held', () => {
+describe('the helpers of this file', () => {
   const page = 'npm run lockstep -- check spec/a/A.tla --config spec/a/A.cfg  # exit 12: no\nnpm run lockstep -- conform a # yes';
 
-  it('commands are read with the exit code that is said', () => {
+  it('commands are extracted from a page with their documented exit codes', () => {
     expect(commands(page)).toEqual([
       { argv: ['check', 'spec/a/A.tla', '--config', 'spec/a/A.cfg'], exit: 12 },
       { argv: ['conform', 'a'], exit: undefined },
@@ -81,7 +80,7 @@ describe('what is held', () => {
     expect(commands(page).map(entryOf)[0]).toBe('spec/a/A.tla is not there');
   });
 
-  it('a model of another module, or without a file, is found', () => {
+  it('a command whose configuration is missing or belongs to another module is reported', () => {
     const check = (spec: string, config: string): Command => ({ argv: ['check', spec, '--config', config], exit: 0 });
     expect(entryOf(check('spec/paxos/MCPaxos.tla', 'spec/paxos/bugs/Paxos_TypeOK_bug.cfg'))).toBe(
       'spec/paxos/bugs/Paxos_TypeOK_bug.cfg is a model of MCPaxosBug',

@@ -1,6 +1,6 @@
 /**
- * What READMEs and docs/ quote is so: links to lines lead to the lines that they quote, and `npm run readme-links` repairs them; the story of
- * the missing term is the engine's own trace.
+ * Checks that links in the manual point to the lines that they quote, and that the documented counterexample of the
+ * missing term is the checker's real output. `npm run readme-links` repairs the links.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
@@ -15,7 +15,7 @@ const root = fileURLToPath(new URL('../..', import.meta.url));
 const named = documents().map((path) => [relative(root, path).replaceAll(sep, '/'), path] as const);
 
 describe.each(named)('%s', (_, path) => {
-  it('links to the lines that it quotes', () => {
+  it('every source link in the page points to the line that it quotes', () => {
     const document = readFileSync(path, 'utf8');
     const { text, broken } = relink(document, readFrom(path));
     expect(broken).toEqual([]);
@@ -39,7 +39,7 @@ describe('docs/raft-and-pull-raft.md', () => {
     { spec: textOf('spec/pull-raft', /^(PullRaft\w*|Configurations)\.tla$/), code: textOf('src/pull-raft', /\.ts$/) },
   ];
 
-  it.each(rows)('names definitions of both specifications and both implementations:%s', (_, ...cells) => {
+  it.each(rows)('the comparison row "%s" names definitions that exist in both specifications and the code', (_, ...cells) => {
     expect(cells).toHaveLength(sides.length);
     for (const [n, { spec, code }] of sides.entries()) {
       const names = /\((`.*`)\)/.exec(cells[n] ?? '')?.[1]?.match(/\w+/g) ?? [];
@@ -49,14 +49,14 @@ describe('docs/raft-and-pull-raft.md', () => {
     }
   });
 
-  it('has one table for the protocol and one for membership changes', () => {
+  it('the Raft comparison page has two tables with at least 20 rows in total', () => {
     expect(page.match(/^\|---/gm)).toHaveLength(2);
     expect(rows.length).toBeGreaterThanOrEqual(20);
   });
 });
 
-describe('the story of the missing term', () => {
-  it('is what the engine prints', async () => {
+describe('the counterexample of the missing term', () => {
+  it('the counterexample in the pull-raft README matches the checker’s trace', async () => {
     const readme = readFileSync(join(root, 'spec/pull-raft/README.md'), 'utf8');
     const told = readme.match(/^State \d+ {2}.*$/gm);
     const options = { config: 'bugs/MCPullRaft_noterm_bug.cfg', library: ['../consensus'] };
@@ -84,14 +84,14 @@ describe('links to lines', () => {
   const files: Readonly<Record<string, string>> = { 'A.tla': tla, '../a.ts': ts };
   const broken = (readme: string): readonly string[] => relink(readme, (path) => files[path]).broken;
 
-  it('are found by definition and quotation', () => {
+  it('a link’s line is found from the definition’s name and the quoted text', () => {
     expect(lineOf('A.tla', tla, 'Vote', 'a[i] = 1')).toBe(4);
     expect(lineOf('A.tla', tla, 'Vote', 'c')).toBe(5);
     expect(lineOf('A.tla', tla, 'Next', 'c')).toBe(8);
     expect(lineOf('a.ts', ts, 'vote', 'c ||')).toBe(4);
   });
 
-  it('get their numbers anew', () => {
+  it('relink corrects outdated line numbers', () => {
     const readme = 'x `Vote` [`a[i] = 1`](A.tla#L1), `vote` [`c \\|\\| d`](../a.ts#L44) y';
     const { text, links } = relink(readme, (path) => files[path]);
     expect(text).toBe('x `Vote` [`a[i] = 1`](A.tla#L4), `vote` [`c \\|\\| d`](../a.ts#L4) y');
@@ -99,7 +99,7 @@ describe('links to lines', () => {
     expect(broken(readme)).toEqual([]);
   });
 
-  it('are broken if what they quote is gone, stands twice, or is not quoted', () => {
+  it('a link is reported as broken if its quoted text is missing or ambiguous', () => {
     expect(broken('`Vote` [`a[i] = 2`](A.tla#L4)')).toEqual(['Vote in A.tla has no line with `a[i] = 2`']);
     expect(broken('`Vote` [`/\\`](A.tla#L4)')).toEqual(['Vote in A.tla has more than one line with `/\\`']);
     expect(broken('`Voted` [`c`](A.tla#L4)')).toEqual(['A.tla does not define Voted']);
@@ -107,7 +107,7 @@ describe('links to lines', () => {
     expect(broken('[the vote](A.tla#L4)')).toHaveLength(1);
   });
 
-  it.each(['spec/raft/README.md', 'spec/pull-raft/README.md'])('are in %s', (name) => {
+  it.each(['spec/raft/README.md', 'spec/pull-raft/README.md'])('%s has more than 40 links to source lines', (name) => {
     const path = new Map(named).get(name) ?? '';
     expect(relink(readFileSync(path, 'utf8'), readFrom(path)).links).toBeGreaterThan(40);
   });

@@ -1,4 +1,4 @@
-/** The accepted survivors go by their ids, so a list has to change when its guard does. */
+/** Accepted surviving mutants are listed by id, so a list must be updated when a guard changes. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { assert, expect, it } from 'vitest';
@@ -12,7 +12,7 @@ const lists = folders.flatMap((folder) =>
   readdirSync(join(root, folder)).flatMap((name) => (name.endsWith(SUFFIX) ? [[folder, name.slice(0, -SUFFIX.length)] as const] : [])),
 );
 
-it.each(lists)('the accepted survivors of %s/%s exist', async (folder, module) => {
+it.each(lists)('every accepted surviving mutant of %s/%s is still generated', async (folder, module) => {
   const entry = modelsOf(folder).find((one) => one.module === `MC${module}` && one.result === 'ok');
   assert(entry !== undefined);
   const { model, sources } = await loadSpec(join(root, folder), `${entry.module}.tla`, { config: entry.config });

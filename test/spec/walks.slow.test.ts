@@ -17,7 +17,7 @@ import { SEED } from '../seed.ts';
 const STEPS = 900;
 
 describe('random behaviours', () => {
-  it.each(walkModels().map((one) => [one.name, one] as const))('of %s violate no property', async (_, walkModel) => {
+  it.each(walkModels().map((one) => [one.name, one] as const))('random simulations of %s violate no property', async (_, walkModel) => {
     const { spec, config, depth, rare } = walkModel;
     const { model } = await loadSpec(packageRoot(), spec, { config });
     expect(model.invariants.length, `${config} lists no invariant`).toBeGreaterThan(0);
@@ -31,7 +31,7 @@ describe('random behaviours', () => {
 });
 
 describe('guided behaviours', () => {
-  it.each(guidedModels().map((one) => [one.name, one] as const))('of %s violate no property', async (_, guidedModel) => {
+  it.each(guidedModels().map((one) => [one.name, one] as const))('guided simulations of %s violate no property', async (_, guidedModel) => {
     const { spec, config, depth } = guidedModel;
     const { model } = await loadSpec(packageRoot(), spec, { config });
     const { verdict, property, lengths } = simulateModel(model, { runs: 30, depth, seed: SEED, guided: true });
@@ -39,7 +39,7 @@ describe('guided behaviours', () => {
     expect(lengths?.mean).toBeGreaterThan(10);
   });
 
-  it('find a member of pull-based Raft that confirms the round of an old term', () => {
+  it('guided simulation finds a planted pull-based Raft bug that confirms a read round of an old term', () => {
     const source = (file: string) => {
       const path = ['pull-raft', 'consensus'].map((folder) => join(packageRoot(), 'spec', folder, file)).find((one) => existsSync(one));
       if (path === undefined) return undefined;

@@ -1,4 +1,4 @@
-/** The actions, each against what section 6.3 or 6.4 of Ongaro's dissertation asks of it. */
+/** Tests each action against sections 6.3 and 6.4 of Ongaro's thesis. */
 import { describe, expect, it } from 'vitest';
 import {
   actions,
@@ -33,32 +33,32 @@ const waiting = (...serials: readonly number[]): Client =>
   });
 
 describe('a client', () => {
-  it('without a session asks for one, and with one does not', () => {
+  it('a client registers only while it has no session', () => {
     expect(Register(c, 'c1', fresh)).toEqual({ state: fresh, send: [registerRequest('c1')] });
     expect(Register(c, 'c1', waiting())).toBeUndefined();
     expect(Register(c, 'c1', { ...fresh, next: 3 })).toBeUndefined();
   });
 
-  it('sends commands under its session, with serial numbers of its own and the lowest that it waits for', () => {
+  it('a command carries the session, a new serial number and the lowest unanswered serial number', () => {
     expect(SendCommand(c, 'c1', fresh, op(1))).toBeUndefined();
     expect(SendCommand(c, 'c1', waiting(), op(1))).toEqual({ state: waiting(1), send: [commandRequest('c1', 1, 1, 1, op(1))] });
     expect(SendCommand(c, 'c1', waiting(1), op(2))).toEqual({ state: waiting(1, 2), send: [commandRequest('c1', 1, 2, 1, op(2))] });
     expect(SendCommand(c, 'c1', waiting(2), op(3))).toBeUndefined();
   });
 
-  it('sends no more at once than its window allows', () => {
+  it('a client has no more outstanding requests than its window allows', () => {
     const full = { ...waiting(1, 2), next: 4 };
     expect(SendCommand(c, 'c1', full, op(4))).toBeUndefined();
     expect(SendRead(c, 'c1', { ...full, next: 3 }, op(3))).toBeUndefined();
   });
 
-  it('reads without a session, and a read that it waits for keeps no answer to a command', () => {
+  it('a read needs no session, and does not count toward the lowest unanswered serial number', () => {
     expect(SendRead(c, 'c1', { ...fresh, next: 3 }, op(3))?.send).toEqual([readRequest('c1', 3, op(3))]);
     expect(SendRead(c, 'c1', { ...fresh, next: 2 }, op(2))).toBeUndefined();
     expect(SendCommand(c, 'c1', waiting(3), op(4))?.send).toEqual([commandRequest('c1', 1, 4, 4, op(4))]);
   });
 
-  it('asks again under the same number, with what it waits for now', () => {
+  it('a retry keeps its serial number, and carries the current lowest unanswered serial number', () => {
     expect(Retry(c, 'c1', waiting(2), 2)).toEqual({ state: waiting(2), send: [commandRequest('c1', 1, 2, 2, op(2))] });
     expect(Retry(c, 'c1', waiting(1, 2), 2)?.send).toEqual([commandRequest('c1', 1, 2, 1, op(2))]);
     expect(Retry(c, 'c1', waiting(3), 3)?.send).toEqual([readRequest('c1', 3, op(3))]);
@@ -66,24 +66,24 @@ describe('a client', () => {
     expect(Retry({ ...c, retries: false }, 'c1', waiting(2), 2)).toBeUndefined();
   });
 
-  it('takes its first session, and no other', () => {
+  it('a client keeps the first session that it receives', () => {
     expect(ReceiveSession(fresh, registerReply('c1', 7))?.state).toEqual({ ...fresh, session: 7 });
     expect(ReceiveSession(waiting(), registerReply('c1', 7))?.state).toEqual(waiting());
   });
 
-  it('discards an answer that it has', () => {
+  it('a client ignores a duplicate answer', () => {
     expect(ReceiveAnswer(waiting(1, 2), answer('c1', 1, 5))?.state).toEqual(waiting(2));
     const s = waiting(2);
     expect(ReceiveAnswer(s, answer('c1', 1, 5))?.state).toBe(s);
   });
 
-  it('gives its commands up when their session is gone, but no read, and not for an older session', () => {
+  it('when its current session expires, a client abandons its commands but keeps its reads', () => {
     const s = waiting(2, 3);
     expect(ReceiveExpired(s, sessionExpired('c1', 1))?.state).toEqual({ ...waiting(3), session: 0 });
     expect(ReceiveExpired(s, sessionExpired('c1', 9))?.state).toBe(s);
   });
 
-  it('remembers in a crash which numbers it has used, and nothing else', () => {
+  it('only a client’s next serial number survives a crash', () => {
     const s = waiting(1, 2);
     const d = protocol.durable(s);
     expect(d).toEqual({ role: 'client', next: 3 });
@@ -91,7 +91,7 @@ describe('a client', () => {
     expect(RestartClient({ role: 'client', next: 3 })).toEqual({ ...fresh, next: 3 });
   });
 
-  it('asks one server after another, or the one that was hinted at', () => {
+  it('a client tries the servers in rotation, unless it has a valid hint', () => {
     const servers = ['a', 'b', 'c'];
     expect(NextServer(servers, undefined)).toBe('a');
     expect(NextServer(servers, 'a')).toBe('b');
@@ -114,7 +114,7 @@ function isCluster(s: ReturnType<typeof protocol.init>): s is Cluster {
   return s.role === 'cluster';
 }
 
-/** The log with these entries, of which each server has applied so many. */
+/** A cluster with this committed log. `applied` gives the number of entries that each server has applied. */
 function cluster(log: readonly Entry<Op>[], applied: Readonly<Record<string, number>>, suffix: readonly Entry<Op>[] = []): Cluster {
   const first = protocol.init(c, 'cluster');
   if (!isCluster(first)) throw new Error('no log');
@@ -126,23 +126,23 @@ function cluster(log: readonly Entry<Op>[], applied: Readonly<Record<string, num
 describe('a leader', () => {
   const log = [registered, entry(1)];
 
-  it('appends a request with the time of its clock', () => {
+  it('a leader appends a request with a timestamp from its clock', () => {
     expect(AppendEntry(c, cluster([], {}), registerRequest('c1'), 3)?.state.suffix).toEqual([{ ...registered, time: 3 }]);
     expect(AppendEntry(c, cluster([registered], { s1: 1 }), request(1), 0)?.state.suffix).toEqual([entry(1)]);
   });
 
   it.each([
-    ['in its suffix', cluster([registered], { s1: 1 }, [entry(1)])],
-    ['committed and not applied', cluster(log, { s1: 1 })],
-    ['in its table', cluster(log, { s1: 2 })],
+    ['in its uncommitted log', cluster([registered], { s1: 1 }, [entry(1)])],
+    ['committed but not applied', cluster(log, { s1: 1 })],
+    ['in its session table', cluster(log, { s1: 2 })],
     ['executed and forgotten', cluster([...log, entry(2, 2)], { s1: 3 })],
-  ])('appends nothing that is %s', (_, s) => {
+  ])('a leader that refuses duplicates does not append a command that is already %s', (_, s) => {
     expect(AppendEntry(c, s, request(1), 0)).toBeUndefined();
     const notToRefuse = { ...c, refuses: false, bounds: { ...c.bounds, maxLog: 9 } };
     expect(AppendEntry(notToRefuse, s, request(1), 0)).toBeDefined();
   });
 
-  it('answers from its table, and drops what it need not answer', () => {
+  it('a leader answers a duplicate from its session table, or drops it if no answer is stored', () => {
     expect(AnswerDuplicate(c, cluster(log, { s1: 2 }), request(1))?.send).toEqual([answer('c1', 1, 1)]);
     expect(AnswerDuplicate(c, cluster(log, { s1: 2 }), registerRequest('c1'))?.send).toEqual([registerReply('c1', 1)]);
     expect(AnswerDuplicate(c, cluster(log, { s1: 1 }), request(1))).toBeUndefined();
@@ -154,17 +154,17 @@ describe('a leader', () => {
     expect(DropDuplicate({ ...c, refuses: false }, cluster(log, { s1: 1 }), request(1))).toBeUndefined();
   });
 
-  it('takes no command of another session for a duplicate', () => {
+  it('a command of another session or client is not treated as a duplicate', () => {
     const other = commandRequest('c1', 2, 1, 1, op(1));
     expect(AppendEntry(c, cluster(log, { s1: 2 }), other, 0)).toBeDefined();
     expect(AppendEntry(c, cluster(log, { s1: 1 }), { ...request(1), client: 'c2' }, 0)).toBeDefined();
   });
 
-  it('appends no more than the model allows', () => {
+  it('a model’s bound on the log length stops further entries', () => {
     expect(AppendEntry(c, cluster([...log, entry(2)], { s1: 3 }), request(4), 0)).toBeUndefined();
   });
 
-  it('answers what it applies; the others apply and are silent', () => {
+  it('every server applies an entry, but only the leader answers the client', () => {
     const s = cluster(log, { s1: 1, s2: 1 });
     expect(Apply(c, s, 's1')?.send).toEqual([answer('c1', 1, 1)]);
     expect(Apply(c, s, 's2')?.send).toEqual([]);
@@ -172,7 +172,7 @@ describe('a leader', () => {
     expect(Apply(c, cluster(log, { s1: 2 }), 's1')).toBeUndefined();
   });
 
-  it('answers a read when it leads and has applied what is committed', () => {
+  it('only a leader that has applied all committed entries answers a read', () => {
     const read = readRequest('c1', 3, op(3));
     expect(AnswerRead(c, cluster(log, { s1: 2 }), read, 's1')?.send).toEqual([answer('c1', 3, 1)]);
     expect(AnswerRead(c, cluster(log, { s1: 1 }), read, 's1')).toBeUndefined();
@@ -181,7 +181,7 @@ describe('a leader', () => {
 });
 
 describe('the log and its servers', () => {
-  it('commit one entry after another', () => {
+  it('entries commit one at a time, in order', () => {
     expect(Commit(cluster([registered], {}, [entry(1), entry(2)]))?.state).toMatchObject({
       log: [registered, entry(1)],
       suffix: [entry(2)],
@@ -189,7 +189,7 @@ describe('the log and its servers', () => {
     expect(Commit(cluster([registered], {}))).toBeUndefined();
   });
 
-  it('get another leader, with the beginning of what was not committed', () => {
+  it('a new leader keeps the committed log and a prefix of the uncommitted entries', () => {
     const s = cluster([registered], {}, [entry(1), entry(2)]);
     expect(Elect(c, s, 's2', 1)?.state).toMatchObject({ leader: 's2', log: [registered], suffix: [entry(1)] });
     expect(Elect(c, s, 's1', 1)).toBeUndefined();
@@ -197,7 +197,7 @@ describe('the log and its servers', () => {
     expect(Elect(config({ electable: ['s1'] }), s, 's2', 0)).toBeUndefined();
   });
 
-  it('catch up by the machine of another server, the sessions with it', () => {
+  it('a lagging server installs another server’s state machine, including the sessions', () => {
     const s = cluster([registered, entry(1)], { s1: 2 });
     expect(InstallSnapshot(s, 's2', 's1')?.state.machine.s2).toEqual(s.machine.s1);
     expect(InstallSnapshot(s, 's2', 's1')?.state.applied).toEqual({ s1: 2, s2: 2 });
@@ -205,21 +205,21 @@ describe('the log and its servers', () => {
     expect(InstallSnapshot(s, 's1', 's1')).toBeUndefined();
   });
 
-  it('restart with nothing, all but the leader', () => {
+  it('a restarted follower loses its state machine, and the leader cannot restart', () => {
     const s = cluster([registered], { s1: 1, s2: 1 });
     expect(RestartServer(c, s, 's2')?.state).toEqual(cluster([registered], { s1: 1 }));
     expect(RestartServer(c, s, 's1')).toBeUndefined();
     expect(RestartServer(config({ crashable: ['s1', 's2'] }), s, 's1')).toBeUndefined();
   });
 
-  it('are never down all at once: that is the affair of the protocol below', () => {
+  it('the whole cluster’s state is durable, because the underlying protocol guarantees that', () => {
     const s = cluster([registered], { s1: 1 });
     expect(protocol.restart(c, 'cluster', protocol.durable(s))).toEqual(s);
   });
 });
 
 describe('a step', () => {
-  it('is for its own kind of process only', () => {
+  it('a client refuses the cluster’s actions, and the cluster refuses a client’s actions', () => {
     expect(protocol.step(c, 'c1', fresh, { type: 'Commit' })).toBeUndefined();
     expect(protocol.step(c, 'cluster', cluster([], {}), { type: 'Register' })).toBeUndefined();
   });

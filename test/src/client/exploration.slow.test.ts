@@ -1,4 +1,4 @@
-/** The code by itself: all the states of two small models, and random walks through larger ones. */
+/** Explores the code without the checker: all states of two small models, and random walks through larger models. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { type ClientModelConfig, invariants, type ObservedClients, stepProperties } from '../../../src/client/index.ts';
@@ -47,12 +47,12 @@ describe('all states', () => {
   it.each([
     ['small', config()],
     ['atmostonce', once],
-  ])('of the model %s are those of the specification, and every property holds', (name, c) => {
+  ])('the code’s state count for the model %s matches the specification, and every property holds', (name, c) => {
     const { distinct, depth } = manifest.models.find((entry) => entry.name === name) ?? {};
     expect(explore(c)).toEqual({ distinct, depth, broken: [] });
   });
 
-  it('at least once: a command is executed twice, and answered in two ways', () => {
+  it('without duplicate filtering, a command can execute twice and get two different answers', () => {
     expect(explore(config({ filters: false, electable: [] })).broken).toEqual(['AtMostOnceApplied', 'SameSerialSameResponse']);
   });
 });
@@ -67,7 +67,7 @@ describe('random walks', () => {
   it.each([
     ['the state machine', { filters: true, refuses: false }],
     ['both', { filters: true, refuses: true }],
-  ])('keep every property, where duplicates are looked for by %s', (_, layers) => {
+  ])('the properties hold in random walks when duplicates are filtered by %s', (_, layers) => {
     const c = deepFreeze({ ...wide, ...layers });
     let executed = 0;
     walk({
@@ -81,7 +81,7 @@ describe('random walks', () => {
       steps: 150,
       numRuns: 60,
     });
-    // Walks in which nothing is executed would keep every property as well.
+    // Walks that execute nothing would also satisfy every property.
     expect(executed).toBeGreaterThan(3);
   });
 });

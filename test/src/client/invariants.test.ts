@@ -1,4 +1,4 @@
-/** Each invariant and property against a state, or a step, that violates it: one that cannot fail says nothing. */
+/** Tests each property against a state or step that violates it, because a property that cannot fail checks nothing. */
 import { describe, expect, it } from 'vitest';
 import {
   answer,
@@ -46,7 +46,7 @@ const values = (...value: readonly Op[]): Partial<Cluster> => ({
 });
 const answered = (serial: number, response: number): ClientHistory['answers'][number] => ({ client: 'c1', serial, response });
 
-/** States that violate an invariant, most of them each in another way. */
+/** States that violate each invariant in different ways. */
 const wrong: Readonly<Record<string, readonly ObservedClients[]>> = {
   TypeOK: [
     cluster({ suffix: [entry(1), entry(1), entry(1), entry(1)] }),
@@ -88,7 +88,7 @@ const wrong: Readonly<Record<string, readonly ObservedClients[]>> = {
 };
 
 describe('invariants', () => {
-  it('hold at the start, and after an answer', () => {
+  it('all invariants hold initially, and after a command and a read are answered', () => {
     const done = run(
       c,
       { type: 'Register', c: 'c1' },
@@ -110,22 +110,22 @@ describe('invariants', () => {
       for (const [name, holds] of Object.entries(invariants)) expect([name, holds(c, s)]).toEqual([name, true]);
   });
 
-  it.each(Object.entries(wrong))('%s fails where it should', (name, states) => {
+  it.each(Object.entries(wrong))('the invariant %s is false in states that violate it', (name, states) => {
     expect(states.map((s) => invariants[name]?.(c, s))).toEqual(states.map(() => false));
   });
 
-  it('are each tried', () => {
+  it('every invariant has a test with a violating state', () => {
     expect(Object.keys(wrong)).toEqual(Object.keys(invariants));
   });
 });
 
 describe('properties of steps', () => {
-  it('MonotonicSerial fails where it should', () => {
+  it('MonotonicSerial fails if a client’s serial number decreases', () => {
     expect(stepProperties.MonotonicSerial?.(c, client({ next: 2 }), client({ next: 1 }))).toBe(false);
     expect(stepProperties.MonotonicSerial?.(c, client({ next: 1 }), client({ next: 2 }))).toBe(true);
   });
 
-  it('LeaderForgetsNothing fails where it should', () => {
+  it('LeaderForgetsNothing fails if a leader loses applied or uncommitted entries', () => {
     const [before, after] = [cluster({ log: [entry(1)], applied: { s1: 1, s2: 0 } }), cluster({ log: [entry(1)] })];
     expect(stepProperties.LeaderForgetsNothing?.(c, before, after)).toBe(false);
     expect(stepProperties.LeaderForgetsNothing?.(c, after, before)).toBe(true);

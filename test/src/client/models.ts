@@ -32,22 +32,20 @@ export function config(changes: Changes = {}): ClientModelConfig {
   });
 }
 
-/** The model of those constants. */
 export function model(c: ClientModelConfig): Model<ObservedClients, ClientAction> {
   return observed(systemModel(client, c), clientObserver);
 }
 
-/** Its one initial state. */
 export function start(c: ClientModelConfig): ObservedClients {
   const [first] = model(c).init();
   if (first === undefined) throw new Error('the model has no initial state');
   return first;
 }
 
-/** An action by its type and some of its fields; the message that it is about is found in the network. */
+/** An action's type and some of its fields. Its message is looked up in the network. */
 export type Wanted = { readonly type: ClientAction['type'] } & Readonly<Record<string, unknown>>;
 
-/** The state after a sequence of actions; one that is not enabled fails the test. Of several messages the first one is taken. */
+/** Runs the actions, and throws if one is disabled. If several messages match, the first is used. */
 export function run(c: ClientModelConfig, ...actions: readonly Wanted[]): ObservedClients {
   const m = model(c);
   return actions.reduce((s, wanted) => {

@@ -1,4 +1,4 @@
-/** Code and specification have the same names in the same order. The text is enough to see that; what the names do is checked by `conform`. */
+/** Checks that the code and the specification use the same names in the same order. `conform` checks their behaviour. */
 import { describe, expect, it } from 'vitest';
 import { type ClientAction, client, invariants, stepProperties } from '../../../src/client/index.ts';
 import { exported, properties, read, specification } from '../specification.ts';
@@ -7,17 +7,17 @@ import { config, run } from './models.ts';
 const spec = read('spec/client/ClientSessions.tla');
 const code = read('src/client/actions.ts');
 const { parameters, position } = specification('client/ClientSessions');
-/** With those that have no parameters. */
+/** The actions of Next, including actions without parameters. */
 const next = [...(/^Next ==\n((?: {4}\\\/ .*\n)+)/m.exec(spec)?.[1] ?? '').matchAll(/(\w+)(?:\([^()]*\))?$/gm)].map((m) => m[1] ?? '');
 
 describe('ClientSessions.tla and src/client', () => {
-  it('have the same actions in the same order; only the network loses a message', () => {
+  it('the code has the specification’s actions in the same order, except the network’s Lose', () => {
     expect(next).toHaveLength(18);
     expect([...exported(code), 'Lose']).toEqual(next);
     expect([...next].sort((a, b) => position(a) - position(b))).toEqual(next);
   });
 
-  it('have the same parameters; an action that receives says what, too', () => {
+  it('each action has the specification’s parameters, plus the message that it receives', () => {
     const c = config({ clients: ['c1'], reads: { c1: [2] }, forgetful: ['c1'] });
     const sent = run(c, { type: 'Register' }, { type: 'AppendEntry' }, { type: 'Commit' }, { type: 'Apply', s: 's1' }).network;
     const messages: typeof sent = [
@@ -35,16 +35,16 @@ describe('ClientSessions.tla and src/client', () => {
     }
   });
 
-  it('have the same properties in the same order, but for those that only the specification checks', () => {
+  it('the code has the specification’s safety properties, in the same order', () => {
     const inCode = properties('client/models/MCClientSessions_refuses').filter((name) => position(name) < position('EventualReply'));
     expect(inCode).toEqual([...Object.keys(invariants), ...Object.keys(stepProperties)]);
   });
 
-  it('each action names its operator', () => {
+  it('each action’s comment cites its TLA+ operator', () => {
     for (const name of next.filter((n) => n !== 'Lose')) expect(code).toMatch(new RegExp(`ClientSessions!${name}[.,]`));
   });
 
-  it('each function of the session layer that names an operator has its name, and the operator is there', () => {
+  it('every operator that the session code cites exists in the specification', () => {
     for (const file of ['sessions', 'history', 'protocol', 'messages']) {
       const named = [...read(`src/client/${file}.ts`).matchAll(/ClientSessions!(\w+)/g)].map((m) => m[1] ?? '');
       for (const name of named) expect({ name, at: position(name) > 0 }).toEqual({ name, at: true });

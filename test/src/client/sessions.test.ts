@@ -1,4 +1,4 @@
-/** The session layer around a state machine of its own, against the sentences of section 6.3 of Ongaro's dissertation. */
+/** Tests the session layer against section 6.3 of Ongaro's thesis. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
@@ -20,7 +20,7 @@ interface Add {
 }
 type Counts = Readonly<Record<string, number>>;
 
-/** Counters by name: to add twice is not the same as to add once. */
+/** Named counters, which reveal a command that runs twice. */
 const counters: StateMachine<Counts, Add, number> = {
   init: {},
   execute: (value, { key, amount }) => {
@@ -50,7 +50,7 @@ function applyAll(...log: readonly Entry<Add>[]): { readonly machine: Machine<Co
 }
 
 describe('RegisterClient', () => {
-  it('gives the index of its entry as the number of the session', () => {
+  it('a new session’s id is the log index of its registration', () => {
     const { replies } = applyAll(register('a'), register('b'));
     expect(replies).toEqual([
       { type: 'RegisterReply', client: 'a', session: 1 },
@@ -58,13 +58,13 @@ describe('RegisterClient', () => {
     ]);
   });
 
-  it('asked again while the session lives, gives the same, with what it remembers', () => {
+  it('registering again returns the existing session and keeps its stored responses', () => {
     const { machine, replies } = applyAll(register('a'), command('a', 1, 1), register('a'), command('a', 1, 1));
     expect(replies[2]).toEqual({ type: 'RegisterReply', client: 'a', session: 1 });
     expect(machine.value).toEqual({ x: 1 });
   });
 
-  it('asked again when the session has expired, gives another number', () => {
+  it('registering after the session has expired creates a new session', () => {
     const { machine, replies } = applyAll(register('a'), register('a', 10));
     expect(replies[1]).toEqual({ type: 'RegisterReply', client: 'a', session: 2 });
     expect(machine.sessions.a).toEqual({ id: 2, lowest: 0, responses: [], active: 10 });
@@ -72,40 +72,40 @@ describe('RegisterClient', () => {
 });
 
 describe('a command', () => {
-  it('is executed once, and answered alike each time', () => {
+  it('a duplicate command executes once and gets the same answer', () => {
     const { machine, replies } = applyAll(register('a'), command('a', 1, 1), command('a', 1, 2), command('a', 1, 1));
     expect(machine.value).toEqual({ x: 2 });
     expect(replies[1]).toEqual({ type: 'Answer', client: 'a', serial: 1, response: 1 });
     expect(replies[3]).toEqual(replies[1]);
   });
 
-  it('is executed in any order of serial numbers', () => {
+  it('commands execute even if their serial numbers arrive out of order', () => {
     const { machine, replies } = applyAll(register('a'), command('a', 1, 2), command('a', 1, 1));
     expect(machine.value).toEqual({ x: 2 });
     expect(replies[2]).toEqual({ type: 'Answer', client: 'a', serial: 1, response: 2 });
     expect(machine.sessions.a?.responses.map((r) => r.serial)).toEqual([1, 2]);
   });
 
-  it('below the lowest that the client waits for is neither executed nor answered', () => {
+  it('a command below the client’s lowest unanswered serial number is neither executed nor answered', () => {
     const { machine, replies } = applyAll(register('a'), command('a', 1, 1), command('a', 1, 2, { lowest: 2 }), command('a', 1, 1));
     expect(machine.value).toEqual({ x: 2 });
     expect(replies[3]).toBeUndefined();
     expect(machine.sessions.a?.responses).toEqual([{ serial: 2, response: 2 }]);
   });
 
-  it('with an old lowest number does not bring forgotten ones back', () => {
+  it('a command with a stale `lowest` value does not let older commands execute', () => {
     const { machine } = applyAll(register('a'), command('a', 1, 2, { lowest: 2 }), command('a', 1, 3, { lowest: 1 }), command('a', 1, 1));
     expect(machine.sessions.a?.lowest).toBe(2);
     expect(machine.value).toEqual({ x: 2 });
   });
 
   it.each([
-    ['of no session', [command('a', 1, 1)]],
-    ['of a session with another number', [register('a'), command('a', 2, 1)]],
+    ['without a session', [command('a', 1, 1)]],
+    ['with the wrong session id', [register('a'), command('a', 2, 1)]],
     ["of another client's session", [register('a'), command('b', 1, 1)]],
     ['of a session that has expired', [register('a'), command('a', 1, 1, { time: 10 })]],
-    ['of a session that has expired and been followed by another', [register('a'), register('a', 10), command('a', 1, 1, { time: 10 })]],
-  ])('%s is an error, and no execution', (_, log) => {
+    ['of an expired session that was replaced', [register('a'), register('a', 10), command('a', 1, 1, { time: 10 })]],
+  ])('a command %s gets SessionExpired and does not execute', (_, log) => {
     const { machine, replies } = applyAll(...log);
     expect(machine.value).toEqual({});
     expect(replies.at(-1)).toMatchObject({ type: 'SessionExpired' });
@@ -113,42 +113,42 @@ describe('a command', () => {
 });
 
 describe('expiry', () => {
-  it('counts from the last command', () => {
+  it('each command resets its session’s timeout', () => {
     const { machine } = applyAll(register('a'), command('a', 1, 1, { time: 9 }), command('a', 1, 2, { time: 18 }));
     expect(machine.value).toEqual({ x: 2 });
   });
 
-  it('is brought about by any entry', () => {
+  it('another client’s entry can expire a session', () => {
     expect(applyAll(register('a'), register('b', 10)).machine.sessions.a).toBeUndefined();
   });
 
-  it('follows a time that never goes back, whatever the clocks of leaders show', () => {
+  it('session time never goes back, even if a leader’s clock does', () => {
     const { machine } = applyAll(register('a', 5), command('a', 1, 1, { time: 3 }), command('a', 1, 2, { time: 14 }));
     expect(machine).toMatchObject({ time: 14, value: { x: 2 } });
   });
 });
 
 describe('the machine', () => {
-  it('is plain data, which a snapshot can hold', () => {
+  it('the session state behaves the same after a JSON round trip', () => {
     const { machine } = applyAll(register('b'), register('a'), command('a', 2, 1));
     const copy: typeof machine = JSON.parse(JSON.stringify(machine));
     const again = command('a', 2, 1);
     expect(ApplyEntry(c, copy, again, 4)).toEqual(ApplyEntry(c, machine, again, 4));
   });
 
-  it('is the same data whoever registered first, but for the numbers', () => {
+  it('sessions are stored in the same order whichever client registers first', () => {
     const names = (m: Machine<Counts, number>): readonly string[] => Object.keys(m.sessions);
     expect(names(applyAll(register('b'), register('a')).machine)).toEqual(names(applyAll(register('a'), register('b')).machine));
   });
 
-  it('takes any name for a client', () => {
+  it('clients named like Object properties, such as __proto__, get working sessions', () => {
     const names = ['__proto__', 'constructor', 'toString'];
     const log = names.flatMap((name, i) => [register(name), command(name, 2 * i + 1, 1), command(name, 2 * i + 1, 1)]);
     const shifted = log.map((e, i) => (e.type === 'command' ? { ...e, session: i - (i % 3) + 1 } : e));
     expect(applyAll(...shifted).machine.value).toEqual({ x: 3 });
   });
 
-  it('executes each command once, in the order of their first entries, however often they are in the log', () => {
+  it('each command executes once, however often it appears in the log', () => {
     const entry = fc.record({ client: fc.constantFrom('a', 'b'), serial: fc.integer({ min: 1, max: 5 }) });
     fc.assert(
       fc.property(fc.array(entry, { maxLength: 30 }), (asked) => {

@@ -6,7 +6,7 @@ import { deepFreeze } from '../freeze.ts';
 const numbers = fc.array(fc.integer({ min: 0, max: 9 }), { maxLength: 8 });
 
 describe('sets and bags as sorted lists', () => {
-  it('insert makes a set: sorted, nothing twice, the same list for a member', () => {
+  it('insert keeps a list sorted and unique, and returns the same list for an existing element', () => {
     fc.assert(
       fc.property(numbers, fc.integer({ min: 0, max: 9 }), (list, x) => {
         const set = deepFreeze(list.reduce<readonly number[]>((all, y) => insert(all, y), none()));
@@ -18,7 +18,7 @@ describe('sets and bags as sorted lists', () => {
     );
   });
 
-  it('insert does not depend on the order', () => {
+  it('insert builds the same set in any insertion order', () => {
     fc.assert(
       fc.property(numbers, (list) => {
         const of = (xs: readonly number[]): readonly number[] => xs.reduce<readonly number[]>((all, y) => insert(all, y), none());
@@ -27,12 +27,12 @@ describe('sets and bags as sorted lists', () => {
     );
   });
 
-  it('insert takes equal data for the same element', () => {
+  it('insert treats structurally equal values as one element', () => {
     const set = deepFreeze([{ type: '1a', bal: 1 }]);
     expect(insert(set, { type: '1a', bal: 1 })).toBe(set);
   });
 
-  it('removeCopy takes away what insertCopy added', () => {
+  it('removeCopy undoes insertCopy', () => {
     fc.assert(
       fc.property(numbers, fc.integer({ min: 0, max: 9 }), (list, x) => {
         const bag = deepFreeze([...list].sort((a, b) => a - b));
@@ -47,7 +47,7 @@ describe('sets and bags as sorted lists', () => {
 });
 
 describe('functions as records', () => {
-  it('except changes one value, and nothing where the value is there already', () => {
+  it('`except` replaces one value, and returns the same map if the value is unchanged', () => {
     const map = deepFreeze(mapOf(['a', 'b'], (key) => ({ key })));
     const changed = except(map, 'a', { key: 'c' });
     expect(changed).toEqual({ a: { key: 'c' }, b: { key: 'b' } });
@@ -55,11 +55,11 @@ describe('functions as records', () => {
     expect(except(map, 'a', at(map, 'a'))).toBe(map);
   });
 
-  it('at stops at a name that is not there', () => {
+  it('`at` throws for a missing key', () => {
     expect(() => at({ a: 1 }, 'b')).toThrow('no entry for b');
   });
 
-  it('same keeps the object whose fields are all the same', () => {
+  it('`same` returns the old object only if all fields are identical', () => {
     const before: Readonly<Record<string, unknown>> = deepFreeze({ a: 1, b: none() });
     expect(same(before, { a: 1, b: none() })).toBe(before);
     for (const after of [{ a: 2, b: none() }, { a: 1 }, { a: 1, b: none(), c: 1 }, { a: 1, b: [] }])
@@ -68,7 +68,7 @@ describe('functions as records', () => {
 });
 
 describe('immer', () => {
-  it('updates a copy, and does not freeze it', () => {
+  it('`produce` returns an updated copy without freezing it', () => {
     const before = deepFreeze({ log: [{ term: 1 }], other: {} });
     const after = produce(before, (draft) => {
       for (const entry of draft.log) entry.term = 2;
@@ -80,13 +80,13 @@ describe('immer', () => {
 });
 
 describe('assertions', () => {
-  it('assert stops where the condition does not hold', () => {
+  it('`assert` throws if its condition is false', () => {
     expect(() => assert(false, 'why')).toThrow('assertion failed: why');
     expect(() => assert(true, 'why')).not.toThrow();
   });
 
-  it('unreachable says what was reached', () => {
-    // At run time it may be reached with data from outside, which no compiler has seen.
+  it('`unreachable` throws an error that shows the unexpected value', () => {
+    // Untyped data from outside can reach it at run time.
     const untyped: { reach(value: unknown): never } = { reach: unreachable };
     expect(() => untyped.reach({ type: 'x' })).toThrow('{"type":"x"}');
   });

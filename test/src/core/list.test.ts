@@ -1,9 +1,9 @@
-/** Lists behave as arrays do, whatever they are made of. */
+/** Lists behave like arrays, whether they are stored as arrays or in chunks. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { append, changedPlaces, finder, items, type List, replaced, spliced } from '../../../src/core/index.ts';
 
-/** Items are objects: what is shared is told by identity. */
+/** Items are objects, so that identity shows which are shared. */
 interface Item {
   readonly n: number;
 }
@@ -13,7 +13,7 @@ function some(length: number): readonly Item[] {
   return Array.from({ length }, () => ({ n: made++ }));
 }
 
-/** What is done to a list, with the array that must come of it. */
+/** A change to a list. */
 type Change = readonly [kind: 'append' | 'splice' | 'replace', place: number, length: number];
 
 const change: fc.Arbitrary<Change> = fc.tuple(
@@ -26,7 +26,7 @@ function changed(list: List<Item>, [kind, place, length]: Change): readonly [Lis
   const before = items(list);
   const added = some(length);
   if (kind === 'splice') {
-    // Mostly near the end, as logs lose their ends.
+    // Mostly near the end, where logs are truncated.
     const n = Math.max(0, before.length - (place % 300));
     return [spliced(list, n, added), [...before.slice(0, n), ...added]];
   }
@@ -41,7 +41,7 @@ function same<T>(a: readonly T[], b: readonly T[]): boolean {
 }
 
 describe('a list', () => {
-  it('has what an array would have after the same changes, and so has what it was made from', () => {
+  it('a list matches an array after random changes, and earlier versions stay unchanged', () => {
     const isOdd = finder<Item>(({ n }) => n % 2 === 1);
     fc.assert(
       fc.property(fc.nat(1500), fc.array(change, { maxLength: 12 }), fc.nat(6000), fc.nat(6000), (length, changes, first, end) => {
@@ -81,17 +81,17 @@ describe('a list', () => {
     );
   });
 
-  it('is the same where nothing changes', () => {
+  it('a splice that changes nothing returns the same list', () => {
     const [short, long] = [some(3), append(some(2000), { n: 0 })];
     for (const list of [short, long]) expect(spliced(list, list.length, [])).toBe(list);
   });
 
-  it('is deeply equal to another list with parts that has the same items', () => {
+  it('two long lists with the same items are deeply equal, however they were built', () => {
     const all = some(100);
     expect(all.reduce<List<Item>>(append, [])).toStrictEqual(spliced([], 0, all));
   });
 
-  it('shares what it was made from: all but the last part', () => {
+  it('appending to a long list shares all full chunks with the original', () => {
     const list = append(some(100_000), { n: 0 });
     const next = append(list, { n: 1 });
     expect('full' in list && 'full' in next && next.full === list.full).toBe(true);

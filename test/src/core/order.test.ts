@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { compare } from '../../../src/core/index.ts';
 
-/** Plain data as states and messages hold it. */
+/** Plain data of the kinds that states and messages contain. */
 const data = fc.letrec<{ readonly value: unknown }>((tie) => ({
   value: fc.oneof(
     { maxDepth: 3 },
@@ -15,7 +15,7 @@ const data = fc.letrec<{ readonly value: unknown }>((tie) => ({
 })).value;
 
 describe('compare', () => {
-  it('is zero exactly for equal data', () => {
+  it('compare returns 0 only for equal values', () => {
     fc.assert(
       fc.property(data, data, (a, b) => {
         expect(compare(a, structuredClone(a))).toBe(0);
@@ -24,7 +24,7 @@ describe('compare', () => {
     );
   });
 
-  it('is antisymmetric', () => {
+  it('compare is antisymmetric', () => {
     fc.assert(
       fc.property(data, data, (a, b) => {
         expect(Math.sign(compare(a, b)) + Math.sign(compare(b, a))).toBe(0);
@@ -32,7 +32,7 @@ describe('compare', () => {
     );
   });
 
-  it('is transitive', () => {
+  it('compare is transitive', () => {
     fc.assert(
       fc.property(data, data, data, (a, b, c) => {
         fc.pre(compare(a, b) <= 0 && compare(b, c) <= 0);
@@ -41,7 +41,7 @@ describe('compare', () => {
     );
   });
 
-  it('tells a shorter record from one that goes on', () => {
+  it('compare distinguishes records with different keys, even if the extra value is undefined', () => {
     expect(compare({ a: 1 }, { a: 1, b: undefined })).toBeLessThan(0);
     expect(compare({ a: 1, b: undefined }, { a: 1 })).toBeGreaterThan(0);
     expect(compare({ a: 1 }, { b: 1 })).toBeLessThan(0);

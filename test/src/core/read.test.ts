@@ -1,4 +1,4 @@
-/** Readers of data of unknown origin. What decoders make of them has its own tests, with 100,000 messages each. */
+/** Tests the readers of untrusted data. Each protocol's decoder has its own tests. */
 import { runInNewContext } from 'node:vm';
 import { describe, expect, it } from 'vitest';
 import { read } from '../../../src/core/index.ts';
@@ -8,7 +8,7 @@ const { either, index, is, maybe, name, object, omittable, tagged, text, where }
 describe('an object', () => {
   const vote = object({ term: index, votedFor: maybe(name) });
 
-  it('has its fields in the order of their readers, and no others', () => {
+  it('the object reader returns fields in declared order, and rejects extra, missing or invalid fields', () => {
     expect(JSON.stringify(vote({ votedFor: 's1', term: 1 }))).toBe('{"term":1,"votedFor":"s1"}');
     for (const x of [
       { term: 1 },
@@ -21,7 +21,7 @@ describe('an object', () => {
       expect(vote(x)).toBeUndefined();
   });
 
-  it('may say that there is nothing only where `maybe` stands, and never by a getter', () => {
+  it('only a `maybe` field may be undefined, and getters are rejected without being called', () => {
     expect(vote({ term: 1, votedFor: undefined })).toEqual({ term: 1, votedFor: undefined });
     expect(vote({ term: undefined, votedFor: undefined })).toBeUndefined();
     expect(vote({ term: 1, votedFor: '' })).toBeUndefined();
@@ -32,7 +32,7 @@ describe('an object', () => {
     expect(omittable('votedFor', vote)(Object.defineProperty({}, 'term', { get: run, enumerable: true }))).toBeUndefined();
   });
 
-  it('may lack the field that `omittable` names, and no other', () => {
+  it('only an `omittable` field may be absent', () => {
     const stored = omittable('votedFor', vote);
     expect(stored({ term: 1 })).toStrictEqual({ term: 1, votedFor: undefined });
     expect(stored({ term: 1, votedFor: 's1' })).toStrictEqual({ term: 1, votedFor: 's1' });
@@ -40,13 +40,13 @@ describe('an object', () => {
       expect(stored(x)).toBeUndefined();
   });
 
-  it('may come from another realm, but not from a class', () => {
+  it('a plain object from another realm is accepted, but a class instance is rejected', () => {
     expect(vote(runInNewContext('({ term: 1, votedFor: "s1" })'))).toStrictEqual({ term: 1, votedFor: 's1' });
     expect(vote(Object.assign(new Date(0), { term: 1, votedFor: 's1' }))).toBeUndefined();
   });
 });
 
-it('an object is of the kind that its type names', () => {
+it('`tagged` validates an object against the shape that its type names', () => {
   const message = tagged<{ readonly type: 'Ask'; readonly a: number } | { readonly type: 'Tell'; readonly b: string }>({
     Ask: { a: index },
     Tell: { b: text },
@@ -56,7 +56,7 @@ it('an object is of the kind that its type names', () => {
     expect(message(x)).toBeUndefined();
 });
 
-it('the first reader that can read a value does, if the value is wanted', () => {
+it('`either` uses the first reader that accepts a value, and `where` filters values', () => {
   const small = where(index, (n) => n < 10);
   expect([1, 11, 'all'].map(either<number | string>(small, is('all')))).toEqual([1, undefined, 'all']);
 });

@@ -5,7 +5,7 @@ import { roundTrip } from '../round-trip.ts';
 import { walk } from '../walk.ts';
 import { config, model } from './models.ts';
 
-it('every message and durable state of random walks is restored', () => {
+it('every message and durable state in random walks survives a JSON round trip', () => {
   const c = { ...config(3, { p1: [''], p2: ['v2'] }), values: ['', 'v2'] };
   const seen = new Set<string>();
   walk({
@@ -30,7 +30,7 @@ it.each([
   ['a value without a vote', { maxVBal: -1, maxVal: 'v1' }],
   ['a ballot below -1', { maxVBal: -2, maxVal: 'v1' }],
   ['an unknown field', { maxVBal: -1, other: 0 }],
-])('%s is refused', (_, vote) => {
+])('a promise or acceptor state with %s is rejected', (_, vote) => {
   expect(decode({ type: '1b', acc: 'a1', bal: 2, ...vote })).toBeUndefined();
   expect(decodeDurable({ role: 'acceptor', maxBal: 2, ...vote })).toBeUndefined();
 });

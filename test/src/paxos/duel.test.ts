@@ -1,6 +1,6 @@
 /**
- * The duel of spec/paxos/DuellingProposers.tla, played by the code. The engine finds the schedule, here and now; the code takes the same steps,
- * with ballots that only grow, and comes back to where it was but for the ballots, again and again. It never decides.
+ * Replays the livelock of spec/paxos/DuellingProposers.tla on the code. The checker finds the schedule, and the code
+ * repeats its loop with growing ballots, without ever deciding.
  */
 import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, it } from 'vitest';
@@ -14,7 +14,7 @@ const TURNS = 3;
 const c = deepFreeze(config(40));
 const system = model(c);
 
-/** A step of the duel: what the code does, if it is not for the account only, and the ballots of the specification after it. */
+/** The code's action, if the step is more than a renumbering, and the specification's ballots after the step. */
 interface Step {
   readonly action: { readonly name: string; readonly at: string; readonly b: number } | undefined;
   readonly ballots: Ballots;
@@ -27,7 +27,7 @@ interface Duel {
   readonly loop: readonly Step[];
 }
 
-/** The numbers that a state of the specification has for each process. */
+/** The ballots of each process in a state of the specification. */
 function ballotsOf(texts: ReadonlyMap<string, string>): Ballots {
   const numbers: Record<string, readonly number[]> = {};
   for (const variable of ['bal', 'maxBal', 'maxVBal'])
@@ -56,7 +56,7 @@ async function findDuel(): Promise<Duel> {
   return { toTheLoop: steps.slice(1, trace.loop + 1), loop: [...steps.slice(trace.loop + 1), back] };
 }
 
-/** The action of Paxos that a step of the duel is, where the specification has subtracted `base` from the ballots. */
+/** The Paxos action for a step of the duel. The specification has subtracted `base` from the ballots. */
 function actionOf(s: PaxosSystem, { name, at, b }: NonNullable<Step['action']>, base: number): PaxosAction {
   const [who = '', what = '', value = ''] = at.split(' ');
   switch (name) {
@@ -75,7 +75,7 @@ function actionOf(s: PaxosSystem, { name, at, b }: NonNullable<Step['action']>, 
   }
 }
 
-/** The numbers that a process of the code has, as the specification has them. */
+/** The ballots of a process, renumbered as in the specification. */
 function numbersOf(state: PaxosState, base: number): readonly number[] {
   const lower = (b: number): number => (b === NO_BALLOT ? b : b - base);
   if (state.role === 'proposer') return [lower(state.bal)];
@@ -88,7 +88,7 @@ interface Place {
   readonly taken: readonly PaxosAction[];
 }
 
-/** The code takes the steps, and has the ballots of the specification after each. */
+/** Runs the steps on the code, and compares the ballots with the specification after each step. */
 function play(from: Place, steps: readonly Step[]): Place {
   let { state, base } = from;
   const taken: PaxosAction[] = [];
@@ -117,7 +117,7 @@ function shiftedMessage(m: PaxosMessage, by: number): PaxosMessage {
   return higher.type === '1b' && higher.maxVBal !== NO_BALLOT ? { ...higher, maxVBal: higher.maxVBal + by } : higher;
 }
 
-/** A process, with its ballots higher. */
+/** A process with all ballots raised by `by`. */
 function shifted(state: PaxosState, by: number): PaxosState {
   const higher = (b: number): number => (b === NO_BALLOT ? b : b + by);
   if (state.role === 'acceptor') return { ...state, maxBal: higher(state.maxBal), maxVBal: higher(state.maxVBal) };
@@ -129,7 +129,7 @@ function shifted(state: PaxosState, by: number): PaxosState {
   return { ...state, bal: higher(state.bal), promises };
 }
 
-/** What can be received to some effect: the process, and the ballot of the message. */
+/** The message deliveries that would change a process. */
 function receivable(s: PaxosSystem): readonly string[] {
   const receives = system.actions(s);
   return [...receives].flatMap((action) => {
@@ -141,14 +141,14 @@ function receivable(s: PaxosSystem): readonly string[] {
   });
 }
 
-/** The same, with higher ballots. */
+/** As `receivable`, with all ballots raised by `by`. */
 function receivableLater(s: PaxosSystem, by: number): readonly string[] {
   return receivable(s).map((text) => text.replace(/"b":(\d+)/, (_, b: string) => `"b":${Number(b) + by}`));
 }
 
-describe('section 2.4: two proposers, each of which keeps issuing proposals with higher numbers, and none of which is ever chosen', () => {
+describe('the livelock of two duelling proposers (section 2.4)', () => {
   let duel: Duel = { toTheLoop: [], loop: [] };
-  /** Where the loop begins, and where each turn of it ends. */
+  /** The state at the start of the loop, and after each iteration. */
   let places: readonly Place[] = [];
 
   beforeAll(async () => {
@@ -160,28 +160,28 @@ describe('section 2.4: two proposers, each of which keeps issuing proposals with
 
   const turns = Array.from({ length: TURNS }, (_, n) => n + 1);
   const place = (n: number): Place => places[n] ?? { state: start(c), base: 0, taken: [] };
-  /** By how much the ballots grow in a turn. */
+  /** The amount by which the ballots grow in one iteration. */
   const round = (): number => place(1).base - place(0).base;
 
-  it('a turn raises the ballots by whole rounds, so that each still belongs to its owner', () => {
+  it('each livelock cycle raises the ballots by a multiple of the number of proposers', () => {
     expect(places).toHaveLength(TURNS + 1);
     expect(round()).toBeGreaterThan(0);
     expect(round() % c.proposers.length).toBe(0);
   });
 
-  it.each(turns)('turn %i ends where it began, but for the ballots', (n) => {
+  it.each(turns)('livelock cycle %i ends in its starting state, except for higher ballots', (n) => {
     const [before, after] = [place(n - 1).state, place(n).state];
     expect(Object.keys(after.processes)).toEqual(Object.keys(before.processes));
     for (const [name, process] of Object.entries(before.processes)) expect(after.processes[name]).toEqual(shifted(process, round()));
   });
 
-  it.each(turns)('turn %i: what was sent is there again, and what can still be received is the same', (n) => {
+  it.each(turns)('livelock cycle %i ends with the same messages in flight, except for higher ballots', (n) => {
     const [before, after] = [place(n - 1).state, place(n).state];
     expect(after.network).toEqual(expect.arrayContaining(before.network.filter((m) => m.bal > 2).map((m) => shiftedMessage(m, round()))));
     expect([...receivable(after)].sort()).toEqual([...receivableLater(before, round())].sort());
   });
 
-  it.each(turns)('turn %i is admissible: every process acts, and nothing that was on its way still is', (n) => {
+  it.each(turns)('livelock cycle %i is fair: every proposer and acceptor acts, and no earlier message stays pending', (n) => {
     const { taken, state } = place(n);
     const acting = taken.map((action) => ('p' in action ? action.p : 'a' in action ? action.a : ''));
     expect([...new Set(acting)].sort()).toEqual([...c.acceptors, ...c.proposers]);
@@ -193,7 +193,7 @@ describe('section 2.4: two proposers, each of which keeps issuing proposals with
     expect(receivable(place(n - 1).state).filter((text) => still.has(text))).toEqual([]);
   });
 
-  it('and a leader ends it: the same state, from which one proposer goes on alone', () => {
+  it('the livelock ends with a chosen value once only one proposer continues', () => {
     let { state } = place(TURNS);
     const b = Math.max(...state.network.map((m) => m.bal)) + 1;
     const p = c.owner[b] ?? '';

@@ -1,4 +1,4 @@
-/** The code by itself: all the states of the small model, and random walks through a larger one. */
+/** Explores the code without the checker: all states of the small model, and random walks through a larger model. */
 import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
@@ -20,7 +20,7 @@ function violated(c: ReturnType<typeof config>, s: PaxosSystem, t: PaxosSystem):
 }
 
 describe('the small model', () => {
-  it('has the states and the depth of the specification, every action fires, and every property holds', () => {
+  it('the code matches the small model’s state count, takes every action and satisfies every property', () => {
     const c = deepFreeze(config(2));
     const m = model(c);
     const seen = new Set(m.init().map((s) => JSON.stringify(s)));
@@ -51,7 +51,7 @@ describe('the small model', () => {
 });
 
 describe('random walks', () => {
-  it('keep every property, with three ballots and any value proposed by anybody', () => {
+  it('the properties hold in random walks with three ballots and competing values', () => {
     const c = deepFreeze(config(3, { p1: ['v1', 'v2'], p2: ['v1', 'v2'] }));
     const m = model(c);
     const decided = new Set<string>();
@@ -68,10 +68,10 @@ describe('random walks', () => {
       }),
       { numRuns: 300 },
     );
-    // Walks that decide nothing would keep every property as well.
+    // Walks that decide nothing would also satisfy every property.
     expect([...decided].sort()).toEqual(['v1', 'v2']);
 
-    /** One of the enabled steps that change something; restarts only now and then, or no proposer would ever get anywhere. */
+    /** Picks an enabled step that changes the state. Restarts are rare, so that proposers make progress. */
     function step(s: PaxosSystem, choice: number): PaxosSystem {
       const allowed = (action: PaxosAction): boolean => choice % 7 === 0 || !action.type.startsWith('Restart');
       const next = [...m.actions(s)].filter(allowed).flatMap((action) => {

@@ -1,4 +1,4 @@
-/** Each invariant and property against a state, or a step, that violates it: one that cannot fail says nothing. */
+/** Tests each property against a state or step that violates it, because a property that cannot fail checks nothing. */
 import { describe, expect, it } from 'vitest';
 import {
   chosen,
@@ -18,7 +18,7 @@ import { config, run, start } from './models.ts';
 const c = deepFreeze(config(3));
 const first = deepFreeze(start(c));
 
-/** The initial state with this process and these messages in place of what is there. */
+/** The initial state, with one process and the network replaced. */
 function state(name: string, process: PaxosState, ...network: readonly PaxosMessage[]): PaxosSystem {
   return deepFreeze({ processes: { ...first.processes, [name]: process }, network });
 }
@@ -29,7 +29,7 @@ const acceptor = (maxBal: number, maxVBal: number, maxVal?: string): PaxosState 
 const learner = (learned?: string): PaxosState => ({ role: 'learner', learned });
 const quorum = (b: number, v: string): readonly PaxosMessage[] => [msg2b('a1', b, v), msg2b('a2', b, v)];
 
-/** States that violate an invariant, most of them each in another way. */
+/** States that violate each invariant in different ways. */
 const wrong: Readonly<Record<string, readonly PaxosSystem[]>> = {
   TypeOK: [
     state('p1', proposer(4)),
@@ -70,7 +70,7 @@ const wrong: Readonly<Record<string, readonly PaxosSystem[]>> = {
 };
 
 describe('invariants', () => {
-  it('hold at the start, and after a decision', () => {
+  it('all invariants hold initially and after a value is chosen', () => {
     const decided = run(
       c,
       { type: 'Phase1a', p: 'p1', b: 1 },
@@ -88,23 +88,26 @@ describe('invariants', () => {
     for (const s of [first, decided]) for (const holds of Object.values(invariants)) expect(holds(c, s)).toBe(true);
   });
 
-  it.each(Object.entries(wrong).filter(([, states]) => states.length > 0))('%s fails where it should', (name, states) => {
-    for (const s of states) expect(invariants[name]?.(c, s)).toBe(false);
-  });
+  it.each(Object.entries(wrong).filter(([, states]) => states.length > 0))(
+    'the invariant %s is false in states that violate it',
+    (name, states) => {
+      for (const s of states) expect(invariants[name]?.(c, s)).toBe(false);
+    },
+  );
 
-  it('Nontriviality fails where it should', () => {
+  it('Nontriviality fails if the chosen value is no proposer’s input', () => {
     const nobody = deepFreeze({ ...c, input: { p1: ['v1'], p2: [] } });
     expect(invariants.Nontriviality?.(nobody, messages(...quorum(1, 'v2')))).toBe(false);
     expect(invariants.Nontriviality?.(nobody, messages(...quorum(1, 'v1')))).toBe(true);
   });
 
-  it('are each tried', () => {
+  it('every invariant is listed in the table of violating states', () => {
     expect(Object.keys(wrong)).toEqual(Object.keys(invariants));
   });
 });
 
 describe('chosen (2.2)', () => {
-  it('asks for a quorum at one ballot', () => {
+  it('a value is chosen only if a quorum accepts it in the same ballot', () => {
     expect(chosen(c, messages(msg2b('a1', 1, 'v1'), msg2b('a2', 3, 'v1')))).toEqual([]);
     expect(chosen(c, messages(msg2b('a1', 3, 'v1'), msg2b('a2', 3, 'v1')))).toEqual(['v1']);
   });
@@ -119,17 +122,17 @@ const backwards: Readonly<Record<string, readonly [PaxosSystem, PaxosSystem]>> =
 };
 
 describe('properties of steps', () => {
-  it.each(Object.entries(backwards))('%s fails where it should, and there only', (name, [s, t]) => {
+  it.each(Object.entries(backwards))('the property %s rejects a violating step and accepts valid steps', (name, [s, t]) => {
     expect(stepProperties[name]?.(c, s, t)).toBe(false);
     expect(stepProperties[name]?.(c, s, s)).toBe(true);
     expect(stepProperties[name]?.(c, first, s)).toBe(true);
   });
 
-  it('are each tried', () => {
+  it('every step property has a test with a violating step', () => {
     expect(Object.keys(backwards)).toEqual(Object.keys(stepProperties));
   });
 
-  it('LearnedStable allows to forget', () => {
+  it('LearnedStable allows a learner to forget its value', () => {
     expect(stepProperties.LearnedStable?.(c, state('l1', learner('v1')), first)).toBe(true);
   });
 });

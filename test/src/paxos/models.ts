@@ -5,7 +5,7 @@ import { systemModel } from '../../../src/system/index.ts';
 
 const acceptors = ['a1', 'a2', 'a3'];
 
-/** MCPaxos.cfg with as many ballots as asked for; MCPaxos_small.cfg has two. */
+/** MCPaxos.cfg with the given number of ballots. MCPaxos_small.cfg has two. */
 export function config(ballots: number, input: PaxosModelConfig['input'] = { p1: ['v1'], p2: ['v2'] }): PaxosModelConfig {
   const numbers = Array.from({ length: ballots }, (_, i) => i + 1);
   return {
@@ -20,12 +20,10 @@ export function config(ballots: number, input: PaxosModelConfig['input'] = { p1:
   };
 }
 
-/** The model of those constants. */
 export function model(c: PaxosModelConfig): Model<PaxosSystem, PaxosAction> {
   return systemModel(paxos, c);
 }
 
-/** Its one initial state. */
 export function start(c: PaxosModelConfig): PaxosSystem {
   const [first] = model(c).init();
   if (first === undefined) throw new Error('the model has no initial state');

@@ -1,4 +1,4 @@
-/** Code and specification have the same names in the same order. The text is enough to see that; what the names do is checked by `conform`. */
+/** Checks that the code and the specification use the same names in the same order. `conform` checks their behaviour. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { invariants, stepProperties } from '../../../src/paxos/index.ts';
@@ -13,14 +13,14 @@ const next = [...(/^Next ==\n((?: {4}\\\/ .*\n)+)/m.exec(spec)?.[1] ?? '').match
 const position = (name: string): number => spec.search(new RegExp(`^${name}(\\(.*\\))? ==`, 'm'));
 
 describe('Paxos.tla and src/paxos', () => {
-  it('have the same actions in the same order', () => {
+  it('the code has the specification’s actions, in the same order', () => {
     const exported = [...code.matchAll(/^export function (\w+)/gm)].map((match) => match[1]);
     expect(next.length).toBeGreaterThan(0);
     expect(exported).toEqual(next);
     expect([...next].sort((a, b) => position(a) - position(b))).toEqual(next);
   });
 
-  it('have the same parameters', () => {
+  it('each action has the specification’s parameters', () => {
     const c = config(1);
     for (const name of next) {
       const parameters = new RegExp(`^${name}\\((.*)\\) ==`, 'm').exec(spec)?.[1]?.split(', ');
@@ -29,12 +29,12 @@ describe('Paxos.tla and src/paxos', () => {
     }
   });
 
-  it('have the same properties in the same order, but for the refinements', () => {
+  it('the code has the specification’s properties in the same order, except the refinements', () => {
     const properties = [...read('spec/paxos/models/MCPaxos_small.cfg').matchAll(/^ {4}(\w+)$/gm)].map((match) => match[1] ?? '');
     expect(properties.filter((name) => !name.startsWith('Refines'))).toEqual([...Object.keys(invariants), ...Object.keys(stepProperties)]);
   });
 
-  it('each action names its operator and the section of the paper', () => {
+  it('each action’s comment cites its TLA+ operator and a section of the paper', () => {
     for (const name of next) expect(code).toMatch(new RegExp(`Paxos!${name}, section 2\\.\\d`));
   });
 });

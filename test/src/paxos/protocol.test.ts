@@ -31,7 +31,7 @@ const input: fc.Arbitrary<PaxosInput> = fc.oneof(
   fc.tuple(ballot, value, fc.array(promise)).map(([b, v, heard]) => ({ type: 'Learn', b, v, heard }) as const),
 );
 
-/** Which role an action is of. */
+/** The role that takes each action. */
 const ROLE: Readonly<Record<PaxosInput['type'], PaxosState['role']>> = {
   Phase1a: 'proposer',
   Phase1b: 'acceptor',
@@ -42,7 +42,7 @@ const ROLE: Readonly<Record<PaxosInput['type'], PaxosState['role']>> = {
 };
 
 describe('the protocol', () => {
-  it('is total: whatever the state and the input, a step of the same role or none', () => {
+  it('a step never changes a process’s role, and refuses the inputs of other roles', () => {
     fc.assert(
       fc.property(state, input, (s, i) => {
         const outcome = protocol.step(c, 'p1', deepFreeze(s), deepFreeze(i));
@@ -52,7 +52,7 @@ describe('the protocol', () => {
     );
   });
 
-  it('is deterministic', () => {
+  it('equal states and inputs give equal steps', () => {
     fc.assert(
       fc.property(state, input, (s, i) => {
         expect(protocol.step(c, 'p1', s, i)).toEqual(protocol.step(c, 'p1', structuredClone(s), structuredClone(i)));
@@ -60,7 +60,7 @@ describe('the protocol', () => {
     );
   });
 
-  it('comes back from a crash with what is durable, and a second crash changes nothing', () => {
+  it('a restart keeps the durable state, and a second restart changes nothing', () => {
     fc.assert(
       fc.property(state, (s) => {
         const once = protocol.restart(c, 'p1', protocol.durable(deepFreeze(s)));
@@ -71,7 +71,7 @@ describe('the protocol', () => {
     );
   });
 
-  it('can be started as any process of the model', () => {
+  it('init gives each process of the model its role', () => {
     expect(paxos.processes(c).map((name) => protocol.init(c, name).role)).toEqual([
       ...c.proposers.map(() => 'proposer'),
       ...c.acceptors.map(() => 'acceptor'),
@@ -81,7 +81,7 @@ describe('the protocol', () => {
 });
 
 describe('the domains of Next', () => {
-  it('are all the instances of every action, each once', () => {
+  it('the model enumerates every instance of every action exactly once', () => {
     const all = [...model(c).actions(start(c))];
     const count = new Map<string, number>();
     for (const { type } of all) count.set(type, (count.get(type) ?? 0) + 1);
@@ -99,7 +99,7 @@ describe('the domains of Next', () => {
     expect(new Set(all.map((action) => JSON.stringify(action))).size).toBe(all.length);
   });
 
-  it('an action that is equal to one of the domain does the same', () => {
+  it('a copy of an action has the same effect as the original', () => {
     const m = model(c);
     for (const action of m.actions(start(c))) expect(m.next(start(c), structuredClone(action))).toEqual(m.next(start(c), action));
   });

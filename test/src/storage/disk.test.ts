@@ -1,4 +1,4 @@
-/** The virtual disk by itself: what spec/storage/Disk.tla says of a crash, of fsync and of the kernel. */
+/** Tests the virtual disk of spec/storage/Disk.tla: crashes, fsync and the kernel's write-back. */
 import { describe, expect, it } from 'vitest';
 import { clean, type Disk, fsync, fsyncFails, kernelWrites, powerFails, rots, write } from '../../../src/storage/index.ts';
 import { deepFreeze } from '../freeze.ts';
@@ -7,12 +7,12 @@ const fresh: Disk<string> = deepFreeze(clean({ 1: 'a', 2: 'b', 3: 'c' }));
 const written: Disk<string> = deepFreeze(write(fresh, { 2: 'B', 1: 'A' }));
 
 describe('a write', () => {
-  it('is read at once, and is on the disk only after a sync', () => {
+  it('a write is readable immediately, but is durable only after fsync', () => {
     expect(written).toEqual({ cache: { 1: 'A', 2: 'B', 3: 'c' }, disk: fresh.disk, dirty: [1, 2] });
     expect(fsync(written)).toEqual({ cache: written.cache, disk: written.cache, dirty: [] });
   });
 
-  it('of the same block is dirty once', () => {
+  it('a block that is written twice is listed as dirty once', () => {
     expect(write(written, { 2: 'BB' }).dirty).toEqual([1, 2]);
   });
 });
@@ -23,7 +23,7 @@ describe('a crash', () => {
     [[2], [], { 1: 'a', 2: 'B', 3: 'c' }],
     [[1], [2], { 1: 'A', 2: '?', 3: 'c' }],
     [[1, 2], [], { 1: 'A', 2: 'B', 3: 'c' }],
-  ])('keeps %j of the dirty blocks, tears %j, and nothing is read but what is on the disk', (kept, torn, left) => {
+  ])('after a crash that keeps blocks %j and tears blocks %j, the cache equals the disk', (kept, torn, left) => {
     expect(powerFails(written, { kept, torn }, '?')).toEqual({ cache: left, disk: left, dirty: [] });
   });
 
@@ -31,14 +31,14 @@ describe('a crash', () => {
     ['a clean block kept', { kept: [3], torn: [] }],
     ['a clean block torn', { kept: [], torn: [3] }],
     ['a block kept and torn', { kept: [1], torn: [1] }],
-  ])('cannot leave %s, nor can an fsync that fails', (_, left) => {
+  ])('neither a crash nor a failed fsync can leave %s', (_, left) => {
     expect(powerFails(written, left, '?')).toBeUndefined();
     expect(fsyncFails(written, left, '?')).toBeUndefined();
   });
 });
 
 describe('an fsync that fails', () => {
-  it('leaves the cache as it was and nothing dirty, so that the next one writes nothing', () => {
+  it('a failed fsync marks all blocks clean, so the next fsync writes nothing', () => {
     const failed = fsyncFails(written, { kept: [1], torn: [] }, '?');
     expect(failed).toEqual({ cache: written.cache, disk: { 1: 'A', 2: 'b', 3: 'c' }, dirty: [] });
     if (failed !== undefined) expect(fsync(failed).disk).toEqual(failed.disk);
@@ -46,18 +46,18 @@ describe('an fsync that fails', () => {
 });
 
 describe('the kernel', () => {
-  it('writes a dirty block when it likes to, and no clean one', () => {
+  it('the kernel can write back a dirty block, but not a clean block', () => {
     expect(kernelWrites(written, 2)).toEqual({ cache: written.cache, disk: { 1: 'a', 2: 'B', 3: 'c' }, dirty: [1] });
     expect(kernelWrites(written, 3)).toBeUndefined();
   });
 });
 
-describe('a block that rots', () => {
-  it('is bad on the disk and in what is read', () => {
+describe('damaged and missing blocks', () => {
+  it('bit rot corrupts a block both on disk and in the cache', () => {
     expect(rots(fresh, 2, '?')).toEqual(clean({ 1: 'a', 2: '?', 3: 'c' }));
   });
 
-  it('has to be there', () => {
+  it('a crash that names a nonexistent block throws', () => {
     expect(() => powerFails({ ...fresh, dirty: [4] }, { kept: [4], torn: [] }, '?')).toThrow('there is no block 4');
   });
 });

@@ -1,4 +1,4 @@
-/** The code by itself: all states of the small models have the counts of the specification, and every property holds in all of them. */
+/** Explores the small models with the code alone, and compares the state counts with the specification. */
 import { describe, expect, it } from 'vitest';
 import type { Tagged } from '../../../src/core/index.ts';
 import { logFile, pageStore, raftOnDisk } from '../../../src/storage/index.ts';
@@ -11,7 +11,7 @@ interface Manifest {
 
 const manifest: Manifest = JSON.parse(read('spec/storage/manifest.json'));
 
-/** The properties of a part. */
+/** The properties of one storage model. */
 interface Properties<C, S> {
   readonly invariants: Readonly<Record<string, (c: C, s: S) => boolean>>;
   readonly stepProperties: Readonly<Record<string, (c: C, s: S, t: S) => boolean>>;
@@ -22,7 +22,7 @@ function counts(config: string): Pick<Explored, 'distinct' | 'depth'> {
   return { distinct, depth };
 }
 
-/** Every type of action that there is, but for some. */
+/** All action types except those in `never`. */
 function typesOf(actions: readonly Tagged[], never: readonly string[] = []): readonly string[] {
   return [...new Set(actions.map(({ type }) => type))].filter((type) => !never.includes(type)).sort();
 }
@@ -47,7 +47,7 @@ describe('the log file', () => {
   it.each([
     ['MCLogFile.cfg', true],
     ['models/MCLogFile_unmapped.cfg', false],
-  ] as const)('%s', (config, mapped) => {
+  ] as const)('the log file code matches the state count of %s, and every property holds', (config, mapped) => {
     const c = logConfig(mapped);
     const found = logs(c);
     expect(found).toMatchObject({ ...counts(config), broken: [] });
@@ -62,21 +62,21 @@ describe('the page store', () => {
     ['MCPageStore.cfg', {}, [], []],
     ['models/MCPageStore_checksum.cfg', { dataSync: false, checksummed: true }, ['SyncData'], []],
     ['models/MCPageStore_nometasync.cfg', { metaSync: false, mapped: false, ...three }, ['SyncMeta', 'WriteBack'], ['AckedSurvivesCrash']],
-  ])('%s', (config, changes, never, broken) => {
+  ])('the page store code matches the state count of %s, and violates only the expected properties', (config, changes, never, broken) => {
     const c = pageConfig(changes);
     const found = pages(c);
     expect(found).toMatchObject({ ...counts(config), broken });
     expect(found.fired).toEqual(typesOf(pageStore.pageStore.actions(c), never));
   });
 
-  it('loses atomicity without the first sync, and without the second one if pages are used again too early', () => {
+  it('the page store loses atomicity without the data sync, or without the meta sync if pages are reused', () => {
     expect(pages(pageConfig({ dataSync: false })).broken).toEqual(['MetaImpliesData', 'RecoveredIsPrefix']);
     expect(pages(pageConfig({ metaSync: false })).broken).toContain('MetaImpliesData');
   });
 });
 
 describe('Raft on its disks', () => {
-  it('MCRaftOnDisk_small.cfg', () => {
+  it('the code matches the state count of MCRaftOnDisk_small.cfg, and every property holds', () => {
     const found = explore(raftOnDisk.raftOnDisk, raftConfig, violations(raftOnDisk, raftConfig));
     expect(found).toEqual({
       ...counts('models/MCRaftOnDisk_small.cfg'),

@@ -1,10 +1,10 @@
-/** Each invariant against states that violate it: one that cannot fail says nothing. */
+/** Tests each invariant against states that violate it, because an invariant that cannot fail checks nothing. */
 import { describe, expect, it } from 'vitest';
 import { clean, logFile, pageStore, raftOnDisk } from '../../../src/storage/index.ts';
 import { deepFreeze } from '../freeze.ts';
 import { logConfig, pageConfig, raftConfig } from './models.ts';
 
-/** What each invariant says of the states that are to violate it, and of a good one. */
+/** The invariants that reject the good state, accept a wrong state, or have no wrong state. */
 function verdicts<C, S>(
   invariants: Readonly<Record<string, (c: C, s: S) => boolean>>,
   c: C,
@@ -18,8 +18,8 @@ function verdicts<C, S>(
   });
 }
 
-describe('invariants fail where they should, and there only', () => {
-  it('those of the log file', () => {
+describe('the properties of the storage models', () => {
+  it('each log file property accepts a valid case and rejects its violations', () => {
     const record = (value: logFile.Content, mark = 0): logFile.LogRecord => ({ value, mark });
     const blocks = { 1: record('v1'), 2: record('v2', 1) };
     const machine = { state: ['v1'], index: 1 };
@@ -66,7 +66,7 @@ describe('invariants fail where they should, and there only', () => {
     expect(holds(FailsOnlyWriting, failed, failed)).toBe(true);
   });
 
-  it('those of the page store', () => {
+  it('each page store property accepts a valid case and rejects its violations', () => {
     const blocks = { 0: 0, 1: 1, 2: 0, 3: 1 };
     const history = { acked: 1, rotten: false };
     const good: pageStore.PageStoreState = { file: clean(blocks), status: 'up', phase: 'idle', txn: 1, history };
@@ -96,7 +96,7 @@ describe('invariants fail where they should, and there only', () => {
     expect(holds(FailsOnlyWriting, good, { ...good, status: 'failed' })).toBe(false);
   });
 
-  it('those of Raft on its disks', () => {
+  it('each RaftOnDisk invariant accepts a valid state and rejects its violations', () => {
     const content = { term: 1, vote: 's1', entry: 1 };
     const server: raftOnDisk.Server = { memory: content, disk: content, dirty: [], role: 'Leader' };
     const other: raftOnDisk.Server = { ...server, role: 'Follower' };
@@ -132,7 +132,7 @@ describe('invariants fail where they should, and there only', () => {
     ).toEqual([]);
   });
 
-  it('properties of the steps of Raft on its disks', () => {
+  it('each RaftOnDisk step property accepts valid steps and rejects its violations', () => {
     const none: raftOnDisk.Content = { term: 1, vote: undefined, entry: 0 };
     const candidate: raftOnDisk.Server = { memory: none, disk: none, dirty: [], role: 'Candidate' };
     const leader: raftOnDisk.Server = { ...candidate, role: 'Leader' };

@@ -37,7 +37,7 @@ export function play<C, S, A extends Tagged>(storage: Storage<C, S, A>, config: 
   }, storage.init(config));
 }
 
-/** What is found in all states of a model. */
+/** The result of exploring all states of a model. */
 export interface Explored {
   readonly distinct: number;
   readonly depth: number;
@@ -76,7 +76,7 @@ export function explore<C, S, A extends Tagged>(
   return { distinct: seen.size, depth, fired: [...fired].sort(), broken: [...broken] };
 }
 
-/** Nothing that was never written is taken for what was torn. */
+/** Keeps `undefined` distinct from `null`, so that an empty block differs from a torn block. */
 function keyOf(state: unknown): string {
   return JSON.stringify(state, (_, value: unknown) => (value === undefined ? 'undefined' : value));
 }

@@ -1,4 +1,4 @@
-/** Code and specification have the same names in the same order. The text is enough to see that; what the names do is checked by `conform`. */
+/** Checks that the code and the specification use the same names in the same order. `conform` checks their behaviour. */
 import { describe, expect, it } from 'vitest';
 import { logFile, pageStore, raftOnDisk } from '../../../src/storage/index.ts';
 import { exported, read, specification } from '../specification.ts';
@@ -35,7 +35,7 @@ describe.each(parts)('%s.tla and src/storage/%s', (module, folder, actions, prop
   const disjuncts = /^Next ==\n((?: {4}\\\/ .*\n)+)/m.exec(text)?.[1] ?? '';
   const next = [...disjuncts.matchAll(/(?:\\\/|:) (\w+)(?:\(.*\))?$/gm)].map((match) => match[1] ?? '');
 
-  it('have the same actions in the same order', () => {
+  it('the code has the specification’s actions, in the same order', () => {
     expect(next.length).toBeGreaterThan(9);
     expect(exported(code)).toEqual(next);
     expect([...new Set(actions.map(({ type }) => type))]).toEqual(next);
@@ -43,19 +43,19 @@ describe.each(parts)('%s.tla and src/storage/%s', (module, folder, actions, prop
     expect([...next].sort((a, b) => inText(a) - inText(b))).toEqual(next);
   });
 
-  it('have the same parameters', () => {
+  it('each action has the specification’s parameters', () => {
     for (const name of next) {
       const action = actions.find(({ type }) => type === name);
       expect(Object.keys(action ?? {})).toEqual(['type', ...spec.parameters(name)]);
     }
   });
 
-  it('have the same properties in the same order', () => {
+  it('the code has the specification’s properties in the same order, with listed exceptions', () => {
     const names = [...read(`spec/storage/MC${module}.cfg`).matchAll(/^ {4}(\w+)$/gm)].map((match) => match[1] ?? '');
     expect(properties).toEqual(names.filter((name) => onlyInSpecification[module]?.includes(name) !== true));
   });
 
-  it('each action names its operator', () => {
+  it('each action’s comment cites its TLA+ operator', () => {
     for (const name of next) expect(code).toContain(`${module}!${name}`);
   });
 });

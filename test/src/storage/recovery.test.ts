@@ -17,21 +17,21 @@ describe('a log after a crash', () => {
     return [s.status, ...logFile.log(s)];
   };
 
-  it('has what was synced, and what reached the disk without a sync', () => {
+  it('log recovery keeps synced records, and unsynced records that reached the disk', () => {
     expect(found(write('v1'), sync, write('v2'), crash(), recover)).toEqual(['up', 'v1']);
     expect(found(write('v1'), sync, write('v2'), crash([2]), recover)).toEqual(['up', 'v1', 'v2']);
   });
 
-  it('has its torn tail cut off, and serves when that is synced', () => {
+  it('log recovery truncates a torn tail, and the log is usable after the next sync', () => {
     expect(found(write('v1'), sync, write('v2'), crash([], [2]), recover)).toEqual(['repair', 'v1']);
     expect(found(write('v1'), sync, write('v2'), crash([], [2]), recover, sync)).toEqual(['up', 'v1']);
   });
 
-  it('has nothing behind a gap, where nothing was durable', () => {
+  it('log recovery discards unsynced records that follow a gap', () => {
     expect(found(write('v1'), write('v2'), crash([2]), recover)).toEqual(['repair']);
   });
 
-  it('is refused where a record is missing that was durable', () => {
+  it('log recovery refuses to start if a synced record is corrupt', () => {
     const rotten: readonly LogAction[] = [write('v1'), sync, write('v2'), sync, crash(), { type: 'Rot', b: 1 }];
     expect(found(...rotten, { type: 'Refuse' })).toEqual(['refused']);
     expect(() => found(...rotten, recover)).toThrow('not enabled');
@@ -43,7 +43,7 @@ describe('a page store after a crash', () => {
   const txn = (...actions: readonly pageStore.PageStoreAction[]): number =>
     play(pageStore.pageStore, pageConfig(), ...actions, { type: 'Recover' }).txn;
 
-  it('has the last transaction whose meta page is there', () => {
+  it('a page store recovers the last transaction whose meta page reached the disk intact', () => {
     expect(txn(...commit, { type: 'Crash', kept: [], torn: [] })).toBe(1);
     expect(txn(...commit, ...commit.slice(0, 3), { type: 'Crash', kept: [], torn: [] })).toBe(1);
     expect(txn(...commit, ...commit.slice(0, 3), { type: 'Crash', kept: [], torn: [0] })).toBe(1);
@@ -61,13 +61,13 @@ describe('a server after a crash', () => {
   ] as const;
   const reply = { type: 'Reply', i: 's2', j: 's1' } as const;
 
-  it('has said nothing of a vote that is lost', () => {
+  it('a server replies to a vote request only after the vote is durable', () => {
     expect(() => play(servers, raftConfig, ...asked, reply)).toThrow('not enabled');
     const s = play(servers, raftConfig, ...asked, { type: 'Sync', i: 's2' }, reply, { type: 'Crash', i: 's2', kept: [] });
     expect([s.votes, s.servers.s2?.memory.vote]).toEqual([[{ voter: 's2', term: 1, candidate: 's1' }], 's1']);
   });
 
-  it('has the term with the vote, or neither, if they are one record', () => {
+  it('a crash cannot keep a vote without its term, whether they share a record or not', () => {
     const half = { type: 'Crash', i: 's2', kept: ['vote'] } as const;
     expect(() => play(servers, raftConfig, ...asked, half)).toThrow('not enabled');
     const two = { ...raftConfig, oneRecord: false };

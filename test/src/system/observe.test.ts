@@ -18,7 +18,7 @@ describe('an observed system', () => {
   const ping: ToyAction = { type: 'Ping', from: 'a', to: 'b' };
   const [first] = model.init();
 
-  it('has a history, and steps that the history forbids are not enabled', () => {
+  it('an observer records a history and can disable steps', () => {
     if (first === undefined) throw new Error('no initial state');
     const one = model.next(deepFreeze(first), ping);
     const two = one && model.next(deepFreeze(one), ping);
@@ -27,7 +27,7 @@ describe('an observed system', () => {
     expect(two && model.next(two, { type: 'Receive', message: 'ping', to: 'b' })?.history).toBe(2);
   });
 
-  it('is the same object after a step that changes neither', () => {
+  it('a step that changes neither the system nor the history returns the same object', () => {
     if (first === undefined) throw new Error('no initial state');
     expect(model.next(first, { type: 'Restart', at: 'a' })).toBe(first);
     expect(model.next(first, { type: 'Receive', message: 'ping', to: 'b' })).toBeUndefined();

@@ -23,14 +23,14 @@ function reach(model: Model<Toy, ToyAction>, ...actions: readonly ToyAction[]): 
 }
 
 describe('the network', () => {
-  it('as a set holds a message once, whatever the order', () => {
+  it('a set network stores each message once, and keeps it after delivery', () => {
     const one = deepFreeze(send('set', emptyNetwork<number>(), [2, 1]));
     expect(one).toEqual([1, 2]);
     expect(send('set', one, [1])).toBe(one);
     expect(delivered('set', one, 1, false)).toBe(one);
   });
 
-  it('as a bag holds every copy', () => {
+  it('a bag network stores every copy, and a delivery removes one', () => {
     const two = deepFreeze(send('bag', emptyNetwork<number>(), [1, 1]));
     expect(two).toEqual([1, 1]);
     expect(delivered('bag', two, 1, false)).toEqual([1]);
@@ -41,7 +41,7 @@ describe('the network', () => {
 });
 
 describe('a network in which each message is there once', () => {
-  it('adds nothing that is there, and a delivery takes a message away', () => {
+  it('a "once" network ignores duplicates, and removes a message on delivery', () => {
     const one = deepFreeze(send('once', emptyNetwork<number>(), [2, 1, 2]));
     expect(one).toEqual([1, 2]);
     expect(send('once', one, [1])).toBe(one);
@@ -54,11 +54,11 @@ describe('a network in which each message is there once', () => {
 describe('a system over a set', () => {
   const model = systemModel(toy('set'), config);
 
-  it('starts with nothing in flight', () => {
+  it('a system starts with an empty network', () => {
     expect(model.init()).toEqual([{ processes: { a: { pings: 0, recent: 0 }, b: { pings: 0, recent: 0 } }, network: [] }]);
   });
 
-  it('delivers a message again and again', () => {
+  it('a set network can deliver the same message repeatedly', () => {
     const s = reach(model, ping, receive, receive);
     expect(s.processes.b).toEqual({ pings: 2, recent: 2 });
     expect(s.network).toEqual([
@@ -67,13 +67,13 @@ describe('a system over a set', () => {
     ]);
   });
 
-  it('is the same object after a step that changes nothing', () => {
+  it('a step that changes nothing returns the same state object', () => {
     const s = reach(model, ping);
     expect(model.next(s, ping)).toBe(s);
     expect(model.next(s, { type: 'Restart', at: 'a' })).toBe(s);
   });
 
-  it('leaves alone what a step does not touch', () => {
+  it('a step shares unchanged processes and messages with the previous state', () => {
     const s = reach(model, ping);
     const t = model.next(s, receive);
     expect(t?.processes.a).toBe(s.processes.a);
@@ -84,17 +84,17 @@ describe('a system over a set', () => {
 describe('a system over a bag', () => {
   const model = systemModel(toy('bag'), config);
 
-  it('delivers a message once', () => {
+  it('a bag network delivers each copy of a message once', () => {
     const s = reach(model, ping, receive);
     expect(s.network).toEqual([{ type: 'pong', to: 'b' }]);
     expect(model.next(s, receive)).toBeUndefined();
   });
 
-  it('keeps a message in flight if the step says so', () => {
+  it('a message stays in flight if its handler returns `keep`', () => {
     expect(reach(model, ping, receive, receivePong).network).toEqual([{ type: 'pong', to: 'b' }]);
   });
 
-  it('loses and duplicates messages that are in flight, and no others', () => {
+  it('only a message in flight can be lost or duplicated', () => {
     const loses: ToyAction = { type: 'Lose', message: 'ping', to: 'b' };
     const duplicates: ToyAction = { type: 'Duplicate', message: 'ping', to: 'b' };
     const s = reach(model, ping, duplicates);
@@ -108,22 +108,22 @@ describe('a system over a bag', () => {
 describe('processes', () => {
   const model = systemModel(toy('bag'), config);
 
-  it('come back from a crash with what is durable', () => {
+  it('a restarted process keeps only its durable state', () => {
     const s = reach(model, ping, receive, { type: 'Restart', at: 'b' });
     expect(s.processes.b).toEqual({ pings: 1, recent: 0 });
     expect(s.network).toHaveLength(1);
   });
 
-  it('can act on all that is in flight', () => {
+  it('a gather action sees all messages in flight', () => {
     expect(reach(model, ping, ping, { type: 'Peek', at: 'a' }).processes.a).toEqual({ pings: 0, recent: 2 });
     expect(model.next(reach(model), { type: 'Peek', at: 'a' })).toBeUndefined();
   });
 
-  it('disable what their guards refuse', () => {
+  it('an action is disabled if the process’s guard refuses it', () => {
     expect(model.next(reach(model), { type: 'Ping', from: 'a', to: 'a' })).toBeUndefined();
   });
 
-  it('have every action in the domain, enabled or not', () => {
+  it('the model lists every action, whether or not it is enabled', () => {
     expect([...model.actions(reach(model))]).toHaveLength(12);
   });
 });

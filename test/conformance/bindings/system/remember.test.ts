@@ -1,4 +1,4 @@
-/** A system that remembers takes the steps that `perform`, which does not, says it takes: no more, no fewer, no others. */
+/** The memoised model of a system takes exactly the same steps as the plain `perform`. */
 import { describe, expect, it } from 'vitest';
 import { rememberingModel } from '../../../../conformance/bindings/system/model.ts';
 import { Random } from '../../../../conformance/checker/internal.ts';
@@ -13,7 +13,7 @@ import { config as paxosConfig } from '../../../src/paxos/models.ts';
 import { config as raftConfig } from '../../../src/raft/models.ts';
 import { type ToyAction, toy } from '../../../src/system/toy.ts';
 
-/** Walks through a system, and compares all steps of each state. @returns how many there were */
+/** Walks randomly and compares all steps of each state. Returns the number of steps compared. */
 function compare<C, S extends object, I extends Tagged, M extends object, D, A extends Tagged>(
   assembly: Assembly<C, S, I, M, D, A>,
   c: C,
@@ -30,11 +30,11 @@ function compare<C, S extends object, I extends Tagged, M extends object, D, A e
     expect(here).toEqual(plain);
     const all = [...assembly.actions(c), ...plain.network.flatMap((m) => assembly.deliveries?.(c, m) ?? [])];
     const expected = all.flatMap((action) => perform(assembly, c, deepFreeze(plain), assembly.move(c, action)) ?? []);
-    // Twice: what was computed, and what is remembered.
+    // The first pass computes the steps, and the second reads them from the cache.
     const found = [...model.actions(here)].flatMap((action) => model.next(deepFreeze(here), action) ?? []);
     const again = [...model.actions(here)].flatMap((action) => model.next(here, action) ?? []);
     expect(again).toEqual(found);
-    // What several messages give rise to is one action here.
+    // Sets are compared, because the memoised model merges equal actions of different messages.
     expect(new Set(found.map((t) => JSON.stringify(t)))).toEqual(new Set(expected.map((t) => JSON.stringify(t))));
     steps += found.length;
     state = found[random.below(found.length)];
@@ -45,22 +45,22 @@ function compare<C, S extends object, I extends Tagged, M extends object, D, A e
   return steps;
 }
 
-describe('a system that remembers', () => {
-  it.each([1, 2, 3])('takes the steps of Paxos (seed %i)', (seed) => {
+describe('the memoised model of a system', () => {
+  it.each([1, 2, 3])('the memoised Paxos model takes the same steps as the plain model (seed %i)', (seed) => {
     expect(compare(paxos, paxosConfig(2), seed)).toBeGreaterThan(100);
   });
 
-  it.each([1, 2, 3])('takes the steps of clients (seed %i)', (seed) => {
+  it.each([1, 2, 3])('the memoised client-session model takes the same steps as the plain model (seed %i)', (seed) => {
     expect(compare(client, clientConfig({ refuses: seed === 3, time: [0, 1], forgetful: ['c1'] }), seed)).toBeGreaterThan(100);
   });
 
-  it.each([1, 2, 3])('takes the steps of Raft (seed %i)', (seed) => {
+  it.each([1, 2, 3])('the memoised Raft model takes the same steps as the plain model (seed %i)', (seed) => {
     expect(compare(raft, raftConfig({ preVote: seed === 3 }), seed)).toBeGreaterThan(100);
   });
 });
 
-describe('systems that are equal', () => {
-  it('have the same objects in them, whatever the order of the steps', () => {
+describe('sharing between equal states', () => {
+  it('equal states reached in different orders share the same network object', () => {
     const model = rememberingModel(toy('set'), { names: ['a', 'b'] });
     const pings: readonly ToyAction[] = [
       { type: 'Ping', from: 'a', to: 'b' },

@@ -1,4 +1,4 @@
-/** `lockstep backup` and `lockstep restore`, with a node that has no cluster. */
+/** Tests `lockstep backup` and `lockstep restore` against a stub node. */
 
 import { readFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
@@ -30,7 +30,7 @@ afterEach(async () => {
   folder.remove();
 });
 
-/** A node that is made for the test, and does nothing of what a node does. */
+/** Runs `use` against a plain HTTP server that replies with `answer`. */
 async function withServer(answer: Parameters<typeof createServer>[1], use: (url: string) => Promise<void>): Promise<void> {
   const server: Server = createServer(answer ?? (() => {}));
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
@@ -56,7 +56,7 @@ it('a backup is restored into another cluster', async () => {
   }
 });
 
-it('a cluster with keys is written to where that is said', async () => {
+it('restoring into a cluster that has keys requires --overwrite', async () => {
   await folder.run(['backup', url, '--output', 'b']);
   node.store = Store.EMPTY.set('key1', 'other').set('more', '1');
   const refused = await folder.run(['restore', 'b', url, '--json']);
@@ -90,7 +90,7 @@ it('a file that is damaged is refused before anything is written', async () => {
   expect(node.asked).toEqual([]);
 });
 
-it('a cluster that does not serve for a moment is asked again', async () => {
+it('restore retries while the cluster is briefly unavailable', async () => {
   await folder.run(['backup', url, '--output', 'b']);
   const { store } = node;
   node.store = Store.EMPTY;
@@ -104,7 +104,7 @@ it('a cluster that does not serve for a moment is asked again', async () => {
   expect([...node.store].sort()).toEqual([...store].sort());
 });
 
-it('whoever has enough leaves no half of a file behind, and hears how a restoration goes on', async () => {
+it('an interrupted backup or restore exits with 21 and leaves no partial file', async () => {
   await folder.run(['backup', url, '--output', 'b']);
   const cut = node.cut.bind(node);
   node.cut = () => {};
@@ -121,7 +121,7 @@ it('whoever has enough leaves no half of a file behind, and hears how a restorat
   expect(folder.list()).toEqual(['b']);
 });
 
-it('a node whose clients need a password is asked with it, and nobody else reads it', async () => {
+it('backup and restore authenticate with a password, and omit it from the printed command', async () => {
   const access = accessOf('user default on >p@ss:w/ö ~* +@all\nuser carol on >c1 ~* +@all\nuser dave on >d1 ~* +@read');
   const guarded = await serveHttp(node, { host: '127.0.0.1', port: 0, cut: (done) => node.cut(done), access });
   const at = `127.0.0.1:${guarded.port}`;
@@ -138,7 +138,7 @@ it('a node whose clients need a password is asked with it, and nobody else reads
   await guarded.close();
 });
 
-it('says what is wrong with a node', async () => {
+it('a failed backup explains what was wrong with the node or its address, and writes no file', async () => {
   const failure = async (to: string): Promise<string> => {
     const { code, err } = await folder.run(['backup', to, '--output', 'b']);
     expect(code).toBe(1);

@@ -1,4 +1,4 @@
-/** Stores with every type and feature come back whole from a backup, and a restore that fails says how far it got. */
+/** A backup restores every data type completely, and a failed restore reports how far it got. */
 import fc from 'fast-check';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import type { Listening } from '../../../../src/node/store/access/port.ts';
@@ -109,7 +109,7 @@ const BEGIN: readonly Words[] = [
   ['xreadgroup', 'group', 'g', 'c', 'count', 2, 'streams', 's', '>'],
 ];
 
-it('any store comes back as it was, in other groups too', async () => {
+it('a random store is restored exactly, even into a cluster with different groups', async () => {
   const boundary = fc.option(word('i', 't'), { nil: undefined });
   await fc.assert(
     fc.asyncProperty(fc.array(anyCommand, { maxLength: 150, size: 'max' }), boundary, boundary, async (commands, before, after) => {
@@ -138,7 +138,7 @@ const LARGE: readonly Words[] = [
   ['set', 'stays', '1'],
 ];
 
-it('large structures come back from several rows, unless they have expired since', async () => {
+it('large structures are restored from several rows, unless they have expired since the backup', async () => {
   const [from, to, later] = [nodeWith(LARGE), nodeWith([], 'm'), nodeWith([])];
   expect((await copy(from, to)).out).toMatch(/^6 keys restored/);
   expect(folder.read('b').split('\n').length).toBeGreaterThan(18);
@@ -148,7 +148,7 @@ it('large structures come back from several rows, unless they have expired since
   expect([...later.store].map(([key]) => key)).toEqual(['stays']);
 });
 
-it('an item that is far longer as JSON comes back', async () => {
+it('a stream entry that grows sixfold when escaped as JSON is restored', async () => {
   const value = '\x01'.repeat(1_000_000);
   const [from, to] = [nodeWith([['xadd', 'x', '1', value, value, value, '']]), nodeWith([])];
   expect(await copy(from, to)).toMatchObject({ code: 0, err: '' });
@@ -166,7 +166,7 @@ it('the names of groups and consumers are written as version 0.1.0 wrote them', 
   );
 });
 
-it('a restore that fails says which keys are written', async () => {
+it('a failed restore reports which keys were written', async () => {
   const [from, to] = [nodeWith(LARGE), nodeWith([])];
   const structures = [...from.store].flatMap(([key, value], n) => (typeof value === 'string' ? [] : [{ key, value, n }]));
   const { key, value, n } = structures[2] ?? expect.unreachable();

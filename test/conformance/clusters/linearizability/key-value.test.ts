@@ -14,68 +14,74 @@ const get: KeyOp = { type: 'get', key: 'x' };
 const set = (v: string): KeyOp => ({ type: 'set', key: 'x', value: v });
 const add: KeyOp = { type: 'increment', key: 'x', by: 1 };
 
-/** An operation that was answered, from one moment to another. */
+/** An operation that starts at `asked` and is answered at `at`. */
 const from = (asked: number, at: number, op: KeyOp, response: KeyResponse, client = 'c'): Kv => ({
   client,
   op,
   asked,
   answer: { at, response },
 });
-/** One of which nobody knows what became of it. */
+/** An operation with an unknown outcome. */
 const lost = (asked: number, op: KeyOp): Kv => ({ client: 'lost', op, asked });
 
 const verdict = (...h: readonly Kv[]): string => judgeHistory(keyValueModel, h).verdict;
 
-describe('histories that no store with one copy has', () => {
+describe('histories that are not linearizable', () => {
   it.each<readonly [name: string, history: readonly Kv[]]>([
     ['a stale read', [from(1, 2, set('a'), done()), from(3, 4, set('b'), done()), from(5, 6, get, value('a'))]],
-    ['a read that goes back', [from(1, 9, set('a'), done()), from(2, 3, get, value('a')), from(4, 5, get, value(null))]],
-    ['a lost update', [from(1, 4, add, integer(1)), from(2, 5, add, integer(1)), from(6, 7, get, value('1'))]],
-    ['an increment that was done twice', [from(1, 2, add, integer(1)), from(3, 4, get, value('2'))]],
-    ['an unanswered increment that was done twice', [lost(1, add), from(3, 4, get, value('2'))]],
-    ['a write from nowhere', [from(1, 2, get, value('a'))]],
-    ['a write before it was asked for', [from(1, 2, get, value('a')), lost(3, set('a'))]],
-    ['a write that was acknowledged and is gone', [from(1, 2, set('a'), done()), from(3, 4, get, value(null))]],
     [
-      'two that both were first',
+      'a read that is older than an earlier read',
+      [from(1, 9, set('a'), done()), from(2, 3, get, value('a')), from(4, 5, get, value(null))],
+    ],
+    ['a lost update', [from(1, 4, add, integer(1)), from(2, 5, add, integer(1)), from(6, 7, get, value('1'))]],
+    ['an increment applied twice', [from(1, 2, add, integer(1)), from(3, 4, get, value('2'))]],
+    ['an unanswered increment applied twice', [lost(1, add), from(3, 4, get, value('2'))]],
+    ['a read of a value that was never written', [from(1, 2, get, value('a'))]],
+    ['a read of a value before its write began', [from(1, 2, get, value('a')), lost(3, set('a'))]],
+    ['a lost acknowledged write', [from(1, 2, set('a'), done()), from(3, 4, get, value(null))]],
+    [
+      'two successful set-if-absent operations',
       [
         from(1, 4, { type: 'set', key: 'x', value: 'a', when: 'absent' }, done()),
         from(2, 3, { type: 'set', key: 'x', value: 'b', when: 'absent' }, done()),
       ],
     ],
     [
-      'two that both exchanged the same value',
+      'two successful compare-and-sets of the same old value',
       [
         from(1, 2, set('a'), done()),
         from(3, 6, { type: 'compareAndSet', key: 'x', expected: 'a', value: 'b' }, done()),
         from(4, 5, { type: 'compareAndSet', key: 'x', expected: 'a', value: 'c' }, done()),
       ],
     ],
-  ])('%s', (_, h) => {
+  ])('a history with %s is a violation', (_, h) => {
     expect(verdict(...h)).toBe('violation');
   });
 });
 
-describe('histories that look odd and are right', () => {
+describe('surprising histories that are linearizable', () => {
   it.each<readonly [name: string, history: readonly Kv[]]>([
-    ['a read that is under way sees either', [from(1, 9, set('a'), done()), from(2, 3, get, value(null)), from(4, 5, get, value('a'))]],
-    ['an unanswered write comes late', [lost(1, set('a')), from(2, 3, get, value(null)), from(9, 10, get, value('a'))]],
-    ['an unanswered write never comes', [lost(1, set('a')), from(2, 3, get, value(null)), from(9, 10, get, value(null))]],
-    ['answered at the moment when another one is asked for', [from(2, 3, get, value('a')), from(3, 4, set('a'), done())]],
     [
-      'the same value again',
+      'reads during a write see the old value and then the new value',
+      [from(1, 9, set('a'), done()), from(2, 3, get, value(null)), from(4, 5, get, value('a'))],
+    ],
+    ['an unanswered write takes effect late', [lost(1, set('a')), from(2, 3, get, value(null)), from(9, 10, get, value('a'))]],
+    ['an unanswered write never takes effect', [lost(1, set('a')), from(2, 3, get, value(null)), from(9, 10, get, value(null))]],
+    ['a read sees a write that begins at the instant the read ends', [from(2, 3, get, value('a')), from(3, 4, set('a'), done())]],
+    [
+      'a slow write brings back an earlier value',
       [from(1, 9, set('a'), done()), from(2, 3, set('a'), done()), from(4, 5, set('b'), done()), from(9, 10, get, value('a'))],
     ],
-    ['a value that is no number', [from(1, 2, set('a'), done()), from(3, 4, add, { type: 'error', message: 'no number' })]],
+    ['an increment of a non-numeric value fails', [from(1, 2, set('a'), done()), from(3, 4, add, { type: 'error', message: 'no number' })]],
     [
-      'a key that is gone',
+      'a deleted key is reported as missing',
       [
         from(1, 2, set('a'), done()),
         from(3, 4, { type: 'delete', key: 'x' }, done()),
         from(5, 6, { type: 'exists', key: 'x' }, done(false)),
       ],
     ],
-  ])('%s', (_, h) => {
+  ])('a history is linearizable if %s', (_, h) => {
     expect(verdict(...h)).toBe('linearizable');
   });
 });
@@ -98,7 +104,7 @@ describe('the model of a key', () => {
     fc.constant<KeyResponse>({ type: 'error', message: 'no' }),
   );
 
-  it('expects what the application does, and nothing else', () => {
+  it('the sequential model accepts exactly the responses that the real store gives', () => {
     fc.assert(
       fc.property(fc.array(any, { maxLength: 12 }), said, (ops, other) => {
         let [store, state]: [typeof keyValue.machine.init, KeyValueState] = [keyValue.machine.init, null];
@@ -120,10 +126,10 @@ describe('the model of a key', () => {
   });
 });
 
-describe('a judgement', () => {
+describe('the result of a check', () => {
   const other = (o: Kv): Kv => ({ ...o, op: { ...o.op, key: 'y' } });
 
-  it('names the key, the order as far as it goes, and what it cannot place', () => {
+  it('a violation reports the key, the longest valid order and the operations that do not fit', () => {
     const h = [
       from(1, 2, set('a'), done()),
       from(3, 4, set('b'), done()),
@@ -136,10 +142,10 @@ describe('a judgement', () => {
     expect(violations.map(violationText).join()).toContain('5..6 reader: {"type":"get","key":"x"} -> {"type":"value","value":"a"}');
   });
 
-  it('does not call anything linearizable that it has not looked at', () => {
+  it('the verdict is incomplete if no operation was answered or the search reaches its limit', () => {
     expect(verdict()).toBe('incomplete');
     expect(verdict(lost(1, set('a')))).toBe('incomplete');
-    // Sums of different numbers: each set of them is a state of its own.
+    // Each subset of these increments has a different sum, so the search space is exponential.
     const sums = Array.from({ length: 20 }, (_, n) => lost(n, { ...add, by: 2 ** n }));
     const hard = [...sums, from(30, 31, get, value('-1'))];
     const judged = judgeHistory(keyValueModel, hard, { limit: 1000 });
@@ -148,12 +154,12 @@ describe('a judgement', () => {
     expect(judgeHistory(keyValueModel, [...hard, ...stale], { limit: 1000 }).verdict).toBe('violation');
   });
 
-  it('refuses an answer from before the question', () => {
+  it('throws if an operation’s response is earlier than its request', () => {
     expect(() => verdict(from(2, 1, get, value(null)))).toThrow(/c was answered at 1, before it was asked for at 2/);
   });
 });
 
-/** What clients see of a store that does each operation at some moment while it is under way; every 50th is not answered, and done late or never. */
+/** Generates a linearizable history. About one operation in 50 gets no answer, and takes effect late or never. */
 function run(length: number, keys: number, clients: number): readonly Kv[] {
   let seed = 1;
   const chance = (n: number): number => {
@@ -184,13 +190,13 @@ function run(length: number, keys: number, clients: number): readonly Kv[] {
 }
 
 describe('a long history', () => {
-  it('needs hardly more configurations than it has answers', () => {
+  it('checking 100,000 operations visits fewer than 110,000 search states', () => {
     const judged = judgeHistory(keyValueModel, run(100_000, 300, 50));
     expect(judged).toMatchObject({ verdict: 'linearizable', operations: 100_000, keys: 300 });
     expect(judged.configurations).toBeLessThan(110_000);
   });
 
-  it('is wrong where one answer is', () => {
+  it('one wrong response among 10,000 operations is found', () => {
     const history = run(10_000, 30, 50);
     const wrong = history.findLastIndex((o) => o.answer?.response.type === 'value');
     const h = history.map((o, n) => (n === wrong && o.answer ? { ...o, answer: { ...o.answer, response: value('v0') } } : o));

@@ -2,11 +2,11 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type Operation, type SequentialModel, search } from '../../../../conformance/clusters/linearizability/index.ts';
 
-/** A register that can also be added to: the smallest machine whose operations do and do not commute. */
+/** A register with addition, so that some operations commute and others do not. */
 type Op = { readonly type: 'read' } | { readonly type: 'write' | 'add'; readonly n: number };
 type History = readonly Operation<Op, number>[];
 
-/** `add` answers the sum, `write` what was there before. */
+/** `add` returns the sum, and `write` returns the previous value. */
 const register: SequentialModel<number, Op, number> = {
   init: 0,
   step: (state, op, response) => {
@@ -21,7 +21,7 @@ const { isRead: _, ...plain } = register;
 
 const precedes = (a: Operation<Op, number>, b: Operation<Op, number>): boolean => a.answer !== undefined && a.answer.at < b.asked;
 
-/** The definition, word for word: some order of the answered operations and of some of the others, by the clock, that the machine explains. */
+/** Checks linearizability by brute force. Unanswered operations may be left out of the order. */
 function isLinearizable(left: History, state: number): boolean {
   if (left.every((o) => o.answer === undefined)) return true;
   return left.some((o) => {
@@ -32,7 +32,7 @@ function isLinearizable(left: History, state: number): boolean {
   });
 }
 
-/** Does the order consist of all that was answered, perhaps more, by the clock, and does the machine explain it? */
+/** Whether `order` contains every answered operation, respects real time and is valid for the register. */
 function isWitness(history: History, order: History): boolean {
   const isComplete = history.every((o) => o.answer === undefined || order.includes(o));
   const isByClock = order.every((o, n) => order.slice(0, n).every((earlier) => !precedes(o, earlier)));
@@ -46,7 +46,7 @@ const op: fc.Arbitrary<Op> = fc.oneof(
   fc.record({ type: fc.constantFrom('write' as const, 'add' as const), n: fc.integer({ min: 1, max: 2 }) }),
 );
 
-/** Any answers at all at any times: most of it is wrong, but not all. */
+/** Random responses at random times. Most of these histories are not linearizable. */
 const anyHistory: fc.Arbitrary<History> = fc.array(
   fc
     .record({ op, asked: fc.nat(8), takes: fc.nat(5), response: fc.nat(3), isLost: fc.integer({ min: 0, max: 3 }) })
@@ -57,7 +57,7 @@ const anyHistory: fc.Arbitrary<History> = fc.array(
   { maxLength: 7 },
 );
 
-/** What a machine would answer that does each operation at some moment while it is under way; of those without an answer some are done late. */
+/** Builds a linearizable history. Unanswered operations take effect late or never. */
 function history(
   steps: readonly { readonly op: Op; readonly at: number; readonly before: number; readonly after: number; readonly fate: number }[],
 ): History {
@@ -77,7 +77,7 @@ const soundHistory = (maxLength: number): fc.Arbitrary<History> =>
   fc.array(fc.record({ op, at: fc.nat(3 * maxLength), before: fc.nat(4), after: fc.nat(4), fate: fc.nat(12) }), { maxLength }).map(history);
 
 describe('the search', () => {
-  it('says what the definition says, and shows an order', () => {
+  it('the search agrees with a brute-force check, and returns a valid order for linearizable histories', () => {
     const seen = { linearizable: 0, violation: 0, incomplete: 0 };
     fc.assert(
       fc.property(fc.oneof(anyHistory, soundHistory(7)), fc.constantFrom(register, plain), (h, model) => {
@@ -92,7 +92,7 @@ describe('the search', () => {
     expect(Math.min(seen.linearizable, seen.violation)).toBeGreaterThan(200);
   });
 
-  it('accepts what a machine did', () => {
+  it('the search accepts every generated history of a correct register', () => {
     fc.assert(
       fc.property(soundHistory(60), (h) => {
         const found = search(register, h, 1e6);

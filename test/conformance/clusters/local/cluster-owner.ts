@@ -1,4 +1,4 @@
-/** Started by cluster.slow.test.ts, to be killed: it has two processes that run for ever, and a temporary folder. */
+/** Starts two endless processes in a temporary folder. cluster.slow.test.ts runs this script and kills it. */
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Nodes } from '../../../../conformance/clusters/local/nodes.ts';

@@ -13,14 +13,14 @@ import { command, RawClient } from '../../../src/node/store/resp/client.ts';
 import { Folder } from '../../cli/support.ts';
 import { realRedisTools } from '../../engines/real.ts';
 
-/** What `--json` prints when the nodes serve. */
+/** The output of `--json` once the nodes are ready. */
 interface Ready {
   readonly data: string;
   readonly nodes: readonly { readonly name: string; readonly pid: number; readonly respPort: number; readonly httpPort: number }[];
   readonly down: readonly { readonly name: string; readonly why: string; readonly said: string }[];
 }
 
-/** The command in this process, until it is told to end. */
+/** Runs `lockstep cluster` in this process until `end` is called. */
 class Running {
   err = '';
   private out = '';
@@ -76,7 +76,7 @@ describe.each(PROTOCOLS)('a cluster of processes with %s', (protocol) => {
   });
   afterAll(() => cluster.end());
 
-  it('serves clients of Redis, and HTTP, at each node', async () => {
+  it('a write through one node is visible through the others, over Redis and HTTP', async () => {
     const [first, second, third] = ready.nodes;
     await ask(first?.respPort, ['set', 'a', '1'], '+OK\r\n');
     await ask(second?.respPort, ['incr', 'a'], ':2\r\n');
@@ -84,7 +84,7 @@ describe.each(PROTOCOLS)('a cluster of processes with %s', (protocol) => {
     expect(await response.json()).toEqual({ value: '2' });
   });
 
-  it('serves redis-cli and redis-benchmark', async (ctx) => {
+  it('redis-cli and redis-benchmark work against the cluster', async (ctx) => {
     realRedisTools(ctx);
     const port = String(ready.nodes[1]?.respPort);
     const said = async (program: string, ...args: readonly string[]): Promise<string> =>
@@ -95,7 +95,7 @@ describe.each(PROTOCOLS)('a cluster of processes with %s', (protocol) => {
     expect(report.trimEnd().split('\n')).toHaveLength(7);
   });
 
-  it('has its keys in a file, and takes them from there', async () => {
+  it('keys deleted from a running cluster are restored from a backup', async () => {
     const folder = new Folder();
     const [first, second] = ready.nodes;
     const keys = Array.from({ length: 20 }, (_, n) => `bytes ${n}`);
@@ -111,7 +111,7 @@ describe.each(PROTOCOLS)('a cluster of processes with %s', (protocol) => {
     folder.remove();
   });
 
-  it('ends with all its nodes, and removes its folder', async () => {
+  it('stopping the cluster ends all nodes and removes its temporary folder', async () => {
     expect(ready.nodes.every(({ pid }) => isAlive(pid)) && existsSync(ready.data)).toBe(true);
     expect(await cluster.end()).toBe(0);
     expect(cluster.err).toContain(`all nodes have stopped; ${ready.data} was removed\n`);
@@ -120,7 +120,7 @@ describe.each(PROTOCOLS)('a cluster of processes with %s', (protocol) => {
 });
 
 describe('a cluster', () => {
-  it('is found again with its data', async () => {
+  it('a cluster restarted with --data keeps its settings and keys', async () => {
     const folder = new Folder();
     const data = join(folder.path, 'data');
     folder.write({ 'data/log': '', 'data/nohup.out': 'an earlier attempt', 'data/lost+found/file': '' });
@@ -136,7 +136,7 @@ describe('a cluster', () => {
     folder.remove();
   });
 
-  it('ends when its command is killed, also where a node is paused', async () => {
+  it('all nodes exit when their parent process is killed, even a paused node', async () => {
     const folder = new Folder();
     const owner = spawn(process.execPath, ['--import', 'tsx', fileURLToPath(new URL('./cluster-owner.ts', import.meta.url)), folder.path]);
     let out = '';
@@ -151,44 +151,47 @@ describe('a cluster', () => {
     while (pids.some(isAlive) || existsSync(folder.path)) await sleep(20);
   });
 
-  it.each(['raft', 'pull-raft'])('serves with a majority, and says who does not, and why (%s)', async (protocol) => {
-    const folder = new Folder();
-    const first = new Running('--data', folder.path, '--protocol', protocol);
-    await first.ready();
-    await first.end();
-    // The log of a killed node ends with an event, which is not part of the next error.
-    folder.write({ 'n2.log': `${folder.read('n2.log')}${/^\{.*\n/m.exec(folder.read('n2.log'))?.[0] ?? expect.fail('no event')}` });
-    rmSync(join(folder.path, 'n2'), { recursive: true });
-    const second = new Running('--data', folder.path);
-    const { nodes, down } = await second.ready();
-    expect(nodes.map(({ name, pid }) => [name, typeof pid])).toEqual([
-      ['n1', 'number'],
-      ['n2', 'undefined'],
-      ['n3', 'number'],
-    ]);
-    const said = expect.stringMatching(
-      /^error: n[13] refuses: n2 has taken part before, and has lost what it knew: start it under another name/,
-    );
-    expect(down).toEqual([{ name: 'n2', why: 'exit code 1', said }]);
-    expect(second.err).toContain('--replace n2 replaces it with a new node');
-    await ask(nodes[0]?.respPort, ['set', 'a', '1'], '+OK\r\n');
-    await second.end();
-    const third = new Running('--data', folder.path, '--replace', 'n2');
-    const [, fourth] = (await third.ready()).nodes;
-    expect(fourth?.name).toBe('n4');
-    for (let voters = ''; voters !== 'n1,n3,n4'; await sleep(50)) {
-      const response = await fetch(`http://127.0.0.1:${fourth?.httpPort}/status`);
-      const status = (await response.json()) as { readonly groups: readonly { readonly voters: readonly string[] }[] };
-      voters = status.groups[0]?.voters.join() ?? '';
-    }
-    await ask(fourth?.respPort, ['get', 'a'], '$1\r\n1\r\n');
-    await third.end();
-    // Once it has a vote, it is as any other.
-    expect(JSON.parse(folder.read('cluster.json'))).toMatchObject({ names: ['n1', 'n4', 'n3'], fresh: [] });
-    folder.remove();
-  });
+  it.each(['raft', 'pull-raft'])(
+    'a cluster reports a node that lost its folder, keeps serving, and replaces it with --replace (%s)',
+    async (protocol) => {
+      const folder = new Folder();
+      const first = new Running('--data', folder.path, '--protocol', protocol);
+      await first.ready();
+      await first.end();
+      // The log of a killed node ends with an event, which is not part of the next error.
+      folder.write({ 'n2.log': `${folder.read('n2.log')}${/^\{.*\n/m.exec(folder.read('n2.log'))?.[0] ?? expect.fail('no event')}` });
+      rmSync(join(folder.path, 'n2'), { recursive: true });
+      const second = new Running('--data', folder.path);
+      const { nodes, down } = await second.ready();
+      expect(nodes.map(({ name, pid }) => [name, typeof pid])).toEqual([
+        ['n1', 'number'],
+        ['n2', 'undefined'],
+        ['n3', 'number'],
+      ]);
+      const said = expect.stringMatching(
+        /^error: n[13] refuses: n2 has taken part before, and has lost what it knew: start it under another name/,
+      );
+      expect(down).toEqual([{ name: 'n2', why: 'exit code 1', said }]);
+      expect(second.err).toContain('--replace n2 replaces it with a new node');
+      await ask(nodes[0]?.respPort, ['set', 'a', '1'], '+OK\r\n');
+      await second.end();
+      const third = new Running('--data', folder.path, '--replace', 'n2');
+      const [, fourth] = (await third.ready()).nodes;
+      expect(fourth?.name).toBe('n4');
+      for (let voters = ''; voters !== 'n1,n3,n4'; await sleep(50)) {
+        const response = await fetch(`http://127.0.0.1:${fourth?.httpPort}/status`);
+        const status = (await response.json()) as { readonly groups: readonly { readonly voters: readonly string[] }[] };
+        voters = status.groups[0]?.voters.join() ?? '';
+      }
+      await ask(fourth?.respPort, ['get', 'a'], '$1\r\n1\r\n');
+      await third.end();
+      // Once the new node is a voter, it is no longer marked as fresh.
+      expect(JSON.parse(folder.read('cluster.json'))).toMatchObject({ names: ['n1', 'n4', 'n3'], fresh: [] });
+      folder.remove();
+    },
+  );
 
-  it('refuses what it cannot do, and leaves nothing behind', async () => {
+  it('invalid options or data folders are usage errors, and create no files', async () => {
     const folder = new Folder();
     vi.stubEnv('TMPDIR', folder.path);
     const usage = async (...argv: readonly string[]): Promise<string> => {

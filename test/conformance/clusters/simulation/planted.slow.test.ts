@@ -1,4 +1,4 @@
-/** Planted bugs that take more seeds, mostly because they must do real harm. */
+/** Planted bugs that need more seeds, mostly because they are detected only when they cause damage. */
 import { expect, it } from 'vitest';
 import { confirmsOldRounds, countsOld, nobodyObjects, oldFoldersVote } from './plants.ts';
 import { ELECTIONS, OLD_FOLDERS, type Planted, search } from './search.ts';
@@ -10,6 +10,6 @@ const PLANTED: readonly Planted[] = [
   ['a server with an old folder votes at once', /^(LogsAgree|Agreement|CommittedIsDurable)/, oldFoldersVote, 'multi-paxos', OLD_FOLDERS],
 ];
 
-it.each(PLANTED)('if %s, a run fails with %s', async (...planted) => {
+it.each(PLANTED)('with the planted bug "%s", the simulator reports %s', async (...planted) => {
   expect(await search(...planted)).toContainEqual(expect.stringMatching(planted[1]));
 });

@@ -1,4 +1,4 @@
-/** The simulator finds planted bugs, each by the check that is meant for it. */
+/** The simulator detects each planted bug with the check that is meant for it. */
 import { expect, it } from 'vitest';
 import {
   answersBeforeCommit,
@@ -16,19 +16,19 @@ import {
 import { CRASHES, ELECTIONS, type Planted, search } from './search.ts';
 
 const PLANTED: readonly Planted[] = [
-  ['a message leaves before its write is made', /^SentIsOnDisk/, earlyRelease, 'raft', CRASHES],
+  ['a message is sent before its disk write', /^SentIsOnDisk/, earlyRelease, 'raft', CRASHES],
   ['a vote is not written', /^StateIsOnDisk.*votedFor/, forgetsItsVote, 'raft', CRASHES],
   ['a restart drops an entry', /^RestartRestores/, dropsLastEntry, 'pull-raft', CRASHES],
   ['a snapshot lacks its files', /^StateIsOnDisk.*lacks its file/, losesChunks, 'multi-paxos', CRASHES],
-  ['a turn is written in two halves', /^StateIsOnDisk/, tornWrites, 'raft', CRASHES],
-  ['a write ends twice', /^NoError.*a write has ended twice/, tellsTwice, 'pull-raft', CRASHES],
+  ['one atomic write is split in two', /^StateIsOnDisk/, tornWrites, 'raft', CRASHES],
+  ['a write reports completion twice', /^NoError.*a write has ended twice/, tellsTwice, 'pull-raft', CRASHES],
   ['a leader answers before the commit', /^AppliedIsCommitted/, answersBeforeCommit, 'multi-paxos', CRASHES],
   ['a retry is a new command', /^ExecutedOnce/, retriesAreNew, 'multi-paxos', ELECTIONS],
-  ['a leader reads without asking whether it leads', /^ReadIsConfirmed/, readsWithoutRound, 'multi-paxos', CRASHES],
+  ['a leader reads without confirming its leadership', /^ReadIsConfirmed/, readsWithoutRound, 'multi-paxos', CRASHES],
   ['a clock drifts more than leases allow for', /^(LeaseIsValid|Linearizable)/, leadersClockStands, 'raft', ELECTIONS],
   ['an old acknowledgement is counted', /^CountedWasGiven/, countsOld('AppendEntriesResponse', 'term'), 'raft', ELECTIONS],
 ];
 
-it.each(PLANTED)('if %s, a run fails with %s', async (...planted) => {
+it.each(PLANTED)('with the planted bug "%s", the simulator reports %s', async (...planted) => {
   expect(await search(...planted)).toContainEqual(expect.stringMatching(planted[1]));
 });

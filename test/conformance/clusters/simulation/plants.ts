@@ -1,9 +1,9 @@
-/** Bugs of shells, as they were in real systems, each put between a server and what it stands on. */
+/** Bugs modelled on real systems. Each wraps a server's protocol or its environment. */
 import type { Plant } from '../../../../conformance/clusters/simulation/servers.ts';
 import { readGreeting } from '../../../../src/node/server/rollback/greeting.ts';
 import type { Envelope } from '../../../../src/node/server/world/envelope.ts';
 
-/** The disk says that a write is made before it is: messages leave, and clients are answered, of what a crash undoes. */
+/** The disk reports a write before it is durable, so a crash can undo changes that were already acknowledged. */
 export const earlyRelease: Plant = {
   world: (world) => ({
     ...world,
@@ -18,7 +18,7 @@ export const earlyRelease: Plant = {
   }),
 };
 
-/** The disk says twice that a write is made. */
+/** The disk reports the completion of each write twice. */
 export const tellsTwice: Plant = {
   world: (world) => ({
     ...world,
@@ -34,7 +34,7 @@ export const tellsTwice: Plant = {
   }),
 };
 
-/** A leader applies, and answers for, what it has in its log, and not only what is committed; and what it took for committed it does so for ever. */
+/** A leader treats its whole log as committed, and never lowers that commit index. */
 export const answersBeforeCommit: Plant = {
   protocol: (runnable) => {
     const known = new Map<unknown, number>();
@@ -51,7 +51,7 @@ export const answersBeforeCommit: Plant = {
   },
 };
 
-/** Who asks again does it under another number. */
+/** A retried command gets a new serial number. */
 export const retriesAreNew: Plant = {
   world: (world) => {
     const asked = new Set<string>();
@@ -81,14 +81,14 @@ export const readsWithoutRound: Plant = {
   }),
 };
 
-/** The leader never finds that its quorum is gone. */
+/** A quorum check that never makes the leader step down. */
 const neverStepsDown = <S>(_: unknown, __: string, state: S): { state: S; send: never[]; taken: never[] } => ({
   state,
   send: [],
   taken: [],
 });
 
-/** A leader's clock almost stops, for its lease and for CheckQuorum. No bound of the drift allows for that. */
+/** A leader's clock almost stops, for its lease and for CheckQuorum. This exceeds the allowed drift. */
 export const leadersClockStands: Plant = {
   protocol: (runnable) => ({
     ...runnable,
@@ -112,7 +112,7 @@ export const forgetsItsVote: Plant = {
   }),
 };
 
-/** Only a part of what belongs together is written when a machine loses its power. */
+/** Splits each atomic write in two, so a power failure can leave only the first half. */
 export const tornWrites: Plant = {
   world: (world) => ({
     ...world,

@@ -6,7 +6,7 @@ import { PROTOCOLS } from '../../../../src/replica/protocols/index.ts';
 const options = { nodes: 3, groups: 1, steps: 300 };
 
 describe('a simulated cluster', () => {
-  it('keeps what it promises while its machines and its network fail, and recovers', async () => {
+  it('a Raft cluster violates no property under simulated machine and network faults', async () => {
     for (let seed = 1; seed <= 10; seed++) {
       const report = await simulate({ protocol: 'raft', ...options, seed });
       expect([seed, report.violation]).toEqual([seed, undefined]);
@@ -15,7 +15,7 @@ describe('a simulated cluster', () => {
     }
   });
 
-  it.each(PROTOCOLS)('with %s loses nothing when old folders come back', async (protocol) => {
+  it.each(PROTOCOLS)('a cluster of %s loses nothing when servers restart from old folders', async (protocol) => {
     const reports = await Promise.all([2, 4, 8].map((seed) => simulate({ protocol, ...options, groups: 2, steps: 600, seed })));
     expect(reports.map(({ violation }) => violation)).toEqual([undefined, undefined, undefined]);
     expect(reports.some(({ faults }) => faults.has('old-folder'))).toBe(true);
@@ -24,7 +24,7 @@ describe('a simulated cluster', () => {
   it.each([
     ['the store', undefined],
     ['the library', SAMPLE_MACHINES[1]],
-  ])('of %s does the same again with the same seed', async (_, machine) => {
+  ])('a simulation of %s is identical for the same seed', async (_, machine) => {
     const said = async (): Promise<readonly string[]> => {
       const lines: string[] = [];
       await simulate({ protocol: 'raft', ...options, seed: 3, mix: { machine }, say: (text) => lines.push(text) });

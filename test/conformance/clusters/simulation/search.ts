@@ -3,7 +3,7 @@ import { type RunOptions, simulate } from '../../../../conformance/clusters/simu
 import type { Plant } from '../../../../conformance/clusters/simulation/servers.ts';
 import { FAULT_KINDS } from '../../../../src/node/server/simulation/faults.ts';
 
-/** Far more than any bug needs, because every change of the servers changes which seeds show it. */
+/** Far more seeds than any bug needs, because every change to the servers changes which seeds reveal a bug. */
 const SEEDS = 200;
 
 const calm = mixOf(1, FAULT_KINDS);
