@@ -1,5 +1,5 @@
 /** The bindings of all protocols, in the order in which they are checked. */
-import { type AnyBinding, anyBinding } from '../runner/compare/binding.ts';
+import { type AnyBinding, anyBinding } from '../runner/index.ts';
 import { clientBinding } from './client/binding.ts';
 import { multiPaxosBinding } from './multi-paxos/binding.ts';
 import { multiPaxosExtendedBinding } from './multi-paxos/extended.ts';
@@ -81,3 +81,13 @@ export const bindings: readonly AnyBinding[] = [
   anyBinding(pageStoreBinding()),
   anyBinding(raftOnDiskBinding()),
 ];
+
+export type { Variable as ClientVariable } from './client/generated.ts';
+export type { Variable as MultiPaxosVariable } from './multi-paxos/generated.ts';
+export { catalogues, known } from './mutants.ts';
+export type { Variable as PaxosVariable } from './paxos/generated.ts';
+export type { Variable as PullRaftVariable } from './pull-raft/generated.ts';
+export type { Variable as RaftVariable } from './raft/generated.ts';
+export type { Variable as RaftOnDiskVariable } from './storage/generated-raft-on-disk.ts';
+export { rememberingModel } from './system/model.ts';
+export { foreignFormats, traceSpecifications } from './traces.ts';

@@ -1,5 +1,5 @@
 /** Collects the mutants of all protocols. */
-import type { Catalogue } from '../mutation/catalogue.ts';
+import type { Catalogue } from '../mutation/index.ts';
 import { clientKnown } from './client/known.ts';
 import { clientMutants } from './client/mutants.ts';
 import type { KnownMutants } from './common/known.ts';

@@ -4,14 +4,29 @@
  */
 
 export { type Audit, auditOf } from './audit/audit.ts';
-export { mergeAudits } from './audit/opinion.ts';
+export { type AuditMode, type AuditSummary, mergeAudits } from './audit/opinion.ts';
+export {
+  allOf,
+  type ErrorClass,
+  evaluationError,
+  exitCodeOf,
+  formatLoc,
+  isStackOverflow,
+  type Loc,
+  orUndefined,
+  type Source,
+  TlaError,
+  usageError,
+  withOthers,
+  withPlace,
+} from './common/errors.ts';
 // The text of expressions.
 export { codeOf, writtenText } from './common/source-text.ts';
-export { type Counted, neverDecides } from './compile/actions/guards.ts';
+export { type ActionCoverage, type Counted, type GuardCoverage, neverDecides } from './compile/actions/guards.ts';
 export { decisiveVariables } from './compile/actions/possible.ts';
 export { type ActionInstance, placeOfAction } from './compile/actions/split.ts';
 // The compiler.
-export { Analysis, hasEffects } from './compile/analysis/analysis.ts';
+export { Analysis, hasEffects, usesChance, usesRegisters } from './compile/analysis/analysis.ts';
 export type { Budget } from './compile/generator/gen.ts';
 export { toJavaBytes } from './compile/natives/java-values.ts';
 export { json } from './compile/natives/json.ts';
@@ -31,7 +46,16 @@ export {
 } from './compile/runtime/layout.ts';
 // The parts of a search and of a random walk.
 export { type Explored, reachedNextLevel, Search, type SearchOptions } from './explore/bfs.ts';
-export { checkInParts, counterexampleOf, emptyResult, joinsStates, postconditionsAfter, withoutSearch } from './explore/check.ts';
+export {
+  type CheckOptions,
+  checkInParts,
+  checkModel,
+  counterexampleOf,
+  emptyResult,
+  joinsStates,
+  postconditionsAfter,
+  withoutSearch,
+} from './explore/check.ts';
 export type { Entry } from './explore/entries.ts';
 export { Expander, type Known, limitReached, type Stop, type Tally, type Waiting } from './explore/expand.ts';
 export { type Reason, reasonsOf } from './explore/explain.ts';
@@ -39,8 +63,25 @@ export { type FalsePart, falsePartOf, wholePartOf } from './explore/false-part.t
 export { branchesOf, isViolatedByCycles } from './explore/liveness.ts';
 export { type InParts, whole } from './explore/parts.ts';
 export { LostPath, type Reached, traceOf } from './explore/paths.ts';
-export { type CoverageDemand, countedFor, deadAlternatives, demandOf, meetsDemand, wantsCoverage } from './explore/result.ts';
-export { type Crew, type Duty, every, walkAlone } from './explore/simulate.ts';
+export {
+  type ActionLabel,
+  type CheckResult,
+  type CoverageDemand,
+  type CoverageSummary,
+  countedFor,
+  deadAlternatives,
+  demandOf,
+  meetsDemand,
+  mergeCoverage,
+  type Progress,
+  summarizeCoverage,
+  type Trace,
+  type VacuityWarning,
+  type Verdict,
+  wantsCoverage,
+} from './explore/result.ts';
+export { learnLayout } from './explore/sampling.ts';
+export { type Crew, type Duty, every, type SimulateOptions, type SimulateResult, simulateModel, walkAlone } from './explore/simulate.ts';
 // Single steps.
 export {
   aliased,
@@ -56,6 +97,7 @@ export { Canonical, permutationsOf, symmetricLayout } from './explore/symmetry.t
 export { vacuityWarnings } from './explore/vacuity.ts';
 export { Frontier, Visited } from './explore/visited.ts';
 export { type End, isLast, type Run, Transcript, Walker, type WalkOptions } from './explore/walker.ts';
+export { loadModel, loadModule } from './index.ts';
 // PlusCal.
 export { algorithmPlaces } from './pluscal/places.ts';
 export { configurationOf, type Translation, translatePlusCal, translationState } from './pluscal/translate.ts';
@@ -75,7 +117,8 @@ export {
   type X,
   type XOf,
 } from './semantics/ir.ts';
-export { actionProperties, buildModel, hasBehaviour, withoutProperties } from './semantics/model.ts';
+export { actionProperties, buildModel, hasBehaviour, type Model, withoutProperties } from './semantics/model.ts';
+export type { ModuleReader } from './semantics/modules.ts';
 export type { RunOptions } from './semantics/run.ts';
 export type { CfgName, CfgValue, Config } from './syntax/ast.ts';
 export { cfgTokens, configInModuleFile, parseConfig } from './syntax/config.ts';
@@ -92,8 +135,8 @@ export { inTlcOrder } from './tlc/variable-order.ts';
 // Which parts of the properties a search has tested.
 export { type SavedWitnesses, Watch } from './vacuity/watch.ts';
 // Values, and their transfer between threads.
-export { Random } from './values/chance.ts';
-export { type Id, K_BOOL, K_FN, K_INT, K_LONG, K_MODEL, K_REC, K_SEQ, K_SET, K_STR, type Permutation } from './values/heap.ts';
+export { MAX_SEED, Random } from './values/chance.ts';
+export { Heap, type Id, K_BOOL, K_FN, K_INT, K_LONG, K_MODEL, K_REC, K_SEQ, K_SET, K_STR, type Permutation } from './values/heap.ts';
 export { isPlainName, selectorText } from './values/paths.ts';
 export type { Gate } from './values/shared.ts';
 export { imageOf, locked, reserve, restoreValues, type SharedValues, type ValuesImage } from './values/shared.ts';

@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 /** The entry point of `lockstep`. The build puts it into one file with the modules that it imports. */
-import { packageOf } from '../support/package.ts';
+import { packageOf } from '../support/index-node.ts';
 import { start } from './start.ts';
 
 const argv: readonly string[] = process.argv.slice(2);

@@ -1,12 +1,9 @@
 /** Runs a command line against an `Io` and returns the exit code, without touching the process. Tests call it directly. */
 
 import { Command, CommanderError, Help } from 'commander';
-import { exitCodeOf, TlaError } from '../checker/common/errors.ts';
-import { colorsFor } from '../runner/report/colors.ts';
-import { placeAt } from '../runner/report/finding.ts';
-import { lockstepCommand, shellLine } from '../support/command-line.ts';
-import { packageOf } from '../support/package.ts';
-import { Interrupted, outOfMemory } from '../support/threads.ts';
+import { exitCodeOf, TlaError } from '../checker/internal.ts';
+import { colorsFor, placeAt } from '../runner/index-node.ts';
+import { Interrupted, lockstepCommand, outOfMemory, packageOf, shellLine } from '../support/index-node.ts';
 import { escaping } from './print/terminal.ts';
 import { EXIT, errorDocument, type Host, type Io, type LastWords } from './shared/host.ts';
 import { type Failure as ReportedFailure, Reporting } from './shared/reporting.ts';

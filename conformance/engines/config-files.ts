@@ -1,7 +1,7 @@
 /** Finds the configurations of a specification: they are beside it, or in the folders `models` and `bugs` beside it. */
 import { readdirSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { isFile, isFolder } from '../support/files.ts';
+import { isFile, isFolder } from '../support/index-node.ts';
 
 const SUBFOLDERS: readonly string[] = ['models', 'bugs'];
 

@@ -3,9 +3,8 @@
  * can be printed and compared uniformly.
  */
 
-import type { AuditMode, CheckResult, Heap, Model, Progress, Source, TlaError } from '../checker/index.ts';
-import type { Counted, InParts, Reason } from '../checker/internal.ts';
-import type { ItfAction, ItfTrace } from '../traces/itf/index.ts';
+import type { AuditMode, CheckResult, Counted, Heap, InParts, Model, Progress, Reason, Source, TlaError } from '../checker/internal.ts';
+import type { ItfAction, ItfTrace } from '../traces/index.ts';
 
 /** The engines, in display order. */
 export const ENGINE_NAMES = ['embedded', 'tlc', 'apalache'] as const;

@@ -1,8 +1,7 @@
 /** Reads the files of a question for TLC or Apalache, so that our own parser can inspect them. */
 import { dirname, join } from 'node:path';
-import type { ModuleReader, Source } from '../checker/index.ts';
-import { isRegularFile } from '../support/files.ts';
-import { readTextFile } from '../support/read.ts';
+import type { ModuleReader, Source } from '../checker/internal.ts';
+import { isRegularFile, readTextFile } from '../support/index-node.ts';
 import type { Question } from './engine.ts';
 
 /** Reads a source file. Returns `undefined` if the path is not a file. */

@@ -3,9 +3,9 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { TlaError } from '../checker/common/errors.ts';
-import { keepPipe, orUsageError, readText } from '../support/read.ts';
-import { type NoTrace, type OpenTrace, openTraces, whyNoTrace } from '../traces/open.ts';
+import { TlaError } from '../checker/internal.ts';
+import { keepPipe, orUsageError, readText } from '../support/index-node.ts';
+import { type NoTrace, type OpenTrace, openTraces, whyNoTrace } from '../traces/index.ts';
 
 /** An entry of a folder that is not replayed. */
 export interface LeftOut extends NoTrace {

@@ -1,6 +1,6 @@
 /** A catalogue lists bugs that real systems had, each as a small edit to a protocol's source. The source has no hooks for them. */
 import { mapValues, type Tagged } from '../../src/core/index.ts';
-import type { Binding, BoundModel, Plain } from '../runner/compare/binding.ts';
+import type { Binding, BoundModel, Plain } from '../runner/index.ts';
 import type { Edit } from './edit.ts';
 
 /** The specification and configuration of a bounded model, relative to the root of the package. */

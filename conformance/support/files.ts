@@ -14,7 +14,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { TlaError } from '../checker/common/errors.ts';
+import { TlaError } from '../checker/internal.ts';
 import { messageOf } from './text/message.ts';
 
 /** Writes a file atomically, by writing a temporary file and renaming it. @throws TlaError `usage` */

@@ -6,8 +6,7 @@
 import { createHash } from 'node:crypto';
 import { readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { usageError } from '../checker/common/errors.ts';
-import { MAX_SEED } from '../checker/index.ts';
+import { MAX_SEED, usageError } from '../checker/internal.ts';
 import { shellLine } from './command-line.ts';
 import { makeFolder, reason, writeWhole } from './files.ts';
 import { packageOf } from './package.ts';

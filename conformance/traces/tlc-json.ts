@@ -4,8 +4,7 @@
  * have written it as this JSON, so no type information is needed.
  */
 
-import type { Heap } from '../checker/index.ts';
-import { type Id, K_BOOL, K_FN, K_INT, K_MODEL, K_REC, K_SEQ, K_SET, K_STR } from '../checker/internal.ts';
+import { type Heap, type Id, K_BOOL, K_FN, K_INT, K_MODEL, K_REC, K_SEQ, K_SET, K_STR } from '../checker/internal.ts';
 import { canonicalJson, type JsonNode, jsonError, parseJson, parseJsonLines } from './itf/json.ts';
 import { functionOf, recordOf, sequenceOf, setOf } from './itf/values.ts';
 import { type NodeParts, openCounterexample, openSequence } from './tlc-text.ts';

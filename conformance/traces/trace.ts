@@ -1,7 +1,6 @@
 /** The types that all trace readers share, and the checks that turn a list of parsed states into a trace. */
 
-import type { Heap } from '../checker/index.ts';
-import type { Id } from '../checker/internal.ts';
+import type { Heap, Id } from '../checker/internal.ts';
 import { jsonError, lineAt } from './itf/json.ts';
 import type { ItfState, ItfTrace, KnownTexts } from './itf/trace.ts';
 

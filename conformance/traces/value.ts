@@ -3,10 +3,8 @@
  * The module parser is not used, because traces contain many values and it would nest the `@@` of a large function thousands deep.
  */
 
-import { TlaError } from '../checker/common/errors.ts';
-import type { Heap } from '../checker/index.ts';
-import type { Id } from '../checker/internal.ts';
-import { hasInvalidBytes, NOT_UTF8 } from '../support/text/decode.ts';
+import { type Heap, type Id, TlaError } from '../checker/internal.ts';
+import { hasInvalidBytes, NOT_UTF8 } from '../support/index.ts';
 import { jsonError } from './itf/json.ts';
 import { decodeName, functionOf, recordOf, sequenceOf, setOf } from './itf/values.ts';
 import type { TraceText } from './trace.ts';

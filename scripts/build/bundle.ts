@@ -120,13 +120,29 @@ export function declarations({ modules, exported }: Sources): ReadonlyMap<string
   const visit = (path: string): void => {
     const name = path.replace(/\.ts$/, '.d.ts');
     if (files.has(name)) return;
-    const text = declarationOf(path, modules.get(path));
+    const text = bypassEntryPoints(modules, path, declarationOf(path, modules.get(path)));
     files.set(name, text);
     for (const [, module = ''] of text.matchAll(/(?:from |import\()["'](\.[^"']+\.ts)["']/g))
       visit(posix.join(posix.dirname(path), module));
   };
   exported.forEach(visit);
   return files;
+}
+
+/** Imports each name from the module that declares it. A folder's entry point also leads to types that users lack, such as Node's. */
+function bypassEntryPoints(modules: ReadonlyMap<string, string>, path: string, text: string): string {
+  const folder = posix.dirname(path);
+  const statement = /^((?:import|export)(?: type)?) \{ ([^}]*) \} from "(\.[^"]*\/index(?:-node)?\.ts)";$/gm;
+  return text.replace(statement, (_, keyword: string, names: string, from: string) => {
+    const entry = posix.join(folder, from);
+    const lists = [...(modules.get(entry) ?? '').matchAll(/^export (?:type )?\{([^}]*)\} from '(\.[^']+)'/gm)];
+    const lines = names.split(', ').map((name) => {
+      const listed = new RegExp(`(^|,)\\s*(type )?${name.replace(/^type | as .*/g, '')}\\s*(,|$)`);
+      const origin = lists.find(([, list = '']) => listed.test(list))?.[2] ?? posix.basename(entry);
+      return `${keyword} { ${name} } from "./${posix.join(posix.dirname(from), origin)}";`;
+    });
+    return lines.join('\n');
+  });
 }
 
 /** One module is enough for it, as every export says its type. */
@@ -287,7 +303,7 @@ export async function mainModule(root: string): Promise<string> {
  */
 
 /** `check`, and what it needs where something is violated. */
-const OF_CHECK: readonly string[] = ['./commands/check.ts', '../../explorer/open/links-node.ts'];
+const OF_CHECK: readonly string[] = ['./commands/check.ts', './check-links.ts'];
 
 /** Leaves out what else is imported only when it is needed. */
 const onlyCheck: Plugin = {

@@ -21,14 +21,20 @@ import { at, type Model } from '../../../src/core/index.ts';
 import { observed } from '../../../src/system/index.ts';
 import {
   type Abstraction,
+  asMap,
+  asName,
+  asNames,
+  asNumber,
+  asNumbers,
   type Binding,
   type BoundModel,
   ofPart,
   type Plain,
   type Refinement,
   type SpecStep,
-} from '../../runner/compare/binding.ts';
-import { asMap, asName, asNames, asNumber, asNumbers, type Tla, type TlaValue } from '../../runner/compare/tla.ts';
+  type Tla,
+  type TlaValue,
+} from '../../runner/index.ts';
 import { withDeepModels } from '../common/deep.ts';
 import { historyOf, processesOf } from '../common/systems.ts';
 import { rememberingModel } from '../system/model.ts';

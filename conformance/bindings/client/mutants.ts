@@ -1,7 +1,7 @@
 /** Bugs that client sessions had or could have in real systems, as edits to src/client. */
 
 import { invariants, stepProperties } from '../../../src/client/index.ts';
-import { boundByModels, type Catalogue, type Mutant, propertiesOf, type Story } from '../../mutation/catalogue.ts';
+import { boundByModels, type Catalogue, type Mutant, propertiesOf, type Story } from '../../mutation/index.ts';
 import { clientBinding, clientConfig } from './binding.ts';
 
 const ACTIONS = 'src/client/actions.ts';

@@ -3,8 +3,8 @@
  * run. `npm run deep-starts` checks each run against the specification, and records its last state in a TLA+ module.
  */
 import { compare, type Model, type Tagged } from '../../../src/core/index.ts';
-import { TlaError } from '../../checker/index.ts';
-import type { Binding, BoundModel, Plain } from '../../runner/compare/binding.ts';
+import { TlaError } from '../../checker/internal.ts';
+import type { Binding, BoundModel, Plain } from '../../runner/index.ts';
 
 /** Matches the actions that have these fields. A nested object matches in the same way. */
 export type ActionPattern = { readonly type: string; readonly [field: string]: unknown };

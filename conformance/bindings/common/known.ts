@@ -1,7 +1,7 @@
 /** Shared reasons for the lists of mutants that no model catches. */
-import type { Equivalent } from '../../mutation/catalogue.ts';
+import type { Equivalent } from '../../mutation/index.ts';
 
-export type { Equivalent, KnownMutants } from '../../mutation/catalogue.ts';
+export type { Equivalent, KnownMutants } from '../../mutation/index.ts';
 
 /** Makes the entries for several mutants that have the same reason. */
 export function alike(reason: string, ids: readonly string[]): readonly Equivalent[] {

@@ -1,8 +1,7 @@
 /** Code that the bindings of all message-passing protocols share. */
 
 import { at, kept, type Model, mapOf, type Network, type Observed, type System, type Tagged } from '../../../src/core/index.ts';
-import type { HelperCall, OwedStep, SpecStep, Stranger } from '../../runner/compare/binding.ts';
-import type { Tla, TlaValue } from '../../runner/compare/tla.ts';
+import type { HelperCall, OwedStep, SpecStep, Stranger, Tla, TlaValue } from '../../runner/index.ts';
 
 // These functions select a part of a state. Variables that use the same function are computed together.
 

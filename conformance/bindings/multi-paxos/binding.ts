@@ -19,14 +19,19 @@ import * as code from '../../../src/multi-paxos/index.ts';
 import { observed } from '../../../src/system/index.ts';
 import {
   type Abstraction,
+  asMap,
+  asName,
+  asNames,
+  asNumber,
   type Binding,
   type BoundModel,
   ofPart,
   type Plain,
   type Refinement,
   type SpecStep,
-} from '../../runner/compare/binding.ts';
-import { asMap, asName, asNames, asNumber, type Tla, type TlaValue } from '../../runner/compare/tla.ts';
+  type Tla,
+  type TlaValue,
+} from '../../runner/index.ts';
 import { withDeepModels } from '../common/deep.ts';
 import { asked, type Helper, historyOf, networkOf, perProcess, processesOf } from '../common/systems.ts';
 import { rememberingModel } from '../system/model.ts';

@@ -10,8 +10,7 @@ import type {
 } from '../../../src/multi-paxos/index.ts';
 import * as code from '../../../src/multi-paxos/index.ts';
 import { observed } from '../../../src/system/index.ts';
-import type { Binding, BoundModel, OwedStep, Refinement } from '../../runner/compare/binding.ts';
-import { asNumber } from '../../runner/compare/tla.ts';
+import { asNumber, type Binding, type BoundModel, type OwedStep, type Refinement } from '../../runner/index.ts';
 import { withDeepModels } from '../common/deep.ts';
 import { once, strangersOf } from '../common/systems.ts';
 import { rememberingModel } from '../system/model.ts';

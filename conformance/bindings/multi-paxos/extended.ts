@@ -6,8 +6,16 @@ import { type Model, none, type Tagged } from '../../../src/core/index.ts';
 import type { MultiPaxosAction, MultiPaxosModelConfig, ObservedMultiPaxos } from '../../../src/multi-paxos/index.ts';
 import * as code from '../../../src/multi-paxos/index.ts';
 import { observed } from '../../../src/system/index.ts';
-import type { Abstraction, Binding, BoundModel, Plain, SpecStep } from '../../runner/compare/binding.ts';
-import { asNumber, type Tla, type TlaValue } from '../../runner/compare/tla.ts';
+import {
+  type Abstraction,
+  asNumber,
+  type Binding,
+  type BoundModel,
+  type Plain,
+  type SpecStep,
+  type Tla,
+  type TlaValue,
+} from '../../runner/index.ts';
 import { withDeepModels } from '../common/deep.ts';
 import { renamed } from '../common/systems.ts';
 import { rememberingModel } from '../system/model.ts';

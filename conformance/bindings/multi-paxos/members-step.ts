@@ -3,7 +3,7 @@ import { at, type Model, mapOf } from '../../../src/core/index.ts';
 import type { MultiPaxosStepAction as Action, MultiPaxosMessage, ObservedMultiPaxos } from '../../../src/multi-paxos/index.ts';
 import * as code from '../../../src/multi-paxos/index.ts';
 import { observed } from '../../../src/system/index.ts';
-import type { Binding } from '../../runner/compare/binding.ts';
+import type { Binding } from '../../runner/index.ts';
 import { once, strangersOf } from '../common/systems.ts';
 import { rememberingModel } from '../system/model.ts';
 import { rememberingObserver } from '../system/remember.ts';

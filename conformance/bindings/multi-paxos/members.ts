@@ -4,8 +4,19 @@ import type { MultiPaxosAction, MultiPaxosModelConfig, ObservedMultiPaxos } from
 import * as code from '../../../src/multi-paxos/index.ts';
 import { multiPaxos as server } from '../../../src/replica/protocols/multi-paxos.ts';
 import { observed } from '../../../src/system/index.ts';
-import type { Abstraction, Binding, BoundModel, Plain, SpecStep } from '../../runner/compare/binding.ts';
-import { asMap, asName, asNames, asNumber, type Tla, type TlaValue } from '../../runner/compare/tla.ts';
+import {
+  type Abstraction,
+  asMap,
+  asName,
+  asNames,
+  asNumber,
+  type Binding,
+  type BoundModel,
+  type Plain,
+  type SpecStep,
+  type Tla,
+  type TlaValue,
+} from '../../runner/index.ts';
 import { renamed } from '../common/systems.ts';
 import { rememberingModel } from '../system/model.ts';
 import { fileOf, type Module, multiPaxosSpecStep, perReplica, type ToSpecStep } from './binding.ts';

@@ -1,5 +1,5 @@
 /** Plausible bugs in follower reads, snapshots in chunks and retained slots, as edits to src/multi-paxos. */
-import { type Bound, boundByModels, type Catalogue, type Mutant, type Story } from '../../mutation/catalogue.ts';
+import { type Bound, boundByModels, type Catalogue, type Mutant, type Story } from '../../mutation/index.ts';
 import { multiPaxosExtendedBinding } from './extended.ts';
 import { multiPaxosExtendedStepBinding } from './extended-step.ts';
 

@@ -1,5 +1,5 @@
 /** Plausible bugs in an implementation of membership changes, as edits to src/multi-paxos. */
-import { type Bound, boundByModels, type Catalogue, type Mutant, type Story } from '../../mutation/catalogue.ts';
+import { type Bound, boundByModels, type Catalogue, type Mutant, type Story } from '../../mutation/index.ts';
 import { membersBinding } from './members.ts';
 import { membersStepBinding } from './members-step.ts';
 

@@ -7,7 +7,7 @@ import {
   snapshotInvariants,
   stepProperties,
 } from '../../../src/multi-paxos/index.ts';
-import { type Bound, boundByModels, type Catalogue, type Mutant, propertiesOf, type Story } from '../../mutation/catalogue.ts';
+import { type Bound, boundByModels, type Catalogue, type Mutant, propertiesOf, type Story } from '../../mutation/index.ts';
 import { snapshotsBinding, snapshotsConfig, snapshotsStepBinding } from './snapshots.ts';
 
 const ACTIONS = 'src/multi-paxos/actions.ts';

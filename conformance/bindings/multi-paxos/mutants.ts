@@ -9,7 +9,7 @@ import {
   type Mutant,
   propertiesOf,
   type Story,
-} from '../../mutation/catalogue.ts';
+} from '../../mutation/index.ts';
 import { type Module, multiPaxosBinding, multiPaxosConfig } from './binding.ts';
 import { extendedBounds } from './mutants-extended.ts';
 import { membersBounds } from './mutants-members.ts';

@@ -1,6 +1,6 @@
 /** The part of the MultiPaxos binding that covers reads. The models `small`, `rounds` and `reads` in binding.ts exercise it. */
 import type { MultiPaxosHistory, Reading, WaitingRead } from '../../../src/multi-paxos/index.ts';
-import type { Tla, TlaValue } from '../../runner/compare/tla.ts';
+import type { Tla, TlaValue } from '../../runner/index.ts';
 
 /** The rows of the action table for src/multi-paxos/reads.ts. */
 export function readActions<F>(step: F): Readonly<Record<'ClientRead' | 'StartReadRound' | 'AnswerReads', F>> {

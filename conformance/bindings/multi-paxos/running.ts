@@ -16,7 +16,7 @@ import type {
   Taken,
 } from '../../../src/multi-paxos/index.ts';
 import { actions, Base, Electorates, IsSettled, LastSlot, Newest, Owner, VoteOf } from '../../../src/multi-paxos/index.ts';
-import type { Refinement } from '../../runner/compare/binding.ts';
+import type { Refinement } from '../../runner/index.ts';
 import { perEvent } from '../system/remember.ts';
 import type { Module } from './binding.ts';
 

@@ -11,8 +11,16 @@ import type {
 } from '../../../src/multi-paxos/index.ts';
 import * as code from '../../../src/multi-paxos/index.ts';
 import { observed } from '../../../src/system/index.ts';
-import { type Abstraction, type Binding, type BoundModel, ofPart, type Plain, type SpecStep } from '../../runner/compare/binding.ts';
-import { asNames, type Tla } from '../../runner/compare/tla.ts';
+import {
+  type Abstraction,
+  asNames,
+  type Binding,
+  type BoundModel,
+  ofPart,
+  type Plain,
+  type SpecStep,
+  type Tla,
+} from '../../runner/index.ts';
 import { networkOf, once, renamed, strangersOf } from '../common/systems.ts';
 import { rememberingModel } from '../system/model.ts';
 import { rememberingObserver } from '../system/remember.ts';

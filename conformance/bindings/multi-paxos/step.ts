@@ -16,7 +16,7 @@ import type {
 } from '../../../src/multi-paxos/index.ts';
 import * as code from '../../../src/multi-paxos/index.ts';
 import { observed } from '../../../src/system/index.ts';
-import type { Binding, BoundModel, OwedStep, Refinement, SpecStep } from '../../runner/compare/binding.ts';
+import type { Binding, BoundModel, OwedStep, Refinement, SpecStep } from '../../runner/index.ts';
 import { once, strangersOf } from '../common/systems.ts';
 import { rememberingModel } from '../system/model.ts';
 import { perEvent, rememberingObserver } from '../system/remember.ts';

@@ -11,8 +11,20 @@ import {
   type ProposerState,
   paxos,
 } from '../../../src/paxos/index.ts';
-import { type Abstraction, type Binding, ofPart, type Plain, type Refinement } from '../../runner/compare/binding.ts';
-import { asMap, asName, asNames, asNumbers, asSets, type Tla, type TlaValue } from '../../runner/compare/tla.ts';
+import {
+  type Abstraction,
+  asMap,
+  asName,
+  asNames,
+  asNumbers,
+  asSets,
+  type Binding,
+  ofPart,
+  type Plain,
+  type Refinement,
+  type Tla,
+  type TlaValue,
+} from '../../runner/index.ts';
 import { withDeepModels } from '../common/deep.ts';
 import { processesOf } from '../common/systems.ts';
 import { rememberingModel } from '../system/model.ts';

@@ -1,6 +1,6 @@
 /** Plausible bugs in an implementation of Paxos, as edits to src/paxos. */
 import { invariants, stepProperties } from '../../../src/paxos/index.ts';
-import { type AnySubject, anySubject, type Catalogue, type LoadModule, type Mutant, propertiesOf } from '../../mutation/catalogue.ts';
+import { type AnySubject, anySubject, type Catalogue, type LoadModule, type Mutant, propertiesOf } from '../../mutation/index.ts';
 import { paxosBinding, paxosConfig } from './binding.ts';
 
 const ACTIONS = 'src/paxos/actions.ts';

@@ -1,8 +1,7 @@
 /** Binds src/pull-raft/arbiters.ts to spec/pull-raft/PullLogArbiters.tla. */
 import { at, none } from '../../../src/core/index.ts';
 import { arbiters, type reconfig } from '../../../src/pull-raft/index.ts';
-import { type Binding, ofPart, type Plain, type SpecStep } from '../../runner/compare/binding.ts';
-import { asNames } from '../../runner/compare/tla.ts';
+import { asNames, type Binding, ofPart, type Plain, type SpecStep } from '../../runner/index.ts';
 import { renamed } from '../common/systems.ts';
 import { membersOf, pullRaftReconfigBinding, type ReconfigVariable, reconfigConfig } from './reconfig.ts';
 

@@ -2,8 +2,7 @@
 import { none } from '../../../src/core/index.ts';
 import type { Members, ObservedPullRaft, PullRaftMessage, PullRaftModelConfig, PullRaftStepAction } from '../../../src/pull-raft/index.ts';
 import * as code from '../../../src/pull-raft/index.ts';
-import type { Binding, Plain } from '../../runner/compare/binding.ts';
-import { asMaps, asNames, asNumber, type Tla } from '../../runner/compare/tla.ts';
+import { asMaps, asNames, asNumber, type Binding, type Plain, type Tla } from '../../runner/index.ts';
 import { withDeepModels } from '../common/deep.ts';
 import { renamed, strangersOf } from '../common/systems.ts';
 import { type Code, perMember, source, systemOf, type Variables, values } from './binding.ts';

@@ -1,5 +1,5 @@
 /** Bugs in membership changes, as changes to src/pull-raft. */
-import { type Bound, boundByModels, type Catalogue, type Mutant, type Story } from '../../mutation/catalogue.ts';
+import { type Bound, boundByModels, type Catalogue, type Mutant, type Story } from '../../mutation/index.ts';
 import { pullRaftMembersBinding, pullRaftMembersStepBinding } from './members.ts';
 
 const MEMBERS = 'src/pull-raft/members.ts';

@@ -1,8 +1,8 @@
 /** Bugs in the two models without messages, as changes to src/pull-raft/reconfig.ts and arbiters.ts. */
 import type { Tagged } from '../../../src/core/index.ts';
 import { reconfig } from '../../../src/pull-raft/index.ts';
-import { anySubject, type Bound, type Catalogue, type Mutant, type Story } from '../../mutation/catalogue.ts';
-import type { Binding } from '../../runner/compare/binding.ts';
+import { anySubject, type Bound, type Catalogue, type Mutant, type Story } from '../../mutation/index.ts';
+import type { Binding } from '../../runner/index.ts';
 import { pullRaftArbitersBinding } from './arbiters.ts';
 import type { Code } from './binding.ts';
 import { pullRaftReconfigBinding } from './reconfig.ts';

@@ -1,5 +1,5 @@
 /** Bugs in snapshots and initial sync, as changes to src/pull-raft. */
-import { type Bound, boundByModels, type Catalogue, type Mutant } from '../../mutation/catalogue.ts';
+import { type Bound, boundByModels, type Catalogue, type Mutant } from '../../mutation/index.ts';
 import { pullRaftSyncBinding, pullRaftSyncStepBinding } from './snapshots.ts';
 
 const SYNC = 'src/pull-raft/snapshots.ts';

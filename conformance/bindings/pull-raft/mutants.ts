@@ -10,8 +10,8 @@ import {
   type Mutant,
   type Properties,
   type Story,
-} from '../../mutation/catalogue.ts';
-import type { Plain } from '../../runner/compare/binding.ts';
+} from '../../mutation/index.ts';
+import type { Plain } from '../../runner/index.ts';
 import { type Code, pullRaftBinding, pullRaftConfig } from './binding.ts';
 import { membersBounds } from './mutants-members.ts';
 import { reconfigBounds } from './mutants-reconfig.ts';

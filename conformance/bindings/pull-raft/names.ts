@@ -1,8 +1,7 @@
 /** The specifications of the features give a prefix to each action that they take over from PullRaft.tla. This file maps the names. */
 import { mapOf, mapValues } from '../../../src/core/index.ts';
 import type { PullRaftAction } from '../../../src/pull-raft/index.ts';
-import type { SpecStep } from '../../runner/compare/binding.ts';
-import type { Tla, TlaValue } from '../../runner/compare/tla.ts';
+import type { SpecStep, Tla, TlaValue } from '../../runner/index.ts';
 import type { ActionPattern, Run } from '../common/deep.ts';
 import { specStepOf } from '../common/systems.ts';
 import { ACTIONS } from './generated.ts';

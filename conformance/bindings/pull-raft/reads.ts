@@ -1,5 +1,5 @@
 /** The models that exercise src/pull-raft/reads.ts. Reads are part of PullRaft.tla, so binding.ts maps their state and actions. */
-import type { BoundModel } from '../../runner/compare/binding.ts';
+import type { BoundModel } from '../../runner/index.ts';
 
 export const readsModels: readonly BoundModel[] = [
   { name: 'reads_nonvoter', config: 'models/MCPullRaft_reads_nonvoter.cfg', size: 'default' },

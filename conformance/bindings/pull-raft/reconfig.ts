@@ -1,8 +1,17 @@
 /** Binds src/pull-raft/reconfig.ts to spec/pull-raft/PullLogReconfig.tla, which models membership changes without messages. */
 import { at } from '../../../src/core/index.ts';
 import { reconfig } from '../../../src/pull-raft/index.ts';
-import { type Abstraction, type Binding, ofPart, type Plain, type SpecStep } from '../../runner/compare/binding.ts';
-import { asNames, asNumber, asSets, type TlaValue } from '../../runner/compare/tla.ts';
+import {
+  type Abstraction,
+  asNames,
+  asNumber,
+  asSets,
+  type Binding,
+  ofPart,
+  type Plain,
+  type SpecStep,
+  type TlaValue,
+} from '../../runner/index.ts';
 
 export type ReconfigVariable = 'currentTerm' | 'state' | 'log' | 'config' | 'elections' | 'committed';
 

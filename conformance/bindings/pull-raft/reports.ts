@@ -1,5 +1,5 @@
 /** Public reports of bugs that the mutants of pull-based Raft reproduce. */
-import type { BugReport } from '../../mutation/catalogue.ts';
+import type { BugReport } from '../../mutation/index.ts';
 
 function ticket(number: number, text: Pick<BugReport, 'title' | 'summary' | 'difference'>): BugReport {
   return { id: `mongodb-${number}`, label: `SERVER-${number}`, url: `https://jira.mongodb.org/browse/SERVER-${number}`, ...text };

@@ -22,7 +22,7 @@ import {
   type RunningMember,
   type Taken,
 } from '../../../src/pull-raft/index.ts';
-import type { OwedStep } from '../../runner/compare/binding.ts';
+import type { OwedStep } from '../../runner/index.ts';
 import { once } from '../common/systems.ts';
 import { perEvent } from '../system/remember.ts';
 import type { Code } from './binding.ts';

@@ -1,8 +1,7 @@
 /** Binds snapshots to spec/pull-raft/PullRaftInitialSync.tla, action by action and event by event. */
 import type { ObservedPullRaft, PullRaftMessage, PullRaftModelConfig, SnapshotsEvent } from '../../../src/pull-raft/index.ts';
 import * as code from '../../../src/pull-raft/index.ts';
-import type { Binding, Plain } from '../../runner/compare/binding.ts';
-import { asNames, asNumber, type Tla } from '../../runner/compare/tla.ts';
+import { asNames, asNumber, type Binding, type Plain, type Tla } from '../../runner/index.ts';
 import { withDeepModels } from '../common/deep.ts';
 import { renamed, strangersOf } from '../common/systems.ts';
 import { type Code, perMember, pullRaftConfig, pullRaftVariables, source, systemOf, type Variables } from './binding.ts';

@@ -15,7 +15,7 @@ import type {
 } from '../../../src/pull-raft/index.ts';
 import * as code from '../../../src/pull-raft/index.ts';
 import { observed } from '../../../src/system/index.ts';
-import type { Binding, BoundModel, Refinement, SpecStep } from '../../runner/compare/binding.ts';
+import type { Binding, BoundModel, Refinement, SpecStep } from '../../runner/index.ts';
 import { withDeepModels } from '../common/deep.ts';
 import { strangersOf } from '../common/systems.ts';
 import { rememberingModel } from '../system/model.ts';

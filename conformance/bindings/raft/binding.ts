@@ -23,17 +23,21 @@ import {
   type WaitingRead,
 } from '../../../src/raft/index.ts';
 import { observed } from '../../../src/system/index.ts';
-import type { Story } from '../../mutation/catalogue.ts';
+import type { Story } from '../../mutation/index.ts';
 import {
   type Abstraction,
+  asNames,
+  asNumber,
+  asSets,
   type Binding,
   type BoundModel,
   ofPart,
   type Plain,
   type Refinement,
   type SpecStep,
-} from '../../runner/compare/binding.ts';
-import { asNames, asNumber, asSets, type Tla, type TlaValue } from '../../runner/compare/tla.ts';
+  type Tla,
+  type TlaValue,
+} from '../../runner/index.ts';
 import { withDeepModels } from '../common/deep.ts';
 import { asked, type Helper, historyOf, networkOf, perProcess, processesOf, specStepOf } from '../common/systems.ts';
 import { rememberingModel } from '../system/model.ts';

@@ -1,5 +1,5 @@
 /** The models of CheckQuorum, for each binding. */
-import type { BoundModel } from '../../runner/compare/binding.ts';
+import type { BoundModel } from '../../runner/index.ts';
 
 export const quorumModels: readonly BoundModel[] = [
   { name: 'quorum', config: 'models/MCRaft_quorum.cfg', size: 'default' },

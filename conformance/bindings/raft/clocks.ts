@@ -1,7 +1,7 @@
 /** Adds the passing of time to a model of Raft's servers. */
 import { at, kept, type Model, mapOf, type Tagged } from '../../../src/core/index.ts';
 import type { ObservedRaft, RaftState } from '../../../src/raft/index.ts';
-import type { Tla, TlaValue } from '../../runner/compare/tla.ts';
+import type { Tla, TlaValue } from '../../runner/index.ts';
 
 /** Time passes. `d` says how far each server's clock advances. */
 export interface Elapse {

@@ -2,8 +2,18 @@
 import { type Model, mapOf, mapValues } from '../../../src/core/index.ts';
 import * as code from '../../../src/raft/index.ts';
 import { observed } from '../../../src/system/index.ts';
-import { type Abstraction, type Binding, ofPart, type Plain, type Refinement, type SpecStep } from '../../runner/compare/binding.ts';
-import { asNumber, asNumbers, type Tla, type TlaValue } from '../../runner/compare/tla.ts';
+import {
+  type Abstraction,
+  asNumber,
+  asNumbers,
+  type Binding,
+  ofPart,
+  type Plain,
+  type Refinement,
+  type SpecStep,
+  type Tla,
+  type TlaValue,
+} from '../../runner/index.ts';
 import { type ActionPattern, withDeepModels } from '../common/deep.ts';
 import { perProcess, processesOf, renamed } from '../common/systems.ts';
 import { rememberingModel } from '../system/model.ts';

@@ -12,8 +12,18 @@ import {
   raftLeaseObserver,
 } from '../../../src/raft/index.ts';
 import { observed } from '../../../src/system/index.ts';
-import { type Binding, type BoundModel, ofPart, type Plain, type Refinement, type SpecStep } from '../../runner/compare/binding.ts';
-import { asNames, asNumber, asNumbers, type Tla } from '../../runner/compare/tla.ts';
+import {
+  asNames,
+  asNumber,
+  asNumbers,
+  type Binding,
+  type BoundModel,
+  ofPart,
+  type Plain,
+  type Refinement,
+  type SpecStep,
+  type Tla,
+} from '../../runner/index.ts';
 import { networkOf, processesOf, renamed } from '../common/systems.ts';
 import { rememberingModel } from '../system/model.ts';
 import { raftConfig, raftMessages, raftStepOf, raftVariables } from './binding.ts';

@@ -1,5 +1,5 @@
 /** The actions and models of membership changes in the binding of Raft.tla. */
-import type { BoundModel } from '../../runner/compare/binding.ts';
+import type { BoundModel } from '../../runner/index.ts';
 
 /** The actions in src/raft/members.ts. */
 export const memberActions = ['AddLearner', 'AddServer', 'RemoveServer', 'Retire', 'ChangeVoters', 'LeaveJoint'] as const;

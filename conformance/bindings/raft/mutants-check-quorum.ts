@@ -1,5 +1,5 @@
 /** Bugs with CheckQuorum, as edits to src/raft. */
-import type { Mutant } from '../../mutation/catalogue.ts';
+import type { Mutant } from '../../mutation/index.ts';
 
 export const quorumMutants: readonly Mutant[] = [
   {

@@ -1,5 +1,5 @@
 /** Bugs with follower reads, chunked snapshots and retained entries, as edits to src/raft. */
-import type { Mutant } from '../../mutation/catalogue.ts';
+import type { Mutant } from '../../mutation/index.ts';
 
 const READS = 'src/raft/follower-reads.ts';
 const CHUNKS = 'src/raft/chunks.ts';

@@ -1,5 +1,5 @@
 /** Bugs with leases that implementations of Raft could have, as edits to src/raft. */
-import type { Mutant } from '../../mutation/catalogue.ts';
+import type { Mutant } from '../../mutation/index.ts';
 
 const LEASES = 'src/raft/leases.ts';
 

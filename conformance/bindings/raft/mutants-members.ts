@@ -1,5 +1,5 @@
 /** Bugs in membership changes that implementations of Raft had, or could have, as edits to src/raft. */
-import type { Mutant } from '../../mutation/catalogue.ts';
+import type { Mutant } from '../../mutation/index.ts';
 import { bugStory } from './binding.ts';
 import { singleServerChanges } from './reports.ts';
 

@@ -1,5 +1,5 @@
 /** Bugs with snapshots that implementations of Raft had, or could have, as edits to src/raft. */
-import type { Mutant } from '../../mutation/catalogue.ts';
+import type { Mutant } from '../../mutation/index.ts';
 
 const SNAPSHOTS = 'src/raft/snapshots.ts';
 

@@ -1,8 +1,8 @@
 /** Bugs that implementations of Raft had, or could have, as edits to src/raft. */
 import { mapValues } from '../../../src/core/index.ts';
 import { invariants, leaseInvariants, type ObservedRaft, progress, type RaftAction, stepProperties } from '../../../src/raft/index.ts';
-import { boundByModels, type Catalogue, type Mutant, type Properties } from '../../mutation/catalogue.ts';
-import type { Plain } from '../../runner/compare/binding.ts';
+import { boundByModels, type Catalogue, type Mutant, type Properties } from '../../mutation/index.ts';
+import type { Plain } from '../../runner/index.ts';
 import { boundStory, bugStory, modelStory, raftBinding, raftConfig } from './binding.ts';
 import { raftExtendedBinding, raftExtendedConfig } from './extended.ts';
 import { raftExtendedStepBinding } from './extended-step.ts';

@@ -1,5 +1,5 @@
 /** The actions and models of reads in the binding of Raft.tla. */
-import type { BoundModel } from '../../runner/compare/binding.ts';
+import type { BoundModel } from '../../runner/index.ts';
 
 /** The actions in src/raft/reads.ts. */
 export const readActions = ['ClientRead', 'StartReadRound', 'AnswerReads'] as const;

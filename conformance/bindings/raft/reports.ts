@@ -1,5 +1,5 @@
 /** Public reports of bugs that the mutants of Raft reproduce. */
-import type { BugReport } from '../../mutation/catalogue.ts';
+import type { BugReport } from '../../mutation/index.ts';
 
 export const xraft33: BugReport = {
   id: 'xraft-33',

@@ -21,7 +21,7 @@ import {
   Voters,
 } from '../../../src/raft/index.ts';
 import { observed } from '../../../src/system/index.ts';
-import type { Binding, BoundModel, OwedStep, Refinement, SpecStep, Stranger } from '../../runner/compare/binding.ts';
+import type { Binding, BoundModel, OwedStep, Refinement, SpecStep, Stranger } from '../../runner/index.ts';
 import { withDeepModels } from '../common/deep.ts';
 import { once, strangersOf } from '../common/systems.ts';
 import { rememberingModel } from '../system/model.ts';

@@ -1,8 +1,19 @@
 /** Maps the three parts of src/storage to their specifications: the log file, the page store and Raft on disk. */
 import { at, type Model, type Tagged } from '../../../src/core/index.ts';
 import { type Blocks, logFile, pageStore, raftOnDisk, storageModel } from '../../../src/storage/index.ts';
-import { type Abstraction, type Binding, ofPart, type Plain, type Refinement } from '../../runner/compare/binding.ts';
-import { asNames, asNumber, asNumbers, asSets, type Tla, type TlaValue } from '../../runner/compare/tla.ts';
+import {
+  type Abstraction,
+  asNames,
+  asNumber,
+  asNumbers,
+  asSets,
+  type Binding,
+  ofPart,
+  type Plain,
+  type Refinement,
+  type Tla,
+  type TlaValue,
+} from '../../runner/index.ts';
 import { withDeepModels } from '../common/deep.ts';
 import { historyOf } from '../common/systems.ts';
 import { logFileDeepModels, logFileRuns, raftOnDiskDeepModels, raftOnDiskRuns } from './deep.ts';

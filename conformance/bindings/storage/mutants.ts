@@ -1,6 +1,6 @@
 /** Bugs that storage engines had or could have, as edits to src/storage. */
 import { logFile, pageStore, raftOnDisk } from '../../../src/storage/index.ts';
-import { boundByModels, type Catalogue, type Mutant, propertiesOf } from '../../mutation/catalogue.ts';
+import { boundByModels, type Catalogue, type Mutant, propertiesOf } from '../../mutation/index.ts';
 import { logFileBinding, logFileConfig, pageStoreBinding, pageStoreConfig, raftOnDiskBinding, raftOnDiskConfig } from './binding.ts';
 
 const LOG_ACTIONS = 'src/storage/log-file/actions.ts';

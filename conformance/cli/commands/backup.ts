@@ -3,13 +3,10 @@
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
 import { BackupError, type Head, isFirst, readBackup, readHead } from '../../../src/node/store/backup/backup.ts';
-import { usageError } from '../../checker/common/errors.ts';
-import { commandLine, nodeAt, Writer, withNode } from '../../clusters/backup/client.ts';
-import { contents, writeThrough } from '../../clusters/backup/file.ts';
-import { lockstepCommand } from '../../support/command-line.ts';
-import { checkOutput, reason } from '../../support/files.ts';
-import { bytes, counted, duration, grouped } from '../../support/text/format.ts';
-import { Interrupted } from '../../support/threads.ts';
+import { usageError } from '../../checker/internal.ts';
+import { commandLine, contents, nodeAt, Writer, withNode, writeThrough } from '../../clusters/index.ts';
+import { bytes, counted, duration, grouped } from '../../support/index.ts';
+import { checkOutput, Interrupted, lockstepCommand, reason } from '../../support/index-node.ts';
 import { liveLine, steadyLine, stopwatch, timeLeft } from '../print/progress.ts';
 import { EXIT, type Host, type Io } from '../shared/host.ts';
 import { jsonOption } from '../shared/options.ts';

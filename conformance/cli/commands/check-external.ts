@@ -2,18 +2,22 @@
 
 import { hostname } from 'node:os';
 import { basename, dirname, resolve } from 'node:path';
-import { orUndefined, usageError } from '../../checker/common/errors.ts';
-import { type Config, parseConfig } from '../../checker/internal.ts';
-import { amended } from '../../engines/apalache/engine.ts';
-import type { Answer, ByName, Engine, Question } from '../../engines/engine.ts';
-import { openEngine } from '../../engines/launch/open.ts';
-import { ENGINE_TITLES } from '../../runner/project/claim.ts';
-import { manifestLibraries } from '../../runner/project/manifest.ts';
-import type { Parts } from '../../runner/project/overrides.ts';
-import { configurationFile, findModel, type SpecFiles, shownPlace, withShownPlace } from '../../runner/project/spec-files.ts';
-import { namedSubject } from '../../runner/project/subject.ts';
-import { shellLine } from '../../support/command-line.ts';
-import { anySeed, DEPTH } from '../../support/random.ts';
+import { type Config, orUndefined, parseConfig, usageError } from '../../checker/internal.ts';
+import type { Answer, ByName, Engine, Question } from '../../engines/index.ts';
+import { amended, openEngine } from '../../engines/index-node.ts';
+import type { Parts } from '../../runner/index.ts';
+import {
+  configurationFile,
+  ENGINE_TITLES,
+  findModel,
+  manifestLibraries,
+  namedSubject,
+  type SpecFiles,
+  shownPlace,
+  withShownPlace,
+} from '../../runner/index-node.ts';
+import { anySeed, DEPTH } from '../../support/index.ts';
+import { shellLine } from '../../support/index-node.ts';
 import type { Host } from '../shared/host.ts';
 import { type CheckFlags, type Task, TLC_PORT } from './check-task.ts';
 

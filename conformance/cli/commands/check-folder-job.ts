@@ -1,15 +1,24 @@
 /** Checks one model of `lockstep check FOLDER` in a thread, and compares its result with the expected one. */
 
 import { basename } from 'node:path';
-import { exitCodeOf, TlaError } from '../../checker/common/errors.ts';
-import type { Answer } from '../../engines/engine.ts';
-import type { ConfigModel } from '../../runner/project/config-model.ts';
-import { expectationText } from '../../runner/project/expectation.ts';
-import { briefText, countsOf, refuseImpossible, verdictOf, wrongCounts, wrongVerdict } from '../../runner/project/unexpected.ts';
-import { type Place, type Problem, placeAt, problemsOf } from '../../runner/report/finding.ts';
-import { shellLine } from '../../support/command-line.ts';
-import type { JobContext } from '../../support/pool/messages.ts';
-import { loadSharedModel } from '../../workflows/conform/modules.ts';
+import { exitCodeOf, TlaError } from '../../checker/internal.ts';
+import type { Answer } from '../../engines/index.ts';
+import { expectationText } from '../../runner/index.ts';
+import {
+  briefText,
+  type ConfigModel,
+  countsOf,
+  type Place,
+  type Problem,
+  placeAt,
+  problemsOf,
+  refuseImpossible,
+  verdictOf,
+  wrongCounts,
+  wrongVerdict,
+} from '../../runner/index-node.ts';
+import { type JobContext, shellLine } from '../../support/index-node.ts';
+import { loadSharedModel } from '../../workflows/index.ts';
 import { answerDocument } from '../print/check.ts';
 import { checkReport } from '../print/check-findings.ts';
 import type { Row } from '../print/check-folder.ts';

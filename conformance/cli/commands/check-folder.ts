@@ -5,16 +5,20 @@ import { availableParallelism, totalmem } from 'node:os';
 import { basename } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 import type { Command, Option } from 'commander';
-import { usageError } from '../../checker/common/errors.ts';
-import type { ConfigModel } from '../../runner/project/config-model.ts';
-import { modelsBelow } from '../../runner/project/folder-models.ts';
-import { colorsFor } from '../../runner/report/colors.ts';
-import { shellLine } from '../../support/command-line.ts';
-import { isFolder } from '../../support/files.ts';
-import { type Ending, type PoolWorker, runInPool } from '../../support/pool/pool.ts';
-import { foundIn, type SavedShare, shareOf } from '../../support/shards.ts';
-import { counted, grouped, sumOf } from '../../support/text/format.ts';
-import { OPTIMIZE_LATER_STILL } from '../../support/threads.ts';
+import { usageError } from '../../checker/internal.ts';
+import { type ConfigModel, colorsFor, modelsBelow } from '../../runner/index-node.ts';
+import { counted, grouped, sumOf } from '../../support/index.ts';
+import {
+  type Ending,
+  foundIn,
+  isFolder,
+  OPTIMIZE_LATER_STILL,
+  type PoolWorker,
+  runInPool,
+  type SavedShare,
+  shareOf,
+  shellLine,
+} from '../../support/index-node.ts';
 import { type FolderRun, folderDocument, folderExit, folderReport, folderText, INTERRUPTED, type Row } from '../print/check-folder.ts';
 import { readingWidth } from '../print/layout.ts';
 import { statusLine, stopwatch } from '../print/progress.ts';

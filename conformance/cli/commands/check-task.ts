@@ -1,22 +1,13 @@
 /** Converts the options of `lockstep check` into a task for the embedded engine. check-external.ts does the same for TLC and Apalache. */
 
 import { resolve } from 'node:path';
-import { usageError } from '../../checker/common/errors.ts';
-import { type AuditMode, type Model, usesChance } from '../../checker/index.ts';
-import { countedFor, joinsStates } from '../../checker/internal.ts';
-import { whyAlone, whyInOrder } from '../../engines/embedded/check.ts';
-import { allowEffects } from '../../engines/embedded/effects.ts';
-import { embeddedEngine } from '../../engines/embedded/engine.ts';
-import { type ModelLoader, makeModel } from '../../engines/embedded/load.ts';
-import type { ByName, Engine, EngineName, Question } from '../../engines/engine.ts';
-import { recordedStates } from '../../runner/project/manifest.ts';
-import { type Parts, refuseMisspelledOverrides } from '../../runner/project/overrides.ts';
-import { findModel, type SpecFiles, type SpecOptions } from '../../runner/project/spec-files.ts';
-import { type Subject, subjectOf } from '../../runner/project/subject.ts';
-import { shellLine } from '../../support/command-line.ts';
-import { checkWritable } from '../../support/files.ts';
-import { DEPTH } from '../../support/random.ts';
-import { randomShare, type Shard } from '../../support/shards.ts';
+import { type AuditMode, countedFor, joinsStates, type Model, usageError, usesChance } from '../../checker/internal.ts';
+import type { ByName, Engine, EngineName, Question } from '../../engines/index.ts';
+import { allowEffects, embeddedEngine, type ModelLoader, makeModel, whyAlone, whyInOrder } from '../../engines/index-node.ts';
+import { type Parts, refuseMisspelledOverrides } from '../../runner/index.ts';
+import { findModel, recordedStates, type SpecFiles, type SpecOptions, type Subject, subjectOf } from '../../runner/index-node.ts';
+import { DEPTH } from '../../support/index.ts';
+import { checkWritable, randomShare, type Shard, shellLine } from '../../support/index-node.ts';
 import type { Host } from '../shared/host.ts';
 
 /** The default port of TLC's server. */

@@ -2,22 +2,24 @@
 
 import { basename } from 'node:path';
 import { type Command, Option } from 'commander';
-import { exitCodeOf, type Progress, TlaError } from '../../checker/index.ts';
-import { demandOf, meetsDemand, wantsCoverage } from '../../checker/internal.ts';
-import { stoppedAnswer } from '../../engines/embedded/engine.ts';
-import { type Answer, ENGINE_NAMES, EngineFailure } from '../../engines/engine.ts';
-import { vacuityOf } from '../../runner/project/claim.ts';
-import { hasOverrides } from '../../runner/project/overrides.ts';
-import { hostedExplorer } from '../../runner/project/settings.ts';
-import { colorsFor } from '../../runner/report/colors.ts';
-import { joined, type Report } from '../../runner/report/finding.ts';
-import { shellLine } from '../../support/command-line.ts';
-import { checkFolder, checkOutput, isFile, isFolder, writeWhole } from '../../support/files.ts';
-import { anySeed, DEPTH } from '../../support/random.ts';
-import { foundIn, type SavedShare } from '../../support/shards.ts';
-import { counted } from '../../support/text/format.ts';
-import { stackOverflow } from '../../support/threads.ts';
-import { writeItfTrace } from '../../traces/itf/index.ts';
+import { demandOf, exitCodeOf, meetsDemand, type Progress, TlaError, wantsCoverage } from '../../checker/internal.ts';
+import { type Answer, ENGINE_NAMES, EngineFailure } from '../../engines/index.ts';
+import { stoppedAnswer } from '../../engines/index-node.ts';
+import { hasOverrides } from '../../runner/index.ts';
+import { colorsFor, hostedExplorer, joined, type Report, vacuityOf } from '../../runner/index-node.ts';
+import { anySeed, counted, DEPTH } from '../../support/index.ts';
+import {
+  checkFolder,
+  checkOutput,
+  foundIn,
+  isFile,
+  isFolder,
+  type SavedShare,
+  shellLine,
+  stackOverflow,
+  writeWhole,
+} from '../../support/index-node.ts';
+import { writeItfTrace } from '../../traces/index.ts';
 import { answerDocument, answerText, engineFailed } from '../print/check.ts';
 import { expectedNote } from '../print/check-expected.ts';
 import { checkReport, failureReport } from '../print/check-findings.ts';
@@ -277,7 +279,7 @@ async function explorerOf(
   hosted: string | undefined,
 ): Promise<string | undefined> {
   if (trace === undefined) return undefined;
-  const { linkText, linkToTrace } = await import('../../explorer/open/links-node.ts');
+  const { linkText, linkToTrace } = await import('./check-links.ts');
   const link = linkToTrace(files, flags, trace, property);
   return link && linkText(link, hosted);
 }

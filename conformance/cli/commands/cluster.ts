@@ -7,13 +7,21 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { isatty, ReadStream } from 'node:tty';
 import { type Command, Option } from 'commander';
 import { PROTOCOLS } from '../../../src/replica/protocols/index.ts';
-import type { Folder } from '../../clusters/local/folder.ts';
-import type { Members, Nodes } from '../../clusters/local/nodes.ts';
-import { type Cluster, type ClusterOptions, startCluster } from '../../clusters/local/start.ts';
-import { isReady, isServing, look, type Row } from '../../clusters/local/watch.ts';
-import { colorsFor } from '../../runner/report/colors.ts';
-import { alignColumns, counted, grouped } from '../../support/text/format.ts';
-import { nodeArgs } from '../../support/threads.ts';
+import {
+  type Cluster,
+  type ClusterOptions,
+  type Folder,
+  isReady,
+  isServing,
+  look,
+  type Members,
+  type Nodes,
+  type Row,
+  startCluster,
+} from '../../clusters/index.ts';
+import { colorsFor } from '../../runner/index-node.ts';
+import { alignColumns, counted, grouped } from '../../support/index.ts';
+import { nodeArgs } from '../../support/index-node.ts';
 import { fits, fitted, paragraph } from '../print/layout.ts';
 import { EXIT, type Host, type Io } from '../shared/host.ts';
 import { naturalNumber, positiveInteger } from '../shared/options.ts';

@@ -84,38 +84,21 @@ async function valuesOf(taker: Argument | Option, path: string, operands: readon
 /** The arguments before the word that is being completed, without the command and its options. */
 type Operands = readonly string[];
 
+const load = (): Promise<typeof import('./completion-names.ts')> => import('./completion-names.ts');
+
 /** The names to offer, by command and argument or option. Each list is loaded on demand. */
 export const NAMES: Readonly<Record<string, (before: Operands) => Promise<readonly string[]>>> = {
-  'conform protocol': async () => ['all', ...(await protocols())],
-  'conform --model': ([protocol]) => models(protocol),
-  'replay binding': async () => ['all', ...(await protocols())],
-  'replay --model': ([protocol]) => models(protocol),
-  'explore subject': async () => (await import('../../explorer/open/subjects-node.ts')).protocolNames(),
-  'mutate target': async () => (await catalogues()).map((c) => c.protocol),
-  'mutate --model': async ([protocol]) => [...new Set((await catalogues(protocol)).flatMap((c) => c.models.map((m) => m.name)))],
-  'mutate --only': async ([protocol]) => (await catalogues(protocol)).flatMap((c) => c.mutants.map((m) => m.id)),
+  'conform protocol': async () => ['all', ...(await load()).protocols()],
+  'conform --model': async ([protocol]) => (await load()).models(protocol),
+  'replay binding': async () => ['all', ...(await load()).protocols()],
+  'replay --model': async ([protocol]) => (await load()).models(protocol),
+  'explore subject': async () => (await load()).protocolNames(),
+  'mutate target': async () => (await load()).cataloguesOf().map((c) => c.protocol),
+  'mutate --model': async ([protocol]) => [...new Set((await load()).cataloguesOf(protocol).flatMap((c) => c.models.map((m) => m.name)))],
+  'mutate --only': async ([protocol]) => (await load()).cataloguesOf(protocol).flatMap((c) => c.mutants.map((m) => m.id)),
   'simulate protocol': async () => ['all', ...(await import('../../../src/replica/protocols/index.ts')).PROTOCOLS],
-  'crosscheck models': async () => ['all', ...new Set((await protocols()).map((name) => name.replace(/\/.*/, '')))],
+  'crosscheck models': async () => ['all', ...new Set((await load()).protocols().map((name) => name.replace(/\/.*/, '')))],
 };
-
-async function protocols(): Promise<readonly string[]> {
-  const { bindings } = await import('../../bindings/index.ts');
-  const { titleOf } = await import('../../runner/compare/binding.ts');
-  return [...new Set(bindings.flatMap((b) => [b.protocol, titleOf(b)]))];
-}
-
-async function models(protocol: string | undefined): Promise<readonly string[]> {
-  const { bindings } = await import('../../bindings/index.ts');
-  const { titleOf } = await import('../../runner/compare/binding.ts');
-  const all = protocol === undefined || protocol === 'all';
-  const own = bindings.filter((b) => all || b.protocol === protocol || titleOf(b) === protocol);
-  return [...new Set(own.flatMap((b) => b.models.map((model) => (all ? `${titleOf(b)}/${model.name}` : model.name))))];
-}
-
-async function catalogues(protocol?: string): Promise<typeof import('../../bindings/mutants.ts')['catalogues']> {
-  const found = (await import('../../bindings/mutants.ts')).catalogues;
-  return protocol === undefined || protocol === 'all' ? found : found.filter((c) => c.protocol.startsWith(protocol));
-}
 
 /** Tells the scripts to complete paths, with `:file tla`, `:file` or `:dir`. Undefined if the argument or option is not a path. */
 function filesFor(taker: Argument | Option): string | undefined {

@@ -1,17 +1,27 @@
 /** `lockstep crosscheck` checks that all installed engines give the same answer for each model. */
 
 import { type Command, Option } from 'commander';
-import { usageError } from '../../checker/common/errors.ts';
-import { unsoundness } from '../../engines/apalache/version.ts';
-import { ENGINE_NAMES, type Engine, type EngineName } from '../../engines/engine.ts';
-import { isUserProject } from '../../runner/project/folder.ts';
-import { type Colors, colorsFor } from '../../runner/report/colors.ts';
-import { lockstepCommand, shellLine } from '../../support/command-line.ts';
-import { type Shard, shareOf } from '../../support/shards.ts';
-import { alignColumns, counted, duration, grouped, joinBlocks, roundSeconds, sumOf } from '../../support/text/format.ts';
-import type { Difference, Field, Outcome } from '../../workflows/crosscheck/compare.ts';
-import { type Absent, modelsNamed, openEngines, repeatArguments, SIZES, type Size } from '../../workflows/crosscheck/models-node.ts';
-import { type CrosscheckVerdict, crosscheck, overall, type Report, type Subject } from '../../workflows/crosscheck/run.ts';
+import { usageError } from '../../checker/internal.ts';
+import { ENGINE_NAMES, type Engine, type EngineName, unsoundness } from '../../engines/index.ts';
+import { type Colors, colorsFor, isUserProject } from '../../runner/index-node.ts';
+import { alignColumns, counted, duration, grouped, joinBlocks, roundSeconds, sumOf } from '../../support/index.ts';
+import { lockstepCommand, type Shard, shareOf, shellLine } from '../../support/index-node.ts';
+import {
+  type Absent,
+  type CrosscheckVerdict,
+  crosscheck,
+  type Difference,
+  type Field,
+  modelsNamed,
+  type Outcome,
+  openEngines,
+  overall,
+  type Report,
+  repeatArguments,
+  SIZES,
+  type Size,
+  type Subject,
+} from '../../workflows/index.ts';
 import { progressText, statusLine, stopwatch } from '../print/progress.ts';
 import { EXIT, type Host } from '../shared/host.ts';
 import { jsonOption, libraryOption, positiveInteger, threadCount } from '../shared/options.ts';

@@ -2,14 +2,21 @@
 
 import { resolve } from 'node:path';
 import { Argument, type Command } from 'commander';
-import { usageError } from '../../checker/common/errors.ts';
-import { examine, type Finding, type Installed, installTool } from '../../engines/tools/doctor.ts';
-import { InstallError } from '../../engines/tools/download.ts';
-import { enginesFolder, pinnedTools, TOOL_NAMES, type ToolName } from '../../engines/tools/locate.ts';
-import { colorsFor } from '../../runner/report/colors.ts';
-import { lockstepCommand, shellLine } from '../../support/command-line.ts';
-import { bytes } from '../../support/text/format.ts';
-import { Interrupted } from '../../support/threads.ts';
+import { usageError } from '../../checker/internal.ts';
+import {
+  enginesFolder,
+  examine,
+  type Finding,
+  InstallError,
+  type Installed,
+  installTool,
+  pinnedTools,
+  TOOL_NAMES,
+  type ToolName,
+} from '../../engines/index-node.ts';
+import { colorsFor } from '../../runner/index-node.ts';
+import { bytes } from '../../support/index.ts';
+import { Interrupted, lockstepCommand, shellLine } from '../../support/index-node.ts';
 import { fitted } from '../print/layout.ts';
 import { CLEAR, EXIT, type Host } from '../shared/host.ts';
 import { jsonOption } from '../shared/options.ts';

@@ -5,19 +5,27 @@ import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
 import { bindings } from '../../bindings/index.ts';
-import { usageError } from '../../checker/common/errors.ts';
-import { formatCycle } from '../../explorer/api/cycle.ts';
-import { differenceQuery, parseDifference } from '../../explorer/api/difference.ts';
-import { SUBJECT_FILE, subjectOf } from '../../explorer/open/links-node.ts';
-import { resolvePreviews } from '../../explorer/open/previews-node.ts';
-import { type Made, openBrowser, pageFolder, serve } from '../../explorer/open/serve-node.ts';
-import { LOG, logsDocument, logsIn, protocolLink, protocolNames } from '../../explorer/open/subjects-node.ts';
-import { titleOf } from '../../runner/compare/binding.ts';
-import type { Parts } from '../../runner/project/overrides.ts';
-import { hostedExplorer } from '../../runner/project/settings.ts';
-import { findModel, type SpecOptions } from '../../runner/project/spec-files.ts';
-import { lockstepCommand } from '../../support/command-line.ts';
-import { isFolder } from '../../support/files.ts';
+import { usageError } from '../../checker/internal.ts';
+import {
+  differenceQuery,
+  formatCycle,
+  LOG,
+  logsDocument,
+  logsIn,
+  type Made,
+  openBrowser,
+  pageFolder,
+  parseDifference,
+  protocolLink,
+  protocolNames,
+  resolvePreviews,
+  SUBJECT_FILE,
+  serve,
+  subjectOf,
+} from '../../explorer/index.ts';
+import { type Parts, titleOf } from '../../runner/index.ts';
+import { findModel, hostedExplorer, type SpecOptions } from '../../runner/index-node.ts';
+import { isFolder, lockstepCommand } from '../../support/index-node.ts';
 import { EXIT, type Host } from '../shared/host.ts';
 import { libraryOption, nameList, naturalNumber, repeated } from '../shared/options.ts';
 

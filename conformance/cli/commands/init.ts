@@ -1,10 +1,19 @@
 /** `lockstep init` writes a small example project, or a skeleton for the user's own specification. */
 import { resolve } from 'node:path';
 import { type Command, Option } from 'commander';
-import { usageError } from '../../checker/common/errors.ts';
-import { projectFrom } from '../../workflows/init/from-spec.ts';
-import { LANGUAGES, type Language, libraryFor } from '../../workflows/init/language.ts';
-import { APPLICATION, EXAMPLES, type Example, filesOf, type ProjectFile, writeProject } from '../../workflows/init/project.ts';
+import { usageError } from '../../checker/internal.ts';
+import {
+  APPLICATION,
+  EXAMPLES,
+  type Example,
+  filesOf,
+  LANGUAGES,
+  type Language,
+  libraryFor,
+  type ProjectFile,
+  projectFrom,
+  writeProject,
+} from '../../workflows/index.ts';
 import { EXIT, type Host } from '../shared/host.ts';
 
 interface InitFlags {

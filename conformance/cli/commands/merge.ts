@@ -1,8 +1,8 @@
 /** `lockstep merge` reports the shards from several machines as one run. */
 import type { Command } from 'commander';
-import { usageError } from '../../checker/common/errors.ts';
-import { joined, type Report } from '../../runner/report/finding.ts';
-import { readShares, type SavedShare, SHARDS } from '../../support/shards.ts';
+import { usageError } from '../../checker/internal.ts';
+import { joined, type Report } from '../../runner/index-node.ts';
+import { readShares, type SavedShare, SHARDS } from '../../support/index-node.ts';
 import { EXIT, type Host } from '../shared/host.ts';
 import { reporterOption, reportOption } from '../shared/reporting.ts';
 

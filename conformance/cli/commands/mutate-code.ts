@@ -2,8 +2,9 @@
 
 import { realpathSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
-import { usageError } from '../../checker/common/errors.ts';
+import { usageError } from '../../checker/internal.ts';
 import {
+  type Asked,
   type MutationResult,
   protocolTargets,
   type Request,
@@ -11,14 +12,11 @@ import {
   runGenerated,
   usualModels,
   type Watcher,
-} from '../../mutation/code/select-node.ts';
-import type { Asked } from '../../mutation/code/survey-node.ts';
-import { isLive } from '../../runner/adapters/binding.ts';
-import { type AnyBinding, titleOf } from '../../runner/compare/binding.ts';
-import { selectModels } from '../../runner/project/catalogue.ts';
-import { typedPath } from '../../runner/project/folder.ts';
-import { shellLine } from '../../support/command-line.ts';
-import { catalogueFor } from '../../workflows/conform/load.ts';
+} from '../../mutation/index-node.ts';
+import { type AnyBinding, titleOf } from '../../runner/index.ts';
+import { isLive, selectModels, typedPath } from '../../runner/index-node.ts';
+import { shellLine } from '../../support/index-node.ts';
+import { catalogueFor } from '../../workflows/index.ts';
 
 const JUDGE = new URL('./mutate-process.ts', import.meta.url);
 

@@ -1,9 +1,8 @@
 /** The work of the processes in which `lockstep mutate` and `lockstep review` judge mutants of code. */
-import { catalogues } from '../../bindings/mutants.ts';
-import { endOf, linkInProtocol, linkText, machineFor } from '../../explorer/open/links-node.ts';
-import { protocolNames } from '../../explorer/open/subjects-node.ts';
-import { mutantWorker } from '../../mutation/code/child-node.ts';
-import { hostedExplorer } from '../../runner/project/settings.ts';
+import { catalogues } from '../../bindings/index.ts';
+import { endOf, linkInProtocol, linkText, machineFor, protocolNames } from '../../explorer/index.ts';
+import { mutantWorker } from '../../mutation/index-node.ts';
+import { hostedExplorer } from '../../runner/index-node.ts';
 
 export const work: ReturnType<typeof mutantWorker> = mutantWorker(catalogues, ({ protocol, id }, model, kept, subject, way) => {
   if (id === undefined || !protocolNames().includes(protocol)) return undefined;

@@ -1,16 +1,13 @@
 /** `lockstep mutate` checks that the lockstep check catches bugs planted in the code, and that a specification's properties notice changes to it. */
 
 import type { Command } from 'commander';
-import { catalogues, known } from '../../bindings/mutants.ts';
-import { usageError } from '../../checker/common/errors.ts';
-import type { MutationResult, Request, Watcher } from '../../mutation/code/select-node.ts';
-import { StaleMutant } from '../../mutation/edit.ts';
-import { type MutantReport, MutationSetupError, type MutationVerdict, overall, scoreOf } from '../../mutation/verdict.ts';
-import { BINDING_FILES, bindingFileIn, isInLockstep } from '../../runner/project/folder.ts';
-import { hostedExplorer } from '../../runner/project/settings.ts';
-import { lockstepCommand, shellLine } from '../../support/command-line.ts';
-import { foundIn, inOrder, type SavedShare } from '../../support/shards.ts';
-import { counted } from '../../support/text/format.ts';
+import { catalogues, known } from '../../bindings/index.ts';
+import { usageError } from '../../checker/internal.ts';
+import { type MutantReport, MutationSetupError, type MutationVerdict, overall, StaleMutant, scoreOf } from '../../mutation/index.ts';
+import type { MutationResult, Request, Watcher } from '../../mutation/index-node.ts';
+import { BINDING_FILES, bindingFileIn, hostedExplorer, isInLockstep } from '../../runner/index-node.ts';
+import { counted } from '../../support/index.ts';
+import { foundIn, inOrder, lockstepCommand, type SavedShare, shellLine } from '../../support/index-node.ts';
 import { readingWidth } from '../print/layout.ts';
 import { generatedText, mutationDocument, mutationReport, mutationText } from '../print/mutation.ts';
 import { statusLine, stopwatch } from '../print/progress.ts';

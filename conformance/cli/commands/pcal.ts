@@ -1,10 +1,9 @@
 /** `lockstep pcal` translates PlusCal algorithms in place, as pcal.trans does. */
 
 import type { Command } from 'commander';
-import { usageError } from '../../checker/common/errors.ts';
-import { warningText } from '../../checker/internal.ts';
-import { isChanged, type TranslatedFile, translateFile, writeTranslation } from '../../runner/project/pluscal.ts';
-import { lockstepCommand, shellLine } from '../../support/command-line.ts';
+import { usageError, warningText } from '../../checker/internal.ts';
+import { isChanged, type TranslatedFile, translateFile, writeTranslation } from '../../runner/index-node.ts';
+import { lockstepCommand, shellLine } from '../../support/index-node.ts';
 import { EXIT, type Host } from '../shared/host.ts';
 import { jsonOption } from '../shared/options.ts';
 

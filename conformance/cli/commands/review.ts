@@ -2,16 +2,14 @@
 
 import { availableParallelism } from 'node:os';
 import { type Command, Option } from 'commander';
-import { known } from '../../bindings/mutants.ts';
-import { usageError } from '../../checker/common/errors.ts';
-import { protocolNames } from '../../explorer/open/subjects-node.ts';
-import { MutationSetupError } from '../../mutation/verdict.ts';
-import { hostedExplorer } from '../../runner/project/settings.ts';
-import { colorsFor } from '../../runner/report/colors.ts';
-import { shellLine } from '../../support/command-line.ts';
-import { writeWhole } from '../../support/files.ts';
-import { counted, duration } from '../../support/text/format.ts';
-import { type Review, type ReviewVerdict, type ReviewWatcher, runReview, verdictOf } from '../../workflows/review/run-node.ts';
+import { known } from '../../bindings/index.ts';
+import { usageError } from '../../checker/internal.ts';
+import { protocolNames } from '../../explorer/index.ts';
+import { MutationSetupError } from '../../mutation/index.ts';
+import { colorsFor, hostedExplorer } from '../../runner/index-node.ts';
+import { counted, duration } from '../../support/index.ts';
+import { shellLine, writeWhole } from '../../support/index-node.ts';
+import { type Review, type ReviewVerdict, type ReviewWatcher, runReview, verdictOf } from '../../workflows/index.ts';
 import { type SteadyLine, steadyLine, stopwatch } from '../print/progress.ts';
 import { KINDS, reviewDocument, reviewMarkdown, reviewReport, reviewText } from '../print/review.ts';
 import { EXIT, type Host, type Io } from '../shared/host.ts';

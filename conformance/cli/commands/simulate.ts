@@ -6,27 +6,28 @@ import { resolve } from 'node:path';
 import type { Command } from 'commander';
 import { FAULT_KINDS, type FaultKind } from '../../../src/node/server/simulation/faults.ts';
 import { PROTOCOLS, protocolName } from '../../../src/replica/protocols/index.ts';
-import { usageError } from '../../checker/common/errors.ts';
-import { emptyTally, type RunOptions, SITUATIONS, type Tally, unreached } from '../../clusters/simulation/index.ts';
+import { usageError } from '../../checker/internal.ts';
 import {
   addTally,
+  emptyTally,
   jobsOf,
   type LogOptions,
+  loadMachine,
   mergeResults,
+  type RunOptions,
+  SITUATIONS,
   type SimulationResult,
   type SimulationVerdict,
   type Story,
   simulateAll,
   storyOf,
+  type Tally,
+  unreached,
   verdictOf,
-} from '../../clusters/simulation/seeds-node.ts';
-import { loadMachine } from '../../clusters/simulation/user-machine.ts';
-import { isUserProject } from '../../runner/project/folder.ts';
-import { colorsFor } from '../../runner/report/colors.ts';
-import { type Finding, problemFinding, type Report, seeText } from '../../runner/report/finding.ts';
-import { shellLine } from '../../support/command-line.ts';
-import { foundIn, type SavedShare, type Shard } from '../../support/shards.ts';
-import { alignColumns, counted, duration, grouped, joinBlocks, roundSeconds, sumOf } from '../../support/text/format.ts';
+} from '../../clusters/index.ts';
+import { colorsFor, type Finding, isUserProject, problemFinding, type Report, seeText } from '../../runner/index-node.ts';
+import { alignColumns, counted, duration, grouped, joinBlocks, roundSeconds, sumOf } from '../../support/index.ts';
+import { foundIn, type SavedShare, type Shard, shellLine } from '../../support/index-node.ts';
 import { statusLine, stopwatch } from '../print/progress.ts';
 import { EXIT, type Host } from '../shared/host.ts';
 import { jsonOption, naturalNumber, positiveInteger } from '../shared/options.ts';

@@ -4,9 +4,8 @@
 
 import { dirname, join } from 'node:path';
 import type { Option } from 'commander';
-import { usageError } from '../../checker/common/errors.ts';
-import { lockstepCommand, shellLine } from '../../support/command-line.ts';
-import { isFile } from '../../support/files.ts';
+import { usageError } from '../../checker/internal.ts';
+import { isFile, lockstepCommand, shellLine } from '../../support/index-node.ts';
 import type { Host } from '../shared/host.ts';
 
 /** The translation of one option. */

@@ -2,8 +2,8 @@
 
 import { availableParallelism, release, totalmem } from 'node:os';
 import type { Command } from 'commander';
-import { lockstepCommand } from '../../support/command-line.ts';
-import { anySeed } from '../../support/random.ts';
+import { anySeed } from '../../support/index.ts';
+import { lockstepCommand } from '../../support/index-node.ts';
 import { EXIT, type Host } from '../shared/host.ts';
 import { CODE, exitOf } from '../tlc/codes.ts';
 import { deepenAsTlc } from '../tlc/deepening.ts';

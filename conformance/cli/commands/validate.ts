@@ -2,14 +2,25 @@
 
 import { availableParallelism } from 'node:os';
 import type { Command } from 'commander';
-import { foreignFormats, traceSpecifications } from '../../bindings/traces.ts';
-import { type Colors, colorsFor } from '../../runner/report/colors.ts';
-import { type Finding, NO_EXHIBITS, type Place, parsePlace, problemFinding, type Report, seeText } from '../../runner/report/finding.ts';
-import { type GroupReport, type LogsRequest, type LogsResult, validateLogs } from '../../runner/validate/files-node.ts';
-import type { Unexplained, ValidationResult } from '../../runner/validate/result.ts';
-import { shellLine } from '../../support/command-line.ts';
-import { oneLine } from '../../support/text/escape.ts';
-import { counted, duration, grouped, joinBlocks, roundSeconds, sumOf } from '../../support/text/format.ts';
+import { foreignFormats, traceSpecifications } from '../../bindings/index.ts';
+import type { Unexplained, ValidationResult } from '../../runner/index.ts';
+import {
+  type Colors,
+  colorsFor,
+  type Finding,
+  type GroupReport,
+  type LogsRequest,
+  type LogsResult,
+  NO_EXHIBITS,
+  type Place,
+  parsePlace,
+  problemFinding,
+  type Report,
+  seeText,
+  validateLogs,
+} from '../../runner/index-node.ts';
+import { counted, duration, grouped, joinBlocks, oneLine, roundSeconds, sumOf } from '../../support/index.ts';
+import { shellLine } from '../../support/index-node.ts';
 import { statusLine, stopwatch } from '../print/progress.ts';
 import { EXIT, type Host } from '../shared/host.ts';
 import { jsonOption, libraryOption, threadCount } from '../shared/options.ts';

@@ -1,15 +1,15 @@
 /** Converts the answer of any engine into findings: one for each property, and one for the search itself. */
 import { basename } from 'node:path';
-import { summarizeCoverage } from '../../checker/index.ts';
-import { type CoverageDemand, meetsDemand } from '../../checker/internal.ts';
-import type { Answer, EngineFailure } from '../../engines/engine.ts';
-import { claimText, covers, ENGINE_TITLES, unevaluated } from '../../runner/project/claim.ts';
-import type { Subject } from '../../runner/project/subject.ts';
-import { actionText } from '../../runner/report/action.ts';
-import { colorsFor } from '../../runner/report/colors.ts';
-import { coverageTable } from '../../runner/report/coverage.ts';
+import { type CoverageDemand, meetsDemand, summarizeCoverage } from '../../checker/internal.ts';
+import type { Answer, EngineFailure } from '../../engines/index.ts';
+import { actionText, type SpaceTime, spaceTime } from '../../runner/index.ts';
 import {
+  claimText,
+  colorsFor,
   coverageFinding,
+  coverageTable,
+  covers,
+  ENGINE_TITLES,
   type Exhibits,
   type Finding,
   NO_EXHIBITS,
@@ -18,9 +18,10 @@ import {
   placeAt,
   problemFinding,
   type Report,
+  type Subject,
   type TraceStep,
-} from '../../runner/report/finding.ts';
-import { type SpaceTime, spaceTime } from '../../runner/report/index.ts';
+  unevaluated,
+} from '../../runner/index-node.ts';
 import { reasonLines, reasonText, shownTrace } from './check.ts';
 import { vacuityFindings } from './check-vacuity.ts';
 import { traceText } from './trace.ts';

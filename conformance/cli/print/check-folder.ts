@@ -1,13 +1,19 @@
 /** Prints the results of `lockstep check FOLDER` as text, as JSON and as findings. */
 import { basename, dirname } from 'node:path';
-import type { AuditSummary } from '../../checker/index.ts';
-import { auditText } from '../../runner/project/claim.ts';
-import type { Counts } from '../../runner/project/config-model.ts';
-import type { Mark } from '../../runner/project/expectation.ts';
-import type { Colors } from '../../runner/report/colors.ts';
-import { type Exhibits, type Finding, NO_EXHIBITS, type Problem, problemFinding, type Report } from '../../runner/report/finding.ts';
-import { oneLine } from '../../support/text/escape.ts';
-import { alignColumns, counted, duration, grouped, joinBlocks, roundSeconds, sumOf } from '../../support/text/format.ts';
+import type { AuditSummary } from '../../checker/internal.ts';
+import type { Mark } from '../../runner/index.ts';
+import {
+  auditText,
+  type Colors,
+  type Counts,
+  type Exhibits,
+  type Finding,
+  NO_EXHIBITS,
+  type Problem,
+  problemFinding,
+  type Report,
+} from '../../runner/index-node.ts';
+import { alignColumns, counted, duration, grouped, joinBlocks, oneLine, roundSeconds, sumOf } from '../../support/index.ts';
 import { EXIT } from '../shared/host.ts';
 import { paragraph } from './layout.ts';
 

@@ -1,10 +1,16 @@
 /** Presents the vacuity warnings of a check as text, as JSON and as findings. */
-import type { VacuityWarning } from '../../checker/index.ts';
-import type { Answer } from '../../engines/engine.ts';
-import { inAlgorithm, vacuityLine, vacuityOf } from '../../runner/project/claim.ts';
-import type { Subject } from '../../runner/project/subject.ts';
-import type { Colors } from '../../runner/report/colors.ts';
-import { type Finding, placeAt, problemFinding } from '../../runner/report/finding.ts';
+import type { VacuityWarning } from '../../checker/internal.ts';
+import type { Answer } from '../../engines/index.ts';
+import {
+  type Colors,
+  type Finding,
+  inAlgorithm,
+  placeAt,
+  problemFinding,
+  type Subject,
+  vacuityLine,
+  vacuityOf,
+} from '../../runner/index-node.ts';
 
 /** One line for each warning. */
 export function vacuityText(answer: Answer, subject: Subject, isFailure: boolean, colors: Colors): string {

@@ -1,15 +1,21 @@
 /** Prints the answer of any engine as text and as JSON. Figures that an engine does not report are left out. */
 
-import { type ActionLabel, formatLoc, type Loc, type Trace } from '../../checker/index.ts';
-import type { CoverageDemand, Reason } from '../../checker/internal.ts';
-import type { Answer, EngineFailure } from '../../engines/engine.ts';
-import { claimsOf, claimText, ENGINE_TITLES, unevaluated } from '../../runner/project/claim.ts';
-import type { Subject } from '../../runner/project/subject.ts';
-import { type Colors, colorsFor } from '../../runner/report/colors.ts';
-import { coverageLine, coverageTable } from '../../runner/report/coverage.ts';
-import { seeText } from '../../runner/report/finding.ts';
-import { bytes, counted, duration, grouped, joinBlocks, roundSeconds, truncate } from '../../support/text/format.ts';
-import { type ItfAction, writeItfTrace } from '../../traces/itf/index.ts';
+import { type ActionLabel, type CoverageDemand, formatLoc, type Loc, type Reason, type Trace } from '../../checker/internal.ts';
+import type { Answer, EngineFailure } from '../../engines/index.ts';
+import {
+  type Colors,
+  claimsOf,
+  claimText,
+  colorsFor,
+  coverageLine,
+  coverageTable,
+  ENGINE_TITLES,
+  type Subject,
+  seeText,
+  unevaluated,
+} from '../../runner/index-node.ts';
+import { bytes, counted, duration, grouped, joinBlocks, roundSeconds, truncate } from '../../support/index.ts';
+import { type ItfAction, writeItfTrace } from '../../traces/index.ts';
 import { EXIT, errorDocument, type Host } from '../shared/host.ts';
 import { vacuityDocument, vacuityText } from './check-vacuity.ts';
 import { paragraph } from './layout.ts';

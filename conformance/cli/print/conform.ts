@@ -1,17 +1,19 @@
 /** Prints the result of `lockstep conform` as text and as JSON. */
 
-import type { Colors } from '../../runner/report/colors.ts';
-import { coverageLine, protocolTable } from '../../runner/report/coverage.ts';
-import { alignColumns, counted, duration, grouped, joinBlocks, roundSeconds } from '../../support/text/format.ts';
-import { claim, MAX_LISTED_MODELS, total, wordOf } from '../../workflows/conform/claim.ts';
+import { type Colors, coverageLine, protocolTable } from '../../runner/index-node.ts';
+import { alignColumns, counted, duration, grouped, joinBlocks, roundSeconds } from '../../support/index.ts';
 import {
   type ConformReport,
   type ConformVerdict,
+  claim,
   detailsOf,
+  MAX_LISTED_MODELS,
   type ModelReport,
   type Task,
   type TraceReport,
-} from '../../workflows/conform/model-report.ts';
+  total,
+  wordOf,
+} from '../../workflows/index.ts';
 import { paragraph } from './layout.ts';
 
 export function conformDocument(report: ConformReport): unknown {

@@ -1,6 +1,6 @@
 /** Lays out text for a terminal. */
 import { stripVTControlCharacters } from 'node:util';
-import { oneLine, terminalText } from '../../support/text/escape.ts';
+import { oneLine, terminalText } from '../../support/index.ts';
 
 /** Wraps a paragraph between words. @param columns undefined leaves it on one line */
 export function paragraph(text: string, columns: number | undefined): string {

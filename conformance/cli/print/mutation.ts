@@ -1,10 +1,18 @@
 /** Prints the result of `lockstep mutate` as text and as JSON, and converts it into findings. */
-import type { GeneratedMutant } from '../../mutation/code/generate.ts';
-import type { MutationResult } from '../../mutation/code/select-node.ts';
-import { INTERRUPTED, type MutantReport, type MutationVerdict, scoreOf } from '../../mutation/verdict.ts';
-import { type Colors, colorsFor } from '../../runner/report/colors.ts';
-import { type Finding, NO_EXHIBITS, type Place, problemFinding, type Report, seeText } from '../../runner/report/finding.ts';
-import { counted, duration, joinBlocks, roundSeconds } from '../../support/text/format.ts';
+
+import { INTERRUPTED, type MutantReport, type MutationVerdict, scoreOf } from '../../mutation/index.ts';
+import type { GeneratedMutant, MutationResult } from '../../mutation/index-node.ts';
+import {
+  type Colors,
+  colorsFor,
+  type Finding,
+  NO_EXHIBITS,
+  type Place,
+  problemFinding,
+  type Report,
+  seeText,
+} from '../../runner/index-node.ts';
+import { counted, duration, joinBlocks, roundSeconds } from '../../support/index.ts';
 import { paragraph } from './layout.ts';
 
 /** The JSON document. @param extra returns further fields for a mutant */

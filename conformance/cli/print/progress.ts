@@ -1,9 +1,9 @@
 /** Shows progress on stderr. A terminal gets one line that is rewritten, and a log gets a new line every few seconds. */
 
-import type { Progress } from '../../checker/index.ts';
-import type { LockstepProgress } from '../../runner/compare/result.ts';
-import { counted, duration, grouped, sumOf } from '../../support/text/format.ts';
-import type { ModelReport } from '../../workflows/conform/model-report.ts';
+import type { Progress } from '../../checker/internal.ts';
+import type { LockstepProgress } from '../../runner/index.ts';
+import { counted, duration, grouped, sumOf } from '../../support/index.ts';
+import type { ModelReport } from '../../workflows/index.ts';
 import { CLEAR, type Io } from '../shared/host.ts';
 import { fits, fitted } from './layout.ts';
 

@@ -1,16 +1,31 @@
 /** Prints the result of `lockstep review` as text, as Markdown for a pull request and as JSON, and converts it into findings. */
 
-import { linkText } from '../../explorer/open/links-node.ts';
-import { type Colors, colorsFor } from '../../runner/report/colors.ts';
-import { type Exhibits, type Finding, NO_EXHIBITS, type Place, problemFinding, type Report, seeText } from '../../runner/report/finding.ts';
-import { seeMarkdown } from '../../runner/report/github.ts';
-import { htmlLine, markdownBlock, markdownCode, markdownText } from '../../support/text/escape.ts';
-import { counted, duration, joinBlocks, sumOf } from '../../support/text/format.ts';
-import type { CheckChange } from '../../workflows/review/checks-node.ts';
-import type { Outcome } from '../../workflows/review/examples-node.ts';
-import type { ModelChange, ModelReview } from '../../workflows/review/model-node.ts';
-import type { Counterpart, Side } from '../../workflows/review/places-node.ts';
-import { type ActionChange, changesOf, type Review, verdictOf } from '../../workflows/review/run-node.ts';
+import { linkText } from '../../explorer/index.ts';
+import {
+  type Colors,
+  colorsFor,
+  type Exhibits,
+  type Finding,
+  NO_EXHIBITS,
+  type Place,
+  problemFinding,
+  type Report,
+  seeMarkdown,
+  seeText,
+} from '../../runner/index-node.ts';
+import { counted, duration, htmlLine, joinBlocks, markdownBlock, markdownCode, markdownText, sumOf } from '../../support/index.ts';
+import {
+  type ActionChange,
+  type CheckChange,
+  type Counterpart,
+  changesOf,
+  type ModelChange,
+  type ModelReview,
+  type Review,
+  type Side,
+  type StepOutcome,
+  verdictOf,
+} from '../../workflows/index.ts';
 
 export const KINDS: Readonly<Record<ModelChange['kind'], string>> = {
   appeared: 'is possible where it was not before',
@@ -66,7 +81,7 @@ function changeText(review: Review, change: ActionChange, colors: Colors): strin
 }
 
 /** The effects of a step in one version that it does not have in the other. */
-function shown(mark: string, when: string, own: Outcome, other: Outcome): readonly string[] {
+function shown(mark: string, when: string, own: StepOutcome, other: StepOutcome): readonly string[] {
   if (own === 'same') return [];
   if (own === 'refused') return [`${mark} ${when}: not possible`];
   const lines = own.filter((line) => !other.includes(line));

@@ -1,14 +1,19 @@
 /** Prints the mutants of a specification as text and as JSON, and converts them into findings. */
 
-import type { SpecMutant } from '../../mutation/spec/mutants.ts';
-import { DEADLOCK, EVALUATION_ERROR, type Path, type SpecReport } from '../../mutation/spec/report.ts';
-import type { SpecResult } from '../../mutation/spec/run-node.ts';
-import { type PropertyWork, workOf } from '../../mutation/spec/summary.ts';
-import { type MutationVerdict, scoreOf } from '../../mutation/verdict.ts';
-import { type Colors, colorsFor } from '../../runner/report/colors.ts';
-import { type Finding, NO_EXHIBITS, problemFinding, type Report } from '../../runner/report/finding.ts';
-import { oneLine } from '../../support/text/escape.ts';
-import { alignColumns, counted, duration, joinBlocks, roundSeconds, truncate } from '../../support/text/format.ts';
+import {
+  DEADLOCK,
+  EVALUATION_ERROR,
+  type MutationVerdict,
+  type Path,
+  type PropertyWork,
+  type SpecMutant,
+  type SpecReport,
+  scoreOf,
+  workOf,
+} from '../../mutation/index.ts';
+import type { SpecResult } from '../../mutation/index-node.ts';
+import { type Colors, colorsFor, type Finding, NO_EXHIBITS, problemFinding, type Report } from '../../runner/index-node.ts';
+import { alignColumns, counted, duration, joinBlocks, oneLine, roundSeconds, truncate } from '../../support/index.ts';
 import { paragraph } from './layout.ts';
 
 /** A result, and how it was judged. */

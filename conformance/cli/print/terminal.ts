@@ -1,6 +1,7 @@
 /** Escapes everything that a command prints, so that no printer has to remember to escape a user's text. */
-import { withPlainCommands } from '../../support/command-line.ts';
-import { terminalText } from '../../support/text/escape.ts';
+
+import { terminalText } from '../../support/index.ts';
+import { withPlainCommands } from '../../support/index-node.ts';
 import type { Io, LastWords } from '../shared/host.ts';
 
 const ESCAPE = '\u001b';

@@ -1,11 +1,9 @@
 /** Prints a trace for a terminal, with the action of each step and its changes. Long values are broken across lines. */
 
-import type { Heap, Trace } from '../../checker/index.ts';
-import { K_FN, K_REC, K_SEQ, K_SET } from '../../checker/internal.ts';
-import { actionText } from '../../runner/report/action.ts';
-import type { Colors } from '../../runner/report/colors.ts';
-import { type Difference, differences, messageText } from '../../runner/report/index.ts';
-import { oneLine } from '../../support/text/escape.ts';
+import { type Heap, K_FN, K_REC, K_SEQ, K_SET, type Trace } from '../../checker/internal.ts';
+import { actionText, type Difference, differences, messageText } from '../../runner/index.ts';
+import type { Colors } from '../../runner/index-node.ts';
+import { oneLine } from '../../support/index.ts';
 
 interface TraceStyle {
   readonly colors: Colors;

@@ -1,8 +1,7 @@
 /** The interface between a command and its process: output, interruption and exit codes. Tests provide their own implementation. */
 
-import { allOf, type TlaError } from '../../checker/common/errors.ts';
-import type { InParts } from '../../checker/internal.ts';
-import type { Report } from '../../runner/report/finding.ts';
+import { allOf, type InParts, type TlaError } from '../../checker/internal.ts';
+import type { Report } from '../../runner/index-node.ts';
 
 export interface Host {
   readonly io: Io;

@@ -3,14 +3,22 @@
 import { appendFileSync } from 'node:fs';
 import { dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import { Option } from 'commander';
-import { usageError } from '../../checker/common/errors.ts';
-import { type Finding, type Place, type Problem, problemFinding, type Report, type Run } from '../../runner/report/finding.ts';
-import { github, githubSummary } from '../../runner/report/github.ts';
-import { junit } from '../../runner/report/junit.ts';
-import { page, summary } from '../../runner/report/page-node.ts';
-import { sarif } from '../../runner/report/sarif-node.ts';
-import { shellLine } from '../../support/command-line.ts';
-import { checkOutput, makeFolder, reason, writeWhole } from '../../support/files.ts';
+import { usageError } from '../../checker/internal.ts';
+import {
+  type Finding,
+  github,
+  githubSummary,
+  junit,
+  type Place,
+  type Problem,
+  page,
+  problemFinding,
+  type Report,
+  type Run,
+  sarif,
+  summary,
+} from '../../runner/index-node.ts';
+import { checkOutput, makeFolder, reason, shellLine, writeWhole } from '../../support/index-node.ts';
 import { EXIT, type Io, type LastWords } from './host.ts';
 
 /** The environment variables of GitHub Actions. */

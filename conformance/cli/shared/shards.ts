@@ -1,9 +1,8 @@
 /** The option `--shard`, and the output that all commands with this option have in common. */
 
 import { Option } from 'commander';
-import { usageError } from '../../checker/common/errors.ts';
-import { shellLine } from '../../support/command-line.ts';
-import { type SavedShare, SHARDS, type Shard, writeShare } from '../../support/shards.ts';
+import { usageError } from '../../checker/internal.ts';
+import { type SavedShare, SHARDS, type Shard, shellLine, writeShare } from '../../support/index-node.ts';
 import { EXIT, type Host } from './host.ts';
 
 /** The command that repeats a merged run. A random run needs the same number of shards, because the seeds depend on it. */

@@ -1,6 +1,17 @@
 /** Prints the verdict of a search, and returns TLC's exit code for it. */
-import type { CheckResult, Model, TlaError, Trace } from '../../checker/index.ts';
-import { aliased, type Failure, failureIn, isInitialSet, isViolatedByCycles, placeOf, spanOf } from '../../checker/internal.ts';
+import {
+  aliased,
+  type CheckResult,
+  type Failure,
+  failureIn,
+  isInitialSet,
+  isViolatedByCycles,
+  type Model,
+  placeOf,
+  spanOf,
+  type TlaError,
+  type Trace,
+} from '../../checker/internal.ts';
 import { EXIT } from '../shared/host.ts';
 import type { Behaviours } from './behaviour.ts';
 import { CODE, evaluationCode, exitOf } from './codes.ts';

@@ -1,13 +1,14 @@
 /** Prints states and the actions between them in TLC's format. */
-import type { Model, Trace } from '../../checker/index.ts';
 import {
   type ActionInstance,
   aliased,
   InstanceActions,
   levelOf,
+  type Model,
   placeOf,
   placeOfAction,
   Steps,
+  type Trace,
   UNNAMED_ACTION,
   variableWriter,
 } from '../../checker/internal.ts';

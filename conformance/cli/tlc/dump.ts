@@ -1,9 +1,8 @@
 /** `-dump`: writes all states to a text file, or the whole state graph in GraphViz format. */
 import { closeSync, copyFileSync, mkdirSync, openSync, writeFileSync, writeSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import type { CheckOptions } from '../../checker/index.ts';
-import type { ActionInstance } from '../../checker/internal.ts';
-import { reason } from '../../support/files.ts';
+import type { ActionInstance, CheckOptions } from '../../checker/internal.ts';
+import { reason } from '../../support/index-node.ts';
 import type { Behaviours } from './behaviour.ts';
 import { type Dump, type TlcCommand, WrongCommandLine } from './options.ts';
 

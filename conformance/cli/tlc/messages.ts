@@ -1,7 +1,6 @@
 /** Prints messages in TLC's two formats: plain text, or with `-tool`, each message between two marker lines that give its code and class. */
-import type { Loc } from '../../checker/index.ts';
-import { placeOf } from '../../checker/internal.ts';
-import { CLASS } from '../../engines/tlc/transcript.ts';
+import { type Loc, placeOf } from '../../checker/internal.ts';
+import { CLASS } from '../../engines/index.ts';
 import { CODE } from './codes.ts';
 
 /** The options that control messages. `TlcCommand` describes them. */

@@ -1,10 +1,18 @@
 /** Prints the files, errors and warnings of the parser in the format of SANY, TLC's parser, so that editors can find the locations. */
 
 import { basename, resolve } from 'node:path';
-import { allOf, orUndefined } from '../../checker/common/errors.ts';
-import { type Model, type Source, TlaError } from '../../checker/index.ts';
-import { misleadingFields, parseModules, placeOf, translationState } from '../../checker/internal.ts';
-import { shellLine } from '../../support/command-line.ts';
+import {
+  allOf,
+  type Model,
+  misleadingFields,
+  orUndefined,
+  parseModules,
+  placeOf,
+  type Source,
+  TlaError,
+  translationState,
+} from '../../checker/internal.ts';
+import { shellLine } from '../../support/index-node.ts';
 import { CODE } from './codes.ts';
 
 export interface ParserWarning {

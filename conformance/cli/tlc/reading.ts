@@ -1,14 +1,22 @@
 /** Loads the specification and its configuration, and prints the parser's output. */
 import { basename, dirname, join, resolve } from 'node:path';
-import { type Model, type ModuleReader, type Source, TlaError } from '../../checker/index.ts';
-import { type Config, cfgTokens, drawConstants, parseConfig, withoutNext, withTlcNames, withTlcRules } from '../../checker/internal.ts';
-import { movedConfig } from '../../engines/config-files.ts';
-import { allowEffects } from '../../engines/embedded/effects.ts';
-import { makeModel, remembering, translationFaults } from '../../engines/embedded/load.ts';
-import type { ModelSources, ReadModel } from '../../engines/engine.ts';
-import { configWithin, findModule } from '../../runner/project/spec-files.ts';
-import { isFile, isFolder } from '../../support/files.ts';
-import { isPipe, readText } from '../../support/read.ts';
+import {
+  type Config,
+  cfgTokens,
+  drawConstants,
+  type Model,
+  type ModuleReader,
+  parseConfig,
+  type Source,
+  TlaError,
+  withoutNext,
+  withTlcNames,
+  withTlcRules,
+} from '../../checker/internal.ts';
+import type { ModelSources, ReadModel } from '../../engines/index.ts';
+import { allowEffects, makeModel, movedConfig, remembering, translationFaults } from '../../engines/index-node.ts';
+import { configWithin, findModule } from '../../runner/index-node.ts';
+import { isFile, isFolder, isPipe, readText } from '../../support/index-node.ts';
 import type { Host } from '../shared/host.ts';
 import { CODE, CONFIG_NOT_FOUND, configSyntaxCode, modelCode } from './codes.ts';
 import { located, type Messages, moment, Refused } from './messages.ts';

@@ -3,20 +3,23 @@
 import { appendFileSync, mkdirSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import {
+  branchesOf,
   type CheckOptions,
   type CheckResult,
   checkModel,
+  emptyResult,
   exitCodeOf,
+  inTlcOrder,
   type Model,
   type Progress,
+  parseConfig,
+  postconditionsAfter,
   TlaError,
   type Trace,
-} from '../../checker/index.ts';
-import { branchesOf, emptyResult, inTlcOrder, parseConfig, postconditionsAfter } from '../../checker/internal.ts';
-import { checkInParallel, type ParallelOptions, whyAlone } from '../../engines/embedded/check.ts';
-import type { ReadModel } from '../../engines/engine.ts';
-import { checkWritable } from '../../support/files.ts';
-import { Interrupted, outOfMemory, stackOverflow } from '../../support/threads.ts';
+} from '../../checker/internal.ts';
+import type { ReadModel } from '../../engines/index.ts';
+import { checkInParallel, type ParallelOptions, whyAlone } from '../../engines/index-node.ts';
+import { checkWritable, Interrupted, outOfMemory, stackOverflow } from '../../support/index-node.ts';
 import { EXIT, type Host } from '../shared/host.ts';
 import { type Telling, tellFormula, tellVerdict, tellViolation } from './answer.ts';
 import { Behaviours, type Mode } from './behaviour.ts';

@@ -1,9 +1,8 @@
 /** `-simulate`: generates random behaviours until one violates a property or the requested number is reached. */
 
-import type { Progress, SimulateResult, Trace } from '../../checker/index.ts';
-import { simulateInParallel } from '../../engines/embedded/simulate.ts';
-import { writeWhole } from '../../support/files.ts';
-import { Interrupted } from '../../support/threads.ts';
+import type { Progress, SimulateResult, Trace } from '../../checker/internal.ts';
+import { simulateInParallel } from '../../engines/index-node.ts';
+import { Interrupted, writeWhole } from '../../support/index-node.ts';
 import { type Telling, tellVerdict } from './answer.ts';
 import { CODE } from './codes.ts';
 import { type Messages, moment } from './messages.ts';

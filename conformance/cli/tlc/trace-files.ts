@@ -1,18 +1,19 @@
 /** `-dumpTrace`: writes a counterexample to files in TLC's formats. */
 import { basename, dirname, extname } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import type { Model, Trace } from '../../checker/index.ts';
 import {
   type ActionInstance,
   counterexampleOf,
   json,
+  type Model,
   placeOfAction,
   recordOf,
   setOf,
   spanOf,
+  type Trace,
   toJavaBytes,
 } from '../../checker/internal.ts';
-import { makeFolder, writeWhole } from '../../support/files.ts';
+import { makeFolder, writeWhole } from '../../support/index-node.ts';
 import { type Behaviours, shownParameters } from './behaviour.ts';
 import type { Messages } from './messages.ts';
 import type { TlcCommand, TraceFormat } from './options.ts';

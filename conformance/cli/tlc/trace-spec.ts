@@ -1,9 +1,8 @@
 /** Writes `Spec_TTrace_TIME.tla`, a specification whose only behaviour is the counterexample. Users add expressions to it in order to explore the states. */
 import { mkdirSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
-import type { Trace } from '../../checker/index.ts';
-import type { CfgValue, Config } from '../../checker/internal.ts';
-import { reason, writeWhole } from '../../support/files.ts';
+import type { CfgValue, Config, Trace } from '../../checker/internal.ts';
+import { reason, writeWhole } from '../../support/index-node.ts';
 import type { Behaviours } from './behaviour.ts';
 import { CODE } from './codes.ts';
 import type { Messages } from './messages.ts';

@@ -6,12 +6,9 @@ import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { read } from '../../../src/core/index.ts';
 import { BackupError, isFirst, keyText, type Row, rowText } from '../../../src/node/store/backup/backup.ts';
-import { usageError } from '../../checker/common/errors.ts';
-import { shellLine } from '../../support/command-line.ts';
-import { reason } from '../../support/files.ts';
-import { readDataFile } from '../../support/read.ts';
-import { counted, grouped } from '../../support/text/format.ts';
-import { Interrupted } from '../../support/threads.ts';
+import { usageError } from '../../checker/internal.ts';
+import { counted, grouped } from '../../support/index.ts';
+import { Interrupted, readDataFile, reason, shellLine } from '../../support/index-node.ts';
 
 /** The interval, in milliseconds, at which the client checks for an interruption. */
 const POLL_MS = 50;

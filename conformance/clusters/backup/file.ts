@@ -7,8 +7,8 @@ import { PassThrough, pipeline, Readable } from 'node:stream';
 import { promisify } from 'node:util';
 import { createGunzip, createGzip } from 'node:zlib';
 import { BackupError } from '../../../src/node/store/backup/backup.ts';
-import { isPipe, readPieces } from '../../support/read.ts';
-import { hasInvalidBytes, LineDecoder, NOT_UTF8 } from '../../support/text/decode.ts';
+import { hasInvalidBytes, LineDecoder, NOT_UTF8 } from '../../support/index.ts';
+import { isPipe, readPieces } from '../../support/index-node.ts';
 
 /** The longest line, in characters. This only bounds the memory, and `readBackup` enforces the limit of the format. */
 const LONGEST_LINE = 2 ** 27;

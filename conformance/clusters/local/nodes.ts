@@ -4,8 +4,8 @@ import { request } from 'node:http';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { usageError } from '../../checker/common/errors.ts';
-import { nodeArgs } from '../../support/threads.ts';
+import { usageError } from '../../checker/internal.ts';
+import { nodeArgs } from '../../support/index-node.ts';
 import type { Folder, Roster } from './folder.ts';
 import type { Place, ProcessState, Row } from './watch.ts';
 

@@ -3,18 +3,12 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ProtocolName } from '../../../src/replica/protocols/index.ts';
-import { traceSpecifications } from '../../bindings/traces.ts';
-import { usageError } from '../../checker/common/errors.ts';
-import { packageRoot } from '../../runner/project/folder.ts';
-import { findSpec } from '../../runner/project/spec-files.ts';
-import { ProcessLog } from '../../runner/validate/log.ts';
-import type { Unexplained } from '../../runner/validate/result.ts';
-import { Specification } from '../../runner/validate/specification.ts';
-import { Validator } from '../../runner/validate/validator.ts';
-import { shellLine } from '../../support/command-line.ts';
-import { answerOf, type PoolWorker, runInPool } from '../../support/pool/pool.ts';
-import { type Shard, shareOf } from '../../support/shards.ts';
-import { counted } from '../../support/text/format.ts';
+import { traceSpecifications } from '../../bindings/index.ts';
+import { usageError } from '../../checker/internal.ts';
+import { ProcessLog, Specification, type Unexplained, Validator } from '../../runner/index.ts';
+import { findSpec, packageRoot } from '../../runner/index-node.ts';
+import { counted } from '../../support/index.ts';
+import { answerOf, type PoolWorker, runInPool, type Shard, shareOf, shellLine } from '../../support/index-node.ts';
 import {
   added,
   emptyTally,

@@ -2,11 +2,9 @@
 
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { type ErrorClass, Heap, TlaError } from '../../checker/index.ts';
-import { type CfgName, type CfgValue, type Config, parseConfig } from '../../checker/internal.ts';
-import { reason } from '../../support/files.ts';
-import { readTextFile } from '../../support/read.ts';
-import { type ItfTrace, type Json, readItfTrace, writeItfTrace } from '../../traces/itf/index.ts';
+import { type CfgName, type CfgValue, type Config, type ErrorClass, Heap, parseConfig, TlaError } from '../../checker/internal.ts';
+import { readTextFile, reason } from '../../support/index-node.ts';
+import { type ItfTrace, type Json, readItfTrace, writeItfTrace } from '../../traces/index.ts';
 import { type Answer, type ByName, checksNamed, type Engine, EngineFailure, type Question } from '../engine.ts';
 import { withScratch } from '../process/guarded.ts';
 import { type Apalache, apalache, type LaunchOptions, type Result, type RunOptions } from './index.ts';

@@ -4,7 +4,7 @@
  */
 
 import { createServer } from 'node:net';
-import type { Json } from '../../traces/itf/index.ts';
+import type { Json } from '../../traces/index.ts';
 import { EngineFailure } from '../engine.ts';
 import { type Ended, type Scratch, withScratch } from '../process/guarded.ts';
 import { type Call, isList, isObject, type JsonObject, rpcClient } from './rpc.ts';

@@ -1,7 +1,7 @@
 /** Interprets a run of Apalache. There is an outcome only if the exit code, the output and the written files agree, so a crash is never mistaken for a verdict. */
 
-import { messageOf } from '../../support/text/message.ts';
-import { parseJson } from '../../traces/itf/index.ts';
+import { messageOf } from '../../support/index.ts';
+import { parseJson } from '../../traces/index.ts';
 import { EngineFailure } from '../engine.ts';
 import type { Cut } from '../process/guarded.ts';
 

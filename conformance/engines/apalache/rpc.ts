@@ -1,6 +1,6 @@
 /** A client for JSON-RPC 2.0 over HTTP, for Apalache's explorer server on this machine. */
 import { request } from 'node:http';
-import type { Json } from '../../traces/itf/index.ts';
+import type { Json } from '../../traces/index.ts';
 import { EngineFailure } from '../engine.ts';
 
 /** The server understood a call, but refused it. */

@@ -2,8 +2,8 @@
 
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { basename, delimiter, dirname, join, resolve } from 'node:path';
-import { TlaError } from '../../checker/common/errors.ts';
-import { isRegularFile } from '../../support/files.ts';
+import { TlaError } from '../../checker/internal.ts';
+import { isRegularFile } from '../../support/index-node.ts';
 import { EngineFailure } from '../engine.ts';
 import { CannotStart, type Ended, type Limits, type Scratch, withScratch } from '../process/guarded.ts';
 import type { Evidence } from './outcome.ts';

@@ -1,6 +1,6 @@
 /** Reads the inferred types from Apalache's intermediate representation (its ADR-005). */
 
-import type { Json } from '../../traces/itf/index.ts';
+import type { Json } from '../../traces/index.ts';
 import { EngineFailure } from '../engine.ts';
 import { isList, isObject } from './rpc.ts';
 

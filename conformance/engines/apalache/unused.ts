@@ -1,7 +1,5 @@
 /** Apalache rejects a model if it cannot type any one definition, even an unused one. This module blanks the definitions that a run does not need. */
-import { orUndefined } from '../../checker/common/errors.ts';
-import type { Source } from '../../checker/index.ts';
-import { parseModules } from '../../checker/internal.ts';
+import { orUndefined, parseModules, type Source } from '../../checker/internal.ts';
 
 /** A declaration, definition or assumption, as offsets into its file. */
 interface Part {

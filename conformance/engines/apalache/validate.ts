@@ -1,6 +1,6 @@
 /** Checks symbolically, step by step, whether a trace is a behaviour of a specification. The solver fills in any values that the trace omits. */
 
-import { type ApalacheType, type Json, readType } from '../../traces/itf/index.ts';
+import { type ApalacheType, type Json, readType } from '../../traces/index.ts';
 import type { Explorer, ExplorerSpec, ItfValues, Session } from './explorer.ts';
 import { isObject } from './rpc.ts';
 

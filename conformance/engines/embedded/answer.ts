@@ -1,7 +1,15 @@
 /** Converts a result of the embedded checker to an `Answer`. It needs no Node, because the explorer's playground uses it too. */
-import type { ActionLabel, CheckResult, Model, SimulateResult, Trace } from '../../checker/index.ts';
-import { aliased, hasBehaviour, reasonsOf } from '../../checker/internal.ts';
-import type { ItfAction, ItfTrace } from '../../traces/itf/index.ts';
+import {
+  type ActionLabel,
+  aliased,
+  type CheckResult,
+  hasBehaviour,
+  type Model,
+  reasonsOf,
+  type SimulateResult,
+  type Trace,
+} from '../../checker/internal.ts';
+import type { ItfAction, ItfTrace } from '../../traces/index.ts';
 import type { Answer } from '../engine.ts';
 
 type Untimed = Omit<Answer, 'version' | 'seconds'>;

@@ -3,8 +3,16 @@ import { randomUUID } from 'node:crypto';
 import { rmSync } from 'node:fs';
 import { availableParallelism, tmpdir, totalmem } from 'node:os';
 import { join } from 'node:path';
-import { type CheckOptions, type CheckResult, checkModel, type Model, TlaError, usesChance, usesRegisters } from '../../checker/index.ts';
-import { hasEffects } from '../../checker/internal.ts';
+import {
+  type CheckOptions,
+  type CheckResult,
+  checkModel,
+  hasEffects,
+  type Model,
+  TlaError,
+  usesChance,
+  usesRegisters,
+} from '../../checker/internal.ts';
 import type { ModelSources } from '../engine.ts';
 import { type CheckpointHead, digestOf, hasCheckpoint, openCheckpoint, removeCheckpoint, restoreCheckpointValues } from './checkpoint.ts';
 import { type Budget, ParallelSearch } from './search.ts';

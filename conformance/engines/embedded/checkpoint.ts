@@ -19,15 +19,16 @@ import {
   statSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { type Heap, TlaError } from '../../checker/index.ts';
 import {
   coversDomains,
+  type Heap,
   imageOf,
   type Layout,
   restoreValues,
   type SavedWitnesses,
   type SharedValues,
   type Tally,
+  TlaError,
   type ValuesImage,
 } from '../../checker/internal.ts';
 import type { ModelSources } from '../engine.ts';

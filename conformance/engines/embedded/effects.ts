@@ -4,8 +4,8 @@ import { closeSync, constants, mkdirSync, openSync, writeFileSync } from 'node:f
 import { constants as system } from 'node:os';
 import { dirname, resolve } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { type Model, TlaError } from '../../checker/index.ts';
-import { reason } from '../../support/files.ts';
+import { type Model, TlaError } from '../../checker/internal.ts';
+import { reason } from '../../support/index-node.ts';
 
 type Effects = NonNullable<NonNullable<Model['run']['outside']>['effects']>;
 type OpenOption = Parameters<Effects['write']>[2]['open'][number];

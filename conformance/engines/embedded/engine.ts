@@ -2,13 +2,20 @@
 
 import { mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { type CheckResult, type Heap, type Model, type Progress, type SimulateResult, TlaError } from '../../checker/index.ts';
-import { checkInParts, type InParts, vacuityWarnings, whole } from '../../checker/internal.ts';
-import { writeWhole } from '../../support/files.ts';
-import { packageOf } from '../../support/package.ts';
-import { readText } from '../../support/read.ts';
-import { outOfMemory, stackOverflow } from '../../support/threads.ts';
-import { writeItfTrace } from '../../traces/itf/index.ts';
+import {
+  type CheckResult,
+  checkInParts,
+  type Heap,
+  type InParts,
+  type Model,
+  type Progress,
+  type SimulateResult,
+  TlaError,
+  vacuityWarnings,
+  whole,
+} from '../../checker/internal.ts';
+import { outOfMemory, packageOf, readText, stackOverflow, writeWhole } from '../../support/index-node.ts';
+import { writeItfTrace } from '../../traces/index.ts';
 import { type Answer, type Engine, EngineFailure, type ModelSources, type Question, type ReadModel } from '../engine.ts';
 import { answerOf, itfTraceOf } from './answer.ts';
 import { checkInParallel } from './check.ts';

@@ -3,12 +3,20 @@
 import { basename, dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gunzipSync } from 'node:zlib';
-import { allOf, withOthers } from '../../checker/common/errors.ts';
-import { type Heap, loadModel, type Model, type ModuleReader, type Source, TlaError } from '../../checker/index.ts';
-import { algorithmWarnings, translationState, warningText } from '../../checker/internal.ts';
-import { lockstepCommand, shellLine } from '../../support/command-line.ts';
-import { isFile, reason } from '../../support/files.ts';
-import { isPipe, readBytes, readDataFile, readText } from '../../support/read.ts';
+import {
+  algorithmWarnings,
+  allOf,
+  type Heap,
+  loadModel,
+  type Model,
+  type ModuleReader,
+  type Source,
+  TlaError,
+  translationState,
+  warningText,
+  withOthers,
+} from '../../checker/internal.ts';
+import { isFile, isPipe, lockstepCommand, readBytes, readDataFile, readText, reason, shellLine } from '../../support/index-node.ts';
 import type { ModelSources } from '../engine.ts';
 import { withAlgorithmPlaces } from './algorithm-errors.ts';
 

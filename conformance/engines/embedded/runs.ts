@@ -1,8 +1,9 @@
 /** Shares random behaviours among threads, and serializes their results. */
-import { type ActionLabel, type Heap, TlaError, type Trace } from '../../checker/index.ts';
 import {
+  type ActionLabel,
   type Counted,
   type End,
+  type Heap,
   isLast,
   type Layout,
   LayoutMismatch,
@@ -11,12 +12,14 @@ import {
   type Run,
   type RunOptions,
   type Thresholds,
+  TlaError,
+  type Trace,
   unpackValues,
   ValuePacker,
   type Walker,
   type WalkOptions,
 } from '../../checker/internal.ts';
-import { type PackedError, packError, unpackError } from '../../support/threads.ts';
+import { type PackedError, packError, unpackError } from '../../support/index-node.ts';
 import type { ModelSources } from '../engine.ts';
 
 /** The data that a simulation thread starts with. */

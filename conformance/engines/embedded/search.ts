@@ -2,20 +2,23 @@
  * Breadth-first search by several threads over shared memory. This thread starts alone, and helpers join if the search takes long. All threads expand
  * the same level, so a complete search has the same counts and depth as with one thread. At a violation, both depend on how far the other threads got.
  */
-import { type ActionCoverage, Heap, mergeCoverage, type Trace } from '../../checker/index.ts';
 import {
+  type ActionCoverage,
   type Counted,
   type Explored,
   type Gate,
+  Heap,
   LayoutMismatch,
   limitReached,
+  mergeCoverage,
   type Program,
   reachedNextLevel,
   type SearchOptions,
   type Stop,
+  type Trace,
   traceOf,
 } from '../../checker/internal.ts';
-import { dismissHelper, type Helper, hearHelper, startHelper, unpackError } from '../../support/threads.ts';
+import { dismissHelper, type Helper, hearHelper, startHelper, unpackError } from '../../support/index-node.ts';
 import type { ModelSources } from '../engine.ts';
 import { type CheckpointHead, restoreCheckpointStates, type SearchParts, saveCheckpoint } from './checkpoint.ts';
 import { reserveQueue } from './queue.ts';

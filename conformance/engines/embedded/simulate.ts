@@ -1,8 +1,19 @@
 /** Random simulation by several threads. Each runs different behaviours of a round. The results are merged in order, so they are the same as with one thread. */
 import { availableParallelism } from 'node:os';
-import { Heap, type Model, type SimulateOptions, type SimulateResult, simulateModel } from '../../checker/index.ts';
-import { type Counted, type Crew, type Duty, every, type Run, walkAlone } from '../../checker/internal.ts';
-import { ALONE, dismissHelper, type Helper, hearHelper, startHelper, unpackError } from '../../support/threads.ts';
+import {
+  type Counted,
+  type Crew,
+  type Duty,
+  every,
+  Heap,
+  type Model,
+  type Run,
+  type SimulateOptions,
+  type SimulateResult,
+  simulateModel,
+  walkAlone,
+} from '../../checker/internal.ts';
+import { ALONE, dismissHelper, type Helper, hearHelper, startHelper, unpackError } from '../../support/index-node.ts';
 import type { ModelSources } from '../engine.ts';
 import {
   ANSWERS,

@@ -1,17 +1,17 @@
 /** A helper thread of a search. It loads the model again over the shared values, and works until the search is over. */
 import { type MessagePort, workerData } from 'node:worker_threads';
-import { Heap } from '../../checker/index.ts';
 import {
   type Audit,
   auditOf,
   compileProgram,
   type Gate,
+  Heap,
   LayoutMismatch,
   type Program,
   permutationsOf,
   Watch,
 } from '../../checker/internal.ts';
-import { packError } from '../../support/threads.ts';
+import { packError } from '../../support/index-node.ts';
 import { modelAgain } from './load.ts';
 import {
   JOINED,

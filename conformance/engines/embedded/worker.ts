@@ -1,11 +1,13 @@
 /** The work of each thread in a parallel search: take a block of states, expand them, and queue the new ones. */
 
-import { TlaError } from '../../checker/common/errors.ts';
-import { type ActionCoverage, type AuditMode, type AuditSummary, Heap } from '../../checker/index.ts';
 import {
+  type ActionCoverage,
+  type AuditMode,
+  type AuditSummary,
   type Counted,
   Expander,
   type Gate,
+  Heap,
   type Layout,
   limitReached,
   type Program,
@@ -14,8 +16,9 @@ import {
   type Stop,
   type Tally,
   type Thresholds,
+  TlaError,
 } from '../../checker/internal.ts';
-import { type PackedError, packError, unpackError } from '../../support/threads.ts';
+import { type PackedError, packError, unpackError } from '../../support/index-node.ts';
 import type { ModelSources } from '../engine.ts';
 import { type Block, type SharedQueue, WorkQueue } from './queue.ts';
 import { KnownStates, type SharedStates } from './states.ts';

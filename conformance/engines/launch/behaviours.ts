@@ -1,9 +1,9 @@
 /** Uses a model checker to generate random behaviours of a model, as files that can be replayed. */
 import { readdirSync } from 'node:fs';
 import { basename } from 'node:path';
-import { TlaError } from '../../checker/common/errors.ts';
-import { makeFolder, writeWhole } from '../../support/files.ts';
-import { writeItfTrace } from '../../traces/itf/index.ts';
+import { TlaError } from '../../checker/internal.ts';
+import { makeFolder, writeWhole } from '../../support/index-node.ts';
+import { writeItfTrace } from '../../traces/index.ts';
 import type { Answer, Engine, EngineName, Question } from '../engine.ts';
 import { withScratch } from '../process/guarded.ts';
 import { withinConstraints } from '../tlc/constrained.ts';

@@ -1,6 +1,6 @@
 /** Opens the engines that are installed on this machine. */
 
-import { lockstepCommand } from '../../support/command-line.ts';
+import { lockstepCommand } from '../../support/index-node.ts';
 import { apalacheEngine } from '../apalache/engine.ts';
 import { type Apalache, apalache } from '../apalache/index.ts';
 import { embeddedEngine } from '../embedded/engine.ts';

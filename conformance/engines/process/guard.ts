@@ -5,7 +5,7 @@
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, mkdirSync, rmSync } from 'node:fs';
-import { messageOf } from '../../support/text/message.ts';
+import { messageOf } from '../../support/index.ts';
 import { type FromGuard, STDERR, STDOUT, type ToGuard } from './messages.ts';
 
 const [folder = ''] = process.argv.slice(2);

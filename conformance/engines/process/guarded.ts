@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { Readable } from 'node:stream';
-import { nodeArgs } from '../../support/threads.ts';
+import { nodeArgs } from '../../support/index-node.ts';
 import { type FromGuard, STDERR, STDOUT, type ToGuard } from './messages.ts';
 
 /** A program with its arguments. */

@@ -1,8 +1,19 @@
 /** Converts a run of TLC to an `Answer`. */
 
-import { orUndefined } from '../../checker/common/errors.ts';
-import { Heap, type Loc, loadModel, type Model, type Source, TlaError, type Verdict } from '../../checker/index.ts';
-import { type Config, parseConfig, type Reason, reasonsOf } from '../../checker/internal.ts';
+import {
+  type Config,
+  Heap,
+  type Loc,
+  loadModel,
+  type Model,
+  orUndefined,
+  parseConfig,
+  type Reason,
+  reasonsOf,
+  type Source,
+  TlaError,
+  type Verdict,
+} from '../../checker/internal.ts';
 import { type Answer, EngineFailure, type Question } from '../engine.ts';
 import type { Ended } from '../process/guarded.ts';
 import { moduleReader, sourceOf } from '../sources.ts';

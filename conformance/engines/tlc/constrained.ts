@@ -5,7 +5,7 @@
 import { writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { type Config, cfgTokens, parseConfig } from '../../checker/internal.ts';
-import { readTextFile } from '../../support/read.ts';
+import { readTextFile } from '../../support/index-node.ts';
 import type { Question } from '../engine.ts';
 import { ownModel } from './answer.ts';
 

@@ -3,10 +3,8 @@
  * TLC runs before it, up to the initial states, and again after it if the workers find a violation.
  */
 
-import { usageError } from '../../checker/common/errors.ts';
-import { type Model, usesChance, usesRegisters } from '../../checker/index.ts';
-import { Analysis, type X } from '../../checker/internal.ts';
-import { lockstepCommand } from '../../support/command-line.ts';
+import { Analysis, type Model, usageError, usesChance, usesRegisters, type X } from '../../checker/internal.ts';
+import { lockstepCommand } from '../../support/index-node.ts';
 import { type Answer, EngineFailure, type Question, type ServerAddress } from '../engine.ts';
 import { withScratch } from '../process/guarded.ts';
 import { answerOf } from './answer.ts';

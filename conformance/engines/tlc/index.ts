@@ -2,8 +2,8 @@
 
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { TlaError } from '../../checker/index.ts';
-import { messageOf } from '../../support/text/message.ts';
+import { TlaError } from '../../checker/internal.ts';
+import { messageOf } from '../../support/index.ts';
 import { type Answer, type Engine, EngineFailure, type Question, type StateGraph } from '../engine.ts';
 import { CannotStart, runProgram, withScratch } from '../process/guarded.ts';
 import { answerOf, ownModel } from './answer.ts';

@@ -2,12 +2,18 @@
 
 import { createReadStream } from 'node:fs';
 import { createInterface } from 'node:readline';
-import { orUndefined } from '../../checker/common/errors.ts';
-import { type Heap, TlaError } from '../../checker/index.ts';
-import type { Id } from '../../checker/internal.ts';
-import type { ItfAction, ItfState, ItfTrace } from '../../traces/itf/index.ts';
-import { printedAction, printedState } from '../../traces/tlc-text.ts';
-import { decodeTla, type TlaNode, type ValueContext, ValueReader } from '../../traces/value.ts';
+import { type Heap, type Id, orUndefined, TlaError } from '../../checker/internal.ts';
+import {
+  decodeTla,
+  type ItfAction,
+  type ItfState,
+  type ItfTrace,
+  printedAction,
+  printedState,
+  type TlaNode,
+  type ValueContext,
+  ValueReader,
+} from '../../traces/index.ts';
 import type { DotEdge, DotNode, StateGraph } from '../engine.ts';
 import type { Ending, PrintedState } from './transcript.ts';
 

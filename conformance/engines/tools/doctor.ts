@@ -3,11 +3,9 @@
 import { randomUUID } from 'node:crypto';
 import { copyFileSync, mkdirSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
-import { checkModel, loadModel, TlaError } from '../../checker/index.ts';
-import { lockstepCommand } from '../../support/command-line.ts';
-import { isRegularFile, reason } from '../../support/files.ts';
-import { packageOf } from '../../support/package.ts';
-import { messageOf } from '../../support/text/message.ts';
+import { checkModel, loadModel, TlaError } from '../../checker/internal.ts';
+import { messageOf } from '../../support/index.ts';
+import { isRegularFile, lockstepCommand, packageOf, reason } from '../../support/index-node.ts';
 import { unsoundness } from '../apalache/version.ts';
 import type { EngineName } from '../engine.ts';
 import { CannotStart, type Command, runProgram } from '../process/guarded.ts';

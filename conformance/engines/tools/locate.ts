@@ -3,8 +3,8 @@
 import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { delimiter, dirname, join, resolve } from 'node:path';
-import { TlaError } from '../../checker/index.ts';
-import { isRegularFile } from '../../support/files.ts';
+import { TlaError } from '../../checker/internal.ts';
+import { isRegularFile } from '../../support/index-node.ts';
 import { runProgram } from '../process/guarded.ts';
 import lock from './tools.lock.json' with { type: 'json' };
 

@@ -1,5 +1,5 @@
 import { extract } from 'tar/extract';
-import { messageOf } from '../../support/text/message.ts';
+import { messageOf } from '../../support/index.ts';
 import { InstallError } from './download.ts';
 
 /**

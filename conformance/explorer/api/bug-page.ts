@@ -1,5 +1,5 @@
 /** The static page of a reported bug. It is beside `index.html`, so both load the same files by the same relative URLs. */
-import type { BugReport } from '../../mutation/catalogue.ts';
+import type { BugReport } from '../../mutation/index.ts';
 
 /** The data that the build writes into the page. */
 export interface BugPage {

@@ -1,5 +1,5 @@
 /** The interface between the page of `lockstep explore` and its session. It uses only plain data, because the session may run in a worker. */
-import type { BugReport } from '../../mutation/catalogue.ts';
+import type { BugReport } from '../../mutation/index.ts';
 
 /** The thing to explore: a model of one of our protocols with its code or a mutant, a specification alone, or the trace logs of a cluster. */
 export type Subject =

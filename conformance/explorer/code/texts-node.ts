@@ -1,9 +1,8 @@
 /** Compiles the protocols and their mutants for the page to load. It needs the TypeScript compiler, and runs when the page is built. */
 import { readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
-import type { Catalogue, Mutant } from '../../mutation/catalogue.ts';
-import { type Compiler, importsOf, loadCompiler } from '../../mutation/code/sources-node.ts';
-import { filesOf, mutate, StaleMutant } from '../../mutation/edit.ts';
+import { type Catalogue, filesOf, type Mutant, mutate, StaleMutant } from '../../mutation/index.ts';
+import { type Compiler, importsOf, loadCompiler } from '../../mutation/index-node.ts';
 import type { Texts } from '../api/host.ts';
 import { CORE, type CodeGuard, compiledPath, GUARD, type Listing, type Patch, patchesPath, withListing } from './variant.ts';
 

@@ -1,9 +1,8 @@
 /** Loads a protocol's code in the page, unchanged or with a mutant. Each guard of an action (an early `return undefined`) reports its value when it is evaluated. */
 import * as pattern from 'ts-pattern';
 import * as core from '../../../src/core/index.ts';
-import type { Mutant } from '../../mutation/catalogue.ts';
-import { filesOf, mutate } from '../../mutation/edit.ts';
-import { exportsOf } from '../../runner/compare/cast.ts';
+import { filesOf, type Mutant, mutate } from '../../mutation/index.ts';
+import { exportsOf } from '../../runner/index.ts';
 import { folderOf, joined, type Texts } from '../api/host.ts';
 import type { Change } from '../api/types.ts';
 

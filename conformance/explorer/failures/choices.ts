@@ -1,5 +1,5 @@
 /** Explains failures of votes in Paxos and MultiPaxos, including those after a change of members. */
-import { listOf } from '../../support/text/format.ts';
+import { listOf } from '../../support/index.ts';
 import type { Value } from '../api/types.ts';
 import { tallies, type Vote, votersOfSlot } from '../scenes/paxos.ts';
 import { namesOf } from '../scenes/quorum.ts';

@@ -1,5 +1,5 @@
 /** Explains configurations that are made, sent or counted wrongly. A configuration is a server's list of members. */
-import { listOf } from '../../support/text/format.ts';
+import { listOf } from '../../support/index.ts';
 import type { Value } from '../api/types.ts';
 import { without } from '../api/voters.ts';
 import { namesOf } from '../scenes/quorum.ts';

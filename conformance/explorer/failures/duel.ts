@@ -1,5 +1,5 @@
 /** Explains a cycle of Paxos in which proposers keep outbidding each other. */
-import { listOf } from '../../support/text/format.ts';
+import { listOf } from '../../support/index.ts';
 import type { EntryScene, LoopEvent, ServerScene } from '../api/types.ts';
 import { keysOf } from '../scenes/table.ts';
 import { type Explain, history, holds, type Moment, serverIn } from './moment.ts';

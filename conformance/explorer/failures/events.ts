@@ -1,5 +1,5 @@
 /** Tells the events that led to a failure in their order: elections, commits, restarts and changes of the members. */
-import { listOf } from '../../support/text/format.ts';
+import { listOf } from '../../support/index.ts';
 import type { Support } from '../api/types.ts';
 import { commonVoters, without } from '../api/voters.ts';
 import { type Finding, firstOf, history, isArbiter, leads, type Moment, type Note, serverIn } from './moment.ts';

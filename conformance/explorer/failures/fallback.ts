@@ -1,5 +1,5 @@
 /** Words a violation of a built-in property that has no explanation of its own. */
-import { listOf } from '../../support/text/format.ts';
+import { listOf } from '../../support/index.ts';
 import type { Failure, Value } from '../api/types.ts';
 import { arrowsOf, at, itemsOf, keysOf, numberOf, textOf } from '../scenes/table.ts';
 import { type Moment, type Note, serverIn } from './moment.ts';

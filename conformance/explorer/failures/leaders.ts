@@ -1,5 +1,5 @@
 /** Explains failures of elections, terms and a leader's bookkeeping. */
-import { listOf } from '../../support/text/format.ts';
+import { listOf } from '../../support/index.ts';
 import { namesOf } from '../scenes/quorum.ts';
 import { at, itemsOf, keysOf, numberOf, textOf } from '../scenes/table.ts';
 import { type Event, inOrder, stepWhere, supported } from './events.ts';

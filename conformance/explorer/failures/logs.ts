@@ -1,5 +1,5 @@
 /** Explains failures of replicated logs: committed entries that are lost, logs that conflict, and stale reads. */
-import { listOf } from '../../support/text/format.ts';
+import { listOf } from '../../support/index.ts';
 import { captionOf } from '../api/caption.ts';
 import type { EntryScene, MarkedEntry, ServerScene } from '../api/types.ts';
 import { without } from '../api/voters.ts';

@@ -1,5 +1,5 @@
 /** Explains failures of Paxos, and those of MultiPaxos that are about votes. */
-import { listOf } from '../../support/text/format.ts';
+import { listOf } from '../../support/index.ts';
 import type { MarkedEntry, Value } from '../api/types.ts';
 import { paxosChoices, paxosEntry, paxosProposals, paxosVotes, tallies, type Vote } from '../scenes/paxos.ts';
 import { at, itemsOf, keysOf, numberOf, textOf, unless } from '../scenes/table.ts';

@@ -1,5 +1,5 @@
 /** Explains ballots, promises and proposals that Paxos and MultiPaxos do not allow. */
-import { listOf } from '../../support/text/format.ts';
+import { listOf } from '../../support/index.ts';
 import { without } from '../api/voters.ts';
 import { votersOfSlot } from '../scenes/paxos.ts';
 import { namesOf } from '../scenes/quorum.ts';

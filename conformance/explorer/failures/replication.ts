@@ -1,5 +1,5 @@
 /** Explains steps that break a basic rule of Raft. A refinement fails at such a step, before any entry is lost. */
-import { listOf } from '../../support/text/format.ts';
+import { listOf } from '../../support/index.ts';
 import type { ServerScene } from '../api/types.ts';
 import { namesOf } from '../scenes/quorum.ts';
 import { itemsOf, numberOf } from '../scenes/table.ts';

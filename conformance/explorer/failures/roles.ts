@@ -1,5 +1,5 @@
 /** Explains servers that do what their role or term does not allow. */
-import { listOf } from '../../support/text/format.ts';
+import { listOf } from '../../support/index.ts';
 import { namesOf } from '../scenes/quorum.ts';
 import { itemsOf, numberOf, textOf } from '../scenes/table.ts';
 import { about, type Explain, firstOf, leads, mark, nameOf, ofStep, serverIn, wronglyCommitted } from './moment.ts';

@@ -1,5 +1,5 @@
 /** Explains state machines and snapshots that differ from the committed log. */
-import { listOf } from '../../support/text/format.ts';
+import { listOf } from '../../support/index.ts';
 import type { Value } from '../api/types.ts';
 import { namesOf } from '../scenes/quorum.ts';
 import { at, itemsOf, numberOf, textOf } from '../scenes/table.ts';

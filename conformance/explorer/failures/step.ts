@@ -1,5 +1,5 @@
 /** Describes what the last step did to the server that took it, for failures that have no explanation of their own. */
-import { listOf } from '../../support/text/format.ts';
+import { listOf } from '../../support/index.ts';
 import type { MarkedEntry, MessageScene, ServerScene } from '../api/types.ts';
 import { type Explain, holds, leads, type Moment, mark, nameOf, serverIn, wronglyCommitted } from './moment.ts';
 

@@ -5,13 +5,11 @@
 
 import { deflateRawSync } from 'node:zlib';
 import type { Tagged } from '../../../src/core/index.ts';
-import { Heap, loadModule } from '../../checker/index.ts';
-import { buildModel, compileProgram, type Program, parseConfig, plainLayout } from '../../checker/internal.ts';
-import type { Binding } from '../../runner/compare/binding.ts';
-import type { Parts } from '../../runner/project/overrides.ts';
-import type { SpecFiles, SpecOptions } from '../../runner/project/spec-files.ts';
-import { shellLine } from '../../support/command-line.ts';
-import { type ItfTrace, writeItfTrace } from '../../traces/itf/index.ts';
+import { buildModel, compileProgram, Heap, loadModule, type Program, parseConfig, plainLayout } from '../../checker/internal.ts';
+import type { Binding, Parts } from '../../runner/index.ts';
+import type { SpecFiles, SpecOptions } from '../../runner/index-node.ts';
+import { shellLine } from '../../support/index-node.ts';
+import { type ItfTrace, writeItfTrace } from '../../traces/index.ts';
 import { cycleLength, formatCycle } from '../api/cycle.ts';
 import { differenceFields, type StepDifference } from '../api/difference.ts';
 import { formatLink, specText } from '../api/link.ts';

@@ -1,8 +1,8 @@
 /** Makes the URLs of preview images absolute, because most sites that show link previews ignore a relative URL. */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { usageError } from '../../checker/common/errors.ts';
-import { xmlAttribute } from '../../support/text/escape.ts';
+import { usageError } from '../../checker/internal.ts';
+import { xmlAttribute } from '../../support/index.ts';
 
 /**
  * @param folder a copy of the built explorer

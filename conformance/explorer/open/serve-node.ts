@@ -5,9 +5,9 @@ import { createReadStream, existsSync, readdirSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { extname, join, relative } from 'node:path';
-import { usageError } from '../../checker/common/errors.ts';
-import { packageRoot } from '../../runner/project/folder.ts';
-import { Interrupted } from '../../support/threads.ts';
+import { usageError } from '../../checker/internal.ts';
+import { packageRoot } from '../../runner/index-node.ts';
+import { Interrupted } from '../../support/index-node.ts';
 
 /** Opens a URL in the system's default browser. */
 export function openBrowser(address: string, say: (text: string) => void): void {

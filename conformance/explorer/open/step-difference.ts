@@ -1,8 +1,13 @@
 /** Summarizes a divergence for a link to the explorer. */
 
-import type { Divergence } from '../../runner/compare/result.ts';
-import { type ReportModel, stateDifferences } from '../../runner/report/index.ts';
-import { closestOutcomes, differenceLines, differenceText } from '../../runner/report/text.ts';
+import {
+  closestOutcomes,
+  type Divergence,
+  differenceLines,
+  differenceText,
+  type ReportModel,
+  stateDifferences,
+} from '../../runner/index.ts';
 import { detailOf, type StepDifference } from '../api/difference.ts';
 
 /** Returns undefined if the initial states differ, because then there is no step. */

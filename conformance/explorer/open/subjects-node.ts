@@ -1,12 +1,10 @@
 /** Finds the protocols and trace logs that `lockstep explore` opens. */
 import { existsSync, readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { bindings } from '../../bindings/index.ts';
-import { catalogues } from '../../bindings/mutants.ts';
-import { usageError } from '../../checker/common/errors.ts';
-import { titleOf } from '../../runner/compare/binding.ts';
-import { isFolder } from '../../support/files.ts';
-import { readTextFile } from '../../support/read.ts';
+import { bindings, catalogues } from '../../bindings/index.ts';
+import { usageError } from '../../checker/internal.ts';
+import { titleOf } from '../../runner/index.ts';
+import { isFolder, readTextFile } from '../../support/index-node.ts';
 
 export function protocolNames(): readonly string[] {
   return bindings.filter((b) => b.relation !== 'refines').map(titleOf);

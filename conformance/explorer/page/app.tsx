@@ -2,7 +2,7 @@
 
 import type { JSX } from 'preact';
 import { useCallback, useEffect, useRef, useState } from 'preact/hooks';
-import { messageOf } from '../../support/text/message.ts';
+import { messageOf } from '../../support/index.ts';
 import { type Link, parseLink } from '../api/link.ts';
 import type { Library } from '../api/types.ts';
 import { PLAYGROUND } from './drafts.ts';

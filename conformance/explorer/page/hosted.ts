@@ -1,5 +1,5 @@
 /** Finds the URL at which other people can open this page. */
-import { isLoopback } from '../../support/text/url.ts';
+import { isLoopback } from '../../support/index.ts';
 
 /** Whether the page is served by the user's own machine. */
 export const isLocal = (): boolean => isLoopback(location.hostname);

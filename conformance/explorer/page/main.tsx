@@ -1,7 +1,7 @@
 /** The entry point of the start page and of the pages of reported bugs. */
 
 import { render } from 'preact';
-import { messageOf } from '../../support/text/message.ts';
+import { messageOf } from '../../support/index.ts';
 import { BUG_DATA, type BugPage } from '../api/bug-page.ts';
 import { parseLink } from '../api/link.ts';
 import { App } from './app.tsx';

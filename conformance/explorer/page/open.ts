@@ -1,6 +1,6 @@
 /** From an address to what is open. */
 
-import { decodeText } from '../../support/text/decode.ts';
+import { decodeText } from '../../support/index.ts';
 import type { BugPage } from '../api/bug-page.ts';
 import { formatSubject, type Link, parseLink, parseSubject, type Trail } from '../api/link.ts';
 import type { Chapter, Counterexample, Library, Path, Recording, Session, SpecSubject, Subject, TextFile } from '../api/types.ts';

@@ -2,7 +2,7 @@
 
 import type { JSX } from 'preact';
 import { useRef, useState } from 'preact/hooks';
-import { messageOf } from '../../support/text/message.ts';
+import { messageOf } from '../../support/index.ts';
 import type { Path, Session } from '../api/types.ts';
 import { Dialog } from './parts.tsx';
 import { questionsFor } from './questions.ts';

@@ -1,7 +1,7 @@
 /** The Share button. It copies a link only if other people can open it, and otherwise explains why they cannot. */
 import type { JSX } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { grouped } from '../../support/text/format.ts';
+import { grouped } from '../../support/index.ts';
 import { publicPage } from './hosted.ts';
 import { Dialog, Icon } from './parts.tsx';
 

@@ -2,7 +2,7 @@
 
 import type { JSX } from 'preact';
 import { useEffect, useId, useMemo, useState } from 'preact/hooks';
-import { messageOf } from '../../support/text/message.ts';
+import { messageOf } from '../../support/index.ts';
 import type { About, Change, Guard, Path, Place, Rule, Session } from '../api/types.ts';
 import { definitionOf, languageOf, linesOf, neighbours, type Texts, type Token, tokens, wayTo } from './definitions.ts';
 import { Icon, Scroll } from './parts.tsx';

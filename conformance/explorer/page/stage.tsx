@@ -4,7 +4,7 @@
  */
 import type { ComponentChildren, JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { counted, listOf } from '../../support/text/format.ts';
+import { counted, listOf } from '../../support/index.ts';
 import { captionOf } from '../api/caption.ts';
 import type { EntryScene, Failure, MessageScene, Scene, ServerScene, Support, View } from '../api/types.ts';
 import { commonVoters, membersText } from '../api/voters.ts';

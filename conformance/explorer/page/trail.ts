@@ -1,7 +1,7 @@
 /** The user's position: the path, how many of its steps are taken, and which messages were dropped or duplicated. */
 
 import { useCallback, useRef, useState } from 'preact/hooks';
-import { messageOf } from '../../support/text/message.ts';
+import { messageOf } from '../../support/index.ts';
 import type { Mark, Trail } from '../api/link.ts';
 import type { MessageScene, Session, View } from '../api/types.ts';
 import { keyOf, pathTo, useViews, type Views } from './views.ts';

@@ -2,8 +2,7 @@
 
 import type { JSX } from 'preact';
 import { useEffect, useId, useRef, useState } from 'preact/hooks';
-import { grouped } from '../../support/text/format.ts';
-import { messageOf } from '../../support/text/message.ts';
+import { grouped, messageOf } from '../../support/index.ts';
 import type { Checked, Library, SpecSubject } from '../api/types.ts';
 import { allDrafts, type Draft, fragmentOf, isSame, moduleName, type Typed as Text } from './drafts.ts';
 import { type Editing, useEditing } from './editing.ts';

@@ -1,6 +1,6 @@
 /** The result of a check in the playground. */
 import type { JSX } from 'preact';
-import { grouped } from '../../support/text/format.ts';
+import { grouped } from '../../support/index.ts';
 import type { Checked, Translated } from '../api/types.ts';
 import { SourceExcerpt } from './excerpt.tsx';
 

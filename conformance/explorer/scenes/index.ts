@@ -1,9 +1,6 @@
 /** The tables that draw each protocol. Of the storage specifications, only RaftOnDisk has servers to draw. */
 
-import type { Variable as ClientVariable } from '../../bindings/client/generated.ts';
-import type { Variable as PullRaftVariable } from '../../bindings/pull-raft/generated.ts';
-import type { Variable as RaftVariable } from '../../bindings/raft/generated.ts';
-import type { Variable as RaftOnDiskVariable } from '../../bindings/storage/generated-raft-on-disk.ts';
+import type { ClientVariable, PullRaftVariable, RaftOnDiskVariable, RaftVariable } from '../../bindings/index.ts';
 import type { EntryScene, Scene, ServerScene, Value } from '../api/types.ts';
 import { without } from '../api/voters.ts';
 import { multiPaxosScene, paxosScene } from './paxos.ts';

@@ -1,7 +1,6 @@
 /** The tables that draw Paxos and MultiPaxos. */
-import type { Variable as MultiPaxosVariable } from '../../bindings/multi-paxos/generated.ts';
-import type { Variable as PaxosVariable } from '../../bindings/paxos/generated.ts';
-import { listOf } from '../../support/text/format.ts';
+import type { MultiPaxosVariable, PaxosVariable } from '../../bindings/index.ts';
+import { listOf } from '../../support/index.ts';
 import type { EntryScene, Scene, ServerScene, Value } from '../api/types.ts';
 import { membersText } from '../api/voters.ts';
 import { namesOf, quorumText } from './quorum.ts';

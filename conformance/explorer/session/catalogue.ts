@@ -1,11 +1,16 @@
 /** The built-in protocols, with their models and mutants. */
-import { bindings } from '../../bindings/index.ts';
-import { catalogues } from '../../bindings/mutants.ts';
-import type { Catalogue, Mutant } from '../../mutation/catalogue.ts';
-import { type AnyBinding, type BoundModel, titleOf } from '../../runner/compare/binding.ts';
-import { moduleOfConfig, type Surroundings } from '../../runner/project/config-module.ts';
-import { commentsOf, isDirective } from '../../runner/project/expectation.ts';
-import { type JsonNode, parseJson } from '../../traces/itf/json.ts';
+import { bindings, catalogues } from '../../bindings/index.ts';
+import type { Catalogue, Mutant } from '../../mutation/index.ts';
+import {
+  type AnyBinding,
+  type BoundModel,
+  commentsOf,
+  isDirective,
+  moduleOfConfig,
+  type Surroundings,
+  titleOf,
+} from '../../runner/index.ts';
+import { type JsonNode, parseJson } from '../../traces/index.ts';
 import { folderOf, joined, sourceOf, type Texts } from '../api/host.ts';
 import type { AboutMutant, Library } from '../api/types.ts';
 

@@ -1,15 +1,19 @@
 /** Checks a specification in the page, like `lockstep check` with one thread and no disk. The verdict and its wording come from the command's code. */
 
-import { isStackOverflow } from '../../checker/common/errors.ts';
-import { type CheckResult, checkModel, type Heap, TlaError, type Trace } from '../../checker/index.ts';
-import { algorithmWarnings, warningText } from '../../checker/internal.ts';
-import { answerOf, itfTraceOf } from '../../engines/embedded/answer.ts';
-import type { Answer } from '../../engines/engine.ts';
-import { claimText, vacuityLine, vacuityOf } from '../../runner/project/claim.ts';
-import { subjectOf } from '../../runner/project/subject.ts';
-import { counted, grouped } from '../../support/text/format.ts';
-import { messageOf } from '../../support/text/message.ts';
-import { writeItfTrace } from '../../traces/itf/index.ts';
+import {
+  algorithmWarnings,
+  type CheckResult,
+  checkModel,
+  type Heap,
+  isStackOverflow,
+  TlaError,
+  type Trace,
+  warningText,
+} from '../../checker/internal.ts';
+import { type Answer, answerOf, itfTraceOf } from '../../engines/index.ts';
+import { claimText, subjectOf, vacuityLine, vacuityOf } from '../../runner/index-node.ts';
+import { counted, grouped, messageOf } from '../../support/index.ts';
+import { writeItfTrace } from '../../traces/index.ts';
 import { cycleLength } from '../api/cycle.ts';
 import type { Checked, Counterexample, SpecSubject } from '../api/types.ts';
 import { modelOf, type SpecTexts, specTexts, withoutStaleTranslation } from './spec.ts';

@@ -1,7 +1,6 @@
 /** Explains the failures of a user's specification that are not a false invariant: deadlocks, liveness violations and evaluation errors. */
-import type { Model, TlaError } from '../../checker/index.ts';
-import { wholePartOf } from '../../checker/internal.ts';
-import { counted, truncate } from '../../support/text/format.ts';
+import { type Model, type TlaError, wholePartOf } from '../../checker/internal.ts';
+import { counted, truncate } from '../../support/index.ts';
 import type { About, Cycle, Failure, Guard, Path, Step } from '../api/types.ts';
 import { excerptOf, marksOf } from './explain.ts';
 import { isWithin, type Machine, type Move, type SpecGuards, type State } from './machine.ts';

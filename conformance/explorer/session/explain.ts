@@ -1,7 +1,16 @@
 /** Explains a violation of any property, from its false part and the values that this part reads. */
-import type { Heap, Loc, Model } from '../../checker/index.ts';
-import { type Budget, type Entry, type FalsePart, falsePartOf, K_REC, selectorText } from '../../checker/internal.ts';
-import { listOf, truncate } from '../../support/text/format.ts';
+import {
+  type Budget,
+  type Entry,
+  type FalsePart,
+  falsePartOf,
+  type Heap,
+  K_REC,
+  type Loc,
+  type Model,
+  selectorText,
+} from '../../checker/internal.ts';
+import { listOf, truncate } from '../../support/index.ts';
 import type { Excerpt, Failure, Scene } from '../api/types.ts';
 import { type State, treeOf } from './machine.ts';
 

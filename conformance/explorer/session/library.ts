@@ -1,17 +1,18 @@
 /** Opens the explorer's subjects. It runs in a browser, in a worker and in Node, because all files come from the host. */
 import type { Tagged } from '../../../src/core/index.ts';
-import { traceSpecifications } from '../../bindings/traces.ts';
-import { Heap, loadModule } from '../../checker/index.ts';
+import { traceSpecifications } from '../../bindings/index.ts';
 import {
   buildModel,
   type Config,
   compileProgram,
+  Heap,
+  loadModule,
   type Program,
   parseConfig,
   plainLayout,
   type ResolvedModule,
 } from '../../checker/internal.ts';
-import type { Subject as Mutated } from '../../mutation/catalogue.ts';
+import type { Subject as Mutated } from '../../mutation/index.ts';
 import { definitionPlace, functionPlace, type Host, placeOf, readerOf, sourceOf, type Texts } from '../api/host.ts';
 import type { About, AboutAction, Library, Place, Session, Subject } from '../api/types.ts';
 import { Variant } from '../code/variant.ts';

@@ -1,11 +1,17 @@
 /** A session over a cluster's logs, which form a single path through the specification. */
-import type { Model } from '../../checker/index.ts';
-import { parseConfig } from '../../checker/internal.ts';
-import type { Json } from '../../runner/validate/json.ts';
-import { commonHeader, type Event, ProcessLog } from '../../runner/validate/log.ts';
-import type { Unexplained, ValidationResult } from '../../runner/validate/result.ts';
-import { Specification, type SpecificationFiles } from '../../runner/validate/specification.ts';
-import { type ExplainedEvent, Validator } from '../../runner/validate/validator.ts';
+import { type Model, parseConfig } from '../../checker/internal.ts';
+import {
+  commonHeader,
+  type Event,
+  type ExplainedEvent,
+  type Json,
+  ProcessLog,
+  Specification,
+  type SpecificationFiles,
+  type Unexplained,
+  type ValidationResult,
+  Validator,
+} from '../../runner/index.ts';
 import { definitionPlace } from '../api/host.ts';
 import type {
   About,

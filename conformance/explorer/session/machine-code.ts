@@ -5,12 +5,22 @@
 
 import type { Tagged } from '../../../src/core/index.ts';
 import type { Program } from '../../checker/internal.ts';
-import type { Binding } from '../../runner/compare/binding.ts';
-import { initialPairs } from '../../runner/compare/initial.ts';
-import { type PairCheck, pairCheck } from '../../runner/compare/pair.ts';
-import { type CodeSuccessor, callText, type Mismatch, type Pair, pairA, pairB, Sides, STUTTER } from '../../runner/compare/sides.ts';
-import { stateDifferences } from '../../runner/report/diff.ts';
-import { messageOf } from '../../support/text/message.ts';
+import {
+  type Binding,
+  type CodeSuccessor,
+  callText,
+  initialPairs,
+  type Mismatch,
+  type Pair,
+  type PairCheck,
+  pairA,
+  pairB,
+  pairCheck,
+  Sides,
+  STUTTER,
+  stateDifferences,
+} from '../../runner/index.ts';
+import { messageOf } from '../../support/index.ts';
 import { functionPlace } from '../api/host.ts';
 import type { Guard, Place } from '../api/types.ts';
 import type { Variant } from '../code/variant.ts';

@@ -1,9 +1,8 @@
 /** A machine computes the steps, either of the specification alone or of the specification and the code side by side. */
-import { withPlace } from '../../checker/common/errors.ts';
-import type { Heap, Model } from '../../checker/index.ts';
 import {
   compileProgram,
   constantValue,
+  type Heap,
   K_BOOL,
   K_FN,
   K_INT,
@@ -14,10 +13,12 @@ import {
   K_SET,
   K_STR,
   loadValues,
+  type Model,
   type Program,
   plainLayout,
   type Sink,
   withoutProperties,
+  withPlace,
 } from '../../checker/internal.ts';
 import type { Guard, Place, Step, Value } from '../api/types.ts';
 import { NOTHING } from '../scenes/table.ts';

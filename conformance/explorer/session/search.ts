@@ -1,10 +1,17 @@
 /** Searches for states that match an expression or a recorded trace. */
 
-import { withPlace } from '../../checker/common/errors.ts';
-import { loadModule, type Model, type ModuleReader, TlaError } from '../../checker/index.ts';
-import { buildModel, type Config, compileProgram, plainLayout } from '../../checker/internal.ts';
-import { KnownTexts } from '../../traces/itf/trace.ts';
-import { openTraces } from '../../traces/open.ts';
+import {
+  buildModel,
+  type Config,
+  compileProgram,
+  loadModule,
+  type Model,
+  type ModuleReader,
+  plainLayout,
+  TlaError,
+  withPlace,
+} from '../../checker/internal.ts';
+import { KnownTexts, openTraces } from '../../traces/index.ts';
 import type { Path, TextFile } from '../api/types.ts';
 import { isWithin, type Machine, type State } from './machine.ts';
 

@@ -1,8 +1,19 @@
 /** Loads a user's specification from the texts in a subject. An untranslated PlusCal algorithm is translated first, as by `lockstep pcal`. */
-import { orUndefined } from '../../checker/common/errors.ts';
-import { Heap, loadModule, type Model, type ModuleReader, type Source, TlaError } from '../../checker/index.ts';
-import { buildModel, type Config, configurationOf, parseConfig, translatePlusCal } from '../../checker/internal.ts';
-import { withAlgorithmPlaces } from '../../engines/embedded/algorithm-errors.ts';
+import {
+  buildModel,
+  type Config,
+  configurationOf,
+  Heap,
+  loadModule,
+  type Model,
+  type ModuleReader,
+  orUndefined,
+  parseConfig,
+  type Source,
+  TlaError,
+  translatePlusCal,
+} from '../../checker/internal.ts';
+import { withAlgorithmPlaces } from '../../engines/index.ts';
 import { folderOf, readerOf, sourceOf, type Texts } from '../api/host.ts';
 import type { SpecSubject, Translated } from '../api/types.ts';
 

@@ -1,11 +1,8 @@
 /** Compares pure or live code with its specification in one model, as `conform` does. */
 
 import type { KeptProgram, Program } from '../../checker/internal.ts';
-import { isLive, type LiveBinding } from '../../runner/adapters/binding.ts';
-import { checkLive } from '../../runner/adapters/check.ts';
-import type { AnyBinding } from '../../runner/compare/binding.ts';
-import type { LockstepResult } from '../../runner/compare/result.ts';
-import { type SearchOptions, search, searchWaiting } from '../../runner/compare/search.ts';
+import { type AnyBinding, type LockstepResult, type SearchOptions, search, searchWaiting } from '../../runner/index.ts';
+import { checkLive, isLive, type LiveBinding } from '../../runner/index-node.ts';
 import { differenceText, type Finding, hasPassed } from './judge.ts';
 
 /** Checks a generated mutant, or the original code. @throws TlaError */

@@ -1,9 +1,8 @@
 /** Searches for a property that a mutant violates after it has diverged from its specification. */
 
 import type { Model as CodeModel, Tagged } from '../../../src/core/index.ts';
-import { Heap } from '../../checker/index.ts';
-import { Random } from '../../checker/internal.ts';
-import { Encoder } from '../../runner/compare/encode.ts';
+import { Heap, Random } from '../../checker/internal.ts';
+import { Encoder } from '../../runner/index.ts';
 import type { ConsequenceLimits, Properties } from '../catalogue.ts';
 import type { Violation } from '../verdict.ts';
 

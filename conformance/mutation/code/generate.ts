@@ -1,5 +1,5 @@
 /** Generates mutants by making every possible small change to the syntax trees of a project. */
-import { fingerprint } from '../../support/text/hash.ts';
+import { fingerprint } from '../../support/index.ts';
 import type { Bug } from '../catalogue.ts';
 import type { Span, TextEdit } from '../edit.ts';
 import { isAssigned, memberName, wholeChain } from './forms.ts';

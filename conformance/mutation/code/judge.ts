@@ -1,14 +1,16 @@
 /** Checks one mutant on one model, and finds the property that its bug violates. */
 import type { Model as CodeModel, Tagged } from '../../../src/core/index.ts';
-import { TlaError } from '../../checker/common/errors.ts';
-import { Heap, type Model } from '../../checker/index.ts';
-import { constantValue, KeptProgram, type Program } from '../../checker/internal.ts';
-import type { Binding } from '../../runner/compare/binding.ts';
-import { Encoder } from '../../runner/compare/encode.ts';
-import type { Divergence, LockstepResult } from '../../runner/compare/result.ts';
-import { type SearchOptions, search } from '../../runner/compare/search.ts';
-import { Sides } from '../../runner/compare/sides.ts';
-import { toPlain } from '../../runner/compare/tla.ts';
+import { constantValue, Heap, KeptProgram, type Model, type Program, TlaError } from '../../checker/internal.ts';
+import {
+  type Binding,
+  type Divergence,
+  Encoder,
+  type LockstepResult,
+  type SearchOptions,
+  Sides,
+  search,
+  toPlain,
+} from '../../runner/index.ts';
 import type { AnySubject, Subject } from '../catalogue.ts';
 import type { Violation } from '../verdict.ts';
 import { consequence, type Start } from './consequence.ts';

@@ -1,7 +1,7 @@
 /** Runs mutants in parallel. Each mutant gets its own copy of the modules. */
 
 import { availableParallelism } from 'node:os';
-import { POLL_MS, type PoolWorker, runInPool } from '../../support/pool/pool.ts';
+import { POLL_MS, type PoolWorker, runInPool } from '../../support/index-node.ts';
 import type { Catalogue, Mutant, Story } from '../catalogue.ts';
 import { INTERRUPTED, type MutantReport, MutationSetupError } from '../verdict.ts';
 import { type NamedFinding, reportOf } from './report.ts';

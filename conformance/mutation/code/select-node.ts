@@ -2,11 +2,11 @@
 
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { usageError } from '../../checker/common/errors.ts';
-import { isDefault } from '../../runner/compare/binding.ts';
-import { packageRoot } from '../../runner/project/folder.ts';
-import { type Shard, shareOf } from '../../support/shards.ts';
-import { counted } from '../../support/text/format.ts';
+import { usageError } from '../../checker/internal.ts';
+import { isDefault } from '../../runner/index.ts';
+import { packageRoot } from '../../runner/index-node.ts';
+import { counted } from '../../support/index.ts';
+import { type Shard, shareOf } from '../../support/index-node.ts';
 import { type Bound, type Catalogue, type Equivalent, type KnownMutants, type Mutant, modelsFor } from '../catalogue.ts';
 import { changedLines } from '../changes-node.ts';
 import { locate } from '../edit.ts';

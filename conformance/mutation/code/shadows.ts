@@ -7,14 +7,20 @@
 
 import { compare, type Tagged } from '../../../src/core/index.ts';
 import { type KeptProgram, LayoutMismatch, type Program } from '../../checker/internal.ts';
-import type { Binding } from '../../runner/compare/binding.ts';
-import { divergenceOf } from '../../runner/compare/divergence.ts';
-import type { PairPath } from '../../runner/compare/exhaustive.ts';
-import { initialPairs, NOTHING } from '../../runner/compare/initial.ts';
-import { type PairCheck, pairCheck } from '../../runner/compare/pair.ts';
-import type { Divergence } from '../../runner/compare/result.ts';
-import { type SearchOptions, search } from '../../runner/compare/search.ts';
-import { type Pair, Sides } from '../../runner/compare/sides.ts';
+import {
+  type Binding,
+  type Divergence,
+  divergenceOf,
+  initialPairs,
+  NOTHING,
+  type Pair,
+  type PairCheck,
+  type PairPath,
+  pairCheck,
+  type SearchOptions,
+  Sides,
+  search,
+} from '../../runner/index.ts';
 import type { AnySubject } from '../catalogue.ts';
 import type { Caught, SharedFinding } from '../verdict.ts';
 import { differenceText, type Finding, hasPassed } from './judge.ts';

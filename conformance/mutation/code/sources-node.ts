@@ -7,10 +7,8 @@ import { dirname, join, posix, relative, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { TsConfigJson } from 'get-tsconfig';
 import type { CompilerOptions, Node, SourceFile, TypeChecker } from 'typescript';
-import type { Resolve } from '../../runner/loader/resolve.ts';
-import { resolverFor } from '../../runner/loader/resolve.ts';
-import { definesClassFields, readTsconfig } from '../../runner/loader/tsconfig.ts';
-import { decodeText } from '../../support/text/decode.ts';
+import { definesClassFields, type Resolve, readTsconfig, resolverFor } from '../../runner/index-node.ts';
+import { decodeText } from '../../support/index.ts';
 import { type Edits, filesOf, mutate, StaleMutant } from '../edit.ts';
 import { MutationSetupError } from '../verdict.ts';
 

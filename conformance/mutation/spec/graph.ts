@@ -1,5 +1,4 @@
 /** The state graph of the original specification, and the first place where a mutant's graph differs from it. */
-import type { Model, Trace } from '../../checker/index.ts';
 import {
   type ActionInstance,
   Analysis,
@@ -8,9 +7,11 @@ import {
   Expander,
   Frontier,
   type Layout,
+  type Model,
   type Permutation,
   type Program,
   Search,
+  type Trace,
   traceOf,
   Visited,
   withoutProperties,

@@ -3,8 +3,8 @@
  * few as possible undecided. The remaining time goes into finding the other properties that each killed mutant violates.
  */
 
-import type { JobContext } from '../../support/pool/messages.ts';
-import { counted, sumOf } from '../../support/text/format.ts';
+import { counted, sumOf } from '../../support/index.ts';
+import type { JobContext } from '../../support/index-node.ts';
 import type { SpecMutant } from './mutants.ts';
 import { type CheckedModel, Original, type Outcome } from './original.ts';
 import { ASSERTION, EVALUATION_ERROR, type Path, type SpecReport } from './report.ts';

@@ -1,7 +1,6 @@
 /** Reads the survivors that a project accepts. `Module.survivors.json`, beside `Module.tla`, maps the id of each to the reason. */
-import { isFile } from '../../support/files.ts';
-import { readText } from '../../support/read.ts';
-import { jsonError, parseJson } from '../../traces/itf/json.ts';
+import { isFile, readText } from '../../support/index-node.ts';
+import { jsonError, parseJson } from '../../traces/index.ts';
 import type { SpecMutant } from './mutants.ts';
 
 export interface Accepted {

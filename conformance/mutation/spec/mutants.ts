@@ -1,7 +1,15 @@
 /** The mutants of a specification: their names and places, and the model that each of them gives. */
-import type { Loc, Model, Source } from '../../checker/index.ts';
-import { algorithmPlaces, levelOfOperator, type OpSym, writtenText, type X } from '../../checker/internal.ts';
-import { fingerprint } from '../../support/text/hash.ts';
+import {
+  algorithmPlaces,
+  type Loc,
+  levelOfOperator,
+  type Model,
+  type OpSym,
+  type Source,
+  writtenText,
+  type X,
+} from '../../checker/internal.ts';
+import { fingerprint } from '../../support/index.ts';
 import { type DefinitionOf, type Edit, Rewriter } from './rewrite.ts';
 import { definitionsOf, type Site, sitesOf } from './sites.ts';
 import { operandPlaces } from './written.ts';

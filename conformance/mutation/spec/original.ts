@@ -1,22 +1,26 @@
 /** A model of the unmutated specification, and the searches that run on its mutants. */
-import { type CheckResult, learnLayout, type Model, type Source, TlaError, type Trace } from '../../checker/index.ts';
 import {
   Analysis,
+  type CheckResult,
   checkInParts,
   type Layout,
   LayoutMismatch,
   LostPath,
+  learnLayout,
+  type Model,
   type Permutation,
   permutationsOf,
+  type Source,
   symmetricLayout,
+  TlaError,
+  type Trace,
   widened,
   withoutProperties,
   withoutSearch,
 } from '../../checker/internal.ts';
-import { allowEffects } from '../../engines/embedded/effects.ts';
-import { modelAgain } from '../../engines/embedded/load.ts';
-import type { ModelSources } from '../../engines/engine.ts';
-import { outOfMemory } from '../../support/threads.ts';
+import type { ModelSources } from '../../engines/index.ts';
+import { allowEffects, modelAgain } from '../../engines/index-node.ts';
+import { outOfMemory } from '../../support/index-node.ts';
 import { StateGraph } from './graph.ts';
 import { Mutants } from './mutants.ts';
 import { ASSERTION, DEADLOCK, EVALUATION_ERROR, type Path, pathOf } from './report.ts';

@@ -1,8 +1,7 @@
 /** The result for one mutant of a specification, as plain data. */
 
-import type { Heap, Trace } from '../../checker/index.ts';
-import { actionText } from '../../runner/report/action.ts';
-import { stateDifferences } from '../../runner/report/diff.ts';
+import type { Heap, Trace } from '../../checker/internal.ts';
+import { actionText, stateDifferences } from '../../runner/index.ts';
 import type { MutantReport } from '../verdict.ts';
 
 /** These names stand in place of a property when something else makes the check of a mutant fail. */

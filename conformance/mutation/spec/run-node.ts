@@ -2,12 +2,10 @@
 
 import { availableParallelism } from 'node:os';
 import { basename, dirname, resolve } from 'node:path';
-import { usageError } from '../../checker/common/errors.ts';
-import { checkInParts } from '../../checker/internal.ts';
-import { boundsText } from '../../runner/project/subject.ts';
-import { answerOf, type PoolWorker, runInPool } from '../../support/pool/pool.ts';
-import { type Shard, shareOf } from '../../support/shards.ts';
-import { counted, sumOf } from '../../support/text/format.ts';
+import { checkInParts, usageError } from '../../checker/internal.ts';
+import { boundsText } from '../../runner/index-node.ts';
+import { counted, sumOf } from '../../support/index.ts';
+import { answerOf, type PoolWorker, runInPool, type Shard, shareOf } from '../../support/index-node.ts';
 import { type Changed, changedLines } from '../changes-node.ts';
 import { MutationSetupError } from '../verdict.ts';
 import { type Job, undecided } from './judge.ts';

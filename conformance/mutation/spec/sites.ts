@@ -1,11 +1,11 @@
 /** Finds the expressions of a specification that can be mutated. */
-import type { Model } from '../../checker/index.ts';
 import {
   Analysis,
   type Callee,
   calledBy,
   forEachChild,
   levelOf,
+  type Model,
   neverDecides,
   type OpSym,
   type X,

@@ -1,6 +1,5 @@
 /** Stops the work on a mutant that takes too much time or memory, such as one whose values grow without bound. */
-import type { Heap } from '../../checker/index.ts';
-import type { Budget, InParts } from '../../checker/internal.ts';
+import type { Budget, Heap, InParts } from '../../checker/internal.ts';
 
 export class TooCostly extends Error {}
 

@@ -1,6 +1,6 @@
 /** Runs a JavaScript system in this thread. It waits only if the code starts asynchronous work. */
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { TlaError } from '../../checker/common/errors.ts';
+import { TlaError } from '../../checker/internal.ts';
 import { typedAs } from '../compare/cast.ts';
 import { errorText } from '../compare/misfit.ts';
 import { awaited, type Waiting } from '../compare/waiting.ts';

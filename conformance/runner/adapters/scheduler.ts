@@ -5,7 +5,7 @@
 import type { AsyncLocalStorage } from 'node:async_hooks';
 import { setImmediate } from 'node:timers/promises';
 import { inspect } from 'node:util';
-import { truncate } from '../../support/text/format.ts';
+import { truncate } from '../../support/index.ts';
 import { typedAs } from '../compare/cast.ts';
 import { type Action, BACKGROUND, type Call } from './contract.ts';
 import { actionText } from './graph.ts';

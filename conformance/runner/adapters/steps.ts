@@ -2,8 +2,7 @@
  * Finds the steps of the specification that explain an action of a live system. This also gives the variables that `read` leaves out.
  * The runner then verifies these steps, as it does for any binding.
  */
-import { TlaError, withPlace } from '../../checker/common/errors.ts';
-import { initialStatesOf, loadValues, type Program, type Sink } from '../../checker/internal.ts';
+import { initialStatesOf, loadValues, type Program, type Sink, TlaError, withPlace } from '../../checker/internal.ts';
 import type { SpecStep } from '../compare/binding.ts';
 import { tlaValue } from '../compare/cast.ts';
 import { suggestion } from '../compare/misfit.ts';

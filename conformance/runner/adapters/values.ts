@@ -2,10 +2,8 @@
  * Compares plain JSON with TLA+ values. JSON cannot tell a set from a sequence or a string from a model value, so the specification's
  * value decides how the JSON is read. That is why an adapter needs no types.
  */
-import { TlaError } from '../../checker/common/errors.ts';
-import type { Heap, Model } from '../../checker/index.ts';
-import { constantValue, K_MODEL } from '../../checker/internal.ts';
-import { functionOf, scalarOf, sequenceOf, setOf } from '../../traces/itf/values.ts';
+import { constantValue, type Heap, K_MODEL, type Model, TlaError } from '../../checker/internal.ts';
+import { functionOf, scalarOf, sequenceOf, setOf } from '../../traces/index.ts';
 import { explicit } from '../compare/tla.ts';
 import { type Fields, isFields, isList, type Json } from './contract.ts';
 

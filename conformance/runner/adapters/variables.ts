@@ -1,8 +1,6 @@
 /** Relates what `read` returns to the specification's variables, for a whole system or for nodes and a network. */
-import { TlaError } from '../../checker/common/errors.ts';
-import type { Model } from '../../checker/index.ts';
-import { constantValue } from '../../checker/internal.ts';
-import { setOf } from '../../traces/itf/values.ts';
+import { constantValue, type Model, TlaError } from '../../checker/internal.ts';
+import { setOf } from '../../traces/index.ts';
 import { suggestion } from '../compare/misfit.ts';
 import type { Fields, Observation } from './contract.ts';
 import type { Local, Message } from './graph.ts';

@@ -2,9 +2,17 @@
  * Finds the values for which the specification takes a step, such as the `j` in `Cancel == \E j \in pending : ...`. A step's label lacks
  * them, so this compiles a copy of Next that stores each value in an extra variable.
  */
-import { withPlace } from '../../checker/common/errors.ts';
-import type { Model } from '../../checker/index.ts';
-import { Analysis, compileProgram, type Program, plainLayout, successorsOf, withoutProperties, type X } from '../../checker/internal.ts';
+import {
+  Analysis,
+  compileProgram,
+  type Model,
+  type Program,
+  plainLayout,
+  successorsOf,
+  withoutProperties,
+  withPlace,
+  type X,
+} from '../../checker/internal.ts';
 
 /** One result of an action. */
 export interface Witnessed {

@@ -1,6 +1,6 @@
 /** A live system needs to take only one of the results that the specification allows for a step. This records the others. */
 import type { Program } from '../../checker/internal.ts';
-import { truncate } from '../../support/text/format.ts';
+import { truncate } from '../../support/index.ts';
 
 /** Results that the specification allows for an action, and that a live system does not produce. */
 export interface UntakenChoice {

@@ -5,8 +5,7 @@
 
 import { match, P } from 'ts-pattern';
 import type { Tagged } from '../../../src/core/index.ts';
-import { formatLoc } from '../../checker/index.ts';
-import { compileProgram, loadValues, type OpSym, type Program, successorsOf } from '../../checker/internal.ts';
+import { compileProgram, formatLoc, loadValues, type OpSym, type Program, successorsOf } from '../../checker/internal.ts';
 import type { HelperCall } from './binding.ts';
 import { mentions, miscalled } from './fit.ts';
 import { errorText } from './misfit.ts';

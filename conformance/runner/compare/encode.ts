@@ -4,9 +4,8 @@
  */
 
 import { asRecord } from '../../../src/core/assert.ts';
-import { TlaError } from '../../checker/common/errors.ts';
-import type { Heap } from '../../checker/index.ts';
-import { pushed, sequenceOf } from '../../traces/itf/values.ts';
+import { type Heap, TlaError } from '../../checker/internal.ts';
+import { pushed, sequenceOf } from '../../traces/index.ts';
 import { hasJson } from './cast.ts';
 import { Recent } from './recent.ts';
 

@@ -4,8 +4,7 @@
  */
 import { asRecord } from '../../../src/core/assert.ts';
 import type { Tagged } from '../../../src/core/index.ts';
-import { formatLoc } from '../../checker/index.ts';
-import { forEachChild, K_MODEL, K_STR, levelOfOperator, type OpSym, type Program, type X } from '../../checker/internal.ts';
+import { forEachChild, formatLoc, K_MODEL, K_STR, levelOfOperator, type OpSym, type Program, type X } from '../../checker/internal.ts';
 import type { BoundModel, HelperCall, Refinement, SpecStep } from './binding.ts';
 import { entryOf } from './cast.ts';
 import { BindingError, errorText, type Misfit, misread, nearest, rawProperty, suggestion } from './misfit.ts';

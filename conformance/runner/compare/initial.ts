@@ -1,8 +1,7 @@
 /** Compares the initial states. The two sets must be equal, or with the relation `refines`, the code's set must be a subset. */
 
 import type { Tagged } from '../../../src/core/index.ts';
-import { TlaError } from '../../checker/common/errors.ts';
-import { initUpTo, type Program, type Sink } from '../../checker/internal.ts';
+import { initUpTo, type Program, type Sink, TlaError } from '../../checker/internal.ts';
 import { isNotWritten } from './binding.ts';
 import { errorText } from './misfit.ts';
 import type { Divergence } from './result.ts';

@@ -4,8 +4,7 @@
  */
 
 import { compare, none, type Tagged } from '../../../src/core/index.ts';
-import { TlaError, withPlace } from '../../checker/common/errors.ts';
-import type { Program, Sink } from '../../checker/internal.ts';
+import { type Program, type Sink, TlaError, withPlace } from '../../checker/internal.ts';
 import type { OwedStep, SpecStep } from './binding.ts';
 import { errorText } from './misfit.ts';
 import { Recent } from './recent.ts';

@@ -1,8 +1,8 @@
 /** Sets up the two sides of a model, the specification and the code, so that both can be stepped from the same state. */
 
 import type { Model as CodeModel, Tagged } from '../../../src/core/index.ts';
-import { type ActionLabel, TlaError } from '../../checker/index.ts';
 import {
+  type ActionLabel,
   Analysis,
   constantValue,
   decisiveVariables,
@@ -10,8 +10,9 @@ import {
   type Predicate,
   type Program,
   successorsOf,
+  TlaError,
 } from '../../checker/internal.ts';
-import { oneLine } from '../../support/text/escape.ts';
+import { oneLine } from '../../support/index.ts';
 import { Abstractions, type Parts, type PartValue } from './abstraction.ts';
 import { type Binding, isNotWritten, type Refinement, type Relation, type Running, type SpecStep, titleOf } from './binding.ts';
 import { entryOf, type TlaValue } from './cast.ts';

@@ -1,7 +1,6 @@
 /** Converts between the code's data and TLA+ values: builders for values, and readers for a specification's constants. */
-import { type Heap, TlaError } from '../../checker/index.ts';
-import { K_FN, K_REC, K_SEQ, K_SET } from '../../checker/internal.ts';
-import { functionOf, pushed, scalarOf, sequenceOf, setOf } from '../../traces/itf/values.ts';
+import { type Heap, K_FN, K_REC, K_SEQ, K_SET, TlaError } from '../../checker/internal.ts';
+import { functionOf, pushed, scalarOf, sequenceOf, setOf } from '../../traces/index.ts';
 import { type TlaValue, tlaValue } from './cast.ts';
 import { Recent } from './recent.ts';
 import { setBuilder } from './set-builder.ts';

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
-import { usageError } from '../../checker/common/errors.ts';
-import { readText } from '../../support/read.ts';
-import { parseJson } from '../../traces/itf/json.ts';
+import { usageError } from '../../checker/internal.ts';
+import { readText } from '../../support/index-node.ts';
+import { parseJson } from '../../traces/index.ts';
 import { liveBinding } from '../adapters/binding.ts';
 import { importFile } from './import-file.ts';
 

@@ -1,7 +1,7 @@
 /** Reads a user's tsconfig.json, so that every command compiles and resolves their modules alike. */
 import { getTsconfig, type TsConfigJson, type TsConfigResult } from 'get-tsconfig';
-import { usageError } from '../../checker/common/errors.ts';
-import { messageOf } from '../../support/text/message.ts';
+import { usageError } from '../../checker/internal.ts';
+import { messageOf } from '../../support/index.ts';
 
 /** @throws TlaError `usage` */
 export function readTsconfig(folder: string): TsConfigResult | null {

@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { readTextFile } from '../../support/read.ts';
+import { readTextFile } from '../../support/index-node.ts';
 import type { AnyBinding } from '../compare/binding.ts';
 import { BindingError, type Locate } from '../compare/misfit.ts';
 import { packageRoot, typedPath } from './folder.ts';

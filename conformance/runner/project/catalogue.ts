@@ -1,9 +1,8 @@
 /** A catalogue is a list of bindings. This file selects its models and resolves its paths. */
 
 import { dirname, join, resolve } from 'node:path';
-import { usageError } from '../../checker/common/errors.ts';
-import { isRegularFile } from '../../support/files.ts';
-import { readTextFile } from '../../support/read.ts';
+import { usageError } from '../../checker/internal.ts';
+import { isRegularFile, readTextFile } from '../../support/index-node.ts';
 import { type AnyBinding, type BoundModel, isDefault, titleOf } from '../compare/binding.ts';
 import { typedPath } from './folder.ts';
 import { recordOf } from './manifest.ts';

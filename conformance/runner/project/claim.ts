@@ -1,8 +1,7 @@
 /** States what a check has shown, and within which bounds. The command and the explorer's playground both use these sentences. */
-import { type AuditSummary, formatLoc, type Loc, type VacuityWarning } from '../../checker/index.ts';
-import { algorithmPlaces, mergeAudits } from '../../checker/internal.ts';
-import type { Answer } from '../../engines/engine.ts';
-import { counted, grouped } from '../../support/text/format.ts';
+import { type AuditSummary, algorithmPlaces, formatLoc, type Loc, mergeAudits, type VacuityWarning } from '../../checker/internal.ts';
+import type { Answer } from '../../engines/index.ts';
+import { counted, grouped } from '../../support/index.ts';
 import type { Subject, Wanted } from './subject.ts';
 
 /** The names of the engines in messages. */

@@ -1,9 +1,8 @@
 /** Finds every configuration below a folder, for `lockstep check FOLDER`. */
 import { type Dirent, readdirSync, realpathSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { orUndefined, type Source, TlaError, usageError } from '../../checker/common/errors.ts';
-import { isRegularFile, reason } from '../../support/files.ts';
-import { readText } from '../../support/read.ts';
+import { orUndefined, type Source, TlaError, usageError } from '../../checker/internal.ts';
+import { isRegularFile, readText, reason } from '../../support/index-node.ts';
 import { type ConfigModel, configModel } from './config-model.ts';
 import { listedConfigs, recordedFor } from './manifest.ts';
 

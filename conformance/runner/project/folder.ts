@@ -3,8 +3,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { isFolder } from '../../support/files.ts';
-import { readTextFile } from '../../support/read.ts';
+import { isFolder, readTextFile } from '../../support/index-node.ts';
 
 /** The default names of a project's binding file, in order of preference. */
 export const BINDING_FILES: readonly string[] = ['ts', 'mts', 'js', 'mjs', 'json'].map((suffix) => `binding.${suffix}`);

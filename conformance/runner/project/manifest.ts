@@ -1,11 +1,10 @@
 /** Reads `manifest.json`, which lies beside a specification and records the counts and sizes of its models. */
 
 import { basename, dirname, join, relative, resolve } from 'node:path';
-import { orUndefined, TlaError } from '../../checker/common/errors.ts';
-import { specFolderOf } from '../../engines/config-files.ts';
-import { isFile, isFolder, isRegularFile } from '../../support/files.ts';
-import { readText } from '../../support/read.ts';
-import { type JsonNode, jsonError, parseJson } from '../../traces/itf/json.ts';
+import { orUndefined, TlaError } from '../../checker/internal.ts';
+import { specFolderOf } from '../../engines/index-node.ts';
+import { isFile, isFolder, isRegularFile, readText } from '../../support/index-node.ts';
+import { type JsonNode, jsonError, parseJson } from '../../traces/index.ts';
 import { COUNTS, configModel, type Expected, expectedResult, type Recorded } from './config-model.ts';
 import { NEARBY } from './config-module.ts';
 import type { Mark } from './expectation.ts';

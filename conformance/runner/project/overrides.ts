@@ -1,7 +1,15 @@
 /** Applies options such as `--init` and `--constant` to a configuration, and rejects names that the specification does not have. */
-import { TlaError, usageError } from '../../checker/common/errors.ts';
-import type { Model, Source } from '../../checker/index.ts';
-import { type Config, cfgTokens, levelOfOperator, parseConfig, type ResolvedModule } from '../../checker/internal.ts';
+import {
+  type Config,
+  cfgTokens,
+  levelOfOperator,
+  type Model,
+  parseConfig,
+  type ResolvedModule,
+  type Source,
+  TlaError,
+  usageError,
+} from '../../checker/internal.ts';
 import { nearest, suggestion } from '../compare/misfit.ts';
 
 /** The options that override parts of a configuration. */

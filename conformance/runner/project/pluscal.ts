@@ -1,10 +1,17 @@
 /** Translates the PlusCal algorithms in a user's files, and writes the results back. */
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { TlaError, usageError } from '../../checker/common/errors.ts';
-import { type AlgorithmWarning, algorithmWarnings, configurationOf, type Translation, translatePlusCal } from '../../checker/internal.ts';
-import { moduleReader } from '../../engines/embedded/load.ts';
-import { isFile, reason, writeWhole } from '../../support/files.ts';
+import {
+  type AlgorithmWarning,
+  algorithmWarnings,
+  configurationOf,
+  TlaError,
+  type Translation,
+  translatePlusCal,
+  usageError,
+} from '../../checker/internal.ts';
+import { moduleReader } from '../../engines/index-node.ts';
+import { isFile, reason, writeWhole } from '../../support/index-node.ts';
 
 /** A translated file, before it is written. */
 export interface TranslatedFile {

@@ -1,9 +1,9 @@
 /** Reads the URL of the hosted explorer, which is the field `lockstep.explorer` of a repository's package.json. */
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { usageError } from '../../checker/common/errors.ts';
-import { readTextFile } from '../../support/read.ts';
-import { isLoopback } from '../../support/text/url.ts';
+import { usageError } from '../../checker/internal.ts';
+import { isLoopback } from '../../support/index.ts';
+import { readTextFile } from '../../support/index-node.ts';
 import { packageRoot } from './folder.ts';
 
 /**

@@ -3,15 +3,23 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
-import { orUndefined, TlaError, usageError } from '../../checker/common/errors.ts';
-import { type Loc, loadModule, type Model, type ModuleReader, type Source } from '../../checker/index.ts';
-import { configInModuleFile, levelOfOperator, type OpSym, type ResolvedModule } from '../../checker/internal.ts';
-import { configsIn, movedConfig } from '../../engines/config-files.ts';
-import { type ModelLoader, makeModel, moduleReader, untranslatedHint } from '../../engines/embedded/load.ts';
-import type { ModelSources } from '../../engines/engine.ts';
-import { shellLine } from '../../support/command-line.ts';
-import { isFile, isFolder } from '../../support/files.ts';
-import { isPipe, readText } from '../../support/read.ts';
+import {
+  configInModuleFile,
+  type Loc,
+  levelOfOperator,
+  loadModule,
+  type Model,
+  type ModuleReader,
+  type OpSym,
+  orUndefined,
+  type ResolvedModule,
+  type Source,
+  TlaError,
+  usageError,
+} from '../../checker/internal.ts';
+import type { ModelSources } from '../../engines/index.ts';
+import { configsIn, type ModelLoader, makeModel, moduleReader, movedConfig, untranslatedHint } from '../../engines/index-node.ts';
+import { isFile, isFolder, isPipe, readText, shellLine } from '../../support/index-node.ts';
 import { typedPath } from './folder.ts';
 import { manifestLibraries } from './manifest.ts';
 import { constantOf, hasOverrides, type Parts, refuseUnknownConstant, withOverrides } from './overrides.ts';

@@ -1,8 +1,6 @@
 /** Describes the model of a check, for its reports. The embedded engine provides the whole model, and for other engines only the configuration is known. */
-import { orUndefined } from '../../checker/common/errors.ts';
-import { type Loc, loadModule, type Model } from '../../checker/index.ts';
-import { type Config, hasBehaviour, type ResolvedModule } from '../../checker/internal.ts';
-import { truncate } from '../../support/text/format.ts';
+import { type Config, hasBehaviour, type Loc, loadModule, type Model, orUndefined, type ResolvedModule } from '../../checker/internal.ts';
+import { truncate } from '../../support/index.ts';
 import type { SpecFiles } from './spec-files.ts';
 
 /** The names of the formulas to check, and of the initial predicate and the next-state relation. */

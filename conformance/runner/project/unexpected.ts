@@ -1,7 +1,7 @@
 /** Compares the answer of a check with the expected verdict and the recorded counts. */
-import { type Loc, TlaError } from '../../checker/common/errors.ts';
-import type { Answer } from '../../engines/engine.ts';
-import { grouped } from '../../support/text/format.ts';
+import { type Loc, TlaError } from '../../checker/internal.ts';
+import type { Answer } from '../../engines/index.ts';
+import { grouped } from '../../support/index.ts';
 import { nearest } from '../compare/misfit.ts';
 import { COUNTS, type Counts } from './config-model.ts';
 import { agree, type Expectation, expectationOf, expectationText, type Violation } from './expectation.ts';

@@ -5,12 +5,19 @@
 
 import { readdirSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
-import { orUndefined } from '../../checker/common/errors.ts';
-import { Heap, loadModule, type Model } from '../../checker/index.ts';
-import { buildModel, type Config, constantValue, parseConfig, type ResolvedModule } from '../../checker/internal.ts';
-import { configsIn, movedConfig } from '../../engines/config-files.ts';
-import { moduleReader } from '../../engines/embedded/load.ts';
-import { readText } from '../../support/read.ts';
+import {
+  buildModel,
+  type Config,
+  constantValue,
+  Heap,
+  loadModule,
+  type Model,
+  orUndefined,
+  parseConfig,
+  type ResolvedModule,
+} from '../../checker/internal.ts';
+import { configsIn, moduleReader, movedConfig } from '../../engines/index-node.ts';
+import { readText } from '../../support/index-node.ts';
 import { isLive } from '../adapters/binding.ts';
 import { titleOf } from '../compare/binding.ts';
 import { toPlain } from '../compare/tla.ts';

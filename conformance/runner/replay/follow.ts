@@ -3,10 +3,8 @@
  * cannot influence the choice of model.
  */
 
-import { orUndefined } from '../../checker/common/errors.ts';
-import type { ActionLabel } from '../../checker/index.ts';
-import { initialStatesOf, loadValues, type Program, successorsOf } from '../../checker/internal.ts';
-import type { RecordedTrace } from '../../traces/trace.ts';
+import { type ActionLabel, initialStatesOf, loadValues, orUndefined, type Program, successorsOf } from '../../checker/internal.ts';
+import type { RecordedTrace } from '../../traces/index.ts';
 
 /** How well a trace fits a model. */
 export interface Fit {

@@ -3,12 +3,11 @@
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join, relative, resolve } from 'node:path';
-import { orUndefined, usageError } from '../../checker/common/errors.ts';
-import type { EngineName } from '../../engines/engine.ts';
-import { generateBehaviours } from '../../engines/launch/behaviours.ts';
-import { checkFolder, isFolder } from '../../support/files.ts';
-import { counted } from '../../support/text/format.ts';
-import { Interrupted } from '../../support/threads.ts';
+import { orUndefined, usageError } from '../../checker/internal.ts';
+import type { EngineName } from '../../engines/index.ts';
+import { generateBehaviours } from '../../engines/index-node.ts';
+import { counted } from '../../support/index.ts';
+import { checkFolder, Interrupted, isFolder } from '../../support/index-node.ts';
 import { type Catalogue, modelsOf, pathsOf, type Selected, selectModels } from '../project/catalogue.ts';
 import { findModule } from '../project/spec-files.ts';
 import { Configs } from './configs-node.ts';

@@ -1,7 +1,17 @@
 /** Explains why the specification does not take a step, by listing the false guards and the constants that the step reads. */
 
-import { type ActionLabel, formatLoc, type Model } from '../../checker/index.ts';
-import { type Callee, compileProgram, forEachChild, loadValues, plainLayout, withoutProperties, type X } from '../../checker/internal.ts';
+import {
+  type ActionLabel,
+  type Callee,
+  compileProgram,
+  forEachChild,
+  formatLoc,
+  loadValues,
+  type Model,
+  plainLayout,
+  withoutProperties,
+  type X,
+} from '../../checker/internal.ts';
 
 /** A condition in the specification or in the code. */
 export interface Guard {

@@ -4,11 +4,8 @@
  */
 
 import type { Tagged } from '../../../src/core/index.ts';
-import { usageError } from '../../checker/common/errors.ts';
-import type { ActionLabel, Heap } from '../../checker/index.ts';
-import { initialStatesOf, type Program, successorsOf } from '../../checker/internal.ts';
-import type { ItfAction } from '../../traces/itf/trace.ts';
-import type { Notation, RecordedTrace } from '../../traces/trace.ts';
+import { type ActionLabel, type Heap, initialStatesOf, type Program, successorsOf, usageError } from '../../checker/internal.ts';
+import type { ItfAction, Notation, RecordedTrace } from '../../traces/index.ts';
 import type { Binding } from '../compare/binding.ts';
 import { divergenceOf, pathStep } from '../compare/divergence.ts';
 import { type Initial, initialPairs } from '../compare/initial.ts';

@@ -1,10 +1,18 @@
 /** One model that traces are replayed on. Its programs are compiled when they are first needed, and serve all traces. */
 
 import type { Tagged } from '../../../src/core/index.ts';
-import type { ActionCoverage, AuditMode, Model } from '../../checker/index.ts';
-import { type Audit, auditOf, type Counted, KeptProgram, type Program, withoutProperties } from '../../checker/internal.ts';
-import { KnownTexts } from '../../traces/itf/index.ts';
-import type { OpenTrace, RecordedTrace, TraceModel } from '../../traces/open.ts';
+import {
+  type ActionCoverage,
+  type Audit,
+  type AuditMode,
+  auditOf,
+  type Counted,
+  KeptProgram,
+  type Model,
+  type Program,
+  withoutProperties,
+} from '../../checker/internal.ts';
+import { KnownTexts, type OpenTrace, type RecordedTrace, type TraceModel } from '../../traces/index.ts';
 import { isLive } from '../adapters/binding.ts';
 import { finished } from '../compare/waiting.ts';
 import type { Selected } from '../project/catalogue.ts';

@@ -1,12 +1,9 @@
 /** Chooses the models for each trace, and replays it on them. Models stay loaded from one trace to the next. */
 
 import { basename } from 'node:path';
-import { orUndefined, usageError } from '../../checker/common/errors.ts';
-import type { AuditMode } from '../../checker/index.ts';
-import { type ActionLabel, type Model, TlaError } from '../../checker/index.ts';
-import type { Counted } from '../../checker/internal.ts';
-import type { TraceInFile } from '../../engines/trace-files.ts';
-import type { OpenTrace, RecordedTrace } from '../../traces/open.ts';
+import { type ActionLabel, type AuditMode, type Counted, type Model, orUndefined, TlaError, usageError } from '../../checker/internal.ts';
+import type { TraceInFile } from '../../engines/index-node.ts';
+import type { OpenTrace, RecordedTrace } from '../../traces/index.ts';
 import { type AnyBinding, titleOf } from '../compare/binding.ts';
 import { withPlaces } from '../project/binding-errors.ts';
 import { type Catalogue, modelsOf, type Selected, selectModels } from '../project/catalogue.ts';

@@ -1,7 +1,13 @@
 /** Merges and prints coverage: how often each action was taken, and how often each guard was true and false. */
-import { type ActionCoverage, type CoverageSummary, type GuardCoverage, mergeCoverage, summarizeCoverage } from '../../checker/index.ts';
-import { deadAlternatives } from '../../checker/internal.ts';
-import { counted, grouped, truncate } from '../../support/text/format.ts';
+import {
+  type ActionCoverage,
+  type CoverageSummary,
+  deadAlternatives,
+  type GuardCoverage,
+  mergeCoverage,
+  summarizeCoverage,
+} from '../../checker/internal.ts';
+import { counted, grouped, truncate } from '../../support/index.ts';
 import type { Colors } from './colors.ts';
 
 /** Longer guards are truncated. */

@@ -1,8 +1,8 @@
 /** A divergence as `--json` prints it. It contains everything that the text report shows. */
 
-import { formatLoc, type Model } from '../../checker/index.ts';
+import { formatLoc, type Model } from '../../checker/internal.ts';
 import type { Divergence } from '../compare/result.ts';
-import { stateDifferences } from './index.ts';
+import { stateDifferences } from './diff.ts';
 import { closestOutcomes } from './text.ts';
 
 /** The variables of a state, with values in TLA+ notation. */
@@ -52,16 +52,16 @@ export interface DivergenceDocument {
   readonly explorer?: string;
 }
 
-export type Values = readonly number[] | undefined;
+export type StateValues = readonly number[] | undefined;
 
-export function changesOf({ heap, module }: Model, from: Values, to: Values): Changes {
+export function changesOf({ heap, module }: Model, from: StateValues, to: StateValues): Changes {
   if (from === undefined || to === undefined) return [];
   const text = (id: number | undefined): string | null => (id === undefined ? null : heap.toText(id));
   const names = module.variables.map((v) => v.name);
   return stateDifferences(heap, names, from, to).map(({ path, left, right }) => ({ path, before: text(left), after: text(right) }));
 }
 
-function stateOf({ heap, module }: Model, values: Values): StateDocument | null {
+function stateOf({ heap, module }: Model, values: StateValues): StateDocument | null {
   return values === undefined ? null : Object.fromEntries(values.map((value, i) => [module.variables[i]?.name, heap.toText(value)]));
 }
 

@@ -1,8 +1,8 @@
 /** The common form of a run's results. The reporters convert it to JUnit, GitHub annotations, SARIF and the page of `--report`. */
 
-import type { Loc } from '../../checker/index.ts';
+import type { Loc } from '../../checker/internal.ts';
 import type { ProtocolCoverage } from './coverage.ts';
-import type { SpaceTime } from './index.ts';
+import type { SpaceTime } from './space-time.ts';
 
 /** A location in a file. Lines and columns count from 1. */
 export interface Place {

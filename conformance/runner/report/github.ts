@@ -2,15 +2,7 @@
  * A run for GitHub Actions: workflow commands, which become annotations of the files that they name, and a summary in Markdown.
  * https://docs.github.com/en/actions/reference/workflows-and-actions/workflow-commands
  */
-import {
-  annotationProperty,
-  annotationText,
-  htmlLine,
-  htmlText,
-  markdownCode,
-  markdownLink,
-  markdownText,
-} from '../../support/text/escape.ts';
+import { annotationProperty, annotationText, htmlLine, htmlText, markdownCode, markdownLink, markdownText } from '../../support/index.ts';
 import { type Finding, isAddress, type Place, problemsOf, type Run, type SharedProblem, seeText, wordOf } from './finding.ts';
 
 /** An annotation lists at most this many steps of a trace. */

@@ -1,5 +1,5 @@
 /** A run as JUnit XML for CI servers, with a test suite for each model and a test case for each check. */
-import { xmlAttribute, xmlText } from '../../support/text/escape.ts';
+import { xmlAttribute, xmlText } from '../../support/index.ts';
 import { type Finding, type Run, seeText } from './finding.ts';
 
 /** A check that ended early is an error. A skipped check always has a reason. */

@@ -2,10 +2,8 @@
 
 import { readFileSync } from 'node:fs';
 import { stripVTControlCharacters } from 'node:util';
-import { type ActionCoverage, summarizeCoverage } from '../../checker/index.ts';
-import { deadAlternatives } from '../../checker/internal.ts';
-import { htmlText, markdownText } from '../../support/text/escape.ts';
-import { counted, duration, grouped, truncate } from '../../support/text/format.ts';
+import { type ActionCoverage, deadAlternatives, summarizeCoverage } from '../../checker/internal.ts';
+import { counted, duration, grouped, htmlText, markdownText, truncate } from '../../support/index.ts';
 import { colorsFor } from './colors.ts';
 import { coverageLine, type ProtocolCoverage } from './coverage.ts';
 import type { MutantRow } from './finding.ts';
@@ -21,7 +19,7 @@ import {
   wordOf,
 } from './finding.ts';
 import { githubSummary, verdictOf } from './github.ts';
-import type { SpaceTime, SpaceTimeStep } from './index.ts';
+import type { SpaceTime, SpaceTimeStep } from './space-time.ts';
 
 export function page(run: Run): string {
   const exhibits = run.exhibits?.() ?? NO_EXHIBITS;

@@ -6,7 +6,7 @@
 import { createHash } from 'node:crypto';
 import { isAbsolute, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { terminalText } from '../../support/text/escape.ts';
+import { terminalText } from '../../support/index.ts';
 import { isAddress, type Place, problemsOf, RULES, type RuleId, type Run, type SharedProblem, type TraceStep } from './finding.ts';
 
 /** The conventional name for the root of relative paths. */

@@ -1,8 +1,7 @@
 /** Formats a divergence as a text report, or as a trace for other tools. */
 
-import type { ActionLabel, Heap } from '../../checker/index.ts';
-import { K_SET } from '../../checker/internal.ts';
-import type { ItfState, ItfTrace } from '../../traces/itf/trace.ts';
+import { type ActionLabel, type Heap, K_SET } from '../../checker/internal.ts';
+import type { ItfState, ItfTrace } from '../../traces/index.ts';
 import type { Divergence, OmittedStep, PathStep } from '../compare/result.ts';
 import { type Difference, messageText, stateDifferences } from './diff.ts';
 

@@ -1,5 +1,5 @@
 /** Decides whether a line of a log is a step of the specification, and if not, how the allowed steps differ from it. */
-import { TlaError } from '../../checker/common/errors.ts';
+import { TlaError } from '../../checker/internal.ts';
 import { type Json, matches } from './json.ts';
 import type { Event } from './log.ts';
 import type { Network } from './network.ts';

@@ -2,12 +2,8 @@
 
 import { readdirSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
-import { usageError } from '../../checker/common/errors.ts';
-import { loadModule } from '../../checker/index.ts';
-import { isFolder, reason } from '../../support/files.ts';
-import type { JobContext } from '../../support/pool/messages.ts';
-import { answerOf, type PoolWorker, runInPool } from '../../support/pool/pool.ts';
-import { readLines } from '../../support/read.ts';
+import { loadModule, usageError } from '../../checker/internal.ts';
+import { answerOf, isFolder, type JobContext, type PoolWorker, readLines, reason, runInPool } from '../../support/index-node.ts';
 import { packageRoot, typedPath } from '../project/folder.ts';
 import { findSpec } from '../project/spec-files.ts';
 import { type ForeignLine, foreignConstants, foreignLines, processesIn } from './foreign.ts';

@@ -8,7 +8,7 @@
  * - `TraceTimes` (optional): the names of the fields that contain times, which are then counted from the start of the log.
  */
 
-import { orUndefined, TlaError } from '../../checker/common/errors.ts';
+import { orUndefined, TlaError } from '../../checker/internal.ts';
 import { isObject, type Json } from './json.ts';
 import { objectLines } from './lines.ts';
 import type { Event, Fields, LogSource } from './log.ts';

@@ -1,8 +1,7 @@
 /** Converts and compares a log's JSON values and TLA+ values. A JSON array can mean either a sequence or a set in any order. */
 
-import type { Heap } from '../../checker/index.ts';
-import { K_BOOL, K_INT, K_LONG, K_MODEL, K_REC, K_SEQ, K_SET, K_STR } from '../../checker/internal.ts';
-import { recordOf, sequenceOf } from '../../traces/itf/values.ts';
+import { type Heap, K_BOOL, K_INT, K_LONG, K_MODEL, K_REC, K_SEQ, K_SET, K_STR } from '../../checker/internal.ts';
+import { recordOf, sequenceOf } from '../../traces/index.ts';
 
 /** A JSON value from a log. */
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [name: string]: Json };

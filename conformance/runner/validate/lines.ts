@@ -1,7 +1,7 @@
 /** Parses the lines of a log as JSON objects. Only a line that a crash truncated is skipped, and each skipped line gets a note. */
 
-import { TlaError } from '../../checker/common/errors.ts';
-import { hasInvalidBytes, NOT_UTF8 } from '../../support/text/decode.ts';
+import { TlaError } from '../../checker/internal.ts';
+import { hasInvalidBytes, NOT_UTF8 } from '../../support/index.ts';
 import { isObject, type Json } from './json.ts';
 
 export type Fields = { readonly [name: string]: Json };

@@ -1,6 +1,6 @@
 /** Reads trace logs turn by turn. docs/trace-log.md describes the format. */
 
-import { TlaError } from '../../checker/common/errors.ts';
+import { TlaError } from '../../checker/internal.ts';
 import { isObject, sortedJson } from './json.ts';
 import { type Fields, type LogSource, objectLines } from './lines.ts';
 

@@ -1,6 +1,5 @@
 /** Stores the messages that were sent, so that they can be found by the fields that a receiver's log shows. */
-import type { Heap } from '../../checker/index.ts';
-import { spread } from '../../checker/internal.ts';
+import { type Heap, spread } from '../../checker/internal.ts';
 import { fromJson, type Json, keyOfJson, keyOfValue, matches } from './json.ts';
 
 /** The fields of a message that a log shows. */

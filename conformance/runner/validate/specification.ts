@@ -16,9 +16,20 @@
  * - `TraceProperties(i)`: a record of the properties that a step of process i must satisfy.
  */
 
-import { Heap, loadModel, loadModule, type Model, type ModuleReader, type Source, TlaError } from '../../checker/index.ts';
-import { compileProgram, initialStatesOf, type Program, plainLayout } from '../../checker/internal.ts';
-import { recordOf, setOf } from '../../traces/itf/values.ts';
+import {
+  compileProgram,
+  Heap,
+  initialStatesOf,
+  loadModel,
+  loadModule,
+  type Model,
+  type ModuleReader,
+  type Program,
+  plainLayout,
+  type Source,
+  TlaError,
+} from '../../checker/internal.ts';
+import { recordOf, setOf } from '../../traces/index.ts';
 import { elementsOf, fromJson, isObject, type Json, toJson } from './json.ts';
 import type { Event, Fields } from './log.ts';
 import type { FalseGuard } from './result.ts';

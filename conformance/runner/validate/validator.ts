@@ -4,9 +4,8 @@
  * messages, so every interleaving with this order allows the same steps. docs/adr/0017 has the argument.
  */
 
-import { TlaError } from '../../checker/common/errors.ts';
-import { unpackValues, ValuePacker } from '../../checker/internal.ts';
-import { oneLine } from '../../support/text/escape.ts';
+import { TlaError, unpackValues, ValuePacker } from '../../checker/internal.ts';
+import { oneLine } from '../../support/index.ts';
 import { Explainer, type Explanation, type Shown } from './explain.ts';
 import { eventName, type ForeignLine, foreignTurn, timeFields } from './foreign.ts';
 import type { Event, Log, Turn } from './log.ts';

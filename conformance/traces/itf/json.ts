@@ -3,8 +3,8 @@
  * large integers lose no digits.
  */
 
-import { TlaError } from '../../checker/common/errors.ts';
-import { hasInvalidBytes, NOT_UTF8 } from '../../support/text/decode.ts';
+import { TlaError } from '../../checker/internal.ts';
+import { hasInvalidBytes, NOT_UTF8 } from '../../support/index.ts';
 
 /** A JSON value; `at` is the offset of its first character in the text. */
 export type JsonNode =

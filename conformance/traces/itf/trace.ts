@@ -6,9 +6,7 @@
  * repeats the first state of the loop, so a replay goes round the loop once.
  */
 
-import { orUndefined, TlaError } from '../../checker/common/errors.ts';
-import type { Heap } from '../../checker/index.ts';
-import type { Id } from '../../checker/internal.ts';
+import { type Heap, type Id, orUndefined, TlaError } from '../../checker/internal.ts';
 import type { JsonNode } from './json.ts';
 import { type JsonExtent, JsonParser, jsonError, lineAt, parseExtent } from './json.ts';
 import { type ApalacheType, readType } from './types.ts';

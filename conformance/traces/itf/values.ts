@@ -12,8 +12,7 @@
  * | model value | its name as a string, or `name_OF_TYPE`; the decoder needs the list of model values |
  * | set that cannot be enumerated | `{"#unserializable": text}`; refused when decoding |
  */
-import type { Heap } from '../../checker/index.ts';
-import { type Id, K_BOOL, K_FN, K_INT, K_MODEL, K_REC, K_SEQ, K_SET, K_STR } from '../../checker/internal.ts';
+import { type Heap, type Id, K_BOOL, K_FN, K_INT, K_MODEL, K_REC, K_SEQ, K_SET, K_STR } from '../../checker/internal.ts';
 import { type JsonNode, jsonError } from './json.ts';
 import type { ApalacheType } from './types.ts';
 

@@ -1,9 +1,8 @@
 /** The last line of `lockstep conform`, which states what was proved and within which bounds. */
 
-import type { Relation } from '../../runner/compare/binding.ts';
-import { auditText } from '../../runner/project/claim.ts';
-import type { Colors } from '../../runner/report/colors.ts';
-import { counted, grouped, sumOf } from '../../support/text/format.ts';
+import type { Relation } from '../../runner/index.ts';
+import { auditText, type Colors } from '../../runner/index-node.ts';
+import { counted, grouped, sumOf } from '../../support/index.ts';
 import { limitClaims } from './limits.ts';
 import { type ConformReport, type ModelReport, type Task, violationOf } from './model-report.ts';
 

@@ -1,21 +1,34 @@
 /** Explains a replayed trace: the step that is refused, the guards that refuse it, and the constants that may be the cause. */
 
 import type { Tagged } from '../../../src/core/index.ts';
-import { formatLoc, type Model } from '../../checker/index.ts';
-import { isLive } from '../../runner/adapters/binding.ts';
-import type { Binding } from '../../runner/compare/binding.ts';
-import { stateOf } from '../../runner/compare/cast.ts';
-import { Sides } from '../../runner/compare/sides.ts';
-import { shownPath, sourceReader } from '../../runner/project/catalogue.ts';
-import { guardAt, returnTaken } from '../../runner/replay/code-guard-node.ts';
-import { constantsIn, falseGuards, type Guard, guardText, settingOf } from '../../runner/replay/guards.ts';
-import type { ReplayFailure, TraceResult } from '../../runner/replay/index.ts';
-import type { ReplayModel } from '../../runner/replay/model.ts';
-import type { Replayed } from '../../runner/replay/session-node.ts';
-import { failureText } from '../../runner/replay/text.ts';
-import { type Changes, changesOf, type Values } from '../../runner/report/documents.ts';
-import { seeText } from '../../runner/report/finding.ts';
-import { codePlace } from '../../runner/report/index.ts';
+import { formatLoc, type Model } from '../../checker/internal.ts';
+import {
+  type Binding,
+  type Changes,
+  changesOf,
+  codePlace,
+  constantsIn,
+  failureText,
+  falseGuards,
+  type Guard,
+  guardText,
+  type ReplayFailure,
+  Sides,
+  type StateValues,
+  settingOf,
+  stateOf,
+  type TraceResult,
+} from '../../runner/index.ts';
+import {
+  guardAt,
+  isLive,
+  type Replayed,
+  type ReplayModel,
+  returnTaken,
+  seeText,
+  shownPath,
+  sourceReader,
+} from '../../runner/index-node.ts';
 import type { ModelReport, TraceFailureDocument, TraceReport } from './model-report.ts';
 import { type Context, explain, explorerOf, reportModel, reportOf, styleFor } from './run.ts';
 
@@ -134,7 +147,7 @@ function inCode(
 
 function failureDocument(model: Model, { state, action, nearest, expected, path }: ReplayFailure): TraceFailureDocument {
   const from = path.at(-1)?.values;
-  const changes = (to: Values): Changes | null => (from === undefined || to === undefined ? null : changesOf(model, from, to));
+  const changes = (to: StateValues): Changes | null => (from === undefined || to === undefined ? null : changesOf(model, from, to));
   return {
     state,
     action: action ?? null,

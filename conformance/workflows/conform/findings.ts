@@ -1,10 +1,9 @@
 /** Converts the result of `lockstep conform` into findings: one for each model, and one for each requirement on all models of a binding together. */
 import { stripVTControlCharacters } from 'node:util';
 import { type CoverageDemand, meetsDemand } from '../../checker/internal.ts';
-import { colorsFor } from '../../runner/report/colors.ts';
-import { protocolTable } from '../../runner/report/coverage.ts';
-import type { DivergenceDocument } from '../../runner/report/documents.ts';
+import type { DivergenceDocument } from '../../runner/index.ts';
 import {
+  colorsFor,
   coverageFinding,
   type Exhibits,
   type Finding,
@@ -12,9 +11,10 @@ import {
   type Place,
   parsePlace,
   problemFinding,
+  protocolTable,
   type Report,
   type TraceStep,
-} from '../../runner/report/finding.ts';
+} from '../../runner/index-node.ts';
 import { claim, wordOf } from './claim.ts';
 import { type ConformReport, detailsOf, type ModelReport } from './model-report.ts';
 

@@ -1,16 +1,21 @@
 /** Looks at each state in which the sides agree, for faults that comparing their steps does not show. */
 import type { Tagged } from '../../../src/core/index.ts';
-import { formatLoc, type Model } from '../../checker/index.ts';
-import { type Audit, Visited } from '../../checker/internal.ts';
-import type { Action } from '../../runner/adapters/contract.ts';
-import { Values } from '../../runner/adapters/values.ts';
-import { Witnesses } from '../../runner/adapters/witnesses.ts';
-import type { Relation } from '../../runner/compare/binding.ts';
-import { typedAs } from '../../runner/compare/cast.ts';
-import { pathStep } from '../../runner/compare/divergence.ts';
-import type { Around, PairPath } from '../../runner/compare/exhaustive.ts';
-import type { LockstepResult, Violation } from '../../runner/compare/result.ts';
-import { type CodeSuccessor, type Pair, STUTTER } from '../../runner/compare/sides.ts';
+import { type Audit, formatLoc, type Model, Visited } from '../../checker/internal.ts';
+import {
+  type Action,
+  type Around,
+  type CodeSuccessor,
+  type LockstepResult,
+  type Pair,
+  type PairPath,
+  pathStep,
+  type Relation,
+  STUTTER,
+  typedAs,
+  Values,
+  type Violation,
+  Witnesses,
+} from '../../runner/index.ts';
 import { Properties, propertyTitle } from './properties.ts';
 
 interface Agreed<S, A extends Tagged> extends Around<S, A> {

@@ -2,19 +2,21 @@
 
 import { join, resolve, sep } from 'node:path';
 import type { Counted } from '../../checker/internal.ts';
-import { isLive } from '../../runner/adapters/binding.ts';
-import type { LiveResult } from '../../runner/adapters/check.ts';
-import type { BoundModel } from '../../runner/compare/binding.ts';
-import { unreadParts } from '../../runner/compare/fit.ts';
-import type { LockstepProgress } from '../../runner/compare/result.ts';
-import { DEFAULT_SEED } from '../../runner/compare/search.ts';
-import { withPlaces } from '../../runner/project/binding-errors.ts';
-import { type Catalogue, expectedStates, pathsOf, type Selected, selectModels, shownPath } from '../../runner/project/catalogue.ts';
-import { packageRoot } from '../../runner/project/folder.ts';
-import { refuseMisspelledOverrides } from '../../runner/project/overrides.ts';
-import { loadSpec } from '../../runner/project/spec-files.ts';
-import type { JobContext } from '../../support/pool/messages.ts';
-import { Interrupted } from '../../support/threads.ts';
+import { type BoundModel, DEFAULT_SEED, type LockstepProgress, refuseMisspelledOverrides, unreadParts } from '../../runner/index.ts';
+import {
+  type Catalogue,
+  expectedStates,
+  isLive,
+  type LiveResult,
+  loadSpec,
+  packageRoot,
+  pathsOf,
+  type Selected,
+  selectModels,
+  shownPath,
+  withPlaces,
+} from '../../runner/index-node.ts';
+import { Interrupted, type JobContext } from '../../support/index-node.ts';
 import { catalogueFor } from './load.ts';
 import type { ModelReport, Search, Task, Walking } from './model-report.ts';
 import { loadSharedModel } from './modules.ts';

@@ -3,12 +3,10 @@
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { pathsFile } from '../../runner/adapters/export.ts';
-import type { LockstepProgress } from '../../runner/compare/result.ts';
-import { type Catalogue, expectedStates, selectModels } from '../../runner/project/catalogue.ts';
-import { shellLine } from '../../support/command-line.ts';
-import { writeWhole } from '../../support/files.ts';
-import { counted } from '../../support/text/format.ts';
+import { type LockstepProgress, pathsFile } from '../../runner/index.ts';
+import { type Catalogue, expectedStates, selectModels } from '../../runner/index-node.ts';
+import { counted } from '../../support/index.ts';
+import { shellLine, writeWhole } from '../../support/index-node.ts';
 import type { Job, Outcome } from './job.ts';
 import { byModel, type ModelReport, type Replaying } from './model-report.ts';
 import { emptyReport, INTERRUPTED } from './run.ts';

@@ -1,5 +1,5 @@
 /** What the last line of `lockstep conform` adds to its verdict: what was compared and checked, and what was left out. */
-import { counted, grouped, sumOf } from '../../support/text/format.ts';
+import { counted, grouped, sumOf } from '../../support/index.ts';
 import type { ConformReport, ModelReport } from './model-report.ts';
 
 /** A sentence shows this many properties or actions. The JSON lists them all. */

@@ -3,13 +3,9 @@
 import { existsSync } from 'node:fs';
 import { dirname, resolve, sep } from 'node:path';
 import { bindings } from '../../bindings/index.ts';
-import { usageError } from '../../checker/common/errors.ts';
-import { titleOf } from '../../runner/compare/binding.ts';
-import { requireParts } from '../../runner/compare/fit.ts';
-import { errorText } from '../../runner/compare/misfit.ts';
-import { importBindings } from '../../runner/loader/import-bindings.ts';
-import { bindingsIn, type Catalogue, modelsOf } from '../../runner/project/catalogue.ts';
-import { packageRoot } from '../../runner/project/folder.ts';
+import { usageError } from '../../checker/internal.ts';
+import { errorText, requireParts, titleOf } from '../../runner/index.ts';
+import { bindingsIn, type Catalogue, importBindings, modelsOf, packageRoot } from '../../runner/index-node.ts';
 
 /** Whether a name such as `raft/small` is a model of one of Lockstep's own protocols. */
 export function isOwnModel(name: string | undefined): boolean {

@@ -1,18 +1,10 @@
 /** The tasks and results of `lockstep conform`. All of them are plain data, because they pass between threads. */
 
-import type { AuditMode } from '../../checker/index.ts';
-import { mergeCoverage } from '../../checker/index.ts';
-import { mergeAudits } from '../../checker/internal.ts';
-import type { LeftOut } from '../../engines/trace-files.ts';
-import type { Relation } from '../../runner/compare/binding.ts';
-import type { LockstepResult } from '../../runner/compare/result.ts';
-import type { TraceOrigin } from '../../runner/replay/generate-node.ts';
-import type { Guard } from '../../runner/replay/guards.ts';
-import type { TraceResult } from '../../runner/replay/index.ts';
-import type { ProtocolCoverage } from '../../runner/report/coverage.ts';
-import type { Changes, DivergenceDocument } from '../../runner/report/documents.ts';
-import type { SpaceTime } from '../../runner/report/index.ts';
-import { counted } from '../../support/text/format.ts';
+import { type AuditMode, mergeAudits, mergeCoverage } from '../../checker/internal.ts';
+import type { LeftOut } from '../../engines/index-node.ts';
+import type { Changes, DivergenceDocument, Guard, LockstepResult, Relation, SpaceTime, TraceResult } from '../../runner/index.ts';
+import type { ProtocolCoverage, TraceOrigin } from '../../runner/index-node.ts';
+import { counted } from '../../support/index.ts';
 
 interface Audited {
   readonly audit?: AuditMode | undefined;

@@ -1,6 +1,14 @@
 /** Resolves a specification once for all of its models. A resolved module does not depend on the configuration, and never changes. */
-import { Heap, loadModule, type Model, type ModuleReader, type Source } from '../../checker/index.ts';
-import { buildModel, parseConfig, type ResolvedModule } from '../../checker/internal.ts';
+import {
+  buildModel,
+  Heap,
+  loadModule,
+  type Model,
+  type ModuleReader,
+  parseConfig,
+  type ResolvedModule,
+  type Source,
+} from '../../checker/internal.ts';
 
 /** A module, with every file that was looked up to resolve it. */
 interface Resolved {

@@ -1,19 +1,19 @@
 /** Checks the configuration's properties on the compared states, because code that matches a wrong specification is wrong too. */
-import { withPlace } from '../../checker/common/errors.ts';
-import { type Model, TlaError } from '../../checker/index.ts';
 import {
   Analysis,
   type Audit,
   actionProperties,
   compileProgram,
   loadValues,
+  type Model,
   type Program,
   plainLayout,
+  TlaError,
   withoutProperties,
+  withPlace,
   type X,
 } from '../../checker/internal.ts';
-import type { Relation } from '../../runner/compare/binding.ts';
-import type { PropertySummary, Violation } from '../../runner/compare/result.ts';
+import type { PropertySummary, Relation, Violation } from '../../runner/index.ts';
 
 type State = readonly number[];
 

@@ -1,11 +1,9 @@
 /** Replays the files of one job. */
 
 import type { Counted } from '../../checker/internal.ts';
-import { readTraceFile } from '../../engines/trace-files.ts';
-import type { LockstepProgress } from '../../runner/compare/result.ts';
-import type { Catalogue } from '../../runner/project/catalogue.ts';
-import type { ReplayModel } from '../../runner/replay/model.ts';
-import { Session } from '../../runner/replay/session-node.ts';
+import { readTraceFile } from '../../engines/index-node.ts';
+import type { LockstepProgress } from '../../runner/index.ts';
+import { type Catalogue, type ReplayModel, Session } from '../../runner/index-node.ts';
 import { traceReport } from './explain-trace.ts';
 import { catalogueFor } from './load.ts';
 import { byModel, EXPLAINED, type ModelReport, type Replaying } from './model-report.ts';

@@ -1,47 +1,74 @@
 /** Runs the search or the walks on one model, and explains a divergence. An interrupted run returns a partial result. */
 import type { Tagged } from '../../../src/core/index.ts';
-import { type AuditMode, type Model, TlaError } from '../../checker/index.ts';
 import {
+  type AuditMode,
   auditOf,
   type Counted,
   compileProgram,
   KeptProgram,
+  type Model,
   type Program,
   plainLayout,
+  TlaError,
   withoutProperties,
 } from '../../checker/internal.ts';
-import type { StepDifference } from '../../explorer/api/difference.ts';
-import { endOf, linkInFiles, linkInProtocol, linkText, machineFor, wordsFor } from '../../explorer/open/links-node.ts';
-import { stepDifference } from '../../explorer/open/step-difference.ts';
-import type { LiveBinding } from '../../runner/adapters/binding.ts';
-import { checkLive, type LiveCheck, type LiveResult } from '../../runner/adapters/check.ts';
-import { type Binding, titleOf } from '../../runner/compare/binding.ts';
-import { lockstepWaiting, type OnPair } from '../../runner/compare/exhaustive.ts';
-import { NOTHING } from '../../runner/compare/initial.ts';
-import type { Divergence, LockstepProgress, LockstepResult, PathStep } from '../../runner/compare/result.ts';
-import { atOnce, type Waiting } from '../../runner/compare/waiting.ts';
-import { type WalkOptions, walksWaiting } from '../../runner/compare/walk.ts';
-import { type Catalogue, pathsOf, type Selected, shownPath, sourceReader, unambiguous } from '../../runner/project/catalogue.ts';
-import { packageRoot } from '../../runner/project/folder.ts';
-import { hostedExplorer } from '../../runner/project/settings.ts';
-import { findSpec } from '../../runner/project/spec-files.ts';
-import { boundsText } from '../../runner/project/subject.ts';
-import { falseGuards, guardText } from '../../runner/replay/guards.ts';
-import { sourceProblem } from '../../runner/report/code-place.ts';
-import { colorsFor } from '../../runner/report/colors.ts';
-import { type DivergenceDocument, divergenceDocument } from '../../runner/report/documents.ts';
-import { seeText } from '../../runner/report/finding.ts';
 import {
+  endOf,
+  linkInFiles,
+  linkInProtocol,
+  linkText,
+  machineFor,
+  type StepDifference,
+  stepDifference,
+  wordsFor,
+} from '../../explorer/index.ts';
+import {
+  atOnce,
+  type Binding,
   codePlace,
+  type Divergence,
+  type DivergenceDocument,
+  divergenceDocument,
   divergenceText,
   divergenceTrace,
+  falseGuards,
+  guardText,
+  type LockstepProgress,
+  type LockstepResult,
+  lockstepWaiting,
+  NOTHING,
+  type OnPair,
+  type PathStep,
   type ReportModel,
   type ReportStyle,
   type SpaceTime,
+  sourceProblem,
   spaceTime,
-} from '../../runner/report/index.ts';
-import { Interrupted, outOfMemory, stackOverflow } from '../../support/threads.ts';
-import { writeItfTrace } from '../../traces/itf/index.ts';
+  titleOf,
+  type Waiting,
+  type WalkOptions,
+  walksWaiting,
+} from '../../runner/index.ts';
+import {
+  boundsText,
+  type Catalogue,
+  checkLive,
+  colorsFor,
+  findSpec,
+  hostedExplorer,
+  type LiveBinding,
+  type LiveCheck,
+  type LiveResult,
+  packageRoot,
+  pathsOf,
+  type Selected,
+  seeText,
+  shownPath,
+  sourceReader,
+  unambiguous,
+} from '../../runner/index-node.ts';
+import { Interrupted, outOfMemory, stackOverflow } from '../../support/index-node.ts';
+import { writeItfTrace } from '../../traces/index.ts';
 import { Inspection } from './inspection.ts';
 import type { ModelReport, Search, Task } from './model-report.ts';
 import { uncheckedProperties } from './properties.ts';

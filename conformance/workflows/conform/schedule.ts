@@ -1,8 +1,7 @@
 /** Runs jobs in this thread or in a pool of threads. */
 
-import type { LockstepProgress } from '../../runner/compare/result.ts';
-import { type PoolWorker, runInPool } from '../../support/pool/pool.ts';
-import { CONFORM_LIMITS, Interrupted } from '../../support/threads.ts';
+import type { LockstepProgress } from '../../runner/index.ts';
+import { CONFORM_LIMITS, Interrupted, type PoolWorker, runInPool } from '../../support/index-node.ts';
 import type { JobMessage } from './job.ts';
 import { type Job, type Outcome, outOfMemoryOutcome, perform } from './job.ts';
 import type { ModelReport } from './model-report.ts';

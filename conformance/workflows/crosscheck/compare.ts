@@ -3,8 +3,8 @@
  * and one state count, but the first violation and the counts up to it are deterministic only with a single thread. A bounded engine
  * can contradict the others only within its bound.
  */
-import type { Answer, ByName, Capabilities, EngineName } from '../../engines/engine.ts';
-import type { Expected } from '../../runner/project/config-model.ts';
+import type { Answer, ByName, Capabilities, EngineName } from '../../engines/index.ts';
+import type { Expected } from '../../runner/index-node.ts';
 
 /** The outcome of running one engine on one model. */
 export type Outcome =

@@ -2,25 +2,32 @@
 
 import { existsSync, readdirSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { orUndefined, usageError } from '../../checker/common/errors.ts';
-import { ENGINE_NAMES, type Engine, EngineFailure, type EngineName } from '../../engines/engine.ts';
-import { openEngine } from '../../engines/launch/open.ts';
-import { type ConfigModel, configModel, type Expected, expectedResult } from '../../runner/project/config-model.ts';
-import { packageRoot, typedPath } from '../../runner/project/folder.ts';
+import { orUndefined, usageError } from '../../checker/internal.ts';
+import { ENGINE_NAMES, type Engine, EngineFailure, type EngineName } from '../../engines/index.ts';
+import { openEngine } from '../../engines/index-node.ts';
 import {
+  type ConfigModel,
+  configModel,
+  type Expected,
   entriesOf,
+  expectedResult,
+  findSpec,
   isTrue,
   itemsOf,
   manifestLibraries,
   manifestOf,
   member,
   numberOf,
+  packageRoot,
   recordedFor,
+  refusePipe,
+  type SpecFiles,
+  type SpecOptions,
   textOf,
   textsOf,
-} from '../../runner/project/manifest.ts';
-import { findSpec, refusePipe, type SpecFiles, type SpecOptions } from '../../runner/project/spec-files.ts';
-import type { JsonNode } from '../../traces/itf/json.ts';
+  typedPath,
+} from '../../runner/index-node.ts';
+import type { JsonNode } from '../../traces/index.ts';
 import type { Run } from './compare.ts';
 import type { Subject } from './run.ts';
 

@@ -1,11 +1,9 @@
 /** Runs every engine on every model, one at a time, and compares the answers. */
 
-import type { Model } from '../../checker/index.ts';
-import { initialStatesOf, type Program, successorsOf, withoutProperties, withProgram } from '../../checker/internal.ts';
-import { type Engine, EngineFailure, type EngineName, type Question, type StateGraph } from '../../engines/engine.ts';
-import { ownModel } from '../../engines/tlc/answer.ts';
-import { readState } from '../../engines/tlc/trace.ts';
-import type { Expected } from '../../runner/project/config-model.ts';
+import { initialStatesOf, type Model, type Program, successorsOf, withoutProperties, withProgram } from '../../checker/internal.ts';
+import { type Engine, EngineFailure, type EngineName, type Question, type StateGraph } from '../../engines/index.ts';
+import { ownModel, readState } from '../../engines/index-node.ts';
+import type { Expected } from '../../runner/index-node.ts';
 import { type Comparison, compare, compareRun, type Outcome, outcomeOf, type Run } from './compare.ts';
 
 /** A model to crosscheck. */

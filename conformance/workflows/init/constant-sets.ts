@@ -1,7 +1,5 @@
 /** Finds the constants and constant definitions of a model that are small sets. */
-import { orUndefined } from '../../checker/common/errors.ts';
-import type { Model } from '../../checker/index.ts';
-import { type Callee, constantValue, forEachChild, levelOfOperator, type X } from '../../checker/internal.ts';
+import { type Callee, constantValue, forEachChild, levelOfOperator, type Model, orUndefined, type X } from '../../checker/internal.ts';
 
 export interface ConstantSet {
   readonly name: string;

@@ -1,14 +1,24 @@
 /** Makes the project for `lockstep init --from`: the user's specification, its types, and skeletons of the code, the binding and a test. */
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
-import { orUndefined, usageError } from '../../checker/common/errors.ts';
-import { loadModule, type Model, type Source, TlaError } from '../../checker/index.ts';
-import { initUpTo, levelOf, type ResolvedModule, successorsOf, withoutProperties, withProgram } from '../../checker/internal.ts';
-import { configsIn } from '../../engines/config-files.ts';
-import { makeModel } from '../../engines/embedded/load.ts';
-import { findModule } from '../../runner/project/spec-files.ts';
-import { readText } from '../../support/read.ts';
-import { shellWords } from '../../support/text/escape.ts';
+import {
+  initUpTo,
+  levelOf,
+  loadModule,
+  type Model,
+  orUndefined,
+  type ResolvedModule,
+  type Source,
+  successorsOf,
+  TlaError,
+  usageError,
+  withoutProperties,
+  withProgram,
+} from '../../checker/internal.ts';
+import { configsIn, makeModel } from '../../engines/index-node.ts';
+import { findModule } from '../../runner/index-node.ts';
+import { shellWords } from '../../support/index.ts';
+import { readText } from '../../support/index-node.ts';
 import { emit } from '../tla-to-ts/emit.ts';
 import { type Learned, learn } from '../tla-to-ts/learn.ts';
 import { liveSkeleton } from '../tla-to-ts/live-skeleton.ts';

@@ -1,6 +1,14 @@
 /** Advice for the author of a binding about how the specification's actions are written. */
-import type { Model } from '../../checker/index.ts';
-import { forEachChild, levelOf, type OpSym, withoutProperties, withProgram, writtenText, type X } from '../../checker/internal.ts';
+import {
+  forEachChild,
+  levelOf,
+  type Model,
+  type OpSym,
+  withoutProperties,
+  withProgram,
+  writtenText,
+  type X,
+} from '../../checker/internal.ts';
 import type { Learned } from '../tla-to-ts/learn.ts';
 import { type ConstantSet, smallestWith } from './constant-sets.ts';
 

@@ -2,10 +2,9 @@
 
 import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { usageError } from '../../checker/common/errors.ts';
-import { packageRoot } from '../../runner/project/folder.ts';
-import { lockstepCommandIn } from '../../support/command-line.ts';
-import { readTextFile } from '../../support/read.ts';
+import { usageError } from '../../checker/internal.ts';
+import { packageRoot } from '../../runner/index-node.ts';
+import { lockstepCommandIn, readTextFile } from '../../support/index-node.ts';
 import type { ProjectFile } from './project.ts';
 
 export const LANGUAGES = ['go', 'rust', 'python'] as const;

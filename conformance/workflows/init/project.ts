@@ -2,12 +2,9 @@
 
 import { existsSync, mkdirSync, readdirSync, realpathSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
-import { usageError } from '../../checker/common/errors.ts';
-import { packageRoot } from '../../runner/project/folder.ts';
-import { lockstepCommand } from '../../support/command-line.ts';
-import { reason } from '../../support/files.ts';
-import { packageOf } from '../../support/package.ts';
-import { readTextFile } from '../../support/read.ts';
+import { usageError } from '../../checker/internal.ts';
+import { packageRoot } from '../../runner/index-node.ts';
+import { lockstepCommand, packageOf, readTextFile, reason } from '../../support/index-node.ts';
 
 /** The examples. Each has a folder of templates. */
 export const EXAMPLES = {

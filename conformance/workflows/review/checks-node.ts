@@ -1,14 +1,10 @@
 /** Compares what the models of two versions check. Equal steps say nothing about a dropped model, a weaker property or a smaller bound. */
 import { realpathSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { orUndefined } from '../../checker/common/errors.ts';
-import { loadModule } from '../../checker/index.ts';
-import { type CfgValue, type Config, parseConfig, type ResolvedModule } from '../../checker/internal.ts';
-import { remembering } from '../../engines/embedded/load.ts';
-import { isLive } from '../../runner/adapters/binding.ts';
-import type { AnyBinding } from '../../runner/compare/binding.ts';
-import { modelsOf, type Selected } from '../../runner/project/catalogue.ts';
-import { findSpec } from '../../runner/project/spec-files.ts';
+import { type CfgValue, type Config, loadModule, orUndefined, parseConfig, type ResolvedModule } from '../../checker/internal.ts';
+import { remembering } from '../../engines/index-node.ts';
+import type { AnyBinding } from '../../runner/index.ts';
+import { findSpec, isLive, modelsOf, type Selected } from '../../runner/index-node.ts';
 import { fairnessOf, fingerprintOf } from './fingerprint-node.ts';
 
 /** A difference in what some models check. */

@@ -1,7 +1,15 @@
 /** Finds the declarations of one version and their dependencies, so that a change can be traced to the bindings that it affects. */
 import { posix } from 'node:path';
-import { armOf, memberName } from '../../mutation/code/forms.ts';
-import type { BindingName, Compiler, ExportDeclaration, ImportDeclaration, Node, SourceFile } from '../../mutation/code/sources-node.ts';
+import {
+  armOf,
+  type BindingName,
+  type Compiler,
+  type ExportDeclaration,
+  type ImportDeclaration,
+  memberName,
+  type Node,
+  type SourceFile,
+} from '../../mutation/index-node.ts';
 import type { Version } from './versions-node.ts';
 
 /** A top-level function, class or variable. */

@@ -1,9 +1,9 @@
 /** Decides what the files of two versions prove about their code, before any model runs. */
 import { readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
-import type { Compiler, Node } from '../../mutation/code/sources-node.ts';
-import { isFile } from '../../support/files.ts';
-import { decodeText } from '../../support/text/decode.ts';
+import type { Compiler, Node } from '../../mutation/index-node.ts';
+import { decodeText } from '../../support/index.ts';
+import { isFile } from '../../support/index-node.ts';
 import type { Version } from './versions-node.ts';
 
 /** The names through which a module can reach files, or state that it shares with the other version. */

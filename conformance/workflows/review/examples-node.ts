@@ -1,12 +1,8 @@
 /** Builds the example for a changed step: a shortest path to it, its effect in each version, and its position in the explorer. */
 
-import type { ActionLabel, Heap } from '../../checker/index.ts';
-import { detailOf, type StepDifference } from '../../explorer/api/difference.ts';
-import { type At, atOf } from '../../explorer/open/links-node.ts';
-import type { Machine, State } from '../../explorer/session/machine.ts';
-import { waysThrough } from '../../explorer/session/search.ts';
-import { type Moment, type ReportModel, type SpaceTime, spaceTime, stateDifferences } from '../../runner/report/index.ts';
-import { differenceLines } from '../../runner/report/text.ts';
+import type { ActionLabel, Heap } from '../../checker/internal.ts';
+import { type At, atOf, detailOf, type Machine, type State, type StepDifference, waysThrough } from '../../explorer/index.ts';
+import { differenceLines, type Moment, type ReportModel, type SpaceTime, spaceTime, stateDifferences } from '../../runner/index.ts';
 import { type ChangeKind, type Example, type Graph, type Labels, REFUSED } from './graph.ts';
 
 /** A step of a path, and the changes that it makes. */
@@ -16,14 +12,14 @@ export interface ShownStep {
 }
 
 /** The changes that a step makes in one version. `refused` means that the step is disabled, and `same` that the other version has all of its results too. */
-export type Outcome = readonly string[] | 'refused' | 'same';
+export type StepOutcome = readonly string[] | 'refused' | 'same';
 
 export interface ShownExample {
   readonly path: readonly ShownStep[];
   readonly step: string;
   /** The effect of the step in each version. */
-  readonly before: Outcome;
-  readonly after: Outcome;
+  readonly before: StepOutcome;
+  readonly after: StepOutcome;
   /** A diagram of the path and the step. */
   readonly way: SpaceTime;
 }
@@ -51,7 +47,7 @@ export function shownExample({ model, labels }: ExampleContext, graph: Graph, { 
   const states = numbers.map((n) => graph.states[n] ?? 0);
   const names = numbers.slice(1).map((n) => labels.texts[graph.via[n] ?? -1] ?? '');
   const at = states.at(-1) ?? 0;
-  const leads = (to: readonly number[], other: readonly number[]): Outcome => {
+  const leads = (to: readonly number[], other: readonly number[]): StepOutcome => {
     if (!to.some((state) => state !== REFUSED)) return 'refused';
     const own = to.find((state) => state !== REFUSED && !other.includes(state));
     return own === undefined ? 'same' : changes(at, own);
@@ -75,7 +71,7 @@ export function shownInitial(
   { model: { heap, variables } }: ExampleContext,
   { before, after }: Pick<Example, 'before' | 'after'>,
 ): ShownExample {
-  const only = (own: readonly number[], other: readonly number[]): Outcome => {
+  const only = (own: readonly number[], other: readonly number[]): StepOutcome => {
     const others = new Set(other);
     const state = own.find((one) => !others.has(one));
     return state === undefined ? 'same' : variables.map((name, i) => `${name} = ${heap.toText(heap.fnValue(state, i))}`);
@@ -92,7 +88,7 @@ export function differenceOf(
   isRefuted: boolean,
   { step, before, after }: ShownExample,
 ): StepDifference {
-  const effect = (when: string, own: Outcome, other: Outcome): readonly string[] => {
+  const effect = (when: string, own: StepOutcome, other: StepOutcome): readonly string[] => {
     const lines = typeof own === 'string' ? [] : own.filter((line) => typeof other === 'string' || !other.includes(line));
     return lines.length === 0 ? [] : [`${when}, ${lines.join(', ')}`];
   };

@@ -4,17 +4,26 @@
  */
 
 import type { Tagged } from '../../../src/core/index.ts';
-import { withPlace } from '../../checker/common/errors.ts';
-import type { Heap } from '../../checker/index.ts';
-import { initUpTo, type Program, type Sink, Visited } from '../../checker/internal.ts';
-import { Unfinished } from '../../runner/adapters/graph.ts';
-import { isNotWritten } from '../../runner/compare/binding.ts';
-import { type TlaValue, tlaValue } from '../../runner/compare/cast.ts';
-import { errorText } from '../../runner/compare/misfit.ts';
-import { type PairCheck, pairCheck } from '../../runner/compare/pair.ts';
-import { type CodeSuccessor, callText, type Mismatch, type Pair, pairA, pairB, type Sides, STUTTER } from '../../runner/compare/sides.ts';
-import { createTla } from '../../runner/compare/tla.ts';
-import { finished } from '../../runner/compare/waiting.ts';
+import { type Heap, initUpTo, type Program, type Sink, Visited, withPlace } from '../../checker/internal.ts';
+import {
+  type CodeSuccessor,
+  callText,
+  createTla,
+  errorText,
+  finished,
+  isNotWritten,
+  type Mismatch,
+  type Pair,
+  type PairCheck,
+  pairA,
+  pairB,
+  pairCheck,
+  type Sides,
+  STUTTER,
+  type TlaValue,
+  tlaValue,
+  Unfinished,
+} from '../../runner/index.ts';
 
 /** Numbers the labels of steps. All versions share one numbering. */
 export class Labels {

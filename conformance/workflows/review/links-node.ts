@@ -1,11 +1,19 @@
 /** Makes the links with which a review opens its findings in the explorer. */
 import { posix } from 'node:path';
 import type { KeptProgram } from '../../checker/internal.ts';
-import type { StepDifference } from '../../explorer/api/difference.ts';
-import { type At, linkInFiles, linkInProtocol, machineFor, type StateLink, wordsFor } from '../../explorer/open/links-node.ts';
-import type { Machine, State } from '../../explorer/session/machine.ts';
-import { type AnyBinding, titleOf } from '../../runner/compare/binding.ts';
-import { findSpec } from '../../runner/project/spec-files.ts';
+import {
+  type At,
+  linkInFiles,
+  linkInProtocol,
+  type Machine,
+  machineFor,
+  type State,
+  type StateLink,
+  type StepDifference,
+  wordsFor,
+} from '../../explorer/index.ts';
+import { type AnyBinding, titleOf } from '../../runner/index.ts';
+import { findSpec } from '../../runner/index-node.ts';
 
 /** A state of one version. */
 export interface Target {

@@ -4,26 +4,49 @@ import { createHash } from 'node:crypto';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Tagged } from '../../../src/core/index.ts';
-import { type ActionLabel, checkModel, Heap, loadModule, type Model, type ModuleReader, type Source } from '../../checker/index.ts';
-import { buildModel, type Config, KeptProgram, parseConfig, withoutProperties } from '../../checker/internal.ts';
-import { makeModel } from '../../engines/embedded/load.ts';
-import { endOf, type StateLink } from '../../explorer/open/links-node.ts';
-import { stepDifference } from '../../explorer/open/step-difference.ts';
-import { conformLive } from '../../mutation/code/conform-node.ts';
-import { isLive, startedBinding } from '../../runner/adapters/binding.ts';
-import { LiveModel } from '../../runner/adapters/model.ts';
-import { type AnyBinding, titleOf } from '../../runner/compare/binding.ts';
-import { lockstep } from '../../runner/compare/exhaustive.ts';
-import { initialPairs } from '../../runner/compare/initial.ts';
-import type { Divergence, LockstepProgress, LockstepResult } from '../../runner/compare/result.ts';
-import { callText, Sides } from '../../runner/compare/sides.ts';
-import { finished } from '../../runner/compare/waiting.ts';
-import { importBindings } from '../../runner/loader/import-bindings.ts';
-import { bindingsIn, modelsOf } from '../../runner/project/catalogue.ts';
-import { findModule, findSpec, NO_PROPERTIES } from '../../runner/project/spec-files.ts';
-import { type DivergenceDocument, divergenceDocument } from '../../runner/report/documents.ts';
-import { isFile } from '../../support/files.ts';
-import type { JobContext } from '../../support/pool/messages.ts';
+import {
+  type ActionLabel,
+  buildModel,
+  type Config,
+  checkModel,
+  Heap,
+  KeptProgram,
+  loadModule,
+  type Model,
+  type ModuleReader,
+  parseConfig,
+  type Source,
+  withoutProperties,
+} from '../../checker/internal.ts';
+import { makeModel } from '../../engines/index-node.ts';
+import { endOf, type StateLink, stepDifference } from '../../explorer/index.ts';
+import { conformLive } from '../../mutation/index-node.ts';
+import {
+  type AnyBinding,
+  callText,
+  type Divergence,
+  type DivergenceDocument,
+  divergenceDocument,
+  finished,
+  initialPairs,
+  LiveModel,
+  type LockstepProgress,
+  type LockstepResult,
+  lockstep,
+  Sides,
+  titleOf,
+} from '../../runner/index.ts';
+import {
+  bindingsIn,
+  findModule,
+  findSpec,
+  importBindings,
+  isLive,
+  modelsOf,
+  NO_PROPERTIES,
+  startedBinding,
+} from '../../runner/index-node.ts';
+import { isFile, type JobContext } from '../../support/index-node.ts';
 import { readsData } from './checks-node.ts';
 import { differenceOf, type ExampleContext, type ShownExample, shownExample, shownInitial, wayTo } from './examples-node.ts';
 import {

@@ -3,11 +3,8 @@
  * model that kills each.
  */
 import { join, posix } from 'node:path';
-import type { Changed } from '../../mutation/changes-node.ts';
-import type { GeneratedMutant } from '../../mutation/code/generate.ts';
-import { loadCompiler } from '../../mutation/code/sources-node.ts';
-import { type Asked, generateAll, survey } from '../../mutation/code/survey-node.ts';
-import { INTERRUPTED, type MutantReport, MutationSetupError } from '../../mutation/verdict.ts';
+import { INTERRUPTED, type MutantReport, MutationSetupError } from '../../mutation/index.ts';
+import { type Asked, type Changed, type GeneratedMutant, generateAll, loadCompiler, survey } from '../../mutation/index-node.ts';
 import type { Declaration } from './declarations-node.ts';
 import type { LoadedVersion } from './model-node.ts';
 import { loadable, type Version } from './versions-node.ts';

@@ -2,13 +2,21 @@
 
 import { existsSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
-import { loadModule } from '../../checker/index.ts';
-import { type CfgValue, type Config, forEachChild, type OpSym, parseConfig, type ResolvedModule, type X } from '../../checker/internal.ts';
-import { definitionPlace } from '../../explorer/api/host.ts';
-import type { Changed } from '../../mutation/changes-node.ts';
-import { type AnyBinding, titleOf } from '../../runner/compare/binding.ts';
-import { findSpec } from '../../runner/project/spec-files.ts';
-import { readTextFile } from '../../support/read.ts';
+import {
+  type CfgValue,
+  type Config,
+  forEachChild,
+  loadModule,
+  type OpSym,
+  parseConfig,
+  type ResolvedModule,
+  type X,
+} from '../../checker/internal.ts';
+import { definitionPlace } from '../../explorer/index.ts';
+import type { Changed } from '../../mutation/index-node.ts';
+import { type AnyBinding, titleOf } from '../../runner/index.ts';
+import { findSpec } from '../../runner/index-node.ts';
+import { readTextFile } from '../../support/index-node.ts';
 import type { Declaration } from './declarations-node.ts';
 import type { ModelReview } from './model-node.ts';
 

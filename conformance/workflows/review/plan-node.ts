@@ -2,14 +2,12 @@
 
 import { join, posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { usageError } from '../../checker/common/errors.ts';
-import { type Changed, changedLines } from '../../mutation/changes-node.ts';
-import { type Compiler, loadCompiler } from '../../mutation/code/sources-node.ts';
-import { type AnyBinding, titleOf } from '../../runner/compare/binding.ts';
-import { importBindings } from '../../runner/loader/import-bindings.ts';
-import { bindingsIn, modelsOf } from '../../runner/project/catalogue.ts';
-import { isFile } from '../../support/files.ts';
-import { messageOf } from '../../support/text/message.ts';
+import { usageError } from '../../checker/internal.ts';
+import { type Changed, type Compiler, changedLines, loadCompiler } from '../../mutation/index-node.ts';
+import { type AnyBinding, titleOf } from '../../runner/index.ts';
+import { bindingsIn, importBindings, modelsOf } from '../../runner/index-node.ts';
+import { messageOf } from '../../support/index.ts';
+import { isFile } from '../../support/index-node.ts';
 import { type CheckChange, type Checks, checksOf } from './checks-node.ts';
 import { changedArms, type Declaration, Declarations, type Module } from './declarations-node.ts';
 import type { LoadedVersion, ModelJob } from './model-node.ts';

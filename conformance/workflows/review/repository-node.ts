@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { realpathSync, rmSync } from 'node:fs';
 import { posix } from 'node:path';
-import { TlaError } from '../../checker/common/errors.ts';
+import { TlaError } from '../../checker/internal.ts';
 
 /** The two versions to compare. */
 export interface Range {

@@ -3,9 +3,9 @@
 import { existsSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { usageError } from '../../checker/common/errors.ts';
-import { titleOf } from '../../runner/compare/binding.ts';
-import { BINDING_FILES } from '../../runner/project/folder.ts';
+import { usageError } from '../../checker/internal.ts';
+import { titleOf } from '../../runner/index.ts';
+import { BINDING_FILES } from '../../runner/index-node.ts';
 import type { CheckChange } from './checks-node.ts';
 import { compareModels } from './compare-node.ts';
 import { emptyReview, isChild, type ModelChange, type ModelReview } from './model-node.ts';

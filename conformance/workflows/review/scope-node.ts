@@ -1,8 +1,8 @@
 /** Decides which models run. A model is skipped only with evidence that the change cannot affect it. */
 import { join } from 'node:path';
-import type { Compiler } from '../../mutation/code/sources-node.ts';
-import { type AnyBinding, titleOf } from '../../runner/compare/binding.ts';
-import { expectedStates, modelsOf, type Selected } from '../../runner/project/catalogue.ts';
+import type { Compiler } from '../../mutation/index-node.ts';
+import { type AnyBinding, titleOf } from '../../runner/index.ts';
+import { expectedStates, modelsOf, type Selected } from '../../runner/index-node.ts';
 import { type CheckChange, type Checks, changedChecks } from './checks-node.ts';
 import { changedDependency, isSameCode, isSelfContained } from './evidence-node.ts';
 import { isChild, type LoadedVersion, type ModelJob } from './model-node.ts';

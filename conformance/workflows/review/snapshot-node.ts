@@ -14,11 +14,9 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { basename, dirname, isAbsolute, join, posix, relative, sep } from 'node:path';
-import { orUndefined } from '../../checker/common/errors.ts';
-import { readTsconfig } from '../../runner/loader/tsconfig.ts';
-import { isFolder, isRegularFile } from '../../support/files.ts';
-import { packageOf } from '../../support/package.ts';
-import { moduleAddress } from '../../support/threads.ts';
+import { orUndefined } from '../../checker/internal.ts';
+import { readTsconfig } from '../../runner/index-node.ts';
+import { isFolder, isRegularFile, moduleAddress, packageOf } from '../../support/index-node.ts';
 import { Repository } from './repository-node.ts';
 
 export const ENGINE_PACKAGE = 'lockstep-consensus';

@@ -3,11 +3,10 @@
 import { readFileSync, realpathSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { loadCompiler, transpile } from '../../mutation/code/sources-node.ts';
-import { resolverFor } from '../../runner/loader/resolve.ts';
-import { readTsconfig } from '../../runner/loader/tsconfig.ts';
-import { isFile } from '../../support/files.ts';
-import { decodeText } from '../../support/text/decode.ts';
+import { loadCompiler, transpile } from '../../mutation/index-node.ts';
+import { readTsconfig, resolverFor } from '../../runner/index-node.ts';
+import { decodeText } from '../../support/index.ts';
+import { isFile } from '../../support/index-node.ts';
 import { ENGINE_PACKAGE, isInPackage, reexportOf, type Snapshot, writeText } from './snapshot-node.ts';
 
 /** The modules that the bindings of one version import by a literal name. The code may load more files when it runs. */

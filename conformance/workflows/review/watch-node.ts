@@ -8,8 +8,7 @@ import { syncBuiltinESMExports } from 'node:module';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import workerThreads from 'node:worker_threads';
-import { isRegularFile } from '../../support/files.ts';
-import { packageOf } from '../../support/package.ts';
+import { isRegularFile, packageOf } from '../../support/index-node.ts';
 import { isInPackage, pathIn } from './snapshot-node.ts';
 
 export interface Watched {

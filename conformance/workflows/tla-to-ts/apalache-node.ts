@@ -1,12 +1,9 @@
 /** Gets the types of a specification from Apalache's type checker. */
 import { resolve } from 'node:path';
-import { usageError } from '../../checker/common/errors.ts';
-import { loadModule } from '../../checker/index.ts';
-import { refusalError } from '../../engines/apalache/engine.ts';
-import { declaredTypes } from '../../engines/apalache/types.ts';
-import { openApalache } from '../../engines/launch/open.ts';
-import { findModule, withShownPlace } from '../../runner/project/spec-files.ts';
-import { Interrupted } from '../../support/threads.ts';
+import { loadModule, usageError } from '../../checker/internal.ts';
+import { declaredTypes, openApalache, refusalError } from '../../engines/index-node.ts';
+import { findModule, withShownPlace } from '../../runner/index-node.ts';
+import { Interrupted } from '../../support/index-node.ts';
 import { typesFromApalache } from './emit.ts';
 
 export interface TypesQuestion {

@@ -1,7 +1,6 @@
 /** Generates TypeScript types from the shapes that learn.ts found. The output is already formatted. */
 
-import type { Model } from '../../checker/index.ts';
-import type { ResolvedModule } from '../../checker/internal.ts';
+import type { Model, ResolvedModule } from '../../checker/internal.ts';
 import {
   type FunctionShape,
   type Learned,

@@ -3,12 +3,11 @@
  * of a model or from Apalache's type checker.
  */
 
-import { orUndefined } from '../../checker/common/errors.ts';
-import { type Heap, type Model, type Progress, TlaError } from '../../checker/index.ts';
 import {
   bodyOf,
   compileProgram,
   constantValue,
+  type Heap,
   K_BOOL,
   K_FN,
   K_INT,
@@ -18,13 +17,17 @@ import {
   K_SET,
   K_STR,
   levelOf,
+  type Model,
   type OpSym,
+  orUndefined,
+  type Progress,
   plainLayout,
   type ResolvedModule,
   Search,
+  TlaError,
   type X,
 } from '../../checker/internal.ts';
-import { type ApalacheType, readType } from '../../traces/itf/index.ts';
+import { type ApalacheType, readType } from '../../traces/index.ts';
 
 export interface LearnedAction {
   readonly name: string;

@@ -1,7 +1,6 @@
 /** Formats TLA+ values as TypeScript literals of the generated types. */
-import type { Heap } from '../../checker/index.ts';
-import { K_FN, K_REC, K_SEQ, K_SET } from '../../checker/internal.ts';
-import { scalarOf } from '../../traces/itf/values.ts';
+import { type Heap, K_FN, K_REC, K_SEQ, K_SET } from '../../checker/internal.ts';
+import { scalarOf } from '../../traces/index.ts';
 import { type Emitter, propertyName, quoted } from './emit.ts';
 import { emptyShape, type Shape } from './learn.ts';
 

@@ -1,5 +1,5 @@
 /** The parts that both kinds of starter project share: the input, the stubs for the actions, and the test. */
-import type { Heap } from '../../checker/index.ts';
+import type { Heap } from '../../checker/internal.ts';
 import { type Emitter, fieldOf, member, quoted } from './emit.ts';
 import { camel, Identifiers } from './identifiers.ts';
 import type { Learned, LearnedAction } from './learn.ts';

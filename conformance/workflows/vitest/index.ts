@@ -4,21 +4,18 @@
  */
 
 import type { Tagged } from '../../../src/core/index.ts';
-import { TlaError } from '../../checker/common/errors.ts';
-import type { AnyBinding, Binding } from '../../runner/compare/binding.ts';
-import { selectModels } from '../../runner/project/catalogue.ts';
-import { colorsFor } from '../../runner/report/colors.ts';
-import { protocolCoverage } from '../../runner/report/coverage.ts';
-import { problemsOf } from '../../runner/report/finding.ts';
-import { anySeed, DEPTH } from '../../support/random.ts';
+import { TlaError } from '../../checker/internal.ts';
+import type { AnyBinding, Binding } from '../../runner/index.ts';
+import { colorsFor, problemsOf, protocolCoverage, selectModels } from '../../runner/index-node.ts';
+import { anySeed, DEPTH } from '../../support/index.ts';
 import { claim } from '../conform/claim.ts';
 import { conformReport } from '../conform/findings.ts';
 import { compare } from '../conform/job.ts';
 import { type ConformReport, type ModelReport, neverTaken, overallVerdict, type Search } from '../conform/model-report.ts';
 import { catalogueOf } from './replay.ts';
 
-export { type LeftOut, readTraces, type TraceInFile } from '../../engines/trace-files.ts';
-export type { Guard } from '../../runner/replay/guards.ts';
+export { type LeftOut, readTraces, type TraceInFile } from '../../engines/index-node.ts';
+export type { Guard } from '../../runner/index.ts';
 export { expectRefusal, expectReplay, type Refusal, type ReplayOptions, replayTests, type TracesReplayed } from './replay.ts';
 
 /** The options of `expectLockstep`. */

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import type { AnyBinding } from '../../../conformance/runner/compare/index.ts';
+import type { AnyBinding } from '../../../conformance/runner/compare/binding.ts';
 import { expectLockstep } from '../../../conformance/workflows/vitest/index.ts';
 import { compiled } from './compile.ts';
 import { Folder } from './support.ts';

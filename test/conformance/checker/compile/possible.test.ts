@@ -9,7 +9,8 @@ import type { Program } from '../../../../conformance/checker/compile/program/pr
 import { withProgram } from '../../../../conformance/checker/explore/stepper.ts';
 import { loadModel } from '../../../../conformance/checker/index.ts';
 import { withoutProperties } from '../../../../conformance/checker/semantics/model.ts';
-import { type AnyBinding, anyBinding, type Binding, lockstep } from '../../../../conformance/runner/compare/index.ts';
+import { type AnyBinding, anyBinding, type Binding } from '../../../../conformance/runner/compare/binding.ts';
+import { lockstep } from '../../../../conformance/runner/compare/exhaustive.ts';
 import { type Pair, Sides } from '../../../../conformance/runner/compare/sides.ts';
 import { loadSpec } from '../../../../conformance/runner/project/spec-files.ts';
 import type { Tagged } from '../../../../src/core/index.ts';

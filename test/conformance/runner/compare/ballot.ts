@@ -2,16 +2,10 @@
 
 import { loadModel, type Model as SpecModel } from '../../../../conformance/checker/index.ts';
 import { withProgram } from '../../../../conformance/checker/internal.ts';
-import {
-  type Binding,
-  type Divergence,
-  type LockstepResult,
-  lockstep,
-  type OwedStep,
-  type Refinement,
-  type SpecStep,
-  type Tla,
-} from '../../../../conformance/runner/compare/index.ts';
+import type { Binding, OwedStep, Refinement, SpecStep } from '../../../../conformance/runner/compare/binding.ts';
+import { lockstep } from '../../../../conformance/runner/compare/exhaustive.ts';
+import type { Divergence, LockstepResult } from '../../../../conformance/runner/compare/result.ts';
+import type { Tla } from '../../../../conformance/runner/compare/tla.ts';
 import type { Model } from '../../../../src/core/index.ts';
 
 /** Nodes raise their terms, vote once per term, and may pick any colour after voting. */

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { checkModel } from '../../../../conformance/checker/index.ts';
 import { KeptProgram } from '../../../../conformance/checker/internal.ts';
-import { lockstep } from '../../../../conformance/runner/compare/index.ts';
+import { lockstep } from '../../../../conformance/runner/compare/exhaustive.ts';
 import { checkToy, divergenceIn, next, type Plant, TOY_CONFIG, type Toy, toyBinding, toySpec, WITH_TICK } from './toy.ts';
 
 describe('conforming code', () => {

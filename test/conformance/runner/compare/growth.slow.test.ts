@@ -2,7 +2,9 @@
 import { describe, expect, test } from 'vitest';
 import { loadModel } from '../../../../conformance/checker/index.ts';
 import { withProgram } from '../../../../conformance/checker/internal.ts';
-import { type Binding, type LockstepOptions, type LockstepResult, lockstep } from '../../../../conformance/runner/compare/index.ts';
+import type { Binding } from '../../../../conformance/runner/compare/binding.ts';
+import { type LockstepOptions, lockstep } from '../../../../conformance/runner/compare/exhaustive.ts';
+import type { LockstepResult } from '../../../../conformance/runner/compare/result.ts';
 
 interface State {
   readonly x: number;

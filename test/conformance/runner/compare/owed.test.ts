@@ -1,6 +1,6 @@
 /** Owed steps are the specification steps that multi-step code must not skip. */
 import { describe, expect, test } from 'vitest';
-import { divergenceText } from '../../../../conformance/runner/report/index.ts';
+import { divergenceText } from '../../../../conformance/runner/report/text.ts';
 import { type Ballot, ballotDivergence, ballotSpec, checkBallot, claims, next, nodeOf, type Plant } from './ballot.ts';
 
 /** A node that raises its term but never votes, and reports its steps truthfully. */

@@ -3,7 +3,7 @@ import { expect, expectTypeOf, test } from 'vitest';
 import { loadModel } from '../../../../conformance/checker/index.ts';
 import { withProgram } from '../../../../conformance/checker/internal.ts';
 import { anyBinding, type Refinement } from '../../../../conformance/runner/compare/binding.ts';
-import { lockstep } from '../../../../conformance/runner/compare/index.ts';
+import { lockstep } from '../../../../conformance/runner/compare/exhaustive.ts';
 
 interface State {
   x: number;

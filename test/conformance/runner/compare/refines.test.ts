@@ -1,9 +1,10 @@
 /** Refinement: each code step must equal a sequence of specification steps. */
 import { describe, expect, test } from 'vitest';
 import { withProgram } from '../../../../conformance/checker/internal.ts';
-import { anyBinding, titleOf, walks } from '../../../../conformance/runner/compare/index.ts';
+import { anyBinding, titleOf } from '../../../../conformance/runner/compare/binding.ts';
+import { walks } from '../../../../conformance/runner/compare/walk.ts';
 import { replay } from '../../../../conformance/runner/replay/index.ts';
-import { divergenceText, divergenceTrace } from '../../../../conformance/runner/report/index.ts';
+import { divergenceText, divergenceTrace } from '../../../../conformance/runner/report/text.ts';
 import {
   BALLOT_CONFIG,
   type Ballot,

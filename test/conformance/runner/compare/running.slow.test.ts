@@ -7,7 +7,7 @@ import { pullRaftStepBinding } from '../../../../conformance/bindings/pull-raft/
 import { raftMutants } from '../../../../conformance/bindings/raft/mutants.ts';
 import { raftStepBinding } from '../../../../conformance/bindings/raft/step.ts';
 import type { Catalogue } from '../../../../conformance/mutation/catalogue.ts';
-import { anyBinding } from '../../../../conformance/runner/compare/index.ts';
+import { anyBinding } from '../../../../conformance/runner/compare/binding.ts';
 import { type Bind, Variants } from './variant.ts';
 
 /** A piece of a function of step.ts, and the step that the server omits if that piece is deleted. */

@@ -2,14 +2,10 @@
 
 import { loadModel, type Model as SpecModel } from '../../../../conformance/checker/index.ts';
 import { withProgram } from '../../../../conformance/checker/internal.ts';
-import {
-  type Binding,
-  type Divergence,
-  type LockstepOptions,
-  type LockstepResult,
-  lockstep,
-  type TlaValue,
-} from '../../../../conformance/runner/compare/index.ts';
+import type { Binding } from '../../../../conformance/runner/compare/binding.ts';
+import { type LockstepOptions, lockstep } from '../../../../conformance/runner/compare/exhaustive.ts';
+import type { Divergence, LockstepResult } from '../../../../conformance/runner/compare/result.ts';
+import type { TlaValue } from '../../../../conformance/runner/compare/tla.ts';
 import type { Model } from '../../../../src/core/index.ts';
 
 /** Nodes count up to Max and announce their counts. Announcements may be lost. */

@@ -5,7 +5,9 @@ import { KeptProgram, withoutProperties } from '../../../../conformance/checker/
 import type { Catalogue } from '../../../../conformance/mutation/catalogue.ts';
 import { readSources, type Sources, writeCopy } from '../../../../conformance/mutation/code/sources-node.ts';
 import type { Edit } from '../../../../conformance/mutation/edit.ts';
-import { type AnyBinding, type LockstepResult, lockstep } from '../../../../conformance/runner/compare/index.ts';
+import type { AnyBinding } from '../../../../conformance/runner/compare/binding.ts';
+import { lockstep } from '../../../../conformance/runner/compare/exhaustive.ts';
+import type { LockstepResult } from '../../../../conformance/runner/compare/result.ts';
 import { findSpec } from '../../../../conformance/runner/project/spec-files.ts';
 import { root } from '../replay/missing-term.ts';
 

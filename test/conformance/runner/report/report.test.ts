@@ -2,10 +2,11 @@
 import { describe, expect, test } from 'vitest';
 import { Heap, type Model } from '../../../../conformance/checker/index.ts';
 import { withProgram } from '../../../../conformance/checker/internal.ts';
-import type { Divergence } from '../../../../conformance/runner/compare/index.ts';
+import type { Divergence } from '../../../../conformance/runner/compare/result.ts';
 import { type ReplayResult, replay } from '../../../../conformance/runner/replay/index.ts';
 import { failureText } from '../../../../conformance/runner/replay/text.ts';
-import { differences, differenceText, divergenceText, divergenceTrace } from '../../../../conformance/runner/report/index.ts';
+import { differences } from '../../../../conformance/runner/report/diff.ts';
+import { differenceText, divergenceText, divergenceTrace } from '../../../../conformance/runner/report/text.ts';
 import { readItfTrace, writeItfTrace } from '../../../../conformance/traces/itf/index.ts';
 import { fnOf, recOf, seqOf, setOf } from '../../checker/values/support.ts';
 import { divergenceIn, next, type Plant, type Toy, toyBinding, toySpec, WITH_TICK } from '../compare/toy.ts';

@@ -1,7 +1,7 @@
 /** Space-time diagrams: who took a step, and which message led to it. */
 import { expect, test } from 'vitest';
 import { Heap } from '../../../../conformance/checker/index.ts';
-import { spaceTime } from '../../../../conformance/runner/report/index.ts';
+import { spaceTime } from '../../../../conformance/runner/report/space-time.ts';
 import { recOf, setOf } from '../../checker/values/support.ts';
 
 const h = new Heap();

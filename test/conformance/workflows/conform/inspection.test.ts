@@ -1,6 +1,6 @@
 import { afterAll, describe, expect, test } from 'vitest';
 import { liveBinding } from '../../../../conformance/runner/adapters/index.ts';
-import { anyBinding } from '../../../../conformance/runner/compare/index.ts';
+import { anyBinding } from '../../../../conformance/runner/compare/binding.ts';
 import { expectLockstep } from '../../../../conformance/workflows/vitest/index.ts';
 import { Folder, spec } from '../../cli/support.ts';
 

@@ -1,7 +1,7 @@
 /** `lockstep init --from` writes a project that compiles, reports each unwritten action, and passes once all are written. */
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import type { AnyBinding } from '../../../../conformance/runner/compare/index.ts';
+import type { AnyBinding } from '../../../../conformance/runner/compare/binding.ts';
 import { expectLockstep } from '../../../../conformance/workflows/vitest/index.ts';
 import { compiled } from '../../cli/compile.ts';
 import { Folder } from '../../cli/support.ts';

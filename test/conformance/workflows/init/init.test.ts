@@ -3,7 +3,7 @@ import { readFileSync, realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import type { AnyBinding } from '../../../../conformance/runner/compare/index.ts';
+import type { AnyBinding } from '../../../../conformance/runner/compare/binding.ts';
 import { EXAMPLES, npmSettings, originFor, packageName } from '../../../../conformance/workflows/init/project.ts';
 import { type ExpectOptions, expectLockstep } from '../../../../conformance/workflows/vitest/index.ts';
 import { Folder } from '../../cli/support.ts';

@@ -2,7 +2,7 @@ import { realpathSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
 import { bindings } from '../../../../conformance/bindings/index.ts';
-import { titleOf } from '../../../../conformance/runner/compare/index.ts';
+import { titleOf } from '../../../../conformance/runner/compare/binding.ts';
 import { bindingsIn } from '../../../../conformance/runner/project/catalogue.ts';
 import { Repository } from '../../../../conformance/workflows/review/repository-node.ts';
 import { Snapshot } from '../../../../conformance/workflows/review/snapshot-node.ts';

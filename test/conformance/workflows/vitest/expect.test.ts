@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import type { AnyBinding, Binding } from '../../../../conformance/runner/compare/index.ts';
+import type { AnyBinding, Binding } from '../../../../conformance/runner/compare/binding.ts';
 import { counter } from '../../../../conformance/workflows/init/templates/counter/binding.ts';
 import { Add, Remove } from '../../../../conformance/workflows/init/templates/counter/src/counter.ts';
 import { expectLockstep } from '../../../../conformance/workflows/vitest/index.ts';

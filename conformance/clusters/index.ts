@@ -1,0 +1,23 @@
+/** Starts, simulates and backs up clusters. */
+export { commandLine, nodeAt, Writer, withNode } from './backup/client.ts';
+export { contents, writeThrough } from './backup/file.ts';
+export type { Folder } from './local/folder.ts';
+export { Members, Nodes } from './local/nodes.ts';
+export { type Cluster, type ClusterOptions, startCluster } from './local/start.ts';
+export { isReady, isServing, look, type Row } from './local/watch.ts';
+export { SITUATIONS } from './simulation/checks/findings.ts';
+export { emptyTally, type Tally, unreached } from './simulation/index.ts';
+export type { RunOptions } from './simulation/run.ts';
+export {
+  addTally,
+  jobsOf,
+  type LogOptions,
+  mergeResults,
+  type SimulationResult,
+  type SimulationVerdict,
+  type Story,
+  simulateAll,
+  storyOf,
+  verdictOf,
+} from './simulation/seeds-node.ts';
+export { loadMachine } from './simulation/user-machine.ts';

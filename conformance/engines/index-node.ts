@@ -1,0 +1,25 @@
+/** The exports of this folder that need Node. */
+export { amended, refusalError } from './apalache/engine.ts';
+export { declaredTypes } from './apalache/types.ts';
+export { configsIn, movedConfig, specFolderOf } from './config-files.ts';
+export { checkInParallel, type ParallelOptions, whyAlone, whyInOrder } from './embedded/check.ts';
+export { allowEffects } from './embedded/effects.ts';
+export { embeddedEngine, stoppedAnswer } from './embedded/engine.ts';
+export {
+  type ModelLoader,
+  makeModel,
+  modelAgain,
+  moduleReader,
+  remembering,
+  translationFaults,
+  untranslatedHint,
+} from './embedded/load.ts';
+export { simulateInParallel } from './embedded/simulate.ts';
+export { generateBehaviours } from './launch/behaviours.ts';
+export { openApalache, openEngine } from './launch/open.ts';
+export { ownModel } from './tlc/answer.ts';
+export { readState } from './tlc/trace.ts';
+export { examine, type Finding, type Installed, installTool } from './tools/doctor.ts';
+export { InstallError } from './tools/download.ts';
+export { enginesFolder, pinnedTools, TOOL_NAMES, type ToolName } from './tools/locate.ts';
+export { findTraces, type LeftOut, readTraceFile, readTraces, type TraceInFile } from './trace-files.ts';

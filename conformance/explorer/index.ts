@@ -1,0 +1,24 @@
+/** Links to the explorer, and serves its page. */
+export { formatCycle } from './api/cycle.ts';
+export { detailOf, differenceQuery, parseDifference, type StepDifference } from './api/difference.ts';
+export { definitionPlace } from './api/host.ts';
+export {
+  type At,
+  atOf,
+  endOf,
+  linkInFiles,
+  linkInProtocol,
+  linkText,
+  linkToTrace,
+  machineFor,
+  type StateLink,
+  SUBJECT_FILE,
+  subjectOf,
+  wordsFor,
+} from './open/links-node.ts';
+export { resolvePreviews } from './open/previews-node.ts';
+export { type Made, openBrowser, pageFolder, serve } from './open/serve-node.ts';
+export { stepDifference } from './open/step-difference.ts';
+export { LOG, logsDocument, logsIn, protocolLink, protocolNames } from './open/subjects-node.ts';
+export type { Machine, State } from './session/machine.ts';
+export { waysThrough } from './session/search.ts';

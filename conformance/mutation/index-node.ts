@@ -1,0 +1,30 @@
+/** The exports of this folder that need Node. */
+export { type Changed, changedLines } from './changes-node.ts';
+export { mutantWorker } from './code/child-node.ts';
+export { conformLive } from './code/conform-node.ts';
+export { armOf, memberName } from './code/forms.ts';
+export type { GeneratedMutant } from './code/generate.ts';
+export {
+  cataloguesOf,
+  type MutationResult,
+  protocolTargets,
+  type Request,
+  runCatalogued,
+  runGenerated,
+  usualModels,
+  type Watcher,
+} from './code/select-node.ts';
+export {
+  type BindingName,
+  type Compiler,
+  type ExportDeclaration,
+  type ImportDeclaration,
+  importsOf,
+  loadCompiler,
+  type Node,
+  type SourceFile,
+  transpile,
+} from './code/sources-node.ts';
+export { type Asked, generateAll, survey } from './code/survey-node.ts';
+export type { ModelSetup } from './spec/original.ts';
+export { mutateSpecification, type SpecRequest, type SpecResult } from './spec/run-node.ts';

@@ -1,0 +1,22 @@
+/** Plants bugs in code and in specifications. These exports also run in a browser. */
+export {
+  type AnySubject,
+  anySubject,
+  type Bound,
+  type BugReport,
+  boundByModels,
+  type Catalogue,
+  type Equivalent,
+  type KnownMutants,
+  type LoadModule,
+  type Mutant,
+  type Properties,
+  propertiesOf,
+  type Story,
+  type Subject,
+} from './catalogue.ts';
+export { filesOf, mutate, StaleMutant } from './edit.ts';
+export { KINDS, type Kind, type SpecMutant } from './spec/mutants.ts';
+export { DEADLOCK, EVALUATION_ERROR, type Path, type SpecReport } from './spec/report.ts';
+export { type PropertyWork, workOf } from './spec/summary.ts';
+export { INTERRUPTED, type MutantReport, MutationSetupError, type MutationVerdict, overall, scoreOf } from './verdict.ts';

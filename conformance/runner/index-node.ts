@@ -1,0 +1,93 @@
+/** The exports of this folder that need Node. */
+export { isLive, type LiveBinding, startedBinding } from './adapters/binding.ts';
+export { checkLive, type LiveCheck, type LiveResult } from './adapters/check.ts';
+export { importBindings } from './loader/import-bindings.ts';
+export { importFile } from './loader/import-file.ts';
+export { type Resolve, resolverFor } from './loader/resolve.ts';
+export { definesClassFields, readTsconfig } from './loader/tsconfig.ts';
+export { withPlaces } from './project/binding-errors.ts';
+export {
+  bindingsIn,
+  type Catalogue,
+  expectedStates,
+  modelsOf,
+  pathsOf,
+  type Selected,
+  selectModels,
+  shownPath,
+  sourceReader,
+  unambiguous,
+} from './project/catalogue.ts';
+export {
+  auditText,
+  claimsOf,
+  claimText,
+  covers,
+  ENGINE_TITLES,
+  inAlgorithm,
+  unevaluated,
+  vacuityLine,
+  vacuityOf,
+} from './project/claim.ts';
+export { type ConfigModel, type Counts, configModel, type Expected, expectedResult } from './project/config-model.ts';
+export { BINDING_FILES, bindingFileIn, isInLockstep, isUserProject, packageRoot, typedPath } from './project/folder.ts';
+export { modelsBelow } from './project/folder-models.ts';
+export {
+  entriesOf,
+  isTrue,
+  itemsOf,
+  manifestLibraries,
+  manifestOf,
+  member,
+  numberOf,
+  recordedFor,
+  recordedStates,
+  textOf,
+  textsOf,
+} from './project/manifest.ts';
+export { isChanged, type TranslatedFile, translateFile, writeTranslation } from './project/pluscal.ts';
+export { hostedExplorer } from './project/settings.ts';
+export {
+  configurationFile,
+  configWithin,
+  findModel,
+  findModule,
+  findSpec,
+  loadSpec,
+  NO_PROPERTIES,
+  refusePipe,
+  type SpecFiles,
+  type SpecOptions,
+  shownPlace,
+  withShownPlace,
+} from './project/spec-files.ts';
+export { boundsText, namedSubject, type Subject, subjectOf } from './project/subject.ts';
+export { briefText, countsOf, refuseImpossible, verdictOf, wrongCounts, wrongVerdict } from './project/unexpected.ts';
+export { guardAt, returnTaken } from './replay/code-guard-node.ts';
+export { type Generating, generateTraces, RUNS, STEPS, type TraceOrigin } from './replay/generate-node.ts';
+export { once, ReplayModel } from './replay/model.ts';
+export { type Replayed, Session } from './replay/session-node.ts';
+export { type Colors, colorsFor } from './report/colors.ts';
+export { coverageLine, coverageTable, type ProtocolCoverage, protocolCoverage, protocolTable } from './report/coverage.ts';
+export {
+  coverageFinding,
+  type Exhibits,
+  type Finding,
+  joined,
+  NO_EXHIBITS,
+  type Place,
+  type Problem,
+  parsePlace,
+  placeAt,
+  problemFinding,
+  problemsOf,
+  type Report,
+  type Run,
+  seeText,
+  type TraceStep,
+} from './report/finding.ts';
+export { github, githubSummary, seeMarkdown } from './report/github.ts';
+export { junit } from './report/junit.ts';
+export { page, summary } from './report/page-node.ts';
+export { sarif } from './report/sarif-node.ts';
+export { type GroupReport, type LogsRequest, type LogsResult, validateLogs } from './validate/files-node.ts';

@@ -1,0 +1,78 @@
+/** Compares code, traces and logs with a specification. These exports also run in a browser. */
+export type { Action } from './adapters/contract.ts';
+export { pathsFile } from './adapters/export.ts';
+export { Unfinished } from './adapters/graph.ts';
+export { LiveModel } from './adapters/model.ts';
+export { Values } from './adapters/values.ts';
+export { Witnesses } from './adapters/witnesses.ts';
+export {
+  type Abstraction,
+  type AnyBinding,
+  anyBinding,
+  type Binding,
+  type BoundModel,
+  type DefaultWalks,
+  type HelperCall,
+  isDefault,
+  isNotWritten,
+  notWritten,
+  type OfPart,
+  type OwedStep,
+  ofPart,
+  type Refinement,
+  type Relation,
+  type SpecStep,
+  type Stranger,
+  titleOf,
+} from './compare/binding.ts';
+export { exportsOf, stateOf, type TlaValue, tlaValue, typedAs } from './compare/cast.ts';
+export { divergenceOf, pathStep } from './compare/divergence.ts';
+export { Encoder } from './compare/encode.ts';
+export { type Around, type LockstepOptions, lockstep, lockstepWaiting, type OnPair, type PairPath } from './compare/exhaustive.ts';
+export { requireParts, unreadParts } from './compare/fit.ts';
+export { initialPairs, NOTHING } from './compare/initial.ts';
+export { errorText } from './compare/misfit.ts';
+export { type PairCheck, pairCheck } from './compare/pair.ts';
+export type {
+  ClaimedSequence,
+  Divergence,
+  LockstepProgress,
+  LockstepResult,
+  PathStep,
+  PropertySummary,
+  Sequence,
+  Violation,
+} from './compare/result.ts';
+export { DEFAULT_SEED, type SearchOptions, search, searchWaiting } from './compare/search.ts';
+export { CodeSuccessor, callText, type Mismatch, Pair, pairA, pairB, Sides, STUTTER } from './compare/sides.ts';
+export { asMap, asMaps, asName, asNames, asNumber, asNumbers, asSets, createTla, type Plain, type Tla, toPlain } from './compare/tla.ts';
+export { atOnce, finished, type Waiting } from './compare/waiting.ts';
+export { type WalkOptions, walks, walksWaiting } from './compare/walk.ts';
+export { moduleOfConfig, type Surroundings } from './project/config-module.ts';
+export { commentsOf, expectationText, isDirective, type Mark } from './project/expectation.ts';
+export { hasOverrides, type Parts, refuseMisspelledOverrides } from './project/overrides.ts';
+export { constantsIn, falseGuards, type Guard, guardText, settingOf } from './replay/guards.ts';
+export { type NamedTrace, type ReplayFailure, type ReplayResult, replay, type TraceOutcome, type TraceResult } from './replay/index.ts';
+export { failureText } from './replay/text.ts';
+export { actionText } from './report/action.ts';
+export { codePlace, type SourceReader, sourceProblem } from './report/code-place.ts';
+export { type Difference, differences, messageText, stateDifferences } from './report/diff.ts';
+export { type Changes, changesOf, type DivergenceDocument, divergenceDocument, type StateValues } from './report/documents.ts';
+export { type Arrow, type Moment, type SpaceTime, type SpaceTimeStep, spaceTime } from './report/space-time.ts';
+export {
+  closestOutcomes,
+  differenceLines,
+  differenceText,
+  divergenceText,
+  divergenceTrace,
+  PLAIN,
+  pathTrace,
+  type ReportModel,
+  type ReportPlaces,
+  type ReportStyle,
+} from './report/text.ts';
+export type { Json } from './validate/json.ts';
+export { commonHeader, type Event, ProcessLog } from './validate/log.ts';
+export type { Unexplained, ValidationResult } from './validate/result.ts';
+export { Specification, type SpecificationFiles } from './validate/specification.ts';
+export { type ExplainedEvent, Validator } from './validate/validator.ts';

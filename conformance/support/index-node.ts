@@ -1,0 +1,39 @@
+/** The exports of this folder that need Node. */
+export { lockstepCommand, lockstepCommandIn, shellLine, withPlainCommands } from './command-line.ts';
+export { checkFolder, checkOutput, checkWritable, isFile, isFolder, isRegularFile, makeFolder, reason, writeWhole } from './files.ts';
+export { packageOf } from './package.ts';
+export type { JobContext } from './pool/messages.ts';
+export { answerOf, type Ending, POLL_MS, type PoolOptions, PoolWorker, runInPool } from './pool/pool.ts';
+export {
+  isPipe,
+  keepPipe,
+  orUsageError,
+  readBytes,
+  readData,
+  readDataFile,
+  readLines,
+  readPieces,
+  readText,
+  readTextFile,
+} from './read.ts';
+export { foundIn, inOrder, randomShare, readShares, type SavedShare, SHARDS, type Shard, shareOf, writeShare } from './shards.ts';
+export {
+  ALONE,
+  CONFORM_FLAGS,
+  CONFORM_LIMITS,
+  dismissHelper,
+  type Helper,
+  hearHelper,
+  Interrupted,
+  moduleAddress,
+  nodeArgs,
+  OPTIMIZE_LATER,
+  OPTIMIZE_LATER_STILL,
+  outOfMemory,
+  type PackedError,
+  packError,
+  stackOverflow,
+  startHelper,
+  startThread,
+  unpackError,
+} from './threads.ts';

@@ -1,0 +1,22 @@
+/** General helpers. These exports also run in a browser. */
+export { anySeed, DEPTH } from './random.ts';
+export { decodeText, hasInvalidBytes, LineDecoder, NOT_UTF8 } from './text/decode.ts';
+export {
+  annotationProperty,
+  annotationText,
+  htmlLine,
+  htmlText,
+  markdownBlock,
+  markdownCode,
+  markdownLink,
+  markdownText,
+  oneLine,
+  shellWords,
+  terminalText,
+  xmlAttribute,
+  xmlText,
+} from './text/escape.ts';
+export { alignColumns, bytes, counted, duration, grouped, joinBlocks, listOf, roundSeconds, sumOf, truncate } from './text/format.ts';
+export { fingerprint } from './text/hash.ts';
+export { messageOf } from './text/message.ts';
+export { isLoopback } from './text/url.ts';

@@ -1,0 +1,41 @@
+/** The commands and test helpers that combine the other folders. */
+export { claim, MAX_LISTED_MODELS, total, wordOf } from './conform/claim.ts';
+export { conformReport } from './conform/findings.ts';
+export type { Job } from './conform/job.ts';
+export { compareAll, longestFirst, type Observer, replayAll, replayJobCount } from './conform/jobs.ts';
+export { catalogueFor, isOwnModel } from './conform/load.ts';
+export {
+  byModel,
+  type ConformReport,
+  type ConformVerdict,
+  detailsOf,
+  type ModelReport,
+  neverTaken,
+  overallVerdict,
+  type Replaying,
+  type Task,
+  type TraceReport,
+  violationOf,
+} from './conform/model-report.ts';
+export { loadSharedModel } from './conform/modules.ts';
+export type { Difference, Field, Outcome } from './crosscheck/compare.ts';
+export { type Absent, modelsNamed, openEngines, repeatArguments, SIZES, type Size } from './crosscheck/models-node.ts';
+export { type CrosscheckVerdict, crosscheck, overall, type Report, type Subject } from './crosscheck/run.ts';
+export { projectFrom } from './init/from-spec.ts';
+export { LANGUAGES, type Language, libraryFor } from './init/language.ts';
+export { APPLICATION, EXAMPLES, type Example, filesOf, type ProjectFile, writeProject } from './init/project.ts';
+export type { CheckChange } from './review/checks-node.ts';
+export type { StepOutcome } from './review/examples-node.ts';
+export type { ModelChange, ModelReview } from './review/model-node.ts';
+export type { Counterpart, Side } from './review/places-node.ts';
+export {
+  type ActionChange,
+  changesOf,
+  type Review,
+  type ReviewVerdict,
+  type ReviewWatcher,
+  runReview,
+  verdictOf,
+} from './review/run-node.ts';
+export { askApalache } from './tla-to-ts/apalache-node.ts';
+export { generateTypes } from './tla-to-ts/emit.ts';
