@@ -93,7 +93,7 @@ export abstract class HeapStorage {
   protected readonly names: string[] = [];
 
   private top = 0;
-  /** The intern table: pairs (slot hash, id + 2), open addressing. */
+  /** The intern table, with open addressing. Each entry is a slot hash and an id + 2. */
   protected table: Int32Array = new Int32Array(1 << 12);
   protected tableMask: number = (1 << 12) - 1;
   protected tableShift: number = 32 - 11;
@@ -186,7 +186,7 @@ export abstract class HeapStorage {
   bytes(): number {
     const { shared } = this;
     if (shared === undefined) return this.arena.byteLength + this.table.byteLength + this.st.byteLength;
-    // Smaller tables from earlier on are together as large as the last one.
+    // The earlier, smaller tables add up to the size of the current one.
     return this.extent() * 4 + this.table.byteLength * 2;
   }
 
@@ -268,7 +268,7 @@ export abstract class HeapStorage {
     this.fill(at, header, base, hash);
     const id = this.claim(at >> 1);
     if (id !== at >> 1) {
-      // Nobody has seen the block.
+      // The block was never published, so its space can be reused.
       this.top = at;
       return id;
     }
@@ -305,7 +305,7 @@ export abstract class HeapStorage {
     return at;
   }
 
-  /** Enters a complete block in the shared table. @returns its id, or that of the equal value which is there already */
+  /** Publishes a complete block in the shared table. @returns its id, or the id of an equal value that is already there */
   private claim(id: Id): Id {
     const { arena, table, tableMask } = this;
     const at = id << 1;
@@ -314,7 +314,7 @@ export abstract class HeapStorage {
     const n = header >>> HEADER_BITS;
     let s = (Math.imul(hash, FIBONACCI) >>> this.tableShift) << 1;
     for (;;) {
-      // The hash beside an entry is written after it, so what counts is the hash in the block.
+      // An entry's hash is written after its id, so compare the hash in the block instead.
       const entry = Atomics.compareExchange(table, s + 1, 0, id + 2);
       if (entry === 0) {
         Atomics.store(table, s, hash);
@@ -332,7 +332,7 @@ export abstract class HeapStorage {
 
   // ---- building ---------------------------------------------------------------------------------------------------------
 
-  /** A mark on the building stack; what is pushed from here on belongs to the value under construction. */
+  /** Marks the start of a new value on the building stack. */
   begin(): number {
     return this.sp;
   }

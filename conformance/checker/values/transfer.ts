@@ -1,6 +1,6 @@
 /**
- * Values on their way from one heap to another, for threads that do not share theirs: each value once, its parts before it. Both heaps must give names
- * the same order, so that what is a canonical form in one is one in the other.
+ * Copies values between the heaps of threads that share no memory. Each value is packed once, after its parts. Both heaps must order names alike, so that their
+ * canonical forms agree.
  */
 import type { Heap } from './heap.ts';
 import { K_BOOL, K_FN, K_INT, K_LAZY, K_LONG, K_MODEL, K_REC, K_SEQ, K_SET, K_STR } from './kinds.ts';
@@ -49,7 +49,6 @@ export class ValuePacker {
     return entry;
   }
 
-  /** All that was added. */
   packed(): PackedValues {
     return { words: Int32Array.from(this.words), names: this.names };
   }

@@ -1,12 +1,10 @@
 /**
- * Long sequences as trees. Usually a sequence is one block of its elements, and Append copies all of them. That is cheap for the short logs of a model,
- * but the log of a running server has thousands of entries and changes by one at a time. Where `lists` is on, a sequence of more than `flatSequence` elements is
- * a node: a tree of full blocks, their number, and the elements after them, of which there are 1 to `width`. Append copies those alone. Reading,
- * replacing and taking a beginning go down one path of the tree, so they take a number of steps that grows with the logarithm of the length; and logs
- * that differ in a few places share all other blocks.
+ * Stores long sequences as trees. A flat sequence is copied by each Append, which is too slow for a real server's log of thousands of entries. With `lists` on,
+ * a sequence of more than `flatSequence` elements consists of a tree of full blocks, their number, and a tail of 1 to `width` elements. Append usually copies
+ * only the tail. Reading, replacing and taking a prefix take logarithmic time, and similar logs share most blocks.
  *
- * Blocks and the nodes above them are sequences themselves. All but the last ones are full, and the tree is as low as can be: its shape follows from the
- * number of its blocks alone. So there is one way to write each sequence, and equal ones have equal ids.
+ * Blocks and inner nodes are sequences themselves. Only the last node of each level may be partial, and the tree has minimal height. Its shape therefore
+ * depends only on the number of blocks, and equal sequences have equal ids.
  */
 import type { Id } from './kinds.ts';
 import { BLOCK, K_LONG, K_SEQ } from './kinds.ts';
@@ -24,7 +22,7 @@ export abstract class HeapTrees extends HeapStore {
   /** The elements of a block, and the children of a node. */
   private readonly width: number = 1 << this.bits;
 
-  /** How many levels a tree with so many blocks has above them. */
+  /** The number of levels above the blocks. */
   private heightOf(blocks: number): number {
     let height = 1;
     while (blocks > 1 << (this.bits * height)) height += 1;
@@ -44,7 +42,7 @@ export abstract class HeapTrees extends HeapStore {
     return this.kindOf(s) === K_LONG ? this.blocksOf(s) * this.width + this.words(s) - REST : this.words(s);
   }
 
-  /** A block of a long sequence, or the node that is so many levels above it. */
+  /** Block `n` of a long sequence, or its ancestor `level` levels up. */
   private block(s: Id, n: number, level = 0): Id {
     let at = this.word(s, TREE);
     for (let k = this.heightOf(this.blocksOf(s)) - 1; k >= level; k--) at = this.word(at, (n >> (this.bits * k)) & (this.width - 1));
@@ -82,7 +80,7 @@ export abstract class HeapTrees extends HeapStore {
     this.sp = sp + n;
   }
 
-  /** The node of a tree with so many blocks and of the elements `st[base .. sp)`; pops them. */
+  /** Builds a long sequence from a tree and the tail `st[base .. sp)`, which it pops. */
   private long(tree: Id, blocks: number, base: number): Id {
     const rest = this.sp - base;
     this.reserve(REST);
@@ -137,7 +135,7 @@ export abstract class HeapTrees extends HeapStore {
     return this.long(tree, blocks + 1, base);
   }
 
-  /** A tree of so many blocks with one more. */
+  /** Appends a block to a tree of `blocks` blocks. */
   private grown(tree: Id, blocks: number, block: Id): Id {
     const height = this.heightOf(blocks);
     if (blocks < 1 << (this.bits * height)) return this.withBlock(tree, height, blocks, block);
@@ -147,14 +145,14 @@ export abstract class HeapTrees extends HeapStore {
     return this.intern(K_SEQ, base);
   }
 
-  /** A node with so many levels above the blocks, with a new block that is number `n` of the tree. */
+  /** Adds block number `n` below a node of this height. */
   private withBlock(node: Id, height: number, n: number, block: Id): Id {
     const at = (n >> (this.bits * (height - 1))) & (this.width - 1);
     if (at === this.words(node)) return this.internAppended(node, this.tower(height - 1, block));
     return this.internReplaced(node, at, this.withBlock(this.word(node, at), height - 1, n, block));
   }
 
-  /** A node with so many levels above its only block. */
+  /** A node of this height that contains only one block. */
   private tower(height: number, block: Id): Id {
     let at = block;
     for (let level = 0; level < height; level++) {
@@ -165,7 +163,7 @@ export abstract class HeapTrees extends HeapStore {
     return at;
   }
 
-  /** The first `n` elements of a sequence that has as many. */
+  /** The prefix of length `n`, which must not exceed the sequence's length. */
   private beginning(s: Id, n: number): Id {
     if (n === this.lengthOf(s)) return s;
     const base = this.begin();
@@ -180,7 +178,7 @@ export abstract class HeapTrees extends HeapStore {
     return this.long(tree, blocks, base);
   }
 
-  /** The first blocks of a node with so many levels above them. */
+  /** Keeps the first `blocks` blocks below a node of this height. */
   private cut(node: Id, height: number, blocks: number): Id {
     if (height === 0) return node;
     const bits = this.bits * (height - 1);
