@@ -1,6 +1,6 @@
 /**
- * Builds `dist/` from the sources: modules that are loaded together stand in one file, each part of the package and each program in its own, and the
- * declarations beside them. Types are taken away here and checked by `npm run types`.
+ * Builds `dist/`, with one file per entry point, shared chunks for modules that load together, and type declarations. It strips types without checking them,
+ * which is left to `npm run types`.
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
@@ -8,12 +8,12 @@ import { fileURLToPath } from 'node:url';
 import { bundle, declarations, mainModule, readSources, smallScript } from './build/bundle.ts';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..');
-/** The folders of `dist/` that hold what is written here, and nothing else. */
+/** The folders of `dist/` that contain only this script's output. */
 const OWN = ['src', 'conformance', 'chunks'];
 
 type Files = ReadonlyMap<string, string | Uint8Array>;
 
-/** Every file below a folder of `dist/`, as it is named there. */
+/** The files below a folder, as paths relative to `dist/`. */
 function filesBelow(folder: string): readonly string[] {
   if (!existsSync(join(root, 'dist', folder))) return [];
   return readdirSync(join(root, 'dist', folder), { recursive: true, withFileTypes: true })
@@ -22,8 +22,8 @@ function filesBelow(folder: string): readonly string[] {
 }
 
 /**
- * Makes `dist/` hold these files. One that is as it should be is not touched, and another takes its place at once: the program may be running. An old
- * file that still loads would hide a broken import. @returns how many files were written or removed
+ * Syncs `dist/` with these files. Only changed files are replaced, and atomically, because the program may be running. Stale files are removed, because they
+ * could hide a broken import. @returns the number of files written or removed
  */
 function update(files: Files): number {
   let changed = 0;
@@ -53,5 +53,5 @@ const files = new Map([
   ['conformance/cli/small.cjs', await smallScript(root, sources.packages)] as const,
 ]);
 const changed = update(files);
-// Not on stdout: that belongs to the command that is run next.
+// Use stderr, because stdout belongs to the command that runs next.
 if (changed > 0) console.error(`built dist/ in ${((performance.now() - start) / 1000).toFixed(1)} s`);

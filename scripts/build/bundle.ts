@@ -4,7 +4,7 @@ import { join, posix, relative } from 'node:path';
 import { type CodeSplittingGroup, type Plugin, rolldown } from 'rolldown';
 import { isolatedDeclarationSync } from 'rolldown/experimental';
 
-/** What the package is built from: its modules, and which of them are loaded by an address of their own. */
+/** The inputs of the build: the modules, the entry points and the assets. */
 
 export interface Sources {
   /** The text of each module, by its path from the root of the repository. */
@@ -13,19 +13,19 @@ export interface Sources {
   readonly exported: readonly string[];
   /** The modules that are started, as processes or threads. */
   readonly programs: readonly string[];
-  /** What a module reads from beside itself: where it is there, and from where it comes. */
+  /** The files that modules read at run time, each with its path in the package and its source. */
   readonly assets: readonly (readonly [path: string, from: string])[];
   /** The packages that are installed with this one. */
   readonly packages: readonly string[];
 }
 
-/** What is no part of the program: the page is built on its own, and the projects that `lockstep init` writes are in the package as they are. */
+/** These are not bundled. The page is built separately, and the templates of `lockstep init` are shipped as source. */
 const APART: readonly string[] = ['conformance/explorer/page/', 'conformance/workflows/init/templates/'];
 
 /** The command without its process. The entry point (`mainModule`) and scripts/doc-commands.ts load it. */
 const COMMAND = 'conformance/cli/run.ts';
 
-/** What stands beside a module in the package, and comes from another one: who installs the package does not need the rest of that. */
+/** Assets that are copied from other packages, so that users need not install those packages. */
 const BORROWED: Readonly<Record<string, string>> = {
   'src/node/store/resp/script/lua.wasm': 'node_modules/wasmoon-lua5.1/dist/liblua5.1.wasm',
 };
@@ -57,7 +57,7 @@ function modulesBelow(root: string, part: string): readonly (readonly [string, s
     .map((path) => [path, readFileSync(join(root, path), 'utf8')]);
 }
 
-/** What a module names as `new URL('./thread.ts', import.meta.url)`. */
+/** The files that a module references as `new URL('./thread.ts', import.meta.url)`. */
 export function addressedBy(path: string, text: string): readonly string[] {
   const named = text.matchAll(/new URL\('(\.[^']+)', import\.meta\.url\)/g);
   return [...named].map(([, name = '']) => posix.join(posix.dirname(path), name)).filter((name) => /\.\w+$/.test(name));
@@ -68,7 +68,7 @@ function sourceOf(target: string): string {
   return target.replace(/^\.\/dist\//, '').replace(/\.js$/, '.ts');
 }
 
-/** A module, and all that are loaded with it. */
+/** A module and its transitive static imports. */
 export function loadedWith(modules: ReadonlyMap<string, string>, path: string): ReadonlySet<string> {
   const found = new Set([path]);
   for (const module of found)
@@ -76,10 +76,7 @@ export function loadedWith(modules: ReadonlyMap<string, string>, path: string): 
   return found;
 }
 
-/**
- * The module that a name of another one is from. The bundler passes over a module that only hands it on, so a door of many modules (such as
- * conformance/checker/internal.ts) does not load them all.
- */
+/** The module that defines a name. The bundler skips re-exports, so importing from an index file does not load all of its modules. */
 function originOf(modules: ReadonlyMap<string, string>, module: string, name: string): string {
   for (const { isExport, names, from } of takenBy(modules, module)) {
     const handed = isExport ? names.find((n) => n.as === name) : undefined;
@@ -91,11 +88,11 @@ function originOf(modules: ReadonlyMap<string, string>, module: string, name: st
 interface Taken {
   readonly isExport: boolean;
   readonly from: string;
-  /** `*` stands for all. Types are not among them: they are gone when the program runs. */
+  /** `*` means all names. Type imports are excluded, because they are erased. */
   readonly names: readonly { readonly name: string; readonly as: string }[];
 }
 
-/** What the imports and exports of a module take from others. */
+/** The imports and re-exports of a module. */
 function takenBy(modules: ReadonlyMap<string, string>, module: string): readonly Taken[] {
   const statements = (modules.get(module) ?? '').matchAll(/^(import|export) (?!type\b)([^;]*?) from '(\.[^']+)'/gm);
   return [...statements].map(([, word, clause = '', from = '']) => ({
@@ -112,9 +109,7 @@ function takenBy(modules: ReadonlyMap<string, string>, module: string): readonly
   }));
 }
 
-/** The types of what the package exports, as files beside the code. */
-
-/** The declarations of all modules that the exports lead to. */
+/** The type declarations of all modules that the exports reach. */
 export function declarations({ modules, exported }: Sources): ReadonlyMap<string, string> {
   const files = new Map<string, string>();
   const visit = (path: string): void => {
@@ -145,7 +140,7 @@ function bypassEntryPoints(modules: ReadonlyMap<string, string>, path: string, t
   });
 }
 
-/** One module is enough for it, as every export says its type. */
+/** Needs no other module, because every export has an explicit type. */
 function declarationOf(path: string, text: string | undefined): string {
   if (text === undefined) throw new Error(`${path} is exported, or imported by what is, and does not exist`);
   const { code, errors } = isolatedDeclarationSync(path, text);
@@ -154,16 +149,16 @@ function declarationOf(path: string, text: string | undefined): string {
   return code;
 }
 
-/** The JavaScript of the package: one build for all that can be loaded, so that no module is there twice. */
+/** All entry points are bundled in one build, so that no module is duplicated. */
 
-/** The address of `dist/`, in each file that asks for it. */
+/** The variable that holds the URL of `dist/`. */
 const DIST = '__dist';
 /** The module with rolldown's own helpers. */
 const HELPERS = /rolldown\/runtime/;
 
 /**
- * In a file with many modules, each has the address that it would have alone: what it names from there (threads, styles, package.json) is where it
- * would be. @param isGiven whether the address of `dist/` comes from who loads the file
+ * Keeps each module's `import.meta.url` at its unbundled value, so that relative paths to threads, styles and package.json still work.
+ * @param isGiven whether the loader supplies the URL of `dist/`
  */
 export function ownAddresses(root: string, isGiven = false): Plugin {
   const asking = new Set<string>();
@@ -174,7 +169,7 @@ export function ownAddresses(root: string, isGiven = false): Plugin {
       handler(code, id) {
         asking.add(id);
         const path = relative(root, id).replaceAll('\\', '/').replace(/\.ts$/, '.js');
-        // The lines stay what they are: no new source map is needed.
+        // Line numbers do not change, so no new source map is needed.
         return { code: code.replaceAll('import.meta.url', `(${DIST} + '${path}')`), map: null };
       },
     },
@@ -207,10 +202,7 @@ const localRequire: Plugin = {
 const ofCommandLine = (path: string): boolean =>
   /^conformance\/(cli\/|runner\/project\/|support\/shards|runner\/report\/(finding|github|junit|coverage|colors|\w+-node)\.ts$)/.test(path);
 
-/**
- * Modules that become one file together, by its name: to find and read another file takes as long as to compile many functions. No group needs a later
- * one, so what a group is asked for brings nothing else with it.
- */
+/** Groups modules into chunks, because loading another file costs as much as compiling many functions. No group imports a later group. */
 function groupsOf(root: string, modules: ReadonlyMap<string, string>): CodeSplittingGroup[] {
   const [command, check, server] = ['run', 'commands/check', 'commands/node'].map((name) =>
     loadedWith(modules, `conformance/cli/${name}.ts`),
@@ -222,7 +214,7 @@ function groupsOf(root: string, modules: ReadonlyMap<string, string>): CodeSplit
   const groups: Readonly<Record<string, (path: string) => boolean>> = {
     'portable-basics': (path) => isBasic(path) && portable.has(path),
     basics: (path) => isBasic(path) && !ofCommandLine(path),
-    // Before all that takes a name from a door of the engine: a group brings with it whatever its modules import, and that is all behind the door.
+    // This must precede the groups that import the engine's index, because a group absorbs everything that its modules import.
     engine: (path) => path.startsWith('conformance/checker/'),
     'portable-search': (path) => path.startsWith('conformance/traces/itf/') || (check?.has(path) === true && portable.has(path)),
     command: isBasic,
@@ -236,7 +228,7 @@ function groupsOf(root: string, modules: ReadonlyMap<string, string>): CodeSplit
   }));
 }
 
-/** The packages whose code is in the bundle: they ask for their licence wherever they are copied to. */
+/** The licences of the bundled packages, which must accompany their code. */
 function licences(root: string, moduleIds: readonly string[]): ReadonlyMap<string, string | Uint8Array> {
   const names = new Set(moduleIds.flatMap((id) => /\/node_modules\/((?:@[^/]+\/)?[^/]+)\//.exec(id.replaceAll('\\', '/'))?.[1] ?? []));
   const textIn = (folder: string): Uint8Array =>
@@ -253,11 +245,11 @@ export async function bundle(
     cwd: root,
     input: Object.fromEntries([...new Set([...exported, ...programs])].map((path) => [path.replace(/\.ts$/, ''), join(root, path)])),
     platform: 'node',
-    // What users install stays outside. Every command loads the others, which from a dozen files of their own would take twice as long. The compiler is
-    // a tool of developers, which may not be there.
+    // Runtime dependencies stay external, and so does TypeScript, which may be missing. The other packages are bundled, because every command loads them, and
+    // separate files would take twice as long.
     external: [...packages, 'typescript'],
     plugins: [ownAddresses(root), localRequire],
-    // Specifications become functions.
+    // The checker compiles specifications to functions at run time.
     checks: { eval: false },
   });
   const { output } = await build.generate({
@@ -298,21 +290,21 @@ export async function mainModule(root: string): Promise<string> {
 }
 
 /**
- * The command as one script, for what runs in the first thread (conformance/cli/first-thread.ts): only a script can be loaded as V8 compiled it the
- * last time. It holds `check`; what else is asked for is not there, and then the command begins anew in a thread.
+ * `check` as one script for the main thread (conformance/cli/first-thread.ts), because V8's code cache works only for scripts. If a run needs anything else,
+ * the command restarts in a worker thread.
  */
 
-/** `check`, and what it needs where something is violated. */
+/** `check`, and the modules that it needs to report a violation. */
 const OF_CHECK: readonly string[] = ['./commands/check.ts', './check-links.ts'];
 
-/** Leaves out what else is imported only when it is needed. */
+/** Excludes all other dynamic imports. */
 const onlyCheck: Plugin = {
   name: 'only-check',
   resolveId: (source, _, { kind }) =>
     kind === 'dynamic-import' && !OF_CHECK.includes(source) ? { id: source, external: true } : undefined,
 };
 
-/** The script, which begins with a comment that is another one for each content. */
+/** Builds the script, which starts with a hash of its contents. */
 export async function smallScript(root: string, packages: readonly string[]): Promise<string> {
   const build = await rolldown({
     cwd: root,
@@ -330,7 +322,7 @@ export async function smallScript(root: string, packages: readonly string[]): Pr
   await build.close();
   // One character outside of Latin-1 would double the size of the whole text in memory.
   const code = output[0].code.replace(/[\u0080-\uffff]/g, (c) => `\\u${c.charCodeAt(0).toString(16).padStart(4, '0')}`);
-  // A script has none of these, and the command would begin anew in a thread each time, without a word.
+  // The script has no such globals, so every command would silently restart in a thread.
   const [missing] = /\b__(?:dirname|filename)\b/.exec(code) ?? [];
   if (missing !== undefined) throw new Error(`small.cjs asks for ${missing}: take it from import.meta.url`);
   return `/*${createHash('sha256').update(code).digest('hex').slice(0, 16)}*/${code}`;
