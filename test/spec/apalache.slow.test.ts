@@ -30,7 +30,7 @@ async function undefinedIn(folder: string, name: string, wanted: readonly string
 
 /**
  * Runs that need more CPU seconds are skipped. To include them:
- * APALACHE_SECONDS=1000 npm run test:slow -- spec/apalache --testTimeout 0 .
+ * APALACHE_SECONDS=1000 npm run test:slow -- spec/apalache --testTimeout 0
  */
 const PATIENCE = Number(process.env.APALACHE_SECONDS ?? 20);
 

@@ -66,7 +66,7 @@ describe('random walks', () => {
 
   it.each([
     ['the state machine', { filters: true, refuses: false }],
-    ['both', { filters: true, refuses: true }],
+    ['the leader and the state machine', { filters: true, refuses: true }],
   ])('the properties hold in random walks when duplicates are filtered by %s', (_, layers) => {
     const c = deepFreeze({ ...wide, ...layers });
     let executed = 0;

@@ -15,7 +15,7 @@ const data = fc.letrec<{ readonly value: unknown }>((tie) => ({
 })).value;
 
 describe('compare', () => {
-  it('compare returns 0 only for equal values', () => {
+  it('compare returns 0 exactly when two values are equal', () => {
     fc.assert(
       fc.property(data, data, (a, b) => {
         expect(compare(a, structuredClone(a))).toBe(0);

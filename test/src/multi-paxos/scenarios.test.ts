@@ -38,7 +38,7 @@ describe('a stable leader (section 3)', () => {
     expect(play.log('r3')).toBe('- y');
   });
 
-  it('a deposed leader’s proposals are rejected, even for slots that were never used', () => {
+  it('a deposed leader’s proposals are rejected, even for slots that were never used (mutant M11)', () => {
     const play = new Play();
     play.elect('r1', 'r2');
     play.elect('r2', 'r3');

@@ -3,7 +3,7 @@
  * described in as-redis.ts.
  */
 export const SCRIPTS: Readonly<Record<string, readonly (string | readonly string[])[]>> = {
-  'what they are given': [
+  'keys and arguments': [
     ["return redis.call('get', KEYS[1])", '1', 's'],
     ['return KEYS', '2', 'a', 'b', 'c'],
     ['return ARGV', '2', 'a', 'b', 'c'],
@@ -13,7 +13,7 @@ export const SCRIPTS: Readonly<Record<string, readonly (string | readonly string
     ['return #KEYS', '3', 'a'],
     ['return #KEYS', '-1', 'a'],
   ],
-  'what they return': [
+  'return values': [
     ...['return 1', 'return true', 'return false', 'return nil', 'return', "return 'a\\0\\255\\r\\n'", 'return function() end'],
     ...['return 3.99', 'return -3.7', 'return -0.5', 'return 2^53', 'return -2^63', 'return 2^63', 'return 1e300', 'return 0/0'],
     ...["return {1, 2, 3.99, 'x', nil, 4}", 'return {1, {2, true, false}, {}}', "return {1, {err='x'}, {ok='y'}}"],
@@ -23,7 +23,7 @@ export const SCRIPTS: Readonly<Record<string, readonly (string | readonly string
     ...['return {map={a=1}}', 'return {map={}}', 'return {set={a=true}}', 'return {map={a={1, 2, {set={b=1}}}}}'],
     ...['redis.setresp(3) return {true, false}', 'redis.setresp(2) return {true, false}'],
   ],
-  'what MessagePack is': [
+  'the MessagePack library': [
     ...['return cmsgpack.pack(0, 1, -1, 127, 128, -32, -33, 255, 256, -128, -129, 65535, 65536, -32768, -32769)'],
     ...['return cmsgpack.pack(2^31, 2^32 - 1, 2^32, -2^31, -2^31 - 1, 2^53, -2^53, -2^63, 2^63, 2^64, 1e300)'],
     ...['return cmsgpack.pack(1.5, -1.5, 0.1, 1e-300, 1/0, -1/0)', 'return cmsgpack.pack({}, {1, 2}, {a=1}, {[2]=1}, {[1.5]=1}, {[0]=1})'],
@@ -56,7 +56,7 @@ export const SCRIPTS: Readonly<Record<string, readonly (string | readonly string
       'return cmsgpack._VERSION .. cmsgpack._NAME',
     ],
   ],
-  'what commands say': [
+  'replies of commands': [
     ...["return redis.call('get', 's')", "return redis.call('get', 'none')", "return redis.call('mget', 's', 'none', 'n')"],
     ...["return redis.call('set', 'a', 1)", "return redis.call('type', 's').ok", "return redis.call('incr', 'n') + 1"],
     ...["return redis.call('ping')", "return redis.call('echo', 'x')", "return redis.call('select', 0)", "return #redis.call('time')"],
@@ -65,7 +65,7 @@ export const SCRIPTS: Readonly<Record<string, readonly (string | readonly string
     ...["return redis.call('set', 'a', 1.5) and redis.call('get', 'a')", "return redis.call('set', 'a', 0.1) and redis.call('get', 'a')"],
     ...["return redis.call('set', 'a', 1e20) and redis.call('get', 'a')", "return redis.call('set', 'a', 2^53) and redis.call('get', 'a')"],
   ],
-  'what only RESP3 has': [
+  'RESP3 types': [
     "redis.call('zadd', 'z', 1.5, 'a') redis.setresp(3) return redis.call('zscore', 'z', 'a').double",
     "redis.call('zadd', 'z', 1.5, 'a') redis.setresp(3) return redis.call('zscore', 'z', 'a')",
     "redis.call('zadd', 'z', 'inf', 'a', '-inf', 'b') redis.setresp(3) return redis.call('zrange', 'z', 0, -1, 'withscores')",
@@ -78,7 +78,7 @@ export const SCRIPTS: Readonly<Record<string, readonly (string | readonly string
     "redis.call('sadd', 'm', 'a') redis.setresp(3) return redis.call('smembers', 'm').set.a",
     "redis.setresp(3) return {redis.call('hgetall', 'none'), redis.call('smembers', 'none')}",
   ],
-  'what they change': [
+  'writes to keys': [
     ...["redis.call('set', 'a', 1) redis.call('incr', 'a') return redis.call('get', 'a')", "redis.call('del', 's', 't', 'none')"],
     ...["redis.call('append', 'a', 'x') redis.call('setrange', 'a', 3, 'y') return redis.call('getrange', 'a', 0, -1)"],
     ...["redis.call('mset', 'a', 1, 'b', 2) return redis.call('getset', 'a', 3)", "return redis.call('set', 's', 1, 'nx')"],
@@ -91,7 +91,7 @@ export const SCRIPTS: Readonly<Record<string, readonly (string | readonly string
       "redis.call('set', 's', 1, 'px', 100000) local left = redis.call('ttl', 's') redis.call('set', 's', 1) return left",
     ],
   ],
-  'what is wrong': [
+  'error messages': [
     ...['return 1 +', "error('boom')", "error({err='MY error'})", 'error()', 'local f; f()', 'local t; return t.x', 'return #nil'],
     ...["\nlocal function g() error('deep') end\ng()", "\nlocal function g() return redis.call('no') end\n\nreturn g()"],
     ...[
@@ -151,7 +151,7 @@ export const SCRIPTS: Readonly<Record<string, readonly (string | readonly string
     ...['return {bit.tohex(255), bit.tohex(255, 4), bit.tohex(-1, -2), bit.tohex(1, 0), bit.tohex(1, 100)}'],
     ...['return bit.band()', "return bit.band('x')", 'return bit.lshift(1)', 'return bit.band(1, {})'],
   ],
-  'JSON that they write': [
+  'encoding JSON': [
     ...["return cjson.encode({1, 2, {a='x'}, {}, {{}}, true, false, cjson.null})", 'return cjson.encode(nil)', 'return cjson.encode(1)'],
     ...['return cjson.encode({one=1, two=2, three=3, four=4, five=5, six=6, seven=7, eight=8})', 'return cjson.encode({[0]=1, [1.5]=2})'],
     ['return cjson.encode(ARGV[1])', '0', '\n\t\b\f\r/"\\\0\x1f\x7f\xc3\xa9\xff'],
@@ -165,7 +165,7 @@ export const SCRIPTS: Readonly<Record<string, readonly (string | readonly string
     ...['return cjson.encode(0/0)', 'local t = {} t[1] = t return cjson.encode(t)'],
     ...["return cjson.encode(redis.call('mget', 's', 'none'))", "return cjson.encode(redis.pcall('incr', 's'))"],
   ],
-  'JSON that they read': [
+  'decoding JSON': [
     ...[
       ' { "b" : 1, "a" : {"z": [], "y": {}}, "c" : "\xff\\u00e9\\ud83d\\ude00\\n\\/" } ',
       ...['[1e5, 01, 1., -0.5, 1E+2, 0x10, null, true, false, "\xff\xc3\xa9"]', '', '{', '[', '[1', '[1,', '[1,]', '[1 2]', '{"a"}'],
@@ -179,7 +179,7 @@ export const SCRIPTS: Readonly<Record<string, readonly (string | readonly string
     ],
     ...['return cjson.decode()', 'return cjson.decode({})', 'return cjson.decode(12)', "local _, e = pcall(cjson.decode, 'x') return e"],
   ],
-  'first lines': [
+  'shebang lines': [
     ...["#!lua flags=no-writes\nreturn redis.call('set', 'a', 1)", "#!lua\nreturn redis.call('set', 'a', 1)", '#!lua flags=x\nreturn 1'],
     ...['#!lua x=y\nreturn 1', '#!js\nreturn 1', '#!lua'],
   ],
