@@ -273,8 +273,7 @@ export class Loop<T> {
     const { replica, events } = this;
     const passed = this.leaseClock.passed();
     if (passed > 0) replica.timed({ type: 'Elapse', d: passed });
-    // This timeout's messages are discarded. It only makes the replica forget a silent leader, so that it supports the first candidate.
-    if (replica.hasPreVote && this.timers.missesLeader(this.current)) replica.handle({ type: 'ElectionTimeout' });
+    if (replica.hasPreVote && this.timers.missesLeader(this.current)) this.forgetLeader();
     this.events = [];
     let isBeat = false;
     for (const event of events) {
@@ -354,6 +353,12 @@ export class Loop<T> {
 
   private get mayCampaign(): boolean {
     return this.limits.takesPart && this.limits.mayCampaign;
+  }
+
+  /** Forgets a silent leader, so that the replica supports the first candidate. The timeout's messages are discarded. */
+  private forgetLeader(): void {
+    const wouldWinAlone = electors(this.current).join() === this.timing.self;
+    if (this.mayCampaign || !wouldWinAlone) this.replica.handle({ type: 'ElectionTimeout' });
   }
 
   private timeOut(): void {

@@ -94,6 +94,7 @@ export interface Terms {
   readonly term: number | undefined;
   /** If the message requests or grants a vote, the term of that election. */
   readonly election: number | undefined;
+  /** A leader's handover counts as a vote in the next term, because an only voter needs nothing more to win. */
   readonly isGrant: boolean;
 }
 

@@ -126,6 +126,7 @@ function replaceable(m: MultiPaxosMessage): Weight | undefined {
 const recovery: Recoverable<MultiPaxosState> = {
   terms: (m) => {
     const [type, term] = [read.peek(m, 'type'), read.index(read.peek(m, 'bal'))];
+    if (type === 'HandOver' && term !== undefined) return { term, election: term + 1, isGrant: true };
     return { term, election: type === '1a' || type === '1b' ? term : undefined, isGrant: type === '1b' };
   },
   // The commit comes first, so that no copy is left out of an election while it knows more decisions than one that takes part.

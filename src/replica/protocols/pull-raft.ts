@@ -81,10 +81,11 @@ function membersIn(c: PullRaftConfig, s: RunningMember): Pick<View, 'voters' | '
 
 const recovery: Recoverable<RunningMember> = {
   terms: (m) => {
-    const term = read.index(read.peek(m, 'term'));
-    const isGrant = read.peek(m, 'voteGranted') === true;
-    const isVote = isGrant || read.peek(m, 'type') === 'RequestVoteRequest';
-    return { term, election: isVote && term !== undefined ? term + Number(read.peek(m, 'dryRun') === true) : undefined, isGrant };
+    const [type, term] = [read.peek(m, 'type'), read.index(read.peek(m, 'term'))];
+    const isGrant = read.peek(m, 'voteGranted') === true || type === 'StepUpRequest';
+    const isVote = isGrant || type === 'RequestVoteRequest';
+    const isForNextTerm = read.peek(m, 'dryRun') === true || type === 'StepUpRequest';
+    return { term, election: isVote && term !== undefined ? term + Number(isForNextTerm) : undefined, isGrant };
   },
   rank: (s) => [LastTerm(s), LastIndex(s)],
   forget: (s, j) => ({

@@ -105,13 +105,13 @@ function whyRefused(self: string, s: RaftState, event: ReplicaEvent<RaftMessage>
 const recovery: Recoverable<RaftState> = {
   terms: (m) => {
     const [type, term] = [read.peek(m, 'type'), read.index(read.peek(m, 'term'))];
-    const isGrant = read.peek(m, 'voteGranted') === true;
+    const isGrant = read.peek(m, 'voteGranted') === true || type === 'TimeoutNowRequest';
     const isVote = isGrant || type === 'RequestVoteRequest' || type === 'RequestPreVoteRequest';
-    const isPreVote = type === 'RequestPreVoteRequest' || type === 'RequestPreVoteResponse';
-    return { term, election: isVote && term !== undefined ? term + Number(isPreVote) : undefined, isGrant };
+    const isForNextTerm = type === 'RequestPreVoteRequest' || type === 'RequestPreVoteResponse' || type === 'TimeoutNowRequest';
+    return { term, election: isVote && term !== undefined ? term + Number(isForNextTerm) : undefined, isGrant };
   },
   rank: (s) => [LastTerm(s), LastIndex(s)],
-  // RaftRollback!Answer. A leader never resends the entries up to matchIndex.
+  // RaftRecovery!Forgotten. A leader never resends the entries up to matchIndex.
   forget: (s, j) => (matchIndexOf(s, j) === 0 ? s : { ...s, matchIndex: except(s.matchIndex, j, 0) }),
 };
 
