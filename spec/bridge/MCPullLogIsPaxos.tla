@@ -1,7 +1,7 @@
 --------------------------- MODULE MCPullLogIsPaxos ---------------------------
 (***************************************************************************)
-(* What a bounded model of PullLogIsPaxos needs and a .cfg file cannot     *)
-(* say: what one of PullLog needs.                                         *)
+(* Definitions for bounded models of PullLogIsPaxos, which a .cfg file     *)
+(* cannot express.                                                         *)
 (***************************************************************************)
 EXTENDS PullLogIsPaxos, MCPullLog
 =============================================================================

@@ -1,10 +1,10 @@
 --------------------------- MODULE MCRaftCoreIsPaxos ---------------------------
 (***************************************************************************)
-(* What a bounded model of RaftCoreIsPaxos needs and a .cfg file cannot    *)
-(* say.                                                                    *)
+(* Definitions for bounded models of RaftCoreIsPaxos, which a .cfg file    *)
+(* cannot express.                                                         *)
 (***************************************************************************)
 EXTENDS RaftCoreIsPaxos, MCRaftCore, TLC
 
-\* Servers differ in nothing but their names.
+\* Servers are interchangeable.
 ServerSymmetry == Permutations(Server)
 =============================================================================

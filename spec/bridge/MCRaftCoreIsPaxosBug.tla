@@ -1,39 +1,40 @@
 ------------------------- MODULE MCRaftCoreIsPaxosBug -------------------------
 (***************************************************************************)
-(* Mistakes that must violate the properties of RaftCoreIsPaxos: each      *)
-(* operator stands in for one of it, or of RaftCore, in a *_bug.cfg model. *)
-(* Mistakes in Raft that are not here are those of MCRaftCoreBug.          *)
+(* Deliberate bugs for RaftCoreIsPaxos. Each model in bugs/ replaces an    *)
+(* operator with a broken version, and must then violate a property.       *)
+(* Models also use the bugs in MCRaftCoreBug.                              *)
 (***************************************************************************)
 EXTENDS MCRaftCoreIsPaxos, MCRaftCoreBug
 
 -----------------------------------------------------------------------------
-\* Other rules for what is accepted: in place of Accepts.
+\* Wrong rules for acceptance. Each replaces Accepts. Replaces Accepts.
 
-\* Who takes an entry over accepts it in the term that it is in, whatever the term of the entry. This is how one would read it first.
+\* The naive rule: a server accepts every entry that it receives in its current term, whatever the
+\* entry's term.
 AcceptsWhatItTakes(s, j) ==
     IF s <= Len(log'[j]) /\ log'[j] # log[j] THEN {<<currentTerm'[j], log'[j][s]>>} ELSE {}
 
-\* An entry is accepted in its own term, whenever it comes.
+\* An entry counts as accepted in its own term, even if it arrives later.
 AcceptsInTermOfEntry(s, j) == IF s <= Len(log'[j]) THEN {<<log'[j][s].term, log'[j][s]>>} ELSE {}
 
-\* All of a log is accepted in the term that its server has heard of, although no leader has written in it.
+\* A server's whole log counts as accepted in its current term, even without an entry of that term.
 AcceptsUnwritten(s, j) == IF s <= Len(log'[j]) THEN {<<currentTerm'[j], log'[j][s]>>} ELSE {}
 
 \* Only the entries of the term are accepted in it, and not those before them.
 AcceptsNoPrefix(s, j) ==
     IF s <= Len(log'[j]) /\ log'[j][s].term = currentTerm'[j] THEN {<<currentTerm'[j], log'[j][s]>>} ELSE {}
 
-\* What is accepted counts for the next term.
+\* An acceptance counts for the next term.
 AcceptsForNextTerm(s, j) ==
     IF s <= Len(log'[j]) /\ LastTerm(log'[j]) = currentTerm'[j] THEN {<<currentTerm'[j] + 1, log'[j][s]>>} ELSE {}
 
-\* What is no longer in the log is no longer accepted: in place of Remembered.
+\* An entry that is removed from the log no longer counts as accepted. Replaces Remembered.
 Forgotten(s, j) == {}
 
 -----------------------------------------------------------------------------
 \* Mistakes in Raft.
 
-\* The term of the sender is not looked at, neither when entries are taken over nor when they are counted: in place of AppendEntries
+\* Terms are ignored when entries are appended and when replicas are counted. Replaces AppendEntries
 \* and Holds.
 AppendEntriesOfAnyTerm(i, j, n) ==
     /\ state[i] = "Leader"
@@ -45,21 +46,22 @@ AppendEntriesOfAnyTerm(i, j, n) ==
     /\ UNCHANGED <<currentTerm, state, committed>>
 HoldsInAnyTerm(j, t, entries, n) == n <= Len(log[j]) /\ log[j][n].term = entries[n].term
 
-\* The longer log is the newer one, whatever its last term: in place of UpToDate.
+\* The longer log is the newer one, whatever its last term. Replaces UpToDate.
 LongerIsUpToDate(r, s) == Len(r) >= Len(s)
 
 -----------------------------------------------------------------------------
-\* What one may believe of Raft, and what is not so.
+\* Plausible claims about Raft that are false.
 
-\* Each slot is Voting as it stands, where a quorum shows by its highest votes that a value is safe. In Raft the highest vote of a
-\* server need not be in its log any more, and what it has beyond the log of the candidate is not asked for.
+\* Each slot refines the unmodified Voting, in which a quorum's highest votes must show that a value
+\* is safe. This is false because a server's highest vote may no longer be in its log, and a
+\* candidate never asks for entries beyond its own log.
 RefinesVotingByShowing ==
     /\ (\A s \in Slots : Slot(s)!Init)
     /\ [][\A s \in Slots :
              \/ \E A \in SUBSET Server, b \in Ballots : Slot(s)!LeaveTogether(A, b)
              \/ [Slot(s)!Next]_(Slot(s)!vars)]_bridgeVars
 
-\* What a quorum holds is chosen.
+\* An entry that a quorum stores is chosen.
 HeldIsChosen ==
     \A s \in Slots, Q \in Quorum :
         (\A j \in Q : s <= Len(log[j])) =>

@@ -1,7 +1,7 @@
 ----------------------------- MODULE MCRaftIsPaxos -----------------------------
 (***************************************************************************)
-(* What a bounded model of RaftIsPaxos needs and a .cfg file cannot say:   *)
-(* what one of Raft needs.                                                 *)
+(* Definitions for bounded models of RaftIsPaxos, which a .cfg file cannot *)
+(* express.                                                                *)
 (***************************************************************************)
 EXTENDS RaftIsPaxos, MCRaft
 =============================================================================

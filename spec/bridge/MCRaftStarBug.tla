@@ -1,19 +1,19 @@
 ----------------------------- MODULE MCRaftStarBug -----------------------------
 (***************************************************************************)
-(* Raft* without one of its rules: each operator stands in for one of      *)
-(* RaftStar in a *_bug.cfg model.                                          *)
+(* Deliberate bugs for RaftStar. Each model in bugs/ replaces an operator  *)
+(* with a broken version, and must then violate a property.                *)
 (***************************************************************************)
 EXTENDS MCRaftStar
 
-\* A follower gives up what the leader has not, as in Raft: in place of MayReplace.
+\* A follower deletes entries that the leader lacks, as in Raft. Replaces MayReplace.
 MayErase(entries, n) == TRUE
 
-\* The voters do not send what they have beyond the candidate's log, as in Raft: in place of Merged.
+\* Voters do not send their entries beyond the candidate's log, as in Raft. Replaces Merged.
 NotMerged(i, Q) == [s \in DOMAIN log[i] |-> log[i][s].value]
 
-\* What the leader had before keeps its stamp, as in Raft: in place of Stamp.
+\* The leader's older entries keep their stamps, as in Raft. Replaces Stamp.
 OldStamp(i, s) == IF s <= Len(log[i]) THEN log[i][s].term ELSE currentTerm[i]
 
-\* Whoever asks first gets the vote: in place of UpToDate.
+\* A voter does not compare logs. Replaces UpToDate.
 AlwaysUpToDate(r, s) == TRUE
 =============================================================================

@@ -1,7 +1,7 @@
 ----------------------------- MODULE MCSafeVoting -----------------------------
 (***************************************************************************)
-(* What a bounded model of SafeVoting needs and a .cfg file cannot say:    *)
-(* what one of Voting needs.                                               *)
+(* Definitions for bounded models of SafeVoting, which a .cfg file cannot  *)
+(* express.                                                                *)
 (***************************************************************************)
 EXTENDS SafeVoting, MCVoting
 =============================================================================

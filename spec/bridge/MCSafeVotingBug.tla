@@ -1,11 +1,12 @@
 ---------------------------- MODULE MCSafeVotingBug ----------------------------
 (***************************************************************************)
-(* Mistakes that must violate the properties of SafeVoting; those in       *)
-(* Voting are in MCVotingBug.                                              *)
+(* Deliberate bugs for SafeVoting. Each model in bugs/ replaces an         *)
+(* operator with a broken version, and must then violate a property.       *)
+(* Models also use the bugs in MCVotingBug.                                *)
 (***************************************************************************)
 EXTENDS MCSafeVoting, MCVotingBug
 
-\* The value need not be safe: in place of VoteForSafe.
+\* The value need not be safe. Replaces VoteForSafe.
 VoteForUnsafe(a, b, v) ==
     /\ maxBal[a] <= b
     /\ DidNotVoteAt(a, b)
@@ -13,7 +14,7 @@ VoteForUnsafe(a, b, v) ==
     /\ votes' = [votes EXCEPT ![a] = @ \cup {<<b, v>>}]
     /\ maxBal' = [maxBal EXCEPT ![a] = b]
 
-\* What the others vote for in the ballot is not looked at: in place of VoteForSafe.
+\* An acceptor ignores the other votes in the ballot. Replaces VoteForSafe.
 VoteForAnythingSafe(a, b, v) ==
     /\ maxBal[a] <= b
     /\ DidNotVoteAt(a, b)

@@ -1,13 +1,12 @@
 ---------------------------- MODULE PullLogIsPaxos ----------------------------
 (***************************************************************************)
-(* Each slot of the log of pull-based Raft is one instance of Voting, as   *)
-(* in RaftCoreIsPaxos.  PullLog is taken as it is, and needs no history:   *)
-(* it remembers what was written in each term, and who reported what.      *)
+(* Each slot of pull-based Raft's log is an instance of Voting, as in      *)
+(* RaftCoreIsPaxos. PullLog needs no extra history, because it already     *)
+(* records writes and reports.                                             *)
 (*                                                                         *)
-(* The rule: to pull an entry is not to accept it; to report it is.  Who   *)
-(* reports a position in that position's own term has accepted, in that    *)
-(* term, all that its primary wrote up to there; and a primary has         *)
-(* accepted all that it wrote.                                             *)
+(* A member accepts an entry by reporting it, and not by pulling it. A     *)
+(* report in the term of its position accepts that primary's log up to the *)
+(* position. A primary accepts every entry that it writes.                 *)
 (***************************************************************************)
 EXTENDS PullLog
 
@@ -21,7 +20,7 @@ Ballots == 1 .. MaxTerm
 
 -----------------------------------------------------------------------------
 
-\* Who has been elected in term t; only of terms in which something was written will it be asked.
+\* The primary of term t. It is only used for terms with a write.
 Elected(i, t) == IsQuorum({i} \cup {j \in Voter : [term |-> t, voter |-> j, candidate |-> i] \in votes})
 
 \* The terms in which member i accepted something in slot s: as the primary, and by a report.
@@ -30,10 +29,10 @@ ByReport(s, i) ==
     {t \in Ballots : s <= Len(written[t]) /\
         \E r \in reported : r.member = i /\ r.position.term = t /\ r.position.index >= s}
 
-\* And what: what the primary of the term wrote there.
+\* The accepted value is the entry that the term's primary has in the slot.
 Accepted(s) == [i \in Voter |-> {<<t, written[t][s]>> : t \in AsPrimary(s, i) \cup ByReport(s, i)}]
 
-\* The instance of Voting that slot s is. Only those that vote accept.
+\* The instance of Voting for slot s. Only voters are acceptors.
 Slot(s) == INSTANCE SafeVoting WITH
     Value <- Entries,
     Acceptor <- Voter,
@@ -52,10 +51,10 @@ RefinesSafeVoting ==
 \* In no slot are two entries chosen.
 ChosenUnique == \A s \in Slots : Slot(s)!Agreement
 
-\* What a primary commits is chosen, in the instance of its slot.
+\* Every committed entry is chosen in its slot.
 CommittedIsChosen == \A s \in DOMAIN committed \cap Slots : Chosen[s] \in Slot(s)!chosen
 
-\* What a member knows to be committed is chosen.
+\* Every entry up to a member's commit point is chosen.
 CommitPointIsChosen ==
     \A i \in Server : \A s \in Slots : s <= commitPoint[i].index => s <= Len(log[i]) /\ log[i][s] \in Slot(s)!chosen
 =============================================================================

@@ -29,11 +29,11 @@ Ballots == 1 .. MaxTerm
 
 -----------------------------------------------------------------------------
 
-\* What server j has accepted in slot s, in the term in which a step leaves it.
+\* The acceptances of server j in slot s, in its term after the step.
 Accepts(s, j) ==
     IF s <= Len(log'[j]) /\ LastTerm(log'[j]) = currentTerm'[j] THEN {<<currentTerm'[j], log'[j][s]>>} ELSE {}
 
-\* What was accepted stays accepted, whatever becomes of the log.
+\* An acceptance remains even if its entry leaves the log.
 Remembered(s, j) == accepted[s][j]
 
 \* At first nothing is accepted.
@@ -41,7 +41,7 @@ BridgeInit ==
     /\ Init
     /\ accepted = [s \in Slots |-> [j \in Server |-> {}]]
 
-\* A step of Raft, and what is accepted in it. Nothing that Raft may do is forbidden here, and nothing is added.
+\* A step of Raft that also records its acceptances. The history does not restrict Raft.
 BridgeNext ==
     /\ Next
     /\ accepted' = [s \in Slots |-> [j \in Server |-> Remembered(s, j) \cup Accepts(s, j)]]
@@ -58,7 +58,7 @@ Slot(s) == INSTANCE SafeVoting WITH
     votes <- accepted[s],
     maxBal <- [j \in Server |-> IF currentTerm[j] = 0 THEN -1 ELSE currentTerm[j]]
 
-\* What is remembered is what its comment says.
+\* The history variable has the right type.
 HistoryOK == accepted \in [Slots -> [Server -> SUBSET (Ballots \X Entries)]]
 
 \* \A s \in Slots : Slot(s)!SafeSpec, written as one initial predicate and one [][]_ so that a checker can verify it step by step.
@@ -70,7 +70,7 @@ RefinesSafeVoting ==
 \* In no slot are two entries chosen.
 ChosenUnique == \A s \in Slots : Slot(s)!Agreement
 
-\* What Raft commits is chosen, in the instance of its slot.
+\* Every committed entry is chosen in its slot.
 CommittedIsChosen == \A s \in DOMAIN committed : committed[s] \in Slot(s)!chosen
 
 -----------------------------------------------------------------------------
@@ -81,13 +81,13 @@ CommittedIsChosen == \A s \in DOMAIN committed : committed[s] \in Slot(s)!chosen
 LogIsOfItsLastTerm ==
     \A i \in Server : \A s \in DOMAIN log[i] : \E j \in Server : <<LastTerm(log[i]), log[i][s]>> \in accepted[s][j]
 
-\* What the members of Q report of slot s with the highest ballot.
+\* The acceptances with the highest ballot that Q reports for slot s.
 HighestReported(Q, s) ==
     LET reporting == {j \in Q : s <= Len(log[j])}
         highest == {j \in reporting : \A k \in reporting : LastTerm(log[k]) <= LastTerm(log[j])}
     IN  {log[j][s] : j \in highest}
 
-\* Those who take part in an election: they enter a term together.
+\* The servers that enter a term together in an election.
 Entering == {j \in Server : currentTerm'[j] > currentTerm[j]}
 
 \* In each slot that it has filled, a new leader has what a proposer of Paxos must propose.
@@ -95,8 +95,8 @@ ElectedHasHighest ==
     [][\A i \in Server : i \in Entering /\ state'[i] = "Leader" =>
            \A s \in DOMAIN log[i] : log[i][s] \in HighestReported(Entering, s)]_bridgeVars
 
-\* And so it may go on from its log without asking about single slots: what it holds is safe to propose, and where it holds nothing,
-\* anything is, although others may have accepted something there.
+\* A leader needs no phase 1 for single slots. Its own entries are safe to propose. Beyond its log
+\* any value is safe, even if other servers have accepted entries there.
 LeadersLogIsSafe ==
     \A i \in Server : state[i] = "Leader" =>
         \A s \in Slots :
@@ -107,7 +107,7 @@ LeadersLogIsSafe ==
 \* Raft's rule that only entries of the leader's term are committed by counting is Paxos's "a majority at the same ballot"
 \* (section 5.4.2).
 
-\* What is newly committed, with what comes along, a quorum has accepted in one term, and that is the term of a leader.
+\* A quorum has accepted all newly committed entries in a single term, which is a leader's term.
 CommitsAtOneBallot ==
     [][\A s \in DOMAIN committed' : (s <= Len(committed) => committed'[s] # committed[s]) =>
            \E i \in Server : state[i] = "Leader" /\ Slot(s)!ChosenAt(currentTerm[i], committed'[s])]_bridgeVars

@@ -24,12 +24,12 @@ bridgeVars == <<vars, accepted>>
 Slots == 1 .. MaxIndex + MaxTerm
 Ballots == 1 .. MaxTerm
 
-\* What may stand in a slot.
+\* The possible values of a slot.
 Proposals == [term : Ballots, type : {"value"}, value : Value] \cup [term : Ballots, type : {"noop"}]
 
 -----------------------------------------------------------------------------
 
-\* What server j has accepted in slot s, in the term in which a step leaves it.
+\* The acceptances of server j in slot s, in its term after the step.
 Accepts(s, j) ==
     IF s <= Len(log'[j]) /\ LastTerm(j)' = currentTerm'[j] THEN {<<currentTerm'[j], log'[j][s]>>} ELSE {}
 
@@ -38,7 +38,7 @@ BridgeInit ==
     /\ Init
     /\ accepted = [s \in Slots |-> [j \in Server |-> {}]]
 
-\* A step of Raft, and what is accepted in it. Nothing that Raft may do is forbidden here, and nothing is added.
+\* A step of Raft that also records its acceptances. The history does not restrict Raft.
 BridgeNext ==
     /\ Next
     /\ accepted' = [s \in Slots |-> [j \in Server |-> accepted[s][j] \cup Accepts(s, j)]]
@@ -64,7 +64,7 @@ RefinesSafeVoting ==
 \* In no slot are two entries chosen.
 ChosenUnique == \A s \in Slots : Slot(s)!Agreement
 
-\* What a leader commits is chosen, and so is all that any server calls committed.
+\* Every entry that a leader or a follower has committed is chosen.
 CommittedIsChosen ==
     /\ \A s \in DOMAIN committed : committed[s].entry \in Slot(s)!chosen
     /\ \A i \in Server : \A s \in 1 .. commitIndex[i] : log[i][s] \in Slot(s)!chosen

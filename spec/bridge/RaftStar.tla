@@ -63,7 +63,8 @@ UpToDate(r, s) == LastTerm(r) > LastTerm(s) \/ (LastTerm(r) = LastTerm(s) /\ Len
 Reaching(Q, s) == {j \in Q : s <= Len(log[j])}
 Highest(Q, s) == CHOOSE j \in Reaching(Q, s) : \A k \in Reaching(Q, s) : log[k][s].term <= log[j][s].term
 
-\* What i proposes first when Q elects it: its own log, and then what voters have beyond it, the highest stamp in each slot.
+\* The first proposals of i when Q elects it: its own log, followed by the voters' entry with the
+\* highest stamp in each later slot.
 Merged(i, Q) ==
     [s \in 1 .. Cardinality({n \in Slots : Reaching(Q, n) # {}}) |->
         IF s <= Len(log[i]) THEN log[i][s].value ELSE log[Highest(Q, s)][s].value]
@@ -138,7 +139,7 @@ Slot(s) == INSTANCE SafeVoting WITH
     votes <- accepted[s],
     maxBal <- [i \in Server |-> IF currentTerm[i] = 0 THEN -1 ELSE currentTerm[i]]
 
-\* Each slot is Voting as it stands, but that a quorum leaves its lower ballots together.
+\* Each slot refines Voting, except that a quorum raises its ballots in one step.
 RefinesVoting ==
     /\ (\A s \in Slots : Slot(s)!Init)
     /\ [][\A s \in Slots :
@@ -148,7 +149,7 @@ RefinesVoting ==
 \* In no slot are two values chosen.
 ChosenUnique == \A s \in Slots : Slot(s)!Agreement
 
-\* A log is what its server voted for last: the highest of its votes in each slot.
+\* Each slot of a log contains the server's highest vote.
 LogIsHighestVote ==
     \A j \in Server, s \in Slots :
         IF s <= Len(log[j])

@@ -1,12 +1,12 @@
 ------------------------------ MODULE SafeVoting ------------------------------
 (***************************************************************************)
-(* Voting, with what its guard is for in the place of its guard.  Before   *)
-(* an acceptor of Voting votes for a value, a quorum must show, by its     *)
-(* highest votes, that the value is safe (ShowsSafeAt); here the value     *)
-(* must BE safe (SafeAt), however that is known.  Paxos asks a quorum for  *)
-(* its votes, and refines Voting; Raft knows it from elsewhere, and        *)
-(* refines this module.  Voting refines this module, and this module       *)
-(* refines Consensus.                                                      *)
+(* Voting with a weaker guard. In Voting, a quorum's highest votes must    *)
+(* show that a value is safe (ShowsSafeAt). Here the value only has to be  *)
+(* safe (SafeAt).                                                          *)
+(*                                                                         *)
+(* Paxos asks a quorum for its votes, so it refines Voting. Raft ensures   *)
+(* safety in another way, and refines this module. Voting refines this     *)
+(* module too, and this module refines Consensus.                          *)
 (***************************************************************************)
 EXTENDS Voting
 

@@ -1,23 +1,24 @@
 --------------------------- MODULE MCClientSessions ---------------------------
 (***************************************************************************)
-(* What a bounded model of ClientSessions needs and a .cfg file cannot say.*)
+(* Definitions for bounded models of ClientSessions, which a .cfg file     *)
+(* cannot express.                                                         *)
 (***************************************************************************)
 EXTENDS ClientSessions
 
-\* Named here, because Writes and Reads have to speak of single clients.
+\* Writes and Reads refer to these clients by name.
 CONSTANTS
     \* @type: CLIENT;
     c1,
     \* @type: CLIENT;
     c2
 
-\* What clients do. Nobody reads, unless it is said.
+\* The clients' operations. There are no reads unless a comment mentions them.
 Nothing == [c \in Client |-> {}]
 
 \* One command of each client.
 OneEach == [c \in Client |-> {1}]
 
-\* Two commands of the first client; the others only look on.
+\* The first client sends two commands, and the other clients send none.
 TwoOfFirst == [c \in Client |-> IF c = c1 THEN {1, 2} ELSE {}]
 
 \* A command followed by a read, or between two reads.

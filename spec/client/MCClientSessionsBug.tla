@@ -1,21 +1,20 @@
 ------------------------- MODULE MCClientSessionsBug -------------------------
 (***************************************************************************)
-(* The mistakes that people make with clients.  Each operator here stands  *)
-(* in for one of ClientSessions in a *_bug.cfg model (its name there <- the*)
-(* name here), and the model must then be violated: a property that no     *)
-(* mistake violates says nothing.  The numbers C1, C2, ... are those of the*)
-(* catalogue of mutants, which puts the same mistakes into the code.       *)
+(* Deliberate bugs for ClientSessions. Each model in bugs/ replaces an     *)
+(* operator with a broken version, and must then violate a property. A     *)
+(* label such as C1 names the mutant that puts the same bug into the code. *)
 (***************************************************************************)
 EXTENDS MCClientSessions
 
-\* The leader makes up the number of a command when it gets it: in place of EntryOf. Whoever asks again gets another number.
+\* The leader assigns the serial number, so a retry gets a new number. Replaces EntryOf.
 EntryOfNumbersIt(m, t) ==
     IF m.type = "RegisterRequest"
     THEN [type |-> "register", client |-> m.client, time |-> t]
     ELSE [type |-> "command", client |-> m.client, time |-> t,
           session |-> m.session, serial |-> Len(log) + Len(suffix) + 1, lowest |-> 1, op |-> m.op]
 
-\* C1. Only the leader remembers what it answered; those that apply after it execute, and remember nothing: in place of Apply.
+\* C1. Only the leader stores responses. The other servers execute commands without recording them.
+\* Replaces Apply.
 ApplyLeaderRemembers(s) ==
     /\ applied[s] < Len(log)
     /\ LET done == ApplyEntry(machine[s], log[applied[s] + 1], applied[s] + 1)
@@ -25,10 +24,12 @@ ApplyLeaderRemembers(s) ==
     /\ applied' = [applied EXCEPT ![s] = @ + 1]
     /\ UNCHANGED <<logVars, clientVars, historyVars>>
 
-\* The leader looks in its table, and not at what it has not applied: in place of IsPending.
+\* The leader looks for duplicates in its session table, but not in its unapplied entries. Replaces
+\* IsPending.
 PendingIsNotLookedFor(m) == FALSE
 
-\* The leader answers when it has appended, with what the answer will be if nothing comes between: in place of AppendEntry.
+\* The leader replies with a predicted result as soon as it appends the command. Replaces
+\* AppendEntry.
 AppendEntryAnswers(c, t) ==
     /\ \E m \in msgs :
         /\ m.client = c /\ IsLogged(m)
@@ -41,10 +42,10 @@ AppendEntryAnswers(c, t) ==
 
 -----------------------------------------------------------------------------
 
-\* C3. A session that is not there is made on the spot, and the command executed: in place of Unknown.
+\* C3. A command with an unknown session creates that session, and is executed. Replaces Unknown.
 UnknownIsCreated(m, e) == Execute([m EXCEPT !.sessions[e.client] = [NoSession EXCEPT !.id = e.session]], e)
 
-\* Clients have identifiers of their own making, and nothing is registered: in place of Init.
+\* Clients choose their own ids, and do not register. Replaces Init.
 InitUnregistered ==
     /\ log = <<>>
     /\ leader = First
@@ -58,15 +59,17 @@ InitUnregistered ==
     /\ asked = {}
     /\ answers = {}
 
-\* Then the first command of a client must make its session, and only the first, which seems to tell a new client from one whose
-\* session has expired: in place of Unknown.
+\* Only a client's first command creates a session, in an attempt to tell new clients from expired
+\* clients. Replaces Unknown.
 UnknownIsNewIfFirst(m, e) ==
     IF e.serial = 1 THEN UnknownIsCreated(m, e) ELSE [machine |-> m, replies |-> {SessionExpired(e.client, e.session)}]
 
-\* The session has the number that its client gave it, and has it again when an old request registers it again: in place of SessionId.
+\* The client chooses the session id, so an old registration recreates an expired session. Replaces
+\* SessionId.
 ClientsOwnId(e, i) == 1
 
-\* C2. Sessions expire by the clock of the server that applies, not by the time in the entry: in place of Apply.
+\* C2. Sessions expire by the clock of the server that applies, not by the time in the entry.
+\* Replaces Apply.
 ApplyByLocalClock(s) ==
     /\ applied[s] < Len(log)
     /\ \E t \in Time :
@@ -76,13 +79,14 @@ ApplyByLocalClock(s) ==
     /\ applied' = [applied EXCEPT ![s] = @ + 1]
     /\ UNCHANGED <<logVars, clientVars, historyVars>>
 
-\* What was forgotten because its client had the answer is taken for new: in place of WasExecuted.
+\* A command counts as new once its response has been discarded. Replaces WasExecuted.
 OnlyKeptWasExecuted(x, n) == Kept(x, n) # {}
 
-\* A duplicate is answered with what the machine would say now: in place of Repeat.
+\* A duplicate gets a newly computed response. Replaces Repeat.
 RepeatAnew(m, e) == [machine |-> m, replies |-> {Answer(e.client, e.serial, Len(m.value))}]
 
-\* The session forgets all below its newest command, also what the client still waits for: in place of Renewed.
+\* The session discards all responses before its newest command, even if the client still waits for
+\* them. Replaces Renewed.
 RenewedForgetsWaiting(x, e, responses, t) ==
     LET lowest == Max(x.lowest, e.serial)
     IN  [x EXCEPT !.lowest = lowest, !.active = t, !.responses = {r \in responses : r.serial >= lowest}]
@@ -99,14 +103,14 @@ HasAnySession(m, e) == m.sessions[e.client].id # 0
 \* The leader takes any pending request of the same client for a copy. Replaces IsFor.
 IsOfSameClient(e, m) == e.client = m.client
 
-\* The snapshot has the value and not the sessions: in place of InstallSnapshot.
+\* The snapshot omits the sessions. Replaces InstallSnapshot.
 InstallSnapshotWithoutSessions(s, r) ==
     /\ applied[s] < applied[r]
     /\ machine' = [machine EXCEPT ![s] = [machine[r] EXCEPT !.sessions = machine[s].sessions]]
     /\ applied' = [applied EXCEPT ![s] = applied[r]]
     /\ UNCHANGED <<logVars, clientVars, msgs, historyVars>>
 
-\* A new leader takes back what was committed: in place of Elect.
+\* A new leader removes committed entries. Replaces Elect.
 ElectTakesBack(s, k) ==
     /\ s \in Electable
     /\ s # leader
@@ -116,7 +120,7 @@ ElectTakesBack(s, k) ==
     /\ suffix' = <<>>
     /\ UNCHANGED <<machineVars, clientVars, msgs, historyVars>>
 
-\* Who crashes comes up as a leader that has applied nothing: in place of RestartServer.
+\* A leader still leads after a restart, although it has applied nothing. Replaces RestartServer.
 RestartServerLeadsOn(s) ==
     /\ s \in Crashable
     /\ machine' = [machine EXCEPT ![s] = InitMachine]
@@ -125,10 +129,10 @@ RestartServerLeadsOn(s) ==
 
 -----------------------------------------------------------------------------
 
-\* C4. The first leader does not ask whether it still leads: in place of Confirmed.
+\* C4. The first leader does not ask whether it still leads. Replaces Confirmed.
 LedOnce(s) == s \in {leader, First}
 
-\* The leader answers a read before it has applied what is committed: in place of KnownCommitted.
+\* The leader answers a read before it has applied what is committed. Replaces KnownCommitted.
 WhateverIsApplied(s) == applied[s]
 
 \* A read returns the number of applied entries instead of the number of commands. Replaces AnswerRead.
@@ -140,7 +144,7 @@ AnswerReadCountsEntries(s, c) ==
         /\ msgs' = (msgs \ {m}) \cup {Answer(c, m.serial, applied[s])}
     /\ UNCHANGED <<logVars, machineVars, clientVars, historyVars>>
 
-\* The answer to a read goes to any client, whoever asked: in place of AnswerRead.
+\* The response to a read goes to any client. Replaces AnswerRead.
 AnswerReadToAnybody(s, c) ==
     /\ \E m \in msgs :
         /\ m.type = "ReadRequest"
@@ -151,7 +155,7 @@ AnswerReadToAnybody(s, c) ==
 
 -----------------------------------------------------------------------------
 
-\* A client takes a session that was made for another: in place of ReceiveSession.
+\* A client uses another client's session. Replaces ReceiveSession.
 ReceiveSessionOfAnybody(c) ==
     /\ \E m \in msgs :
         /\ m.type = "RegisterReply"
@@ -173,7 +177,7 @@ ReceiveAnswerCumulative(c) ==
         /\ msgs' = msgs \ {m}
     /\ UNCHANGED <<logVars, machineVars, session, next, historyVars>>
 
-\* A client that sends more than the window allows: in place of SendCommand.
+\* A client that sends more than the window allows. Replaces SendCommand.
 SendCommandBeyondWindow(c) ==
     /\ next[c] \in Writes[c]
     /\ session[c] # 0
@@ -183,7 +187,8 @@ SendCommandBeyondWindow(c) ==
     /\ Send(RequestFor(c, next[c]))
     /\ UNCHANGED <<logVars, machineVars, session, answers>>
 
-\* A client that goes on asking for its commands when its session is gone, under the next one: in place of ReceiveExpired.
+\* After its session expires, a client retries its commands in a new session. Replaces
+\* ReceiveExpired.
 ReceiveExpiredAsksAgain(c) ==
     /\ \E m \in msgs :
         /\ m.client = c /\ m.type = "SessionExpired"
@@ -191,7 +196,7 @@ ReceiveExpiredAsksAgain(c) ==
         /\ msgs' = msgs \ {m}
     /\ UNCHANGED <<logVars, machineVars, next, outstanding, historyVars>>
 
-\* A client that does not remember which serial numbers it has used: in place of RestartClient.
+\* A client that does not remember which serial numbers it has used. Replaces RestartClient.
 RestartClientForgets(c) ==
     /\ c \in Forgetful
     /\ session' = [session EXCEPT ![c] = 0]

@@ -1,8 +1,8 @@
 ------------------------------- MODULE Apalache -------------------------------
 (***************************************************************************)
-(* What the specifications use of the module of this name that Apalache    *)
-(* brings along, for engines that have none.  Apalache goes by the names   *)
-(* of the module and the operator, and never looks at the definition.      *)
+(* The parts of Apalache's standard module that our specifications use,    *)
+(* for other engines. Apalache recognizes these operators by name, and     *)
+(* ignores the definitions.                                                *)
 (***************************************************************************)
 LOCAL INSTANCE Naturals
 LOCAL INSTANCE Sequences

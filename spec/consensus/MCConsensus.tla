@@ -1,7 +1,7 @@
 ----------------------------- MODULE MCConsensus -----------------------------
 (***************************************************************************)
-(* Consensus needs nothing that a .cfg file cannot say; the module is here *)
-(* so that every specification is started in the same way.                 *)
+(* This module adds nothing to Consensus. It exists so that every          *)
+(* specification has an MC module.                                         *)
 (***************************************************************************)
 EXTENDS Consensus
 =============================================================================

@@ -1,18 +1,18 @@
 ---------------------------- MODULE MCConsensusBug ----------------------------
 (***************************************************************************)
-(* Mistakes that must violate the properties of Consensus: each operator   *)
-(* stands in for Choose in a *_bug.cfg model.                              *)
+(* Deliberate bugs for Consensus. Each model in bugs/ replaces an operator *)
+(* with a broken version, and must then violate a property.                *)
 (***************************************************************************)
 EXTENDS Consensus
 
 CONSTANT Alien    \* something that is not a value
 
-\* Chooses what is not a value.
+\* Chooses something outside Value.
 ChooseAlien(v) == chosen' = {Alien}
 
 \* Chooses although something is chosen already.
 ChooseMore(v) == chosen' = chosen \cup {v}
 
-\* Chooses again, in place of what was chosen: never two at once, and yet not consensus.
+\* Replaces the chosen value. Two values are never chosen at once, but this is not consensus.
 ChooseAnew(v) == chosen' = {v}
 =============================================================================

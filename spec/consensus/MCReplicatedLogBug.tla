@@ -1,18 +1,18 @@
 -------------------------- MODULE MCReplicatedLogBug --------------------------
 (***************************************************************************)
-(* Mistakes that must violate the properties of ReplicatedLog: each        *)
-(* operator stands in for Choose in a *_bug.cfg model.                     *)
+(* Deliberate bugs for ReplicatedLog. Each model in bugs/ replaces an      *)
+(* operator with a broken version, and must then violate a property.       *)
 (***************************************************************************)
 EXTENDS MCReplicatedLog
 
 CONSTANT Alien    \* something that is not a value
 
-\* Chooses what is not a value.
+\* Chooses something outside Value.
 ChooseAlien(entries) == chosen' = chosen \o <<Alien>>
 
-\* Chooses anew at the last position: what stood there is lost.
+\* Overwrites the last chosen entry.
 ChooseOverwrites(entries) == chosen' = SubSeq(chosen, 1, Len(chosen) - 1) \o entries
 
-\* Takes back the last position: what is left was chosen, and yet the log is not what it was.
+\* Removes the last chosen entry.
 ChooseTakesBack(entries) == chosen' = IF chosen = <<>> THEN entries ELSE SubSeq(chosen, 1, Len(chosen) - 1)
 =============================================================================

@@ -1,6 +1,7 @@
 ------------------------------- MODULE MCVoting -------------------------------
 (***************************************************************************)
-(* What a bounded model of Voting needs and a .cfg file cannot say.        *)
+(* Definitions for bounded models of Voting, which a .cfg file cannot      *)
+(* express.                                                                *)
 (***************************************************************************)
 EXTENDS Voting
 

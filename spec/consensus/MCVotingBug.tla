@@ -1,33 +1,32 @@
 ----------------------------- MODULE MCVotingBug -----------------------------
 (***************************************************************************)
-(* Mistakes that must violate the properties of Voting: each operator      *)
-(* stands in for one of Voting in a *_bug.cfg model (Voting's name <- the  *)
-(* name here).                                                             *)
+(* Deliberate bugs for Voting. Each model in bugs/ replaces an operator    *)
+(* with a broken version, and must then violate a property.                *)
 (***************************************************************************)
 EXTENDS MCVoting
 
 \* Quorums that do not intersect: two groups that can decide without knowing of each other.
 Loners == {{a} : a \in Acceptor}
 
-\* In place of QuorumsIntersect: the assumption is not made, so that Loners get as far as doing harm.
+\* Replaces QuorumsIntersect, so that a model with Loners can run and show the damage.
 NotAssumed == TRUE
 
 -----------------------------------------------------------------------------
 
-\* A value is taken for safe at every ballot: in place of ShowsSafeAt.
+\* Every value counts as safe at every ballot. Replaces ShowsSafeAt.
 AlwaysSafe(Q, b, v) == TRUE
 
-\* An acceptor that counts on beyond the last ballot: in place of IncreaseMaxBal.
+\* An acceptor goes beyond the model's last ballot. Replaces IncreaseMaxBal.
 IncreaseMaxBalByOne(a, b) ==
     /\ maxBal' = [maxBal EXCEPT ![a] = IF @ = -1 THEN b ELSE @ + 1]
     /\ UNCHANGED votes
 
-\* An acceptor that goes back to a lower ballot: in place of IncreaseMaxBal.
+\* An acceptor that goes back to a lower ballot. Replaces IncreaseMaxBal.
 DecreaseMaxBal(a, b) ==
     /\ maxBal' = [maxBal EXCEPT ![a] = b]
     /\ UNCHANGED votes
 
-\* An acceptor that does not look at what the others vote for in the ballot: in place of VoteFor.
+\* An acceptor ignores the other votes in the ballot. Replaces VoteFor.
 VoteForAnything(a, b, v) ==
     /\ maxBal[a] <= b
     /\ DidNotVoteAt(a, b)
@@ -35,7 +34,7 @@ VoteForAnything(a, b, v) ==
     /\ votes' = [votes EXCEPT ![a] = @ \cup {<<b, v>>}]
     /\ maxBal' = [maxBal EXCEPT ![a] = b]
 
-\* An acceptor that votes without having seen the ballot: in place of VoteFor.
+\* An acceptor that votes without having seen the ballot. Replaces VoteFor.
 VoteForUnseen(a, b, v) ==
     /\ maxBal[a] <= b
     /\ DidNotVoteAt(a, b)
@@ -44,7 +43,7 @@ VoteForUnseen(a, b, v) ==
     /\ votes' = [votes EXCEPT ![a] = @ \cup {<<b, v>>}]
     /\ UNCHANGED maxBal
 
-\* An acceptor that remembers only its last vote: in place of VoteFor.
+\* An acceptor that remembers only its last vote. Replaces VoteFor.
 VoteForAndForget(a, b, v) ==
     /\ maxBal[a] <= b
     /\ DidNotVoteAt(a, b)

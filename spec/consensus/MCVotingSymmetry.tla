@@ -1,11 +1,10 @@
 --------------------------- MODULE MCVotingSymmetry ---------------------------
 (***************************************************************************)
-(* What the model up to symmetry needs beyond MCVoting. Permutations of    *)
-(* acceptors and of values in one set have no type for Apalache, which     *)
-(* takes the other models of Voting; so they stand apart.                  *)
+(* The symmetry of Voting. It is separate from MCVoting because Apalache   *)
+(* cannot type a set that permutes both acceptors and values.              *)
 (***************************************************************************)
 EXTENDS MCVoting, TLC
 
-\* In Voting neither acceptors nor values differ in anything but their names.
+\* Acceptors are interchangeable, and so are values.
 NameSymmetry == Permutations(Acceptor) \cup Permutations(Value)
 =============================================================================

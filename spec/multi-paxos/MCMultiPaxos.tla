@@ -1,6 +1,7 @@
 ---------------------------- MODULE MCMultiPaxos ----------------------------
 (***************************************************************************)
-(* What a bounded model of MultiPaxos needs and a .cfg file cannot say.    *)
+(* Definitions for bounded models of MultiPaxos, which a .cfg file cannot  *)
+(* express.                                                                *)
 (***************************************************************************)
 EXTENDS MultiPaxos, TLC
 LOCAL INSTANCE Apalache
@@ -20,7 +21,7 @@ CONSTANTS
 
 CONSTANT
     \* @type: Int;
-    MaxHeartbeats    \* how many heartbeats may be sent that say something new
+    MaxHeartbeats    \* how many different heartbeats may be sent
 
 \* Apalache replaces each operator X by OVERRIDE_X. It needs constant bounds, and no slot is above MaxSlot.
 OVERRIDE_Span(first, last) == {s \in 1 .. MaxSlot : first <= s /\ s <= last}
@@ -28,7 +29,7 @@ OVERRIDE_OwnBallots(i) == {b \in 1 .. MaxBallot : b > maxBal[i] /\ Owner(b) = i}
 \* @type: (Int, Int => a) => Seq(a);
 OVERRIDE_Tabulate(n, Element(_)) == SubSeq(MkSeq(MaxSlot, Element), 1, n)
 
-\* Who may lead. A replica that is not named here only accepts and learns.
+\* Values for Order. A replica outside Order only accepts and learns.
 \* @type: Seq(REPLICA);
 OneLeads == <<r1>>
 \* @type: Seq(REPLICA);
@@ -45,17 +46,17 @@ FirstOnly == [i \in Replica |-> IF i = r1 THEN {v1} ELSE {}]
 \* Only the second leader has a command.
 SecondOnly == [i \in Replica |-> IF i = r2 THEN {v2} ELSE {}]
 
-\* Only the third replica answers the leaders: what one of them proposes, the other one hears of from it, or not at all.
+\* Only r3 answers the leaders, so they learn of each other's proposals only through r3.
 ThirdAnswers == \A m \in msgs : m.type \in {"1b", "2b"} => m.from = r3
 
-\* A leader may send heartbeats at any time, and each may come at any time from then on: models bound how often they say something new.
+\* Bounds the number of different heartbeats, because each heartbeat multiplies the states.
 HeartbeatsBound ==
     Cardinality({[bal |-> m.bal, commit |-> m.commit, round |-> m.round] : m \in {n \in msgs : n.type = "Heartbeat"}}) <= MaxHeartbeats
 
-\* Only the heartbeats that say all there is to say: they confirm a read, and every slot is decided.
+\* Allows only heartbeats that confirm a read after every slot is decided.
 LastHeartbeats == \A m \in msgs : m.type = "Heartbeat" => m.round > 0 /\ m.commit = MaxSlot
 
-\* Reads are asked for when something is committed, and the first round of heartbeats is for all of them.
+\* Reads start after a commit, and all share the first round of heartbeats.
 LateReads ==
     /\ \A r \in Read : asked[r] # 0
     /\ (\E i \in Replica : reading[i].round > 0) => \A r \in Read : asked[r] # -1

@@ -1,15 +1,14 @@
 --------------------------- MODULE MCMultiPaxosBug ---------------------------
 (***************************************************************************)
-(* The mistakes that people make with MultiPaxos.  Each operator here      *)
-(* stands in for one of MultiPaxos in a *_bug.cfg model, and the model     *)
-(* must then be violated.  The numbers X1, X2, ... are those of the        *)
-(* catalogue of mutants, which puts the same mistakes into the code.       *)
+(* Deliberate bugs for MultiPaxos. Each model in bugs/ replaces an         *)
+(* operator with a broken version, and must then violate a property. A     *)
+(* label such as X1 names the mutant that puts the same bug into the code. *)
 (***************************************************************************)
 EXTENDS MCMultiPaxos
 
 CONSTANT r4
 
-\* One replica with two places in the order: whose round is it?
+\* One replica appears twice in Order.
 TwicePlaced == <<r1, r2, r1>>
 
 \* A leader with two commands.
@@ -17,19 +16,19 @@ BothFirst == [i \in Replica |-> IF i = r1 THEN {v1, v2} ELSE {}]
 
 -----------------------------------------------------------------------------
 
-\* A replica that counts on without end, so that its ballots leave those that the model has: in place of OwnBallots.
+\* A replica goes beyond the model's last ballot. Replaces OwnBallots.
 OwnBallotsCountOn(i) == {b \in maxBal[i] + 1 .. maxBal[i] + Len(Order) : Owner(b) = i}
 
-\* X10. Any one replica is enough, and two of them need not have anybody in common: in place of IsQuorum.
+\* X10. A single replica is a quorum, so quorums need not intersect. Replaces IsQuorum.
 AnyoneIsQuorum(S) == S # {}
 
-\* X1. What was reported is ignored: in place of Proposal.
+\* X1. A new leader ignores the reported votes. Replaces Proposal.
 ProposalIsNoOp(i, s) == NoOp
 
-\* X2. The lower vote instead of the higher: in place of Higher.
+\* X2. The lower vote instead of the higher. Replaces Higher.
 Lower(x, y) == IF y.bal # 0 /\ (x.bal = 0 \/ y.bal < x.bal) THEN y ELSE x
 
-\* X3. A replica, unless it leads, accepts what it has promised not to: in place of Phase2b.
+\* X3. A follower accepts a ballot below its promise. Replaces Phase2b.
 Phase2bBreaksPromise(i, b, s) ==
     /\ phase[i] = "lead" => b >= maxBal[i]
     /\ \E m \in msgs :
@@ -40,12 +39,12 @@ Phase2bBreaksPromise(i, b, s) ==
     /\ Send(Msg2b(i, b, s))
     /\ UNCHANGED <<commit, committed, asked>>
 
-\* X11. The promise is kept in the slots that the replica knew of, and not in those that came later: in place of Phase2b.
+\* X11. A replica keeps its promise only in the slots that it already knows. Replaces Phase2b.
 Phase2bKnownSlots(i, b, s) ==
     /\ b >= maxBal[i] \/ s > Len(votes[i])
     /\ Phase2bBreaksPromise(i, b, s)
 
-\* X7. Accepting does not raise the highest ballot seen: in place of Phase2b.
+\* X7. Accepting does not raise the highest ballot seen. Replaces Phase2b.
 Phase2bForgetsSeen(i, b, s) ==
     /\ \E m \in msgs :
         /\ m.type = "2a" /\ m.to = i /\ m.bal = b /\ m.slot = s
@@ -55,7 +54,7 @@ Phase2bForgetsSeen(i, b, s) ==
     /\ Send(Msg2b(i, b, s))
     /\ UNCHANGED <<maxBal, leaderVars, commit, committed, asked>>
 
-\* A replica accepts something else than it was asked to: in place of Phase2b.
+\* A replica accepts a value other than the proposed value. Replaces Phase2b.
 Phase2bMakesUp(i, b, s) ==
     /\ \E m \in msgs : m.type = "2a" /\ m.to = i /\ m.bal = b /\ m.slot = s
     /\ b >= maxBal[i]
@@ -65,7 +64,7 @@ Phase2bMakesUp(i, b, s) ==
     /\ Send(Msg2b(i, b, s))
     /\ UNCHANGED <<commit, committed, asked>>
 
-\* X8. Promises count for whatever ballot they were given: in place of ReceivePromise.
+\* X8. Promises for any ballot count. Replaces ReceivePromise.
 ReceivePromiseOfAnyBallot(i, j) ==
     /\ \E m \in msgs :
         /\ m.type = "1b" /\ m.to = i /\ m.from = j
@@ -76,7 +75,7 @@ ReceivePromiseOfAnyBallot(i, j) ==
                            IF s < m.first THEN VoteAt(@, s) ELSE Higher(VoteAt(@, s), VoteAt(m.votes, s - m.first + 1))]]
     /\ UNCHANGED <<maxBal, votes, commit, phase, acks, reading, msgs, historyVars>>
 
-\* A leader that proposes commands that no client asked for: in place of Propose.
+\* A leader that proposes commands that no client asked for. Replaces Propose.
 ProposeAnything(i, v) ==
     /\ phase[i] = "lead"
     /\ Len(votes[i]) < MaxSlot
@@ -87,7 +86,7 @@ ProposeAnything(i, v) ==
     /\ acks' = [acks EXCEPT ![i] = Append(@, {i})]
     /\ UNCHANGED <<maxBal, commit, phase, promised, best, reading, committed, asked>>
 
-\* A leader that takes the first slot that is not committed for the first that is free: in place of Propose.
+\* A leader treats the first uncommitted slot as free. Replaces Propose.
 ProposeAfterCommit(i, v) ==
     /\ phase[i] = "lead"
     /\ commit[i] < MaxSlot
@@ -99,7 +98,7 @@ ProposeAfterCommit(i, v) ==
            /\ acks' = [acks EXCEPT ![i] = IF s > Len(votes[i]) THEN Append(@, {i}) ELSE @]
     /\ UNCHANGED <<maxBal, commit, phase, promised, best, reading, committed, asked>>
 
-\* X9. Acceptances count at whatever ballot they were given: in place of ReceiveAccepted.
+\* X9. Acceptances at any ballot count. Replaces ReceiveAccepted.
 ReceiveAcceptedOfAnyBallot(i, j, s) ==
     /\ \E m \in msgs : m.type = "2b" /\ m.to = i /\ m.from = j /\ m.slot = s
     /\ phase[i] = "lead"
@@ -107,17 +106,17 @@ ReceiveAcceptedOfAnyBallot(i, j, s) ==
     /\ acks' = [acks EXCEPT ![i][s - commit[i]] = @ \cup {j}]
     /\ UNCHANGED <<maxBal, votes, commit, phase, promised, best, reading, msgs, historyVars>>
 
-\* A leader that commits a slot before those that come before it: in place of Decided.
+\* A leader commits slots out of order. Replaces Decided.
 DecidedOutOfOrder(i) == {n \in commit[i] + 1 .. Proposed(i) : IsQuorum(acks[i][n - commit[i]])}
 
-\* A replica that takes whatever it has accepted for decided, as the leader says that something is: in place of Learned.
+\* A replica commits its own vote in a decided slot, whatever the vote's ballot. Replaces Learned.
 LearnedBySlot(i, b, n) ==
     Max({commit[i]} \cup {k \in commit[i] + 1 .. n : \A s \in commit[i] + 1 .. k : VoteAt(votes[i], s) # NoVote})
 
-\* A replica that believes an old heartbeat: in place of Learned.
+\* A replica that believes an old heartbeat. Replaces Learned.
 LearnedAgain(i, b, n) == IF \A s \in 1 .. n : VoteAt(votes[i], s).bal = b THEN n ELSE commit[i]
 
-\* A leader that believes that it knows all that is committed, as soon as it leads: in place of ClientRead.
+\* A new leader assumes that it already knows every committed slot. Replaces ClientRead.
 ClientReadAtCommit(i, r) ==
     /\ phase[i] = "lead"
     /\ asked[r] = -1
@@ -125,7 +124,7 @@ ClientReadAtCommit(i, r) ==
     /\ asked' = [asked EXCEPT ![r] = Len(committed)]
     /\ UNCHANGED <<maxBal, votes, commit, phase, promised, best, acks, msgs, cast, committed>>
 
-\* A leader that does not ask whether it still leads: in place of AnswerReads.
+\* A leader that does not ask whether it still leads. Replaces AnswerReads.
 AnswerUnconfirmed(i) ==
     /\ reading[i].batch # {}
     /\ \A q \in reading[i].batch : q.index <= commit[i]
@@ -133,7 +132,8 @@ AnswerUnconfirmed(i) ==
     /\ reading' = [reading EXCEPT ![i].batch = {}, ![i].acks = {}]
     /\ UNCHANGED <<maxBal, votes, commit, phase, promised, best, acks, historyVars>>
 
-\* A leader to which any reply is a confirmation, also one to a heartbeat from before the read: in place of HandleHeartbeatReply.
+\* Any reply confirms a read, even a reply to a heartbeat from before the read. Replaces
+\* HandleHeartbeatReply.
 OldReplyConfirms(i, j) ==
     /\ \E m \in msgs :
         /\ m.type = "HeartbeatReply" /\ m.to = i /\ m.from = j
@@ -142,10 +142,10 @@ OldReplyConfirms(i, j) ==
         /\ reading' = [reading EXCEPT ![i].acks = IF reading[i].batch # {} THEN @ \cup {j} ELSE @]
     /\ UNCHANGED <<maxBal, votes, commit, phase, promised, best, acks, msgs, historyVars>>
 
-\* A replica that takes itself for one of the others: in place of Others.
+\* A replica sends messages to itself. Replaces Others.
 Everybody(i) == Replica
 
-\* Who led before a crash believes that it still does: in place of HandleHeartbeatReply.
+\* A leader still acts as leader after a crash. Replaces HandleHeartbeatReply.
 FormerLeaderProposes(i, j) ==
     /\ \E m \in msgs :
         /\ m.type = "HeartbeatReply" /\ m.to = i /\ m.from = j
@@ -153,14 +153,14 @@ FormerLeaderProposes(i, j) ==
         /\ SendAll({Msg2a(j, maxBal[i], s, votes[i][s].val) : s \in m.missing .. (IF m.missing = 0 THEN -1 ELSE commit[i])})
     /\ UNCHANGED <<maxBal, votes, commit, leaderVars, historyVars>>
 
-\* Who is outbid keeps the promises that it has: in place of StepDown.
+\* A replica keeps its collected promises when it sees a higher ballot. Replaces StepDown.
 StepDownKeepsPromises(i) ==
     /\ phase' = [phase EXCEPT ![i] = "idle"]
     /\ acks' = [acks EXCEPT ![i] = <<>>]
     /\ reading' = [reading EXCEPT ![i] = NoReading]
     /\ UNCHANGED <<promised, best>>
 
-\* A leader starts another ballot, as it has heard of no leader: in place of Phase1a.
+\* A leader times out and starts another ballot. Replaces Phase1a.
 Phase1aOfAnybody(i) ==
     /\ OwnBallots(i) # {}
     /\ LET b == Min(OwnBallots(i))
@@ -173,20 +173,20 @@ Phase1aOfAnybody(i) ==
     /\ reading' = [reading EXCEPT ![i] = NoReading]
     /\ UNCHANGED <<votes, commit, historyVars>>
 
-\* The next batch of reads takes the place of one that is not confirmed yet: in place of StartReadRound.
+\* A new batch of reads overwrites an unconfirmed batch. Replaces StartReadRound.
 StartReadRoundTooEarly(i) ==
     /\ reading[i].queue # {}
     /\ reading' = [reading EXCEPT ![i] = [queue |-> {}, batch |-> @.queue, round |-> @.round + 1, acks |-> {i}]]
     /\ UNCHANGED <<maxBal, votes, commit, phase, promised, best, acks, msgs, historyVars>>
 
-\* X5, X6. The highest ballot seen is not on disk, only the votes are: in place of Restart.
+\* X5, X6. The highest ballot seen is not on disk, only the votes are. Replaces Restart.
 RestartForgetsBallot(i) ==
     /\ i \in Crashable
     /\ maxBal' = [maxBal EXCEPT ![i] = Max({0} \cup {votes[i][s].bal : s \in 1 .. Len(votes[i])})]
     /\ StepDown(i)
     /\ UNCHANGED <<votes, commit, msgs, historyVars>>
 
-\* The votes are not on disk, only the highest ballot is: in place of Restart.
+\* The votes are not on disk, only the highest ballot is. Replaces Restart.
 RestartForgetsVotes(i) ==
     /\ i \in Crashable
     /\ votes' = [votes EXCEPT ![i] = <<>>]

@@ -4,7 +4,7 @@
 (***************************************************************************)
 EXTENDS MultiPaxosMembers, MCMultiPaxos
 
-\* The vote goes to the second replica.
+\* The second replica becomes the voter.
 SecondVotes == v1 :> {r2}
 
 \* The first replica votes alone.
@@ -13,27 +13,27 @@ FirstVotes == v1 :> {r1}
 \* Both replicas vote.
 BothVote == v1 :> {r1, r2}
 
-\* The first replica votes alone, whoever learns; and then the second one does, or both.
+\* The first replica is the only voter. Later the second replica replaces it or joins it.
 LearnsAndVotes == v1 :> {r1} @@ v2 :> {r2}
 LearnsAndJoins == v1 :> {r1} @@ v2 :> {r1, r2}
 
 \* For random walks: all three replicas vote, or the last two do.
 AllOrLastTwo == v1 :> {r1, r2, r3} @@ v2 :> {r2, r3}
 
-\* Who may lead: the second replica alone, or before the first one.
+\* Values for Order: the second replica alone, or before the first.
 SecondLeads == <<r2>>
 SecondLeadsFirst == <<r2, r1>>
 
-\* The first replica changes who votes, and the second one has a command; or the other way round; or one has both, or each.
+\* Values for Input, which divide a membership change and a command between two replicas.
 ChangeFirst == [i \in Replica |-> IF i = r1 THEN {v1} ELSE {v2}]
 ChangeSecond == [i \in Replica |-> IF i = r2 THEN {v1} ELSE {v2}]
 FirstBoth == [i \in Replica |-> IF i = r1 THEN {v1, v2} ELSE {}]
 AllBoth == [i \in Replica |-> {v1, v2}]
 
-\* Only heartbeats that say that something is decided.
+\* Allows only heartbeats that announce a committed slot.
 TellingHeartbeats == \A m \in msgs : m.type = "Heartbeat" => m.commit > 0
 
-\* Only the first ballot meets a log in which nothing is decided.
+\* Later ballots start only after a slot is decided.
 DecidedFirst == (\E i \in Replica : maxBal[i] > 1) => committed # <<>>
 
 \* The second command follows the first one.

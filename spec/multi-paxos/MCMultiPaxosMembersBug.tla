@@ -1,21 +1,23 @@
 ------------------------ MODULE MCMultiPaxosMembersBug ------------------------
 (***************************************************************************)
-(* The mistakes that people make when members change.  Each operator here  *)
-(* stands in for one of MultiPaxosMembers in a *_bug.cfg model, and the    *)
-(* model must then be violated.                                            *)
+(* Deliberate bugs for MultiPaxosMembers. Each model in bugs/ replaces an  *)
+(* operator with a broken version, and must then violate a property.       *)
 (***************************************************************************)
 EXTENDS MCMultiPaxosMembers
 
-\* A new leader proposes again all that was reported, also where it does not know yet who votes: in place of LastAgain.
+\* A new leader proposes all reported values, even in slots whose voters it does not know yet.
+\* Replaces LastAgain.
 LastReported(i) == Len(best[i])
 
-\* A change never governs: in place of VotersAt.
+\* A membership change never takes effect. Replaces VotersAt.
 VotersAtFirst(i, s) == FirstVoters
 
-\* A change governs as soon as it is decided, also the slots that were proposed before: in place of VotersAt.
+\* A change takes effect as soon as it is decided, even in slots that are already proposed. Replaces
+\* VotersAt.
 VotersByNow(i, s) == Newest(i, commit[i])
 
-\* A leader whose voters have changed goes on with its ballot, for which the new ones have not promised: in place of CommitByVoters.
+\* A leader keeps its ballot after a change, although the new voters have not promised it. Replaces
+\* CommitByVoters.
 CommitAndGoOn(i) ==
     /\ phase[i] = "lead"
     /\ DecidedByVoters(i) # {}
@@ -26,7 +28,7 @@ CommitAndGoOn(i) ==
     /\ UNCHANGED <<maxBal, votes, phase, promised, best, reading, msgs, cast, asked, snapshotVars>>
     /\ KeepCurrent
 
-\* A new leader has promises of those who voted at first: in place of BecomeLeaderOfVoters.
+\* A candidate counts promises from the initial voters. Replaces BecomeLeaderOfVoters.
 BecomeLeaderOfFirst(i) ==
     /\ phase[i] = "prepare"
     /\ IsMajority(promised[i], FirstVoters)
@@ -37,10 +39,10 @@ BecomeLeaderOfFirst(i) ==
 \* Replaces Promise. The number of promises is computed from the initial voters, so it is too small once more voters have joined.
 PromiseAsAtFirst(S, voters) == Cardinality(S \cap voters) > Cardinality(FirstVoters) - AcceptQuorum
 
-\* A snapshot is taken while a change is still to come into force: in place of IsSettled.
+\* A replica takes a snapshot while a change has yet to take effect. Replaces IsSettled.
 IsAlwaysSettled(i) == TRUE
 
-\* A leader believes those who voted at first that there is no other one: in place of AnswerReadsOfVoters.
+\* The initial voters confirm reads. Replaces AnswerReadsOfVoters.
 AnswerReadsOfFirst(i) ==
     /\ reading[i].batch # {}
     /\ IsMajority(reading[i].acks, FirstVoters)
@@ -50,20 +52,20 @@ AnswerReadsOfFirst(i) ==
     /\ UNCHANGED <<maxBal, votes, commit, phase, promised, best, acks, historyVars, snapshotVars>>
     /\ KeepCurrent
 
-\* A leader takes a read before it has proposed again all that was reported: in place of ReadOfVoters.
+\* A leader accepts a read before it has proposed all reported values. Replaces ReadOfVoters.
 ReadBehind(i, r) ==
     /\ ClientRead(i, r)
     /\ UNCHANGED snapshotVars
     /\ KeepCurrent
 
-\* Whoever answers gets a vote, whether it misses something or not: in place of HearReply.
+\* Any replica that replies may become a voter, even if it lacks slots. Replaces HearReply.
 HearAnyReply(i, j) ==
     /\ HandleHeartbeatReply(i, j)
     /\ current' = [current EXCEPT ![i] = @ \cup {j}]
     /\ heard' = heard
     /\ UNCHANGED snapshotVars
 
-\* Anybody gets a vote: in place of ProposeToVoters.
+\* Any replica may become a voter. Replaces ProposeToVoters.
 ProposeAnybody(i, v) ==
     /\ best[i] = <<>>
     /\ Len(votes[i]) < commit[i] + Alpha
@@ -71,7 +73,7 @@ ProposeAnybody(i, v) ==
     /\ UNCHANGED snapshotVars
     /\ KeepCurrent
 
-\* A leader proposes wherever it likes: in place of ProposeToVoters.
+\* A leader proposes in any slot. Replaces ProposeToVoters.
 ProposeAnywhere(i, v) ==
     /\ best[i] = <<>>
     /\ IsChange(v) => VotersAfter(<<v>>) \subseteq Newest(i, commit[i]) \cup current[i]
@@ -79,10 +81,10 @@ ProposeAnywhere(i, v) ==
     /\ UNCHANGED snapshotVars
     /\ KeepCurrent
 
-\* Whoever does not lead any more still knows who answered it: in place of KeepCurrent.
+\* A former leader remembers which replicas have replied. Replaces KeepCurrent.
 KeepAllCurrent == UNCHANGED <<current, heard>>
 
-\* A leader remembers the message in the place of its sender: in place of HearReply.
+\* A leader stores the reply instead of its sender. Replaces HearReply.
 HearReplyItself(i, j) ==
     /\ \E m \in msgs :
         /\ HandleReply(i, j, m)

@@ -4,7 +4,7 @@
 (***************************************************************************)
 EXTENDS MultiPaxosSnapshots, MultiPaxosOnDisk, MCMultiPaxos
 
-\* Replicas that crash before they have written how far they know what was decided, as in MultiPaxosOnDisk.
+\* A replica may crash before its commit index is durable, as in MultiPaxosOnDisk.
 SnapshotsOnDiskNext ==
     \/ SnapshotsNext
     \/ \E i \in Replica, n \in 0 .. MaxSlot : RestartBehind(i, n) /\ UNCHANGED snapshotVars

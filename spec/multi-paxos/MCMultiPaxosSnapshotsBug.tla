@@ -1,15 +1,15 @@
 ---------------------- MODULE MCMultiPaxosSnapshotsBug ----------------------
 (***************************************************************************)
-(* The mistakes that people make with snapshots of MultiPaxos.  Each       *)
-(* operator here stands in for one of MultiPaxosSnapshots in a *_bug.cfg   *)
-(* model, and the model must then be violated.                             *)
+(* Deliberate bugs for MultiPaxosSnapshots. Each model in bugs/ replaces   *)
+(* an operator with a broken version, and must then violate a property.    *)
 (***************************************************************************)
 EXTENDS MCMultiPaxosSnapshots
 
-\* A replica promises although it has forgotten what it accepted, and the new leader takes the slot for a free one: in place of Phase1bSinceBase.
+\* A replica promises although it has discarded its vote, so the new leader treats the slot as free.
+\* Replaces Phase1bSinceBase.
 Phase1bOfAll(i, b) == Phase1b(i, b) /\ UNCHANGED snapshotVars
 
-\* A replica forgets all that it has accepted, whether it was decided or not: in place of TakeSnapshot.
+\* A replica discards all its votes, even in undecided slots. Replaces TakeSnapshot.
 TakeSnapshotOfAll(i) ==
     /\ i \in Compacting
     /\ phase[i] = "idle"
@@ -18,13 +18,13 @@ TakeSnapshotOfAll(i) ==
     /\ Forget(i, Len(votes[i]))
     /\ UNCHANGED <<maxBal, commit, leaderVars, msgs, historyVars, copies>>
 
-\* The machine begins anew with each snapshot: in place of MachineAt.
+\* Each snapshot omits the commands of the previous snapshot. Replaces MachineAt.
 MachineSinceBase(i, n) == Executed([k \in 1 .. n - Base(i) |-> votes[i][Base(i) + k].val])
 
-\* A snapshot has votes in the place of commands: in place of MachineAt.
+\* A snapshot contains votes instead of commands. Replaces MachineAt.
 MachineOfVotes(i, n) == [k \in 1 .. n - Base(i) |-> votes[i][Base(i) + k]]
 
-\* A replica installs a snapshot that is older than what it knows: in place of InstallSnapshot.
+\* A replica installs an outdated snapshot. Replaces InstallSnapshot.
 InstallOldSnapshot(i, j) ==
     /\ \E c \in copies :
         /\ c.to = i /\ c.from = j
@@ -35,7 +35,7 @@ InstallOldSnapshot(i, j) ==
     /\ StepDown(i)
     /\ UNCHANGED <<maxBal, msgs, historyVars, copies>>
 
-\* A snapshot is on the disk, and what its replica knows to be decided is not: in place of RestartBehind.
+\* A snapshot is durable, but the commit index that covers it is not. Replaces RestartBehind.
 RestartBelowBase(i, n) ==
     /\ i \in Crashable
     /\ n < commit[i]

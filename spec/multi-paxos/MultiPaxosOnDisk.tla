@@ -1,17 +1,16 @@
 --------------------------- MODULE MultiPaxosOnDisk ---------------------------
 (***************************************************************************)
-(* In MultiPaxos.tla a step and its write to disk are one action.  Here a  *)
-(* replica that has learned what was decided writes that down with its     *)
-(* next vote, and not at once: so a leader writes once for each command,   *)
-(* and not twice.                                                          *)
+(* In MultiPaxos.tla, a step includes its disk write. Here a replica       *)
+(* writes its commit index only with its next vote, so a leader writes     *)
+(* once per command instead of twice.                                      *)
 (*                                                                         *)
-(* It is safe because what was decided stays decided, and a replica that   *)
-(* has forgotten it is told again.                                         *)
+(* This is safe because a decided slot stays decided, and a replica can    *)
+(* learn it again.                                                         *)
 (***************************************************************************)
 EXTENDS MultiPaxos
 
-\* Replica i crashes and restarts, and knows what was decided up to slot n only, as that is what it had written. What it has forgotten it knows to
-\* be decided: a snapshot is not written without that.
+\* Replica i restarts with the commit index n that it last wrote. That index covers its snapshot,
+\* because both are written together.
 RestartBehind(i, n) ==
     /\ i \in Crashable
     /\ n < commit[i]

@@ -1,14 +1,13 @@
 -------------------------- MODULE MultiPaxosSnapshots --------------------------
 (***************************************************************************)
-(* MultiPaxos that can run for ever: a replica replaces the slots that it  *)
-(* knows to be decided by the state of its machine there, and forgets what *)
-(* it has accepted in them.  Whoever lacks such a slot gets the snapshot.  *)
+(* MultiPaxos with log compaction. A replica replaces its committed slots  *)
+(* with a snapshot of its state machine, and discards its votes in them. A *)
+(* replica that lacks those slots gets the snapshot.                       *)
 (*                                                                         *)
-(* What was decided is true at every ballot, and so is a snapshot: whoever *)
-(* has one may give it to anybody.  The danger is in phase 1.  A replica   *)
-(* must not promise anything about a slot that it has forgotten: what it   *)
-(* has accepted there would be missing in its report, and the new leader   *)
-(* could propose something else.                                           *)
+(* Any replica may send its snapshot to any other, because decisions hold  *)
+(* at every ballot. However, a replica must not promise for a slot whose   *)
+(* vote it has discarded. Its promise would omit that vote, and the new    *)
+(* leader could propose another value.                                     *)
 (***************************************************************************)
 EXTENDS MultiPaxos
 
@@ -66,8 +65,8 @@ SendSnapshot(i, j) ==
     /\ copies' = copies \cup {[to |-> j, from |-> i, slot |-> snapshot[i].slot, machine |-> snapshot[i].machine]}
     /\ UNCHANGED <<vars, snapshot>>
 
-\* A snapshot of j reaches i. If it knows more than i, it takes the place of what i has up to there. Whoever was collecting promises asks again,
-\* about fewer slots; and a leader finds out by itself.
+\* Replica i installs a snapshot of j that is ahead of its own commit index. A candidate then asks
+\* for promises again, for fewer slots. A leader commits those slots itself.
 InstallSnapshot(i, j) ==
     /\ \E c \in copies :
         /\ c.to = i /\ c.from = j
@@ -116,18 +115,18 @@ SnapshotsSpec == SnapshotsInit /\ [][SnapshotsNext]_allVars
 
 -----------------------------------------------------------------------------
 
-\* The variables of this module hold what their comments say.
+\* The types of this module's variables.
 CopiesTypeOK ==
     /\ snapshot \in [Replica -> [slot : Slots, machine : Seq(Value)]]
     /\ copies \subseteq [to : Replica, from : Replica, slot : Slots, machine : Seq(Value)]
 
-\* Every variable holds what its comment says.
+\* The types of all variables.
 SnapshotsTypeOK == TypeOK /\ CopiesTypeOK
 
-\* What a replica has forgotten is in its snapshot, and nothing else is.
+\* A snapshot covers exactly the slots whose votes the replica has discarded.
 ForgottenIsInSnapshot == \A i \in Replica : snapshot[i].slot = Base(i)
 
-\* A snapshot is the machine of whoever has executed what was decided, up to its slot.
+\* A snapshot equals the result of executing the decided commands up to its slot.
 SnapshotsAreTrue ==
     \A x \in {snapshot[i] : i \in Replica} \cup {[slot |-> c.slot, machine |-> c.machine] : c \in copies} :
         x.slot <= Len(committed) /\ x.machine = Executed(SubSeq(committed, 1, x.slot))

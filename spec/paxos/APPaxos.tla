@@ -46,7 +46,7 @@ Types ==
 \* An acceptor has a value exactly if it has voted.
 ValueOfVote == \A a \in Acceptor : maxVBal[a] = -1 <=> maxVal[a] = None
 
-\* What a proposer holds are promises for its ballot, and they were sent.
+\* A proposer holds only promises that were sent for its ballot.
 PromisesSent == \A p \in Proposer : \A m \in promises[p] : m \in msgs /\ m.bal = bal[p]
 
 \* The ballot of a proposer is its own.
@@ -58,13 +58,13 @@ ProposedOnce ==
         \/ m.bal < bal[Owner[m.bal]]
         \/ m.bal = bal[Owner[m.bal]] /\ phase[Owner[m.bal]] = "idle"
 
-\* Who promised has seen the ballot, and the vote that a promise reports was cast.
+\* The sender of a promise has seen its ballot, and has cast the vote that it reports.
 PromisesTrue ==
     \A m \in msgs : m.type = "1b" =>
         /\ m.bal <= maxBal[m.acc]
         /\ m.maxVBal # -1 => Msg2b(m.acc, m.maxVBal, m.maxVal) \in msgs
 
-\* What is proposed was asked for.
+\* Every proposed value comes from a client.
 ProposedWasInput == \A m \in msgs : m.type = "2a" => \E p \in Proposer : m.val \in Input[p]
 
 \* No acceptor of some quorum has voted, or will vote, for another value than v at b: NoneOtherChoosableAt of Voting.
@@ -73,7 +73,7 @@ NoneOtherAt(b, v) ==
         \/ Msg2b(a, b, v) \in msgs
         \/ maxBal[a] > b /\ \A w \in Value : Msg2b(a, b, w) \notin msgs
 
-\* What is proposed is safe: VotesSafe of Voting, for proposals.
+\* Every proposed value is safe, as in Voting's VotesSafe.
 ProposedIsSafe == \A m \in msgs : m.type = "2a" => \A c \in Ballot : c < m.bal => NoneOtherAt(c, m.val)
 
 \* A part of the inductive invariant, that is not inductive alone: a proposer could begin with the ballot of another.

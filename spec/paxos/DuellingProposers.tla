@@ -26,7 +26,7 @@
 (***************************************************************************)
 EXTENDS Paxos
 
-\* What Renumber subtracts.
+\* The amount that Renumber subtracts from each ballot.
 Round == Cardinality(Proposer)
 
 \* Lower by the number of proposers, a ballot has the same owner.
@@ -47,7 +47,7 @@ Live(m) ==
       [] m.type = "2a" -> \E a \in Acceptor : maxBal[a] <= m.bal /\ maxVBal[a] # m.bal
       [] m.type = "2b" -> Choosable(m.bal, m.val)
 
-\* What is on the network, without what is of no use to anybody.
+\* The messages that can still have an effect.
 Kept == {m \in msgs : Live(m)}
 
 \* All the ballots that anything depends on. A promise has two.
@@ -69,7 +69,7 @@ ShiftedMsg(m, n) ==
       [] m.type = "2a" -> Msg2a(m.bal + n, m.val)
       [] m.type = "2b" -> Msg2b(m.acc, m.bal + n, m.val)
 
-\* The state with all its ballots by n higher, and of the messages those in S.
+\* Adds n to every ballot, and keeps only the messages in S.
 Shift(n, S) ==
     /\ bal' = [p \in Proposer |-> Shifted(bal[p], n)]
     /\ promises' = [p \in Proposer |-> {ShiftedMsg(m, n) : m \in promises[p]}]
@@ -78,7 +78,7 @@ Shift(n, S) ==
     /\ msgs' = {ShiftedMsg(m, n) : m \in S}
     /\ UNCHANGED <<phase, maxVal, learned>>
 
-\* Forgets what can be forgotten, and lowers the ballots if they can be.
+\* Discards dead messages, and lowers the ballots if possible.
 Renumber ==
     /\ chosen = {}
     /\ Excess \/ Kept # msgs
@@ -86,17 +86,17 @@ Renumber ==
 
 -----------------------------------------------------------------------------
 
-\* Promises and accept requests arrive at once: the proposers that collect have all that was sent to them, and the acceptors have accepted
-\* what they may.
+\* True if no promise or accept request is waiting to be handled.
 Delivered ==
     /\ \A m \in Kept : m.type = "1b" => \A p \in Proposer : bal[p] = m.bal => m \in promises[p] \/ HasQuorum(Promised(p))
     /\ \A m \in Kept : m.type # "2a"
 
-\* What the schedules have in common. When a value is chosen the duel is over; only prepare requests are slow; and whatever can be forgotten is.
+\* The guard that all schedules share: no value is chosen, Renumber has nothing to do, and only
+\* prepare requests are delayed.
 Open == chosen = {} /\ ~ Excess /\ Kept = msgs /\ Delivered
 
-\* Every acceptor has had what p asked for at its ballot, or has seen a higher one: from this ballot nothing more will come. Paxos
-\* leaves it open how p knows; implementations reject a request aloud.
+\* True if p's ballot can make no more progress, because every acceptor has accepted it or seen a
+\* higher ballot. Implementations tell p with a rejection.
 Overtaken(p) == \A a \in Acceptor : maxBal[a] > bal[p] \/ maxVBal[a] = bal[p]
 
 \* Higher than p's last ballot and than all that the acceptors have seen.
@@ -137,18 +137,18 @@ Duel ==
 
 -----------------------------------------------------------------------------
 
-\* Fairness is Paxos's own and has nothing to do with the guards above: what a process can do, as Paxos has it, it does at last, unless
-\* it can no longer do it. So each request and promise is received in the end, or comes too late; each proposer that has nothing to hope
-\* from its ballot starts another; and each that has its promises proposes.
+\* Fairness applies to the actions of Paxos without the guards above. So each message eventually
+\* arrives or becomes obsolete, an overtaken proposer starts another ballot, and a proposer with
+\* enough promises proposes.
 FairProposers == \A p \in Proposer : WF_vars(\E b \in Ballot : Prepares(p, b)) /\ WF_vars(\E v \in Value : Phase2a(p, v))
 FairPromises == \A a \in Acceptor : WF_vars(\E b \in Ballot : Phase1b(a, b))
 FairCollecting == \A p \in Proposer, a \in Acceptor : WF_vars(\E b \in Ballot : ReceivePromise(p, a, b))
 FairAccepts == \A a \in Acceptor : WF_vars(\E b \in Ballot, v \in Value : Phase2b(a, b, v))
 
-\* The steps alone: nobody is obliged to act.
+\* The duel without fairness.
 DuelSpec == Init /\ [][Duel]_vars
 
-\* Every process and every message get their turn; who prepares when is left open.
+\* The duel with fairness. Any proposer may prepare.
 FairSpec == DuelSpec /\ WF_vars(Renumber) /\ FairProposers /\ FairPromises /\ FairCollecting /\ FairAccepts
 
 \* A leader oracle, as a property of behaviours: from some moment on, only one proposer prepares. Neither which one nor when is known.

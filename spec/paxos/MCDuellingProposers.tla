@@ -1,6 +1,6 @@
 ------------------------- MODULE MCDuellingProposers -------------------------
 (***************************************************************************)
-(* Models of DuellingProposers have the constants of those of Paxos.       *)
+(* DuellingProposers with the constants of MCPaxos.                        *)
 (***************************************************************************)
 EXTENDS DuellingProposers, MCPaxos
 =============================================================================

@@ -1,12 +1,12 @@
 ------------------------ MODULE MCDuellingProposersBug ------------------------
 (***************************************************************************)
-(* What must not be left out of the duel, and of what ends it.             *)
+(* Broken variants of DuellingProposers, for its bug models.               *)
 (***************************************************************************)
 EXTENDS MCDuellingProposers
 
-\* One ballot lower, a ballot is somebody else's: in place of Round.
+\* Renumber subtracts 1, which changes the owner of each ballot. Replaces Round.
 OneBallot == 1
 
-\* A leader alone does not do it: messages have to arrive, too. As OracleSpec, but prepare requests may be on their way for ever.
+\* Like OracleSpec, but prepare requests may never arrive, so a single leader is not enough.
 UndeliveredSpec == DuelSpec /\ WF_vars(Renumber) /\ FairProposers /\ FairCollecting /\ FairAccepts /\ OneLeader
 =============================================================================

@@ -1,10 +1,11 @@
 ------------------------------- MODULE MCPaxos -------------------------------
 (***************************************************************************)
-(* What a bounded model of Paxos needs and a .cfg file cannot say.         *)
+(* Definitions for bounded models of Paxos, which a .cfg file cannot       *)
+(* express.                                                                *)
 (***************************************************************************)
 EXTENDS Paxos, TLC
 
-\* Named here, because Owner and Input have to speak of single proposers and values.
+\* Owner and Input refer to these proposers and values by name.
 CONSTANTS
     \* @type: PROPOSER;
     p1,
@@ -18,13 +19,15 @@ CONSTANTS
 \* Majorities are the quorums that the notes and the paper use.
 Majorities == {Q \in SUBSET Acceptor : 2 * Cardinality(Q) > Cardinality(Acceptor)}
 
-\* Any two of these intersect, and most are no majority: one acceptor with any other, or all others together.
+\* Quorums that intersect but need not be majorities: the first acceptor with any other, or all the
+\* others together.
 Uneven ==
     LET first == CHOOSE a \in Acceptor : TRUE
     IN {Q \in SUBSET Acceptor : (first \in Q /\ Q # {first}) \/ Acceptor \ {first} \subseteq Q}
 
-\* One acceptor decides, alone or with others: so few acceptors may hold votes for different values. It is not the first one, or who takes the
-\* first vote that is reported would be right.
+\* Every set with one particular acceptor is a quorum, so a small model can contain conflicting
+\* votes. That acceptor is not the first, because code that picks the first reported vote would then
+\* pass.
 OneDecides ==
     LET first == CHOOSE a \in Acceptor : TRUE
         one == CHOOSE a \in Acceptor : a # first
@@ -50,12 +53,12 @@ BallotsAreEarned ==
     LET last == 2 + 2 * Cardinality({m \in msgs : m.type = "2a"})
     IN  \A p \in Proposer : bal[p] < last \/ (bal[p] = last /\ phase[p] = "prepare")
 
-\* Each proposer has one value of its own: enough for disagreement, and no more states than that takes.
+\* Each proposer has its own value, which is the smallest input that allows disagreement.
 OneEach == [p \in Proposer |-> IF p = p1 THEN {v1} ELSE {v2}]
 
 \* Any proposer may propose any value: the most general case.
 Anything == [p \in Proposer |-> Value]
 
-\* Acceptors differ in nothing but their names; proposers do, as they own different ballots.
+\* Acceptors are interchangeable. Proposers are not, because they own different ballots.
 AcceptorSymmetry == Permutations(Acceptor)
 =============================================================================

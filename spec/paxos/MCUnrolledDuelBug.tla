@@ -1,11 +1,11 @@
 -------------------------- MODULE MCUnrolledDuelBug --------------------------
 (***************************************************************************)
-(* Renumbering that is not faithful: each operator stands in for Account   *)
-(* in a *_bug.cfg model, which must then be violated.                      *)
+(* Deliberate bugs for UnrolledDuel. Each model in bugs/ replaces an       *)
+(* operator with a broken version, and must then violate a property.       *)
 (***************************************************************************)
 EXTENDS MCUnrolledDuel
 
-\* Forgets all messages but those in S.
+\* Keeps only the messages in S.
 Keeping(S) ==
     /\ chosen = {}
     /\ S # msgs
@@ -13,13 +13,13 @@ Keeping(S) ==
     /\ lost' = lost \cup {ShiftedMsg(m, base) : m \in msgs \ S}
     /\ UNCHANGED base
 
-\* Takes acceptances for what nobody needs any more.
+\* Discards acceptances that are still needed.
 AccountForgetsAcceptances == Keeping({m \in Kept : m.type # "2b"})
 
 \* Forgets a prepare request that one acceptor has received, although others have not.
 AccountForgetsPrepares == Keeping({m \in Kept : m.type = "1a" => \A a \in Acceptor : maxBal[a] < m.bal})
 
-\* Lowers all ballots but those that the acceptors have seen.
+\* Lowers all ballots except the acceptors' maxBal.
 AccountForgetsSeen ==
     \/ /\ chosen = {} /\ Excess /\ base' = base + Round /\ base' <= Far
        /\ bal' = [p \in Proposer |-> Shifted(bal[p], -Round)]

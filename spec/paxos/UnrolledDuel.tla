@@ -1,9 +1,9 @@
 ----------------------------- MODULE UnrolledDuel -----------------------------
 (***************************************************************************)
-(* That renumbering is no cheating: the duel, with an account of what      *)
-(* Renumber has subtracted and forgotten.  Added again, the result is a    *)
-(* behaviour of Paxos, in which Renumber is no step, the same values are   *)
-(* chosen, and the same messages can still be received.                    *)
+(* Checks that Renumber is sound. This module records the amounts and      *)
+(* messages that Renumber removes. Adding them back gives a behaviour of   *)
+(* Paxos with the same chosen values and the same live messages, in which  *)
+(* Renumber is a stuttering step.                                          *)
 (***************************************************************************)
 EXTENDS DuellingProposers
 
@@ -13,7 +13,7 @@ CONSTANT
 
 VARIABLES
     \* @type: Int;
-    base,      \* what was subtracted
+    base,      \* the total that Renumber has subtracted
     \* @type: Set($message);
     lost       \* the messages that were forgotten, with the ballots that they were sent with
 
@@ -26,7 +26,7 @@ Play ==
        \/ \E a \in Acceptor, b \in Ballot, v \in Value : Accept(a, b, v)
     /\ UNCHANGED <<base, lost>>
 
-\* What Renumber takes away goes on the account.
+\* Renumbers, and records the removed amount and messages.
 Account ==
     /\ Renumber
     /\ base' = (IF Excess THEN base + Round ELSE base)
@@ -57,10 +57,10 @@ Meant == INSTANCE DuellingProposers WITH
     maxVBal <- [a \in Acceptor |-> Shifted(maxVBal[a], base)],
     msgs <- lost \cup {ShiftedMsg(m, base) : m \in msgs}
 
-\* What was meant all along is a behaviour of Paxos.
+\* The restored behaviour is a behaviour of Paxos.
 RefinesPaxos == Meant!Spec
 
-\* Nothing that was forgotten counts for a choice: what is undecided here is undecided there.
+\* The discarded messages do not change which values are chosen.
 SameChoice == Meant!chosen = chosen
 
 \* Nothing that was forgotten can be received to any effect, not even later: so fairness here is fairness there.

@@ -24,6 +24,6 @@ ConstInit ==
     /\ MaxEntries = 9
     /\ MaxIndex = 2
 
-\* What does not hold for long: a commit is within the bound.
+\* A false invariant, which shows that a commit is reachable within the bound.
 NothingCommitted == committed = <<>>
 =============================================================================

@@ -1,14 +1,14 @@
 ---------------------------- MODULE Configurations ----------------------------
 (***************************************************************************)
-(* What is said of the members of a replica set when they change, with or  *)
-(* without messages: see PullLogReconfig.tla and PullRaftReconfig.tla.     *)
+(* The operators on configurations that PullLogReconfig.tla and            *)
+(* PullRaftReconfig.tla share.                                             *)
 (***************************************************************************)
 EXTENDS Integers, FiniteSets
 
 \* Configurations are compared by term first, then by version.
 NewerConfig(c, d) == c.term > d.term \/ (c.term = d.term /\ c.version > d.version)
 
-\* Majorities of these members. Others may stand in S: they do not count.
+\* True if S contains a majority of these members. Other servers in S do not count.
 IsMajority(S, members) == 2 * Cardinality(S \cap members) > Cardinality(members)
 
 \* Does every majority of the ones have a member in common with every majority of the others? Where one member comes or goes, it does.

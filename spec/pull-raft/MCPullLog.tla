@@ -1,21 +1,22 @@
 ------------------------------ MODULE MCPullLog ------------------------------
 (***************************************************************************)
-(* What a bounded model of PullLog needs and a .cfg file cannot say.       *)
+(* Definitions for bounded models of PullLog, which a .cfg file cannot     *)
+(* express.                                                                *)
 (***************************************************************************)
 EXTENDS PullLog, TLC
 
 CONSTANTS s1, s2, s3    \* the members of the models, by name
-CONSTANT MaxLength      \* how long a log of a model gets
+CONSTANT MaxLength      \* the maximum length of a log
 
 \* Logs stay within the bound.
 LengthBound == \A i \in Server : Len(log[i]) <= MaxLength
 
-\* Member s1 stands in odd terms, and s2 in even ones: who stands when is of no interest to what becomes of the logs.
+\* To keep the model small, s1 runs for election in odd terms, and s2 in even terms.
 InTurn == \A s \in standing : s.candidate = IF s.term % 2 = 1 THEN s1 ELSE s2
 
-\* What does not matter to what becomes of the logs: the third member does not learn what is committed.
+\* s3 never learns a commit point, which does not affect the logs.
 ThirdLearnsNothing == commitPoint[s3].index = 0
 
-\* Only what may still be counted is reported.
+\* Only s3 reports its position.
 ThirdReports == \A r \in reported : r.member = s3
 =============================================================================

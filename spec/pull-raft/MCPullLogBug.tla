@@ -1,12 +1,11 @@
 ----------------------------- MODULE MCPullLogBug -----------------------------
 (***************************************************************************)
-(* The mistakes that one can make with PullLog.  Each operator here stands *)
-(* in for one of PullLog in a *_bug.cfg model (PullLog's name <- the name  *)
-(* here), and the model must then be violated.                             *)
+(* Deliberate bugs for PullLog. Each model in bugs/ replaces an operator   *)
+(* with a broken version, and must then violate a property.                *)
 (***************************************************************************)
 EXTENDS MCPullLog
 
-\* One that does not vote stands: in place of Stand.
+\* A non-voter runs for election. Replaces Stand.
 AnybodyStands(i) ==
     /\ state[i] # "Primary"
     /\ currentTerm[i] < MaxTerm
@@ -15,7 +14,7 @@ AnybodyStands(i) ==
     /\ standing' = standing \cup {[term |-> currentTerm[i] + 1, candidate |-> i, position |-> LastPosition(i)]}
     /\ UNCHANGED <<log, written, votes, reported, commitPoint, committed>>
 
-\* What follows is taken over although the logs do not meet: in place of Pull.
+\* Member i appends entries even if its log is not a prefix of written[t]. Replaces Pull.
 PullUnmet(i, t, n, k) ==
     /\ t <= currentTerm[i]
     /\ ~ (state[i] = "Primary" /\ LastTerm(i) = currentTerm[i])
@@ -24,14 +23,14 @@ PullUnmet(i, t, n, k) ==
     /\ log' = [log EXCEPT ![i] = @ \o SubSeq(written[t], Len(@) + 1, n)]
     /\ UNCHANGED <<currentTerm, state, written, standing, votes, reported, commitPoint, committed>>
 
-\* P1. A position is reported in a later term than its own, and counts: in place of Report.
+\* P1. A position is reported in a later term than its own, and counts. Replaces Report.
 ReportInAnyTerm(i, k) ==
     /\ log[i] # <<>>
     /\ k = commitPoint[i].index
     /\ reported' = reported \cup {[member |-> i, position |-> LastPosition(i)]}
     /\ UNCHANGED <<currentTerm, state, log, written, standing, votes, commitPoint, committed>>
 
-\* P9. A member takes back an entry because somebody older wrote something else: in place of Rollback.
+\* P9. A member rolls back an entry because it conflicts with an older log. Replaces Rollback.
 RollbackToOlder(i) ==
     /\ state[i] # "Primary"
     /\ log[i] # <<>>
@@ -40,9 +39,10 @@ RollbackToOlder(i) ==
     /\ state' = [state EXCEPT ![i] = "Secondary"]
     /\ UNCHANGED <<currentTerm, written, standing, votes, reported, commitPoint, committed>>
 
-\* P6. So many entries are committed, and a member believes it of its own: in place of MayKnow.
+\* P6. A member learns a commit index without checking that its own entries are the committed
+\* entries. Replaces MayKnow.
 KnowsTheNumber(i, entries, n) == commitPoint[i].index <= n /\ n <= Min2(Len(entries), Len(committed))
 
-\* A primary commits what only it has: in place of Reporters.
+\* A primary commits without any report. Replaces Reporters.
 Everybody(i, n) == Voter
 =============================================================================

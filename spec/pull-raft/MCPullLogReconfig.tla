@@ -1,15 +1,13 @@
 -------------------------- MODULE MCPullLogReconfig --------------------------
 (***************************************************************************)
-(* What a bounded model of PullLogReconfig needs, and the mistakes that    *)
-(* people make when members change.  Each mistake stands in for an         *)
-(* operator in a PullLogReconfig_*_bug.cfg model, which must then be       *)
-(* violated.                                                               *)
+(* The bounds for models of PullLogReconfig, and broken operators for its  *)
+(* bug models.                                                             *)
 (***************************************************************************)
 EXTENDS PullLogReconfig
 
 CONSTANTS s1, s2, s3, s4    \* the members of the models, by name
 
-\* Who may stand in which term.
+\* Values for Electable.
 OneThenOther == <<{s1}, {s2}>>
 OneThenBoth == <<{s1}, {s1, s2}>>
 OneThenThird == <<{s1}, {s1, s3}>>
@@ -19,7 +17,7 @@ EachAgain == <<{s1}, {s2}, {s1}, {s2}>>
 SecondTwice == <<{s1}, {s2}, {s2}>>
 Anybody == [t \in 1 .. 20 |-> Server]
 
-\* Members come, and do not leave; after the first term nobody writes.
+\* Members are only added, and only the first term has writes.
 MembersCome ==
     /\ \A i \in Server : Cardinality(config[i].members) = config[i].version
     /\ \A i \in Server : \A n \in DOMAIN log[i] : log[i][n] = 1
@@ -35,48 +33,49 @@ MakesProgress ==
             \/ \E c \in committed : c.term = currentTerm[i]
             \/ currentTerm[i] % 3 = 0 /\ LastTerm(i) = currentTerm[i]
 
-\* The primary may leave, as in PullRaftReconfig.tla: in place of Stays.
+\* The primary may leave, as in PullRaftReconfig.tla. Replaces Stays.
 MayLeave(i, members) == members # {}
 
-\* The first primary writes two entries, and the second one writes one, which ends the shorter log, and the newer one. After that nobody does anything but vote.
+\* The first primary writes two entries and the second writes one, so the shorter log is newer.
+\* After that, members only vote.
 ShorterIsNewer ==
     /\ \A i \in Server : currentTerm[i] > 1 => log[s1] = <<1, 1>>
     /\ \A i \in Server : log[i] # <<>> => log[i] \in {<<1>>, <<1, 1>>, <<2>>}
 
 -----------------------------------------------------------------------------
 
-\* Any members may follow any others: in place of Overlap.
+\* A change may replace any members. Replaces Overlap.
 AnyMembers(old, new) == TRUE
 
-\* A condition is not asked for: in place of ConfigIsHeld, TermIsHeld or LogIsHeld.
+\* Drops a condition. Replaces ConfigIsHeld, TermIsHeld or LogIsHeld.
 NotAskedFor(i) == TRUE
 
-\* A member takes the next entry of anybody, whatever it has before that: in place of Pull.
+\* A member appends another member's next entry without comparing logs. Replaces Pull.
 PullsAnything(i, j) ==
     /\ state[i] = "Secondary"
     /\ Len(log[j]) > Len(log[i])
     /\ log' = [log EXCEPT ![i] = Append(@, log[j][Len(@) + 1])]
     /\ UNCHANGED <<currentTerm, state, config, elections, committed>>
 
-\* A primary pulls, too: in place of Pull.
+\* A primary pulls, too. Replaces Pull.
 AnybodyPulls(i, j) ==
     /\ Len(log[j]) > Len(log[i])
     /\ log[i] # <<>> => Holds(j, i, Len(log[i]))
     /\ log' = [log EXCEPT ![i] = Append(@, log[j][Len(@) + 1])]
     /\ UNCHANGED <<currentTerm, state, config, elections, committed>>
 
-\* A primary takes a newer configuration, too: in place of TakeConfig.
+\* A primary takes a newer configuration, too. Replaces TakeConfig.
 AnybodyTakesConfig(i, j) ==
     /\ NewerConfig(config[j], config[i])
     /\ config' = [config EXCEPT ![i] = config[j]]
     /\ UNCHANGED <<currentTerm, state, log, elections, committed>>
 
-\* A configuration has a version and no term: in place of Config.
+\* A configuration has a version and no term. Replaces Config.
 ConfigWithoutTerm(members, version, term) == [members |-> members, version |-> version, term |-> 0]
 
-\* A member votes for one whose configuration is older: in place of MayVote.
+\* A member votes for a candidate with an older configuration. Replaces MayVote.
 ConfigsAreNotCompared(j, i, t) == currentTerm[j] < t /\ ~ NewerLog(j, i)
 
-\* The version grows with the term, and not with the changes: in place of Config.
+\* The version grows with the term, and not with the changes. Replaces Config.
 VersionIsTerm(members, version, term) == [members |-> members, version |-> term + 1, term |-> term]
 =============================================================================

@@ -1,9 +1,7 @@
 -------------------------- MODULE MCPullRaftReconfig --------------------------
 (***************************************************************************)
-(* What a bounded model of PullRaftReconfig needs, and the mistakes that   *)
-(* people make when members change.  Each mistake stands in for an         *)
-(* operator in a PullRaftReconfig_*_bug.cfg model, which must then be      *)
-(* violated.                                                               *)
+(* The bounds for models of PullRaftReconfig, and broken operators for its *)
+(* bug models.                                                             *)
 (***************************************************************************)
 EXTENDS PullRaftReconfig, MCPullRaftInitialSync
 
@@ -11,18 +9,19 @@ CONSTANT MaxConfigs    \* how many different messages with a configuration may b
 
 ConfigsBound == Sent("ConfigRequest") <= MaxConfigs /\ Sent("ConfigResponse") <= MaxConfigs
 
-\* The second member stands once it has a vote and the log.
+\* s2 runs for election once it is a voter and has the log.
 SecondFollows == \A i \in Server : currentTerm[i] > 1 => log[s2] # <<>> /\ s2 \in Voters(s2)
 
 \* The second term begins after a change.
 AfterAChange == \A i \in Server : currentTerm[i] > 1 => \E j \in Server : config[j].version > 1
 
-\* The second member stands once both others have a vote, and the third one elects it.
+\* s2 runs for election once both other members are voters, and s3 elects it.
 NewMembersElect ==
     /\ \A i \in Server : currentTerm[i] > 1 => \E j \in Server : config[j].version = 3
     /\ \A m \in msgs : m.type = "RequestVoteResponse" => m.from = s3
 
-\* s1 changes the members, and then s2 does, each in a term of its own, in which s3 and s4 elect it; the third term is the one of two primaries.
+\* s1 and then s2 change the members, each in its own term with votes from s3 and s4. The third term
+\* can then have two primaries.
 EachChanges ==
     /\ \A i \in Server : currentTerm[i] > 1 => config[s1].version = 2
     /\ \A i \in Server : currentTerm[i] > 2 => config[s2].voters = {s2, s3, s4}
@@ -30,7 +29,7 @@ EachChanges ==
         /\ m.type = "RequestVoteResponse" => m.from \in IF m.term < 3 THEN {s3, s4} ELSE {s2, s4}
         /\ m.type = "ConfigRequest" => m.from = s2 /\ m.to = s3
 
-\* The second member has a vote, the log and the configuration, and stands in vain.
+\* s2 is a voter with the log and the configuration, but does not win its election.
 SecondInVain ==
     /\ \A i \in Server : currentTerm[i] > 1 => log[s2] # <<>> /\ s2 \in Voters(s2) /\ (currentTerm[s1] < 3 => heldBy[s1] = {s1, s2})
     /\ \A m \in msgs :
@@ -46,10 +45,10 @@ FirstAndFourthAct ==
         /\ m.type = "RequestVoteResponse" => m.voteGranted /\ m.from = IF m.to = s1 THEN s2 ELSE s3
         /\ m.type \in {"PullEntriesResponse", "SnapshotResponse"} /\ m.to = s2 => m.position.index <= m.index + MaxEntries + 1 /\ m.index >= m.commitPoint.index
 
-\* Nobody writes: what is said of elections alone.
+\* No member writes, so the model covers only elections.
 NobodyWrites == \A t \in DOMAIN written : written[t] = <<>>
 
-\* Whom a primary may be asked for.
+\* The memberships that a primary may switch to.
 Members(voters, learners) == [voters |-> voters, learners |-> learners]
 SecondComes == {Members({s1, s2}, {}), Members({s1, s2, s3}, {}), Members({s1}, {}), Members({}, {s1})}
 FirstLeaves == {Members({s1, s2}, {}), Members({s2}, {})}
@@ -67,10 +66,10 @@ FirstThenThirdLeaves == {Members({s2, s3}, {}), Members({s2}, {})}
 OthersCome == {Members({s1, s2}, {}), Members({s1, s2, s3}, {})}
 TwoBranches == {Members({s1, s2}, {}), Members({s2, s3, s4}, {})}
 
-\* Who may pull from whom.
+\* Values for SyncFrom.
 NewFromFirst == [i \in Server |-> IF i \in {s2, s4} THEN {s1} ELSE {}]
 
-\* Who may stand in which term.
+\* Values for Electable.
 EachThenBoth == <<{s1}, {s2}, {s1, s3}>>
 SecondStands == <<{s2}>>
 BothStand == <<{s1, s2}>>
@@ -78,13 +77,14 @@ OneThenBoth == <<{s1}, {s1, s2}>>
 
 -----------------------------------------------------------------------------
 
-\* Any members may follow any others: in place of Overlap.
+\* A change may replace any members. Replaces Overlap.
 AnyMembers(old, new) == TRUE
 
-\* A condition is not asked for: in place of LogIsHeld.
+\* Drops a condition. Replaces LogIsHeld.
 NotAskedFor(i) == TRUE
 
-\* Any answer in the term of primary i counts, whatever configuration it is about: in place of HandleConfigResponse.
+\* Any answer in the term of primary i counts, whatever configuration it is about. Replaces
+\* HandleConfigResponse.
 AnyConfigConfirms(i, j) ==
     /\ \E m \in msgs :
         /\ m.type = "ConfigResponse" /\ m.to = i /\ m.from = j
@@ -92,7 +92,7 @@ AnyConfigConfirms(i, j) ==
         /\ heldBy' = [heldBy EXCEPT ![i] = @ \cup {j}]
     /\ UNCHANGED <<syncVars, config>>
 
-\* An answer counts whatever term it is of: in place of HandleConfigResponse.
+\* A response from any term counts. Replaces HandleConfigResponse.
 AnyTermConfirms(i, j) ==
     /\ \E m \in msgs :
         /\ m.type = "ConfigResponse" /\ m.to = i /\ m.from = j
@@ -100,7 +100,8 @@ AnyTermConfirms(i, j) ==
         /\ heldBy' = [heldBy EXCEPT ![i] = @ \cup {j}]
     /\ UNCHANGED <<syncVars, config>>
 
-\* A candidate takes over a configuration, and its votes count among the new voters: in place of HandleConfigRequest.
+\* A candidate takes over a configuration, and its votes count among the new voters. Replaces
+\* HandleConfigRequest.
 StillStands(i, j) ==
     /\ \E m \in msgs :
         /\ m.type = "ConfigRequest" /\ m.to = i /\ m.from = j
@@ -111,53 +112,54 @@ StillStands(i, j) ==
         /\ Send([type |-> "ConfigResponse", to |-> j, from |-> i, term |-> currentTerm[i], config |-> Id(config'[i])])
     /\ UNCHANGED <<durableVars, electionVars, sourceVars, positionVars, reading, historyVars, base>>
 
-\* A member votes for one whose configuration is older: in place of ConfigHandleRequestVoteRequest.
+\* A member votes for a candidate with an older configuration. Replaces
+\* ConfigHandleRequestVoteRequest.
 VotesForAnybody(i, j) == HandleRequestVoteRequest(i, j) /\ UNCHANGED <<base, configVars>>
 
-\* A configuration is not on the disk: in place of ConfigRestart.
+\* A configuration is not on the disk. Replaces ConfigRestart.
 RestartForgetsConfig(i) ==
     /\ SyncRestart(i)
     /\ config' = [config EXCEPT ![i] = FirstConfig]
     /\ heldBy' = [heldBy EXCEPT ![i] = {}]
 
-\* The version does not grow with the changes, or too much: in place of Configuration.
+\* A change increases the version by the wrong amount. Replaces Configuration.
 SameVersion(voters, learners, version, term) == [voters |-> voters, learners |-> learners, version |-> 1, term |-> term]
 VersionTwice(voters, learners, version, term) == [voters |-> voters, learners |-> learners, version |-> 2 * version - 1, term |-> term]
 
-\* A member without a vote stands: in place of ConfigTimeout.
+\* A non-voter runs for election. Replaces ConfigTimeout.
 AnybodyStands(i) == MayStand(i) /\ state[i] # "Primary" /\ ConfigStartElection(i)
 
-\* A primary hands over to any member: in place of ConfigStepDown.
+\* A primary hands over to any member. Replaces ConfigStepDown.
 HandsOverToAnybody(i, j) == StepDown(i, j) /\ UNCHANGED <<base, configVars>>
 
-\* Configurations have a version and no term: in place of NewerConfig. So nobody brings one into its term, in place of BringConfig, and the first one is the same
-\* everywhere, in place of ConfigIsHeld.
+\* Configurations have a version but no term. These operators replace NewerConfig, BringConfig and
+\* ConfigIsHeld.
 NewerVersion(c, d) == c.version > d.version
 BringsNothing(i) == FALSE
 FirstIsHeld(i) == config[i].version = 1 \/ IsQuorumOf(i, heldBy[i])
 
-\* A member tells others of the first configuration, too: in place of SendConfig.
+\* A member tells others of the first configuration, too. Replaces SendConfig.
 TellsTheFirst(i, j) ==
     /\ i \in Heartbeating
     /\ j # i
     /\ Send([type |-> "ConfigRequest", to |-> j, from |-> i, term |-> currentTerm[i], config |-> config[i]])
     /\ UNCHANGED <<durableVars, electionVars, sourceVars, positionVars, reading, historyVars, base, configVars>>
 
-\* A member gives votes for which nobody has asked: in place of ConfigHandleRequestVoteRequest.
+\* A member gives votes for which nobody has asked. Replaces ConfigHandleRequestVoteRequest.
 VotesUnasked(i, j) ==
     /\ Send(RequestVoteResponse(i, j, FALSE, TRUE))
     /\ UNCHANGED <<durableVars, electionVars, sourceVars, positionVars, reading, historyVars, base, configVars>>
 
-\* Any member brings its configuration into its term: in place of BringConfig.
+\* A secondary also stamps its configuration with its term. Replaces BringConfig.
 AnybodyBrings(i) ==
     /\ config[i].term < currentTerm[i]
     /\ config' = [config EXCEPT ![i].term = currentTerm[i]]
     /\ UNCHANGED <<syncVars, heldBy>>
 
-\* A majority of the first voters confirms reads: in place of ConfigAnswerReads.
+\* A majority of the first voters confirms reads. Replaces ConfigAnswerReads.
 FirstVotersConfirm(i) == IsMajority(reading[i].acks, InitVoter) /\ AnswerBatch(i) /\ UNCHANGED <<base, configVars>>
 
-\* A candidate needs no votes: in place of ConfigBecomePrimary.
+\* A candidate needs no votes. Replaces ConfigBecomePrimary.
 ElectsItself(i) ==
     /\ state[i] = "Candidate"
     /\ state' = [state EXCEPT ![i] = "Primary"]

@@ -29,7 +29,7 @@ CONSTANT
 
 VARIABLE
     \* @type: NAME -> Set(NAME);
-    candidates     \* candidates[i]: the members that may stand, a part of i's configuration
+    candidates     \* candidates[i]: the members that may run for election in i's configuration
 
 arbiterVars == <<vars, candidates>>
 
@@ -39,7 +39,7 @@ ArbitersInit == Init /\ candidates = [i \in Server |-> InitMembers \ Arbiter]
 
 -----------------------------------------------------------------------------
 
-\* Member i is elected by Q, if it may stand.
+\* Q elects member i, which must be allowed to run.
 Elect(i, Q) ==
     /\ i \in candidates[i]
     /\ BecomePrimary(i, Q)
@@ -87,10 +87,10 @@ DataIsHeld(i) ==
     /\ committed # {} => \E c \in committed : c.term = currentTerm[i]
     /\ \A c \in committed : c.term = currentTerm[i] => IsHeldByData(i, c.index)
 
-\* Who may stand after a change was a member before it.
+\* Only members of the old configuration may be candidates in the new configuration.
 MayStandNext(i, standing) == standing \subseteq config[i].members
 
-\* Primary i changes the members, or who of them may stand. It stays, and may stand.
+\* Primary i changes the members or the candidates. It remains both a member and a candidate.
 ChangeMembers(i, members, standing) ==
     /\ state[i] = "Primary"
     /\ config[i].version < MaxVersion
@@ -128,7 +128,7 @@ ArbitersSpec == ArbitersInit /\ [][ArbitersNext]_arbiterVars
 
 -----------------------------------------------------------------------------
 
-\* Every variable holds what its comment says.
+\* The types of all variables.
 ArbitersTypeOK ==
     /\ TypeOK
     /\ \A i \in Server : candidates[i] \subseteq config[i].members \ Arbiter /\ candidates[i] # {}

@@ -27,7 +27,7 @@ CONSTANTS
     \* @type: Set(NAME);
     InitMembers,   \* the members at first
     \* @type: Seq(Set(NAME));
-    Electable,     \* Electable[t]: the members that may stand in term t, for each term that a model has
+    Electable,     \* Electable[t]: the members that may run for election in term t
     \* @type: Int;
     MaxIndex,      \* how long a log may get
     \* @type: Int;
@@ -41,7 +41,7 @@ VARIABLES
     \* @type: NAME -> Seq(Int);
     log,           \* log[i]: the term of each entry; an index and a term name one entry, as a term has one primary
     \* @type: NAME -> $config;
-    config,        \* config[i]: who the members are, as i has heard
+    config,        \* config[i]: the newest configuration that i knows
     \* @type: Set([term: Int, primary: NAME]);
     elections,     \* history: who was elected in which term
     \* @type: Set($commit);
@@ -78,8 +78,8 @@ MayVote(j, i, t) ==
     /\ ~ NewerLog(j, i)
     /\ ~ NewerConfig(config[j], config[i])
 
-\* Member i is elected by Q, a majority of those that it takes for the members. It brings its configuration into its own term: so that no older
-\* one can be taken for newer.
+\* Q, a majority of i's configuration, elects i. Member i stamps that configuration with its term,
+\* so that it outranks all earlier configurations.
 BecomePrimary(i, Q) ==
     LET t == currentTerm[i] + 1
     IN  /\ t <= Len(Electable) /\ i \in Electable[t]
@@ -123,7 +123,7 @@ Rollback(i, j) ==
     /\ log' = [log EXCEPT ![i] = SubSeq(@, 1, Len(@) - 1)]
     /\ UNCHANGED <<currentTerm, state, config, elections, committed>>
 
-\* Do so many hold i's log up to index n that are in i's term that they are a majority of these members?
+\* True if a majority of these members is in i's term and has i's log up to index n.
 IsHeld(i, n, members) ==
     IsMajority({j \in members : currentTerm[j] = currentTerm[i] /\ Holds(j, i, n)}, members)
 
@@ -149,10 +149,12 @@ TakeConfig(i, j) ==
 \* The first quorum condition: a majority of the members has this configuration. So no older one can elect or commit any more.
 ConfigIsHeld(i) == IsMajority({j \in config[i].members : config[j] = config[i]}, config[i].members)
 
-\* The second one: a majority of the members is in i's term. So nobody of an older term can be elected, and go on with an older configuration.
+\* The second condition: a majority of the members is in i's term, so no primary of an older term
+\* can be elected with an older configuration.
 TermIsHeld(i) == IsMajority({j \in config[i].members : currentTerm[j] = currentTerm[i]}, config[i].members)
 
-\* The log condition: what was committed is committed in this configuration, too, by an entry of i's term.
+\* The log condition: an entry of i's term has committed all earlier commits in this configuration
+\* too.
 LogIsHeld(i) ==
     /\ committed # {} => \E c \in committed : c.term = currentTerm[i]
     /\ \A c \in committed : c.term = currentTerm[i] => IsHeld(i, c.index, config[i].members)
@@ -189,7 +191,7 @@ Spec == Init /\ [][Next]_vars
 
 -----------------------------------------------------------------------------
 
-\* Every variable holds what its comment says.
+\* The types of all variables.
 TypeOK ==
     /\ currentTerm \in [Server -> 0 .. Len(Electable)]
     /\ state \in [Server -> {"Secondary", "Primary"}]
@@ -205,7 +207,7 @@ ElectionSafety == \A e, f \in elections : e.term = f.term => e.primary = f.prima
 LogMatching ==
     \A i, j \in Server : \A n \in DOMAIN log[i] : Holds(j, i, n) => SubSeq(log[i], 1, n) = SubSeq(log[j], 1, n)
 
-\* What was committed in a term is in the logs of the primaries of all higher terms, whoever the members are by then.
+\* A committed entry is in the log of every primary of a later term, across membership changes.
 LeaderCompleteness ==
     \A i \in Server : state[i] = "Primary" =>
         \A c \in committed : c.term < currentTerm[i] => Len(log[i]) >= c.index /\ log[i][c.index] = c.entry
@@ -217,7 +219,7 @@ CommitsAgree == \A c, d \in committed : c.index = d.index => c.entry = d.entry
 PrimaryAppendOnly ==
     [][\A i \in Server : state[i] = "Primary" /\ log'[i] # log[i] => log'[i] = Append(log[i], currentTerm[i])]_log
 
-\* Nobody gives a primary another configuration: it brings its own into its term, or changes the members.
+\* A primary never adopts another member's configuration. It only stamps or changes its own.
 PrimaryMakesConfigs ==
     [][\A i \in Server : state[i] = "Primary" /\ config'[i] # config[i] =>
         /\ config'[i].term = currentTerm'[i]

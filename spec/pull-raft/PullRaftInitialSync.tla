@@ -62,7 +62,7 @@ MaxRetained == 0
 \* Member i can send the entries after this index. Of the entry at this index, it knows only the term.
 Oldest(i) == Max2(base[i] - MaxRetained, 0)
 
-\* Member i replaces all that it knows to be committed by what that has made.
+\* Member i replaces its committed entries with a snapshot.
 TakeSnapshot(i) ==
     /\ i \in Compacting
     /\ commitPoint[i].index > base[i]
@@ -77,20 +77,21 @@ EntriesResponse(i, m) ==
         THEN [answer EXCEPT !.entries = <<Entry(log[i][m.index].term, Nil)>> \o Tail(@)]
         ELSE answer
 
-\* The snapshot of i, for one that needs entries which i no longer has. Here it is the entries themselves, as if each had left a trace in the data.
+\* The response to a query for compacted entries. The model represents the snapshot's data by the
+\* entries themselves.
 \* @type: (NAME, $message) => $message;
 SnapshotResponse(i, m) ==
     [PullEntriesResponse(i, m.from, m.index, m.exclusive) EXCEPT
         !.type = "SnapshotResponse", !.entries = SubSeq(log[i], 1, base[i])]
 
-\* Any member answers any other, with what it has.
+\* Any member answers any query, with entries or with its snapshot.
 SyncHandlePullEntriesRequest(i, j) ==
     /\ \E m \in msgs :
         /\ m.type = "PullEntriesRequest" /\ m.to = i /\ m.from = j
         /\ Send(IF m.index < Oldest(i) THEN SnapshotResponse(i, m) ELSE EntriesResponse(i, m))
     /\ UNCHANGED <<durableVars, electionVars, sourceVars, positionVars, reading, historyVars, base>>
 
-\* Does snapshot m answer what i would ask its sync source j now? The same is asked of entries: see Current.
+\* True if snapshot m answers the query that i would now send to its sync source j, as in Current.
 \* @type: (NAME, NAME, $message) => Bool;
 CurrentSnapshot(i, j, m) ==
     /\ m.to = i /\ m.from = j
@@ -99,7 +100,8 @@ CurrentSnapshot(i, j, m) ==
     /\ m.index = LastIndex(i)
     /\ SourceTermChecked => m.term = currentTerm[i]
 
-\* Member i starts anew: the snapshot of its sync source takes the place of its log. What it had after the common point is gone, as in a rollback.
+\* Member i replaces its log with its sync source's snapshot. Its divergent entries are lost, as in
+\* a rollback.
 InitialSync(i, j) ==
     /\ \E m \in msgs :
         /\ m.type = "SnapshotResponse"
@@ -111,7 +113,7 @@ InitialSync(i, j) ==
     /\ cursor' = [cursor EXCEPT ![i] = -1]
     /\ UNCHANGED <<currentTerm, votedFor, rollbackId, electionVars, syncSource, lastPosition, reading, msgs, historyVars>>
 
-\* Member i crashes and restarts. What is in its snapshot it knows to be committed.
+\* Member i crashes and restarts. It still knows that its snapshot is committed.
 SyncCrash(i, hasLost) ==
     /\ i \in Crashable
     /\ rollbackId' = [rollbackId EXCEPT ![i] = IF hasLost THEN @ + 1 ELSE @]
@@ -195,26 +197,26 @@ SyncSpec == SyncInit /\ [][SyncNext]_syncVars
 
 -----------------------------------------------------------------------------
 
-\* Every variable holds what its comment says.
+\* The types of all variables.
 SyncTypeOK ==
     /\ MembersOK
     /\ {[m EXCEPT !.type = IF @ = "SnapshotResponse" THEN "PullEntriesResponse" ELSE @] : m \in msgs} \subseteq Messages
     /\ base \in [Server -> Indexes]
 
-\* What is in a snapshot is committed, and its member knows that.
+\* A snapshot contains only committed entries, and ends at or before its member's commit point.
 SnapshotsAreCommitted ==
     \A i \in Server :
         /\ base[i] <= commitPoint[i].index
         /\ \A k \in 1 .. base[i] : k <= Len(committed) /\ Holds(i, k)
 
-\* What a snapshot has made stays made: a member cannot take it back, as the entries are gone.
+\* A member never undoes its snapshot.
 SnapshotsStay ==
     [][\A i \in Server :
         /\ base'[i] >= base[i] /\ LastIndex(i)' >= base[i]
         /\ SubSeq(log'[i], 1, base[i]) = SubSeq(log[i], 1, base[i])]_<<log, base>>
 
-\* What a member has of others, its sync source has sent it, as entries or as a snapshot: in a term that the member knows, or in its own where that is checked;
-\* and as a primary where there is no chaining.
+\* A member gets entries and snapshots only from its sync source, in a term that it has seen. The
+\* source must satisfy Chaining and SourceTermChecked.
 SyncEntriesAreFromSource ==
     [][\A i \in Server : LastIndex(i)' > LastIndex(i) /\ written' = written =>
         \E m \in msgs :

@@ -1,17 +1,16 @@
 ---------------------------- MODULE PullRaftOnDisk ----------------------------
 (***************************************************************************)
-(* In PullRaft.tla a step and its write to disk are one action.  Here a    *)
-(* primary answers queries while it writes an entry, with that entry: so   *)
-(* two disks write at the same time, and not one after the other.          *)
+(* In PullRaft.tla, a step includes its disk write. Here a primary sends   *)
+(* an entry while it is still writing it, so both disks write in parallel. *)
 (*                                                                         *)
-(* A member handles nothing else while it writes.  So only a crash can     *)
-(* tell the difference: others then have an entry that the primary itself  *)
-(* has lost.  Nobody has counted it there, as a primary counts what is on  *)
-(* its disk.                                                               *)
+(* A member handles nothing else during a write, so only a crash makes a   *)
+(* difference. Other members may then have an entry that the primary has   *)
+(* lost. The primary has not counted its own copy, because it counts only  *)
+(* durable entries.                                                        *)
 (***************************************************************************)
 EXTENDS PullRaft
 
-\* What primary i answers to query m with an entry more than there is on its disk.
+\* The response of primary i to query m, including the entry that it is still writing.
 \* @type: ($message, NAME, $entry) => $message;
 EarlyResponse(m, i, entry) ==
     LET longer == Append(log[i], entry)

@@ -1,14 +1,14 @@
 ---------------------------- MODULE TracePullRaft ----------------------------
 (***************************************************************************)
-(* What the log of a running member says, in terms of PullRaft: as         *)
-(* TraceRaft for Raft, which says more about it.                           *)
+(* Translates the trace log of a member into steps of PullRaft.            *)
+(* TraceRaft.tla explains the method.                                      *)
 (***************************************************************************)
 EXTENDS PullRaftReconfig, TLC
 
 CONSTANT
-    Header    \* the constants of the members, as the first line of their logs has them
+    Header    \* the members' constants, from the first line of their logs
 
-\* JSON has lists only.
+\* Converts a list to a set, because JSON has no sets.
 SetOf(list) == {list[k] : k \in DOMAIN list}
 
 TraceServer == SetOf(Header.Server)
@@ -23,7 +23,7 @@ TraceElectable == <<>>
 TraceSyncFrom == [i \in TraceServer |-> TraceServer]
 
 -----------------------------------------------------------------------------
-\* Member i restarts. It may have crashed again before it had written that it may have lost something.
+\* Member i restarts. It may have crashed again before its new rollbackId was durable.
 TraceRestart(i) ==
     /\ \E hasLost \in {FALSE, MayHaveLost(i)} : SyncCrash(i, hasLost)
     /\ heldBy' = [heldBy EXCEPT ![i] = {}]
@@ -46,7 +46,7 @@ EarlierHandleHeartbeatRequest(i, j) ==
 \* Later releases mark the lines of these two actions, so their logs must follow the current rules.
 IsEarlier(line) == "revised" \notin DOMAIN line
 
-\* The action that a line names, for those that have nothing to do with snapshots, nor with who the members are.
+\* The action of a line, for actions that involve neither snapshots nor membership.
 PullRaftStep(i, line) ==
     LET named == line.action IN
     CASE named = "UpdateTerm" -> UpdateTerm(i, line.t)
@@ -67,7 +67,7 @@ PullRaftStep(i, line) ==
       [] named = "ClientRead" -> ClientRead(i, line.r)
       [] named = "StartReadRound" -> StartReadRound(i) \/ (IsEarlier(line) /\ EarlierStartReadRound(i))
 
-\* Those that have to do with snapshots.
+\* The actions that involve snapshots.
 SyncStep(i, line) ==
     LET named == line.action IN
     CASE named = "TakeSnapshot" -> TakeSnapshot(i)
@@ -94,26 +94,26 @@ TraceStep(i, line) ==
       [] named \in {"TakeSnapshot", "HandlePullEntriesRequest", "InitialSync"} -> SyncStep(i, line) /\ UNCHANGED configVars
       [] OTHER -> PullRaftStep(i, line) /\ UNCHANGED <<base, configVars>>
 
-\* Variables that have a value of their own in the step of a line: the message that it shows, and the read that it asks for.
+\* The variables that a line sets before its step: its message and its read.
 TraceGiven(line) ==
     [msgs |-> IF "m" \in DOMAIN line THEN {line.m} ELSE {},
      asked |-> IF line.action = "ClientRead" THEN line.r :> -1 ELSE <<>>]
 
-\* What was sent in a step, besides what was given.
+\* The messages that a step adds to the given message.
 TraceSent == msgs
 
-\* A primary gives entries to others while it writes them.
+\* A primary sends entries while it writes them to disk.
 TraceLeavesEarly(m) == m.type = "PullEntriesResponse" /\ m.primary
 
-\* What the snapshots of all members in S cover, no step of theirs looks at any more, but for the last entry. One value stands for each of the others,
-\* in the logs and in the history alike, so that all of them together take little memory.
+\* No step reads the entries that the snapshots of all members in S cover, except the last entry. To
+\* save memory, one placeholder replaces them in the logs and in the history.
 Forgotten(s, n) == [k \in 1 .. Min2(n, Len(s)) |-> Nil] \o SubSeq(s, n + 1, Len(s))
 
 TraceKept(S) ==
     LET cut == IF S = {} THEN 0 ELSE (CHOOSE n \in {base[j] : j \in S} : \A j \in S : n <= base[j]) - 1
     IN  IF cut <= 0 THEN <<>> ELSE [log |-> [i \in Server |-> Forgotten(log[i], cut)], committed |-> Forgotten(committed, cut)]
 
-\* What a log shows of member i.
+\* The state of member i as a log shows it.
 TraceSeen(i) ==
     [currentTerm |-> currentTerm[i],
      votedFor |-> votedFor[i],
@@ -131,10 +131,10 @@ TraceSeen(i) ==
      lastPosition |-> lastPosition[i],
      reading |-> reading[i]]
 
-\* What is on its disk, as its log shows it after a start.
+\* The durable state, as a log shows it after a start.
 TraceDisk(i) == [log |-> SubSeq(log[i], base[i] + 1, LastIndex(i))]
 
-\* What must be true of a step of member i.
+\* The properties that are checked at each step of member i.
 TraceProperties(i) ==
     [ElectionSafety |->
         state[i] # "Primary" /\ state'[i] = "Primary" =>
@@ -146,12 +146,13 @@ TraceProperties(i) ==
             /\ k <= Len(committed) => committed'[k] = committed[k]]
 
 -----------------------------------------------------------------------------
-\* What the configuration replaces.
+\* Definitions that the configuration replaces
 
-\* Whoever wants to stands: the bounds of a model are none of a running member.
+\* A real member may run for election in any term.
 TraceMayStand(i) == TRUE
 
-\* The same as ConfigCommittable and CommittedBy, for a log of thousands of entries: without a look at those that i knows to be committed.
+\* Faster equivalents of ConfigCommittable and CommittedBy, which skip the entries that i has
+\* committed.
 TraceCommittable(i) ==
     {n \in commitPoint[i].index + 1 .. LastIndex(i) : log[i][n].term = currentTerm[i] /\ IsQuorumOf(i, Reported(i, n))}
 
@@ -165,6 +166,6 @@ TraceCommittedBy(i, n) ==
         \o MapSeq(CommitOf, SubSeq(log[i], from + 1, n))
         \o SubSeq(committed, n + 1, Len(committed))
 
-\* The configuration needs a next-state relation; the logs say what is next.
+\* The configuration requires a next-state relation, although the logs determine each step.
 TraceNext == UNCHANGED reconfigVars
 =============================================================================

@@ -5,8 +5,8 @@
 (***************************************************************************)
 EXTENDS Raft
 
-\* What the models have in common: no-ops are all that is written, with one entry a message; no reads, no PreVote, no snapshots, no
-\* changes of membership.
+\* The constants that the models share. Leaders write only no-ops, a request carries one entry, and
+\* the extensions are off.
 ConstInitOf(servers, voters, electable) ==
     /\ Server = servers
     /\ Value = {}
@@ -29,12 +29,12 @@ ConstInitOf(servers, voters, electable) ==
 \* One voter and one learner: so three steps commit an entry.
 ConstInit == ConstInitOf({"s1_OF_SERVER", "s2_OF_SERVER"}, {"s1_OF_SERVER"}, <<{"s1_OF_SERVER"}>>)
 
-\* What does not hold for long: a commit is within the bound.
+\* A false invariant, which shows that a commit is reachable within the bound.
 NothingCommitted == committed = <<>>
 
 -----------------------------------------------------------------------------
 
-\* Three voters, two of which stand in turn.
+\* Three voters, two of which run for election in turn.
 ConstInitFigure8 ==
     ConstInitOf({"s1_OF_SERVER", "s2_OF_SERVER", "s3_OF_SERVER"}, {"s1_OF_SERVER", "s2_OF_SERVER", "s3_OF_SERVER"},
                 <<{"s1_OF_SERVER"}, {"s3_OF_SERVER"}, {"s1_OF_SERVER"}, {"s3_OF_SERVER"}>>)

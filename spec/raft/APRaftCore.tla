@@ -53,7 +53,7 @@ WithoutBeginTogether ==
     /\ LeadersAreSafe
     /\ CommitsAreSafe
 
-\* What follows from it for single steps.
+\* A consequence of the invariant for single steps.
 CommittedOnlyGrows == IsPrefix(committed, committed')
 LeaderOnlyAppends == \A i \in Server : state[i] = "Leader" /\ state'[i] = "Leader" => IsPrefix(log[i], log'[i])
 =============================================================================

@@ -1,6 +1,7 @@
 -------------------------------- MODULE MCRaft --------------------------------
 (***************************************************************************)
-(* What a bounded model of Raft needs and a .cfg file cannot say.          *)
+(* Definitions for bounded models of Raft, which a .cfg file cannot        *)
+(* express.                                                                *)
 (***************************************************************************)
 EXTENDS Raft, TLC
 
@@ -23,7 +24,8 @@ CONSTANTS
     \* @type: Int;
     MaxRefusals     \* how many different refusals of a vote may be sent
 
-\* Who may stand in which term. In reality anybody may; a model says who to keep the number of states within reach.
+\* Values for Electable. Any real voter may run for election, but models restrict that to stay
+\* small.
 \* @type: Seq(Set(SERVER));
 OneStands == <<{s1}>>
 \* @type: Seq(Set(SERVER));
@@ -49,7 +51,7 @@ FourTerms == <<{s1}, {s2}, {s1}, {s2}>>
 \* @type: Seq(Set(SERVER));
 AnyoneAlways == <<Server, Server, Server, Server, Server, Server, Server, Server, Server, Server, Server, Server, Server>>
 
-\* Who votes after a change of several at once.
+\* Values for NewVoters.
 OneReplaced == {{s1, s3}, {s3}}
 FirstReplaced == {{s2, s3}}
 FirstAlone == {{s1}}
@@ -61,11 +63,11 @@ AllOfFour == {{s1, s2, s3, s4}}
 NewOfFive == {{s3, s4, s5}}
 SeveralOfFive == {{s1}, {s1, s2, s3}, {s2, s3}, {s3, s4, s5}, {s1, s2, s4}, {s1, s2, s3, s4, s5}}
 
-\* A leader may send AppendEntries at any time, and each that it sends may come at any time from then on; so the number of
-\* states grows with the number of those that were sent. Models bound it.
+\* Bounds the AppendEntries requests, because each request may arrive at any later time and so
+\* multiplies the states.
 AppendsBound == Cardinality({m \in msgs : m.type = "AppendEntriesRequest"}) <= MaxAppends
 
-\* The same for votes that are refused: they do nothing but carry a term.
+\* Bounds the refused votes, whose only effect is to carry a term.
 RefusalsBound ==
     Cardinality({m \in msgs : m.type \in {"RequestVoteResponse", "RequestPreVoteResponse"} /\ ~ m.voteGranted}) <= MaxRefusals
 
@@ -77,12 +79,12 @@ TermsAreEarned ==
 \* For random walks, which would otherwise use up all commands and reads at once.
 ClientsWait == \A i \in Server : LastIndex(i) <= Len(committed) + 5 /\ Cardinality(reading[i].queue) <= 2
 
-\* With two servers that stand in turn, one after the other, and a third: only that one votes for others.
+\* The candidates s1 and s2 do not answer each other's vote requests.
 OthersVote == \A m \in msgs : m.type = "RequestVoteResponse" => m.from \notin {s1, s2}
 
 \* Nobody starts a PreVote after term 1.
 NoNewPreVotes == \A m \in msgs : m.type = "RequestPreVoteRequest" => m.term <= 1
 
-\* Each of the first two leaders sends its log to one other: the first to the second, the second to the third.
+\* s1 sends entries only to s2, and s2 only to s3.
 FromOneToNext == \A m \in msgs : m.type = "AppendEntriesRequest" => (m.leaderId = s1 /\ m.to = s2) \/ (m.leaderId = s2 /\ m.to = s3)
 =============================================================================

@@ -1,20 +1,21 @@
 ----------------------------- MODULE MCRaftCore -----------------------------
 (***************************************************************************)
-(* What a bounded model of RaftCore needs and a .cfg file cannot say.      *)
+(* Definitions for bounded models of RaftCore, which a .cfg file cannot    *)
+(* express.                                                                *)
 (***************************************************************************)
 EXTENDS RaftCore
 
 \* Majorities are the quorums that the paper uses.
 Majorities == {Q \in SUBSET Server : 2 * Cardinality(Q) > Cardinality(Server)}
 
-\* The logs that a model has room for, with growing terms.
+\* All logs within the bounds whose terms never decrease.
 LogsOf(n) == {r \in [1 .. n -> Entries] : \A k \in 2 .. n : r[k - 1].term <= r[k].term}
 Logs == UNION {LogsOf(n) : n \in 0 .. MaxIndex}
 
-\* The invariant that carries the proof, for such logs: it holds at first, and is kept by every step from any state in which it
-\* holds, reached or not. A model that begins with all of those states and finds no other has checked that. What the
-\* logs alone tell stands before what makes more states of them. "= TRUE" asks for a conjunct as a whole: otherwise a state would
-\* be counted up once for each quorum that makes it true.
+\* The inductive invariant for those logs. A model checks it by starting in every state that
+\* satisfies it, and finding no other state. Conditions on the logs come first, to prune the
+\* enumeration early. "= TRUE" stops the checker from generating a state once for each quorum that
+\* satisfies a conjunct.
 IndInv ==
     /\ log \in [Server -> Logs]
     /\ LogMatching /\ TermsBeginTogether

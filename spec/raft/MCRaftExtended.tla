@@ -48,7 +48,8 @@ SecondCompactsLate == Base(s2) > 0 => state[s2] = "Leader"
 FirstCompactsLess == lastApplied[s1] = 3
 FirstCompactsAll == Base(s1) # 3
 
-\* In place of Encoded and Decoded. Each value names its snapshot, and a value of another snapshot cannot be decoded.
+\* Replaces Encoded and Decoded. Each value names its snapshot, and a value of another snapshot
+\* cannot be decoded.
 Tagged(i) == [k \in DOMAIN snapshot[i].machine |-> <<currentTerm[i], Base(i), snapshot[i].machine[k]>>]
 Untagged(m, data) ==
     LET IsOwn(x) == x[1] = m.term /\ x[2] = m.lastIncludedIndex

@@ -1,7 +1,7 @@
 ----------------------------- MODULE MCRaftHistory -----------------------------
 (***************************************************************************)
-(* What a bounded model of RaftHistory needs and a .cfg file cannot say:   *)
-(* just what a model of Raft needs.                                        *)
+(* Definitions for bounded models of RaftHistory, which a .cfg file cannot *)
+(* express.                                                                *)
 (***************************************************************************)
 EXTENDS RaftHistory, MCRaft
 =============================================================================

@@ -1,7 +1,8 @@
 --------------------------- MODULE MCRaftHistoryBug ---------------------------
 (***************************************************************************)
-(* Mistakes in Raft after which it no longer refines RaftLog: those of     *)
-(* MCRaftBug, each in place of an operator of Raft in a *_bug.cfg model.   *)
+(* Deliberate bugs for RaftHistory. Each model in bugs/ replaces an        *)
+(* operator with a broken version, and must then violate a property.       *)
+(* Models also use the bugs in MCRaftBug.                                  *)
 (***************************************************************************)
 EXTENDS MCRaftHistory, MCRaftBug
 =============================================================================

@@ -1,25 +1,24 @@
 ----------------------------- MODULE MCRaftLease -----------------------------
 (***************************************************************************)
-(* What a bounded model of RaftLease needs, and the mistakes that people   *)
-(* make with leases.  Each mistake stands in for an operator in a          *)
-(* RaftLease_*_bug.cfg model, which must then be violated.                 *)
+(* The bounds for models of RaftLease, and broken operators for its bug    *)
+(* models.                                                                 *)
 (*                                                                         *)
-(* A lease matters where two lead: s1, and s2 after it, with the vote of   *)
-(* s3.  Clocks multiply the states of all that goes on meanwhile, so the   *)
-(* models leave little of that.                                            *)
+(* A lease matters when there are two leaders: s1, and then s2 with the    *)
+(* vote of s3. Clocks multiply the states, so the models allow little      *)
+(* else.                                                                   *)
 (***************************************************************************)
 EXTENDS RaftLease, MCRaft
 
-CONSTANT r1    \* the read that is asked for first
+CONSTANT r1    \* the first read
 
-\* Reads are asked for in one order, and s1 is asked.
+\* Reads arrive in a fixed order, and go to s1.
 ReadsInOrder == \A r \in Read : asked[r] # -1 => r = r1 \/ asked[r1] # -1
 FirstReads == \A i \in Server : reading[i] # NoReading => i = s1
 
 \* For random walks: one read at a time waits for a round, so that some reads are left for the lease.
 LeasesAreUsed == \A i \in Server : Cardinality(reading[i].queue \cup reading[i].batch) <= 1
 
-\* s3 alone has a vote to give, and says so before as well.
+\* Only s3 grants votes and PreVotes.
 ThirdVotes == \A m \in msgs : m.type \in {"RequestVoteResponse", "RequestPreVoteResponse"} => m.from = s3
 
 \* Until s1 has begun a round of reads, s2 follows it, and nobody else has promised anything.
@@ -36,12 +35,13 @@ FirstThenThird ==
     /\ \A m, n \in Appends : m.leaderId = n.leaderId /\ m.to = n.to => m = n
     /\ \A m \in Appends : m.to # s1 /\ (m.leaderId = s1 => m.round = IF m.to = s2 THEN 0 ELSE 1)
 
-\* s1 sends its first entry, and asks with what follows it whether it still leads.
+\* s1 sends its first entry, and its later requests confirm reads.
 EntryThenRound == \A m \in Appends : m.leaderId = s1 => m.round = IF m.prevLogIndex = 0 THEN 0 ELSE 1
 
 -----------------------------------------------------------------------------
 
-\* A later beginning, in place of TimedInit: s1 leads, its first entry is committed and on all disks, and every message is lost.
+\* Replaces TimedInit with a later state: s1 leads, its first entry is committed and on all disks,
+\* and every message is lost.
 Led ==
     /\ currentTerm = [i \in Server |-> 1]
     /\ votedFor = [i \in Server |-> s1]
@@ -80,55 +80,60 @@ SecondHears ==
 
 -----------------------------------------------------------------------------
 
-\* A clock may stand still: in place of Rates.
+\* A clock may stand still. Replaces Rates.
 RatesBeyondBound == 0 .. Fastest
 
-\* A lease counts from the reply: in place of TimedAnswerReads.
+\* A lease counts from the reply. Replaces TimedAnswerReads.
 LeaseFromReply(i) ==
     /\ AnswerReads(i)
     /\ lease' = [lease EXCEPT ![i].left = LeaseTime, ![i].claim = 0]
     /\ UNCHANGED <<promise, permitted>>
 
-\* The reply of a server without leases counts like any other: in place of TimedHandleAppendEntriesResponse.
+\* The reply of a server without leases counts like any other. Replaces
+\* TimedHandleAppendEntriesResponse.
 ReplyIsPromise(i, j) ==
     /\ HandleAppendEntriesResponse(i, j)
     /\ UNCHANGED leaseVars
 
-\* A server that is a learner in its own log makes no promise: in place of TimedHandleAppendEntriesRequest.
+\* A server that is a learner in its own log makes no promise. Replaces
+\* TimedHandleAppendEntriesRequest.
 LearnerPromisesNothing(i, j) ==
     /\ HandleAppendEntriesRequest(i, j)
     /\ promise' = [promise EXCEPT ![i] = IF leaderId'[i] = j /\ i \in Electors(Config(i)') THEN ElectionTimeout ELSE @]
     /\ UNCHANGED <<lease, permitted>>
 
-\* A server gives its vote, although it has heard from a leader a moment ago: in place of TimedHandleRequestVoteRequest.
+\* A server gives its vote, although it has heard from a leader a moment ago. Replaces
+\* TimedHandleRequestVoteRequest.
 VoteInSpiteOfPromise(i, j) ==
     /\ HandleRequestVoteRequest(i, j)
     /\ UNCHANGED leaseVars
 
-\* A server stands, although it has heard from a leader a moment ago: in place of TimedTimeout.
+\* A server runs for election although it has just heard from a leader. Replaces TimedTimeout.
 TimeoutInSpiteOfPromise(i) ==
     /\ Timeout(i)
     /\ UNCHANGED leaseVars
 
-\* A server that restarts votes at once: in place of TimedRestart.
+\* A server that restarts votes at once. Replaces TimedRestart.
 RestartForgetsPromise(i) ==
     /\ Restart(i)
     /\ promise' = [promise EXCEPT ![i] = 0]
     /\ lease' = [lease EXCEPT ![i] = NoLease]
     /\ UNCHANGED permitted
 
-\* A leader that hands over keeps its lease: in place of TimedSendTimeoutNow.
+\* A leader that hands over keeps its lease. Replaces TimedSendTimeoutNow.
 HandOverKeepsLease(i, j) ==
     /\ SendTimeoutNow(i, j)
     /\ UNCHANGED leaseVars
 
-\* A leader that has told another server to stand gets a lease again, once it has resumed: in place of TimedSendTimeoutNow.
+\* A leader gets a new lease after it has sent TimeoutNow and aborted the transfer. Replaces
+\* TimedSendTimeoutNow.
 HandOverIsForgotten(i, j) ==
     /\ SendTimeoutNow(i, j)
     /\ lease' = [lease EXCEPT ![i] = NoLease]
     /\ UNCHANGED <<promise, permitted>>
 
-\* A new leader answers at once, because a majority has just voted for it; it has committed nothing in its term: in place of LeaseRead.
+\* A new leader answers at once, because a majority has just voted for it; it has committed nothing
+\* in its term. Replaces LeaseRead.
 ReadAfterElection(i, r) ==
     /\ state[i] = "Leader"
     /\ asked[r] = -1
@@ -137,7 +142,7 @@ ReadAfterElection(i, r) ==
     /\ asked' = [asked EXCEPT ![r] = Len(committed)]
     /\ UNCHANGED <<durableVars, electionVars, commitIndex, machineVars, leaderVars, elections, committed, leaseVars>>
 
-\* A leader answers before it has applied what it knows to be committed: in place of LeaseRead.
+\* A leader answers before it has applied what it knows to be committed. Replaces LeaseRead.
 ReadUnapplied(i, r) ==
     /\ lease[i].left > 0
     /\ asked[r] = -1
@@ -145,16 +150,16 @@ ReadUnapplied(i, r) ==
     /\ asked' = [asked EXCEPT ![r] = Len(committed)]
     /\ UNCHANGED <<durableVars, electionVars, commitIndex, machineVars, leaderVars, elections, committed, leaseVars>>
 
-\* A lease lasts when its leader does not lead any more: in place of TimedUpdateTerm.
+\* A deposed leader keeps its lease. Replaces TimedUpdateTerm.
 LeaseOutlastsTerm(i, t) ==
     /\ UpdateTerm(i, t)
     /\ UNCHANGED leaseVars
 
-\* A leader that has lost its quorum keeps its lease: in place of TimedLoseQuorum.
+\* A leader that has lost its quorum keeps its lease. Replaces TimedLoseQuorum.
 LoseQuorumKeepsLease(i, heard) ==
     /\ LoseQuorum(i, heard)
     /\ UNCHANGED leaseVars
 
-\* What has been counted down goes on below zero: in place of After.
+\* A countdown goes below zero. Replaces After.
 BelowZero(left, while) == left - while
 =============================================================================

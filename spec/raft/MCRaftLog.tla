@@ -1,6 +1,7 @@
 ------------------------------ MODULE MCRaftLog ------------------------------
 (***************************************************************************)
-(* What a bounded model of RaftLog needs and a .cfg file cannot say.       *)
+(* Definitions for bounded models of RaftLog, which a .cfg file cannot     *)
+(* express.                                                                *)
 (***************************************************************************)
 EXTENDS RaftLog
 
@@ -14,13 +15,14 @@ Majorities == {Q \in SUBSET Server : 2 * Cardinality(Q) > Cardinality(Server)}
 Entries == [term : 1 .. MaxTerm, value : Value]
 
 -----------------------------------------------------------------------------
-\* The states in which IndInv holds, reached or not, counted up: what they are made of stands before what it allows.
+\* Enumerates the states that satisfy IndInv, including unreachable states. Each variable comes
+\* before the variables that it constrains.
 
-\* The logs that a model has room for, with growing terms.
+\* All logs within the bounds whose terms never decrease.
 LogsOf(n) == {r \in [1 .. n -> Entries] : \A k \in 2 .. n : r[k - 1].term <= r[k].term}
 Logs == UNION {LogsOf(n) : n \in 0 .. MaxIndex}
 
-\* What each of the three servers may have, all combined.
+\* All combinations of the three servers' possible values.
 Each(S(_)) == {[i \in Server |-> IF i = s1 THEN a ELSE IF i = s2 THEN b ELSE c] : a \in S(s1), b \in S(s2), c \in S(s3)}
 
 LogsNow(i) == {r \in Logs : AreWritten(r, currentTerm[i])}
@@ -31,7 +33,8 @@ HeldNow(i) ==
     THEN {h \in [Server -> 0 .. Len(log[i])] : h[i] = 0 /\ \A j \in Server : h[j] > 0 => currentTerm[j] >= currentTerm[i]}
     ELSE {Nothing}
 
-\* "= TRUE" asks for a conjunct as a whole; otherwise a state would be counted once for each quorum that makes it true.
+\* "= TRUE" stops the checker from generating a state once for each quorum that satisfies a
+\* conjunct.
 IndInit ==
     /\ written \in [1 .. MaxTerm -> Logs]
     /\ \A t \in 1 .. MaxTerm : AreWritten(written[t], t)

@@ -386,8 +386,8 @@ RetainedAreCommitted ==
         /\ \A k \in DOMAIN retained[i].entries : retained[i].entries[k] = committed[RetainedBase(i) + k].entry
         /\ retained[i].prevTerm = IF RetainedBase(i) = 0 THEN 0 ELSE committed[RetainedBase(i)].entry.term
 
-\* In place of NoReadIsLost. A leader keeps a read until it has replied or steps down. A follower keeps a read until it has
-\* answered, enters a new term or restarts.
+\* Replaces NoReadIsLost. A leader keeps a read until it has replied or steps down. A follower keeps
+\* a read until it has answered, enters a new term or restarts.
 ReadsAreKept ==
     LET OfLeader(i) == {q.read : q \in reading[i].queue \cup reading[i].batch}
         OfFollower(i) == asking[i] \cup {q.read : q \in waiting[i]}

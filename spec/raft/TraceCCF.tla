@@ -1,12 +1,12 @@
 ------------------------------- MODULE TraceCCF -------------------------------
 (***************************************************************************)
-(* The logs of CCF's raft_driver, in terms of Raft: CCFSteps has the steps *)
-(* that an event is.  docs/other-logs.md explains how to write such a      *)
-(* module, and what this one does not notice.                              *)
+(* Translates the logs of CCF's raft_driver into steps of Raft. CCFSteps   *)
+(* lists the steps of each event. docs/other-logs.md explains how to write *)
+(* such a module, and which errors this module misses.                     *)
 (***************************************************************************)
 EXTENDS TraceRaft
 
-\* What a log shows.
+\* The state as a log shows it.
 CCFSeen(i) ==
     [current_view |-> currentTerm[i], last_idx |-> LastIndex(i), commit_idx |-> commitIndex[i], leadership_state |-> state[i]]
 
@@ -28,14 +28,14 @@ CCFMessage(m) ==
 CCFSent == {CCFMessage(m) : m \in msgs}
 
 -----------------------------------------------------------------------------
-\* The steps of server i that event e is.
+\* The steps that server i takes for event e.
 
 CCFSteps(i, e) ==
     LET named == e.function
         role == IF e.state.leadership_state = "None" THEN "Follower" ELSE e.state.leadership_state
         shown == [current_view |-> e.state.current_view, last_idx |-> e.state.last_idx, commit_idx |-> e.state.commit_idx,
                   leadership_state |-> role]
-        \* An event shows the server as it is after its step, or as it was before.
+        \* Some events show the server after their step, and others before it.
         After(step) == <<[seen |-> shown] @@ step>>
         Before(step) == <<[action |-> "Nothing", seen |-> shown], step>>
         message == [f \in DOMAIN e.packet \ {"contains_new_view"} |-> e.packet[f]]
@@ -51,7 +51,8 @@ CCFSteps(i, e) ==
           [] named = "replicate" ->
                 Before([action |-> "ClientRequest", v |-> e.globally_committable, seen |-> [last_idx |-> e.seqno, current_view |-> e.view]])
           [] named = "commit" /\ role = "Leader" -> After([action |-> "AdvanceCommitIndex"])
-          \* A follower takes entries one by one, which is one step here: so its log has grown already.
+          \* CCF appends entries one by one, but Raft appends them in one step, so the log has
+          \* already grown.
           [] named = "commit" -> <<[action |-> "Nothing", seen |-> [f \in DOMAIN shown \ {"last_idx"} |-> shown[f]]]>>
           [] named = "execute_append_entries_sync" ->
                 <<[action |-> "Nothing", seen |-> [f \in DOMAIN shown \ {"last_idx", "commit_idx"} |-> shown[f]]]>>
@@ -72,9 +73,9 @@ TraceLines(x) ==
          IN  MapSeq(Of, CCFSteps(x.msg.state.node_id, x.msg))
 
 -----------------------------------------------------------------------------
-\* What Raft does in another way.
+\* Differences from Raft.tla
 
-\* Only signatures are committed, and what is before them. The value of an entry says whether it is one.
+\* CCF commits only up to a signature. An entry's value tells whether it is a signature.
 CCFCommittable(i) == {n \in TraceCommittable(i) : EntryAt(i, n).value}
 
 CCFGiven(line) == [msgs |-> IF "m" \in DOMAIN line THEN {line.m.raft} ELSE {}, machine |-> [j \in Server |-> <<>>], asked |-> <<>>]

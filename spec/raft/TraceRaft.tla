@@ -1,17 +1,16 @@
 ------------------------------ MODULE TraceRaft ------------------------------
 (***************************************************************************)
-(* What the log of a running server says, in terms of Raft.  `lockstep     *)
-(* validate` takes one line after another: a line of server i names an     *)
-(* action with its parameters, which is TraceStep, and shows what changed  *)
-(* of the server's variables, which has to be as in TraceSeen.             *)
-(* docs/trace-log.md says what a log looks like.                           *)
+(* Translates the trace log of a server into steps of Raft, for `lockstep  *)
+(* validate`. Each line names an action, which TraceStep takes. The line   *)
+(* also lists the changed variables, which must match TraceSeen.           *)
+(* docs/trace-log.md describes the format.                                 *)
 (***************************************************************************)
 EXTENDS Raft, TLC
 
 CONSTANT
-    Header    \* the constants of the servers, as the first line of their logs has them
+    Header    \* the servers' constants, from the first line of their logs
 
-\* JSON has lists only.
+\* Converts a list to a set, because JSON has no sets.
 SetOf(list) == {list[k] : k \in DOMAIN list}
 
 TraceServer == SetOf(Header.Server)
@@ -23,12 +22,13 @@ TraceMaxEntries == Header.MaxEntries
 TraceElectable == <<>>
 
 -----------------------------------------------------------------------------
-\* What implementations do that Raft.tla leaves out, or does in other portions. Nothing of it can harm.
+\* Safe steps of real implementations that Raft.tla omits or divides differently
 
-\* A server stands, whether its timer ran out, others have promised it their votes, or its leader has told it to.
+\* A server starts an election, whether after a timeout, a PreVote or TimeoutNow.
 Stand(i) == state[i] # "Leader" /\ MayBeNeeded(i) /\ StartElection(i)
 
-\* Who has heard of no majority for a while (thesis 6.2), or has lost an election, follows, in the same term.
+\* A server becomes a follower in the same term, because it has lost its quorum (thesis 6.2) or an
+\* election.
 StepDown(i) ==
     /\ state' = [state EXCEPT ![i] = "Follower"]
     /\ leaderId' = [leaderId EXCEPT ![i] = Nil]
@@ -36,14 +36,15 @@ StepDown(i) ==
     /\ StopLeading(i)
     /\ UNCHANGED <<durableVars, commitIndex, machineVars, msgs, historyVars>>
 
-\* Who follows a leader may refuse others a vote that it has not given away (thesis 4.2.3).
+\* A server that follows a leader may refuse a vote even if it has not voted (thesis 4.2.3).
 RefuseVote(i, j) ==
     /\ leaderId[i] # Nil
     /\ \E m \in msgs : m.type = "RequestVoteRequest" /\ m.to = i /\ m.candidateId = j /\ m.term <= currentTerm[i]
     /\ Send(VoteResponse("RequestVoteResponse", i, j, FALSE))
     /\ UNCHANGED <<durableVars, electionVars, commitIndex, machineVars, leaderVars, historyVars>>
 
-\* Leader i sends j the n entries after index prev. What nextIndex says, and how much fits, is its own affair: j checks.
+\* Leader i sends j the n entries after index prev. This action ignores nextIndex and the size
+\* limit, because j runs the consistency check.
 SendEntries(i, j, prev, n) ==
     /\ state[i] = "Leader"
     /\ j # i
@@ -51,7 +52,8 @@ SendEntries(i, j, prev, n) ==
     /\ Send(AppendEntriesRequest(i, j, prev, SubSeq(log[i], prev - Base(i) + 1, prev - Base(i) + n)))
     /\ UNCHANGED <<durableVars, electionVars, commitIndex, machineVars, leaderVars, historyVars>>
 
-\* For logs that do not say what came of it: i handles the message of j as Raft does, and does nothing where Raft does nothing.
+\* For logs that omit a message's outcome. Server i handles the message of j if Raft can, and
+\* otherwise ignores it.
 HandleRequest(i, j) ==
     \/ HandleRequestVoteRequest(i, j)
     \/ RefuseVote(i, j)
@@ -112,12 +114,12 @@ RaftStep(i, line) ==
       [] named = "HandleResponse" -> HandleResponse(i, line.j)
       [] named = "Commit" -> Commit(i)
 
-\* Modules for the logs of others put something else in its place.
+\* Modules for other implementations replace this definition.
 TraceStep(i, line) == RaftStep(i, line)
 
-\* Variables that have a value of their own in the step of a line. Messages: an action takes one that was sent, and it is the one that the
-\* line shows. Machines: all commands would be in them, and no action looks at these. Reads: there is no end of their names, so `asked` has the
-\* one that is asked for.
+\* The variables that a line sets before its step. msgs contains only the line's message. State
+\* machines are left out, because they would contain every command and no action reads them. `asked`
+\* contains only the line's read, because reads are unbounded.
 RaftGiven(line) ==
     [msgs |-> IF "m" \in DOMAIN line THEN {line.m} ELSE {},
      machine |-> [j \in Server |-> <<>>],
@@ -125,17 +127,18 @@ RaftGiven(line) ==
 
 TraceGiven(line) == RaftGiven(line)
 
-\* What was sent in a step, besides what was given.
+\* The messages that a step adds to the given message.
 TraceSent == msgs
 
 \* A leader sends its entries while it writes them to its own disk (RaftOnDisk!AppendEntries).
 TraceLeavesEarly(m) == m.type = "AppendEntriesRequest"
 
-\* What the snapshots of all servers cover is cut off `committed` now and then: nobody commits it again. One element stands for it, with
-\* the index up to which it goes in place of a term. So many elements are missing:
+\* The number of elements that were cut from `committed`. The prefix that all snapshots cover is cut
+\* now and then, because no server commits it again. One marker replaces the prefix, and stores its
+\* last index in the field term.
 Missing == IF committed # <<>> /\ committed[1].entry.type = "cut" THEN committed[1].term - 1 ELSE 0
 
-\* What the steps of the servers in S can still ask of the history.
+\* The part of the history that the servers in S can still need.
 TraceKept(S) ==
     LET cut == IF S = {} THEN 0 ELSE CHOOSE n \in {Base(j) : j \in S} : \A j \in S : n <= Base(j)
     IN  [elections |-> {e \in elections : \E j \in S : currentTerm[j] <= e.term},
@@ -144,7 +147,7 @@ TraceKept(S) ==
                        ELSE <<[entry |-> [type |-> "cut"], term |-> cut]>>
                             \o SubSeq(committed, cut + 1 - Missing, Len(committed))]
 
-\* What a log shows of server i.
+\* The state of server i as a log shows it.
 RaftSeen(i) ==
     [currentTerm |-> currentTerm[i],
      votedFor |-> votedFor[i],
@@ -164,7 +167,7 @@ RaftSeen(i) ==
 
 TraceSeen(i) == RaftSeen(i)
 
-\* What Figure 3 says, of a step of server i: it is checked of the specification, within the bounds of its models; here, within none.
+\* The properties of Figure 3, checked at each step of server i without the bounds of a model.
 TraceProperties(i) ==
     [ElectionSafety |->
         state[i] # "Leader" /\ state'[i] = "Leader" =>
@@ -176,12 +179,12 @@ TraceProperties(i) ==
             /\ k - Missing <= Len(committed) => committed'[k - Missing] = committed[k - Missing]]
 
 -----------------------------------------------------------------------------
-\* What the configuration replaces.
+\* Definitions that the configuration replaces
 
-\* Whoever wants to stands: the bounds of a model are none of a running server.
+\* A real server may run for election in any term.
 TraceMayStand(i) == TRUE
 
-\* The same as Committable and CommittedBy, for a log of thousands of entries: without a look at those that i knows to be committed.
+\* Faster equivalents of Committable and CommittedBy, which skip the entries that i has committed.
 TraceCommittable(i) ==
     {n \in Max2(commitIndex[i], Base(i)) + 1 .. LastIndex(i) :
         TermAt(i, n) = currentTerm[i] /\ Decides(Agree(i, n), Config(i))}
@@ -197,6 +200,6 @@ TraceCommittedBy(i, n) ==
         \o MapSeq(CommitOf, SubSeq(log[i], known - Base(i) + 1, n - Base(i)))
         \o SubSeq(committed, n + 1 - Missing, Len(committed))
 
-\* The configuration needs a next-state relation; the logs say what is next.
+\* The configuration requires a next-state relation, although the logs determine each step.
 TraceNext == UNCHANGED vars
 =============================================================================

@@ -1,14 +1,14 @@
 ---------------------------- MODULE TraceRaftLease ----------------------------
 (***************************************************************************)
-(* The logs of running servers of Raft, which may have leases (thesis      *)
-(* 6.4.1): then a line can say that time has passed on a server's clock.   *)
-(* How clocks drift apart is in no log, as each speaks of its own alone.   *)
-(* A leader that does not wait for answers says how many entries it sends. *)
+(* Adds leases (thesis 6.4.1) and pipelining to TraceRaft. With leases, a  *)
+(* line can report that time has passed on a server's clock. Clock drift   *)
+(* is not checked, because each log knows only one clock. With pipelining, *)
+(* a line reports how many entries the leader sends.                       *)
 (***************************************************************************)
 EXTENDS RaftLease, TraceRaft
 
 VARIABLE
-    sending    \* how many entries that are, in the step of a line; -1: its server waits, as those of older versions do
+    sending    \* the number of entries that the line sends, or -1 without pipelining
 
 HaveLeases == "LeaseTime" \in DOMAIN Header
 TracePromising == IF HaveLeases THEN TraceServer ELSE {}
@@ -35,15 +35,15 @@ TimedStep(i, line) ==
       [] named = "Elapse" -> Elapse([j \in Server |-> IF j = i THEN line.d ELSE 0])
       [] OTHER -> RaftStep(i, line) /\ UNCHANGED leaseVars
 
-\* In place of TraceStep.
+\* Replaces TraceStep.
 LeaseStep(i, line) ==
     /\ IF HaveLeases THEN TimedStep(i, line) ELSE RaftStep(i, line) /\ UNCHANGED leaseVars
     /\ UNCHANGED sending
 
-\* In place of TraceSeen.
+\* Replaces TraceSeen.
 LeaseSeen(i) == RaftSeen(i) @@ [promise |-> promise[i], lease |-> lease[i]]
 
-\* In place of TraceGiven, Pipelining and Lengths.
+\* Replaces TraceGiven, Pipelining and Lengths.
 LeaseGiven(line) == RaftGiven(line) @@ [sending |-> IF "n" \in DOMAIN line THEN line.n ELSE -1]
 
 LeasePipelining == sending >= 0

@@ -30,25 +30,26 @@ CONSTANTS
     \* @type: Set(Int);
     Block,   \* the numbers of the blocks of the file
     \* @type: $content;
-    Torn,    \* what is read from a block that was torn: its checksum is wrong, so that it is known to be nothing
+    Torn,    \* the contents of a torn block, which its wrong checksum reveals
     \* @type: Bool;
     Mapped   \* is the file mapped into memory, so that the kernel may write any dirty block at any time?
 
 VARIABLES
     \* @type: Int -> $content;
-    cache,   \* cache[b]: what a read of block b gives: volatile
+    cache,   \* cache[b]: the result of reading block b: volatile
     \* @type: Int -> $content;
     disk,    \* disk[b]: what is on the disk: DURABLE
     \* @type: Set(Int);
     dirty    \* the blocks that the kernel knows it has to write: volatile
 
-\* All that the disk is, for those who leave it alone.
+\* All variables of the disk, for UNCHANGED.
 diskVars == <<cache, disk, dirty>>
 
-\* The disk when of the dirty blocks those in kept have been written, and those in torn have been written in part.
+\* The disk after the dirty blocks in `kept` were written completely, and the blocks in `torn`
+\* partly.
 Partly(kept, torn) == [b \in Block |-> IF b \in kept THEN cache[b] ELSE IF b \in torn THEN Torn ELSE disk[b]]
 
-\* Can that be? Only what is dirty is written, and no block both as a whole and in part.
+\* True if `kept` and `torn` are disjoint sets of dirty blocks.
 CanBeLeft(kept, torn) == kept \subseteq dirty /\ torn \subseteq dirty \ kept
 
 \* The program writes the blocks in S, which get the contents that new gives them.
@@ -64,7 +65,7 @@ Fsync ==
     /\ dirty' = {}
     /\ cache' = cache
 
-\* An fsync that fails: some of it is on the disk, and the kernel has forgotten what is not.
+\* A failed fsync writes some dirty blocks, but the kernel marks all of them clean.
 FsyncFails(kept, torn) ==
     /\ CanBeLeft(kept, torn)
     /\ disk' = Partly(kept, torn)
@@ -78,7 +79,7 @@ KernelWrites(b) ==
     /\ dirty' = dirty \ {b}
     /\ cache' = cache
 
-\* The machine stops and starts again: what is read now comes from the disk.
+\* The machine restarts, and reloads its cache from the disk.
 PowerFails(kept, torn) ==
     /\ CanBeLeft(kept, torn)
     /\ disk' = Partly(kept, torn)

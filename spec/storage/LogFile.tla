@@ -35,7 +35,7 @@ LogFile_typedefs == TRUE
 
 CONSTANTS
     \* @type: Set(VALUE);
-    Value,    \* what is logged
+    Value,    \* the values of records
     \* @type: VALUE;
     None,     \* the value of a record that was never written
     \* @type: VALUE;
@@ -55,11 +55,11 @@ VARIABLES
     \* @type: Seq(VALUE);
     wrote,    \* history: the log as it was when something was appended to it the last time
     \* @type: Seq(VALUE);
-    acked,    \* history: what clients were told is durable
+    acked,    \* history: the records that were acknowledged
     \* @type: Bool;
     rotten    \* history: has the disk lost a record that it had?
 
-\* Grouped by what they are, so that an action says in one word which it leaves alone.
+\* Groups of variables, to keep the UNCHANGED clauses short.
 machineVars == <<memory, page>>
 historyVars == <<wrote, acked, rotten>>
 
@@ -72,7 +72,8 @@ ASSUME BlocksAssumption == Block = 1 .. Last
 
 -----------------------------------------------------------------------------
 
-\* A record: the value, and how many records were durable when it was written. The checksum is not seen here: that a record is good says it.
+\* A record contains a value and a mark, which counts the records that were durable when it was
+\* written. Good stands in for the checksum.
 \* @type: (VALUE, Int) => $content;
 Record(v, m) == [value |-> v, mark |-> m]
 
@@ -102,12 +103,12 @@ Fresh == [state |-> <<>>, index |-> 0]
 \* How many records can be read from the beginning until one cannot.
 Readable == CHOOSE n \in 0 .. Last : (\A m \in 1 .. n : Good(disk[m])) /\ (n < Last => ~ Good(disk[n + 1]))
 
-\* How many records were durable once, as the good ones say.
+\* The number of records that were once durable, according to the marks of the good records.
 Marked == CHOOSE n \in 0 .. Last :
     /\ n = 0 \/ \E b \in Block : Good(disk[b]) /\ disk[b].mark = n
     /\ \A b \in Block : Good(disk[b]) => disk[b].mark <= n
 
-\* What the mark of a new record says.
+\* The mark of a new record.
 Mark == synced
 
 -----------------------------------------------------------------------------
@@ -139,7 +140,7 @@ WriteRecord(v) ==
 \* calls fsync after a failure, because that call would have nothing to do, and succeed.
 MaySync == status = "repair" \/ (status = "up" /\ synced < length)
 
-\* fsync says that all of it is on the disk. If a tail had to be erased, that is done now.
+\* fsync succeeds. Any erasure of a torn tail is now durable too.
 Sync ==
     /\ MaySync
     /\ Fsync
@@ -154,13 +155,13 @@ SyncFails(kept, torn) ==
     /\ status' = "failed"
     /\ UNCHANGED <<length, synced, machineVars, historyVars>>
 
-\* The kernel writes a block that nobody has asked it to write.
+\* The kernel writes a dirty block without an fsync.
 WriteBack(b) ==
     /\ Mapped
     /\ KernelWrites(b)
     /\ UNCHANGED <<status, length, synced, machineVars, historyVars>>
 
-\* Which records may be acknowledged: those that are known to be durable.
+\* Only records that are known to be durable may be acknowledged.
 Acknowledgeable == synced
 
 \* The client of the first n records is told: they are durable.
@@ -193,7 +194,7 @@ Save ==
     /\ page' = Saved
     /\ UNCHANGED <<diskVars, status, length, synced, memory, historyVars>>
 
-\* The machine stops. What was dirty is there, or not, or torn. It happens in any state, also while a tail is cut off.
+\* The machine stops, possibly during recovery. Each dirty block is written, lost or torn.
 Crash(kept, torn) ==
     /\ status # "down"
     /\ PowerFails(kept, torn)
@@ -217,10 +218,11 @@ Rot(b) ==
     /\ rotten' = TRUE
     /\ UNCHANGED <<dirty, status, length, synced, machineVars, wrote, acked>>
 
-\* What is behind the log and is not empty: it must be gone before anything is appended, or it would be taken for what follows.
+\* The non-empty blocks after the log. They must be erased before an append, or they would later
+\* look like part of the log.
 Behind == {b \in Block : b > Readable /\ disk[b] # Empty}
 
-\* The log is read. What was durable once is there; what follows was being written: it is cut off.
+\* Recovery finds every record that was once durable, and cuts off the torn tail.
 Recover ==
     /\ status = "down"
     /\ Readable >= Marked
@@ -255,7 +257,7 @@ Next ==
     \/ Recover
     \/ Refuse
 
-\* Safety only: nobody is obliged to call fsync, and a machine need not come up again.
+\* Spec has no fairness, so it only describes safety.
 Spec == Init /\ [][Next]_vars
 
 -----------------------------------------------------------------------------
@@ -265,7 +267,7 @@ Records == [value : Value, mark : 0 .. Last] \cup {Empty, TornRecord}
 Logs == UNION {[1 .. n -> Value] : n \in 0 .. Last}
 Machines == [state : Logs, index : 0 .. Last]
 
-\* Every variable holds what its comment says.
+\* The types of all variables.
 TypeOK ==
     /\ cache \in [Block -> Records]
     /\ disk \in [Block -> Records]
@@ -282,44 +284,45 @@ TypeOK ==
 \* Does the server serve?
 Serves == status = "up"
 
-\* While the server serves, what the kernel holds to be written is written.
+\* While the server is serving, every clean block is on the disk.
 CleanIsDurable == Serves => \A b \in Block \ dirty : disk[b] = cache[b]
 
-\* What the server holds to be durable is on the disk.
+\* Every record that the server considers durable is on the disk.
 SyncedIsDurable == Serves => \A n \in 1 .. synced : Good(disk[n]) /\ disk[n] = cache[n]
 
-\* Each mark tells the truth: what it covers is on the disk, unless the disk has lost it since.
+\* The records that a mark covers are on the disk, unless they have rotted.
 MetaImpliesData ==
     ~ rotten => \A b \in Block : Good(disk[b]) => \A n \in 1 .. disk[b].mark : n # b => Good(disk[n])
 
-\* What a client was told is durable is in the log, after any crash.
+\* An acknowledged record survives every crash.
 AckedSurvivesCrash == Serves => IsPrefix(acked, log)
 
-\* What stands in the log at an index is what was appended there, and nothing else: in a cluster, what the others have at that index.
+\* Each index contains the record that was appended there. In a cluster, other servers have that
+\* same record.
 LogMatching == Serves => \A n \in 1 .. length : n <= Len(wrote) => log[n] = wrote[n]
 
 \* The log after a crash is a beginning of the log before it.
 RecoveredIsPrefix == Serves => IsPrefix(log, wrote)
 
-\* The state machine has applied what is in the log, in memory as on the disk. Otherwise it has diverged from those of the other servers.
+\* The state machine matches the log, both in memory and on disk.
 StateMatchesLog == Serves => \A m \in {memory, page} : IsPrefix(m.state, log)
 
-\* Each record has been applied once: as many as the index says.
+\* The state machine has applied each record up to its index exactly once.
 AppliedOnce == Serves => Len(memory.state) = memory.index
 
-\* A server refuses to serve only if the disk has lost what it had; a crash alone never makes it.
+\* A server refuses to serve only after corruption, and never after a mere crash.
 RefusesOnlyCorrupt == status = "refused" => rotten
 
 \* While the server serves, the file is empty after the log's end, so no old record can reappear there.
 TailIsErased == Serves => \A b \in Block : b > length => disk[b] = Empty /\ cache[b] = Empty
 
-\* What a client was told it is told for good: nothing of it is taken back, not even in a crash.
+\* An acknowledgement is never withdrawn, even in a crash.
 MonotonicAcked == [][IsPrefix(acked, acked')]_vars
 
-\* Fail-stop: who does not serve tells nobody anything and saves nothing, and its state machine does not move until the machine stops.
+\* Fail-stop: a server that is not serving acknowledges, saves and applies nothing.
 FailStop == [][~ Serves => UNCHANGED <<page, wrote, acked>> /\ (memory' = memory \/ status' = "down")]_vars
 
-\* A server does not go down by itself while it has nothing to write: what is durable cannot fail to be written.
+\* A server stops itself only when it has something to write.
 FailsOnlyWriting == [][status' = "failed" => status = "failed" \/ dirty # {}]_vars
 
 \* A new record's mark covers every record that is synced or acknowledged, so recovery notices the loss of any of them.

@@ -1,6 +1,7 @@
 ------------------------------ MODULE MCLogFile ------------------------------
 (***************************************************************************)
-(* What a bounded model of LogFile needs and a .cfg file cannot say.       *)
+(* Definitions for bounded models of LogFile, which a .cfg file cannot     *)
+(* express.                                                                *)
 (***************************************************************************)
 EXTENDS LogFile
 

@@ -1,14 +1,12 @@
 ----------------------------- MODULE MCLogFileBug -----------------------------
 (***************************************************************************)
-(* The mistakes that people make with a log file.  Each operator here      *)
-(* stands in for one of LogFile in a *_bug.cfg model (LogFile's name <-    *)
-(* the name here), and the model must then be violated: a property that no *)
-(* mistake violates says nothing.  The numbers S1, S3, ... are those of    *)
-(* the catalogue of mutants, which puts the same mistakes into the code.   *)
+(* Deliberate bugs for LogFile. Each model in bugs/ replaces an operator   *)
+(* with a broken version, and must then violate a property. A label such   *)
+(* as S1 names the mutant that puts the same bug into the code.            *)
 (***************************************************************************)
 EXTENDS MCLogFile
 
-\* Recovery takes the places in the file for records: in place of Recover.
+\* Recovery counts the file's blocks instead of its records. Replaces Recover.
 RecoverCountsPlaces ==
     /\ status = "down"
     /\ Readable >= Marked
@@ -18,10 +16,10 @@ RecoverCountsPlaces ==
     /\ synced' = Last
     /\ UNCHANGED <<machineVars, historyVars>>
 
-\* S1. The client is told when the record was written, not when it is durable: in place of Acknowledgeable.
+\* S1. The server acknowledges a record before it is durable. Replaces Acknowledgeable.
 Written == length
 
-\* S3. The server does not look at what fsync returns, and goes on as if it had succeeded: in place of SyncFails.
+\* S3. The server ignores a failed fsync. Replaces SyncFails.
 SyncFailsUnnoticed(kept, torn) ==
     /\ dirty # {}
     /\ FsyncFails(kept, torn)
@@ -29,22 +27,25 @@ SyncFailsUnnoticed(kept, torn) ==
     /\ synced' = length
     /\ UNCHANGED <<length, machineVars, historyVars>>
 
-\* S4. After an fsync that failed the server calls it again. It has nothing to do, and succeeds: in place of MaySync.
+\* S4. The server retries a failed fsync, which then succeeds without writing anything. Replaces
+\* MaySync.
 MaySyncAgain == status \in {"failed", "repair"} \/ (status = "up" /\ synced < length)
 
-\* S5. The checksum of a record is not looked at: in place of Good.
+\* S5. Recovery ignores checksums. Replaces Good.
 \* @type: ($content) => Bool;
 NotEmpty(r) == r # Empty
 
-\* S6. Nobody asks what was durable once, so that every record that cannot be read begins a tail: in place of Marked.
+\* S6. Recovery ignores the marks, so it treats every unreadable record as a torn tail. Replaces
+\* Marked.
 NothingMarked == 0
 
-\* A bad record before a good one is taken for corruption, though a crash may leave that: in place of Marked.
+\* Recovery treats a bad record before a good record as corruption, although a crash can cause that.
+\* Replaces Marked.
 LastGood == CHOOSE n \in 0 .. Last :
     /\ n = 0 \/ Good(disk[n])
     /\ \A b \in Block : Good(disk[b]) => b <= n
 
-\* The mark of a record says how many were written, not how many were durable: in place of Mark.
+\* A mark counts the written records instead of the durable records. Replaces Mark.
 MarkOfWritten == length
 
 \* The mark is one too low, so the loss of the last durable record goes unnoticed. Replaces Mark.
@@ -66,20 +67,24 @@ CrashIgnoresPage(kept, torn) ==
     /\ memory' = Fresh
     /\ UNCHANGED <<page, historyVars>>
 
-\* What is behind the log stays where it is, and is found again behind the next record: in place of Behind.
+\* Recovery leaves old blocks after the log, so they reappear after the next record. Replaces
+\* Behind.
 NothingBehind == {}
 
-\* S7. A record is applied when it is in the log, though the page may be saved before the record is durable: in place of Applicable.
+\* S7. A record is applied when it is in the log, though the page may be saved before the record is
+\* durable. Replaces Applicable.
 ApplicableAtOnce == length
 
-\* S8. The state is saved first, and the index of the last record applied with the next page: in place of Saved.
+\* S8. The state is saved first, and the index of the last record applied with the next page.
+\* Replaces Saved.
 SavedInTwo ==
     IF page.state # memory.state THEN [state |-> memory.state, index |-> page.index] ELSE memory
 
-\* Any record may rot, the last one, too. That looks like a torn tail, and nothing tells: in place of CanRot.
+\* Even the last record may rot, which cannot be distinguished from a torn tail. Replaces CanRot.
 CanRotAnywhere(b) == b \in Block
 
-\* The machine stops, or the program alone. Then the cache is as it was, and has what the disk may not have: in place of Crash.
+\* The process may also exit without a machine crash. The cache then keeps blocks that are not on
+\* disk. Replaces Crash.
 CrashOrExit(kept, torn) ==
     /\ status # "down"
     /\ \/ PowerFails(kept, torn)
@@ -90,17 +95,17 @@ CrashOrExit(kept, torn) ==
     /\ memory' = page
     /\ UNCHANGED <<page, historyVars>>
 
-\* A server that starts reads the cache, and takes what it finds for durable: in place of Readable.
+\* Recovery reads the cache, and assumes that its contents are durable. Replaces Readable.
 ReadableInCache == CHOOSE n \in 0 .. Last : (\A m \in 1 .. n : Good(cache[m])) /\ (n < Last => ~ Good(cache[n + 1]))
 
-\* Clients are told of the log again, from its first record on, as if they had been told of nothing: in place of Ack.
+\* The server starts its acknowledgements again from the first record. Replaces Ack.
 AckAnew(n) ==
     /\ status = "up"
     /\ n <= Acknowledgeable
     /\ acked' = First(log, n)
     /\ UNCHANGED <<diskVars, status, length, synced, machineVars, wrote, rotten>>
 
-\* After an fsync that failed the server still tells clients of what was durable before: in place of Ack.
+\* After a failed fsync, the server still acknowledges earlier records. Replaces Ack.
 AckAfterFailure(n) ==
     /\ status \in {"up", "failed"}
     /\ n > Len(acked)
@@ -108,7 +113,8 @@ AckAfterFailure(n) ==
     /\ acked' = First(log, n)
     /\ UNCHANGED <<diskVars, status, length, synced, machineVars, wrote, rotten>>
 
-\* The server calls fsync whether it has written something or not, and goes down when it fails: in place of SyncFails.
+\* The server calls fsync whether it has written something or not, and goes down when it fails.
+\* Replaces SyncFails.
 SyncFailsWithoutNeed(kept, torn) ==
     /\ status \in {"up", "repair"}
     /\ FsyncFails(kept, torn)

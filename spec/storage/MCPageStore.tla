@@ -1,6 +1,7 @@
 ----------------------------- MODULE MCPageStore -----------------------------
 (***************************************************************************)
-(* What a bounded model of PageStore needs and a .cfg file cannot say.     *)
+(* Definitions for bounded models of PageStore, which a .cfg file cannot   *)
+(* express.                                                                *)
 (***************************************************************************)
 EXTENDS PageStore
 

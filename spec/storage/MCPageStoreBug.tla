@@ -1,13 +1,11 @@
 ---------------------------- MODULE MCPageStoreBug ----------------------------
 (***************************************************************************)
-(* The mistakes that people make with pages and pointers.  Some are a      *)
-(* matter of constants: a sync that is left out.  Each operator here       *)
-(* stands in for one of PageStore in a *_bug.cfg model (PageStore's name   *)
-(* <- the name here), and the model must then be violated.                 *)
+(* Deliberate bugs for PageStore. Each model in bugs/ replaces an operator *)
+(* with a broken version, and must then violate a property.                *)
 (***************************************************************************)
 EXTENDS MCPageStore
 
-\* The server counts its transactions on without end, so that their numbers leave those that the model has: in place of Ack.
+\* The server goes beyond the model's last transaction. Replaces Ack.
 AckCountsOn ==
     /\ status = "up"
     /\ phase = Committed
@@ -30,16 +28,17 @@ Oldest == CHOOSE n \in Readable : \A m \in Readable : m >= n
 \* The server waits for the second sync even if it never makes one. Replaces Committed.
 AlwaysDurable == "durable"
 
-\* The transaction overwrites the data of the last one, which the meta page still points to: in place of DataPage.
+\* The transaction overwrites the data of the last one, which the meta page still points to.
+\* Replaces DataPage.
 DataPageInPlace(n) == 2
 
-\* There is one meta page, which is overwritten in place: in place of MetaPage.
+\* There is one meta page, which is overwritten in place. Replaces MetaPage.
 OnlyMetaPage(n) == 0
 
-\* After an fsync that failed the server calls it again: in place of MaySyncMeta.
+\* After an fsync that failed the server calls it again. Replaces MaySyncMeta.
 MaySyncMetaAgain == MetaSync /\ status \in {"up", "failed"} /\ phase = "meta"
 
-\* The second sync succeeds because it has nothing to do, and the server goes on: in place of SyncMeta.
+\* The second sync succeeds because it has nothing to do, and the server goes on. Replaces SyncMeta.
 SyncMetaAgain ==
     /\ MaySyncMetaAgain
     /\ Fsync
@@ -47,9 +46,10 @@ SyncMetaAgain ==
     /\ status' = "up"
     /\ UNCHANGED <<txn, acked, rotten>>
 
-\* Any meta page may rot, that of the last transaction, too, while the other one can be read: in place of CanRot.
+\* The newest meta page may rot while the older page is readable. Replaces CanRot.
 CanRotAnywhere(b) == \E n \in Readable : b = MetaPage(n)
 
-\* The server calls fsync between transactions, too, and goes down when it fails: in place of MaySyncMeta.
+\* The server calls fsync between transactions, too, and goes down when it fails. Replaces
+\* MaySyncMeta.
 MaySyncWithoutNeed == MetaSync /\ status = "up"
 =============================================================================

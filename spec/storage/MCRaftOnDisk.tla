@@ -1,6 +1,7 @@
 ----------------------------- MODULE MCRaftOnDisk -----------------------------
 (***************************************************************************)
-(* What a bounded model of RaftOnDisk needs and a .cfg file cannot say.    *)
+(* Definitions for bounded models of RaftOnDisk, which a .cfg file cannot  *)
+(* express.                                                                *)
 (***************************************************************************)
 EXTENDS RaftOnDisk
 

@@ -22,8 +22,9 @@
 (***************************************************************************)
 EXTENDS Disk, FiniteSets
 
-\* What a page holds is the number of the transaction that wrote it: of a data page, the database after that transaction; of a meta page,
-\* a pointer to it.
+\* A page contains the number of the transaction that wrote it. In a data page, the number
+\* represents the database after that transaction. In a meta page, it represents a pointer to that
+\* data.
 \* @typeAlias: content = Int;
 PageStore_typedefs == TRUE
 
@@ -63,13 +64,13 @@ ASSUME BlocksAssumption == Block = 0 .. (1 + DataPages)
 MetaPage(n) == n % 2
 DataPage(n) == 2 + (n % DataPages)
 
-\* What is read from a page that was torn, or never written (Torn of Disk).
+\* The contents of a torn or unwritten page (Disk's Torn).
 Nothing == -1
 
 \* The transactions whose meta page can be read. If it has a checksum of its data, they must be there, too.
 Readable == {n \in 0 .. MaxTxn : disk[MetaPage(n)] = n /\ (Checksummed => disk[DataPage(n)] = n)}
 
-\* The one that the server takes when it starts.
+\* The meta page that recovery uses.
 Newest == CHOOSE n \in Readable : \A m \in Readable : m <= n
 
 -----------------------------------------------------------------------------
@@ -140,13 +141,13 @@ Ack ==
     /\ phase' = "idle"
     /\ UNCHANGED <<diskVars, status, rotten>>
 
-\* The kernel writes a page that nobody has asked it to write.
+\* The kernel writes a dirty page without an fsync.
 WriteBack(b) ==
     /\ Mapped
     /\ KernelWrites(b)
     /\ UNCHANGED <<status, phase, txn, acked, rotten>>
 
-\* The machine stops. What was dirty is there, or not, or torn.
+\* The machine stops. Each dirty page is written, lost or torn.
 Crash(kept, torn) ==
     /\ status # "down"
     /\ PowerFails(kept, torn)
@@ -155,8 +156,8 @@ Crash(kept, torn) ==
     /\ txn' = 0
     /\ UNCHANGED <<acked, rotten>>
 
-\* Which meta page can rot, so that it is noticed: one that is alone. If the other one can be read, it is taken, and nothing tells that
-\* there was a later one.
+\* A meta page may rot only if the other is unreadable. Otherwise recovery would use the other page
+\* without noticing the loss.
 CanRot(b) == \E n \in Readable : b = MetaPage(n) /\ Readable = {n}
 
 \* The disk loses a meta page that it had.
@@ -197,12 +198,12 @@ Next ==
     \/ Recover
     \/ Refuse
 
-\* Safety only: nobody is obliged to begin a transaction, and a machine need not come up again.
+\* Spec has no fairness, so it only describes safety.
 Spec == Init /\ [][Next]_vars
 
 -----------------------------------------------------------------------------
 
-\* Every variable holds what its comment says.
+\* The types of all variables.
 TypeOK ==
     /\ cache \in [Block -> 0 .. MaxTxn \cup {Torn}]
     /\ disk \in [Block -> 0 .. MaxTxn \cup {Torn}]
@@ -216,7 +217,7 @@ TypeOK ==
 \* Does the server serve?
 Serves == status = "up"
 
-\* While the server serves, what the kernel holds to be written is written.
+\* While the server is serving, every clean block is on the disk.
 CleanIsDurable == Serves => \A b \in Block \ dirty : disk[b] = cache[b]
 
 \* Atomicity: where a server that started now would begin, the data are, at any moment.
@@ -225,16 +226,17 @@ MetaImpliesData == Readable # {} => disk[DataPage(Newest)] = Newest
 \* Durability: no transaction is lost that a client was told of.
 AckedSurvivesCrash == Serves => txn >= acked
 
-\* The database is that of a transaction as a whole: of the last one that the server knows of.
+\* The database is the complete result of the last transaction that the server knows.
 RecoveredIsPrefix == Serves => cache[DataPage(txn)] = txn
 
-\* A server refuses to serve only if the disk has lost what it had; a crash alone never makes it.
+\* A server refuses to serve only after corruption, and never after a mere crash.
 RefusesOnlyCorrupt == status = "refused" => rotten
 
 \* Even without the second sync, a crash loses at most the last acknowledged transaction.
 LosesAtMostOne == Serves => txn >= acked - 1
 
-\* Fail-stop: who does not serve tells nobody anything, and gets no further with its transaction.
+\* Fail-stop: a server that is not serving acknowledges nothing, and does not continue its
+\* transaction.
 FailStop == [][~ Serves => acked' = acked /\ phase' \in {phase, "idle"}]_vars
 
 \* A server does not go down by itself between transactions: nothing is written then.

@@ -31,7 +31,7 @@ CONSTANTS
     \* @type: Set(SERVER);
     Server,     \* the processes
     \* @type: Set(SERVER);
-    Contender,  \* those of them that stand for election: a bound of the model
+    Contender,  \* the servers that may run for election in the model
     \* @type: Set(Set(SERVER));
     Quorum,     \* the sets of servers that elect and commit
     \* @type: Int;
@@ -51,24 +51,24 @@ VARIABLES
     \* @type: SERVER -> Str;
     role,       \* role[i]: "Follower", "Candidate" or "Leader": volatile
     \* @type: Set(<<SERVER, Int, SERVER>>);
-    votes,      \* the votes that were sent: who, in which term, for whom
+    votes,      \* the votes that were sent, with voter, term and candidate
     \* @type: Set(<<SERVER, Int>>);
-    acks,       \* the acknowledgements that were sent: who has the entry of the leader of which term
+    acks,       \* the acknowledgements that were sent, with server and term
     \* @type: Set(Int);
     committed   \* history: the entries that a leader has committed, by their terms
 
 \* One name for the whole state, because [Next]_vars needs it.
 vars == <<memory, disk, dirty, role, votes, acks, committed>>
 
-\* Who votes and who is asked later have a server in common.
+\* Any two quorums intersect.
 ASSUME QuorumAssumption == \A Q, R \in Quorum : Q \cap R # {} /\ Q \subseteq Server
 
 -----------------------------------------------------------------------------
 
-\* The parts of what is on a disk.
+\* The parts of the durable state.
 Part == {"term", "vote", "entry"}
 
-\* What server i has on disk when of what is dirty the parts in kept have been written.
+\* The disk of server i after the dirty parts in `kept` were written.
 Partly(i, kept) ==
     [term |-> IF "term" \in kept THEN memory[i].term ELSE disk[i].term,
      vote |-> IF "vote" \in kept THEN memory[i].vote ELSE disk[i].vote,
@@ -77,10 +77,10 @@ Partly(i, kept) ==
 \* Can a crash leave that? One record is kept as a whole.
 CanBeLeft(i, kept) == kept \subseteq dirty[i] /\ (OneRecord => ("term" \in kept <=> "vote" \in kept))
 
-\* What is written when the term changes: with the term the vote, which it takes back, if both are one record.
+\* The parts that a new term writes. They include the cleared vote if term and vote share a record.
 TermParts == IF OneRecord THEN {"term", "vote"} ELSE {"term"}
 
-\* What is written when the vote changes.
+\* The parts that a vote writes.
 VoteParts == IF OneRecord THEN {"term", "vote"} ELSE {"vote"}
 
 \* If term and vote are two records, the vote waits until the term is durable: a vote of the new term beside the old term would be taken
@@ -103,7 +103,8 @@ MayVote(i, j) ==
     /\ "term" \notin dirty[j]
     /\ UpToDate(j, i)
 
-\* The servers that say they have voted for i in its term, and those that say they have its entry.
+\* The servers that have sent i a vote in its term, and the servers that have acknowledged its
+\* entry.
 VotedFor(i) == {j \in Server : <<j, memory[i].term, i>> \in votes}
 Acknowledged(i) == {j \in Server : <<j, memory[i].term>> \in acks}
 
@@ -119,14 +120,15 @@ Init ==
     /\ acks = {}
     /\ committed = {}
 
-\* Server i comes to term t: with the term its vote is free again. What is written of it is on its way.
+\* Server i enters term t, clears its vote, and starts the disk write.
 NewTerm(i, t, r) ==
     /\ memory' = [memory EXCEPT ![i].term = t, ![i].vote = None]
     /\ dirty' = [dirty EXCEPT ![i] = @ \cup TermParts]
     /\ role' = [role EXCEPT ![i] = r]
     /\ UNCHANGED <<disk, votes, acks, committed>>
 
-\* Server i stands for election in the next term (section 5.2). It votes for itself as it would for another.
+\* Server i runs for election in the next term (section 5.2). It votes for itself like any other
+\* voter.
 Timeout(i) ==
     /\ role[i] # "Leader"
     /\ memory[i].term < MaxTerm
@@ -138,7 +140,7 @@ UpdateTerm(i, j) ==
     /\ "term" \notin dirty[j]
     /\ NewTerm(i, memory[j].term, "Follower")
 
-\* Server i votes for candidate j (sections 5.2 and 5.4.1): it notes it down, and says nothing yet.
+\* Server i records its vote for j (sections 5.2 and 5.4.1), but does not send it yet.
 Vote(i, j) ==
     /\ MayVote(i, j)
     /\ memory[i].vote = None
@@ -204,7 +206,7 @@ Acknowledge(i) ==
     /\ LogIsDurable(i)
     /\ Acknowledges(i)
 
-\* Leader i counts itself among those that have the entry: like the others, when it is durable.
+\* Leader i counts its own copy of the entry once that copy is durable.
 CountItself(i) ==
     /\ role[i] = "Leader"
     /\ LogIsDurable(i)
@@ -217,7 +219,7 @@ Commit(i) ==
     /\ committed' = committed \cup {memory[i].term}
     /\ UNCHANGED <<memory, disk, dirty, role, votes, acks>>
 
-\* Server i crashes and comes up again. Of what it had given to write any part is there.
+\* Server i crashes and restarts. Any subset of its pending writes has reached the disk.
 Crash(i, kept) ==
     /\ CanBeLeft(i, kept)
     /\ disk' = [disk EXCEPT ![i] = Partly(i, kept)]
@@ -246,11 +248,11 @@ Spec == Init /\ [][Next]_vars
 
 -----------------------------------------------------------------------------
 
-\* The values of what a server remembers.
+\* The types of a server's state.
 Terms == 0 .. MaxTerm
 Contents == [term : Terms, vote : Contender \cup {None}, entry : Terms]
 
-\* Every variable holds what its comment says.
+\* The types of all variables.
 TypeOK ==
     /\ memory \in [Server -> Contents]
     /\ disk \in [Server -> Contents]
@@ -260,17 +262,18 @@ TypeOK ==
     /\ acks \subseteq Server \X Terms
     /\ committed \subseteq Terms
 
-\* What a voter has told a candidate is on its disk: in that term it has voted for this one, or it has left the term.
+\* A vote that was sent is on the voter's disk, unless that disk has a later term.
 VoteDurableBeforeReply ==
     \A v \in votes : disk[v[1]].term > v[2] \/ (disk[v[1]].term = v[2] /\ disk[v[1]].vote = v[3])
 
-\* Who follows in a term has heard of it from one whose disk has it: nobody stands in that term again, and asks for other votes.
+\* A server learns a term only from a server that has it on disk, so no candidate runs twice in one
+\* term.
 TermDurableBeforeRequest == \A i \in Server : role[i] = "Follower" => \E j \in Server : disk[j].term >= memory[i].term
 
-\* What was acknowledged is on the disk of who said so, or an entry of a later leader in its place.
+\* An acknowledged entry is on the sender's disk, unless a later leader's entry has replaced it.
 AckDurableBeforeReply == \A a \in acks : disk[a[1]].entry >= a[2]
 
-\* Figure 3: nobody else is elected in a term in which somebody was. A leader that has crashed counts, too.
+\* Figure 3: at most one leader is elected in a term, including leaders that have crashed.
 Elected(i, t) == \E Q \in Quorum : \A j \in Q : <<j, t, i>> \in votes
 ElectionSafety == \A t \in Terms : \A i, j \in Contender : Elected(i, t) /\ Elected(j, t) => i = j
 
@@ -280,11 +283,11 @@ EntriesAreOfLeaders ==
     /\ \A i \in Server : memory[i].entry # 0 => \E j \in Contender : Elected(j, memory[i].entry)
     /\ \A a \in acks : \E j \in Contender : Elected(j, a[2])
 
-\* Figure 3: a leader of a later term has what was committed. A client was told of it.
+\* Figure 3: a leader of a later term has the committed entry.
 LeaderCompleteness ==
     \A i \in Server : role[i] = "Leader" => \A t \in committed : t <= memory[i].term => memory[i].entry = t
 
-\* What a client was told of is on the disks of a quorum, whatever crashes.
+\* An entry that was acknowledged to a client stays on the disks of a quorum.
 AckedSurvivesCrash == \A t \in committed : \E Q \in Quorum : \A j \in Q : disk[j].entry = t
 
 \* A part that is not dirty is on the disk. The exception is a cleared vote, which is not written if it is a separate record.
@@ -300,8 +303,8 @@ MonotonicTerm == [][\A i \in Server : disk'[i].term >= disk[i].term]_vars
 \* Section 5.2: a vote goes to a candidate of its term, which has that term on its disk and so cannot come back and ask for it again.
 VotesAnswerCandidates == [][\A v \in votes' \ votes : role[v[3]] = "Candidate" /\ disk[v[3]].term = v[2]]_votes
 
-\* Figure 4: nobody but a candidate becomes a leader, and a leader becomes nothing but a follower: in a later term, or by a crash, after which
-\* nothing waits to be written.
+\* Figure 4: only a candidate becomes leader. A leader can only become a follower, in a later term
+\* or by a crash that leaves no pending write.
 StatesInOrder ==
     [][\A i \in Server :
         /\ role'[i] = "Leader" => role[i] \in {"Leader", "Candidate"}
