@@ -1,4 +1,4 @@
-/** The layout that docs/development.md describes. dependency-cruiser checks imports between files; this checks whole folders. */
+/** The layout that docs/architecture.md describes. dependency-cruiser checks imports between files; this checks whole folders. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -35,9 +35,20 @@ it('no two folders import each other', () => {
   const paths = ['src', 'conformance', 'scripts']
     .flatMap((top) => readdirSync(join(root, top), { recursive: true, withFileTypes: true }))
     .filter((entry) => /\.tsx?$/.test(entry.name))
-    .map((entry) => relative(root, join(entry.parentPath, entry.name)));
+    .map((entry) => relative(root, join(entry.parentPath, entry.name)))
+    // An entry point lists all subfolders, and none of them imports it.
+    .filter((path) => !/^conformance\/\w+\/index(-node)?\.ts$/.test(path));
   expect(paths).toContain('src/core/index.ts');
   expect(mutualImports(new Map(paths.map((path) => [path, readFileSync(join(root, path), 'utf8')])))).toEqual([]);
+});
+
+it('conformance/ and its tests have exactly the folders that the architecture page lists', () => {
+  const page = readFileSync(join(root, 'docs/architecture.md'), 'utf8');
+  const listed = [...page.matchAll(/^\d+\. \*\*`(\w+)\/`/gm)].map(([, name]) => name).sort();
+  for (const parent of ['conformance', 'test/conformance']) {
+    const folders = readdirSync(join(root, parent), { withFileTypes: true }).filter((entry) => entry.isDirectory());
+    expect(folders.map(({ name }) => name).sort()).toEqual(listed);
+  }
 });
 
 const FEATURES = {

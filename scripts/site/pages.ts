@@ -202,7 +202,9 @@ export function contents(root: string): readonly Section[] {
     ...listed,
     {
       text: 'The project',
-      items: ['docs/development.md', 'CHANGELOG.md', 'CONTRIBUTING.md', 'SECURITY.md'].map((path) => entry(root, path)),
+      items: ['docs/architecture.md', 'docs/development.md', 'CHANGELOG.md', 'CONTRIBUTING.md', 'SECURITY.md'].map((path) =>
+        entry(root, path),
+      ),
     },
   ];
 }
