@@ -18,17 +18,6 @@ export {
   sourceReader,
   unambiguous,
 } from './project/catalogue.ts';
-export {
-  auditText,
-  claimsOf,
-  claimText,
-  covers,
-  ENGINE_TITLES,
-  inAlgorithm,
-  unevaluated,
-  vacuityLine,
-  vacuityOf,
-} from './project/claim.ts';
 export { type ConfigModel, type Counts, configModel, type Expected, expectedResult } from './project/config-model.ts';
 export { BINDING_FILES, bindingFileIn, isInLockstep, isUserProject, packageRoot, typedPath } from './project/folder.ts';
 export { modelsBelow } from './project/folder-models.ts';
@@ -61,7 +50,6 @@ export {
   shownPlace,
   withShownPlace,
 } from './project/spec-files.ts';
-export { boundsText, namedSubject, type Subject, subjectOf } from './project/subject.ts';
 export { briefText, countsOf, refuseImpossible, verdictOf, wrongCounts, wrongVerdict } from './project/unexpected.ts';
 export { guardAt, returnTaken } from './replay/code-guard-node.ts';
 export { type Generating, generateTraces, RUNS, STEPS, type TraceOrigin } from './replay/generate-node.ts';

@@ -48,9 +48,21 @@ export { CodeSuccessor, callText, type Mismatch, Pair, pairA, pairB, Sides, STUT
 export { asMap, asMaps, asName, asNames, asNumber, asNumbers, asSets, createTla, type Plain, type Tla, toPlain } from './compare/tla.ts';
 export { atOnce, finished, type Waiting } from './compare/waiting.ts';
 export { type WalkOptions, walks, walksWaiting } from './compare/walk.ts';
+export {
+  auditText,
+  claimsOf,
+  claimText,
+  covers,
+  ENGINE_TITLES,
+  inAlgorithm,
+  unevaluated,
+  vacuityLine,
+  vacuityOf,
+} from './project/claim.ts';
 export { moduleOfConfig, type Surroundings } from './project/config-module.ts';
 export { commentsOf, expectationText, isDirective, type Mark } from './project/expectation.ts';
 export { hasOverrides, type Parts, refuseMisspelledOverrides } from './project/overrides.ts';
+export { boundsText, namedSubject, type Subject, subjectOf } from './project/subject.ts';
 export { constantsIn, falseGuards, type Guard, guardText, settingOf } from './replay/guards.ts';
 export { type NamedTrace, type ReplayFailure, type ReplayResult, replay, type TraceOutcome, type TraceResult } from './replay/index.ts';
 export { failureText } from './replay/text.ts';

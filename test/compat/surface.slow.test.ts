@@ -10,8 +10,8 @@ import { filesOf, moduleAt, partsOf, programOf } from './surface/program.ts';
 const root = fileURLToPath(new URL('../../', import.meta.url));
 const released = `${root}test/compat/surface/released/`;
 
-/** The entry points that these releases lacked. */
-const UNRELEASED = ['.', './replica', './live'];
+/** The entry points that came with 8a0980c2. */
+const ADDED_LATER = ['.', './replica', './live'];
 
 /** Each row lists the old declaration, the new declaration and the expected error. Compatible changes have no error. */
 const changes: readonly (readonly [old: string, now: string, problem?: string])[] = [
@@ -83,10 +83,13 @@ it.each(RELEASES)('the exported types are compatible with release %s', (release)
   const record = filesOf(gunzipSync(readFileSync(`${root}test/compat/surface/${release}.gz`)).toString());
   const old = new Map([...record].map(([path, text]) => [released + path, text]));
   const builtOf = (types: string): string => types.replace('./', root);
-  /** In both releases the model checker was in the folder tla-to-ts, and the entry point for vitest was in cli. */
-  const recordOf = (types: string): string =>
-    types.replace('./dist/', released).replace('/checker/', '/tla-to-ts/').replace('/vitest/index', '/cli/vitest');
-  const parts = new Map([...partsOf(root)].filter(([path]) => !UNRELEASED.includes(path)));
+  const isEarly = release !== '8a0980c2';
+  // The entry points have moved between folders since.
+  const recordOf = (types: string): string => {
+    const path = types.replace(/\/(traces|runner|workflows)\//, '/').replace('/published.', '/index.');
+    return (isEarly ? path.replace('/checker/', '/tla-to-ts/').replace('/vitest/index', '/cli/vitest') : path).replace('./dist/', released);
+  };
+  const parts = new Map([...partsOf(root)].filter(([path]) => !(isEarly && ADDED_LATER.includes(path))));
   const program = programOf(
     [...parts.values()].flatMap((types) => [builtOf(types), recordOf(types)]),
     old,

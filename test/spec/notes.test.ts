@@ -45,12 +45,12 @@ const all = pages.flatMap((name) => commands(text(name)).map((command) => [comma
 const checks = all.filter(([, { argv }]) => argv[0] === 'check');
 
 describe.each(pages)('docs/notes/%s', (name) => {
-  it('each note is linked from the index, and has a command and a Sources section', () => {
-    if (name === 'README.md') return;
-    expect(text('README.md')).toContain(`](${name})`);
-    expect(commands(text(name)).length).toBeGreaterThan(0);
-    expect(text(name)).toMatch(/^## Sources\n\n- /m);
-  });
+  if (name !== 'README.md')
+    it('each note is linked from the index, and has a command and a Sources section', () => {
+      expect(text('README.md')).toContain(`](${name})`);
+      expect(commands(text(name)).length).toBeGreaterThan(0);
+      expect(text(name)).toMatch(/^## Sources\n\n- /m);
+    });
 });
 
 describe('the commands of docs/notes', () => {

@@ -6,16 +6,8 @@ import { type Config, orUndefined, parseConfig, usageError } from '../../checker
 import type { Answer, ByName, Engine, Question } from '../../engines/index.ts';
 import { amended, openEngine } from '../../engines/index-node.ts';
 import type { Parts } from '../../runner/index.ts';
-import {
-  configurationFile,
-  ENGINE_TITLES,
-  findModel,
-  manifestLibraries,
-  namedSubject,
-  type SpecFiles,
-  shownPlace,
-  withShownPlace,
-} from '../../runner/index-node.ts';
+import { ENGINE_TITLES, namedSubject } from '../../runner/index.ts';
+import { configurationFile, findModel, manifestLibraries, type SpecFiles, shownPlace, withShownPlace } from '../../runner/index-node.ts';
 import { anySeed, DEPTH } from '../../support/index.ts';
 import { shellLine } from '../../support/index-node.ts';
 import type { Host } from '../shared/host.ts';

@@ -5,8 +5,8 @@ import { type Command, Option } from 'commander';
 import { demandOf, exitCodeOf, meetsDemand, type Progress, TlaError, wantsCoverage } from '../../checker/internal.ts';
 import { type Answer, ENGINE_NAMES, EngineFailure } from '../../engines/index.ts';
 import { stoppedAnswer } from '../../engines/index-node.ts';
-import { hasOverrides } from '../../runner/index.ts';
-import { colorsFor, hostedExplorer, joined, type Report, vacuityOf } from '../../runner/index-node.ts';
+import { hasOverrides, vacuityOf } from '../../runner/index.ts';
+import { colorsFor, hostedExplorer, joined, type Report } from '../../runner/index-node.ts';
 import { anySeed, counted, DEPTH } from '../../support/index.ts';
 import {
   checkFolder,

@@ -2,14 +2,11 @@
 import { basename } from 'node:path';
 import { type CoverageDemand, meetsDemand, summarizeCoverage } from '../../checker/internal.ts';
 import type { Answer, EngineFailure } from '../../engines/index.ts';
-import { actionText, type SpaceTime, spaceTime } from '../../runner/index.ts';
+import { actionText, claimText, covers, ENGINE_TITLES, type SpaceTime, type Subject, spaceTime, unevaluated } from '../../runner/index.ts';
 import {
-  claimText,
   colorsFor,
   coverageFinding,
   coverageTable,
-  covers,
-  ENGINE_TITLES,
   type Exhibits,
   type Finding,
   NO_EXHIBITS,
@@ -18,9 +15,7 @@ import {
   placeAt,
   problemFinding,
   type Report,
-  type Subject,
   type TraceStep,
-  unevaluated,
 } from '../../runner/index-node.ts';
 import { reasonLines, reasonText, shownTrace } from './check.ts';
 import { vacuityFindings } from './check-vacuity.ts';

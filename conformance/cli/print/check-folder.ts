@@ -2,8 +2,8 @@
 import { basename, dirname } from 'node:path';
 import type { AuditSummary } from '../../checker/internal.ts';
 import type { Mark } from '../../runner/index.ts';
+import { auditText } from '../../runner/index.ts';
 import {
-  auditText,
   type Colors,
   type Counts,
   type Exhibits,

@@ -1,16 +1,8 @@
 /** Presents the vacuity warnings of a check as text, as JSON and as findings. */
 import type { VacuityWarning } from '../../checker/internal.ts';
 import type { Answer } from '../../engines/index.ts';
-import {
-  type Colors,
-  type Finding,
-  inAlgorithm,
-  placeAt,
-  problemFinding,
-  type Subject,
-  vacuityLine,
-  vacuityOf,
-} from '../../runner/index-node.ts';
+import { inAlgorithm, type Subject, vacuityLine, vacuityOf } from '../../runner/index.ts';
+import { type Colors, type Finding, placeAt, problemFinding } from '../../runner/index-node.ts';
 
 /** One line for each warning. */
 export function vacuityText(answer: Answer, subject: Subject, isFailure: boolean, colors: Colors): string {

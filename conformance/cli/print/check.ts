@@ -2,18 +2,8 @@
 
 import { type ActionLabel, type CoverageDemand, formatLoc, type Loc, type Reason, type Trace } from '../../checker/internal.ts';
 import type { Answer, EngineFailure } from '../../engines/index.ts';
-import {
-  type Colors,
-  claimsOf,
-  claimText,
-  colorsFor,
-  coverageLine,
-  coverageTable,
-  ENGINE_TITLES,
-  type Subject,
-  seeText,
-  unevaluated,
-} from '../../runner/index-node.ts';
+import { claimsOf, claimText, ENGINE_TITLES, type Subject, unevaluated } from '../../runner/index.ts';
+import { type Colors, colorsFor, coverageLine, coverageTable, seeText } from '../../runner/index-node.ts';
 import { bytes, counted, duration, grouped, joinBlocks, roundSeconds, truncate } from '../../support/index.ts';
 import { type ItfAction, writeItfTrace } from '../../traces/index.ts';
 import { EXIT, errorDocument, type Host } from '../shared/host.ts';

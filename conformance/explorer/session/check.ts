@@ -11,7 +11,7 @@ import {
   warningText,
 } from '../../checker/internal.ts';
 import { type Answer, answerOf, itfTraceOf } from '../../engines/index.ts';
-import { claimText, subjectOf, vacuityLine, vacuityOf } from '../../runner/index-node.ts';
+import { claimText, subjectOf, vacuityLine, vacuityOf } from '../../runner/index.ts';
 import { counted, grouped, messageOf } from '../../support/index.ts';
 import { writeItfTrace } from '../../traces/index.ts';
 import { cycleLength } from '../api/cycle.ts';

@@ -1,7 +1,22 @@
 /** Describes the model of a check, for its reports. The embedded engine provides the whole model, and for other engines only the configuration is known. */
-import { type Config, hasBehaviour, type Loc, loadModule, type Model, orUndefined, type ResolvedModule } from '../../checker/internal.ts';
+import {
+  type Config,
+  hasBehaviour,
+  type Loc,
+  loadModule,
+  type Model,
+  type ModuleReader,
+  orUndefined,
+  type ResolvedModule,
+  type Source,
+} from '../../checker/internal.ts';
 import { truncate } from '../../support/index.ts';
-import type { SpecFiles } from './spec-files.ts';
+
+interface SpecFiles {
+  readonly spec: Source;
+  readonly config: Source;
+  readonly read: ModuleReader;
+}
 
 /** The names of the formulas to check, and of the initial predicate and the next-state relation. */
 export interface Wanted {

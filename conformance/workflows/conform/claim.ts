@@ -1,7 +1,8 @@
 /** The last line of `lockstep conform`, which states what was proved and within which bounds. */
 
 import type { Relation } from '../../runner/index.ts';
-import { auditText, type Colors } from '../../runner/index-node.ts';
+import { auditText } from '../../runner/index.ts';
+import type { Colors } from '../../runner/index-node.ts';
 import { counted, grouped, sumOf } from '../../support/index.ts';
 import { limitClaims } from './limits.ts';
 import { type ConformReport, type ModelReport, type Task, violationOf } from './model-report.ts';

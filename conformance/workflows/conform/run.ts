@@ -25,6 +25,7 @@ import {
 import {
   atOnce,
   type Binding,
+  boundsText,
   codePlace,
   type Divergence,
   type DivergenceDocument,
@@ -50,7 +51,6 @@ import {
   walksWaiting,
 } from '../../runner/index.ts';
 import {
-  boundsText,
   type Catalogue,
   checkLive,
   colorsFor,

@@ -83,24 +83,27 @@ const TLC_LINES =
 /** The codes of `-tool` for the start, the verdicts, the states, the counts and the end. */
 const TOOL_CODES = /^@!@!@STARTMSG (2185|2193|2110|2114|2116|2121|2217|2218|2199|2194|2186):\d+ @!@!@$/gm;
 
+const SECOND: readonly Case[] = [
+  ...FIRST,
+  { argv: ['check', 'Door.tla', '--invariant', 'Two', '--json'] },
+  { argv: ['check', 'Door.tla', '--invariant', 'Nope', '--json'], fieldsOnly: true },
+  { argv: ['check', 'Door.tla', '--config', 'Two.cfg', '--reporter', 'github'], parsed: /^::error file=[^,]+,line=\d+/gm },
+  { argv: ['conform', 'Door.mjs', '--json'], fieldsOnly: true },
+  { argv: ['pcal', 'Add.tla', '--json'], fieldsOnly: true },
+  { argv: ['init', 'door', '--from', 'Door.tla'] },
+  ...['Door', 'Two', 'Stuck', 'Worn'].flatMap((config) => [
+    { argv: ['tlc', '-config', `${config}.cfg`, '-noGenerateSpecTE', 'Door.tla'], parsed: TLC_LINES },
+    { argv: ['tlc', '-tool', '-config', `${config}.cfg`, '-noGenerateSpecTE', 'Door.tla'], parsed: TOOL_CODES },
+  ]),
+  { argv: ['tlc', 'Typo.tla'] },
+  { argv: ['tlc', '-config', 'Two.cfg', '-noGenerateSpecTE', '-dumpTrace', 'json', 'trace.json', 'Door.tla'] },
+];
+
 /** The recorded cases of each release, oldest first. */
 export const CASES: Readonly<Record<(typeof RELEASES)[number], readonly Case[]>> = {
   f39d29c: FIRST,
-  '13ecaca0': [
-    ...FIRST,
-    { argv: ['check', 'Door.tla', '--invariant', 'Two', '--json'] },
-    { argv: ['check', 'Door.tla', '--invariant', 'Nope', '--json'], fieldsOnly: true },
-    { argv: ['check', 'Door.tla', '--config', 'Two.cfg', '--reporter', 'github'], parsed: /^::error file=[^,]+,line=\d+/gm },
-    { argv: ['conform', 'Door.mjs', '--json'], fieldsOnly: true },
-    { argv: ['pcal', 'Add.tla', '--json'], fieldsOnly: true },
-    { argv: ['init', 'door', '--from', 'Door.tla'] },
-    ...['Door', 'Two', 'Stuck', 'Worn'].flatMap((config) => [
-      { argv: ['tlc', '-config', `${config}.cfg`, '-noGenerateSpecTE', 'Door.tla'], parsed: TLC_LINES },
-      { argv: ['tlc', '-tool', '-config', `${config}.cfg`, '-noGenerateSpecTE', 'Door.tla'], parsed: TOOL_CODES },
-    ]),
-    { argv: ['tlc', 'Typo.tla'] },
-    { argv: ['tlc', '-config', 'Two.cfg', '-noGenerateSpecTE', '-dumpTrace', 'json', 'trace.json', 'Door.tla'] },
-  ],
+  '13ecaca0': SECOND,
+  '8a0980c2': SECOND,
 };
 
 export interface Answer {

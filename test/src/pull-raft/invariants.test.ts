@@ -179,9 +179,12 @@ describe('the step properties (Raft Figures 2 and 3)', () => {
     for (const [name, holds] of Object.entries(stepProperties)) expect([name, holds(c, one, one)]).toEqual([name, true]);
   });
 
-  it.each(Object.entries(wrongSteps))('the property %s is false for steps that violate it', (name, steps) => {
-    for (const changes of steps) expect([changes, stepProperties[name]?.(c, one, changed(changes))]).toEqual([changes, false]);
-  });
+  it.each(Object.entries(wrongSteps).filter(([, steps]) => steps.length > 0))(
+    'the property %s is false for steps that violate it',
+    (name, steps) => {
+      for (const changes of steps) expect([changes, stepProperties[name]?.(c, one, changed(changes))]).toEqual([changes, false]);
+    },
+  );
 
   it('every step property is listed in the table of violating steps', () => {
     expect(Object.keys(wrongSteps)).toEqual(Object.keys(stepProperties));

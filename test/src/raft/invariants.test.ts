@@ -182,9 +182,12 @@ describe('Figures 2 and 3, thesis 9.6: the properties of steps', () => {
     for (const [name, holds] of Object.entries(stepProperties)) expect([name, holds(asking, one, one)]).toEqual([name, true]);
   });
 
-  it.each(Object.entries(wrongSteps))('the property %s is false for steps that violate it', (name, steps) => {
-    for (const changes of steps) expect([changes, stepProperties[name]?.(asking, one, changed(changes))]).toEqual([changes, false]);
-  });
+  it.each(Object.entries(wrongSteps).filter(([, steps]) => steps.length > 0))(
+    'the property %s is false for steps that violate it',
+    (name, steps) => {
+      for (const changes of steps) expect([changes, stepProperties[name]?.(asking, one, changed(changes))]).toEqual([changes, false]);
+    },
+  );
 
   it('without PreVote, TermNeedsMajority lets a server raise its term alone (section 5.2)', () => {
     expect(stepProperties.TermNeedsMajority?.(c, one, changed({ servers: { s3: { currentTerm: 5 } } }))).toBe(true);

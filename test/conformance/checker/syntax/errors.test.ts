@@ -57,6 +57,7 @@ describe('syntax errors', () => {
   });
 
   it('renders a syntax error with the source line and a caret', () => {
+    expect.assertions(1);
     try {
       moduleOf('d == a ++', 'e == 1');
     } catch (error) {
