@@ -90,4 +90,4 @@ export type { Variable as PullRaftVariable } from './pull-raft/generated.ts';
 export type { Variable as RaftVariable } from './raft/generated.ts';
 export type { Variable as RaftOnDiskVariable } from './storage/generated-raft-on-disk.ts';
 export { rememberingModel } from './system/model.ts';
-export { foreignFormats, traceSpecifications } from './traces.ts';
+export { foreignFormats, plainTraceSpecifications, traceSpecifications } from './traces.ts';

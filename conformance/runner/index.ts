@@ -84,7 +84,7 @@ export {
   type ReportStyle,
 } from './report/text.ts';
 export type { Json } from './validate/json.ts';
-export { commonHeader, type Event, ProcessLog } from './validate/log.ts';
+export { commonHeader, type Event, type Fields, ProcessLog } from './validate/log.ts';
 export type { Unexplained, ValidationResult } from './validate/result.ts';
 export { Specification, type SpecificationFiles } from './validate/specification.ts';
 export { type ExplainedEvent, Validator } from './validate/validator.ts';

@@ -32,7 +32,7 @@ PlainStep(i, line) ==
       [] named = "Restart" -> Restart(i) \/ ("n" \in DOMAIN line /\ RestartBehind(i, line.n))
 
 \* The action that a line names.
-TraceStep(i, line) ==
+MembersStep(i, line) ==
     LET named == line.action IN
     CASE named = "BecomeLeader" -> BecomeLeaderOfVoters(i)
       [] named = "GoOnProposing" -> GoOnProposing(i)
@@ -50,6 +50,8 @@ TraceStep(i, line) ==
       [] named = "InstallSnapshot" -> InstallSnapshot(i, line.j) /\ KeepCurrent
       [] OTHER -> PlainStep(i, line) /\ UNCHANGED snapshotVars /\ KeepCurrent
 
+TraceStep(i, line) == MembersStep(i, line)
+
 \* Variables that have a value of their own in the step of a line: the message that it shows, and the read that it asks for. Of a machine a log has only
 \* the last command that says who votes.
 TraceGiven(line) ==
@@ -57,7 +59,7 @@ TraceGiven(line) ==
         machine(m) == IF "members" \in DOMAIN m THEN <<m.members>> ELSE <<>>
     IN  [msgs |-> {m \in received : m.type # "Snapshot"},
          copies |-> {[to |-> m.to, from |-> m.from, slot |-> m.slot, machine |-> machine(m)] : m \in {n \in received : n.type = "Snapshot"}},
-         asked |-> IF line.action = "ClientRead" THEN line.r :> -1 ELSE <<>>]
+         asked |-> IF "r" \in DOMAIN line THEN line.r :> -1 ELSE <<>>]
 
 \* What was sent in a step, besides what was given.
 TraceSent ==
@@ -68,7 +70,7 @@ TraceSent ==
 TraceLeavesEarly(m) == m.type = "2a"
 
 \* What a log shows of replica i. Of best and acks, which a new leader has for all slots, only how long they are.
-TraceSeen(i) ==
+MembersSeen(i) ==
     [maxBal |-> maxBal[i],
      base |-> Base(i),
      lastSlot |-> Len(votes[i]),
@@ -81,6 +83,8 @@ TraceSeen(i) ==
      reading |-> reading[i],
      current |-> current[i],
      heard |-> heard[i]]
+
+TraceSeen(i) == MembersSeen(i)
 
 \* What is on its disk, as its log shows it after a start.
 TraceDisk(i) == [votes |-> SubSeq(votes[i], Base(i) + 1, Len(votes[i]))]

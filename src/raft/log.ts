@@ -172,9 +172,9 @@ export function HasCommittedInTerm(s: RaftState): boolean {
 
 // The leader's view of the other logs.
 
-/** `nextIndex[i][j]`. A server that was added to `c.servers` after the election has no value yet. */
+/** `nextIndex[i][j]`. A server that was added to `c.servers` after the election has the initial value, which the leader's own entry keeps. */
 export function nextIndexOf(s: RaftState, j: string): Index {
-  return s.nextIndex[j] ?? 1;
+  return s.nextIndex[j] ?? s.nextIndex[s.leaderId ?? j] ?? 1;
 }
 
 /** `matchIndex[i][j]`. */

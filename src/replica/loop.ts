@@ -8,7 +8,7 @@ import { type ClusterChange, votersAfter, whyNoQuorum } from './live-quorum.ts';
 import { Mail } from './mail.ts';
 import { isMember, Outsiders } from './outsiders.ts';
 import { decodePoll, Poll, type PollMessage } from './poll.ts';
-import { Reads } from './reads.ts';
+import { Readers } from './readers.ts';
 import type { Change } from './records.ts';
 import type { Handled, Outgoing, Replica } from './replica.ts';
 
@@ -63,12 +63,12 @@ export interface Turn<T> {
   readonly apply: readonly Committed[];
   /** The reads that can be answered once the entries are applied. */
   readonly reads: readonly T[];
-  /** The reads that were refused, because the replica is not the leader. */
+  /** The reads that were refused, because the replica neither leads nor can ask a leader. */
   readonly refusedReads: readonly T[];
 }
 
 /** A read of the caller, or one that the loop makes to be sure that it still leads. */
-type Reader<T> = { readonly token: T } | { readonly confirm: () => void };
+type Reader<T> = ({ readonly token: T } | { readonly confirm: () => void }) & { readonly atFollower?: boolean };
 
 /** An input that waits for the next turn. */
 type Queued =
@@ -90,7 +90,8 @@ export class Loop<T> {
   private readonly leaseClock: LeaseClock;
   private readonly outsiders: Outsiders;
   private readonly poll: Poll = new Poll();
-  private readonly reads: Reads<Reader<T>> = new Reads();
+  private readonly readers: Readers<Reader<T>> = new Readers();
+  private readonly run: string;
   /** Ticks and messages wait for the next turn, so a leader never counts an acknowledgement before its own write of the entry is durable. */
   private events: Queued[] = [];
   private limits: Limits = NO_LIMITS;
@@ -99,11 +100,12 @@ export class Loop<T> {
   private current: View;
   private phase: 'idle' | 'taken' | 'writing' = 'idle';
   private handedOut = 0;
-  private rounds = 0;
+  private reads = 0;
   private remover: string | undefined;
 
-  constructor(replica: Replica, timing: Timing, clock: Clock) {
-    [this.replica, this.timing, this.clock] = [replica, timing, clock];
+  /** @param run begins the names of reads. With follower reads, it must differ at each start, or a late reply could answer a new read. */
+  constructor(replica: Replica, timing: Timing, clock: Clock, run: string = timing.self) {
+    [this.replica, this.timing, this.clock, this.run] = [replica, timing, clock, run];
     this.current = replica.view();
     this.meetMembers();
     this.mail = new Mail(timing.heartbeat);
@@ -112,7 +114,7 @@ export class Loop<T> {
     this.timers = new Timers(timing, clock, this.current);
     this.outsiders = new Outsiders(
       () => this.current,
-      (confirm) => this.reads.add({ confirm }),
+      (confirm) => this.readers.add({ confirm }),
       (to) => this.notices.push({ from: timing.self, to, body: { kind: 'removed' } }),
     );
   }
@@ -206,7 +208,6 @@ export class Loop<T> {
   receive(from: string, body: Body): void {
     if (body.kind === 'protocol') {
       this.replica.meet(from);
-      this.mail.heard(from);
       this.flow.heard(from);
       this.timers.heard(from);
       this.outsiders.heard(from);
@@ -240,14 +241,19 @@ export class Loop<T> {
     return this.accepted();
   }
 
-  /** Asks for a linearizable read. The token comes back in a later turn. */
-  read(token: T): void {
-    this.reads.add({ token });
+  /** Asks for a linearizable read. The token comes back in a later turn. @param atFollower whether a follower may serve the read */
+  read(token: T, atFollower = false): void {
+    this.readers.add({ token, atFollower });
+  }
+
+  /** Forgets a read, unless the protocol has already accepted it. */
+  withdraw(token: T): void {
+    this.readers.remove((reader) => 'token' in reader && reader.token === token);
   }
 
   /** Hands out confirmed reads again, once this index is applied. */
   readAgainAt(index: number, tokens: readonly T[]): void {
-    this.reads.answerAt(
+    this.readers.answerAt(
       index,
       tokens.map((token) => ({ token })),
     );
@@ -298,9 +304,9 @@ export class Loop<T> {
   ready(applies = true): Turn<T> {
     this.takeEvents();
     this.phase = 'writing';
-    const leads = this.current.role === 'leader';
-    if (leads) this.confirmReads();
-    const refusedReads = leads ? [] : this.reads.clear().flatMap((reader) => ('token' in reader ? [reader.token] : []));
+    const refusedReads = this.offerReads().flatMap((reader) => ('token' in reader ? [reader.token] : []));
+    this.look();
+    if (this.replica.awaitsRound()) this.flow.beat();
     const replication = this.flow.due(this.replica, this.current, this.clock.now());
     if (replication !== undefined) this.handle(replication);
     this.look();
@@ -319,7 +325,7 @@ export class Loop<T> {
 
   /** Would another turn do something, other than hand out committed entries? */
   hasWork(): boolean {
-    return this.events.length > 0 || (this.current.role !== 'leader' && !this.reads.isEmpty);
+    return this.events.length > 0 || (this.current.role !== 'leader' && this.readers.needsRead);
   }
 
   /** @param whyNotNow the reason, if this replica leads */
@@ -401,7 +407,7 @@ export class Loop<T> {
     if (this.poll.isOpen && (handled.restartsTimer || this.replica.view().role === 'leader')) this.poll.close();
     // A candidate's vote for itself does not restart its timer.
     if (handled.restartsTimer && this.replica.view().role !== 'candidate') this.timers.led();
-    for (const { read, index } of handled.reads) this.reads.confirmed(read, index);
+    for (const { read, index } of handled.reads) this.readers.answer(read, index);
     return handled;
   }
 
@@ -417,8 +423,7 @@ export class Loop<T> {
       this.timers.leads();
       this.flow.begin();
     }
-    // A MultiPaxos leader may move to a higher ballot, which discards its read round.
-    if (after.term > before.term) this.reads.refused();
+    if (after.term > before.term || after.role !== before.role) this.readers.startOver();
     this.current = after;
     if (after.voters !== before.voters || after.learners !== before.learners) this.meetMembers();
   }
@@ -436,38 +441,32 @@ export class Loop<T> {
     for (const name of membersOf(this.current)) this.replica.meet(name);
   }
 
-  private confirmReads(): void {
-    const { reads } = this;
-    if (!reads.isEmpty && this.timing.leaseReads === true) this.readByLease();
-    // A round that does not complete at once needs a heartbeat, which is sent right away.
-    if (!reads.isEmpty && !reads.isAsking && this.askWhoLeads() && reads.isAsking) this.flow.beat();
-    this.look();
+  /** Passes the waiting readers to the protocol, and returns the refused ones. A new leader keeps its readers until it can accept reads. */
+  private offerReads(): readonly Reader<T>[] {
+    const { readers } = this;
+    const hasLeader = this.timers.hasLeader(this.current, this.timing.self);
+    if (!hasLeader) readers.startOver();
+    if (!readers.needsRead) return [];
+    if (this.current.role === 'leader') {
+      if (this.timing.leaseReads !== true || !this.startRead('LeaseRead')) this.startRead('ClientRead');
+      return [];
+    }
+    const refused = readers.remove(({ atFollower }) => !hasLeader || atFollower !== true);
+    return readers.needsRead && !this.startRead('ClientRead') ? refused.concat(readers.remove(() => true)) : refused;
   }
 
-  /** Starts a confirmation round for the waiting reads. Returns false if the protocol refuses it. */
-  private askWhoLeads(): boolean {
-    const name = this.nextRead();
-    this.reads.begin(name);
-    const { taken } = this.handle({ type: 'ClientRead', r: name });
-    if (!taken) this.reads.refused();
-    return taken;
-  }
-
-  /** Returns a unique read id. The counter may restart at 0, because a restarted replica never leads in the same term again. */
-  private nextRead(): string {
-    this.rounds += 1;
-    return `${this.timing.self}.${this.replica.view().term}.${this.rounds}`;
+  /** Returns whether the protocol has accepted a read. A leader's names are unique because it never leads in the same term after a restart. */
+  private startRead(type: 'ClientRead' | 'LeaseRead'): boolean {
+    this.reads += 1;
+    const r = `${this.run}.${this.replica.view().term}.${this.reads}`;
+    const handled = type === 'LeaseRead' ? this.replica.timed({ type, r }) : this.replica.handle({ type, r });
+    if (handled.taken) this.readers.accepted(r);
+    return this.collect(handled).taken;
   }
 
   /** Starts a read round with the next heartbeat, so that the replies renew the lease. */
   private renewLease(): void {
-    if (this.timing.leaseReads === true && this.current.role === 'leader' && !this.reads.isAsking) this.askWhoLeads();
-  }
-
-  /** Confirms the reads that wait, if the leader has a lease. */
-  private readByLease(): void {
-    const [answer] = this.replica.timed({ type: 'LeaseRead', r: this.nextRead() }).reads;
-    if (answer !== undefined) this.reads.answerWaiting(answer.index);
+    if (this.timing.leaseReads === true && this.replica.view().role === 'leader' && !this.readers.hasOpenRead) this.startRead('ClientRead');
   }
 
   private committed(): Pick<Turn<T>, 'snapshot' | 'apply'> {
@@ -488,7 +487,7 @@ export class Loop<T> {
 
   private dueReads(): readonly T[] {
     const tokens: T[] = [];
-    for (const reader of this.reads.due(this.handedOut)) {
+    for (const reader of this.readers.due(this.handedOut)) {
       if ('token' in reader) tokens.push(reader.token);
       else reader.confirm();
     }

@@ -4,7 +4,7 @@ import { type Acceptance, type Body, type ClusterChange, Loop, type Message, typ
 import { checkName } from './names.ts';
 import { PROTOCOLS, type ProtocolName, protocolName, withProtocol } from './protocols/index.ts';
 import { randomOf } from './random.ts';
-import type { Key, Records } from './records.ts';
+import { type Change, type Key, parsed, type Records, recordsOf } from './records.ts';
 import { openReplica } from './replica.ts';
 import { createTracer } from './trace/tracer.ts';
 
@@ -19,11 +19,10 @@ export interface RawNodeOptions {
   readonly protocol?: ProtocolName;
   /** All keys and values in the storage, in any order. Omit it at the first start. */
   readonly stored?: Iterable<readonly [key: string, value: string]>;
-  /**
-   * Other replicas that take part at some time. Most programs need not list them. A trace log needs the same full list on every replica. With
-   * MultiPaxos, list the removed members, so that the leader can refuse a new name that would share their ballots.
-   */
+  /** With MultiPaxos, list the removed members here, so that the leader can refuse a new name that would share their ballots. */
   readonly others?: readonly string[];
+  /** Lets this replica serve `read` as a follower or learner too. Pull-based Raft does not support this. */
+  readonly followerReads?: boolean;
   /** Milliseconds between a leader's heartbeats. Default: 100. */
   readonly heartbeat?: number;
   /** The election timeout in milliseconds. A replica that hears no leader runs for election after 1 to 1.5 times this time. Default: 1000. */
@@ -86,6 +85,8 @@ export interface RawNode {
 
 const CHANGES: readonly ClusterChange['type'][] = ['AddLearner', 'AddServer', 'RemoveServer', 'ChangeVoters', 'TransferLeadership'];
 const PARTS: readonly Key['part'][] = ['meta', 'snapshot', 'machine', 'log'];
+/** With follower reads, this record counts the replica's starts, so that no two reads get the same name. Earlier releases ignore it. */
+const STARTS: Key = { group: 0, part: 'meta', index: 1 };
 
 function recordsIn(stored: Iterable<readonly [key: string, value: string]>): Records {
   const records = Array.from(stored, ([key, value]): Records[number] => {
@@ -95,6 +96,12 @@ function recordsIn(stored: Iterable<readonly [key: string, value: string]>): Rec
     return [{ group: 0, part, index: Number(digits) }, value];
   });
   return records.sort(([a], [b]) => a.index - b.index);
+}
+
+function startsIn(records: Records): number {
+  const starts = read.index(parsed(recordsOf(STARTS.part, records).find(([key]) => key.index === STARTS.index)?.[1] ?? '0'));
+  if (starts === undefined) throw new Error('the record "meta/1" in stored is damaged: it must be a number');
+  return starts;
 }
 
 /** Validates the envelope of a message. The protocol validates its contents. */
@@ -125,6 +132,8 @@ class LoopNode implements RawNode {
   private readonly heartbeat: number;
   private readonly loop: Loop<string>;
   private readonly flushTrace: () => void;
+  /** These join the first write, which every request for a read index waits for. */
+  private readonly firstChanges: Change[];
   private now = 0;
   private beatAt: number;
   /** The index of the last value or snapshot that was handed out. */
@@ -135,17 +144,26 @@ class LoopNode implements RawNode {
     const { name: self, protocol = 'raft', heartbeat = 100, election = 1000, random = randomOf(0, self).next, trace: write } = options;
     const members = [...new Set(options.members)].sort();
     const servers = [...new Set([self, ...members, ...(options.others ?? [])])].sort();
+    const records = recordsIn(options.stored ?? []);
+    const starts = options.followerReads === true ? startsIn(records) + 1 : undefined;
+    this.firstChanges = starts === undefined ? [] : [{ key: STARTS, value: String(starts) }];
     const { replica, flushTrace } = withProtocol(protocol, (runnable, traced) => {
-      const config = (known: readonly string[]) => runnable.config(members, (machine) => machine, known);
-      const tracer = write && createTracer({ self, groups: 1, traced, config: () => config(servers), act: runnable.act, write });
-      const records = recordsIn(options.stored ?? []);
+      const withOptions = starts === undefined ? <C>(c: C): C => c : runnable.withFollowerReads;
+      if (withOptions === undefined) throw new TypeError(`${protocol} has no follower reads: omit followerReads, and read on the leader`);
+      const config = (known: readonly string[] = servers) => withOptions(runnable.config(members, (machine) => machine, known));
+      const tracer = write && createTracer({ self, groups: 1, traced, config, act: runnable.act, write });
       return {
         replica: openReplica({ runnable, self, group: 0, servers, acceptsUnlisted: true, config, records, tracer }),
         flushTrace: () => tracer?.flush(),
       };
     });
     [this.name, this.heartbeat, this.beatAt, this.flushTrace] = [self, heartbeat, heartbeat, flushTrace];
-    this.loop = new Loop(replica, { self, heartbeat, election }, { now: () => this.now, random });
+    this.loop = new Loop(
+      replica,
+      { self, heartbeat, election },
+      { now: () => this.now, random },
+      starts === undefined ? self : `${self};${starts}`,
+    );
     flushTrace();
   }
 
@@ -167,7 +185,7 @@ class LoopNode implements RawNode {
   }
 
   read(id: string): void {
-    this.loop.read(id);
+    this.loop.read(id, true);
   }
 
   change(change: ClusterChange): Acceptance | Refusal {
@@ -185,7 +203,8 @@ class LoopNode implements RawNode {
   ready(): Ready | undefined {
     const { loop } = this;
     if (loop.isWriting) throw new Error('call advance() for the last Ready before you ask for the next one');
-    const { write, snapshot, apply, refusedReads, ...turn } = loop.ready();
+    const { write: changes, snapshot, apply, refusedReads, ...turn } = loop.ready();
+    const write = changes.concat(this.firstChanges.splice(0));
     this.flushTrace();
     if (snapshot === undefined && [write, apply, refusedReads, ...Object.values(turn)].every((list) => list.length === 0)) {
       loop.advance();

@@ -13,6 +13,7 @@ import type {
   View,
   Weight,
 } from './contract/runnable.ts';
+import { whyNoName } from './names.ts';
 import { type Change, difference, Pieces, type Records, recordsOf, storedOf } from './records.ts';
 import type { Tracer } from './trace/tracer.ts';
 
@@ -56,7 +57,10 @@ export interface Replica {
   stages(change: ReplicaEvent<never> | NewVoters, to: readonly string[]): readonly (readonly string[])[];
   /** See `Runnable.whyUnsettled`. */
   whyUnsettled(): string | undefined;
-  /** From now on the replica exchanges messages with this server, if it accepts servers that were not listed. */
+  /**
+   * From now on the replica exchanges messages with this server, if it accepts servers that were not listed. This is no step of the
+   * specification, which knows all servers from the start and may lose their messages.
+   */
   meet(server: string): void;
   readonly hasSnapshots: boolean;
   /** See `Runnable.snapshotPath`. */
@@ -67,6 +71,8 @@ export interface Replica {
   toPoll(): readonly string[] | undefined;
   /** See `Runnable.poll`. */
   wouldElect(supporters: readonly string[]): boolean;
+  /** Whether the next heartbeat would start a round of reads. */
+  awaitsRound(): boolean;
   /** See `Runnable.followers`. Returns `undefined` if the protocol sends entries by itself. */
   followers(): readonly Follower[] | undefined;
   /** See `Recoverable` for these three. */
@@ -139,6 +145,7 @@ class ProtocolReplica<C, S, M, I extends Tagged, D> implements Replica {
     this.hasSnapshots = own.machine !== undefined;
     this.snapshotPath = runnable.snapshotPath;
     p.tracer?.restarted(group, state);
+    if (p.acceptsUnlisted) p.tracer?.knows?.(group, p.servers);
   }
 
   handle(event: ReplicaEvent<unknown> | NewVoters): Handled {
@@ -154,7 +161,9 @@ class ProtocolReplica<C, S, M, I extends Tagged, D> implements Replica {
     }
     if (event.type !== 'Receive') return this.step(event);
     const m = runnable.decode(event.m);
-    return m === undefined ? NOTHING : this.step({ type: 'Receive', m });
+    if (m === undefined) return NOTHING;
+    for (const name of runnable.mentioned?.(m) ?? []) this.meet(name);
+    return this.step({ type: 'Receive', m });
   }
 
   timed(event: TimedEvent): Handled {
@@ -194,7 +203,7 @@ class ProtocolReplica<C, S, M, I extends Tagged, D> implements Replica {
     this.servers = [...this.servers, server].toSorted();
     // The view is refreshed because MultiPaxos derives the leader from the ballot and the known names.
     this.viewed = { state: this.state, view: this.p.runnable.view(this.config, this.p.self, this.state) };
-    this.p.tracer?.unlisted?.(this.p.group, server);
+    this.p.tracer?.knows?.(this.p.group, this.servers);
   }
 
   toPoll(): readonly string[] | undefined {
@@ -204,6 +213,11 @@ class ProtocolReplica<C, S, M, I extends Tagged, D> implements Replica {
 
   wouldElect(supporters: readonly string[]): boolean {
     return this.p.runnable.poll?.wouldElect(this.config, this.state, supporters) === true;
+  }
+
+  awaitsRound(): boolean {
+    const { queue, batch } = this.p.runnable.reading(this.state);
+    return queue.length > 0 && batch.length === 0;
   }
 
   followers(): readonly Follower[] | undefined {
@@ -259,7 +273,7 @@ class ProtocolReplica<C, S, M, I extends Tagged, D> implements Replica {
   }
 
   private isNew(server: string): boolean {
-    return this.p.acceptsUnlisted && !this.servers.includes(server);
+    return this.p.acceptsUnlisted && !this.servers.includes(server) && whyNoName(server) === undefined;
   }
 
   private configWith(server: string): C {

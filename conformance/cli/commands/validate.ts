@@ -2,7 +2,8 @@
 
 import { availableParallelism } from 'node:os';
 import type { Command } from 'commander';
-import { foreignFormats, traceSpecifications } from '../../bindings/index.ts';
+
+import { foreignFormats, plainTraceSpecifications, traceSpecifications } from '../../bindings/index.ts';
 import type { Unexplained, ValidationResult } from '../../runner/index.ts';
 import {
   type Colors,
@@ -21,6 +22,7 @@ import {
 } from '../../runner/index-node.ts';
 import { counted, duration, grouped, joinBlocks, oneLine, roundSeconds, sumOf } from '../../support/index.ts';
 import { shellLine } from '../../support/index-node.ts';
+
 import { statusLine, stopwatch } from '../print/progress.ts';
 import { EXIT, type Host } from '../shared/host.ts';
 import { jsonOption, libraryOption, threadCount } from '../shared/options.ts';
@@ -82,7 +84,7 @@ async function validate(host: Host, paths: readonly string[], flags: ValidateFla
     ...flags,
     cwd: io.cwd,
     paths,
-    traceSpecifications,
+    traceSpecifications: flags.config === undefined ? traceSpecifications : plainTraceSpecifications,
     foreignFormats,
     workers: flags.workers ?? availableParallelism(),
     onProgress(events, group) {

@@ -129,6 +129,7 @@ class Run implements Cluster {
       servers: names,
       boundaries,
       acceptsUnlisted: user !== undefined,
+      followerReads: user !== undefined,
     };
     const parts = { protocol, common, machines, watch, findings, groups: this.groups, plant, trace, say: options.say && this.say };
     this.servers = withProtocol<Run['servers']>(protocol, (runnable, traced) => new Servers(runnable, traced, parts));

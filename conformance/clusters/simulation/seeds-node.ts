@@ -3,12 +3,14 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ProtocolName } from '../../../src/replica/protocols/index.ts';
+
 import { traceSpecifications } from '../../bindings/index.ts';
 import { usageError } from '../../checker/internal.ts';
-import { ProcessLog, Specification, type Unexplained, Validator } from '../../runner/index.ts';
+import { commonHeader, type Fields, ProcessLog, Specification, type Unexplained, Validator } from '../../runner/index.ts';
 import { findSpec, packageRoot } from '../../runner/index-node.ts';
 import { counted } from '../../support/index.ts';
 import { answerOf, type PoolWorker, runInPool, type Shard, shareOf, shellLine } from '../../support/index-node.ts';
+
 import {
   added,
   emptyTally,
@@ -44,8 +46,7 @@ const MAX_USES = 100;
 const compiled = new Map<string, { readonly specification: Specification; uses: number }>();
 
 /** The specification for a group. Groups with equal constants share one. */
-function specificationOf(protocol: ProtocolName, log: ProcessLog, group: number): Specification {
-  const constants = log.header.groups[group] ?? {};
+function specificationOf(protocol: ProtocolName, constants: Fields): Specification {
   const key = JSON.stringify([protocol, constants]);
   let found = compiled.get(key);
   if (found === undefined || found.uses >= MAX_USES) {
@@ -74,11 +75,8 @@ function validated({ protocol, groups }: RunOptions, logs: Logs): Pick<LoggedRep
   for (let group = 0; group < groups; group++) {
     const open = (): readonly ProcessLog[] =>
       [...logs].map(([server, lines]) => new ProcessLog({ name: `${server}.ndjson`, lines }, group));
-    const [first] = open();
-    if (first === undefined) throw new Error('internal: the servers have written no logs');
-    const { verdict, events, at, message } = new Validator(specificationOf(protocol, first, group), open(), group, {
-      areWhole: true,
-    }).run();
+    const specification = specificationOf(protocol, commonHeader(open()).groups[group] ?? {});
+    const { verdict, events, at, message } = new Validator(specification, open(), group, { areWhole: true }).run();
     explained += events;
     if (at !== undefined) return { explained, violation: unexplained(at) };
     if (verdict !== 'explained') throw new Error(`internal: the logs of group ${group} were not judged: ${message}`);

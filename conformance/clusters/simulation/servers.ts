@@ -1,12 +1,12 @@
 import { asGiven } from '../../../src/core/assert.ts';
-import { assert, read, type Tagged, type Taken } from '../../../src/core/index.ts';
+import { assert, insert, read, type Tagged, type Taken } from '../../../src/core/index.ts';
 import type { Application } from '../../../src/node/server/application.ts';
-import { createEmbedded, type Embedded, leaseTimesFor } from '../../../src/node/server/create-server.ts';
+import { configFor, createEmbedded, type Embedded } from '../../../src/node/server/create-server.ts';
 import type { Settings } from '../../../src/node/server/server.ts';
 import type { Machines, Process } from '../../../src/node/server/simulation/machines.ts';
 import type { Envelope } from '../../../src/node/server/world/envelope.ts';
 import type { World } from '../../../src/node/server/world/world.ts';
-import type { NewVoters, ReplicaEvent, Runnable } from '../../../src/replica/contract/runnable.ts';
+import type { NewVoters, ReadAt, ReplicaEvent, Runnable } from '../../../src/replica/contract/runnable.ts';
 import type { ProtocolName } from '../../../src/replica/protocols/index.ts';
 import { createTracer, type Traced, type Tracer } from '../../../src/replica/trace/tracer.ts';
 import { ReplicaDisk } from './checks/disk.ts';
@@ -89,12 +89,13 @@ export class Servers<C, S, M, I extends Tagged, D> {
 
   constructor(runnable: Runnable<C, S, M, I, D>, traced: Traced<C, S, M, I>, p: ServerParts) {
     [this.runnable, this.traced, this.p] = [runnable, traced, p];
-    this.config = runnable.config(p.common.members, (machine) => machine, p.common.servers, leaseTimesFor(p.common));
+    this.config = configFor(runnable, p.common)();
     this.groups = p.groups.map((checks) => ({ ...checks, rules: asGiven<Rules<S, M>>(new RULES[p.protocol](asGiven(this.config))) }));
   }
 
   start(self: string, given: World, app: Application<unknown, unknown, unknown>): Node {
-    const { common, plant } = this.p;
+    const { plant } = this.p;
+    const common = this.settingsOf(self);
     this.runs += 1;
     const replicas: Replica<S, M>[] = [];
     this.running.set(self, replicas);
@@ -122,6 +123,12 @@ export class Servers<C, S, M, I extends Tagged, D> {
       server.receive(from, envelopes);
     };
     return { server, receive };
+  }
+
+  /** A member of the library starts with only the first members, and meets the others at run time. */
+  private settingsOf(self: string): Common {
+    const { common } = this.p;
+    return common.acceptsUnlisted === true ? { ...common, servers: insert(common.members, self) } : common;
   }
 
   rolledBack(server: string): void {
@@ -202,12 +209,13 @@ export class Servers<C, S, M, I extends Tagged, D> {
 
   /** The server reports every step to its tracer, so the checks listen there. */
   private tracer(self: string, clock: World, replicas: Replica<S, M>[]): Tracer<S, M, I> {
-    const { runnable, traced, config, groups } = this;
+    const { runnable, traced, groups } = this;
+    const config = configFor(runnable, this.settingsOf(self));
     const { trace } = this.p;
     const log =
-      trace &&
-      createTracer({ self, config: () => config, groups: groups.length, traced, act: runnable.act, write: (text) => trace(self, text) });
+      trace && createTracer({ self, config, groups: groups.length, traced, act: runnable.act, write: (text) => trace(self, text) });
     return {
+      ...log,
       restarted: (group, state) => {
         log?.restarted(group, state);
         replicas[group] = this.restarted(self, group, clock, state);
@@ -255,17 +263,24 @@ export class Servers<C, S, M, I extends Tagged, D> {
     if (event !== undefined && taken.length > 0) this.p.watch.steps += 1;
     if (taken.length > 0) this.p.say?.(`${self} ${eventText(event)}: ${taken.map((action) => action.type).join(' ')}`);
     rules.step({ self, before, after, send, received: event?.type === 'Receive' ? event.m : undefined, now: clock.now() });
-    if (event?.type === 'ClientRead') replica.rounds.begin(event.r, this.readerOf(replica, before));
-    for (const m of send) {
-      const answer = this.runnable.readAt(m);
-      if (answer !== undefined)
-        replica.rounds.answer(answer, this.readerOf(replica, before), [rules.electorate(before), rules.electorate(after)]);
+    this.checkReads(replica, before, result);
+  }
+
+  private checkReads(replica: Replica<S, M>, before: S, { state, send, taken }: Taken<S, M, I>): void {
+    const { rounds, rules } = replica;
+    const answers = send.filter((m) => this.runnable.readAt(m) !== undefined || read.peek(m, 'type') === 'ReadIndexResponse');
+    for (const action of taken) {
+      const { r, m } = asGiven<{ readonly r: string; readonly m: ReadAt }>(action);
+      if (action.type === 'ClientRead' || action.type === 'FollowerRead') rounds.begin(r, this.readerOf(replica, before));
+      // A request that is answered at once relies on a lease.
+      if (action.type === 'HandleReadIndexRequest' && answers.length === 0) rounds.begin(m.read, this.readerOf(replica, before));
     }
+    for (const m of answers) rounds.answer(asGiven(m), this.readerOf(replica, before), [rules.electorate(before), rules.electorate(state)]);
   }
 
   private readerOf({ self, group, clock }: Replica<S, M>, state: S): Reader {
-    const { term } = this.runnable.view(this.config, self, state);
-    return { self, term, now: clock.now(), time: this.p.machines.now, committed: this.p.watch.committedIn(group) };
+    const { term, role } = this.runnable.view(this.config, self, state);
+    return { self, term, role, now: clock.now(), time: this.p.machines.now, committed: this.p.watch.committedIn(group) };
   }
 }
 

@@ -15,6 +15,11 @@ export function sortedJson(x: Json): string {
   return JSON.stringify(x, (_, y: Json) => (isObject(y) ? Object.fromEntries(Object.entries(y).sort(([a], [b]) => (a < b ? -1 : 1))) : y));
 }
 
+/** Merges objects into one object, or lists into one sorted list without duplicates. */
+export function union(parts: readonly Json[]): Json {
+  return parts.some(isObject) ? Object.assign({}, ...parts) : [...new Set(parts.flat())].sort();
+}
+
 /** Converts JSON to a TLA+ value. Arrays become sequences. */
 export function fromJson(heap: Heap, x: Json): number {
   if (typeof x === 'string') return heap.str(x);
@@ -108,11 +113,8 @@ function matchesField(heap: Heap, x: Json, record: number, name: string): boolea
 
 /** Returns a lookup key for JSON. A matching TLA+ value has the same key, but different values may share a key too. */
 export function keyOfJson(x: Json): string {
-  if (isObject(x)) {
-    const fields = Object.keys(x).sort();
-    return fields.length === 0 ? '[]' : `{${fields.map((name) => `${name}:${keyOfJson(x[name] ?? null)}`).join()}}`;
-  }
-  return isList(x) ? `[${x.map(keyOfJson).sort().join()}]` : String(x);
+  if (isObject(x)) return recordKey(Object.entries(x).map(([name, y]) => [name, keyOfJson(y)]));
+  return isList(x) ? listKey(x.map(keyOfJson)) : String(x);
 }
 
 /** Returns the key of a TLA+ value, to compare with `keyOfJson`. */
@@ -132,7 +134,7 @@ export function keyOfValue(heap: Heap, id: number): string {
     case K_LONG:
       return listKey(Array.from({ length: heap.len(id) }, (_, i) => keyOfValue(heap, heap.at(id, i + 1))));
     case K_REC:
-      return recordKey(heap, id);
+      return recordKey(heap.shapeFields(heap.domain(id)).map((name, i) => [heap.strVal(name), keyOfValue(heap, heap.fnValue(id, i))]));
     default:
       return heap.toText(id);
   }
@@ -142,8 +144,7 @@ function listKey(keys: readonly string[]): string {
   return `[${[...keys].sort().join()}]`;
 }
 
-function recordKey(heap: Heap, id: number): string {
-  const fields = heap.shapeFields(heap.domain(id)).map((name, i) => [heap.strVal(name), i] as const);
-  const parts = fields.sort(([a], [b]) => (a < b ? -1 : 1)).map(([name, i]) => `${name}:${keyOfValue(heap, heap.fnValue(id, i))}`);
-  return `{${parts.join()}}`;
+/** Fields that are zero or empty do not count, because a process omits them for the processes that it has not met. */
+function recordKey(fields: readonly (readonly [name: string, key: string])[]): string {
+  return listKey(fields.filter(([, key]) => key !== '0' && key !== '[]').map(([name, key]) => `${name}:${key}`));
 }

@@ -63,7 +63,7 @@ export function* objectLines({ name, lines, onNote }: LogSource, format: Format 
   skip(torn);
 }
 
-function parsed(text: string): Fields | undefined {
+export function parsed(text: string): Fields | undefined {
   try {
     const x: Json = JSON.parse(text);
     return isObject(x) ? x : undefined;

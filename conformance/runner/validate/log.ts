@@ -1,8 +1,8 @@
 /** Reads trace logs turn by turn. docs/trace-log.md describes the format. */
 
 import { TlaError } from '../../checker/internal.ts';
-import { isObject, sortedJson } from './json.ts';
-import { type Fields, type LogSource, objectLines } from './lines.ts';
+import { isObject, sortedJson, union } from './json.ts';
+import { type Fields, type LogSource, objectLines, parsed } from './lines.ts';
 
 export type { Fields, LogSource };
 
@@ -67,14 +67,24 @@ export class ProcessLog implements Log {
   readonly name: string;
   readonly header: Header;
   private readonly entries: Iterator<Entry>;
+  private readonly lines: Iterable<string>;
 
   /** @throws TlaError `usage` if the source is not a trace log */
   constructor(source: LogSource, group: number) {
     this.name = source.name;
+    this.lines = source.lines;
     this.entries = entriesOf(source, group);
     const first = this.entries.next();
     if (first.done === true || first.value.k !== 'header') throw noHeader(source.name);
     this.header = first.value.header;
+  }
+
+  /** Reads the rest of the log, in place of `turns`, and yields the lines that add names to the constants. */
+  *nameLines(): Generator<Fields, void, void> {
+    for (const text of this.lines) {
+      const data = text.includes('"names"') ? parsed(text) : undefined;
+      if (data !== undefined && addsNames(data)) yield data;
+    }
   }
 
   /** Yields the turns that contain events of the group. @throws TlaError `usage` for a malformed line */
@@ -112,6 +122,10 @@ export class ProcessLog implements Log {
   }
 }
 
+function addsNames({ names, action }: Fields): boolean {
+  return isObject(names) && action === undefined;
+}
+
 function noHeader(name: string): TlaError {
   return new TlaError('usage', `${name} is not a trace log: its first line must be a JSON object with "trace"`);
 }
@@ -135,6 +149,7 @@ function* entriesOf(source: LogSource, group: number): Generator<Entry, void, vo
         );
       yield { k: 'header', header };
     } else if (first === undefined) throw noHeader(name);
+    else if (addsNames(data)) groupOf(data, first, name, line);
     else if (groupOf(data, first, name, line) !== group) yield { k: 'other', turn: turnOf(data, line) };
     else yield { k: 'event', turn: turnOf(data, line), event: eventOf(data, name, line) };
   }
@@ -187,17 +202,33 @@ interface CommonHeader extends Pick<Header, 'protocol' | 'groups'> {
   readonly processes: readonly string[];
 }
 
-/** Combines the headers of a cluster's logs. @throws TlaError `usage` if they disagree, or if two logs are from the same process */
+/** For each group, the constants that grow during a run, with all names that any log gives them. */
+function namesIn(logs: readonly ProcessLog[], groups: number): readonly Fields[] {
+  const lines = logs.flatMap((log) => [...log.nameLines()]);
+  return Array.from({ length: groups }, (_, group) => {
+    const added = lines
+      .filter(({ g = 0 }) => g === group)
+      .map(({ names }) => names)
+      .filter(isObject);
+    const all = [...added, ...logs.map(({ header }) => header.groups[group] ?? {})];
+    const constants = new Set(added.flatMap(Object.keys));
+    return Object.fromEntries([...constants].map((name) => [name, union(all.map((fields) => fields[name] ?? []))]));
+  });
+}
+
+/** Combines the headers of a cluster's logs, which it reads to the end. @throws TlaError `usage` if they disagree, or share a process */
 export function commonHeader(logs: readonly ProcessLog[]): CommonHeader {
   const [first] = logs;
   if (first === undefined) throw new TlaError('usage', 'there are no logs');
-  const { protocol, groups } = first.header;
+  const names = namesIn(logs, first.header.groups.length);
+  const withNames = (header: Header): readonly Fields[] => header.groups.map((constants, g) => ({ ...constants, ...names[g] }));
+  const [{ protocol }, groups] = [first.header, withNames(first.header)];
   const constants = sortedJson([protocol, groups]);
   logs.forEach(({ name, header }, n) => {
     const same = logs.findIndex((log) => log.header.process === header.process);
     if (same < n)
       throw new TlaError('usage', `${logs[same]?.name} and ${name} are both from ${header.process}, but a process has only one log`);
-    if (sortedJson([header.protocol, header.groups]) !== constants)
+    if (sortedJson([header.protocol, withNames(header)]) !== constants)
       throw new TlaError('usage', `${first.name} and ${name} have different constants, so their servers cannot be in one cluster`);
   });
   return { protocol, groups, processes: logs.map(({ header }) => header.process) };

@@ -79,12 +79,14 @@ export interface SpecificationFiles {
 const NAME = 'TraceRun';
 
 /** Formats JSON as a TLA+ expression. */
-function expression(x: Json): string {
+function expression(x: Json, key = 'TheHeaderKey'): string {
   if (typeof x === 'string') return JSON.stringify(x);
   if (typeof x === 'boolean') return x ? 'TRUE' : 'FALSE';
-  if (!isObject(x)) return typeof x === 'object' && x !== null ? `<<${x.map(expression).join(', ')}>>` : String(x);
-  const fields = Object.entries(x);
-  return fields.length === 0 ? '<<>>' : `[${fields.map(([name, y]) => `${name} |-> ${expression(y)}`).join(', ')}]`;
+  if (!isObject(x)) return typeof x === 'object' && x !== null ? `<<${x.map((y) => expression(y, key)).join(', ')}>>` : String(x);
+  // This is not written as a record, because a key such as "node-1" is no identifier.
+  const cases = Object.entries(x).map(([name, y]) => `${key} = ${expression(name)} -> ${expression(y, `${key}_`)}`);
+  const domain = Object.keys(x).map((name) => expression(name));
+  return cases.length === 0 ? '<<>>' : `[${key} \\in {${domain.join(', ')}} |-> CASE ${cases.join(' [] ')}]`;
 }
 
 /** The sources of one group's model: a generated root module, its configuration, and a reader for the modules that it extends. */

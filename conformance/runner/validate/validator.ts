@@ -120,7 +120,7 @@ class Unknown extends Error {
   }
 }
 
-/** Explains the last line that a server writes when it meets a member outside the constants of its log. */
+/** Explains the last line that a server of release 0.2.0 writes when it meets a member outside the constants of its log. */
 const UNLISTED_SERVER =
   'has the event "MeetUnlistedServer": the server stopped tracing, because it met a member that the first line of its log does not list';
 

@@ -219,7 +219,8 @@ class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
     const { protocol = 'raft' } = options;
     const peers = Object.fromEntries([...this.members, name].map((server) => [server, '']));
     const given = { self: name, peers, protocol, tuning: { snapshotSize: SNAPSHOT_SIZE } };
-    const settings = { ...settingsFor(given, { members: this.members.join(',') }, `${name}.${++this.starts}`), acceptsUnlisted: true };
+    const listed = settingsFor(given, { members: this.members.join(',') }, `${name}.${++this.starts}`);
+    const settings = { ...listed, acceptsUnlisted: true, followerReads: true };
     const prepared = prepare(this.deployed);
     const server = withProtocol(protocol, (runnable) => createEmbedded(settings, runnable, prepared.app, world));
     const kill = (): void => {

@@ -29,7 +29,7 @@ export interface CutParts<V> {
   readonly self: string;
   /** A unique client name for the surveys. */
   readonly client: string;
-  readonly groups: readonly Pick<Group<V, never, never>, 'status' | 'watch' | 'survey' | 'hold'>[];
+  readonly groups: readonly Pick<Group<V, never, never>, 'status' | 'watch' | 'survey' | 'surveyHere' | 'hold'>[];
   readonly world: Pick<World, 'now' | 'after'>;
   readonly send: (to: string, envelope: RequestEnvelope | ReplyEnvelope) => void;
 }
@@ -196,7 +196,7 @@ class Cut<V> {
   }
 }
 
-/** A linearizable read of one group's whole state. */
+/** A linearizable read of one group's whole state. Without follower reads, the leader reads its applied index, and this server waits for it. */
 class Look<V> {
   private readonly done: (result: Result<V>) => void;
   private readonly endings: (() => void)[] = [];
@@ -208,12 +208,13 @@ class Look<V> {
   constructor({ world, groups }: CutParts<V>, surveys: Surveys<V>, group: number, done: (result: Result<V>) => void) {
     this.done = done;
     const deadline = world.now() + TIMEOUTS.survey;
+    const own = groups[group];
+    const told: Told = (applied) => this.want(applied);
     const ask = (): void => {
       if (world.now() >= deadline) return this.end({ type: 'timeout', message: this.wanted === undefined ? NO_MOMENT : TOO_FAR_BEHIND });
-      if (this.wanted === undefined) this.endings.push(surveys.ask(group, undefined, (applied) => this.want(applied)));
+      if (this.wanted === undefined) this.endings.push(own?.surveyHere(told) ?? surveys.ask(group, undefined, told));
       this.endings.push(world.after(RETRY, ask));
     };
-    const own = groups[group];
     if (own !== undefined) this.endings.push(own.watch((applied, value) => this.see(applied, value)));
     ask();
   }

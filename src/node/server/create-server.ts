@@ -1,7 +1,7 @@
 import type { LoggedRequest, Reply } from '../../client/index.ts';
 import { asGiven } from '../../core/assert.ts';
 import { assert, type Tagged } from '../../core/index.ts';
-import type { LeaseTimes, NewVoters, Runnable, View } from '../../replica/contract/runnable.ts';
+import type { Condense, LeaseTimes, NewVoters, Runnable, View } from '../../replica/contract/runnable.ts';
 import { DivergedError } from '../../replica/diverged.ts';
 import { membersOf } from '../../replica/elections.ts';
 import type { Records } from '../../replica/records.ts';
@@ -528,6 +528,18 @@ export function leaseTimesFor({
   return { electionTimeout, leaseTime: Math.max(0, leaseTime) };
 }
 
+/** Returns the protocol's constants, as a function of the servers that are known. */
+export function configFor<C, S, M, I extends Tagged, D>(
+  runnable: Runnable<C, S, M, I, D>,
+  settings: Omit<Settings, 'self' | 'gateway'>,
+  condense: Condense = (machine) => machine,
+): (known?: readonly string[]) => C {
+  return (known = settings.servers) => {
+    const c = runnable.config(settings.members, condense, known, leaseTimesFor(settings), settings.acceptQuorum);
+    return settings.followerReads === true ? (runnable.withFollowerReads?.(c) ?? c) : c;
+  };
+}
+
 /**
  * Starts a server from the data on its disk, or as a new server if the disk is empty.
  * @throws Error if the data is damaged or does not match the settings
@@ -550,9 +562,9 @@ export function createEmbedded<C, S, M, I extends Tagged, D, V, O, R>(
   world: World,
   tracer?: Tracer<S, M, I>,
 ): Embedded<V, O, R> {
-  const settings = { ...given, pipeline: Math.min(given.pipeline, runnable.mostOpen ?? given.pipeline) };
-  const { self, members, servers, boundaries, sessionTimeout, acceptsUnlisted = false } = settings;
-  const leases = leaseTimesFor(settings);
+  const followerReads = given.followerReads === true && runnable.withFollowerReads !== undefined;
+  const settings = { ...given, followerReads, pipeline: Math.min(given.pipeline, runnable.mostOpen ?? given.pipeline) };
+  const { self, servers, boundaries, sessionTimeout, acceptsUnlisted = false } = settings;
   const records = world.disk.read();
   const count = boundaries.length + 1;
   const stray = records.find(([key]) => key.group >= count);
@@ -571,8 +583,7 @@ export function createEmbedded<C, S, M, I extends Tagged, D, V, O, R>(
       own.map((recordsOfGroup, group) => {
         const journal = app.digester && new Journal(app.digester, records, world);
         const machine = replicated(app, sessionTimeout, journal);
-        const condense = condenser(app, sessionTimeout);
-        const config = (known: readonly string[]): C => runnable.config(members, condense, known, leases, settings.acceptQuorum);
+        const config = configFor(runnable, settings, condenser(app, sessionTimeout));
         const replica = openReplica({ runnable, self, group, servers, acceptsUnlisted, config, records: recordsOfGroup, tracer });
         return new Group({ ...parts, group, machine, replica, journal });
       }),

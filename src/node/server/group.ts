@@ -98,7 +98,7 @@ export class Group<V, O, R> {
     this.p = p;
     const { settings, world, replica } = p;
     this.replica = replica;
-    this.loop = new Loop(replica, settings, world);
+    this.loop = new Loop(replica, settings, world, settings.followerReads === true ? settings.gateway.client : settings.self);
     this.rollCall = new RollCall(this.loop, settings, world);
     this.pace = new Pace(settings.pipeline, world, p.wake);
     this.clock = new LogClock(world);
@@ -194,6 +194,15 @@ export class Group<V, O, R> {
   survey(tell: (applied: number) => void): void {
     this.loop.read({ from: this.p.settings.self, client: '', tell });
     this.p.wake();
+  }
+
+  /** Like `survey`, but also on a follower. Returns a function that withdraws the request, or `undefined` if follower reads are off. */
+  surveyHere(tell: (applied: number) => void): (() => void) | undefined {
+    if (this.p.settings.followerReads !== true) return undefined;
+    const surveyor: Surveyor = { from: this.p.settings.self, client: '', tell };
+    this.loop.read(surveyor, true);
+    this.p.wake();
+    return () => this.loop.withdraw(surveyor);
   }
 
   /** Calls `see` with the applied index and the state, now and after each applied entry. Returns a function that unsubscribes. */

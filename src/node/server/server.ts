@@ -31,6 +31,8 @@ export interface Settings {
   readonly election: number;
   /** Lets a recently confirmed leader answer reads without another round, if the protocol has leases. This relies on bounded clock drift. */
   readonly leaseReads?: boolean;
+  /** Lets `look` use the protocol's follower reads, if it has them. Releases before 0.2.0 do not answer them. */
+  readonly followerReads?: boolean;
   /** The maximum clock drift, in percent. */
   readonly clockDrift?: number;
   /** For MultiPaxos: how many members must accept a command. Default: a majority. */

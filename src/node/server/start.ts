@@ -5,7 +5,7 @@ import { protocolName, withProtocol } from '../../replica/protocols/index.ts';
 import { createTracer } from '../../replica/trace/tracer.ts';
 import { type Application, UnreadableError } from './application.ts';
 import { ChunkError } from './chunks/chunks.ts';
-import { type Cutting, createEmbedded, type Embedded, leaseTimesFor } from './create-server.ts';
+import { type Cutting, configFor, createEmbedded, type Embedded } from './create-server.ts';
 import { Directory } from './directory.ts';
 import { type DataFolder, openDataFolder } from './disk/data-folder.ts';
 import { type Identity, StoreError } from './disk/identity.ts';
@@ -179,8 +179,7 @@ function create<V, O, R>(
         self: options.self,
         groups: settings.boundaries.length + 1,
         traced,
-        config: () =>
-          runnable.config(settings.members, (machine) => machine, settings.servers, leaseTimesFor(settings), settings.acceptQuorum),
+        config: configFor(runnable, settings),
         act: runnable.act,
         write: trace.write,
       });
@@ -303,7 +302,7 @@ export async function startEmbedded<V, O, R>(
     if (trace !== undefined) closing.add(() => trace.close());
     const listed = settingsFor(options, agreed, `${self}.${randomUUID()}`);
     const servers = [...new Set([...listed.servers, ...listed.members])].toSorted();
-    const settings = first === undefined ? listed : { ...listed, servers, acceptsUnlisted: true };
+    const settings = first === undefined ? listed : { ...listed, servers, acceptsUnlisted: true, followerReads: true };
     let fail = (_: Error): void => {};
     const failed = new Promise<Error>((resolve) => {
       fail = resolve;

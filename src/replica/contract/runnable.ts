@@ -32,8 +32,8 @@ export interface NewVoters {
   readonly voters: readonly string[];
 }
 
-/** The size class of a message that a later one supersedes: `light` for a heartbeat, `heavy` for entries, or `snapshot`. */
-export type Weight = 'light' | 'heavy' | 'snapshot';
+/** The size class of a message that a later one supersedes: `light` for a heartbeat, or `snapshot`. */
+export type Weight = 'light' | 'snapshot';
 
 /** A replica's role in its group. */
 export type Role = 'leader' | 'candidate' | 'follower' | 'learner';
@@ -126,6 +126,8 @@ export interface Runnable<C, S, M, I extends Tagged, D> {
    * @param acceptQuorum how many members must accept a command, if the protocol offers a choice. Default: a majority.
    */
   config(members: readonly string[], condense: Condense, servers: readonly string[], leases?: LeaseTimes, acceptQuorum?: number): C;
+  /** Lets followers accept `ClientRead`. It is absent if the protocol has no follower reads. */
+  withFollowerReads?(c: C): C;
   init(c: C, self: string): S;
   restart(c: C, self: string, durable: D): S;
   durable(state: S): D;
@@ -143,12 +145,16 @@ export interface Runnable<C, S, M, I extends Tagged, D> {
   checkQuorum?(c: C, self: string, state: S, heard: readonly string[]): Taken<S, M, I>;
   /** Validates untrusted data as a message. */
   decode(x: unknown): M | undefined;
+  /** The servers about which a message reports. The replica meets them first, so that it handles the whole report. */
+  mentioned?(m: M): readonly string[];
   /** Returns the server that a message is for, or `undefined` for a reply to a client. */
   receiver(m: M): string | undefined;
   readAt(m: M): ReadAt | undefined;
+  /** A leader's reads that wait for a round, and the reads of its current round. */
+  reading(state: S): { readonly queue: readonly unknown[]; readonly batch: readonly unknown[] };
   /**
    * Returns a weight if the next message of the same kind to the same server supersedes this one. The loop then sends only the last of them, and limits
-   * heavy messages to a server that does not answer.
+   * how often a snapshot is sent.
    */
   replaceable(m: M): Weight | undefined;
   /**

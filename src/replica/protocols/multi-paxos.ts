@@ -157,6 +157,8 @@ export const multiPaxos: Runnable<MultiPaxosConfig, MultiPaxosState, MultiPaxosM
   whyUnsettled: (c, _, s) => whyNotNow(c, s),
   decode: decode,
   receiver: (m) => m.to,
+  withFollowerReads: (c) => ({ ...c, followerReads: true }),
+  reading: (s) => s.reading,
   readAt: (m) => (m.type === 'ReadResponse' ? { read: m.read, index: m.index } : undefined),
   leavesEarly: maySendBeforeWrite,
   // `commit` is written only with the next vote, ballot or snapshot. MultiPaxosOnDisk.tla shows that this is safe.

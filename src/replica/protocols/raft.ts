@@ -140,6 +140,8 @@ export const raft: Runnable<RaftConfig, RaftState, RaftMessage, RaftInput, RaftD
   checkQuorum: (c, self, s, heard) => checkedStep(c, self, s, { type: 'QuorumTimeout', heard }),
   decode,
   receiver: (m) => m.to,
+  withFollowerReads: (c) => ({ ...c, followerReads: true }),
+  reading: (s) => s.reading,
   readAt: (m) => (m.type === 'ReadResponse' ? { read: m.read, index: m.index } : undefined),
   leavesEarly,
   whyRefused,

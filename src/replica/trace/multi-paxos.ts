@@ -49,6 +49,7 @@ function parameters(c: MultiPaxosConfig, input: MultiPaxosInput): Readonly<Recor
     case 'Propose':
       return { v: input.members === undefined ? commandId(input.v) : shortMembers(input.members) };
     case 'ClientRead':
+    case 'FollowerRead':
       return { r: input.r };
     case 'Phase1b':
     case 'HandleHeartbeat':
@@ -99,7 +100,7 @@ function due(
   }
 }
 
-function seen(s: MultiPaxosState): Readonly<Record<string, unknown>> {
+function seen(s: MultiPaxosState, c: MultiPaxosConfig): Readonly<Record<string, unknown>> {
   const { queue, batch, round, acks, current = [], heard = [] } = s.reading;
   return {
     maxBal: s.maxBal,
@@ -114,6 +115,7 @@ function seen(s: MultiPaxosState): Readonly<Record<string, unknown>> {
     reading: { queue, batch, round, acks },
     current,
     heard,
+    ...(c.followerReads === true && { asking: s.asking ?? [], waiting: s.waiting ?? [] }),
   };
 }
 
@@ -130,6 +132,7 @@ export const tracedMultiPaxos: Traced<MultiPaxosConfig, MultiPaxosState, MultiPa
     }),
     ...(c.acceptSize !== undefined && { AcceptSize: c.acceptSize, PrepareSize: c.prepareSize ?? c.acceptSize }),
   }),
+  names: ['Replica', 'Place'],
   parameters,
   restart: (s) => ({ n: s.commit }),
   due,

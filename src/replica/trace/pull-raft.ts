@@ -102,6 +102,7 @@ export const tracedPullRaft: Traced<PullRaftConfig, PullRaftState, PullRaftMessa
     Cursor: c.cursor,
     MaxEntries: c.maxEntries ?? NO_LIMIT,
   }),
+  names: ['Server'],
   parameters,
   due,
   handled: (input) => ('m' in input ? input.m : undefined),

@@ -41,7 +41,7 @@ function parameters({ pipelining = false }: RaftConfig, input: RaftInput): Reado
     .with({ type: 'HandleAppendEntriesResponse' }, ({ m }) => ({ j: m.from, ...(pipelining && !m.success && { n: 0 }) }))
     .with({ type: 'UpdateTerm' }, ({ t }) => ({ t }))
     .with({ type: 'ClientRequest' }, ({ v }) => ({ v: commandId(v) }))
-    .with({ type: 'ClientRead' }, { type: 'LeaseRead' }, ({ r }) => ({ r }))
+    .with({ r: P.string }, ({ r }) => ({ r }))
     .with({ type: 'Elapse' }, ({ d }) => ({ d }))
     .with({ type: 'LoseQuorum' }, ({ heard }) => ({ heard }))
     .with({ type: 'ChangeVoters' }, ({ voters }) => ({ voters }))
@@ -85,6 +85,7 @@ function seen(s: RaftState): Readonly<Record<string, unknown>> {
     transferee: s.transferee ?? 'Nil',
     reading: s.reading,
     ...(s.lease && { promise: s.promise, lease: s.lease }),
+    ...(s.extended && { asking: s.extended.asking, waiting: s.extended.waiting }),
   };
 }
 
@@ -99,6 +100,7 @@ export const tracedRaft: Traced<RaftConfig, RaftState, RaftMessage, RaftInput> =
     MaxEntries: c.maxEntries ?? NO_LIMIT,
     ...(c.leases && { ElectionTimeout: c.leases.electionTimeout, LeaseTime: c.leases.leaseTime }),
   }),
+  names: ['Server'],
   parameters,
   due,
   newVoters: (change) => change,

@@ -7,7 +7,7 @@
  */
 import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
-import { compare, type Outcome, type Tagged, type Taken } from '../../core/index.ts';
+import { compare, mapOf, type Outcome, type Tagged, type Taken } from '../../core/index.ts';
 import type { NewVoters, ReplicaEvent } from '../contract/runnable.ts';
 
 /** The value of a model's bounds in a real run, which is unbounded. */
@@ -29,6 +29,8 @@ export interface Traced<C, S, M, I extends Tagged> {
   readonly protocol: string;
   /** The constants of the specification that a run depends on, by name. */
   constants(c: C): Readonly<Record<string, unknown>>;
+  /** The constants that grow when a server meets another. */
+  readonly names: readonly string[];
   /** The action's parameters other than the process, by their names in the specification. */
   parameters(c: C, input: I): Readonly<Record<string, unknown>>;
   /** The parameters of a restart, if it has any. */
@@ -45,7 +47,7 @@ export interface Traced<C, S, M, I extends Tagged> {
   /** A received message, without its bulk data. */
   message(m: M): Readonly<Record<string, unknown>>;
   /** The variables of a process. Long sequences are shown as their length and their last element. */
-  seen(state: S): Readonly<Record<string, unknown>>;
+  seen(state: S, c: C): Readonly<Record<string, unknown>>;
   /** The long sequences in full, which are logged after a restart. */
   long(state: S): Readonly<Record<string, unknown>>;
 }
@@ -60,16 +62,16 @@ export interface Tracer<S, M, I extends Tagged> {
   timed?(group: number, before: S, result: Taken<S, M, I>): void;
   /** Like `event`, for a change of several voters at once. */
   newVoters?(group: number, before: S, change: NewVoters, result: Taken<S, M, I>): void;
-  /** Ends the log, because the replica has met a server that the header does not list. Validation cannot get past the last line. */
-  unlisted?(group: number, server: string): void;
+  /** Logs the servers that a replica knows, if it accepts servers that were not listed. */
+  knows?(group: number, servers: readonly string[]): void;
   /** Writes the lines of this turn. Call it before the turn's disk write starts. */
   flush(): void;
 }
 
 export interface TracerSettings<C, S, M, I extends Tagged> {
   readonly self: string;
-  /** The constants of a group. */
-  config(group: number): C;
+  /** The constants for these servers, or by default for the servers that are known from the start. */
+  config(servers?: readonly string[]): C;
   readonly groups: number;
   readonly traced: Traced<C, S, M, I>;
   /** See `Runnable.act`. */
@@ -98,7 +100,8 @@ function ofMessage<C, S, M, I extends Tagged>(
 /** Creates a tracer, and queues the log's header. */
 export function createTracer<C, S, M, I extends Tagged>(settings: TracerSettings<C, S, M, I>): Tracer<S, M, I> {
   const { self, groups, traced, act, write } = settings;
-  let configs = Array.from({ length: groups }, (_, g) => settings.config(g));
+  const first = settings.config();
+  const configs = Array.from({ length: groups }, () => first);
   let lines: string[] = [];
   let turn = 0;
 
@@ -109,11 +112,11 @@ export function createTracer<C, S, M, I extends Tagged>(settings: TracerSettings
   /** Logs the actions that were taken, in order. */
   const actions = (c: C, before: S, taken: readonly I[], lineOf: (input: I) => Readonly<Record<string, unknown>>): void => {
     let state = before;
-    let seen = taken.length === 0 ? {} : traced.seen(before);
+    let seen = taken.length === 0 ? {} : traced.seen(before, c);
     for (const input of taken) {
       const outcome = act(c, self, state, input);
       if (outcome === undefined) throw new Error(`${input.type} was taken, and is not enabled`);
-      const after = traced.seen(outcome.state);
+      const after = traced.seen(outcome.state, c);
       line({ ...lineOf(input), seen: changed(seen, after) });
       state = outcome.state;
       seen = after;
@@ -136,7 +139,7 @@ export function createTracer<C, S, M, I extends Tagged>(settings: TracerSettings
 
   return {
     restarted: (group, state) =>
-      line({ g: group, turn, action: 'Restart', ...traced.restart?.(state), seen: traced.seen(state), disk: traced.long(state) }),
+      line({ g: group, turn, action: 'Restart', ...traced.restart?.(state), seen: traced.seen(state, first), disk: traced.long(state) }),
     event: (group, before, event, result) =>
       written(group, before, result, event.type === 'Receive' ? event.m : undefined, (c) => traced.due(c, self, event, result)),
     newVoters: (group, before, change, result) => {
@@ -147,9 +150,10 @@ export function createTracer<C, S, M, I extends Tagged>(settings: TracerSettings
       const c = configs[group];
       if (c !== undefined) actions(c, before, taken, (input) => ({ g: group, turn, action: input.type, ...traced.parameters(c, input) }));
     },
-    unlisted: (group, j) => {
-      if (configs.length > 0) line({ g: group, turn, action: 'MeetUnlistedServer', j });
-      configs = [];
+    knows: (group, servers) => {
+      configs[group] = settings.config(servers);
+      const constants = traced.constants(configs[group]);
+      line({ names: mapOf(traced.names, (name) => constants[name]), g: group });
     },
     flush: () => {
       turn += 1;

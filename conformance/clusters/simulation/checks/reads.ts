@@ -1,19 +1,21 @@
-import type { ReadAt } from '../../../../src/replica/contract/runnable.ts';
+import type { ReadAt, Role } from '../../../../src/replica/contract/runnable.ts';
 import type { Electorate } from './evidence.ts';
 import type { Findings } from './findings.ts';
 
 /**
  * Checks that a leader answers a read only after a round trip to a quorum that began after the read, or under a lease that rests on such a round trip.
  * The simulator measures round trips with its own marks on the messages, so it does not rely on the protocol's round numbers.
+ * The same holds for a read index that a leader gives to a follower, and the follower may answer only after that.
  */
 
 /** When a message was sent, by the sender's clock. `echo` is the latest such time that the sender has seen in a message from the receiver. */
 export type Mark = readonly [sent: number, echo: number];
 
-/** A leader at one step. `now` is its own clock, and `time` is the simulator's. */
+/** A server at one step. `now` is its own clock, and `time` is the simulator's. */
 export interface Reader {
   readonly self: string;
   readonly term: number;
+  readonly role: Role;
   readonly now: number;
   readonly time: number;
   /** The number of entries that any server has committed. */
@@ -35,6 +37,8 @@ export class ReadRounds {
   /** When the latest round trip began, keyed by its two servers and the term of the reply. */
   private readonly trips: Map<string, number> = new Map();
   private readonly begun: Map<string, Reader> = new Map();
+  /** The followers' reads that a leader has confirmed since they began. */
+  private readonly indexed: Set<string> = new Set();
   /** When each term's lease ends, by its leader's clock. */
   private readonly leases: Map<number, number> = new Map();
 
@@ -53,17 +57,20 @@ export class ReadRounds {
   }
 
   begin(read: string, reader: Reader): void {
-    this.begun.set(read, reader);
+    this.begun.set(`${reader.self} ${read}`, reader);
+    if (reader.role !== 'leader') this.indexed.delete(read);
   }
 
   /** @param electorates a quorum of any of them is enough, because a step may change the voters */
-  answer({ read, index }: ReadAt, reader: Reader, electorates: readonly Electorate[]): void {
+  answer({ read, index, to }: ReadAt & { readonly to?: string }, reader: Reader, electorates: readonly Electorate[]): void {
     const { self, term, now } = reader;
-    const begun = this.begun.get(read);
-    this.begun.delete(read);
+    const begun = this.begun.get(`${self} ${read}`);
+    this.begun.delete(`${self} ${read}`);
     if (begun === undefined) {
       const isValid = now < (this.leases.get(term) ?? NEVER);
       this.findings.expect(isValid, 'LeaseIsValid', () => `${self} answers a read in term ${term} after its lease must have ended`);
+    } else if (begun.role !== 'leader') {
+      this.findings.expect(this.indexed.delete(read), 'ReadIsConfirmed', () => `${self} answers a read without a read index from a leader`);
     } else {
       const contact = Math.max(...electorates.map((electorate) => this.contact(reader, electorate)));
       const describe = (): string => `${self} answers a read in term ${term}, but has not reached a quorum since the read began`;
@@ -72,7 +79,8 @@ export class ReadRounds {
     }
     const { committed, time } = begun ?? reader;
     this.findings.expect(index >= committed, 'ReadIsFresh', () => `${self} reads at index ${index}, but ${committed} was committed before`);
-    this.confirmed = Math.max(this.confirmed, time);
+    if (to === undefined) this.confirmed = Math.max(this.confirmed, time);
+    else this.indexed.add(read);
   }
 
   /** The latest time since which the leader has completed round trips to a quorum. */

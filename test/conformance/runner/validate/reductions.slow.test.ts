@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { traceSpecifications } from '../../../../conformance/bindings/traces.ts';
 import { findSpec } from '../../../../conformance/runner/project/spec-files.ts';
-import { ProcessLog } from '../../../../conformance/runner/validate/log.ts';
+import { commonHeader, ProcessLog } from '../../../../conformance/runner/validate/log.ts';
 import type { ValidationResult } from '../../../../conformance/runner/validate/result.ts';
 import { Specification, type SpecificationFiles } from '../../../../conformance/runner/validate/specification.ts';
 import { type Limits, Validator } from '../../../../conformance/runner/validate/validator.ts';
@@ -13,8 +13,8 @@ import { EVENTFUL, type Logs, tracedRun } from './traced-run.ts';
 const REPLACED = /^ +(Committable|CommittedBy|Votes|Put|Learned|DecidedByVoters|Electorates|LastAgain) <- .*\n/gm;
 
 function validated(logs: Logs, files: SpecificationFiles, limits: Partial<Limits> = {}): ValidationResult {
-  const sources = [...logs].map(([name, lines]) => new ProcessLog({ name, lines }, 0));
-  return new Validator(new Specification(files, sources[0]?.header.groups[0] ?? {}), sources, 0, limits).run();
+  const sources = () => [...logs].map(([name, lines]) => new ProcessLog({ name, lines }, 0));
+  return new Validator(new Specification(files, commonHeader(sources()).groups[0] ?? {}), sources(), 0, limits).run();
 }
 
 describe.each(PROTOCOLS)('logs of %s', (protocol) => {

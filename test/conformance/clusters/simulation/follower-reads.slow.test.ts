@@ -1,0 +1,19 @@
+import { expect, it } from 'vitest';
+import type { Plant } from '../../../../conformance/clusters/simulation/servers.ts';
+import { SAMPLE_MACHINES } from '../../../../conformance/clusters/simulation/user-machine.ts';
+import { CRASHES, search } from './search.ts';
+
+const ignoresReadIndex: Plant = {
+  protocol: (runnable) => ({
+    ...runnable,
+    decode: (m) => runnable.decode(Object(m).type === 'ReadIndexResponse' ? { ...Object(m), index: 0 } : m),
+  }),
+};
+
+it.each(['raft', 'multi-paxos'] as const)(
+  'if a follower of %s does not wait for its read index, a run finds a stale read',
+  async (protocol) => {
+    const mix = { ...CRASHES, machine: SAMPLE_MACHINES[0], pause: 30, messages: { hold: 0.3, replay: 0 } };
+    expect(await search('', /^ReadIsFresh/, ignoresReadIndex, protocol, mix)).toContainEqual(expect.stringMatching(/^ReadIsFresh/));
+  },
+);
