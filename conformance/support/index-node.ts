@@ -22,6 +22,7 @@ export {
   CONFORM_FLAGS,
   CONFORM_LIMITS,
   dismissHelper,
+  HELPER_DEATHS,
   type Helper,
   hearHelper,
   Interrupted,
@@ -35,5 +36,6 @@ export {
   stackOverflow,
   startHelper,
   startThread,
+  threadOutOfMemory,
   unpackError,
 } from './threads.ts';

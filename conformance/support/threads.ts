@@ -121,6 +121,9 @@ export function startThread(program: URL, workerData: unknown, limits: ResourceL
 /** Milliseconds until helper threads are started, because short jobs end before a thread is ready. */
 export const ALONE = 300;
 
+/** The broadcast channel on which the main thread learns that a helper has died. */
+export const HELPER_DEATHS = 'lockstep-helper-deaths';
+
 export interface Helper {
   readonly thread: Worker;
   readonly port: MessagePort;
@@ -132,10 +135,9 @@ export interface Helper {
  */
 export function startHelper(program: URL, start: unknown): Helper {
   const { port1, port2 } = new MessageChannel();
-  const thread = new Worker(threadProgram(program), {
-    workerData: { start, port: port2 },
+  const thread = new Worker(threadProgram(new URL('./helper-guard.ts', import.meta.url)), {
+    workerData: { program: threadProgram(program).href, start, port: port2 },
     transferList: [port2],
-    resourceLimits: { stackSizeMb: STACK_MB },
   });
   // The helper reports errors through the port, and must not keep the process alive.
   thread.on('error', () => {});

@@ -137,7 +137,7 @@ export interface Running<S, A extends Tagged> {
   /** True while a call of the code has not returned. The specification's variables stay as they were before it. */
   isBusy(state: S): boolean;
   /** If the specification does not allow an action's result, returns the results that it allows for the action's arguments. */
-  allowed(state: S, action: A): readonly (readonly number[])[] | undefined;
+  allowed?(state: S, action: A): readonly (readonly number[])[] | undefined;
   /** Formats an action for reports. */
   text(action: A): string;
   /** Ends the child process, if there is one. */

@@ -66,7 +66,7 @@ function reportOf<S, A extends Tagged>(
   if (m.kind === 'broken') return brokenRule(sides, pair, path, m);
   const label = labelOf(sides, pair, m);
   const found = label < 0 ? [] : successorsOf(sides.program, pair.values);
-  const allowed = m.kind === 'code-only' ? sides.running?.allowed(pair.state, m.successor.action) : undefined;
+  const allowed = m.kind === 'code-only' ? sides.running?.allowed?.(pair.state, m.successor.action) : undefined;
   const labelled = found.filter((s) => sides.labelOfInstance[s.instance] === label).map((s) => s.values);
   const spec = m.kind === 'not-a-stutter' ? [pair.values] : (allowed ?? labelled);
   const isSingle = 'successor' in m && (m.kind === 'not-a-stutter' || allowed !== undefined);

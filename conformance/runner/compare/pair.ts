@@ -128,7 +128,7 @@ function wrongArguments<S, A extends Tagged>(
   successors: readonly CodeSuccessor<S, A>[],
 ): readonly Mismatch<S, A>[] {
   if (running === undefined) return none();
-  const wrong = successors.filter((c) => c.matched && running.allowed(from.state, c.action) !== undefined);
+  const wrong = successors.filter((c) => c.matched && running.allowed?.(from.state, c.action) !== undefined);
   for (const c of wrong) c.matched = false;
   return wrong.map((successor) => ({ kind: 'code-only', successor }));
 }
