@@ -64,15 +64,18 @@ describe('the summary of a run', () => {
     ['no steps', '', [file('passed', test('passed'))], '3 passed, 1 failed', 1],
   ];
 
-  it.each(cases)('the CI summary gives the right totals and exit code: %s', (_, steps, files, last, status) => {
-    expect(summary(steps, files)).toEqual([last, status]);
-  });
+  it.each(cases)(
+    'the CI summary totals passes and failures, and exits with 1 if anything failed (case: %s)',
+    (_, steps, files, last, status) => {
+      expect(summary(steps, files)).toEqual([last, status]);
+    },
+  );
 
-  it.each([lacking, test('failed')])('counts a fast test as a failure if it is $status', (one) => {
+  it.each([lacking, test('failed')])('the CI summary counts a test of the fast suite as a failure if its status is "$status"', (one) => {
     expect(summary(twoSteps, passing, [file('passed', test('passed'), one)])).toEqual(['5 passed, 1 failed', 1]);
   });
 
-  it('a failed model counts as a failure, and so does a run without models', () => {
+  it('the CI summary counts a failure for each failed TLA+ model check, and one if no model was checked', () => {
     const problem = { rule: 'unexpected', message: 'a > b' } as const;
     writeModels(...(['failed', 'error', 'noted'] as const).map((verdict) => problemFinding(model, verdict, problem)));
     expect(output(twoSteps, passing)).toMatch(/^FAILED model spec\/raft\/A.cfg\n4 passed, 2 failed$/m);
@@ -80,11 +83,11 @@ describe('the summary of a run', () => {
     expect(summary(twoSteps, passing)).toEqual(['4 passed, 1 failed', 1]);
   });
 
-  it('names a step that reached the time limit', () => {
+  it('the CI summary marks a step that timed out as FAILED', () => {
     expect(output('tests\ttimed out\t9\n', undefined)).toMatch(/^FAILED step tests \(timed out\)$/m);
   });
 
-  it('prints the number of skipped tests and the reason', () => {
+  it('the CI summary prints how many tests were skipped and which tool they lacked', () => {
     expect(output(twoSteps, [file('passed', test('passed'), lacking, lacking)])).toMatch(/^SKIPPED 2 tests: no TLC;/m);
   });
 });

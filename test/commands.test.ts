@@ -89,7 +89,7 @@ function commandTest(commands: readonly string[], title: string, body: () => voi
   it(`${commands.join(', ')}: ${title}`, body);
 }
 
-it('has a test for every command in the help', () => {
+it('this file has a test for every command that lockstep --help lists', () => {
   expect(tested.toSorted()).toEqual(
     lockstep('--help')
       .match(/(?<=^ {2})(?!help|lockstep)[a-z]+(?= )/gm)

@@ -15,13 +15,13 @@ describe.each(RELEASES)('%s', (release) => {
     gunzipSync(readFileSync(new URL(`./cli/${release}.gz`, import.meta.url))).toString(),
   );
 
-  it('every command still accepts the arguments and options of the release', async () => {
+  it('every command still accepts the arguments and options that it accepted in an earlier release', async () => {
     expect(Object.keys(commands)).toContain('engines install');
     expect(brokenIn(commands, await commandLine())).toEqual([]);
   });
 
   it.each(CASES[release].map((one, n) => [one.argv.join(' '), one, answers[n]] as const))(
-    'lockstep %s keeps the exit code and output of the release',
+    'the command "lockstep %s" gives the same exit code and output as in an earlier release',
     async (_, one, old) => {
       const now = answered.get(one) ?? (await answerTo(one));
       answered.set(one, now);
@@ -34,7 +34,7 @@ describe.each(RELEASES)('%s', (release) => {
   );
 });
 
-it('the comparison detects removed commands and incompatible arguments and options', () => {
+it('the CLI compatibility check detects removed commands and incompatible arguments and options', () => {
   const old: CommandLine = {
     run: {
       arguments: [{ takes: 'maybe', several: true }],

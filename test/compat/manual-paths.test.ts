@@ -19,6 +19,6 @@ it.each([
   [0, 'check spec/raft/MCRaft.tla --config spec/raft/MCRaft_joint_transfer'],
   [0, 'tlc -config MCRaft_joint_transfer.cfg spec/raft/MCRaft.tla'],
   [1, 'check spec/raft/MCRaft.tla --config spec/raft/MCRaft_missing.cfg'],
-])('a command with an old configuration path exits with %i: %s', async (code, command) => {
+])('a command that names a .cfg file by its path in an earlier release exits with code %i: lockstep %s', async (code, command) => {
   expect(await new Folder(root).run(command.split(' '))).toMatchObject({ code });
 });

@@ -31,19 +31,22 @@ function apply({ count, hash, notes }: typeof initial, { n, note, padding = '' }
   return { state, result: state.count };
 }
 
-it.each(PROTOCOLS)('%s members recover data of 8a0980c2 after a membership change, and accept new commands', async (protocol) => {
-  const [data, ports] = [unpacked(`replicate-${protocol}`), await freePorts(4)];
-  const members = Object.fromEntries([...'abcd'].map((name, n) => [name, `127.0.0.1:${ports[n]}`]));
-  const options = { initial, apply, members, timeout: Number.POSITIVE_INFINITY, log: () => {} };
-  const all = await Promise.all([...'abd'].map((name) => replicate({ ...options, name, data: join(data, name) })));
-  try {
-    const state = { count: 30, hash: 967_166, notes: { n0: 'before the snapshot: é€😀', n23: 'four voters', n29: 'last' } };
-    for (const member of all) expect([await member.read(), member.status.voters]).toEqual([state, [...'abd']]);
-    expect(await all[2]?.submit({ n: 1 })).toBe(31);
-  } finally {
-    await Promise.all(all.map((member) => member.stop()));
-  }
-});
+it.each(PROTOCOLS)(
+  '%s members start from data that release 8a0980c2 stored after a membership change, and accept new commands',
+  async (protocol) => {
+    const [data, ports] = [unpacked(`replicate-${protocol}`), await freePorts(4)];
+    const members = Object.fromEntries([...'abcd'].map((name, n) => [name, `127.0.0.1:${ports[n]}`]));
+    const options = { initial, apply, members, timeout: Number.POSITIVE_INFINITY, log: () => {} };
+    const all = await Promise.all([...'abd'].map((name) => replicate({ ...options, name, data: join(data, name) })));
+    try {
+      const state = { count: 30, hash: 967_166, notes: { n0: 'before the snapshot: é€😀', n23: 'four voters', n29: 'last' } };
+      for (const member of all) expect([await member.read(), member.status.voters]).toEqual([state, [...'abd']]);
+      expect(await all[2]?.submit({ n: 1 })).toBe(31);
+    } finally {
+      await Promise.all(all.map((member) => member.stop()));
+    }
+  },
+);
 
 const STRINGS = { 'GET Apple': 'red', 'STRLEN bytes': 2, 'PEXPIRETIME later': 4_102_444_800_000 };
 const STRUCTURES = {
@@ -70,7 +73,7 @@ async function expectReplies(node: RunningNode | undefined, replies: object): Pr
   }
 }
 
-it('store servers recover keys of every type from 8a0980c2, and agree on one cluster id', () =>
+it('store servers started on data from release 8a0980c2 serve its keys of every type', () =>
   withServers(unpacked('store'), NAMES, async (nodes) => {
     for (const node of nodes) await expectReplies(node, STRUCTURES);
     await expect.poll(() => [...new Set(nodes.map(({ server }) => server.status().clusterId))]).toEqual([expect.any(String)]);
@@ -79,7 +82,7 @@ it('store servers recover keys of every type from 8a0980c2, and agree on one clu
 it.each([
   ['strings', STRINGS],
   ['structures', STRUCTURES],
-])('restores a backup of %s that 8a0980c2 wrote', (name, replies) =>
+])('a backup that release 8a0980c2 wrote can still be restored (contents: %s)', (name, replies) =>
   withServers(join(scratch, name), ['n1'], async ([node]) => {
     const restore = ['restore', `${name}.ndjson.gz`, `http://127.0.0.1:${node?.httpPort}`];
     expect(await new Folder(unpacked('backups')).run(restore)).toMatchObject({ code: 0 });
@@ -87,7 +90,7 @@ it.each([
   }),
 );
 
-it('resumes a search from a checkpoint of 8a0980c2', async () => {
+it('the model checker resumes a search from a checkpoint that release 8a0980c2 wrote', async () => {
   const { code, out } = await new Folder(unpacked('checkpoint')).run(['check', 'Grid.tla', '--checkpoint', 'saved', '--resume', '--json']);
   expect([code, JSON.parse(out)]).toMatchObject([0, { verdict: 'ok', generated: 27_385, distinct: 6964, depth: 61 }]);
 });

@@ -42,7 +42,7 @@ async function contentsAt(node: RunningNode | undefined): Promise<Contents> {
 }
 
 describe.each(PROTOCOLS)('%s', (protocol) => {
-  it('servers recover all values that f39d29c stored, and accept new writes', () =>
+  it('servers recover all values that release f39d29c stored, and accept new writes', () =>
     withServers(join(scratch, 'f39d29c', protocol), NAMES, async (nodes) => {
       for (const node of nodes) {
         for (const [key, value] of Object.entries(VALUES)) {
@@ -55,7 +55,7 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
       expect([status?.protocol, status?.members, status?.groups.map(({ from }) => from)]).toEqual([protocol, NAMES, ['', 'm']]);
     }));
 
-  it('servers recover all keys that 13ecaca0 stored, after a snapshot, a membership change and a kill', async () => {
+  it('servers recover all keys that release 13ecaca0 stored, after a snapshot, a membership change and a kill', async () => {
     const data = join(scratch, '13ecaca0', protocol);
     const { keys } = JSON.parse(readFileSync(join(data, 'expected.json'), 'utf8'));
     await withServers(data, ['n1', 'n3', 'n4'], async (nodes) => {
@@ -71,7 +71,7 @@ it.each([
   ['13ecaca0', 'raft', 309],
   ['13ecaca0', 'pull-raft', 296],
   ['13ecaca0', 'multi-paxos', 236],
-])('the trace logs that release %s wrote for %s pass validation', async (release, protocol, events) => {
+])('trace logs written by release %s with protocol %s still pass validation', async (release, protocol, events) => {
   const { code, out } = await new Folder(join(scratch, release, protocol)).run(['validate', 'traces', '--json', '--workers', '1']);
   expect([code, JSON.parse(out)]).toEqual([0, expect.objectContaining({ verdict: 'explained', protocol, events })]);
 });
@@ -112,7 +112,7 @@ it.each([
 it.each([
   ['f39d29c', 816, { distinct: 9261, generated: 26_461, depth: 61 }],
   ['13ecaca0', 19_600, { distinct: 226_981, generated: 669_781, depth: 181 }],
-])('resumes a search from a checkpoint of release %s', async (release, saved, counts) => {
+])('the model checker resumes a search from a checkpoint that release %s wrote', async (release, saved, counts) => {
   const folder = new Folder(join(scratch, release, 'checkpoint'));
   expect(JSON.parse(folder.read('saved/checkpoint.json'))).toMatchObject({ format: 1, tally: { distinct: saved } });
   const { code, out } = await folder.run(['check', 'Jugs.tla', '--checkpoint', 'saved', '--resume', '--json']);

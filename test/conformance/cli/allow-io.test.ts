@@ -32,7 +32,7 @@ describe('files that a specification writes', () => {
     expect(folder.read('out.csv')).toBe('42#[a |-> "b"]\n42#[a |-> "b"]\n');
   });
 
-  it('CSV, JSON, text and SVG files have the same contents as with TLC', async () => {
+  it('CSV, JSON, text and SVG files that a specification writes have the same contents as under TLC', async () => {
     const { code, err } = await assume([
       'CSVWriteRecord([b |-> 1, a |-> "x"], ",", CSVRecords("r.csv") = 0, "r.csv")',
       'CSVWriteRecord([b |-> 2, a |-> "y"], ",", CSVRecords("r.csv") = 0, "r.csv")',

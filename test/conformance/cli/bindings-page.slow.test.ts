@@ -63,24 +63,24 @@ async function failure(check: Promise<unknown>): Promise<string> {
 
 const FIX: Edit = ['lock.ts', /(acquire\(.*\n)/, `$1${live.block('// lock.ts, in acquire').replace(/^.*\n/, '')}`];
 
-test("the lock's specification holds, with the state count given in the manual", async () => {
+test("the manual's example lock specification passes the model check with the state count that the manual gives", async () => {
   const { code, out } = await project(live).run(['check', 'FairLock.tla', '--json']);
   expect([code, JSON.parse(out).distinct]).toEqual([0, 16]);
   expect(live.text).toContain('# the invariant holds in all 16 states');
 });
 
-test('the code of both pages compiles', () => {
+test("the example code on the manual's two pages about bindings compiles without type errors", () => {
   for (const { path } of [project(live, FIX), project(pure)])
     expect(compiled(path)).toEqual({ files: ['binding.ts', 'lock.test.ts', 'lock.ts'], complaints: [] });
 });
 
-test('the buggy lock class fails with the documented report, and passes after the one-line fix', async () => {
+test("the manual's buggy example lock fails with the report that the manual shows, and passes after its one-line fix", async () => {
   const text = live.block('FairLock/default: The code takes Acquire(c1) here, the specification does not.');
   expect(await failure(compare(project(live)))).toBe(text);
   await expect(compare(project(live, FIX))).resolves.toMatchObject({ states: 16, claim: expect.stringContaining('IDENTICAL Proved') });
 });
 
-test('a live binding can report several steps', async () => {
+test('a binding for a class can map one method call to several specification steps, as the manual shows', async () => {
   const reports: Edit = ['binding.ts', /^ {2}act: .*\n/m, live.block('// binding.ts, with several steps')];
   const requeues: Edit = [
     'lock.ts',
@@ -106,16 +106,16 @@ test("the bank example's lost update produces the report shown in the manual", a
     expect(report).toContain(live.block(first));
 });
 
-test('the lock written as pure functions conforms to its specification', async () => {
+test("the manual's example lock, written as pure functions, conforms to its specification", async () => {
   await expect(compare(project(pure))).resolves.toMatchObject({ states: 16 });
 });
 
-test('misspelled names in a pure binding produce the report shown in the manual', async () => {
+test('misspelled action and variable names in a binding produce the error report that the manual shows', async () => {
   const folder = project(pure, ['binding.ts', 'waiting: (s)', 'waitng: (s)'], ['binding.ts', "name: 'Acquire'", "name: 'Aquire'"]);
   expect((await failure(compare(folder))).trim()).toBe(pure.block('The binding of lock does not fit its specification:').trim());
 });
 
-test('the multi-step example passes, and `owed` makes it reject a lock that ignores requests', async () => {
+test("the manual's example binding catches a lock that ignores requests only if it declares the required steps in `owed`", async () => {
   const requeues: readonly Edit[] = [
     ['binding.ts', /^ {4}actions: \{\n.*?^ {4}\},\n/ms, pure.block('// binding.ts, in refinement')],
     ['binding.ts', "protocol: 'lock',", "protocol: 'lock', relation: 'refines',"],

@@ -31,13 +31,16 @@ it.for([
   ['0.58.3', true],
   ['0.59.0', false],
   ['1.2.0', false],
-] as const)('warns of wrong verdicts only for Apalache versions with the fold bug (%s: %s)', async ([version, isWarned]) => {
-  vi.stubEnv('PLAYED_VERSION', version);
-  const { err } = await check('--inv', 'Safe');
-  expect(err.includes(`Warning: Apalache ${version} can give a wrong verdict`)).toBe(isWarned);
-});
+] as const)(
+  'check warns of possibly wrong verdicts only for Apalache before 0.59 (version %s, warning: %s)',
+  async ([version, isWarned]) => {
+    vi.stubEnv('PLAYED_VERSION', version);
+    const { err } = await check('--inv', 'Safe');
+    expect(err.includes(`Warning: Apalache ${version} can give a wrong verdict`)).toBe(isWarned);
+  },
+);
 
-it("the user's settings do not reach Apalache", async () => {
+it("environment variables such as SMT_SOLVER and the user's home folder are not passed on to Apalache", async () => {
   const settings = ['SMT_ENCODING', 'SMT_SOLVER', 'APALACHE_JAR'];
   for (const name of settings) vi.stubEnv(name, 'other');
   vi.stubEnv('JVM_ARGS', '-Duser.home=elsewhere');
@@ -51,7 +54,7 @@ it.for([
   ['', ['deadlock']],
   ['CHECK_DEADLOCK FALSE', undefined],
   ['PROPERTY P POSTCONDITION Q _POSSIBLE R CHECK_DEADLOCK FALSE', ['property P', 'postcondition Q', '_POSSIBLE R']],
-] as const)('the JSON lists what Apalache did not check: %s', async ([more, expected]) => {
+] as const)('--json lists the checks that Apalache skipped, given the configuration lines "%s"', async ([more, expected]) => {
   folder.write({ 'Lift.cfg': `INIT A NEXT B INVARIANT I ${more}` });
   const { complete, unchecked } = JSON.parse((await check('--json')).out);
   expect([complete, unchecked]).toEqual([expected === undefined, expected]);
@@ -118,7 +121,7 @@ describe('random behaviours', () => {
   const simulate = (...flags: readonly string[]) =>
     folder.run(['check', 'Lift', '--engine', 'apalache', '--cinit', 'ConstInit', '--simulate', '2', '--depth', '3', ...flags]);
 
-  it('a simulation is reported as incomplete, with no proved length bound', async () => {
+  it('a simulation with Apalache is reported as incomplete, and claims no number of steps as fully checked', async () => {
     expect((await simulate()).out).toMatch(/^OK no violation in any state explored\n/);
     expect(JSON.parse((await simulate('--json')).out)).not.toHaveProperty('bound');
     const { complete, unchecked } = JSON.parse((await simulate('--json', '--no-deadlock')).out);
@@ -155,7 +158,7 @@ describe('usage errors', () => {
     [['--features', ''], /^error: --features needs names of features/],
     [['--length', '-1', '--cinit', 'C'], /^error: --length needs a whole number, 0 or more, not "-1"/],
   ];
-  it.each(refused)('rejects the options %j without starting Apalache', async (flags, message) => {
+  it.each(refused)('check rejects the invalid options %j without starting Apalache', async (flags, message) => {
     const ran = await check(...flags);
     expect([ran.code, ran.out, calls()]).toEqual([1, '', []]);
     expect(ran.err).toMatch(message);

@@ -110,7 +110,7 @@ describe('a distributed search', () => {
     await expectReaped();
   });
 
-  it('omits the generated states if a worker was lost', async () => {
+  it('a distributed TLC run omits the count of generated states if the connection to a worker was lost', async () => {
     const ran = await check({ end: REPEATED + LOST + SUCCESS });
     expect(ran.out).toMatch(/\nstates +79 distinct\ntime /);
     expect(ran.out).toContain('in all 79 reachable states, but');
@@ -118,11 +118,11 @@ describe('a distributed search', () => {
     expect(ran.code).toBe(0);
   });
 
-  it('the result is incomplete if a worker continued after a failed block of states', async () => {
+  it('a distributed TLC run is reported as incomplete if a worker failed on a batch of states and carried on', async () => {
     expect(await check({ end: REPEATED + SUCCESS })).toMatchObject({ code: 21, out: expect.stringContaining('may have been missed') });
   });
 
-  it('gets the property and the trace of a violation from a local search', async () => {
+  it('after distributed TLC finds a violation, check runs TLC locally to get the property name and the trace', async () => {
     const ran = await check({ local: 'safety', end: VIOLATION }, '--json');
     expect(ran.code).toBe(12);
     expect(JSON.parse(ran.out)).toMatchObject({ property: 'Few', generated: 4, depth: 2, trace: { states: [{}, {}] } });
@@ -131,17 +131,17 @@ describe('a distributed search', () => {
     await expectReaped();
   });
 
-  it('fails if the local search does not confirm the violation', async () => {
+  it('check exits with 255 if distributed TLC reports a violation that a local TLC run does not find', async () => {
     expect(await check({ end: VIOLATION })).toMatchObject({ code: 255, err: expect.stringContaining('found none') });
   });
 
-  it('fails if the local worker exits early', async () => {
+  it('a distributed TLC run fails if its local worker process exits early', async () => {
     const ran = await check({ worker: 'echo no memory >&2' });
     expect(ran).toMatchObject({ code: 255, err: expect.stringMatching(/local worker ended before the search did[\s\S]*no memory/) });
     await expectReaped();
   });
 
-  it('starts no worker if the port is taken', async () => {
+  it("a distributed TLC run starts no worker if the server's port is in use", async () => {
     const ran = await check({ start: message(1000, 'java.rmi.server.ExportException: Port already in use: 21997; nested', 1) });
     expect(ran).toMatchObject({ code: 255, err: expect.stringContaining('Port already in use: 21997; choose another with --port') });
     await expectReaped(['server']);
@@ -170,7 +170,7 @@ describe('a distributed search', () => {
     await expectReaped();
   });
 
-  it('checks the assumptions, which the server would skip', async () => {
+  it("a distributed run fails on a false ASSUME, although TLC's distributed server does not check assumptions", async () => {
     pretend({ local: 'Assumes' });
     expect((await folder.run(['check', join(SPECS, 'Assumes.tla'), ...DISTRIBUTED])).code).toBe(10);
     await expectReaped([]);
@@ -185,7 +185,7 @@ describe('usage errors of --distributed', () => {
     [[...DISTRIBUTED, '--coverage'], 'does not count how often'],
     [[...DISTRIBUTED, '--port', '65536'], 'a port from 1 to 65535'],
     [[...DISTRIBUTED, '--host', 'a b'], 'a host name or an IPv4 address'],
-  ])('rejects the options %j and gives the reason', async (flags, why) => {
+  ])('check exits with 1 and explains why the options %j are invalid for a distributed run', async (flags, why) => {
     expect(await folder.run([...small('ok'), ...flags])).toMatchObject({ code: 1, err: expect.stringContaining(why) });
   });
 
@@ -217,7 +217,7 @@ Low == x[1] + x[2] < 12\nSmall == x[3] < 5\nDefined == 1 \\div (5 - x[1]) < 2`;
     ['safety', 'INVARIANT Low'],
     ['deadlock', ''],
     ['error', 'INVARIANT Defined'],
-  ] as const)('the result %s is the same as in a local run', async ([verdict, config], ctx) => {
+  ] as const)('distributed TLC gives the same verdict (%s), counts and trace as a local TLC run', async ([verdict, config], ctx) => {
     await realTlc174(ctx);
     // The configuration beside the module has the same name, and must not reach the workers.
     folder.write({ ...spec('spec/M', ''), 'spec/M.tla': spec('M', body)['M.tla'] ?? '', 'M.cfg': `INIT Init NEXT Next ${config}` });

@@ -70,12 +70,15 @@ describe('a verdict of TLC', () => {
       /\nNo violation for MCSmall in 5 random behaviours of up to 6 steps \(seed 1\), by TLC\. States that they did not reach were not checked\.$/,
     ],
   ];
-  it.each(cases)('prints the verdict and returns the exit code for the recorded TLC run "%s"', async (name, code, out) => {
-    const flags = name === 'simulate' ? ['--simulate', '5', '--depth', '6', '--seed', '1'] : name === 'coverage' ? ['--coverage'] : [];
-    const ran = await check(name, ...flags);
-    expect(ran.out.trimEnd()).toMatch(out);
-    expect(ran.code).toBe(code);
-  });
+  it.each(cases)(
+    'check --engine tlc turns saved TLC output into the matching verdict and exit code (case: %s)',
+    async (name, code, out) => {
+      const flags = name === 'simulate' ? ['--simulate', '5', '--depth', '6', '--seed', '1'] : name === 'coverage' ? ['--coverage'] : [];
+      const ran = await check(name, ...flags);
+      expect(ran.out.trimEnd()).toMatch(out);
+      expect(ran.code).toBe(code);
+    },
+  );
 
   it("--json reports TLC's violations and evaluation errors", async () => {
     const violated = await check('action', '--json');
@@ -154,7 +157,7 @@ describe('a report', () => {
     });
   });
 
-  it('a report points to line 1 if the embedded checker cannot load the module', async () => {
+  it('a violation found by TLC is annotated at line 1 if Lockstep cannot load the module to locate the invariant', async () => {
     const found = RECORDED.find((r) => r.name === 'safety');
     folder.write({
       'MCSmall.tla': '---- MODULE MCSmall ----\nEXTENDS NobodyHasThis\n====\n',
@@ -215,17 +218,17 @@ describe('runs that end without a verdict', () => {
     [['--max-depth', '5'], /--max-depth: TLC cannot stop at a depth/],
     [['--depth', '5'], /--depth needs --simulate/],
   ];
-  it.each(refused)('--engine tlc rejects the options %s', async (flags, message) => {
+  it.each(refused)('check --engine tlc rejects the unsupported options %s', async (flags, message) => {
     const ran = await check('ok', ...flags);
     expect([ran.code, ran.err]).toEqual([1, expect.stringMatching(message)]);
   });
 
-  it('the embedded engine rejects --length', async () => {
+  it('check rejects the option --length when it uses the built-in checker', async () => {
     const ran = await folder.run(['check', join(SPECS, 'MCSmall'), '--config', join(SPECS, 'ok.cfg'), '--length', '3']);
     expect([ran.code, ran.err]).toEqual([1, expect.stringMatching(/--length is for --engine apalache/)]);
   });
 
-  it('the embedded engine rejects --time-limit for a single model', async () => {
+  it('check rejects --time-limit when the built-in checker runs a single model', async () => {
     const ran = await folder.run(['check', join(SPECS, 'MCSmall'), '--config', join(SPECS, 'ok.cfg'), '--time-limit', '5']);
     expect([ran.code, ran.err]).toEqual([1, expect.stringMatching(/--time-limit needs another engine \(--engine tlc, apalache\)/)]);
   });

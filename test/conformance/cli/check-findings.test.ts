@@ -50,11 +50,11 @@ describe('a report of TLC', () => {
     ['Syntax', [`${states}: parse`, 'no deadlock: undecided']],
     ['simulate', ['random behaviours: passed', 'invariant Short: passed']],
     ['simulate-deadlock', ['no deadlock: deadlock', 'random behaviours: undecided']],
-  ])('the report of the TLC run "%s" has one finding per requested check', async (name, found) => {
+  ])('the report of a TLC run has one result for each check that the configuration asks for (case: %s)', async (name, found) => {
     expect(cases(await reportOf(name))).toEqual(found);
   });
 
-  it('names the engine, module and configuration in each finding', async () => {
+  it("each result in a check's report names the engine, module and configuration", async () => {
     const { findings, claim } = await reportOf('live');
     expect(findings.map(({ suite, seconds }) => [suite, seconds])).toEqual([
       ['MCSmall (live.cfg) by TLC', 1],
@@ -63,21 +63,21 @@ describe('a report of TLC', () => {
     expect(claim).toBe('Proved for MCSmall by TLC, in all 79 reachable states, to depth 7: property Empties.');
   });
 
-  it('claims only the assumptions of a model without behaviour', async () => {
+  it('for a model without Init and Next, the report claims only that its assumptions hold', async () => {
     expect((await reportOf('Constant')).claim).toBe('Proved for Constant by TLC: its assumptions hold; there is no behaviour to explore.');
   });
 
-  it('claims nothing if the configuration cannot be parsed', async () => {
+  it('the report does not say "Proved" if the configuration cannot be parsed', async () => {
     expect((await reportOf('ok', { wanted: undefined, deadlock: true })).claim).not.toMatch(/Proved|no deadlock/);
   });
 
-  it('names the constraints and reductions that limit the search', () => {
+  it('the report\'s "Bounds" line names the CONSTRAINT and VIEW that limit the search', () => {
     expect(subject('M', 'INIT I NEXT N CONSTRAINT Few VIEW V').bounds).toBe(
       'Bounds: the configured constants, constraint Few, up to view V.',
     );
   });
 
-  it('a finding contains the full trace of a violation, or the location of an evaluation error', async () => {
+  it("a failed check's report contains the full trace of a violation, or the location of an evaluation error", async () => {
     const [lasso] = (await reportOf('lasso')).findings;
     expect(lasso).toMatchObject({
       problem: {
@@ -94,7 +94,7 @@ describe('a report of TLC', () => {
     });
   });
 
-  it('a report omits checks and locations if the configuration or the definitions are unknown', async () => {
+  it("the report of a violation points to line 1 if the locations of the module's definitions are unknown", async () => {
     expect(cases(await reportOf('safety', { wanted: undefined }))).toEqual(['Few: safety', `${states}: undecided`]);
     const failed = (await reportOf('safety', { definitionOf: () => undefined })).findings.find((f) => f.verdict === 'failed');
     if (failed?.verdict !== 'failed') throw new Error('nothing failed');
@@ -135,7 +135,7 @@ describe('a report of Apalache', () => {
     expect(reported(answer).findings.at(-1)).toMatchObject({ message: 'Apalache did not check it' });
   });
 
-  it('every finding is an error if Apalache reached its time limit', () => {
+  it('the report marks every check as an error if Apalache reached its time limit', () => {
     const { bound: _, ...unbounded } = answer;
     const found = reported({ ...unbounded, verdict: 'incomplete', message: 'time limit reached' }).findings;
     expect(found.map((f) => f.verdict)).toEqual(['error', 'error', 'error', 'error', 'error']);

@@ -52,7 +52,7 @@ const lastLine = (text: string): string => text.trimEnd().split('\n').at(-1) ?? 
 const matching = (pattern: RegExp): unknown => expect.stringMatching(pattern);
 
 describe('lockstep check FOLDER', () => {
-  it('passes if every configuration has its expected verdict, and reports the skipped ones', async () => {
+  it('checking a folder passes if every .cfg file gives the verdict that its "expect:" comment states', async () => {
     folder.write({
       'M_bug.cfg': `\ufeff${config('violates Small').replaceAll('\n', '\r\n')}`,
       'more/stuck.cfg': config('deadlock', 'CHECK_DEADLOCK TRUE'),
@@ -79,7 +79,7 @@ describe('lockstep check FOLDER', () => {
     expect([slow['M_slow.cfg'], slow['M_walks.cfg']]).toEqual([matching(/^unexpected/), undefined]);
   });
 
-  it('reports each unexpected verdict and invalid configuration, and still checks the others', async () => {
+  it('checking a folder reports each unexpected verdict and invalid configuration, and still checks the others', async () => {
     const listed = (name: string, more: object): object => ({ config: `M_${name}.cfg`, ...more });
     folder.write({
       'Other.tla': '',
@@ -125,7 +125,7 @@ describe('lockstep check FOLDER', () => {
     ]);
   });
 
-  it('shows an unexpected counterexample, with a command that repeats it', async () => {
+  it('checking a folder prints an unexpected counterexample, with the command that checks that model alone', async () => {
     folder.write({ 'M.cfg': config('') });
     const { out } = await folder.run(['check', '.', '--max-states', '50', '--reporter', 'sarif=r.sarif']);
     expect(out).toMatch(
@@ -140,7 +140,7 @@ describe('lockstep check FOLDER', () => {
     expect(await check('--fail-on-vacuity')).toEqual([21, { 'M.cfg': matching(/^vacuous: Idle: /) }]);
   });
 
-  it('stops a huge model at the time limit, at the memory limit and on an interrupt', async () => {
+  it('checking a folder reports an endless model as incomplete at the time limit, at the memory limit or on an interrupt', async () => {
     folder.write({ 'A.cfg': config('', 'NEXT Endless') });
     rmSync(join(folder.path, 'M.cfg'));
     expect(await check('--time-limit', '1')).toEqual([21, { 'A.cfg': matching(/^incomplete: stopped at the time limit of 1 s/) }]);
@@ -151,7 +151,7 @@ describe('lockstep check FOLDER', () => {
     expect([code, lastLine(out)]).toEqual([21, matching(/^Interrupted: 0 of 2 .*; 2 incomplete/)]);
   });
 
-  it('merge combines shards, and fails if one is missing or saw different configurations', async () => {
+  it('lockstep merge combines the results of --shard runs, and fails if a shard is missing or saw other .cfg files', async () => {
     folder.write({ 'M_bug.cfg': config('holds') });
     const shard = async (i: number): Promise<number> => (await folder.run(['check', '.', '--shard', `${i}/3`])).code;
     expect([await shard(1), await shard(3)]).toEqual([0, 0]);
@@ -164,7 +164,7 @@ describe('lockstep check FOLDER', () => {
     expect(await folder.run(['merge'])).toMatchObject({ code: 1, err: matching(/found different configurations/) });
   });
 
-  it('fails if no model was checked, and rejects options that do not apply to a folder or a file', async () => {
+  it('checking a folder exits with 21 if it has no model or all its models are skipped', async () => {
     folder.write({ 'M/readme.txt': '', 'M.cfg': config('skip', 'INVARIANT Small', 2) });
     expect(await folder.run(['check', 'M/'])).toMatchObject({ code: 21, out: matching(/Nothing was checked/) });
     expect(await check()).toEqual([21, {}]);
@@ -173,7 +173,7 @@ describe('lockstep check FOLDER', () => {
     expect(await folder.run(['check', 'M', '--include', 'all'])).toMatchObject({ code: 1, err: matching(/--include needs a folder/) });
   });
 
-  it('every model in the project templates has its expected verdict', async () => {
+  it('every model in the `lockstep init` templates gives the verdict that its configuration declares', async () => {
     const { code, out } = await folder.run([
       'check',
       join(packageRoot(), 'conformance/workflows/init/templates'),
@@ -190,10 +190,13 @@ describe('lockstep check SPEC.tla', () => {
     ['violates Small', true, /^As the configuration expects: violates Small$/m],
     ['holds', false, /^Not as the configuration expects: expected "holds", but found "violates Small"$/m],
     ['violate Small', null, /^Warning: M.cfg:1:4: .*did you mean violates/m],
-  ])('compares the verdict with the comment "expect: %s" without changing the exit code', async (comment, met, line) => {
-    folder.write({ 'M.cfg': config(comment) });
-    expect(await folder.run(['check', 'M'])).toMatchObject({ code: 12, out: matching(line) });
-    expect(JSON.parse((await folder.run(['check', 'M', '--json'])).out).expected).toMatchObject({ met });
-    expect((await folder.run(['check', 'M', '--constant', 'N=2'])).out).not.toMatch(/expect/);
-  });
+  ])(
+    'checking one file says whether the verdict matches the comment "expect: %s", but keeps the verdict\'s exit code',
+    async (comment, met, line) => {
+      folder.write({ 'M.cfg': config(comment) });
+      expect(await folder.run(['check', 'M'])).toMatchObject({ code: 12, out: matching(line) });
+      expect(JSON.parse((await folder.run(['check', 'M', '--json'])).out).expected).toMatchObject({ met });
+      expect((await folder.run(['check', 'M', '--constant', 'N=2'])).out).not.toMatch(/expect/);
+    },
+  );
 });

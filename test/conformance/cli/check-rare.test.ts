@@ -15,7 +15,7 @@ folder.write(spec('Climb', CLIMB));
 
 const simulate = (...more: readonly string[]) => folder.run(['check', 'Climb.tla', '--simulate', '5', '--seed', '1', ...more]);
 
-it('--rare finds a violation that frequent crashes would hide', async () => {
+it('a simulation that makes crashes rare with --rare finds a violation that frequent crashes would hide', async () => {
   expect((await simulate('--invariant', 'Low')).code).toBe(0);
   const { code, out } = await simulate('--invariant', 'Low', '--rare', 'Crash');
   expect(code).toBe(12);

@@ -21,7 +21,7 @@ describe('text output', () => {
     expect(out).toMatch(/Repeat: lockstep check M\.tla\n/);
   });
 
-  it('says which part of the invariant is false, and for which values', async () => {
+  it('the output for a violation says which part of the invariant is false, and for which values', async () => {
     const few = "Init == x = 0\nNext == x' = x + 1\nFew == \\A n \\in 1..3 : n > 0 /\\ x < 2 * n";
     folder.write(spec('M', few, 'INIT Init\nNEXT Next\nINVARIANT Few\n'));
     const plain = await folder.run(['check', 'M.tla']);
@@ -34,7 +34,7 @@ describe('text output', () => {
     expect(github.out).toContain('::Invariant Few is violated: x < 2 * n is false for n = 1%0A');
   });
 
-  it("prints messages as arrows, and wraps sentences at the terminal's width", async () => {
+  it("a printed trace shows messages as arrows, and wraps its text at the terminal's width", async () => {
     const body = [
       'Init == x = [p \\in {"a", "b"} |-> 0] /\\ net = {}',
       'Send(p) == x\' = [x EXCEPT ![p] = 1] /\\ net\' = net \\cup {[type |-> "Vote", to |-> "b", term |-> 1]}',
@@ -66,7 +66,7 @@ describe('text output', () => {
     expect(/\nState 2 {2}Step\(7\)\n([\s\S]*?)\n\n/.exec(whole.out)?.[1]).toMatch(/^\* x = [\s\S]*other \|-> /);
   });
 
-  it('colours only the changed parts of a state', async () => {
+  it('a printed trace colours only the changed parts of a state', async () => {
     folder.write(spec('M', ring, 'INIT Init\nNEXT Next\nINVARIANT Few\n'));
     const { out } = await folder.run(['check', 'M.tla'], { colors: true });
     const yellow = '\u001b[33m';
@@ -74,7 +74,7 @@ describe('text output', () => {
     expect(out).toContain(`<<{1}, {}, {`);
   });
 
-  it('breaks long values between their elements', async () => {
+  it('a printed trace wraps a long value between its elements', async () => {
     const long = 'Init == x = [i \\in 1..12 |-> [name |-> "a long text", number |-> i]]\nNext == x\' = x\nNo == FALSE';
     folder.write(spec('M', long, 'INIT Init\nNEXT Next\nINVARIANT No\n'));
     const { out } = await folder.run(['check', 'M.tla'], { columns: 60 });

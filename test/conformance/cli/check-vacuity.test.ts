@@ -25,19 +25,16 @@ const NEVER = 'Light.tla:7:10: Never: `x = 7` is false in every checked state, s
 const LEADS = 'Light.tla:8:11: Leads: `x = 7` is false in every checked state, so the right side of ~> was never tested';
 
 describe('check', () => {
-  it.each([[[]], [['--coverage']]])(
-    'warns if the premise of => or ~> is never true, and mentions it in the last line: %j',
-    async (args) => {
-      const { code, out } = await check(...args);
-      expect(code).toBe(0);
-      expect(out).toContain(`\nWarning ${NEVER}\nWarning ${LEADS}\n`);
-      expect(out).toMatch(
-        /\nProved for Light, .* But Never, Leads may hold vacuously \(2 warnings\)\. Bounds: none\. Audited \d+ states; could not evaluate Leads \(a temporal property\)\.\n$/,
-      );
-    },
-  );
+  it.each([[[]], [['--coverage']]])('check warns of vacuity if the left side of => or ~> is never true (options %j)', async (args) => {
+    const { code, out } = await check(...args);
+    expect(code).toBe(0);
+    expect(out).toContain(`\nWarning ${NEVER}\nWarning ${LEADS}\n`);
+    expect(out).toMatch(
+      /\nProved for Light, .* But Never, Leads may hold vacuously \(2 warnings\)\. Bounds: none\. Audited \d+ states; could not evaluate Leads \(a temporal property\)\.\n$/,
+    );
+  });
 
-  it('fails with --fail-on-vacuity, and says why even with --quiet', async () => {
+  it('a vacuously true property fails the check under --fail-on-vacuity, and the cause is printed even with --quiet', async () => {
     const { code, out } = await check('--fail-on-vacuity', '--quiet');
     expect(code).toBe(21);
     expect(out).toContain(`\nError ${NEVER}\nError ${LEADS}\n`);
@@ -67,15 +64,18 @@ describe('check', () => {
   it.each([
     [[], 'warning', 0],
     [['--fail-on-vacuity'], 'error', 2],
-  ])('SARIF and JUnit reports include the vacuity findings: %j', async (args, level, failures) => {
-    await check(...args, '--reporter', 'sarif=out.sarif', '--reporter', 'junit=out.xml');
-    const result = { ruleId: 'vacuity', level };
-    expect(JSON.parse(folder.read('out.sarif')).runs[0].results).toMatchObject([result, result]);
-    expect(folder.read('out.xml')).toContain('vacuity of Never');
-    expect(folder.read('out.xml').split('<failure').length - 1).toBe(failures);
-  });
+  ])(
+    'SARIF and JUnit reports show vacuous properties as warnings, or as errors under --fail-on-vacuity (options %j)',
+    async (args, level, failures) => {
+      await check(...args, '--reporter', 'sarif=out.sarif', '--reporter', 'junit=out.xml');
+      const result = { ruleId: 'vacuity', level };
+      expect(JSON.parse(folder.read('out.sarif')).runs[0].results).toMatchObject([result, result]);
+      expect(folder.read('out.xml')).toContain('vacuity of Never');
+      expect(folder.read('out.xml').split('<failure').length - 1).toBe(failures);
+    },
+  );
 
-  it('--simulate gives only the static vacuity warnings, and rejects --fail-on-vacuity', async () => {
+  it('with --simulate, check gives only the vacuity warnings that need no full search, such as for a constant invariant', async () => {
     const { out } = await check('--simulate', '2', '--inv', 'Never,Same', '--json');
     expect(JSON.parse(out).vacuity).toMatchObject([{ kind: 'constant', property: 'Same' }]);
     const refused = await check('--simulate', '2', '--fail-on-vacuity');

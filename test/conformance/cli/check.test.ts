@@ -57,16 +57,19 @@ describe('a verdict', () => {
       /Action property Still is violated/,
     ],
   ];
-  it.each(cases)('reports the outcome "%s" as text and JSON, with its exit code', async (_, body, config, code, verdict, out) => {
-    folder.write(spec('M', body, config));
-    const ran = await folder.run(['check', 'M.tla']);
-    expect(ran.out.trimEnd()).toMatch(out);
-    expect(ran.err).toBe('');
-    expect(ran.code).toBe(code);
-    const json = await folder.run(['check', 'M.tla', '--json']);
-    expect(json.code).toBe(code);
-    expect(JSON.parse(json.out)).toMatchObject({ verdict });
-  });
+  it.each(cases)(
+    'check gives the same verdict and exit code in text and in JSON (outcome: %s)',
+    async (_, body, config, code, verdict, out) => {
+      folder.write(spec('M', body, config));
+      const ran = await folder.run(['check', 'M.tla']);
+      expect(ran.out.trimEnd()).toMatch(out);
+      expect(ran.err).toBe('');
+      expect(ran.code).toBe(code);
+      const json = await folder.run(['check', 'M.tla', '--json']);
+      expect(json.code).toBe(code);
+      expect(JSON.parse(json.out)).toMatchObject({ verdict });
+    },
+  );
 
   it('the verdict is incomplete at --max-states or --max-depth', async () => {
     folder.write(spec('M', "Init == x = 0\nNext == x' = x + 1"));
@@ -105,7 +108,7 @@ describe('a verdict', () => {
   });
 });
 
-it('reports all name errors at once, and likewise all level errors', async () => {
+it('check reports all unknown names or misplaced primes in a module at once, instead of only the first', async () => {
   const init = 'Init == x = y\nF(a) == a + b\n';
   folder.write(spec('M', `${init}Next == x' = F(x, 1)\nBad == x''`));
   const { code, out, err } = await folder.run(['check', 'M.tla']);
@@ -155,21 +158,24 @@ describe('errors in the specification or configuration', () => {
     ['strings and integers', `${init}Next == x' = IF x = "a" THEN 1 ELSE 0`, '', 75, /^ERROR\nM\.tla:5:17: /],
     ['outside the domain', "Init == x = <<1>>\nNext == x' = <<x[2]>>", '', 75, /^ERROR\nM\.tla:5:\d+: 2 is outside the domain of <<1>>/],
   ];
-  it.each(cases)('reports an error with its location and exit code: %s', async (_, body, config, code, message) => {
-    folder.write(spec('M', body, `INIT Init\nNEXT Next\n${config}`));
-    const ran = await folder.run(['check', 'M.tla']);
-    // An evaluation error is a search result with a trace, so it goes to stdout. Other errors go to stderr.
-    const text = code === 75 ? ran.out : ran.err;
-    expectClean(text);
-    expect(text).toMatch(message);
-    expect(ran.code).toBe(code);
-    const json = await folder.run(['check', 'M.tla', '--json']);
-    expect(json.code).toBe(code);
-    expect(JSON.parse(json.out)).toMatchObject({
-      verdict: 'error',
-      error: { file: /unknown inv|unknown rep|conf/.test(_) ? 'M.cfg' : 'M.tla' },
-    });
-  });
+  it.each(cases)(
+    "check reports a faulty specification or configuration with the error's location and exit code (case: %s)",
+    async (_, body, config, code, message) => {
+      folder.write(spec('M', body, `INIT Init\nNEXT Next\n${config}`));
+      const ran = await folder.run(['check', 'M.tla']);
+      // An evaluation error is a search result with a trace, so it goes to stdout. Other errors go to stderr.
+      const text = code === 75 ? ran.out : ran.err;
+      expectClean(text);
+      expect(text).toMatch(message);
+      expect(ran.code).toBe(code);
+      const json = await folder.run(['check', 'M.tla', '--json']);
+      expect(json.code).toBe(code);
+      expect(JSON.parse(json.out)).toMatchObject({
+        verdict: 'error',
+        error: { file: /unknown inv|unknown rep|conf/.test(_) ? 'M.cfg' : 'M.tla' },
+      });
+    },
+  );
 
   it('infinite recursion is an evaluation error without a stack trace', async () => {
     folder.write(spec('M', "RECURSIVE F(_)\nF(n) == F(n + 1)\nInit == x = F(0)\nNext == x' = x"));
@@ -241,7 +247,7 @@ describe('models that need a single thread', () => {
     ['RandomElement(0..1)', ['--simulate', '3'], 'one thread runs the behaviours, because the specification makes random choices'],
     ['TLCGet("distinct")', ['--simulate', '3'], 'one thread runs the behaviours, because the specification uses registers'],
     ['TLCGet("level")', ['--simulate', '3'], undefined],
-  ])('warns only if --workers has no effect: %s with %j', async (value, argv, why) => {
+  ])('check warns if the specification forces one thread despite --workers (expression %s, options %j)', async (value, argv, why) => {
     folder.write(spec('M', `Init == x = 0\nNext == x' = x % 2 \\/ x' = ${value} % 2`));
     const { err } = await folder.run(['check', 'M.tla', '--workers', '2', ...argv]);
     if (why === undefined) expect(err).not.toContain('Warning');
@@ -372,7 +378,7 @@ describe('Ctrl-C', () => {
     expect(JSON.parse(ran.out).distinct).toBeGreaterThan(0);
   });
 
-  it('prepares an "interrupted" result, as text or JSON, in case the search cannot stop in time', async () => {
+  it('check prepares an "interrupted" result to print if the search does not stop in time after Ctrl-C', async () => {
     folder.write(endless);
     const json = await folder.run(['check', 'M.tla', '--json'], { interrupted: () => true });
     expect(json.lastWords?.exitCode).toBe(21);
@@ -437,7 +443,7 @@ describe('progress', () => {
   });
 });
 
-it('--audit chooses the audited states, and the JSON and the last line count them', async () => {
+it('--audit sets how many states the interpreter rechecks, and check prints that number', async () => {
   folder.write(spec('M', "Init == x = 0\nNext == x' = (x + 1) % 500", 'INIT Init\nNEXT Next\n'));
   const out = async (...flags: readonly string[]) => (await folder.run(['check', 'M.tla', ...flags])).out;
   expect(JSON.parse(await out('--json')).audit.states).toBeLessThan(300);

@@ -61,7 +61,7 @@ Next == Len(log) < 3 /\\ \\E e \\in {[seen |-> {1}], [left |-> 1]} : log' = Appe
     expect(out).toContain('  readonly log: readonly ({ readonly left: number } | { readonly seen: ReadonlySet<number> })[];');
   });
 
-  it('a second run writes an identical file, and --check passes', async () => {
+  it('running codegen twice writes an identical file, which passes codegen --check', async () => {
     const first = await folder.run(['codegen', 'Net.tla', '--out', 'net.ts']);
     expect(first.code).toBe(0);
     const text = folder.read('net.ts');
@@ -162,7 +162,7 @@ describe('lockstep codegen --engine apalache', () => {
     [['--next', 'Next'], '--next needs --engine apalache'],
     [['--features', 'no-rows'], '--features needs --engine apalache'],
     [['--engine', 'apalache', '--next', 'Steps'], 'Module Net does not define a next-state relation Steps'],
-  ])('rejects the options %j as a usage error', async (flags, message) => {
+  ])('codegen rejects the invalid options %j as a usage error', async (flags, message) => {
     playApalache(folder.path, { typecheck });
     const ran = await folder.run(['codegen', 'Net.tla', ...flags]);
     expect([ran.code, ran.out, ran.err]).toEqual([1, '', `error: ${message}\n`]);

@@ -27,7 +27,7 @@ function write(value: 1 | 2 | 3): void {
   );
 }
 
-it('the code cache is reused until the script changes, and then replaced', () => {
+it("a script's V8 code cache is reused until the script changes, and is then replaced", () => {
   write(1);
   expect(answer()).toEqual({ n: 1, sep: expect.any(String), dist: expect.stringMatching(/^file:.*\/$/) });
   const [kept = ''] = readdirSync(folder);
@@ -57,7 +57,7 @@ it('a script still runs if its code cache is corrupt or cannot be written', () =
   expect(answer(join(place, 'other/file'))).toMatchObject({ n: 3 });
 });
 
-it('loads a seldom used module only when the script uses it', () => {
+it('the bundled CLI loads a seldom used module only on first use', () => {
   const own = join(place, 'node_modules/immer');
   mkdirSync(own, { recursive: true });
   writeFileSync(join(own, 'index.js'), "throw new Error('immer was loaded');");

@@ -43,7 +43,7 @@ describe('completion candidates', () => {
     // The completion command must not treat these words as its own options.
     [['check', '--reporter', 'junit', '--json', '--re'], ['--report'], []],
   ];
-  it.each(cases)('offers the right completions for the words %j', async (words, some, not) => {
+  it.each(cases)('shell completion offers only the words that can follow the partial command line %j', async (words, some, not) => {
     const found = await answers(...words);
     expect(found).toEqual(expect.arrayContaining([...some]));
     for (const word of not) expect(found).not.toContain(word);

@@ -64,7 +64,7 @@ describe('without a configuration', () => {
     expect(right.code, right.err).toBe(0);
   });
 
-  it('the suggested command recognizes Init and Next under other names', async () => {
+  it('without a .cfg file, check suggests --init and --next for definitions with names like QInit and QNext', async () => {
     folder.write({ 'Q.tla': "---- MODULE Q ----\nVARIABLE x\nInitial == 7\nQInit == x = 0\nQNext == x' = x\nInv(a) == a\n====\n" });
     expect((await folder.run(['check', 'Q'])).err).toMatch(/\n {2}lockstep check Q --init QInit --next QNext\n$/);
     folder.write({ 'E.tla': '---- MODULE E ----\n====\n' });
@@ -86,7 +86,7 @@ INVARIANT TypeOK
 `;
   beforeEach(() => folder.write({ 'M.cfg': config }));
 
-  it('an option overrides only the matching part of the configuration file', async () => {
+  it('a command-line option overrides only its own section of the .cfg file', async () => {
     expect(await claim()).toMatch(/Small does not hold/);
     expect(await claim('--invariant', 'TypeOK')).toMatch(/: invariant TypeOK; no deadlock\. Bounds: N = 3, S = \{a\}\. Audited/);
     expect(await claim('--constant', 'N=1')).toMatch(/in all 2 reachable states.*: invariants TypeOK, Small; no deadlock/);
@@ -114,7 +114,7 @@ INVARIANT TypeOK
     [['--constant', 'N=1 S=2'], /^error: --constant needs NAME=VALUE/],
     [['--invariant', 'x < 3'], /^error: --invariant needs the name of an operator/],
   ];
-  it.each(refused)('rejects the options %j as a usage error', async (flags, message) => {
+  it.each(refused)('check rejects the invalid configuration options %j as a usage error', async (flags, message) => {
     const ran = await folder.run(['check', 'M.tla', ...flags]);
     expect([ran.code, ran.err]).toEqual([1, expect.stringMatching(message)]);
   });

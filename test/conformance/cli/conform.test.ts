@@ -110,7 +110,7 @@ describe('conforming code', () => {
     });
   });
 
-  test('the last line states the proved claim and its bounds', async () => {
+  test("conform's last line says that code and specification take the same steps, in how many states and for which constants", async () => {
     const { code, out } = await folder.run(['conform', write()]);
     expect(code).toBe(0);
     expect(out).toContain('count/default  identical       5           11      3');
@@ -119,7 +119,7 @@ describe('conforming code', () => {
     );
   });
 
-  test('prints the counts per action only with --verbose', async () => {
+  test('conform prints how often each action was taken only with --verbose', async () => {
     const binding = write();
     const short = await folder.run(['conform', binding, '--workers', '1']);
     expect(short.out.split('\n')).toHaveLength(7);
@@ -148,7 +148,7 @@ describe('conforming code', () => {
 });
 
 describe('divergent code', () => {
-  test('a divergence report shows the path, difference, source locations and a replayable trace', async () => {
+  test('when code and specification diverge, conform shows the path, the difference, the source lines and a trace to replay', async () => {
     const binding = write(WRONG);
     const { code, out } = await folder.run(['conform', binding, '--trace-out', 'd.itf.json']);
     expect(code).toBe(20);
@@ -240,7 +240,7 @@ describe('simulate', () => {
     expect(again.document.models).toEqual(first.document.models.map((m) => ({ ...m, seconds: expect.any(Number) })));
   });
 
-  test('--mode simulate finds a planted bug', async () => {
+  test('conform --mode simulate finds a bug planted in the code', async () => {
     const { code, document } = await json([write(WRONG), '--mode', 'simulate', '--seed', '1']);
     forget(document.models[0]?.divergence?.trace);
     expect(code).toBe(20);
@@ -257,7 +257,7 @@ describe('replay', () => {
     );
   };
 
-  test('replays the traces that check --simulate wrote', async () => {
+  test('conform replays the traces that check --simulate wrote', async () => {
     const file = write();
     await check();
     expect(folder.list().filter((f) => f.endsWith('.itf.json'))).toHaveLength(4);
@@ -301,7 +301,7 @@ describe('replay', () => {
     expect(out + err).not.toMatch(/\n\s+at /);
   });
 
-  test('replaying a trace with a single state is incomplete', async () => {
+  test('replaying a trace that has one state and no steps gives the verdict "incomplete"', async () => {
     const file = write();
     folder.write({ 'one.itf.json': '{"vars":["n"],"states":[{"n":0}]}' });
     const { code, out } = await folder.run(['conform', file, '--traces', 'one.itf.json']);
@@ -327,7 +327,7 @@ describe('wrong usage', () => {
     [['BINDING', '--walks', '0'], /--walks needs a positive whole number/],
     [['BINDING', '--mode', 'everything'], /Allowed choices are exhaustive, simulate, replay/],
     [['BINDING', '--trace-out', 'no/such/folder.json'], /cannot be written: there is no folder/],
-  ])('rejects the arguments %s as a usage error', async (argv, message) => {
+  ])('conform rejects the invalid arguments %s as a usage error', async (argv, message) => {
     const file = write();
     const { code, out, err } = await folder.run(['conform', ...argv.map((a) => (a === 'BINDING' ? file : a))]);
     expect(code).toBe(1);

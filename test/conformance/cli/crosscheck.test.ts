@@ -32,7 +32,7 @@ function there(engines: Readonly<Partial<Record<EngineName, Says>>>): void {
 const lastLine = (text: string): string => text.trimEnd().split('\n').at(-1) ?? '';
 
 describe('lockstep crosscheck', () => {
-  it('passes if the engines agree, and lists the engines that are not installed', async () => {
+  it('crosscheck passes if the engines agree, and lists the engines that are not installed', async () => {
     there({ embedded: {}, tlc: {} });
     const { code, out, err } = await folder.run(['crosscheck', 'S.tla']);
     expect(code).toBe(0);
@@ -55,7 +55,7 @@ describe('lockstep crosscheck', () => {
     );
   });
 
-  it('fails if state counts differ, and prints both counts with commands to reproduce them', async () => {
+  it("crosscheck fails if the engines' state counts differ, and prints both counts with commands to reproduce them", async () => {
     there({ embedded: {}, tlc: { distinct: 41 } });
     const { code, out } = await folder.run(['crosscheck', 'S.tla', '--bound', '3']);
     expect(code).toBe(20);
@@ -93,7 +93,7 @@ describe('lockstep crosscheck', () => {
     expect((await folder.run(['crosscheck', 'S.tla'])).code).toBe(20);
   });
 
-  it('fails if an installed engine cannot be opened', async () => {
+  it('crosscheck fails if an engine is installed but cannot be started', async () => {
     machine.open = (name) => {
       if (name === 'tlc') throw new EngineFailure('tlc', 'it holds no TLC');
       return name === 'embedded' ? { engine: fake('embedded') } : { why: 'it is not installed' };
@@ -101,7 +101,7 @@ describe('lockstep crosscheck', () => {
     expect(await folder.run(['crosscheck', 'S.tla'])).toMatchObject({ code: 70, err: expect.stringContaining('it holds no TLC') });
   });
 
-  it("reports Apalache's step bound, and why it skipped a model or a property", async () => {
+  it('crosscheck prints how many steps Apalache checked, and why it skipped a model or a property', async () => {
     there({ embedded: {}, tlc: {}, apalache: { bound: 4, generated: undefined, distinct: undefined } });
     const { out } = await folder.run(['crosscheck', 'S.tla', '--bound', '4']);
     expect(out).toContain('<= 4');
@@ -152,7 +152,7 @@ describe('lockstep crosscheck', () => {
     expect(await folder.run([...both, 'spin'])).toMatchObject({ code: 1, err: expect.stringContaining('not "spin"') });
   });
 
-  it("fails if the engines' state count differs from the manifest", async () => {
+  it("crosscheck fails if the engines' state count differs from the count in manifest.json", async () => {
     const model = { name: 's', module: 'S', config: 'S.cfg', result: 'ok', distinct: 39, size: 'small' };
     folder.write({ 'manifest.json': JSON.stringify({ models: [model] }) });
     there({ embedded: {}, tlc: {} });
@@ -161,7 +161,7 @@ describe('lockstep crosscheck', () => {
     expect(out).toContain('the number of distinct states differs: embedded says 40, tlc says 40, the record says 39');
   });
 
-  it("passes the manifest's features to Apalache even for a specification given by path", async () => {
+  it('crosscheck passes the Apalache feature flags from manifest.json even if the specification is given by path', async () => {
     const run = { name: 'a', module: 'AP', args: { features: ['no-rows'] } };
     folder.write({ 'manifest.json': JSON.stringify({ models: [], apalache: [run] }) });
     const asked: (readonly string[] | undefined)[] = [];
@@ -177,7 +177,7 @@ describe('lockstep crosscheck', () => {
     expect(asked).toEqual([['no-rows'], undefined]);
   });
 
-  it("selects the manifests' models by protocol, --size and --shard", async () => {
+  it('crosscheck selects models from manifest.json by protocol, --size and --shard', async () => {
     const asked: string[] = [];
     there({
       embedded: (path) => {
@@ -211,7 +211,7 @@ describe('lockstep crosscheck', () => {
     expect((await names('all', '--shard', '1/10')).length).toBeGreaterThan(10);
   });
 
-  it("repeats the manifests' Apalache runs, and compares their verdicts with the recorded ones", async () => {
+  it('crosscheck repeats the Apalache runs listed in manifest.json, and fails if a verdict differs from the one stored there', async () => {
     const asked: Question[] = [];
     const lying =
       (lie: boolean) =>

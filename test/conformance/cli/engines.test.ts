@@ -16,7 +16,7 @@ afterEach(() => {
 });
 
 describe('lockstep engines', () => {
-  it('`lockstep engines` without arguments lists install and doctor', async () => {
+  it('`lockstep engines` without arguments lists its subcommands install and doctor', async () => {
     const { code, out } = await folder.run(['engines']);
     expect(code).toBe(0);
     expect(out).toMatch(/install .*\n.*doctor/);

@@ -47,7 +47,7 @@ describe('choice of thread', () => {
     ['check A.tla --engine tlc', 'thread'],
     ['conform paxos', 'thread'],
     ['cluster', 'thread'],
-  ] as const)('chooses the thread for the command line %j: %s', (line, expected) => {
+  ] as const)('the CLI picks the main thread or a worker thread from the arguments alone (arguments %j, choice "%s")', (line, expected) => {
     expect(placeFor(line === '' ? [] : line.split(' '), ROOM)).toBe(expected);
   });
 
@@ -64,7 +64,7 @@ async function tried(argv: readonly string[], moment = 600_000): Promise<{ reado
 }
 
 describe('a command in the main thread', () => {
-  it('check reports verdicts and errors from the main thread', async () => {
+  it('check prints verdicts and errors with their exit codes when it runs in the main thread', async () => {
     expect(await tried(['check', 'One.tla', '--quiet'])).toEqual({ ended: 0, said: [expect.stringMatching(/^stdout: OK/)] });
     expect((await tried(['check', 'Wrong'])).ended).toBe(12);
     expect(await tried(['check', 'Unknown'])).toEqual({ ended: 150, said: [expect.stringMatching(/^stderr: .*\n.*y/)] });
@@ -72,7 +72,7 @@ describe('a command in the main thread', () => {
   });
 
   it.each(['Endless', 'Deep'])(
-    'asks for a silent restart in a worker if a model is too slow or deep for the main thread: %s',
+    "a check that exceeds the main thread's time or stack limit prints nothing and asks to be rerun in a worker (model %s)",
     async (name) => {
       expect(await tried(['check', name], 100)).toEqual({ ended: { written: 0 }, said: [] });
     },
@@ -87,7 +87,7 @@ describe('a command in the main thread', () => {
   });
 });
 
-it('`within` times out an infinite loop, and passes on results and errors otherwise', () => {
+it("within(ms, f) throws a timeout error if f loops forever, and otherwise passes on f's result or error", () => {
   const endless = (): never => {
     for (;;);
   };
@@ -100,7 +100,7 @@ it('`within` times out an infinite loop, and passes on results and errors otherw
   ).toThrow(new RangeError('its own'));
 });
 
-it('asks for a restart with a larger stack if the module is nested too deeply to parse', async () => {
+it("a check whose module overflows the parser's stack in the main thread prints nothing and asks to be rerun in a worker", async () => {
   writeFileSync(join(place, 'Nested.tla'), `---- MODULE Nested ----\nASSUME ${'('.repeat(20_000)}TRUE${')'.repeat(20_000)}\n====\n`);
   writeFileSync(join(place, 'Nested.cfg'), '');
   const said: string[] = [];
@@ -110,7 +110,7 @@ it('asks for a restart with a larger stack if the module is nested too deeply to
 });
 
 describe('the process of a command', () => {
-  it('the real process prints its version and a verdict on stdout, and an error on stderr', () => {
+  it('the CLI, run as a child process, prints its version and verdicts on stdout and errors on stderr', () => {
     const says = (...args: readonly string[]): readonly unknown[] => {
       const { status, stdout, stderr } = spawnSync(process.execPath, [...LOCKSTEP, ...args], { cwd: place, encoding: 'utf8' });
       return [status, stdout.split('\n')[0], stderr.split('\n')[0]];

@@ -40,7 +40,7 @@ async function documentsOf(argv: readonly string[]): Promise<Readonly<Record<str
 }
 
 it.for([['check', 'M.tla'], ['conform'], ['review', 'HEAD', '--workers', '1', '--exit-code']])(
-  '%s links to the hosted explorer only if the repository names one',
+  'reports of `lockstep %s` link to a hosted state explorer only if the project configures its URL',
   async (argv) => {
     set('');
     for (const [name, text] of Object.entries(await documentsOf(argv))) {
@@ -56,7 +56,7 @@ it.for([['check', 'M.tla'], ['conform'], ['review', 'HEAD', '--workers', '1', '-
   },
 );
 
-it("mutate links to the project's hosted explorer", async () => {
+it('the report of lockstep mutate links to the state explorer URL that the project configures', async () => {
   set(HOSTED);
   // Mutants run in child processes, which inherit the current folder, so the command needs its own process.
   const out = execFileSync(process.execPath, [...LOCKSTEP, 'mutate', 'paxos', '--only', 'X5', '--model', 'small', '--json'], {

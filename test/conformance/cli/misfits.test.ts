@@ -34,7 +34,7 @@ async function told(
 
 const RELEASE = "name: 'Release', parameters: [t.model(a.c)]";
 
-test('the correct binding passes without a message', async () => {
+test('conform exits with 0 and prints no warning for a binding that matches its specification', async () => {
   expect(await told()).toEqual({ code: 0, err: '' });
 });
 
@@ -125,7 +125,7 @@ describe('one mistake', () => {
       'nxt: (s, a)',
       'binding.mjs:13: what code returns has no next: the state after an action; did you mean nxt?',
     ],
-  ])('explains the mistake in a binding with %s', async (_, right, wrong, says) => {
+  ])('conform exits with 151 and names the mistake if a binding has %s', async (_, right, wrong, says) => {
     const { code, err } = await told([right, wrong]);
     expect(err).toContain(says);
     expect(err).toMatch(/^error: The binding of lock does not fit its specification:\n {2}/);
@@ -148,13 +148,13 @@ test('reports all mistakes in a binding together, without duplicates', async () 
   ).toEqual(['variables.waitng', 'actions.Take', 'actions.Release']);
 });
 
-test('an action missing from Next is a divergence, not a binding error', async () => {
+test("if the code takes an action that the specification's Next omits, conform reports a divergence, not a binding error", async () => {
   folder.write({ 'Short.tla': files['Lock.tla'].replace('MODULE Lock', 'MODULE Short').replace(' \\/ Release(c)', '') });
   const { code, err } = await told(["spec: 'Lock.tla'", "spec: 'Short.tla'"]);
   expect([code, err]).toEqual([EXIT.divergence, '']);
 });
 
-test('rejects an action parameter that Next draws from a state-dependent set', async () => {
+test("conform rejects a binding if Next draws an action's parameter from a set that depends on the state", async () => {
   const spec = files['Lock.tla']
     .replace('MODULE Lock', 'MODULE Inner')
     .replace('\\/ Take(c)', '')

@@ -29,20 +29,23 @@ describe('a substitution', () => {
     ['CONSTANT two(_)', 'I == INSTANCE Inner', 'the two of this module, which replaces it implicitly, takes 2 arguments'],
     ['CONSTANT C', 'INSTANCE Inner WITH C <- 1, C <- 2', 'C is substituted twice'],
     ['', 'N == INSTANCE Naturals WITH C <- 1', 'declares no constant or variable C'],
-  ])('reports an invalid substitution at the INSTANCE line: %s, %s', async (declared, rest, message) => {
-    const { code, err } = await instance(declared, rest);
-    expect(err).toMatch(/^M\.tla:5:/);
-    expect(err).toContain(message);
-    expect(code).toBe(150);
-  });
+  ])(
+    'an invalid WITH substitution is reported at the line of the INSTANCE (declaration %s, statement %s)',
+    async (declared, rest, message) => {
+      const { code, err } = await instance(declared, rest);
+      expect(err).toMatch(/^M\.tla:5:/);
+      expect(err).toContain(message);
+      expect(code).toBe(150);
+    },
+  );
 
-  it('a substitution of the wrong arity is not blamed on the instantiated module', async () => {
+  it('a WITH substitution with the wrong number of arguments is reported at the INSTANCE, not inside the instantiated module', async () => {
     const { err } = await instance('CONSTANT C(_, _)', 'INSTANCE Inner WITH C <- one', 'Use == C(1, 2)');
     expect(err).toMatch(/^M\.tla:5:/);
     expect(err).not.toContain('Inner.tla');
   });
 
-  it('a substitute can be a built-in operator, or a definition in a parameterized instance', async () => {
+  it('INSTANCE can replace an operator constant with a built-in operator, or with a definition of a parameterized instance', async () => {
     expect(await instance('CONSTANT C(_, _)', 'INSTANCE Inner WITH C <- \\cup\nASSUME Use = {1, 2}', 'Use == C({1}, {2})')).toMatchObject({
       code: 0,
     });

@@ -45,7 +45,7 @@ const verdicts = (document: { mutants: { id: string; verdict: string }[] }) =>
   document.mutants.map(({ id, verdict }) => `${id} ${verdict}`);
 
 describe('lockstep mutate SPEC.tla', () => {
-  it('reports a surviving guard mutant with its trace, and an invariant that kills no mutant', async () => {
+  it('mutate reports a deleted guard that no property detects, with a trace that only the mutant can take', async () => {
     const { out, code } = await mutate('--reporter', 'sarif=out.sarif');
     expect(out).toContain(
       [
@@ -63,7 +63,7 @@ describe('lockstep mutate SPEC.tla', () => {
     expect(code).toBe(22);
   });
 
-  it('passes if the score reaches --min-score, or if all survivors are listed as accepted', async () => {
+  it('mutate passes if the score reaches --min-score, or if the survivors file accepts every surviving mutant', async () => {
     const { score, mutants } = await json('--kinds', 'assignment');
     expect(score).toBe(40);
     expect((await mutate('--kinds', 'assignment', '--min-score', '40')).code).toBe(0);
@@ -83,7 +83,7 @@ describe('lockstep mutate SPEC.tla', () => {
     expect([verdicts(JSON.parse(merged.out)), merged.code]).toEqual([verdicts(whole), 22]);
   });
 
-  it('mutates only changed lines with --since', async () => {
+  it('with --since, mutate changes only the lines that differ from that revision', async () => {
     const git = (...args: string[]) =>
       execFileSync('git', ['-c', 'user.name=test', '-c', 'user.email=test@example.com', ...args], { cwd: folder.path });
     git('init', '-q');
@@ -119,13 +119,13 @@ describe('lockstep mutate SPEC.tla', () => {
     [['--kinds', 'gard'], /--kinds takes guard, .* but not "gard"/],
     [['--generated'], /--generated applies only to code/],
     [['--invariant', 'Valid'], /Lease must pass lockstep check before it is mutated, but it does not: Invariant Valid is violated/],
-  ])('rejects the options %j as a usage error', async (args, message) => {
+  ])('mutate rejects the invalid options %j as a usage error', async (args, message) => {
     expect(await mutate(...args)).toMatchObject({ code: 1, err: expect.stringMatching(message) });
   });
 });
 
 describe('lockstep mutate PROTOCOL --specification', () => {
-  it("--specification judges a built-in protocol's mutants on a model from its manifest", async () => {
+  it('mutate paxos --specification reports each deleted guard of the built-in specification as killed or equivalent', async () => {
     const { out } = await folder.run([
       'mutate',
       'paxos',
@@ -145,7 +145,7 @@ describe('lockstep mutate PROTOCOL --specification', () => {
     });
   });
 
-  it('rejects --no-deadlock for a protocol without --specification', async () => {
+  it('mutating a built-in protocol rejects --no-deadlock unless --specification is given', async () => {
     expect((await folder.run(['mutate', 'paxos', '--no-deadlock'])).err).toMatch(/--no-deadlock applies only to a specification/);
   });
 });

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { Folder, spec } from './support.ts';
 
-it('check warns that _PERIODIC is never evaluated', async () => {
+it('check warns that it ignores the _PERIODIC section of a configuration', async () => {
   const folder = new Folder();
   try {
     folder.write(spec('M', "Init == x = 0\nNext == x' = x\nStop == FALSE", 'INIT Init\nNEXT Next\n_PERIODIC Stop\n'));

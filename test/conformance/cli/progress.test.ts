@@ -77,14 +77,14 @@ describe('remaining time', () => {
     expect(timeLeft()(done, seconds)).toEqual([text]),
   );
 
-  it('a search shows its remaining time only if its state count is recorded', () => {
+  it('a search shows its remaining time only if its total number of states is known in advance', () => {
     const progress = { generated: 0, distinct: 250, depth: 3, queue: 5, seconds: 10 };
     progressLine(io(true), true, 1000).update(progress);
     progressLine(io(true), true).update(progress);
     expect(said.map((text) => text.includes('about 30 s left · 250 distinct states'))).toEqual([true, false]);
   });
 
-  it('a run of several models shows its remaining time only if most have recorded counts', () => {
+  it('a run of several models shows its remaining time only if the state counts of most are known in advance', () => {
     const progress = { states: 50, transitions: 0, depth: 3, queue: 5, seconds: 10 };
     for (const second of [100, undefined]) {
       const board = new Board(

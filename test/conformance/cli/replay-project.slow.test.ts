@@ -55,16 +55,19 @@ async function behaviourWith(servers: string, config: string): Promise<string> {
   return 'made';
 }
 
-test.each(['test/replay.test.ts', 'test/counterexample.test.ts'])("docs/replay.md quotes the template's %s exactly", (path) => {
-  expect(readFileSync(new URL('../../../docs/replay.md', import.meta.url), 'utf8')).toContain(`\`\`\`ts\n${folder.read(path)}\`\`\``);
-});
+test.each(['test/replay.test.ts', 'test/counterexample.test.ts'])(
+  "docs/replay.md quotes the project template's file %s exactly",
+  (path) => {
+    expect(readFileSync(new URL('../../../docs/replay.md', import.meta.url), 'utf8')).toContain(`\`\`\`ts\n${folder.read(path)}\`\`\``);
+  },
+);
 
 describe('replayTests', () => {
   test('replayTests defines one test per trace file', async () => {
     expect(await outcomes('traces/good')).toEqual(Object.fromEntries([0, 1, 2].map((i) => [`traces/good/walk_0_${i}`, 'passed'])));
   });
 
-  test('fails with both source lines when a guard is deleted from the code', async () => {
+  test('if a guard is deleted from the code, replay fails and names the lines in the specification and in the code', async () => {
     change('src/election.ts', GUARD, '');
     const message = (await outcomes('traces/good'))['traces/good/walk_0_0'];
     expect(message).toContain('the code takes Vote(s2, s1) here, the specification does not; this is state 2 of the trace (line 9)');
@@ -72,13 +75,13 @@ describe('replayTests', () => {
     expect(message).toContain('code: src/election.ts:8\n');
   });
 
-  test('reports both source lines even if the binding cannot read the state after the wrong step', async () => {
+  test('a failed replay names the specification line and the code line, even if the state after the wrong step is unreadable', async () => {
     change('src/election.ts', GUARD, "if (e.votedFor[server] !== undefined) return { ...e, leaders: ['x'] };");
     change('binding.ts', 'e.leaders.map(t.model)', "e.leaders.map((s) => (s === 'x' ? t.int(Number(s)) : t.model(s)))");
     expect((await outcomes('traces/good'))['traces/good/walk_0_0']).toMatch(/Election\.tla:23: votedFor[\s\S]*code: src\/election\.ts:8\n/);
   });
 
-  test("a failed replay quotes the code's guard that is too strict", async () => {
+  test('if a guard in the code is too strict, the failed replay quotes that guard', async () => {
     change('src/election.ts', '2 * votes.length <= e.servers.length', 'votes.length < e.servers.length');
     expect((await outcomes('traces/good'))['traces/good/walk_0_0']).toContain(
       'src/election.ts:16: if (votes.length < e.servers.length) return undefined;',
@@ -100,30 +103,33 @@ describe('replayTests', () => {
 });
 
 describe('a counterexample', () => {
-  test("expectRefusal finds the step and the guards that reject the example's counterexample", async () => {
+  test('expectRefusal returns the step of a counterexample that correct code refuses, and the guards that refuse it', async () => {
     expect(await expectRefusal(await binding(), TWICE, { config: BUG })).toMatchObject({ ...REFUSAL, line: 23 });
     expect(folder.read('test/counterexample.test.ts')).toContain(`stateNumber: 6,\n    step: '${REFUSAL.step}'`);
   });
 
-  test.each([{}, { model: 'default' }])('the counterexample is rejected at the same step with the options %j', async (options) => {
-    expect(await expectRefusal(await binding(), TWICE, options)).toMatchObject(REFUSAL);
-  });
+  test.each([{}, { model: 'default' }])(
+    'expectRefusal finds the refused step of a counterexample without being given its .cfg file (options %j)',
+    async (options) => {
+      expect(await expectRefusal(await binding(), TWICE, options)).toMatchObject(REFUSAL);
+    },
+  );
 
   test.each([
     ['no action', /<\w+\(.*>/g, '<Action line 1, col 1 to line 1, col 2 of module M>'],
     ['no parameter', /\(s\d(,s\d)?\) line/g, ' line'],
-  ])('the counterexample is rejected at the same step if its labels have %s', async (_, before, after) => {
+  ])("expectRefusal finds the refused step of a counterexample even if the trace's step labels name %s", async (_, before, after) => {
     change(TWICE, before, after);
     expect(await expectRefusal(await binding(), TWICE)).toMatchObject(REFUSAL);
   });
 
-  test('a counterexample from a module with a different Next is rejected at the same step', async () => {
+  test('expectRefusal finds the refused step of a counterexample that came from a module with a different Next', async () => {
     change('spec/ElectionBug.tla', /^====/m, 'Loose == Next \\/ \\E s, c \\in Server : VoteAgain(s, c)\n====');
     change(BUG, /NEXT Next([\s\S]*) {4}Vote <- VoteAgain\n/, 'NEXT Loose$1');
     expect(await expectRefusal(await binding(), TWICE, { config: BUG })).toMatchObject(REFUSAL);
   });
 
-  test('finds a multi-line guard after comments and strings that contain "return"', async () => {
+  test('expectRefusal quotes the refusing guard in full, even if it spans lines and follows a comment or string with "return"', async () => {
     const block =
       "// return early\n  const word = 'return )';\n  if (\n    e.votedFor[server] !== undefined && word\n  ) {\n    return undefined;\n  }";
     change('src/election.ts', GUARD, block);
@@ -131,7 +137,7 @@ describe('a counterexample', () => {
     expect(codeGuard).toMatchObject({ line: 11, text: 'if ( e.votedFor[server] !== undefined && word ) { return undefined; }' });
   });
 
-  test('no guard in the code is blamed if the binding itself rejects the step', async () => {
+  test('expectRefusal names no guard in the code if the binding, not the code, refuses the step', async () => {
     change('src/election.ts', GUARD, '');
     change('binding.ts', 'Vote(e, a.s, a.c)', '[Vote(e, a.s, a.c)].find(() => e.votedFor[a.s] === undefined)');
     expect(await expectRefusal(await binding(), TWICE)).toMatchObject({ ...REFUSAL, codeGuard: undefined });
@@ -155,7 +161,7 @@ describe('a counterexample', () => {
   });
 
   test.each([[['replay', TWICE]], [['conform', '--mode', 'replay', '--traces', TWICE]]])(
-    '%j with --config prints the guards that reject the counterexample',
+    'replaying a counterexample with the command %j prints the guards in specification and code that refuse it',
     async (argv) => {
       const { code, out } = await folder.run([...argv, '--config', BUG]);
       expect(code).toBe(20);
@@ -169,7 +175,7 @@ describe('a counterexample', () => {
 });
 
 describe('the model of a trace', () => {
-  test("finds a trace's model among the configurations beside the specification", async () => {
+  test("replay finds the .cfg file that fits a trace among those in the specification's folder", async () => {
     const { traces } = await expectReplay(await binding(), [await behaviourWith('{s1, s2}', 'spec/Two.cfg'), 'traces/good/walk_0_0']);
     expect(traces.map(({ model }) => model)).toEqual(['election/Two.cfg', 'election/default']);
   });
@@ -182,19 +188,19 @@ describe('the model of a trace', () => {
     expect((await folder.run(['replay', made, '--config', 'elsewhere/Two.cfg'])).code).toBe(0);
   });
 
-  test('the error for an unknown model value names the constant that lacks it', async () => {
+  test('if a trace names an unknown server, the replay error shows the configured set of servers and suggests --config', async () => {
     change('traces/good/walk_0_0', /s3/g, 's7');
     const { code, err } = await folder.run(['replay', 'traces/good/walk_0_0']);
     expect(code).toBe(1);
     expect(err).toMatch(/s7 is not a model value of this model: election\/default has Server = \{s1, s2, s3\}\. .*--config/);
   });
 
-  test('a bug configuration is suggested, but never chosen automatically', async () => {
+  test('if only a *_bug.cfg file fits a trace, replay fails and suggests that file instead of using it', async () => {
     const made = await behaviourWith('{s1, s2}', 'spec/Two_bug.cfg');
     expect(await folder.run(['replay', made])).toMatchObject({ code: 20, out: expect.stringContaining('add --config spec/Two_bug.cfg') });
   });
 
-  test('a trace that fits two models fails if the code diverges in either', async () => {
+  test('if a trace fits two configurations, replay fails when the code diverges from the specification under either', async () => {
     // The code ignores the new constant, which only matters in the second model.
     change('spec/Election.tla', /CONSTANTS([\s\S]*)Win\(c\) ==/, 'CONSTANTS Open,$1Win(c) ==\n    /\\ Open');
     change('spec/Election.cfg', 'CONSTANTS', 'CONSTANTS Open = FALSE', 'spec/Closed.cfg');
@@ -232,7 +238,7 @@ describe('the command', () => {
     [['traces/good', '--config', 'none.cfg'], 'none.cfg cannot be read'],
     [['traces/good', '--config', BUG, '--model', 'default'], 'cannot be used with'],
     [['all', 'traces/good'], 'No specification here has the variables of the trace'],
-  ])('rejects the arguments %j as a usage error', async (argv, message) => {
+  ])('replay rejects the invalid arguments %j as a usage error', async (argv, message) => {
     expect(await folder.run(['replay', ...argv])).toMatchObject({ code: 1, err: expect.stringContaining(message) });
   });
 });

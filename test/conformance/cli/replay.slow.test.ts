@@ -58,7 +58,7 @@ function inState(text: string, state: RegExp, before: string, after: string): st
 }
 
 describe("TLC's trace formats", () => {
-  test.each(CHANGED)("replays TLC's %s, and reports an altered value at the right step", async (name, change) => {
+  test.each(CHANGED)("replay accepts TLC's trace file %s, and reports the step at which a copy of it was altered", async (name, change) => {
     folder.write({ [name]: recorded(name), [`changed-${name}`]: change(recorded(name)) });
     const good = await json('--traces', name);
     expect(good).toMatchObject({
@@ -114,7 +114,7 @@ describe("TLC's trace formats", () => {
     expect(out).toMatch(/\nDIVERGENT A trace was rejected: paxos\/small: bad\.txt: Receive/);
   });
 
-  test('actions are inferred where the trace names none', async () => {
+  test("replay infers each step's action if the trace has no action names", async () => {
     const text = recorded('output.txt').replace(/^(State \d+:) <.*>$/gm, '$1 <Action line 1, col 1 to line 1, col 2 of module M>');
     folder.write({ 'unnamed.txt': text });
     const { out } = await conform('--traces', 'unnamed.txt', '--verbose');
@@ -149,7 +149,7 @@ describe('many traces', () => {
     }
   });
 
-  test('the report is the same with any number of threads', async () => {
+  test('replay prints the same report with any number of threads', async () => {
     // Each thread draws its own sample for the audit, so only a full audit has a fixed size.
     const one = await json('--traces', 'many', '--workers', '1', '--audit', 'all');
     const two = await json('--traces', 'many', '--workers', '2', '--audit', 'all');

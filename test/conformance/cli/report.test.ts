@@ -25,7 +25,7 @@ function shown(html: string): string {
     .replace(/\s+/g, ' ');
 }
 
-test('the report of check shows the claim, coverage gaps and states per depth', async () => {
+test('the HTML report of check shows what was proved, the coverage gaps and the number of states per depth', async () => {
   folder.write(COUNTER);
   const { code, out } = await folder.run(['check', 'Up.tla', '--report', 'made/for/it']);
   expect(code).toBe(0);
@@ -133,7 +133,7 @@ describe('the scoreboard', () => {
     exhibits: () => ({ ...NO_EXHIBITS, ...exhibits }),
   });
 
-  test('the mutation report counts caught bugs and harmless controls separately', () => {
+  test('the mutation report counts caught bugs separately from deliberately harmless changes', () => {
     const mutants = [mutant('M1', 'killed'), mutant('M2', 'survived'), mutant('C1', 'equivalent', true)];
     const html = page(run({ mutants }));
     expect(html).toContain('<p class="bad">1 of 2 bugs caught; 1 of 1 control (harmless changes)');

@@ -85,13 +85,17 @@ describe('a check', () => {
       ['all reachable states: incomplete', 'invariant Low: incomplete'],
     ],
   ];
-  it.each(outcomes)("JUnit, GitHub and SARIF reports match a check's outcome: %s", async (_, body, config, code, found) => {
-    folder.write(spec('M', body, config));
-    const ran = await folder.run(['check', 'M.tla', '--reporter', 'junit']);
-    expect(ran.code).toBe(code);
-    expect(cases(readXml(ran.out))).toEqual(found);
-    for (const name of NAMES) expect(passes(name, (await folder.run(['check', 'M.tla', `--reporter=${name}`])).out), name).toBe(code === 0);
-  });
+  it.each(outcomes)(
+    'JUnit, GitHub and SARIF reports show a pass only if check exits with 0 (outcome: %s)',
+    async (_, body, config, code, found) => {
+      folder.write(spec('M', body, config));
+      const ran = await folder.run(['check', 'M.tla', '--reporter', 'junit']);
+      expect(ran.code).toBe(code);
+      expect(cases(readXml(ran.out))).toEqual(found);
+      for (const name of NAMES)
+        expect(passes(name, (await folder.run(['check', 'M.tla', `--reporter=${name}`])).out), name).toBe(code === 0);
+    },
+  );
 
   it('no reporter shows a pass after a state limit or missing coverage', async () => {
     folder.write(spec('M', counter, OK));
@@ -144,7 +148,7 @@ describe('a check', () => {
 describe('report destinations', () => {
   beforeEach(() => folder.write(spec('M', counter, OK)));
 
-  it('a reporter on stdout moves the normal output to stderr', async () => {
+  it('when a reporter writes to stdout, the normal output goes to stderr', async () => {
     const ran = await folder.run(['check', 'M.tla', '--reporter', 'junit']);
     expect(ran.out).toMatch(/^<\?xml/);
     expect(ran.err).toMatch(/^OK no violation/);
@@ -168,7 +172,7 @@ describe('report destinations', () => {
     [['--reporter', 'junit=a', '--reporter', 'sarif=./a'], /Two reporters cannot write to the same file/],
     [['--reporter', 'junit=nowhere/a.xml'], /there is no folder nowhere/],
   ];
-  it.each(wrong)('rejects the reporter options %j', async (argv, message) => {
+  it.each(wrong)('check exits with a usage error for the invalid reporter options %j', async (argv, message) => {
     const ran = await folder.run(['check', 'M.tla', ...argv]);
     expect(ran.code).toBe(1);
     expect(ran.err).toMatch(message);
@@ -291,19 +295,22 @@ describe('errors and interrupts', () => {
     ['evaluation of a binding', () => ['conform', 'nowhere.mjs'], 1, 'usage'],
     ['defect', () => ['conform', bind('undefined', '{ throw new Error("planted"); }')], 70, 'internal'],
   ];
-  it.each(ends)('an error replaces old reports with failing ones: %s', async (_, argv, code, rule) => {
-    folder.write({ ...spec('M', counter, OK), ...spec('P', 'Init == x = (0'), 'Bad.cfg': `${OK}INVARIANT Nope\n` });
-    // Reports from an earlier run must be overwritten.
-    folder.write(Object.fromEntries(NAMES.map((name) => [`out.${name}`, 'passed'])));
-    const words = argv();
-    const ran = await folder.run([...words, ...NAMES.flatMap((name) => ['--reporter', `${name}=out.${name}`])]);
-    expect(ran.code).toBe(code);
-    for (const name of NAMES) expect(passes(name, folder.read(`out.${name}`)), name).toBe(false);
-    expect(elements(readXml(folder.read('out.junit')), 'error').map((e) => e.attributes.type)).toEqual([rule]);
-    expect(folder.read('out.github')).toMatch(new RegExp(`^::error .*%3A ${rule}%3A`));
-    const printed = await folder.run([...words, '--reporter', 'junit']);
-    expect(passes('junit', printed.out)).toBe(false);
-  });
+  it.each(ends)(
+    'a run that ends in an error overwrites earlier report files with failing ones (error: %s)',
+    async (_, argv, code, rule) => {
+      folder.write({ ...spec('M', counter, OK), ...spec('P', 'Init == x = (0'), 'Bad.cfg': `${OK}INVARIANT Nope\n` });
+      // Reports from an earlier run must be overwritten.
+      folder.write(Object.fromEntries(NAMES.map((name) => [`out.${name}`, 'passed'])));
+      const words = argv();
+      const ran = await folder.run([...words, ...NAMES.flatMap((name) => ['--reporter', `${name}=out.${name}`])]);
+      expect(ran.code).toBe(code);
+      for (const name of NAMES) expect(passes(name, folder.read(`out.${name}`)), name).toBe(false);
+      expect(elements(readXml(folder.read('out.junit')), 'error').map((e) => e.attributes.type)).toEqual([rule]);
+      expect(folder.read('out.github')).toMatch(new RegExp(`^::error .*%3A ${rule}%3A`));
+      const printed = await folder.run([...words, '--reporter', 'junit']);
+      expect(passes('junit', printed.out)).toBe(false);
+    },
+  );
 
   it('a GitHub annotation gives the line and column of a syntax error', async () => {
     folder.write(spec('P', 'Init == x = (0'));
@@ -353,7 +360,7 @@ describe('mutants', () => {
     message: 'why',
   });
 
-  it("a mutant's finding passes if it is killed, and a harmless control's if it is not", () => {
+  it('in a mutation report, a bug passes if it was detected, and a harmless change passes if it was not flagged', () => {
     const reports = [
       report('X1', 'killed'),
       report('X2', 'survived'),
@@ -402,12 +409,12 @@ describe('a report that does not fit the exit code', () => {
   const one: Finding = { suite: 'S', name: 'one', seconds: 0, verdict: 'passed' };
   const of = (...findings: readonly Finding[]): Report => ({ findings, claim: '', command: 'lockstep check' });
 
-  it('adds an "incomplete" case if all findings passed but the exit code is not 0', () => {
+  it('a report gets an extra "incomplete" case if all its checks passed but the exit code is not 0', () => {
     expect(end(0, of(one))).toEqual(['one: passed']);
     expect(end(21, of(one))).toEqual(['one: passed', 'the run: incomplete']);
   });
 
-  it('a report with no decided findings is incomplete, even with exit code 0', () => {
+  it('a report in which no check passed or failed is marked incomplete, even with exit code 0', () => {
     expect(end(0)).toEqual(['the run: incomplete']);
     expect(end(0, of())).toEqual(['the run: incomplete']);
     expect(end(0, of({ suite: 'S', name: 'one', seconds: 0, verdict: 'undecided', message: 'why' }))).toEqual([

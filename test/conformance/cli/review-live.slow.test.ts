@@ -82,14 +82,14 @@ async function reviewed(args: string, ...edits: readonly Edit[]): Promise<string
 }
 
 describe('a class', () => {
-  test('reports a changed step in a class with the location of its method', async () => {
+  test('when an edit to a class allows a new step, review reports the step and the line of the changed method', async () => {
     const out = await reviewed('binding.ts', ['counter.ts', 'this.x === this.limit', 'this.x > 1']);
     expect(out).toMatch(/^Reset is possible where it was not before, in the code; the specification disagrees\n.*2 steps:/);
     expect(out).toContain('code: counter.ts:9 (changed), specification: Counter.tla:6 (unchanged)');
     expect(out).toContain('\nREFUTED');
   });
 
-  test('a change to hidden state counts as unchanged behaviour, and async methods are mutated', async () => {
+  test('review reports UNCHANGED if an edit only affects a class field that the specification does not see', async () => {
     const out = await reviewed(
       'binding.ts',
       ['counter.ts', 'await null;', 'this.isUsed = !this.isUsed;'],
@@ -102,19 +102,19 @@ describe('a class', () => {
     expect(out).toContain('\nUNCHANGED');
   });
 
-  test("the review is incomplete if a class's hidden state grows without bound", async () => {
+  test('review reports INCOMPLETE if a class field that the specification does not see grows without bound', async () => {
     const out = await reviewed('binding.ts --mutant-seconds 0', ['counter.ts', 'await null;', 'this.calls = (this.calls ?? 0) + 1;']);
     expect(out).toMatch(/Partly compared: Counter\/default: the code seems to have infinitely many states.*\nINCOMPLETE/s);
   });
 });
 
 describe('with overlapping calls', () => {
-  test('reports a new race condition with the interleaving of its awaits', async () => {
+  test('when an edit introduces a race condition, review reports it with the order of awaits that triggers it', async () => {
     const out = await reviewed('races.mjs', ['bank.mjs', 'db.add()', 'db.set((await db.get()) + 1)']);
     expect(out).toMatch(/^A race in Deposit is possible where it was not before.*Deposit\(b\): db.get\(\) runs and returns 0.*\nREFUTED/s);
   });
 
-  test('a harmless extra await counts as unchanged behaviour', async () => {
+  test('review reports UNCHANGED if an edit only adds a harmless await', async () => {
     const out = await reviewed('races.mjs --mutant-seconds 0', [
       'bank.mjs',
       'await db.add();',
@@ -130,19 +130,19 @@ describe('a child process', () => {
     ['adapter.cjs', 'x % 3', 'x > 1 ? 0 : x'],
   ];
 
-  test('a child process is compared only in its new version, and the review says so', async () => {
+  test('for code that runs as a child process, review says that it compared only the new version with the specification', async () => {
     const out = await reviewed('child.json', ...earlier);
     expect(out).toMatch(/^Reset is possible where it was not before, in the specification/);
     expect(out).toMatch(/only its new version was compared with the specification, and no mutants were tried\n\nCHANGED/);
     expect(out).not.toContain('No model runs');
   });
 
-  test("the review is refuted or incomplete if only a child process's code changed", async () => {
+  test('if only code that runs as a child process changed, review reports REFUTED for a bug and INCOMPLETE otherwise', async () => {
     expect(await reviewed('child.json', ...earlier.slice(1))).toMatch(/disagree on Reset: only the code takes it.*\nREFUTED/s);
     expect(await reviewed('child.json', ['adapter.cjs', 'x + 1', '1 + x'])).toContain('\nINCOMPLETE');
   });
 
-  test('a child process is not run for a revision that is not checked out', async () => {
+  test('review does not run child-process code of a revision that is not checked out, and asks to check it out', async () => {
     git('checkout', '-b', 'other');
     edit(earlier);
     git('commit', '--all', '--message', 'Reset earlier');

@@ -45,25 +45,28 @@ const shown = [...readFileSync(new URL('../../../docs/review.md', import.meta.ur
 const withoutTime = (text: string): string => text.replace(/ \([\d.]+ s\)\n$/, '\n');
 
 describe('a change of the code', () => {
-  test('reports a changed step with a shortest example, exactly as docs/review.md shows', async () => {
+  test('when an edit changes a guard, review prints a shortest example of the changed step, exactly as docs/review.md shows', async () => {
     const { code, out } = await reviewed('src/counter.ts', '> limit', '>= limit');
     expect(code).toBe(0);
     expect(withoutTime(out)).toBe(shown[0]);
   });
 
-  test('a refactoring is reported as unchanged, and its mutants are killed', async () => {
+  test('review reports a pure refactoring as unchanged behaviour, and counts the killed mutants of the edited lines', async () => {
     const { out, code } = await reviewed('src/counter.ts', 's.count + k > limit', 'limit < k + s.count', '--exit-code');
     expect(code).toBe(0);
     expect(out).toMatch(/\d of \d mutants? killed: counter\/default/);
     expect(withoutTime(out).trimEnd().split('\n').at(-1)).toBe(shown[1]?.trimEnd());
   });
 
-  test.each(['--mutant-seconds', '--slips'])('%s 0 turns off mutation of the changed code', async (option) => {
-    const mutants = async (seconds: string): Promise<readonly unknown[]> =>
-      JSON.parse((await reviewed('src/counter.ts', 's.count + k > limit', 'limit < k + s.count', '--json', option, seconds)).out).slips;
-    expect(await mutants('0')).toEqual([]);
-    expect(await mutants('600')).not.toEqual([]);
-  });
+  test.each(['--mutant-seconds', '--slips'])(
+    'setting the review option %s to 0 turns off mutation testing of the changed code',
+    async (option) => {
+      const mutants = async (seconds: string): Promise<readonly unknown[]> =>
+        JSON.parse((await reviewed('src/counter.ts', 's.count + k > limit', 'limit < k + s.count', '--json', option, seconds)).out).slips;
+      expect(await mutants('0')).toEqual([]);
+      expect(await mutants('600')).not.toEqual([]);
+    },
+  );
 
   test('the review is incomplete if a model was only partly explored', async () => {
     const { out, code } = await reviewed(
@@ -79,7 +82,7 @@ describe('a change of the code', () => {
     expect(out).toContain('Partly explored: counter/default (');
   });
 
-  test('a change to a comment runs no model', async () => {
+  test('review checks no model if only a comment changed', async () => {
     const { out } = await reviewed('src/counter.ts', '/**', '/** Indeed:');
     expect(out).toContain('No model runs anything that changed');
   });
@@ -99,7 +102,7 @@ test('reports a property violation if code and specification make the same bad c
   expect(models).toMatchObject([{ name: 'counter/default', refuted: 0, unread: null }]);
 });
 
-test('a step that only the new specification allows is attributed to the specification', async () => {
+test('if an edit loosens only the specification, review reports the step that the specification takes and the code does not', async () => {
   const { out } = await reviewed('spec/Counter.tla', 'count + k <= Limit', 'count + k <= Limit + 1');
   expect(out).toMatch(/Code and specification disagree on Add\(\d\): only the specification takes it/);
 });
@@ -122,7 +125,7 @@ test('rejects an unknown revision, binding or model, and a folder outside git', 
   expect((await folder.run(['review'])).err).toContain('not a git repository');
 });
 
-test("a change's explorer link opens the state where the step differs", async () => {
+test('review links each behaviour change to the state in the web explorer where the step differs', async () => {
   const { out } = await reviewed('src/counter.ts', '> limit', '>= limit', '--json', '--explorer', 'https://example.org/explorer/');
   const [{ explorer }] = JSON.parse(out).changes;
   const link = parseLink(new URL(explorer).hash);
@@ -160,13 +163,13 @@ export function step(limit, s, action) {
     git('commit', '--message', 'Use match');
   });
 
-  test('a change in a match arm is attributed only to that action, and is mutated', async () => {
+  test("review attributes an edit in one branch of a match() to that branch's action only, and mutation-tests it", async () => {
     const { out } = await reviewed('src/step.ts', 'Add(limit, s, k)', 'Add(+limit, s, k)');
     expect(out).toMatch(/^ {2}step .*: used by Add$/m);
     expect(out).toMatch(/2 of 2 mutants killed/);
   });
 
-  test('a change in an immer recipe is attributed only to that action, and is mutated', async () => {
+  test("review attributes an edit inside an immer update function to that function's action only, and mutation-tests it", async () => {
     const { out } = await reviewed('src/step.ts', 's.count - 1', '-1 + s.count');
     expect(out).toMatch(/^ {2}Remove /m);
     expect(out).not.toMatch(/^ {2}(Add|step) /m);

@@ -40,11 +40,11 @@ async function validated(log: string | Uint8Array, ...more: readonly string[]): 
 }
 
 describe('a log', () => {
-  it.each(SAVED)('validate reads a log saved as %s', async (_, saved) => {
+  it.each(SAVED)('validate reads all events of a trace log whatever its text encoding (saved as %s)', async (_, saved) => {
     expect(await validated(saved(LOG))).toMatchObject({ code: 0, events: 2 });
   });
 
-  it('a log header may have any key order and spacing', async () => {
+  it('validate accepts a trace log whose JSON header has any key order and spacing', async () => {
     folder.write({ 'q.ndjson': ' { "groups": [{"b": 2, "a": 1}], "process": "q", "protocol": "lamp", "trace": 1 }\n' });
     expect(await validated(LOG, 'q.ndjson')).toMatchObject({ code: 0, processes: ['p', 'q'] });
   });
@@ -60,7 +60,7 @@ describe('a log', () => {
     ['the log of another process', LOG + header('q'), 'p.ndjson:4: a log of q begins'],
     ['Windows-1252 encoding', latin(LOG), 'p.ndjson:3: this line contains bytes that are not UTF-8'],
     ['gzip compression', gzipSync(LOG), 'p.ndjson is compressed'],
-  ])('validate rejects a log with %s', async (_, log, message) => {
+  ])('validate exits with 1 and names the problem if a trace log has %s', async (_, log, message) => {
     expect(await validated(log)).toMatchObject({ code: 1, error: { message: expect.stringContaining(message) } });
   });
 
@@ -68,7 +68,7 @@ describe('a log', () => {
     ['at the end', `${LOG}{"action":"Set","to":"}`],
     ['within a character', Buffer.from(`${LOG}{"to":"ü`).subarray(0, -1)],
     ['before a restart', `${LOG}{"action":"Se\n${header('p')}${START.replace('aus', 'grün')}`],
-  ])('validate skips a log line that a crash truncated %s, and prints a note', async (_, log) => {
+  ])('validate skips, with a note, a log line that a crash cut short (position: %s)', async (_, log) => {
     expect(await validated(log)).toMatchObject({ code: 0, notes: [expect.stringMatching(/^p\.ndjson:4: .*skipped/)] });
     expect((await folder.run(['validate', 'p.ndjson', '--spec', 'TraceLamp.tla'])).out).toMatch(/^Note: p\.ndjson:4: /m);
   });
@@ -97,7 +97,7 @@ describe('bytes that are not UTF-8', () => {
     return folder.run(['check', 'Old.tla']);
   };
 
-  it('invalid UTF-8 is accepted in comments', async () => {
+  it('check accepts invalid UTF-8 inside TLA+ comments', async () => {
     expect(await checked('Init == x = "a" \\* größer\n(* é *)', 'INIT Init \\* ß\nNEXT Next')).toMatchObject({ code: 0 });
   });
 
@@ -106,7 +106,7 @@ describe('bytes that are not UTF-8', () => {
     ['a module', 'Init ==\u00a0x = 1', undefined, /Old\.tla:4:8: .*not UTF-8/],
     ['a configuration', 'CONSTANT C\nInit == x = C', 'INIT Init NEXT Next\nCONSTANT C = "é"', /Old\.cfg:2:14: .*not UTF-8/],
     ['JSON', 'J == INSTANCE Json\nInit == x = J!JsonDeserialize("old.json")', undefined, /old\.json cannot be read: line 2 .*not UTF-8/],
-  ])('invalid UTF-8 is rejected in %s', async (_, body, config, message) => {
+  ])('check fails with a "not UTF-8" error and its location for invalid bytes in %s', async (_, body, config, message) => {
     save('old.json', latin('[\n"é"]'));
     const { code, out, err } = await checked(body, config);
     expect(code).not.toBe(0);
@@ -128,7 +128,7 @@ describe('a trace in JSON', () => {
     ['a dump of TLC with "vars" first', '{"vars":["x"],"counterexample":{"action":[],"state":[[1,{"x":1}]]}}', ['x']],
     ['lines with a variable named states', '{"states":1}\n{"states":2}\n', ['states']],
     ['lines that jq has indented', '{\n  "x": 1\n}\n{\n  "x": 2\n}\n', ['x']],
-  ])('recognises a JSON trace: %s', (_, text, vars) => {
+  ])('a JSON file is recognised as a trace despite an unusual layout (%s)', (_, text, vars) => {
     expect(openTraces(text, 't').map((trace) => trace.vars)).toEqual([vars]);
     folder.write({ 'traces/settings.json': '{"name":"x"}' });
     save('traces/t.json', Buffer.from(`\ufeff${text}`, 'utf16le'));
@@ -149,7 +149,7 @@ describe('a backup', () => {
     return found;
   };
 
-  it.each(SAVED)('reads a backup saved as %s', async (_, saved) => {
+  it.each(SAVED)('restore reads all rows of a backup whatever its text encoding (saved as %s)', async (_, saved) => {
     for (const bytes of [saved(text), gzipSync(saved(text)), saved(text.trimEnd())]) expect(await restored(bytes)).toEqual(rows);
   });
 
@@ -181,7 +181,7 @@ describe('a pipe', () => {
   });
 
   it.each([['check', '--engine', 'tlc'], ['crosscheck']])(
-    '%s rejects a pipe, because an external engine would have to read it',
+    'lockstep %s rejects a specification that comes from a pipe, because an external checker must read it as a file',
     async (...command) => {
       const { code, err } = await folder.run([...command, '/dev/null', '--config', 'TraceLamp.cfg']);
       expect({ code, err }).toMatchObject({ code: 1, err: expect.stringContaining('is a pipe') });

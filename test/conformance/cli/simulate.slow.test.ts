@@ -5,7 +5,7 @@ import { Folder } from './support.ts';
 const folder = new Folder();
 afterAll(() => folder.remove());
 
-it('a single worker runs all seeds, batch after batch', async () => {
+it('simulate --workers 1 runs all the requested seeds', async () => {
   const { code, out } = await folder.run(['simulate', 'raft', '--seeds', '11', '--steps', '100', '--workers', '1', '--json']);
   expect(JSON.parse(out)).toMatchObject({ verdict: 'ok', complete: true, protocols: [{ protocol: 'raft', seeds: 11, validated: 1 }] });
   expect(code).toBe(0);
@@ -18,7 +18,7 @@ it('rejects an unknown protocol or fault kind', async () => {
 
 const SHORT = ['simulate', 'raft', '--seed', '1', '--steps', '100', '--workers', '1'];
 
-it('a scenario that never occurred fails the run only with --require-coverage', async () => {
+it('if a scenario such as a read at a deposed leader never occurs, simulate fails only with --require-coverage', async () => {
   const alone = [...SHORT, '--nodes', '1'];
   const { code, out } = await folder.run([...alone, '--json']);
   expect([code, JSON.parse(out).protocols[0].situations['read-at-deposed-leader']]).toEqual([0, 0]);
@@ -35,13 +35,16 @@ it.each([
   ['uses its own random numbers', 'sum + Math.random()', '', 12, /MachinesAgree.* at state\.sum.*\n.*to repeat it: .*--machine/],
   ['has a codec that loses data', 'sum + n + 1', LOSSY, 12, /CodecRestores.*state\.sum is different/],
   ['throws', 'n.missing.field', '', 12, /NoError.*reading 'field'/],
-])('--machine gives the right verdict for a state machine that %s', async (name, next, codec, exit, text) => {
-  const file = `${name}.mjs`;
-  const machine = `{ ${codec} initial: { sum: 0 }, apply: ({ sum }, n) => ({ state: { sum: ${next} } }) }`;
-  folder.write({ [file]: `export const machine = ${machine};\nexport const command = (random) => Math.floor(random() * 9);` });
-  const { code, out } = await folder.run([...SHORT, '--machine', file]);
-  expect([code, out]).toEqual([exit, expect.stringMatching(text)]);
-});
+])(
+  'simulate --machine passes a correct user state machine and fails a faulty one (the machine %s)',
+  async (name, next, codec, exit, text) => {
+    const file = `${name}.mjs`;
+    const machine = `{ ${codec} initial: { sum: 0 }, apply: ({ sum }, n) => ({ state: { sum: ${next} } }) }`;
+    folder.write({ [file]: `export const machine = ${machine};\nexport const command = (random) => Math.floor(random() * 9);` });
+    const { code, out } = await folder.run([...SHORT, '--machine', file]);
+    expect([code, out]).toEqual([exit, expect.stringMatching(text)]);
+  },
+);
 
 it('reports a missing export in the --machine file', async () => {
   folder.write({ 'half.mjs': 'export const machine = { initial: 0, apply: (state) => ({ state }) };' });

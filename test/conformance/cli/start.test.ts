@@ -5,7 +5,7 @@ import { CONFORM_FLAGS } from '../../../conformance/support/threads.ts';
 
 // V8 ignores an unknown flag, so the command would only be slower.
 it.each([CONFORM_FLAGS.join(' '), ALLOCATE_YOUNG, SCAVENGE_ALONE, ...LOADING, ...OPTIMIZE_EARLY])(
-  'passes only flags that this version of V8 knows: %s',
+  'the CLI starts Node only with flags that the running V8 knows: %s',
   (flags) => {
     const { status, stderr } = spawnSync(process.execPath, [...flags.split(' '), '--eval', '0'], { encoding: 'utf8' });
     expect([status, stderr]).toEqual([0, '']);

@@ -25,13 +25,13 @@ async function start(manner: 'heeds' | 'waits' | 'deaf' | 'lingers'): Promise<St
 }
 
 describe.each(['SIGTERM', 'SIGINT'] as const)('a command that gets %s', (signal) => {
-  it('a command that obeys the signal prints its partial result and exits with 21', async () => {
+  it('a command that stops on a termination signal prints its partial result and exits with 21', async () => {
     const { child, ended } = await start('heeds');
     child.kill(signal);
     expect(await ended).toEqual({ out: 'what there is\n', code: 21, signal: null });
   });
 
-  it('the supervisor prints the fallback result if a command ignores the signal', async () => {
+  it('if a command ignores a termination signal, the CLI prints the result that it prepared in advance and exits with 21', async () => {
     const { child, ended } = await start('deaf');
     child.kill(signal);
     expect(await ended).toEqual({ out: 'last words\n', code: 21, signal: null });
@@ -50,11 +50,14 @@ describe('a second signal during shutdown', () => {
     // `timeout` sends SIGTERM twice, so a second SIGTERM must not force an exit.
     ['SIGTERM', 'what there is\n'],
     ['SIGINT', 'last words\n'],
-  ] as const)('a second %s during shutdown forces an exit only for Ctrl-C (output %j)', async (signal, said) => {
-    const { child, ended } = await start('waits');
-    child.kill(signal);
-    await once(child.stderr, 'data');
-    child.kill(signal);
-    expect(await ended).toEqual({ out: said, code: 21, signal: null });
-  });
+  ] as const)(
+    'during shutdown, a second SIGINT forces an exit but a second SIGTERM does not (signal %s, output %j)',
+    async (signal, said) => {
+      const { child, ended } = await start('waits');
+      child.kill(signal);
+      await once(child.stderr, 'data');
+      child.kill(signal);
+      expect(await ended).toEqual({ out: said, code: 21, signal: null });
+    },
+  );
 });

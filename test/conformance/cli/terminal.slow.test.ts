@@ -18,7 +18,7 @@ const cwd = folder.path;
 const COMMAND = shellWords([process.execPath, ...LOCKSTEP]);
 
 describe('live displays', () => {
-  it('cluster redraws one table in place, at 80 columns and after the window shrinks', async (ctx) => {
+  it('lockstep cluster redraws its status table in place, at 80 columns and after the window shrinks', async (ctx) => {
     const terminal = new Terminal(ctx, `exec ${COMMAND} cluster --nodes 1 --resp-port 0`, { cwd });
     const headers = (lines: readonly string[]): number => lines.filter((line) => /^node +redis/.test(line)).length;
     const afterRedraws = async (): Promise<number> => {
@@ -83,20 +83,23 @@ describe('printed commands', () => {
     { start: 'npx lockstep', cwd: project.path, first: { PATH: pathWith(local), npm_config_user_agent: 'npm' }, PATH: pathWith() },
     { start: 'lockstep', cwd, first: {}, PATH: pathWith(global) },
     { start: shellWords(['node', program]), cwd, first: {}, PATH: pathWith(join(cwd, 'other')) },
-  ])('the printed Repeat command starts with $start and works in a shell', async ({ start, cwd: place, first, PATH }, ctx) => {
-    const env = { LOCKSTEP_COMMAND: '', npm_config_user_agent: undefined, npm_config_yes: 'false', PATH };
-    const before = new Terminal(ctx, `${COMMAND} check M.tla`, { cwd: place, columns: 300, env: { ...env, ...first } });
-    await before.ended;
-    expect(before.screen).toContain(`\nSee it: ${start} explore M.tla --at `);
-    const [, repeat] = /^Repeat: (.*)$/m.exec(before.screen) ?? [];
-    expect(repeat).toBe(`${start} check M.tla`);
-    const again = new Terminal(ctx, `${repeat} --json`, { cwd: place, columns: 5000, env });
-    await again.ended;
-    const [document = ''] = /\{.*\}/.exec(again.screen) ?? [];
-    expect(JSON.parse(document)).toMatchObject({ property: 'Small', command: 'lockstep check M.tla --json' });
-  });
+  ])(
+    'the command that check prints for repeating a run starts with $start and works in a shell',
+    async ({ start, cwd: place, first, PATH }, ctx) => {
+      const env = { LOCKSTEP_COMMAND: '', npm_config_user_agent: undefined, npm_config_yes: 'false', PATH };
+      const before = new Terminal(ctx, `${COMMAND} check M.tla`, { cwd: place, columns: 300, env: { ...env, ...first } });
+      await before.ended;
+      expect(before.screen).toContain(`\nSee it: ${start} explore M.tla --at `);
+      const [, repeat] = /^Repeat: (.*)$/m.exec(before.screen) ?? [];
+      expect(repeat).toBe(`${start} check M.tla`);
+      const again = new Terminal(ctx, `${repeat} --json`, { cwd: place, columns: 5000, env });
+      await again.ended;
+      const [document = ''] = /\{.*\}/.exec(again.screen) ?? [];
+      expect(JSON.parse(document)).toMatchObject({ property: 'Small', command: 'lockstep check M.tla --json' });
+    },
+  );
 
-  it('printed commands use the right prefix in a clone, under pnpm and with LOCKSTEP_COMMAND', () => {
+  it('suggested commands start with "npm run lockstep" in a clone, "npx lockstep" under pnpm, or LOCKSTEP_COMMAND if set', () => {
     expect(lockstepCommandIn(packageRoot(), { PATH: global })).toBe('npm run lockstep --');
     folder.write({
       'pnpm/node_modules/.bin/lockstep': '#!/bin/sh\nexec node "$basedir/../lockstep-consensus/bin/lockstep.mjs" "$@"\n',

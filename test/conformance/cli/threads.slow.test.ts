@@ -70,7 +70,7 @@ function said({ out }: Ran): string {
 }
 
 describe('several models', () => {
-  test('models are reported in binding order, with one worker or several', async () => {
+  test('conform reports models in the order in which the binding file lists them, with one worker or several', async () => {
     const list = "short('a'), one('b', 'Long.cfg'), short('c')";
     const one = await conform(list, ['--workers', '1']);
     const two = await conform(list, ['--workers', '2']);
@@ -85,7 +85,7 @@ describe('several models', () => {
     ]);
   });
 
-  test('reports both of two divergent models, and writes the first trace to --trace-out', async () => {
+  test("if the code diverges in two models, conform reports both and writes the first one's trace to --trace-out", async () => {
     const list = "short('a', { wrong: 4 }), short('b'), short('c', { wrong: 3 })";
     const { code, out } = await conform(list, ['--workers', '3', '--trace-out', 'd.itf.json', '--json']);
     expect(code).toBe(20);
@@ -131,7 +131,7 @@ describe('several models', () => {
       70,
       /a\/m was not compared, because the thread exited with code 0/,
     ],
-  ])('a parallel run fails with the error of the first model %s', async (_, list, code, message) => {
+  ])('conform with several workers fails with the error of the first model %s', async (_, list, code, message) => {
     const ran = await conform(list, ['--workers', '3']);
     expect(ran).toMatchObject({ code, out: '', err: expect.stringMatching(message) });
   });
@@ -186,7 +186,7 @@ describe('a binding that maps one code step to several specification steps', () 
     return { ...binding, open: (use) => use(binding) };
   })()`;
 
-  test('one run reports a multi-step binding as "refines" and a one-to-one binding as "identical"', async () => {
+  test('conform says "refines" if a code step maps to several specification steps, and "identical" if steps map one to one', async () => {
     const list = `short('a'), ${twice('[up, up]')}`;
     const { code, out } = await conform(list, ['--workers', '1', '--verbose']);
     expect(code).toBe(0);
@@ -210,7 +210,7 @@ describe('a binding that maps one code step to several specification steps', () 
     });
   });
 
-  test('a binding that maps a step to too few specification steps diverges, with a replayable trace', async () => {
+  test('conform reports a divergence if a binding maps a code step to too few specification steps', async () => {
     const list = `short('a'), ${twice('from.n === 2 ? [up] : [up, up]')}`;
     const { code, out } = await conform(list, ['--workers', '1', '--trace-out', 'd.itf.json']);
     expect(code).toBe(20);
@@ -222,7 +222,7 @@ describe('a binding that maps one code step to several specification steps', () 
     expect(again).toMatchObject({ code: 20, out: expect.stringContaining("The code's Jump(2) is bound to Up") });
   });
 
-  test('replay uses a multi-step binding only if --model selects it', async () => {
+  test('replay uses a binding that maps one code step to several specification steps only if --model selects it', async () => {
     const trace = (...states: readonly number[]): string => JSON.stringify({ vars: ['n'], states: states.map((n) => ({ n })) });
     await conform(`short('a'), ${twice('[up, up]')}`, ['--workers', '1']);
     folder.write({ 'one.itf.json': trace(0, 1, 2), 'two.itf.json': trace(0, 2) });
@@ -236,7 +236,7 @@ describe('a binding that maps one code step to several specification steps', () 
 });
 
 describe('many models', () => {
-  test('with many models, the last line gives totals and leaves the bounds to --verbose', async () => {
+  test("with many models, conform's last line gives totals, and each model's bounds appear only with --verbose", async () => {
     const { code, out } = await conform(['a', 'b', 'c', 'd', 'e'].map((name) => `short('${name}')`).join(', '), ['--workers', '1']);
     expect(code).toBe(0);
     expect(out.trimEnd().split('\n').at(-1)).toBe(

@@ -45,15 +45,18 @@ it.each([
   // Symmetry picks the first car of each orbit.
   ['Weak', 'Calm SYMMETRY Alike', '7', `${round('red')}${trip('red')}back to 1`],
   ['Strong', 'Passes SYMMETRY Alike', '0', `${trip('red')}${trip('blue')}${trip('green')}and so on`],
-])("finds TLC's counterexample for specification %s, property %s and -fp %s", async (specification, property, polynomial, steps) => {
-  folder.write({ 'Yard.cfg': `SPECIFICATION ${specification}\nPROPERTY ${property}\nCONSTANTS None = none Cars = {red, blue, green}\n` });
-  const { out, code } = await folder.run(['tlc', '-fp', polynomial, '-lncheck', 'final', 'Yard']);
-  const found = [...out.matchAll(/^(?:State \d+: (?:<(\w+\(\w+\)) line|(Stuttering))|Back to state (\d+))/gm)];
-  const said = found.map(([, action, stutters, back]) => action ?? (stutters === undefined ? `back to ${back}` : 'and so on'));
-  expect({ code, said: said.join(' ') }).toEqual({ code: specification === 'Plain' ? 12 : 13, said: steps });
-});
+])(
+  'lockstep tlc prints the same counterexample as TLC for specification %s, property %s and -fp %s',
+  async (specification, property, polynomial, steps) => {
+    folder.write({ 'Yard.cfg': `SPECIFICATION ${specification}\nPROPERTY ${property}\nCONSTANTS None = none Cars = {red, blue, green}\n` });
+    const { out, code } = await folder.run(['tlc', '-fp', polynomial, '-lncheck', 'final', 'Yard']);
+    const found = [...out.matchAll(/^(?:State \d+: (?:<(\w+\(\w+\)) line|(Stuttering))|Back to state (\d+))/gm)];
+    const said = found.map(([, action, stutters, back]) => action ?? (stutters === undefined ? `back to ${back}` : 'and so on'));
+    expect({ code, said: said.join(' ') }).toEqual({ code: specification === 'Plain' ? 12 : 13, said: steps });
+  },
+);
 
-it('tlc omits the parameters from the label of a step that calls a constant operator, as TLC does', async () => {
+it('a trace step that calls an operator declared as a CONSTANT is labelled without its arguments, as in TLC', async () => {
   folder.write({
     'Memory.tla': `---- MODULE Memory ----
 CONSTANTS Proc, Send(_, _)

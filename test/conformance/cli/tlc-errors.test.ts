@@ -283,28 +283,37 @@ afterAll(() => folder.remove());
 const moduleOf = (name: string, body: string): string => `---- MODULE ${name} ----\n${HEAD}${body}====\n`;
 
 describe('an evaluation error', () => {
-  it.each(FAILING)('an evaluation error in %s has exit code %i and message code %i', async (formula, exit, code, part) => {
-    const text = moduleOf('M', `Next == Step \\/ (x = 1 /\\ (${formula}) /\\ UNCHANGED <<x, y>>)\n`);
-    folder.write({ 'M.tla': text, 'M.cfg': 'INIT Init NEXT Next' });
-    const tlc = await folder.run(['tlc', '-tool', 'M.tla']);
-    const [, found, message = 'no message'] = /STARTMSG (\d+):1 .*\n(.*)/.exec(tlc.out) ?? [];
-    const [, line, from, to] = (/^0\. Line (\d+), column (\d+) to line \d+, column (\d+) in M$/m.exec(tlc.out) ?? []).map(Number);
-    expect([tlc.code, Number(found), text.split('\n')[(line ?? 0) - 1]?.slice((from ?? 0) - 1, to)]).toEqual([exit, code, part]);
-    expect((await folder.run(['check', 'M.tla'])).out).toContain(message);
-  });
+  it.each(FAILING)(
+    "when the formula %s fails to evaluate, lockstep tlc exits with %i and prints TLC's message code %i",
+    async (formula, exit, code, part) => {
+      const text = moduleOf('M', `Next == Step \\/ (x = 1 /\\ (${formula}) /\\ UNCHANGED <<x, y>>)\n`);
+      folder.write({ 'M.tla': text, 'M.cfg': 'INIT Init NEXT Next' });
+      const tlc = await folder.run(['tlc', '-tool', 'M.tla']);
+      const [, found, message = 'no message'] = /STARTMSG (\d+):1 .*\n(.*)/.exec(tlc.out) ?? [];
+      const [, line, from, to] = (/^0\. Line (\d+), column (\d+) to line \d+, column (\d+) in M$/m.exec(tlc.out) ?? []).map(Number);
+      expect([tlc.code, Number(found), text.split('\n')[(line ?? 0) - 1]?.slice((from ?? 0) - 1, to)]).toEqual([exit, code, part]);
+      expect((await folder.run(['check', 'M.tla'])).out).toContain(message);
+    },
+  );
 
-  it.each(ELSEWHERE)('gives the expected exit code and message for a failure in %s', async (_, body, config, exit, says) => {
-    folder.write({ 'M.tla': moduleOf('M', body), 'M.cfg': `INIT Init NEXT Next ${config}` });
-    const { code, out } = await folder.run(['tlc', 'M.tla']);
+  it.each(ELSEWHERE)(
+    "lockstep tlc prints an error message and exits with TLC's code when evaluation fails in %s",
+    async (_, body, config, exit, says) => {
+      folder.write({ 'M.tla': moduleOf('M', body), 'M.cfg': `INIT Init NEXT Next ${config}` });
+      const { code, out } = await folder.run(['tlc', 'M.tla']);
+      expect([code, out]).toEqual([exit, expect.stringContaining(says)]);
+    },
+  );
+});
+
+it.each(REFUSED)(
+  'lockstep tlc exits with the same code as TLC on a malformed or borderline model (case: %s)',
+  async (_, body, config, exit, says) => {
+    folder.write({ 'Refused.tla': moduleOf('Refused', body), 'Refused.cfg': config });
+    const { code, out } = await folder.run(['tlc', 'Refused.tla']);
     expect([code, out]).toEqual([exit, expect.stringContaining(says)]);
-  });
-});
-
-it.each(REFUSED)("accepts or rejects a model with TLC's exit code: %s", async (_, body, config, exit, says) => {
-  folder.write({ 'Refused.tla': moduleOf('Refused', body), 'Refused.cfg': config });
-  const { code, out } = await folder.run(['tlc', 'Refused.tla']);
-  expect([code, out]).toEqual([exit, expect.stringContaining(says)]);
-});
+  },
+);
 
 it("reports an unsupported temporal formula with TLC's message code", async () => {
   folder.write({ 'Odd.tla': moduleOf('Odd', 'Live == (<>(x = 0)) -+-> <>(x = 1)\n'), 'Odd.cfg': 'INIT Init NEXT Step PROPERTY Live' });

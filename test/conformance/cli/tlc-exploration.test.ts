@@ -38,7 +38,7 @@ describe('trace exploration specifications', () => {
     ['an invariant', 'SPECIFICATION Spec INVARIANT Low', 12],
     ['a cycle', 'SPECIFICATION Spec PROPERTY Stays', 13],
     ['stuttering', 'INIT Init NEXT Next PROPERTY Far', 13],
-  ])('the generated trace specification reproduces the counterexample: %s', async (_, config, exit) => {
+  ])('the TLA+ module that lockstep tlc generates from a counterexample reproduces it when checked (case: %s)', async (_, config, exit) => {
     const { path, out } = await violate(config);
     expect(path).toMatch(/^\.\/Gate_TTrace_\d+\.tla$/);
     const again = await folder.run(['tlc', path]);
@@ -55,14 +55,14 @@ describe('trace exploration specifications', () => {
     expect(readFileSync(join(folder.path, 'seen/Mine.tla'), 'utf8')).toMatch(/^---- MODULE Mine ----$/m);
   });
 
-  it('writes no trace specification on success, with -noGenerateSpecTE, or by default with -tool', async () => {
+  it('lockstep tlc generates no trace-exploration module on success, with -noGenerateSpecTE, or by default with -tool', async () => {
     expect((await violate('SPECIFICATION Spec')).path).toBe('');
     expect((await violate('SPECIFICATION Spec INVARIANT Low', '-noGenerateSpecTE')).path).toBe('');
     expect((await violate('SPECIFICATION Spec INVARIANT Low', '-tool')).out).not.toContain('Trace exploration');
     expect((await violate('SPECIFICATION Spec INVARIANT Low', '-tool', '-generateSpecTE')).out).toContain('Trace exploration');
   });
 
-  it('reports an unwritable trace specification without changing the exit code', async () => {
+  it('if the trace-exploration module cannot be written, lockstep tlc says so and keeps its exit code', async () => {
     folder.write({ taken: '' });
     folder.write({ 'Gate.cfg': 'CONSTANTS P = {p1}\nMost = 2\nSPECIFICATION Spec INVARIANT Low' });
     const { code, out } = await folder.run(['tlc', '-teSpecOutDir', 'taken', 'Gate.tla']);

@@ -67,7 +67,7 @@ const options: readonly (readonly string[])[] = [
 ];
 
 describe('an option of TLC', () => {
-  it.each(options)('check suggests a working command for the TLC option %s %s %s', async (...typed) => {
+  it.each(options)('given a TLC-style option (%s %s %s), check fails and suggests an equivalent command that works', async (...typed) => {
     const given = typed.filter((word) => word !== undefined);
     const ran = await folder.run(['check', ...given, 'M.tla']);
     expect([ran.code, ran.out]).toEqual([1, '']);
@@ -79,20 +79,20 @@ describe('an option of TLC', () => {
     expect([0, 11], again.err).toContain(again.code);
   });
 
-  it('-deadlock is translated to --no-deadlock', async () => {
+  it("given TLC's option -deadlock, check suggests --no-deadlock", async () => {
     const ran = await folder.run(['check', 'M.tla', '-deadlock']);
     expect(commandIn(ran.err)).toEqual(['check', 'M.tla', '--no-deadlock']);
     expect((await folder.run(commandIn(ran.err))).code).toBe(0);
   });
 
-  it('-depth is translated only together with -simulate', async () => {
+  it("check suggests an equivalent for TLC's option -depth only if -simulate is given too", async () => {
     expect(commandIn((await folder.run(['check', 'M.tla', '-depth', '5', '-simulate', 'num=3'])).err)).toEqual(
       'check M.tla --depth 5 --simulate 3'.split(' '),
     );
     expect(commandIn((await folder.run(['check', 'M.tla', '-depth', '5'])).err)).toEqual(['check', 'M.tla']);
   });
 
-  it("-config is resolved relative to the specification's folder", async () => {
+  it("given TLC's option -config, check suggests a path that is resolved from the specification's folder", async () => {
     const ran = await folder.run(['check', 'sub/N', '-config', 'Other']);
     expect(commandIn(ran.err)).toEqual('check sub/N --config sub/Other'.split(' '));
     expect((await folder.run(commandIn(ran.err))).code).toBe(0);

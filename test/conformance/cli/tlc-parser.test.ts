@@ -18,23 +18,26 @@ function linesIn(output: string, module: string): string {
   return [...new Set([...found].map(([, line]) => Number(line)))].sort((a, b) => a - b).join(' ');
 }
 
-it.each(MODULES)('reports the mistakes of $name at the same lines as SANY', async ({ name, errors }) => {
-  const { code, out } = await folder.run(['tlc', '-config', 'Any.cfg', name]);
-  expect([code === 150, linesIn(out.split('Semantic errors:')[1] ?? '', name)]).toEqual([errors !== '', errors]);
-});
+it.each(MODULES)(
+  "lockstep tlc reports the semantic errors of module $name at the same lines as TLC's parser SANY",
+  async ({ name, errors }) => {
+    const { code, out } = await folder.run(['tlc', '-config', 'Any.cfg', name]);
+    expect([code === 150, linesIn(out.split('Semantic errors:')[1] ?? '', name)]).toEqual([errors !== '', errors]);
+  },
+);
 
 it.each([
   ['Inst', '6', 4801],
   ['Ext2', '2 3', 4800],
   ['Vars', '3 4', 4801],
-])('warns about names that %s introduces twice', async (name, lines, warning) => {
+])('lockstep tlc warns, with line numbers, of names that module %s declares or imports twice', async (name, lines, warning) => {
   folder.write({ 'Still.cfg': 'INIT Init NEXT Init CONSTANT C = 1' });
   const { out } = await folder.run(['tlc', '-config', 'Still.cfg', name]);
   expect(linesIn(out.slice(0, out.indexOf('Starting...')), name)).toBe(lines);
   expect((await folder.run(['tlc', '-config', 'Still.cfg', '-messagesAsErrors', String(warning), name])).code).toBe(150);
 });
 
-it('lists the file with a syntax error last, followed by the error', async () => {
+it("for a syntax error in an extended module, lockstep tlc prints that file's name directly before the error", async () => {
   folder.write({
     'M.tla': '---- MODULE M ----\nVARIABLE x\nInit = x = 1\n====\n',
     'Uses.tla': '---- MODULE Uses ----\nEXTENDS M\n====\n',
@@ -44,7 +47,7 @@ it('lists the file with a syntax error last, followed by the error', async () =>
   expect([code, out]).toEqual([150, expect.stringContaining(`/M.tla\n${error}\nFatal errors while parsing TLA+ spec in file M\n`)]);
 });
 
-it('points at the statement that imports a missing module', async () => {
+it('the error for a missing module points at the EXTENDS statement that imports it', async () => {
   folder.write({
     'Top.tla': '---- MODULE Top ----\nEXTENDS Middle\n====\n',
     'Middle.tla': '---- MODULE Middle ----\nEXTENDS Nowhere\n====\n',

@@ -81,24 +81,27 @@ function lines(out: string): readonly string[] {
 }
 
 describe('Print and PrintT in lockstep tlc', () => {
-  it.each(PRINTED)('PrintT output matches TLC and is not repeated for the trace of %s', async (_, config, expected) => {
-    folder.write({ 'Steps.cfg': `INIT Init ${config}` });
-    const { out } = await folder.run(['tlc', 'Steps.tla']);
-    expect(lines(out)).toEqual(expected.split(','));
-  });
+  it.each(PRINTED)(
+    'PrintT prints the same lines as in TLC, and does not print again while the error trace is built (case: %s)',
+    async (_, config, expected) => {
+      folder.write({ 'Steps.cfg': `INIT Init ${config}` });
+      const { out } = await folder.run(['tlc', 'Steps.tla']);
+      expect(lines(out)).toEqual(expected.split(','));
+    },
+  );
 
-  it('constant definitions print once at startup, but a substituted constant prints at each use', async () => {
+  it('PrintT in a constant definition prints once at startup, but at each use if the definition replaces a CONSTANT', async () => {
     const { out } = await folder.run(['tlc', 'Constants.tla']);
     expect(lines(out).join()).toBe('forC,two,one,1,2,before,assume,forC,|,op,forC,op,forC');
   });
 
-  it.each(['Weak', 'Strong'])('PrintT runs as often as in TLC when %s fairness tests whether an action is enabled', async (name) => {
+  it.each(['Weak', 'Strong'])('PrintT in an action under %s fairness prints as many times as in TLC', async (name) => {
     folder.write({ 'Fair.cfg': `SPECIFICATION ${name} PROPERTY Often` });
     const { out } = await folder.run(['tlc', 'Fair.tla']);
     expect(lines(out).join()).toBe('|,0,0,0,0,1,1,1,1,2,2');
   });
 
-  it('a fairness condition stops evaluating PrintT at the first enabled step', async () => {
+  it('testing whether a fair action is enabled stops at its first successor, so PrintT does not run for the others', async () => {
     const { out } = await folder.run(['tlc', 'Many.tla']);
     // TLC evaluates the steps in a different order.
     expect([...lines(out)].sort().join('')).toBe('1111111122233|');

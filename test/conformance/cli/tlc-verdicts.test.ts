@@ -44,10 +44,13 @@ describe('-continue', () => {
     ['PROPERTY Grows', '', 13],
     ['PROPERTY Late', '', 13],
     ['INVARIANT NotFour PROPERTY Settles', '', 13],
-  ])('-continue with a violated %s %s exits with %i and prints no success', async (wanted, more, exit) => {
-    const { code, out } = await tlc(`SPECIFICATION Spec ${wanted}`, `-continue ${more}`);
-    expect([code, out.includes(SUCCESS)]).toEqual([exit, false]);
-  });
+  ])(
+    'with -continue, a violation is never reported as a success (violated: %s, options "%s", exit code %i)',
+    async (wanted, more, exit) => {
+      const { code, out } = await tlc(`SPECIFICATION Spec ${wanted}`, `-continue ${more}`);
+      expect([code, out.includes(SUCCESS)]).toEqual([exit, false]);
+    },
+  );
 
   it('-continue still stops at a deadlock, and succeeds if nothing is violated', async () => {
     expect((await tlc('INIT Init NEXT Stuck INVARIANT NotFour', '-continue')).code).toBe(11);
@@ -59,7 +62,7 @@ describe('tlc2.TLC.stopAfter', () => {
   const soon = '-Dtlc2.TLC.stopAfter=0.05 tlc2.TLC';
 
   it.each(['', '-workers 2', '-continue', '-dfid 99'])(
-    'stopAfter ends a search and reports it as incomplete, with the options "%s"',
+    'TLC\'s stopAfter time limit ends an endless search, which is reported as incomplete (options "%s")',
     async (more) => {
       const { code, out } = await tlc('INIT Init NEXT Endless', `${soon} ${more}`);
       expect([code, out.includes(SUCCESS)]).toEqual([0, false]);
@@ -67,12 +70,12 @@ describe('tlc2.TLC.stopAfter', () => {
     },
   );
 
-  it('stopAfter in JAVA_TOOL_OPTIONS ends a simulation of unlimited depth', async () => {
+  it("TLC's stopAfter time limit, set in JAVA_TOOL_OPTIONS, ends a simulation of unlimited depth", async () => {
     vi.stubEnv('JAVA_TOOL_OPTIONS', '-Xmx1g -Dtlc2.TLC.stopAfter=0.05');
     expect((await tlc('INIT Init NEXT Endless', '-simulate -depth -1')).code).toBe(0);
   });
 
-  it('postconditions and liveness are still checked after stopAfter ends the search', async () => {
+  it("postconditions and liveness are still checked after TLC's stopAfter time limit ends the search", async () => {
     expect((await tlc('INIT Init NEXT Endless POSTCONDITION Never', soon)).code).toBe(10);
     expect((await tlc('INIT Init NEXT Endless PROPERTY Settles', `${soon} -lncheck final`)).code).toBe(13);
   });
@@ -100,7 +103,7 @@ describe('an option', () => {
     ['-Dtlc2.tool.queue.IStateQueue=StateDeque tlc2.TLC', '-Dtlc2.tool.queue.IStateQueue=StateDeque'],
     ['-Dtlc2.TLC.stopAfter=1h tlc2.TLC', '-Dtlc2.TLC.stopAfter=1h'],
     ['-Dtlc2.tool.impl.Tool.probabilistic=true tlc2.TLC', '-Dtlc2.tool.impl.Tool.probabilistic=true'],
-  ])('warns that an option has no effect: %s', async (line, named) => {
+  ])('lockstep tlc warns that it ignores the option %s', async (line, named) => {
     expect(await tlc('SPECIFICATION Spec', line)).toMatchObject({
       code: 0,
       out: expect.stringContaining(`Warning: ${named} has no effect`),
@@ -116,11 +119,11 @@ describe('an option', () => {
     ['-dump missing/all', 'missing/all.dump of -dump cannot be written'],
     ['-userFile missing/log', 'missing/log of -userFile cannot be written'],
     ['-Dtlc2.overrides.TLCOverrides=my.Overrides tlc2.TLC', 'needs Java'],
-  ])('rejects the option %s and gives the reason', async (line, why) => {
+  ])('lockstep tlc exits with 1 and says why if an option needs Java or names an unwritable file: %s', async (line, why) => {
     expect(await tlc('SPECIFICATION Spec', line)).toMatchObject({ code: 1, out: expect.stringContaining(why) });
   });
 
-  it('system properties and -messagesAsErrors change the verdict as in TLC', async () => {
+  it('Java -D properties and -messagesAsErrors affect the exit code of lockstep tlc as they do in TLC', async () => {
     expect((await tlc('SPECIFICATION Spec POSTCONDITION Given', '-Dsize=small -Dsize=large tlc2.TLC')).code).toBe(0);
     expect((await tlc('SPECIFICATION Spec', '-Dtlc2.output.MP.warning2error=true tlc2.TLC -view')).code).toBe(255);
     expect((await tlc('SPECIFICATION Spec SYMMETRY Never', '-Dtlc2.tool.impl.ModelConfig.nosymmetry=true tlc2.TLC')).code).toBe(0);
@@ -154,7 +157,7 @@ describe('Print', () => {
     ['<<Up(2) \\cup {3}, {i \\in Up(3) : i > 1}>>', '<<{1, 2, 3}, {2, 3}>>'],
     ['ToString(<<DOMAIN <<5, 6>>>>)', '"<<1..2>>"'],
     ['x', '4..6'],
-  ])('PrintT prints %s as %s', async (expression, text) => {
+  ])("PrintT prints the expression %s in TLC's notation, as %s", async (expression, text) => {
     folder.write(spec('Shown', `Up(n) == 1..n\nShow(v) == PrintT(v)\nInit == x = 4..6\nNext == x' = x /\\ Show(${expression})`));
     expect((await folder.run(['tlc', 'Shown'])).out.split('\n')).toContain(text);
   });
@@ -195,7 +198,7 @@ INIT Init NEXT Next VIEW View PROPERTY Stops
 \\* The end.`;
 
   it.each(['tlc Loop', 'tlc -config Loop.tla Loop.tla', 'check Loop.tla', 'check Loop.tla --config Loop.tla'])(
-    '"%s" checks a file with several modules and an embedded configuration',
+    'the command "%s" finds the violation in a file that holds several modules and their configuration',
     async (line) => {
       folder.write({ 'Loop.tla': TRACE });
       expect((await folder.run(line.split(' '))).code).toBe(13);

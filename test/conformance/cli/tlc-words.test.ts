@@ -56,7 +56,7 @@ beforeAll(() => {
 });
 afterAll(() => folder.remove());
 
-it('prints warnings, the verdict and the trace in order', async () => {
+it('lockstep tlc prints warnings first, then the verdict, then the trace', async () => {
   folder.write({
     'Words.tla': MODULE,
     'Words.cfg': `SPECIFICATION Spec
@@ -85,7 +85,7 @@ it('supports -postCondition, -suppressMessages and -messagesAsErrors', async () 
   expect([strict.code, strict.out]).toEqual([255, expect.stringContaining('Error: The invariant Const uses no variable')]);
 });
 
-it('prints a violating initial state through the ALIAS, in the order of its fields', async () => {
+it('an initial state that violates an invariant is printed as its ALIAS record, with fields in the declared order', async () => {
   const alias = "Inv == x > 1\nShown == [z |-> x', x |-> x, a |-> 1]\n";
   folder.write({
     'Al.tla': `---- MODULE Al ----\nVARIABLE x\nInit == x = 1\nNext == x' = x\n${alias}====\n`.replace(
@@ -153,7 +153,7 @@ it("a step's label includes parameters bound by a tuple pattern", async () => {
   expect(out).toContain('\n7 states generated, 5 distinct states found, 2 states left on queue.\n');
 });
 
-it('prints a variable as an interval if it is only assigned intervals', async () => {
+it('a trace prints a set variable as a..b if the variable is only ever assigned intervals', async () => {
   const next = "Next == y < 1 /\\ y' = y + 1 /\\ s' = 1..4 /\\ t' = t \\ {1}\n";
   folder.write({
     'Iv.tla': `---- MODULE Iv ----\nEXTENDS Naturals\nVARIABLES y, s, t\nInit == y = 0 /\\ s = 0..3 /\\ t = s\n${next}====\n`,

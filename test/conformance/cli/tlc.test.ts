@@ -80,7 +80,7 @@ describe('lockstep tlc', () => {
   it.each([
     ['final', 13, 'for the complete state space with 30 total distinct states'],
     ['off', 0, 'No error has been found'],
-  ])('-lncheck %s controls whether liveness is checked', async (when, code, says) => {
+  ])('lockstep tlc checks liveness with -lncheck final and skips it with -lncheck off (case: %s)', async (when, code, says) => {
     const answer = await tlc('-lncheck', when, '-config', 'Shut.cfg', 'Gate.tla');
     expect([answer.code, answer.out]).toEqual([code, expect.stringContaining(says)]);
     expect(answer.out.includes('Checking temporal properties')).toBe(when === 'final');
@@ -156,10 +156,13 @@ describe('lockstep tlc', () => {
     expect(await states('-difftrace')).toEqual(await states());
   });
 
-  it.each(['tla', 'tlcplain', 'tlcTESpec', 'tlcaction'])('names the module of -dumpTrace %s after its file', async (format) => {
-    await tlc('-dumpTrace', format, 'out/Jam.tla', '-config', 'Short.cfg', 'Gate.tla');
-    expect(readFileSync(join(folder.path, 'out', 'Jam.tla'), 'utf8')).toMatch(/^---- MODULE Jam ----\n/);
-  });
+  it.each(['tla', 'tlcplain', 'tlcTESpec', 'tlcaction'])(
+    'the TLA+ module that -dumpTrace writes in format %s is named after its output file',
+    async (format) => {
+      await tlc('-dumpTrace', format, 'out/Jam.tla', '-config', 'Short.cfg', 'Gate.tla');
+      expect(readFileSync(join(folder.path, 'out', 'Jam.tla'), 'utf8')).toMatch(/^---- MODULE Jam ----\n/);
+    },
+  );
 
   it('TLCGet("config") returns the mode, depth and trace count of a simulation', async () => {
     const asks = 'ASSUME PrintT([c \\in {"mode", "depth", "traces"} |-> TLCGet("config")[c]])';
@@ -301,7 +304,7 @@ describe('lockstep tlc', () => {
     expect([code, out]).toEqual([0, expect.stringContaining('2 states generated, 1 distinct states found')]);
   });
 
-  it('tlc2.TLC.stopAfter ends an unlimited simulation', async () => {
+  it('the time limit -Dtlc2.TLC.stopAfter ends an otherwise endless simulation', async () => {
     const { code, out } = await tlc('-Dtlc2.TLC.stopAfter=1', 'tlc2.TLC', '-simulate', 'Gate.tla');
     expect([code, out]).toEqual([0, expect.stringContaining('The number of states generated: ')]);
   });

@@ -86,7 +86,7 @@ describe('lockstep validate', () => {
     expect(await validate('torn')).toMatchObject({ code: 0 });
   });
 
-  it('--from validates a log in a custom format through a TLA+ module', async () => {
+  it('validate --from accepts a log in a custom format, using a TLA+ module that interprets its lines', async () => {
     const { code, out } = await folder.run(['validate', '--from', 'TraceTalk.tla', 'talk/good.ndjson']);
     expect({ code, out }).toMatchObject({ code: 0 });
     expect(out).toContain('EXPLAINED The logs are a behaviour of TraceTalk.tla: 3 actions of a, b');
@@ -101,13 +101,13 @@ describe('lockstep validate', () => {
     );
   });
 
-  it('the result is incomplete if the --from module does not understand a line', async () => {
+  it('validation is incomplete if the log-format module given with --from does not understand a line', async () => {
     const { code, out } = await folder.run(['validate', '--from', 'TraceTalk.tla', 'talk/odd.ndjson']);
     expect(code).toBe(21);
     expect(out).toContain('talk/odd.ndjson:5 has the event {"who":3}, which TraceTalk.tla does not understand');
   });
 
-  it('notes the lines that the --from module skips', async () => {
+  it('validate prints a note about log lines that the format module given with --from skips', async () => {
     const { out } = await folder.run(['validate', '--from', 'TraceTalk.tla', 'talk/good.ndjson', '--json']);
     expect(JSON.parse(out).notes).toEqual(['talk/good.ndjson:1: TraceTalk.tla skips this line']);
   });
@@ -116,7 +116,7 @@ describe('lockstep validate', () => {
     ['an unknown format', ['--from', 'nix', 'talk/good.ndjson'], /nix\.tla cannot be read/],
     ['a module without TraceNames', ['--from', 'TraceRing.tla', 'talk/good.ndjson'], /does not define TraceNames/],
     ['several logs', ['--from', 'etcd', 'talk'], /one log, to which all servers write/],
-  ])('--from rejects %s', async (_, args, message) => {
+  ])('validate --from exits with 1 and an explanation when given %s', async (_, args, message) => {
     const { code, out, err } = await folder.run(['validate', ...args]);
     expect(code).toBe(1);
     expect(out + err).toMatch(message);
@@ -131,7 +131,7 @@ describe('lockstep validate', () => {
   it.each([
     ['is missing', 'good/a.ndjson', /a\.ndjson:4 handles a message that no server sent in these logs, but there is no log of b/],
     ['ends early', 'cut', /a\.ndjson:4 handles .* but cut\/b\.ndjson ends before b could have sent it/],
-  ])("the result is incomplete if a sender's log %s", async (_, name, message) => {
+  ])("validation is incomplete, not failed, if a server received a message and the sender's log %s", async (_, name, message) => {
     const { code, out } = await validate(name);
     expect({ code, out }).toMatchObject({ code: 21, out: expect.stringMatching(message) });
   });

@@ -60,7 +60,7 @@ describe('the memoised model of a system', () => {
 });
 
 describe('sharing between equal states', () => {
-  it('equal states reached in different orders share the same network object', () => {
+  it('the memoised model reuses one network object when two orders of actions reach equal states', () => {
     const model = rememberingModel(toy('set'), { names: ['a', 'b'] });
     const pings: readonly ToyAction[] = [
       { type: 'Ping', from: 'a', to: 'b' },

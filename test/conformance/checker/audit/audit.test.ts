@@ -40,19 +40,19 @@ describe('the audit of a faulty compiler', () => {
     ['invents a step to a violation', { next: "x' = 1 * 0", P: 'x = 0', config: 'INVARIANT P' }],
     ['invents a deadlock', { next: "1 * 0 = x /\\ x' = x" }],
     ['invents a violated temporal property', { P: '[]<>(x = 9 * 0)', config: 'PROPERTY P' }],
-  ])('the audit fails if the compiler %s', (_, parts) => {
+  ])('the audit, which rechecks compiled results with an interpreter, fails if a planted compiler bug %s', (_, parts) => {
     expect(checkModel(model(parts)).audit).toBeDefined();
     breakMultiplication();
     expect(() => checkModel(model(parts))).toThrow(AuditFailure);
     expect(checkModel(model(parts), { audit: 'off' }).audit).toBeUndefined();
   });
 
-  it('a full audit fails if the compiler raises a false evaluation error', () => {
+  it('auditing all states fails if compiled code raises an evaluation error that the interpreter does not', () => {
     breakMultiplication();
     expect(() => checkModel(model({ next: "x' = <<0>>[(0 - 1) * (0 - 1)]" }), { audit: 'all' })).toThrow(/interpreter: no error/);
   });
 
-  it('a full audit fails if the compiler hides a violation in a state that is never expanded', () => {
+  it('auditing all states catches a compiler bug that hides an invariant violation, even in a state that is never expanded', () => {
     breakMultiplication();
     const parts = { next: "x' \\in 1 .. 5", P: 'x * 2 < 5', config: 'INVARIANT P' };
     expect(() => checkModel(model(parts), { audit: 'all' })).toThrow(/x = 3/);
@@ -67,7 +67,7 @@ describe('the audit of a faulty compiler', () => {
     ['makes the specification match wrong code', '1 * 2', 'TRUE'],
     ['makes the specification differ from correct code', '(2 * 0) + 1', 'TRUE'],
     ['hides a violated invariant from the runner', '1', 'x * 2 < 2'],
-  ])('the audit in expectLockstep fails if the compiler %s', async (_, next, invariant) => {
+  ])('expectLockstep fails with "reference interpreter disagree" if a planted compiler bug %s', async (_, next, invariant) => {
     const folder = new Folder();
     onTestFinished(() => folder.remove());
     folder.write(
@@ -85,7 +85,7 @@ describe('the audit of a faulty compiler', () => {
     await expect(expectLockstep(binding, { root: folder.path })).rejects.toThrow('reference interpreter disagree');
   });
 
-  it('an audit failure names the formula, both answers and the state', () => {
+  it('when compiled code and interpreter disagree, the error shows the formula, both values and the state', () => {
     breakMultiplication();
     expect(() => checkModel(model({ P: 'x * 2 < 5', config: 'INVARIANT P' }))).toThrow(/P \(M.tla:7:1\).*\n.*TRUE\n.*FALSE\n {2}x = 3$/);
   });
@@ -94,7 +94,7 @@ describe('the audit of a faulty compiler', () => {
 describe('the audit of a model with 8,191 states', () => {
   const tree = "IF x < 4095 THEN x' \\in {x + x + 1, x + x + 2} ELSE x' = x";
 
-  it('the default audit samples fewer than 300 of 8,191 states, and a full audit checks them all', () => {
+  it('the audit rechecks fewer than 300 of 8,191 states by default, and all of them with audit: "all"', () => {
     expect(checkModel(model({ next: tree })).audit?.states).toBeLessThan(300);
     expect(checkModel(model({ next: tree }), { audit: 'all' }).audit).toEqual({ states: 8191, unevaluated: [] });
   });
@@ -102,7 +102,7 @@ describe('the audit of a model with 8,191 states', () => {
   it.each([
     ['an action that fires in one state', `(${tree}) \\/ (x = 7001 /\\ x' = 1 * 2)`],
     ['a level of one state', `IF x = 8190 THEN x' = -1 ELSE IF x = -1 THEN x' = 1 * 2 ELSE ${tree}`],
-  ])('the sampled audit catches a compiler bug in %s', (_, next) => {
+  ])('the default audit, which samples states, still catches a compiler bug that only affects %s', (_, next) => {
     breakMultiplication();
     expect(() => checkModel(model({ next }))).toThrow(AuditFailure);
   });
@@ -112,7 +112,7 @@ it.each([
   ['TLCGet', { P: 'TLCGet("level") < 9', config: 'INVARIANT P' }],
   ['too much work', { P: '\\E s \\in SUBSET (0 .. 19) : x \\notin s', config: 'INVARIANT P' }],
   ['a temporal property', { P: '[]<>(x = 0)', config: 'PROPERTY P' }],
-])('a property is reported as not audited, with the reason "%s"', (reason, parts) => {
+])('a property that the auditing interpreter cannot evaluate is reported as not audited (reason: %s)', (reason, parts) => {
   expect(checkModel(model(parts))).toMatchObject({ verdict: 'ok', audit: { states: 4, unevaluated: [{ name: 'P', reason }] } });
 });
 
@@ -121,12 +121,12 @@ it('the audit skips and reports a state whose text would be exponentially long',
   expect([verdict, audit?.unevaluated]).toEqual(['ok', expect.arrayContaining([{ name: 'some states', reason: 'too large a value' }])]);
 });
 
-it('a counterexample counts as confirmed only if the interpreter could follow it', () => {
+it('the audit marks a counterexample as confirmed only if the reference interpreter can repeat its steps', () => {
   const confirmed = (next: string) => checkModel(model({ next, P: 'x = 0', config: 'INVARIANT P' })).audit?.confirmed;
   expect([confirmed("x' = 1"), confirmed("x' = RandomElement({1})")]).toEqual([true, false]);
 });
 
-it('the audit changes neither output nor coverage', () => {
+it("turning the audit on does not change a model check's PrintT output or coverage counts", () => {
   const observed = (audit: 'all' | 'off') => {
     const printed: string[] = [];
     const next = "x < 3 /\\ PrintT(x) /\\ x' = x + 1";
@@ -136,7 +136,7 @@ it('the audit changes neither output nor coverage', () => {
   expect(observed('all')).toEqual({ ...observed('off'), printed: ['0', '1', '2'] });
 });
 
-it('a counterexample under a view takes no step that an action constraint forbids', () => {
+it('with a VIEW configured, a counterexample contains no step that the ACTION_CONSTRAINT forbids', () => {
   const more = "View == (x + 1) \\div 2\nKept == x' % 2 = 0";
   const viewed = model({ next: "x' \\in {x + 1, x + 2}", P: 'x # 4', more, config: 'INVARIANT P VIEW View ACTION_CONSTRAINT Kept' });
   expect(checkModel(viewed).trace?.states.map(({ values: [x = 0] }) => viewed.heap.toText(x))).toEqual(['0', '2', '4']);

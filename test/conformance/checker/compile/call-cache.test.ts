@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { CallCache } from '../../../../conformance/checker/compile/runtime/call-cache.ts';
 
 describe('CallCache', () => {
-  it('never returns a result that was cached for different arguments', () => {
+  it('the cache of operator calls never returns a result that was cached for different arguments', () => {
     const cache = new CallCache(2);
     const call = (a: number, b: number): CallCache => {
       cache.push(a);

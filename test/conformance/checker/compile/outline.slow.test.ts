@@ -24,12 +24,15 @@ describe('our models with every disjunct outlined', () => {
     ['pull-raft', 'behind'],
     ['pull-raft', 'RefinesPullLog_bug'],
     ['pull-raft', 'RefinesReplicatedLog_bug'],
-  ])('%s/%s keeps its recorded verdict and counts when each disjunct is compiled as a function', async (protocol, name) => {
-    const { module, config, result, violates, generated, distinct, depth } = recorded(protocol, name);
-    const { model } = await loadSpec(root, `spec/${protocol}/${module}.tla`, { config: `spec/${protocol}/${config}` });
-    const found = checkModel(model, { heavy: 1 });
-    expect(found).toMatchObject({ verdict: result, property: violates, generated, distinct, depth });
-  });
+  ])(
+    'the model %s/%s gives its known verdict and state counts when each disjunct is compiled as a separate function',
+    async (protocol, name) => {
+      const { module, config, result, violates, generated, distinct, depth } = recorded(protocol, name);
+      const { model } = await loadSpec(root, `spec/${protocol}/${module}.tla`, { config: `spec/${protocol}/${config}` });
+      const found = checkModel(model, { heavy: 1 });
+      expect(found).toMatchObject({ verdict: result, property: violates, generated, distinct, depth });
+    },
+  );
 });
 
 /** The disjuncts use outer names of every kind: a bound variable, an element of a set variable, a definition, an operator and a constant. */
@@ -63,7 +66,7 @@ describe('disjuncts that use outer names', () => {
       { heavy },
     );
 
-  it.each([1, 5, 20, 1e9])('verdicts stay the same when disjuncts of weight %i or more are compiled as functions', (heavy) => {
+  it.each([1, 5, 20, 1e9])('verdicts stay the same when disjuncts of size %i or more are compiled as separate functions', (heavy) => {
     expect(check('Known', heavy)).toMatchObject({ verdict: 'ok', generated: 61, distinct: 16 });
     expect(check('Wrong', heavy)).toMatchObject({ verdict: 'safety', property: 'Wrong', trace: { states: { length: 2 } } });
   });

@@ -45,7 +45,7 @@ describe('the variables that decide whether an action is enabled', () => {
     ["(IF y = 0 THEN x' = 1 ELSE x > 3 /\\ x' = 2) /\\ UNCHANGED others", ['x', 'y']],
     ["(x' = 1 \\/ (y = 1 /\\ x' = 2)) /\\ UNCHANGED others", ['y']],
     ['LET few == x < 3 IN few /\\ Send(y) /\\ UNCHANGED <<x, y>>', ['x', 'y']],
-  ])('finds the variables that decide whether this action is enabled: %s', (action, variables) => {
+  ])('static analysis finds the variables that decide whether the action %s is enabled', (action, variables) => {
     expect(deciding(action)).toEqual(variables);
   });
 
@@ -56,7 +56,7 @@ describe('the variables that decide whether an action is enabled', () => {
     ['one of several values', "x' \\in msgs /\\ UNCHANGED others"],
     ['registers', 'TLCGet(1) = 0 /\\ UNCHANGED vars'],
     ['a condition on what is sent', "Send(x) /\\ (\\A m \\in msgs' : m < 3) /\\ UNCHANGED <<x, y>>"],
-  ])('the analysis of enabling variables gives up on an action with %s', (_, action) => {
+  ])('the analysis of which variables enable an action returns undefined for an action with %s', (_, action) => {
     expect(deciding(action)).toBeUndefined();
   });
 });
@@ -104,11 +104,14 @@ describe('the models of running servers', () => {
     ['raft', anyBinding(raftStepBinding()), 'MCRaft_step'],
     ['pull-raft', anyBinding(pullRaftStepBinding()), 'MCPullRaft_step'],
     ['multi-paxos', anyBinding(multiPaxosStepBinding()), 'MCMultiPaxos_step'],
-  ])("%s: states that agree on an action's guard variables agree on whether it is enabled", async (protocol, binding, config) => {
-    const { model } = await loadSpec(root, binding.spec, { config: `spec/${protocol}/models/${config}.cfg` });
-    const found = binding.open((typed) => withProgram(withoutProperties(model), (program) => answersOf(program, typed)));
-    expect(found.different).toBe(0);
-    expect(found.same).toBeGreaterThan(1000);
-    expect(found.possible).toBeGreaterThan(100);
-  });
+  ])(
+    "in the %s model, two states with equal values of an action's guard variables both enable it or both do not",
+    async (protocol, binding, config) => {
+      const { model } = await loadSpec(root, binding.spec, { config: `spec/${protocol}/models/${config}.cfg` });
+      const found = binding.open((typed) => withProgram(withoutProperties(model), (program) => answersOf(program, typed)));
+      expect(found.different).toBe(0);
+      expect(found.same).toBeGreaterThan(1000);
+      expect(found.possible).toBeGreaterThan(100);
+    },
+  );
 });

@@ -34,7 +34,7 @@ it.each([
   "LET RECURSIVE R(_) R(n) == IF n = 0 THEN x ELSE R(n - 1) IN R(1) + R(1)' - x",
   "LET f[n \\in 0 .. 1] == IF n = 0 THEN x ELSE f[n - 1] IN f[1] + f[1]' - x",
   "LET RECURSIVE R(_) first == R(1) R(n) == IF n = 0 THEN x' ELSE R(n - 1) IN first",
-])('%s is the next value of x, in an action and in a property', (e) => {
+])("the expression %s, which primes x through a recursive definition, evaluates to x' in actions and properties", (e) => {
   expect(check(`x' \\in 0 .. 2 /\\ y' = (${e})`, `x' = (${e})`)).toMatchObject({ verdict: 'ok', distinct: 3, generated: 10 });
   expect(check(`x' \\in 0 .. 2 /\\ y' = x'`, `(${e}) < 2`)).toMatchObject({ verdict: 'safety', property: 'Rule' });
 });
@@ -44,11 +44,11 @@ it.each([
   "Later(1, x' = 1 - x) /\\ Later(1, Later(1, y' = x'))",
   "With(LAMBDA v : x' = v /\\ y' = v, 1, 1 - x)",
   "LET f[n \\in 0 .. 1] == IF n = 0 THEN x' ELSE f[0] IN x' \\in {0, 1} /\\ y' = f[1]",
-])('the action %s assigns both variables', (next) => {
+])('an action can assign its variables through recursive definitions: %s', (next) => {
   expect(check(next)).toMatchObject({ verdict: 'ok', distinct: 2 });
 });
 
-it('refuses an action that reaches ENABLED as an argument of a recursion', () => {
+it('ENABLED of an action that is passed as an argument to a recursive operator is reported as unsupported', () => {
   const rule = "LET RECURSIVE Can(_, _) Can(n, A) == IF n = 0 THEN ENABLED A ELSE Can(n - 1, A) IN ~Can(1, x' = 5)";
   expect(check("x' = 1 /\\ y' = 1", rule).error?.errorClass).toBe('unsupported');
 });

@@ -93,7 +93,7 @@ describe('a LET inside a recursion', () => {
   it.each([
     ['under a quantifier', 'IF \\A k \\in 1..3 : k \\in rest THEN {1, 2, 3} ELSE {}'],
     ['in several branches', 'IF n > 0 /\\ 0 \\in rest THEN {} ELSE {k \\in 0..3 : k \\in rest}'],
-  ])('a recursion of depth 60 finishes although its LET is used %s', (_, use) => {
+  ])('a recursion of depth 60 avoids exponential work when its LET-bound recursive call is used %s', (_, use) => {
     const defs = `Op(m) == LET RECURSIVE F(_)  F(n) == IF n = 0 THEN {1, 2, 3} ELSE LET rest == F(n - 1) \\cup {1} IN ${use} IN F(m)`;
     const all = 'Op(60 + x) = 1..3';
     expect(checkModel(modelOf({ defs, init: `x = 0 /\\ ${all}`, inv: `Op(60) = 1..3 /\\ ${all}` })).verdict).toBe('ok');
@@ -143,7 +143,7 @@ describe('large specifications', () => {
     ],
   ];
 
-  it.each(kinds)('ten times the source needs less than 16 times the generated code and stored values: %s', (_, n, parts) => {
+  it.each(kinds)('a specification ten times as large compiles to less than 16 times as much code and data (case: %s)', (_, n, parts) => {
     const [small = [], large = []] = [n, 10 * n].map((size) => {
       const model = modelOf(parts(size));
       const { verdict, distinct, memory } = checkModel(model);
@@ -155,7 +155,7 @@ describe('large specifications', () => {
 });
 
 describe('long chains of one infix operator', () => {
-  it("subexpression names such as Long!1 follow the source's grouping in a long union", () => {
+  it('in a union of 40 sets, the subexpression selectors !1 and !2 pick the operands as the source groups them', () => {
     const defs = `Long == ${join(40, ' \\cup ', (i) => `{${i}}`)}`;
     expect(checkModel(modelOf({ defs, inv: 'Long!1 = 0..38 /\\ Long!2 = {39} /\\ Long!1!2 = {38}' })).verdict).toBe('ok');
   });
@@ -166,7 +166,7 @@ describe('long chains of one infix operator', () => {
   });
 });
 
-it('each version of a growing map keeps its own entries', () => {
+it('adding a key to a GrowingMap returns a new version and leaves all earlier versions unchanged', () => {
   const versions = [{ map: new GrowingMap<number, number>(), list: new Map<number, number>() }];
   for (let i = 0; i < 300; i++) {
     // Two of three steps extend a version that is not the newest.
@@ -187,7 +187,7 @@ describe('deep nesting', () => {
   it.each([
     ['brackets', brackets(20_000)],
     ['a chain of operators', `${join(20_000, ' + ', () => 'x')} >= 0`],
-  ])('nesting that overflows the stack is rejected with its location: %s', (_, inv) => {
+  ])('an expression nested 20,000 deep gives a "deep nesting" error with its line number (nested: %s)', (_, inv) => {
     expect(() => modelOf({ inv })).toThrow(expect.objectContaining({ feature: 'deep nesting', loc: expect.objectContaining({ line: 7 }) }));
   });
 });

@@ -28,19 +28,19 @@ it.each([
   ['numbers # words', 'error'],
   ['IsABag(SetToBag(sent) (-) SetToBag({Note("1")}))', 'error'],
   ['[<<a, b>> \\in {<<1, 2, 3>>} |-> a] # <<>>', 'error'],
-])('the invariant %s gives the verdict %s', (formula, verdict) => {
+])('in a model that keeps a set of sent messages, checking the invariant %s gives the verdict "%s"', (formula, verdict) => {
   expect(verdictOf(formula)).toBe(verdict);
 });
 
-it('removing a message of the wrong type is an error', () => {
+it('removing a message from a set is an evaluation error if its field is a string where the others have a number', () => {
   expect(verdictOf('TRUE', `sent' = sent \\ {Note("1")}`)).toBe('error');
 });
 
-it('a built-in operator means the same as a guard and as a value', () => {
+it("the built-in operator BagIn gives the same answer in an action's guard as in an invariant", () => {
   expect(verdictOf('~BagIn(1, numbers)', "BagIn(1, numbers) /\\ sent' = 0")).toBe('ok');
 });
 
-it('a guard keeps a parameter of the wrong type from being used as a key', () => {
+it('f[k] with a key of the wrong type raises no error if an earlier guard of the action is false', () => {
   const text = String.raw`---- MODULE M ----
 EXTENDS Integers
 VARIABLE f

@@ -21,13 +21,13 @@ Back == x' < x
 Jump == x' = x + 2
 Shown == PrintT(TLCGet("all:named"))`;
 
-  it('_POSSIBLE counts its predicates in every generated state and step, including duplicates', () => {
+  it("the predicates in a configuration's _POSSIBLE section are counted in every generated state and step, even duplicates", () => {
     const { result, printed } = check(CYCLE, 'INIT Init\nNEXT Next\n_POSSIBLE Low High Back\nPOSTCONDITION Shown\n');
     expect(result).toMatchObject({ verdict: 'ok', generated: 6, distinct: 3, depth: 3 });
     expect(printed).toEqual(['("s:_possible" :> <<[Low |-> 4, High |-> 1, Back |-> 2]>>)']);
   });
 
-  it('_POSSIBLE fails if a predicate is never true', () => {
+  it("a model check fails if a predicate in the configuration's _POSSIBLE section is never true", () => {
     const { result, printed } = check(CYCLE, 'INIT Init\nNEXT Next\n_POSSIBLE Low Jump\n');
     expect(result).toMatchObject({ verdict: 'assumption', property: 'Jump', generated: 6, distinct: 3 });
     expect(printed).toEqual(['[Low |-> 4, Jump |-> 0]']);
@@ -62,7 +62,7 @@ Stays == Both(Id(TRUE), Call(LAMBDA a: <>[](x = a), 3))
     ['Lower', { verdict: 'safety', property: 'Low', generated: 4, distinct: 4 }],
     ['Returns', { verdict: 'ok', generated: 5, distinct: 4 }],
     ['Stays', { verdict: 'liveness', generated: 5, distinct: 4 }],
-  ])('the property %s, which is built from operator arguments, gets the same result as in TLC', (property, expected) => {
+  ])('a temporal property built by passing formulas to operators gets the same verdict as in TLC (property %s)', (property, expected) => {
     expect(check(COUNTER, `SPECIFICATION Spec\nPROPERTY ${property}\n`).result).toMatchObject(expected);
   });
 
@@ -101,9 +101,12 @@ Both == Next \\/ Up(1)
     ['Never', 'Next', { generated: 0, distinct: 0 }],
     ['Able', 'Both', { verdict: 'ok', generated: 25, distinct: 8, depth: 2 }],
     ['Start', 'Same', { verdict: 'error', generated: 2 }],
-  ])('indirect assignments give the same result as in TLC with INIT %s and NEXT %s', (init, next, expected) => {
-    expect(check(MOVES, `INIT ${init}\nNEXT ${next}\nINVARIANT Let\n`).result).toMatchObject(expected);
-  });
+  ])(
+    'assigning variables through other definitions gives the same verdict and counts as in TLC (INIT %s, NEXT %s)',
+    (init, next, expected) => {
+      expect(check(MOVES, `INIT ${init}\nNEXT ${next}\nINVARIANT Let\n`).result).toMatchObject(expected);
+    },
+  );
 });
 
 describe('level checking', () => {
@@ -209,7 +212,7 @@ ${other('Up', "Rise == x < 3 /\\ x' = x + 1")}${other('Along', "Follow == y' = x
     );
   });
 
-  it('a specification may redefine names that only the newest community modules re-export', () => {
+  it('a specification that extends SequencesExt may define its own Max, Min and Range', () => {
     const body = `EXTENDS Integers, SequencesExt, Relation
 Max(a, b) == IF a > b THEN a ELSE b
 Min == 2
@@ -224,7 +227,7 @@ Next == \\E Quantify \\in {ToSet(<<1, 2, 3>>)} : Range' \\in Quantify`;
     });
   });
 
-  it('a configuration may use TRUE, BOOLEAN and STRING as replacements', () => {
+  it('a configuration may put TRUE, BOOLEAN or STRING on the right of a "<-" substitution', () => {
     const body = `EXTENDS Naturals
 CONSTANTS Truths, Words
 VARIABLE x

@@ -41,13 +41,13 @@ it.each([
   expect(shown(alias)).toEqual(expected);
 });
 
-it('if the alias fails in a state, the trace shows the error and the variables', () => {
+it("if the ALIAS expression fails in a state, the trace shows the error and that state's variables", () => {
   const [first, second, third] = shown('Third');
   expect(first).toBe('three=3 n=_ big=_ _ALIASEvalError=_');
   expect(second).toMatch(/^three=_ n=1 big=7 _ALIASEvalError="3 is outside the domain/);
   expect(third).toBe(first);
 });
 
-it('in the last state of a cycle, a primed alias reads the first state of the cycle', () => {
+it("in the last state of a looping counterexample, x' in an ALIAS is the value of x where the loop starts", () => {
   expect(shown('Prime', 'SPECIFICATION Spec\nPROPERTY Live')).toEqual(['n=0 next=1', 'n=1 next=2', 'n=2 next=0']);
 });

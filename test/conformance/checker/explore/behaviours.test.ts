@@ -29,7 +29,7 @@ function printed(cfg: string): readonly string[] {
 }
 
 describe('Trace', () => {
-  it('Trace is the path to the state in which an invariant or constraint is evaluated', () => {
+  it('in an invariant or constraint, the Trace operator returns the path to the current state', () => {
     expect(printed('INIT Init\nNEXT Next\nINVARIANT Inv\n')).toEqual(['<<[x |-> 1, y |-> 0], [x |-> 3, y |-> 0]>>']);
     expect(printed('INIT Init\nNEXT Next\nCONSTRAINT Con\n')).toEqual([
       '<<"con", <<[x |-> 0, y |-> 0], [x |-> 2, y |-> 0], [x |-> 2, y |-> 1]>>>>',
@@ -38,7 +38,7 @@ describe('Trace', () => {
     ]);
   });
 
-  it('in a simulation, Trace is the current behaviour', () => {
+  it('in a simulation, the Trace operator returns the states of the current random walk', () => {
     const out: string[] = [];
     simulateModel(model('INIT Init\nNEXT Next\nINVARIANT Inv\n'), { runs: 100, depth: 20, seed: 1, onPrint: (text) => out.push(text) });
     expect(out).toHaveLength(1);
@@ -63,7 +63,7 @@ describe('CounterExample', () => {
     expect([states, distinct]).toEqual(['<<[x |-> 1, y |-> 0], [x |-> 3, y |-> 0]>>', '5']);
   });
 
-  it('CounterExample is empty if nothing is violated', () => {
+  it('the CounterExample operator returns an empty trace if nothing is violated', () => {
     const [graph, states] = printed('INIT Init\nNEXT Next\nCONSTRAINT Con\nPOSTCONDITION Post\n').slice(-3);
     expect([graph, states]).toEqual([expect.stringContaining('state |-> {}'), '<<>>']);
   });

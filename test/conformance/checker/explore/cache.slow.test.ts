@@ -225,35 +225,38 @@ Among(S, i) == (IF i \\in S THEN 1 ELSE 0) + (IF i = 0 THEN 0 ELSE Among(S, i - 
 };
 
 describe('cached searches', () => {
-  it.each(Object.entries(CASES))('caching does not change the result of a search: %s', (_, one) => {
-    const expected = outcome(one, { cachedEdges: 0 }, true);
-    expect(expected['verdict'], String(expected['message'])).toBe(one.verdict ?? 'incomplete');
-    for (const [name, thresholds] of Object.entries(SETTINGS)) expect(outcome(one, thresholds), name).toEqual(expected);
-  });
+  it.each(Object.entries(CASES))(
+    'a model check gives the same result with and without the cache of successor states (case: %s)',
+    (_, one) => {
+      const expected = outcome(one, { cachedEdges: 0 }, true);
+      expect(expected['verdict'], String(expected['message'])).toBe(one.verdict ?? 'incomplete');
+      for (const [name, thresholds] of Object.entries(SETTINGS)) expect(outcome(one, thresholds), name).toEqual(expected);
+    },
+  );
 });
 
 describe('the cache settings of these tests', () => {
   afterEach(() => void vi.restoreAllMocks());
 
-  it('with the default settings, most steps are replayed from the cache', () => {
+  it('with the default settings, more than three quarters of the successor states come from the cache', () => {
     const emit = vi.spyOn(StepCache.prototype, 'emit');
     const { generated } = outcome({}, {});
     expect(emit.mock.calls.length).toBeLessThan(Number(generated) / 4);
   });
 
-  it('an action that reads too much state is split into separately cached alternatives', () => {
+  it('if an action reads too much of the state to be cached whole, its branches are cached separately', () => {
     const alternative = vi.spyOn(StepCache.prototype, 'alternative');
     outcome(SPLIT, EAGER);
     expect(alternative.mock.results.some(({ value }) => value !== RUN_ALL)).toBe(true);
   });
 
-  it('a cache pauses when it has used up its budget for misses', () => {
+  it('the cache of successor states pauses itself after too many misses', () => {
     const isPaused = vi.spyOn(Credit.prototype, 'isPaused');
     outcome(SPLIT, SETTINGS['little credit'] ?? {});
     expect(isPaused).toHaveReturnedWith(true);
   });
 
-  it('clears a full cache', () => {
+  it('the cache of successor states is cleared when it reaches its size limit', () => {
     const clear = vi.spyOn(DecisionTrees.prototype, 'clear');
     outcome(SPLIT, SETTINGS['little room'] ?? {});
     expect(clear).toHaveBeenCalled();

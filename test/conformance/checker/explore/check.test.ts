@@ -73,7 +73,7 @@ describe('verdicts', () => {
     expect(check(spec, 'INIT Init\nNEXT Next\nCHECK_DEADLOCK FALSE\n').verdict).toBe('ok');
   });
 
-  it('reports a false assumption by name', () => {
+  it('a false ASSUME is reported with its name', () => {
     expect(
       check('ASSUME Fine == 1 + 1 = 2\nASSUME Odd == 2 \\in {1, 3}\nEXTENDS Naturals\n'.split('\n').reverse().join('\n'), ''),
     ).toMatchObject({ verdict: 'assumption', property: 'Odd' });
@@ -96,7 +96,7 @@ describe('verdicts', () => {
 });
 
 describe('state counts that match TLC', () => {
-  it('counts every witness and every true disjunct as a generated state', () => {
+  it("in an action's guard, each value that satisfies \\E and each true disjunct counts as one generated state", () => {
     // Two of three values satisfy the guard, and both disjuncts hold for each of them.
     const spec =
       "EXTENDS Naturals\nVARIABLE x\nInit == x = 0\nNext == /\\ \\E y \\in 1..3 : y > 1\n        /\\ (x >= 0 \\/ x < 5)\n        /\\ x' = 0\n";
@@ -108,7 +108,7 @@ describe('state counts that match TLC', () => {
     expect(check(spec, 'INIT Init\nNEXT Next\n')).toMatchObject({ generated: 2, distinct: 1 });
   });
 
-  it('counts the disjuncts inside a function or recursive operator that is used as a conjunct', () => {
+  it('each true disjunct counts as a generated state, even inside a function or recursive operator used as a guard', () => {
     const spec = `EXTENDS Integers
 VARIABLE w
 Init == w = 0
@@ -128,7 +128,7 @@ Outside == G[4] /\\ w' = w
     expect(check(spec, 'INIT Init\nNEXT Outside\n')).toMatchObject({ verdict: 'error' });
   });
 
-  it('under \\A over a set variable, the first element assigns a variable and later elements test it', () => {
+  it("in an action with \\A x \\in s : v' = e, the first element of s assigns v' and later elements only test it", () => {
     const spec = `EXTENDS Naturals
 VARIABLES s, f, g
 Init == s \\in SUBSET {1, 2} /\\ f = [i \\in {1, 2} |-> 0] /\\ g = 0
@@ -153,7 +153,7 @@ Stay == UNCHANGED <<s, f, g>>
     ['A(1, {2, 3}) \\/ A(2, {4}) \\/ Bad(3)', 'error', 4, 3],
     ['A(1, {2, 3}) \\/ Bad(2)', 'error', 3, 2],
     ['A(1, {2, 5}) \\/ A(2, {3})', 'error', 3, 2],
-  ])('with Next == %s, the reported depth is the depth of the last new state', (next, verdict, distinct, depth) => {
+  ])('a search stopped by a deadlock or error reports the depth of the last new state (Next == %s)', (next, verdict, distinct, depth) => {
     const spec = `EXTENDS Naturals\nVARIABLE n\nInit == n = 1\nA(x, S) == n = x /\\ n' \\in S\nBad(x) == n = x /\\ n' = 1 + "a"\nNext == ${next}\nInv == n # 5 \\/ 1 + "a" = 3\n`;
     expect(check(spec, 'INIT Init\nNEXT Next\nINVARIANT Inv\n')).toMatchObject({ verdict, distinct, depth });
   });
@@ -169,7 +169,7 @@ Stay == UNCHANGED <<s, f, g>>
     ['[key : 0..1] \\cup {0 - 1}', 'ok'],
     ['[key : 0..k] \\cup [z : 0..k] \\cup {0 - 1}', 'ok'],
     ['[key : 0..k] \\cup ({0 - 1} \\cup [z : 0..k])', 'error'],
-  ])('a membership test of a number in %s tries the enumerated sets first', (set, verdict) => {
+  ])('testing whether a number is in a union with record sets tries the explicitly listed sets first: %s', (set, verdict) => {
     const spec = `EXTENDS Integers\nVARIABLES c, S, k\nInit == c = 0 - 1 /\\ S = {0 - 1} /\\ k = 1\nNext == UNCHANGED <<c, S, k>>\nInv == c \\in ${set}\n`;
     expect(check(spec, 'INIT Init\nNEXT Next\nINVARIANT Inv\n')).toMatchObject({ verdict });
   });
@@ -180,14 +180,14 @@ Stay == UNCHANGED <<s, f, g>>
     expect(check(spec, 'INIT Init\nNEXT Next\nCONSTRAINT Bound\nINVARIANT Inv\n')).toMatchObject({ verdict: 'safety', property: 'Inv' });
   });
 
-  it('merges states that a symmetry maps onto each other', () => {
+  it('with SYMMETRY, states that differ only by a permutation count as one state', () => {
     const spec = "EXTENDS TLC\nCONSTANT P\nVARIABLE s\nInit == s = {}\nNext == \\E p \\in P : s' = s \\cup {p}\nSym == Permutations(P)\n";
     const cfg = 'CONSTANT P = {a, b, c}\nINIT Init\nNEXT Next\n';
     expect(check(spec, cfg)).toMatchObject({ distinct: 8 });
     expect(check(spec, `${cfg}SYMMETRY Sym\n`)).toMatchObject({ distinct: 4 });
   });
 
-  it('identifies states by a VIEW', () => {
+  it('with a VIEW, states that have the same view value count as one state', () => {
     const spec = "EXTENDS Naturals\nVARIABLES x, y\nInit == x = 0 /\\ y = 0\nNext == x' = (x + 1) % 3 /\\ y' = (y + 1) % 2\nV == x\n";
     expect(check(spec, 'INIT Init\nNEXT Next\n')).toMatchObject({ distinct: 6 });
     expect(check(spec, 'INIT Init\nNEXT Next\nVIEW V\n')).toMatchObject({ distinct: 3 });
@@ -195,7 +195,7 @@ Stay == UNCHANGED <<s, f, g>>
 });
 
 describe('state layouts', () => {
-  it("the search completes even if a function's domain changes after the state layout was chosen", () => {
+  it("the search finds all states even if a function's domain first changes after thousands of states", () => {
     // The domain of f is constant for more states than the engine looks at before it fixes the layout.
     const spec = `EXTENDS Naturals
 VARIABLES n, f
@@ -208,7 +208,7 @@ Next == /\\ n < 4000
     expect(check(spec, cfg)).toMatchObject({ verdict: 'ok', distinct: 4001 });
   });
 
-  it('the optimized and plain state layouts give the same counts on Paxos', () => {
+  it('checking Paxos gives the same state counts with the optimized and the plain state encoding', () => {
     const read = (path: string): Source => ({ path, text: readFileSync(path, 'utf8') });
     const folders = ['spec/paxos', 'spec/consensus'].map((f) => join(ROOT, f));
     const find = (name: string): Source | undefined => {
@@ -231,22 +231,25 @@ Next == /\\ n < 4000
   });
 });
 
-it.each(['learned', 'plain'] as const)('warns once per location about an EXCEPT outside the domain (%s layout)', (layout) => {
-  const spec = `EXTENDS Naturals, Sequences
+it.each(['learned', 'plain'] as const)(
+  'an EXCEPT on a key outside the domain gives one warning per source location (state encoding: %s)',
+  (layout) => {
+    const spec = `EXTENDS Naturals, Sequences
 VARIABLES r, f, q
 Init == r = [a |-> 1, b |-> 2] /\\ f = [i \\in 1..3 |-> [k |-> 0]] /\\ q = <<1>>
 Next == /\\ r' = [r EXCEPT !.a = 3 - @, !.c = 0]
         /\\ \\E i \\in 1..4 : f' = [f EXCEPT ![i].k = 1 - @]
         /\\ q' = [q EXCEPT ![Len(q) + 1] = 2]
 `;
-  const m = model(spec, 'INIT Init\nNEXT Next\n');
-  expect(checkModel(m, { layout })).toMatchObject({ verdict: 'ok', distinct: 16 });
-  expect([...m.run.warnings.values()].sort()).toEqual([
-    'M.tla:5:40: EXCEPT changes nothing here, as "c" is not in the domain',
-    'M.tla:6:43: EXCEPT changes nothing here, as 4 is not in the domain',
-    'M.tla:7:27: EXCEPT changes nothing here, as 2 is not in the domain',
-  ]);
-});
+    const m = model(spec, 'INIT Init\nNEXT Next\n');
+    expect(checkModel(m, { layout })).toMatchObject({ verdict: 'ok', distinct: 16 });
+    expect([...m.run.warnings.values()].sort()).toEqual([
+      'M.tla:5:40: EXCEPT changes nothing here, as "c" is not in the domain',
+      'M.tla:6:43: EXCEPT changes nothing here, as 4 is not in the domain',
+      'M.tla:7:27: EXCEPT changes nothing here, as 2 is not in the domain',
+    ]);
+  },
+);
 
 describe('membership in a filtered subset of a very large set', () => {
   const body = `EXTENDS Naturals
@@ -269,7 +272,7 @@ Wrong == {{1}, {4}} \\in Parts => n # 3
   });
 });
 
-it('checks a model that has both 40 variables and memoized recursive operators', () => {
+it('a model with 40 variables and memoized recursive operators is checked without an error', () => {
   const names = Array.from({ length: 40 }, (_, i) => `v${i}`);
   const body = `EXTENDS Naturals
 VARIABLES ${names.join(', ')}
@@ -295,7 +298,7 @@ describe('modules and the configuration', () => {
     expect(() => loadModel(other, { path: 'M.cfg', text: '' }, () => undefined)).toThrow(/Cannot find module Fourth/);
   });
 
-  it('C <- Op replaces C inside its own module, including instances, but leaves I!C unchanged', () => {
+  it('the configuration line C <- Op replaces uses of C inside its module, but not a direct reference I!C to an instance', () => {
     const lib = "---- MODULE Lib ----\nEXTENDS Naturals\nVARIABLE x\nStart == x = 0\nInit == Start\nNext == x < 3 /\\ x' = x + 1\n====\n";
     const run = (body: string, cfg: string): CheckResult => {
       const read = (name: string): Source | undefined => (name === 'Lib' ? { path: 'Lib.tla', text: lib } : undefined);
@@ -318,7 +321,7 @@ describe('modules and the configuration', () => {
     expect(checkModel(model)).toMatchObject({ verdict: 'ok', distinct: 3 });
   });
 
-  it('C = v overrides C inside its own module, including instances, but leaves I!C unchanged', () => {
+  it('the configuration line C = v overrides uses of C inside its module, but not a direct reference I!C to an instance', () => {
     const lib = '---- MODULE Lib ----\nEXTENDS Naturals\nCONSTANT K\nLow == K + 1\nUses == Low * 10\n====\n';
     const run = (body: string, cfg: string): readonly string[] => {
       const printed: string[] = [];
@@ -343,7 +346,7 @@ describe('modules and the configuration', () => {
     // These are ignored with a warning.
     ['Nat = [Naturals]{1}', '<<TRUE, TRUE, 1, 1>>'],
     ['Nix = [Lib]7', '<<TRUE, TRUE, 1, 1>>'],
-  ])('the override %s has the same effect on extended modules as in TLC', (line, expected) => {
+  ])('the configuration line "%s" overrides the same definitions of extended modules as in TLC', (line, expected) => {
     const read = (name: string): Source | undefined =>
       name === 'Lib'
         ? { path: 'Lib.tla', text: '---- MODULE Lib ----\nEXTENDS Naturals\nOwn == 1\nSmall(x) == x \\in Nat\n====\n' }
@@ -363,7 +366,7 @@ describe('modules and the configuration', () => {
     expect(() => loadModel({ path: 'M.tla', text: `---- MODULE M ----\n${body}\n====\n` }, wrong, read)).toThrow(/does not define it/);
   });
 
-  it('C = [Mod] v overrides the definition only in module Mod, as in TLC', () => {
+  it('the configuration line C = [Mod] v overrides the definition C only in module Mod, as in TLC', () => {
     const lib = '---- MODULE Lib ----\nEXTENDS Naturals\nCONSTANT K\nNone == CHOOSE n : n \\notin Nat\nTwice == K * 2\n====\n';
     const body =
       'EXTENDS Naturals, TLC\nCONSTANT given\nNone == 17\nI == INSTANCE Lib WITH K <- 5\nJ(k) == INSTANCE Lib WITH K <- k\n' +
@@ -430,7 +433,7 @@ describe('semantic checks that match SANY', () => {
     ['an operator of operators for an argument', 'D(Op(_)) == Op(42)\nFoo == D(D)', /An operator of 1 argument is expected/],
     ['an expression in HIDE', 'THEOREM T == TRUE\nHIDE T, TRUE', /HIDE takes names only/],
     ['modules that need each other', '---- MODULE A ----\nB == INSTANCE A\n====\nI == INSTANCE A', /Cannot find module A|Circular/],
-  ])('rejects a module with %s', (_, body, message) => {
+  ])('loading a TLA+ module fails with an error that names the mistake if the module has %s', (_, body, message) => {
     expect(read(body)).toThrow(message);
   });
 
@@ -443,7 +446,7 @@ describe('semantic checks that match SANY', () => {
     ['names that a nested module had first', `${INNER}VARIABLE v\nI == INSTANCE Inner WITH K <- 1`],
     ['a nested module with the name of the outer one', '---- MODULE M ----\nOp == 1\n====\nI == INSTANCE M'],
     ['a subscript that is TRUE', 'Spec == [][TRUE]_TRUE'],
-  ])('accepts a module with %s', (_, body) => {
+  ])('an unusual but legal TLA+ module loads without an error: one with %s', (_, body) => {
     expect(read(body)).not.toThrow();
   });
 

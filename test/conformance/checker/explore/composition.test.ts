@@ -38,7 +38,7 @@ function check(next: string, rest = ''): CheckResult {
 }
 
 describe('A \\cdot B', () => {
-  it('composition works in actions, properties and ENABLED, and gives the same counts as in TLC', () => {
+  it('action composition (\\cdot) in actions, properties and ENABLED gives the same state counts as in TLC', () => {
     const result = check('Next', 'INVARIANTS Small Can\nPROPERTY Steps\n');
     expect(result).toMatchObject({ verdict: 'ok', generated: 389, distinct: 126, depth: 10 });
   });
@@ -47,16 +47,16 @@ describe('A \\cdot B', () => {
     expect(check('Next', 'PROPERTY Wrong\n')).toMatchObject({ verdict: 'safety', property: 'Wrong', generated: 16, distinct: 8, depth: 3 });
   });
 
-  it('a composition keeps the assignments that precede it', () => {
+  it('variables that an action assigns before a conjunct A \\cdot B keep their assigned values', () => {
     expect(check('NextAfter')).toMatchObject({ verdict: 'ok', generated: 27, distinct: 10, depth: 6 });
     expect(check('NextFixed')).toMatchObject({ verdict: 'ok', generated: 23, distinct: 10, depth: 7 });
   });
 
-  it('other conjuncts may assign the variables that neither composed action mentions', () => {
+  it('a conjunct beside A \\cdot B may assign the variables that neither A nor B mentions', () => {
     expect(check('NextTwice')).toMatchObject({ verdict: 'ok', generated: 15, distinct: 6, depth: 4 });
   });
 
-  it('it is an error if the second action reads a variable that the first does not assign', () => {
+  it('A \\cdot B is an error if B reads a variable that A does not assign', () => {
     const result = check('Partial');
     expect(result.verdict).toBe('error');
     expect(result.error).toMatchObject({ errorClass: 'evaluation', loc: { line: 21, col: 13 } });

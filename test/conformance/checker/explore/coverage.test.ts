@@ -52,7 +52,7 @@ function seen(body: string, cfg?: string): Readonly<Record<string, readonly stri
 }
 
 describe('guard counts', () => {
-  it('counts how often each guard is true and false, including one-sided and constant guards', () => {
+  it('coverage counts how often each guard is true and false, even a guard that is constant or never true', () => {
     expect(
       seen(String.raw`VARIABLE x
 Init == x = 0
@@ -66,7 +66,7 @@ Next == (\E i \in 1..2 : Up(i)) \/ Stop`),
     ).toEqual({ 'Up 3': ['i # 2: 4/4', 'x < 3: 3/1'], 'Stop 0': ['x >= 0: 4/0', 'x > 9: 0/4'] });
   });
 
-  it('counts guards inside LET, IF and \\E', () => {
+  it('coverage counts how often guards inside LET, IF and \\E are true and false', () => {
     expect(
       seen(String.raw`VARIABLES x, s
 Init == x = 0 /\ s = {1, 2}
@@ -80,7 +80,7 @@ Next == Take`),
     ).toEqual({ 'Take 2': ['d > 0: 3/3', 'branch m > 1: 2/1', 'x = 0: 1/1'] });
   });
 
-  it('counts guards inside CASE, an implication and a disjunction of actions', () => {
+  it('coverage counts guards inside CASE, an implication and a disjunction of actions', () => {
     expect(
       seen(String.raw`VARIABLE x
 Init == x = 0
@@ -102,7 +102,7 @@ Next == A \/ B \/ C`),
     });
   });
 
-  it('counts each conjunct separately, and a disjunction or quantifier as one guard', () => {
+  it('coverage treats each conjunct of an action as one guard, and does not split a disjunction or quantifier', () => {
     expect(
       seen(String.raw`VARIABLES x, y
 Init == x = 0 /\ y = 0
@@ -131,7 +131,7 @@ Next == A`),
 });
 
 describe('conjuncts that are not guards', () => {
-  it('TRUE, UNCHANGED and Assert do not count as guards', () => {
+  it('coverage does not count TRUE, UNCHANGED or Assert as guards', () => {
     expect(
       seen(String.raw`LOCAL INSTANCE TLC
 VARIABLES x, y
@@ -195,7 +195,7 @@ Next == (\E i \in 1..2 : A(i) \/ B(i)) \/ C`;
     ]);
   });
 
-  it('lists guards that a false constant or an empty set makes unreachable', () => {
+  it('coverage still lists guards that a false constant or an empty set makes unreachable', () => {
     expect(
       seen(
         String.raw`CONSTANT N
@@ -216,7 +216,7 @@ Next == A \/ B \/ C`,
     });
   });
 
-  it('an action that is quantified over an empty set is still listed under its own name', () => {
+  it('coverage still lists an action by name if it is quantified over an empty set', () => {
     const of = (s: string): readonly ActionCoverage[] =>
       covered(() =>
         model(
@@ -241,7 +241,7 @@ Next == (\E i \in S : A(i) \/ \E j \in 1..2 : B(j)) \/ C`,
     expect(summarizeCoverage(both).full).toBe(true);
   });
 
-  it('counts guards in operator arguments, in recursive definitions and after branches', () => {
+  it('coverage counts guards in operator arguments, in recursive definitions and after branches', () => {
     expect(
       seen(String.raw`VARIABLES x, y
 RECURSIVE Below(_)
@@ -274,7 +274,7 @@ describe('decisive guards', () => {
   const deciding = (body: string): readonly string[] =>
     covered(() => model(body)).flatMap((a) => a.guards.map((g) => `${g.text}: ${g.decides}`));
 
-  it('classifies each guard as blocking a step by itself, preventing an error, or redundant', () => {
+  it('coverage reports for each guard whether it ever blocks a step alone, prevents an error, or is redundant', () => {
     expect(
       deciding(String.raw`VARIABLE x
 Init == x = 0
@@ -289,7 +289,7 @@ Next == Up \/ Pick \/ Back`),
     ).toEqual(['x < 4: never', 'x < 3: alone', 'x \\in 1..2: error', '<<2, 3>>[x] = 3: alone', 'x = 4: alone']);
   });
 
-  it('decisive coverage also classifies disjunctions, guards under \\E and primed guards', () => {
+  it('coverage reports whether a guard ever blocks a step alone, also for disjunctions, primed guards and guards under \\E', () => {
     expect(
       deciding(String.raw`VARIABLE x
 Init == x = 0
@@ -302,7 +302,7 @@ Next == A \/ (x > 1 /\ x' = 1)`),
     ).toEqual(['x = 0 \\/ x = 1: never', 'd > 1: alone', "x' < 4: never", "x' < 9: never", 'x > 1: alone']);
   });
 
-  it('leaves a guard unclassified if ignoring it would run PrintT an extra time', () => {
+  it('coverage does not test whether a guard is redundant if the test would run PrintT an extra time', () => {
     const printed: string[] = [];
     const noisy = model(String.raw`LOCAL INSTANCE TLC
 VARIABLE x
@@ -324,11 +324,11 @@ describe('coverage of a whole specification', () => {
   };
   const voting = (): Model => spec('consensus', 'MCVoting', 'models/MCVoting_small');
 
-  it('collecting coverage does not change the result of checking Voting', () => {
+  it('collecting coverage does not change the result of checking the Voting specification', () => {
     expect(summarizeCoverage(covered(voting))).toEqual({ actions: 2, fired: 2, guards: 5, both: 5, idle: 0, full: true });
   });
 
-  it('every action of Paxos fires, and every guard is both true and false', () => {
+  it('in the Paxos model every action is taken, and every guard is true in some state and false in another', () => {
     const { coverage, ...result } = checkModel(spec('paxos', 'MCPaxos', 'models/MCPaxos_small'), { coverage: 'decisive' });
     expect(summarizeCoverage(coverage ?? [])).toEqual({ actions: 9, fired: 9, guards: 15, both: 15, idle: 0, full: true });
     expect(coverage?.map((a) => a.fired)).toEqual(result.actions.map((a) => a.generated));
@@ -366,7 +366,7 @@ describe('merged coverage', () => {
     expect(mergeCoverage([one])).toEqual(one);
   });
 
-  it('a guard is decisive in merged coverage if it is decisive in any run', () => {
+  it('merged coverage marks a guard as redundant only if it was redundant in every run', () => {
     const run = (...decides: readonly ('alone' | 'error' | 'never')[]): readonly ActionCoverage[] => [
       { name: 'A', fired: 1, guards: decides.map((d, i) => ({ ...guard, at: `M.tla:${i}:1`, true: 1, false: 1, decides: d })) },
     ];
@@ -375,7 +375,7 @@ describe('merged coverage', () => {
     expect(summarizeCoverage(both)).toMatchObject({ full: true, idle: 1 });
   });
 
-  it('full coverage requires that actions exist, all fire, and every guard is both true and false', () => {
+  it('coverage is full only if there are actions, each was taken, and each guard was seen both true and false', () => {
     expect(summarizeCoverage(one)).toEqual({ actions: 1, fired: 1, guards: 1, both: 0, idle: 0, full: false });
     expect(summarizeCoverage(mergeCoverage([one, other]))).toEqual({ actions: 2, fired: 1, guards: 1, both: 1, idle: 0, full: false });
     expect(summarizeCoverage(mergeCoverage([one, other]).slice(0, 1)).full).toBe(true);

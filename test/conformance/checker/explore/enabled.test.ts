@@ -109,7 +109,7 @@ Each == \\A n \\in 1..3 : LET Z == y + n IN ENABLED (y' = n /\\ x' = x /\\ Z' = 
 ====
 `;
 
-  it('inside ENABLED and compositions, priming a parameter primes its argument', () => {
+  it("inside ENABLED or A \\cdot B, priming an operator's parameter primes the expression that was passed for it", () => {
     const cfg = 'INIT Init\nNEXT Next\nINVARIANTS Inv Local Each\n';
     const result = checkModel(loadModel({ path: 'M.tla', text: body }, { path: 'M.cfg', text: cfg }, () => undefined));
     expect(result).toMatchObject({ verdict: 'ok', generated: 4, distinct: 2, depth: 2 });
@@ -123,7 +123,7 @@ describe('ENABLED in an instance that replaces a variable by an expression', () 
     return checkModel(loadModel({ path: 'M.tla', text: OUTER }, { path: 'M.cfg', text: cfg }, read));
   };
 
-  it("ENABLED in an instance ranges over the instance's own variables, not their substitutes", () => {
+  it("ENABLED in an instantiated module is decided on that module's variables, not on the expressions substituted for them", () => {
     expect(refine('SPECIFICATION Fair\nINVARIANTS Inc Add Far Change Mod Given\nCHECK_DEADLOCK FALSE\n')).toMatchObject({
       verdict: 'ok',
       generated: 13,
@@ -133,13 +133,13 @@ describe('ENABLED in an instance that replaces a variable by an expression', () 
     expect(refine('SPECIFICATION Fair\nINVARIANT Wrong\nCHECK_DEADLOCK FALSE\n')).toMatchObject({ verdict: 'safety', property: 'Wrong' });
   });
 
-  it('rejects ENABLED of an outer action that is passed into an instance', () => {
+  it('ENABLED of an action that is passed into an instantiated module is reported as unsupported', () => {
     expect(() => refine('SPECIFICATION Fair\nINVARIANT Mixed\n')).toThrow(
       /ENABLED of an action that is given to an instance is not supported/,
     );
   });
 
-  it('a refinement of an instance with fairness holds only if the specification is fair too', () => {
+  it('a specification refines an instantiated specification with fairness only if it has fairness itself', () => {
     expect(refine('SPECIFICATION Fair\nPROPERTY ISpec\nCHECK_DEADLOCK FALSE\n')).toMatchObject({ verdict: 'ok', distinct: 10 });
     const result = refine('SPECIFICATION Spec\nPROPERTY ISpec\nCHECK_DEADLOCK FALSE\n');
     expect(result).toMatchObject({ verdict: 'liveness', property: 'ISpec', distinct: 10 });

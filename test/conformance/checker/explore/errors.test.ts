@@ -45,21 +45,24 @@ function expected({ exit }: Case): number {
 }
 
 describe("TLC's errors", () => {
-  it('every listed deviation from TLC refers to an existing test case', () => {
+  it('every entry in the table of known differences from TLC refers to an existing test case', () => {
     const names = new Set(cases.map((c) => c.name));
     expect(cases.length).toBeGreaterThan(60);
     expect([...ERROR_DEVIATIONS.keys()].filter((name) => !names.has(name))).toEqual([]);
   });
 
-  it.each(cases.map((c) => [c.name, c] as const))('the exit code matches TLC or a listed deviation for %s', (name, c) => {
-    const outcome = ours(c);
-    const deviation = ERROR_DEVIATIONS.get(name);
-    if (deviation !== undefined) expect(deviation, 'this deviates no longer').not.toBe(expected(c));
-    expect(outcome.exit, outcome.message).toBe(deviation ?? expected(c));
-    if (outcome.exit < 75) return;
-    expect(outcome.message).not.toBe('');
-    expect(outcome.placed, outcome.message).toBe(true);
-  });
+  it.each(cases.map((c) => [c.name, c] as const))(
+    'the checker exits with the same code as TLC, known differences aside, on the error case "%s"',
+    (name, c) => {
+      const outcome = ours(c);
+      const deviation = ERROR_DEVIATIONS.get(name);
+      if (deviation !== undefined) expect(deviation, 'this deviates no longer').not.toBe(expected(c));
+      expect(outcome.exit, outcome.message).toBe(deviation ?? expected(c));
+      if (outcome.exit < 75) return;
+      expect(outcome.message).not.toBe('');
+      expect(outcome.placed, outcome.message).toBe(true);
+    },
+  );
 });
 
 describe('a specification', () => {

@@ -79,7 +79,7 @@ describe('a violated invariant', () => {
   });
 });
 
-it('explains a false assumption, and explains nothing if the model passes', () => {
+it('the explanation of a false ASSUME names the false subformula and the value of its bound variable', () => {
   const check = (assumed: string): readonly unknown[] => {
     const text = `---- MODULE M ----\nEXTENDS Integers\nASSUME Small == \\A n \\in 1 .. 5 : ${assumed}\n====\n`;
     const model = loadModel({ path: 'M.tla', text }, { path: 'M.cfg', text: '' }, () => undefined);

@@ -21,12 +21,12 @@ ${definitions}
   return simulateModel(model, { runs: 100, depth: 60, seed: 1, guided: true, ...options });
 }
 
-it('uniform random walks miss a deep violation', () => {
+it('unguided random simulation misses a violation that takes 24 specific steps to reach', () => {
   expect(simulate('Inv == ~Done', 'INVARIANT Inv', { guided: false }).verdict).toBe('ok');
 });
 
 it.each(['{a, b, c}', '{"a", "b", "c"}', '{1, 2, 3}'])(
-  'guided simulation with the processes %s finds a deep violation by a shortest trace',
+  'guided simulation finds a violation 24 steps deep and reports a shortest trace (process ids %s)',
   (processes) => {
     const { verdict, trace, audit } = simulate('Inv == ~Done', 'INVARIANT Inv', {}, processes);
     expect([verdict, trace?.states.length, audit?.confirmed]).toEqual(['safety', 25, true]);
@@ -38,7 +38,7 @@ it.each([
   ['a deadlock', '', '', 'deadlock'],
   ['an error in an invariant', 'Inv == Done => 1 \\div 0 = noise', 'INVARIANT Inv', 'error'],
   ['an error in an action', "Next == Step \\/ (Done /\\ noise' = <<>>[noise] /\\ UNCHANGED rung)", 'NEXT Next', 'error'],
-])('guided simulation reports %s in a deep state', (_, definitions, config, verdict) => {
+])('guided simulation finds %s that lies many steps from the initial state', (_, definitions, config, verdict) => {
   expect(simulate(definitions, config).verdict).toBe(verdict);
 });
 

@@ -49,7 +49,7 @@ it.each([
   ...['Huge', String.raw`Huge \ {{}}`, '[1..3 -> Huge]', String.raw`{s \in Huge : 1 \in s}`, 'SeqOf({0, 1}, 50)', 'kSubset(9, 1..40)'].map(
     (set) => [`RandomSubset(5, ${set})`, `Cardinality(x) = 5 /\\ x \\subseteq ${set}`],
   ),
-])('evaluates %s despite the limit on set sizes', (expression, invariant) => {
+])('an expression over a set larger than the set size limit still evaluates if its result is small: %s', (expression, invariant) => {
   expect(withValue(expression, invariant)).toMatchObject({ verdict: 'ok', message: undefined, distinct: 1 });
 });
 
@@ -75,7 +75,7 @@ it.each([
   ['Permutations(1..15)', 'it has more than 4096 elements'],
   ['RandomSetOfSubsets(2, 2, Grid)', 'it has more than 1000 elements'],
   ['Last(<<>>)', 'is outside the domain'],
-])('%s fails with an error that gives its location', (expression, message) => {
+])('an expression that cannot be evaluated, such as an oversized set, gives an error with its line number: %s', (expression, message) => {
   const { error } = withValue(expression, 'TRUE');
   expect(error?.message).toContain(message);
   expect(error?.loc).toMatchObject({ source: { path: 'M.tla' }, line: LINE });
@@ -94,7 +94,7 @@ Next == Len(x) < 6 /\ x' = <<1, ${item}>> \o x`,
     expect(refine(0)).toMatchObject({ verdict: 'ok', distinct: 4 });
   });
 
-  it('\\E over a huge set of sequences fails with a located error if no early element is a witness', () => {
+  it('\\E over a huge set of sequences gives an error with its source location if none of the first elements satisfies it', () => {
     const { error } = refine(2);
     expect(error?.message).toContain('The union is too large');
     expect(error?.loc).toMatchObject({ source: { path: 'M.tla' }, line: LINE });

@@ -31,7 +31,7 @@ const holds: readonly string[] = [
 ];
 
 describe('values that cannot be listed', () => {
-  it.each(holds)('evaluates an invariant with a non-enumerable value inside another value: %s', (invariant) => {
+  it.each(holds)('an invariant evaluates correctly when a value contains a set that cannot be enumerated: %s', (invariant) => {
     const cfg = 'INIT Init\nNEXT Next\nINVARIANT Inv\nCHECK_DEADLOCK FALSE\n';
     expect(check(`${VALUES}Inv == ${invariant}`, cfg)).toMatchObject({ verdict: 'ok', generated: 13, distinct: 8, depth: 5 });
     expect(check(`${VALUES}Inv == x < 3 \\/ ~(${invariant})`, cfg)).toMatchObject({ verdict: 'safety' });
@@ -42,7 +42,7 @@ describe('values that cannot be listed', () => {
     ["y' = [a |-> Nat, b |-> 1]", 'A state cannot contain Nat'],
     ["y' = {<<Int, 1>>}", 'A state cannot contain Int'],
     ["y' = SUBSET SUBSET (1..40)", 'has too many elements to count'],
-  ])('the non-enumerable assignment %s is an error only if the step is taken', (action, message) => {
+  ])('assigning an infinite or huge set (%s) is an error only if the rest of the action is true', (action, message) => {
     const states = `VARIABLES x, y\nInit == x = 0 /\\ y = {}\nNext == x' = x + 1 /\\ ${action}`;
     const r = check(states);
     expect(r).toMatchObject({ verdict: 'error', generated: 2, distinct: 1, depth: 1 });
@@ -56,7 +56,7 @@ describe('values that cannot be listed', () => {
 });
 
 describe('a function whose values are functions', () => {
-  it('a function of functions may refer to the inner function that is being computed', () => {
+  it('a recursive definition f[i] == [j \\in S |-> ...] may read f[i][j - 1] while f[i] is being computed', () => {
     const r = check(
       String.raw`VARIABLE x
 Sum[i \in 0..6] == [j \in 0..6 |-> IF j = 0 THEN i ELSE Sum[i][j - 1] + 1]
@@ -70,12 +70,12 @@ Inv == Sum[x][6 - x] = 6 /\ Both[1, 2][3] = 24 + 8 * x`,
   });
 });
 
-it('a successor with an unassigned variable is an error, and counts as generated', () => {
+it('an action that leaves a variable unassigned is an error, and its successor still counts as a generated state', () => {
   const r = check("VARIABLES x, y\nInit == x = 0 /\\ y \\in 0..1\nNext == \\/ x = 0 /\\ x' = 1\n        \\/ x' = 2 /\\ y' = 2");
   expect(r).toMatchObject({ verdict: 'error', generated: 3, distinct: 2 });
 });
 
-it('TLCCache evaluates once for each closure', () => {
+it('TLCCache(expression, key) evaluates the expression only once for each key', () => {
   const r = check(
     String.raw`ASSUME TLCSet(1, 0)
 Count(v) == CASE TLCSet(1, TLCGet(1) + 1) -> v
@@ -89,7 +89,7 @@ Inv == TLCGet(1) <= 2 /\ (x < 1 \/ TLCGet(1) = 2)`,
   expect(r).toMatchObject({ verdict: 'ok', distinct: 6 });
 });
 
-it('a replacement that uses the operator it replaces becomes recursive', () => {
+it('with Op <- MyOp in the configuration, a call of Op inside MyOp becomes a recursive call', () => {
   const spec = `VARIABLE x
 Down(n) == n
 Init == x = 0

@@ -71,11 +71,14 @@ describe("TLC's verdicts", () => {
     ['Fair', 'Crossed', 'liveness'],
     ['Fair', 'Within', 'ok'],
     ['Spec', 'Implied', 'ok'],
-  ])('in the counter model, specification %s with property %s gives the verdict %s', (specification, property, verdict) => {
-    const { result } = check(COUNTER, `SPECIFICATION ${specification}\nPROPERTY ${property}\nCHECK_DEADLOCK FALSE\n`);
-    expect(result).toMatchObject({ verdict, distinct: 8, generated: 15, depth: 5, complete: true });
-    if (verdict === 'liveness') expect(result.property).toBe(property);
-  });
+  ])(
+    'liveness checking of a bounded counter with SPECIFICATION %s and PROPERTY %s gives the verdict "%s"',
+    (specification, property, verdict) => {
+      const { result } = check(COUNTER, `SPECIFICATION ${specification}\nPROPERTY ${property}\nCHECK_DEADLOCK FALSE\n`);
+      expect(result).toMatchObject({ verdict, distinct: 8, generated: 15, depth: 5, complete: true });
+      if (verdict === 'liveness') expect(result.property).toBe(property);
+    },
+  );
 
   it.each([
     ['Weak', 'Live', 'liveness'],
@@ -88,7 +91,7 @@ describe("TLC's verdicts", () => {
     ['Weak', 'FairLock', 'ok'],
     ['Weak', 'StrongLock', 'liveness'],
     ['Strong', 'StrongLock', 'ok'],
-  ])('in the lock model, specification %s with property %s gives the verdict %s', (specification, property, verdict) => {
+  ])('liveness checking of a lock with SPECIFICATION %s and PROPERTY %s gives the verdict "%s"', (specification, property, verdict) => {
     const { result } = check(LOCK, `SPECIFICATION ${specification}\nPROPERTY ${property}\nCHECK_DEADLOCK FALSE\n`);
     expect(result).toMatchObject({ verdict, distinct: 8, generated: 15, depth: 4 });
   });
@@ -148,7 +151,7 @@ Low == [](x = 2 => [](x < 4 \\/ <>(y = 1)))
     expect(states).toEqual(['0 0', '0 1', '0 0', '0 1']);
   });
 
-  it('finds a violating finite prefix in an infinite state space', () => {
+  it('in an infinite state space, the search finds a finite trace that violates a temporal property', () => {
     const { result, states } = check(body, 'SPECIFICATION Count\nPROPERTY Back\n');
     expect(result).toMatchObject({ verdict: 'safety', property: 'Back', generated: 5, distinct: 5, depth: 5, complete: false });
     expect(states).toEqual(['0 0', '1 0', '2 0', '3 0']);
@@ -160,7 +163,7 @@ Low == [](x = 2 => [](x < 4 \\/ <>(y = 1)))
     expect(result.besides?.trace?.states).toHaveLength(4);
   });
 
-  it('with fairness, a violating prefix is reported as a liveness violation with a cycle, as in TLC', () => {
+  it('with fairness, a finite trace that violates a temporal property is reported as a liveness violation with a cycle', () => {
     const { result } = check(body, 'SPECIFICATION FairFlip\nPROPERTY Once\nCHECK_DEADLOCK FALSE\n');
     expect(result).toMatchObject({ verdict: 'liveness', property: 'Once', distinct: 8 });
     expect(result.trace?.loop).toBeDefined();
@@ -172,7 +175,7 @@ Low == [](x = 2 => [](x < 4 \\/ <>(y = 1)))
     expect(states.at(-1)).toBe('4 0');
   });
 
-  it('a violated refinement under \\A stops the search with a safety verdict, as in TLC', () => {
+  it('a violated property of the form \\A x : Spec(x) stops the search with a safety verdict, as in TLC', () => {
     const copies = (next: string): string => `EXTENDS Naturals
 VARIABLE count
 Up(limit) == [][count' = count + 1 /\\ count' <= limit]_count
@@ -212,7 +215,7 @@ Low == n < 5
     ['SYMMETRY Perms', 'Still', 'liveness', 6],
     ['VIEW Turn', 'Up', 'ok', 2],
     ['VIEW Turn', 'Back', 'liveness', 2],
-  ])('with %s, the temporal property %s gives the verdict %s', (joined, property, verdict, distinct) => {
+  ])('with states merged by "%s", checking the temporal property %s gives the verdict "%s"', (joined, property, verdict, distinct) => {
     const { result, states } = check(TURNS, cfg(`${joined}\nPROPERTY ${property}`));
     // The counts come from the reduced search.
     expect(result).toMatchObject({ verdict, distinct, complete: true });
@@ -236,12 +239,15 @@ Stays == <>[](light = 0)
     ['Spec', 'Stays', 'liveness'],
     // The light goes on and off twice, and not for ever.
     ['Worn', 'Stays', 'incomplete'],
-  ])('if a VIEW hides an unbounded counter, %s with property %s gives the verdict %s and a warning', (spec, property, verdict) => {
-    const text = { path: 'M.tla', text: `---- MODULE M ----\n${TALLY}\n====\n` };
-    const model = loadModel(text, { path: 'M.cfg', text: `SPECIFICATION ${spec}\nVIEW Light\nPROPERTY ${property}\n` }, () => undefined);
-    expect(checkModel(model).verdict).toBe(verdict);
-    expect(model.run.warnings.get('view')).toContain('VIEW Light');
-  });
+  ])(
+    'a liveness check warns if a VIEW hides an unbounded counter (specification %s, property %s, verdict %s)',
+    (spec, property, verdict) => {
+      const text = { path: 'M.tla', text: `---- MODULE M ----\n${TALLY}\n====\n` };
+      const model = loadModel(text, { path: 'M.cfg', text: `SPECIFICATION ${spec}\nVIEW Light\nPROPERTY ${property}\n` }, () => undefined);
+      expect(checkModel(model).verdict).toBe(verdict);
+      expect(model.run.warnings.get('view')).toContain('VIEW Light');
+    },
+  );
 
   it('the liveness check also finds an invariant violation in a state that the VIEW hides', () => {
     const { result } = check(TURNS, cfg('VIEW Turn\nPROPERTY Up\nINVARIANT Low'));

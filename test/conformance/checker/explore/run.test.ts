@@ -86,13 +86,13 @@ describe('TLCGet and TLCSet in a search', () => {
     expect(check(body, 'INIT Init\nNEXT Next\nINVARIANT Inv\nCHECK_DEADLOCK FALSE\n').result).toMatchObject({ verdict: 'ok', distinct: 6 });
   });
 
-  it('registers that are set while sampling states do not leak into the real search', () => {
+  it('TLCSet calls made while the checker samples states beforehand do not affect TLCGet in the real search', () => {
     const body =
       "EXTENDS TLC, Naturals\nVARIABLE x\nASSUME TLCSet(1, 0)\nInit == x = 0\nNext == x < 3 /\\ x' = x + 1 /\\ TLCSet(1, TLCGet(1) + 1)\nPost == TLCGet(1) = 3\n";
     expect(check(body, 'INIT Init\nNEXT Next\nPOSTCONDITION Post\nCHECK_DEADLOCK FALSE\n').result.verdict).toBe('ok');
   });
 
-  it('TLCGet("queue") in a temporal property includes the successors, so it can validate a log', () => {
+  it('a temporal property that reads TLCGet("queue") accepts a log that matches the specification and rejects one that does not', () => {
     const trace = `EXTENDS Naturals, Sequences, TLC
 VARIABLES x, l
 CONSTANT Log
@@ -256,12 +256,15 @@ describe('random operators', () => {
     ['LET n == TLCEval(RandomElement(1..99999)) IN {n}', 'ok'],
     // A constant that the configuration replaces is evaluated at each use.
     ['{RandomElement(1..99999)}', 'safety'],
-  ])('a random constant is fixed only with TLCEval: comparing %s with itself gives the verdict %s', (drawn, verdict) => {
-    const body = `EXTENDS TLC, Naturals\nCONSTANT C\nVARIABLE x\nDrawn == ${drawn}\nInit == x \\in C\nNext == x' \\in C\nSame == C = Drawn\n`;
-    const { result } = check(body, 'INIT Init\nNEXT Next\nINVARIANT Same\nCONSTANT C <- Drawn\n');
-    expect(result).toMatchObject({ verdict });
-    if (verdict === 'ok') expect(result.distinct).toBe(1);
-  });
+  ])(
+    'a random constant keeps one value only inside TLCEval: the invariant that %s equals itself gives the verdict "%s"',
+    (drawn, verdict) => {
+      const body = `EXTENDS TLC, Naturals\nCONSTANT C\nVARIABLE x\nDrawn == ${drawn}\nInit == x \\in C\nNext == x' \\in C\nSame == C = Drawn\n`;
+      const { result } = check(body, 'INIT Init\nNEXT Next\nINVARIANT Same\nCONSTANT C <- Drawn\n');
+      expect(result).toMatchObject({ verdict });
+      if (verdict === 'ok') expect(result.distinct).toBe(1);
+    },
+  );
 
   it('a random value in a LET is drawn once and shared by all branches', () => {
     const body =
@@ -295,7 +298,7 @@ Next == x < 2 /\\ x' = x + 1 /\\ PrintT(RandomSubset(2, 1..64))
     ['RandomSubset(1, Nat)', /RandomSubset needs a finite set as its second argument/],
     ['RandomSetOfSubsets(9, 1, {1, 2})', /RandomSetOfSubsets needs .* as its first argument/],
     ['RandomSetOfSubsets(1, 3, {1, 2})', /at most 2 as its second argument/],
-  ])('%s is an error', (expression, message) => {
+  ])('calling a random operator with an invalid argument is an evaluation error: %s', (expression, message) => {
     const body = `EXTENDS TLC, Naturals, Randomization\nASSUME ${expression} = 1\n`;
     const { result } = check(body, '');
     expect(result).toMatchObject({ verdict: 'assumption', error: { errorClass: 'evaluation' } });
@@ -364,7 +367,7 @@ describe('files and environment variables', () => {
     ['JsonDeserialize("broken.json") = 1', 'This is no JSON'],
     ['JsonDeserialize("none.json") = 1', 'none.json cannot be read'],
     ['JsonDeserialize(1) = 1', 'needs a string'],
-  ])('reading a file or the environment gives the expected value or error: %s', (formula, expected) => {
+  ])('operators that read files or environment variables return the contents, or an error for bad input: %s', (formula, expected) => {
     const { verdict, message = '' } = judge(formula);
     expect(verdict === 'ok' ? verdict : `${verdict}: ${message}`).toContain(expected);
   });
@@ -384,7 +387,7 @@ describe('usesRegisters and usesChance', () => {
     ['TLCSet(1, x)', true, false],
     ['RandomElement({n}) = 1', false, true],
     ['n = 1', false, false],
-  ])('detects whether %s uses registers or randomness', (conjunct, registers, chance) => {
+  ])('the checker detects whether the expression %s depends on TLCGet/TLCSet state or on randomness', (conjunct, registers, chance) => {
     expect(uses(conjunct)).toEqual([registers, chance]);
   });
 });

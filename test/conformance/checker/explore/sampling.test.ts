@@ -25,17 +25,17 @@ function outcome(m: Model, layout: 'plain' | 'learned'): unknown {
   return { verdict, message, generated, distinct, states, warnings: [...m.run.warnings.values()] };
 }
 
-it('sampling notices a tuple whose length changes only in deep states', () => {
+it('sampling does not choose a fixed-size encoding for a tuple whose length first changes after 29 steps', () => {
   expect(learnLayout(model('<<0, 0>>', '<<n, n>>')).shapes[0]?.k).toBe('fn');
   expect(learnLayout(model('<<0, 0>>', 'IF n < 29 THEN <<n, n>> ELSE <<n>>')).shapes[0]?.k).toBe('atom');
 });
 
-it('samples without the properties only if the specification is large', () => {
+it('the sampling that chooses the state encoding leaves out the properties only if the specification is large', () => {
   expect(layoutWithoutProperties(model('<<0, 0>>', 'x', 'n < 40'))).toBeUndefined();
   expect(layoutWithoutProperties(model('<<0, 0>>', 'x', 'n < 40', 0))?.slots).toBe(4);
 });
 
-it('sampling stays within 64 MiB when values grow exponentially', () => {
+it('sampling states before the search uses less than 64 MiB even if a value doubles in size at each step', () => {
   const m = model('<<0>>', '[i \\in 1..2 * Len(x) |-> i]', 'n < 8');
   expect(checkModel(m).verdict).toBe('safety');
   expect(m.heap.bytes()).toBeLessThan(2 ** 26);
@@ -47,14 +47,14 @@ describe.each([0, THRESHOLDS.smallSpecification])('with smallSpecification = %i'
     ['a warning beyond the violation', '<<0>>', '[x EXCEPT ![IF n < 20 THEN 1 ELSE 2] = n]', 'n < 12'],
     // The search creates "s0" before "s40". The walk, which prefers the last successor, would create "s40" first.
     ['the order of new strings', '{}', 'IF n < 10 THEN x ELSE {"s" \\o ToString(y), "s" \\o ToString(40 - y)}', 'n < 11 \\/ y < 40'],
-  ])('sampling does not change the result of the search: %s', (_, init, step, invariant) => {
+  ])('sampling states before the search does not change the result for a model with %s', (_, init, step, invariant) => {
     const expected = outcome(model(init, step, invariant), 'plain');
     expect(expected).toMatchObject({ verdict: 'safety' });
     expect(outcome(model(init, step, invariant, limit), 'learned')).toEqual(expected);
   });
 });
 
-it('does not keep the values of constants from a run with another seed', () => {
+it('checking a loaded model again with another seed draws its random constants again', () => {
   const text =
     '---- MODULE M ----\nEXTENDS Naturals, TLC\nVARIABLE x\nDrawn == RandomElement(1..9999)\nInit == x = Drawn + 1\nNext == FALSE\n====';
   const load = (): Model => loadModel({ path: 'M.tla', text }, { path: 'M.cfg', text: 'INIT Init\nNEXT Next' }, () => undefined);

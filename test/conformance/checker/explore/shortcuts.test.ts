@@ -71,7 +71,9 @@ describe('invariants', () => {
     ['an operator of constants', 'safety', '\\A m \\in msgs : Bits(m.bal, 1) + Bits(m.bal, 2) < 6'],
     ['a quantifier for each message', 'safety', '\\A m \\in msgs : \\E b \\in Ballot : m.bal = b /\\ (m.type = Ask \\/ b < 3)'],
     ['a missing field', 'error', '\\A m \\in msgs : m.was >= 0'],
-  ])('optimized and plain layouts agree on an invariant about %s', (_, verdict, definition) => same(definition, 'INVARIANT', verdict));
+  ])('the optimized and the plain state encoding give the same result for an invariant about %s', (_, verdict, definition) =>
+    same(definition, 'INVARIANT', verdict),
+  );
 });
 
 describe('action properties', () => {
@@ -81,7 +83,9 @@ describe('action properties', () => {
     ['that fail when their variable is unchanged', 'safety', "[][high' > high]_vars"],
     ['that fail only in some states', 'safety', "[][high' > high \\/ high < 3]_vars"],
     ['of two variables', 'safety', "[][high' = high => \\A a \\in A : bal'[a] # 2]_vars"],
-  ])('optimized and plain layouts agree on action properties %s', (_, verdict, definition) => same(definition, 'PROPERTY', verdict));
+  ])('the optimized and the plain state encoding give the same result for action properties %s', (_, verdict, definition) =>
+    same(definition, 'PROPERTY', verdict),
+  );
 });
 
 describe('messages of an unexpected shape', () => {
@@ -99,7 +103,7 @@ Next == Put \\/ Odd \\/ \\E i \\in 0..6 : Get(i)
     ['lack a field but have another type', 'ok', '[type |-> "n", n |-> 1]'],
     ['cannot be compared, but are of another type', 'ok', '[type |-> "n", to |-> "x", n |-> 1]'],
     ['contain model values', 'ok', '[type |-> "m", to |-> a1, n |-> 1]'],
-  ])('optimized and plain layouts agree on messages that %s', (_, verdict, message) => {
+  ])('the optimized and the plain state encoding give the same result for a model with messages that %s', (_, verdict, message) => {
     const learned = run('TRUE', 'INVARIANT', 'learned', odd(message));
     expect(learned.verdict).toBe(verdict);
     expect(summary(learned)).toEqual(summary(run('TRUE', 'INVARIANT', 'plain', odd(message))));

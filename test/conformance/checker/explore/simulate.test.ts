@@ -31,7 +31,7 @@ describe('Random', () => {
     for (const count of counts) expect(Math.abs(count - 2000)).toBeLessThan(200);
   });
 
-  test('a fixed seed produces the recorded sequence of numbers', () => {
+  test('the random number generator always produces the same known numbers for a fixed seed', () => {
     const random = new Random(2026);
     expect(Array.from({ length: 8 }, () => random.below(100))).toEqual([45, 30, 66, 61, 15, 22, 68, 80]);
   });
@@ -43,7 +43,7 @@ describe('Random', () => {
   });
 });
 
-test('the initial states are generated once, as with TLC', () => {
+test('a simulation of 50 random walks evaluates Init only once, as TLC does', () => {
   const text = `---- MODULE Start ----
 EXTENDS TLC, Integers, Randomization
 VARIABLE x

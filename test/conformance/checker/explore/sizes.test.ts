@@ -28,11 +28,11 @@ describe.each([64, 65, 1024, 1025, 4097])('a sequence of %i elements', (n) => {
   const cfg = `${CFG}INVARIANTS Whole Unmarked`;
   const violated = { verdict: 'safety', property: 'Unmarked', trace: { states: { length: 4 } } };
 
-  it.each(SEARCHES)('a long sequence keeps all its elements in a search with %s', (_, search) => {
+  it.each(SEARCHES)('a state with a very long sequence loses no elements during a search (search mode: %s)', (_, search) => {
     expect(search(marking(n), cfg)).toMatchObject(violated);
   });
 
-  it('a long sequence keeps all its elements in a simulation and in single steps', () => {
+  it('a state with a very long sequence loses no elements in a simulation or when one successor is computed', () => {
     expect(simulateModel(loaded(marking(n), cfg).model, { runs: 1, depth: 5, seed: 1 })).toMatchObject(violated);
     const { model } = loaded(marking(n), cfg);
     const [row = 0] = withProgram(model, (program) => successorsOf(program, initialStatesOf(program)[0] ?? [])[0]?.values ?? []);
@@ -49,7 +49,7 @@ it.each([
   ['a branch of IF', String.raw`x' = IF x = {} THEN {} ELSE 1..1025`, '1..1025'],
   ['the parameter of an action', 'Set(1..1025)', '1..1025'],
   ['the parameter of an action, with few elements', 'Set(SUBSET {1})', '{{}, {1}}'],
-])('a set is the same state whether it is listed or comes from %s', (_, next, set) => {
+])('equal sets count as one state, whether the set is written directly or comes from %s', (_, next, set) => {
   const body = `${HEAD}\nVARIABLE x\nSet(S) == x' = S\nInit == x = ${set}\nNext == ${next}`;
   expect(checkModel(loaded(body, CFG).model)).toMatchObject({ verdict: 'ok', distinct: 1 });
 });
@@ -81,7 +81,7 @@ Inv == \A i \in DOMAIN f : f[i] \subseteq {<<0 - i>>} /\ i \in Range30`;
   });
 });
 
-it('a search on disk shows its counterexample after it has started again with another layout', () => {
+it('a disk-backed search still gives the full counterexample after a tuple changes length and forces it to restart', () => {
   const body = String.raw`${HEAD}
 VARIABLES n, pair
 Init == n = 0 /\ pair = <<0, 0>>
@@ -127,11 +127,14 @@ Sym == ${symmetry}`;
       size: 4,
       distinct: 6,
     },
-  ])('a symmetry group of $size permutations gives the expected number of distinct states', ({ symmetry, a, b, size, distinct }) => {
-    const { model } = loaded(body(symmetry), cfg(a, b));
-    expect(permutationsOf(model)).toHaveLength(size - 1);
-    expect(checkModel(model)).toMatchObject({ verdict: 'ok', distinct });
-  });
+  ])(
+    'with a SYMMETRY group of $size permutations, the search counts each class of symmetric states once',
+    ({ symmetry, a, b, size, distinct }) => {
+      const { model } = loaded(body(symmetry), cfg(a, b));
+      expect(permutationsOf(model)).toHaveLength(size - 1);
+      expect(checkModel(model)).toMatchObject({ verdict: 'ok', distinct });
+    },
+  );
 
   it('rejects a symmetry set that is too large to enumerate', () => {
     expect(() => checkModel(loaded(body('Permutations(A)'), cfg(12, 0)).model)).toThrow(/too large to list/);

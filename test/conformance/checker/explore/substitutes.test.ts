@@ -36,17 +36,17 @@ describe('an expression substituted for a variable of an instance', () => {
     return compileProgram(m, learnLayout(m)).text.split('H.setFrom(').length;
   };
 
-  it('the code of a substituted expression is not repeated for each use', () => {
+  it('an expression substituted by INSTANCE ... WITH is not compiled again for each use', () => {
     expect(sets(12)).toBe(sets(2));
   });
 
-  it('a substituted expression is re-evaluated in each state', () => {
+  it('an expression substituted by INSTANCE ... WITH is re-evaluated in each state', () => {
     const inner = "Fewer == [][v' \\subseteq v /\\ v # v' /\\ \\A n \\in v : n > 0]_v\nMany == \\E n, m \\in v : n # m /\\ v # {n, m}";
     const m = model(inner, `${ABOVE}\nFewer == J!Fewer\nMany == J!Many`, 'PROPERTY Fewer\nINVARIANT Many');
     expect(checkModel(m)).toMatchObject({ verdict: 'safety', property: 'Many', distinct: 4 });
   });
 
-  it('an error in a substituted expression is raised only if the expression is used', () => {
+  it('an error in an expression substituted by INSTANCE ... WITH is raised only if the expression is used', () => {
     const outer = 'J == INSTANCE Inner WITH v <- {6 \\div (2 - x) + y : y \\in 1..2}\nUsed == J!Ok\nGuarded == x = 2 \\/ J!Ok';
     const inner = 'Ok == \\A n \\in v : n \\in v';
     expect(checkModel(model(inner, outer, 'INVARIANT Guarded'))).toMatchObject({ verdict: 'ok', distinct: 4 });
@@ -54,14 +54,14 @@ describe('an expression substituted for a variable of an instance', () => {
     expect(failed).toMatchObject({ verdict: 'error', distinct: 3, message: 'Division by zero' });
   });
 
-  it('a substituted expression may use a parameter of the instance', () => {
+  it('in I(p) == INSTANCE M WITH c <- e, the expression e may use the parameter p', () => {
     const outer = `J(b) == INSTANCE Inner WITH v <- {y \\in 0..3 : y < b}
 Each == \\A b \\in 1..3 : J(b)!Ends(b)`;
     const inner = 'Ends(b) == b - 1 \\in v /\\ b \\notin v';
     expect(checkModel(model(inner, outer, 'INVARIANT Each'))).toMatchObject({ verdict: 'ok', distinct: 4 });
   });
 
-  it('a substituted expression with Print prints at each use', () => {
+  it('a Print in an expression substituted by INSTANCE ... WITH prints at each use', () => {
     const printed: string[] = [];
     const outer = 'J == INSTANCE Inner WITH v <- {Print("seen", y + x) : y \\in 1..1}\nTwice == J!Twice';
     checkModel(model('Twice == v # {0} /\\ v # {9}', outer, 'INVARIANT Twice'), { onPrint: (text) => printed.push(text) });

@@ -92,7 +92,7 @@ const PLAIN = ['SYMMETRY Ring', 'SYMMETRY Part VIEW NoVotes'];
 
 describe.each(CASES)('%s', (lines) => {
   it.each(PLAIN.includes(lines) ? ['flat', 'plain'] : ['flat'])(
-    'gives two states the same fingerprint exactly if TLC does, in the %s layout',
+    'under SYMMETRY, two states share a fingerprint exactly if TLC treats them as the same state (%s encoding)',
     (kind) => {
       const model = modelOf(lines);
       const permutations = permutationsOf(model);
@@ -118,7 +118,7 @@ describe.each(CASES)('%s', (lines) => {
     },
   );
 
-  it('the shortcut for repeated states does not change the counts under symmetry', () => {
+  it('under SYMMETRY, state counts are the same with and without the fast path for states that were already seen', () => {
     const [always, never] = [0, Infinity].map((repeatedStates) => {
       const { verdict, generated, distinct } = checkModel(modelOf(lines, { repeatedStates }));
       return { verdict, generated, distinct };

@@ -91,7 +91,7 @@ const PROPERTIES = [
 const BOUNDS = ['', 'CONSTRAINT Small', 'CONSTRAINT Level', 'ACTION_CONSTRAINT Still', 'ACTION_CONSTRAINT Moves'];
 
 describe('the atoms of temporal formulas', () => {
-  it.each(FAIRNESS)('optimized and plain evaluation record the same behaviour graph for %s', (fairness, isDerived) => {
+  it.each(FAIRNESS)('optimized and plain evaluation build the same liveness graph for the fairness condition %s', (fairness, isDerived) => {
     const model = modelOf(fairness, '<>(y = 1)');
     const tests = compileProgram(model, plainLayout(model.module), { temporal: true }).temporal?.atoms.tests ?? [];
     expect(new Set(tests.filter(({ kind }) => kind === 'step').map(({ instances }) => instances !== undefined))).toEqual(
@@ -103,7 +103,7 @@ describe('the atoms of temporal formulas', () => {
     }
   });
 
-  it('optimized and plain evaluation record the same graph for random fairness conditions and properties', () => {
+  it('optimized and plain evaluation build the same liveness graph for random fairness conditions and properties', () => {
     const fairness = fc.subarray(
       FAIRNESS.map(([text]) => `(${text})`),
       { minLength: 1 },
@@ -123,13 +123,13 @@ describe('the atoms of temporal formulas', () => {
     );
   });
 
-  it('temporal subformulas that differ only in an unused bound variable share one test', () => {
+  it('temporal subformulas that differ only in an unused bound variable are compiled only once', () => {
     const model = modelOf('\\A p \\in P : WF_vars(Flip)', '\\A p, q \\in P : <>(x[p] = 1)');
     const atoms = compileProgram(model, plainLayout(model.module), { temporal: true }).temporal?.atoms;
     expect([atoms?.testOf.length, atoms?.tests.length]).toEqual([8, 4]);
   });
 
-  it("an error in a temporal property is reported after the state's successors are counted", () => {
+  it("when a temporal property fails to evaluate in a state, the reported counts include that state's successors", () => {
     const result = checkModel(modelOf('WF_vars(Next)', '<>(x[y] = 1)'));
     expect(result).toMatchObject({ verdict: 'error', generated: 10, distinct: 6 });
   });

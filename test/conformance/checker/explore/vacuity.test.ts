@@ -140,18 +140,18 @@ describe('vacuity', () => {
     `),
   )('warns about exactly the vacuous parts of the property %s', (formula, expected) => expectWarnings('PROPERTY', formula, expected));
 
-  it('a state outside the constraint satisfies the premise of an invariant, but not of a temporal property', () => {
+  it('a premise that is true only outside the CONSTRAINT gives a vacuity warning for a temporal property, not for an invariant', () => {
     const body = `${BASE}I == x = 2 => y < 2\nL == x = 2 ~> y = 5\nSafe == Init /\\ [][Next]_vars`;
     const { vacuity } = check(body, 'SPECIFICATION Safe\nINVARIANT I\nPROPERTY L\nCONSTRAINT Low');
     expect(vacuity?.map(({ property }) => property)).toEqual(['L']);
   });
 
-  it("a step to a visited state satisfies a premise even if the property's variables do not change", () => {
+  it('an action property gets no vacuity warning if its premise is true only on steps to already visited states', () => {
     const body = `${BASE}Either == x = 0 /\\ y \\in {0, 1} /\\ seen = {} /\\ lost = {}\nP == [][x = 0 => x' = 0]_vars`;
     expect(summary(check(body, 'INIT Either\nNEXT Flip\nPROPERTY P'))).toEqual([]);
   });
 
-  it('finds vacuous premises inside an instance, after substitution', () => {
+  it('the vacuity check finds a never-true premise inside an instantiated module', () => {
     const inner = '---- MODULE Inner ----\nCONSTANT Top\nVARIABLE v\nSafe == v = Top => v # 5\nLive == v = Top ~> v # 5\n====';
     const body = `${BASE}I(n) == INSTANCE Inner WITH Top <- n, v <- x + y\nGood == I(4)!Safe\nBad == I(6)!Safe\nLive == \\A n \\in 6..7 : I(n)!Live`;
     const model = loadModel(
@@ -180,7 +180,7 @@ describe('vacuity', () => {
     expect(lines[1]).toEqual(lines[0]);
   });
 
-  it('does not mistake a state that SYMMETRY skips for an unreachable one', () => {
+  it('a premise that is true only in a state that SYMMETRY skips gets no vacuity warning', () => {
     const body = String.raw`EXTENDS TLC
 CONSTANTS a, b
 VARIABLE owner

@@ -63,18 +63,18 @@ describe('the comparison', () => {
     expect(theirs({ expression: '1', error: true })).not.toBe(theirs({ expression: '1', value: '1' }));
   });
 
-  it('more than 1,200 recorded TLC answers are loaded', () => {
+  it("the fixtures hold TLC's results for more than 1,200 expressions", () => {
     expect(groups.length).toBeGreaterThan(25);
     expect(groups.flatMap(([, group]) => group.answers).length).toBeGreaterThan(1200);
   });
 
-  it('every listed deviation from TLC refers to a recorded expression', () => {
+  it('every entry in the table of known differences from TLC refers to an expression in the fixtures', () => {
     const known = new Set(groups.flatMap(([name, group]) => group.answers.map((a) => `${name}: ${a.expression}`)));
     expect([...DEVIATIONS.keys()].filter((key) => !known.has(key))).toEqual([]);
   });
 });
 
-it("the reference interpreter gives TLC's values too, where it can evaluate them", () => {
+it('the reference interpreter gives the same value as TLC for each fixture expression that it can evaluate', () => {
   const outcomes = groups.flatMap(([name, { extends: modules, definitions, answers }]) =>
     answers.flatMap(({ expression, value }) => {
       if (value === undefined || DEVIATIONS.has(`${name}: ${expression}`)) return [];
@@ -93,7 +93,7 @@ it("the reference interpreter gives TLC's values too, where it can evaluate them
 
 describe.each(groups)('%s', (name, group) => {
   it.each(group.answers.map((a) => [a.expression, a] as const))(
-    'the result matches TLC or a listed deviation: %s',
+    'the expression %s evaluates to the same result as in TLC, known differences aside',
     (expression, answer) => {
       const deviation = DEVIATIONS.get(`${name}: ${expression}`);
       if (deviation !== undefined) expect(deviation.ours, 'this deviates no longer').not.toBe(theirs(answer));

@@ -37,7 +37,7 @@ describe('each module', () => {
 describe('operators that the engine computes or refuses', () => {
   const names = [...NATIVE_DEFINITIONS].flatMap(([module, operators]) => [...operators].map((o) => [module, o] as const));
 
-  it.each(names)('the native operator %s!%s has a definition in the source of its module', (module, operator) => {
+  it.each(names)("the natively implemented operator %s!%s is also defined in its module's TLA+ source", (module, operator) => {
     const text = STANDARD_SOURCES.get(module) ?? '';
     const symbol = operator.replace(/[()|^*+\\]/g, '\\$&');
     expect(text).toMatch(
@@ -56,7 +56,7 @@ describe('operators that the engine computes or refuses', () => {
     ['CSVRecords("f")', 'CSV'],
     ['JsonDeserialize("f")', 'Json'],
     ['Infinity', 'Reals'],
-  ])('%s of module %s is reported as unsupported in a standalone expression', (expression, module) => {
+  ])('evaluating %s from module %s outside a model check fails as unsupported', (expression, module) => {
     const e = failure(expression, [module]);
     expect(e.errorClass).toBe('unsupported');
     expect(e.message).toContain(`of module ${module}`);
@@ -98,15 +98,18 @@ describe('duplicate definitions', () => {
     [[], 'same == 3\nsame == 3', 'parse'],
     [[], 'same == 3\nother(x) == x\nINSTANCE One', '3'],
     [[], 'other == 3\nINSTANCE One', 'parse'],
-  ])('with EXTENDS %j and the definitions "%s", a duplicated name gives the result %s', (names, definitions, expected) => {
-    let answer: string;
-    try {
-      answer = evaluateExpression('same', { extends: names, definitions, read }).text;
-    } catch (e) {
-      answer = e instanceof TlaError ? e.errorClass : String(e);
-    }
-    expect(answer).toBe(expected);
-  });
+  ])(
+    'a name defined twice takes its first definition or is a parse error (EXTENDS %j, definitions "%s", result %s)',
+    (names, definitions, expected) => {
+      let answer: string;
+      try {
+        answer = evaluateExpression('same', { extends: names, definitions, read }).text;
+      } catch (e) {
+        answer = e instanceof TlaError ? e.errorClass : String(e);
+      }
+      expect(answer).toBe(expected);
+    },
+  );
 });
 
 describe('the order of strings', () => {
@@ -140,7 +143,7 @@ describe('answers of TLC', () => {
   );
   const natives = [...NATIVE_MODULES].flatMap(([module, { operators }]) => operators.map((o) => [module, o.name] as const));
 
-  it('every supported operator occurs in an expression with a recorded TLC answer', () => {
+  it('every supported library operator is covered by a test expression whose result in TLC is known', () => {
     const isRefused = (module: string, name: string): boolean =>
       NATIVE_DEFINITIONS.get(module)?.has(name) === true && NATIVES[`${module}!${name}`] === undefined;
     const all = [...natives, ...definitions].filter(([module, name]) => !NOT_EVALUATED.test(module) && !isRefused(module, name));

@@ -11,7 +11,7 @@ import { lowThresholds, withSegments } from './thresholds.ts';
 it.each([
   ['any construct', randomSpecification, lowThresholds, 50],
   ['messages', randomMessageSpecification, withSegments, 10],
-])('the compiler agrees with the interpreter on specifications with %s', (_, generate, thresholds, runs) => {
+])('the compiler agrees with the reference interpreter on random specifications that use %s', (_, generate, thresholds, runs) => {
   const outcomes: string[] = [];
   const property = fc.property(tapes(4000).map(generate), thresholds, (spec, low) => void outcomes.push(new Subject(spec).audited(low)));
   fc.assert(property, { numRuns: runs * MORE, endOnFailure: MORE === 1 });
@@ -19,7 +19,7 @@ it.each([
   expect(searched.length).toBeGreaterThanOrEqual(outcomes.length / 2);
 });
 
-it('the manual lists each unsupported construct that the random tests tolerate', () => {
+it('the manual lists every TLA+ construct that the fuzz tests allow the checker to reject as unsupported', () => {
   const manual = readFileSync(new URL('../../../../docs/model-checker.md', import.meta.url), 'utf8');
   const [section = ''] = /## What is refused[^#]*/.exec(manual) ?? [];
   for (const [, words] of REFUSALS) expect(section.replace(/\s+/g, ' ')).toContain(words);

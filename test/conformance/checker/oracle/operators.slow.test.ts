@@ -25,7 +25,7 @@ AntiFunction(A) ; SetToSeq(A) ; SetToSeqs(A) ; FoldLeft(+, 0, A) ; FoldRightDoma
 
 const filled = (form: string, hole: RegExp) => (form.match(hole) ? OPERANDS.map((operand) => form.replace(hole, `(${operand})`)) : [form]);
 
-it.each(FORMS)('the compiler and the interpreter agree on %s for operands of every type', (form) => {
+it.each(FORMS)('the compiler and the interpreter give the same result for the operator %s on operands of every type', (form) => {
   const expressions = filled(form, /\bA\b/g).flatMap((half) => filled(half, /\bB\b/g));
   const definitions = expressions.map((expression, i) => `E${i} == <<${expression}>>`).join('\n');
   const text = `---- MODULE M ----\nEXTENDS Integers, SequencesExt\nCONSTANT m\n${definitions}\n====`;

@@ -7,7 +7,7 @@ const config = (...lines: readonly string[]): Config => parseConfig(sourceOf(lin
 const names = (list: readonly { readonly name: string }[]): readonly string[] => list.map((n) => n.name);
 
 describe('sections', () => {
-  it('parses the sections that take a single name', () => {
+  it('the .cfg parser reads the name after SPECIFICATION, INIT, NEXT, VIEW, ALIAS and SYMMETRY', () => {
     const c = config('SPECIFICATION Spec', 'INIT Init', 'NEXT Next', 'VIEW View', 'ALIAS Alias', 'SYMMETRY Sym', '_PERIODIC Per');
     expect([c.specification, c.init, c.next, c.view, c.alias].map((n) => n?.name)).toEqual(['Spec', 'Init', 'Next', 'View', 'Alias']);
     expect([names(c.symmetry), names(c.periodic)]).toEqual([['Sym'], ['Per']]);
@@ -24,16 +24,16 @@ describe('sections', () => {
     ['ACTION_CONSTRAINTS', 'actionConstraints'],
     ['POSTCONDITION', 'postconditions'],
     ['POSTCONDITIONS', 'postconditions'],
-  ] as const)('collects all names from repeated %s sections', (keyword, field) => {
+  ] as const)('the .cfg parser collects all names from repeated %s sections', (keyword, field) => {
     expect(names(config(`${keyword} A`, '  B C', 'CHECK_DEADLOCK FALSE', `${keyword} D`)[field])).toEqual(['A', 'B', 'C', 'D']);
   });
 
-  it('a file with only comments has no sections', () => {
+  it('a .cfg file with only comments parses as an empty configuration', () => {
     const c = config('\\* nothing', '(* at (* all *) *)');
     expect([c.specification, c.init, c.checkDeadlock, c.invariants, c.assignments]).toEqual([undefined, undefined, undefined, [], []]);
   });
 
-  it('accepts a list section without entries', () => {
+  it('the .cfg parser accepts a section that takes a list of names but has none', () => {
     expect(config('INVARIANTS', 'CONSTANTS', 'PROPERTIES').invariants).toEqual([]);
   });
 
@@ -41,7 +41,7 @@ describe('sections', () => {
     expect([config('CHECK_DEADLOCK TRUE').checkDeadlock, config('CHECK_DEADLOCK FALSE').checkDeadlock]).toEqual([true, false]);
   });
 
-  it('records the source location of each name', () => {
+  it('the .cfg parser records the source location of each name', () => {
     expect(config('INVARIANT', '  A', ' (* x *) B').invariants.map((n) => [n.loc.line, n.loc.col, n.loc.endCol])).toEqual([
       [2, 3, 4],
       [3, 10, 11],
@@ -91,7 +91,7 @@ describe('constants', () => {
     ]);
   });
 
-  it('reads a number or symbol as a name where a name is expected', () => {
+  it('the .cfg parser treats a number or symbol as a name where a name is expected, as in N <- 3', () => {
     expect(config('CONSTANT N <- 3 M <- []').replacements.map(({ by }) => by)).toEqual(['3', '[]']);
     expect(config('INVARIANTS A, B').invariants.map(({ name }) => name)).toEqual(['A', ',', 'B']);
   });
@@ -130,7 +130,7 @@ describe('configuration errors', () => {
     ['CONSTANT (* open', 'config 1:10 this comment is never closed'],
     ['CONSTANT N = "open', 'config 1:14 " does not begin a token'],
     ['CONSTANT F() = 2', 'config 1:12 a value (a number, a string, TRUE, FALSE, a model value or a set) is expected here, not )'],
-  ])('reports the location and cause of the error in: %s', (text, error) => {
+  ])('the .cfg parser reports the location and cause of the error in the invalid configuration %s', (text, error) => {
     expect(errorOf(() => config(text))).toBe(error);
   });
 });

@@ -92,11 +92,11 @@ describe('limits', () => {
   it.each([
     ['parentheses', () => ['d == ', '(\n'.repeat(20_000), '1', ')\n'.repeat(20_000)].join('')],
     ['junction lists', () => `d == ${'/\\ '.repeat(20_000)}1`],
-  ])('rejects %s that are nested 20,000 deep', (_, text) => {
+  ])('the parser gives an error for input nested 20,000 levels deep (nested: %s)', (_, text) => {
     expect(errorOf(() => moduleOf(text()))).toMatch(/^unsupported .*this module is nested too deeply/);
   });
 
-  it('parses a chain of 50,000 operators, and 300 nested junction lists', () => {
+  it('parses a chain of 50,000 operators, and bulleted /\\ and \\/ lists nested 300 deep', () => {
     expect(moduleOf(`d == ${'"x" \\o '.repeat(50_000)} y`).units).toHaveLength(1);
     expect(moduleOf(`d == ${'/\\ '.repeat(300)}1`).units).toHaveLength(1);
   });

@@ -118,18 +118,18 @@ const cases: Readonly<Record<string, readonly (readonly [text: string, shape: st
 };
 
 describe.each(Object.entries(cases))('%s', (_, list) => {
-  it.each(list)('builds the expected syntax tree for %s', (text, shape) => {
+  it.each(list)('the expression %s parses into a syntax tree with the right operators and operands', (text, shape) => {
     expect(show(exprOf(text))).toBe(shape);
   });
 });
 
 describe('junction lists', () => {
-  it('a junction list is one node, even with a single item', () => {
+  it('a bulleted /\\ or \\/ list parses as one list node, even with a single item', () => {
     expect(show(exprOf('/\\ a', '     /\\ b'))).toBe('[/\\ a b]');
     expect(show(exprOf('\\/ a'))).toBe('[\\/ a]');
   });
 
-  it('junction lists nest according to their columns', () => {
+  it('bulleted /\\ and \\/ lists nest according to the columns of their bullets', () => {
     expect(show(exprOf('/\\ \\/ a', '        \\/ b', '     /\\ c'))).toBe('[/\\ [\\/ a b] c]');
     expect(show(exprOf('/\\ \\/ a', '     /\\ b'))).toBe('[/\\ [\\/ a] b]');
     expect(show(exprOf('/\\ x => /\\ a', '             /\\ b', '     /\\ c'))).toBe('[/\\ (=> x [/\\ a b]) c]');
@@ -140,7 +140,7 @@ describe('junction lists', () => {
     expect(show(exprOf('a /\\ b', '   /\\ c'))).toBe('(/\\ (/\\ a b) c)');
   });
 
-  it('a junction list ends at a line that starts left of its bullets, or at a closing parenthesis', () => {
+  it('a bulleted /\\ or \\/ list ends at a line that starts left of its bullets, or at a closing parenthesis', () => {
     expect(show(exprOf('  /\\ a', '       /\\ b', '     => c'))).toBe('(=> [/\\ a b] c)');
     expect(show(exprOf('(/\\ a', '      /\\ b) = c'))).toBe('(= [/\\ a b] c)');
   });
@@ -149,7 +149,7 @@ describe('junction lists', () => {
     expect(show(exprOf('', '\t/\\ a', '        /\\ \\/ b', '\t   \\/ c'))).toBe('[/\\ a [\\/ b c]]');
   });
 
-  it('locations in a junction list refer to the original text, with its tabs and comments', () => {
+  it('source locations in a bulleted /\\ or \\/ list refer to the original text, with its tabs and comments', () => {
     const e = exprOf('', '\t/\\ a (* x', '\t*)', '\t/\\ "s" = b');
     expect(e.loc).toMatchObject({ line: 3, col: 2, endLine: 5, endCol: 12 });
     if (e.k !== 'junction') throw new Error(e.k);
@@ -171,7 +171,7 @@ describe('source locations', () => {
     expect(e.bounds[0]?.set).toBe(e.bounds[1]?.set);
   });
 
-  it('columns count UTF-16 code units', () => {
+  it('column numbers in source locations count UTF-16 code units', () => {
     const e = exprOf('"😀" = x');
     if (e.k !== 'apply') throw new Error(e.k);
     expect(e.args[1]?.loc).toMatchObject({ line: 2, col: 13 });

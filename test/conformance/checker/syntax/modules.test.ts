@@ -33,7 +33,7 @@ describe('units', () => {
     ['LEMMA L1 == ASSUME NEW x \\in S, P(x) PROVE Q', '(theorem L1 -)'],
     ['THEOREM T == TRUE PROOF OBVIOUS', '(theorem T TRUE)'],
     ['THEOREM T == TRUE BY DEF x', '(theorem T TRUE)'],
-  ])('builds the expected syntax tree for %s', (text, shape) => {
+  ])('the module-level statement %s parses into a node with its kind, names and body', (text, shape) => {
     expect(showUnit(unitOf(text))).toBe(shape);
   });
 

@@ -126,7 +126,7 @@ describe('symbols', () => {
     '\\oslash': '(/)',
     '\\otimes': '(\\X)',
   };
-  it.each([...Object.entries(unicode), ...Object.entries(ascii)])('parses the infix symbol %s as %s', (text, symbol) => {
+  it.each([...Object.entries(unicode), ...Object.entries(ascii)])('the infix symbol %s is parsed as the operator %s', (text, symbol) => {
     expect(show(exprOf(`a ${text} b`))).toBe(`(${symbol} a b)`);
   });
 
@@ -145,7 +145,7 @@ describe('symbols', () => {
     ['[S → T]', '(fcnSet S T)'],
     ['CASE a → b □ OTHER → c', '(case a->b other->c)'],
     ['⟨A⟩_v', '(angleAction A v)'],
-  ])('parses the alternative notation %s', (text, shape) => {
+  ])('the alternative operator spelling in %s parses like the usual spelling', (text, shape) => {
     expect(show(exprOf(text))).toBe(shape);
   });
 
@@ -161,7 +161,7 @@ describe('symbols', () => {
     ['x<-1', 'parse 2:7 <- is one symbol'],
     ['S \\E', 'parse 2:8 \\E is one symbol'],
     ['x->(y, z)', 'parse 2:7 -> is'],
-  ])('rejects %s because the lexer takes the longest symbol', (text, error) => {
+  ])('the expression %s is a syntax error, because the lexer reads adjacent characters as one longer symbol', (text, error) => {
     expect(errorOf(() => exprOf(text))).toContain(error);
   });
 });

@@ -85,7 +85,7 @@ describe('the source map of a PlusCal translation', () => {
     ['lines added above', (text) => text.replace('EXTENDS', '\n\nEXTENDS')],
     ['the translation above the algorithm', (text) => text.replace(/(\(\* --.*?\*\)\n)(\\\* BEGIN.*END TRANSLATION \n)/s, '$2$1')],
     ['other parentheses and unchanged variables', (text) => text.replace('/\\ a = 0\n', '/\\ a = (0)\n').replaceAll('<< a, b,', '<<b, a,')],
-  ])('the source map stays the same with %s', (_, change) => {
+  ])('translated TLA+ still maps to the same PlusCal source text after a harmless edit to the file (%s)', (_, change) => {
     const text = change(BRACES);
     expect(text).not.toBe(BRACES);
     expect(CASES.map(([part]) => [part, traced(text, part)])).toEqual(CASES);
@@ -98,12 +98,12 @@ describe('the source map of a PlusCal translation', () => {
     expect(['a < 3', "a' = a + 1", 'WF_vars(Next)'].map((part) => traced(text, part))).toEqual(['a < 3', 'a := a + 1', '--fair']);
   });
 
-  it('maps fairness that -wf added to the process declaration', () => {
+  it('a fairness condition added by the -wf option maps back to the PlusCal process declaration', () => {
     const text = translated('--algorithm Test variable a = 0; process p = 1 begin l: a := 1 end process end algorithm', ['-wf']);
     expect(traced(text, 'WF_vars(p)')).toBe('process p = 1');
   });
 
-  it('maps an expression back even after a formatter has respelled an operator', () => {
+  it("a translated expression still maps to its PlusCal source after a formatter changes an operator's spelling", () => {
     expect(traced(BRACES.replace('mine[self] # 4', 'mine[self] /= 4'), 'mine[self] /= 4')).toBe('mine # 4');
   });
 
@@ -120,7 +120,7 @@ describe('the source map of a PlusCal translation', () => {
     ['an algorithm', '---- MODULE Test ----\n===='],
     ['a translation', `---- MODULE Test ----\n(* ${LOOP} *)\n====`],
     ['a valid algorithm', BRACES.replace('await c', 'await')],
-  ])('a module without %s has no source map', (_, text) => {
+  ])('a module that lacks %s has no map from TLA+ back to PlusCal', (_, text) => {
     expect(algorithmPlaces({ path, text })).toBeUndefined();
   });
 });

@@ -83,7 +83,7 @@ describe('PlusCal warnings', () => {
       [SET, 'process (p = 1) { l: call set(); goto l }', 'process (q = 2) { l: skip }'],
       /^5: the goto .* label l /,
     ],
-  ])('warns of a misleading translation for %s', (_, lines, expected) => {
+  ])('a warning gives the line of PlusCal code whose translation does not mean what it seems to (case: %s)', (_, lines, expected) => {
     expect(warnings(lines)).toMatch(expected);
   });
 
@@ -104,11 +104,11 @@ describe('PlusCal warnings', () => {
     ['a fair procedure that is also called directly', ['macro m() { call set() }', SET, 'fair process (p = 1) { l: m(); k: call set() }']],
     ['a list of disjuncts', ['{ l: a := \\/ TRUE', '          \\/ FALSE }']],
     ['self in a set of processes', ['process (p \\in {1}) variable me = self; { l: a := self }']],
-  ])('does not warn about %s', (_, lines) => {
+  ])('harmless PlusCal code gets no warning (case: %s)', (_, lines) => {
     expect(warnings(lines)).toBe('');
   });
 
-  it('does not warn about a name that a missing module may define', () => {
+  it('an unknown name in PlusCal gets no warning if an extended module that cannot be found might define it', () => {
     expect(warnings(['{ l: a := Elsewhere }'], [], 'Library')).toBe('');
   });
 });

@@ -37,21 +37,21 @@ describe('the translation of PlusCal', () => {
     expect(files).toEqual(['Clock.tla', 'Draft.tla', 'Hanoi.tla', 'Layout.tla', 'Queue.tla', 'Ring.tla']);
   });
 
-  it.each(files)('translates %s exactly as the Java translator does', (name) => {
+  it.each(files)('the PlusCal file %s translates to exactly the same TLA+ as with the official Java translator', (name) => {
     const expected = read(name);
     const before = untranslated(expected);
     expect(before).not.toContain('TRANSLATION');
     expect(translated(before)).toBe(expected);
   });
 
-  it.each(files)('replaces a stale translation in %s', (name) => {
+  it.each(files)('translating the PlusCal file %s again replaces its outdated TLA+ translation', (name) => {
     const expected = read(name);
     const stale = expected.replace(/(chksum\(pcal\) = ")\w+/, '$10').replace(/\nvars == /, '\nothers == 1\nvars == ');
     expect(stale).not.toBe(expected);
     expect(translated(stale)).toBe(expected);
   });
 
-  it('adds no checksums to a translation that has none', () => {
+  it('translating again adds no checksums if the existing translation has none', () => {
     const expected = read('Clock.tla').replace(/ \(chksum.*/, '');
     expect(translated(expected)).toBe(expected);
   });
@@ -96,7 +96,7 @@ describe('a mistake in an algorithm', () => {
 describe('the configuration of a translation', () => {
   const queue = translatePlusCal({ path: 'Queue.tla', text: read('Queue.tla') });
 
-  it('generates a configuration if none exists', () => {
+  it('the PlusCal translator generates a .cfg file if none exists', () => {
     expect(configurationOf(queue, undefined)).toBe(
       'SPECIFICATION Spec\nCONSTANT defaultInitValue = defaultInitValue\n\\* Add statements after this line.\n',
     );

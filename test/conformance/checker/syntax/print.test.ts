@@ -37,7 +37,7 @@ describe('printExpr', () => {
     expect(printExpr(exprOf(text))).toBe(printed);
   });
 
-  it('aligns the bullets of junction lists', () => {
+  it('the printer aligns the bullets of /\\ and \\/ lists', () => {
     expect(printExpr(exprOf('/\\ a', '     /\\ x => \\/ b', '             \\/ c'))).toBe('/\\ a\n/\\ x => (\\/ b\n         \\/ c)');
   });
 

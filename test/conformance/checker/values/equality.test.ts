@@ -22,7 +22,7 @@ describe('equality, order and hashes', () => {
     );
   });
 
-  test('the order is total on comparable values', () => {
+  test('the ordering of TLA+ values is a total order on values of comparable types', () => {
     fc.assert(
       fc.property(comparableTrees, (trees) => {
         const h = new Heap();
@@ -37,7 +37,7 @@ describe('equality, order and hashes', () => {
     );
   });
 
-  test('function sets and products with an empty component compare by their elements', () => {
+  test('[S -> T] and S \\X T with an empty S or T are equal to any set with the same elements', () => {
     const h = new Heap();
     const set = (...values: readonly number[]): number => {
       const base = h.begin();
@@ -90,7 +90,7 @@ describe('equality, order and hashes', () => {
     );
   });
 
-  test('the halves of the hash collide no more often than random numbers', () => {
+  test('each 32-bit half of the value hash has fewer than 12 collisions among 90,000 tuples', () => {
     const h = new Heap();
     const a = new Set<number>();
     const b = new Set<number>();
@@ -113,7 +113,7 @@ describe('equality, order and hashes', () => {
 });
 
 describe('TLC order', () => {
-  test('strings and model values share one order, by first appearance', () => {
+  test('strings and model values sort together, in the order in which they were first created', () => {
     const h = new Heap();
     h.name('z');
     h.str('b');

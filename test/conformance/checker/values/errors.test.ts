@@ -71,7 +71,7 @@ const cases: readonly [string, (h: Heap) => unknown][] = [
 ];
 
 describe('errors', () => {
-  test.each(cases)('an invalid operation raises the evaluation error: %s', (message, run) => {
+  test.each(cases)('an invalid operation on TLA+ values throws an evaluation error with the message "%s"', (message, run) => {
     const h = new Heap();
     expect(messageOf(() => run(h))).toBe(message);
     try {

@@ -69,7 +69,7 @@ describe('canonical forms', () => {
 });
 
 describe('functions', () => {
-  test('application, EXCEPT and DOMAIN agree with a map', () => {
+  test('f[x], EXCEPT and DOMAIN on random TLA+ functions give the same results as a JavaScript Map', () => {
     fc.assert(
       fc.property(comparableTrees, comparableTrees, fc.nat(), (keys, values, pick) => {
         const h = new Heap();
@@ -159,7 +159,7 @@ describe('sequences', () => {
     );
   });
 
-  test('strings are sequences for Len, Tail, SubSeq and \\o', () => {
+  test('Len, Tail, SubSeq and \\o accept strings as sequences', () => {
     const h = new Heap();
     const abc = h.str('abc');
     expect(h.len(abc)).toBe(3);

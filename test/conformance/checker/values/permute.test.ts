@@ -22,7 +22,7 @@ function renamed(tree: Tree, image: (name: string) => string): Tree {
 }
 
 describe('permute', () => {
-  test('permuting a value equals building it from the permuted model values', () => {
+  test('applying a permutation to a nested value renames every model value inside it', () => {
     fc.assert(
       fc.property(fc.array(anyTree, { minLength: 1, maxLength: 4 }), permutations, (trees, order) => {
         const h = new Heap();

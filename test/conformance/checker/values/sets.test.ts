@@ -217,7 +217,7 @@ describe('lazy sets', () => {
     );
   });
 
-  test('enumerating or counting a huge set is an error, and nesting it keeps it lazy', () => {
+  test('enumerating or counting a huge set is an error, but putting it inside another set is not', () => {
     const h = new Heap();
     const large = h.subsetOf(h.interval(1, 23));
     expect(() => h.norm(large)).toThrow(`The set is too large to list: it has more than ${2 ** 22} elements`);

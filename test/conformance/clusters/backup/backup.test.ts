@@ -67,7 +67,7 @@ it('restoring into a cluster that has keys requires --overwrite', async () => {
   expect([node.store.size(), node.store.get('key1')?.length, node.store.get('more')]).toEqual([2001, 200, '1']);
 });
 
-it('a file that is damaged is refused before anything is written', async () => {
+it('restore refuses a damaged backup file before it writes any key', async () => {
   await folder.run(['backup', url, '--output', 'b']);
   await folder.run(['backup', url, '--output', 'b.gz']);
   const [text, zipped] = [folder.read('b'), readFileSync(join(folder.path, 'b.gz'))];

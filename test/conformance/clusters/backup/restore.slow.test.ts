@@ -138,7 +138,7 @@ const LARGE: readonly Words[] = [
   ['set', 'stays', '1'],
 ];
 
-it('large structures are restored from several rows, unless they have expired since the backup', async () => {
+it('large values that span several rows of a backup file are restored whole, unless they have expired since', async () => {
   const [from, to, later] = [nodeWith(LARGE), nodeWith([], 'm'), nodeWith([])];
   expect((await copy(from, to)).out).toMatch(/^6 keys restored/);
   expect(folder.read('b').split('\n').length).toBeGreaterThan(18);
@@ -155,7 +155,7 @@ it('a stream entry that grows sixfold when escaped as JSON is restored', async (
   expect(JSON.stringify(to.store.value('x')) === JSON.stringify(from.store.value('x'))).toBe(true);
 });
 
-it('the names of groups and consumers are written as version 0.1.0 wrote them', async () => {
+it('a backup encodes non-ASCII names of stream consumer groups and consumers as version 0.1.0 did', async () => {
   const commands = [
     ['xgroup', 'create', 'x', '\xc3\xa9', '0', 'mkstream'],
     ['xgroup', 'createconsumer', 'x', '\xc3\xa9', '\xff'],

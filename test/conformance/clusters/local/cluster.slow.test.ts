@@ -152,7 +152,7 @@ describe('a cluster', () => {
   });
 
   it.each(['raft', 'pull-raft'])(
-    'a cluster reports a node that lost its folder, keeps serving, and replaces it with --replace (%s)',
+    'a %s cluster keeps serving after a node loses its data folder, and --replace puts a new node in its place',
     async (protocol) => {
       const folder = new Folder();
       const first = new Running('--data', folder.path, '--protocol', protocol);

@@ -11,7 +11,7 @@ const ignoresReadIndex: Plant = {
 };
 
 it.each(['raft', 'multi-paxos'] as const)(
-  'if a follower of %s does not wait for its read index, a run finds a stale read',
+  'the simulator finds a stale read if a %s follower is altered to answer before it has applied up to its read index',
   async (protocol) => {
     const mix = { ...CRASHES, machine: SAMPLE_MACHINES[0], pause: 30, messages: { hold: 0.3, replay: 0 } };
     expect(await search('', /^ReadIsFresh/, ignoresReadIndex, protocol, mix)).toContainEqual(expect.stringMatching(/^ReadIsFresh/));

@@ -29,6 +29,6 @@ const PLANTED: readonly Planted[] = [
   ['an old acknowledgement is counted', /^CountedWasGiven/, countsOld('AppendEntriesResponse', 'term'), 'raft', ELECTIONS],
 ];
 
-it.each(PLANTED)('with the planted bug "%s", the simulator reports %s', async (...planted) => {
+it.each(PLANTED)('the simulator catches the planted bug "%s" with a failure that matches %s', async (...planted) => {
   expect(await search(...planted)).toContainEqual(expect.stringMatching(planted[1]));
 });
