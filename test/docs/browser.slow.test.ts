@@ -30,7 +30,7 @@ function runClusters({ createRawNode, PROTOCOLS }: typeof Replica): Record<strin
   return Object.fromEntries(results);
 }
 
-test('three replicas of each protocol agree in Chromium', async (ctx) => {
+test('a cluster of three replicas runs inside Chromium and reaches agreement, with each protocol', async (ctx) => {
   const executablePath = realChromium(ctx);
   const input = fileURLToPath(new URL('../../src/replica/index.ts', import.meta.url));
   const [{ code, imports }] = (await build({ input, platform: 'browser', write: false, output: { format: 'iife', name: 'replica' } }))

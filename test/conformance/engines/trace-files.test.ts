@@ -35,7 +35,7 @@ test('finds traces in hidden files, long logs, UTF-16 files and files with sever
   expect(readTraces([pathToFileURL(join(cwd, 't'))]).traces).toHaveLength(8);
 });
 
-test('lists each skipped file with the reason, and whether it may contain a trace', () => {
+test('searching a folder for traces lists each skipped file, why it was skipped, and whether it may contain a trace', () => {
   const cwd = folderWith({
     '.gitkeep': '',
     'a.out': TRACE,
@@ -69,7 +69,7 @@ test.each([
   expect(() => readTraces('t', folderWith({ 'a.out': TRACE, [name]: content }))).toThrow(message);
 });
 
-test('a folder with no readable trace or with a broken link is an error that gives the reason', () => {
+test('searching a folder for traces throws if the folder has no readable trace or contains a broken symlink', () => {
   const cwd = folderWith({ 'b.bin': BINARY });
   expect(() => findTraces(cwd, ['t'])).toThrow(/no trace in the folder t\n {2}t\/b\.bin: .*use -dumpTrace json or tla/);
   symlinkSync('nowhere', join(cwd, 't/link'));

@@ -57,26 +57,29 @@ describe('the catalogue', () => {
       expect(new Set(reports.map((report) => report[field])).size, field).toBe(reports.length);
   });
 
-  it.for(reportedBugs)('the stored path of $key ends at a violation caused by the mutant', async (bug) => {
-    const state = storedStates()[bug.key] ?? expect.unreachable(AGAIN);
-    const session = await library.open(subjectOf(bug, state.model));
-    const path = pathOf(state);
-    const view = await session.view(path);
-    expect(violates(view, state.property), AGAIN).toBe(true);
-    const before = await Promise.all(path.steps.map((_, n) => session.view({ ...path, steps: path.steps.slice(0, n) })));
-    // The mutant must be the cause, so the specification refuses at least one step.
-    expect(path.steps.map((step, n) => before[n]?.steps[step]?.side)).toContain('code');
-  });
+  it.for(reportedBugs)(
+    'the saved steps for the bug page $key end in a property violation that only the buggy code can reach',
+    async (bug) => {
+      const state = storedStates()[bug.key] ?? expect.unreachable(AGAIN);
+      const session = await library.open(subjectOf(bug, state.model));
+      const path = pathOf(state);
+      const view = await session.view(path);
+      expect(violates(view, state.property), AGAIN).toBe(true);
+      const before = await Promise.all(path.steps.map((_, n) => session.view({ ...path, steps: path.steps.slice(0, n) })));
+      // The mutant must be the cause, so the specification refuses at least one step.
+      expect(path.steps.map((step, n) => before[n]?.steps[step]?.side)).toContain('code');
+    },
+  );
 });
 
 describe('a preview image', () => {
-  it.for(previews)('$file is a small PNG of the declared size', ({ file }) => {
+  it.for(previews)('the preview image $file is a 1200 by 630 PNG of less than 30 kB', ({ file }) => {
     const png = readFileSync(new URL(file, PUBLIC));
     expect([png.toString('latin1', 1, 4), png.readUInt32BE(16), png.readUInt32BE(20)]).toEqual(['PNG', 1200, 630]);
     expect(png.length).toBeLessThan(30_000);
   });
 
-  it('a preview image has a relative URL unless a hosted explorer is set', async () => {
+  it("a page's og:image URL is relative unless the explorer's public URL is configured", async () => {
     vi.stubEnv('LOCKSTEP_EXPLORER', '');
     await folder.run(['explore', '--out', 'plain']);
     expect(folder.read(`plain/${pageFileOf(xraft33)}`)).toContain(`"og:image" content="./${previewFileOf(xraft33)}"`);
@@ -109,7 +112,7 @@ describe('in a browser', () => {
     expect(hashes, `A preview image is out of date: ${AGAIN}`).toEqual(JSON.parse(readFileSync(HASHES_FILE, 'utf8')));
   });
 
-  it('one click leads from the start page to a working explorer at the broken state', async (ctx) => {
+  it('clicking a bug on the start page opens the interactive explorer at the state that violates the property', async (ctx) => {
     const tab = await (await browser(ctx)).newPage({ reducedMotion: 'reduce', viewport: { width: 390, height: 800 } });
     tab.setDefaultTimeout(240_000);
     const errors: string[] = [];

@@ -69,7 +69,7 @@ const CASES: readonly (readonly [string, string, string, string, boolean?])[] = 
 
 describe('the playground agrees with lockstep check', () => {
   it.for(CASES)(
-    'the playground gives the same verdict and counts as lockstep check for %s',
+    'the browser playground gives the same verdict and state counts as lockstep check (case: %s)',
     async ([, module, config, verdict, needsPcal = false]) => {
       folder.write({ 'T.tla': module, 'T.cfg': config });
       if (needsPcal) expect((await folder.run(['pcal', 'T.tla'])).code).toBe(0);
@@ -87,7 +87,7 @@ describe('the playground agrees with lockstep check', () => {
 });
 
 describe('the playground', () => {
-  it('says that an empty configuration checks nothing', () => {
+  it('the playground says that an empty configuration checks nothing', () => {
     expect(checked(COUNTER, '').claim).toMatch(/^Not proved for T: nothing was checked: there is no specification, no INIT/);
   });
 
@@ -95,7 +95,7 @@ describe('the playground', () => {
     ['with checksums', STALE],
     ['without checksums', STALE.replace(/ \(chksum.*/, '')],
     ['of a fair algorithm', translated(algorithm(2, 'fair ')).replace('while x < 2', 'while x < 4')],
-  ])('notices a stale translation %s, and can check the algorithm instead', (_, module) => {
+  ])('the playground detects an outdated PlusCal translation and can check the algorithm instead (a translation %s)', (_, module) => {
     const { verdict, withoutTranslation = '' } = checked(module, FULL);
     const again = checked(withoutTranslation, FULL);
     expect([verdict, again.verdict, again.withoutTranslation]).toEqual(['ok', 'safety', undefined]);
@@ -105,7 +105,7 @@ describe('the playground', () => {
     expect(checked(windows(translated(algorithm(2))), FULL)).toMatchObject({ translated: undefined, withoutTranslation: undefined });
   });
 
-  it('accepts the order of variables that older translators wrote', () => {
+  it('a PlusCal translation is not reported as outdated just because an older translator ordered the variables differently', () => {
     const older = translated(algorithm(2)).replaceAll('pc, x, y', 'x, y, pc');
     expect(older).toContain('vars == << x, y, pc >>');
     expect(checked(older, FULL).withoutTranslation).toBeUndefined();

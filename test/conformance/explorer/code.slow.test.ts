@@ -63,7 +63,7 @@ function walked<S, A extends Tagged>(
 
 describe('the guards of the code', () => {
   it.each(catalogues.map((c) => [c.protocol, c] as const))(
-    'in %s, a guard is reported as false exactly when its action is disabled',
+    'for protocol %s, the explorer shows a false guard in the code exactly when the action is disabled',
     async (protocol, catalogue) => {
       const variant = new Variant(code, protocol, undefined);
       const subject = await catalogue.subject(async () => variant.load(catalogue.entry));
@@ -73,7 +73,7 @@ describe('the guards of the code', () => {
     },
   );
 
-  it('a mutant with a deleted guard lists different guards than the original', () => {
+  it("the explorer lists the guards of the mutated code, not the original's, when a mutant is selected", () => {
     const [original, mutant] = ['R1', undefined].map((id) => {
       const found = catalogues.find((c) => c.protocol === 'raft')?.mutants.find((m) => m.id === id);
       return new Variant(code, 'raft', found);
@@ -85,7 +85,7 @@ describe('the guards of the code', () => {
 });
 
 describe('the binding of each protocol', () => {
-  it('every one-to-one binding has a mutant catalogue, from which the explorer loads its code', () => {
+  it('every binding whose steps map one to one to its specification has a list of mutants, which the explorer needs', () => {
     const names = bindings.filter((b) => b.relation !== 'refines').map(titleOf);
     expect(catalogues.map((c) => c.protocol)).toEqual(names);
   });

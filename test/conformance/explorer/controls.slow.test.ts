@@ -21,7 +21,7 @@ afterAll(async () => {
 const position = (page: Page) => expect.poll(() => page.locator('.player .count').textContent());
 const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true });
 
-it('keeps the servers in view on a phone during Walk and Play', async (ctx) => {
+it('on a phone screen, the server diagram stays visible after tapping the Walk and Play buttons', async (ctx) => {
   const page = await explorer.open(ctx, '#raft/replication', { viewport: { width: 390, height: 480 }, hasTouch: true });
   const tap = async (name: string): Promise<void> => {
     expect(await page.evaluate('scrollY')).toBe(0);
@@ -45,7 +45,7 @@ it('keeps the servers in view on a phone during Walk and Play', async (ctx) => {
   expect(await page.evaluate('scrollY')).toBe(0);
 });
 
-it('plays a story at reading speed, and Back leaves it', async (ctx) => {
+it('playing a guided tour shows each caption for a time that grows with its number of words', async (ctx) => {
   const page = await explorer.open(ctx, '');
   await page.clock.install();
   await page.locator('a[href^="#story/"]').first().click();
@@ -72,7 +72,7 @@ it('plays a story at reading speed, and Back leaves it', async (ctx) => {
   await page.locator('.start').waitFor();
 });
 
-it('Space and g work after clicking any control, but Space activates a button focused with Tab', async (ctx) => {
+it('the shortcuts Space and g still work after a mouse click on a control, but Space presses a button focused with Tab', async (ctx) => {
   const page = await explorer.open(ctx, '#raft/replication?path=0.0.0.2.1.2.3.4.5.4');
   const controls = [
     '.track input',

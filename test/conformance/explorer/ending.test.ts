@@ -61,24 +61,30 @@ it.each([
   ['INIT Init NEXT Next INVARIANT Listed', 'Evaluation error in Listed', /3/, '<<7, 8>>[x + 1]'],
   ['INIT Init NEXT Walk INVARIANTS Small Listed', 'Small is violated: x is 2, so x < 2 is false', /^$/, 'x < 2'],
   ['SPECIFICATION Spec PROPERTY Starts', 'Starts is violated: x is 0, so x = 1 is false', /^$/, 'x = 1'],
-])('explains the last state of the counterexample for the configuration %s', async (config, sentence, detail, marked) => {
-  const { session, path } = await counterexample(config);
-  const { failure } = await session.view(path);
-  expect(failure?.sentence).toBe(sentence);
-  expect(failure?.detail ?? '').toMatch(detail);
-  expect(failure?.excerpt?.lines.map(([, part]) => part).join('') ?? '').toBe(marked);
-  for (const n of path.steps.keys()) expect((await session.view({ ...path, steps: path.steps.slice(0, n) })).failure).toBeUndefined();
-});
+])(
+  "the explorer explains the violation in a counterexample's last state, and in no earlier state (configuration %s)",
+  async (config, sentence, detail, marked) => {
+    const { session, path } = await counterexample(config);
+    const { failure } = await session.view(path);
+    expect(failure?.sentence).toBe(sentence);
+    expect(failure?.detail ?? '').toMatch(detail);
+    expect(failure?.excerpt?.lines.map(([, part]) => part).join('') ?? '').toBe(marked);
+    for (const n of path.steps.keys()) expect((await session.view({ ...path, steps: path.steps.slice(0, n) })).failure).toBeUndefined();
+  },
+);
 
-it.each(['CHECK_DEADLOCK FALSE', 'CONSTRAINT Small'])('reports no deadlock with %s, as the checker does', async (setting) => {
-  const { subject, path } = await counterexample('INIT Init NEXT Stuck');
-  if (subject.kind !== 'spec') throw new Error('The link has no specification');
-  const files = subject.files.map((file) => (file.path === 'T.cfg' ? { ...file, text: `${file.text} ${setting}` } : file));
-  const view = await (await (await library).open({ ...subject, files })).view(path);
-  expect([view.steps, view.failure]).toEqual([[], undefined]);
-});
+it.each(['CHECK_DEADLOCK FALSE', 'CONSTRAINT Small'])(
+  'the explorer does not call a state without steps a deadlock if the configuration has %s',
+  async (setting) => {
+    const { subject, path } = await counterexample('INIT Init NEXT Stuck');
+    if (subject.kind !== 'spec') throw new Error('The link has no specification');
+    const files = subject.files.map((file) => (file.path === 'T.cfg' ? { ...file, text: `${file.text} ${setting}` } : file));
+    const view = await (await (await library).open({ ...subject, files })).view(path);
+    expect([view.steps, view.failure]).toEqual([[], undefined]);
+  },
+);
 
-it('lists a liveness property as violated, and marks the variables in a deadlock', async () => {
+it('the explorer shows a violated liveness property as false, and highlights the variables that cause a deadlock', async () => {
   const live = await counterexample('SPECIFICATION Spec PROPERTY Back');
   expect((await live.session.view(live.path)).kept).toEqual([{ name: 'Back', holds: false }]);
   const stuck = await counterexample('INIT Init NEXT Up');
@@ -88,13 +94,13 @@ it('lists a liveness property as violated, and marks the variables in a deadlock
   });
 });
 
-it('links to a cycle that closes only under a VIEW, without claiming that its states repeat', async () => {
+it('the explorer shows no loop for a counterexample whose states repeat only under a VIEW', async () => {
   const { subject, session, path } = await counterexample('SPECIFICATION Counts PROPERTY Rests VIEW Parity');
   expect(subject).not.toHaveProperty('cycle');
   expect((await session.view(path)).failure).toBeUndefined();
 });
 
-it("ignores a link's cycle if the path does not actually repeat a state", async () => {
+it('the explorer shows no liveness failure if a URL claims a loop but its path repeats no state', async () => {
   const { subject, path } = await counterexample('SPECIFICATION Spec PROPERTY Back');
   if (subject.kind !== 'spec') throw new Error('The link has no specification');
   const session = await (await library).open({ ...subject, cycle: { property: 'Back', path, steps: 2 } });

@@ -54,18 +54,18 @@ describe('the explanation of a violation', () => {
       'pc is <<"out", "in", "out">>, so All(LAMBDA i : ~In(i)) is false',
       'pc',
     ],
-  ])('identifies the false subformula and its values in %s', (definitions, reason, reads) => {
+  ])('the explanation of a violated invariant names the false subformula and its values (invariant %s)', (definitions, reason, reads) => {
     const failure = explained(definitions);
     expect([failure.sentence, readsOf(failure)]).toEqual([`P is violated: ${reason}`, reads]);
   });
 
-  it('compares both states of a step for an action property', () => {
+  it('the explanation of a violated action property gives the value before and after the step', () => {
     const failure = explained("P == [][x' > x /\\ \\A i \\in 1..3 : pc'[i] = pc[i]]_vars", 'PROPERTY P');
     expect(failure.sentence).toBe(`P is violated: pc[2] goes from "out" to "in", so pc'[i] = pc[i] is false for i = 2`);
     expect(failure.variables).toEqual(['pc']);
   });
 
-  it('moves a long witness value from the headline to the caption', () => {
+  it('the explanation of a violation puts a long value of a bound variable in the caption, not in the headline', () => {
     const { sentence, excerpt } = explained('P == \\A m \\in {[to |-> 1, text |-> "too long for a headline by far"]} : x < m.to');
     expect(sentence).toBe('P is violated: x is 1, so x < m.to is false');
     expect(excerpt?.caption).toContain('too long for a headline by far');
@@ -95,7 +95,7 @@ describe('the explanation of a violation', () => {
     expect(failure).toEqual({ property: 'P', sentence: 'P is violated', servers: [], variables: [] });
   });
 
-  it('explains a property whose call tree is exponentially large', () => {
+  it("a violation is still explained if fully expanding the property's definitions would take exponential time", () => {
     const chain = Array.from({ length: 40 }, (_, n) => `D${n + 1}(a) == IF a = 0 THEN D${n}(a) ELSE D${n}(a + 1)`);
     expect(explained(['D0(a) == x + a', ...chain, 'P == D40(0) < 1'].join('\n')).variables).toEqual(['x']);
   });

@@ -150,7 +150,7 @@ async function eventsOf(subject: string, path: string): Promise<unknown> {
 
 describe('a failure of a built-in protocol', () => {
   it.each(CASES)(
-    'shows the headline and marks the servers and entries for the failure of %s',
+    'the explorer describes the violation and highlights the servers and log entries involved (buggy model: %s)',
     async (subject, steps, sentence, servers, entries) => {
       const views = await follow(subject, steps);
       const { failure, properties = [], kept = [] } = views.at(-1) ?? {};
@@ -167,7 +167,7 @@ describe('a failure of a built-in protocol', () => {
     expect(explained.filter((name) => pictureOf(name) === undefined)).toEqual([]);
   });
 
-  it('numbers the votes, the restart and the elections that led to two leaders', async () => {
+  it('for two leaders in one term, the explorer lists in order the votes, restart and elections that caused it', async () => {
     expect(await eventsOf('raft VolatileVote_bug', '0.0.0.1.4.5.6.3.4.5')).toEqual([
       '1 s3: voted for s1 in term 1',
       '2 s1: won term 1 with votes from s1 and s3',
@@ -185,12 +185,12 @@ describe('a failure of a built-in protocol', () => {
     ]);
   });
 
-  it("shows each server's applied voters if membership changes take effect on apply", async () => {
+  it('if membership changes take effect when applied, the diagram shows the voter set that each server has applied', async () => {
     const view = (await follow('raft applytime_VolatileCommitIndex_bug', '0.1.0.0.0.0.0.1.2.3.0.0.2.4.4.0.0.6.0.0')).at(-1);
     expect(view?.scene?.servers.map(({ voters }) => voters)).toEqual([['s1'], ['s2']]);
   });
 
-  it('shows the members and supporters of each commit during reconfiguration', async () => {
+  it("for conflicting commits during reconfiguration, the diagram shows each commit's members and who acknowledged it", async () => {
     const notes = (await lastOf('pull-raft/reconfig reconfig_CommitsAgree_bug'))?.failure?.notes;
     expect(notes?.flatMap(({ server, support }) => (support === undefined ? [] : [{ server, ...support }]))).toEqual([
       { server: 's1', kind: 'commit', members: ['s1'], supporters: ['s1'] },
@@ -198,7 +198,7 @@ describe('a failure of a built-in protocol', () => {
     ]);
   });
 
-  it('the failure diagram includes the relevant leases, voters and log pointers', async () => {
+  it('the diagram of a violation shows leases, voter sets or log indexes when the violated property concerns them', async () => {
     expect((await lastOf('raft/lease lease_LeaseIsAlone_bug'))?.scene?.servers.map(({ lease }) => lease)).toEqual([1, 0, 0]);
     expect((await lastOf('pull-raft CutCommitPoint_bug'))?.scene?.servers.at(-1)).toMatchObject({ name: 's4', voters: ['s1', 's2', 's3'] });
     expect((await lastOf('raft NextIndexAboveMatchIndex_bug'))?.failure?.pointers).toEqual([
@@ -218,7 +218,7 @@ describe('a failure of a built-in protocol', () => {
     expect((await lastOf('paxos LearnedIsChosen_bug'))?.scene?.decided?.entries).toEqual([]);
   });
 
-  it("falls back to the property's comment and source if there is no custom headline", async () => {
+  it('a violated property without a custom explanation is described by its TLA+ comment and source', async () => {
     const { failure } = (await follow('paxos SameChoice_bug', '1.0.0.1.0.1.0.0.0.2.0')).at(-1) ?? {};
     expect(failure?.sentence).toMatch(/^p1 broke the rule that nothing that was forgotten counts for a choice/);
     expect(failure?.excerpt?.path).toMatch(/UnrolledDuel.tla$/);

@@ -59,7 +59,7 @@ export const count = { ...binding, open: (use) => use(binding) };
 `;
 const COUNT = "---- MODULE Count ----\nEXTENDS Integers\nVARIABLE n\nInit == n = 0\nUp == n < 3 /\\ n' = n + 1\n====\n";
 
-it('every report format links to the state where code and specification diverge', async () => {
+it('every report format has an explorer link to the state where code and specification diverge', async () => {
   vi.stubEnv('LOCKSTEP_EXPLORER', HOSTED);
   folder.write({ 'binding.mjs': BINDING, 'Count.tla': COUNT, 'Count.cfg': 'INIT Init\nNEXT Up\nCHECK_DEADLOCK FALSE\n' });
   const documents = ['--report', 'report', '--reporter', 'sarif=out.sarif', '--reporter', 'junit=out.xml'];

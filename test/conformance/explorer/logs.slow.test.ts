@@ -58,7 +58,7 @@ describe('a log line that the specification rejects', async () => {
   );
   const { at = 0, steps, summary } = session.about.recording ?? {};
 
-  it('the explorer opens at the rejected log line and shows the differing value', async () => {
+  it('for a log that fails validation, the explorer opens at the rejected line and shows the differing value', async () => {
     expect(planted).toBe('Leader');
     expect(summary).toMatch(/^n\d\.ndjson:\d+: the specification and the log disagree on currentTerm after this action/);
     expect(at).toBe(steps);
@@ -71,7 +71,7 @@ describe('a log line that the specification rejects', async () => {
     expect(await session.guards(path, 'BecomeLeader', [])).toEqual([]);
   });
 
-  it('guards, search and walks still work on the lines before a rejected line', async () => {
+  it('in a log that fails validation, the explorer can still show guards, search and step up to the rejected line', async () => {
     const before = await session.view(pathTo(at - 1));
     const guards = await session.guards(before.path, before.steps[0]?.action ?? '', []);
     expect(guards.length).toBeGreaterThan(0);
@@ -97,7 +97,7 @@ describe('logs with more lines than the page keeps', async () => {
     expect(end).toMatch(/The logs continue for [\d,]+ lines/);
   });
 
-  it('a long log is cut to the lines just before the rejected line', async () => {
+  it('for a long log that fails validation, the explorer shows only the lines just before the rejected one', async () => {
     const files = await logsOf('raft', (line) => line.replace('"AdvanceCommitIndex","seen":{"commitIndex":', '$&9'));
     const whole = await open(files);
     const { events, summary } = limited(files);

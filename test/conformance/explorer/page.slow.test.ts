@@ -55,7 +55,7 @@ describe('a path', () => {
     await expect.poll(() => rows(page).last().textContent()).toContain('UpdateTerm(s2, 1)');
   });
 
-  it('the URL restores the same view, and warns if its state fingerprint is stale', async (ctx) => {
+  it("opening a copied URL restores the same view, and warns if the URL's steps now lead to a different state", async (ctx) => {
     const page = await explorer.open(ctx, '#raft/replication');
     await page.getByRole('button', { name: 'Walk' }).click();
     await expect.poll(() => rows(page).count()).toBe(11);
@@ -131,7 +131,7 @@ describe('the logs', () => {
 });
 
 describe('a failure', () => {
-  it("a failure's headline is the largest text, above the marked servers and the lost entry", async (ctx) => {
+  it("a violation's description is the largest text on the page, and sits above the highlighted servers", async (ctx) => {
     const page = await explorer.open(ctx, '#story/figure-8/end');
     const headline = page.locator('.failure h2');
     expect(await headline.textContent()).toBe('The committed entry v1 is gone from s3, and the leader s2 lacks it');
@@ -152,12 +152,12 @@ describe('a failure', () => {
     await expect.poll(() => page.locator('.failure, [data-involved=true], [data-absent]').count()).toBe(0);
   });
 
-  it('draws two leaders of one term as rivals', async (ctx) => {
+  it('two leaders of the same term are both drawn as leaders and marked as conflicting', async (ctx) => {
     const page = await explorer.open(ctx, '#raft/VolatileVote_bug?path=0.0.0.0.1.4.5.6.3.4.5');
     expect(await page.locator('.server[data-role=rival] h3').allTextContents()).toEqual(['s1 ★ Leader', 's2 ★ Leader']);
   });
 
-  it('opens the path of an old link to a story that has moved to another model', async (ctx) => {
+  it("an old link to a guided tour that now uses another model still opens its steps, without the tour's captions", async (ctx) => {
     const steps = '0.0.0.0.0.3.1.3.4.5.6.5.4.0.0.1.3.6.7.6.0.0.9.10.11.9.11.1.7.8.9.14.16';
     const page = await explorer.open(ctx, `#raft/Figure8_bug/R16?path=${steps}&story=figure-8`);
     expect(await page.locator('.failure h2').textContent()).toBe(
@@ -202,7 +202,7 @@ describe('a search', () => {
 });
 
 describe('a story', () => {
-  it('every story can be stepped through to its end, with a caption for each step', async (ctx) => {
+  it('every guided tour can be stepped through to its end, with a caption for each step', async (ctx) => {
     const page = await explorer.open(ctx, '');
     const stories = await page
       .locator('.stories:not(.reports) a')
@@ -237,7 +237,7 @@ describe('dropped files', () => {
     'tlc.json': JSON.stringify({ counterexample: { state: states.map((x) => [x + 1, { x }]), action: [] } }),
   };
 
-  it.for(Object.entries(traces))('dropping the trace file %s loads it as a path', async ([name, text], ctx) => {
+  it.for(Object.entries(traces))('dragging the trace file %s onto the page loads its steps', async ([name, text], ctx) => {
     const page = await explorer.open(ctx);
     await drop(page, { name, text });
     await expect.poll(() => rows(page).count()).toBe(states.length);
@@ -245,7 +245,7 @@ describe('dropped files', () => {
     await expect.poll(() => page.locator('.variable').textContent()).toContain('1 → 2');
   });
 
-  it('dropped cluster logs are validated, and open at the first rejected line', async (ctx) => {
+  it('cluster logs dragged onto the page are validated, and open at the first rejected line', async (ctx) => {
     const logs = [...(await tracedRun({ protocol: 'raft', seed: 1, steps: 300 }))].map(([name, lines]) => ({
       name: `${name}.ndjson`,
       text: lines.join('\n'),
@@ -266,7 +266,7 @@ describe('dropped files', () => {
     await expect.poll(() => other.getByRole('alert').textContent()).toContain('drop n1.ndjson, n2.ndjson, n3.ndjson');
   });
 
-  it('dropping a truncated trace file shows an error', async (ctx) => {
+  it('dragging a truncated trace file onto the page shows an error', async (ctx) => {
     const page = await explorer.open(ctx);
     await drop(page, { name: 'broken.itf.json', text: '{"vars": ["x"], "states": [{"x": ' });
     await expect.poll(() => page.getByRole('alert').textContent()).toMatch(/broken\.itf\.json.*ends/);
@@ -282,7 +282,7 @@ describe('dropped files', () => {
     await shown.close();
   });
 
-  it('a dropped specification is embedded in the URL, so the link works in another browser', async (ctx) => {
+  it('a specification dragged onto the page is embedded in the URL, so the link works in another browser', async (ctx) => {
     const page = await explorer.open(ctx, '');
     await drop(page, { name: 'Other.tla', text: TICK.replace('Tick', 'Other') }, { name: 'Other.cfg', text: CONFIG });
     await step(page, 'Up').click();
@@ -320,7 +320,7 @@ describe('the page', () => {
   const looks = [1280, 390].flatMap((width) => (['light', 'dark'] as const).map((colorScheme) => ({ width, colorScheme })));
 
   it.for(['', '#check', '#story/stale-read/end', '#raft/replication?path=0.0.0.0'])(
-    '/%s has no serious accessibility faults or overflow at either width or colour scheme',
+    'the page /%s has no serious accessibility fault or horizontal overflow, narrow or wide, light or dark',
     async (hash, ctx) => {
       const page = await explorer.open(ctx, hash);
       await page.locator('.protocols, .listing, .typed').first().waitFor();

@@ -72,7 +72,7 @@ it("the editor's text survives a reload and sharing, and opening a link keeps ex
   expect(await reader.getByRole('alert').textContent()).toContain('This link is incomplete');
 });
 
-it('keeps the edits of two tabs apart', async (ctx) => {
+it('edits made in two browser tabs of the playground do not overwrite each other', async (ctx) => {
   const first = await explorer.open(ctx, '#check');
   await type(first, MODULE);
   const second = await first.context().newPage();
@@ -100,7 +100,7 @@ it('warns if localStorage is full or blocked, and still keeps the text across a 
   }
 });
 
-it('Share rejects an oversized module, and Stop ends a check that is stuck', async (ctx) => {
+it("the playground's Share button rejects an oversized module, and its Stop button ends a stuck check", async (ctx) => {
   const page = await explorer.open(ctx, '#check');
   const noise = Array.from({ length: 1000 }, (_, n) => createHash('sha512').update(String(n)).digest('base64')).join('');
   const module = `---- MODULE Slow ----\nEXTENDS Naturals\nASSUME \\A a, b, c \\in 1..100000 : a + b # c - 200000\n====\n${noise}`;

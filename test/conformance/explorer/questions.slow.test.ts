@@ -7,7 +7,7 @@ import { nodeHost } from './host.ts';
 const library = await createLibrary(nodeHost);
 
 it.each(['raft', 'pull-raft', 'paxos', 'multi-paxos', 'client'])(
-  'every suggested search for %s evaluates without an error',
+  'every search expression that the explorer suggests for protocol %s evaluates without an error',
   async (protocol) => {
     const model = library.protocols.find(({ name }) => name === protocol)?.models[0]?.name ?? '';
     const session = await library.open({ kind: 'model', protocol, model });

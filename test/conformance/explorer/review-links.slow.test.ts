@@ -82,6 +82,6 @@ it.for([
   [['--at', '0:0123456789abcdef', '--differs', 'Add(3)'], '--differs needs a step from a report'],
   [['--differs', 'code-only:Add(3)'], '--differs needs --at'],
   [['--detail', 'count: 7 -> 10'], '--detail needs --differs'],
-] as const)('explore rejects the options %j', async ([flags, message]) => {
+] as const)('lockstep explore rejects the invalid options %j', async ([flags, message]) => {
   expect(await project.run(['explore', 'spec/Counter.tla', ...flags])).toMatchObject({ code: 1, err: expect.stringContaining(message) });
 });

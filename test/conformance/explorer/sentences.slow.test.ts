@@ -168,19 +168,22 @@ function raw({ variables }: View, variable: string, server: string): string {
 }
 
 describe('a headline', () => {
-  it.each(CASES)('the headline describes the violation in %s', async (subject, steps, sentence) => {
-    const { failure } = await viewOf(subject, steps);
-    expect(failure?.sentence).toBe(sentence);
-    expect(failure?.servers).not.toEqual([]);
-  });
+  it.each(CASES)(
+    'the explorer describes the violation in one sentence and marks the servers involved (buggy model: %s)',
+    async (subject, steps, sentence) => {
+      const { failure } = await viewOf(subject, steps);
+      expect(failure?.sentence).toBe(sentence);
+      expect(failure?.servers).not.toEqual([]);
+    },
+  );
 
-  it('the headline explains a violation in a model that also runs the code', async () => {
+  it('the explorer describes a violation in one sentence when it runs both the specification and the code', async () => {
     const session = await (await createLibrary(nodeHost)).open({ kind: 'model', protocol: 'pull-raft', model: 'RefinesPullLog_bug' });
     const { failure } = await session.view({ initial: 0, steps: [0, 1, 1, 2, 3, 2, 2, 2, 3, 4, 4, 5, 6] });
     expect(failure?.sentence).toBe('s1 committed an entry by counting a confirmation from s3 that names no term');
   });
 
-  it('a state machine mismatch has a note with the actual and the expected commands', async () => {
+  it("if a server's state machine differs from the committed log, the explorer shows the commands of both", async () => {
     const view = await viewOf('raft/extended extended_DuplicateChunk_bug');
     expect(raw(view, 'machine', 's3')).toBe('⟨v1, v1, v2⟩');
     expect(view.failure?.notes).toEqual([
@@ -188,13 +191,13 @@ describe('a headline', () => {
     ]);
   });
 
-  it('draws both chosen values after a change of members, including the one that was overwritten', async () => {
+  it('if a membership bug lets two values be chosen for one slot, the diagram shows both, including the overwritten one', async () => {
     const { failure } = await viewOf('multi-paxos/members members_OldPromises_bug');
     expect(failure?.decided?.entries.map(({ index, text }) => `${index} ${text}`)).toEqual(['1 v1', '2 v1', '2 v2']);
     expect(failure?.entries).toContainEqual(expect.objectContaining({ server: 'r2', index: 2, text: 'v1', absent: 'replaced' }));
   });
 
-  it('does not blame a later step for a rule that was already broken', async () => {
+  it('in a state after the violating step, the explorer says that the state breaks the property, and blames no server', async () => {
     const { failure } = await viewOf('paxos SameChoice_bug', '1.0.0.1.0.1.0.0.0.2.0.0');
     expect(failure?.sentence).toMatch(/^This state breaks the rule that nothing that was forgotten/);
   });

@@ -33,7 +33,7 @@ describe('a model with its code', async () => {
   const session = await library.open({ kind: 'model', protocol: 'raft', model: 'replication' });
   const elected = await follow(session, ELECTION);
 
-  it('specification and code step together through a leader election', async () => {
+  it('after a Raft election is stepped through in the explorer, specification and code offer the same next steps', async () => {
     const view = await session.view(elected);
     expect(view.steps.map(textOf)).toContain('AppendEntries(s1, s2)');
     expect(view.steps.every((s) => s.side === 'both')).toBe(true);
@@ -83,7 +83,7 @@ describe('a model with its code', async () => {
 });
 
 describe('a specification alone', () => {
-  it('a specification without code supports loading traces and searching', async () => {
+  it('the explorer can load traces and search states for a specification that has no implementation', async () => {
     const spec = [
       '---- MODULE Count ----',
       'EXTENDS Integers',

@@ -35,12 +35,12 @@ const HEADLINES: Readonly<Record<string, string>> = {
 };
 
 describe('stories', () => {
-  it('the explorer offers five stories in a fixed order', () => {
+  it('the explorer offers five guided tours in a fixed order', () => {
     expect(library.stories.map((s) => s.id)).toEqual(['missing-term', 'figure-8', 'duel', 'missing-sync', 'stale-read']);
   });
 
   it.each(library.stories.map((s) => [s.id, s] as const))(
-    'the story %s ends in its failure, and its captions match its states',
+    'the guided tour "%s" ends in the failure that it illustrates, and its captions match its states',
     async (id, { subject, path, texts }) => {
       const session = await library.open(subject);
       const views = await Promise.all([...path.steps, 0].map((_, n) => session.view({ ...path, steps: path.steps.slice(0, n) })));
@@ -67,7 +67,7 @@ describe('stories', () => {
   );
 
   it.each(library.stories.map((s) => [s.id, s.cure] as const))(
-    'the fixed version of %s has no violation, and points to the rule that prevents it',
+    'with its bug fixed, the guided tour "%s" violates no property and points to the rule that prevents the bug',
     async (id, { subject, path, texts, rule }) => {
       const session = await library.open(subject);
       const views = await Promise.all([...path.steps, 0].map((_, n) => session.view({ ...path, steps: path.steps.slice(0, n) })));
@@ -99,13 +99,13 @@ describe('stories', () => {
     );
   });
 
-  it('the caption check detects servers, terms and values that are not in the state', async () => {
+  it('the test helper that checks captions flags servers, terms and values that do not occur in the state', async () => {
     const session = await library.open({ kind: 'model', protocol: 'raft', model: 'replication' });
     const view = await session.view({ initial: 0, steps: [0] });
     expect(unknownIn('s1 stands in term 1 and s9 leads term 7 with v3.', view)).toEqual(['s9', 'term 7', 'v3']);
   });
 
-  it('the duelling proposers story is drawn as a loop', async () => {
+  it('the guided tour of two Paxos proposers that keep outbidding each other ends in a loop of six steps', async () => {
     const story = library.stories.find((s) => s.id === 'duel');
     if (story === undefined) return expect.unreachable();
     const { failure } = await (await library.open(story.subject)).view(story.path);
@@ -119,7 +119,7 @@ describe('stories', () => {
     ]);
   });
 
-  it('the Figure 8 story explains the step where the code diverges from the specification', async () => {
+  it("the guided tour of Raft's Figure 8 explains the commit that the buggy code makes and the specification forbids", async () => {
     const story = library.stories.find((s) => s.id === 'figure-8');
     if (story === undefined) return expect.unreachable();
     const session = await library.open(story.subject);

@@ -20,7 +20,7 @@ Next == /\\ x = "é"
 `;
 const config = 'INIT Init\nNEXT Next\nCHECK_DEADLOCK FALSE \\* it ends\n';
 
-it.each(SAVED)('reads and checks a specification and configuration saved as %s', async (_, saved) => {
+it.each(SAVED)('a specification and its .cfg file are read and checked whatever their text encoding (%s)', async (_, saved) => {
   writeFileSync(join(place, 'Saved.tla'), saved(spec));
   writeFileSync(join(place, 'Saved.cfg'), saved(config));
   const [module, cfg] = ['Saved.tla', 'Saved.cfg'].map((path) => ({ path, text: readText(place, path, 'The file') }));

@@ -35,14 +35,14 @@ describe.each([
   ['threads', { threadLimits: { maxOldGenerationSizeMb: 32 } }],
   ['processes', { processMegabytes: 32 }],
 ])('a pool of %s', (_, kind) => {
-  it('answers in the order of the jobs, and reuses its workers', async () => {
+  it('the worker pool returns results in the order of the jobs, and reuses its workers', async () => {
     const answers = (await endingsOf([...'abcde'], { ...kind, size: 2 })).map(answerOf);
     expect(answers.map(({ job }) => job)).toEqual([...'abcde']);
     expect(new Set(answers.map(({ worker }) => worker)).size).toBe(2);
     expect(await endingsOf([], kind)).toEqual([]);
   });
 
-  it('names the cause of each lost job, and runs the next job in a new worker', async () => {
+  it('the worker pool says whether a job crashed, threw, timed out or ran out of memory, and still runs the next job', async () => {
     expect(await endingsOf(['exit', 'throw', 'uncaught', 'endless', 'fill memory', 'a'], kind)).toMatchObject([
       { k: 'crash', message: expect.stringContaining('with code 0') },
       { k: 'threw', message: 'broken' },
@@ -53,7 +53,7 @@ describe.each([
     ]);
   });
 
-  it('kills the other workers and starts no more jobs when the caller throws', async () => {
+  it('the worker pool kills the other workers and starts no more jobs when the caller throws', async () => {
     const started: string[] = [];
     const run = runInPool(
       ['endless', 'throw', 'a'],
@@ -69,7 +69,7 @@ describe.each([
   });
 });
 
-it('reports a thread that dies after its answer with a later job, instead of hanging', async () => {
+it('if a worker thread dies between jobs, the pool reports a crash for the next job instead of hanging', async () => {
   const [ending] = await runInPool(['answer and exit'], { module, size: 1, interrupted: () => false }, async (worker: Worker, job) => {
     let last = await worker.run(job);
     while (last.k === 'done') last = await worker.run('a');
@@ -78,16 +78,16 @@ it('reports a thread that dies after its answer with a later job, instead of han
   expect(ending).toEqual({ k: 'crash', message: 'the thread exited with code 3 before it finished' });
 });
 
-it('does not count SIGKILL as a crash of the job', async () => {
+it('the worker pool reports a process ended by SIGKILL as killed from outside, not as a crash of its job', async () => {
   expect(await endingsOf(['killed'], { processMegabytes: 32 })).toMatchObject([{ k: 'outside' }]);
 });
 
-it('collects partial answers after an interruption if the jobs stop themselves', async () => {
+it('after an interrupt, the worker pool still collects the results of jobs that stop by themselves', async () => {
   const endings = await endingsOf(['until stopped', 'until stopped'], { interrupted: () => true, stopsItself: true });
   expect(endings.map(({ k }) => k)).toEqual(['done', 'done']);
 });
 
-it('cancels running and waiting jobs after an interruption', async () => {
+it('the worker pool cancels running and waiting jobs after an interruption', async () => {
   const endings = await endingsOf(['until stopped', 'a'], { interrupted: () => true });
   expect(endings.map(({ k }) => k)).toEqual(['interrupted', 'interrupted']);
 });

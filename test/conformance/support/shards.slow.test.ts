@@ -23,17 +23,17 @@ async function both(command: readonly string[], machines: number): Promise<reado
 }
 
 describe('merged shards', () => {
-  it('merged conform shards equal a single run, even with more shards than models', async () => {
+  it('merging the results of conform --shard gives the same result as one run, even with more shards than models', async () => {
     const [alone, merged] = await both(['conform', 'storage/page-store', '--model', 'small'], 2);
     expect(merged).toEqual(alone);
   });
 
-  it('merged mutate shards equal a single run', async () => {
+  it('merging the results of mutate --shard gives the same result as one run', async () => {
     const [alone, merged] = await both(['mutate', 'storage/page-store', '--only', 'S10,S11,S12'], 2);
     expect(merged).toEqual(alone);
   });
 
-  it('merged simulate shards equal a single run', async () => {
+  it('merging the results of simulate --shard gives the same result as one run', async () => {
     const [alone, merged] = await both(['simulate', 'raft', '--seeds', '11', '--steps', '100', '--validate', '0'], 2);
     expect(merged).toEqual(alone);
   });

@@ -17,11 +17,14 @@ const LASSO = [
 ];
 
 describe('TLC, as TLA+ text', () => {
-  test.each(['lasso.txt', 'lasso-tool.txt', 'lasso.tla'])('reads the lasso in %s, with an extra step that closes the loop', (name) => {
-    expect(text(name)).toEqual(LASSO);
-  });
+  test.each(['lasso.txt', 'lasso-tool.txt', 'lasso.tla'])(
+    'the looping counterexample in the file %s is read with an extra step that closes the loop',
+    (name) => {
+      expect(text(name)).toEqual(LASSO);
+    },
+  );
 
-  test('a trace that ends in stuttering gets no extra step', () => {
+  test('a trace that ends in stuttering is read without an extra loop-closing step', () => {
     expect(text('stuttering.txt')).toEqual(LASSO.slice(0, 3));
   });
 
@@ -52,20 +55,23 @@ describe('TLC, as TLA+ text', () => {
 
   const unnamed = LASSO.map((state) => state.replace(/^\w+\(\w*\) /, ''));
 
-  test('reads the states and the loop from a _TTrace module', () => {
+  test('reads the states and the loop from a trace module (*_TTrace.tla) that TLC generated', () => {
     expect(text('lasso-ttrace.tla')).toEqual(unnamed);
   });
 
-  test.each(['lasso-tlcplain.tla', 'lasso-tlcTESpec.tla'])('reads %s, which has states but no actions or loop', (name) => {
-    expect(text(name)).toEqual(unnamed.slice(0, 4));
-  });
+  test.each(['lasso-tlcplain.tla', 'lasso-tlcTESpec.tla'])(
+    'the trace file %s, whose format has no action names or loop, is read as a plain list of states',
+    (name) => {
+      expect(text(name)).toEqual(unnamed.slice(0, 4));
+    },
+  );
 
   test('reads -dfid output without action names, and an unnumbered initial-state violation', () => {
     expect(text('dfid.txt')).toEqual(unnamed.slice(0, 3));
     expect(text('initial.txt')).toEqual(unnamed.slice(0, 1));
   });
 
-  test('with -difftrace, unchanged variables keep their values', () => {
+  test("when reading TLC's -difftrace output, a variable that a state omits keeps its previous value", () => {
     expect(recorded('difftrace.txt').match(/ r = /g)).toHaveLength(1);
     expect(text('difftrace.txt')).toEqual(LASSO.slice(0, 3));
   });
@@ -76,12 +82,12 @@ describe('TLC, as TLA+ text', () => {
     return `TLC2 Version ${banner}\n${printed.join('')}Finished in 1s\n`;
   };
 
-  test("reads newer TLC's -difftrace, whose second-to-last state is relative to two states earlier", () => {
+  test('reads -difftrace output of newer TLC versions, which print the second-to-last state as a diff from two states earlier', () => {
     const states = statesOf(changes('2026.04', 'x=0 y=0 z=0', 'x=1 z=1', 'x=1 y=1', 'x=2 y=1 z=0'));
     expect(states[2]).toBe('Step() x = 1 y = 1 z = 0');
   });
 
-  test('rejects a -difftrace value that is ambiguous in newer TLC versions', () => {
+  test("-difftrace output of a newer TLC is rejected if it leaves a variable's value in some state ambiguous", () => {
     const states = ['x=0 y=0', 'x=1', 'y=1', 'x=2 y=1'];
     expect(statesOf(changes('2.19 of 08 August 2024', ...states))[2]).toBe('Step() x = 1 y = 1');
     expect(() => read(changes('2026.04', ...states))).toThrow(/^f:9:1: .* the value of x in state 3; run it without that option/);
@@ -92,7 +98,7 @@ describe('TLC, as TLA+ text', () => {
   });
 
   test.each(['lasso.txt', 'lasso-tool.txt', 'lasso.tla', 'lasso-ttrace.tla', 'lasso-tlcplain.tla', 'simulation'])(
-    'reads two traces from a file that contains %s twice',
+    'a file that contains the trace %s twice is read as two traces',
     (name) => {
       const heap = new Heap();
       expect(read(`${recorded(name)}\n${recorded(name)}`, heap).map((trace) => shown(trace, heap))).toEqual([text(name), text(name)]);
@@ -104,7 +110,7 @@ describe('TLC, as TLA+ text', () => {
     ['lasso-tool.txt', /^\d: /],
     ['simulation', /^STATE_/],
     ['lasso-ttrace.tla', /^ +\(\[r|^_TTraceLassoStart/],
-  ])('records the line number of each state in %s', (name, heading) => {
+  ])('reading the trace file %s records the line number of each state', (name, heading) => {
     const lines = recorded(name).split('\n');
     expect(only(recorded(name)).lines).toEqual(lines.flatMap((line, i) => (heading.test(line) ? [i + 1] : [])));
   });
@@ -120,25 +126,28 @@ describe('TLC, as TLA+ text', () => {
 });
 
 describe('TLC, as JSON', () => {
-  test.each(['counterexample', 'lasso'])('each value in the JSON dump of "%s" matches only its counterpart in the TLA+ dump', (name) => {
-    const heap = new Heap();
-    const exact = only(recorded(`${name}.tla`), heap);
-    const lossy = only(recorded(`${name}.json.txt`), heap);
-    expect(lossy.states).toHaveLength(exact.states.length);
-    exact.vars.forEach((variable, v) => {
-      const w = lossy.vars.indexOf(variable);
-      const all = exact.states.map((s) => s.values[v] ?? -1);
-      lossy.states.forEach((state, i) => {
-        const told = state.values[w] ?? -1;
-        expect(all.filter((x) => lossy.notation?.matches(told, x))).toEqual(all.filter((x) => x === all[i]));
-        expect(lossy.notation?.valueLike(told, all.at(-1) ?? -1)).toBe(all[i]);
+  test.each(['counterexample', 'lasso'])(
+    'TLC\'s JSON dump and TLA+ dump of the same trace ("%s") are read as matching values and actions',
+    (name) => {
+      const heap = new Heap();
+      const exact = only(recorded(`${name}.tla`), heap);
+      const lossy = only(recorded(`${name}.json.txt`), heap);
+      expect(lossy.states).toHaveLength(exact.states.length);
+      exact.vars.forEach((variable, v) => {
+        const w = lossy.vars.indexOf(variable);
+        const all = exact.states.map((s) => s.values[v] ?? -1);
+        lossy.states.forEach((state, i) => {
+          const told = state.values[w] ?? -1;
+          expect(all.filter((x) => lossy.notation?.matches(told, x))).toEqual(all.filter((x) => x === all[i]));
+          expect(lossy.notation?.valueLike(told, all.at(-1) ?? -1)).toBe(all[i]);
+        });
       });
-    });
-    expect(lossy.states.map((s) => s.action?.name)).toEqual(exact.states.map((s) => s.action?.name));
-    expect(lossy.states.map((s) => s.action?.parameters.map((p) => lossy.notation?.toText(p)))).toEqual(
-      exact.states.map((s) => s.action?.parameters.map((p) => heap.toText(p).replace(/^[a-z]\w*$/, '"$&"'))),
-    );
-  });
+      expect(lossy.states.map((s) => s.action?.name)).toEqual(exact.states.map((s) => s.action?.name));
+      expect(lossy.states.map((s) => s.action?.parameters.map((p) => lossy.notation?.toText(p)))).toEqual(
+        exact.states.map((s) => s.action?.parameters.map((p) => heap.toText(p).replace(/^[a-z]\w*$/, '"$&"'))),
+      );
+    },
+  );
 
   test('a final self-loop in a JSON dump is read as stuttering, with no action', () => {
     const { states } = only(recorded('stuttering.json.txt'));
@@ -156,7 +165,7 @@ describe('TLC, as JSON', () => {
     ['[[1],[2],[2]]', ['<<{1}, {2}, {2}>>'], ['{{1}, {2}}']],
     ['["a","b"]', ['{a, b}', '{a, "b"}', '<<"a", b>>'], ['{a, "a"}', '<<b, a>>']],
     ['true', ['TRUE'], ['FALSE', '"true"']],
-  ])('the JSON value %s matches the TLA+ values %j, but not %j', (json, could, couldNot) => {
+  ])('in a JSON trace, the value %s can stand for the TLA+ values %j, but not for %j', (json, could, couldNot) => {
     const heap = new Heap();
     const { states, notation } = only(`{"x":${json}}\n{"x":0}\n`, heap);
     const fits = (x: string): boolean => {
@@ -180,7 +189,7 @@ describe('other JSON', () => {
     return states.map((state) => state.values.map((told) => notation?.toText(told)).join());
   };
 
-  test('the keys of a state may be in any order', () => {
+  test('the states of a JSON trace may list their variables in any order', () => {
     expect(values('{"x":1,"y":2}\n{"y":3,"x":4}\n')).toEqual(['1,2', '4,3']);
   });
 
@@ -197,13 +206,16 @@ describe('other JSON', () => {
 describe('Apalache', () => {
   const variables = ['f', 'r', 's', 'v', 'x'];
 
-  test.each(['kinds.tla', 'kinds.out', 'kinds.json.txt'])("Apalache's %s gives the same states as its ITF file", (name) => {
-    const expected = statesOf(recorded('kinds.itf.json.txt', 'apalache'), variables);
-    expect(expected[1]).toBe(
-      'f = (a :> {<<-1, "s">>} @@ b :> {}) r = [e |-> <<FALSE, FALSE>>, t |-> "one"] s = <<{a, b}>> v = [Some |-> -1] x = 0',
-    );
-    expect(statesOf(recorded(name, 'apalache'), variables)).toEqual(expected);
-  });
+  test.each(['kinds.tla', 'kinds.out', 'kinds.json.txt'])(
+    "Apalache's trace file %s is read as the same states as its ITF (JSON) version",
+    (name) => {
+      const expected = statesOf(recorded('kinds.itf.json.txt', 'apalache'), variables);
+      expect(expected[1]).toBe(
+        'f = (a :> {<<-1, "s">>} @@ b :> {}) r = [e |-> <<FALSE, FALSE>>, t |-> "one"] s = <<{a, b}>> v = [Some |-> -1] x = 0',
+      );
+      expect(statesOf(recorded(name, 'apalache'), variables)).toEqual(expected);
+    },
+  );
 
   test('drops the constants that Apalache lists in each state, but keeps all variables', () => {
     const output = recorded('constants.out', 'apalache');
@@ -224,13 +236,13 @@ describe('unsupported formats', () => {
     ['lasso.dot', '-dumpTrace dot', true],
     ['graph.dot', 'state graph of -dump dot', false],
     ['states.dump', 'all states of -dump,', false],
-  ])('rejects the unsupported format of %s, and suggests -dumpTrace json', (name, format, holdsTrace) => {
+  ])('a trace file in an unsupported format (%s) is rejected with the advice to use -dumpTrace json', (name, format, holdsTrace) => {
     expect(() => read(recorded(name))).toThrow(new RegExp(`${format}.*; use -dumpTrace json or tla`));
     expect(whyNoTrace(recorded(name))?.holdsTrace).toBe(holdsTrace);
   });
 
   test.each(['{"name":"ApalacheIR"}', '---- MODULE M ----\nTrace == <<[x |-> 1]>>\n====\n', 'SPECIFICATION Spec\n', '# Title\n'])(
-    'recognises that %j is not a trace',
+    'the text %j is recognised as not being a trace',
     (other) => {
       expect(whyNoTrace(other)).toEqual({ reason: expect.stringMatching(/^this is not a trace/), holdsTrace: false });
     },
@@ -294,7 +306,7 @@ describe('malformed traces', () => {
   });
 
   test.each(['counterexample.json.txt', 'counterexample.tla', 'output.txt', 'output-tool.txt', 'simulation', 'lasso-tlcplain.tla'])(
-    'rejects %s when truncated at any of 59 points',
+    'the trace file %s is rejected when it is cut off at any of 59 positions',
     (name) => {
       const whole = recorded(name).trimEnd();
       for (let i = 1; i < 60; i++) expect(() => read(whole.slice(0, Math.floor((whole.length * i) / 60)))).toThrow(/^f:\d+:\d+: /);

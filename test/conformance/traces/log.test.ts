@@ -19,23 +19,26 @@ const DECORATIONS: Readonly<Record<string, (line: string, i: number) => string>>
 describe.each(['output.txt', 'lasso.txt', 'lasso-tool.txt', 'difftrace.txt'])('%s', (name) => {
   const clean = recorded(name);
 
-  test.each(Object.entries(DECORATIONS))('reads the same trace from a TLC log with %s', (_, decorate) => {
-    const log = clean.split('\n').map(decorate).join('\n');
-    expect(statesOf(log)).toEqual(statesOf(clean));
-    expect(only(log).lines).toEqual(only(clean).lines);
-  });
+  test.each(Object.entries(DECORATIONS))(
+    'a trace is read unchanged from TLC output that a logger or terminal has altered (with %s)',
+    (_, decorate) => {
+      const log = clean.split('\n').map(decorate).join('\n');
+      expect(statesOf(log)).toEqual(statesOf(clean));
+      expect(only(log).lines).toEqual(only(clean).lines);
+    },
+  );
 });
 
-test('two runs with different prefixes are both read', () => {
+test('a log that holds several TLC runs with different line prefixes yields one trace per run', () => {
   const run = (prefix: string, name: string): string => recorded(name).replace(/^/gm, prefix);
   expect(read(`${run('first | ', 'lasso.txt')}\n${run('', 'lasso-tool.txt')}\n${run('[java] ', 'output.txt')}`)).toHaveLength(3);
 });
 
-test('a no-break space in a string is kept', () => {
+test('reading a trace from a TLC log keeps a no-break space inside a string value', () => {
   expect(statesOf('State 1: <Initial predicate>\nx =\u00a0"a\u00a0b"\n')).toEqual(['x = "a\u00a0b"']);
 });
 
-test("an error's column includes the width of the log prefix", () => {
+test('the column of a parse error in a TLC log counts the prefix that a logger added to the line', () => {
   expect(() => read('12:00 State 1: <Initial predicate>\n12:01 x = ?\n')).toThrow(/^f:2:11: /);
 });
 

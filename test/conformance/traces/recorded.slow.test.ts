@@ -67,7 +67,7 @@ const PROTOCOLS: Readonly<Record<string, Protocol>> = {
 describe.each(Object.entries(PROTOCOLS))('%s', (protocol, { module, model, decided, broken }) => {
   replayTests(test, protocol, `${TRACES}/${protocol}/good`, { model: `${protocol}/${model}` });
 
-  test('each valid recorded trace ends with a decided value', async () => {
+  test('each valid example trace in the repository ends in a state where a value is decided', async () => {
     const spec = `spec/${protocol}/MC${module}`;
     const loaded = (await loadSpec('.', spec, { config: `${spec}_${model}` })).model;
     const decisions = readTraces(`${TRACES}/${protocol}/good`).traces.map(({ trace }) => {
@@ -77,12 +77,12 @@ describe.each(Object.entries(PROTOCOLS))('%s', (protocol, { module, model, decid
     expect(decisions).toEqual(Array(3).fill(expect.stringMatching(/\bv\d|term \|-> \d/)));
   });
 
-  test('the table of expected refusals covers every recorded counterexample', () => {
+  test('every counterexample file in the repository has a test that the code refuses it', () => {
     expect(readdirSync(`${TRACES}/${protocol}/broken`).sort()).toEqual(broken.map(([file]) => file));
   });
 
   test.each(broken)(
-    'the code rejects the counterexample %s at state %i, step %s',
+    "the correct code refuses the buggy specification's counterexample %s at state %i, step %s",
     async (file, stateNumber, step, specGuard, codeGuard) => {
       const config = `spec/${protocol}/${module}_${/-(\w+)/.exec(file)?.[1]}_bug.cfg`;
       const refusal = await expectRefusal(protocol, `${TRACES}/${protocol}/broken/${file}`, { config });

@@ -26,13 +26,13 @@ describe('an action', () => {
     [`<Step ${place}`, 'Step', 0],
     [`<I!J!Step(1) ${place}`, 'I!J!Step', 1],
     ['<Up>', 'Up', 0],
-  ])('parses the action name and parameters from %s', (heading, name, parameters) => {
+  ])('parses the action name and parameters from the TLC state heading %s', (heading, name, parameters) => {
     const action = printedAction(reader(heading));
     expect([action?.name, action?.parameters.length]).toEqual([name, parameters]);
   });
 
   it.each(['', `<Action ${place}`, '<Initial predicate>', `<I(1)!Step ${place}`, `Step ${place}`])(
-    'returns no action for the heading %j',
+    'the TLC state heading %j is parsed as naming no action',
     (heading) => {
       expect(printedAction(reader(heading))).toBeUndefined();
     },

@@ -56,7 +56,7 @@ describe('a value', () => {
     ['{é_1, ß}', '{é_1, ß}'],
     ['(7)', '7'],
   ];
-  it.each(equal)('parses %s and prints its normal form', (written, printed) => {
+  it.each(equal)('the TLA+ value %s is parsed and printed back in its canonical form', (written, printed) => {
     const heap = new Heap();
     expect(heap.toText(readValue(heap, written))).toBe(printed);
   });

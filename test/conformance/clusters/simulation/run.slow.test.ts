@@ -15,16 +15,19 @@ describe('a simulated cluster', () => {
     }
   });
 
-  it.each(PROTOCOLS)('a cluster of %s loses nothing when servers restart from old folders', async (protocol) => {
-    const reports = await Promise.all([2, 4, 8].map((seed) => simulate({ protocol, ...options, groups: 2, steps: 600, seed })));
-    expect(reports.map(({ violation }) => violation)).toEqual([undefined, undefined, undefined]);
-    expect(reports.some(({ faults }) => faults.has('old-folder'))).toBe(true);
-  });
+  it.each(PROTOCOLS)(
+    'a simulated %s cluster violates no safety property when servers restart from outdated copies of their data',
+    async (protocol) => {
+      const reports = await Promise.all([2, 4, 8].map((seed) => simulate({ protocol, ...options, groups: 2, steps: 600, seed })));
+      expect(reports.map(({ violation }) => violation)).toEqual([undefined, undefined, undefined]);
+      expect(reports.some(({ faults }) => faults.has('old-folder'))).toBe(true);
+    },
+  );
 
   it.each([
     ['the store', undefined],
     ['the library', SAMPLE_MACHINES[1]],
-  ])('a simulation of %s is identical for the same seed', async (_, machine) => {
+  ])('two simulations of a %s cluster with the same seed give identical results', async (_, machine) => {
     const said = async (): Promise<readonly string[]> => {
       const lines: string[] = [];
       await simulate({ protocol: 'raft', ...options, seed: 3, mix: { machine }, say: (text) => lines.push(text) });

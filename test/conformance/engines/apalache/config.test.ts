@@ -12,7 +12,7 @@ const types = (constants: Readonly<Record<string, string>>) => ({
 });
 
 describe('a configuration', () => {
-  it('keeps only the configuration entries that Apalache supports', () => {
+  it('the configuration passed to Apalache keeps only the entries that Apalache supports', () => {
     const text =
       'NEXT B INIT A CONSTANTS N = 3 S = "s" T = {TRUE, FALSE} O <- Op INVARIANTS I J PROPERTY P CHECK_DEADLOCK FALSE SYMMETRY Y';
     expect(configText(read(text), undefined)).toEqual({
@@ -22,7 +22,7 @@ describe('a configuration', () => {
     expect(configText(read('SPECIFICATION Spec'), undefined).text).toBe('SPECIFICATION Spec\n');
   });
 
-  it("renames model values after their constant's type, as in a1_OF_ACCEPTOR", () => {
+  it('model values passed to Apalache get their type as a suffix, so a1 becomes a1_OF_ACCEPTOR', () => {
     const config = read('SPECIFICATION S CONSTANTS A = {a1, a2} Q = {{a1}, {}} N = none W = word');
     expect(hasModelValues(config)).toBe(true);
     expect(configText(config, types({ A: 'Set(ACCEPTOR)', Q: 'Set(Set(ACCEPTOR))', N: 'VALUE', W: 'Str' }))).toEqual({

@@ -35,7 +35,7 @@ describe('a value', () => {
     ['Some(Int) | None(Str)', { tag: 'Some', value: 1 }, { tag: 'Some', value: int(1) }],
     // Our checker writes variants in this form.
     ['Some(Int) | None(Str)', { Some: 1 }, { tag: 'Some', value: int(1) }],
-  ])("converts a value of type %s to Apalache's form: %j", (type, written, read) => {
+  ])('a JSON value of type %s is converted to the encoding that Apalache reads (value %j)', (type, written, read) => {
     expect(inDialect({ x: written }, new Map([['x', readType(type)]]))).toEqual({ x: read });
   });
 
@@ -47,7 +47,7 @@ describe('a value', () => {
     ['Int -> Int', { '#set': [] }],
     ['{ n: Int }', 'n'],
     ['Some(Int)', { tag: 'Other', value: 1 }],
-  ])('leaves a value unchanged if it does not have the type %s: %j', (type, value) => {
+  ])('conversion for Apalache leaves a value unchanged if it does not fit its declared type %s (value %j)', (type, value) => {
     expect(inDialect({ x: value }, new Map([['x', readType(type)]]))).toEqual({ x: value });
   });
 });

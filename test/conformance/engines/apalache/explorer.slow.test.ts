@@ -27,7 +27,7 @@ const explore = <T>(text: string, work: (explorer: Explorer) => Promise<T>, star
 const load = (explorer: Explorer) => explorer.loadSpec({ sources: ['---- MODULE é ----'], invariants: ['A'] });
 
 describe('the explorer', () => {
-  it('loads a specification and passes session calls and their results through JSON-RPC', async () => {
+  it("the client for Apalache's server loads a specification, sends calls as JSON-RPC and returns their results", async () => {
     const text = serverThat(`if (call.method === 'loadSpec') return reply({ ...${LOADED}, });
       if (call.method === 'query') return reply({ trace: null, state: { x: true }, operatorValue: call.params });
       if (call.method === 'disposeSpec') return reply({ sessionId: '1' });
@@ -48,7 +48,7 @@ describe('the explorer', () => {
     });
   });
 
-  it('sends the sources as base64 of UTF-8', async () => {
+  it("the client sends TLA+ source files to Apalache's server as base64-encoded UTF-8", async () => {
     const text = serverThat(`response.end(JSON.stringify({ jsonrpc: '2.0', id: call.id, error: { code: 255,
       message: Buffer.from(call.params.sources[0], 'base64').toString('utf8') } }))`);
     const refused = explore(text, load);
@@ -117,11 +117,11 @@ describe('a trace', () => {
   const validate = (states: readonly { readonly x?: number }[], options = {}) =>
     explore(DOUBLING, (explorer) => validateTrace(explorer, { sources: [''] }, states, options));
 
-  it('a valid trace is accepted, with the transitions that produce it', async () => {
+  it('validating a correct trace with Apalache returns the transitions that produce it', async () => {
     expect(await validate([{ x: 2 }, { x: 5 }, { x: 10 }])).toEqual({ kind: 'explained', transitions: [0, 1, 0] });
   });
 
-  it('a trace with unspecified states is validated by backtracking', async () => {
+  it('trace validation backtracks to find matching transitions when only the last state of the trace is given', async () => {
     expect(await validate([{}, {}, {}, { x: 23 }])).toEqual({ kind: 'explained', transitions: [0, 1, 1, 1] });
   });
 
@@ -130,12 +130,12 @@ describe('a trace', () => {
     expect(await validate([{ x: 3 }])).toEqual({ kind: 'unexplained', step: 0 });
   });
 
-  it('the result is unknown if the solver gives up or the attempt limit is reached', async () => {
+  it('trace validation returns "unknown" if the SMT solver gives up or the limit on attempts is reached', async () => {
     expect(await validate([{ x: 2 }, { x: 5 }, { x: 11 }, { x: 23 }, { x: 47 }, { x: 94 }])).toEqual({ kind: 'unknown', step: 5 });
     expect(await validate([{}, {}, {}, { x: 23 }], { attempts: 6 })).toMatchObject({ kind: 'unknown' });
   });
 
-  it('rejects an empty trace', async () => {
+  it('trace validation rejects an empty trace', async () => {
     await expect(validate([])).rejects.toThrow(RangeError);
   });
 });

@@ -16,9 +16,12 @@ import { temporaryFolder } from './support.ts';
 const LIFT = join(FIXTURES, 'Lift.tla');
 
 describe('a real Apalache', () => {
-  it.for(Object.entries(CASES))('the real Apalache gives the recorded outcome for the case "%s"', async ([, asked], ctx) => {
-    expect(await outcomeOf(apalache(realApalache(ctx)), asked)).toMatchObject(asked.outcome);
-  });
+  it.for(Object.entries(CASES))(
+    'an installed Apalache gives the outcome that the test fixtures expect (case: %s)',
+    async ([, asked], ctx) => {
+      expect(await outcomeOf(apalache(realApalache(ctx)), asked)).toMatchObject(asked.outcome);
+    },
+  );
 
   it('typecheck returns the types of constants and variables', async (ctx) => {
     const { outcome } = await apalache(realApalache(ctx)).typecheck(LIFT);
@@ -40,13 +43,13 @@ async function lock(path: string, config: string, more: Partial<Question> = {}):
 }
 
 describe('the engine', () => {
-  it('a bounded pass lists the properties that Apalache did not check', async (ctx) => {
+  it('when Apalache finds no violation within its step limit, the result lists the properties that it did not check', async (ctx) => {
     const answer = await lock(realApalache(ctx), 'CONSTANT Careless = FALSE INVARIANTS AtMostOne KnownOnly PROPERTY Freed');
     expect(answer).toMatchObject({ engine: 'apalache', verdict: 'ok', bound: 3, depth: 3, complete: false, trace: undefined });
     expect(answer.message).toBe('no violation within 3 steps; not checked: PROPERTY Freed, deadlock');
   });
 
-  it('finds a violation, and its trace has the model values of the configuration', async (ctx) => {
+  it('Apalache finds a violation, and the trace uses the model value names from the .cfg file', async (ctx) => {
     const answer = await lock(realApalache(ctx), 'CONSTANT Careless = TRUE INVARIANTS KnownOnly AtMostOne');
     expect(answer).toMatchObject({
       verdict: 'safety',
@@ -68,7 +71,7 @@ describe('the engine', () => {
     expect(answer.message).toBe('a violation of NeverFirst was found, but perhaps outside the model: not checked: CONSTRAINT Small');
   });
 
-  it('a simulation passes without claiming a bound or a seed', async (ctx) => {
+  it('an Apalache simulation without a violation passes, and its result has no checked depth or seed', async (ctx) => {
     const simulate = { runs: 2, depth: 2, seed: 1 };
     const answer = await lock(realApalache(ctx), 'CONSTANT Careless = FALSE INVARIANT AtMostOne', { simulate });
     expect(answer).toMatchObject({ verdict: 'ok', complete: false });
@@ -117,7 +120,7 @@ describe('the explorer', () => {
     });
   });
 
-  it("the explorer server validates traces in other engines' ITF dialect", async (ctx) => {
+  it("Apalache's server can validate a trace whose values are encoded as the other model checkers write them", async (ctx) => {
     const spec = { sources: [SHAPES] };
     const state = { who: 'a', held: { a: 1 }, pair: [1, 'x'], seat: [true], log: ['b'] };
     await withExplorer(realApalache(ctx), {}, async (explorer) => {
@@ -126,7 +129,7 @@ describe('the explorer', () => {
     });
   });
 
-  it('a session supports stepping, invariant checks, queries, rollback and disposal', async (ctx) => {
+  it("a session on Apalache's server can take steps, check invariants, query states, roll back and be closed", async (ctx) => {
     await withExplorer(realApalache(ctx), { cinit: 'ConstInit' }, async (explorer) => {
       const session = await explorer.loadSpec({ sources: [readFileSync(LIFT, 'utf8')], invariants: ['StaysLow'], exports: ['View'] });
       expect(session.parameters).toMatchObject({
@@ -189,7 +192,7 @@ Next == UNCHANGED <<who, held, pair, seat, log>>
 `;
 
 describe('compacting', () => {
-  it('compacting a session keeps the current state and drops the path to it', async (ctx) => {
+  it("compacting a session on Apalache's server keeps the current state and drops the path to it", async (ctx) => {
     await withExplorer(realApalache(ctx), {}, async (explorer) => {
       const session = await explorer.loadSpec({ sources: [TICK] });
       for (let i = 0; i < 4; i++) {

@@ -41,31 +41,31 @@ function fail(): never {
 }
 
 describe('a recorded run', () => {
-  it.each(named)('parses the recorded run "%s" into its expected outcome', (name, asked) => {
+  it.each(named)('saved Apalache output is parsed into the verdict of that run (case: %s)', (name, asked) => {
     expect(judge(asked, recorded(name))).toMatchObject(asked.outcome);
   });
 
-  it.each(named)('rejects the run "%s" if its output is truncated at any line', (name, asked) => {
+  it.each(named)('saved Apalache output is rejected if it is cut off at any line (case: %s)', (name, asked) => {
     const run = recorded(name);
     const kinds = run.stdout.map((_, length) => kindOf(asked, { ...run, stdout: run.stdout.slice(0, length) }));
     expect(kinds.every((kind) => kind === 'failure')).toBe(true);
   });
 
-  it.each(named)('rejects the run "%s" if its exit code contradicts its output', (name, asked) => {
+  it.each(named)('saved Apalache output is rejected if the exit code contradicts it (case: %s)', (name, asked) => {
     const run = recorded(name);
     for (const exit of [0, 1, 12, 75, 120, 134, 137, 150, 255, undefined]) {
       if (exit !== run.exit) expect([exit, kindOf(asked, { ...run, exit })]).toEqual([exit, 'failure']);
     }
   });
 
-  it.each(named)('ignores the output of the run "%s" if it hit a limit or crashed', (name, asked) => {
+  it.each(named)("Apalache's output gives no verdict if the process crashed or hit a time or output limit (case: %s)", (name, asked) => {
     expect(judge(asked, { ...recorded(name), exit: undefined, cut: 'time limit' })).toEqual({ kind: 'cut', cut: 'time limit' });
     expect(kindOf(asked, { ...recorded(name), cut: 'output limit' })).toBe('failure');
     expect(kindOf(asked, { ...recorded(name), exit: undefined, signal: 'SIGSEGV' })).toBe('failure');
   });
 
   it.each(checks.filter(([name]) => recorded(name).exit !== 0))(
-    'rejects the failed run "%s" with a forged success at its end',
+    'the output of a failed Apalache run is rejected if a success message is appended to it (case: %s)',
     (name, asked) => {
       const run = recorded(name);
       const stdout = [...run.stdout.slice(0, -1), 'EXITCODE: OK'];
@@ -97,11 +97,11 @@ describe('a reported pass', () => {
     ],
     ['followed by an exception', { ...good.run, stdout: [...good.run.stdout, 'Exception in thread "main"'] }],
     ['twice', { ...good.run, stdout: [...good.run.stdout, ...good.run.stdout] }],
-  ])('rejects output that reports a pass %s', (_, run) => {
+  ])('Apalache output counts as an engine failure if it claims success %s', (_, run) => {
     expect(kindOf(good.asked, run)).toBe('failure');
   });
 
-  it('rejects a pass for a different length than requested', () => {
+  it("Apalache's success is rejected if it checked a different number of steps than requested", () => {
     expect(() => checkOutcome(good.run, 5, 'check')).toThrow('does not say that it looked at all behaviours of 5 steps');
   });
 
@@ -125,7 +125,7 @@ describe('a violation', () => {
     ['with a trace of no state', withFile('{"vars":["floor"],"states":[]}')],
     ['with a trace that is not ITF', withFile('[1, 2, 3]')],
     ['with a wrong error count', replaced(bad.run, /^Found 1 error/, 'Found 2 error')],
-  ])('rejects output that reports a violation %s', (_, run) => {
+  ])('Apalache output counts as an engine failure if it reports a violation %s', (_, run) => {
     expect(kindOf(bad.asked, run)).toBe('failure');
   });
 

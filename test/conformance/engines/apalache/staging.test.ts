@@ -29,7 +29,7 @@ const LINES: readonly (readonly [string, string?])[] = [
   ['===='],
 ];
 
-it('blanks unused definitions, and overrides integer constants', () => {
+it('the copy of a module that is given to Apalache has its unused definitions removed and its integer constants set', () => {
   const [spec, folder] = [join(temporaryFolder(), 'Dial.tla'), temporaryFolder()];
   writeFileSync(spec, LINES.map(([line]) => line).join('\n'));
   const config = parseConfig({

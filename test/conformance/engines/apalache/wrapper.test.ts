@@ -99,7 +99,7 @@ describe('running Apalache', () => {
     ['that ends in the middle', 'run.stdout.length = 40; run.exit = 0'],
     ['that is killed', 'process.kill(process.pid, "SIGKILL")'],
     ['that loses the trace', 'run.files = []'],
-  ])('throws EngineFailure for an Apalache process %s', async (_, change) => {
+  ])('check() throws EngineFailure for a misbehaving Apalache process (one %s)', async (_, change) => {
     await expect(replaying('violation', change).check(LIFT, CASES.violation?.options)).rejects.toThrow(EngineFailure);
   });
 
@@ -107,7 +107,7 @@ describe('running Apalache', () => {
     await expect(replaying('typecheck').typecheck(LIFT)).rejects.toThrow('did not write the file');
   });
 
-  it('reports a launcher that does not exist', async () => {
+  it('running Apalache fails with an error if its executable does not exist', async () => {
     await expect(apalache('/no/such/launcher').check(LIFT)).rejects.toThrow(
       '/no/such/launcher cannot be started: there is no such program',
     );
@@ -154,7 +154,7 @@ describe('running Apalache', () => {
   });
 });
 
-it('every test case has a specification and a recording', () => {
+it('every Apalache test case has a specification file and saved Apalache output', () => {
   for (const [name, { spec }] of Object.entries(CASES)) {
     expect(existsSync(join(FIXTURES, spec)), spec).toBe(true);
     expect(recorded(name).stdout.length, name).toBeGreaterThan(5);

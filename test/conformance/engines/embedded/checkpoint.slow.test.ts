@@ -83,7 +83,7 @@ describe('checkpoints', () => {
     expect(m.model.heap.toText(result.trace?.states[0]?.values[0] ?? -1)).toBe('<<>>');
   });
 
-  it('rejects a 0.1.0 checkpoint that stored only two elements of a long sequence', () => {
+  it('resuming fails for a checkpoint in which version 0.1.0 wrongly stored only two elements of a long sequence', () => {
     const checkpoint = join(folder, 'saved');
     const spec = `EXTENDS Naturals\nVARIABLES row, n\nInit == row = [i \\in 1..1500 |-> 0] /\\ n = 0\nNext == n' = (n + 1) % 9 /\\ UNCHANGED row`;
     const cfg = 'INIT Init\nNEXT Next';
@@ -107,19 +107,22 @@ describe('checkpoints', () => {
     ['sym', { generated: 384, distinct: 63, depth: 14 }],
     ['view', { generated: 84, distinct: 27, depth: 7 }],
     ['both', { generated: 57, distinct: 18, depth: 8 }],
-  ])('a format 1 checkpoint with SYMMETRY or VIEW resumes correctly after a second save: %s', (name, expected) => {
-    unpack(readFileSync(new URL('../../../fixtures/reduced-checkpoints.gz', import.meta.url)), folder);
-    const text = (file: string): string => readFileSync(join(folder, file), 'utf8');
-    const run = (options: ParallelOptions) =>
-      loaded(text('module.txt'), text(`${name}.cfg`)).run({ checkpoint: join(folder, name), resume: true, ...options });
-    const onProgress = (): never => {
-      throw new Enough();
-    };
-    expect(JSON.parse(text(`${name}/checkpoint.json`))).toMatchObject({ format: 1 });
-    expect(() => run({ workers: 1, onProgress })).toThrow(Enough);
-    expect(JSON.parse(text(`${name}/checkpoint.json`))).toMatchObject({ format: 2 });
-    expect(run({ workers: 1 })).toMatchObject({ verdict: 'ok', ...expected });
-  });
+  ])(
+    'a search with SYMMETRY or VIEW keeps its state counts when its old-format checkpoint is saved again and resumed (%s)',
+    (name, expected) => {
+      unpack(readFileSync(new URL('../../../fixtures/reduced-checkpoints.gz', import.meta.url)), folder);
+      const text = (file: string): string => readFileSync(join(folder, file), 'utf8');
+      const run = (options: ParallelOptions) =>
+        loaded(text('module.txt'), text(`${name}.cfg`)).run({ checkpoint: join(folder, name), resume: true, ...options });
+      const onProgress = (): never => {
+        throw new Enough();
+      };
+      expect(JSON.parse(text(`${name}/checkpoint.json`))).toMatchObject({ format: 1 });
+      expect(() => run({ workers: 1, onProgress })).toThrow(Enough);
+      expect(JSON.parse(text(`${name}/checkpoint.json`))).toMatchObject({ format: 2 });
+      expect(run({ workers: 1 })).toMatchObject({ verdict: 'ok', ...expected });
+    },
+  );
 
   it('refuses to overwrite a checkpoint, or to resume a mismatched, missing or corrupt one', () => {
     const checkpoint = join(folder, 'saved');

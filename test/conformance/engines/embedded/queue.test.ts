@@ -46,7 +46,7 @@ function whileWaiting(...steps: (() => void)[]): void {
 afterEach(() => vi.restoreAllMocks());
 
 describe('a pause for a checkpoint', () => {
-  it('a checkpoint pause ends without saving if another thread ends the search', () => {
+  it('no checkpoint is saved if one thread ends the search while another waits to save', () => {
     const [saver, other] = twoThreads();
     other.take(() => {});
     whileWaiting(() => other.end());
@@ -55,7 +55,7 @@ describe('a pause for a checkpoint', () => {
     expect(save).not.toHaveBeenCalled();
   });
 
-  it('a checkpoint pause waits for a thread that is in the middle of taking a block', () => {
+  it('saving a checkpoint waits for a thread that is taking states from the queue, so those states are not lost', () => {
     const [saver, other, shared] = twoThreads();
     // The first control word is the lock, which the other thread holds in `take`.
     const lock = new Int32Array(shared.control, 0, 1).fill(1);
@@ -82,7 +82,7 @@ describe('a thread that has run out of blocks', () => {
   it.each([
     { least: 4, kept: [1, 2], given: [3, 4, 5] },
     { least: 6, kept: [1, 2, 3, 4, 5], given: undefined },
-  ])("an idle thread gets half of a busy thread's states, if at least $least remain", ({ least, kept, given }) => {
+  ])("an idle thread gets half of a busy thread's queued states only if the minimum of $least states remains", ({ least, kept, given }) => {
     const [busy, idle] = twoThreads();
     const block = busy.take(() => {});
     if (block === undefined) throw new Error('the queue is empty');

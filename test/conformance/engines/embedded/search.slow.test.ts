@@ -11,7 +11,7 @@ const WAYS: readonly ParallelOptions[] = [{ workers: 1, memory: 1 }, { workers: 
 afterEach(() => vi.restoreAllMocks());
 
 describe('a search by several threads', () => {
-  it.each(WAYS)('a parallel or disk-backed search has the same counts as a plain search: %o', (way) => {
+  it.each(WAYS)('a parallel or disk-backed search counts as many states as a single-threaded search in memory (options %o)', (way) => {
     const alone = checkModel(loaded(VALUES, CFG).model);
     expect(alone.distinct).toBeGreaterThan(9_000);
     const result = loaded(VALUES, CFG).run(way);
@@ -27,7 +27,7 @@ describe('a search by several threads', () => {
     ['CONSTRAINT Bounded'],
     ['ACTION_CONSTRAINT Forward\nCONSTRAINT Bounded'],
     ['CONSTRAINT Bounded\nSYMMETRY Permuted\nVIEW Half'],
-  ])('parallel and single-threaded counts are equal with %s', (line) => {
+  ])('two threads count as many states as one thread when the configuration has %s', (line) => {
     const body = `EXTENDS Naturals, FiniteSets, TLC
 CONSTANT P
 VARIABLES at, votes
@@ -102,21 +102,24 @@ Forward == \\A p \\in P : at'[p] >= at[p]`;
     { verdict: 'deadlock', next: "x = 1 /\\ x' = 2", depth: 1 },
     { verdict: 'error', next: "x' = 3 + 1 \\div (2 - x)", depth: 2 },
     { verdict: 'safety', next: "x' = 3", depth: 2 },
-  ])('counts and depth match a single thread even if a helper thread does all the work: $next', ({ verdict, next, depth }) => {
-    const body = `EXTENDS Naturals\nVARIABLE x\nInit == x \\in 1..2\nNext == ${next}\nStep == [][x = 2 => x' # 3]_x`;
-    const cfg = 'INIT Init\nNEXT Next\nPROPERTY Step';
-    const alone = checkModel(loaded(body, cfg).model);
-    expect([alone.verdict, alone.depth]).toEqual([verdict, depth]);
-    // Helpers load their own copy of the class, so only the first thread is held up.
-    vi.spyOn(WorkQueue.prototype, 'take').mockImplementation(function (this: WorkQueue) {
-      const never = new Int32Array(new SharedArrayBuffer(4));
-      for (let i = 0; i < 10_000 && !this.ended; i++) Atomics.wait(never, 0, 0, 1);
-      return undefined;
-    });
-    expect(counts(loaded(body, cfg).run({ workers: 2 }))).toEqual(counts(alone));
-  });
+  ])(
+    'state counts and depth equal those of a single thread even if a worker thread does all the work (Next == $next)',
+    ({ verdict, next, depth }) => {
+      const body = `EXTENDS Naturals\nVARIABLE x\nInit == x \\in 1..2\nNext == ${next}\nStep == [][x = 2 => x' # 3]_x`;
+      const cfg = 'INIT Init\nNEXT Next\nPROPERTY Step';
+      const alone = checkModel(loaded(body, cfg).model);
+      expect([alone.verdict, alone.depth]).toEqual([verdict, depth]);
+      // Helpers load their own copy of the class, so only the first thread is held up.
+      vi.spyOn(WorkQueue.prototype, 'take').mockImplementation(function (this: WorkQueue) {
+        const never = new Int32Array(new SharedArrayBuffer(4));
+        for (let i = 0; i < 10_000 && !this.ended; i++) Atomics.wait(never, 0, 0, 1);
+        return undefined;
+      });
+      expect(counts(loaded(body, cfg).run({ workers: 2 }))).toEqual(counts(alone));
+    },
+  );
 
-  it('keeps waiting for a busy helper thread while another thread joins and leaves', () => {
+  it('the main thread keeps waiting for a busy worker thread even if a second worker starts and finishes meanwhile', () => {
     const control = new Int32Array(new SharedArrayBuffer(CONTROL_BYTES));
     control[JOINED] = 1;
     vi.spyOn(Atomics, 'load').mockImplementationOnce((_, index) => {
@@ -139,7 +142,7 @@ Forward == \\A p \\in P : at'[p] >= at[p]`;
     expect(loaded(VALUES, CFG).run({ workers: 2, coverage: true }).coverage).toEqual(alone.coverage);
   });
 
-  it('counts stay correct if a record changes shape late in the search and forces a restart', () => {
+  it("state counts stay correct if a record's fields change late in the search, which forces the search to restart", () => {
     const body = `EXTENDS Naturals
 VARIABLES n, f
 Init == n = 0 /\\ f = [a |-> 0, b |-> 0]

@@ -146,7 +146,7 @@ Slow == \\A i \\in 1..2000 : i % 7 # n + 10`;
     expect(simulate(body, cfg, { ...options, workers: 5 })).toEqual(one);
   });
 
-  it('a restart after a record changes shape does not repeat printed output', () => {
+  it("a simulation that must restart because a record's fields changed does not repeat its PrintT output", () => {
     const body = `EXTENDS Naturals, TLC
 VARIABLES n, f
 Init == n = 0 /\\ f = [a |-> 0, b |-> 0]
@@ -161,7 +161,7 @@ Spec == Init /\\ [][Next]_<<n, f>>`;
     expect(run(2)).toEqual(one);
   });
 
-  it('the preference for unvisited states gives the same result with one thread or two', () => {
+  it('a simulation that prefers unvisited states gives the same result with one thread or two', () => {
     const body =
       "EXTENDS Naturals\nVARIABLE n\nInit == n = 1\nNext == \\E k \\in 0..1 : n' = (2 * n + k) % 4099\nSpec == Init /\\ [][Next]_n";
     const options = { runs: 130, depth: 14, keep: false };
@@ -192,7 +192,7 @@ Lucky == RandomElement(1..(n + 300)) # 7`;
     ['TLCGet("action")', 'INVARIANT Count\nACTION_CONSTRAINT Led', 'ok', 40],
     ['a postcondition that is false', 'INVARIANT Count\nPOSTCONDITION Never', 'assumption', 40],
     ['RandomElement', 'INVARIANT Lucky', 'safety', expect.any(Number)],
-  ])('the number of workers does not affect a simulation that uses %s', (_, cfg, verdict, runs) => {
+  ])('a simulation gives the same result with one worker or three if the specification uses %s', (_, cfg, verdict, runs) => {
     const one = simulated(cfg, 1);
     expect(one).toMatchObject({ verdict, simulation: { runs } });
     if (cfg.includes('Told')) expect(one.prints).toEqual([`<<${runs}, ${runs}, ${cfg.includes('Count') ? one.generated : 0}>>`]);
@@ -220,7 +220,7 @@ it('progress counts never decrease, and throwing from onProgress stops a paralle
   expect(distinct.at(-1)).toBeGreaterThan(100);
 });
 
-it("a state layout can be packed and unpacked into another thread's heap", () => {
+it('the description of how states are encoded survives being copied to another thread', () => {
   const here = new Heap();
   const there = new Heap();
   there.str('first');
@@ -233,7 +233,7 @@ it("a state layout can be packed and unpacked into another thread's heap", () =>
   expect(moved).not.toEqual(layout);
 });
 
-it("a counterexample can be packed and unpacked into another thread's heap", () => {
+it('a counterexample survives being copied to another thread', () => {
   const [here, there] = [new Heap(), new Heap()];
   there.str('first');
   const traceIn = (heap: Heap): Trace => {

@@ -42,7 +42,7 @@ describe('vacuity warnings', () => {
     expect(warnings({ workers: 1, checkpoint: interrupted(), resume: true })).toEqual(['Never premise']);
   });
 
-  it('vacuity is undecided after resuming a checkpoint without vacuity data', () => {
+  it('the vacuity check reports "undecided" after resuming from a checkpoint that holds no vacuity data', () => {
     const checkpoint = interrupted();
     const file = join(checkpoint, 'checkpoint.json');
     writeFileSync(file, JSON.stringify({ ...JSON.parse(readFileSync(file, 'utf8')), witnesses: undefined }));

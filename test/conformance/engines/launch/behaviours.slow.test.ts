@@ -41,7 +41,7 @@ async function lengths(asked: BehaviourRequest): Promise<readonly number[]> {
 }
 
 describe.each(['embedded', 'tlc'] as const)('%s', (engine) => {
-  it('generates behaviours that depend on the seed alone', async (ctx) => {
+  it('generating random traces gives the same traces for the same seed, and different ones for another seed', async (ctx) => {
     if (engine === 'tlc') await realTlc(ctx);
     const values = async (seed: number): Promise<string> => {
       const { files } = await generateBehaviours({ ...request(engine), seed });
@@ -53,12 +53,12 @@ describe.each(['embedded', 'tlc'] as const)('%s', (engine) => {
     expect(await values(2)).not.toBe(first);
   });
 
-  it('ends a behaviour at a deadlock, and goes on with the next', async (ctx) => {
+  it('trace generation ends a trace at a deadlock, and goes on with the next trace', async (ctx) => {
     if (engine === 'tlc') await realTlc(ctx);
     expect(await lengths(request(engine, 'CONSTANT Top = 1'))).toEqual([1, 1, 1]);
   });
 
-  it('keeps the counterexample of a violation', async (ctx) => {
+  it('if trace generation hits an invariant violation, the counterexample is written as a trace file', async (ctx) => {
     if (engine === 'tlc') await realTlc(ctx);
     const { files, answer } = await generateBehaviours(request(engine, 'CONSTANT Top = 99 INVARIANT Low'));
     expect(answer.property).toBe('Low');
@@ -66,7 +66,7 @@ describe.each(['embedded', 'tlc'] as const)('%s', (engine) => {
   });
 });
 
-it('TLC picks another step if a step violates the CONSTRAINT', async (ctx) => {
+it('TLC generates full-length random traces even if some steps would violate the CONSTRAINT', async (ctx) => {
   await realTlc(ctx);
   expect(await lengths(request('tlc', 'CONSTANT Top = 99 CONSTRAINT Even'))).toEqual([6, 6, 6]);
 });
@@ -89,7 +89,7 @@ describe('apalache', () => {
   });
 });
 
-it.each(['tlc', 'apalache'] as const)('explains how to install %s if it is missing', async (engine) => {
+it.each(['tlc', 'apalache'] as const)('trace generation explains how to install the model checker %s if it is missing', async (engine) => {
   const env = { HOME: temporaryFolder(), PATH: '' };
   await expect(generateBehaviours({ ...request(engine), env })).rejects.toThrow(`is not available: run lockstep engines install ${engine}`);
 });

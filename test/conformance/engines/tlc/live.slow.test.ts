@@ -56,19 +56,22 @@ function processesWith(text: string): readonly string[] {
 }
 
 describe('a real TLC', () => {
-  it.for(RECORDED.map((r) => [r.name, r] as const))('the real TLC gives the recorded answer for "%s"', async ([, r], ctx) => {
-    const tlc = await realTlc(ctx);
-    const [answer, old] = [await tlc.check(questionOf(r)), isRelease174(tlc)];
-    if (old && WITH_POSTCONDITION.includes(r.name)) {
-      expect(answer).toMatchObject({ verdict: 'error', error: { errorClass: 'unsupported', loc: { line: 3 } } });
-      expect(answer.message).toMatch(/^TLC 1\.7\.4 does not support POSTCONDITION/);
-      return;
-    }
-    const recorded = answerTo(old ? linesOf(r).map(as174) : linesOf(r), r.exit, questionOf(r), await modelOf(r));
-    expect(lasting(answer)).toEqual({ ...lasting(recorded), ...(old ? MISSING_IN_174[r.name] : {}) });
-  });
+  it.for(RECORDED.map((r) => [r.name, r] as const))(
+    'an installed TLC gives the same result as the TLC output saved in the fixtures (case: %s)',
+    async ([, r], ctx) => {
+      const tlc = await realTlc(ctx);
+      const [answer, old] = [await tlc.check(questionOf(r)), isRelease174(tlc)];
+      if (old && WITH_POSTCONDITION.includes(r.name)) {
+        expect(answer).toMatchObject({ verdict: 'error', error: { errorClass: 'unsupported', loc: { line: 3 } } });
+        expect(answer.message).toMatch(/^TLC 1\.7\.4 does not support POSTCONDITION/);
+        return;
+      }
+      const recorded = answerTo(old ? linesOf(r).map(as174) : linesOf(r), r.exit, questionOf(r), await modelOf(r));
+      expect(lasting(answer)).toEqual({ ...lasting(recorded), ...(old ? MISSING_IN_174[r.name] : {}) });
+    },
+  );
 
-  it('writes random behaviours to a folder', async (ctx) => {
+  it('a TLC simulation writes its random traces to a folder', async (ctx) => {
     const tlc = await realTlc(ctx);
     const question = { spec: join(SPECS, 'MCSmall.tla'), config: join(SPECS, 'ok.cfg'), libraries: [] };
     const answer = await tlc.check({ ...question, simulate: { runs: 3, depth: 5, seed: 7, folder: join(folder, 'behaviours') } });

@@ -38,9 +38,12 @@ function verdictOf(lines: readonly string[], exit: number, r: Recorded): Answer 
 }
 
 describe('a recording', () => {
-  it.each(RECORDED.map((r) => [r.name, r] as const))('parses the recorded TLC run "%s" into its expected answer', async (name, r) => {
-    expect(await answer(name)).toMatchObject({ engine: 'tlc', exit: r.exit, ...r.expected });
-  });
+  it.each(RECORDED.map((r) => [r.name, r] as const))(
+    'saved TLC output is parsed into the verdict and details of that run (case: %s)',
+    async (name, r) => {
+      expect(await answer(name)).toMatchObject({ engine: 'tlc', exit: r.exit, ...r.expected });
+    },
+  );
 
   it('parses a counterexample with its actions and their parameters', async () => {
     expect(behaviour(await answer('action'))).toEqual([
@@ -78,12 +81,15 @@ describe('a recording', () => {
     ['missing', 'config', /^The constant parameter None is not assigned a value/, undefined],
     ['configsyntax', 'config', /^TLC found an error in the configuration file at line 3/, 'configsyntax.cfg:3:1'],
   ];
-  it.each(errors)('extracts the error\'s class, message and location from the run "%s"', async (name, errorClass, message, place) => {
-    const { error } = await answer(name);
-    expect(error?.errorClass).toBe(errorClass);
-    expect(error?.message).toMatch(message);
-    expect(error?.loc === undefined ? undefined : formatLoc(error.loc)).toBe(place === undefined ? undefined : `${SPECS}/${place}`);
-  });
+  it.each(errors)(
+    'the error class, message and location are extracted from the output of a failed TLC run (case: %s)',
+    async (name, errorClass, message, place) => {
+      const { error } = await answer(name);
+      expect(error?.errorClass).toBe(errorClass);
+      expect(error?.message).toMatch(message);
+      expect(error?.loc === undefined ? undefined : formatLoc(error.loc)).toBe(place === undefined ? undefined : `${SPECS}/${place}`);
+    },
+  );
 
   it('passes Print output and progress to the callbacks', async () => {
     const r = recorded('talks');
@@ -187,7 +193,7 @@ describe('damaged output', () => {
     );
   });
 
-  it('random lines never produce a verdict', () => {
+  it('random lines of text are never parsed as a TLC verdict', () => {
     const ok = recorded('ok');
     const pieces = fc.oneof(
       fc.constantFrom(...linesOf(ok).filter((l) => !l.includes('2193'))),

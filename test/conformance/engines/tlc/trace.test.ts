@@ -31,7 +31,7 @@ describe('an action', () => {
   });
 
   it.each(['', `<Action ${place}`, `<Step(LAMBDA x : x) ${place}`, `<Step({1, "a"}) ${place}`])(
-    'returns no action for the heading %j',
+    "a state heading in TLC's trace gives no action if it has no name or unreadable parameters: %j",
     (heading) => {
       expect(readAction(new Heap(), heading)).toBeUndefined();
     },

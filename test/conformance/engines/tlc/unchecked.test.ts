@@ -24,15 +24,21 @@ it.for([
   ['a search with a view', 'VIEW Held', false, ['property Returns']],
   ['a search with a constraint and fairness', 'CONSTRAINT Held', false, ['property Returns']],
   ['a simulation', '', true, ['property Held', 'property Returns']],
-] as const)('lists the properties that TLC does not check reliably in %s', ([, more, random, expected]) => {
-  const config = { path: 'Token.cfg', text: `CONSTANT S = {a, b} ${ALL} ${more}` };
-  const model = loadModel({ path: 'Token.tla', text }, config, () => undefined);
-  expect(uncheckedByTlc(parseConfig(config), model, random)?.unchecked).toEqual(expected);
-});
+] as const)(
+  'properties that TLC cannot check reliably in a given mode are reported as unchecked (mode: %s)',
+  ([, more, random, expected]) => {
+    const config = { path: 'Token.cfg', text: `CONSTANT S = {a, b} ${ALL} ${more}` };
+    const model = loadModel({ path: 'Token.tla', text }, config, () => undefined);
+    expect(uncheckedByTlc(parseConfig(config), model, random)?.unchecked).toEqual(expected);
+  },
+);
 
 it.for([
   [ALL, undefined],
   [`${ALL} VIEW Held`, ['property Held', 'property Moves', 'property Returns']],
-] as const)("lists TLC's unreliable checks from the configuration if we cannot load the model: %s", ([config, expected]) => {
-  expect(uncheckedByTlc(parseConfig({ path: 'Token.cfg', text: config }), undefined, false)?.unchecked).toEqual(expected);
-});
+] as const)(
+  'if Lockstep cannot load the model, the .cfg file alone decides which properties count as unchecked by TLC: %s',
+  ([config, expected]) => {
+    expect(uncheckedByTlc(parseConfig({ path: 'Token.cfg', text: config }), undefined, false)?.unchecked).toEqual(expected);
+  },
+);

@@ -57,7 +57,7 @@ async function finding(name: Finding['name'], more: Readonly<Record<string, stri
 }
 
 describe('where nothing is installed', () => {
-  it('with nothing installed, doctor gives the consequence and remedy for each missing tool', async () => {
+  it('with no tool installed, doctor says for each tool what will not work and how to install it', async () => {
     const found = await examine(env(), lock);
     expect(found.map(({ name, state }) => [name, state])).toEqual([
       ['embedded', 'works'],
@@ -94,7 +94,7 @@ describe('TLC', () => {
     expect(await finding('apalache')).toMatchObject({ state: 'broken', problem: 'it is damaged: there is no lib/apalache.jar' });
   });
 
-  it('a TLC in TLA2TOOLS_JAR may differ from the pinned release, but must run', async () => {
+  it('doctor accepts a TLC jar in TLA2TOOLS_JAR that is not the pinned release, provided that it runs', async () => {
     java('17.0.1');
     programs({ 'mine.jar': 'other' });
     const TLA2TOOLS_JAR = join(folder, 'mine.jar');

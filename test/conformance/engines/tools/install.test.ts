@@ -62,7 +62,7 @@ const serve = (behave: Behaviour): void => {
 };
 
 describe('a download', () => {
-  it('installs a download, and does not download it again', async () => {
+  it('install downloads a tool once, and a second install does not download it again', async () => {
     const seen: number[] = [];
     expect((await install(pinned(jar), { onProgress: (received) => seen.push(received) })).done).toBe('installed');
     expect(readFileSync(join(target(), 'tool.jar')).equals(jar)).toBe(true);

@@ -55,7 +55,7 @@ describe('locating TLC', () => {
       );
   });
 
-  it('prefers the installed TLC to PATH, and ignores other installed versions', () => {
+  it('the TLC that Lockstep installed is preferred to one in PATH, and other installed versions are ignored', () => {
     const { version } = pinnedTools().tlc;
     const other = files('bin/tla2tools.jar', 'engines/tlc-0.0.1/tla2tools.jar');
     const PATH = join(folder, 'bin');
@@ -64,7 +64,7 @@ describe('locating TLC', () => {
     expect(locateTlc(env({ PATH }))).toEqual({ path: jar, origin: 'installed' });
   });
 
-  it('does not assume that a program named tlc is TLC', () => {
+  it('the search for TLC ignores a program in PATH that is merely named tlc', () => {
     files('bin/tlc');
     expect(locateTlc(env({ PATH: join(folder, 'bin'), TLA2TOOLS_JAR: '' }))).toBeUndefined();
   });

@@ -39,15 +39,15 @@ function constantOf(name: string): Plain {
 }
 
 describe.each(catalogues.map((c) => [c.protocol, c] as const))('the mutants of %s', (_, catalogue) => {
-  it('mutant ids are unique within a catalogue', () => {
+  it("mutant ids are unique within each protocol's list of mutants", () => {
     expect(new Set(catalogue.mutants.map((m) => m.id)).size).toBe(catalogue.mutants.length);
   });
 
-  it('each catalogue includes a harmless control mutant', () => {
+  it("each protocol's list of mutants includes a harmless change as a control", () => {
     expect(catalogue.mutants.some((m) => m.control === true)).toBe(true);
   });
 
-  it('each catalogue has a small model, a default model, and every model that its mutants name', () => {
+  it("each protocol's list of mutants defines a small model, a default model, and every model that a mutant refers to", () => {
     // The small model of Paxos is itself a default.
     expect(catalogue.models.map((m) => m.size)).toContain('default');
     expect(catalogue.models.filter((m) => m.size === 'small' || (m.name === 'small' && m.size === 'default'))).not.toEqual([]);
@@ -56,7 +56,7 @@ describe.each(catalogues.map((c) => [c.protocol, c] as const))('the mutants of %
     for (const { model } of catalogue.mutants) if (model !== undefined) expect(names).toContain(model);
   });
 
-  it('all specification and configuration files named by a catalogue exist', () => {
+  it('every specification and .cfg file that a list of mutants refers to exists', () => {
     const stories = catalogue.mutants.flatMap(({ story }) => (story === undefined ? [] : [story.spec, story.config]));
     const configs = catalogue.models.map((m) => join(dirname(catalogue.spec), m.config));
     for (const file of [catalogue.spec, ...configs, ...stories])
@@ -65,14 +65,14 @@ describe.each(catalogues.map((c) => [c.protocol, c] as const))('the mutants of %
 });
 
 describe('the catalogue of Paxos', () => {
-  it('the Paxos mutants are X1 to X12, with X12 as the control', () => {
+  it('the Paxos mutants have the ids X1 to X12, and only X12 is marked as harmless', () => {
     expect(paxosMutants.mutants.map((m) => m.id)).toEqual(Array.from({ length: 12 }, (_, i) => `X${i + 1}`));
     expect(paxosMutants.mutants.filter((m) => m.control === true).map((m) => m.id)).toEqual(['X12']);
   });
 });
 
 describe('the catalogue of MultiPaxos', () => {
-  it('the MultiPaxos mutants are M1 to M23, where M1 to M11 mirror Paxos and M12 is the control', () => {
+  it('the MultiPaxos mutants have the ids M1 to M23, and M12 is marked as harmless', () => {
     expect(multiPaxosMutants.mutants.map((m) => m.id)).toEqual(Array.from({ length: 23 }, (_, i) => `M${i + 1}`));
     expect(multiPaxosMutants.mutants.filter((m) => m.control === true).map((m) => m.id)).toEqual(['M12']);
     for (const [n, mutant] of multiPaxosMutants.mutants.slice(0, 11).entries()) expect(mutant.why).toContain(`(X${n + 1})`);
@@ -80,14 +80,14 @@ describe('the catalogue of MultiPaxos', () => {
 });
 
 describe('the catalogue of MultiPaxos with snapshots', () => {
-  it('the MultiPaxos snapshot mutants are N1 to N7, with N7 as the control', () => {
+  it('the MultiPaxos snapshot mutants have the ids N1 to N7, and N7 is marked as harmless', () => {
     expect(multiPaxosSnapshotsMutants.mutants.map((m) => m.id)).toEqual(Array.from({ length: 7 }, (_, i) => `N${i + 1}`));
     expect(multiPaxosSnapshotsMutants.mutants.filter((m) => m.control === true).map((m) => m.id)).toEqual(['N7']);
   });
 });
 
 describe('the catalogue of Raft', () => {
-  it('the Raft mutants are R1 to R56', () => {
+  it('the Raft mutants have the ids R1 to R56', () => {
     expect(raftMutants.mutants.map((m) => m.id)).toEqual(Array.from({ length: 56 }, (_, i) => `R${i + 1}`));
   });
 
@@ -99,7 +99,7 @@ describe('the catalogue of Raft', () => {
 });
 
 describe('the catalogue of pull-based Raft', () => {
-  it('the pull-based Raft mutants are P1 to P19, with P16 as the control', () => {
+  it('the pull-based Raft mutants have the ids P1 to P19, and P16 is marked as harmless', () => {
     expect(pullRaftMutants.mutants.map((m) => m.id)).toEqual(Array.from({ length: 19 }, (_, i) => `P${i + 1}`));
     expect(pullRaftMutants.mutants.filter((m) => m.control === true).map((m) => m.id)).toEqual(['P16']);
   });
@@ -112,7 +112,7 @@ describe('the catalogue of pull-based Raft', () => {
 });
 
 describe('the catalogue of clients', () => {
-  it('the client mutants are C1 to C19, with C17 as the control', () => {
+  it('the client mutants have the ids C1 to C19, and C17 is marked as harmless', () => {
     expect(clientMutants.mutants.map((m) => m.id)).toEqual(Array.from({ length: 19 }, (_, i) => `C${i + 1}`));
     expect(clientMutants.mutants.filter((m) => m.control === true).map((m) => m.id)).toEqual(['C17']);
   });
@@ -121,7 +121,7 @@ describe('the catalogue of clients', () => {
 describe('the catalogues of storage', () => {
   const mutants = storageMutants.flatMap((c) => c.mutants);
 
-  it('the storage mutants are S1 to S16, with S9, S13 and S16 as controls', () => {
+  it('the storage mutants have the ids S1 to S16, and S9, S13 and S16 are marked as harmless', () => {
     const ids = mutants.map((m) => m.id).sort((a, b) => Number(a.slice(1)) - Number(b.slice(1)));
     expect(ids).toEqual(Array.from({ length: 16 }, (_, i) => `S${i + 1}`));
     expect(mutants.filter((m) => m.control === true).map((m) => m.id)).toEqual(['S9', 'S13', 'S16']);
@@ -142,7 +142,7 @@ describe('the models of a mutant', () => {
     ['its own model first, even if that model is large', { model: 'large' }, ['large', 'small', 'default']],
     ['only its own model if it is a control', { model: 'large', control: true } as const, ['large']],
     ['the standard models if it is a control without a model', { control: true } as const, usual],
-  ])('a mutant is checked on %s', (_, changes, models) => {
+  ])('a mutant is checked on the model that it names, if any, before the standard models (case: %s)', (_, changes, models) => {
     expect(modelsFor({ ...planted, ...changes }, usual)).toEqual(models);
   });
 });
@@ -162,7 +162,7 @@ describe('a run', () => {
     ['no longer matches the source', { ...planted, find: 'not there' }, StaleMutant],
     ['edits a file that the protocol does not use', { ...planted, file: 'src/system/lift.ts' }, StaleMutant],
     ['has a syntax error', { ...planted, find: 'export function Phase1a(', replace: 'export function (' }, MutationSetupError],
-  ])('a run fails before it starts if a mutant %s', async (_, mutant, error) => {
+  ])('mutation testing throws before it checks any model if a mutant is invalid (the mutant %s)', async (_, mutant, error) => {
     await expect(run(mutant)).rejects.toThrow(error);
   });
 

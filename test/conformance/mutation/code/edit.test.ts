@@ -40,11 +40,11 @@ describe('an edit', () => {
     ['replaces a condition', { file, in: 'Vote', guard: 'has(', condition: 'x' }, "m.granted &&\n    has(s.votes, ')')", 'x'],
     ['ignores formatting', { file, in: 'Vote', find: '{ votes: 1 }', replace: '$&' }, '{\n    votes: 1,\n  }', '$&'],
     ['finds a function declared with const', { file, in: 'Other', find: '1', replace: '2' }, '{ votes: 1 }', '{ votes: 2 }'],
-  ])("a mutant's edit %s", (_, edit, before, after) => {
+  ])('applying a mutant changes only the targeted source text (the edit %s)', (_, edit, before, after) => {
     expect(apply(edit)).toBe(SOURCE.replace(before, () => after));
   });
 
-  it('an edit adds only the missing imports', () => {
+  it('applying a mutant that needs imports adds only those that the file lacks', () => {
     const text = apply({ file, in: 'Vote', guard: 'm.term', imports: { './core.ts': ['update', 'insert'] } });
     expect(text.match(/^import.*/gm)).toEqual(["import { insert } from './core.ts';", "import { update } from './core.ts';"]);
   });
@@ -71,7 +71,7 @@ describe('an edit', () => {
     ['there is no code to find', { file, in: 'Vote', find: '', replace: 'x' }, 'occurs 0 times'],
     ['it changes only the formatting', { file, in: 'Vote', find: 'votes: 1', replace: 'votes:1' }, 'changes nothing'],
     ['the text has moved', { file, at: 1, find: 'import', replace: '' }, 'no longer at 1'],
-  ])('a mutant is reported as stale if %s', (_, edit, message) => {
+  ])('a mutant that no longer fits the source code is reported as stale (case: %s)', (_, edit, message) => {
     expect(() => apply(edit)).toThrow(StaleMutant);
     expect(() => apply(edit)).toThrow(message);
   });

@@ -28,7 +28,7 @@ const STEP = `export function Step(s: State, m: Message) {
 const changesOf = (text: string): readonly string[] => mutantsOf(ts, 'step.ts', text).map((m) => `${m.line} ${m.title}`);
 
 describe('the mutants of a file', () => {
-  it('generates deleted, negated and shifted guards, skipped updates and off-by-one values', () => {
+  it('generated mutants delete or negate a guard, change < to <=, skip an update, or make a value off by one', () => {
     expect(changesOf(STEP)).toEqual([
       '2 Step: if (m.term < s.term) return undefined; becomes nothing',
       '2 Step: m.term < s.term becomes !(m.term < s.term)',
@@ -41,7 +41,7 @@ describe('the mutants of a file', () => {
     ]);
   });
 
-  it('drops each operand of &&, changes > to >=, and swaps some for every', () => {
+  it('generated mutants drop each operand of &&, change > to >=, and replace .some() with .every()', () => {
     expect(changesOf('const IsQuorum = (n: number) => a && b && 2 * n > size;')).toEqual([
       '1 IsQuorum: a && b && 2 * n > size becomes (a && b)',
       '1 IsQuorum: a && b becomes (b)',
@@ -51,7 +51,7 @@ describe('the mutants of a file', () => {
     expect(changesOf('const some = quorums.some(holds);')).toEqual(['1 some: quorums.some(holds) becomes quorums.every(holds)']);
   });
 
-  it('drops each write in an immer recipe, and shifts numeric values and indexes by one', () => {
+  it('generated mutants drop each assignment in an immer update, and make numbers and indexes off by one', () => {
     const recipe = `function Step(s, m) {
       log(s);
       return produce(s, (next) => {
@@ -74,7 +74,7 @@ describe('the mutants of a file', () => {
     ]);
   });
 
-  it('deletes any early return in an action, but only `return false` guards in a helper', () => {
+  it('generated mutants delete any early return in an action, but only `return false` in a helper function', () => {
     const code = `function Step(s) { if (s.stale) return { s }; return s.big ? undefined : next(s); }
       function helper(s) { if (s.cached) return s.cached; if (s.big) return false; return s.small ? undefined : s; }`;
     expect(changesOf(code)).toEqual([
@@ -84,7 +84,7 @@ describe('the mutants of a file', () => {
     ]);
   });
 
-  it('disables each match arm that calls an action, and drops extra conditions from patterns', () => {
+  it('generated mutants disable each match() branch that calls an action, and drop extra conditions from its pattern', () => {
     const dispatch = `const step = (s, input) => match(input)
       .with({ type: 'Timeout' }, () => Timeout(s))
       .with({ type: 'Reply', ok: true }, () => s)
@@ -150,7 +150,7 @@ describe('lockstep mutate --generated', () => {
     expect(code).toBe(22);
   });
 
-  it('reports an error if a mutant listed as equivalent is killed, or a listed id is stale', () => {
+  it('mutate reports an error if it kills a mutant that is declared equivalent, or if a declared mutant no longer exists', () => {
     const [first, ...others] = withReasons(mutantsOf(ts, 'step.ts', STEP), [], [], 'mutants');
     if (first === undefined) return expect.unreachable();
     const [control, second] = withReasons([first, ...others], [{ id: first.id, reason: 'So it seemed.' }], [], 'mutants');
@@ -173,7 +173,7 @@ describe('lockstep mutate --generated', () => {
     );
   });
 
-  it('reports a known survivor that a model now kills', () => {
+  it('mutate points out a mutant that is on the list of known survivors but is now killed', () => {
     const all = mutantsOf(ts, 'step.ts', STEP);
     const [listed = expect.unreachable()] = withReasons(all, [], [{ id: all[0]?.id ?? '', reason: 'Too deep.' }], 'mutants');
     const report = { ...generatedReport(listed), verdict: 'killed', by: 'Step', depth: 1, models: ['small'], states: 1 } as const;
@@ -183,7 +183,7 @@ describe('lockstep mutate --generated', () => {
     expect(JSON.parse(print(true)).listedButKilled).toEqual([listed.id]);
   });
 
-  it('stops as soon as the chosen mutants are killed', async () => {
+  it('mutate --only stops searching as soon as the selected mutants are killed', async () => {
     const { id } = await mutant('Phase1b', 'm.bal <= s.maxBal', 'compare');
     // With more workers, another model may kill the mutant first.
     const { out } = await folder.run(['mutate', 'paxos', '--generated', '--json', '--workers', '1', '--only', id]);

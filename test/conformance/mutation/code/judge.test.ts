@@ -68,13 +68,13 @@ function find(mutant: Next, original: Next = right, initial?: number, maxStates?
 }
 
 describe('a mutant', () => {
-  it('a mutant with an extra step is killed, and the property that it violates is reported', () => {
+  it('a mutant that takes a step that the specification forbids is killed, and the violated property is reported', () => {
     const finding = find((s, a) => (a.type === 'Up' && s.x < 6 ? { x: s.x + a.n } : right(s, a)));
     expect(finding).toMatchObject({ verdict: 'killed', by: 'lockstep: code-only Up(2)', depth: 3 });
     expect(finding.violation).toEqual({ property: 'AtMostFour', depth: 3 });
   });
 
-  it('a mutant with a missing step is killed at that step', () => {
+  it('a mutant that omits a step of the specification is killed at that step', () => {
     expect(find((s, a) => (a.type === 'Reset' ? undefined : right(s, a)))).toMatchObject({
       verdict: 'killed',
       by: 'lockstep: spec-only Reset',
@@ -115,12 +115,12 @@ describe('a mutant', () => {
     expect(find(right, right, 0, 2)).toMatchObject({ verdict: 'incomplete', by: undefined });
   });
 
-  it('a mutant does not count as killed if the original has the same divergence', () => {
+  it('a mutant does not count as killed if the unmutated code diverges from the specification in the same way', () => {
     const wrong: Next = (s, a) => (a.type === 'Reset' ? undefined : right(s, a));
     expect(find(wrong, wrong)).toMatchObject({ verdict: 'blind', violation: undefined });
   });
 
-  it('a mutant that corrupts hidden state is killed when a later step diverges', () => {
+  it('a mutant that corrupts a field that the specification does not see is killed when a later step diverges', () => {
     const original: Next = (s, a) => ('stuck' in s ? undefined : right(s, a));
     const mutant: Next = (s, a) => (s.x === 0 && a.type === 'Up' ? { x: a.n, stuck: true } : original(s, a));
     expect(find(mutant, original)).toMatchObject({ verdict: 'killed', by: 'lockstep: spec-only Up(1)', depth: 2 });
@@ -131,11 +131,11 @@ describe('the search for a property that a mutant violates', () => {
   const up: Next = (s, a) => (a.type === 'Up' ? { x: s.x + a.n } : undefined);
   const start = [{ state: { x: 0 }, depth: 10 }];
 
-  it('finds a nearby property violation by a shortest path', () => {
+  it('the search for a property that a mutant violates reports a nearby violation at its smallest depth', () => {
     expect(consequence(code(up), start, properties, 'AtMostFour')).toEqual({ property: 'AtMostFour', depth: 13 });
   });
 
-  it('finds a distant violation with deterministic random walks', () => {
+  it("if a mutant's violation is too deep for the exhaustive search, repeatable random walks find it", () => {
     const far = { states: { Under30: (s: Counter) => s.x < 30 }, steps: {} };
     const limits = { states: 5, walks: 10, steps: 40 };
     const found = consequence(code(up), start, far, 'Under30', { limits });
@@ -144,12 +144,12 @@ describe('the search for a property that a mutant violates', () => {
     expect(consequence(code(up), start, far, 'Under30', { limits: { ...limits, walks: 0 } })).toBeUndefined();
   });
 
-  it('reports another violated property if the expected property holds', () => {
+  it('if a mutant satisfies the property that it should violate, another property that it violates is reported', () => {
     const stuck: Next = (s, a) => (a.type === 'Up' && s.x < 4 ? { x: s.x } : undefined);
     expect(consequence(code(stuck), start, properties, 'AtMostFour')).toEqual({ property: 'Moves', depth: 11 });
   });
 
-  it('checks states just outside the bounds, but does not expand them', () => {
+  it("the search for a mutant's violation checks the first states outside the model's bounds, but not their successors", () => {
     const within = (s: Counter): boolean => s.x <= 2;
     expect(consequence(code(up), start, properties, 'AtMostFour', { within })).toBeUndefined();
     expect(consequence(code(up), start, { states: { AtMostTwo: (s: Counter) => s.x <= 2 }, steps: {} }, 'AtMostTwo', { within })).toEqual({
@@ -158,14 +158,14 @@ describe('the search for a property that a mutant violates', () => {
     });
   });
 
-  it('detects that a required action is disabled', () => {
+  it('a mutant that disables an action violates a property that requires the action to be enabled', () => {
     const stuck: Next = (s, a) => (s.x === 4 ? undefined : right(s, a));
     const enabled = { Resets: (s: Counter, can: readonly Action[]) => s.x < 4 || can.some((a) => a.type === 'Reset') };
     expect(consequence(code(right), start, { ...properties, enabled }, 'Resets')).toBeUndefined();
     expect(consequence(code(stuck), start, { ...properties, enabled }, 'Resets')).toEqual({ property: 'Resets', depth: 12 });
   });
 
-  it('reports an unreachable goal only after a complete search from the initial state', () => {
+  it('a mutant is reported as unable to reach a required state only after a complete search from the initial state', () => {
     const short: Next = (s, a) => (a.type === 'Up' && s.x < 2 ? right(s, a) : undefined);
     const reachable = { Four: (s: Counter) => s.x === 4 };
     const beginning = [{ state: { x: 0 }, depth: 0 }];
@@ -177,13 +177,13 @@ describe('the search for a property that a mutant violates', () => {
     expect(of(short, beginning, { states: 2, walks: 0, steps: 0 })).toBeUndefined();
   });
 
-  it('with `alone`, only the requested property is checked', () => {
+  it("with the option `alone`, the search for a mutant's violation checks only the requested property", () => {
     const stuck: Next = (s, a) => (a.type === 'Up' && s.x < 4 ? { x: s.x } : undefined);
     expect(consequence(code(stuck), start, properties, 'AtMostFour', { alone: true })).toBeUndefined();
     expect(consequence(code(up), start, properties, 'AtMostFour', { alone: true })).toEqual({ property: 'AtMostFour', depth: 13 });
   });
 
-  it('finds no violation in correct code', () => {
+  it('the search for violated properties finds none in unmutated code', () => {
     expect(consequence(code(right), start, properties, 'AtMostFour')).toBeUndefined();
   });
 });
@@ -208,7 +208,7 @@ describe('the verdict', () => {
       failure,
     );
 
-  it('an undetected mutant is "equivalent" if it is a control, and "survived" otherwise', () => {
+  it('an undetected mutant is reported as "equivalent" if it is declared harmless, and as "survived" otherwise', () => {
     expect(of(control, ['identical', 'identical'])).toMatchObject({ verdict: 'equivalent', models: ['model0', 'model1'], states: 14 });
     expect(of(bug, ['identical', 'identical'])).toMatchObject({ verdict: 'survived', by: 'lockstep: identical (model0, model1)' });
   });
@@ -218,7 +218,7 @@ describe('the verdict', () => {
     ['a limit', of(control, ['identical', 'incomplete'])],
     ['a divergence in the original code', of(bug, ['blind'])],
     ['no finding at all', of(bug, [])],
-  ])('leaves a mutant undecided after %s', (_, report) => {
+  ])('a mutant\'s verdict is "incomplete" if its check was inconclusive (cause: %s)', (_, report) => {
     expect(report.verdict).toBe('incomplete');
   });
 

@@ -9,7 +9,7 @@ const root = fileURLToPath(new URL('../../../..', import.meta.url));
 const own = catalogues.filter(({ beside }) => beside === undefined);
 
 it.each(own.map((catalogue) => [catalogue.protocol, catalogue] as const))(
-  'every listed equivalent or surviving mutant of %s is still generated',
+  'every mutant that protocol %s declares as equivalent or surviving is still produced by the generator',
   async (protocol, catalogue) => {
     const { mutants } = await generateAll(projectOf(root, catalogue));
     expect(withReasons(mutants, known[protocol]?.equivalent ?? [], known[protocol]?.surviving ?? [], 'mutants of the code')).toHaveLength(
@@ -18,7 +18,7 @@ it.each(own.map((catalogue) => [catalogue.protocol, catalogue] as const))(
   },
 );
 
-it('every list of known mutants belongs to a protocol with a catalogue', () => {
+it('every file of known surviving or equivalent mutants belongs to a protocol that mutation testing covers', () => {
   const protocols = catalogues.map(({ protocol }) => protocol);
   expect(protocols).toEqual(expect.arrayContaining(Object.keys(known)));
   const withCode = Object.entries(known).filter(([, lists]) => 'equivalent' in lists || 'surviving' in lists);

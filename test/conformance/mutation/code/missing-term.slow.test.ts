@@ -108,7 +108,7 @@ function labelsTo(way: Way): readonly string[] {
 }
 
 describe('the mutant P1', () => {
-  it('P1 violates LeaderCompleteness by the same 18 steps as the specification without the term', () => {
+  it('code that omits the term from UpdatePosition violates LeaderCompleteness in the same 18 steps as the buggy specification', () => {
     const { property, trace } = counterexample(noTerm);
     expect(property).toBe('LeaderCompleteness');
     const steps = shortest(mutant.code(constantsOf(report)), report, 'LeaderCompleteness');
@@ -116,7 +116,7 @@ describe('the mutant P1', () => {
     expect(steps).toEqual(labelsOf(noTerm, trace));
   });
 
-  it('with PositionTerm on, P1 replays the missing-term counterexample but the original does not', () => {
+  it('code that omits the term from UpdatePosition can replay the missing-term counterexample, but the correct code cannot', () => {
     const verdict = (binding: PullRaftBinding): string => {
       const named = { name: 'golden', trace: goldenTrace(noTerm) };
       return withProgram(noTerm, (program) => replay(program, withTerm(binding), [named])).verdict;
@@ -125,7 +125,7 @@ describe('the mutant P1', () => {
     expect(verdict(pullRaftBinding())).toBe('divergent');
   });
 
-  it("P1's demo model has the counterexample's bounds, and the original shows no violation in it", () => {
+  it('the correct code does not violate LeaderCompleteness within the bounds of the missing-term counterexample', () => {
     const { story } = pullRaftMutants.mutants.find((m) => m.id === 'P1') ?? expect.unreachable('no P1');
     const bounds = (file: string): readonly string[] => {
       const text = readFileSync(join(root, file), 'utf8');

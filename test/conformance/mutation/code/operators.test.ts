@@ -15,7 +15,7 @@ function changes(kind: string, text: string): readonly string[] {
 }
 
 describe('order', () => {
-  it('swaps arguments of the same type, unless the function is commutative or the arguments are equal', () => {
+  it('a mutant swaps two arguments of the same type, unless the function is commutative or the arguments are equal', () => {
     const code = `declare function reply(from: string, ok: boolean, to: string, index: number, round: number): object;
       declare function union(a: string[], b: string[]): string[];
       declare function compare(a: number, b: number): string | number;
@@ -29,7 +29,7 @@ describe('order', () => {
     ]);
   });
 
-  it('swaps adjacent stages of a pipeline', () => {
+  it('a mutant swaps adjacent stages of a pipeline, so chain(a, b, c) becomes chain(b, a, c)', () => {
     const code = `type Stage = (run: { state: number }) => { state: number };
       declare function chain(...stages: Stage[]): Stage;
       const settle = (a: Stage, b: Stage, c: Stage) => chain(a, b, c);`;
@@ -43,13 +43,13 @@ describe('order', () => {
     return next;
   }`;
 
-  it('swaps writes only if one depends on the other', () => {
+  it('a mutant swaps two assignments only if one depends on the other', () => {
     expect(changes('swap-writes', WRITES)).toEqual([
       'next.match = index; if (index) next.next = next.match + 2; becomes if (index) next.next = next.match + 2; next.match = index;',
     ]);
   });
 
-  it('a swapped-writes mutant can be switched on and off at runtime', () => {
+  it('a mutant that swaps two assignments can be switched on and off at runtime', () => {
     const mutants = mutantsOf(ts, 'step.ts', WRITES);
     const { copy, sites } = schemataOf(ts, { texts: new Map([['step.ts', WRITES]]) }, mutants);
     const load = new Function('globalThis', `${mutate({ ...copy, id: '', title: '' }, 'step.ts', WRITES)}; return Step;`);
@@ -63,7 +63,7 @@ describe('order', () => {
 describe('indexes', () => {
   const DECLARED = 'type Index = number; declare function Last(): Index; declare function Term(): number;';
 
-  it('shifts array indexes and slice bounds by one', () => {
+  it('a mutant shifts array indexes and slice bounds by one', () => {
     const code =
       'const f = (a: number[], r: Record<string, number>, n: number, j: string) => [a[n], r[j], a[n - 1], a.slice(0, n), a.at(-1)];';
     expect(changes('off-by-one', code)).toEqual([
@@ -75,7 +75,7 @@ describe('indexes', () => {
     ]);
   });
 
-  it('adds one to the result of a call that returns an index, once per sum', () => {
+  it('a mutant adds 1 to a call that returns an index, unless the code already adds 1 to it', () => {
     const code = `${DECLARED} const f = (a: number[], n: number) => [Last(), Term(), n - Last(), Last() + 1, 2 * Last(), a.indexOf(n)];`;
     expect(changes('off-by-one', code)).toEqual([
       'Last() becomes Last() + 1',
@@ -85,7 +85,7 @@ describe('indexes', () => {
     ]);
   });
 
-  it("shifts a comparison's bound in the direction that swapping < and <= does not cover", () => {
+  it('off-by-one mutants turn n <= x into n <= x + 1, and n < x into n < x - 1', () => {
     expect(changes('off-by-one', `${DECLARED} const f = (n: number) => [n <= Last(), n < Last(), Last() < n];`)).toEqual([
       'n <= Last() becomes n <= Last() + 1',
       'n < Last() becomes n < Last() - 1',
@@ -93,7 +93,7 @@ describe('indexes', () => {
     ]);
   });
 
-  it('swaps min and max, and replaces each by one of its arguments', () => {
+  it('a mutant swaps min and max, or replaces the call with one of its arguments', () => {
     const code = `declare function MinOf(a: string, b: string): string; declare function MaxOf(a: string, b: string): string;
       const f = (n: number, p: string, q: string) => [Math.max(0, n), MinOf(p, q)];`;
     expect(changes('min-max', code)).toEqual(['Math.max(0, n) becomes Math.min(0, n)', 'MinOf(p, q) becomes MaxOf(p, q)']);
@@ -109,7 +109,7 @@ describe('old values', () => {
     declare function update<T>(before: T, changes: Partial<T>): T;
     declare function produce<T>(before: T, recipe: (next: T) => void): T;`;
 
-  it('replaces an updated state by the state before the update', () => {
+  it('a mutant replaces an updated state by the state before the update', () => {
     const code = `${DECLARED} function Step(s: State) {
       const state = { ...s, term: 2 };
       return { state, sent: send(state.term), seen: send(See(s, 3)), isIdle: state === s };
@@ -117,7 +117,7 @@ describe('old values', () => {
     expect(changes('old-value', code)).toEqual(['send(state.term) becomes send(s.term)', 'send(See(s, 3)) becomes send(s)']);
   });
 
-  it("replaces a field's new value by its old value, only in uses after the write", () => {
+  it("a mutant makes code that reads a field after an assignment see the field's old value", () => {
     const code = `${DECLARED} function Learn(s: State, commit: number) {
       send(commit, 'before');
       return [update(s, { commit }), send(commit)];
@@ -128,7 +128,7 @@ describe('old values', () => {
     expect(changes('old-value', code)).toEqual(['send(commit) becomes send(s.commit)', 'send(m.term) becomes send(s.term)']);
   });
 
-  it("keeps a field's old value in a rebuilt record or a partial state", () => {
+  it("a mutant keeps a field's old value where an object literal would set a new one", () => {
     const code = `${DECLARED} const Start = (s: State): State => ({ ...s, reading: { kind: 'reading', round: 1, acks: s.reading.acks } });
       const Clear = (old: Reading): Reading => ({ kind: 'reading', round: old.round, acks: [] });
       const First = (): Reading => ({ kind: 'reading', round: 0, acks: ['first'] });
@@ -141,7 +141,7 @@ describe('quorums', () => {
   const DECLARED = `interface Config { voters: string[]; learners: string[]; outgoing?: string[] }
     declare function IsQuorum(S: string[], voters: string[]): boolean;`;
 
-  it('makes a quorum count learners or outgoing voters, or ignore half of a joint configuration', () => {
+  it('a mutant makes a quorum count learners or outgoing voters, or ignore half of a joint configuration', () => {
     const code = `${DECLARED} function Decides(S: string[], c: Config): boolean { return IsQuorum(S, c.voters); }
       const Elect = (S: string[], c: Config) => [Decides(S, c), { copy: c.voters }];`;
     expect(changes('wrong-set', code)).toEqual([
@@ -151,13 +151,13 @@ describe('quorums', () => {
     ]);
   });
 
-  it('replaces the set of members by the set of voters', () => {
+  it('a mutant replaces the set of members by the set of voters', () => {
     const code = `${DECLARED} declare function Members(c: Config): string[]; declare function Voters(c: Config): string[];
       const isKnown = (c: Config, j: string) => Members(c).includes(j);`;
     expect(changes('wrong-set', code)).toEqual(['Members(c) becomes Voters(c)', 'Members(c).includes(j) becomes c.voters.includes(j)']);
   });
 
-  it("replaces a quorum test by the other phase's test, or drops its voters argument", () => {
+  it("a mutant replaces one Paxos phase's quorum test with the other phase's, or drops its voters argument", () => {
     const code = `function IsQuorum(S: string[], voters: string[] = []): boolean { return true; }
       function IsPrepareQuorum(S: string[], voters: string[] = []): boolean { return true; }
       const Lead = (S: string[], now: string[]) => IsPrepareQuorum(S, now);`;

@@ -104,7 +104,7 @@ test('tests mutants of every file that the binding imports, without modifying th
   expect(git('status', '--short')).toBe('?? src/full.cjs\n');
 });
 
-test('finds the binding, and with --since mutates only changed lines and new files', async () => {
+test("mutate --since in a user's project mutates only changed lines and new files", async () => {
   folder.write({ 'src/counter.ts': FILES['src/counter.ts'].replace('> 100', '> 99') });
   const { code, out } = await new Folder(join(folder.path, 'check')).run(['mutate', '--since', 'HEAD', '--min-score', '50']);
   folder.write(FILES);
@@ -131,7 +131,7 @@ test('suggests another mutation tool for a binding in another language', async (
   expect(await folder.run(['mutate', 'other.json'])).toMatchObject({ code: 1, err: expect.stringContaining('Use a mutation tool for') });
 });
 
-test("mutates the code in a binding's own file, but not its mapping", async () => {
+test('in a binding file, the implementation is mutated but the mapping to the specification is not', async () => {
   const text = `const door = { open(s) { return s.n > 0; }, shut: function (s) { return s.n < 1; } };
     const shown = (s) => s.n === 1;
     function record(t: Tla, s) { return s.n >= 2; }

@@ -39,7 +39,7 @@ async function oneHeartbeat(): Promise<Model> {
 }
 
 describe('each half of a mutant is caught by itself', () => {
-  it('kills the half of P4 that lets a stale report overwrite lastPosition', async () => {
+  it("mutation testing kills a mutant in which a stale position report overwrites a member's newer position", async () => {
     const { also: _, ...half } = known('P4');
     expect(await found(half, await loadPullRaft('nonvoter'))).toMatchObject({
       verdict: 'killed',
@@ -47,13 +47,13 @@ describe('each half of a mutant is caught by itself', () => {
     });
   });
 
-  it('kills the half of P4 that keeps lastPosition across an election', async () => {
+  it("mutation testing kills a mutant in which a new primary keeps the members' positions from before its election", async () => {
     const { also, ...half } = known('P4');
     const finding = await found({ ...half, ...also?.[0] }, await loadPullRaft('pair'));
     expect(finding).toMatchObject({ verdict: 'killed', by: 'lockstep: BecomePrimary(s2) leads elsewhere' });
   });
 
-  it('kills the half of P8 that ignores the commit point in heartbeats', async () => {
+  it('mutation testing kills a mutant that ignores the commit point in heartbeats', async () => {
     const learned = 'MaxPosition(s.commitPoint, MinPosition(m.commitPoint, LastPosition(s)))';
     const file = 'src/pull-raft/actions.ts';
     const half: Mutant = {

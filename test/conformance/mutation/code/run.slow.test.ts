@@ -101,7 +101,7 @@ describe('lockstep mutate', () => {
     expect(code).toBe(0);
   });
 
-  it('kills a Raft mutant on its own model, and reports the violated progress property', async () => {
+  it('mutate kills a Raft mutant that stops a new leader from committing, and names the violated property', async () => {
     const { code, out } = await folder.run(['mutate', 'raft', '--only', 'R32,R44', '--json']);
     expect(JSON.parse(out)).toMatchObject({
       verdict: 'ok',
@@ -138,7 +138,7 @@ describe('lockstep mutate', () => {
     [['mutate', '--only', ','], /--only needs the ids/],
     [['mutate', 'paxos', '--model', 'huge'], /paxos has no model huge; it has: small, votes, .*default/],
     [['mutate', '--workers', '0'], /--workers needs a positive whole number/],
-  ])('rejects the arguments %j as a usage error', async (argv, message) => {
+  ])('mutate rejects the invalid arguments %j as a usage error', async (argv, message) => {
     const { code, err } = await folder.run(argv);
     expect(err).toMatch(message);
     expect(code).toBe(1);

@@ -57,7 +57,7 @@ async function load(): Promise<{ readonly code: Code; readonly shadows: Shadows;
   return { code, shadows, titled: (numbers) => [...numbers].map((n) => mutants[n]?.title.replace(/^\w+: /, '') ?? '') };
 }
 
-it("flags mutants that change a call's result or loop for ever, despite the code's caches", async () => {
+it('running mutants alongside the original call flags those that change its result or loop for ever', async () => {
   const { code, shadows, titled } = await load();
   expect(titled(shadows.fixed)).toEqual([
     'if ((memory.get(s) ?? 0) > 2) return false; becomes nothing',
@@ -77,7 +77,7 @@ it("flags mutants that change a call's result or loop for ever, despite the code
   expect(other.titled(other.shadows.suspects.keys())).toContain('s.term > 0 becomes s.term >= 0');
 });
 
-it('mutants of a statement that uses a cache are marked to be checked separately', () => {
+it('a mutant in a statement that writes to a cache is marked for a separate run', () => {
   const text = `const least = new WeakMap();
     function note(s, times) { least.set(s, times.reduce((a, b) => Math.min(...[a, b]))); return s.size > 0; }`;
   const mutants = mutantsOf(ts, FILE, text);
@@ -100,7 +100,7 @@ it('stops a mutant with infinite recursion before it exhausts memory', async () 
   expect(terms).toEqual([1500, 1501, 1502]);
 });
 
-it("a flagged mutant is rechecked in states that contain the call's arguments, or else in all", async () => {
+it("a mutant that changed a call's result is rechecked in the states that hold the call's arguments, or else in all states", async () => {
   const { code, shadows } = await load();
   const s = { term: 1, log: 0 };
   code.Step(s, 2);
@@ -111,7 +111,7 @@ it("a flagged mutant is rechecked in states that contain the call's arguments, o
   expect(suspicion?.concerns(partsOf({ processes: {} }))).toBe(true);
 });
 
-it('flags a mutant inside a returned closure, and can switch it on', async () => {
+it("a mutant inside a returned closure is flagged when it changes the closure's result", async () => {
   const { code, shadows, titled } = await load();
   expect(code.moves.of(2).input(2)).toBe(true);
   expect(titled(shadows.suspects.keys())).toEqual(['m >= t becomes m > t']);

@@ -57,7 +57,7 @@ function problemsOf(mutant: Edits): readonly string[] {
 }
 
 it.each<[string, readonly Edits[]]>([...catalogues.map((c): [string, readonly Edits[]] => [c.protocol, c.mutants]), ['nemesis', planted]])(
-  'every catalogued mutant of %s still applies to the source and is valid code',
+  'every predefined mutant of protocol %s still applies to the source and gives valid code',
   (_, mutants) => {
     expect(mutants.flatMap(problemsOf).join('\n')).toBe('');
   },
@@ -68,7 +68,7 @@ it.each([
   ['a syntax error', { replace: 'return (;' }, 'Expression expected'],
   ['an import that does not exist', { replace: 'return Nothing;', imports: { './catalogue.ts': ['Nothing'] } }, 'does not export Nothing'],
   ['code that is gone', { find: 'gone', replace: '' }, 'occurs 0 times'],
-])('the staleness check reports a mutant with %s', (_, change, problem) => {
+])('the check for outdated mutants reports a mutant with %s', (_, change, problem) => {
   const edit = { file: 'conformance/mutation/edit.ts', in: 'editsOf', find: 'return [mutant, ...(mutant.also ?? [])];' };
   expect(problemsOf({ id: 'T1', title: '', ...edit, ...change }).join()).toContain(problem);
 });

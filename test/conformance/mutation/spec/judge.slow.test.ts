@@ -137,7 +137,7 @@ const small = (body: string, config: string, options: Parameters<typeof judged>[
   judged([setupOf(tla('M', body), `INIT Init\nNEXT Next\nCHECK_DEADLOCK FALSE\n${config}`)], options);
 
 describe('a dropped fairness condition', () => {
-  it('a dropped fairness condition is killed, equivalent if implied, or survives with a lasso', () => {
+  it('a mutant that drops a fairness condition is killed if a property needs it, and equivalent if the other conditions imply it', () => {
     const body = String.raw`VARIABLES x, y
 A == x = 0 /\ x' = 1 /\ UNCHANGED y
 B == y' = 1 - y /\ UNCHANGED x
@@ -162,7 +162,7 @@ Done == <>(x = 1)`;
 });
 
 describe('a dropped conjunct of Init', () => {
-  it("an Init mutant in a module instantiated twice uses each instance's own reachable values", () => {
+  it('when Init is mutated in a module instantiated twice, each instance starts only with values that its own variable reaches', () => {
     const modules = {
       ...tla(
         'M',
@@ -174,7 +174,7 @@ describe('a dropped conjunct of Init', () => {
     expect(reports).toMatchObject([{ verdict: 'survived' }]);
   });
 
-  it('an Init mutant lets a variable start with any value that it reaches later', () => {
+  it('mutating Init lets a variable start with any value that it reaches later', () => {
     const body =
       "VARIABLES x, y, z\nInit == x = 0 /\\ y = 0 /\\ z = 0\nNext == x < 2 /\\ x' = x + 1 /\\ y' = y + 1 /\\ z' = z\nInv == y <= x";
     const reports = small(body, 'INVARIANT Inv', { only: /^Init/ });
@@ -187,7 +187,7 @@ describe('a dropped conjunct of Init', () => {
 });
 
 describe('a property', () => {
-  it('an invariant uses the unmutated version of a predicate that it shares with a guard', () => {
+  it('if a guard and an invariant share a definition, mutating it changes the guard but not the invariant', () => {
     const body = "VARIABLE x\nLow == x < 2\nInit == x = 0\nNext == Low /\\ x' = x + 1\nInv == ~Low => x = 2";
     expect(said(small(body, 'INVARIANT Inv', { only: /^Low/ }))).toEqual(['Low with x <= 2 for x < 2: killed, Inv']);
   });
@@ -227,7 +227,7 @@ describe('a mutant', () => {
     expect(said(reports)).toEqual(['Next with x <= 0 for x < 0: killed, deadlock']);
   });
 
-  it('an action constraint uses the mutated action, so it may admit new steps', () => {
+  it('an ACTION_CONSTRAINT that refers to a mutated action uses the mutated version, so it may allow new steps', () => {
     const body = "VARIABLE x\nA == x = 0 /\\ x' = 1\nB == x' = 1\nInit == x \\in {0, 2}\nNext == A \\/ B\nOnlyA == A";
     expect(small(body, 'ACTION_CONSTRAINT OnlyA', { only: /^A without/ })).toMatchObject([
       { verdict: 'survived', path: { shows: 'step' } },
@@ -243,7 +243,7 @@ describe('a mutant', () => {
     expect(reports).toMatchObject([{ verdict: 'killed', by: 'Inv' }]);
   });
 
-  it('deleting a guard affects only that use of a name substituted by INSTANCE', () => {
+  it("deleting a guard that is just a variable of an instantiated module leaves the variable's other uses unchanged", () => {
     const modules = {
       ...tla('M', 'VARIABLES n, on\nI == INSTANCE C\nInit == n = 0 /\\ on \\in BOOLEAN\nNext == I!Up\nInv == n # 7'),
       ...tla('C', "VARIABLES n, on\nUp == on /\\ n' = (IF on THEN 1 ELSE 7) /\\ on' = on"),

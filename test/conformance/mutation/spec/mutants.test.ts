@@ -47,7 +47,7 @@ Spec == Init /\ [][Next]_<<n, r>> /\ WF_n(Add) /\ \A k \in 1..2 : SF_n(Rest) /\ 
     ]);
   });
 
-  it('never deletes a conjunct that assigns a variable through a parameter', () => {
+  it('the mutant generator never deletes a conjunct that assigns a variable through an operator parameter', () => {
     const body = String.raw`VARIABLE x
 Put(old, new) == old # 2 /\ new = old + 1
 Both(g, A) == g /\ A
@@ -76,7 +76,7 @@ Next == Put(x, x') \/ Both(x = 2, x' = 0)`;
     ]);
   });
 
-  it('never deletes a conjunct that assigns a variable in only one call, or by mutual recursion', () => {
+  it('the mutant generator never deletes a conjunct that assigns a variable in just one of its calls, or by mutual recursion', () => {
     const body = String.raw`VARIABLES x, y
 Eq(a, b) == a = b /\ b # 3
 Pick == x' \in 0..1 /\ y # 4
@@ -151,7 +151,7 @@ Whole == Start /\ [][Next]_x /\ Fairness /\ SF_y(Next)`;
     ['x <= 2 + IF x = 0 THEN 1 ELSE 0', 'x <= (2 + IF x = 0 THEN 1 ELSE 0) + 1'],
     ['x ≤ (* a (* b *) c *) Len(<<x % 2>>) - 1', 'x <= Len(<<x % 2>>) - 1 + 1'],
     [String.raw`x < Len("\\* (* *)")`, String.raw`x <= Len("\\* (* *)")`],
-  ])('the title of a mutant of %s has the right parentheses and no comments', (before, after) => {
+  ])('the description of a mutant of the comparison %s adds parentheses where needed and omits comments', (before, after) => {
     const [, title] = listed(tla('M', `VARIABLE x\nInit == x = 0\nNext == IF ${before} THEN x' = x ELSE FALSE`));
     expect(title?.split(' for ')[0]).toBe(`comparison: Next with ${after}`);
   });

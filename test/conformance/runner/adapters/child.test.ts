@@ -37,7 +37,7 @@ async function expectEnded(mode: string) {
   await expect.poll(() => isAlive(Number(folder.read(`${mode}.pid`)))).toBe(false);
 }
 
-test('the verdict is "tested" if the adapter gives no state key, and "proved" if it does', async () => {
+test('code in a child process is reported as "proved" only if it supplies a key that identifies its state, else as "tested"', async () => {
   expect((await run('noisy')).claim).toMatch(/^TESTED Tested, not proved, .* the binding has no `key`/);
   expect((await run('keyed')).claim).toMatch(/^IDENTICAL Proved/);
   await expectEnded('keyed');
@@ -93,7 +93,7 @@ const lines = (file: string) =>
     .split('\n')
     .map((line) => JSON.parse(line));
 
-test('conform finds binding.json, and --export covers every transition and refusal', async () => {
+test('conform --export writes test paths that try every action in every state, including actions that must be refused', async () => {
   bind('keyed');
   const { code, out, err } = await folder.run(['conform', '--export', 'paths.jsonl', '--json']);
   expect([code, JSON.parse(out).models[0].live.compared]).toEqual([0, ['x']]);
@@ -120,7 +120,7 @@ test('an exported counterexample ends with the result that the specification exp
   ]);
 });
 
-test('an incomplete check exports nothing, and says so', async () => {
+test('conform --export writes nothing if the check is incomplete, and says so', async () => {
   bind('keyed');
   const { code, err } = await folder.run(['conform', '--export', 'part.jsonl', '--max-states', '2']);
   expect([code, err, existsSync(join(folder.path, 'part.jsonl'))]).toEqual([21, expect.stringContaining('was not written'), false]);
@@ -131,7 +131,7 @@ test.each([
   ['{ "spec": "Counter.tla", "command": "go run ./adapter" }', /command must be a list with the program and its arguments/],
   ['{ "spec": "Counter.tla", "comand": ["x"] }', /did you mean command\?/],
   ['[]', /must be a JSON object/],
-])('rejects the invalid binding.json %s and gives the reason', async (text, reason) => {
+])('an invalid binding.json is rejected with a message that names the mistake: %s', async (text, reason) => {
   folder.write({ 'binding.json': text });
   const { code, err } = await folder.run(['conform']);
   expect([code === 0 || code === 70, err]).toEqual([false, expect.stringMatching(reason)]);

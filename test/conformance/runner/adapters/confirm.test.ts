@@ -22,7 +22,7 @@ function quota(limit: number) {
 }
 
 test.each([undefined, { mode: 'simulate', walks: 2, depth: 6, seed: 1 } as const])(
-  'hidden state in a closure causes no false divergence, and real bugs are still found: %o',
+  'correct code that keeps state in a closure passes, and buggy code that does so still diverges (options %o)',
   async (task) => {
     expect((await check(folder, quota(3), task)).claim).toMatch(/^TESTED .* the key does not identify the whole state/);
     expect((await check(folder, quota(4), task)).divergence?.path).toEqual(['Use', 'Use']);

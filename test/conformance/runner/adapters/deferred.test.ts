@@ -40,7 +40,7 @@ test.each<[string, Parameters<typeof checked>[0], RegExp]>([
   ['a file read with a callback', (add) => () => readFile(file, add), /^TESTED .* a file operation/],
   ['cryptography', (add) => () => pbkdf2('a', 'b', 1000, 8, 'sha1', add), /^TESTED .*PBKDF2/],
   ['compression', (add) => () => gzip('a', add), /^TESTED .*ZLIB/],
-])('deferred work finishes before the variables are read: %s', async (_, prepare, claim) => {
+])("async work that an action does not await finishes before the code's state is read (work: %s)", async (_, prepare, claim) => {
   const unawaited = (isWrong: boolean) =>
     checked((add) => {
       const start = prepare(add);
@@ -54,18 +54,18 @@ test.each<[string, () => unknown]>([
   ['a cleared timer', () => clearTimeout(globalThis.setTimeout(() => {}, 1e6))],
   ['synchronous work', () => [readFileSync(file), randomBytes(4), gzipSync('a')]],
   ['awaited work', () => Promise.all([read(file), setTimeout(2), promisify(gzip)('a')])],
-])('the verdict is still "proved" if an action uses %s', async (_, work) => {
+])('code is still reported as "proved" if an action leaves no work pending, as with %s', async (_, work) => {
   expect((await checked((add) => () => [add(), work()][1])).claim).toMatch(/^IDENTICAL Proved/);
 });
 
 test.each<[string, () => unknown]>([
   ['a real timer', () => setTimeout(1e6)],
   ['MESSAGEPORT', () => new MessageChannel().port1.unref()],
-])('the verdict is only "tested" if an action leaves %s open', async (name, work) => {
+])('code is reported as "tested" instead of "proved" if an action leaves a resource open (%s)', async (name, work) => {
   expect((await checked((add) => () => void [add(), work()])).claim).toMatch(new RegExp(`^TESTED .*${name}`));
 });
 
-test('detects a pending file read started by a loop that predates the system under test', async () => {
+test('code is reported as "tested" instead of "proved" if an action makes an already running loop start a file read', async () => {
   let submit = (_: () => void) => {};
   void (async () => {
     for (;;) {
@@ -83,12 +83,12 @@ test('an unhandled promise rejection is reported as a divergence', async () => {
   expect(divergence?.message).toBe('the code raised an error in Set: disk full');
 });
 
-test('code that updates its state in a delayed timer is neither divergent nor proved', async () => {
+test('code that updates its state from a real timer is reported as incomplete or "tested", never as divergent or proved', async () => {
   const { claim } = await checked((add) => () => void setTimeout(50).then(add));
   expect(claim).toMatch(/^(INCOMPLETE|TESTED) /);
 });
 
-test('the verdict is only "tested" if an adapter reports pending work', async () => {
+test('code in a child process is reported as "tested" instead of "proved" if it says that work is still running', async () => {
   const script = `require('readline').createInterface(process.stdin).on('line', (line) => {
     const { path = [], next = [] } = JSON.parse(line), seen = (x) => ({ variables: { x }, key: '' });
     console.log(JSON.stringify({ lockstep: 1, state: seen(Math.min(path.length, 1)), next: next.map(() => seen(1)), pending: 'a fiber' }));

@@ -21,7 +21,7 @@ const binding: { readonly deviations: readonly string[]; readonly models: readon
   read('conformance/bindings/etcd/binding.json'),
 );
 
-it('lists the same deviations in the specification, the binding and the manual', () => {
+it('the specification, the binding and the manual list the same ways in which etcd deviates from Raft', () => {
   const [, disjunction = ''] = /^Deviation ==\n([\s\S]*?)\n\n/m.exec(read('spec/raft/RaftEtcd.tla')) ?? [];
   const specified = [...disjunction.matchAll(/: (\w+)\(/g)].map(([, name]) => name);
   expect(specified).toContain('RefuseVote');
@@ -30,7 +30,7 @@ it('lists the same deviations in the specification, the binding and the manual',
   expect(specified.filter((name) => !new RegExp(`^\\| [^|]*\`${name}\``, 'm').test(page))).toEqual([]);
 });
 
-it('etcd conforms in the default models, and every listed deviation occurs', async (ctx) => {
+it("etcd's Raft library conforms to its specification, and each documented deviation from Raft occurs in some model", async (ctx) => {
   realToolchain(ctx, 'go');
   const { code, out, err } = await new Folder(root).run(['conform', join(adapter, 'binding.json'), '--workers', '1', '--json']);
   expect(code, err).toBe(0);

@@ -80,7 +80,7 @@ test.each<[unknown, string]>([
   [new Proxy({}, {}), 'the system is a proxy'],
   [Object.defineProperty({}, 'n', { get: () => 1 }), 'the field n is a function'],
   [Object.create({ inherited: 1 }), 'the system is an object that inherits from another object'],
-])('the state key reports a field that it cannot inspect: case %#', (state, gap) => {
+])("computing a state's key names any field that cannot be inspected, such as a function or Promise (case %#)", (state, gap) => {
   expect(keyOf(state).gap).toContain(gap);
 });
 

@@ -56,14 +56,14 @@ test.each<[Bug, string]>([
   ['answers once', 'The code owes Answer(n2, n1) after n2: Receive('],
   ['answers the wrong node', 'the specification can take it, but reaches another state'],
   ['hides a step', 'is bound to no step of the specification, but changes its variables'],
-])('reports a divergence for a node that %s', async (bug, text) => {
+])('a buggy node on a simulated network is reported as a divergence (the node %s)', async (bug, text) => {
   const { details, paths } = await check(folder, ballot(bug));
   expect(details).toContain(text);
   expect(paths).toHaveLength(1);
   expect(paths?.[0].steps.at(-1)).toMatchObject({ action: { type: 'Receive' }, wrong: true });
 });
 
-test('exports paths per node, with the messages that each step sends', async () => {
+test('exported test paths are split by node, and include the messages that each step sends', async () => {
   const { paths = [] } = await check(folder, ballot());
   expect(new Set(paths.map(({ node }) => node))).toEqual(new Set(['n1', 'n2', 'n3']));
   expect(paths.flatMap(({ steps }) => steps)).toContainEqual({
@@ -73,7 +73,7 @@ test('exports paths per node, with the messages that each step sends', async () 
   });
 });
 
-test('if nodes report no steps, the check is one-way but still finds a double vote', async () => {
+test('a node that votes twice is caught even if the nodes do not report which specification steps they take', async () => {
   const silent = (bug: Bug) => {
     const binding = ballot(bug);
     return check(folder, {

@@ -7,7 +7,7 @@ import { Counter, check, counter, project } from './support.ts';
 const folder = project();
 
 describe('a class with state', () => {
-  test('a correct class is proved, and the claim lists the compared variables', async () => {
+  test('a class that matches its specification is reported as proved, with the list of compared variables', async () => {
     const { claim, result } = await check(folder, counter);
     expect(claim).toContain('IDENTICAL Proved for Counter/default: specification and code take the same steps in all 4 reachable states');
     expect(claim).toContain('Variables compared: x.');
@@ -28,7 +28,7 @@ describe('a class with state', () => {
     expect(divergence).toMatchObject({ message: 'the specification takes Add here, the code does not', path: ['Add', 'Add'] });
   });
 
-  test('an action that the binding never offers is reported', async () => {
+  test("a divergence is reported if the binding's `actions` omits an action that the specification can take", async () => {
     const { divergence } = await check(folder, { ...counter, actions: () => [{ type: 'Add' }] });
     expect(divergence?.message).toBe('the specification takes Reset here, the code does not');
   });
@@ -47,7 +47,7 @@ describe('a class with state', () => {
     [undefined, 'null'],
     ['0', '"0"'],
     [2 ** 40, '1099511627776'],
-  ])('an initial value of %s instead of 0 is reported as a divergence', async (x, shown) => {
+  ])('a divergence is reported if the code starts with the value %s where the specification starts with 0', async (x, shown) => {
     const { details } = await check(folder, { ...counter, read: () => ({ x }) });
     expect(details).toContain('The code has an initial state that the specification lacks');
     expect(details).toContain(shown);
@@ -69,7 +69,7 @@ describe('a class with state', () => {
     expect(divergence?.message).toContain("act did not return within the binding's `timeout` of 0.02 s");
   });
 
-  test('a constraint bounds the search', async () => {
+  test('a CONSTRAINT limits the states in which an object is compared with its specification', async () => {
     const { result } = await check(folder, { ...counter, spec: 'Bounded.tla', act: (c) => c.x++ });
     expect(result).toMatchObject({ complete: true, states: 5 });
   });
@@ -122,13 +122,13 @@ describe('hidden state', () => {
   test.each([
     ['the default key', {}],
     ['a key that omits that state', { key: () => 'same' }],
-  ])('finds a bug in closure state with %s', async (_, more) => {
+  ])('a bug in state that is hidden in a closure is found when states are identified by %s', async (_, more) => {
     const { divergence, details } = await check(folder, { ...closure, ...more });
     expect(divergence).toMatchObject({ path: ['Reset', 'Reset'], message: 'the specification takes Add here, the code does not' });
     expect(details).toContain('The path there');
   });
 
-  test('an object with a function field is "tested", not "proved", unless the binding has a key', async () => {
+  test('an object with a function field is reported as "tested", not "proved", unless the binding\'s `key` identifies its state', async () => {
     const create = () => Object.assign(new Counter(), { log: () => {} });
     const { claim, result } = await check(folder, { ...counter, create });
     expect(claim).toMatch(/^TESTED Tested, not proved, .* the field log is a function/);
@@ -137,7 +137,7 @@ describe('hidden state', () => {
     expect((await check(folder, { ...counter, create, key: (c) => c.x })).claim).toContain('Proved');
   });
 
-  test('the verdict is only "tested" if the key merges states that behave differently', async () => {
+  test('code is reported as "tested", not "proved", if the binding\'s `key` is equal for states that behave differently', async () => {
     const picker = () => ({ x: 0, next: 1 });
     const act = (s: ReturnType<typeof picker>, { type }: { type: string }) => {
       if (type === 'Pick' && s.x === 0) s.x = s.next;
@@ -169,14 +169,14 @@ describe('hidden state', () => {
     expect(claim).toMatch(/^INCOMPLETE .* more than 1000 steps. Bound the model with a CONSTRAINT/);
   });
 
-  test('a nondeterministic `create` is reported with the field that differs', async () => {
+  test("if the binding's `create` returns a different object each time, the error names the field that differs", async () => {
     let made = 0;
     const { verdict, claim } = await check(folder, { ...counter, create: () => Object.assign(new Counter(), { id: made++ }) });
     expect(verdict).toBe('incomplete');
     expect(claim).toContain('the system is not deterministic: create gave two different keys. They differ in the field id.');
   });
 
-  test('`copy` saves calls to `create`, and an inexact or shallow copy is rejected', async () => {
+  test("a binding's `copy` function reduces the calls to `create`, and is rejected if its copy is inexact or shallow", async () => {
     const created = async (more: object) => {
       let count = 0;
       const create = () => {
@@ -210,25 +210,25 @@ describe("the specification's choices", () => {
       read: ({ x }) => ({ x }),
     });
 
-  test('the claim lists the choices that the code never takes, and the variables not compared', async () => {
+  test("the result lists the specification's nondeterministic outcomes that the code never produces, and uncompared variables", async () => {
     const { claim } = await picker(() => 1);
     expect(claim).toMatch(/^REFINES Proved for Pick\/default: the code takes exactly the enabled actions/);
     expect(claim).toContain('Variables compared: x. Not compared, because `read` leaves them out: picks.');
     expect(claim).toContain('never takes: 1 result of Init, such as Init with x = 9; 4 results of Pick, such as Pick with x = 2.');
   });
 
-  test('world.choose tries every option', async () => {
+  test('when the code calls world.choose(options), the comparison explores every option', async () => {
     expect((await picker((options, choose) => choose(options))).result.choices?.map(({ action }) => action)).toEqual(['Init']);
     const { divergence } = await picker((options, choose) => choose(options) + choose([0, 1]));
     expect(divergence?.differences).toMatchObject([{ path: 'x', code: '4' }]);
   });
 
-  test('a specification variable that `read` omits still restricts the allowed steps', async () => {
+  test("a specification's guard still applies if it tests a variable that the binding's `read` does not return", async () => {
     const { divergence } = await picker(() => 1, 3);
     expect(divergence).toMatchObject({ path: ['Pick', 'Drop', 'Pick'], guards: ['Pick.tla:6: picks < 2'] });
   });
 
-  test('`read` must return any variable that the specification chooses nondeterministically', async () => {
+  test('a binding is rejected if its `read` omits a variable that the specification sets nondeterministically', async () => {
     await expect(check(folder, { ...counter, spec: 'Pick.tla', read: () => ({ picks: 0 }) })).rejects.toThrow(
       'After Init, the specification allows several values of x',
     );
@@ -246,16 +246,16 @@ test.each<[object, string]>([
   [{ concurrency: 2, copy: () => 0 }, 'copy cannot be combined with concurrency'],
   [{ act: (_: Counter, __: unknown, world: { took(): void }) => world.took() }, "needs relation: 'refines'"],
   [{ act: (_: Counter, __: unknown, world: { sleep(ms: number): void }) => world.sleep(1) }, 'world.sleep needs `concurrency`'],
-])('a mistake in a live binding is a binding error, not a divergence: case %#', async (more, message) => {
+])('a mistake in a liveBinding() definition throws an error instead of reporting a divergence (case %#)', async (more, message) => {
   await expect(check(folder, { ...counter, ...more })).rejects.toThrow(message);
 });
 
-test('the verdict is only "tested" if `read` changes the system', async () => {
+test('code is reported as "tested", not "proved", if the binding\'s `read` function modifies the object', async () => {
   const { claim } = await check(folder, { ...counter, read: (c) => ({ x: Object.assign(c, { cached: c.x }).cached }) });
   expect(claim).toMatch(/^TESTED .* `read` changes the system/);
 });
 
-test('reports a divergence if one branch of world.choose drops a request', async () => {
+test('a divergence is reported if the code ignores an action in just one outcome of a nondeterministic choice', async () => {
   const { divergence } = await check(folder, { ...counter, act: (c, a, world) => world.choose([true, false]) && counter.act(c, a) });
   expect(divergence).toMatchObject({ path: [], step: 'Add', differences: [{ path: 'x', spec: '1', code: '0' }] });
 });

@@ -52,7 +52,7 @@ test('reports a lost update with the interleaving of its awaits', async () => {
   });
 });
 
-test('code with a lost-update race passes at concurrency 1', async () => {
+test('code with a lost-update race passes if the binding allows only one call at a time', async () => {
   expect((await bank((db) => () => deposit(db), 1)).verdict).toBe('identical');
 });
 
@@ -80,13 +80,16 @@ const CORRECT: Record<string, Parameters<typeof bank>[0]> = {
   },
 };
 
-test.each(Object.entries(CORRECT))('race-free code gets the verdict "tested": %s', async (_, make) => {
-  const { claim, result } = await bank(make);
-  expect(claim).toMatch(/^TESTED Tested, not proved, .* only groups of up to 2 overlapping calls were tried/);
-  expect(result.sequences?.map(({ steps }) => steps.join())).toContain('Deposit,Deposit');
-});
+test.each(Object.entries(CORRECT))(
+  'race-free async code passes as "tested", not "proved", because only two calls were overlapped (case: %s)',
+  async (_, make) => {
+    const { claim, result } = await bank(make);
+    expect(claim).toMatch(/^TESTED Tested, not proved, .* only groups of up to 2 overlapping calls were tried/);
+    expect(result.sequences?.map(({ steps }) => steps.join())).toContain('Deposit,Deposit');
+  },
+);
 
-test('a bug that needs three overlapping calls needs a concurrency of 3', async () => {
+test("a race among three overlapping calls is found only if the binding's concurrency is 3", async () => {
   const crowded = (db: Db) => {
     let waiting = 0;
     let tail = Promise.resolve();
@@ -147,7 +150,7 @@ test('timers fire in the order of their times, and a cleared timer does not', as
   expect((await timed(101)).divergence?.path).toEqual(['Add starts', 'Add: a timer of 100 ms fires']);
 });
 
-test('a timer that fires after its call has returned must take a step of the specification', async () => {
+test('a state change made later by a timer is a divergence unless the specification allows that step', async () => {
   const resetting = (to: number) =>
     check(folder, {
       spec: 'Counter.tla',
@@ -173,7 +176,7 @@ test('reports endless polling for a lock that is never released, even with backo
   expect(divergence).toMatchObject({ step: 'Deposit(a) starts', message: expect.stringContaining('a call never returns') });
 });
 
-test('background work diverges if it makes an extra deposit, but not if it only reads', async () => {
+test('unawaited background work is a divergence if it changes the state, but not if it only reads', async () => {
   const background = (work: (db: Db) => unknown) =>
     bank(
       (db) => async () => {
@@ -186,7 +189,7 @@ test('background work diverges if it makes an extra deposit, but not if it only 
   expect((await background((db) => db.get())).verdict).toBe('identical');
 });
 
-test('nested and frozen clients are wrapped, and a check without any wrapped call is incomplete', async () => {
+test('world.wrap intercepts the methods of a nested, frozen database client, so a race between them is found', async () => {
   const nested = (isWrapped: boolean) =>
     check(folder, {
       spec: 'Bank.tla',
@@ -204,7 +207,7 @@ test('nested and frozen clients are wrapped, and a check without any wrapped cal
   expect((await nested(false)).claim).toMatch(/^INCOMPLETE .* no race was tried/);
 });
 
-test('a `read` that never returns is reported as a binding error', async () => {
+test("a binding's `read` function that never returns is reported as an error in the binding", async () => {
   const read = () => new Promise<object>(() => {});
   await expect(check(folder, { spec: 'Bank.tla', concurrency: 2, timeout: 0.02, create: () => ({}), act() {}, read })).rejects.toThrow(
     'It must not wait for a lock or another call',

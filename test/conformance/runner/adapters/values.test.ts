@@ -100,7 +100,7 @@ test.each(CASES.map((one, i) => [...one, i] as const))(
   },
 );
 
-test('constants without a JSON form are left out', () => {
+test('TLA+ constants that have no JSON form are left out of the constants passed to the code', () => {
   expect(values.constants()).toEqual({ a: 'a', b: 'b', Nil: 'Nil' });
 });
 

@@ -33,7 +33,7 @@ describe.each([
   'Drop(t) == Remove(t)\nNext == \\E u \\in open : Drop(u)',
   'Drop(t) == Remove(t)\nStep == \\E u \\in open : Drop(<<u>>[1])\nNext == Step',
 ])('%s', (next) => {
-  test('code that removes the requested element is proved', async () => {
+  test('for an action that removes any one element of a set, code that removes the requested element is reported as proved', async () => {
     expect((await checked(next, right)).claim).toMatch(/^IDENTICAL Proved/);
   });
 
@@ -41,14 +41,14 @@ describe.each([
     ['removes the wrong element', neighbour, 'Drop(a) leads to different states'],
     ['refuses to remove one element', (open, t) => (t !== 'b' || open.size === 1) && open.delete(t), 'Drop(b) leads to different states'],
     ['removes another element if the requested one is absent', (open, t) => open.delete(t) || open.delete([...open][0] ?? ''), 'Drop('],
-  ])('reports a divergence for code that %s', async (_, drop, message) => {
+  ])('for an action that removes a requested element from a set, a divergence is reported if the code %s', async (_, drop, message) => {
     const { divergence } = await checked(next, drop);
     expect(divergence?.message).toContain(next.includes('\\in All') ? 'Drop' : message);
   });
 });
 
 test.each([{ relation: 'refines' }, { concurrency: 2 }])(
-  "an action's arguments are still compared with the binding options %o",
+  'code that removes a different set element than requested is also caught under the binding options %o',
   async (more) => {
     expect((await checked(PLAIN, neighbour, more)).verdict).toBe('divergent');
     expect((await checked(PLAIN, right, more)).divergence).toBeUndefined();
@@ -58,11 +58,14 @@ test.each([{ relation: 'refines' }, { concurrency: 2 }])(
 test.each([
   [{ field: 'id' }, 'id of Drop'],
   [{ type: 'drop' }, 't of drop'],
-])('the verdict is only "tested" if an action\'s field has no match in the specification: %o', async (more, field) => {
-  expect((await checked(PLAIN, neighbour, more)).claim).toMatch(new RegExp(`^TESTED .* the field ${field} was not compared`));
-});
+])(
+  'code is reported as "tested", not "proved", if an action\'s argument matches no name in the specification (%o)',
+  async (more, field) => {
+    expect((await checked(PLAIN, neighbour, more)).claim).toMatch(new RegExp(`^TESTED .* the field ${field} was not compared`));
+  },
+);
 
-test('a step reported with world.took is proved only if it includes the chosen element', async () => {
+test('code that reports its own steps with world.took is "proved" only if each report includes the action\'s argument', async () => {
   const reporting = (drop: Drop, isNamed: boolean) =>
     checked(PLAIN, (open, t, world) => drop(open, t, world) && world.took({ type: 'Drop', ...(isNamed && { t }) }), {
       relation: 'refines',

@@ -26,7 +26,7 @@ describe('conforming code', () => {
     expect(outside.message).toBe('the specification takes Increment(n1) here, the code does not');
   });
 
-  test('a code-only action may change state that the specification does not model', () => {
+  test('an action that exists only in the code may change state that the specification does not model', () => {
     const result = checkToy({
       actions: WITH_TICK,
       next: (s, a) => (a.type === 'Tick' ? { ...s, hidden: ((s.hidden ?? 0) + 1) % 3 } : next(s, a)),
@@ -72,7 +72,7 @@ describe('divergent code', () => {
   test.each<[string, (s: Toy) => Toy]>([
     ['adds a message instead of counting', (s) => ({ ...s, msgs: [{ from: 'n1', value: 2 }] })],
     ['leaves the state unchanged', (s) => s],
-  ])('reports a divergence if Increment %s', (_, wrong) => {
+  ])('a divergence is reported if an action that should increment a counter %s', (_, wrong) => {
     const d = divergenceIn({ next: (s, a) => (a.type === 'Increment' && s.count[a.n] === 0 ? wrong(s) : next(s, a)) });
     expect(d.message).toBe('Increment(n1) leads to different states');
     expect(d.path).toHaveLength(1);
@@ -96,7 +96,7 @@ describe('divergent code', () => {
     expect(divergenceIn({ init: [] }).kind).toBe('initial');
   });
 
-  test("reports a code-only action that changes the specification's variables", () => {
+  test("a divergence is reported if an action that exists only in the code changes the specification's variables", () => {
     const d = divergenceIn({
       actions: WITH_TICK,
       next: (s, a) => (a.type === 'Tick' ? { ...s, count: { ...s.count, n1: 2 } } : next(s, a)),
@@ -145,7 +145,7 @@ describe('divergent code', () => {
 });
 
 describe('state that the specification does not model', () => {
-  test('code states that differ only in hidden fields are explored separately', () => {
+  test('code states that differ only in fields that the specification does not see are explored separately', () => {
     const remember = (s: Toy, a: Parameters<typeof next>[1]): Toy | undefined => {
       const to = next(s, a);
       return to === undefined ? undefined : a.type === 'Reset' ? { ...to, hidden: 1 } : to;
@@ -155,7 +155,7 @@ describe('state that the specification does not model', () => {
     expect(result.states).toBeGreaterThan(144);
   });
 
-  test('finds a bug that depends on a hidden field', () => {
+  test('the comparison finds a bug that depends on a field that the specification does not see', () => {
     // After Reset, the specification returns to a known state, but the code's hidden field differs.
     const d = divergenceIn({
       next: (s, a) => {

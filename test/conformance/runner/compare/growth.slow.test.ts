@@ -42,12 +42,15 @@ describe('code with infinitely many states', () => {
       (m: unknown) => ({ log: listing(typeof m === 'object' && m !== null && 'log' in m ? m.log : 0) }),
       /: memory\.log\.length is /,
     ],
-  ])('stops as incomplete and names the field if %s grows for ever in the code', (_, remember, says) => {
-    const { verdict, complete, message } = check(remember);
-    expect([verdict, complete]).toEqual(['incomplete', false]);
-    expect(message).toMatch(/^the code has infinitely many states, although the specification's states repeat: /);
-    expect(message).toMatch(says);
-  });
+  ])(
+    "the comparison stops as incomplete and names the field if the code's state grows without bound (growing: %s)",
+    (_, remember, says) => {
+      const { verdict, complete, message } = check(remember);
+      expect([verdict, complete]).toEqual(['incomplete', false]);
+      expect(message).toMatch(/^the code has infinitely many states, although the specification's states repeat: /);
+      expect(message).toMatch(says);
+    },
+  );
 
   test('an explicit maxStates turns off the detection of unbounded growth', () => {
     expect(check(listing, { maxStates: 5000 }).message).toBe('the limit of 5000 states was reached');

@@ -84,7 +84,7 @@ const bugs: readonly Bug[] = [
 
 describe('a bug in a helper', () => {
   test.each(bugs)(
-    "a bug in a helper function of %s is reported with the helper's name",
+    'when a helper function disagrees with its TLA+ definition, the divergence report names it (code: %s)',
     async (_, catalogue, bind, edit, model, name, call) => {
       const { divergence } = await new Variants(catalogue, bind).with(edit, model);
       expect(divergence?.message).toBeDefined();
@@ -117,7 +117,7 @@ function differing<S, A extends Tagged>(variants: Variants, model: string, bindi
 }
 
 describe('unmodified helpers', () => {
-  test("the real helper functions agree with the specification in a model's first states", () => {
+  test("the protocols' helper functions return the same values as their TLA+ definitions in a model's first states", () => {
     expect(differing(new Variants(raftMutants, raft), 'MCRaft_terms', raftBinding())).toEqual([]);
     expect(differing(new Variants(pullRaftMutants, pullRaft), 'MCPullRaft_pair', pullRaftBinding())).toEqual([]);
     expect(differing(new Variants(multiPaxosMutants, multiPaxos), 'MCMultiPaxos_pair', multiPaxosBinding())).toEqual([]);
@@ -128,7 +128,7 @@ describe('invalid helpers in a binding', () => {
   test.each([
     ['Lowest', 'the specification has no definition Lowest'],
     ['Vote', 'that is an action and has no value in a state'],
-  ])('rejects a helper that is undefined or is an action: %s', (name, text) => {
+  ])('a binding is rejected if it maps a helper function to a TLA+ name that is undefined or is an action (%s)', (name, text) => {
     expect(() => checkBallot({ helpers: () => ({ [name]: () => [] }) })).toThrow(`helpers.${name}: ${text}`);
   });
 

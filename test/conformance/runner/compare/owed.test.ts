@@ -15,12 +15,12 @@ const mute: Plant = {
 const votes: NonNullable<Plant['owed']> = (steps, a) => [steps.vote(a.n)];
 
 describe('owed steps', () => {
-  test('a binding without `owed` misses skipped steps, and its result is marked one-way', () => {
+  test('code that skips a step still passes if the binding declares no required (`owed`) steps, and the result is marked one-way', () => {
     expect(checkBallot(mute)).toMatchObject({ verdict: 'identical', complete: true, oneWay: true });
     expect(checkBallot({ owed: votes })).not.toHaveProperty('oneWay');
   });
 
-  test('with `owed`, correct code passes and a skipped step is reported by name', () => {
+  test('if the binding declares a step as required (`owed`), code that skips it diverges and the report names the step', () => {
     expect(checkBallot({ owed: votes })).toMatchObject({ verdict: 'identical', complete: true, states: checkBallot().states });
     expect(ballotDivergence({ ...mute, owed: votes })).toMatchObject({
       message: 'the code owes Vote(n1) after Request(n1, 1), but skips it: the specification can still take it',
@@ -29,14 +29,14 @@ describe('owed steps', () => {
     });
   });
 
-  test('`owed` steps are also checked when the code refuses an action', () => {
+  test('code that refuses an action altogether diverges if the binding declares a required (`owed`) step for it', () => {
     const deaf: Plant = { next: (s, a) => (a.n === 'n1' && a.type === 'Request' ? undefined : next(s, a)) };
     const raises: Plant['owed'] = (steps, a, to) => (a.type === 'Request' && nodeOf(to, a.n).term === 0 ? [steps.raise(a.n, a.t)] : []);
     expect(checkBallot(deaf)).toMatchObject({ verdict: 'identical' });
     expect(ballotDivergence({ ...deaf, owed: raises }).omitted).toMatchObject({ step: 'Raise(n1, 1)', taken: [] });
   });
 
-  test('`unless` excuses a repeatable owed step once the code has taken it', () => {
+  test('a required step that stays enabled does not count as skipped if the code took a step in its `unless` list', () => {
     const paints = (paid: boolean): Plant => ({
       owed: (steps, a) => (a.type === 'Repaint' ? [{ ...steps.paint(a.n), ...(paid ? { unless: [steps.paint(a.n)] } : {}) }] : []),
     });
@@ -45,7 +45,7 @@ describe('owed steps', () => {
     expect(ballotDivergence(paints(false)).omitted).toMatchObject({ step: 'Paint(n1)', taken: ['Paint(n1)', 'Paint(n1)'] });
   });
 
-  test('`in` checks an owed step in a given state instead of the resulting state', () => {
+  test('a required step with the option `in` is tested for being enabled in that state, not in the state after the action', () => {
     const blank = (s: Ballot, n: string): Ballot => ({ ...s, [n]: { ...nodeOf(s, n), colour: 0 } });
     const washes = (before: boolean): Plant => ({
       owed: (steps, a, to) => [{ ...steps.wash(a.n), ...(before ? { in: blank(to, a.n) } : {}) }],
@@ -54,7 +54,7 @@ describe('owed steps', () => {
     expect(checkBallot(washes(false)).verdict).toBe('divergent');
   });
 
-  test('an unknown action in `owed` is a binding error', () => {
+  test('a binding whose required (`owed`) steps name an unknown action is rejected', () => {
     expect(() => checkBallot({ owed: (steps) => [steps.other('Voet')] })).toThrow(
       /owed: the specification has no action Voet; did you mean Vote/,
     );

@@ -46,7 +46,7 @@ function verdictOf(next: Next): string {
   return binding.open((typed) => withProgram(model, (program) => lockstep(program, typed, { maxStates: 2 * LAST })).verdict);
 }
 
-test('pure code passes, and wrong pure code diverges', () => {
+test('code that does not mutate its input passes if it is correct, and diverges if it omits a step', () => {
   expect(verdictOf(pure)).toBe('identical');
   expect(verdictOf((s, a) => (s.x === 3 ? undefined : pure(s, a)))).toBe('divergent');
 });
@@ -65,7 +65,7 @@ test.each<[string, string, (s: State, a: Action) => unknown]>([
       (a.type === 'Add' && s.x === LAST - 1 && Object.assign(s, { x: s.x + 5 })) ||
       (a.type === 'Never' && s.x > LAST && Object.assign(s, { x: s.x - 5 })),
   ],
-])('detects a mutation of the input state %s, and names the field', (_, field, change) => {
+])("if the code's `next` mutates its input state, the error names the mutated field (mutation %s)", (_, field, change) => {
   const next: Next = (s, a) => {
     change(s, a);
     return pure(s, a);
@@ -76,7 +76,7 @@ test.each<[string, string, (s: State, a: Action) => unknown]>([
 test.each([
   ['resolves', () => Promise.resolve()],
   ['rejects', () => Promise.reject(new Error('no'))],
-])('suggests liveBinding if `next` returns a promise that %s', (_, promise) => {
+])("the error suggests liveBinding if a pure binding's `next` returns a promise (one that %s)", (_, promise) => {
   // JavaScript has no compiler to reject this result.
   const next: Next = (s, a) => (a.type === 'Reset' && s.x === 50 ? Object.assign(promise(), s) : pure(s, a));
   expect(() => verdictOf(next)).toThrow(/next returned a promise for Reset.*liveBinding.*docs\/bindings\.md/);

@@ -38,7 +38,7 @@ function counted(step: (s: Ballot, a: BallotAction) => Ballot | undefined, withi
 }
 
 describe('code that refines the specification', () => {
-  test('passes if each code step is zero or more specification steps, even if some are unused', () => {
+  test('refinement holds if each code step equals zero or more specification steps, even if the code never takes some', () => {
     const result = checkBallot();
     expect(result).toMatchObject({ verdict: 'identical', complete: true, divergence: undefined, ...counted(next) });
     const { actions, sequences } = result;
@@ -62,7 +62,7 @@ describe('code that refines the specification', () => {
   test.each([
     ['CONSTRAINT Low\n', (_: Ballot, t: Ballot) => Object.values(t).every((n) => n.term < 2)],
     ['ACTION_CONSTRAINT Slow\n', (s: Ballot, t: Ballot) => Object.keys(t).every((n) => nodeOf(t, n).term <= nodeOf(s, n).term + 1)],
-  ])('steps that cross the bound are still compared with %s', (constraint, within) => {
+  ])('a wrong code step is caught even if it leaves the bounds set by %s', (constraint, within) => {
     const model = (): ReturnType<typeof ballotSpec> => ballotSpec(`${BALLOT_CONFIG}${constraint}`);
     expect(checkBallot({}, model())).toMatchObject({ verdict: 'identical', complete: true, ...counted(next, within) });
     const wrong: Plant = {
@@ -78,7 +78,7 @@ describe('code that refines the specification', () => {
     expect(more).toMatchObject({ verdict: 'identical', complete: true, states: counted(next).states });
   });
 
-  test('a mapping that ignores the state is called only once per action', () => {
+  test('a mapping from code actions to specification steps that ignores the state is called only once per action', () => {
     let asked = 0;
     const result = checkBallot({
       stateless: true,
@@ -103,14 +103,14 @@ describe('code that refines the specification', () => {
     expect(run({ claims: (s, a, from) => claims(s, a, from).slice(0, 1) })).toMatchObject({ verdict: 'divergent' });
   });
 
-  test('a binding\'s title is "protocol/part", and its relation is preserved', () => {
+  test('anyBinding keeps a binding\'s relation "refines", and titleOf names the binding "protocol/part"', () => {
     const binding = anyBinding(ballotBinding());
     expect([titleOf(binding), binding.relation]).toEqual(['ballot/step', 'refines']);
   });
 });
 
 describe('code that does not refine the specification', () => {
-  test('steps mapped in the wrong order fail at the first disabled step', () => {
+  test("if a binding lists an action's specification steps in the wrong order, the check fails at the first disabled step", () => {
     const plant: Plant = { claims: (s, a, from) => [...claims(s, a, from)].reverse() };
     const d = ballotDivergence(plant);
     expect(d).toMatchObject({
@@ -164,7 +164,7 @@ describe('code that does not refine the specification', () => {
       },
       'the code raised an error in',
     ],
-  ])('reports a refinement failure for %s', (_, plant, message) => {
+  ])('the refinement check explains why a code step does not match its specification steps (case: %s)', (_, plant, message) => {
     expect(ballotDivergence(plant).message).toContain(message);
   });
 
@@ -175,7 +175,7 @@ describe('code that does not refine the specification', () => {
     expect(labels(late)).toEqual([undefined, 'Request(n1, 1) = Raise(n1, 1); Vote(n1)']);
   });
 
-  test('the report shows which mapped steps are enabled, and the closest resulting state', () => {
+  test("a refinement failure's report shows which of the claimed specification steps are enabled, and the closest resulting state", () => {
     const model = ballotSpec();
     const reported = (plant: Plant): string => {
       const { divergence } = checkBallot(plant, model);

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { ballotDivergence, checkBallot, claims, next, nodeOf, type Plant } from './ballot.ts';
 
 describe("properties of the code's own state", () => {
-  test('a binding property that holds does not change the result', () => {
+  test('adding a custom property that always holds to a binding does not change the result', () => {
     const { states } = checkBallot();
     expect(checkBallot({ properties: { NeverForgets: () => true } })).toMatchObject({ verdict: 'identical', complete: true, states });
   });
@@ -18,7 +18,7 @@ describe("properties of the code's own state", () => {
     });
   });
 
-  test('binding properties are also evaluated when the code refuses an action', () => {
+  test("a binding's custom properties are also evaluated when the code refuses an action", () => {
     const seen = new Set<string>();
     const properties: Plant['properties'] = {
       Listens: (a, to, from) => {
@@ -43,7 +43,7 @@ describe("properties of the code's own state", () => {
 describe('strangers', () => {
   const stranger: Plant['strangers'] = (s) => [{ in: s, action: { type: 'Request', n: 'n1', t: 9 } }];
 
-  test('code passes if it ignores the requests listed in `strangers`, and diverges if it reacts', () => {
+  test('code diverges if it reacts to a request that the binding says must be ignored (`strangers`)', () => {
     const deaf: Plant = { next: (s, a) => (a.type === 'Request' && a.t > 2 ? undefined : next(s, a)), claims };
     expect(checkBallot({ ...deaf, strangers: stranger })).toMatchObject({ verdict: 'identical', complete: true });
     // Without `strangers`, the bug goes unnoticed, because no model contains such a request.
@@ -54,7 +54,7 @@ describe('strangers', () => {
     });
   });
 
-  test("returning an equal copy of the state counts as ignoring a stranger's request", () => {
+  test('code that must ignore a request may return an equal copy of its state instead of the same object', () => {
     const copy = (s: Parameters<typeof next>[0]): typeof s => ({ ...s });
     expect(checkBallot({ next: (s, a) => (a.type === 'Request' && a.t > 2 ? copy(s) : next(s, a)), strangers: stranger }).verdict).toBe(
       'identical',

@@ -76,17 +76,20 @@ describe.each(Object.entries(running))('a running server of %s', (_, { catalogue
   const variants = new Variants(catalogue, bind, changed);
   // Only modified models run here, because CI checks the originals.
   const models = changed === undefined ? [] : [...new Set(bugs.map(([, , , , model]) => model))];
-  test.each(models)('the unmodified server skips no required step in %s', async (model) => {
+  test.each(models)('the real server code takes every step that its binding requires, in the model %s', async (model) => {
     expect(await variants.intact(model)).toMatchObject({ verdict: 'identical', complete: true });
   });
 
-  test.each(bugs)('reports the skipped step of a server that never %s', async (_name, within, find, owed, model) => {
-    const file = catalogue.entry.replace('index', 'step');
-    const { divergence } = await variants.with({ file, in: within, find, replace: '(run) => run' }, model);
-    expect(divergence?.omitted?.step).toBe(owed);
-  });
+  test.each(bugs)(
+    'if a server is altered so that it never %s, the comparison names the specification step that it skips',
+    async (_name, within, find, owed, model) => {
+      const file = catalogue.entry.replace('index', 'step');
+      const { divergence } = await variants.with({ file, in: within, find, replace: '(run) => run' }, model);
+      expect(divergence?.omitted?.step).toBe(owed);
+    },
+  );
 
-  test('reports a server that accepts messages with a wrong sender or recipient', async () => {
+  test('the comparison catches a server that is altered to accept messages with a wrong sender or recipient', async () => {
     const file = catalogue.entry.replace('index', 'step');
     const [, , , , model = ''] = bugs[0] ?? [];
     const { divergence } = await variants.with({ file, in: 'receive', find: '|| m.to !== i', replace: '&& m.to !== i' }, model);

@@ -4,7 +4,7 @@ import { Random } from '../../../../conformance/checker/internal.ts';
 import { setBuilder } from '../../../../conformance/runner/compare/set-builder.ts';
 import { sequenceOf, setOf } from '../../../../conformance/traces/itf/values.ts';
 
-it.each([0, 2, 3, 40, 256, 257])("setBuilder matches the heap's set construction for %i elements with duplicates", (size) => {
+it.each([0, 2, 3, 40, 256, 257])('setBuilder builds the same set as the general set constructor from %i random elements', (size) => {
   const heap = new Heap();
   const random = new Random(size + 1);
   const build = setBuilder(heap);
@@ -16,7 +16,7 @@ it.each([0, 2, 3, 40, 256, 257])("setBuilder matches the heap's set construction
   }
 });
 
-it('rejects incomparable elements, even on a repeated call', () => {
+it('setBuilder throws on a mix of numbers and strings, also when called again with the same elements', () => {
   const heap = new Heap();
   const build = setBuilder(heap);
   const elements = [heap.int(1), heap.str('a'), heap.int(2)];

@@ -34,7 +34,7 @@ describe('any data', () => {
     );
   });
 
-  test('CodeHash and Encoder agree on whether two values are equal', () => {
+  test('two random values have the same hash exactly if they have the same encoding', () => {
     fc.assert(
       fc.property(data, data, (x, y) => {
         const [hash, encoder] = [new CodeHash(), new Encoder(new Heap())];
@@ -87,11 +87,14 @@ describe('similar values', () => {
     ['ab', ['a', 'b']],
     [true, 'true'],
   ];
-  test.each(alike.map(([x, y], i) => [i, x, y] as const))('values that look alike get different keys: pair %i', (_, x, y) => {
-    const [hash, encoder] = [new CodeHash(), new Encoder(new Heap())];
-    expect(hash.of(x)).not.toEqual(hash.of(y));
-    expect(encoder.encode(x)).not.toBe(encoder.encode(y));
-  });
+  test.each(alike.map(([x, y], i) => [i, x, y] as const))(
+    'similar but unequal JavaScript values get different hashes and encodings (pair %i)',
+    (_, x, y) => {
+      const [hash, encoder] = [new CodeHash(), new Encoder(new Heap())];
+      expect(hash.of(x)).not.toEqual(hash.of(y));
+      expect(encoder.encode(x)).not.toBe(encoder.encode(y));
+    },
+  );
 });
 
 test("a state's key ignores the order of fields, map entries and set elements, but not of arrays", () => {
@@ -121,7 +124,7 @@ test.each<readonly [string, unknown]>([
   ['a function', { f: () => 1 }],
   ['a symbol', [Symbol('s')]],
   ['an instance of a class', new Date(0)],
-])('rejects a state that contains %s', (_, x) => {
+])('hashing a state throws if the state contains an unsupported value (%s)', (_, x) => {
   expect(() => new CodeHash().of(x)).toThrow(/not data/);
   expect(() => new Encoder(new Heap()).encode(x)).toThrow(/not data/);
 });

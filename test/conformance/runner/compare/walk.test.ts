@@ -59,11 +59,11 @@ describe('planted bugs', () => {
     expect(again.divergence?.path.map((p) => p.label)).toEqual(result.divergence?.path.map((p) => p.label));
   });
 
-  test('a walk reports a missing initial state', () => {
+  test('a random walk reports an initial state of the specification that the code lacks', () => {
     expect(walk({}, { init: [] }).divergence?.kind).toBe('initial');
   });
 
-  test("a walk reports a code-only action that changes the specification's variables", () => {
+  test("a random walk reports an action that exists only in the code but changes the specification's variables", () => {
     const plant: Plant = { actions: WITH_TICK, next: (s, a) => (a.type === 'Tick' ? { ...s, hidden: (s.hidden ?? 0) + 1 } : next(s, a)) };
     expect(walk({}, plant).verdict).toBe('identical');
     const bad: Plant = {

@@ -7,7 +7,7 @@ import { Folder } from '../../cli/support.ts';
 const folder = new Folder();
 afterAll(() => folder.remove());
 
-test('resolves packages as Node does, and copies only the files of a project inside node_modules', async () => {
+test("the loader resolves imports as Node does, and tells a project's own files from packages even inside node_modules", async () => {
   folder.write({
     'node_modules/dual/package.json': '{ "exports": { "require": "./index.cjs", "import": "./index.mjs" } }',
     'node_modules/dual/index.cjs': '',

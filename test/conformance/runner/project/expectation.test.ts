@@ -26,7 +26,7 @@ describe('an expect comment', () => {
     ['CONSTANT S = "\\\\* expect: deadlock" T = "(*"\nexpect: deadlock', undefined],
     ['\\* \\* expect: deadlock', undefined],
     ['\\* Expect deadlock if there are two servers.\n\\* Expected: 12 states', undefined],
-  ])('reads the expected verdict, if any, from %j', (text, expected) => {
+  ])('the verdict in an "expect:" comment, if there is one, is read from the .cfg text %j', (text, expected) => {
     expect(said(text)).toBe(expected);
   });
 
@@ -42,7 +42,7 @@ describe('an expect comment', () => {
     ['\\* A bug. Expect: violates Safe', /at the start of its comment/],
     ['\\* expect: holds\n\\* expect: deadlock', /contradicts the expect comment in line 1/],
     ['\\* module: A\n\\* module: B', /contradicts the module comment in line 1/],
-  ])('rejects the malformed or contradictory comment %j', (text, message) => {
+  ])('the malformed or contradictory "expect:" comment %j is rejected', (text, message) => {
     expect(() => read(text)).toThrow(message);
   });
 });
@@ -61,7 +61,7 @@ describe('the module of a configuration', () => {
     ['small.cfg', '\\* Module: the lock service', ['../A.tla', '../A_TTrace_1.tla'], '../A.tla'],
     ['A.cfg', '(* Module: B.tla *)', ['./A.tla', '../../B.tla'], '../../B.tla'],
     ['A.cfg', '\\* module: ../x/B', ['../x/B.tla'], '../x/B.tla'],
-  ])('finds the module for %s with the contents %j', (name, text, paths, found) => {
+  ])("the TLA+ module for the configuration file %s is found from the file's name or contents (%j)", (name, text, paths, found) => {
     expect(find(name, text, paths)).toBe(found);
   });
 

@@ -23,7 +23,7 @@ describe('without an argument', () => {
   });
 
   test.for([['conform'], ['conform', '--model', 'small'], ['mutate'], ['mutate', '--specification'], ['crosscheck']])(
-    '%$: without a binding, %s fails instead of checking the built-in protocols',
+    'case %$: in a project without a binding file, lockstep %s fails instead of checking the built-in protocols',
     async (argv) => {
       const folder = doorProject();
       rmSync(join(folder.path, 'binding.mjs'));
@@ -38,7 +38,7 @@ describe('without an argument', () => {
     expect((await folder.run(['conform', '--model', 'paxos/small', '--max-states', '5'])).out).toContain('paxos/small  incomplete');
   });
 
-  test("Lockstep's repository is recognised from its folders, but not from a project in it", () => {
+  test("a folder counts as part of Lockstep's own repository unless it belongs to a user project nested inside it", () => {
     const folders = ['', 'spec/raft', 'conformance/workflows/init/templates/counter', '..'];
     const inside = folders.map((path) => isInLockstep(fileURLToPath(new URL(`../../../../${path}`, import.meta.url))));
     expect(inside).toEqual([true, true, false, false]);
@@ -55,32 +55,38 @@ describe('a name that does not exist', () => {
     [['explore', 'Door.tla', '--constant', 'Key=2', '--port', '0'], 'did you mean Keys?'],
     [['explore', 'Door.tla', '--model', 'key', '--port', '0'], '--model needs a protocol'],
     [['explore', 'paxos', '--invariant', 'Nope', '--port', '0'], '--invariant needs a specification'],
-  ] as const)('rejects the unknown name or inapplicable option in %j', async ([argv, message]) => {
-    expect(await doorProject().run(argv, { interrupted: () => true })).toMatchObject({ code: 1, err: expect.stringContaining(message) });
-  });
+  ] as const)(
+    'the command line %j exits with 1 because it has an unknown name or an option that does not apply',
+    async ([argv, message]) => {
+      expect(await doorProject().run(argv, { interrupted: () => true })).toMatchObject({ code: 1, err: expect.stringContaining(message) });
+    },
+  );
 
   test('--constant can override a definition', async () => {
     expect(await doorProject().run(['check', 'Door.tla', '--constant', 'Retries=3'])).toMatchObject({ code: 0, err: '' });
   });
 
-  test.for([['check', 'Door.tla'], ['conform']])('%s refuses a misspelled override in the configuration', async (argv) => {
-    const ran = await doorProject(['Door.cfg', 'INIT', 'Retrys = 5\nINIT']).run(argv);
-    expect(ran).toMatchObject({ code: 151, err: expect.stringContaining('did you mean Retries?') });
-  });
+  test.for([['check', 'Door.tla'], ['conform']])(
+    'lockstep %s rejects a .cfg file that overrides a misspelled definition, and suggests the right name',
+    async (argv) => {
+      const ran = await doorProject(['Door.cfg', 'INIT', 'Retrys = 5\nINIT']).run(argv);
+      expect(ran).toMatchObject({ code: 151, err: expect.stringContaining('did you mean Retries?') });
+    },
+  );
 
   test('an undeclared constant in the configuration is only a warning, which --json includes', async () => {
     const { code, out } = await doorProject(['Door.cfg', 'INIT', 'Windows = 5\nINIT']).run(['check', 'Door.tla', '--json']);
     expect([code, JSON.parse(out).warnings]).toEqual([0, [expect.stringContaining('Windows')]]);
   });
 
-  test('a model with a misspelled size is an error instead of being skipped', async () => {
+  test('conform rejects a binding whose model has the misspelled size "defualt", instead of skipping that model', async () => {
     const { code, err } = await doorProject(['binding.mjs', "'small'", "'defualt'"]).run(['conform']);
     expect([code, err]).toEqual([151, expect.stringContaining('unknown size defualt; did you mean default?')]);
   });
 });
 
 describe('a named model', () => {
-  test('a model selected with --model passes, and lists the actions that it never takes', async () => {
+  test('conform --model passes even if that model never takes some actions, and lists them', async () => {
     const folder = doorProject();
     const { code, out } = await folder.run(['conform', '--model', 'no_key', '--reporter', 'junit=out.xml']);
     expect(code).toBe(0);
@@ -93,7 +99,7 @@ describe('a named model', () => {
   });
 
   test.for(['--require-coverage', '--require-decisive'])(
-    'with %s, a selected model that never takes an action is incomplete',
+    'with the option %s, conform --model is incomplete if that model never takes one of the actions',
     async (flag) => {
       const { code, out } = await doorProject().run(['conform', '--model', 'no_key', flag]);
       expect([code, out]).toEqual([21, expect.stringContaining('INCOMPLETE')]);

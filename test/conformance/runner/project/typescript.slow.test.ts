@@ -43,7 +43,7 @@ const COUNTER = {
 test.each([
   ['{ "type": "module" }', '1'],
   ['{}', '2'],
-])('the command loads a binding with the package.json %s and %s workers', (manifest, workers) => {
+])('conform loads a TypeScript binding in both ES module and CommonJS projects (package.json %s, workers: %s)', (manifest, workers) => {
   folder.write({ ...COUNTER, 'package.json': manifest });
   const command = [...LOCKSTEP, 'conform', './binding.ts', '--workers', workers];
   const { status, stdout, stderr } = spawnSync(process.execPath, command, { cwd: folder.path, encoding: 'utf8' });
@@ -52,7 +52,7 @@ test.each([
   expect(stdout).toContain('Proved');
 });
 
-test('private fields stay native, and stack traces keep their lines', async () => {
+test("loading a user's TypeScript keeps #private fields native, and keeps line numbers in stack traces", async () => {
   const { text, stack } = await load({
     'main.ts': `enum A {
         B,
@@ -80,7 +80,7 @@ test('imports resolve tsconfig.json paths, and exported variables stay live bind
   expect(seen).toEqual([0, undefined, 1, 7]);
 });
 
-test('for an older target, fields can read parameter properties and keep inherited values', async () => {
+test('with the tsconfig target ES2020, class fields can read constructor parameter properties and keep inherited values', async () => {
   const { seen, stack } = await load({
     'tsconfig.json': '{ "compilerOptions": { "target": "ES2020" } }',
     'main.ts': `class Base { name = 'base'; }
@@ -115,6 +115,6 @@ test.each([
   ['a syntax error', {}, '\nconst x = ;', /other\.ts:2:11: Unexpected token$/],
   ['a standard decorator', {}, 'class A {\n@d m() {} }', /other\.ts:2:1: Lockstep cannot compile a decorator without experimental/],
   ['a decorated field', EXPERIMENTAL, 'class A {\n@d x = 1; }', /other\.ts:2:1: Lockstep cannot compile a decorator on a field/],
-])('%s is reported with its file and line', async (_, files, text, message) => {
+])('TypeScript that the loader cannot compile is reported with its file and line (%s)', async (_, files, text, message) => {
   await expect(load({ ...files, 'main.ts': "import './other.ts';", 'other.ts': text })).rejects.toThrow(message);
 });

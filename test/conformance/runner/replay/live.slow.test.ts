@@ -97,7 +97,7 @@ async function modelOf(...argv: readonly string[]) {
 }
 
 test.each(['aliasing.mjs', 'race.mjs', 'network.mjs', 'grudge.json'])(
-  'replaying the trace of a divergence in %s reproduces the divergence',
+  'replaying the trace that conform wrote for the buggy binding %s reproduces the same divergence',
   async (file) => {
     const out = `${file}.itf.json`;
     const { divergence } = await modelOf('conform', file, '--trace-out', out);
@@ -113,13 +113,13 @@ test('fixed code passes the trace that exposed its race', async () => {
   expect(await modelOf('replay', 'atomic.mjs', 'lost.itf.json')).toMatchObject({ code: 0 });
 });
 
-test('replaying a sequential trace finds a race, and passes on atomic code', async () => {
+test('replay finds a race in racy code even if the trace itself has no overlapping calls, and passes atomic code', async () => {
   const file = trace('deposits.json', [{ balance: 0 }, { balance: 1 }, { balance: 2 }]);
   expect(await modelOf('replay', 'atomic.mjs', file)).toMatchObject({ code: 0, transitions: 2 });
   expect((await modelOf('replay', 'race.mjs', file)).divergence.step).toContain('db.set(1)');
 });
 
-test('a child process replays generated traces, and is terminated afterwards', async () => {
+test('code that runs as a child process can replay generated traces, and the process is ended afterwards', async () => {
   const { code, out } = await folder.run(['replay', 'right.json', '--walks', '2', '--depth', '6', '--workers', '1']);
   expect([code, out]).toEqual([0, expect.stringContaining('2 traces from embedded')]);
   const binding = liveBinding({ spec: 'Counter.tla', command: [process.execPath, 'adapter.cjs'] });
@@ -141,7 +141,7 @@ describe('an async object', () => {
   });
 });
 
-test('replay keeps one object for the whole trace, so it finds bugs that the key hides', async () => {
+test("replay uses one object for the whole trace, so it finds a bug in a field that the binding's `key` omits", async () => {
   const binding = liveBinding({
     spec: 'Counter.tla',
     create: () => Object.assign(counter.create(), { isWorn: false }),
@@ -173,7 +173,7 @@ describe('a choice that the code never takes', () => {
     { x: 2, picks: 1 },
   ]);
 
-  test('a trace with a choice that the code never makes is neither a pass nor a refusal', async () => {
+  test('if a trace takes a nondeterministic outcome that the code never picks, both expectReplay and expectRefusal throw', async () => {
     const message = /allows Pick, the step to state 2 of the trace .*, but the code chooses another result.*This is not a divergence/s;
     await expect(expectReplay(binding, other, { root })).rejects.toThrow(message);
     await expect(expectRefusal(binding, other, { root })).rejects.toThrow(message);

@@ -50,21 +50,21 @@ function last(states: readonly ObservedPullRaft[]): ObservedPullRaft {
 }
 
 describe('the counterexample of the specification without the term', () => {
-  it('the checker still finds the stored counterexample', () => {
+  it('checking pull-based Raft without the term in UpdatePosition gives exactly the counterexample saved in the repository', () => {
     const { property, trace } = counterexample(model);
     expect(property).toBe('LeaderCompleteness');
     // Compares parsed values, because the order of record fields in the file does not matter.
     expect(trace).toEqual(goldenTrace(model));
   });
 
-  it('the code replays all 18 steps of the counterexample', () => {
+  it('code without the term in UpdatePosition replays all 18 steps of the counterexample', () => {
     expect(labels).toHaveLength(18);
     expect(replayed(pullRaftBinding())).toMatchObject({ verdict: 'identical', steps: 18, divergence: undefined });
   });
 });
 
 describe('in the code without the term', () => {
-  it('without the term, the primary of term 1 counts a member that has voted in term 2', () => {
+  it('if UpdatePosition carries no term, the primary of term 1 counts a member that has voted in term 2', () => {
     const states = play(pullRaftBinding(), labels.slice(0, labels.indexOf(COUNTED) + 1));
     const { processes } = last(states);
     expect(processes.s1).toMatchObject({ state: 'Primary', currentTerm: 1 });
@@ -72,7 +72,7 @@ describe('in the code without the term', () => {
     expect(processes.s1?.lastPosition.s3).toEqual({ term: 1, index: 1 });
   });
 
-  it('without the term, an entry is committed that the new primary lacks', () => {
+  it('if UpdatePosition carries no term, an entry is committed that the new primary lacks', () => {
     const states = play(pullRaftBinding(), labels);
     const { processes, history } = last(states);
     expect(history.committed).toEqual([{ entry: { term: 1 }, term: 1 }]);
@@ -80,7 +80,7 @@ describe('in the code without the term', () => {
     expect(processes.s2).toMatchObject({ state: 'Primary', currentTerm: 2, log: [] });
   });
 
-  it('only the last state violates an invariant, and only LeaderCompleteness', () => {
+  it('in the missing-term counterexample, only the last state violates an invariant, namely LeaderCompleteness', () => {
     const c = configOf(model);
     const violated = (s: ObservedPullRaft): readonly string[] =>
       Object.keys(invariants).filter((name) => invariants[name]?.(c, s) === false);
@@ -91,14 +91,14 @@ describe('in the code without the term', () => {
 });
 
 describe('in the code with the term', () => {
-  it('with the term, the code diverges from the counterexample at UpdatePosition', () => {
+  it('if UpdatePosition carries the term, the code departs from the missing-term counterexample at that message', () => {
     const result = replayed(withTerm(pullRaftBinding()));
     // Replay compares all enabled steps, and s3 can report as soon as it has a sync source.
     expect(result).toMatchObject({ verdict: 'divergent', steps: labels.indexOf('ChooseSyncSource(s3, s1)') + 1 });
     expect(result.message).toContain(REPORT);
   });
 
-  it('with the term, UpdatePosition deposes the old primary before it can commit', () => {
+  it('if UpdatePosition carries the term, the old primary steps down before it can commit', () => {
     const binding = withTerm(pullRaftBinding());
     const before = labels.slice(0, labels.indexOf(COUNTED));
     const enabled = enabledIn(binding, last(play(binding, before)));

@@ -74,13 +74,16 @@ function meta(trace: TraceJson, i: number): Record<string, unknown> {
 }
 
 describe('a good trace', () => {
-  test.each(['all', 'names', 'none'] as const)('a valid trace passes with any level of action labels: %s', (labels) => {
-    const result = run([good(labels)]);
-    expect(result).toMatchObject({ verdict: 'identical', complete: false, transitions: 5, states: 6, depth: 6 });
-    expect(Object.fromEntries(result.actions)).toEqual({ Increment: 2, Announce: 1, Lose: 1, Reset: 1 });
-  });
+  test.each(['all', 'names', 'none'] as const)(
+    'a valid trace replays whether its steps have full labels, only action names, or no labels (%s)',
+    (labels) => {
+      const result = run([good(labels)]);
+      expect(result).toMatchObject({ verdict: 'identical', complete: false, transitions: 5, states: 6, depth: 6 });
+      expect(Object.fromEntries(result.actions)).toEqual({ Increment: 2, Announce: 1, Lose: 1, Reset: 1 });
+    },
+  );
 
-  test('a run of several traces is divergent if any trace is', () => {
+  test('replaying several traces reports a divergence if any one of them diverges', () => {
     const bad = good();
     meta(bad, 2).action = { name: 'Lose', parameters: ['n1', int(1)] };
     expect(run([good(), good('none')])).toMatchObject({ verdict: 'identical', transitions: 10 });
@@ -90,7 +93,7 @@ describe('a good trace', () => {
     expect(mixed.traces.map((t) => t.verdict)).toEqual(['identical', 'divergent', 'identical']);
   });
 
-  test('accepts variables in any order, and checks the step that closes a loop', () => {
+  test("replay accepts a trace's variables in any order, and checks the step that closes a looping trace", () => {
     const trace = good('none');
     expect(one({ ...trace, vars: ['msgs', 'count'], loop: 0 }).verdict).toBe('identical');
     expect(one({ ...trace, loop: 2 })).toMatchObject({ verdict: 'divergent', message: expect.stringMatching(/^no step leads to state 7/) });
@@ -193,7 +196,7 @@ describe('a trace that was tampered with', () => {
 });
 
 describe('traces without steps', () => {
-  test('a trace with a single state is incomplete', () => {
+  test('replaying a trace with a single state gives the verdict "incomplete"', () => {
     const trace = good();
     expect(one({ ...trace, states: trace.states.slice(0, 1) })).toMatchObject({
       verdict: 'incomplete',
@@ -202,7 +205,7 @@ describe('traces without steps', () => {
     });
   });
 
-  test('a trace that only stutters is incomplete', () => {
+  test('replaying a trace whose state never changes gives the verdict "incomplete"', () => {
     const [first] = good('none').states;
     const states = [0, 1, 2].map((index) => ({ ...first, '#meta': { index } }));
     expect(one({ vars: ['count', 'msgs'], states }).verdict).toBe('incomplete');
@@ -214,7 +217,7 @@ describe('traces without steps', () => {
 });
 
 describe('a bug in the code', () => {
-  test('finds a code bug in a step of the trace', () => {
+  test("replay reports a divergence if the code gets one of the trace's steps wrong", () => {
     const result = run([good()], { next: (s, a) => (a.type === 'Lose' ? undefined : next(s, a)) });
     expect(result).toMatchObject({ verdict: 'divergent', divergence: { kind: 'spec-only' } });
     expect(result.message).toBe('trace 0: the specification takes Lose(n1, 1) here, the code does not; this is state 3 of the trace');
@@ -232,7 +235,7 @@ describe('a bug in the code', () => {
     expect(result.divergence?.path).toHaveLength(4);
   });
 
-  test('finds a bug that occurs in only one of the code states that match a trace state', () => {
+  test('if several code states match one trace state, replay finds a bug that occurs in only one of them', () => {
     const plant: Plant = {
       actions: WITH_TICK,
       next: (s: Toy, a) => {

@@ -108,7 +108,7 @@ describe.each(['lock.ts', 'lock.go', 'lock.rs', 'lock.py'])('%s', (file) => {
   const marked = (read(file) ?? '')
     .split('\n')
     .flatMap((line, i) => (/ <- (.*)/.exec(line)?.[1]?.split(', ') ?? []).map((name) => [name, i + 1] as const));
-  test.each(marked)('finds the definition of %s at line %i', (name, line) => {
+  test.each(marked)('codePlace finds the definition of the name %s at line %i of its source file', (name, line) => {
     expect(codePlace({ file, name }, read)).toBe(`${file}:${line}`);
   });
 });
@@ -118,11 +118,11 @@ test.each([
   ['lock.ts', 'Store.acquire'],
   ['lock.py', 'Store.release'],
   ['missing.ts', 'acquire'],
-])('returns %s without a line if it does not define %s', (file, name) => {
+])('codePlace returns just the file name %s, without a line, if the file does not define %s', (file, name) => {
   expect(codePlace({ file, name }, read)).toBe(file);
 });
 
-test("an action's source is the method, not the class, if both have its name", () => {
+test("if a class and its method both have an action's name, the report points at the method", () => {
   expect(codePlace({ file: 'mutex.ts', name: 'Lock' }, read, 'Lock')).toBe('mutex.ts:2');
   expect(codePlace({ file: 'mutex.ts', name: 'Lock' }, read, 'Unlock')).toBe('mutex.ts:1');
 });
@@ -134,6 +134,6 @@ test.each([
   ['lock.ts', 'acquire', undefined],
   ['lock.ts', 'Crash', undefined],
   ['', 'acquire', undefined],
-])("warns only if the binding's source %s#%s is misspelled or its file is missing", (file, name, expected) => {
+])("a binding's source reference (%s#%s) gets a warning only if the name is misspelled or the file is missing", (file, name, expected) => {
   expect(sourceProblem({ file, name }, read, 'Crash')).toBe(expected);
 });

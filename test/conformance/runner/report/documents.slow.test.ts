@@ -23,12 +23,15 @@ describe('conform --json', () => {
     [CODE_ONLY, { state: { door: open }, next: { spec: null, code: { door: shut } }, differences: [{ spec: open, code: shut }] }],
     [ELSEWHERE, { state: { door: open }, outcomes: { spec: 1, code: 1 }, differences: [{ spec: locked, code: shut }] }],
     [INITIAL, { kind: 'initial', state: null, next: { spec: { door: open }, code: { door: shut } } }],
-  ] as const)('--json includes the states on both sides of a divergence: %j', async ([change, expected]) => {
-    const { out } = await doorProject(change).run(['conform', '--json', '--trace-out', 'trace.json']);
-    expect(JSON.parse(out).models[0].divergence).toMatchObject(expected);
-  });
+  ] as const)(
+    "conform --json includes both the specification's and the code's next state at a divergence (case: %j)",
+    async ([change, expected]) => {
+      const { out } = await doorProject(change).run(['conform', '--json', '--trace-out', 'trace.json']);
+      expect(JSON.parse(out).models[0].divergence).toMatchObject(expected);
+    },
+  );
 
-  test('--json includes the mapped steps and their changes for a refinement failure', async () => {
+  test('for a refinement failure, --json includes the claimed specification steps and what each changes', async () => {
     const folder = doorProject(ELSEWHERE, ['binding.mjs', "protocol: 'door',", "protocol: 'door', relation: 'refines',"]);
     const { out } = await folder.run(['conform', '--json', '--trace-out', 'trace.json']);
     const changes = [{ path: 'door', before: open, after: locked }];
@@ -68,7 +71,7 @@ describe('review', () => {
     expect(document).toMatchObject({ verdict: 'refuted', models: [{ difference }] });
   });
 
-  test('review fails if a change moves the only default model to the size "large"', async () => {
+  test('review fails if an edit marks a binding\'s only default model as "large", so that it is no longer checked', async () => {
     const { code, text } = await reviewed(SPEC_ONLY, ['binding.mjs', "size: 'default'", "size: 'large'"]);
     expect(code).toBe(20);
     expect(text).toContain('size was changed (default -> large)');

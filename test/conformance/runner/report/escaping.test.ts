@@ -101,7 +101,7 @@ function expectQuietDocuments(found: Run): void {
 }
 
 describe('report formats', () => {
-  it('every report format escapes hostile text in a finding', () => {
+  it("every report format escapes markup and control characters in a check's result", () => {
     fc.assert(
       fc.property(hostile, hostile, fc.constantFrom('', 'https://example.org/'), (a, b, address) => {
         const places = [{ file: a, line: 1 }, { file: b }];
@@ -111,7 +111,7 @@ describe('report formats', () => {
     );
   });
 
-  it('every report format escapes hostile text in a mutant', () => {
+  it("every report format escapes markup and control characters in a mutant's description", () => {
     fc.assert(
       fc.property(hostile, (text) => {
         const mutant = {
@@ -136,7 +136,7 @@ describe('report formats', () => {
   });
 });
 
-it('JSON parses to the same value after terminal escaping', () => {
+it('JSON output still parses to the same value after terminal control characters are escaped', () => {
   fc.assert(fc.property(hostile, (text) => JSON.parse(terminalText(JSON.stringify(text))) === text));
 });
 
@@ -180,7 +180,7 @@ describe('the commands', () => {
     );
   const SET = "x' = [x EXCEPT ![K] = 1]";
 
-  it('check escapes hostile text in keys, Print, Assert, ALIAS and file names', () =>
+  it('check escapes control characters in record keys, Print, Assert, ALIAS and file names', () =>
     property(async (text, folder) => {
       folder.write(keyed(text, `PrintT(K) /\\ ${SET}`, 'INVARIANT Inv'));
       expect(await expectQuiet(folder, ['check', 'M.tla'], 12)).toContain(`* x[${terminalText(literal(text))}] =`);
@@ -191,7 +191,7 @@ describe('the commands', () => {
       await expectQuiet(folder, ['check', 'M.tla'], 12);
     }));
 
-  it('validate escapes hostile process, action and variable names', () =>
+  it('validate escapes control characters in process, action and variable names', () =>
     property(async (text, folder) => {
       const lines = [
         { trace: 1, protocol: text, process: text, groups: [{}] },
@@ -219,7 +219,7 @@ export const m = anyBinding({
 });`;
 
   it.each(['return { n: 2 }', 'throw new Error(text)'])(
-    'conform and review escape hostile action names and keys when the code runs `%s`',
+    'conform and review escape control characters in action names and keys (code under test: `%s`)',
     (wrong) =>
       property(async (text, folder) => {
         const code = (body: string): string => `export function step(text) { ${body}; }\n`;

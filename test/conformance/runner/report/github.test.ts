@@ -28,13 +28,13 @@ function commands(text: string): readonly Command[] {
 }
 
 describe('workflow commands', () => {
-  it('a passing run prints a single notice with its claim', () => {
+  it('a passing run prints one GitHub notice that states what was verified', () => {
     expect(github(run([passed('A', 'one')], { claim: 'Proved: 100% of it.' }))).toBe(
       '::notice title=lockstep check::Proved: 100%25 of it.\n',
     );
   });
 
-  it('a failure prints an error at its first location and notices at the others', () => {
+  it('a failure with several source locations prints a GitHub error at the first and notices at the others', () => {
     const places = [
       { file: 'src/a.ts', line: 3, role: 'code' },
       { file: 'M.tla', line: 7, column: 2, role: 'specification' },

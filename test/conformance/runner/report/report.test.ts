@@ -53,10 +53,13 @@ describe('differences', () => {
       ['x[a1].log[2]: spec 2, code 3'],
     ],
     ['sequences', seqOf(h, one), seqOf(h, one, two), ['x[2]: spec nothing, code 2']],
-  ])('lists the differences between two values: %s', (_, left, right, expected) => {
-    expect(lines(h, left, right)).toEqual(expected);
-    expect(differences(h, 'x', right, left)).toHaveLength(expected.length);
-  });
+  ])(
+    'the diff of a specification value and a code value lists each differing part with its path (case: %s)',
+    (_, left, right, expected) => {
+      expect(lines(h, left, right)).toEqual(expected);
+      expect(differences(h, 'x', right, left)).toHaveLength(expected.length);
+    },
+  );
 });
 
 function textOf(model: Model, divergence: Divergence): string {
@@ -115,7 +118,7 @@ replay: lockstep conform
     ],
     ['no initial state', { init: [] }, /The state of the specification:\n {2}count = \(n1 :> 0 @@ n2 :> 0\)\n/],
   ];
-  test.each(cases)('the divergence report shows the relevant values for: %s', (_, plant, expected) => {
+  test.each(cases)('the divergence report shows the values that explain each kind of divergence (%s)', (_, plant, expected) => {
     const model = toySpec();
     expect(textOf(model, divergenceIn(plant, model))).toMatch(expected);
   });
@@ -157,7 +160,7 @@ describe('the trace of a divergence', () => {
   });
 });
 
-test("a rejected trace's report compares its changes with the nearest valid step", () => {
+test("the report of a rejected trace shows what the trace's step changed beside what the closest valid step would change", () => {
   const model = toySpec();
   const { heap } = model;
   const state = (n: number, index: number): unknown => ({

@@ -108,7 +108,7 @@ describe('a SARIF document', () => {
     expect(invocations).toMatchObject([{ executionSuccessful: true, exitCode: 12 }]);
   });
 
-  it('a divergence has both locations, with an absolute URI for a file outside the project', () => {
+  it("a divergence's SARIF result locates both code and specification, with an absolute URI for a file outside the project", () => {
     const outside = resolve('/elsewhere/a b.ts');
     const places = [
       { file: outside, line: 3, role: 'code' },
@@ -122,7 +122,7 @@ describe('a SARIF document', () => {
   });
 
   it.each(['incomplete', 'parse', 'config', 'evaluation', 'unsupported', 'usage', 'engine', 'internal'] as const)(
-    'the invocation is unsuccessful after a problem of kind "%s"',
+    'the SARIF report marks the run as unsuccessful after a problem of kind "%s"',
     (rule) => {
       const of = (places: readonly { readonly file: string }[]): Document['runs'][number] =>
         read(sarif(run([passed('A', 'one'), open('A', 'two', { rule, places })])));
@@ -137,7 +137,7 @@ describe('a SARIF document', () => {
     },
   );
 
-  it('keeps a violation even if its location is unknown', () => {
+  it('the SARIF report includes a violation even if its source location is unknown', () => {
     expect(read(sarif(run([failed('A', 'one', { places: [] })]))).results).toMatchObject([{ ruleId: 'safety', locations: [] }]);
   });
 

@@ -20,7 +20,7 @@ const message = (type: string, to: number): number => recOf(h, { type: h.str(typ
 const action = (name: string, ...values: readonly number[]) => ({ name, parameters: values.map((value, i) => ({ name: `p${i}`, value })) });
 const moment = (label: string, of: ReturnType<typeof action> | undefined, values: readonly number[]) => ({ label, action: of, values });
 
-test("a message's arrow goes from the sending step to the receiving step", () => {
+test("in the space-time diagram, a message's arrow goes from the sending step to the receiving step", () => {
   const ping = message('Ping', b);
   const way = spaceTime(
     h,
@@ -38,7 +38,7 @@ test("a message's arrow goes from the sending step to the receiving step", () =>
   expect(way.messages).toEqual([{ from: 0, to: 2, text: 'Ping' }]);
 });
 
-test('a message removed by a process other than its recipient gets no arrow', () => {
+test('the space-time diagram draws no arrow for a message that is removed by a process other than its recipient', () => {
   const ping = message('Ping', b);
   const way = spaceTime(
     h,
@@ -53,7 +53,7 @@ test('a message removed by a process other than its recipient gets no arrow', ()
   expect(way.messages).toEqual([]);
 });
 
-test('if messages stay in the network, a step gets an arrow only if it identifies exactly one', () => {
+test("if received messages stay in the network, the diagram draws an arrow only if a step's arguments match exactly one", () => {
   const [ping, other] = [message('Ping', b), recOf(h, { type: h.str('Ping'), to: b, n: h.int(2) })];
   const path = (kept: readonly number[], ...handle: readonly number[]) =>
     spaceTime(

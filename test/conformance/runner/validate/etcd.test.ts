@@ -43,7 +43,7 @@ describe('a log of etcd-io/raft', () => {
       demoted().snapshot('3', 4).apply('3', ['1', '2'], [], { log: 4, commit: 4 }).acknowledge('3', {}, 4),
     ],
     ['a snapshot only commits an entry', demoted().snapshot('2', 4).acknowledge('2', { commit: 4 }, 4).apply('2', ['1', '2'])],
-  ])('accepts a log in which %s', (_, { lines }) => {
+  ])('validation accepts a legal etcd log (scenario: %s)', (_, { lines }) => {
     expect(validated(lines)).toMatchObject({ verdict: 'explained', at: undefined });
   });
 
@@ -73,7 +73,7 @@ describe('a log of etcd-io/raft', () => {
     ],
     ['a snapshot contains an uncommitted entry', proposed().snapshot('2', 4), 'no server sent'],
     ['a snapshot brings the old configuration', demoted().snapshot('3', 4).apply('3', ALL, [], { log: 4, commit: 4 }), 'voters = voters'],
-  ])('rejects a log at the line where %s', (_, { lines }, reason) => {
+  ])('validation rejects an illegal etcd log at the offending line (scenario: %s)', (_, { lines }, reason) => {
     const { verdict, at } = validated(lines);
     expect({ verdict, line: at?.line }).toEqual({ verdict: 'unexplained', line: lines.length });
     expect([at?.message, ...(at?.guards ?? []).map(({ text }) => text)].join('\n')).toContain(reason);

@@ -27,7 +27,7 @@ function foundAfter({ lines, validated }: Case, texts: readonly string[], from: 
 describe('a log of etcd-io/raft, with a lost entry, a snapshot, and a transfer in a joint configuration', () => {
   const one = caseOf('etcd');
 
-  it('accepts the recorded etcd log', () => {
+  it('validation accepts the unmodified etcd log in the fixtures', () => {
     expect(one.validated(one.lines)).toMatchObject({ verdict: 'explained', at: undefined });
   });
 
@@ -54,7 +54,7 @@ describe('a log of etcd-io/raft, with a lost entry, a snapshot, and a transfer i
     expect(found).toBe(changed + 1);
   });
 
-  it('rejects a log that receives a message that was never sent', () => {
+  it('validation rejects a log in which a server receives a message that was never sent', () => {
     const changed = one.lines.filter((line) => !(line.includes('"SendAppendEntriesRequest"') && line.includes('"MsgApp"')));
     expect(one.validated(changed).at?.message).toMatch(/^no server sent this message: /);
   });
@@ -65,7 +65,7 @@ it.each([
   ['etcd', 'Tick', () => '{"event":{"name":"Tick"}}'],
   ['ccf', 'bootstrap', (line: string) => line.replace(/"function":"\w+"/, '"function":"bootstrap"')],
   ['ccf', 'step_down', () => '{"msg":{"function":"step_down"}}'],
-])('an unknown event in a log of %s makes the result incomplete: %s', (format, event, changed) => {
+])('validation is incomplete if a log in the %s format has the unknown event "%s"', (format, event, changed) => {
   const { lines, validated } = caseOf(format);
   expect(validated(lines.map((line, n) => (n === 2 ? changed(line) : line)))).toMatchObject({
     verdict: 'incomplete',
@@ -77,7 +77,7 @@ it.each([
 describe('a log of CCF, with two leaders', () => {
   const one = caseOf('ccf');
 
-  it('accepts the recorded CCF log', () => {
+  it("validation accepts the unmodified log of CCF's Raft implementation in the fixtures", () => {
     expect(one.validated(one.lines)).toMatchObject({ verdict: 'explained', at: undefined });
   });
 

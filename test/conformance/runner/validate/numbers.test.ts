@@ -33,11 +33,11 @@ test.each([
   ['', START, /log\.ndjson:1 cannot be checked: .* number 1766472000000 does not fit in 32 bits; .*TraceTimes/],
   [TIMES, 1.5, /log\.ndjson:1 cannot be checked: .* number 1\.5 is not a whole number/],
   [TIMES, START * 1e6, /number 1766472000000000000 does not fit in 32 bits; 0 actions/],
-])('with "%s", the unrepresentable timestamp %d makes the result incomplete', async (more, ts, message) => {
+])('validation is incomplete if a timestamp is not a 32-bit integer (extra definitions "%s", timestamp %d)', async (more, ts, message) => {
   expect(await validate(more, [ts, ts + 20])).toMatchObject({ code: 21, out: expect.stringMatching(message) });
 });
 
-test('TraceTimes makes timestamps relative to the start of the log', async () => {
+test('log fields that the specification names in TraceTimes are read as times relative to the start of the log', async () => {
   const first = [START, START + 20] as const;
   expect(await validate(TIMES, first, [START + 20, START + 40])).toMatchObject({ code: 0 });
   const early = await validate(TIMES, first, [START + 19, START + 39]);
@@ -46,6 +46,6 @@ test('TraceTimes makes timestamps relative to the start of the log', async () =>
   expect(await validate(TIMES, first, [START + 2 ** 31, START])).toMatchObject({ code: 21 });
 });
 
-test('rejects a TraceTimes that is not a set of field names', async () => {
+test('validation rejects a specification whose TraceTimes definition is not a set of field names', async () => {
   expect(await validate('TraceTimes == "ts"', [1, 21])).toMatchObject({ code: 1, err: expect.stringContaining('a set of field names') });
 });

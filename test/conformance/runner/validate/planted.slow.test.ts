@@ -69,7 +69,7 @@ describe.each([
     isLate = late;
   });
 
-  it('accepts the unmodified logs', () => {
+  it("validation accepts a cluster's logs when no error is planted in them", () => {
     expect(validated(logs)).toMatchObject({ verdict: 'explained', at: undefined });
   });
 
@@ -149,13 +149,16 @@ describe.each([
   });
 
   // The sender may be waiting for the reply, but the receiver's line must get the blame.
-  it.each(['leaderCommit', 'round', 'prevLogTerm'])('rejects a received message whose %s differs from the sent message', (field) => {
-    const other = (line: Line): readonly Line[] => [{ ...line, m: { ...Object(line.m), [field]: 9999 } }];
-    expectUnexplained(
-      planted(({ action }) => action === 'HandleAppendEntriesRequest', other),
-      new RegExp(`no server sent this message: .*; a similar one with ${field} \\d+ was sent$`),
-    );
-  });
+  it.each(['leaderCommit', 'round', 'prevLogTerm'])(
+    'validation rejects a log in which a received message differs from the sent one in its %s',
+    (field) => {
+      const other = (line: Line): readonly Line[] => [{ ...line, m: { ...Object(line.m), [field]: 9999 } }];
+      expectUnexplained(
+        planted(({ action }) => action === 'HandleAppendEntriesRequest', other),
+        new RegExp(`no server sent this message: .*; a similar one with ${field} \\d+ was sent$`),
+      );
+    },
+  );
 
   it('rejects a restart that loses a vote or changes a log entry', () => {
     const isLater = ({ action, seen }: Line): boolean => action === 'Restart' && seen.votedFor !== 'Nil';

@@ -55,7 +55,7 @@ function definition(path: string, name: string, change: (text: string) => string
 
 describe('the premises of validation', () => {
   it.each(['spec/raft/Raft.tla', 'spec/pull-raft/PullRaft.tla', 'spec/multi-paxos/MultiPaxos.tla'])(
-    'actions in %s only add messages or test that a message exists',
+    'the actions in the specification %s use the set of messages only to add one or to test that one exists',
     (path) => {
       expect(misuses(definition(path, 'Next'), true)).toEqual([]);
     },
@@ -65,7 +65,7 @@ describe('the premises of validation', () => {
     ['asks whether a message is missing', '/\\ transferee[i] = Nil\n    /\\ LastIndex(i) < MaxIndex', '/\\ ~ \\E m \\in msgs : m.to = i'],
     ['counts messages', '/\\ transferee[i] = Nil\n    /\\ LastIndex(i) < MaxIndex', '/\\ Cardinality(msgs) < 3'],
     ['removes a message', "Send(m) == msgs' = msgs \\cup {m}", "Send(m) == msgs' = msgs \\ {m}"],
-  ])('the check for monotonic use of msgs flags an action that %s', (_, find, replace) => {
+  ])('the check that actions only add or look up messages flags an action that %s', (_, find, replace) => {
     const change = (text: string): string => {
       expect(text).toContain(find);
       return text.replace(find, () => replace);

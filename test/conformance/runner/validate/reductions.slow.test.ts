@@ -20,7 +20,7 @@ function validated(logs: Logs, files: SpecificationFiles, limits: Partial<Limits
 describe.each(PROTOCOLS)('logs of %s', (protocol) => {
   const files = findSpec(process.cwd(), traceSpecifications[protocol] ?? '', {});
 
-  it('validation gives the same result with and without the optimized definitions', async () => {
+  it('log validation gives the same result with and without its faster replacements for TLA+ definitions', async () => {
     const logs = await tracedRun({ protocol, seed: 2, steps: 200 });
     const plain = { ...files, config: { ...files.config, text: files.config.text.replace(REPLACED, '') } };
     expect(plain.config.text).not.toBe(files.config.text);

@@ -11,7 +11,7 @@ function inPieces(bytes: Uint8Array, size: number): readonly string[] {
   return [...lines, ...decoder.end()];
 }
 
-it.each(SAVED)('decodes %s to the same lines whether read whole or in small chunks', (_, saved) => {
+it.each(SAVED)('text encoded as %s decodes to the same lines whether it is read whole or in small chunks', (_, saved) => {
   const lines = ['{"a": "é€😀"}', '', '😀😀', '\ufffd last'];
   const bytes = saved(`${lines.join('\n')}\n`);
   const whole = decodeText(bytes).split(/\r?\n/);

@@ -190,7 +190,7 @@ describe('traces', () => {
     expect(h.sp).toBe(0);
   });
 
-  test('every truncation of a trace is refused', () => {
+  test('an ITF trace that is cut off at any position is rejected', () => {
     for (let end = 0; end < APALACHE.length; end++) {
       expect(() => readItfTrace(APALACHE.slice(0, end), new Heap(), { path: 'f' })).toThrow(/^f:\d+:\d+: /);
     }
@@ -224,7 +224,7 @@ describe('traces', () => {
     // A record that only looks like a variant.
     ['{ tag: Str, value: Int }', '{"tag":"Some","value":1}', '[tag |-> "Some", value |-> 1]'],
     ['what is this?', '{"tag":"Some","value":1}', '[tag |-> "Some", value |-> 1]'],
-  ])('uses varTypes to tell variants from records, for the type %s', (type, written, value) => {
+  ])("the ITF reader uses a variable's declared type (%s) to tell variants from records", (type, written, value) => {
     const h = new Heap();
     const meta = JSON.stringify({ varTypes: { x: type } });
     const texts = new KnownTexts();

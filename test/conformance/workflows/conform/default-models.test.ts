@@ -30,7 +30,7 @@ describe('default walks', () => {
   const check = (models: readonly BoundModel[], plant?: Plant) =>
     expectLockstep({ ...toyBinding(plant), models }, { root, coverage: 'none' });
 
-  test('default walks run alongside exhaustive models, and are reported as tested, not proved', async () => {
+  test('conform reports a model that is checked by random walks as "tested", and an exhaustively checked one as "proved"', async () => {
     const { claim } = await check([...toyBinding().models, walked()]);
     expect(claim).toMatch(
       /^IDENTICAL Proved for toy\/default: .* in all 144 reachable states, 768 transitions\. Tested, not proved, for toy\/w: .* 5 random walks/,
@@ -38,16 +38,16 @@ describe('default walks', () => {
     expect((await check([walked()])).claim).not.toMatch(/Proved|IDENTICAL/);
   });
 
-  test('default walks give the same result in every run', async () => {
+  test('a model that conform checks by random walks gives the same result in every run', async () => {
     expect(await check([walked()])).toEqual(await check([walked()]));
   });
 
-  test('default walks find a planted bug', async () => {
+  test('conform finds a bug planted in the code with a model that it checks by random walks', async () => {
     const plant: Plant = { next: (s, a) => (a.type === 'Lose' && s.msgs.length === 2 ? undefined : next(s, a)) };
     await expect(check([walked()], plant)).rejects.toThrow(/The specification takes Lose/);
   });
 
-  test('default walks take an action much less often if it is listed as rare', async () => {
+  test("conform's random walks take an action much less often if the model marks it as rare", async () => {
     const statesWithMessages = async (rare?: readonly string[]): Promise<number> => {
       let seen = 0;
       const counting: Plant['next'] = (s, a) => {
@@ -70,15 +70,15 @@ describe('a deep model', () => {
       coverage: 'none',
     });
 
-  test('a deep model starts in the final state of its scripted run', async () => {
+  test('a model with scripted setup steps is explored from the state that those steps reach', async () => {
     expect((await check([[{ type: 'Increment', n: 'n1' }]])).states).toBe(144);
   });
 
-  test('a deep model fails if its recorded initial state differs from the scripted run', async () => {
+  test("a model fails if its scripted setup steps end in a state other than the specification's initial state", async () => {
     await expect(check([{ type: 'Increment', n: 'n1' }])).rejects.toThrow(/initial state that the specification lacks/);
   });
 
-  test('reports a scripted step that is disabled or repeats for ever', async () => {
+  test('a model fails if one of its scripted setup steps is disabled or repeats for ever', async () => {
     await expect(check([{ type: 'Reset' }])).rejects.toThrow(/step 1 of the run is not enabled/);
     await expect(check([[{ type: 'Increment' }, { type: 'Reset' }]])).rejects.toThrow(/step 1 of the run does not end/);
   });

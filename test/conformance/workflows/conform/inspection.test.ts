@@ -54,12 +54,12 @@ describe.each([
     ['PROPERTY Always', /Always does not hold/],
     ['PROPERTY Slow', /Property Slow does not hold.*1 step.*x = 2/s],
     ['INVARIANT Broken', /invariant Broken could not be evaluated/],
-  ])('the comparison fails if the model violates %s', async (config, message) => {
+  ])('expectLockstep fails if the specification violates a check in its configuration (%s)', async (config, message) => {
     write(config);
     await expect(expectLockstep(binding, { root, ...options })).rejects.toThrow(message);
   });
 
-  test('the claim separates checked from unchecked properties', async () => {
+  test("conform's result says which of the configured properties it checked and which it did not", async () => {
     write('INVARIANT Natural PROPERTY Rising Ends');
     const { claim, proved } = await expectLockstep(binding, { root, ...options });
     expect(claim).toContain('states: invariant Natural, property Rising. Not checked (use `lockstep check`): property Ends, deadlock.');
@@ -77,7 +77,7 @@ test('an invariant violation does not hide a later divergence', async () => {
   ).rejects.toThrow('Add leads to different states');
 });
 
-test('the verdict is only "tested" if pure code swaps the results of two choices', async () => {
+test('code that swaps the results of two argument values of a nondeterministic action is reported as "tested", not "proved"', async () => {
   write('');
   const { claim } = await expectLockstep(
     pure((x, n) => x + 3 - n),

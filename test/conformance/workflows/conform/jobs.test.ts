@@ -34,7 +34,7 @@ test.each([0, 2])('a replay interrupted after %i traces of its only batch is inc
   expect(told(await replayAll(few, 1, { ...observer, interrupted: () => ++asked > most }))).toEqual([[most, 'incomplete', 'interrupted']]);
 });
 
-test('an interruption that cuts no model but keeps one from starting leaves the run incomplete', async () => {
+test('after an interrupt, a model that never started is reported as incomplete, even if all started models finished', async () => {
   folder.write({
     'One.tla': "---- MODULE One ----\nVARIABLE n\nInit == n = 0\nStay == n' = n\n====\n",
     'One.cfg': 'INIT Init\nNEXT Stay\n',

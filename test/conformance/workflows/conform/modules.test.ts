@@ -11,12 +11,12 @@ function load(n: number, { own = 10, extended = 100 } = {}): Model {
 
 const sumOf = (model: Model): number => model.heap.intVal(constantValue(model, 'Sum'));
 
-it('shares the module between models, but not their constants', () => {
+it('two models of one specification share the parsed module, but each has its own constants', () => {
   const [one, two] = [load(1), load(2)];
   expect(two.module).toBe(one.module);
   expect([sumOf(one), sumOf(two)]).toEqual([111, 112]);
 });
 
-it('resolves the module again if any of its files has changed', () => {
+it('a cached TLA+ module is loaded again if any of its files has changed', () => {
   expect([load(1), load(1, { own: 20 }), load(1, { own: 20, extended: 200 })].map(sumOf)).toEqual([111, 121, 221]);
 });

@@ -43,7 +43,7 @@ describe('two exhaustive engines', () => {
   });
 
   it.each(['generated', 'distinct', 'depth'] as const)(
-    'engines disagree if their "%s" counts differ, with or without a violation',
+    'crosscheck reports a disagreement if two model checkers differ in the count "%s", with or without a violation',
     (field) => {
       for (const words of [{}, violation]) {
         const values = { embedded: answer('embedded', words)[field], tlc: 3 };
@@ -83,7 +83,7 @@ describe('two exhaustive engines', () => {
     expect(differences({ embedded: lasso, tlc: { ...lasso, property: 'Other' } })).toHaveLength(1);
   });
 
-  it('multi-threaded runs are compared only on their deterministic results', () => {
+  it('with several threads, crosscheck ignores results that depend on scheduling, such as the depth', () => {
     const workers = 2;
     const other: Words = { ...violation, verdict: 'deadlock', property: 'Other', generated: 1, distinct: 2, depth: 3, states: 9 };
     expect(comparison({ embedded: violation, tlc: other, workers })).toMatchObject({ verdict: 'agree', compared: ['embedded', 'tlc'] });
@@ -103,7 +103,7 @@ describe('incomplete comparisons', () => {
     ['a model that one engine does not support', { embedded: {}, tlc: error('unsupported') }],
     ['a bounded search without a bound', { embedded: {}, apalache: {} }],
     ['a bounded engine that refuses the model', { embedded: {}, apalache: error('parse') }],
-  ] as const)('the comparison is incomplete with %s', (_, said: Said) => {
+  ] as const)('crosscheck is incomplete if fewer than two model checkers give a usable result (case: %s)', (_, said: Said) => {
     expect(comparison(said)).toEqual({ verdict: 'incomplete', differences: [], compared: [] });
   });
 
@@ -120,7 +120,7 @@ describe('incomplete comparisons', () => {
 describe('the recorded result', () => {
   const record: Expected = { verdict: 'safety', property: 'Inv', generated: 50, distinct: 20, depth: 4, trace: 4 };
 
-  it('passes if both engines match the recorded result', () => {
+  it('crosscheck passes if both model checkers match the result stored in the manifest', () => {
     expect(comparison({ embedded: violation, tlc: violation, record }).verdict).toBe('agree');
   });
 
@@ -131,7 +131,7 @@ describe('the recorded result', () => {
     ['distinct', { distinct: 21 }],
     ['depth', { depth: 5 }],
     ['trace', { trace: 5 }],
-  ] as const)('reports a disagreement if the recorded result differs in "%s"', (field, changed) => {
+  ] as const)('crosscheck reports a disagreement if the result stored in the manifest differs in the field "%s"', (field, changed) => {
     const result = comparison({ embedded: violation, tlc: violation, record: { ...record, ...changed } });
     expect(result.verdict).toBe('disagree');
     expect(result.differences.map((d) => d.field)).toEqual([field]);
@@ -143,11 +143,11 @@ describe('the recorded result', () => {
 describe('a bounded engine', () => {
   const within = (bound: number): Words => ({ bound, generated: undefined, distinct: undefined, depth: bound });
 
-  it('a bounded pass agrees with an exhaustive pass', () => {
+  it('a depth-limited checker and an exhaustive checker agree if neither finds a violation', () => {
     expect(comparison({ embedded: {}, apalache: within(5) })).toMatchObject({ verdict: 'agree', compared: ['embedded', 'apalache'] });
   });
 
-  it('a bounded pass disagrees with a violation only if the violation is within the bound', () => {
+  it('a depth-limited checker that misses a violation counts as disagreeing only if the violation is within its limit', () => {
     // Four states are three steps.
     expect(differences({ embedded: violation, apalache: within(3) })).toEqual([
       ['verdict', { apalache: 'ok within 3 steps', embedded: 'safety after 3 steps' }],
@@ -156,7 +156,7 @@ describe('a bounded engine', () => {
     expect(comparison({ embedded: { ...violation, trace: undefined }, apalache: within(9) }).verdict).toBe('incomplete');
   });
 
-  it("a bounded engine's violation disagrees with each engine that found none", () => {
+  it('a depth-limited checker that finds a violation disagrees with each checker that found none', () => {
     expect(differences({ embedded: {}, tlc: {}, apalache: violation })).toEqual([
       ['verdict', { apalache: 'safety after 3 steps', embedded: 'ok' }],
       ['verdict', { apalache: 'safety after 3 steps', tlc: 'ok' }],
@@ -164,7 +164,7 @@ describe('a bounded engine', () => {
     expect(differences({ apalache: violation, record: { verdict: 'ok' } })).toHaveLength(1);
   });
 
-  it('a bounded engine disagrees if its counterexample is shorter than the supposed shortest', () => {
+  it('a depth-limited checker disagrees if its counterexample is shorter than the one that another checker calls shortest', () => {
     expect(differences({ embedded: violation, apalache: { ...violation, states: 3 } })).toEqual([
       ['trace', { apalache: 'safety after 2 steps', embedded: 'safety after 3 steps' }],
     ]);
@@ -175,19 +175,19 @@ describe('a bounded engine', () => {
     });
   });
 
-  it('a bounded engine that skipped properties may miss a violation without disagreeing', () => {
+  it('a depth-limited checker that skipped some properties may miss a violation without counting as a disagreement', () => {
     const partial: Words = { ...within(9), complete: false };
     expect(comparison({ embedded: {}, apalache: partial })).toMatchObject({ verdict: 'agree', compared: ['embedded', 'apalache'] });
     expect(comparison({ embedded: violation, apalache: partial })).toMatchObject({ verdict: 'incomplete', differences: [], compared: [] });
   });
 
-  it('a bounded engine that skips the deadlock check must still find invariant violations', () => {
+  it('a depth-limited checker that skips only the deadlock check still disagrees if it misses an invariant violation', () => {
     const apalache: Words = { ...within(9), complete: false, unchecked: ['deadlock'] };
     expect(comparison({ embedded: { ...violation, verdict: 'deadlock' }, apalache })).toMatchObject({ differences: [], compared: [] });
     expect(comparison({ embedded: violation, apalache }).verdict).toBe('disagree');
   });
 
-  it('liveness violations are not compared with a bounded engine', () => {
+  it('a depth-limited checker that misses a liveness violation does not count as disagreeing', () => {
     expect(comparison({ embedded: {}, apalache: { ...violation, verdict: 'liveness' } })).toMatchObject({
       verdict: 'incomplete',
       differences: [],
@@ -198,7 +198,7 @@ describe('a bounded engine', () => {
     });
   });
 
-  it('a bounded pass does not hide a disagreement between the other engines', () => {
+  it('a pass from a depth-limited checker does not hide a disagreement between the other checkers', () => {
     expect(comparison({ embedded: {}, tlc: { distinct: 3 }, apalache: within(5) }).verdict).toBe('disagree');
   });
 });

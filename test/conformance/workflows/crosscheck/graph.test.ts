@@ -44,7 +44,7 @@ describe('the graph of a model', () => {
       /^1 initial states, 0 of them the same$/,
     ],
   ];
-  it.each(wrong)("reports a difference if TLC's graph %s", async (_, changed, tlc) => {
+  it.each(wrong)("crosscheck reports a difference between the two state graphs if TLC's graph %s", async (_, changed, tlc) => {
     expect(compareGraph(await modelOf(), changed).difference?.tlc).toMatch(tlc);
   });
 

@@ -28,7 +28,7 @@ const clean: Words = { verdict: 'ok', bound: 3, generated: undefined, distinct: 
 const found: Words = { ...violation, property: 'IndInv', states: 2 };
 
 describe('a recorded Apalache-only run', () => {
-  it('a recorded run goes only to Apalache, with its operator names, length and features', async () => {
+  it("an Apalache run listed in the manifest is repeated on Apalache only, with the manifest's options", async () => {
     const asked: Question[] = [];
     const report = await ask('ok', clean, asked);
     expect(asked).toMatchObject([{ byName, maxDepth: 3, checkDeadlock: false }]);
@@ -37,7 +37,7 @@ describe('a recorded Apalache-only run', () => {
     expect(overall([report], 1)).toBe('agree');
   });
 
-  it('a violation of any listed invariant matches a recorded safety violation', async () => {
+  it("if the manifest expects a safety violation, Apalache agrees by violating any of that run's invariants", async () => {
     expect(await ask('safety', found)).toMatchObject({ verdict: 'agree' });
   });
 
@@ -49,7 +49,7 @@ describe('a recorded Apalache-only run', () => {
     ['a violation of something else', 'safety', { ...found, property: 'Nontriviality' }, 'property'],
     ['a violation after more steps than it was asked for', 'safety', { ...found, states: 5 }, 'trace'],
     ['a deadlock', 'ok', { ...found, verdict: 'deadlock' }, 'verdict'],
-  ])('the run disagrees with its recorded result if Apalache finds %s', async (_, result, says, field) => {
+  ])("crosscheck reports a disagreement with the manifest's expected result if Apalache finds %s", async (_, result, says, field) => {
     const report = await ask(result, says);
     expect(report).toMatchObject({ verdict: 'disagree', differences: [{ field }] });
     expect(overall([report], 1)).toBe('disagree');
@@ -59,7 +59,7 @@ describe('a recorded Apalache-only run', () => {
     ['does not finish', { verdict: 'incomplete', complete: false }],
     ['skips some properties', { ...clean, complete: false }],
     ['rejects the model', { verdict: 'error', complete: false, message: 'no type of x' }],
-  ])('the comparison is incomplete if Apalache %s', async (_, says) => {
+  ])("comparing Apalache with the manifest's expected result is incomplete if Apalache %s", async (_, says) => {
     expect(await ask('ok', says)).toMatchObject({ verdict: 'incomplete', compared: [] });
   });
 });

@@ -47,7 +47,7 @@ async function compare(project: string, options: ExpectOptions): ReturnType<type
   return expectLockstep(binding, { root, ...options });
 }
 
-test('every example is tested here, in replay-project.slow.test.ts or in test/docs/library.slow.test.ts', () => {
+test('every example project that init offers is covered by a test', () => {
   expect(Object.keys(EXAMPLES).sort()).toEqual([...examples, 'replay', 'replicated-list'].sort());
 });
 
@@ -61,7 +61,7 @@ describe.each(examples)('%s', (example) => {
     expect(claim).toContain('specification and code take the same steps');
   });
 
-  test("the example's normal models pass, and its bug models are violated", async () => {
+  test('in an example project, the normal models pass and the deliberately buggy models violate a property', async () => {
     await folder.run(['init', 'project', '--example', example]);
     const configs = folder.list().filter((path) => path.endsWith('.cfg'));
     expect(configs).not.toEqual([]);
@@ -74,7 +74,7 @@ describe.each(examples)('%s', (example) => {
     }
   });
 
-  test('the example fails with the bug that its README suggests', async () => {
+  test('an example project fails its check once the bug that its README suggests trying is planted', async () => {
     await folder.run(['init', 'project', '--example', example]);
     const { file, right, wrong, says } = BROKEN[example];
     const code = folder.read(`project/${file}`);
@@ -103,7 +103,7 @@ test.each([
   ['github:someone/lockstep', 'github:someone/lockstep'],
   ['https://example.org/lockstep-consensus-0.1.0.tgz', 'https://example.org/lockstep-consensus-0.1.0.tgz'],
   [undefined, 'file:../node_modules/lockstep-consensus'],
-])('if Lockstep was installed as %s, a new project depends on %s', (wanted, origin) => {
+])("if Lockstep was installed with the specifier %s, a new project's package.json depends on %s", (wanted, origin) => {
   folder.write({ 'user/package.json': JSON.stringify({ devDependencies: { 'lockstep-consensus': wanted } }) });
   const user = join(realpathSync(folder.path), 'user');
   const own = { name: 'lockstep-consensus', version: '0.1.0' };

@@ -29,7 +29,7 @@ test.each<[Edit, readonly string[]]>([
   [['Dial.tla', 'Top == 5', '\n\nTop == (* five *) 5'], []],
   [['Dial.tla', 'x + 1', '1 + x'], []],
   [['Dial.cfg', 'Safe Nested', 'Nested Init Safe'], []],
-])('review reports which checks an edit may weaken: %j gives %j', (edit, expected) => {
+])('review lists the checks that an edit may weaken, such as a removed invariant (edit %j, listed: %j)', (edit, expected) => {
   const dial = new Dial();
   expect(weakened(checksIn(dial), checksIn(dial.edit(edit)))).toEqual(expected);
 });
@@ -44,7 +44,7 @@ test.each([
   expect(weakened(checksIn(dial, before), checksIn(dial, after))).toEqual([expected]);
 });
 
-test('a reduced constant is reported as a changed check in text, JSON, Markdown and JUnit', async () => {
+test('review reports a lowered CONSTANT in a .cfg file under "Changed checks" in text, JSON, Markdown and JUnit', async () => {
   const dial = new Dial().commit().edit(['Dial.cfg', '4', '2']);
   const { code, out } = await dial.run([...REVIEW, 'HEAD', '--json', '--markdown', 'out.md', '--reporter', 'junit=out.xml']);
   expect(code).toBe(20);

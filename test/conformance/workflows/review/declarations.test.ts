@@ -30,7 +30,7 @@ const modules = {
     export function decode() { return 'nobody asks'; }`,
 };
 
-test('a binding depends only on the declarations that it references, through re-exports', () => {
+test("review counts as a binding's code only the declarations that it references, directly or through re-exports", () => {
   const declarations = declarationsOf(modules);
   const neededBy = (element: number): readonly string[] =>
     [...declarations.neededBy(declarations.rootsOf('binding.ts', 'all', element)).keys()].sort();
@@ -76,7 +76,7 @@ test.each([
   ['an arm for two types', 'Read(s, r)', 'Read(s, 0)', ['Read', 'Write']],
   ['a new arm', '.exhaustive', ".with({ type: 'Stop' }, () => s).exhaustive", ['Stop']],
   ['the code around the arms', 'match(input)', 'match(s)', []],
-])('a change to %s of a match is attributed to the input types that it affects', (_, before, after, types) => {
+])('review works out which input types an edit inside a match() expression affects (edited: %s)', (_, before, after, types) => {
   const stepOf = (text: string) => protocolOf(text, 'step').get('code.ts step') ?? expect.unreachable();
   const [old, now] = [stepOf(PROTOCOL), stepOf(PROTOCOL.replace(before, after))];
   expect(changedArms(old, now)).toEqual(types);
@@ -88,7 +88,7 @@ test.each([
   ['a default value', "import Lock from './lock.ts';", 'export default { held: 1 };'],
   ['an import that is exported again', "import { Lock } from './index.ts';", 'export class Lock { held = 1; }'],
   ['a statement that runs at load time', "import { Lock } from './lock.ts';", 'export class Lock {}\nLock.prototype.held = 1;'],
-])('detects a change to %s', (_, imported, code) => {
+])('review detects an edit to code that the binding reaches through %s', (_, imported, code) => {
   const meanings = (text: string): readonly string[] => {
     const index = "import { Lock } from './lock.ts';\nexport { Lock };";
     const declarations = declarationsOf({ 'binding.ts': `${imported}\nexport const b = [Lock];`, 'index.ts': index, 'lock.ts': text });
@@ -97,7 +97,7 @@ test.each([
   expect(meanings(code.replace('1', '2'))).not.toEqual(meanings(code));
 });
 
-test("lists a class's members, and distinguishes a parameter property from a plain parameter", () => {
+test("review lists a class's members, and tells a constructor's parameter property from a plain parameter", () => {
   const membersOf = (parameter: string) =>
     protocolOf(`class Lock {\n constructor(${parameter}) {}\n get a() {}\n set a(x) {}\n #b = () => 1;\n}`, 'Lock').get('code.ts Lock')
       ?.members ?? [];

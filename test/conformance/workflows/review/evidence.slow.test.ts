@@ -38,7 +38,7 @@ test.each<[string, string, string, string, Files?]>([
   ['a JSON import', "import n from './n.json' with { type: 'json' }; export const stride = n;", 'n.json', '2'],
   ['a data file', reading("new URL('./n.md', import.meta.url)"), 'n.md', '2'],
   ['an unused declaration', from('./own.js'), 'own.js', 'export let stride; const unused = (stride = 2);'],
-])('review compares the true old and new versions of code loaded through %s', (_, code, file, text, more = {}) => {
+])('review runs the old and the new version of edited code, even if the code is loaded through %s', (_, code, file, text, more = {}) => {
   const dial = new Dial(
     { 'stride.js': code, 'gear/package.json': GEAR, [file]: text, ...more },
     { 'node_modules/@own/gear': '../../gear' },
@@ -58,7 +58,7 @@ test.each([
     'n.txt',
     '2',
   ],
-])('the review is incomplete if %s', (reason, code, file, text) => {
+])('review reports INCOMPLETE when it cannot compare the two versions reliably (case: %s)', (reason, code, file, text) => {
   const dial = new Dial({ 'stride.js': code, [file]: text }).commit();
   expect(review(dial.edit([file, '2', '1']))).toMatch(new RegExp(`${reason}.*\nINCOMPLETE.*exit 21`, 's'));
   expect(review(dial.edit([file, '1', '3']))).toMatch(/^REFUTED/m);
@@ -80,13 +80,13 @@ test('the review is incomplete if a package is linked from outside the repositor
   expect(review(dial.commit())).toMatch(/is outside the repository.*\nINCOMPLETE/s);
 });
 
-test('the old version runs with the old commit of a submodule', () => {
+test('review runs the old version of a project with the old commit of its git submodule', () => {
   const dial = new Dial({ 'stride.js': from('./sub/own.js'), 'sub/own.js': WRONG });
   for (const args of ['init', 'add --all', 'commit --message Begin']) dial.git('-C', 'sub', ...args.split(' '));
   expect(review(dial.commit().edit(['sub/own.js', '2', '1']))).toMatch(REPAIRED);
 });
 
-test('two commits are compared without the code of the working tree', () => {
+test('reviewing the difference between two commits ignores edits in the working tree', () => {
   const dial = new Dial(
     { 'stride.js': from('gear'), 'gear/package.json': GEAR, 'gear/index.js': WRONG },
     { 'node_modules/gear': '../gear' },
@@ -95,7 +95,7 @@ test('two commits are compared without the code of the working tree', () => {
   expect(review(dial, 'HEAD~..HEAD')).toMatch(REPAIRED);
 });
 
-test('global state does not hide a change', () => {
+test('review does not report an edit as unchanged when the old and new code share a global variable', () => {
   const first = new Dial({ 'stride.js': 'export const stride = (Math.stride ??= 1);' });
   expect(review(first.commit().edit(['stride.js', '1', '2']))).toMatch(/^REFUTED/m);
   const last = new Dial({ 'stride.js': 'globalThis.n = 2; export const stride = { valueOf: () => n };' });
@@ -127,7 +127,7 @@ test('the review is incomplete if a JSON file read by the specification has chan
   expect(review(dial.edit(['top.json', '5', '6']))).toMatch(/top.json has changed.*\nINCOMPLETE/s);
 });
 
-test('review runs a model with its own module, and lists the large models that it skips', () => {
+test('review also runs a model that has its own TLA+ module, and names the large models that it skips', () => {
   const models = "{ name: 'wide', spec: 'Wide.tla', config: 'Wide.cfg' }, { name: 'huge', config: 'Wide.cfg', size: 'large' },";
   const dial = new Dial({ 'Wide.tla': '---- MODULE Wide ----\nEXTENDS Dial\n====', 'Wide.cfg': 'CONSTANT Size = 5 SPECIFICATION Spec' });
   dial.edit(['binding.js', 'models: [', `models: [${models}`]).commit();

@@ -9,7 +9,7 @@ import { Snapshot } from '../../../../conformance/workflows/review/snapshot-node
 import { loadable, readVersion } from '../../../../conformance/workflows/review/versions-node.ts';
 import { Folder } from '../../cli/support.ts';
 
-test("review can load Lockstep's own bindings, with everything that they import from the engine", async () => {
+test("review can load the bindings of Lockstep's own repository, with all their imports", async () => {
   const repository = new Repository(fileURLToPath(new URL('.', import.meta.url)));
   const folder = new Folder();
   onTestFinished(() => folder.remove());

@@ -38,11 +38,11 @@ function theirs(name: string, { folder, rows, next }: TypedSpec, types: TypeText
 }
 
 describe.each(all)('the types of %s', (name, spec) => {
-  it('types learned from states equal the types inferred by Apalache', () => {
+  it("types inferred from a model's reachable states equal the types that Apalache infers", () => {
     expect(theirs(name, spec, recordedTypes(name))).toEqual(ours(name, spec));
   });
 
-  it('the comparison detects each planted change to an Apalache type', () => {
+  it("the comparison of our inferred types with Apalache's detects each deliberately altered type", () => {
     const types = recordedTypes(name);
     const unchanged = ours(name, spec);
     let changes = 0;
@@ -56,7 +56,7 @@ describe.each(all)('the types of %s', (name, spec) => {
     expect(changes).toBeGreaterThan(0);
   });
 
-  it('the real Apalache still infers the recorded types', async (ctx) => {
+  it('an installed Apalache infers the same types as those saved in the fixtures', async (ctx) => {
     const { folder, rows } = spec;
     const { outcome } = await apalache(realApalache(ctx)).typecheck(join(SPEC, folder, `${name}.tla`), {
       ...(rows ? {} : { features: ['no-rows'] }),
@@ -69,7 +69,7 @@ describe.each(all)('the types of %s', (name, spec) => {
   });
 });
 
-it('the type comparison covers every Apalache module in spec/', () => {
+it('every Apalache module in spec/ is included in the comparison of inferred types', () => {
   const modules = readdirSync(SPEC, { recursive: true, encoding: 'utf8' }).flatMap((file) => /(AP\w+)\.tla$/.exec(file)?.[1] ?? []);
   expect(Object.keys(TYPED_SPECS).sort()).toEqual(modules.sort());
 });

@@ -53,7 +53,7 @@ async function messageOf(run: Promise<unknown>): Promise<string> {
   throw new Error('it passed');
 }
 
-test('expectLockstep returns the state and transition counts and the claim', async () => {
+test('a passing expectLockstep returns the numbers of states and transitions, and a sentence that says what was proved', async () => {
   const found = await expectLockstep(counter, { root, coverage: 'guards' });
   expect(found).toMatchObject({ states: 11, transitions: 28 });
   expect(found.claim).toContain('Limit = 10');
@@ -69,7 +69,7 @@ test('a failure shows the shortest path, the differing values and both source lo
   expect(message).toMatch(/spec: .*Counter\.tla:23:1\ncode: .*counter\.ts:10\nSee it: lockstep explore .*Counter\.tla .* --open$/);
 });
 
-test('a failure notes a misspelled `source` name, and omits the code location without `source`', async () => {
+test("an expectLockstep failure points out a misspelled function name in the binding's `source`", async () => {
   const wrong: typeof Add = (limit, s, k) => (s.count === 4 ? undefined : Add(limit, s, k));
   const misspelled = binding({ source: () => ({ file: 'src/counter.ts', name: 'Addd' }) }, wrong);
   expect(await messageOf(expectLockstep(misspelled, { root }))).toContain('Addd, which was not found in src/counter.ts; did you mean Add?');
@@ -99,7 +99,7 @@ describe('incomplete comparisons', () => {
     }
   });
 
-  test('explains why full guard coverage is unreachable with the relation "refines"', async () => {
+  test('requiring guard coverage for a "refines" binding fails with a hint to use check --require-coverage instead', async () => {
     const refines = binding({ relation: 'refines' });
     expect(await fails({ coverage: 'guards' }, refines)).toMatch(/never false.*With the relation refines.*check --require-coverage/s);
   });
