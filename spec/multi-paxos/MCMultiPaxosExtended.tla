@@ -4,7 +4,7 @@
 (* messages.  In a network that only grows, sending a message again has no *)
 (* effect, so a replica that resends the wrong messages would look right.  *)
 (***************************************************************************)
-EXTENDS MultiPaxosExtended, MCMultiPaxosMembers
+EXTENDS MultiPaxosExtended, MCMultiPaxosMembers, NamedBallots
 
 CONSTANTS
     r4, r5,              \* more replicas
@@ -53,22 +53,32 @@ RepliesAreNeeded ==
 NothingIsLost == msgs \subseteq msgs' /\ copies \subseteq copies'
 
 -----------------------------------------------------------------------------
-\* The ballots of servers. A replica that is not in Order owns ballots from FirstByName on, by a hash of its name.
+\* The ballots of servers, as in NamedBallots.tla
+
+\* The sorted names of the replicas, and their character codes.
+SortedReplicas == SelectSeq(<<r1, r2, r3, r4, r5>>, LAMBDA i : i \in Replica)
+NameCodes(i) == <<114, 48 + CHOOSE k \in 1 .. 5 : <<r1, r2, r3, r4, r5>>[k] = i>>
+
+\* These replace them if r2 is named Aa and r3 is named BB. The two names have the same hash.
+SortedColliding == <<r2, r3, r1>>
+CollidingCodes(i) == IF i = r2 THEN <<65, 97>> ELSE <<66, 66>>
 
 PlaceOf(i) ==
     IF \E k \in DOMAIN Order : Order[k] = i
     THEN (CHOOSE k \in DOMAIN Order : Order[k] = i) - 1
-    ELSE LET digit == CHOOSE k \in 1 .. 5 : <<r1, r2, r3, r4, r5>>[k] = i
-         IN  Len(Order) + ((31 * 114 + 48 + digit) % (256 - Len(Order)))
+    ELSE HashedPlace(Order, NameCodes(i))
 
 \* Replaces Owner.
-OwnerByName(b) ==
-    IF b < FirstByName THEN Order[((b - 1) % Len(Order)) + 1] ELSE CHOOSE i \in Replica : PlaceOf(i) = b % 256
+OwnerByName(b) == NamedOwner(Order, SortedReplicas, PlaceOf, b)
 
 \* Replaces OwnBallots, with only the next ballot of i.
-OwnBallotsByName(i) ==
-    IF maxBal[i] < FirstByName /\ PlaceOf(i) < Len(Order)
-    THEN {b \in maxBal[i] + 1 .. maxBal[i] + Len(Order) : OwnerByName(b) = i}
-    ELSE LET start == Max2(maxBal[i], FirstByName) \div 256
-         IN  {b \in {256 * start + PlaceOf(i), 256 * (start + 1) + PlaceOf(i)} : b > maxBal[i]}
+OwnBallotsByName(i) == {b \in {NextAtPlace(Order, PlaceOf(i), maxBal[i])} : b <= MaxBallot /\ OwnerByName(b) = i}
+
+\* The second ballot begins only after a follower has learned a decision.
+LearnedFirst == TopBallot > 1 => \E i \in Replica \ {r1} : commit[i] > 0
+
+\* The first member starts only one low ballot. The others never promise, and accept only at that ballot.
+FewBallots ==
+    /\ maxBal[r1] \notin 2 .. FirstByName - 1
+    /\ \A m \in msgs : m.type = "1b" \/ (m.type = "2b" /\ m.bal > 1) => m.from = r1
 =============================================================================

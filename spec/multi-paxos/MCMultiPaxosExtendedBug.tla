@@ -26,4 +26,7 @@ ChunkSkipsOne(i, j, offset) ==
     LET machine == snapshot[i].machine
     IN  [type |-> "SnapshotChunk", to |-> j, from |-> i, slot |-> snapshot[i].slot, offset |-> offset,
          data |-> SubSeq(machine, offset + 2, Min2(Len(machine), offset + 1 + ChunkSize)), done |-> offset + ChunkSize >= Len(machine)]
+
+\* Replaces OwnBallots. A replica uses the ballots of its place, even if another name owns them.
+BallotsOfPlace(i) == {b \in {NextAtPlace(Order, PlaceOf(i), maxBal[i])} : b <= MaxBallot}
 =============================================================================

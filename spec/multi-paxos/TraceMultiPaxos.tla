@@ -3,7 +3,7 @@
 (* What the log of a running replica says, in terms of MultiPaxos: as      *)
 (* TraceRaft for Raft, which says more about it.                           *)
 (***************************************************************************)
-EXTENDS MultiPaxosOnDisk, MultiPaxosMembers, TLC
+EXTENDS MultiPaxosOnDisk, MultiPaxosMembers, NamedBallots, TLC
 
 CONSTANT
     Header    \* the constants of the replicas, as the first line of their logs has them
@@ -162,16 +162,12 @@ TracePromise(S, voters) ==
     ELSE TraceChoose(S, voters)
 
 \* Ballots belong to the places in Order, and from 2^30 on to names.
-TraceOwner(b) ==
-    IF b < 1073741824
-    THEN Order[((b - 1) % Len(Order)) + 1]
-    ELSE CHOOSE i \in TraceReplica : Header.Place[i] = b % 256
+TraceOwner(b) == NamedOwner(Order, Header.Replica, LAMBDA i : Header.Place[i], b)
 
 \* There is no last ballot; only the next one of i is of interest.
 TraceOwnBallots(i) ==
-    LET near == {b \in maxBal[i] + 1 .. maxBal[i] + Len(Order) : b < 1073741824 /\ TraceOwner(b) = i}
-        first == Max2(maxBal[i] + 1, 1073741824)
-    IN  IF near # {} \/ "Place" \notin DOMAIN Header THEN near ELSE {b \in first .. first + 255 : b % 256 = Header.Place[i]}
+    LET places == IF "Place" \in DOMAIN Header THEN {Header.Place[i]} ELSE {k - 1 : k \in {n \in DOMAIN Order : Order[n] = i}}
+    IN  {b \in {NextAtPlace(Order, place, maxBal[i]) : place \in places} : TraceOwner(b) = i}
 
 \* The same as Put, Learned and CommittedBy, for logs of thousands of slots.
 TracePut(log, s, vote) ==

@@ -20,8 +20,8 @@ const FIRST_BY_NAME: Ballot = 2 ** 30;
 const ROUND_SIZE = 2 ** 8;
 
 /**
- * A replica's position in a round of ballots: its index in `order`, or else a hash of its name. A leader refuses to add a replica whose
- * position is taken.
+ * A replica's position in a round of ballots: its index in `order`, or else NamedBallots!HashedPlace. A leader refuses to add a replica
+ * whose position is taken, because only the first name at a position may lead.
  */
 export function PlaceOf({ order }: Pick<MultiPaxosConfig, 'order'>, name: string): number {
   const place = order.indexOf(name);
@@ -48,6 +48,7 @@ export function NextBallot(c: MultiPaxosConfig, i: string, maxBal: Ballot): Ball
   const byPlace = place < 0 ? FIRST_BY_NAME : nextOf(place, maxBal, c.order.length);
   if (byPlace >= FIRST_BY_NAME && c.alpha === undefined) return undefined;
   const b = byPlace < FIRST_BY_NAME ? byPlace : nextOf(PlaceOf(c, i) - 1, Math.max(maxBal, FIRST_BY_NAME - 1), ROUND_SIZE);
+  if (Owner(c, b) !== i) return undefined;
   return b > (c.bounds?.maxBallot ?? b) ? undefined : b;
 }
 

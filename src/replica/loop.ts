@@ -349,7 +349,7 @@ export class Loop<T> {
     const isFree = limits.takesPart && limits.candidates === 'all' && limits.floor < term;
     if (!isFree && !admits(limits, replica.view().term, event.from, replica.terms(event.m))) return;
     const value = replica.value(commit);
-    this.handle(event);
+    this.collect(replica.handle(event, event.from));
     const isSame = replica.value(commit) === value;
     if (isSame && value !== undefined) return;
     const { first, last } = replica.view();

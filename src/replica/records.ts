@@ -2,7 +2,7 @@ import { asRecord } from '../core/assert.ts';
 import { changedPlaces, read } from '../core/index.ts';
 import type { Stored } from './contract/runnable.ts';
 
-/** The durable state of a replica as records of a key-value storage, and the changes between two such states. */
+/** The durable state of a replica as records of a key-value storage, and the changes between two such states (spec/storage/Records.tla). */
 
 /** Identifies a record on the disk. `index` is 0 for parts with only one record. */
 export interface Key {

@@ -46,7 +46,7 @@ export interface Handled {
 /** A replica of any protocol. */
 export interface Replica {
   /** Handles an event. Messages are validated, and invalid ones are ignored. */
-  handle(event: ReplicaEvent<unknown> | NewVoters): Handled;
+  handle(event: ReplicaEvent<unknown> | NewVoters, from?: string): Handled;
   /** Handles a time-related event. It does nothing if the protocol has no leases. */
   timed(event: TimedEvent): Handled;
   /** See `Runnable.checkQuorum`. It does nothing if the protocol lacks that method. */
@@ -148,7 +148,7 @@ class ProtocolReplica<C, S, M, I extends Tagged, D> implements Replica {
     if (p.acceptsUnlisted) p.tracer?.knows?.(group, p.servers);
   }
 
-  handle(event: ReplicaEvent<unknown> | NewVoters): Handled {
+  handle(event: ReplicaEvent<unknown> | NewVoters, from?: string): Handled {
     const { runnable, self, group, tracer } = this.p;
     if (event.type === 'ChangeVoters')
       return this.take(runnable.newVoters?.step(this.config, self, this.state, event), (before, result) =>
@@ -162,6 +162,7 @@ class ProtocolReplica<C, S, M, I extends Tagged, D> implements Replica {
     if (event.type !== 'Receive') return this.step(event);
     const m = runnable.decode(event.m);
     if (m === undefined) return NOTHING;
+    if (from !== undefined && (runnable.impliedSender?.(this.config, m) ?? from) !== from) return NOTHING;
     for (const name of runnable.mentioned?.(m) ?? []) this.meet(name);
     return this.step({ type: 'Receive', m });
   }

@@ -120,6 +120,8 @@ const rare = ['DoPhase1a', 'DoRestart', 'DoLoseQuorum', 'DoTakeSnapshot'];
 const models: readonly BoundModel[] = [
   { name: 'small', config: 'models/MCMultiPaxosExtended_small.cfg', size: 'small' },
   { name: 'reads', config: 'models/MCMultiPaxosExtended_reads.cfg', size: 'default' },
+  { name: 'names', config: 'models/MCMultiPaxosExtended_names.cfg', size: 'default' },
+  { name: 'names_learned', config: 'models/MCMultiPaxosExtended_names_learned.cfg', size: 'large' },
   { name: 'whole', config: 'models/MCMultiPaxosExtended_whole.cfg', size: 'default' },
   {
     name: 'walks_three',

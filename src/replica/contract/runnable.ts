@@ -145,6 +145,8 @@ export interface Runnable<C, S, M, I extends Tagged, D> {
   checkQuorum?(c: C, self: string, state: S, heard: readonly string[]): Taken<S, M, I>;
   /** Validates untrusted data as a message. */
   decode(x: unknown): M | undefined;
+  /** The server that gets the reply to a message, if the message does not name it. The message counts only if it came from there. */
+  impliedSender?(c: C, m: M): string | undefined;
   /** The servers about which a message reports. The replica meets them first, so that it handles the whole report. */
   mentioned?(m: M): readonly string[];
   /** Returns the server that a message is for, or `undefined` for a reply to a client. */

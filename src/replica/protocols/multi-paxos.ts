@@ -156,6 +156,8 @@ export const multiPaxos: Runnable<MultiPaxosConfig, MultiPaxosState, MultiPaxosM
   whyRefused: (self, s, event, c) => ('j' in event ? whyRefused(c, self, s, event) : 'it makes no sense'),
   whyUnsettled: (c, _, s) => whyNotNow(c, s),
   decode: decode,
+  // A sender that has not met the owner of its ballots would otherwise obtain promises and votes for that owner.
+  impliedSender: (c, m) => ('from' in m ? undefined : Owner(c, m.bal)),
   receiver: (m) => m.to,
   withFollowerReads: (c) => ({ ...c, followerReads: true }),
   reading: (s) => s.reading,

@@ -41,6 +41,9 @@ describe.each(PROTOCOLS)('replicas of %s', (protocol) => {
     const cluster = new Cluster(protocol);
     cluster.run(3000);
     cluster.leader()?.node.propose('x');
+    // The leader that meets the new server is elected with a log that is not empty.
+    cluster.run(200);
+    cluster.start(cluster.leader()?.node.status().leader ?? '');
     cluster.start('node-4');
     for (const type of ['AddLearner', 'AddServer', 'TransferLeadership'] as const) {
       cluster.run(2000);
