@@ -22,7 +22,7 @@ function mutualImports(files: ReadonlyMap<string, string>): readonly string[] {
   });
 }
 
-it('finds folders that import each other through different files', () => {
+it('the import cycle check finds two folders that import each other through different files', () => {
   const files = new Map([
     ['a/one.ts', "import { x } from './b/two.ts';\nimport './four.ts';"],
     ['a/b/three.ts', "export type { Y } from '../four.ts';"],
@@ -57,9 +57,12 @@ const FEATURES = {
   'multi-paxos': ['members', 'snapshots', 'reads'],
 };
 
-it.each(Object.entries(FEATURES))('PROTOCOL/FEATURE finds the specification, code, binding and test in %s', (protocol, features) => {
-  const paths = features
-    .map((feature) => `${protocol}/${feature}`)
-    .flatMap((name) => [`spec/${name}.md`, `src/${name}.ts`, `conformance/bindings/${name}.ts`, `test/src/${name}.test.ts`]);
-  expect(paths.filter((path) => !existsSync(join(root, path)))).toEqual([]);
-});
+it.each(Object.entries(FEATURES))(
+  'each feature of protocol %s has a specification page, source file, binding and test under the same name',
+  (protocol, features) => {
+    const paths = features
+      .map((feature) => `${protocol}/${feature}`)
+      .flatMap((name) => [`spec/${name}.md`, `src/${name}.ts`, `conformance/bindings/${name}.ts`, `test/src/${name}.test.ts`]);
+    expect(paths.filter((path) => !existsSync(join(root, path)))).toEqual([]);
+  },
+);

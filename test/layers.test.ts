@@ -94,16 +94,16 @@ beforeAll(() => {
 afterAll(() => rmSync(tree, { recursive: true, force: true }));
 
 describe('the import rules', () => {
-  it('every import rule has a planted violation', () => {
+  it('every import rule has a test case that violates it', () => {
     const names: readonly string[] = createRequire(import.meta.url)(config).forbidden.map((rule: { readonly name: string }) => rule.name);
     expect([...new Set(planted.map(([rule]) => rule))].sort()).toEqual([...names].sort());
   });
 
-  it.each(planted)('%s: %s may not import %s', (rule, from) => {
+  it.each(planted)('the import rule "%s" reports a violation when the file %s imports %s', (rule, from) => {
     expect(found.filter((violation) => violation.from === from).map((violation) => violation.rule.name)).toContain(rule);
   });
 
-  it.each(allowed)('%s may import %s', (from) => {
+  it.each(allowed)('the import rules allow the file %s to import %s', (from) => {
     expect(found.filter((violation) => violation.from === from)).toEqual([]);
   });
 });

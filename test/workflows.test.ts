@@ -70,14 +70,14 @@ function commands(job: Job): readonly string[] {
 }
 
 describe.each(workflows)('%s', (_, workflow) => {
-  it('the workflow is read-only by default, and every job has a timeout', () => {
+  it('each GitHub workflow has read-only permissions by default, and a timeout on every job', () => {
     expect(workflow.permissions).toEqual({ contents: 'read' });
     for (const job of Object.values(workflow.jobs)) expect(job['timeout-minutes']).toBeGreaterThan(0);
   });
 });
 
 describe.each(jobs)('%s', (_, job) => {
-  it('the job pins its actions, and has only the permissions that its steps need', () => {
+  it('each workflow job pins the versions of its actions, and has only the permissions that its steps need', () => {
     const used = job.steps.flatMap(({ uses }) => uses ?? []);
     for (const action of used.filter((one) => !OWN.test(one)))
       expect(action).toMatch(/^(actions\/[\w-]+|github\/codeql-action\/[\w-]+)@v\d+$/);
@@ -86,13 +86,13 @@ describe.each(jobs)('%s', (_, job) => {
     expect(job.permissions).toEqual(rights[0]);
   });
 
-  it('the job uploads its reports even after a failure', () => {
+  it('a workflow job uploads its reports even after a step fails', () => {
     // The site and the package are uploaded only after a successful build.
     const reports = job.steps.filter(({ uses, with: options }) => /upload-(?!pages-)/.test(uses ?? '') && options?.name !== 'package');
     for (const step of reports) expect(step.if).toContain('!cancelled()');
   });
 
-  it('every report that the job uploads is written by one of its steps', () => {
+  it('every report that a workflow job uploads is written by one of its steps', () => {
     const written = commands(job).flatMap((line) =>
       [...line.matchAll(/--reporter "\w+=\$RUNNER_TEMP\/([\w.]+)"/g)].map(([, file]) => file ?? ''),
     );
@@ -128,7 +128,7 @@ describe('the commands in workflows', () => {
   });
 
   const calls = [...new Set(lines.flatMap((line) => /(?:npm run -s lockstep --|npx lockstep) (.*)$/.exec(line)?.[1] ?? []))];
-  it.each(calls)('the command and options in a workflow exist: lockstep %s', async (call) => {
+  it.each(calls)('a lockstep command in a workflow uses only subcommands and options that exist: lockstep %s', async (call) => {
     const words = call.split(/\s+/);
     const first = words.findIndex((word) => /^["$.-]|\.tla$/.test(word));
     const command = words.slice(0, first < 0 ? words.length : first);
@@ -230,7 +230,7 @@ describe('the nightly workflow', () => {
     for (const share of shares.filter(([first]) => first?.part === 'tlc')) expect(tlcMinutes(share)).toBeLessThan(limit);
   });
 
-  it('the nightly workflow uploads the folder of failures', () => {
+  it('the nightly workflow uploads the folder with the traces of failed checks', () => {
     const path = nightly?.jobs.run?.steps.at(-1)?.with?.path;
     expect(resolve(String(path))).toBe(optionsOf([]).out);
   });
@@ -239,7 +239,7 @@ describe('the nightly workflow', () => {
 describe('a release', () => {
   const release = workflows.find(([name]) => name === 'release.yml')?.[1];
 
-  it('each privileged release job downloads the packed package and runs only one script', () => {
+  it('each release job with extra permissions downloads the already built package and has only one `run` step', () => {
     for (const [id, job] of Object.entries(release?.jobs ?? {}).filter(([, { permissions }]) => permissions !== undefined)) {
       expect(
         job.steps.flatMap(({ run }) => run ?? []),

@@ -17,7 +17,7 @@ const pages = markdownFiles(root).flatMap((path) => {
 });
 
 describe('the commands of the documents', () => {
-  it.each(pages)('every command in %s is runnable or gives a reason to skip it', (_, page) => {
+  it.each(pages)('every shell command on the manual page %s can be run by the tests, or is marked with a reason to skip it', (_, page) => {
     expect(page.wrong).toEqual([]);
   });
 
@@ -27,7 +27,7 @@ describe('the commands of the documents', () => {
     expect(all.filter(({ why, test }) => why === undefined || test !== undefined).length).toBeGreaterThan(all.length / 2);
   });
 
-  it('parses the commands of a page with their files, skip markers and exit codes', () => {
+  it("the manual's parser extracts a page's shell commands with their files, skip markers and exit codes", () => {
     const page = [
       '<!-- file: A.tla -->',
       '```tla',
@@ -51,12 +51,12 @@ describe('the commands of the documents', () => {
     });
   });
 
-  it('reports a command in an indented block, because it would never be run', () => {
+  it('the manual check reports a command in an indented code block, because the tests would never run it', () => {
     const page = 'Text:\n\n    lockstep check A.tla\n\n```ts\nf(\n    lockstep );\n```\n';
     expect(pageCommands(page).wrong).toEqual(['3: lockstep check A.tla: is in no block of its own']);
   });
 
-  it('reports an unrunnable command without a reason, and a skip marker that matches nothing', () => {
+  it('the manual check reports a command that cannot be run and has no skip marker, and a marker that matches no command', () => {
     const page = '<!-- not run "java": needs Java -->\n```sh\nredis-cli get a\nlockstep check A.tla | tee log\n```\n';
     expect(pageCommands(page).wrong).toEqual([
       '3: no command has "java"',

@@ -36,7 +36,7 @@ function copySources(): void {
   }
 }
 
-test('after the README\'s guard is deleted, its "See it" command shows the step that only the code takes', async (ctx) => {
+test('after deleting a guard as the README says, the printed explorer command shows the step that the specification forbids', async (ctx) => {
   copySources();
   const compare = () =>
     spawnSync(inReadme(/^npm ci && (npm run lockstep -- conform .*)$/m), { shell: true, cwd: clone.path, env, encoding: 'utf8' });

@@ -14,7 +14,7 @@ interface Service {
   readonly ports: readonly string[];
 }
 
-it('the deployment files use only existing options, and publish ports only on localhost', async () => {
+it('the deployment files use only CLI options that exist, and publish ports only on localhost', async () => {
   const known = Object.keys((await commandLine()).node?.options ?? {});
   const { services } = parse(read('compose.yaml'), { merge: true }) as { readonly services: Readonly<Record<string, Service>> };
   const start = /^ExecStart=lockstep node (.*)$/m.exec(read('lockstep@.service'))?.[1]?.split(' ') ?? [];
@@ -32,14 +32,14 @@ it('the deployment files use only existing options, and publish ports only on lo
   }
 });
 
-it('the health checks use the HTTP port of the server', () => {
+it("the health checks in the deployment files use the server's HTTP port", () => {
   const port = /"--http-port", "(\d+)"/.exec(read('Containerfile'))?.[1];
   expect(read('Containerfile')).toContain(`http://127.0.0.1:${port}/health`);
   expect(read('lockstep-health@.service')).toContain(`HTTP_PORT=${port}\n`);
   expect(readdirSync(folder)).toContain('lockstep-health@.timer');
 });
 
-it('the Kubernetes manifest uses options of `check`, and the worker command that it prints', async () => {
+it('the Kubernetes manifest for distributed TLC uses valid `check` options and the worker command that `check` prints', async () => {
   const commandOf = (kind: string): readonly string[] =>
     parseAllDocuments(read('tlc.yaml'))
       .map((document) => document.toJS())

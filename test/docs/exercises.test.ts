@@ -19,7 +19,7 @@ function complaints(file: string, text: string): readonly string[] {
   return ts.getPreEmitDiagnostics(program).map((d) => `TS${d.code}: ${ts.flattenDiagnosticMessageText(d.messageText, '\n')}`);
 }
 
-test('the line that the tutorial deletes occurs once, and the code compiles without it', () => {
+test('the source line that the tutorial tells the reader to delete occurs exactly once, and the code compiles without it', () => {
   const page = readFileSync(resolve(root, 'docs/getting-started.md'), 'utf8');
   const [, name, path, line] = /In `(\w+)` of `([\w/.]+)`, delete the line `([^`]+)`/.exec(page) ?? [];
   const file = resolve(root, path ?? '');

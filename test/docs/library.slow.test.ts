@@ -65,7 +65,7 @@ test('the TypeScript examples pass a strict type check', () => {
   expect(checked).toEqual(expect.arrayContaining(['todo.ts', 'raw-todo.ts', 'stock.test.ts', 'my-list/src/main.ts']));
 });
 
-test('every block of code on the page is a file, and the examples are short', () => {
+test('every code block in docs/library.md names its file, and the examples stay within their line limits', () => {
   const text = readFileSync(new URL('../../docs/library.md', import.meta.url), 'utf8');
   expect(text.match(/^```[jt]s$/gm)).toHaveLength(Object.keys(page.files).length);
   const lines = (name: string): number => example(name).trimEnd().split('\n').length;
@@ -74,7 +74,7 @@ test('every block of code on the page is a file, and the examples are short', ()
   expect(lines('raw-todo.ts')).toBeLessThan(100);
 });
 
-test('the commands that the library page marks as tested match the commands tested here', () => {
+test('the commands that docs/library.md marks as covered by this test file are the four that it runs', () => {
   expect(page.commands.filter((command) => command.test === 'test/docs/library.slow.test.ts').map(({ line }) => line)).toEqual([
     'node --import tsx todo.ts a',
     'node --import tsx todo.ts d 127.0.0.1:7004',
@@ -141,7 +141,7 @@ test('the raw-todo.ts example survives kill -9 and a torn write, and its trace l
   expect(code, out + err).toBe(0);
 });
 
-test('a project from init lists the library as a runtime dependency, and starts as instructed', async () => {
+test('a project created by init has the library as a runtime dependency, and starts with the command that init prints', async () => {
   const { out } = await project.run(['init', 'other', '--example', 'replicated-list']);
   expect(out).toContain('  npm test\n  npm start a ');
   const { scripts, dependencies, devDependencies } = JSON.parse(project.read('other/package.json'));

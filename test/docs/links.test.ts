@@ -7,7 +7,7 @@ const root = fileURLToPath(new URL('../..', import.meta.url));
 const files = markdownFiles(root);
 
 describe('links in the documents', () => {
-  it.each(files)('%s has no broken links', (path) => {
+  it.each(files)('the Markdown file %s has no broken links', (path) => {
     expect(deadLinksOf(`${root}/${path}`)).toEqual([]);
   });
 

@@ -23,17 +23,17 @@ describe('siteLink', () => {
     ['README.md', 'src/raft', '/source/src/raft/index.html'],
     ['docs/cli.md', '#exit-codes', '#exit-codes'],
     ['docs/cli.md', 'https://example.org/a.md', 'https://example.org/a.md'],
-  ])('in %s, the link %s is rewritten to %s', (document, href, expected) => {
+  ])('when the docs site is built from the page %s, the link %s becomes %s', (document, href, expected) => {
     expect(siteLink(root, document, href).href).toBe(expected);
   });
 
-  it('a link to a missing file is an error', () => {
+  it('building the docs site fails on a link to a missing file', () => {
     expect(() => siteLink(root, 'README.md', 'docs/no.md')).toThrow('README.md: docs/no.md is not there');
   });
 });
 
 describe('sourcePage', () => {
-  it('a source page has one element per line, with syntax highlighting inside it', () => {
+  it('the docs site renders a source file as one syntax-highlighted HTML element per line', () => {
     const page = sourcePage('/x/', 'spec/a/A.tla', '(* one\n   two < 3 *)\nInit == "a"\n');
     const lines = [...page.matchAll(/<span id="L(\d+)">.*?<\/a>(.*?)<\/span>(?=<span id|<\/pre>)/g)].map(([, n, text]) => [n, text]);
     expect(lines).toEqual([

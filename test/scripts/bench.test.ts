@@ -59,14 +59,17 @@ it("reads another checker's state count, or returns undefined if it prints none"
 });
 
 describe('two runs of a model', () => {
-  it.each(['generated', 'distinct', 'depth'] as const)('reports two runs of a model that differ in the count "%s"', (count) => {
-    const other = run(THEIRS, 1, { counts: { ...counts, [count]: 5 } });
-    expect(contradiction(run(OURS, 1), other)).toBe(
-      `Ring: ${OURS} says ${count} ${counts[count]}, ${THEIRS} says 5: there is nothing to compare`,
-    );
-  });
+  it.each(['generated', 'distinct', 'depth'] as const)(
+    'the benchmark reports a mismatch if two runs of a model differ in the count "%s"',
+    (count) => {
+      const other = run(THEIRS, 1, { counts: { ...counts, [count]: 5 } });
+      expect(contradiction(run(OURS, 1), other)).toBe(
+        `Ring: ${OURS} says ${count} ${counts[count]}, ${THEIRS} says 5: there is nothing to compare`,
+      );
+    },
+  );
 
-  it('a count that only one run reports is not a mismatch', () => {
+  it('the benchmark reports no mismatch for a state count that only one of two runs prints', () => {
     expect(contradiction(run(OURS, 1), run('conform', 1, { counts: { ...counts, generated: undefined } }))).toBeUndefined();
   });
 });
@@ -90,7 +93,7 @@ describe('measuring', () => {
     },
   });
 
-  it('interleaves the engines, and alternates their order between rounds', async () => {
+  it('the benchmark runs the model checkers in turn, and alternates their order between rounds', async () => {
     const calls: string[] = [];
     const engines = [engine(OURS, calls), engine(THEIRS, calls), engine('conform', calls)];
     await measure({ tasks: [task('A'), task('B')], engines, rounds: 2, commit, conditions, path: undefined, report });
@@ -111,7 +114,7 @@ describe('measuring', () => {
     expect(JSON.parse(readFileSync(path, 'utf8'))).toEqual({ conditions, runs: JSON.parse(JSON.stringify(runs)) });
   });
 
-  it('refuses to add to results from another machine', async () => {
+  it('the benchmark refuses to append to results that were measured on another machine', async () => {
     const path = join(folder, 'runs.json');
     const plan = { tasks: [task('A')], engines: [engine(OURS, [])], rounds: 1, commit, path, report };
     await measure({ ...plan, conditions });
@@ -136,7 +139,7 @@ describe('measuring', () => {
     expect(runs.map((r) => r.task).join('')).toBe('ABBBB');
   });
 
-  it('derives the configurations of raft-tlaplus, and notices if the originals have changed', () => {
+  it('the benchmark derives its .cfg files from those of the raft-tlaplus repository, and throws if those have changed', () => {
     const write = (module: string, text: string): void => {
       const path = join(folder, 'specifications', `${module}.cfg`);
       mkdirSync(dirname(path), { recursive: true });
@@ -175,7 +178,7 @@ describe('the tables', () => {
     expect(page).toContain('- a machine\n- Measured at commit abc, def');
   });
 
-  it('the summary lists short and long models separately', () => {
+  it('the benchmark summary lists short-running and long-running models separately', () => {
     const models: readonly Task[] = [task('A'), task('B'), task('C'), { ...task('D'), length: 'long' }];
     const page = text(models, [...pair('A', 1, 20), ...pair('B', 1, 2), ...pair('C', 2, 8), ...pair('D', 1, 1)]);
     expect(rowOf(page, 'Summary of the public models')).toEqual(['3 short models', '4.0', '6.0', '2.0 (B)', '1']);

@@ -16,7 +16,7 @@ function cloneWith(prepare: string): () => { readonly status: number | null; rea
   return () => spawnSync(process.execPath, [join(clone.path, 'bin/lockstep.mjs')], { encoding: 'utf8' });
 }
 
-test('the command builds an unbuilt clone on first use only, with the build output on stderr', () => {
+test('in an unbuilt clone, the lockstep command builds itself on first use only, and prints the build output on stderr', () => {
   const run = cloneWith(`import { mkdirSync, writeFileSync } from 'node:fs';
 const folder = new URL('../dist/conformance/cli/', import.meta.url);
 mkdirSync(folder, { recursive: true });
@@ -26,6 +26,6 @@ console.log('building');`);
   expect(run()).toMatchObject({ status: 0, stdout: 'ran\n', stderr: '' });
 });
 
-test('a build that fails is reported with the commands that repeat it', () => {
+test('if the automatic build fails, the lockstep command prints the commands to run the build again', () => {
   expect(cloneWith('process.exit(1);')()).toMatchObject({ status: 1, stderr: expect.stringContaining('npm ci && npm run build') });
 });

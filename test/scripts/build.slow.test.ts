@@ -27,7 +27,7 @@ const APART: readonly string[] = [join('explorer', 'page'), join('init', 'templa
 it.each([
   ['src', ['src', 'src/node']],
   ['conformance', ['conformance', 'conformance/checker']],
-] as const)('type checking covers every module in %s', (part, projects) => {
+] as const)('type checking covers every source file in %s', (part, projects) => {
   const folder = join(root, part);
   const read = projects.flatMap((project) => readFor(join(root, project)));
   const files = readdirSync(folder, { recursive: true, withFileTypes: true })
@@ -38,7 +38,7 @@ it.each([
   expect(files.filter((file) => !read.includes(file))).toEqual([]);
 });
 
-it('loadedWith follows a re-export to its source and omits the re-exporting module', () => {
+it('the list of modules that an entry point loads includes the source of a re-export, but not the re-exporting module', () => {
   const modules = new Map([
     ['a/main.ts', "import { type All, one as first } from './door.ts';\nimport type { Two } from './two.ts';\n"],
     ['a/door.ts', "export { one } from './deep/one.ts';\nexport { two } from './two.ts';\n"],
@@ -102,7 +102,7 @@ describe('a small package', () => {
     expect(files.has('src/deep/page.css')).toBe(true);
   });
 
-  it('emits declarations only for modules that the exports reach', () => {
+  it("the build emits .d.ts files only for modules that the package's exports reach", () => {
     expect([...declarations(readSources(place)).keys()].sort()).toEqual(['src/deep/shared.d.ts', 'src/one.d.ts', 'src/told.d.ts']);
   });
 });

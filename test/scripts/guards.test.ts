@@ -15,18 +15,18 @@ it.each([
   `if (s.log.length > 20) return { state: s, send: [] }; ${ORIGINAL}`,
   ORIGINAL.replace('s.isFollower', 's.isFollower || s.log.length > 20'),
   ORIGINAL.replace('next(s)', 's.log.length > 20 ? undefined : next(s)'),
-])('an added guard gets a new id, so it is not mistaken for a checked guard: %s', (body) => {
+])('a guard added to an action gets a new mutant id, so it is not mistaken for one that was already tested: %s', (body) => {
   expect(idsIn(body).filter((id) => !idsIn(ORIGINAL).includes(id))).not.toEqual([]);
 });
 
-it('skips guards in invariants, and guards that are listed as known', () => {
+it('the mutation check of guards skips guards in invariants.ts, and those declared equivalent or surviving', () => {
   expect(idsIn(ORIGINAL, 'src/p/invariants.ts')).toEqual([]);
   const mutants = mutantsOf(ts, 'src/p/actions.ts', `function Append(s) { ${ORIGINAL} }`);
   const listed = guardsOf(mutants, {}).map((id) => ({ id, reason: 'Only a faulty server triggers it.' }));
   expect([listed.length, guardsOf(mutants, { equivalent: listed }), guardsOf(mutants, { surviving: listed })]).toEqual([1, [], []]);
 });
 
-it('reports a surviving or undecided mutant as a failure', () => {
+it('the mutation check of guards counts a surviving or undecided mutant as a failure', () => {
   const mutants = ['killed', 'survived', 'incomplete'].map((id) => ({ id, verdict: id, title: '', file: 'a.ts', line: 1, message: null }));
   expect([...failuresOf({ mutants }).keys()]).toEqual(['survived', 'incomplete']);
 });

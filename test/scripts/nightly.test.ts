@@ -25,16 +25,16 @@ describe('the list of checks', () => {
   const models = (sizes: readonly string[]): readonly string[] =>
     folders.flatMap((folder) => modelsOf(folder).flatMap(({ name, size }) => (sizes.includes(size) ? [`${folder}/${name}`] : [])));
 
-  it('the nightly run checks every default, large and simulated model', () => {
+  it('the nightly run model-checks every model of size "default" or "large", and simulates every random-walk model', () => {
     expect(namesOf('check')).toEqual([...models(['default', 'large']), ...[...walkModels(), ...guidedModels()].map(({ name }) => name)]);
   });
 
-  it('the nightly run confirms every recorded result with TLC or Apalache', () => {
+  it('the nightly run rechecks every expected result in the manifests with TLC or Apalache', () => {
     expect(namesOf('tlc')).toEqual(models(['small', 'default', 'large']));
     expect(namesOf('apalache')).toEqual(folders.flatMap((folder) => apalacheOf(folder).map(({ name }) => `${folder}/${name}`)));
   });
 
-  it('the nightly run compares the code on every large and random-walk model', () => {
+  it('the nightly run compares code with specification on every large model and every random-walk model', () => {
     const left = bindings.flatMap((binding) =>
       binding.models.filter(({ size }) => size === 'large' || size === 'walks').map(({ name }) => `${titleOf(binding)}/${name}`),
     );
@@ -54,7 +54,7 @@ describe('the list of checks', () => {
     expect(checks.filter((check) => !folders.includes(protocolOf(check)))).toEqual([]);
   });
 
-  it('uses the same seeds all day, and new seeds the next day', () => {
+  it('the nightly run uses the same seeds all day, and new seeds the next day', () => {
     const first = seedOfDay(new Date('2030-01-01T00:00Z'));
     expect(seedOfDay(new Date('2030-01-01T23:59Z'))).toBe(first);
     expect(seedOfDay(new Date('2030-01-02T00:00Z'))).toBe(first + SEEDS);
@@ -66,7 +66,7 @@ describe('the verdict on a result', () => {
   const reason = ({ failureOf }: Judge, document: object): string | undefined =>
     failureOf({ code: 0, stdout: JSON.stringify(document), stderr: '' })?.reason;
 
-  it('a model fails if any field of its result differs from the manifest', () => {
+  it('the nightly run fails a model if any field of its result differs from the manifest', () => {
     const record = { verdict: 'safety', property: 'Safe', generated: 9, distinct: 5, depth: 2 } as const;
     const judge = byModelRecord({ ...record, trace: 2 });
     const same = { ...record, trace: { states: [{}, {}] } };
@@ -108,7 +108,7 @@ describe('a run', () => {
     return results;
   }
 
-  it('saves the trace and command of a failed check, continues, and saves nothing for a pass', async () => {
+  it('the nightly run saves the trace and command of a failed check, and continues with the next check', async () => {
     const args = ['check', 'spec/paxos/MCPaxosBug.tla', '--config', 'spec/paxos/bugs/Paxos_TypeOK_bug.cfg'];
     const broken: Check = { part: 'check', name: 'paxos/broken', args, judge: byModelRecord({ verdict: 'ok' }) };
     const results = await run([broken, checkNamed('check', 'consensus/consensus')], {});
@@ -119,7 +119,7 @@ describe('a run', () => {
     expect(JSON.parse(kept('trace.itf.json')).states).toHaveLength(3);
   });
 
-  it('runs a failed simulation seed again to keep its logs', async () => {
+  it('the nightly run repeats a failed simulation with the same seed to save its logs', async () => {
     const failure = { command: 'lockstep simulate raft --seed 7042', failure: { seed: 7042, property: 'Safe', message: 'two leaders' } };
     const program = mock(`
       const at = process.argv.indexOf('--trace');
@@ -130,7 +130,7 @@ describe('a run', () => {
     expect(readFileSync(join(out, 'simulate-raft-7000', 'trace'), 'utf8')).toBe('simulate raft --seed 7042');
   });
 
-  it('fails a check that exits with an error or exceeds the time limit', async () => {
+  it('the nightly run fails a check that exits with an error or exceeds the time limit', async () => {
     const check: Check = { part: 'mutate', name: 'paxos/generated', args: ['mutate'], judge: byExitCode };
     const [survived] = await run([check], { program: mock('console.log("table\\n1 survived"); process.exitCode = 22') });
     expect(survived).toMatchObject({ verdict: 'failed', reason: 'exit code 22: 1 survived' });
@@ -138,7 +138,7 @@ describe('a run', () => {
     expect(slow).toMatchObject({ verdict: 'failed', reason: 'no result after 0.2 s' });
   });
 
-  it('reports the checks of a missing tool as not run', async () => {
+  it('the nightly run reports checks as not run if the tool that they need is missing', async () => {
     for (const name of ['TLA2TOOLS_JAR', 'APALACHE_HOME', 'CLASSPATH', 'PATH']) vi.stubEnv(name, undefined);
     vi.stubEnv('LOCKSTEP_ENGINES', out);
     expect(await run([checkNamed('tlc', 'paxos/small'), checkNamed('apalache', 'paxos/step')], {})).toMatchObject([

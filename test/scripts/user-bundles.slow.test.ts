@@ -47,12 +47,15 @@ const SERVERS = `
 it.each([
   ['cjs', 'program.cjs'],
   ['esm', 'program.mjs'],
-] as const)('a minified %s bundle runs a member and the store, and explains that Lua needs the package', async (format, file) => {
-  writeFileSync(join(scratch, file), await bundled(SERVERS, { platform: 'node', format, minify: true }));
-  const [port] = await new Ports().any(1);
-  const out = execFileSync(process.execPath, [file, `127.0.0.1:${port}`, format], { cwd: scratch, encoding: 'utf8' });
-  expect(out.trim().split('\n')).toEqual(['one', 'onetwo', expect.stringContaining('mark that package as external'), ':1']);
-});
+] as const)(
+  "a user's minified bundle (%s) can run a cluster member and the store, and says that Lua scripts need the installed package",
+  async (format, file) => {
+    writeFileSync(join(scratch, file), await bundled(SERVERS, { platform: 'node', format, minify: true }));
+    const [port] = await new Ports().any(1);
+    const out = execFileSync(process.execPath, [file, `127.0.0.1:${port}`, format], { cwd: scratch, encoding: 'utf8' });
+    expect(out.trim().split('\n')).toEqual(['one', 'onetwo', expect.stringContaining('mark that package as external'), ':1']);
+  },
+);
 
 const NEED_NODE = ['.', './node', './live', './vitest', './apalache', './package.json'];
 const PORTABLE = Object.keys(manifest.exports).filter((path) => !NEED_NODE.includes(path));
@@ -77,7 +80,7 @@ const PAGE = `
     return applied;
   });`;
 
-it('the portable entry points load in Chromium, where three replicas of each protocol commit a value', async (ctx) => {
+it("the package's browser-compatible entry points load in Chromium, where three replicas of each protocol commit a value", async (ctx) => {
   const script = await bundled(PAGE, { platform: 'browser' });
   const browser = await chromium.launch({ executablePath: realChromium(ctx), args: ['--no-sandbox'] });
   try {

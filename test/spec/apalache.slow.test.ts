@@ -57,20 +57,23 @@ describe.each(withRuns)('spec/%s under Apalache', (folder) => {
   );
 
   const quick = runs.filter((run) => run.cpuSeconds <= PATIENCE);
-  it.for(quick.map((run) => [run.name, run] as const))('the Apalache run %s gives its recorded result', async ([, run], ctx) => {
-    realApalache(ctx);
-    const { module, args, result } = run;
-    const ran = await new Folder(root).run([
-      ...['check', `${folder}/${module}.tla`, '--engine', 'apalache', '--json', '--length', String(args.length)],
-      ...['--cinit', args.cinit, '--init', args.init, '--next', args.next, '--inv', args.inv.join(',')],
-      ...(args.features === undefined ? [] : ['--features', args.features.join(',')]),
-      ...(args.noDeadlock === true ? ['--no-deadlock'] : []),
-    ]);
-    const { verdict, property, bound }: Partial<Record<'verdict' | 'property' | 'bound', unknown>> = JSON.parse(ran.out);
-    expect([ran.err, verdict]).toEqual(['', result]);
-    if (result === 'ok') expect(bound).toBe(args.length);
-    else expect(args.inv).toContain(property);
-  });
+  it.for(quick.map((run) => [run.name, run] as const))(
+    'the Apalache run "%s" gives the result that the manifest expects',
+    async ([, run], ctx) => {
+      realApalache(ctx);
+      const { module, args, result } = run;
+      const ran = await new Folder(root).run([
+        ...['check', `${folder}/${module}.tla`, '--engine', 'apalache', '--json', '--length', String(args.length)],
+        ...['--cinit', args.cinit, '--init', args.init, '--next', args.next, '--inv', args.inv.join(',')],
+        ...(args.features === undefined ? [] : ['--features', args.features.join(',')]),
+        ...(args.noDeadlock === true ? ['--no-deadlock'] : []),
+      ]);
+      const { verdict, property, bound }: Partial<Record<'verdict' | 'property' | 'bound', unknown>> = JSON.parse(ran.out);
+      expect([ran.err, verdict]).toEqual(['', result]);
+      if (result === 'ok') expect(bound).toBe(args.length);
+      else expect(args.inv).toContain(property);
+    },
+  );
 });
 
 const TEMPLATES = '../conformance/workflows/init/templates';
@@ -82,7 +85,7 @@ it.for([
   [`${TEMPLATES}/two-phase-commit/spec/TwoPhaseCommit.tla`],
   ['storage/MCPageStore.tla'],
   ['multi-paxos/MCMultiPaxos.tla', '--config', 'multi-paxos/models/MCMultiPaxos_small.cfg', '--features', 'no-rows', '--inv', 'Agreement'],
-])('Apalache finds no error in the first two steps of %s', async (args, ctx) => {
+])('Apalache finds no error in the first two steps of the model %s', async (args, ctx) => {
   realApalache(ctx);
   const { out } = await new Folder(root).run(['check', ...args, '--engine', 'apalache', '--length', '2', '--json']);
   expect(JSON.parse(out)).toMatchObject({ verdict: 'ok', bound: 2 });
@@ -92,15 +95,18 @@ describe('an inductive invariant', () => {
   const all = withRuns.flatMap((folder) => apalacheOf(folder));
   const modules = [...new Set(all.filter((run) => run.args.inv.includes('IndInv')).map((run) => run.module))];
 
-  it.each(modules)('the inductive invariant of %s has runs for the base case, the step, safety and a failing variant', (module) => {
-    const runs = all.filter((run) => run.module === module);
-    const steps = ({ args }: ApalacheEntry): boolean => args.init !== 'Init' && args.length === 1;
-    const ok = runs.filter((run) => run.result === 'ok');
-    expect(ok.some(({ args }) => args.init === 'Init' && args.length === 0 && args.inv.includes('IndInv'))).toBe(true);
-    expect(ok.some((run) => steps(run) && run.args.inv.includes('IndInv'))).toBe(true);
-    expect(ok.some(({ args }) => args.init !== 'Init' && !args.inv.includes('IndInv'))).toBe(true);
-    expect(runs.some((run) => steps(run) && run.result === 'safety')).toBe(true);
-  });
+  it.each(modules)(
+    'the manifest checks the inductive invariant of module %s: base case, inductive step, safety, and a variant that must fail',
+    (module) => {
+      const runs = all.filter((run) => run.module === module);
+      const steps = ({ args }: ApalacheEntry): boolean => args.init !== 'Init' && args.length === 1;
+      const ok = runs.filter((run) => run.result === 'ok');
+      expect(ok.some(({ args }) => args.init === 'Init' && args.length === 0 && args.inv.includes('IndInv'))).toBe(true);
+      expect(ok.some((run) => steps(run) && run.args.inv.includes('IndInv'))).toBe(true);
+      expect(ok.some(({ args }) => args.init !== 'Init' && !args.inv.includes('IndInv'))).toBe(true);
+      expect(runs.some((run) => steps(run) && run.result === 'safety')).toBe(true);
+    },
+  );
 
   it('Voting, Paxos and the Raft core each have an inductive invariant', () => {
     expect(modules.sort()).toEqual(['APPaxos', 'APRaftCore', 'APVoting']);

@@ -11,13 +11,13 @@ import { defaultModelsTable, modelsPage } from '../../scripts/models/page.ts';
 const all = await allCoverage();
 
 describe.each(all.map((coverage) => [coverage.title, coverage] as const))('%s', (_, { pairs, apart, unexercised }) => {
-  it('every pair of features has an exhaustive model, or a stated reason why not', () => {
+  it('every pair of protocol features is checked together in an exhaustive model, or has a stated reason why not', () => {
     const gaps = pairs.filter(({ exhaustive }) => exhaustive === 0).map(({ features }) => features.join(', '));
     // Also fails if a pair has both a model and a reason.
     expect(gaps.toSorted()).toEqual(Object.keys(apart).toSorted());
   });
 
-  it('every setting is covered by a model, including the settings of running servers', () => {
+  it('every protocol setting, including those that real servers use, is exercised by some TLA+ model', () => {
     expect(unexercised).toEqual([]);
   });
 });
@@ -34,11 +34,14 @@ it('the coverage check reports a setting or server configuration that no model c
   );
 });
 
-it.each([...modelPages(all)].map(([path, text]) => [relative('.', path), text]))('%s is up to date: npm run model-pages', (path, text) => {
-  expect(readFileSync(path, 'utf8')).toBe(text);
-});
+it.each([...modelPages(all)].map(([path, text]) => [relative('.', path), text]))(
+  'the generated page %s matches the output of npm run model-pages',
+  (path, text) => {
+    expect(readFileSync(path, 'utf8')).toBe(text);
+  },
+);
 
-it('the generated models page lists each model’s constants, state counts and default status', () => {
+it('the generated models page lists each model’s constants, its state counts and whether it runs by default', () => {
   const rows = modelsPage('paxos', []).split('\n');
   const row = (config: string) => rows.find((line) => line.startsWith(`| [\`${config}\`]`));
   expect(row('MCPaxos_small.cfg')).toMatch(/`Acceptor = \{a1, a2, a3\}`.* \| 72,831 \| 6,521 \| 22 \| yes \| \*\*`paxos\/small`\*\* \|$/);

@@ -48,7 +48,7 @@ describe.each(folders)('spec/%s', (folder) => {
     expect([found.unusable, found.foreign, found.models.filter(({ isStated }) => !isStated)]).toEqual([[], [], []]);
   });
 
-  it('a configuration is in models/ or bugs/, unless it is named after its module', () => {
+  it('every .cfg file is in a models/ or bugs/ folder, unless it is named after its module', () => {
     for (const { module, config, result } of models) {
       if (config !== `${module}.cfg`) expect(config).toMatch(result === 'ok' ? /^models\// : /^bugs\//);
     }
@@ -66,7 +66,7 @@ describe.each(folders)('spec/%s', (folder) => {
     }
   });
 
-  it('every checked property has a bug model that violates it', () => {
+  it('for every checked property, some deliberately buggy model violates it', () => {
     const violated = new Set(models.map((model) => `${moduleOf(model)} ${model.violates}`));
     for (const model of models.filter(({ result }) => result === 'ok')) {
       const properties = checked(folder, model.config);

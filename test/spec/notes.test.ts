@@ -46,7 +46,7 @@ const checks = all.filter(([, { argv }]) => argv[0] === 'check');
 
 describe.each(pages)('docs/notes/%s', (name) => {
   if (name !== 'README.md')
-    it('each note is linked from the index, and has a command and a Sources section', () => {
+    it('each feature page in spec/ is linked from its index, and has an example command and a Sources section', () => {
       expect(text('README.md')).toContain(`](${name})`);
       expect(commands(text(name)).length).toBeGreaterThan(0);
       expect(text(name)).toMatch(/^## Sources\n\n- /m);
@@ -54,12 +54,12 @@ describe.each(pages)('docs/notes/%s', (name) => {
 });
 
 describe('the commands of docs/notes', () => {
-  it.each(checks)('the documented exit code of `%s` matches the manifest', (_, command) => {
+  it.each(checks)('the exit code that a page in spec/ gives for the command `%s` matches the manifest', (_, command) => {
     const entry = entryOf(command);
     expect(typeof entry === 'string' ? entry : EXIT[entry.result]).toBe(command.exit);
   });
 
-  it('the notes use only check, conform and mutate, and name only existing protocols', () => {
+  it('the commands on the feature pages in spec/ are check, conform or mutate, and name only existing protocols', () => {
     for (const [, { argv }] of all) {
       const [kind = '', protocol = ''] = argv;
       expect(['check', 'conform', 'mutate']).toContain(kind);
@@ -80,7 +80,7 @@ describe('the helpers of this file', () => {
     expect(commands(page).map(entryOf)[0]).toBe('spec/a/A.tla is not there');
   });
 
-  it('a command whose configuration is missing or belongs to another module is reported', () => {
+  it('a documented command is flagged if its .cfg file is missing or belongs to another module', () => {
     const check = (spec: string, config: string): Command => ({ argv: ['check', spec, '--config', config], exit: 0 });
     expect(entryOf(check('spec/paxos/MCPaxos.tla', 'spec/paxos/bugs/Paxos_TypeOK_bug.cfg'))).toBe(
       'spec/paxos/bugs/Paxos_TypeOK_bug.cfg is a model of MCPaxosBug',

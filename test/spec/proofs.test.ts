@@ -45,19 +45,19 @@ function textsOf(proof: string): ReadonlyMap<string, string> {
   return texts;
 }
 
-it('are all known', () => {
+it('every TLAPS proof in spec/ has a stored hash of its last verified text', () => {
   expect(proofs).toEqual(Object.keys(CHECKED));
 });
 
 describe.each(proofs)('%s', (proof) => {
   const texts = textsOf(proof);
 
-  it('leaves no step out', () => {
+  it('each TLAPS proof has a QED step and no OMITTED step', () => {
     expect(texts.get(proof)).toMatch(/\bQED\b/);
     expect(texts.get(proof)).not.toMatch(/\bOMITTED\b/);
   });
 
-  it('is what was checked', () => {
+  it('the text of each TLAPS proof still has the hash that was stored when it was last verified', () => {
     const hash = createHash('sha256');
     for (const [, text] of [...texts].sort(([a], [b]) => (a < b ? -1 : 1))) hash.update(text);
     expect(hash.digest('hex')).toBe(CHECKED[proof]);

@@ -15,7 +15,7 @@ const root = fileURLToPath(new URL('../..', import.meta.url));
 const named = documents().map((path) => [relative(root, path).replaceAll(sep, '/'), path] as const);
 
 describe.each(named)('%s', (_, path) => {
-  it('every source link in the page points to the line that it quotes', () => {
+  it('every link from a README into the source points to the line that it quotes', () => {
     const document = readFileSync(path, 'utf8');
     const { text, broken } = relink(document, readFrom(path));
     expect(broken).toEqual([]);
@@ -39,15 +39,18 @@ describe('docs/raft-and-pull-raft.md', () => {
     { spec: textOf('spec/pull-raft', /^(PullRaft\w*|Configurations)\.tla$/), code: textOf('src/pull-raft', /\.ts$/) },
   ];
 
-  it.each(rows)('the comparison row "%s" names definitions that exist in both specifications and the code', (_, ...cells) => {
-    expect(cells).toHaveLength(sides.length);
-    for (const [n, { spec, code }] of sides.entries()) {
-      const names = /\((`.*`)\)/.exec(cells[n] ?? '')?.[1]?.match(/\w+/g) ?? [];
-      expect(names).not.toEqual([]);
-      expect(names.filter((name) => !new RegExp(`^${name}(\\(.*\\))? ==`, 'm').test(spec))).toEqual([]);
-      expect(names.filter((name) => !code.includes(`function ${name}(`))).toEqual([]);
-    }
-  });
+  it.each(rows)(
+    'the row "%s" of the table comparing Raft with pull-based Raft names only definitions that exist in specification and code',
+    (_, ...cells) => {
+      expect(cells).toHaveLength(sides.length);
+      for (const [n, { spec, code }] of sides.entries()) {
+        const names = /\((`.*`)\)/.exec(cells[n] ?? '')?.[1]?.match(/\w+/g) ?? [];
+        expect(names).not.toEqual([]);
+        expect(names.filter((name) => !new RegExp(`^${name}(\\(.*\\))? ==`, 'm').test(spec))).toEqual([]);
+        expect(names.filter((name) => !code.includes(`function ${name}(`))).toEqual([]);
+      }
+    },
+  );
 
   it('the Raft comparison page has two tables with at least 20 rows in total', () => {
     expect(page.match(/^\|---/gm)).toHaveLength(2);
@@ -84,14 +87,14 @@ describe('links to lines', () => {
   const files: Readonly<Record<string, string>> = { 'A.tla': tla, '../a.ts': ts };
   const broken = (readme: string): readonly string[] => relink(readme, (path) => files[path]).broken;
 
-  it('a link’s line is found from the definition’s name and the quoted text', () => {
+  it("the target line of a README's source link is found from the definition’s name and the quoted text", () => {
     expect(lineOf('A.tla', tla, 'Vote', 'a[i] = 1')).toBe(4);
     expect(lineOf('A.tla', tla, 'Vote', 'c')).toBe(5);
     expect(lineOf('A.tla', tla, 'Next', 'c')).toBe(8);
     expect(lineOf('a.ts', ts, 'vote', 'c ||')).toBe(4);
   });
 
-  it('relink corrects outdated line numbers', () => {
+  it("relink corrects outdated line numbers in a README's links to source files", () => {
     const readme = 'x `Vote` [`a[i] = 1`](A.tla#L1), `vote` [`c \\|\\| d`](../a.ts#L44) y';
     const { text, links } = relink(readme, (path) => files[path]);
     expect(text).toBe('x `Vote` [`a[i] = 1`](A.tla#L4), `vote` [`c \\|\\| d`](../a.ts#L4) y');
@@ -107,7 +110,7 @@ describe('links to lines', () => {
     expect(broken('[the vote](A.tla#L4)')).toHaveLength(1);
   });
 
-  it.each(['spec/raft/README.md', 'spec/pull-raft/README.md'])('%s has more than 40 links to source lines', (name) => {
+  it.each(['spec/raft/README.md', 'spec/pull-raft/README.md'])('the page %s has more than 40 links to source lines', (name) => {
     const path = new Map(named).get(name) ?? '';
     expect(relink(readFileSync(path, 'utf8'), readFrom(path)).links).toBeGreaterThan(40);
   });

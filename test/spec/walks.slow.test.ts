@@ -17,29 +17,35 @@ import { SEED } from '../seed.ts';
 const STEPS = 900;
 
 describe('random behaviours', () => {
-  it.each(walkModels().map((one) => [one.name, one] as const))('random simulations of %s violate no property', async (_, walkModel) => {
-    const { spec, config, depth, rare } = walkModel;
-    const { model } = await loadSpec(packageRoot(), spec, { config });
-    expect(model.invariants.length, `${config} lists no invariant`).toBeGreaterThan(0);
-    const [runs, seed] = [Math.ceil(STEPS / depth), SEED];
-    const { verdict, property, lengths } = simulateModel(model, { runs, depth, seed, rare });
-    const repeat = shellLine(simulationArguments(walkModel, runs, seed));
-    expect({ verdict, property }, repeat).toEqual({ verdict: 'ok', property: undefined });
-    // Behaviours that end at once would violate nothing either.
-    expect(lengths?.mean).toBeGreaterThan(10);
-  });
+  it.each(walkModels().map((one) => [one.name, one] as const))(
+    'random simulations of the model %s violate no property',
+    async (_, walkModel) => {
+      const { spec, config, depth, rare } = walkModel;
+      const { model } = await loadSpec(packageRoot(), spec, { config });
+      expect(model.invariants.length, `${config} lists no invariant`).toBeGreaterThan(0);
+      const [runs, seed] = [Math.ceil(STEPS / depth), SEED];
+      const { verdict, property, lengths } = simulateModel(model, { runs, depth, seed, rare });
+      const repeat = shellLine(simulationArguments(walkModel, runs, seed));
+      expect({ verdict, property }, repeat).toEqual({ verdict: 'ok', property: undefined });
+      // Behaviours that end at once would violate nothing either.
+      expect(lengths?.mean).toBeGreaterThan(10);
+    },
+  );
 });
 
 describe('guided behaviours', () => {
-  it.each(guidedModels().map((one) => [one.name, one] as const))('guided simulations of %s violate no property', async (_, guidedModel) => {
-    const { spec, config, depth } = guidedModel;
-    const { model } = await loadSpec(packageRoot(), spec, { config });
-    const { verdict, property, lengths } = simulateModel(model, { runs: 30, depth, seed: SEED, guided: true });
-    expect({ verdict, property }, shellLine(simulationArguments(guidedModel, 30, SEED))).toEqual({ verdict: 'ok', property: undefined });
-    expect(lengths?.mean).toBeGreaterThan(10);
-  });
+  it.each(guidedModels().map((one) => [one.name, one] as const))(
+    'guided simulations of the model %s violate no property',
+    async (_, guidedModel) => {
+      const { spec, config, depth } = guidedModel;
+      const { model } = await loadSpec(packageRoot(), spec, { config });
+      const { verdict, property, lengths } = simulateModel(model, { runs: 30, depth, seed: SEED, guided: true });
+      expect({ verdict, property }, shellLine(simulationArguments(guidedModel, 30, SEED))).toEqual({ verdict: 'ok', property: undefined });
+      expect(lengths?.mean).toBeGreaterThan(10);
+    },
+  );
 
-  it('guided simulation finds a planted pull-based Raft bug that confirms a read round of an old term', () => {
+  it('guided simulation finds a planted pull-based Raft bug in which a heartbeat of an old term confirms a read', () => {
     const source = (file: string) => {
       const path = ['pull-raft', 'consensus'].map((folder) => join(packageRoot(), 'spec', folder, file)).find((one) => existsSync(one));
       if (path === undefined) return undefined;

@@ -117,7 +117,7 @@ function testRoundTrips<C, S, M extends Message, D>(subject: Subject<C, S, M, D>
     expect(expected.filter((feature) => !found.has(feature))).toEqual([]);
   });
 
-  it('`durable` returns the same array for an unchanged log, and a long log survives JSON', () => {
+  it('extracting the durable state returns the same array for an unchanged log, and a long log survives a JSON round trip', () => {
     const cluster = new EncodedCluster(subject, ['a'], ['a'], () => undefined);
     cluster.on('a', { type: 'ElectionTimeout' });
     for (let n = 0; n < 70; n++) cluster.on('a', { type: 'ClientRequest', v: `${n}` });
@@ -205,12 +205,12 @@ it.each([
   ['Raft', raft],
   ['pull-based Raft', pullRaft],
   ['MultiPaxos', multiPaxos],
-])('all exported variants of %s have the same `durable`', (_, exported) => {
+])('all exported variants of the protocol %s share one function for extracting the durable state', (_, exported) => {
   expect(durables(exported).length).toBeGreaterThan(3);
   expect(new Set(durables(exported))).toEqual(new Set([exported.protocol.durable]));
 });
 
-it.each(PROTOCOLS)('a server of %s does not copy its log to find what to write', (name) => {
+it.each(PROTOCOLS)('a %s server finds the entries to write to disk without copying its whole log', (name) => {
   withProtocol(name, (runnable) => {
     const c = runnable.config(['a'], (machine) => machine, ['a']);
     let { state } = runnable.step(c, 'a', runnable.init(c, 'a'), { type: 'ElectionTimeout' });

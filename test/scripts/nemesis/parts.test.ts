@@ -28,7 +28,7 @@ describe('Redis replies', () => {
 describe('responseOf', () => {
   const set = { type: 'set', key: 'k', value: 'v', when: 'absent' } as const;
 
-  it('the error code decides whether an operation is unknown, not done or failed', () => {
+  it('the fault tester reads no reply or UNKNOWN as an unknown outcome, CLUSTERDOWN as not executed, and ERR as an error', () => {
     const error = (code: string) => ({ type: 'error', code, message: 'why' }) as const;
     expect(responseOf(set, undefined)).toBe('unknown');
     expect(responseOf(set, error('UNKNOWN'))).toBe('unknown');
@@ -36,7 +36,7 @@ describe('responseOf', () => {
     expect(responseOf(set, error('ERR'))).toEqual({ type: 'error', message: 'why' });
   });
 
-  it('a Redis reply is interpreted according to the operation that was sent', () => {
+  it('the fault tester reads a Redis reply by its command: nil means "not set" after SET NX and "no value" after GET', () => {
     const nothing = { type: 'nothing' } as const;
     expect(responseOf(set, nothing)).toEqual({ type: 'done', changed: false });
     expect(responseOf({ type: 'get', key: 'k' }, nothing)).toEqual({ type: 'value', value: null });
@@ -77,7 +77,7 @@ describe('a link between two servers', () => {
 
   const soon = (answer: Promise<unknown>): Promise<unknown> => Promise.race([answer, sleep(150, 'nothing')]);
 
-  it('a blocked link holds back data until it is reopened', async () => {
+  it('a blocked proxy link between servers holds back data until it is reopened', async () => {
     const { links, ask } = await connected();
     expect(await ask()).toMatchObject({ text: 'OK' });
     links.set((from) => (from === 0 ? 'shut' : 'open'));
@@ -87,7 +87,7 @@ describe('a link between two servers', () => {
     expect(await answer).toMatchObject({ text: 'OK' });
   });
 
-  it('a link that is reopened without its buffered data loses the pending request', async () => {
+  it('a blocked proxy link loses the pending request if it is reopened with its buffer discarded', async () => {
     const { links, ask } = await connected();
     links.set(() => 'shut');
     const answer = ask();
@@ -108,7 +108,7 @@ describe('a link between two servers', () => {
 describe('options', () => {
   const seed = (): number => 7;
 
-  it('parses options and fills in defaults', () => {
+  it('the fault tester parses its command-line options and fills in defaults', () => {
     expect(optionsOf([], seed)).toMatchObject({ protocols: ['raft', 'pull-raft', 'multi-paxos'], rounds: 20, seed: 7 });
     expect(optionsOf(['--time-limit', '30'], seed)).toMatchObject({ rounds: Number.POSITIVE_INFINITY, timeLimit: 30 });
     expect(optionsOf(['--faults', 'absent'], seed)).toMatchObject({ faults: [{ name: 'absent' }] });
@@ -117,7 +117,7 @@ describe('options', () => {
   });
 
   it.each([['--rounds', '0'], ['--rounds', '1.5'], ['--faults', 'kill,rain'], ['--protocol', 'zab'], ['--nonsense'], ['more']])(
-    'rejects the invalid arguments %s %s',
+    'the fault tester rejects the invalid command-line arguments %s %s',
     (...args) => {
       expect(() => optionsOf(args, seed)).toThrow(UsageError);
     },

@@ -6,7 +6,7 @@ import { expect, it } from 'vitest';
 import { kill } from '../../../scripts/nemesis/faults/processes.ts';
 import { nemesis } from '../../../scripts/nemesis/run.ts';
 
-it('the nemesis detects servers that do not replicate, and keeps the evidence', async () => {
+it('the fault tester reports a safety violation for servers that do not replicate, and saves the history and fault log', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'lockstep-nemesis-'));
   const report = await nemesis({
     protocol: 'raft',

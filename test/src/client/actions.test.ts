@@ -46,7 +46,7 @@ describe('a client', () => {
     expect(SendCommand(c, 'c1', waiting(2), op(3))).toBeUndefined();
   });
 
-  it('a client has no more outstanding requests than its window allows', () => {
+  it('a client never has more unanswered requests than its configured limit', () => {
     const full = { ...waiting(1, 2), next: 4 };
     expect(SendCommand(c, 'c1', full, op(4))).toBeUndefined();
     expect(SendRead(c, 'c1', { ...full, next: 3 }, op(3))).toBeUndefined();
@@ -66,7 +66,7 @@ describe('a client', () => {
     expect(Retry({ ...c, retries: false }, 'c1', waiting(2), 2)).toBeUndefined();
   });
 
-  it('a client keeps the first session that it receives', () => {
+  it('a client that already has a session ignores a later registration reply', () => {
     expect(ReceiveSession(fresh, registerReply('c1', 7))?.state).toEqual({ ...fresh, session: 7 });
     expect(ReceiveSession(waiting(), registerReply('c1', 7))?.state).toEqual(waiting());
   });
@@ -91,7 +91,7 @@ describe('a client', () => {
     expect(RestartClient({ role: 'client', next: 3 })).toEqual({ ...fresh, next: 3 });
   });
 
-  it('a client tries the servers in rotation, unless it has a valid hint', () => {
+  it('a client tries the servers in rotation, unless it was told which known server is the leader', () => {
     const servers = ['a', 'b', 'c'];
     expect(NextServer(servers, undefined)).toBe('a');
     expect(NextServer(servers, 'a')).toBe('b');
@@ -136,13 +136,13 @@ describe('a leader', () => {
     ['committed but not applied', cluster(log, { s1: 1 })],
     ['in its session table', cluster(log, { s1: 2 })],
     ['executed and forgotten', cluster([...log, entry(2, 2)], { s1: 3 })],
-  ])('a leader that refuses duplicates does not append a command that is already %s', (_, s) => {
+  ])('with duplicate detection on, a leader does not append a command that is already %s', (_, s) => {
     expect(AppendEntry(c, s, request(1), 0)).toBeUndefined();
     const notToRefuse = { ...c, refuses: false, bounds: { ...c.bounds, maxLog: 9 } };
     expect(AppendEntry(notToRefuse, s, request(1), 0)).toBeDefined();
   });
 
-  it('a leader answers a duplicate from its session table, or drops it if no answer is stored', () => {
+  it('a leader answers a repeated command with the stored response, or drops it if none is stored', () => {
     expect(AnswerDuplicate(c, cluster(log, { s1: 2 }), request(1))?.send).toEqual([answer('c1', 1, 1)]);
     expect(AnswerDuplicate(c, cluster(log, { s1: 2 }), registerRequest('c1'))?.send).toEqual([registerReply('c1', 1)]);
     expect(AnswerDuplicate(c, cluster(log, { s1: 1 }), request(1))).toBeUndefined();
@@ -160,7 +160,7 @@ describe('a leader', () => {
     expect(AppendEntry(c, cluster(log, { s1: 1 }), { ...request(1), client: 'c2' }, 0)).toBeDefined();
   });
 
-  it('a model’s bound on the log length stops further entries', () => {
+  it('a leader appends no entry once the log has reached the model’s maximum length', () => {
     expect(AppendEntry(c, cluster([...log, entry(2)], { s1: 3 }), request(4), 0)).toBeUndefined();
   });
 
@@ -205,21 +205,21 @@ describe('the log and its servers', () => {
     expect(InstallSnapshot(s, 's1', 's1')).toBeUndefined();
   });
 
-  it('a restarted follower loses its state machine, and the leader cannot restart', () => {
+  it("in the client-session model, a restart clears a follower's state machine and is not enabled for the leader", () => {
     const s = cluster([registered], { s1: 1, s2: 1 });
     expect(RestartServer(c, s, 's2')?.state).toEqual(cluster([registered], { s1: 1 }));
     expect(RestartServer(c, s, 's1')).toBeUndefined();
     expect(RestartServer(config({ crashable: ['s1', 's2'] }), s, 's1')).toBeUndefined();
   });
 
-  it('the whole cluster’s state is durable, because the underlying protocol guarantees that', () => {
+  it('in the client-session model, the process that stands for the whole cluster keeps its full state across a restart', () => {
     const s = cluster([registered], { s1: 1 });
     expect(protocol.restart(c, 'cluster', protocol.durable(s))).toEqual(s);
   });
 });
 
 describe('a step', () => {
-  it('a client refuses the cluster’s actions, and the cluster refuses a client’s actions', () => {
+  it('in the client-session model, a client cannot take the cluster’s actions, and the cluster cannot take a client’s', () => {
     expect(protocol.step(c, 'c1', fresh, { type: 'Commit' })).toBeUndefined();
     expect(protocol.step(c, 'cluster', cluster([], {}), { type: 'Register' })).toBeUndefined();
   });

@@ -11,7 +11,7 @@ const { parameters, position } = specification('client/ClientSessions');
 const next = [...(/^Next ==\n((?: {4}\\\/ .*\n)+)/m.exec(spec)?.[1] ?? '').matchAll(/(\w+)(?:\([^()]*\))?$/gm)].map((m) => m[1] ?? '');
 
 describe('ClientSessions.tla and src/client', () => {
-  it('the code has the specification’s actions in the same order, except the network’s Lose', () => {
+  it('the code defines the TLA+ specification’s actions in the same order, except the action that loses a message', () => {
     expect(next).toHaveLength(18);
     expect([...exported(code), 'Lose']).toEqual(next);
     expect([...next].sort((a, b) => position(a) - position(b))).toEqual(next);

@@ -93,7 +93,7 @@ describe('a command', () => {
     expect(machine.sessions.a?.responses).toEqual([{ serial: 2, response: 2 }]);
   });
 
-  it('a command with a stale `lowest` value does not let older commands execute', () => {
+  it("a delayed command cannot lower a session's lowest unanswered serial number, so older commands stay blocked", () => {
     const { machine } = applyAll(register('a'), command('a', 1, 2, { lowest: 2 }), command('a', 1, 3, { lowest: 1 }), command('a', 1, 1));
     expect(machine.sessions.a?.lowest).toBe(2);
     expect(machine.value).toEqual({ x: 2 });
@@ -105,7 +105,7 @@ describe('a command', () => {
     ["of another client's session", [register('a'), command('b', 1, 1)]],
     ['of a session that has expired', [register('a'), command('a', 1, 1, { time: 10 })]],
     ['of an expired session that was replaced', [register('a'), register('a', 10), command('a', 1, 1, { time: 10 })]],
-  ])('a command %s gets SessionExpired and does not execute', (_, log) => {
+  ])('a command without a valid session gets SessionExpired and does not execute (a command %s)', (_, log) => {
     const { machine, replies } = applyAll(...log);
     expect(machine.value).toEqual({});
     expect(replies.at(-1)).toMatchObject({ type: 'SessionExpired' });
@@ -118,11 +118,11 @@ describe('expiry', () => {
     expect(machine.value).toEqual({ x: 2 });
   });
 
-  it('another client’s entry can expire a session', () => {
+  it('an idle session expires when another client’s log entry carries a timestamp past its timeout', () => {
     expect(applyAll(register('a'), register('b', 10)).machine.sessions.a).toBeUndefined();
   });
 
-  it('session time never goes back, even if a leader’s clock does', () => {
+  it('the time used to expire sessions never goes back, even if a leader’s clock does', () => {
     const { machine } = applyAll(register('a', 5), command('a', 1, 1, { time: 3 }), command('a', 1, 2, { time: 14 }));
     expect(machine).toMatchObject({ time: 14, value: { x: 2 } });
   });

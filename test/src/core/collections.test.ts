@@ -32,7 +32,7 @@ describe('sets and bags as sorted lists', () => {
     expect(insert(set, { type: '1a', bal: 1 })).toBe(set);
   });
 
-  it('removeCopy undoes insertCopy', () => {
+  it('removeCopy removes the element that insertCopy added, which restores the original multiset', () => {
     fc.assert(
       fc.property(numbers, fc.integer({ min: 0, max: 9 }), (list, x) => {
         const bag = deepFreeze([...list].sort((a, b) => a - b));
@@ -59,7 +59,7 @@ describe('functions as records', () => {
     expect(() => at({ a: 1 }, 'b')).toThrow('no entry for b');
   });
 
-  it('`same` returns the old object only if all fields are identical', () => {
+  it('same(before, after) returns `before` if all fields are identical, and `after` otherwise', () => {
     const before: Readonly<Record<string, unknown>> = deepFreeze({ a: 1, b: none() });
     expect(same(before, { a: 1, b: none() })).toBe(before);
     for (const after of [{ a: 2, b: none() }, { a: 1 }, { a: 1, b: none(), c: 1 }, { a: 1, b: [] }])

@@ -8,7 +8,7 @@ const { either, index, is, maybe, name, object, omittable, tagged, text, where }
 describe('an object', () => {
   const vote = object({ term: index, votedFor: maybe(name) });
 
-  it('the object reader returns fields in declared order, and rejects extra, missing or invalid fields', () => {
+  it('the object validator returns fields in declared order, and rejects extra, missing or invalid fields', () => {
     expect(JSON.stringify(vote({ votedFor: 's1', term: 1 }))).toBe('{"term":1,"votedFor":"s1"}');
     for (const x of [
       { term: 1 },
@@ -21,7 +21,7 @@ describe('an object', () => {
       expect(vote(x)).toBeUndefined();
   });
 
-  it('only a `maybe` field may be undefined, and getters are rejected without being called', () => {
+  it('the object validator accepts undefined only in a field declared `maybe`, and rejects getters without calling them', () => {
     expect(vote({ term: 1, votedFor: undefined })).toEqual({ term: 1, votedFor: undefined });
     expect(vote({ term: undefined, votedFor: undefined })).toBeUndefined();
     expect(vote({ term: 1, votedFor: '' })).toBeUndefined();
@@ -32,7 +32,7 @@ describe('an object', () => {
     expect(omittable('votedFor', vote)(Object.defineProperty({}, 'term', { get: run, enumerable: true }))).toBeUndefined();
   });
 
-  it('only an `omittable` field may be absent', () => {
+  it('the object validator accepts a missing field only if it is declared `omittable`', () => {
     const stored = omittable('votedFor', vote);
     expect(stored({ term: 1 })).toStrictEqual({ term: 1, votedFor: undefined });
     expect(stored({ term: 1, votedFor: 's1' })).toStrictEqual({ term: 1, votedFor: 's1' });
@@ -46,7 +46,7 @@ describe('an object', () => {
   });
 });
 
-it('`tagged` validates an object against the shape that its type names', () => {
+it('the `tagged` validator checks an object against the shape that its `type` field selects', () => {
   const message = tagged<{ readonly type: 'Ask'; readonly a: number } | { readonly type: 'Tell'; readonly b: string }>({
     Ask: { a: index },
     Tell: { b: text },
@@ -56,7 +56,7 @@ it('`tagged` validates an object against the shape that its type names', () => {
     expect(message(x)).toBeUndefined();
 });
 
-it('`either` uses the first reader that accepts a value, and `where` filters values', () => {
+it('the `either` validator uses the first alternative that accepts a value, and `where` rejects values that fail a predicate', () => {
   const small = where(index, (n) => n < 10);
   expect([1, 11, 'all'].map(either<number | string>(small, is('all')))).toEqual([1, undefined, 'all']);
 });

@@ -7,7 +7,7 @@ import { anyMessage, isMessage } from './arbitrary.ts';
 describe('decode', () => {
   testDecoding({ decode, isMessage, anyMessage });
 
-  it('refuses a ballot or a slot 0, a log that ends with a gap, and a gap with a value', () => {
+  it('the decoder rejects a message with ballot 0 or slot 0, and a promise with a malformed list of votes', () => {
     const promise = { type: '1b', to: 'r1', from: 'r2', bal: 1, first: 1 };
     const val = { type: 'noop' };
     expect(decode({ ...promise, votes: [{ bal: 0 }, { bal: 1, val }] })).toBeDefined();

@@ -101,13 +101,16 @@ describe('retained slots', () => {
   it.each([
     [3, 0],
     [2, 1],
-  ])('with %i of 3 missing slots retained, a follower catches up with %i snapshots', (maxRetained, snapshots) => {
-    const cluster = new Cluster({ maxRetained });
-    cluster.commitWithoutC('x', 'y', 'z');
-    cluster.handle('a', { type: 'TakeSnapshot' });
-    cluster.beat();
-    cluster.beat();
-    expect(cluster.state('c').commit).toBe(3);
-    expect(cluster.sent('Snapshot')).toHaveLength(snapshots);
-  });
+  ])(
+    "if the leader's compacted log retains %i of the 3 slots that a follower lacks, catching up takes %i snapshots",
+    (maxRetained, snapshots) => {
+      const cluster = new Cluster({ maxRetained });
+      cluster.commitWithoutC('x', 'y', 'z');
+      cluster.handle('a', { type: 'TakeSnapshot' });
+      cluster.beat();
+      cluster.beat();
+      expect(cluster.state('c').commit).toBe(3);
+      expect(cluster.sent('Snapshot')).toHaveLength(snapshots);
+    },
+  );
 });

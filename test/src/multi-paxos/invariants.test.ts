@@ -118,7 +118,7 @@ describe('each invariant', () => {
     expect(violated(answer(1))).toEqual([]);
   });
 
-  it('PhaseHasItsOwn fails if a leader keeps its promises or a non-leader queues a read', () => {
+  it('the invariant PhaseHasItsOwn fails if a leader still stores phase 1 promises or a non-leader queues a read', () => {
     expect(violated({ replicas: { r2: { promised: ['r2'] } } })).toEqual(['PhaseHasItsOwn']);
     const reading = { queue: [{ read: 'q1', index: 0 }], batch: [], round: 0, acks: [] };
     expect(violated({ replicas: { r3: { reading } } })).toEqual(['PhaseHasItsOwn']);

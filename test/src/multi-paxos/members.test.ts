@@ -99,7 +99,7 @@ describe('a server', () => {
     expect([stands('n2', start), stands('n4', start), stands('n4', learning), stands('n5', learning)]).toEqual([true, false, false, true]);
   });
 
-  it('a prepare request from a removed server is ignored, unless that server has committed more', () => {
+  it('a replica ignores a prepare request from a non-member, unless the sender has committed more slots than it has', () => {
     const learning = { ...changedBy(leader(), { type: 'AddLearner', j: 'n4' }), phase: 'idle' } as const;
     const bal = actions.Phase1a(config, 'n5', learning)?.state.maxBal ?? 0;
     const promises = (first: number): boolean =>
@@ -133,7 +133,7 @@ describe('a server', () => {
   });
 });
 
-it('a replica that has not started a ballot does not lead, even if its prepare quorum is empty', () => {
+it('a replica that has started no ballot stays idle, even if the quorum sizes would let it lead with no promises', () => {
   const c: MultiPaxosConfig = { ...config, acceptSize: FIRST.length + 1 };
   expect(step(c, 'n4', protocol.init(c, 'n4'), { type: 'HeartbeatTimeout' }).state.phase).toBe('idle');
 });

@@ -21,14 +21,14 @@ describe('MultiPaxos.tla and src/multi-paxos', () => {
     expect([...next].sort((a, b) => position(a) - position(b))).toEqual(next);
   });
 
-  it('the code enumerates actions in the order of Next, with the specification’s parameters', () => {
+  it('the code lists actions in the same order and with the same parameters as Next in the TLA+ specification', () => {
     const c = config();
     const domain = [...model(c).actions(start(c))];
     expect([...new Set(domain.map(({ type }) => type))]).toEqual(next.filter((name) => !handlers.includes(name)));
     for (const action of domain) expect(Object.keys(action)).toEqual(['type', ...parameters(action.type)]);
   });
 
-  it('a prepare request gives each receiver a Phase1b action', () => {
+  it('after a prepare request is sent, the model offers a Phase1b action for each of its receivers', () => {
     const c = config({ order: ['r1'] });
     const m = model(c);
     const [asked] = [...m.actions(start(c))].flatMap((a) => (a.type === 'Phase1a' ? (m.next(start(c), a) ?? []) : []));
@@ -36,7 +36,7 @@ describe('MultiPaxos.tla and src/multi-paxos', () => {
     expect([...m.actions(asked)].flatMap((a) => ('m' in a ? [`${a.type} ${a.i}`] : []))).toEqual(['Phase1b r2', 'Phase1b r3']);
   });
 
-  it('the code has the specification’s properties in the same order, except the refinements', () => {
+  it('the code defines the TLA+ specification’s properties in the same order, except the refinement properties', () => {
     expect(properties('multi-paxos/models/MCMultiPaxos_small')).toEqual([...Object.keys(invariants), ...Object.keys(stepProperties)]);
   });
 

@@ -38,7 +38,7 @@ describe('a stable leader (section 3)', () => {
     expect(play.log('r3')).toBe('- y');
   });
 
-  it('a deposed leader’s proposals are rejected, even for slots that were never used (mutant M11)', () => {
+  it('a deposed leader’s proposals are rejected, even for slots that were never used', () => {
     const play = new Play();
     play.elect('r1', 'r2');
     play.elect('r2', 'r3');
@@ -146,7 +146,7 @@ describe('messages that no correct replica sends', () => {
     expect(protocol.step(cluster, 'r1', s, { type: 'Phase2b', m: { ...m, slot: 3 } })?.state.votes).toHaveLength(3);
   });
 
-  it('a high slot is accepted if it directly follows the snapshot', () => {
+  it("a proposal for a very high slot number is accepted if the slot directly follows the replica's snapshot", () => {
     const late = { ...s, commit: 2 * MAX_GAP, snapshot: { slot: 2 * MAX_GAP, machine: [] } };
     const m = { type: '2a', to: 'r1', bal: 2, slot: 2 * MAX_GAP + 1, val: { type: 'noop' } } as const;
     expect(protocol.step(cluster, 'r1', late, { type: 'Phase2b', m })?.state.votes).toHaveLength(1);

@@ -76,7 +76,7 @@ describe('MultiPaxosSnapshots.tla and src/multi-paxos/snapshots.ts', () => {
     expect([...own].sort((a, b) => position(a) - position(b))).toEqual(own);
   });
 
-  it('the properties hold in random walks with snapshots and restarts', () => {
+  it('the MultiPaxos safety properties hold in random walks with snapshots and restarts', () => {
     const c = config();
     const model = observed(systemModel(multiPaxosSnapshotsStep, c), multiPaxosStepObserver(c));
     const weights: Weights = { ElectionTimeout: 1, Restart: 1, TakeSnapshot: 3, HeartbeatTimeout: 10, Receive: 200 };

@@ -117,7 +117,7 @@ describe('a cluster', () => {
     expect(three.commits()).toEqual([1, 1, 1]);
   });
 
-  it('answers a read when a round of heartbeats has confirmed the leader', () => {
+  it('a leader answers a read once a round of heartbeats has confirmed its leadership', () => {
     const three = new Cluster(cluster);
     three.on('r1', { type: 'ElectionTimeout' });
     three.on('r1', { type: 'ClientRequest', v: 'x' });
@@ -127,7 +127,7 @@ describe('a cluster', () => {
     expect(three.toClients).toEqual([{ type: 'ReadResponse', bal: 0, read: 'q1', index: 1 }]);
   });
 
-  it('refuses clients at a replica that does not lead', () => {
+  it('a replica that is not the leader refuses client requests', () => {
     const three = new Cluster(cluster);
     three.on('r1', { type: 'ElectionTimeout' });
     three.take();

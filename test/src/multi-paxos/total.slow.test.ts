@@ -27,7 +27,7 @@ function wrong(before: MultiPaxosState, after: MultiPaxosState, send: readonly M
 const numRuns = 10_000;
 
 describe('handlers are total', () => {
-  it('any message in any state gives a valid outcome, both in its handler and in `step`', () => {
+  it('handling a random message in a random state never throws, and leaves the state and sent messages well-formed', () => {
     const refused = new Map<string, number>();
     const accepted = new Map<string, number>();
     fc.assert(

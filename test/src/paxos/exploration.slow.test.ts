@@ -20,7 +20,7 @@ function violated(c: ReturnType<typeof config>, s: PaxosSystem, t: PaxosSystem):
 }
 
 describe('the small model', () => {
-  it('the code matches the small model’s state count, takes every action and satisfies every property', () => {
+  it('exploring the Paxos code reaches as many states as the small TLA+ model, and violates no property', () => {
     const c = deepFreeze(config(2));
     const m = model(c);
     const seen = new Set(m.init().map((s) => JSON.stringify(s)));
@@ -51,7 +51,7 @@ describe('the small model', () => {
 });
 
 describe('random walks', () => {
-  it('the properties hold in random walks with three ballots and competing values', () => {
+  it('the Paxos safety properties hold in random walks with three ballots and competing values', () => {
     const c = deepFreeze(config(3, { p1: ['v1', 'v2'], p2: ['v1', 'v2'] }));
     const m = model(c);
     const decided = new Set<string>();

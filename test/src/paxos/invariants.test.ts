@@ -101,7 +101,7 @@ describe('invariants', () => {
     expect(invariants.Nontriviality?.(nobody, messages(...quorum(1, 'v1')))).toBe(true);
   });
 
-  it('every invariant is listed in the table of violating states', () => {
+  it('every invariant has a test with a state that violates it', () => {
     expect(Object.keys(wrong)).toEqual(Object.keys(invariants));
   });
 });
@@ -132,7 +132,7 @@ describe('properties of steps', () => {
     expect(Object.keys(backwards)).toEqual(Object.keys(stepProperties));
   });
 
-  it('LearnedStable allows a learner to forget its value', () => {
+  it('the property LearnedStable is not violated when a learner forgets its learned value', () => {
     expect(stepProperties.LearnedStable?.(c, state('l1', learner('v1')), first)).toBe(true);
   });
 });

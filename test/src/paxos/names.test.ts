@@ -29,7 +29,7 @@ describe('Paxos.tla and src/paxos', () => {
     }
   });
 
-  it('the code has the specification’s properties in the same order, except the refinements', () => {
+  it('the code defines the TLA+ specification’s properties in the same order, except the refinement properties', () => {
     const properties = [...read('spec/paxos/models/MCPaxos_small.cfg').matchAll(/^ {4}(\w+)$/gm)].map((match) => match[1] ?? '');
     expect(properties.filter((name) => !name.startsWith('Refines'))).toEqual([...Object.keys(invariants), ...Object.keys(stepProperties)]);
   });

@@ -52,7 +52,7 @@ describe('the protocol', () => {
     );
   });
 
-  it('equal states and inputs give equal steps', () => {
+  it('the Paxos step function gives equal results for equal states and inputs', () => {
     fc.assert(
       fc.property(state, input, (s, i) => {
         expect(protocol.step(c, 'p1', s, i)).toEqual(protocol.step(c, 'p1', structuredClone(s), structuredClone(i)));
@@ -71,7 +71,7 @@ describe('the protocol', () => {
     );
   });
 
-  it('init gives each process of the model its role', () => {
+  it('init makes each process a proposer, acceptor or learner, as configured', () => {
     expect(paxos.processes(c).map((name) => protocol.init(c, name).role)).toEqual([
       ...c.proposers.map(() => 'proposer'),
       ...c.acceptors.map(() => 'acceptor'),
@@ -81,7 +81,7 @@ describe('the protocol', () => {
 });
 
 describe('the domains of Next', () => {
-  it('the model enumerates every instance of every action exactly once', () => {
+  it('the Paxos model lists each action exactly once for each combination of its arguments', () => {
     const all = [...model(c).actions(start(c))];
     const count = new Map<string, number>();
     for (const { type } of all) count.set(type, (count.get(type) ?? 0) + 1);
@@ -99,7 +99,7 @@ describe('the domains of Next', () => {
     expect(new Set(all.map((action) => JSON.stringify(action))).size).toBe(all.length);
   });
 
-  it('a copy of an action has the same effect as the original', () => {
+  it('a cloned action object leads to the same next state as the original object', () => {
     const m = model(c);
     for (const action of m.actions(start(c))) expect(m.next(start(c), structuredClone(action))).toEqual(m.next(start(c), action));
   });

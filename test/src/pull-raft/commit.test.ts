@@ -35,7 +35,7 @@ describe('AdvanceCommitPoint (the paper, commit)', () => {
     expect(committed(knowing(position(3, 4), position(3, 3)))).toEqual(position(3, 4));
   });
 
-  it('commits nothing that only the primary has', () => {
+  it('a primary does not commit an entry that no other member has', () => {
     expect(committed(knowing(position(0, 0)))).toBeUndefined();
   });
 
@@ -45,7 +45,7 @@ describe('AdvanceCommitPoint (the paper, commit)', () => {
     expect(committed(knowing(position(3, 4), position(0, 0), { commitPoint: position(3, 3) }))).toEqual(position(3, 4));
   });
 
-  it('only a primary commits an entry that a majority has reported', () => {
+  it('a member that is not primary does not commit an entry, even if a majority has reported it', () => {
     const rest = { log: entries(3), lastPosition: positions({ s2: position(3, 1), s3: position(3, 1) }) };
     for (const s of [secondary({ currentTerm: 3, ...rest }), dryRunCandidate(3, rest), candidate(3, rest)])
       expect(committed(s)).toBeUndefined();

@@ -23,7 +23,7 @@ const one: readonly PullRaftMessage[] = [
 ];
 
 describe('decode', () => {
-  it.each(one.map((m) => [m.type, m] as const))('decodes %s from JSON to an equal copy', (_, m) => {
+  it.each(one.map((m) => [m.type, m] as const))('a valid message (%s) is decoded from JSON to an equal copy', (_, m) => {
     expect(decode(JSON.parse(JSON.stringify(m)))).toEqual(m);
     expect(decode(m)).not.toBe(m);
   });
@@ -36,7 +36,7 @@ describe('decode', () => {
     );
   });
 
-  it('rejects a message with a corrupted value, or returns it unaltered', () => {
+  it('if one field of a message is replaced with junk, the decoder either rejects the message or returns it unaltered', () => {
     const wrong = fc.constantFrom(undefined, null, -1, 0.5, Number.NaN, Infinity, 2 ** 53, [], {}, () => 1, Symbol('x'), [undefined]);
     fc.assert(
       fc.property(anyMessage, fc.nat(), wrong, (m, n, value) => {
@@ -49,16 +49,19 @@ describe('decode', () => {
     );
   });
 
-  it.each(one.map((m) => [m.type, m] as const))('rejects %s with an extra field or without a required field', (_, m) => {
-    expect(decode({ ...m, extra: 1 })).toBeUndefined();
-    expect(decode({ ...m, [Symbol('extra')]: 1 })).toBeUndefined();
-    for (const gone of Object.keys(m)) {
-      const rest = decode(Object.fromEntries(Object.entries(m).filter(([key]) => key !== gone)));
-      // Only syncSource is optional, because the sender may have no sync source.
-      if (gone === 'syncSource') expect(rest).toBeDefined();
-      else expect([gone, rest]).toEqual([gone, undefined]);
-    }
-  });
+  it.each(one.map((m) => [m.type, m] as const))(
+    'the decoder rejects a message (%s) that has an extra field or lacks a required one',
+    (_, m) => {
+      expect(decode({ ...m, extra: 1 })).toBeUndefined();
+      expect(decode({ ...m, [Symbol('extra')]: 1 })).toBeUndefined();
+      for (const gone of Object.keys(m)) {
+        const rest = decode(Object.fromEntries(Object.entries(m).filter(([key]) => key !== gone)));
+        // Only syncSource is optional, because the sender may have no sync source.
+        if (gone === 'syncSource') expect(rest).toBeDefined();
+        else expect([gone, rest]).toEqual([gone, undefined]);
+      }
+    },
+  );
 
   it('rejects a message whose type is unknown or does not match its fields', () => {
     for (const type of ['', 'Timeout', 'constructor', '__proto__', 'RequestVote', 1, null, undefined])
@@ -100,7 +103,7 @@ describe('decode', () => {
     expect(decode({ ...requestVote(1), position: { term: 1, index: 1, more: 1 } })).toBeUndefined();
   });
 
-  it('rejects a pull request or read response whose term is not 0', () => {
+  it('the decoder rejects a pull request or read response with a nonzero term, because these messages carry no term', () => {
     expect(decode(pull(1))).toBeDefined();
     expect(decode({ ...pull(1), term: 1 })).toBeUndefined();
     expect(decode({ ...read, term: 1 })).toBeUndefined();
@@ -123,7 +126,7 @@ describe('decode', () => {
     expect(of({ 0: noop(1), length: 1 })).toBeUndefined();
   });
 
-  it('accepts positions only as a plain object keyed by non-empty member names', () => {
+  it("the decoder accepts a report's log positions only as a plain object keyed by non-empty member names", () => {
     const of = (found: unknown): unknown => decode({ ...report(1, {}), positions: found });
     expect(of({})).toBeDefined();
     expect(of({ s9: position(1, 1) })).toBeDefined();

@@ -25,7 +25,7 @@ const twoVote: PullRaftConfig = { ...c, voters: ['s1', 's2'] };
 describe('Timeout (the paper, dry run, and thesis 9.6)', () => {
   const s = secondary({ currentTerm: 2, votedFor: 's2', log: entries(1, 2), syncSource: 's2', cursor: 0, commitPoint: position(1, 1) });
 
-  it('a timeout starts a dry run without changing the term, vote or sync source', () => {
+  it('an election timeout starts a dry run (pre-vote) without changing the term, vote or sync source', () => {
     const ask = { type: 'RequestVoteRequest', from: 's1', term: 2, dryRun: true, position: position(2, 2) };
     expect(Timeout(c, 's1', s)).toEqual({
       state: { ...s, state: 'DryRunCandidate', votesGranted: ['s1'] },
@@ -36,18 +36,18 @@ describe('Timeout (the paper, dry run, and thesis 9.6)', () => {
     });
   });
 
-  it('a timeout during a dry run discards the collected votes and changes nothing else', () => {
+  it('a timeout during a dry run (pre-vote) discards the collected votes and changes nothing else', () => {
     expect(Timeout(c, 's1', dryRunCandidate(2, { votesGranted: ['s1', 's2'] }))?.state).toEqual(dryRunCandidate(2));
     const t = dryRunCandidate(2);
     expect(Timeout(c, 's1', t)?.state).toBe(t);
   });
 
-  it('a candidate that times out starts another dry run instead of raising its term', () => {
+  it('a candidate that times out starts another dry run (pre-vote) instead of raising its term', () => {
     const t = candidate(2, { votesGranted: ['s1', 's2'] });
     expect(Timeout(c, 's1', t)?.state).toEqual({ ...t, state: 'DryRunCandidate', votesGranted: ['s1'] });
   });
 
-  it('a primary never has an election timeout, before or after its first entry', () => {
+  it('a primary ignores election timeouts, whether or not it has written an entry in its term', () => {
     for (const t of [primary(2), primary(2, { log: entries(2) })]) {
       expect(Timeout(c, 's1', t)).toBeUndefined();
       expect(Timeout(without, 's1', t)).toBeUndefined();
@@ -60,7 +60,7 @@ describe('Timeout (the paper, dry run, and thesis 9.6)', () => {
     expect(Timeout({ ...twoVote, dryRun: false }, 's3', secondary())).toBeUndefined();
   });
 
-  it('a model’s `electable` bound limits who can time out in each term', () => {
+  it('a member can start an election only for a term in which the model’s `electable` setting allows it', () => {
     const electable = [['s1'], ['s2']];
     expect(Timeout(bounded({ electable }), 's1', secondary())).toBeDefined();
     expect(Timeout(bounded({ electable }), 's1', secondary({ currentTerm: 1 }))).toBeUndefined();
@@ -70,7 +70,7 @@ describe('Timeout (the paper, dry run, and thesis 9.6)', () => {
 });
 
 describe('Timeout without the dry run (Raft section 5.2, leader election)', () => {
-  it('without dry runs, a member that times out raises its term, votes for itself and requests votes', () => {
+  it('with dry runs (pre-votes) off, a member that times out raises its term, votes for itself and requests votes', () => {
     const s = secondary({ currentTerm: 2, votedFor: 's2', log: entries(1, 2), syncSource: 's3', cursor: 1 });
     const ask = { type: 'RequestVoteRequest', from: 's1', term: 3, dryRun: false, position: position(2, 2) };
     expect(Timeout(without, 's1', s)).toEqual({
@@ -82,13 +82,13 @@ describe('Timeout without the dry run (Raft section 5.2, leader election)', () =
     });
   });
 
-  it('without dry runs, a candidate that times out starts an election in the next term', () => {
+  it('with dry runs (pre-votes) off, a candidate that times out starts an election in the next term', () => {
     expect(Timeout(without, 's1', candidate(2, { votesGranted: ['s1', 's2'] }))?.state).toEqual(candidate(3));
   });
 });
 
 describe('BecomeCandidate (the paper, dry run, and thesis 9.6)', () => {
-  it('a member that wins the dry run becomes a candidate in the next term and requests votes', () => {
+  it('a member that wins the dry run (pre-vote) becomes a candidate in the next term and requests votes', () => {
     const s = dryRunCandidate(2, { votedFor: 's3', votesGranted: ['s1', 's2'], log: entries(2), syncSource: 's2' });
     const result = BecomeCandidate(c, 's1', s);
     expect(result?.state).toEqual(candidate(3, { log: s.log, syncSource: 's2' }));
@@ -104,20 +104,20 @@ describe('BecomeCandidate (the paper, dry run, and thesis 9.6)', () => {
     expect(BecomeCandidate(twoVote, 's1', dryRunCandidate(2, { votesGranted: ['s1', 's2'] }))).toBeDefined();
   });
 
-  it('BecomeCandidate is disabled outside a dry run', () => {
+  it('a member cannot take the BecomeCandidate action unless it is in a dry run (pre-vote)', () => {
     const votesGranted = ['s1', 's2', 's3'];
     for (const s of [secondary({ votesGranted }), candidate(2, { votesGranted }), primary(2, { votesGranted })])
       expect(BecomeCandidate(c, 's1', s)).toBeUndefined();
   });
 
-  it('BecomeCandidate is enabled for a member that the model makes electable in the next term', () => {
+  it('a member may become a candidate if the model’s `electable` setting allows it for the next term', () => {
     const one = bounded({ electable: [['s1'], []] });
     expect(BecomeCandidate(one, 's1', dryRunCandidate(0, { votesGranted: ['s1', 's2'] }))).toBeDefined();
   });
 });
 
 describe('UpdateTerm (Raft section 5.1)', () => {
-  it('a higher term makes the member a secondary with no vote, and the message stays to be handled', () => {
+  it('a message with a higher term makes a member a secondary with no vote, and stays in the network to be handled next', () => {
     for (const s of [secondary({ currentTerm: 2, votedFor: 's2' }), dryRunCandidate(2), candidate(2)])
       expect(UpdateTerm(s, 4)).toEqual({ state: secondary({ currentTerm: 4 }), send: [], keep: true });
   });
@@ -133,7 +133,7 @@ describe('UpdateTerm (Raft section 5.1)', () => {
     expect(UpdateTerm(s, 3)?.state).toEqual(secondary({ currentTerm: 3, ...known, syncSource: 's3', cursor: 1 }));
   });
 
-  it('UpdateTerm is disabled for the current term and older terms', () => {
+  it('a member does not take the UpdateTerm action for a message of its current term or an older one', () => {
     for (const t of [0, 1, 2]) expect(UpdateTerm(candidate(2), t)).toBeUndefined();
   });
 });
@@ -170,14 +170,14 @@ describe('HandleRequestVoteRequest (Raft Figure 2, RequestVote, and section 5.4.
     ['a candidate with an equal log gets the vote', position(2, 3), true],
     ['a candidate with the same last term and a shorter log is refused', position(2, 2), false],
     ['a candidate with an empty log is refused by a voter that has entries', position(0, 0), false],
-  ])('%s', (_, last, voteGranted) => {
+  ])('a member votes only for a candidate whose log is at least as up to date as its own (case: %s)', (_, last, voteGranted) => {
     const s = secondary({ currentTerm: 2, log: entries(1, 2, 2) });
     const result = HandleRequestVoteRequest('s1', s, requestVote(2, last));
     expect(result?.send).toEqual([{ ...yes, voteGranted }]);
     expect(result?.state.votedFor).toBe(voteGranted ? 's2' : undefined);
   });
 
-  it('a vote request of a newer term is not handled before UpdateTerm, even in a dry run', () => {
+  it('a member handles a vote request of a newer term only after it has adopted that term, even in a dry run (pre-vote)', () => {
     for (const dryRun of [false, true])
       expect(HandleRequestVoteRequest('s1', secondary({ currentTerm: 2 }), requestVote(3, position(0, 0), { dryRun }))).toBeUndefined();
   });
@@ -237,7 +237,7 @@ describe('HandleRequestVoteResponse (Raft section 5.2, and the paper, dry run)',
     ['a vote that reaches a primary', primary(2), vote(2, true)],
     ['a vote that reaches a secondary', secondary({ currentTerm: 2 }), vote(2, true)],
     ['a dry-run vote that reaches a secondary', secondary({ currentTerm: 2 }), vote(2, true, dry)],
-  ])('the vote count ignores %s', (_, s, m) => {
+  ])('a member does not count a vote response that is refused or belongs to another election (%s)', (_, s, m) => {
     expect(HandleRequestVoteResponse(s, m)).toBeUndefined();
   });
 });

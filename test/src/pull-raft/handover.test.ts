@@ -10,7 +10,7 @@ describe('StepDown (the paper, handover, and thesis 3.10)', () => {
   const lastPosition = positions({ s2: position(2, 2), s3: position(2, 1) });
   const s = primary(2, { log, lastPosition, commitPoint: position(2, 2), reading: reading({ queue: ['r1'], round: 2 }) });
 
-  it('on a handover, the primary steps down, drops its reads and tells its successor to run for election', () => {
+  it('in a leadership handover, the primary steps down, drops its pending reads and tells its successor to run for election', () => {
     expect(StepDown(c, 's1', s, 's2')).toEqual({
       state: { ...s, state: 'Secondary', reading: reading() },
       send: [{ type: 'StepUpRequest', to: 's2', from: 's1', term: 2 }],
@@ -47,7 +47,7 @@ describe('StepDown (the paper, handover, and thesis 3.10)', () => {
     expect(StepDown(c, 's1', primary(1), 's2')).toBeUndefined();
   });
 
-  it('a model’s `successor` bound limits the target of a handover', () => {
+  it('a primary hands over leadership only to a member that the model’s `successor` setting allows', () => {
     expect(StepDown(bounded({ successor: ['s3'] }), 's1', s, 's2')).toBeUndefined();
     expect(StepDown(bounded({ successor: ['s2'] }), 's1', s, 's2')).toBeDefined();
   });
@@ -56,7 +56,7 @@ describe('StepDown (the paper, handover, and thesis 3.10)', () => {
 describe('HandleStepUpRequest (the paper, handover, and thesis 3.10)', () => {
   const s = secondary({ currentTerm: 2, votedFor: 's2', log: entries(1, 2), syncSource: 's2', cursor: 0 });
 
-  it('a step-up request starts an election immediately and skips the dry run', () => {
+  it('a member that the primary asks to take over starts an election immediately, without a dry run (pre-vote)', () => {
     for (const dryRun of [false, true]) {
       const result = HandleStepUpRequest({ ...c, dryRun }, 's1', s, stepUp(2));
       expect(result?.state).toEqual(candidate(3, { log: s.log, syncSource: 's2', cursor: 0 }));
@@ -67,15 +67,15 @@ describe('HandleStepUpRequest (the paper, handover, and thesis 3.10)', () => {
     }
   });
 
-  it('a step-up request of a different term is not handled', () => {
+  it('a member does not handle a request to take over as primary if the request is from a different term', () => {
     for (const term of [1, 3]) expect(HandleStepUpRequest(c, 's1', s, stepUp(term))).toBeUndefined();
   });
 
-  it('only a secondary handles a step-up request', () => {
+  it('only a secondary handles a request to take over as primary', () => {
     for (const t of [dryRunCandidate(2), candidate(2), primary(2)]) expect(HandleStepUpRequest(c, 's1', t, stepUp(2))).toBeUndefined();
   });
 
-  it('a member ignores a step-up request if it is a non-voter or not electable in the model', () => {
+  it('a member ignores a request to take over as primary if it is a non-voter or the model does not let it be elected', () => {
     expect(HandleStepUpRequest({ ...c, voters: ['s2', 's3'] }, 's1', s, stepUp(2))).toBeUndefined();
     expect(HandleStepUpRequest(bounded({ electable: [['s1'], ['s1'], ['s2']] }), 's1', s, stepUp(2))).toBeUndefined();
     expect(HandleStepUpRequest(bounded({ electable: [[], [], ['s1']] }), 's1', s, stepUp(2))).toBeDefined();
@@ -86,7 +86,7 @@ describe('LoseQuorum (thesis 6.2)', () => {
   const checking = { ...c, checkQuorum: true };
   const s = primary(2, { log: entries(1, 2), commitPoint: position(2, 2), reading: reading({ queue: ['r1'], round: 2 }) });
 
-  it('a primary that hears no majority becomes a secondary, keeps its term and its vote, and drops its reads', () => {
+  it('a primary that hears from no majority becomes a secondary, keeps its term and vote, and drops its pending reads', () => {
     expect(LoseQuorum(checking, 's1', s, [])).toEqual({ state: { ...s, state: 'Secondary', reading: reading() }, send: [] });
   });
 
@@ -96,7 +96,7 @@ describe('LoseQuorum (thesis 6.2)', () => {
     expect(LoseQuorum({ ...checking, voters: ['s1', 's2'] }, 's1', s, ['s3'])?.state.state).toBe('Secondary');
   });
 
-  it('LoseQuorum is off by default, and applies only to primaries', () => {
+  it('stepping down for lack of a quorum (LoseQuorum) is off by default, and applies only to primaries', () => {
     expect(LoseQuorum(c, 's1', s, [])).toBeUndefined();
     expect(LoseQuorum(checking, 's1', candidate(2), [])).toBeUndefined();
   });

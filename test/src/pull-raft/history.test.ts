@@ -40,13 +40,13 @@ describe('the history', () => {
     });
   });
 
-  it('the log recorded for a term includes the primary’s entries of earlier terms', () => {
+  it("the history variable that records each term's log includes the primary’s entries of earlier terms", () => {
     const p = committed();
     p.lead('s2', 's3');
     expect(p.state.history.written).toEqual([[{ term: 1 }], [{ term: 1 }, { term: 2 }], []]);
   });
 
-  it('the same read cannot be requested twice', () => {
+  it('the model does not let a client request a read with an id that was already used', () => {
     const p = committed();
     p.act({ type: 'ClientRead', i: 's1', r: 'r1' });
     expect(p.may({ type: 'ClientRead', i: 's1', r: 'r1' })).toBe(false);
@@ -63,7 +63,7 @@ describe('the history', () => {
     expect(m.next(s, { type: 'Restart', i: 's3' })).toBe(s);
   });
 
-  it('the history records the new entry when a committed entry is replaced', () => {
+  it('if a faulty primary commits a different entry at a committed index, the history variable records the new entry', () => {
     const { state: s } = committed();
     const other = { term: 2 };
     const before = member(s, 's1');
@@ -79,7 +79,7 @@ describe('the history', () => {
     ]);
   });
 
-  it('an entry keeps the term of its first commit when a later primary commits it again', () => {
+  it('the history variable keeps the term in which an entry was first committed when a later primary commits it again', () => {
     const p = committed();
     p.lead('s2', 's3');
     p.pull('s2', 's3');
@@ -93,7 +93,7 @@ describe('the history', () => {
 });
 
 describe('the properties', () => {
-  it('no property has the name of an action', () => {
+  it('no pull-based Raft property has the same name as an action', () => {
     expect(Object.keys(actions).filter((name) => name in invariants || name in stepProperties)).toEqual([]);
   });
 });

@@ -166,7 +166,7 @@ describe('the invariants (the paper, and Raft Figure 3)', () => {
     expect(holds({ members: { s3: { state: 'Primary', currentTerm: 3, log } } })).toBe(true);
   });
 
-  it('CommittedIsDurable counts voters only (the paper, commit)', () => {
+  it("the invariant CommittedIsDurable counts only voters' copies of a committed entry (the paper, commit)", () => {
     const lost = changed({ members: { s2: { log: [] } } });
     expect(invariants.CommittedIsDurable?.(c, lost)).toBe(false);
     expect(invariants.CommittedIsDurable?.({ ...c, voters: ['s1', 's2'] }, lost)).toBe(true);
@@ -186,15 +186,15 @@ describe('the step properties (Raft Figures 2 and 3)', () => {
     },
   );
 
-  it('every step property is listed in the table of violating steps', () => {
+  it('every step property has a test with a step that violates it', () => {
     expect(Object.keys(wrongSteps)).toEqual(Object.keys(stepProperties));
   });
 
-  it('without dry runs, TermNeedsMajority lets a member raise its term alone', () => {
+  it('with dry runs (pre-votes) off, a member that raises its term alone does not violate the property TermNeedsMajority', () => {
     expect(stepProperties.TermNeedsMajority?.({ ...c, dryRun: false }, one, changed({ members: { s3: { currentTerm: 5 } } }))).toBe(true);
   });
 
-  it('TermNeedsMajority allows a new term after a message with that term, a handover or a won dry run', () => {
+  it('the property TermNeedsMajority allows a term increase after a message with that term, a handover or a won pre-vote', () => {
     const raised = { members: { s3: { currentTerm: 3 } } };
     const holds = (s: ObservedPullRaft, t: ObservedPullRaft): boolean => stepProperties.TermNeedsMajority?.(c, s, t) === true;
     const after = (before: Changes): ObservedPullRaft => changed({ ...before, ...raised });
@@ -208,7 +208,7 @@ describe('the step properties (Raft Figures 2 and 3)', () => {
     expect(holds(asking(['s3']), changed(raised))).toBe(false);
   });
 
-  it('MonotonicCommitPoint allows a reset to 0 only for a member that may crash', () => {
+  it('the property MonotonicCommitPoint allows a commit point to reset to 0 only on a member that the model lets crash', () => {
     const p = story();
     const before = p.state;
     p.act({ type: 'Restart', i: 's2' });

@@ -75,7 +75,7 @@ describe('decoding configurations', () => {
 });
 
 describe('before the first change', () => {
-  it('no configuration is sent or stored before the first membership change, as older versions require', () => {
+  it('before the first membership change, no configuration is sent or stored, so that older releases can read the data', () => {
     const cluster = started();
     cluster.on('s1', { type: 'ClientRequest', v: 'x' });
     cluster.crash('s1');
@@ -133,7 +133,7 @@ describe('membership changes', () => {
     ]);
   });
 
-  it('a new primary undoes a membership change that it never received', () => {
+  it('a membership change is undone if a member that never received it becomes primary', () => {
     const cluster = started();
     cluster.on('s1', { type: 'AddLearner', j: 's4' });
     for (const i of ['s2', 's3']) cluster.cutOff.add(i);
@@ -196,7 +196,7 @@ describe('membership changes', () => {
     expect(cluster.state(leader ?? '').config).toMatchObject({ voters: ['s2', 's3'], term: 2 });
   });
 
-  it('a change is refused until a majority of the current voters has reported the committed entries', () => {
+  it('a membership change is refused until a majority of the current voters has reported having the committed entries', () => {
     const known = { s1: position(0, 0), s2: position(2, 1), s3: position(0, 0) };
     const wide = { voters: ['s1', 's2', 's3', 's4'], learners: [], version: 3, term: 2 };
     const s = primary(2, { log: entries(2), commitPoint: position(2, 1), config: wide, heldBy: wide.voters, lastPosition: known });

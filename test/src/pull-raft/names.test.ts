@@ -36,7 +36,7 @@ describe('PullRaft.tla and src/pull-raft', () => {
     expect(Object.keys(actions)).toEqual(expect.arrayContaining([...next]));
   });
 
-  it('the code enumerates actions in the order of Next, with the specification’s parameters', () => {
+  it('the code lists actions in the same order and with the same parameters as Next in the TLA+ specification', () => {
     const c = config();
     const domain = [...model(c).actions(start(c))];
     const names = [...new Set(domain.map(({ type }) => type))];
@@ -59,7 +59,7 @@ describe('PullRaft.tla and src/pull-raft', () => {
     expect(messages.filter((_, n) => bring[n] === false).map(({ type }) => type)).toEqual(['PullEntriesRequest']);
   });
 
-  it('the code has the specification’s properties in the same order, except the refinements', () => {
+  it('the code defines the TLA+ specification’s properties in the same order, except the refinement properties', () => {
     const names = properties('pull-raft/models/MCPullRaft_deep').filter((name) => !name.startsWith('Refines'));
     expect(names.length).toBeGreaterThan(0);
     expect(names).toEqual([...Object.keys(invariants), ...Object.keys(stepProperties)]);

@@ -60,7 +60,7 @@ describe('UpdatePosition (the paper, positions, and SERVER-22136)', () => {
     expect(result?.state).toBe(s);
   });
 
-  it('with positionTerm off, a position report carries term 0 (SERVER-22136)', () => {
+  it("with the option positionTerm off, a position report carries term 0 instead of the sender's term (SERVER-22136)", () => {
     expect(UpdatePosition({ ...c, positionTerm: false }, 's1', s)?.send).toMatchObject([{ term: 0 }]);
   });
 
@@ -78,22 +78,22 @@ describe('UpdatePosition (the paper, positions, and SERVER-22136)', () => {
 describe('HandleUpdatePositionRequest (the paper, positions)', () => {
   const s = primary(2, { log: entries(1, 2), lastPosition: positions({ s2: position(1, 1), s3: position(2, 1) }) });
 
-  it('the receiver of a report keeps the newest position of each member', () => {
+  it('a member that receives a position report keeps the newest known log position of each member', () => {
     const result = HandleUpdatePositionRequest(c, 's1', s, report(2, { s2: position(2, 2), s3: position(1, 5) }));
     expect(result).toEqual({ state: { ...s, lastPosition: positions({ s2: position(2, 2), s3: position(2, 1) }) }, send: [] });
   });
 
-  it('the receiver of a report ignores its own position', () => {
+  it('a member that receives a position report ignores what it says about the member itself', () => {
     const result = HandleUpdatePositionRequest(c, 's1', s, report(2, { s1: position(9, 9) }));
     expect(result?.state).toBe(s);
   });
 
-  it('a stale or duplicate report changes nothing', () => {
+  it("a stale or duplicate position report leaves the receiver's state unchanged", () => {
     for (const m of [report(2, {}), report(1, { s2: position(1, 1) }), report(2, s.lastPosition)])
       expect(HandleUpdatePositionRequest(c, 's1', s, m)?.state).toBe(s);
   });
 
-  it('a report adds no unknown server, and leaves the members that it omits unchanged', () => {
+  it('a position report adds no unknown server, and leaves the positions of members that it omits unchanged', () => {
     const m = { ...report(2, {}), positions: { s2: position(2, 1), s9: position(9, 9) } };
     expect(HandleUpdatePositionRequest(c, 's1', s, m)?.state.lastPosition).toEqual(positions({ s2: position(2, 1), s3: position(2, 1) }));
   });
@@ -123,11 +123,11 @@ describe('reports with a newer term (SERVER-22136)', () => {
   const s = primary(2, { log: entries(2) });
   const m = report(3, { s2: position(2, 1) });
 
-  it('a report of a newer term is not merged before the term is adopted', () => {
+  it('a member merges a position report of a newer term only after it has adopted that term', () => {
     expect(HandleUpdatePositionRequest(c, 's1', s, m)).toBeUndefined();
   });
 
-  it('a report of a newer term deposes the primary, so its positions commit nothing', () => {
+  it('a position report of a newer term deposes the primary, so the reported positions commit nothing', () => {
     const deposed = UpdateTerm(s, 3)?.state ?? s;
     expect(deposed).toMatchObject({ state: 'Secondary', currentTerm: 3 });
     const merged = HandleUpdatePositionRequest(c, 's1', deposed, m)?.state ?? deposed;

@@ -40,7 +40,7 @@ describe('ChooseSyncSource (the paper, sync source)', () => {
     expect(ChooseSyncSource(c, 's1', primary(2, { log }), 's2')).toBeUndefined();
   });
 
-  it('a model’s `syncFrom` bound limits the choice of a sync source', () => {
+  it('a member can choose only a sync source that the model’s `syncFrom` setting allows', () => {
     const some = bounded({ syncFrom: { s1: ['s1', 's3'], s2: [], s3: [] } });
     expect(['s1', 's2', 's3'].filter((j) => ChooseSyncSource(some, 's1', secondary(), j) !== undefined)).toEqual(['s3']);
   });
@@ -63,19 +63,19 @@ describe('PullEntries (the paper, pulling)', () => {
 });
 
 describe('GetMore (the paper, pulling)', () => {
-  it('GetMore requests only the entries after the member’s last entry', () => {
+  it('a follow-up pull (GetMore) requests only the entries after the member’s last entry', () => {
     const s = { ...s1, cursor: 0 };
     const result = GetMore(c, 's1', s);
     expect(result?.send).toEqual([{ type: 'PullEntriesRequest', to: 's2', from: 's1', term: 0, index: 2, exclusive: true }]);
     expect(result?.state).toBe(s);
   });
 
-  it('GetMore requires a sync source and an open cursor', () => {
+  it('a member can send a follow-up pull (GetMore) only if it has a sync source and an open cursor', () => {
     expect(GetMore(c, 's1', s1)).toBeUndefined();
     expect(GetMore(c, 's1', secondary({ cursor: 0 }))).toBeUndefined();
   });
 
-  it('GetMore is disabled when cursors are turned off', () => {
+  it('a member cannot send a follow-up pull (GetMore) when the cursor option is off', () => {
     expect(GetMore({ ...c, cursor: false }, 's1', { ...s1, cursor: 0 })).toBeUndefined();
   });
 });
@@ -119,11 +119,11 @@ describe('HandlePullEntriesRequest (the paper, pulling)', () => {
     expect(result?.state).toBe(source);
   });
 
-  it('an inclusive pull returns the entries from its index on, and none beyond the end of the log', () => {
+  it('a pull request marked inclusive gets the entries from its index on, and none if the index is past the end of the log', () => {
     expect([0, 1, 2, 4, 5, 9].map((index) => found(source, index))).toEqual([[1, 2, 2, 3], [1, 2, 2, 3], [2, 2, 3], [3], [], []]);
   });
 
-  it('an exclusive pull returns the entries after its index', () => {
+  it('a pull request that is not marked inclusive gets only the entries after its index', () => {
     expect([0, 1, 3, 4, 9].map((index) => found(source, index, true))).toEqual([[1, 2, 2, 3], [2, 2, 3], [3], [], []]);
   });
 
@@ -203,15 +203,15 @@ describe('late responses (the paper, pulling)', () => {
     expect(uses(c, { ...s1, syncSource: undefined }, m)).toEqual([]);
   });
 
-  it('a pull response of a newer term is not handled before UpdateTerm (Raft section 5.1)', () => {
+  it('a member handles a pull response of a newer term only after it has adopted that term (Raft section 5.1)', () => {
     expect(uses(c, { ...s1, currentTerm: 1 }, m)).toEqual([]);
   });
 
-  it('a pull response of an older term is accepted (SERVER-22136)', () => {
+  it('by default, a member accepts a pull response from a source with an older term (SERVER-22136)', () => {
     expect(uses(c, { ...s1, currentTerm: 3 }, m)).toEqual(['HandlePullEntriesResponse']);
   });
 
-  it('with sourceTermChecked, a pull response of an older term is ignored', () => {
+  it('with the option sourceTermChecked, a member ignores a pull response of an older term', () => {
     const checked = { ...c, sourceTermChecked: true };
     expect(uses(checked, { ...s1, currentTerm: 3 }, m)).toEqual([]);
     expect(uses(checked, s1, m)).toEqual(['HandlePullEntriesResponse']);
@@ -229,16 +229,16 @@ describe('the cursor (the paper, pulling)', () => {
   const more = (changes: Partial<PullEntriesResponse> = {}) =>
     pulled(2, entries(1, 2, 2, 2), 2, { exclusive: true, rollbackId: 4, ...changes });
 
-  it('the response to an inclusive pull sets the cursor to the source’s rollback id', () => {
+  it('on the first pull response, a member stores the source’s rollback counter as its cursor', () => {
     expect(HandlePullEntriesResponse(c, s1, pulled(2, log, 2, { rollbackId: 7 }))?.state.cursor).toBe(7);
   });
 
-  it('a GetMore response is appended only if the cursor matches the source’s rollback id', () => {
+  it('entries from a follow-up pull (GetMore) are appended only if the source has not rolled back since the first pull', () => {
     expect(HandlePullEntriesResponse(c, s, more())?.state).toEqual({ ...s, log: entries(1, 2, 2, 2) });
     expect(uses(c, s1, more())).toEqual(['LeaveSyncSource']);
   });
 
-  it('if the source rolls back during a query, the member leaves the source and keeps its log', () => {
+  it('if the sync source rolls back between two pulls, the member stops pulling from it and keeps its own log', () => {
     for (const m of [more({ rollbackId: 5 }), more({ rollbackId: 5, position: position(9, 9) })]) {
       expect(uses(c, s, m)).toEqual(['LeaveSyncSource']);
       expect(LeaveSyncSource(c, 's1', s, m)?.state).toEqual({ ...s, syncSource: undefined, cursor: -1 });
@@ -254,12 +254,12 @@ describe('chained replication (the paper, chaining)', () => {
   const none = { ...c, chaining: false };
   const m = pulled(2, entries(1, 2, 2), 2);
 
-  it('with chaining, a member may pull from a secondary', () => {
+  it('with chained replication on, a member may pull from a secondary', () => {
     expect(uses(c, s1, m)).toEqual(['HandlePullEntriesResponse']);
     expect(uses(c, s1, { ...m, primary: true })).toEqual(['HandlePullEntriesResponse']);
   });
 
-  it('without chaining, a member leaves a source that is not primary and ignores its entries', () => {
+  it('with chained replication off, a member drops a sync source that is not primary and ignores its entries', () => {
     expect(uses(none, s1, m)).toEqual(['LeaveSyncSource']);
     expect(uses(none, s1, pulled(2, entries(1, 1, 3), 2))).toEqual(['LeaveSyncSource']);
     expect(uses(none, s1, { ...m, primary: true })).toEqual(['HandlePullEntriesResponse']);
@@ -272,7 +272,7 @@ describe('LeaveSyncSource (the paper, sync source, and SERVER-27403)', () => {
     expect(LeaveSyncSource(c, 's1', s, pulled(2, entries(1), 2))).toEqual({ state: { ...s, syncSource: undefined, cursor: -1 }, send: [] });
   });
 
-  it('a member leaves a source whose log has diverged and is not newer (SERVER-27403)', () => {
+  it('a member drops a sync source whose log has diverged from its own and is not newer (SERVER-27403)', () => {
     for (const log of [entries(), entries(1), entries(1, 1), entries(1, 1, 1)])
       expect(uses(c, s1, pulled(2, log, 2))).toEqual(['LeaveSyncSource']);
     // The source reports the same position, but sends a different entry for it.
@@ -286,7 +286,7 @@ describe('LeaveSyncSource (the paper, sync source, and SERVER-27403)', () => {
     ['keeps a source that is not ahead but is primary', { primary: true }, false],
     ['keeps a source that is ahead', { position: position(2, 3) }, false],
     ['keeps a source that is ahead, even if it pulls from this member', { position: position(2, 3), syncSource: 's1' }, false],
-  ])('a member %s', (_, changes, isLeft) => {
+  ])('a member drops a sync source only if that source cannot bring it new entries (it %s)', (_, changes, isLeft) => {
     expect(LeaveSyncSource(c, 's1', s1, pulled(2, log, 2, changes)) !== undefined).toBe(isLeft);
   });
 
@@ -297,7 +297,7 @@ describe('LeaveSyncSource (the paper, sync source, and SERVER-27403)', () => {
 });
 
 describe('the three actions that handle a response (the paper, pulling)', () => {
-  it('every current pull response enables an action, and Rollback is never enabled with another action', () => {
+  it('a response to the latest pull can always be handled, and one that calls for a rollback allows no other action', () => {
     const seen = new Map<string, number>();
     fc.assert(
       fc.property(anyMeeting, fc.boolean(), fc.boolean(), ([s, messages], chaining, sourceTermChecked) => {

@@ -14,7 +14,7 @@ describe('ClientRead (Raft section 8, and thesis 6.4, step 1)', () => {
     expect(ClientRead(s, 'r1')).toEqual({ state: { ...s, reading: reading({ queue: ['r1'] }) }, send: [] });
   });
 
-  it('a read that arrives during a round joins the queue, not the running round', () => {
+  it('a read that arrives while heartbeats are confirming earlier reads is queued for the next round', () => {
     const s = primary(2, { ...rest, reading: reading({ queue: ['r2'], batch: ['r0'], round: 4, acks: ['s1'] }) });
     expect(ClientRead(s, 'r1')?.state.reading).toEqual({ ...s.reading, queue: ['r1', 'r2'] });
   });
@@ -32,7 +32,7 @@ describe('ClientRead (Raft section 8, and thesis 6.4, step 1)', () => {
 });
 
 describe('StartReadRound (thesis 6.4, step 2)', () => {
-  it('a new read round batches all queued reads, counts the primary’s own ack and sends nothing', () => {
+  it('starting a round of read confirmation batches all queued reads, counts the primary’s own ack and sends nothing', () => {
     const s = primary(2, { ...rest, reading: reading({ queue: ['r1', 'r2'], round: 3 }) });
     expect(StartReadRound('s1', s)).toEqual({
       state: { ...s, reading: { queue: [], batch: ['r1', 'r2'], round: 4, acks: ['s1'] } },
@@ -40,11 +40,11 @@ describe('StartReadRound (thesis 6.4, step 2)', () => {
     });
   });
 
-  it('no read round starts while the queue is empty', () => {
+  it('a primary starts no round of read confirmation while no read is queued', () => {
     expect(StartReadRound('s1', primary(2))).toBeUndefined();
   });
 
-  it('no read round starts while another round is running', () => {
+  it('a primary starts no round of read confirmation while another round is running', () => {
     const s = primary(2, { reading: reading({ queue: ['r2'], batch: ['r1'], round: 1, acks: ['s1'] }) });
     expect(StartReadRound('s1', s)).toBeUndefined();
   });
@@ -54,7 +54,7 @@ describe('AnswerReads (thesis 6.4, steps 3 and 4)', () => {
   const confirmed = reading({ queue: ['r2'], batch: ['r1', 'r3'], round: 4, acks: ['s1', 's2'] });
   const s = primary(2, { ...rest, reading: confirmed });
 
-  it('once a majority confirms the round, the primary answers the whole batch at its commit index', () => {
+  it('once a majority confirms its leadership, the primary answers the whole batch of reads at its commit index', () => {
     expect(AnswerReads(c, 's1', s)).toEqual({
       state: { ...s, reading: reading({ queue: ['r2'], round: 4 }) },
       send: [
@@ -64,14 +64,14 @@ describe('AnswerReads (thesis 6.4, steps 3 and 4)', () => {
     });
   });
 
-  it('reads are not answered until a majority of the voters confirms the round', () => {
+  it('a primary answers no read until a majority of the voters has confirmed its leadership', () => {
     for (const acks of [[], ['s1'], ['s2']]) expect(AnswerReads(c, 's1', { ...s, reading: { ...confirmed, acks } })).toBeUndefined();
     const two = { ...c, voters: ['s1', 's3'] };
     expect(AnswerReads(two, 's1', s)).toBeUndefined();
     expect(AnswerReads(two, 's1', { ...s, reading: { ...confirmed, acks: ['s1', 's2', 's3'] } })).toBeDefined();
   });
 
-  it('reads are not answered before a round starts, even with a single voter', () => {
+  it('a queued read is not answered before a confirmation round starts, even with a single voter', () => {
     expect(AnswerReads({ ...c, voters: ['s1'] }, 's1', primary(2, { reading: reading({ queue: ['r1'] }) }))).toBeUndefined();
   });
 });

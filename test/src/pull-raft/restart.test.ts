@@ -27,7 +27,7 @@ describe('the durable state (Raft Figure 2, persistent state)', () => {
     expect(protocol.restart(c, 's2', protocol.durable(s))).toEqual(after);
   });
 
-  it('a member that may have been primary increments its rollback id on restart', () => {
+  it('a member that may have been primary before a crash increments its rollback counter on restart', () => {
     const idAfter = (change: Partial<PullRaftState>, config = c): number =>
       protocol.restart(config, 's1', protocol.durable({ ...s, ...change })).rollbackId;
     expect(idAfter({})).toBe(3);
@@ -80,7 +80,7 @@ describe('changes that survive a crash (Raft Figure 2, persistent state)', () =>
     expect(other?.send).toMatchObject([{ voteGranted: false }]);
   });
 
-  it('a candidate’s vote for itself survives a crash, but a dry run stores nothing', () => {
+  it('a candidate’s vote for itself survives a crash, but a dry run (pre-vote) stores nothing', () => {
     const ready: PullRaftState = { ...candidate(0), votedFor: undefined, state: 'DryRunCandidate', votesGranted: ['s1', 's2'] };
     expect(crashed(ready, { type: 'BecomeCandidate' })).toEqual(secondary({ currentTerm: 1, votedFor: 's1' }));
     expect(crashed(secondary(), { type: 'Timeout' })).toEqual(secondary());

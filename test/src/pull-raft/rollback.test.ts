@@ -40,13 +40,13 @@ describe('Rollback (the paper, rollback)', () => {
     }
   });
 
-  it('a primary rolls back nothing', () => {
+  it('a primary never rolls back its log', () => {
     const s = primary(3, { log, syncSource: 's2' });
     expect(Rollback(c, s, forked)).toBeUndefined();
     expect(LeaveSyncSource(c, 's1', s, forked)).toBeDefined();
   });
 
-  it('a member does not roll back if the logs match, or on a GetMore response', () => {
+  it("a member does not roll back if its log matches the source's, or on the response to a follow-up pull (GetMore)", () => {
     expect(Rollback(c, s1, pulled(3, entries(1, 2, 2, 3), 3))).toBeUndefined();
     expect(Rollback(c, s1, { ...forked, exclusive: true })).toBeUndefined();
   });
@@ -60,7 +60,7 @@ describe('Rollback (the paper, rollback)', () => {
     expect(Rollback(c, { ...s1, ...known }, forked)?.state).toMatchObject(known);
   });
 
-  it('a member rolls back to the common point one entry at a time, choosing a source for each', () => {
+  it('a member rolls back to the last common entry one entry at a time, choosing a sync source again after each', () => {
     let s: PullRaftState = secondary({ currentTerm: 4, log: entries(1, 2, 2, 2), syncSource: 's2' });
     const source = entries(1, 3, 3, 3);
     const lengths: number[] = [];

@@ -13,7 +13,7 @@ function led(): Play {
 }
 
 describe('dry runs (the paper, dry run)', () => {
-  it('a stale member that returns from a partition loses its dry runs and does not depose the primary', () => {
+  it('a stale member that returns from a partition loses its dry runs (pre-votes) and does not depose the primary', () => {
     const p = led();
     p.act({ type: 'ClientRequest', i: 's1', v: 'v1' });
     p.replicate('s1', 's2');
@@ -32,7 +32,7 @@ describe('dry runs (the paper, dry run)', () => {
     expect(p.terms('s3')).toEqual([1, 1]);
   });
 
-  it('two members can both win a dry run, but only one wins the election', () => {
+  it('two members can both win a dry run (pre-vote), but only one wins the election', () => {
     const p = led();
     for (const i of ['s2', 's3']) for (const m of p.act({ type: 'Timeout', i })) p.deliver(p.answer(m));
     const requests = ['s2', 's3'].map((i) => p.act({ type: 'BecomeCandidate', i }));
@@ -48,7 +48,7 @@ describe('dry runs (the paper, dry run)', () => {
     ]);
   });
 
-  it('without dry runs, a member that times out deposes the primary with its higher term', () => {
+  it('with dry runs (pre-votes) off, a member that times out deposes the primary with its higher term', () => {
     const p = new Play(cast(three, { dryRun: false }));
     p.lead('s1', 's2', 's3');
     p.replicate('s1', 's2');
@@ -58,7 +58,7 @@ describe('dry runs (the paper, dry run)', () => {
 });
 
 describe('leadership handover (the paper, handover, and thesis 3.10)', () => {
-  it('after a handover, the successor skips the dry run and is elected', () => {
+  it('after a leadership handover, the successor is elected without a dry run (pre-vote)', () => {
     const p = led();
     const m = p.send({ type: 'StepDown', i: 's1', j: 's2' });
     expect(p.at('s1')).toMatchObject({ state: 'Secondary', currentTerm: 1 });
@@ -89,14 +89,14 @@ describe('leadership handover (the paper, handover, and thesis 3.10)', () => {
     expect(p.may({ type: 'StepDown', i: 's1', j: 's3' })).toBe(false);
   });
 
-  it('if the step-up request is lost, a normal election chooses the next primary', () => {
+  it("if the primary's request that its successor take over is lost, a normal election chooses the next primary", () => {
     const p = led();
     p.send({ type: 'StepDown', i: 's1', j: 's2' });
     p.elect('s3', 's1');
     expect(p.at('s3')).toMatchObject({ state: 'Primary', currentTerm: 2 });
   });
 
-  it('a step-up request is ignored if it arrives after another member was elected', () => {
+  it('a request to take over as primary is ignored if it arrives after another member was elected', () => {
     const p = led();
     const m = p.send({ type: 'StepDown', i: 's1', j: 's2' });
     p.elect('s3', 's1', 's2');
@@ -169,7 +169,7 @@ describe('thesis 6.4: linearizable reads', () => {
     expect(p.may({ type: 'AnswerReads', i: 's1' })).toBe(false);
   });
 
-  it('a read that comes while a round runs waits for the next one', () => {
+  it('a read that arrives while heartbeats are confirming earlier reads waits for the next round of heartbeats', () => {
     const p = led();
     p.act({ type: 'ClientRead', i: 's1', r: 'r1' });
     p.act({ type: 'StartReadRound', i: 's1' });

@@ -45,7 +45,7 @@ describe('rolling back several entries (the paper, rollback)', () => {
     expect(p.at('s1')).toMatchObject({ rollbackId: 2, commitPoint: { term: 1, index: 1 } });
   });
 
-  it('a duplicate response does not roll back a second entry', () => {
+  it('a duplicate pull response does not make a member roll back a second entry', () => {
     const p = deposed();
     p.follow('s1', 's3');
     const m = p.ask('s1');
@@ -188,13 +188,13 @@ describe('a source that rolls back during a query (the paper, pulling)', () => {
     return p;
   }
 
-  it('GetMore needs no new log comparison while the source has not rolled back', () => {
+  it('follow-up pulls (GetMore) append entries without comparing logs again, as long as the source has not rolled back', () => {
     const p = pulledTooLate();
     const m = p.ask('s3', 'GetMore');
     expect([m.entries, p.uses(m)]).toEqual([[], ['HandlePullEntriesResponse']]);
   });
 
-  it('a member that sees its source’s rollback id change abandons the query and compares logs again', () => {
+  it('a member that learns that its sync source has rolled back starts a new pull and compares logs again', () => {
     const p = pulledTooLate();
     p.follow('s4', 's2');
     p.use('Rollback', p.ask('s4'));
@@ -255,7 +255,7 @@ describe('a new primary before its first entry (the paper, catch-up)', () => {
     expect(p.committed()).toEqual([1, 1, 2, 2]);
   });
 
-  it('entries pulled during catch-up commit only with the primary’s first entry (Raft section 5.4.2)', () => {
+  it('entries that a new primary pulls to catch up commit only with the first entry of its own term (Raft section 5.4.2)', () => {
     const p = elected();
     p.pull('s3', 's2', 's4');
     p.report('s4');
@@ -267,7 +267,7 @@ describe('a new primary before its first entry (the paper, catch-up)', () => {
     expect(p.committed()).toEqual([1, 1, 2]);
   });
 
-  it('a primary that ends catch-up early ignores a late response, and the member ahead rolls back', () => {
+  it('if a new primary stops catching up early, it ignores a late pull response, and the member that was ahead rolls back', () => {
     const p = elected();
     const late = p.ask('s2');
     expect(p.uses(late)).toEqual(['HandlePullEntriesResponse']);

@@ -30,7 +30,7 @@ describe('the term in position reports (SERVER-22136, and the paper, why a query
     return p;
   }
 
-  it('without the term in reports, a stale primary commits an entry that the new primary lacks', () => {
+  it('if position reports carry no term, a stale primary commits an entry that the new primary lacks', () => {
     const p = upToTheReport({ positionTerm: false }, LOST);
     p.report('s3');
     expect(p.at('s1')).toMatchObject({ state: 'Primary', currentTerm: 1, lastPosition: { s3: { term: 1, index: 1 } } });
@@ -40,7 +40,7 @@ describe('the term in position reports (SERVER-22136, and the paper, why a query
     expect(p.committed()).toEqual([1]);
   });
 
-  it('without the term in reports, a committed entry is rolled back and replaced', () => {
+  it('if position reports carry no term, a committed entry can be rolled back and replaced', () => {
     const p = upToTheReport({ positionTerm: false }, LOST);
     p.report('s3');
     p.act({ type: 'AdvanceCommitPoint', i: 's1' });
@@ -56,7 +56,7 @@ describe('the term in position reports (SERVER-22136, and the paper, why a query
     expect(p.at('s1').commitPoint).toEqual({ term: 1, index: 1 });
   });
 
-  it('with the term in reports, a stale primary is deposed before it can commit', () => {
+  it('if position reports carry the term, a stale primary is deposed before it can commit', () => {
     const p = upToTheReport({});
     const m = p.send({ type: 'UpdatePosition', i: 's3' });
     expect(m).toMatchObject({ to: 's1', term: 2, positions: { s3: { term: 1, index: 1 } } });
@@ -74,7 +74,7 @@ describe('the term in position reports (SERVER-22136, and the paper, why a query
     expect(p.committed()).toEqual([2]);
   });
 
-  it('an entry reported before the next election is committed, and the new primary has it', () => {
+  it('an entry that a majority reports before the next election is committed, and the next primary has it', () => {
     const p = new Play(cast(three, { dryRun: false }));
     p.lead('s1', 's2');
     p.replicate('s1', 's3');
@@ -87,7 +87,7 @@ describe('the term in position reports (SERVER-22136, and the paper, why a query
     expect(p.committed()).toEqual([1]);
   });
 
-  it('ignoring sources of an older term does not make reports without a term safe', () => {
+  it('if position reports carry no term, LeaderCompleteness is violated even if members ignore sync sources of older terms', () => {
     const p = new Play(cast(four, { voters: three, dryRun: false, positionTerm: false, sourceTermChecked: true }), LOST);
     p.elect('s1', 's2');
     p.act({ type: 'WriteFirstEntry', i: 's1' });
@@ -117,7 +117,7 @@ describe('the paper, chaining, and the paper, positions: a chain of three', () =
     return p;
   }
 
-  it('a position from the end of a chain counts at the primary once the middle member forwards it', () => {
+  it("in a replication chain, the last member's position counts at the primary once the middle member forwards it", () => {
     const p = chain();
     p.report('s2');
     expect(p.may({ type: 'AdvanceCommitPoint', i: 's1' })).toBe(false);
@@ -130,7 +130,7 @@ describe('the paper, chaining, and the paper, positions: a chain of three', () =
     expect(p.committed()).toEqual([1]);
   });
 
-  it('reports that arrive out of order never move a position back', () => {
+  it("position reports that arrive out of order never move a member's recorded position back", () => {
     const p = chain();
     p.report('s3');
     const early = p.send({ type: 'UpdatePosition', i: 's2' });
@@ -168,7 +168,7 @@ describe('the paper, chaining, and the paper, positions: a chain of three', () =
     expect([p.at('s2').commitPoint, p.at('s3').commitPoint].map(({ index }) => index)).toEqual([2, 2]);
   });
 
-  it('a newer term travels up the chain with the reports and deposes the primary (SERVER-22136)', () => {
+  it('a newer term travels up a replication chain in position reports and deposes the primary (SERVER-22136)', () => {
     const p = chain();
     p.elect('s3', 's4', 's5');
     expect(p.at('s2')).toMatchObject({ currentTerm: 1, syncSource: 's1' });
@@ -209,7 +209,7 @@ describe('the paper, sync source: cycles', () => {
     return p;
   }
 
-  it('when two members pull from each other, the first to get a response can detect it and leave', () => {
+  it('when two members pull from each other, the first to get a response detects the cycle and can drop its sync source', () => {
     const p = cycle('s2', 's3');
     const m = p.ask('s2');
     expect(m).toMatchObject({ from: 's3', syncSource: 's2', primary: false });
@@ -225,7 +225,7 @@ describe('the paper, sync source: cycles', () => {
     expect(p.logs()).toEqual(['1 1', '1 1', '1 1', '1']);
   });
 
-  it('reports that circulate in a cycle of secondaries commit nothing', () => {
+  it('position reports that circulate among secondaries that pull from each other commit nothing', () => {
     const p = cycle('s2', 's3');
     for (let n = 0; n < 3; n++) p.report('s2', 's3');
     expect(p.at('s2').lastPosition).toEqual({ ...p.at('s2').lastPosition, s2: { term: 0, index: 0 }, s3: { term: 1, index: 1 } });
@@ -233,7 +233,7 @@ describe('the paper, sync source: cycles', () => {
     expect(p.may({ type: 'AdvanceCommitPoint', i: 's1' })).toBe(false);
   });
 
-  it('responses do not reveal a cycle of three, but replication resumes once one member changes source', () => {
+  it('three members that pull from each other in a cycle cannot detect it, but catch up once one pulls from the primary', () => {
     const p = cycle('s2', 's3', 's4');
     for (const i of ['s2', 's3', 's4']) expect(p.uses(p.ask(i))).toEqual(['HandlePullEntriesResponse']);
     p.follow('s4', 's1');

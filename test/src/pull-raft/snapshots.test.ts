@@ -103,16 +103,16 @@ describe('the paper, sync source: entries that are retained behind a snapshot', 
   const twice = upTo(upTo(primary(2, { log }), 1, 2), 2, 3);
   const answer = (index: number): unknown => actions.HandlePullEntriesRequest(retaining, 's1', twice, pull(index))?.send[0];
 
-  it('a snapshot’s retained entries come from the previous snapshot and from the log', () => {
+  it('the entries that a second snapshot keeps for lagging members come from both the first snapshot and the log', () => {
     expect(twice.snapshot?.retained).toEqual({ after: position(1, 1), entries: log.slice(1, 3) });
   });
 
-  it('a member that needs only retained entries gets them instead of the snapshot', () => {
+  it('a lagging member gets entries instead of the snapshot if its source kept those entries after compaction', () => {
     expect(answer(1)).toMatchObject({ entries: [{ term: 1 }, ...log.slice(1)] });
     expect(answer(0)).toMatchObject({ entries: [], snapshot: twice.snapshot });
   });
 
-  it('retained entries are decoded only if they end at the snapshot’s position', () => {
+  it('the decoder accepts the entries kept with a snapshot only if they end at the snapshot’s position', () => {
     const durable = protocol.durable(twice);
     expect(decodeDurable(JSON.parse(JSON.stringify(durable)))).toEqual(durable);
     expect(decode(JSON.parse(JSON.stringify(answer(0))))).toEqual(answer(0));

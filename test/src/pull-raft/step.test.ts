@@ -75,7 +75,7 @@ describe('a replica set', () => {
     expect([two.state('s1').primary, two.state('s2').primary]).toEqual([undefined, 's1']);
   });
 
-  it('with a pull request waiting, an entry commits after one response and one report (the paper, pulling)', () => {
+  it('if a pull request is already waiting, a new entry commits after one pull response and one position report (the paper, pulling)', () => {
     const two = led(pair);
     two.on('s1', { type: 'ClientRequest', v: 'x' });
     expect(two.take()).toEqual([
@@ -121,7 +121,7 @@ describe('a replica set', () => {
     expect(three.commits()).toEqual([3, 3, 3]);
   });
 
-  it('answers a read when a round of heartbeats has confirmed the primary (thesis 6.4)', () => {
+  it('a primary answers a read once a round of heartbeats has confirmed its leadership (thesis 6.4)', () => {
     const three = led(replicaSet);
     three.on('s1', { type: 'ClientRead', r: 'r1' });
     expect(three.toClients).toEqual([]);
@@ -172,7 +172,7 @@ function specified(s: Running): ObservedPullRaft {
 }
 
 describe('random walks (Raft, Figure 3)', () => {
-  it('the specification’s properties hold after every event in random walks of running members', () => {
+  it('the specification’s properties hold after every event when members handle random timeouts, requests and messages', () => {
     // Dry runs are off, because TermNeedsMajority reads the state just before a candidacy, which lies inside an event.
     const some = config({ dryRun: false });
     const c: PullRaftModelConfig = deepFreeze({

@@ -47,20 +47,20 @@ const TICKETS: readonly string[] = ['SERVER-39367', 'SERVER-78813', 'SERVER-1147
 const ticketsIn = (text: string): readonly string[] => text.match(/\bSERVER-\d+\b/g) ?? [];
 
 describe('the tests of the core', () => {
-  it.each(files)('every test in %s cites a topic of the paper, a ticket or a section of Raft', (name) => {
+  it.each(files)('every test title in the file %s cites a topic of the MongoDB paper, a MongoDB ticket or a section of Raft', (name) => {
     const text = texts.get(name) ?? '';
     expect(titles(text).length).toBeGreaterThan(0);
     expect(unnamed(text, NAMED)).toEqual([]);
   });
 
-  it('every ticket in a test title appears in the specification or in the list of known tickets', () => {
+  it('every MongoDB ticket that a test title cites appears in the specification or in the list of known tickets', () => {
     const known = [...ticketsIn(read('spec/pull-raft/PullRaft.tla')), ...TICKETS];
     const named = [...texts.values()].flatMap((text) => titles(text)).flatMap(ticketsIn);
     expect(named.length).toBeGreaterThan(0);
     expect(named.filter((ticket) => !known.includes(ticket))).toEqual([]);
   });
 
-  it('every listed topic of the paper is cited by a test', () => {
+  it("every topic of the MongoDB replication paper in this file's list is cited by some test title", () => {
     const all = [...texts.values()].flatMap((text) => titles(text)).join('\n');
     expect(SUBJECTS.filter((subject) => !all.includes(`the paper, ${subject}`))).toEqual([]);
   });
@@ -71,7 +71,7 @@ describe('the tests of the core', () => {
     expect(uncalled(others, texts)).toEqual([]);
   });
 
-  it('the citation check finds the test files, and every exempt file exists', () => {
+  it('the check that test titles cite a paper finds the test files, and every file exempt from it exists', () => {
     expect(files.length).toBeGreaterThan(10);
     expect(readdirSync(folder)).toEqual(expect.arrayContaining(Object.keys(BESIDE)));
   });

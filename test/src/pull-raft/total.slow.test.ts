@@ -113,7 +113,7 @@ function tryAll(config: PullRaftConfig, s: PullRaftState, all: readonly PullRaft
 const numRuns = 12_500;
 
 describe('the paper, pulling, positions and heartbeats, and Raft Figure 2: handlers are total', () => {
-  it('any message in any state gives a valid outcome, without mutating the message or the state', () => {
+  it('handling a random message in a random state gives a well-formed result, and mutates neither the message nor the state', () => {
     const counts: Counts = { accepted: new Map(), refused: new Map() };
     let messages = 0;
     fc.assert(
@@ -130,7 +130,7 @@ describe('the paper, pulling, positions and heartbeats, and Raft Figure 2: handl
     for (const count of [...counts.accepted.values(), ...counts.refused.values()]) expect(count).toBeGreaterThan(numRuns / 200);
   });
 
-  it('any local action in any state gives a valid outcome', () => {
+  it('an action that needs no message is either refused or gives a well-formed result, in any random state', () => {
     const counts: Counts = { accepted: new Map(), refused: new Map() };
     fc.assert(
       fc.property(anyState, fc.boolean(), (s, flag) => {
@@ -158,7 +158,7 @@ describe('the paper, pulling, positions and heartbeats, and Raft Figure 2: handl
     );
   });
 
-  it('the outcome of a step does not depend on earlier calls', () => {
+  it('the step function gives the same result for the same state and input, whatever it was called with before', () => {
     fc.assert(
       fc.property(anyMeeting, ([s, messages]) => {
         const all = [...acts, ...messages.flatMap(inputs)];
@@ -171,7 +171,7 @@ describe('the paper, pulling, positions and heartbeats, and Raft Figure 2: handl
     );
   });
 
-  it('a restart keeps the durable state, except that a possible former primary increments its rollback id', () => {
+  it('a restart keeps the durable state, except that a member that may have been primary increments its rollback counter', () => {
     fc.assert(
       fc.property(anyState, (s) => {
         const once = protocol.restart(c, 's1', protocol.durable(deepFreeze(s)));

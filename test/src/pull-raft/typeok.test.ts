@@ -45,7 +45,7 @@ describe('TypeOK', () => {
     ['commitPoint', { commitPoint: far }],
     ['lastPosition', { lastPosition: positions({ s2: far, s3: far }) }],
     ['reading', { reading: reading({ queue: ['r1'], batch: ['r2'], round: 2, acks: ['s1', 's3'] }) }],
-  ])('TypeOK accepts a value at the top of the range of %s', (_, changes) => {
+  ])('the type invariant TypeOK accepts the largest allowed value of the field %s', (_, changes) => {
     expect(ofMember(changes)).toBe(true);
   });
 

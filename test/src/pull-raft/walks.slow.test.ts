@@ -92,7 +92,7 @@ describe('random walks (Raft Figure 3)', () => {
     expect(seldom(next, walks)).toEqual([]);
   });
 
-  it('the properties also hold with sourceTermChecked on, and with chaining, cursors and dry runs off', () => {
+  it('random walks violate no property with the non-default options: source terms checked, no chaining, cursors or pre-votes', () => {
     const fired = walked({ sourceTermChecked: true, chaining: false, cursor: false, dryRun: false }, 6, led);
     expect([fired.has('GetMore'), fired.has('BecomeCandidate')]).toEqual([false, false]);
     expect(seldom(['Timeout', 'HandlePullEntriesResponse', 'HandleUpdatePositionRequest', 'AdvanceCommitPoint'], [fired])).toEqual([]);

@@ -15,7 +15,7 @@ describe('WriteFirstEntry (the paper, catch-up, and Raft section 8)', () => {
     expect(WriteFirstEntry(primary(1))?.state.log).toEqual([noop(1)]);
   });
 
-  it('WriteFirstEntry is disabled once the primary has an entry of its term', () => {
+  it('a primary cannot write its initial no-op again once it has an entry of its term', () => {
     expect(WriteFirstEntry(primary(2, { log: entries(1, 2) }))).toBeUndefined();
   });
 
@@ -41,7 +41,7 @@ describe('ClientRequest (the paper, writing, and Raft section 5.3)', () => {
       expect(ClientRequest(c, s, 'x')).toBeUndefined();
   });
 
-  it('a model’s `maxIndex` bound stops further commands', () => {
+  it('a primary refuses commands once its log has reached the model’s `maxIndex` limit', () => {
     expect(ClientRequest(bounded({ maxIndex: 2 }), primary(2, { log: entries(2) }), 'x')).toBeDefined();
     expect(ClientRequest(bounded({ maxIndex: 2 }), primary(2, { log: entries(2, 2) }), 'x')).toBeUndefined();
   });
@@ -50,30 +50,30 @@ describe('ClientRequest (the paper, writing, and Raft section 5.3)', () => {
 describe('a primary that has not written yet (the paper, catch-up)', () => {
   const elected = primary(3, { log: entries(1), syncSource: 's2' });
 
-  it('a member is writable only if it is primary and has an entry of its own term', () => {
+  it('a member accepts writes only if it is primary and has an entry of its own term', () => {
     expect(Writable(elected)).toBe(false);
     expect(Writable(primary(3, { log: entries(1, 3) }))).toBe(true);
     expect(Writable(secondary({ currentTerm: 3, log: entries(1, 3) }))).toBe(false);
     expect(Writable(primary(1))).toBe(false);
   });
 
-  it('during catch-up, a primary appends entries of older terms from its sync source', () => {
+  it('a new primary that is still catching up appends entries of older terms from its sync source', () => {
     const result = HandlePullEntriesResponse(c, elected, pulled(2, entries(1, 2, 2), 1));
     expect(result?.state).toEqual({ ...elected, log: entries(1, 2, 2), cursor: 0 });
   });
 
-  it('during catch-up, a primary can change or leave its sync source', () => {
+  it('a new primary that is still catching up can change or drop its sync source', () => {
     expect(ChooseSyncSource(c, 's1', elected, 's3')?.state).toEqual({ ...elected, syncSource: 's3' });
     expect(LeaveSyncSource(c, 's1', elected, pulled(2, entries(1), 1))?.state).toEqual({ ...elected, syncSource: undefined });
   });
 
-  it('during catch-up, a primary leaves a diverged source instead of rolling back', () => {
+  it('a new primary that is still catching up drops a diverged sync source instead of rolling back', () => {
     const forked = pulled(2, entries(2, 2), 1);
     expect(Rollback(c, elected, forked)).toBeUndefined();
     expect(LeaveSyncSource(c, 's1', elected, forked)?.state).toEqual({ ...elected, syncSource: undefined });
   });
 
-  it('a primary keeps the other members’ positions during catch-up', () => {
+  it('a new primary that is still catching up keeps the log positions that other members reported', () => {
     const s = { ...elected, lastPosition: positions({ s3: position(1, 1) }) };
     expect(HandlePullEntriesResponse(c, s, pulled(2, entries(1, 2), 1))?.state.lastPosition).toBe(s.lastPosition);
     expect(WriteFirstEntry(s)?.state.lastPosition).toBe(s.lastPosition);

@@ -28,7 +28,7 @@ describe('thesis 6.2: CheckQuorum', () => {
     expect([['s2'], ['s3'], ['s2', 's3']].map((heard) => afterTimeout(joint, heard).state)).toEqual(['Follower', 'Follower', 'Leader']);
   });
 
-  it('CheckQuorum is off by default', () => {
+  it('by default, a leader does not step down for lack of contact with a quorum (CheckQuorum is off)', () => {
     expect(afterTimeout(leader(2), [], c).state).toBe('Leader');
   });
 

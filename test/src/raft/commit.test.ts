@@ -24,7 +24,7 @@ describe('AdvanceCommitIndex (Figure 2, leaders, last rule)', () => {
     expect([committed(knowing(3, 0)), committed(knowing(3, 4)), committed(knowing(4, 0))]).toEqual([3, 4, 4]);
   });
 
-  it('commits nothing that only the leader holds', () => {
+  it('a leader does not commit an entry that no other server has', () => {
     expect(committed(knowing(0, 0))).toBeUndefined();
   });
 
@@ -69,7 +69,7 @@ describe('thesis 4.1: a majority of the latest configuration, committed or not',
     expect(committed(knowing(2, 2, { log }))).toBe(2);
   });
 
-  it('a new configuration’s majority commits the configuration entry and all earlier entries', () => {
+  it('a majority of the new configuration is enough to commit the configuration entry and all earlier entries', () => {
     const log = [noop(3), members(3, ['s1'])];
     expect(committed(knowing(0, 0, { log }))).toBe(2);
   });
@@ -91,7 +91,7 @@ describe('Apply (Figure 2, all servers, section 5.3)', () => {
     }
   });
 
-  it('applies nothing that is not committed', () => {
+  it('a server does not apply an entry that is not committed', () => {
     expect(Apply(c, 's1', follower({ log: entries(1) }))).toBeUndefined();
     expect(Apply(c, 's1', { ...s, commitIndex: 1, lastApplied: 1 })).toBeUndefined();
   });
@@ -105,7 +105,7 @@ describe('Apply (Figure 2, all servers, section 5.3)', () => {
     expect(Apply(c, 's1', t)?.state).toMatchObject({ lastApplied: 4, machine: ['x1', 'x2', 'x3', 'x1'] });
   });
 
-  it('a server in any role applies entries, unless a model’s `applying` bound excludes it', () => {
+  it('a server in any role applies committed entries, unless the model’s `applying` setting excludes that server', () => {
     const rest = { log: entries(1), commitIndex: 1 };
     for (const t of [leader(1, rest), candidate(1, rest), preCandidate(1, rest)]) expect(Apply(c, 's1', t)).toBeDefined();
     expect(Apply(bounded({ applying: ['s2'] }), 's1', s)).toBeUndefined();

@@ -78,7 +78,7 @@ describe('decode', () => {
     );
   });
 
-  it('rejects a message with a corrupted value, or returns it unaltered', () => {
+  it('if one field of a message is replaced with junk, the decoder either rejects the message or returns it unaltered', () => {
     const wrong = fc.constantFrom(undefined, null, -1, 0.5, Number.NaN, Infinity, 2 ** 53, [], {}, () => 1, Symbol('x'), [undefined]);
     fc.assert(
       fc.property(message, fc.nat(), wrong, (m, n, value) => {

@@ -73,7 +73,7 @@ describe('Timeout (section 5.2, leader election)', () => {
     expect(Timeout(c, 's1', follower({ log }))?.send.map((m) => m.to)).toEqual(['s3']);
   });
 
-  it('a model’s `electable` bound limits who can time out in each term', () => {
+  it('a server can start an election only for a term in which the model’s `electable` setting allows it', () => {
     const electable = [['s1'], ['s2']];
     expect(Timeout(bounded({ electable }), 's1', follower())).toBeDefined();
     expect(Timeout(bounded({ electable }), 's1', follower({ currentTerm: 1 }))).toBeUndefined();
@@ -121,14 +121,14 @@ describe('thesis 9.6, PreVote', () => {
     ['it leads', leader(2), requestPreVote(2)],
     ['the request has an old term', follower({ currentTerm: 2 }), requestPreVote(1, 9, 1)],
     ['the candidate’s log is behind', follower({ currentTerm: 2, log: entries(1) }), requestPreVote(2)],
-  ])('a server refuses a pre-vote if %s', (_, s, m) => {
+  ])('a server refuses to grant a pre-vote (reason: %s)', (_, s, m) => {
     expect(HandleRequestPreVoteRequest('s1', s, m)).toEqual({
       state: s,
       send: [{ type: 'RequestPreVoteResponse', to: 's2', term: 2, from: 's1', voteGranted: false }],
     });
   });
 
-  it('a pre-vote request of a newer term is not handled before UpdateTerm', () => {
+  it('a server handles a pre-vote request of a newer term only after it has adopted that term', () => {
     expect(HandleRequestPreVoteRequest('s1', follower({ currentTerm: 2 }), requestPreVote(3))).toBeUndefined();
   });
 
@@ -147,7 +147,7 @@ describe('thesis 9.6, PreVote', () => {
     ['a response that reaches a candidate', candidate(2), preVote(2, true)],
     ['a response that reaches a follower', follower({ currentTerm: 2 }), preVote(2, true)],
     ['a response that reaches a leader', leader(2), preVote(2, true)],
-  ])('the pre-vote count ignores %s', (_, s, m) => {
+  ])('a server does not count a pre-vote response that is refused or belongs to another election (%s)', (_, s, m) => {
     expect(HandleRequestPreVoteResponse(s, m)).toBeUndefined();
   });
 
@@ -161,7 +161,7 @@ describe('thesis 9.6, PreVote', () => {
     expect(voted(result?.state ?? learning)).toEqual(vote);
   });
 
-  it('ForgetLeader applies only to a non-voter that follows a leader, and only with PreVote', () => {
+  it('a server can forget its leader (ForgetLeader) only if it is a non-voter that follows one and PreVote is on', () => {
     const learning = follower({ currentTerm: 2, leaderId: 's2', log: [members(1, ['s2'], ['s1'])], commitIndex: 1 });
     expect(ForgetLeader(asking, 's1', follower({ currentTerm: 2, leaderId: 's2' }))).toBeUndefined();
     expect(ForgetLeader(asking, 's1', leader(2, { log: learning.log }))).toBeUndefined();
@@ -178,7 +178,7 @@ describe('thesis 9.6, PreVote', () => {
     ]);
   });
 
-  it('BecomeCandidate requires a pre-candidate with a majority', () => {
+  it('only a pre-candidate with a majority of pre-votes can take the BecomeCandidate action', () => {
     expect(BecomeCandidate('s1', preCandidate(2))).toBeUndefined();
     const votesGranted = ['s1', 's2', 's3'];
     for (const s of [follower({ votesGranted }), candidate(2, { votesGranted }), leader(2, { votesGranted })])
@@ -193,7 +193,7 @@ describe('thesis 9.6, PreVote', () => {
 });
 
 describe('UpdateTerm (Figure 2, all servers, section 5.1)', () => {
-  it('a higher term makes the server a follower with no vote, and the message stays to be handled', () => {
+  it('a message with a higher term makes a server a follower with no vote, and stays in the network to be handled next', () => {
     for (const s of [follower({ currentTerm: 2, votedFor: 's2', leaderId: 's2' }), preCandidate(2), candidate(2)]) {
       expect(UpdateTerm(c, s, 4)).toEqual({ state: follower({ currentTerm: 4 }), send: [], keep: true });
     }
@@ -207,7 +207,7 @@ describe('UpdateTerm (Figure 2, all servers, section 5.1)', () => {
     expect(UpdateTerm(c, s, 3)?.state).toEqual(follower({ currentTerm: 3, ...rest }));
   });
 
-  it('UpdateTerm is disabled for the current term and older terms', () => {
+  it('a server does not take the UpdateTerm action for a message of its current term or an older one', () => {
     expect(UpdateTerm(c, candidate(2), 2)).toBeUndefined();
     expect(UpdateTerm(c, candidate(2), 1)).toBeUndefined();
   });
@@ -249,11 +249,11 @@ describe('HandleRequestVoteRequest (Figure 2, RequestVote, receiver)', () => {
     expect(HandleRequestVoteRequest('s1', s, requestVote(2, 1, 1))?.state.votedFor).toBe('s2');
   });
 
-  it('a vote request of a newer term is not handled before UpdateTerm (section 5.1)', () => {
+  it('a server handles a vote request of a newer term only after it has adopted that term (section 5.1)', () => {
     expect(HandleRequestVoteRequest('s1', follower({ currentTerm: 2 }), requestVote(3))).toBeUndefined();
   });
 
-  it('a server grants a real vote even while it follows a leader (thesis 9.6)', () => {
+  it('a follower that knows a leader still grants a vote, although it would refuse a pre-vote (thesis 9.6)', () => {
     const s = follower({ currentTerm: 2, leaderId: 's3' });
     expect(HandleRequestVoteRequest('s1', s, requestVote(2))?.send).toEqual([yes]);
   });
@@ -275,7 +275,7 @@ describe('HandleRequestVoteResponse (section 5.2, leader election)', () => {
     ['a vote that reaches a leader', leader(2), vote(2, true)],
     ['a vote that reaches a follower', follower({ currentTerm: 2 }), vote(2, true)],
     ['a vote that reaches a pre-candidate', preCandidate(2), vote(2, true)],
-  ])('the vote count ignores %s', (_, s, m) => {
+  ])('a server does not count a vote response that is refused or belongs to another election (%s)', (_, s, m) => {
     expect(HandleRequestVoteResponse(s, m)).toBeUndefined();
   });
 });
@@ -333,7 +333,7 @@ describe('UpToDate (section 5.4.1, election restriction)', () => {
     ['a candidate with an equal log is up to date', 4, 2, true],
     ['a shorter log with the same last term is stale', 3, 2, false],
     ['an empty log is stale compared with a log that has entries', 0, 0, false],
-  ])('%s', (_, index, term, expected) => {
+  ])('UpToDate compares logs by last term first and then by length (case: %s)', (_, index, term, expected) => {
     expect(UpToDate(s, index, term)).toBe(expected);
   });
 

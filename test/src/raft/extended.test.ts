@@ -169,16 +169,19 @@ describe('section 7: retained entries', () => {
   it.each([
     [3, 0],
     [2, 1],
-  ])('with %i entries retained, a follower that lacks three entries needs %i snapshots', (maxRetained, snapshots) => {
-    const cluster = new Cluster({ maxRetained });
-    cluster.compactWithoutThird('a');
-    cluster.compactWithoutThird('b', 'c');
-    cluster.beat();
-    expect(cluster.ofType('InstallSnapshotRequest')).toHaveLength(snapshots);
-    expect(cluster.machine('s3')).toEqual(['a', 'b', 'c']);
-  });
+  ])(
+    "if the leader's compacted log retains %i of the 3 entries that a follower lacks, catching up takes %i snapshots",
+    (maxRetained, snapshots) => {
+      const cluster = new Cluster({ maxRetained });
+      cluster.compactWithoutThird('a');
+      cluster.compactWithoutThird('b', 'c');
+      cluster.beat();
+      expect(cluster.ofType('InstallSnapshotRequest')).toHaveLength(snapshots);
+      expect(cluster.machine('s3')).toEqual(['a', 'b', 'c']);
+    },
+  );
 
-  it('entries retained behind a snapshot are not part of the durable state', () => {
+  it('compacted entries that are kept for lagging followers are not part of the durable state', () => {
     const [retaining, plain] = [{ maxRetained: 3 }, {}].map((options) => {
       const cluster = new Cluster(options);
       cluster.compactWithoutThird('a');
@@ -199,7 +202,7 @@ describe('Figure 13 and thesis 6.4: decode', () => {
     { type: 'SnapshotChunkResponse', ...head, from: 's2', lastIncludedIndex: 3, offset: 1 },
     { type: 'ReadIndexRequest', ...head, from: 's2', read: 'r1' },
     { type: 'ReadIndexResponse', ...head, from: 's2', read: 'r1', index: 3 },
-  ])('accepts a $type, unless a field is missing, invalid or unknown', (m) => {
+  ])('the decoder accepts a $type message, unless a field is missing, invalid or unknown', (m) => {
     expect(decode(m)).toEqual(m);
     expect(decode({ ...m, more: 1 })).toBeUndefined();
     for (const key of Object.keys(m))

@@ -35,7 +35,7 @@ describe('the history', () => {
     expect(server(s, 's1').reading.queue).toEqual([{ read: 'r1', index: 1 }]);
   });
 
-  it('the same read cannot be requested twice', () => {
+  it('the model does not let a client request a read with an id that was already used', () => {
     const s = run(c, ...committed, ['ClientRead', 's1', 'r1']);
     const m = model(c);
     expect(m.next(s, { type: 'ClientRead', i: 's1', r: 'r1' })).toBeUndefined();
@@ -50,7 +50,7 @@ describe('the history', () => {
     expect(m.next(s, { type: 'Restart', i: 's3' })).toBe(s);
   });
 
-  it('the history records the new entry when a committed entry is replaced', () => {
+  it('if a faulty leader commits a different entry at a committed index, the history variable records the new entry', () => {
     const s = run(c, ...committed);
     const other = { term: 2, type: 'noop' } as const;
     const leader = { ...server(s, 's1'), currentTerm: 2, commitIndex: 0, log: [other, other] };
@@ -76,7 +76,7 @@ describe('the properties', () => {
     }
   });
 
-  it('no property has the name of an action', () => {
+  it('no Raft property has the same name as an action', () => {
     expect(Object.keys(actions).filter((name) => name in invariants || name in stepProperties)).toEqual([]);
   });
 });

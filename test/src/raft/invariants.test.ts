@@ -166,7 +166,7 @@ describe('the invariants (Figure 3, thesis 6.4 and 9.6)', () => {
     for (const [name, holds] of Object.entries(invariants)) expect([name, holds(c, changed({}))]).toEqual([name, true]);
   });
 
-  it.each(Object.entries(wrong))('the property %s is false for steps that violate it', (name, states) => {
+  it.each(Object.entries(wrong))('the invariant %s is false in states that violate it', (name, states) => {
     for (const changes of states) expect([changes, invariants[name]?.(c, changed(changes))]).toEqual([changes, false]);
   });
 
@@ -189,7 +189,7 @@ describe('Figures 2 and 3, thesis 9.6: the properties of steps', () => {
     },
   );
 
-  it('without PreVote, TermNeedsMajority lets a server raise its term alone (section 5.2)', () => {
+  it('without PreVote, a server that raises its term alone does not violate the property TermNeedsMajority (section 5.2)', () => {
     expect(stepProperties.TermNeedsMajority?.(c, one, changed({ servers: { s3: { currentTerm: 5 } } }))).toBe(true);
   });
 
@@ -224,7 +224,7 @@ describe('Figures 2 and 3, thesis 9.6: the properties of steps', () => {
     expect(holds({ ...refusal, prevLogIndex: next - 1, term: 1 })).toBe(false);
   });
 
-  it('StatesInOrder lets a leader step down after its removal or in a crash', () => {
+  it('the property StatesInOrder, which restricts role changes, lets a leader step down after its removal or in a crash', () => {
     const left = { entry: members(2, ['s2', 's3']), term: 2 };
     const history = { committed: [...known, left] };
     const down = { servers: { s1: { state: 'Follower' } }, history } as const;
@@ -256,7 +256,7 @@ describe('Figures 2 and 3, thesis 9.6: the properties of steps', () => {
     expect(holds({ network: [answer(1)] })).toBe(true);
   });
 
-  it('every step property is listed in the table of violating steps', () => {
+  it('every step property has a test with a step that violates it', () => {
     expect(Object.keys(wrongSteps)).toEqual(Object.keys(stepProperties));
   });
 });

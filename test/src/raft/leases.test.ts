@@ -20,7 +20,7 @@ const reply = { ...appended(2, 1), round: 1 };
 const read = { type: 'LeaseRead', r: 'r2' } as const;
 
 describe('thesis 6.4.1: leases', () => {
-  it('a confirmed round gives a lease that counts from the start of the round', () => {
+  it('a heartbeat round that a majority confirms gives the leader a lease, timed from the start of the round', () => {
     const s = play(asking, { type: 'Receive', m: { ...reply, promise: 10 } }, { type: 'Elapse', d: 4 });
     const send = [{ type: 'ReadResponse', term: 0, read: 'r2', index: 1 }];
     expect(step(timed, 's1', s, read)).toEqual({ state: s, send, taken: [read] });
@@ -29,13 +29,13 @@ describe('thesis 6.4.1: leases', () => {
     expect(timedStep(s, { type: 'Elapse', d: 1 })?.state.lease?.left).toBe(0);
   });
 
-  it('a reply without a lease promise confirms the waiting reads, but gives no lease', () => {
+  it('a heartbeat reply in which the follower does not promise to honour a lease confirms waiting reads, but gives no lease', () => {
     const { state, send } = step(timed, 's1', asking, { type: 'Receive', m: reply });
     expect(send).toContainEqual({ type: 'ReadResponse', term: 0, read: 'r1', index: 1 });
     expect(step(timed, 's1', state, read).taken).toEqual([]);
   });
 
-  it('a follower does not run for election until its lease promise expires', () => {
+  it("a follower that promised to honour the leader's lease does not run for election until that promise expires", () => {
     const s = play(follower({ currentTerm: 2 }), { type: 'Receive', m: append(2) }, { type: 'Elapse', d: 9 });
     expect(play(s, { type: 'ElectionTimeout' }).state).toBe('Follower');
     expect(play(s, { type: 'Elapse', d: 1 }, { type: 'ElectionTimeout' }).state).toBe('Candidate');
@@ -46,7 +46,7 @@ describe('thesis 6.4.1: leases', () => {
     expect(s.lease).toEqual({ left: 0, claim: 0, yielded: false });
   });
 
-  it('elapsed time causes no action while no promise or lease is active', () => {
+  it('the passing of time triggers no action on a server that neither holds a lease nor has promised to honour one', () => {
     expect(step(timed, 's1', protocol.init(timed, 's1'), { type: 'Elapse', d: 1 }).taken).toEqual([]);
   });
 });

@@ -59,7 +59,7 @@ const two = established([members(1, ['s1', 's2'])]);
 const learning = established([members(1, ['s1', 's2'], ['s3'])]);
 
 describe('the current configuration (thesis 4.1)', () => {
-  it('Config: a server uses the latest configuration in its log, committed or not', () => {
+  it('a server uses the latest configuration in its log, committed or not', () => {
     const s = follower({ log: [members(1, ['s1', 's2'], ['s3']), noop(1), members(1, ['s1'], ['s3']), noop(1)] });
     expect(Config(s)).toEqual({ voters: ['s1'], learners: ['s3'] });
     expect(Voters(s)).toEqual(['s1']);
@@ -153,7 +153,7 @@ describe('thesis 4.1: when a leader may change the configuration', () => {
     for (const result of changes({ ...three, transferee: 's2' })) expect(result).toBeUndefined();
   });
 
-  it('a model’s `maxConfigs` bound limits the configuration entries in a log', () => {
+  it('a membership change is refused once the log has as many configuration entries as the model’s `maxConfigs` allows', () => {
     const log = [members(2, ['s1', 's2', 's3'])];
     const s = leader(2, { log, commitIndex: 1 });
     expect(RemoveServer(bounded({ maxConfigs: 1 }), s, 's2')).toBeUndefined();
@@ -220,7 +220,7 @@ describe('RemoveServer (thesis 4.1)', () => {
     expect(Config(RemoveServer(c, one, 's3')?.state ?? one)).toEqual({ voters: ['s1'], learners: [] });
   });
 
-  it('a model’s `removable` bound limits which servers can be removed', () => {
+  it('a leader can remove only the servers that the model’s `removable` setting allows', () => {
     expect(RemoveServer(bounded({ removable: ['s3'] }), three, 's2')).toBeUndefined();
     expect(RemoveServer(bounded({ removable: ['s3'] }), three, 's3')).toBeDefined();
   });
@@ -243,19 +243,19 @@ describe('Retire (thesis 4.2.2, removing the current leader)', () => {
     });
   });
 
-  it('a removed leader does not retire before the removal commits', () => {
+  it('a leader that has removed itself does not step down before the removal commits', () => {
     expect(Retire(c, 's1', { ...removed, commitIndex: 1 })).toBeUndefined();
   });
 
-  it('a leader that is still a voter does not retire', () => {
+  it('a leader that is still a voter cannot take the Retire action, which steps down a removed leader', () => {
     expect(Retire(c, 's1', three)).toBeUndefined();
   });
 
-  it('a leader that has become a learner retires', () => {
+  it('a leader that a membership change has made a learner steps down', () => {
     expect(Retire(c, 's1', { ...removed, log: [noop(2), members(2, ['s2', 's3'], ['s1'])] })?.state.state).toBe('Follower');
   });
 
-  it('Retire is disabled on a server that is not the leader', () => {
+  it('a server that is not the leader cannot take the Retire action, which steps down a removed leader', () => {
     const rest = { log: removed.log, commitIndex: 2 };
     for (const s of [follower(rest), preCandidate(2, rest), candidate(2, rest)]) expect(Retire(c, 's1', s)).toBeUndefined();
   });
@@ -318,7 +318,7 @@ describe('LeaveJoint (thesis 4.3)', () => {
     expect(LeaveJoint(decided)).toEqual({ state: { ...decided, log: [...decided.log.slice(), members(2, ['s1', 's3'])] }, send: [] });
   });
 
-  it('a leader that is not among the new voters retires only after the final configuration commits', () => {
+  it('a leader that is not among the new voters steps down only after the final configuration commits', () => {
     const leaves: Entry = { ...entry, config: { ...both, voters: ['s3'] } };
     const last = { ...decided, log: [...withLearner.log.slice(), leaves] };
     expect(Retire(c, 's1', last)).toBeUndefined();
@@ -356,7 +356,7 @@ describe('storing and sending a joint configuration (thesis 4.3)', () => {
 describe('thesis 4.3: a running server', () => {
   const types = (taken: readonly { readonly type: string }[]): readonly string[] => taken.map(({ type }) => type);
 
-  it('a running leader replicates a joint configuration, and leaves it as soon as it commits', () => {
+  it('a leader replicates a joint configuration, and moves on to the new configuration as soon as the joint one commits', () => {
     const { state, taken } = step(c, 's1', withLearner, { type: 'ChangeVoters', voters: ['s1', 's3'] });
     expect(types(taken)).toEqual(['ChangeVoters', 'AppendEntries', 'AppendEntries', 'Apply', 'Apply']);
     const one = step(c, 's1', state, { type: 'Receive', m: appended(2, 3) });

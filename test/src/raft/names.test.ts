@@ -24,7 +24,7 @@ describe('Raft.tla and src/raft', () => {
     expect(exported(read('src/raft/actions.ts')).toSorted()).toEqual([...figure2, 'StartElection'].toSorted());
   });
 
-  it('the code enumerates actions in the order of Next, with the specification’s parameters', () => {
+  it('the code lists actions in the same order and with the same parameters as Next in the TLA+ specification', () => {
     const c = config();
     const domain = raft.actions({ ...c, bounds: { ...c.bounds, newVoters: [['s1']] } });
     const names = [...new Set(domain.map(({ type }) => type))];
@@ -33,7 +33,7 @@ describe('Raft.tla and src/raft', () => {
     for (const action of domain) expect(Object.keys(action)).toEqual(['type', ...parameters(action.type)]);
   });
 
-  it('a vote request gives each receiver a HandleRequestVoteRequest action', () => {
+  it('after vote requests are sent, the model offers a HandleRequestVoteRequest action for each receiver', () => {
     const c = config({ bounds: { ...config().bounds, electable: [['s1']] } });
     const m = model(c);
     const [asked] = [...m.actions(start(c))].flatMap((a) => (a.type === 'Timeout' ? (m.next(start(c), a) ?? []) : []));
@@ -45,7 +45,7 @@ describe('Raft.tla and src/raft', () => {
     ]);
   });
 
-  it('the code has the specification’s properties in the same order, except the refinement', () => {
+  it('the code defines the TLA+ specification’s properties in the same order, except the refinement property', () => {
     expect(properties('raft/models/MCRaft_replication')).toEqual([...Object.keys(invariants), ...Object.keys(stepProperties)]);
   });
 

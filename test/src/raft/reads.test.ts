@@ -15,7 +15,7 @@ describe('ClientRead (section 8, thesis 6.4, step 1)', () => {
     expect(ClientRead(s, 'r1')).toEqual({ state: { ...s, reading: reading({ queue: [r1] }) }, send: [] });
   });
 
-  it('a read that arrives during a round joins the queue, not the running round', () => {
+  it('a read that arrives while heartbeats are confirming earlier reads is queued for the next round', () => {
     const s = leader(2, {
       log,
       commitIndex: 2,
@@ -50,7 +50,7 @@ describe('HasCommittedInTerm (section 8)', () => {
 });
 
 describe('StartReadRound (thesis 6.4, step 2)', () => {
-  it('a new read round batches all queued reads and counts the leader’s own ack', () => {
+  it('starting a round of read confirmation batches all queued reads and counts the leader’s own ack', () => {
     const s = leader(2, { log, commitIndex: 2, reading: reading({ queue: [r1, r2], round: 3 }) });
     expect(StartReadRound('s1', s)).toEqual({
       state: { ...s, reading: { queue: [], batch: [r1, r2], round: 4, acks: ['s1'] } },
@@ -58,11 +58,11 @@ describe('StartReadRound (thesis 6.4, step 2)', () => {
     });
   });
 
-  it('no read round starts while the queue is empty', () => {
+  it('a leader starts no round of read confirmation while no read is queued', () => {
     expect(StartReadRound('s1', leader(2))).toBeUndefined();
   });
 
-  it('no read round starts while another round is running', () => {
+  it('a leader starts no round of read confirmation while another round is running', () => {
     expect(StartReadRound('s1', leader(2, { reading: reading({ queue: [r2], batch: [r1], round: 1, acks: ['s1'] }) }))).toBeUndefined();
   });
 });
@@ -71,7 +71,7 @@ describe('AnswerReads (thesis 6.4, steps 3 and 4)', () => {
   const confirmed = reading({ queue: [r2], batch: [r1, { read: 'r3', index: 1 }], round: 4, acks: ['s1', 's2'] });
   const s = leader(2, { log, commitIndex: 2, lastApplied: 2, reading: confirmed });
 
-  it('a leader answers the whole batch once a majority confirms it and the read indexes are applied', () => {
+  it('a leader answers a batch of reads once a majority confirms its leadership and it has applied up to their read indexes', () => {
     expect(AnswerReads(s)).toEqual({
       state: { ...s, reading: reading({ queue: [r2], round: 4 }) },
       send: [
@@ -81,7 +81,7 @@ describe('AnswerReads (thesis 6.4, steps 3 and 4)', () => {
     });
   });
 
-  it('reads are not answered until a majority confirms the round', () => {
+  it('a leader answers no read until a majority has confirmed its leadership', () => {
     expect(AnswerReads({ ...s, reading: { ...confirmed, acks: ['s1'] } })).toBeUndefined();
     expect(AnswerReads({ ...s, reading: { ...confirmed, acks: [] } })).toBeUndefined();
   });
@@ -90,7 +90,7 @@ describe('AnswerReads (thesis 6.4, steps 3 and 4)', () => {
     expect(AnswerReads({ ...s, lastApplied: 1 })).toBeUndefined();
   });
 
-  it('AnswerReads is disabled while no batch is waiting', () => {
+  it('a leader cannot take the AnswerReads action while no batch of reads is waiting', () => {
     expect(AnswerReads(leader(2, { reading: reading({ queue: [r1] }) }))).toBeUndefined();
     expect(AnswerReads(AnswerReads(s)?.state ?? s)).toBeUndefined();
   });

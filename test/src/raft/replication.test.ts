@@ -41,7 +41,7 @@ describe('ClientRequest (Figure 2, leaders, section 5.3)', () => {
     expect(ClientRequest(c, leader(2, { transferee: 's2' }), 'y')).toBeUndefined();
   });
 
-  it('a model’s `maxIndex` bound stops further commands', () => {
+  it('a leader refuses commands once its log has reached the model’s `maxIndex` limit', () => {
     const two = bounded({ maxIndex: 2 });
     expect(ClientRequest(two, leader(1, { log: entries(1) }), 'y')).toBeDefined();
     expect(ClientRequest(two, leader(1, { log: entries(1, 1) }), 'y')).toBeUndefined();
@@ -118,18 +118,18 @@ describe('HandleAppendEntriesRequest (Figure 2, AppendEntries, receiver)', () =>
   const s = follower({ currentTerm: 3, log: entries(1, 1, 2), commitIndex: 1, leaderId: 's2' });
   const reply = { type: 'AppendEntriesResponse', to: 's2', term: 3, from: 's1', success: true, prevLogIndex: 0, round: 0 };
 
-  it('a request of an older term is rejected with the current term, and confirms no read (rule 1)', () => {
+  it('AppendEntries of an older term is rejected with the current term, and the reply confirms no read (rule 1)', () => {
     const result = HandleAppendEntriesRequest('s1', s, append(2, { prevLogIndex: 1, prevLogTerm: 1, round: 5, leaderCommit: 9 }));
     expect(sent(result)).toEqual({ ...reply, success: false, prevLogIndex: 1, matchIndex: 0 });
     expect(result?.state).toBe(s);
   });
 
-  it('a request of an older term does not make a leader or candidate step down (rule 1)', () => {
+  it('AppendEntries of an older term does not make a leader or candidate step down (rule 1)', () => {
     for (const other of [leader(3), candidate(3), preCandidate(3)])
       expect(HandleAppendEntriesRequest('s1', other, append(2))?.state).toBe(other);
   });
 
-  it('an AppendEntries request of a newer term is not handled before UpdateTerm (section 5.1)', () => {
+  it('a server handles AppendEntries of a newer term only after it has adopted that term (section 5.1)', () => {
     expect(HandleAppendEntriesRequest('s1', s, append(4))).toBeUndefined();
   });
 
@@ -139,7 +139,7 @@ describe('HandleAppendEntriesRequest (Figure 2, AppendEntries, receiver)', () =>
     expect(result?.state).toBe(s);
   });
 
-  it('a follower with another term at prevLogIndex rejects the request and hints one entry back (rule 2)', () => {
+  it('a follower with another term at prevLogIndex rejects AppendEntries and suggests retrying one entry earlier (rule 2)', () => {
     const result = HandleAppendEntriesRequest('s1', s, append(3, { prevLogIndex: 3, prevLogTerm: 3, leaderCommit: 9 }));
     expect(sent(result)).toEqual({ ...reply, success: false, prevLogIndex: 3, matchIndex: 2 });
     expect(result?.state.commitIndex).toBe(1);
@@ -168,14 +168,14 @@ describe('HandleAppendEntriesRequest (Figure 2, AppendEntries, receiver)', () =>
     expect(heartbeat?.state).toBe(s);
   });
 
-  it('a duplicate request changes nothing and is acknowledged again', () => {
+  it('a duplicate AppendEntries request changes nothing and is acknowledged again', () => {
     const m = append(3, { prevLogIndex: 2, prevLogTerm: 1, entries: entries(2), leaderCommit: 1, round: 4 });
     const result = HandleAppendEntriesRequest('s1', s, m);
     expect(result?.state).toBe(s);
     expect(sent(result)).toEqual({ ...reply, matchIndex: 3, round: 4 });
   });
 
-  it('two requests produce the same log in either order', () => {
+  it('two AppendEntries requests from one leader produce the same follower log in either order of arrival', () => {
     const first = append(3, { prevLogIndex: 3, prevLogTerm: 2, entries: entries(3) });
     const second = append(3, { prevLogIndex: 3, prevLogTerm: 2, entries: entries(3, 3), leaderCommit: 4 });
     const both = [first, second].reduce<RaftState>((t, m) => HandleAppendEntriesRequest('s1', t, m)?.state ?? t, s);
@@ -226,7 +226,7 @@ describe('LogOk (section 5.3, the consistency check)', () => {
     expect([ok(5, 2), ok(4, 2), ok(4, 1), ok(5, 3), ok(6, 2), ok(6, 0)]).toEqual([true, true, false, false, false, false]);
   });
 
-  it('the consistency check compares the snapshot’s last term, and passes for earlier indexes', () => {
+  it('the AppendEntries consistency check uses the snapshot’s last term at its last index, and passes for earlier indexes', () => {
     expect([ok(3, 1), ok(3, 2), ok(2, 1), ok(0, 0)]).toEqual([true, false, true, true]);
   });
 
@@ -282,13 +282,13 @@ describe('HandleAppendEntriesResponse (Figure 2, leaders, section 5.3)', () => {
     expect(HandleAppendEntriesResponse(s, appended(3, 3))?.state).toMatchObject({ nextIndex: { s2: 4 }, matchIndex: { s2: 3 } });
   });
 
-  it('a rejection of the current request lowers nextIndex to the hint, and leaves matchIndex unchanged', () => {
+  it('when a follower rejects the latest AppendEntries, the leader lowers nextIndex to its hint and keeps matchIndex', () => {
     const t = leader(3, { log: s.log });
     const result = HandleAppendEntriesResponse(t, rejected(3, 5, 1));
     expect(result).toEqual({ state: { ...t, nextIndex: { s1: 6, s2: 2, s3: 6 } }, send: [] });
   });
 
-  it('a rejection lowers nextIndex by at least one, but not below 1', () => {
+  it('a rejected AppendEntries lowers nextIndex by at least one, but not below 1', () => {
     const t = leader(3, { log: s.log });
     expect(HandleAppendEntriesResponse(t, rejected(3, 5, 4))?.state.nextIndex).toEqual({ s1: 6, s2: 5, s3: 6 });
     expect(HandleAppendEntriesResponse(t, rejected(3, 5, 0))?.state.nextIndex).toEqual({ s1: 6, s2: 1, s3: 6 });
@@ -298,7 +298,7 @@ describe('HandleAppendEntriesResponse (Figure 2, leaders, section 5.3)', () => {
     expect(HandleAppendEntriesResponse(s, rejected(3, 3, 0))?.state.nextIndex).toEqual({ s1: 6, s2: 3, s3: 6 });
   });
 
-  it('a late or a duplicate rejection changes nothing', () => {
+  it("a late or duplicate rejection of AppendEntries leaves the leader's state unchanged", () => {
     for (const prevLogIndex of [2, 4, 5]) expect(HandleAppendEntriesResponse(s, rejected(3, prevLogIndex, 0))?.state).toBe(s);
   });
 
@@ -317,14 +317,14 @@ describe('HandleAppendEntriesResponse (Figure 2, leaders, section 5.3)', () => {
       expect(HandleAppendEntriesResponse(other, appended(3, 5))).toBeUndefined();
   });
 
-  it('any response in the current read round confirms the leader, even a rejection (thesis 6.4)', () => {
+  it('any AppendEntries response of the current heartbeat round counts toward confirming reads, even a rejection (thesis 6.4)', () => {
     const waiting = reading({ batch: [{ read: 'r1', index: 0 }], round: 2, acks: ['s1'] });
     const t = leader(3, { log: s.log, reading: waiting });
     for (const m of [appended(3, 5, { round: 2 }), rejected(3, 5, 1, 2)])
       expect(HandleAppendEntriesResponse(t, m)?.state.reading).toEqual({ ...waiting, acks: ['s1', 's2'] });
   });
 
-  it('a response confirms no read if its round differs or no batch is waiting (thesis 6.4)', () => {
+  it('an AppendEntries response confirms no read if it is from another heartbeat round or no read is waiting (thesis 6.4)', () => {
     const batch = [{ read: 'r1', index: 0 }];
     const t = leader(3, { log: s.log, reading: reading({ batch, round: 2, acks: ['s1'] }) });
     for (const round of [0, 1, 3]) expect(HandleAppendEntriesResponse(t, appended(3, 0, { round }))?.state).toBe(t);

@@ -63,7 +63,7 @@ describe('thesis 4.1: two leaders that do not know each other’s configuration'
     expect(p.may({ type: 'RemoveServer', i: 's2', j: 's1' })).toBe(true);
   });
 
-  it('without no-ops, committing a client’s command allows a membership change', () => {
+  it('with no-op entries off, a new leader may change the membership once it has committed a client’s command', () => {
     const p = twoLeaders(false);
     expect(p.may({ type: 'RemoveServer', i: 's2', j: 's1' })).toBe(false);
     p.request('s2', 'v1', 's3', 's4');
@@ -85,7 +85,7 @@ describe('thesis 4.1: one change at a time', () => {
     expect(Config(p.at('s1')).voters).toEqual(['s1', 's2']);
   });
 
-  it('an entry committed by the smaller majority during a removal blocks a candidate that lacks it', () => {
+  it('if two servers commit an entry while the cluster shrinks from four to three, a candidate that lacks it cannot win', () => {
     const p = leading(new Play(cast(four)), 's2', 's3');
     p.request('s1', 'v1', 's2');
     expect(p.may({ type: 'AdvanceCommitIndex', i: 's1' })).toBe(false);
@@ -137,7 +137,7 @@ describe('adding and removing servers (thesis 4.2)', () => {
     expect(p.may({ type: 'Timeout', i: 's4' })).toBe(true);
   });
 
-  it('a leader that removes itself commits the removal without counting itself, then retires', () => {
+  it('a leader that removes itself commits the removal without counting itself, then steps down', () => {
     const p = leading(new Play(cast(three)), 's2', 's3');
     p.act({ type: 'RemoveServer', i: 's1', j: 's1' });
     expect(p.may({ type: 'Retire', i: 's1' })).toBe(false);

@@ -32,7 +32,7 @@ describe('thesis 6.4: reads without a write to the log', () => {
     expect(p.at('s1').reading).toMatchObject({ queue: [], batch: [] });
   });
 
-  it('a read that arrives during a round waits for the next round, and ignores replies to the old one', () => {
+  it('a read that arrives during a heartbeat round waits for the next round, and replies to the old round do not confirm it', () => {
     const p = leading(new Play(cast(three)));
     p.act({ type: 'ClientRead', i: 's1', r: 'r1' });
     p.act({ type: 'StartReadRound', i: 's1' });

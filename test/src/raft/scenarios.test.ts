@@ -230,7 +230,7 @@ describe('section 5.3, Figure 7: a follower is repaired', () => {
     expect(p.at('s1')).toEqual(repaired);
   });
 
-  it('an old rejection that matches the current nextIndex does not undo a completed repair', () => {
+  it("after a follower's log is repaired, a delayed rejection does not move nextIndex back, even if its index matches", () => {
     const p = diverged();
     const rejection = p.answer(p.send({ type: 'AppendEntries', i: 's1', j: 's3' }));
     p.deliver(rejection);

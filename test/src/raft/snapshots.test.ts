@@ -46,7 +46,7 @@ describe('TakeSnapshot (section 7, log compaction)', () => {
     expect(TakeSnapshot(c, 's1', done)).toBeUndefined();
   });
 
-  it('leaders and followers take snapshots, unless a model’s `compacting` bound excludes them', () => {
+  it('both leaders and followers can take snapshots, unless the model’s `compacting` setting excludes them', () => {
     const rest = { log: entries(1), commitIndex: 1, lastApplied: 1, machine: ['x1'] };
     expect(TakeSnapshot(c, 's1', leader(1, rest))?.state).toMatchObject({ state: 'Leader', snapshot: snapshot(1, 1), log: [] });
     expect(TakeSnapshot(bounded({ compacting: ['s2'] }), 's1', s)).toBeUndefined();
@@ -120,7 +120,7 @@ describe('HandleInstallSnapshotRequest (Figure 13, InstallSnapshot, receiver)', 
     expect(HandleInstallSnapshotRequest('s1', leader(3), install(2, snapshot(9, 2)))?.state.state).toBe('Leader');
   });
 
-  it('a snapshot request of a newer term is not handled before UpdateTerm (section 5.1)', () => {
+  it('a server handles InstallSnapshot of a newer term only after it has adopted that term (section 5.1)', () => {
     expect(HandleInstallSnapshotRequest('s1', s, install(4, snapshot(9, 2)))).toBeUndefined();
   });
 
@@ -209,7 +209,7 @@ describe('HandleInstallSnapshotResponse (section 7)', () => {
       expect(HandleInstallSnapshotResponse(t, installed(3, 3))).toBeUndefined();
   });
 
-  it('a snapshot response does not confirm a read round (thesis 6.4)', () => {
+  it('a response to InstallSnapshot does not count toward confirming pending reads (thesis 6.4)', () => {
     const batch = [{ read: 'r1', index: 3 }];
     const t = leader(3, { ...s, reading: { queue: [], batch, round: 1, acks: ['s1'] } });
     expect(HandleInstallSnapshotResponse(t, installed(3, 3))?.state.reading).toBe(t.reading);

@@ -30,7 +30,7 @@ class Cluster extends RunningCluster<RaftConfig, RaftState, RaftMessage, RaftInp
 const pair: RaftConfig = { ...cluster, servers: ['s1', 's2'], initVoters: ['s1', 's2'] };
 
 describe('a cluster', () => {
-  it('elects a leader, which commits a no-op (sections 5.2 and 8)', () => {
+  it('an election timeout leads to a leader, which then commits a no-op (sections 5.2 and 8)', () => {
     const two = new Cluster(pair);
     two.on('s1', { type: 'ElectionTimeout' });
     expect(two.take()).toEqual([
@@ -117,7 +117,7 @@ describe('a cluster', () => {
     expect(three.state('s3')).toMatchObject({ machine: ['x'], commitIndex: 2, snapshot: { lastIncludedIndex: 2, lastIncludedTerm: 1 } });
   });
 
-  it('answers a read when a round of heartbeats has confirmed the leader (thesis 6.4)', () => {
+  it('a leader answers a read once a round of heartbeats has confirmed its leadership (thesis 6.4)', () => {
     const three = new Cluster(cluster);
     three.on('s1', { type: 'ElectionTimeout' });
     three.on('s1', { type: 'ClientRead', r: 'r1' });

@@ -21,7 +21,7 @@ const files = [...texts.keys()];
 const NAMED = /\b(sections? (1[0-2]|[2-9])\b|thesis ([3-9]|1[01])\b|Figures? (1[0-6]|[1-9])\b)/;
 
 describe('the tests of the core', () => {
-  it.each(files)('every test in %s cites a section of the paper or the thesis', (name) => {
+  it.each(files)('every test title in the file %s cites a section of the Raft paper or thesis', (name) => {
     const text = texts.get(name) ?? '';
     expect(titles(text).length).toBeGreaterThan(0);
     expect(unnamed(text, NAMED)).toEqual([]);
@@ -31,7 +31,7 @@ describe('the tests of the core', () => {
     expect(uncalled(Object.keys(actions), texts)).toEqual([]);
   });
 
-  it('the citation check finds the test files, and every exempt file exists', () => {
+  it('the check that test titles cite the Raft paper finds the test files, and every file exempt from it exists', () => {
     expect(files.length).toBeGreaterThan(10);
     expect(readdirSync(folder)).toEqual(expect.arrayContaining(Object.keys(BESIDE)));
   });

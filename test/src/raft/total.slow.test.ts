@@ -52,7 +52,7 @@ function received(config: RaftConfig, s: RaftState, m: RaftMessage): readonly st
 const numRuns = 11_112;
 
 describe('Figures 2 and 13, thesis 3.10, 6.4 and 9.6: handlers are total', () => {
-  it('any message in any state gives a valid outcome, both in its handler and in `step`', () => {
+  it('handling a random message in a random state never throws, and leaves the state and sent messages well-formed', () => {
     const refused = new Map<string, number>();
     const accepted = new Map<string, number>();
     fc.assert(
@@ -90,7 +90,7 @@ describe('Figures 2 and 13, thesis 3.10, 6.4 and 9.6: handlers are total', () =>
     );
   });
 
-  it('the outcome of a step does not depend on earlier calls', () => {
+  it('the step function gives the same result for the same state and input, whatever it was called with before', () => {
     fc.assert(
       fc.property(anyMeeting, ([s, messages]) => {
         const outcomes = messages.map((m) => step(c, 's1', s, { type: 'Receive', m }));

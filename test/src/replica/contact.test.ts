@@ -46,7 +46,7 @@ function untilAnotherServes(cluster: TestCluster, isDeaf: boolean): number {
   return passed;
 }
 
-it.each(clusters)('%s replaces a leader that can only send or only receive within two election timeouts', (_, make) => {
+it.each(clusters)('within two election timeouts, a %s cluster replaces a leader whose network works in only one direction', (_, make) => {
   for (let n = 0; n < 8; n++) {
     const cluster = make();
     cluster.run(2000 + 41 * n);
@@ -59,7 +59,7 @@ it.each(clusters)('%s replaces a leader that can only send or only receive withi
   }
 });
 
-it.each(clusters)('a leader of %s steps down without changing its term only when it loses contact with a majority', (_, make) => {
+it.each(clusters)('a %s leader steps down, keeping its term, when it loses contact with a majority, but not with a minority', (_, make) => {
   const cluster = make();
   cluster.run(2000);
   const leader = cluster.leader() ?? '';

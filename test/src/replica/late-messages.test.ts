@@ -69,7 +69,7 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
     ['two of five servers were cut off together', 5, (m, away) => away.includes(m.from) !== away.includes(m.to)],
     ['a follower could send but not receive', 3, (m, away) => away.includes(m.to)],
     ['a follower could not hear the leader', 3, (m, away, leader) => away.includes(m.to) && m.from === leader],
-  ])('the leader and its term are unchanged after %s', (_, size, isCut) => {
+  ])('delayed messages that arrive when a partition heals change neither the leader nor its term (partition: %s)', (_, size, isCut) => {
     const cluster = new Cluster(protocol, size);
     const before = cluster.roles();
     const away = before.followers.slice(0, size >> 1);
@@ -82,7 +82,7 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
     for (const name of away) cluster.handOver(name);
   });
 
-  it('a follower that raised its term just before it was cut off catches up', () => {
+  it('a follower that raised its term just before a partition catches up once the partition heals', () => {
     const cluster = new Cluster(protocol);
     const { leader, term, followers } = cluster.roles();
     const [j = ''] = followers;
@@ -98,7 +98,7 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
   });
 
   it.each(protocol === 'pull-raft' ? ['this', 'an earlier'] : ['this'])(
-    'a reply to a heartbeat of an old term confirms no read, with a follower of %s release',
+    'a late reply to a heartbeat of an old term confirms no new read (the follower runs %s release)',
     (release) => {
       const cluster = new Cluster(protocol);
       const { leader, followers } = cluster.roles();

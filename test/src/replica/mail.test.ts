@@ -6,7 +6,7 @@ const outgoing = (to: string, m: string, replaceable: Outgoing['replaceable']): 
 const sent = (messages: readonly Outgoing[]): readonly unknown[] => messages.map(({ m }) => m);
 
 describe('filtering outgoing messages', () => {
-  it('sends only the last replaceable message to each server, and all other messages', () => {
+  it('the outbox sends only the newest heartbeat-like message to each server, but every other message', () => {
     const mail = new Mail(100);
     const messages = [
       outgoing('b', 'one', 'light'),
@@ -18,14 +18,14 @@ describe('filtering outgoing messages', () => {
     expect(sent(mail.sorted(messages, 0))).toEqual(['vote', 'two', 'three', 'vote again']);
   });
 
-  it('waits before it sends a second snapshot to the same server', () => {
+  it('the outbox drops a second snapshot for the same server until a waiting period has passed', () => {
     const mail = new Mail(100);
     const turn = (to: string, now: number): number => mail.sorted([outgoing(to, 'x', 'snapshot')], now).length;
     expect([turn('b', 0), turn('c', 0), turn('b', 100), turn('b', 1999), turn('b', 2000), turn('b', 2001)]).toEqual([1, 1, 0, 0, 1, 0]);
     expect(mail.sorted([outgoing('b', 'x', 'light')], 2002)).toHaveLength(1);
   });
 
-  it('delays a repeated request, but sends a different request immediately', () => {
+  it('the outbox drops a repeated request until a timeout has passed, but sends a different request immediately', () => {
     const mail = new Mail(100);
     const turn = (m: string, now: number): number => mail.sorted([outgoing('b', m, 'question')], now).length;
     expect([turn('from 7', 0), turn('from 7', 999), turn('from 9', 999), turn('from 9', 1000), turn('from 9', 1999)]).toEqual([
@@ -35,7 +35,7 @@ describe('filtering outgoing messages', () => {
     expect(sent(mail.sorted([outgoing('c', 'from 1', 'question'), outgoing('c', 'alive', 'light')], 2000))).toEqual(['from 1', 'alive']);
   });
 
-  it('sends each missed entry once, within a size limit, and resends it after a timeout', () => {
+  it('the outbox sends each entry that a follower lacks once, within a size limit, and again only after a timeout', () => {
     const mail = new Mail(100);
     const entry = (index: number, length: number): Outgoing => ({ ...outgoing('b', 'x'.repeat(length), undefined), missed: index });
     const indices = (messages: readonly Outgoing[], now: number): readonly unknown[] => mail.sorted(messages, now).map((m) => m.missed);

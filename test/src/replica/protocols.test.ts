@@ -6,7 +6,7 @@ import { raft } from '../../../src/replica/protocols/raft.ts';
 const NAMES: readonly string[] = ['n1', 'n2', 'n3'];
 
 describe('messages sent during a disk write', () => {
-  it('a pull-based Raft primary sends a message before its disk write only if it does not depend on it', () => {
+  it('a pull-based Raft primary sends a message before its disk write ends only if the message does not depend on that write', () => {
     const c = pullRaft.config(NAMES, (machine) => machine, NAMES);
     const entry = { term: 2 };
     const [first, second] = [1, 2].map(
@@ -36,7 +36,7 @@ describe('messages sent during a disk write', () => {
     expect(pullRaft.leavesEarly?.({ type: 'StepUpRequest', to: 'n2', from: 'n1', term: 2 }, first, second)).toBe(false);
   });
 
-  it('a Raft leader sends a message before its disk write only if it does not depend on that write', () => {
+  it('a Raft leader sends a message before its disk write ends only if the message does not depend on that write', () => {
     const c = raft.config(NAMES, (machine) => machine, NAMES);
     const m = {
       type: 'AppendEntriesRequest',

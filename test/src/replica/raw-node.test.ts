@@ -37,7 +37,7 @@ describe.each(PROTOCOLS)('replicas of %s', (protocol) => {
     expect(cluster.answers.get('r')).toBe(`${name} leads`);
   });
 
-  it('an unlisted server can join and lead, and the trace logs of all four servers validate', () => {
+  it('a server that was not in the initial list can join and become leader, and all four trace logs pass validation', () => {
     const cluster = new Cluster(protocol);
     cluster.run(3000);
     cluster.leader()?.node.propose('x');
@@ -65,7 +65,7 @@ describe.each(PROTOCOLS)('replicas of %s', (protocol) => {
   });
 });
 
-it('each misuse of the API throws an error that explains the mistake', () => {
+it('each misuse of the RawNode API throws an error that explains the mistake', () => {
   const options = { name: 'a', members: ['a'] };
   expect(() => createRawNode({ ...options, stored: [['mine', '1']] })).toThrow('no replica wrote the record "mine"');
   expect(() => createRawNode({ ...options, protocol: 'paxos' as never })).toThrow('choose one of raft, pull-raft, multi-paxos');
@@ -86,16 +86,19 @@ it('each misuse of the API throws an error that explains the mistake', () => {
   expect(() => node.snapshot(1, '')).toThrow('the state after index 2');
 });
 
-it.each(PROTOCOLS)('with %s and one of three voters down, the leader removes the other follower only by force', (protocol) => {
-  const cluster = new Cluster(protocol);
-  cluster.run(2500);
-  const leader = cluster.leader()?.node;
-  const [down = '', j = ''] = ['a', 'b', 'c'].filter((name) => name !== leader?.status().leader);
-  cluster.machines.delete(down);
-  cluster.run(1100);
-  expect(leader?.change({ type: 'RemoveServer', j })).toMatchObject({
-    accepted: false,
-    reason: expect.stringContaining(`not hear ${down}`),
-  });
-  expect(leader?.change({ type: 'RemoveServer', j, force: true })).toMatchObject({ accepted: true });
-});
+it.each(PROTOCOLS)(
+  'in a %s cluster with one of three voters down, removing the live follower is refused unless it is forced',
+  (protocol) => {
+    const cluster = new Cluster(protocol);
+    cluster.run(2500);
+    const leader = cluster.leader()?.node;
+    const [down = '', j = ''] = ['a', 'b', 'c'].filter((name) => name !== leader?.status().leader);
+    cluster.machines.delete(down);
+    cluster.run(1100);
+    expect(leader?.change({ type: 'RemoveServer', j })).toMatchObject({
+      accepted: false,
+      reason: expect.stringContaining(`not hear ${down}`),
+    });
+    expect(leader?.change({ type: 'RemoveServer', j, force: true })).toMatchObject({ accepted: true });
+  },
+);

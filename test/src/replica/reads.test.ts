@@ -13,7 +13,7 @@ function started(protocol: ProtocolName, followerReads = true) {
 }
 
 describe.each(['raft', 'multi-paxos'] as const)('follower reads with %s', (protocol) => {
-  it('a follower that lacks a committed value answers only after it has applied that value', () => {
+  it('a follower that lacks a committed value answers a read only after it has applied that value', () => {
     const { cluster, leader, name, follower } = started(protocol);
     cluster.passes = (m) => m.to !== name || typeOf(m) === 'ReadIndexResponse';
     leader.node.propose('x');
@@ -26,7 +26,7 @@ describe.each(['raft', 'multi-paxos'] as const)('follower reads with %s', (proto
     expect(cluster.answers.get('r')).toBe(1);
   });
 
-  it('a read index from before a restart does not answer a new read', () => {
+  it('a read index that a follower requested before its restart is not used to answer a new read', () => {
     const { cluster, name, follower } = started(protocol);
     const held: Message[] = [];
     cluster.passes = (m) => typeOf(m) !== 'ReadIndexResponse' || held.push(m) < 0;
@@ -60,16 +60,19 @@ it('pull-based Raft rejects the option followerReads', () => {
   expect(() => createRawNode(options)).toThrow('pull-raft has no follower reads: omit followerReads');
 });
 
-it.each(PROTOCOLS)('with %s, 20,000 reads during a slow round become only five reads of the protocol', (protocol) => {
-  const { cluster, leader } = started(protocol, false);
-  cluster.passes = () => false;
-  for (let turn = 0; turn < 20; turn++) {
-    for (let n = 0; n < 1000; n++) leader.node.read(`${turn} ${n}`);
-    cluster.run(20);
-  }
-  expect(cluster.answers.size).toBe(0);
-  cluster.passes = () => true;
-  cluster.run(500);
-  expect([...cluster.answers.values()].filter((answer) => answer === 0)).toHaveLength(20_000);
-  expect(leader.trace.match(/"ClientRead"/g)).toHaveLength(5);
-});
+it.each(PROTOCOLS)(
+  'a %s leader batches 20,000 client reads that arrive during a network stall into five protocol-level reads',
+  (protocol) => {
+    const { cluster, leader } = started(protocol, false);
+    cluster.passes = () => false;
+    for (let turn = 0; turn < 20; turn++) {
+      for (let n = 0; n < 1000; n++) leader.node.read(`${turn} ${n}`);
+      cluster.run(20);
+    }
+    expect(cluster.answers.size).toBe(0);
+    cluster.passes = () => true;
+    cluster.run(500);
+    expect([...cluster.answers.values()].filter((answer) => answer === 0)).toHaveLength(20_000);
+    expect(leader.trace.match(/"ClientRead"/g)).toHaveLength(5);
+  },
+);

@@ -31,7 +31,7 @@ function decideAtRandom(): void {
   });
 }
 
-it.each(PROTOCOLS)('with %s, the trace logs validate even if timers, polls and flow control decide at random', (protocol) => {
+it.each(PROTOCOLS)('trace logs of a %s cluster pass validation even if timers, pre-votes and flow control behave randomly', (protocol) => {
   decideAtRandom();
   const cluster = new Cluster(protocol, 1, protocol !== 'pull-raft');
   const terms = new Set<number>();

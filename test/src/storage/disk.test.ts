@@ -23,7 +23,7 @@ describe('a crash', () => {
     [[2], [], { 1: 'a', 2: 'B', 3: 'c' }],
     [[1], [2], { 1: 'A', 2: '?', 3: 'c' }],
     [[1, 2], [], { 1: 'A', 2: 'B', 3: 'c' }],
-  ])('after a crash that keeps blocks %j and tears blocks %j, the cache equals the disk', (kept, torn, left) => {
+  ])('after a power failure that saves the dirty blocks %j and tears the blocks %j, the page cache equals the disk', (kept, torn, left) => {
     expect(powerFails(written, { kept, torn }, '?')).toEqual({ cache: left, disk: left, dirty: [] });
   });
 
@@ -31,14 +31,14 @@ describe('a crash', () => {
     ['a clean block kept', { kept: [3], torn: [] }],
     ['a clean block torn', { kept: [], torn: [3] }],
     ['a block kept and torn', { kept: [1], torn: [1] }],
-  ])('neither a crash nor a failed fsync can leave %s', (_, left) => {
+  ])('the disk model refuses an impossible outcome of a crash or failed fsync (%s)', (_, left) => {
     expect(powerFails(written, left, '?')).toBeUndefined();
     expect(fsyncFails(written, left, '?')).toBeUndefined();
   });
 });
 
 describe('an fsync that fails', () => {
-  it('a failed fsync marks all blocks clean, so the next fsync writes nothing', () => {
+  it('in the disk model, a failed fsync marks all blocks clean, so the next fsync writes nothing', () => {
     const failed = fsyncFails(written, { kept: [1], torn: [] }, '?');
     expect(failed).toEqual({ cache: written.cache, disk: { 1: 'A', 2: 'b', 3: 'c' }, dirty: [] });
     if (failed !== undefined) expect(fsync(failed).disk).toEqual(failed.disk);
@@ -57,7 +57,7 @@ describe('damaged and missing blocks', () => {
     expect(rots(fresh, 2, '?')).toEqual(clean({ 1: 'a', 2: '?', 3: 'c' }));
   });
 
-  it('a crash that names a nonexistent block throws', () => {
+  it('the disk model throws if a simulated crash refers to a block that does not exist', () => {
     expect(() => powerFails({ ...fresh, dirty: [4] }, { kept: [4], torn: [] }, '?')).toThrow('there is no block 4');
   });
 });

@@ -47,7 +47,7 @@ describe('the log file', () => {
   it.each([
     ['MCLogFile.cfg', true],
     ['models/MCLogFile_unmapped.cfg', false],
-  ] as const)('the log file code matches the state count of %s, and every property holds', (config, mapped) => {
+  ] as const)('exploring the log file code reaches as many states as the TLA+ model %s, and violates no property', (config, mapped) => {
     const c = logConfig(mapped);
     const found = logs(c);
     expect(found).toMatchObject({ ...counts(config), broken: [] });
@@ -62,21 +62,24 @@ describe('the page store', () => {
     ['MCPageStore.cfg', {}, [], []],
     ['models/MCPageStore_checksum.cfg', { dataSync: false, checksummed: true }, ['SyncData'], []],
     ['models/MCPageStore_nometasync.cfg', { metaSync: false, mapped: false, ...three }, ['SyncMeta', 'WriteBack'], ['AckedSurvivesCrash']],
-  ])('the page store code matches the state count of %s, and violates only the expected properties', (config, changes, never, broken) => {
-    const c = pageConfig(changes);
-    const found = pages(c);
-    expect(found).toMatchObject({ ...counts(config), broken });
-    expect(found.fired).toEqual(typesOf(pageStore.pageStore.actions(c), never));
-  });
+  ])(
+    'exploring the page store code reaches as many states as the TLA+ model %s, and violates only what its settings give up',
+    (config, changes, never, broken) => {
+      const c = pageConfig(changes);
+      const found = pages(c);
+      expect(found).toMatchObject({ ...counts(config), broken });
+      expect(found.fired).toEqual(typesOf(pageStore.pageStore.actions(c), never));
+    },
+  );
 
-  it('the page store loses atomicity without the data sync, or without the meta sync if pages are reused', () => {
+  it('if the page store skips the fsync of its data or of its meta page, a meta page can point to data that is not on disk', () => {
     expect(pages(pageConfig({ dataSync: false })).broken).toEqual(['MetaImpliesData', 'RecoveredIsPrefix']);
     expect(pages(pageConfig({ metaSync: false })).broken).toContain('MetaImpliesData');
   });
 });
 
 describe('Raft on its disks', () => {
-  it('the code matches the state count of MCRaftOnDisk_small.cfg, and every property holds', () => {
+  it('exploring the Raft-on-disk code reaches as many states as its small TLA+ model, and violates no property', () => {
     const found = explore(raftOnDisk.raftOnDisk, raftConfig, violations(raftOnDisk, raftConfig));
     expect(found).toEqual({
       ...counts('models/MCRaftOnDisk_small.cfg'),

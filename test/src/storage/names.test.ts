@@ -50,7 +50,7 @@ describe.each(parts)('%s.tla and src/storage/%s', (module, folder, actions, prop
     }
   });
 
-  it('the code has the specification’s properties in the same order, with listed exceptions', () => {
+  it('the storage code defines the TLA+ specification’s properties in the same order, apart from a few named exceptions', () => {
     const names = [...read(`spec/storage/MC${module}.cfg`).matchAll(/^ {4}(\w+)$/gm)].map((match) => match[1] ?? '');
     expect(properties).toEqual(names.filter((name) => onlyInSpecification[module]?.includes(name) !== true));
   });

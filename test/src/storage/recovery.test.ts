@@ -67,7 +67,7 @@ describe('a server after a crash', () => {
     expect([s.votes, s.servers.s2?.memory.vote]).toEqual([[{ voter: 's2', term: 1, candidate: 's1' }], 's1']);
   });
 
-  it('a crash cannot keep a vote without its term, whether they share a record or not', () => {
+  it('after a crash, a vote is never on disk without its term, whether the two are written in one record or in two', () => {
     const half = { type: 'Crash', i: 's2', kept: ['vote'] } as const;
     expect(() => play(servers, raftConfig, ...asked, half)).toThrow('not enabled');
     const two = { ...raftConfig, oneRecord: false };

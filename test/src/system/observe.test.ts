@@ -18,7 +18,7 @@ describe('an observed system', () => {
   const ping: ToyAction = { type: 'Ping', from: 'a', to: 'b' };
   const [first] = model.init();
 
-  it('an observer records a history and can disable steps', () => {
+  it('an observer attached to a model updates a history value at each step, and can forbid a step', () => {
     if (first === undefined) throw new Error('no initial state');
     const one = model.next(deepFreeze(first), ping);
     const two = one && model.next(deepFreeze(one), ping);

@@ -23,14 +23,14 @@ function reach(model: Model<Toy, ToyAction>, ...actions: readonly ToyAction[]): 
 }
 
 describe('the network', () => {
-  it('a set network stores each message once, and keeps it after delivery', () => {
+  it('a network modelled as a set stores each message once, and keeps it after delivery', () => {
     const one = deepFreeze(send('set', emptyNetwork<number>(), [2, 1]));
     expect(one).toEqual([1, 2]);
     expect(send('set', one, [1])).toBe(one);
     expect(delivered('set', one, 1, false)).toBe(one);
   });
 
-  it('a bag network stores every copy, and a delivery removes one', () => {
+  it('a network modelled as a multiset stores every copy of a message, and a delivery removes one copy', () => {
     const two = deepFreeze(send('bag', emptyNetwork<number>(), [1, 1]));
     expect(two).toEqual([1, 1]);
     expect(delivered('bag', two, 1, false)).toEqual([1]);
@@ -41,7 +41,7 @@ describe('the network', () => {
 });
 
 describe('a network in which each message is there once', () => {
-  it('a "once" network ignores duplicates, and removes a message on delivery', () => {
+  it('a deliver-once network ignores duplicate messages, and removes a message on delivery', () => {
     const one = deepFreeze(send('once', emptyNetwork<number>(), [2, 1, 2]));
     expect(one).toEqual([1, 2]);
     expect(send('once', one, [1])).toBe(one);
@@ -58,7 +58,7 @@ describe('a system over a set', () => {
     expect(model.init()).toEqual([{ processes: { a: { pings: 0, recent: 0 }, b: { pings: 0, recent: 0 } }, network: [] }]);
   });
 
-  it('a set network can deliver the same message repeatedly', () => {
+  it('a network modelled as a set can deliver the same message repeatedly', () => {
     const s = reach(model, ping, receive, receive);
     expect(s.processes.b).toEqual({ pings: 2, recent: 2 });
     expect(s.network).toEqual([
@@ -84,7 +84,7 @@ describe('a system over a set', () => {
 describe('a system over a bag', () => {
   const model = systemModel(toy('bag'), config);
 
-  it('a bag network delivers each copy of a message once', () => {
+  it('a network modelled as a multiset delivers each copy of a message once', () => {
     const s = reach(model, ping, receive);
     expect(s.network).toEqual([{ type: 'pong', to: 'b' }]);
     expect(model.next(s, receive)).toBeUndefined();
@@ -114,7 +114,7 @@ describe('processes', () => {
     expect(s.network).toHaveLength(1);
   });
 
-  it('a gather action sees all messages in flight', () => {
+  it('an action that reads the whole network (kind "gather") is given all messages in flight', () => {
     expect(reach(model, ping, ping, { type: 'Peek', at: 'a' }).processes.a).toEqual({ pings: 0, recent: 2 });
     expect(model.next(reach(model), { type: 'Peek', at: 'a' })).toBeUndefined();
   });

@@ -21,7 +21,7 @@ describe('after a restart', () => {
     ['gives an invalid state', (total, n) => ({ ...original(total, n), state: Number.NaN })],
     ['gives a different state', (total, n) => original(total + 1, n)],
     ['gives a different result', (total, n) => ({ ...original(total, n), result: -n })],
-  ])('a member stops and keeps its data if, on replay after a restart, apply %s', async (_, apply) => {
+  ])('a restarted member stops, and keeps its data, if a changed apply() replays the log differently (it now %s)', async (_, apply) => {
     const cluster = createTestCluster({ initial: 0, apply: original, members: ['a'] });
     for (const n of [1, 0, 7, 2]) await Promise.allSettled([cluster.member('a').submit(n)]);
     for (const [code, answer] of [
@@ -34,7 +34,7 @@ describe('after a restart', () => {
     }
   });
 
-  it('a member restarted with `digests: false` accepts a changed apply, even after digests are re-enabled', async () => {
+  it('restarting once with `digests: false` lets a member adopt a changed apply(), even after state checksums are back on', async () => {
     const cluster = createTestCluster({ ...sum, members: ['a'] });
     for (const n of [7, 2]) await cluster.member('a').submit(n);
     for (const digests of [false, true]) {
@@ -54,17 +54,20 @@ describe('after a restart', () => {
   });
 });
 
-it.each(PROTOCOLS)('a leader of %s whose state diverges is the only member to stop, and recovers with the right code', async (protocol) => {
-  const cluster = createTestCluster({ ...deviant, protocol });
-  restart(cluster.deploy(sum), 'b', 'c');
-  await cluster.member('a').transferLeadership('a');
-  await cluster.member('b').submit(7);
-  await cluster.advance(500);
-  expect(await answersOf(cluster)).toEqual([STOPPED, 7, 7]);
-  expect(await cluster.start('a').read()).toBe(7);
-});
+it.each(PROTOCOLS)(
+  "if a %s leader's state differs from the other members', only it stops, and it recovers once its code is fixed",
+  async (protocol) => {
+    const cluster = createTestCluster({ ...deviant, protocol });
+    restart(cluster.deploy(sum), 'b', 'c');
+    await cluster.member('a').transferLeadership('a');
+    await cluster.member('b').submit(7);
+    await cluster.advance(500);
+    expect(await answersOf(cluster)).toEqual([STOPPED, 7, 7]);
+    expect(await cluster.start('a').read()).toBe(7);
+  },
+);
 
-it('a member whose state diverges while it catches up answers no read', async () => {
+it("a member whose state turns out to differ from the others' while it catches up answers no read", async () => {
   const cluster = createTestCluster(sum);
   await cluster.member('a').submit(1);
   cluster.crash('c');
@@ -85,7 +88,7 @@ it('when the only two running members disagree on the state, the one that starte
   expect(await answersOf(cluster)).toEqual([STOPPED, 8, 8]);
 });
 
-it('a nondeterministic apply stops all members, and they recover once it is corrected', async () => {
+it('a nondeterministic apply() stops all members, and they recover once it is corrected', async () => {
   let calls = 0;
   const cluster = createTestCluster({ ...sum, apply: (_, n: number) => sum.apply(++calls, n) });
   await cluster.member('a').submit(1);
@@ -95,7 +98,7 @@ it('a nondeterministic apply stops all members, and they recover once it is corr
   expect(await answersOf(cluster)).toEqual([1, 1, 1]);
 });
 
-it('a different key order or rejection message is not reported as divergence', async () => {
+it('members whose states differ only in key order, or whose rejection messages differ, are not reported as diverged', async () => {
   let calls = 0;
   const cluster = createTestCluster({
     initial: {},
@@ -111,7 +114,7 @@ it('a different key order or rejection message is not reported as divergence', a
   expect(await answersOf(cluster)).toEqual(NAMES.map(() => ({ x: 3, y: 2 })));
 });
 
-it('similar values get different digests, and the digest algorithm matches stored digests', () => {
+it('similar JSON values get different checksums, and the checksums of a fixed sample never change', () => {
   const long = 'x'.repeat(300);
   const values = [0, 1, 0.1, '0', '', null, false, [], {}, [[]], [1, 2], [2, 1], { a: 1, b: 2 }, { a: 2, b: 1 }, `${long}a`, `${long}b`];
   expect(new Set(values.map((x) => runAll(digestOf(x, 'plain')).digest)).size).toBe(values.length);
@@ -123,7 +126,7 @@ it('similar values get different digests, and the digest algorithm matches store
   `);
 });
 
-it.each(['state', 'result'])('a revoked immer draft in the %s fails only that call', async (part) => {
+it.each(['state', 'result'])('if apply() returns a revoked immer draft in its %s, only that submit() call fails', async (part) => {
   const apply = (state: object, _: null) => {
     let draft: unknown;
     produce({}, (x) => {

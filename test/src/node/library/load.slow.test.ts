@@ -5,33 +5,36 @@ import { answersOf, NAMES, restart, sum } from './changes.ts';
 
 const range = (length: number): number[] => Array.from({ length }, (_, n) => n);
 
-it.each(PROTOCOLS)('members of %s yield during a large batch, and snapshots of a mutable state remain correct', async (protocol) => {
-  const perMoment = new Map<number, number>();
-  const clock = { now: (): number => 0 };
-  const cluster = createTestCluster({
-    protocol,
-    initial: { count: 0 },
-    apply(state, _: number) {
-      perMoment.set(clock.now(), (perMoment.get(clock.now()) ?? 0) + 1);
-      state.count += 1;
-      return { state };
-    },
-    codec: { state: { encode: ({ count }) => count, decode: (count: number) => ({ count }) } },
-  });
-  clock.now = () => cluster.now;
-  const burst = () => Promise.all(range(6000).map((n) => cluster.member(n % 2 === 0 ? 'a' : 'b').submit(0)));
-  await burst();
-  await cluster.settle();
-  expect(Math.max(...perMoment.values())).toBeLessThanOrEqual(500);
-  cluster.crash('c');
-  await burst();
-  cluster.start('c');
-  await burst();
-  restart(cluster, ...NAMES);
-  expect(await answersOf(cluster)).toEqual(NAMES.map(() => ({ count: 18_000 })));
-});
+it.each(PROTOCOLS)(
+  '%s members yield to the event loop while applying a large batch, and snapshots of a mutable state stay correct',
+  async (protocol) => {
+    const perMoment = new Map<number, number>();
+    const clock = { now: (): number => 0 };
+    const cluster = createTestCluster({
+      protocol,
+      initial: { count: 0 },
+      apply(state, _: number) {
+        perMoment.set(clock.now(), (perMoment.get(clock.now()) ?? 0) + 1);
+        state.count += 1;
+        return { state };
+      },
+      codec: { state: { encode: ({ count }) => count, decode: (count: number) => ({ count }) } },
+    });
+    clock.now = () => cluster.now;
+    const burst = () => Promise.all(range(6000).map((n) => cluster.member(n % 2 === 0 ? 'a' : 'b').submit(0)));
+    await burst();
+    await cluster.settle();
+    expect(Math.max(...perMoment.values())).toBeLessThanOrEqual(500);
+    cluster.crash('c');
+    await burst();
+    cluster.start('c');
+    await burst();
+    restart(cluster, ...NAMES);
+    expect(await answersOf(cluster)).toEqual(NAMES.map(() => ({ count: 18_000 })));
+  },
+);
 
-it('a changed apply is detected after a full restart, even with a large state', async () => {
+it('a changed apply() function is detected after all members restart, even with a large state', async () => {
   const machine = (step: number) => ({
     initial: range(100_000),
     apply: (items: number[], n: number) => ({ state: items.with(n, n === 14 ? -step : 0) }),
@@ -48,21 +51,24 @@ it('a changed apply is detected after a full restart, even with a large state', 
   expect(await cluster.member('b').read((items) => items[14])).toBe(-1);
 });
 
-it.each([10_000, 100_000])('digests and snapshots of %i values encode fewer than 2,000 values per command', async (size) => {
-  let values = 0;
-  const encode = (items: number[]) => {
-    values += items.length;
-    return items;
-  };
-  const codec = { state: { encode, decode: (items: number[]) => items } };
-  const cluster = createTestCluster({ members: ['a'], initial: range(size), apply: (state, _: 0) => ({ state }), codec });
-  for (const _ of range(200)) await cluster.member('a').submit(0);
-  values = 0;
-  for (const _ of range(1000)) await cluster.member('a').submit(0);
-  expect(values / 1000).toBeLessThan(2000);
-});
+it.each([10_000, 100_000])(
+  'with a state of %i values, checksums and snapshots encode fewer than 2,000 values per command on average',
+  async (size) => {
+    let values = 0;
+    const encode = (items: number[]) => {
+      values += items.length;
+      return items;
+    };
+    const codec = { state: { encode, decode: (items: number[]) => items } };
+    const cluster = createTestCluster({ members: ['a'], initial: range(size), apply: (state, _: 0) => ({ state }), codec });
+    for (const _ of range(200)) await cluster.member('a').submit(0);
+    values = 0;
+    for (const _ of range(1000)) await cluster.member('a').submit(0);
+    expect(values / 1000).toBeLessThan(2000);
+  },
+);
 
-it('a codec that reorders a set after a snapshot is not reported as divergence', async () => {
+it('members are not reported as diverged if their codec changes the order of a set when a snapshot is loaded', async () => {
   const cluster = createTestCluster({
     initial: new Set<number>(),
     apply: (items, n: number) => ({ state: items.add(n) }),
@@ -76,7 +82,7 @@ it('a codec that reorders a set after a snapshot is not reported as divergence',
 });
 
 it.each(PROTOCOLS.flatMap((protocol) => [[protocol, 'running'] as const, [protocol, 'down'] as const]))(
-  'after snapshot(), a member of %s replays no command, with a third member %s',
+  'a %s member that restarts right after snapshot() replays no command (the third member is %s)',
   async (protocol, third) => {
     let calls = 0;
     const apply: typeof sum.apply = (total, n) => {
@@ -96,26 +102,32 @@ it.each(PROTOCOLS.flatMap((protocol) => [[protocol, 'running'] as const, [protoc
   },
 );
 
-it.each(PROTOCOLS)('a leader of %s that diverges under load saves no wrong snapshot, so the right code repairs it', async (protocol) => {
-  const machine = (step: number) => ({ initial: 0, apply: (count: number, text: string) => ({ state: count + (text === '' ? 1 : step) }) });
-  const cluster = createTestCluster({ ...machine(1000), protocol });
-  restart(cluster.deploy(machine(1)), 'a', 'b');
-  await cluster.member('a').transferLeadership('c');
-  await cluster.member('a').submit('');
-  await cluster.settle();
-  for (const _ of range(40)) await cluster.member('a').submit('x'.repeat(400));
-  await cluster.advance(1000);
-  expect(await answersOf(cluster)).toEqual([41, 41, 'DivergenceError']);
-  // Otherwise the leader's snapshot could replace a wrong snapshot before the check.
-  cluster.partition('c');
-  cluster.start('c');
-  await cluster.advance(100);
-  expect(cluster.member('c').state).toBeLessThan(1000);
-  cluster.heal();
-  expect(await answersOf(cluster)).toEqual([41, 41, 41]);
-});
+it.each(PROTOCOLS)(
+  'a %s leader with a buggy apply() saves no snapshot of its wrong state, so restarting with fixed code repairs it',
+  async (protocol) => {
+    const machine = (step: number) => ({
+      initial: 0,
+      apply: (count: number, text: string) => ({ state: count + (text === '' ? 1 : step) }),
+    });
+    const cluster = createTestCluster({ ...machine(1000), protocol });
+    restart(cluster.deploy(machine(1)), 'a', 'b');
+    await cluster.member('a').transferLeadership('c');
+    await cluster.member('a').submit('');
+    await cluster.settle();
+    for (const _ of range(40)) await cluster.member('a').submit('x'.repeat(400));
+    await cluster.advance(1000);
+    expect(await answersOf(cluster)).toEqual([41, 41, 'DivergenceError']);
+    // Otherwise the leader's snapshot could replace a wrong snapshot before the check.
+    cluster.partition('c');
+    cluster.start('c');
+    await cluster.advance(100);
+    expect(cluster.member('c').state).toBeLessThan(1000);
+    cluster.heal();
+    expect(await answersOf(cluster)).toEqual([41, 41, 41]);
+  },
+);
 
-it.each(PROTOCOLS)('a leader of %s hands over under steady writes', async (protocol) => {
+it.each(PROTOCOLS)('a %s leader can transfer leadership while clients keep writing', async (protocol) => {
   const cluster = createTestCluster({ initial: 0, apply: (count: number, _: null) => ({ state: count + 1 }), protocol });
   const leader = await cluster.leader();
   const successor = leader.name === 'a' ? 'b' : 'a';

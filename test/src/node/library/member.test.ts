@@ -19,7 +19,7 @@ const failure = (call: Promise<unknown>) =>
   );
 
 describe.each(PROTOCOLS)('with %s', (protocol) => {
-  it('commands without a result survive snapshots and a full restart, and reach a member that was down', async () => {
+  it('commands whose apply() returns no result survive a restart of all members, and reach a member that was down', async () => {
     const cluster = createTestCluster({ ...list, protocol });
     cluster.crash('c');
     const items = Array.from({ length: 200 }, (_, n) => ({ n }));
@@ -30,7 +30,7 @@ describe.each(PROTOCOLS)('with %s', (protocol) => {
     expect(await cluster.settle()).toEqual(items);
   });
 
-  it('two initial members can be replaced while the third is down, which then rejoins', async () => {
+  it('two of three initial members can be replaced while the third is down, and the third then rejoins', async () => {
     const cluster = createTestCluster({ ...list, protocol });
     await cluster.member('a').submit(1);
     cluster.crash('c');
@@ -70,7 +70,7 @@ describe.each(PROTOCOLS)('with %s', (protocol) => {
   });
 });
 
-it('MultiPaxos refuses a name that would share the ballots of a member, and that member can still lead', async () => {
+it('MultiPaxos refuses to add a server whose name maps to the same ballot numbers as an existing member', async () => {
   const cluster = createTestCluster({ ...list, protocol: 'multi-paxos' });
   const a = cluster.member('a');
   // Both have the same sum of characters, which decides the ballots.
@@ -95,16 +95,19 @@ describe('values that JSON cannot represent', () => {
     [undefined, 'command', 'undefined'],
     [circle, 'command', 'contains itself'],
     [{ ['x'.repeat(2 ** 22)]: 1 }, 'command', 'the limit is 4194304'],
-  ])('an invalid command is refused with the path of the bad value, and others still run: case %#', async (bad, path, words) => {
-    const cluster = createTestCluster(list);
-    const a = cluster.member('a');
-    const [, error] = await Promise.all([a.submit(1), failure(a.submit(bad)), a.submit(2)]);
-    expect(error).toBeInstanceOf(InvalidValueError);
-    expect(error).toMatchObject({ path, mayHaveApplied: false, message: expect.stringContaining(words) });
-    expect(await cluster.settle()).toEqual([1, 2]);
-  });
+  ])(
+    "a command with a non-JSON value is refused with that value's path, and other commands still run (case %#)",
+    async (bad, path, words) => {
+      const cluster = createTestCluster(list);
+      const a = cluster.member('a');
+      const [, error] = await Promise.all([a.submit(1), failure(a.submit(bad)), a.submit(2)]);
+      expect(error).toBeInstanceOf(InvalidValueError);
+      expect(error).toMatchObject({ path, mayHaveApplied: false, message: expect.stringContaining(words) });
+      expect(await cluster.settle()).toEqual([1, 2]);
+    },
+  );
 
-  it('a non-JSON state rejects its command, but a non-JSON result is reported after the command applies', async () => {
+  it('if apply() returns a non-JSON state the command is not applied; if only its result is non-JSON, it applies but submit() fails', async () => {
     const cluster = createTestCluster({
       initial: { n: 0 } as object,
       apply: (_, bad: string) => ({ state: bad === 'state' ? { seen: [new Set()] } : { n: 1 }, result: bad === 'result' ? 1n : 1 }),
@@ -157,7 +160,7 @@ describe('codecs', () => {
     },
   };
 
-  it.each(PROTOCOLS)('with a codec, a mutable Map state survives snapshots and restarts of %s', async (protocol) => {
+  it.each(PROTOCOLS)("with a custom codec, a %s cluster's mutable Map state survives snapshots and restarts", async (protocol) => {
     const cluster = createTestCluster({ ...options, protocol });
     for (let n = 1n; n <= 150n; n++) {
       if (n % 40n === 0n) cluster.crash('c');
@@ -176,7 +179,7 @@ describe('codecs', () => {
     await a.submit({ optional: undefined });
   });
 
-  it('settle() detects a codec that loses part of the state', async () => {
+  it("the test cluster's settle() throws if the codec loses part of the state", async () => {
     const cluster = createTestCluster({ ...options, codec: { ...options.codec, state: { ...entries, decode: () => new Map() } } });
     await cluster.member('a').submit(1n);
     await expect(cluster.settle()).rejects.toThrow('state is different after encode and decode');
@@ -222,13 +225,16 @@ describe('an application that throws', () => {
     [(items: number[]) => ({ state: items, result: items.push(1) }), 'the state is frozen: return a changed copy'],
     [new Function('items', 'items[0] = 1; return { state: items }'), 'the state is frozen: return a changed copy'],
     [(items: number[]) => [...items, 1], 'apply must return { state }'],
-  ])('an apply that mutates the state or returns the wrong shape gets a helpful error: case %#', async (apply, words) => {
-    const cluster = createTestCluster({ members: ['a'], initial: [] as number[], apply: apply as never });
-    expect((await failure(cluster.member('a').submit(1))).message).toContain(words);
-  });
+  ])(
+    'an apply() that mutates the state or returns the wrong shape gets an error that names the mistake (case %#)',
+    async (apply, words) => {
+      const cluster = createTestCluster({ members: ['a'], initial: [] as number[], apply: apply as never });
+      expect((await failure(cluster.member('a').submit(1))).message).toContain(words);
+    },
+  );
 });
 
-it('settle() detects a nondeterministic apply', async () => {
+it("the test cluster's settle() throws if apply() is nondeterministic", async () => {
   let calls = 0;
   const cluster = createTestCluster({ initial: { id: 0 }, apply: (_, __: null) => ({ state: { id: ++calls } }) });
   await cluster.member('a').submit(null);
@@ -236,7 +242,7 @@ it('settle() detects a nondeterministic apply', async () => {
 });
 
 describe('timeouts and aborted calls', () => {
-  it('a command that times out or is aborted before it is sent is never applied, but the others are', async () => {
+  it('a command that times out or is aborted before it is sent is never applied, while commands queued with it are', async () => {
     const cluster = createTestCluster(list);
     const a = cluster.member('a');
     const controller = new AbortController();
@@ -306,7 +312,7 @@ it('20,000 concurrent calls are applied in order', async () => {
   expect(new Set(steps)).toEqual(new Set([1]));
 });
 
-it('the same seed gives the same run', async () => {
+it('two test clusters with the same seed behave identically', async () => {
   const run = async (seed: number) => {
     const cluster = createTestCluster({ seed, initial: 0, apply: (_, __: null, { time }) => ({ state: time }) });
     await cluster.member('a').submit(null);
@@ -351,7 +357,7 @@ it('members with different initial states agree on one of them, even after resta
   expect(await cluster.settle()).toEqual([2, 0, 0]);
 });
 
-it('a machine may be an instance of a class, and misspelt options are refused', async () => {
+it('createTestCluster accepts a class instance as the state machine, and throws on a misspelt option', async () => {
   class Steps {
     readonly initial = 0;
     readonly step = 2;
@@ -366,7 +372,7 @@ it('a machine may be an instance of a class, and misspelt options are refused', 
   expect(() => createTestCluster({ ...list, codec: { encode: String, decode: String } as never })).toThrow('codec.encode is wrong');
 });
 
-it('the result type is the union of the results of all branches of apply', async () => {
+it("TypeScript infers submit()'s result type as the union of the results of all branches of apply()", async () => {
   const a = createTestCluster({
     initial: [],
     apply(items: readonly string[], verb: 'add' | 'has' | 'clear') {
@@ -379,7 +385,7 @@ it('the result type is the union of the results of all branches of apply', async
   expect(results).toEqual([0, true, undefined]);
 });
 
-it('a state keeps its literal types', async () => {
+it("TypeScript keeps a union of string literals in the state's type instead of widening it to string", async () => {
   const initial = { light: 'red' } as { light: 'red' | 'green' };
   const cluster = createTestCluster({ initial, apply: (state, _: null) => ({ state: { ...state, light: 'green' } }) });
   await cluster.member('a').submit(null);

@@ -50,7 +50,7 @@ describe('pieces', () => {
     fc.assert(fc.property(json, size, fc.boolean(), restores), { numRuns: 500 });
   });
 
-  it('joining fails if the last piece is missing or an extra piece follows', () => {
+  it('reassembling a snapshot fails if its last piece is missing or an extra piece follows', () => {
     const refuses = (data: unknown, length: number): void => {
       const pieces = [...split(data, 'state', length)];
       expect(joined(pieces.slice(0, -1))).toBeUndefined();
@@ -59,7 +59,7 @@ describe('pieces', () => {
     fc.assert(fc.property(json, size, refuses));
   });
 
-  it('joining arbitrary tokens returns either frozen JSON data or undefined', () => {
+  it('reassembling a snapshot from random tokens returns either frozen JSON data or undefined', () => {
     const token = fc.constantFrom<unknown>([0], [1], [2], [], [], [], [3], 'a', '__proto__', 1, Infinity, {}, undefined);
     const isSafe = (tokens: readonly unknown[]): boolean => {
       const data = joined([[[0], ...tokens, []]]);
@@ -76,13 +76,13 @@ describe('pieces', () => {
     ['a string fragment that is not a string', [[0], [2], 1, 'a', 'b', []]],
     ['an end without a start', [[]]],
     ['too many levels', [...range(MAX_DEPTH + 1, () => [0]), ...range(MAX_DEPTH + 1, () => [])]],
-  ])('a snapshot piece with %s is rejected', (_, piece) => expect(joined([piece])).toBeUndefined());
+  ])('loading rejects a malformed snapshot piece (one with %s)', (_, piece) => expect(joined([piece])).toBeUndefined());
 
   it('the stored format of snapshot pieces is unchanged', () => {
     expect(JSON.stringify([...split({ a: [1, 'long'] }, 'state', 22)])).toBe('[[[1],"a",[0],1,[2],"lo"],["ng",[],[]]]');
   });
 
-  it('a loaded state keeps its nesting depth, so all members reach the depth limit at the same command', () => {
+  it('a state loaded from a snapshot keeps its nesting depth, so all members hit the depth limit at the same command', () => {
     const state = joined(split(nested(MAX_DEPTH - 1), 'state'));
     expect(frozen([state])).toEqual([state]);
     expect(frozen([[state]])).toContain('levels deep');
@@ -94,7 +94,7 @@ describe('a state without a codec', () => {
     ['a wide object', () => Object.fromEntries([...range(30_000, (n) => [n % 2 ? `key ${n}` : n, n]), ['toString', undefined]])],
     ['a long list', () => range(30_000, (n) => [n / 7])],
     ['a long key and a long string, deep down', () => nested(MAX_DEPTH - 1, { ['k'.repeat(300_000)]: '😀'.repeat(200_000) })],
-  ])('a state with %s is saved in short pieces', (_, create) => {
+  ])('a large state is split into snapshot pieces of bounded size (a state with %s)', (_, create) => {
     const [app, state] = [appOf<unknown>(0), frozen(create())];
     const texts = Array.from(app.save({ state }), (piece) => JSON.stringify(piece));
     expect(texts.length).toBeGreaterThan(2);

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { createTestCluster, PROTOCOLS } from '../../../../src/node/library/index.ts';
 
-it.each(PROTOCOLS)('with %s, every member sees how far a crashed member is behind, until it has caught up', async (protocol) => {
+it.each(PROTOCOLS)('in a %s cluster, every member reports how far a crashed member is behind, until it has caught up', async (protocol) => {
   const cluster = createTestCluster({ protocol, initial: 0, apply: (sum: number, n: number) => ({ state: sum + n }) });
   const leader = await cluster.leader();
   await leader.submit(1);

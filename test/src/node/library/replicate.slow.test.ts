@@ -46,7 +46,7 @@ async function start(name: string, more: Partial<Options> = {}): Promise<Member<
   return member;
 }
 
-it.each(PROTOCOLS)('members of %s learn and store the addresses of new members, even after being down', async (protocol) => {
+it.each(PROTOCOLS)('members of a %s cluster learn and store the addresses of new members, even after being down', async (protocol) => {
   const [a, b, c] = await Promise.all([start('a', { protocol }), start('b', { protocol }), start('c', { protocol })]);
   expect(await c.submit('x')).toBe(0);
   await c.stop();
@@ -68,7 +68,7 @@ it.each(PROTOCOLS)('members of %s learn and store the addresses of new members, 
   ]);
 });
 
-it('a wrong address can be corrected until the learner becomes a voter', async () => {
+it('a member that was added with a wrong address can have it corrected as long as it is still a learner', async () => {
   const members = first('a');
   const [a, d] = await Promise.all([start('a', { members }), start('d', { members })]);
   await a.submit('x');
@@ -79,7 +79,7 @@ it('a wrong address can be corrected until the learner becomes a voter', async (
   await expect(a.addMember('d', at.f ?? '')).rejects.toThrow(`d is a member already, at ${at.d}`);
 });
 
-it.each(PROTOCOLS)('with %s, a member needed for the majority can change its address, and the latest change wins', async (protocol) => {
+it.each(PROTOCOLS)('in a two-member %s cluster, a member can move to a new address although the majority needs it', async (protocol) => {
   const options = { protocol, members: first('ab') };
   const [a, b] = await Promise.all([start('a', options), start('b', options)]);
   await expect(a.changeAddress('z', at.e ?? '')).rejects.toThrow('z is not a member');
@@ -120,7 +120,7 @@ it('a member with a stalled disk reports it and can stop, but holds its folder l
   await expect.poll(async () => (await (await start('a', { members })).read()).length).toBeGreaterThanOrEqual(30);
 });
 
-it.each(['a', 'd'])('member %s stops with an error if it restarts without its data folder', async (name) => {
+it.each(['a', 'd'])('a member that restarts after its data folder was deleted stops with a StoreError (member "%s")', async (name) => {
   const members = first('a');
   const [a, d] = await Promise.all([start('a', { members }), start('d', { members })]);
   await a.addMember('d', at.d ?? '');
@@ -146,7 +146,7 @@ it('a leftover member of an earlier cluster causes a warning, and does not stop 
   expect(await fresh.submit('y')).toBe(1);
 });
 
-it('a wrong list of members is explained, and can be corrected', async () => {
+it('starting with a `members` list that does not match the cluster fails with advice, and works once it is corrected', async () => {
   const members = first('a');
   const a = await start('a', { members });
   await expect(start('d', { members: first('ad') })).rejects.toThrow('set address, and call addMember');
@@ -204,6 +204,6 @@ it.each<[Record<string, unknown>, string]>([
   [{ tls: { cert: 'a.crt', key: 'a.key', ca: 'ca.crt' } }, 'not their paths'],
   [{ timeout: 0 }, 'timeout must be'],
   [{ apply: async () => ({ state: [] }) }, 'apply must not be async'],
-])('the options %j are refused', async (options, message) => {
+])('replicate() rejects the invalid options %j', async (options, message) => {
   await expect(start('a', options)).rejects.toMatchObject({ name: 'OptionError', message: expect.stringContaining(message) });
 });

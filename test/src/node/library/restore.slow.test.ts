@@ -41,7 +41,7 @@ function options(cluster: string, name: string, first = 'a', protocol: ProtocolN
 }
 
 it.each(PROTOCOLS)(
-  'a surviving folder of %s restores a new cluster with all its writes, which old members cannot join',
+  'restore() starts a new %s cluster with all writes from one surviving data folder, and old members cannot join it',
   async (protocol) => {
     const old = (name: string) => kept(replicate(options('old', name, 'abc', protocol)));
     const [a, b] = await Promise.all([old('a'), old('b'), old('c')]);
@@ -62,7 +62,7 @@ it.each(PROTOCOLS)(
   },
 );
 
-it('restore recovers the commands after a gap in a MultiPaxos log, even without their session or commit', async () => {
+it('restore() from a MultiPaxos log with a missing slot still recovers the commands after the gap', async () => {
   const old = options('old', 'a', 'a', 'multi-paxos');
   const a = await replicate(old);
   for (const item of ['missed', 'x', 'y']) await a.submit(item);
@@ -80,7 +80,7 @@ it('restore recovers the commands after a gap in a MultiPaxos log, even without 
   expect(await (await kept(restore(old.data, options('new', 'a')))).read()).toEqual(['x', 'y']);
 });
 
-it('an exported snapshot is restored and migrated, and wrong sources and options are refused', async () => {
+it('restore() loads an exported snapshot into an empty folder and migrates its state to the new version', async () => {
   const [file, copy, fresh] = [join(scratch, 'snapshot'), join(scratch, 'copy'), options('new', 'a')];
   const items = ['é\n\u2028\ud800', 'x'.repeat(300_000)];
   const a = await kept(replicate(options('old', 'a')));

@@ -9,24 +9,27 @@ const alone = {
 };
 const second = { ...alone, previous: sum, migrate: (total: number) => ({ cents: 100 * total }) };
 
-it.each(PROTOCOLS)('a rolling upgrade of %s migrates once, after the last member, and then keeps the old code out', async (protocol) => {
-  const cluster = createTestCluster({ ...sum, protocol }).deploy(second);
-  for (const name of ['a', 'b']) {
-    restart(cluster, name);
-    expect(await cluster.member(name).submit(1)).toBe(1);
-  }
-  expect(await answersOf(cluster)).toEqual([{ cents: 200 }, { cents: 200 }, 2]);
-  expect([await cluster.settle(), cluster.member('a').version]).toEqual([{ cents: 200 }, 1]);
-  restart(cluster, 'c');
-  expect(await cluster.member('c').submit(1)).toBe(100);
-  expect([await cluster.settle(), cluster.member('a').version]).toEqual([{ cents: 300 }, 2]);
-  expect(() => restart(cluster.deploy(sum), 'b')).toThrow(
-    'the cluster uses state machine version 2, and this program has state machine version 1',
-  );
-  expect(await cluster.deploy(second).start('b').read()).toEqual({ cents: 300 });
-});
+it.each(PROTOCOLS)(
+  'in a rolling upgrade of a %s cluster, the state is migrated only once every member runs the new version',
+  async (protocol) => {
+    const cluster = createTestCluster({ ...sum, protocol }).deploy(second);
+    for (const name of ['a', 'b']) {
+      restart(cluster, name);
+      expect(await cluster.member(name).submit(1)).toBe(1);
+    }
+    expect(await answersOf(cluster)).toEqual([{ cents: 200 }, { cents: 200 }, 2]);
+    expect([await cluster.settle(), cluster.member('a').version]).toEqual([{ cents: 200 }, 1]);
+    restart(cluster, 'c');
+    expect(await cluster.member('c').submit(1)).toBe(100);
+    expect([await cluster.settle(), cluster.member('a').version]).toEqual([{ cents: 300 }, 2]);
+    expect(() => restart(cluster.deploy(sum), 'b')).toThrow(
+      'the cluster uses state machine version 2, and this program has state machine version 1',
+    );
+    expect(await cluster.deploy(second).start('b').read()).toEqual({ cents: 300 });
+  },
+);
 
-it('the `previous` option is required until a snapshot is taken after the migration', async () => {
+it('after a migration, a member needs the old state machine (`previous`) to restart until it has taken a snapshot', async () => {
   const cluster = createTestCluster({ ...sum, members: ['a'] });
   await cluster.member('a').submit(3);
   restart(cluster.deploy(second), 'a');
@@ -39,7 +42,7 @@ it('the `previous` option is required until a snapshot is taken after the migrat
   expect(await cluster.member('a').read()).toEqual({ cents: 300 });
 });
 
-it('a failing migration stops the member, and corrected migrations can span several versions', async () => {
+it('a migrate() that returns an invalid state stops the member, and a later version with a fixed migration recovers it', async () => {
   const cluster = createTestCluster({ ...sum, members: ['a'] });
   await cluster.member('a').submit(3);
   restart(cluster.deploy({ ...second, migrate: () => ({ cents: Number.NaN }) }), 'a');
@@ -48,7 +51,7 @@ it('a failing migration stops the member, and corrected migrations can span seve
   expect([await cluster.settle(), cluster.member('a').version]).toEqual([{ cents: 401 }, 3]);
 });
 
-it.each([alone, second])('a new cluster starts from the initial state of the latest version: case %#', async (machine) => {
+it.each([alone, second])('a new cluster starts from the initial state of the newest state machine version (case %#)', async (machine) => {
   const cluster = createTestCluster(machine);
   await cluster.member('b').submit(1);
   expect(await cluster.settle()).toEqual({ cents: 105 });

@@ -43,7 +43,7 @@ function started(application = app) {
 const DONE = { type: 'done', response: undefined };
 const refused = (words: string) => ({ type: 'timeout', message: expect.stringContaining(words) });
 
-it('an undefined response is delivered by any server, and survives snapshots', () => {
+it('a command whose response is undefined completes on leader and follower, and survives snapshots and restarts', () => {
   const { cluster, leader, follower, ask } = started();
   for (let x = 0; x < 15; x++)
     for (const server of [leader, follower]) expect(ask(server, { x }, { read: 'nothing' })).toEqual([DONE, DONE]);
@@ -54,7 +54,7 @@ it('an undefined response is delivered by any server, and survives snapshots', (
   expect(ask(follower, { read: 'all' })).toMatchObject([{ response: { length: 30 } }]);
 });
 
-it('an operation that does not survive JSON or decode is refused, and the others in its batch run', () => {
+it("an operation that JSON or the application's decode() would alter is refused, and the rest of its batch runs", () => {
   const { follower, ask } = started();
   expect(ask(follower, { x: 1 }, { x: [new Map([[1, 2]])] }, { x: 1n }, { x: 'bad' }, { x: 1n, read: 'all' }, { x: 2 })).toEqual([
     DONE,
@@ -67,7 +67,7 @@ it('an operation that does not survive JSON or decode is refused, and the others
   expect(ask(follower, { read: 'all' })).toEqual([{ type: 'done', response: [1, 2] }]);
 });
 
-it('an operation with a non-JSON value is accepted if decode rebuilds that value', () => {
+it("an operation that contains a Date is accepted if the application's decode() rebuilds the Date from JSON", () => {
   const { follower, ask } = started({ ...app, decode: (op) => ({ x: new Date((op as { x: string }).x) }) });
   expect(ask(follower, { x: new Date(5) })).toEqual([DONE]);
 });
@@ -82,7 +82,7 @@ it('a query that throws fails without affecting other queries or the server', ()
   expect(cluster.failed).toEqual([]);
 });
 
-it('a command that throws stops the server, which names the entry and answers each call once', () => {
+it('if executing a command throws, the server stops with an error that names the log entry, and answers each call once', () => {
   const { cluster, leader, ask } = started();
   const stopped = { type: 'stopped', message: expect.stringMatching(/committed entry \d+/) };
   expect(ask(leader, { x: 'throw' }, { x: 1 })).toEqual([stopped, stopped]);

@@ -35,7 +35,7 @@ describe('a server whose state is broken', () => {
     ['fewer entries are committed than before', (view) => ({ ...view, commit: 1 })],
     ['an entry is committed that the replica does not have', (view) => ({ ...view, commit: view.last + 1 })],
     ['the log lacks entries that were not applied', (view) => ({ ...view, first: view.last + 1 })],
-  ])('a server stops immediately on the failed assertion "%s"', (message, change) => {
+  ])('a server stops and sends nothing more when its runtime assertion "%s" fails', (message, change) => {
     const { cluster, spoil } = broken(change);
     cluster.run(3000);
     for (let n = 0; n < 5; n++) {
@@ -59,7 +59,7 @@ describe('a Raft server’s runtime checks of the invariants', () => {
   const c = raft.config(['n1', 'n2', 'n3'], (machine) => machine, ['n1', 'n2', 'n3']);
   const start = raft.init(c, 'n1');
 
-  it('a Raft server takes a step in a valid state', () => {
+  it("a Raft server's runtime assertions let it handle an election timeout in a valid state", () => {
     expect(raft.step(c, 'n1', start, { type: 'ElectionTimeout' }).taken).toHaveLength(1);
   });
 

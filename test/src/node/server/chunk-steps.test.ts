@@ -19,7 +19,7 @@ function slowMachine() {
 it.each([
   ['from its base', undefined, [30, 30, 30, 30, 30, 0]],
   ['to catch up', 0, [...Array(10).fill(15), 0]],
-])('loading a snapshot %s yields to the event loop between slow commands of one entry', (_, known, expected) => {
+])('loading a snapshot yields to the event loop between slow commands, even within one log entry (loading %s)', (_, known, expected) => {
   const { machine, parts } = slowMachine();
   const manifest = { index: 9, base: { count: 0, chunks: [] }, commands: [], tail: [{ value: 'ten commands', from: 0 }] };
   const events: string[] = [];
@@ -45,7 +45,7 @@ it.each([
   expect(events).toEqual(['finished at 9', 'done']);
 });
 
-it('a snapshot writer pauses three times as long as it worked, unless it is told to hurry', () => {
+it('a background snapshot writer sleeps three times as long as it worked, but not after hurry() is called', () => {
   const { machine, parts } = slowMachine();
   function* lines() {
     for (;;) {
@@ -59,7 +59,7 @@ it('a snapshot writer pauses three times as long as it worked, unless it is told
   expect(machine.waiting.map(({ delay }) => delay)).toEqual([36, 0]);
 });
 
-it.each([[['']], [['a', '', 'b', '']], [['é€', '😀']]])('the lines %j are read back unchanged from a chunk', (lines) => {
+it.each([[['']], [['a', '', 'b', '']], [['é€', '😀']]])('the lines %j are read back unchanged from a snapshot chunk', (lines) => {
   const files = new Map();
   const store: ChunkStore = {
     names: () => [],
@@ -84,7 +84,7 @@ function chunksWith(file: Uint8Array) {
   return new Chunks(store as ChunkStore, 0, (run) => run());
 }
 
-it.each([HASH + CRC, HASH])('the chunk %s is rejected if its bytes do not match its name', (name) => {
+it.each([HASH + CRC, HASH])('a snapshot chunk is rejected if its bytes do not match the checksum in its file name (%s)', (name) => {
   const other = Buffer.from('123456780');
   const found: Uint8Array[] = [];
   chunksWith(DIGITS).bytes(name, (bytes) => found.push(bytes));
@@ -93,7 +93,7 @@ it.each([HASH + CRC, HASH])('the chunk %s is rejected if its bytes do not match 
   expect([DIGITS, other].map((bytes) => chunksWith(bytes).accept(name, bytes, () => {}))).toEqual([true, false]);
 });
 
-it('a chunk from another server must match both its hash and its CRC-32', () => {
+it('a snapshot chunk from another server is rejected unless both its hash and its CRC-32 match', () => {
   for (const name of [`0-${'0'.repeat(32)}${CRC}`, `${HASH}-00000000`])
     expect(chunksWith(DIGITS).accept(name, DIGITS, () => {})).toBe(false);
 });

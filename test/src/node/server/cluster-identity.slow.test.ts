@@ -28,7 +28,7 @@ it.each([
   { protocol: 'pull-raft', host: 'replicate', hasId: true },
   { protocol: 'multi-paxos', host: 'startServer', hasId: false },
 ] as const)(
-  '$host with $protocol refuses another cluster’s folder (id stored: $hasId), but accepts an empty one',
+  'a server started on another cluster’s data folder is kept out of the cluster ($host, $protocol, id stored: $hasId)',
   async ({ protocol, host, hasId }) => {
     scratch = mkdtempSync(join(tmpdir(), 'lockstep-identity-'));
     const [names, ports] = [[...'xyz'], await new Ports().any(3)];

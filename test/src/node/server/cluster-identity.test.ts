@@ -17,12 +17,12 @@ it.each([
   ['a server of another cluster is refused even before either cluster has an id', 'a1 b1', 'c2 b2', false],
   ['a server of another cluster is refused even if it knows this server’s folder', 'a1 b1 / X', 'c2 b2 a1', false],
   ['a server with a different cluster id and no member in common is refused', 'a1 b1 / X', 'd2 e2 / Y', false],
-])('%s', (_, one, other, expected) => {
+])('two servers connect only if their stored ids show that they belong to the same cluster (case: %s)', (_, one, other, expected) => {
   const [a, b, first] = [roster(one), roster(other), [...'abc']];
   expect([isSameCluster(a, b, first), isSameCluster(b, a, first)]).toEqual([expected, expected]);
 });
 
-it('a server accepts a peer’s claim that it lost its folder only if it knows no third server', () => {
+it('a server believes a peer that says the server has lost its data folder only if it has never met a third server', () => {
   expect(['b1', 'b1 c2', 'b1 a1', 'b2'].map((own) => hasLostFolder(roster(own), roster('c2 b2 a1')))).toEqual([true, true, false, false]);
 });
 

@@ -42,7 +42,7 @@ function countersIn({ result }: Taken): readonly number[] {
 describe.each(PROTOCOLS)('a consistent cut across the groups of %s', (protocol) => {
   const start = (settings: Partial<Settings>): TestCluster => withProtocol(protocol, (runnable) => threeServers(runnable, settings));
 
-  it('a cut shows all groups at one instant, and includes every write acknowledged before it', () => {
+  it('a read across all replication groups shows them at one instant, and includes every write acknowledged before it', () => {
     const cluster = start(SETTINGS);
     cluster.run(3000);
     // The requests of `asks` reach the last group's leader late, when the other groups have moved on.
@@ -67,7 +67,7 @@ describe.each(PROTOCOLS)('a consistent cut across the groups of %s', (protocol) 
     }
   });
 
-  it('a cut on a lagging server waits until that server has every acknowledged write', () => {
+  it('a read across all replication groups on a lagging server waits until that server has every acknowledged write', () => {
     const cluster = start({});
     cluster.run(3000);
     const written = writeForEver(cluster, 'n1');
@@ -83,7 +83,7 @@ describe.each(PROTOCOLS)('a consistent cut across the groups of %s', (protocol) 
     );
   });
 
-  it('reading the state of a single group is up to date and does not block writes', () => {
+  it("reading one replication group's whole state sees every acknowledged write, and does not block new writes", () => {
     const cluster = start(SETTINGS);
     cluster.run(3000);
     const written = writeForEver(cluster, 'n1');
@@ -103,7 +103,7 @@ describe.each(PROTOCOLS)('a consistent cut across the groups of %s', (protocol) 
     }
   });
 
-  it('a cut times out on a server that cannot reach a leader', () => {
+  it('a read across all replication groups times out on a server that cannot reach a leader', () => {
     const cluster = start(SETTINGS);
     cluster.run(3000);
     cluster.cut.add('n1');
@@ -117,7 +117,7 @@ describe.each(PROTOCOLS)('a consistent cut across the groups of %s', (protocol) 
   });
 });
 
-it('a cut on a server that needs a snapshot includes every acknowledged write', () => {
+it('a read across all replication groups includes every acknowledged write, even on a server that first needs a snapshot', () => {
   const cluster = threeServers(raft, { ...SETTINGS, snapshotSize: 600 });
   cluster.run(3000);
   const written = writeForEver(cluster, cluster.leader(0) ?? '');

@@ -25,7 +25,7 @@ function started(settings: Partial<Settings> = {}): { readonly cluster: TestClus
 }
 
 describe('a leader with a lease', () => {
-  it('a leader answers a read immediately with a lease, and contacts its followers without one', () => {
+  it('a leader that holds a lease answers a read immediately, and a leader without one first contacts its followers', () => {
     for (const leaseReads of [true, false]) {
       const { cluster, leader } = started({ leaseReads });
       // The delay makes a round trip longer than the first wait below.
@@ -84,7 +84,7 @@ describe('clock drift', () => {
     return asked.result;
   };
 
-  it('a deposed leader serves no stale read with a correct clock, but does if its clock stops', () => {
+  it('with lease reads, a deposed leader serves no stale read while its clock runs, but can if its clock stops', () => {
     expect(staleRead(raft)).toBeUndefined();
     expect(staleRead(leadersClockStands.protocol?.(raft) ?? raft)).toEqual({ type: 'done', response: 0 });
   });
@@ -134,7 +134,7 @@ describe('the duration of a lease', () => {
   const settings = { election: 1000, leaseReads: true } as Settings;
 
   it.each([0, 1, 20, 50, 99])(
-    'with %s percent drift, a lease expires on a slow clock before an election starts on a fast clock',
+    "with %s percent clock drift, a slow leader's lease expires before a fast follower can start an election",
     (clockDrift) => {
       const { electionTimeout = 0, leaseTime = 0 } = leaseTimesFor({ ...settings, clockDrift }) ?? {};
       // Clocks show whole milliseconds, so each may be off by one more.

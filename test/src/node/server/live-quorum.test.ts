@@ -23,7 +23,7 @@ function started(protocol: ProtocolName, size: number, more: { acceptQuorum?: nu
 }
 
 describe.each(PROTOCOLS)('%s', (protocol) => {
-  it('removing a voter that the quorum needs after another’s crash is refused, unless it is forced', async () => {
+  it('with one voter crashed, removing another voter that the quorum needs is refused unless it is forced', async () => {
     const cluster = createTestCluster({ protocol, initial: 0, apply: (sum: number, n: number) => ({ state: sum + n }) });
     const leader = await cluster.leader();
     await leader.submit(1);
@@ -49,7 +49,7 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
   });
 });
 
-it('pull-based Raft refuses a change whose first step would leave no live majority', () => {
+it('pull-based Raft refuses a multi-step membership change whose first step would leave no live majority', () => {
   const { cluster, leader, followers, change } = started('pull-raft', 5);
   for (const name of followers.slice(2)) cluster.crash(name);
   expect(change({ type: 'ChangeVoters', voters: [leader] })).toContain(REFUSAL);

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { LogClock } from '../../../../src/node/server/leader.ts';
 
-it('log time never goes back, and runs at half speed while it is ahead of the wall clock', () => {
+it('the clock that timestamps log entries never goes back, and runs at half speed while it is ahead of the wall clock', () => {
   const world = { moment: 0, ahead: 0, now: () => world.moment, time: () => 1000 + world.moment + world.ahead };
   const clock = new LogClock(world);
   const after = (milliseconds: number, known = 0): number => {

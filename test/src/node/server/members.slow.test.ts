@@ -76,7 +76,7 @@ describe.each(PROTOCOLS)('servers of %s that change several voters at once', (pr
     expect(reads.filter(({ result }) => result?.type !== 'done')).toEqual([]);
   });
 
-  it('one change replaces two of three voters, including the leader', () => {
+  it('a single membership change can replace two of three voters, including the leader', () => {
     const { cluster, change } = start();
     const [stays = ''] = NAMES.filter((name) => name !== cluster.leader());
     const voters = [stays, ...NEW];
@@ -108,7 +108,7 @@ describe.each(PROTOCOLS)('servers of %s that change several voters at once', (pr
     expect(group()).not.toHaveProperty('outgoing');
   });
 
-  it('an invalid change of voters is refused with the reason', () => {
+  it('an invalid change of the voter set is refused with a message that says what is wrong', () => {
     const { cluster, change } = start();
     const refused = (...voters: readonly string[]): string | undefined => change({ type: 'ChangeVoters', voters });
     expect(refused()).toBe('the leader cannot do that now: there must be at least one voter');

@@ -27,7 +27,7 @@ it.each(PROTOCOLS)('with %s, a learner on a slow link is promoted while clients 
   expect(written).toBeGreaterThan(200);
 });
 
-it('a removal that leaves one voter is durable as soon as either of two callers is told it succeeded', () => {
+it('when two callers remove the same one of two voters, the removal is on disk before either is told that it succeeded', () => {
   const members = ['n1', 'n2'];
   const cluster = withProtocol('raft', (runnable) => threeServers(runnable, { members, servers: members, acceptsUnlisted: true }));
   cluster.run(2000);

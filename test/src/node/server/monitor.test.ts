@@ -98,7 +98,7 @@ it('the leader logs when a member falls behind and when it catches up', async ()
   expect(await m.log(leader, /caught-up/, 1000)).toMatchObject([{ member, entries: 0 }]);
 });
 
-it('each change in limits, disk health or snapshot status is logged once', async () => {
+it("the event log gets one line each time a resource limit, the disk's health or the snapshot status changes", async () => {
   const m = new Monitored('raft');
   const names = async (milliseconds?: number): Promise<string> =>
     (await m.log(m.leader, /^(limit|disk|snapshot|rollback)/, milliseconds))
@@ -138,29 +138,32 @@ it('each change in limits, disk health or snapshot status is logged once', async
   }
 });
 
-it.each(['is over at once', 'waits'])('a recovery from an old folder that %s is logged, and an ordinary restart is not', async (how) => {
-  const m = new Monitored('raft');
-  const { cluster, leader, followers } = m;
-  const [name = '', other = ''] = followers;
-  const copy = new Map(cluster.disks.get(name));
-  const events = async (): Promise<readonly string[]> => (await m.log(name, /rollback/)).map(({ event }) => event);
-  const restart = (): void => {
-    m.monitors.get(name)?.close();
-    cluster.crash(name);
-    cluster.boot(name);
-    m.watch(name);
-  };
-  ask(cluster, leader, { key: 'a', n: 1 });
-  restart();
-  expect(await events()).toEqual([]);
-  cluster.disks.set(name, copy);
-  if (how === 'waits') cluster.cut.add(other);
-  restart();
-  const first = await events();
-  cluster.cut.clear();
-  expect(first).toEqual(how === 'waits' ? ['rollback'] : ['rollback', 'rollback-recovered']);
-  expect((await events()).at(-1)).toBe(how === 'waits' ? 'rollback-recovered' : undefined);
-});
+it.each(['is over at once', 'waits'])(
+  'a restart from an outdated copy of the data folder is logged as a rollback, and a normal restart is not (recovery %s)',
+  async (how) => {
+    const m = new Monitored('raft');
+    const { cluster, leader, followers } = m;
+    const [name = '', other = ''] = followers;
+    const copy = new Map(cluster.disks.get(name));
+    const events = async (): Promise<readonly string[]> => (await m.log(name, /rollback/)).map(({ event }) => event);
+    const restart = (): void => {
+      m.monitors.get(name)?.close();
+      cluster.crash(name);
+      cluster.boot(name);
+      m.watch(name);
+    };
+    ask(cluster, leader, { key: 'a', n: 1 });
+    restart();
+    expect(await events()).toEqual([]);
+    cluster.disks.set(name, copy);
+    if (how === 'waits') cluster.cut.add(other);
+    restart();
+    const first = await events();
+    cluster.cut.clear();
+    expect(first).toEqual(how === 'waits' ? ['rollback'] : ['rollback', 'rollback-recovered']);
+    expect((await events()).at(-1)).toBe(how === 'waits' ? 'rollback-recovered' : undefined);
+  },
+);
 
 it('a member that stays 100 entries behind has a constant reported lag', () => {
   const meter = new LagMeter();
@@ -168,7 +171,7 @@ it('a member that stays 100 entries behind has a constant reported lag', () => {
   for (const lag of lags.slice(100)) expect(lag).toMatchObject({ entries: 100, seconds: 19.8 });
 });
 
-it('an event is one line, whatever its names and text contain', () => {
+it('a logged event takes exactly one line, whatever characters its fields contain', () => {
   const text = 'a"b\\\n{"event":"leader"}\r\u2028\u0085\u001b[2J';
   const lines: string[] = [];
   eventLog(text, (line) => lines.push(line))({ level: 'warn', event: 'peer-down', peer: text, reason: text });

@@ -38,11 +38,11 @@ function expectNoSecondLeader(cluster: TestCluster): void {
 }
 
 describe.each(PROTOCOLS)('a server of %s whose old folder makes it the only voter', (protocol) => {
-  it('does not elect itself when its leader falls silent', () => {
+  it('a server restored from a backup made when it was the only voter does not elect itself when the leader falls silent', () => {
     expectNoSecondLeader(cutOffDuringRecovery(protocol, true));
   });
 
-  it('does not elect itself when a delayed handover arrives', () => {
+  it('a server restored from a backup made when it was the only voter does not elect itself on a delayed leadership transfer', () => {
     const cluster = cutOffDuringRecovery(protocol, false);
     const { term, leader = '' } = cluster.servers.get('n2')?.status().groups[0] ?? {};
     const handover = {

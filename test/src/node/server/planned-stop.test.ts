@@ -32,7 +32,7 @@ describe.each(PROTOCOLS)('a planned stop with %s', (protocol) => {
     expect(operated.events.map(({ event }) => event)).toEqual(['stopping', 'stopping', 'stopping']);
   });
 
-  it('a stopping leader hands over even under continuous writes', async () => {
+  it('a leader that is shutting down transfers leadership even under continuous writes', async () => {
     const operated = new Operated(protocol, { boundaries: [] });
     const { cluster, leader, followers } = operated;
     const busy = operated.server(followers[0] ?? '');
@@ -46,26 +46,29 @@ describe.each(PROTOCOLS)('a planned stop with %s', (protocol) => {
     expect(followers).toContain(cluster.leader());
   });
 
-  it.each([0, 1])('a stopping leader does not hand over to follower %i if it lags or is also stopping', async (n) => {
-    for (const trouble of ['behind', 'stopping']) {
-      const operated = new Operated(protocol, { boundaries: [] });
-      const { cluster, leader, followers } = operated;
-      const [troubled = '', healthy] = n === 0 ? followers : followers.toReversed();
-      if (trouble === 'stopping') operated.server(troubled).control.isStopping = true;
-      else cluster.cut.add(troubled);
-      for (let k = 0; k < 20; k++) {
-        ask(cluster, leader, { key: 'a', n: 1 });
-        cluster.run(10);
+  it.each([0, 1])(
+    'a leader that is shutting down does not pick a lagging or stopping follower as its successor (follower %i)',
+    async (n) => {
+      for (const trouble of ['behind', 'stopping']) {
+        const operated = new Operated(protocol, { boundaries: [] });
+        const { cluster, leader, followers } = operated;
+        const [troubled = '', healthy] = n === 0 ? followers : followers.toReversed();
+        if (trouble === 'stopping') operated.server(troubled).control.isStopping = true;
+        else cluster.cut.add(troubled);
+        for (let k = 0; k < 20; k++) {
+          ask(cluster, leader, { key: 'a', n: 1 });
+          cluster.run(10);
+        }
+        cluster.run(200);
+        cluster.delays.set(`${leader} ${troubled}`, trouble === 'behind' ? 80 : 1);
+        cluster.cut.clear();
+        await operated.stop(leader);
+        expect(cluster.leader()).toBe(healthy);
       }
-      cluster.run(200);
-      cluster.delays.set(`${leader} ${troubled}`, trouble === 'behind' ? 80 : 1);
-      cluster.cut.clear();
-      await operated.stop(leader);
-      expect(cluster.leader()).toBe(healthy);
-    }
-  });
+    },
+  );
 
-  it('a planned stop finishes without a quorum, and reports an unknown outcome only for sent commands', async () => {
+  it('a graceful shutdown finishes even without a quorum, and reports an unknown outcome only for commands already sent', async () => {
     const operated = new Operated(protocol);
     const { cluster, leader, followers } = operated;
     ask(cluster, leader, { key: 'a', n: 1 });

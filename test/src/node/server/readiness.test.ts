@@ -29,7 +29,7 @@ describe.each(PROTOCOLS)('the readiness of voters with %s', (protocol) => {
     expect(await reasonsAt(operated, asked)).toEqual([]);
   });
 
-  it('the readiness check fails while a voter responds but lacks entries in one group', async () => {
+  it('the readiness check fails while a reachable voter is missing entries in one replication group', async () => {
     const operated = new Operated(protocol);
     const slow = ['n1', 'n2', 'n3'].find((name) => name !== operated.cluster.leader(1)) ?? '';
     const server = operated.server(slow);
@@ -48,7 +48,7 @@ describe.each(PROTOCOLS)('the readiness of voters with %s', (protocol) => {
   });
 });
 
-it('the leader is not ready while the other voters cannot reach each other', async () => {
+it("the leader's readiness check fails while the other two voters cannot reach each other", async () => {
   const operated = new Operated('raft');
   const [one = '', other = ''] = operated.followers;
   operated.cluster.delays.set(`${one} ${other}`, 60_000);
@@ -56,7 +56,7 @@ it('the leader is not ready while the other voters cannot reach each other', asy
   expect(await reasonsAt(operated, operated.leader)).toContain(`${other} does not hear ${one}`);
 });
 
-it('a voter of an earlier release, which treats the probe as a read, counts as up with unknown lag', async () => {
+it('the readiness check counts a voter on an earlier release, which cannot report its lag, as up', async () => {
   const operated = new Operated('raft', { boundaries: [] });
   const { leader, followers } = operated;
   const [asked = '', old = ''] = followers;
@@ -69,6 +69,9 @@ it('a voter of an earlier release, which treats the probe as a read, counts as u
 it.each([
   ['raft', { members: ['n1', 'n2'] }, 'a quorum needs 2 of 2 voters, so none can be spared'],
   ['multi-paxos', { acceptQuorum: 1 }, 'a quorum needs 3 of 3 voters, so none can be spared'],
-] as const)('%s with %j is never ready, because it cannot spare a voter', async (protocol, settings, reason) => {
-  expect(await reasonsAt(new Operated(protocol, settings), 'n1')).toEqual([reason]);
-});
+] as const)(
+  'the readiness check always fails if a quorum needs every voter (protocol %s, settings %j)',
+  async (protocol, settings, reason) => {
+    expect(await reasonsAt(new Operated(protocol, settings), 'n1')).toEqual([reason]);
+  },
+);

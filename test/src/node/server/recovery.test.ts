@@ -14,13 +14,13 @@ function limitsOf(own: Answer, ...answers: readonly Answer[]): Limits {
   return recoveryOf({ self: own.server, own, answers, commit: 0, floor: 0, witness: 'b', gone: [], acceptQuorum: undefined }).limits;
 }
 
-it('a recovering server with outdated voters may not win, and votes only for an up-to-date candidate', () => {
+it('a server restored from a backup with an outdated voter set may not win an election, and votes only for an up-to-date server', () => {
   const outdated = [['a', 'c']];
   const limits = limitsOf(standing('a', 1, 5, outdated, true), standing('b', 1, 9, [['a', 'b']]), standing('c', 1, 4, outdated, true));
   expect(limits).toMatchObject({ mayWin: false, candidates: ['b'] });
 });
 
-it('a server with an old folder votes only for the intact server while that oneâ€™s removal is uncommitted', () => {
+it('a server restored from a backup votes only for the one server with intact data, even if its removal is pending', () => {
   const [all, rest] = [
     ['a', 'b', 'c'],
     ['a', 'c'],
@@ -29,13 +29,13 @@ it('a server with an old folder votes only for the intact server while that oneâ
   expect(limitsOf(old('a', 4), standing('b', 1, 9, [rest, all]), old('c', 5))).toMatchObject({ mayWin: false, candidates: ['b'] });
 });
 
-it('a recovering server with a higher term than the only voter may campaign, unless it could win alone', () => {
+it("a restored server whose term is above the only voter's may start an election, unless its own vote would elect it", () => {
   const leader = standing('b', 3, 9, [['b']]);
   expect(limitsOf(standing('a', 7, 5, [['b'], ['a', 'b']], true), leader)).toMatchObject({ mayWin: false, mayCampaign: true });
   expect(limitsOf(standing('a', 7, 5, [['a', 'b'], ['a']], true), leader)).toMatchObject({ mayWin: false, mayCampaign: false });
 });
 
-it('a server grants a pre-election poll only to a candidate that it may vote for', () => {
+it('a server whose votes are restricted during recovery grants a pre-vote only to a candidate that it may vote for', () => {
   const servers = ['a', 'b', 'c', 'removed'];
   const config = () => multiPaxos.config(['a', 'b', 'c'], (machine) => machine, servers);
   const replica = openReplica({

@@ -78,7 +78,7 @@ class Scene {
 }
 
 describe.each(PROTOCOLS)('old copies of folders, with %s', (protocol) => {
-  it('a follower restored from an old folder catches up without an election', () => {
+  it('a follower restored from an outdated backup catches up without causing an election', () => {
     const scene = new Scene(protocol);
     const termOf = (): unknown => scene.cluster.servers.get('n1')?.status().groups[0]?.term;
     const term = termOf();
@@ -87,16 +87,19 @@ describe.each(PROTOCOLS)('old copies of folders, with %s', (protocol) => {
     expect(termOf()).toBe(term);
   });
 
-  it.each(['runs', 'restarts', 'pauses'])('two servers restored from old folders catch up from a third server that %s', (what) => {
-    const scene = new Scene(protocol);
-    const [leader, second, third] = scene.names;
-    scene.restore([leader, second]);
-    if (what === 'restarts') scene.restart(third);
-    if (what === 'pauses') scene.cluster.stall(third, 2.5 * ELECTION);
-    scene.expectTotal(3);
-  });
+  it.each(['runs', 'restarts', 'pauses'])(
+    'two servers restored from outdated backups catch up from the third server (which meanwhile %s)',
+    (what) => {
+      const scene = new Scene(protocol);
+      const [leader, second, third] = scene.names;
+      scene.restore([leader, second]);
+      if (what === 'restarts') scene.restart(third);
+      if (what === 'pauses') scene.cluster.stall(third, 2.5 * ELECTION);
+      scene.expectTotal(3);
+    },
+  );
 
-  it('a server that detects its old folder waits for every voter, even after a restart or second restore', () => {
+  it('a server that learns that its data was rolled back waits to hear from every voter, even across restarts', () => {
     const scene = new Scene(protocol);
     const [leader, second, third] = scene.names;
     // Only the leader and the second server have the fourth write.
@@ -115,7 +118,7 @@ describe.each(PROTOCOLS)('old copies of folders, with %s', (protocol) => {
     scene.expectTotal(4);
   });
 
-  it('restoring all folders from different times recovers the newest of their states', () => {
+  it('if all servers are restored from backups of different ages, the cluster recovers the newest of those states', () => {
     const scene = new Scene(protocol);
     const middle = scene.copy();
     scene.write('n1');
@@ -125,7 +128,7 @@ describe.each(PROTOCOLS)('old copies of folders, with %s', (protocol) => {
     scene.expectTotal(4);
   });
 
-  it('recoverWithout lets restored servers recover without the only intact server', () => {
+  it('the option recoverWithout lets servers restored from backups resume without waiting for a server that is down', () => {
     const scene = new Scene(protocol);
     const [leader, second, third] = scene.names;
     const later = scene.copy();
@@ -138,26 +141,29 @@ describe.each(PROTOCOLS)('old copies of folders, with %s', (protocol) => {
     scene.expectTotal(3, [leader, second]);
   });
 
-  it.each(['paused', 'down'])('an intact server that was %s while restored servers accepted writes stops, and keeps its log', (what) => {
-    const scene = new Scene(protocol);
-    const { cluster } = scene;
-    const [leader, second, third] = scene.names;
-    const entries = (): unknown => [...(cluster.disks.get(leader)?.values() ?? [])].filter(([key]) => key.part === 'log');
-    const before = entries();
-    if (what === 'paused') cluster.stall(leader, 25 * ELECTION);
-    else cluster.crash(leader);
-    scene.restore([second, third]);
-    scene.expectTotal(1, [second, third]);
-    scene.write(second);
-    if (what === 'down') cluster.boot(leader);
-    cluster.run(15 * ELECTION);
-    expect(cluster.failed).toEqual([expect.any(DivergedError)]);
-    expect(entries()).toEqual(before);
-    cluster.failed.pop();
-    scene.expectTotal(2, [second, third]);
-  });
+  it.each(['paused', 'down'])(
+    'a server that was %s while the others were restored from backups and took new writes stops, and keeps its log',
+    (what) => {
+      const scene = new Scene(protocol);
+      const { cluster } = scene;
+      const [leader, second, third] = scene.names;
+      const entries = (): unknown => [...(cluster.disks.get(leader)?.values() ?? [])].filter(([key]) => key.part === 'log');
+      const before = entries();
+      if (what === 'paused') cluster.stall(leader, 25 * ELECTION);
+      else cluster.crash(leader);
+      scene.restore([second, third]);
+      scene.expectTotal(1, [second, third]);
+      scene.write(second);
+      if (what === 'down') cluster.boot(leader);
+      cluster.run(15 * ELECTION);
+      expect(cluster.failed).toEqual([expect.any(DivergedError)]);
+      expect(entries()).toEqual(before);
+      cluster.failed.pop();
+      scene.expectTotal(2, [second, third]);
+    },
+  );
 
-  it('restoring the other servers again brings back the data of a server that stopped as diverged', () => {
+  it('after a server stops because restored peers took conflicting writes, restoring those peers again brings back its data', () => {
     const scene = new Scene(protocol);
     const [leader, second, third] = scene.names;
     scene.cluster.crash(leader);
@@ -172,7 +178,7 @@ describe.each(PROTOCOLS)('old copies of folders, with %s', (protocol) => {
     scene.expectTotal(3);
   });
 
-  it('a normal restart passes the old-folder check quickly, and a majority can start without the rest', () => {
+  it("after a normal restart, a server's check that its data was not rolled back ends within a fifth of an election timeout", () => {
     const scene = new Scene(protocol);
     scene.restart('n1');
     expect(scene.recoveryOf('n1')).toEqual({ state: 'checking', waitingFor: ['n2', 'n3'] });
@@ -207,7 +213,7 @@ describe.each(PROTOCOLS)('a copy from the time when n1 was the only voter, with 
     return cluster;
   }
 
-  it('a server restored to when it was the only voter catches up from later voters, even on a bad link', () => {
+  it('a server restored from a backup made when it was the only voter catches up from the voters added since', () => {
     const cluster = restored(VOTERS);
     for (const name of ['n2', 'n3']) cluster.delays.set(`${name} n1`, ELECTION / 5);
     const hasNoticed = (): boolean => cluster.servers.get('n1')?.status().groups[0]?.recovery?.noticedBy !== undefined;
@@ -219,20 +225,23 @@ describe.each(PROTOCOLS)('a copy from the time when n1 was the only voter, with 
     expect([totals(cluster), cluster.failed]).toEqual([[1, 1, 1], []]);
   });
 
-  it.each([0, 5])('a restored former sole voter that led alone (adding %i) stops, and the other voters continue', (n) => {
-    const cluster = restored(VOTERS);
-    cluster.cut.add('n1');
-    // After the pause, these servers still consider n1 their leader.
-    for (const name of ['n2', 'n3']) cluster.stall(name, 3 * ELECTION);
-    const own = ask(cluster, 'n1', { key: 'a', n });
-    cluster.run(3 * ELECTION);
-    expect(own.result).toEqual({ type: 'done', response: n });
-    cluster.cut.clear();
-    expect(totals(cluster, ['n2', 'n3'])).toEqual([1, 1]);
-    expect(cluster.failed.map(({ message }) => message)).toEqual([expect.stringContaining('it has led as the only voter')]);
-  });
+  it.each([0, 5])(
+    'a restored server that wrongly led as the only voter stops when it meets the other voters (value written meanwhile: %i)',
+    (n) => {
+      const cluster = restored(VOTERS);
+      cluster.cut.add('n1');
+      // After the pause, these servers still consider n1 their leader.
+      for (const name of ['n2', 'n3']) cluster.stall(name, 3 * ELECTION);
+      const own = ask(cluster, 'n1', { key: 'a', n });
+      cluster.run(3 * ELECTION);
+      expect(own.result).toEqual({ type: 'done', response: n });
+      cluster.cut.clear();
+      expect(totals(cluster, ['n2', 'n3'])).toEqual([1, 1]);
+      expect(cluster.failed.map(({ message }) => message)).toEqual([expect.stringContaining('it has led as the only voter')]);
+    },
+  );
 
-  it('restoring the only voter from an old folder does not stop a server that was removed', () => {
+  it('restoring the only voter from an outdated backup does not stop a server that was removed from the cluster', () => {
     const cluster = withProtocol(protocol, (runnable) => threeServers(runnable, { members: ['n1'], election: ELECTION }));
     cluster.run(2 * ELECTION);
     const copy = new Map(cluster.disks.get('n1'));
@@ -249,7 +258,7 @@ describe.each(PROTOCOLS)('a copy from the time when n1 was the only voter, with 
     expect(cluster.failed).toEqual([]);
   });
 
-  it('restoring the only voter from an old folder stops its learners, which hold the lost writes', () => {
+  it('restoring the only voter from an outdated backup stops its learners, because they hold writes that it lost', () => {
     const cluster = restored(['AddLearner']);
     expect(total(cluster)).toBe(0);
     expect(cluster.failed).toEqual([expect.any(DivergedError), expect.any(DivergedError)]);
@@ -263,13 +272,13 @@ describe('comparing a folder’s history with a peer’s memory of it', () => {
     { id: 2, time: 2, from: 10, outcome: 'committed' },
   ] as const;
 
-  it('a folder counts as old if it lacks a write or a server run that a peer remembers', () => {
+  it('a data folder counts as rolled back if it lacks a write or a server start that a peer remembers', () => {
     expect(examine([...start, { id: 3, time: 3, from: 20 }], memory)).toBe('intact');
     expect(examine([...start, { id: 3, time: 3, from: 19 }], memory)).toBe('old');
     expect(examine([start[0], { id: 3, time: 3, from: 30 }], memory)).toBe('old');
   });
 
-  it('the first outcome after a rollback decides whether a folder counts as diverged or recovered', () => {
+  it('a rolled-back data folder counts as diverged if its server committed before it recovered, and otherwise as recovered', () => {
     const finding = (outcome: 'committed' | 'recovered'): string =>
       examine(
         [...start, { id: 3, time: 3, from: 15 }, { id: 4, time: 4, from: 16, outcome }, { id: 5, time: 5, from: 90, outcome: 'committed' }],
@@ -278,12 +287,12 @@ describe('comparing a folder’s history with a peer’s memory of it', () => {
     expect([finding('committed'), finding('recovered')]).toEqual(['diverged', 'recovered']);
   });
 
-  it('a commit in a run from before the folder was copied does not count as divergence', () => {
+  it('a rolled-back data folder does not count as diverged because of commits made before the backup was taken', () => {
     const unknown = { id: 7, time: 1, from: 5, outcome: 'committed' } as const;
     expect(examine([start[0], unknown, { id: 3, time: 3, from: 30 }], memory)).toBe('old');
   });
 
-  it('if the remembered run has aged out of a folder’s history, the write count decides whether it is old', () => {
+  it('if a peer remembers a server start too old for the folder’s history, the number of writes decides if it was rolled back', () => {
     const runs = (from: number): Run[] => Array.from({ length: MAX_RUNS }, (_, n) => ({ id: 9 + n, time: 9 + n, from: from + n }));
     expect([examine(runs(20), memory), examine(runs(1), memory)]).toEqual(['intact', 'old']);
   });

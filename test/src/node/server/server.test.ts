@@ -87,7 +87,7 @@ describe.each(PROTOCOLS)('three servers of %s', (protocol) => {
     expect(total(cluster)).toBe(30);
   });
 
-  it('a restarted server applies a long log over several turns instead of blocking', () => {
+  it('a restarted server applies a long log over several turns of the event loop instead of blocking it', () => {
     const known = new Map<string, Set<number>>();
     const execute: typeof counters.machine.execute = (value, op) => {
       known.get(op.key)?.add(cluster.steps);
@@ -166,7 +166,7 @@ describe.each(PROTOCOLS)('three servers of %s', (protocol) => {
     }
   });
 
-  it('with several groups, each command runs in the group that owns its key', () => {
+  it('with several replication groups, each command runs in the group that owns its key', () => {
     const cluster = start({ boundaries: ['h', 'p'] });
     cluster.run(3000);
     const asked = ['a', 'k', 'z', 'p', 'h'].map((key) => ask(cluster, 'n2', { key, n: 1 }));
@@ -288,7 +288,7 @@ describe('three servers of pull-based Raft', () => {
 describe('a leader', () => {
   // The leader and its followers write to their disks in parallel.
   it.each(['raft', 'pull-raft', 'multi-paxos'] as const)(
-    'a leader of %s replicates while it writes, so a command waits for only one disk write',
+    'a %s leader replicates in parallel with its own disk write, so a command waits for only one disk write',
     (protocol) => {
       const cluster = withProtocol(protocol, (runnable) => threeServers(runnable, {}));
       cluster.run(3000);

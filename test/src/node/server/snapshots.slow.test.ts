@@ -202,7 +202,7 @@ describe.each(PROTOCOLS)('snapshots of %s', (protocol) => {
 });
 
 describe('a follower that loads its snapshot', () => {
-  it.each(PROTOCOLS)('with %s, a follower that is loading its snapshot votes in an election but does not become leader', (protocol) => {
+  it.each(PROTOCOLS)('with %s, a follower that is still loading a snapshot votes in an election but does not become leader', (protocol) => {
     const c = clusterOf(protocol);
     const slow = c.start();
     c.write(60);
@@ -250,7 +250,7 @@ describe('a follower that loads its snapshot', () => {
 });
 
 describe('a snapshot transfer', () => {
-  it('a snapshot transfer switches promptly to the sender’s newer snapshot', () => {
+  it('if the sender takes a newer snapshot during a transfer, the follower promptly switches to fetching that one', () => {
     const { c, away } = withFollowerAway('raft');
     c.hooks.send = (_, __, envelope) => (envelope.kind === 'fetch' ? undefined : envelope);
     c.machines.boot(away);
@@ -296,33 +296,36 @@ describe('a snapshot transfer', () => {
     expect(c.sent.filter(({ from, envelope }) => from === old && envelope.kind === 'chunk').length).toBeLessThan(30);
   });
 
-  it.each(PROTOCOLS)('with %s, the snapshot transfers of all groups share one limit on requested chunks', (protocol) => {
-    const c = clusterOf(protocol, ['2', '4', '6']);
-    const away = c.start();
-    c.machines.crash(away);
-    c.write(KEYS);
-    const requested = new Map(NAMES.map((name) => [name, new Set<string>()]));
-    let most = 0;
-    c.hooks.send = (from, to, envelope) => {
-      if (envelope.kind === 'fetch') for (const name of envelope.names) requested.get(to)?.add(name);
-      if (envelope.kind === 'chunk') requested.get(from)?.delete(envelope.name);
-      most = Math.max(most, requested.get(to)?.size ?? 0);
-      return envelope;
-    };
-    const commands = (name: string) =>
-      c.machines
-        .process(name)
-        ?.status()
-        .groups.map((group) => group.commands) ?? [];
-    const goals = commands(c.leader());
-    c.machines.network.conditions = { ...CALM, least: 120, most: 120 };
-    c.machines.boot(away);
-    c.until(() => commands(away).every((count, group) => count >= (goals[group] ?? 0)));
-    expect(new Set(c.chunksTo(away).map(({ group }) => group)).size).toBe(4);
-    expect(most).toBe(4);
-  });
+  it.each(PROTOCOLS)(
+    'with %s, the snapshot transfers of all replication groups share one limit on chunk requests in flight',
+    (protocol) => {
+      const c = clusterOf(protocol, ['2', '4', '6']);
+      const away = c.start();
+      c.machines.crash(away);
+      c.write(KEYS);
+      const requested = new Map(NAMES.map((name) => [name, new Set<string>()]));
+      let most = 0;
+      c.hooks.send = (from, to, envelope) => {
+        if (envelope.kind === 'fetch') for (const name of envelope.names) requested.get(to)?.add(name);
+        if (envelope.kind === 'chunk') requested.get(from)?.delete(envelope.name);
+        most = Math.max(most, requested.get(to)?.size ?? 0);
+        return envelope;
+      };
+      const commands = (name: string) =>
+        c.machines
+          .process(name)
+          ?.status()
+          .groups.map((group) => group.commands) ?? [];
+      const goals = commands(c.leader());
+      c.machines.network.conditions = { ...CALM, least: 120, most: 120 };
+      c.machines.boot(away);
+      c.until(() => commands(away).every((count, group) => count >= (goals[group] ?? 0)));
+      expect(new Set(c.chunksTo(away).map(({ group }) => group)).size).toBe(4);
+      expect(most).toBe(4);
+    },
+  );
 
-  it('the message that offers a snapshot stays small, even after the snapshot is rebuilt', () => {
+  it('the message that announces a snapshot to a follower stays small, even after the leader rewrites the snapshot', () => {
     const c = clusterOf('raft');
     const away = c.start();
     c.machines.crash(away);
@@ -340,7 +343,7 @@ describe('a snapshot transfer', () => {
 });
 
 describe('the chunks on the disk', () => {
-  it('chunks may skip compression only while the server is idle', () => {
+  it('a server allows uncompressed snapshot chunks only for snapshots that it writes while idle', () => {
     const c = clusterOf('raft');
     const asked = new Set<boolean | undefined>();
     c.hooks.store = (_, store) => ({
@@ -386,7 +389,7 @@ describe('the chunks on the disk', () => {
     expect(names.filter((name) => chunks.has(name))).toHaveLength(2);
   });
 
-  it('chunks use less than three times the data’s size under overwrites, and are freed after a delete', () => {
+  it('under repeated overwrites, snapshot chunks take less than three times the data’s size on disk', () => {
     const c = clusterOf('raft');
     const follower = c.start();
     let most = 0;

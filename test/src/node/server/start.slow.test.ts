@@ -111,7 +111,7 @@ describe('a cluster of servers', () => {
     expect(await submit(running.get('n3'), { type: 'get', key: 'a' })).toEqual({ type: 'value', value: 'é\0' });
   });
 
-  it('hands over leadership when its leader is stopped', async () => {
+  it('stopping the leader transfers leadership to another server', async () => {
     const lines: string[] = [];
     const log = (line: string): void => void lines.push(line);
     await startAll('two', { isNew: true, log });
@@ -228,13 +228,13 @@ describe('starting a server', () => {
     ['too many groups', { groups: 1001 }, 'a server has at most 1000 groups'],
     ['a short key', { key: 'secret' }, 'a key needs 16 characters or more'],
     ['a public address and no authentication', { listen: '0.0.0.0:1' }, 'servers would connect on 0.0.0.0 without authentication'],
-  ])('a server refuses to start with %s', (_, more, why) => {
+  ])('a server refuses to start and names the problem if its options have %s', (_, more, why) => {
     expect(() => checkOptions(optionsFor('n1', 'x', { peers: { n1: 'localhost:1', n2: '[::1]:2', n3: '127.0.0.3:3' }, ...more }))).toThrow(
       why,
     );
   });
 
-  it('listening on a public address is allowed with a key or with `insecure`', () => {
+  it('a server may listen on a public address if it has a shared key or the option `insecure`', () => {
     const open = { listen: '0.0.0.0:1' };
     expect(() => checkOptions(optionsFor('n1', 'x', { ...open, key: 'x'.repeat(16) }))).not.toThrow();
     expect(() => checkOptions(optionsFor('n1', 'x', { ...open, insecure: true }))).not.toThrow();
@@ -243,7 +243,7 @@ describe('starting a server', () => {
   });
 });
 
-it('default group boundaries are distinct and ascending, and divide the letters and digits', () => {
+it('the default key ranges of the replication groups are distinct, ascending, and split the letters and digits', () => {
   expect(boundariesFor(1)).toEqual([]);
   expect(boundariesFor(3).map((key) => key[0])).toEqual(['I', 'b']);
   const many = boundariesFor(1000);

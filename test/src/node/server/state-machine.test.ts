@@ -44,7 +44,7 @@ describe('a batch', () => {
   });
 
   it.each(['', '{}', '[1]', '[["x"]]', '[["",1]]', '[["x",-1]]', '[["x",1,2]]', '[["x",1,2,3,4,{},5]]', '[["x",1,2,3,4]]'])(
-    'the malformed batch %s is rejected',
+    'decoding rejects the malformed batch of log entries %s',
     (text) => {
       expect(decodeBatch(text, counters.decode)).toBeUndefined();
     },
@@ -105,7 +105,7 @@ describe('a replicated state machine', () => {
     );
   });
 
-  it('snapshots rewrite the whole state rarely enough that the total work stays linear', () => {
+  it('snapshots rewrite the whole state so rarely that their total cost grows linearly with the number of commands', () => {
     const m = withTexts();
     const add = (serial: number, key: string): string =>
       encodeBatch([encodeEntry({ type: 'command', client: 'x', time: 1, session: 1, serial, lowest: serial, op: { key, n: 1 } })]);

@@ -94,26 +94,29 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
     ['first', 'today', PUSH, 2],
     ['today', 'later', LATER, 3],
     ['second', 'later', LATER, 3],
-  ] as const)('upgrading from version "%s" to "%s", a new command is refused until all members are upgraded', (from, to, op, format) => {
-    const mixed = new Mixed(protocol, [from, from, from]);
-    for (const [name, lacking] of [
-      ['n1', 'n2, n3 are'],
-      ['n2', 'n3 is'],
-    ] as const) {
-      mixed.restart(name, to);
-      for (const leader of [name, 'n3']) {
-        mixed.lead(leader);
-        expect(mixed.submit(name, op)).toContain(`not executed: it needs log format ${format}, which ${lacking} not known to support`);
-        for (const server of NAMES) expect(mixed.submit(server, SET)).toBe('done');
+  ] as const)(
+    'in a rolling upgrade from release "%s" to "%s", a newly added command is refused until all members are upgraded',
+    (from, to, op, format) => {
+      const mixed = new Mixed(protocol, [from, from, from]);
+      for (const [name, lacking] of [
+        ['n1', 'n2, n3 are'],
+        ['n2', 'n3 is'],
+      ] as const) {
+        mixed.restart(name, to);
+        for (const leader of [name, 'n3']) {
+          mixed.lead(leader);
+          expect(mixed.submit(name, op)).toContain(`not executed: it needs log format ${format}, which ${lacking} not known to support`);
+          for (const server of NAMES) expect(mixed.submit(server, SET)).toBe('done');
+        }
       }
-    }
-    mixed.restart('n3', to);
-    for (const name of NAMES) expect(mixed.submit(name, op)).toBe('done');
-    expect(mixed.status('n1')?.format).toEqual({ supported: format, enabled: format, lacking: [] });
-    expect(mixed.cluster.failed).toEqual([]);
-  });
+      mixed.restart('n3', to);
+      for (const name of NAMES) expect(mixed.submit(name, op)).toBe('done');
+      expect(mixed.status('n1')?.format).toEqual({ supported: format, enabled: format, lacking: [] });
+      expect(mixed.cluster.failed).toEqual([]);
+    },
+  );
 
-  it('list commands work throughout an upgrade from a release that has them but announces no log format', () => {
+  it('Redis list commands keep working during a rolling upgrade from a release that has them but reports no log format version', () => {
     const mixed = new Mixed(protocol, ['second', 'second', 'second']);
     for (const name of NAMES) {
       expect(mixed.upgraded.size).toBe(0);
@@ -124,14 +127,14 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
     expect([...mixed.upgraded].toSorted()).toEqual(NAMES);
   });
 
-  it('a log format stays enabled after a full restart, even with one member down', () => {
+  it('commands that need a newer log format still work after all servers restart, even if one stays down', () => {
     const mixed = new Mixed(protocol, ['today', 'today', 'today']);
     for (const name of NAMES) mixed.cluster.crash(name);
     for (const name of ['n1', 'n2']) mixed.restart(name, 'today');
     expect([mixed.submit('n1', PUSH), mixed.submit('n2', PUSH)]).toEqual(['done', 'done']);
   });
 
-  it('a log format is enabled if stored data already uses it, even with one member down', () => {
+  it('after an upgrade, commands of a newer log format work with one member down if the stored log already uses that format', () => {
     const mixed = new Mixed(protocol, ['second', 'second', 'second']);
     expect(mixed.submit('n1', PUSH)).toBe('done');
     for (const name of NAMES) mixed.cluster.crash(name);
@@ -139,7 +142,7 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
     expect(mixed.submit('n1', PUSH)).toBe('done');
   });
 
-  it('a leader of an earlier release and a just-restarted new server keep serving with the third down', () => {
+  it('with one of three servers down, a leader on an earlier release and a freshly restarted upgraded server still accept writes', () => {
     const mixed = new Mixed(protocol, ['second', 'today', 'today']);
     mixed.lead('n1');
     mixed.cluster.crash('n3');
@@ -154,7 +157,7 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
     expect([mixed.submit('n3', SET), mixed.cluster.failed]).toEqual(['done', []]);
   });
 
-  it('a server of the first release that joins later gets no entries until it is upgraded', () => {
+  it('a server on the first release that joins a cluster with a newer log format gets no entries until it is upgraded', () => {
     const mixed = new Mixed(protocol, ['today', 'today', 'today', 'first']);
     expect([mixed.submit('n1', PUSH), mixed.change({ type: 'AddLearner', j: 'n4' })]).toEqual(['done', undefined]);
     expect(mixed.submit('n2', PUSH)).toBe('done');
@@ -178,7 +181,7 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
   });
 });
 
-it('a server stops, or does not start, if the cluster has enabled a later format', () => {
+it('a server stops, or refuses to start, if the cluster uses a newer log format than its release supports', () => {
   const mixed = new Mixed('raft', ['later', 'later', 'later', 'today']);
   const message = 'the cluster uses log format 3, and this version supports formats up to 2';
   mixed.change({ type: 'AddLearner', j: 'n4' });
@@ -186,7 +189,7 @@ it('a server stops, or does not start, if the cluster has enabled a later format
   expect(() => mixed.restart('n1', 'today')).toThrow(message);
 });
 
-it('reads and backups that the leader cannot decode are refused with the reason', () => {
+it("if the leader's release is too old for a read or backup, the request fails with an error that names the needed log format", () => {
   const mixed = new Mixed('raft', ['today', 'first', 'first']);
   mixed.lead('n2');
   const results: unknown[] = [mixed.submit('n1', LENGTH)];
@@ -197,7 +200,7 @@ it('reads and backups that the leader cannot decode are refused with the reason'
   expect(mixed.submit('n1', LENGTH)).toBe('done');
 });
 
-it('a membership change that the first release would ignore is refused, unless it removes that server', () => {
+it('while a pull-based Raft member runs a release without membership changes, it can be removed but other members cannot', () => {
   const mixed = new Mixed('pull-raft', ['today', 'today', 'first']);
   mixed.lead('n1');
   expect(mixed.change({ type: 'RemoveServer', j: 'n2' })).toBe('n3 is not known to support this change: upgrade it first');
@@ -205,7 +208,7 @@ it('a membership change that the first release would ignore is refused, unless i
   expect(mixed.submit('n2', PUSH)).toBe('done');
 });
 
-it('an operation that could not be decoded from the log is refused, and stops no server', () => {
+it('an operation that the log cannot represent, such as an increment by NaN, is refused and stops no server', () => {
   const mixed = new Mixed('raft', ['today', 'today', 'today']);
   for (const name of NAMES) {
     expect(mixed.submit(name, { type: 'increment', key: 'a', by: Number.NaN })).toContain('op.by is NaN');

@@ -19,7 +19,7 @@ afterEach(() => {
 const opened = () => openDataFolder(folder, { name: 'n1', asked: {}, defaults: {} });
 const chunkFiles = (): string[] => readdirSync(folder).filter((file) => file.startsWith('chunk-'));
 
-it('a chunk write completes only after the format is raised and the file and folder are synced', async () => {
+it("writing a snapshot chunk completes only after the folder's format version is raised and file and folder are synced", async () => {
   const data = await opened();
   const steps: string[] = [];
   for (const call of ['fdatasync', 'fsync'] as const)
@@ -36,7 +36,7 @@ it('a chunk write completes only after the format is raised and the file and fol
   await data.close();
 });
 
-it('deletes a chunk that a crash has left unfinished', async () => {
+it('a snapshot chunk file that a crash left half-written is deleted', async () => {
   await (await opened()).close();
   for (const file of ['chunk-0-a', 'chunk-0-b.new']) writeFileSync(join(folder, file), 'x');
   const data = await opened();

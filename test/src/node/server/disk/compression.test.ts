@@ -9,13 +9,13 @@ it.each([
   ['repeated text', Buffer.from('{"name":"value"}\n'.repeat(60_000)), 0.05],
   ['binary values in JSON', Buffer.from(JSON.stringify(noise(500_000).toString('latin1'))), 0.8],
   ['hexadecimal numbers', Buffer.from(noise(500_000).toString('hex')), 0.6],
-])('compresses %s', async (_, text, share) => {
+])('compression shrinks compressible data, and decompression restores it (data: %s)', async (_, text, share) => {
   const bytes = await compress(text, true);
   expect(bytes.length).toBeLessThan(share * text.length);
   expect(text.equals(await expand(bytes))).toBe(true);
 });
 
-it('stores Base64 uncompressed when speed is preferred, with a marker byte that Brotli rejects', async () => {
+it('in fast mode, Base64 data is stored uncompressed behind a marker byte that is not valid Brotli', async () => {
   const original = noise(750_000).toString('base64');
   const text = Buffer.from(original);
   const bytes = await compress(text, true);
@@ -26,15 +26,15 @@ it('stores Base64 uncompressed when speed is preferred, with a marker byte that 
   expect(() => brotliDecompressSync(bytes)).toThrow('Decompression failed');
 });
 
-it('compresses Base64 when speed is not preferred', async () => {
+it('outside fast mode, Base64 data is compressed', async () => {
   const text = Buffer.from(noise(750_000).toString('base64'));
   expect((await compress(text, false)).length).toBeLessThan(0.8 * text.length);
 });
 
-it.each(['', '\x11', 'é\n€'])('the short text %j survives compression and expansion', async (text) => {
+it.each(['', '\x11', 'é\n€'])('the short text %j is unchanged after compression and decompression', async (text) => {
   expect(Buffer.from(await expand(await compress(Buffer.from(text), true))).toString()).toBe(text);
 });
 
-it('expands Brotli data that was compressed with other settings', async () => {
+it('Brotli data that was compressed with other settings can still be decompressed', async () => {
   expect(Buffer.from(await expand(brotliCompressSync('["a","b"]'))).toString()).toBe('["a","b"]');
 });

@@ -43,7 +43,7 @@ it.for([
   [200, 'a file'],
   [200, 'a socket'],
 ] as const)(
-  'a folder with a %i-letter name, locked by %s, excludes another container until the holder dies',
+  'another container cannot lock a data folder until the holder dies (name of %i characters, lock held through %s)',
   async ([length, token], ctx) => {
     const [folder, prefix] = [newFolder('x'.repeat(length)), realContainer(ctx)];
     const holder = await run((token === 'a socket' ? WITHOUT_FLOCK : '') + locking(folder), prefix);
@@ -62,7 +62,7 @@ it('without flock, a paused process keeps its lock however many servers try to s
   expect(readdirSync(join(folder, 'lock'))).toEqual(before);
 });
 
-it('a copy of a locked folder can be locked with flock, and gives a clear error without flock', async (ctx) => {
+it('a copy of a locked data folder can be locked if flock is available, and otherwise gives an explanatory error', async (ctx) => {
   const [folder, copy] = [newFolder(), newFolder()];
   await run(locking(folder), realContainer(ctx));
   cpSync(folder, copy, { recursive: true });
@@ -96,7 +96,7 @@ it('the folder locks of an earlier release and of this release exclude each othe
   }
 });
 
-it("a user's file in a subfolder named lock is reported, and not deleted", async () => {
+it('locking a data folder reports a user\'s file in its "lock" subfolder instead of deleting it', async () => {
   const folder = newFolder();
   mkdirSync(join(folder, 'lock'));
   writeFileSync(join(folder, 'lock', 'notes'), '');

@@ -21,7 +21,7 @@ it('a new server accepts a folder with text logs, but refuses one with data file
   await expect(open({ log: '', 'log-1': '' })).rejects.toThrow('no server.json (it contains "log-1")');
 });
 
-it('files that receive the process’s stdout or stderr do not count as foreign, whatever their names', () => {
+it('the check for unexpected files in a data folder ignores files that the process’s stdout or stderr is redirected to', () => {
   const folder = folderWith({ 'notes.txt': '', 'n1.log': 'earlier' });
   const [out, err] = [openSync(join(folder.path, 'ready.json'), 'w'), openSync(join(folder.path, 'messages'), 'w')];
   const module = JSON.stringify(new URL('../../../../../src/node/server/disk/foreign-files.ts', import.meta.url));

@@ -117,7 +117,7 @@ describe('a server', () => {
     ],
     ['addresses it by the wrong name', {}, { party: { self: 'c' } }, 'b: this is c, not b'],
     ['its `meet` callback rejects', {}, { unwelcome: 'no' }, 'b: no'],
-  ])('a server refuses a peer that %s, and sends the reason', async (_, ofA, ofB, why) => {
+  ])('a server refuses a mismatched peer during the handshake and tells it why (the peer %s)', async (_, ofA, ofB, why) => {
     const { a, b } = await pair(ofA, ofB);
     await until(() => a.broken.length > 0);
     expect(a.broken[0]).toBe(why);
@@ -130,7 +130,7 @@ describe('a server', () => {
     ['an unknown authority signed the dialer’s certificate', { tls: certificates('stranger') }, { tls: certificates('authority') }],
     ['an unknown authority signed the listener’s certificate', { tls: certificates('authority') }, { tls: certificates('stranger') }],
     ['only the listener uses TLS', {}, { tls: certificates('authority') }],
-  ])('no connection is established if %s', async (_, ofA, ofB) => {
+  ])('two servers with incompatible TLS settings do not connect (case: %s)', async (_, ofA, ofB) => {
     const { a, b } = await pair(ofA, ofB);
     await until(() => a.broken.length + b.broken.length > 0);
     expect(a.peers.isThere('b')).toBe(false);
@@ -161,7 +161,7 @@ describe('a server', () => {
     expect(b.received).toEqual([envelope('a leader is there'), envelope({ entries })].map((e) => ['a', e]));
   });
 
-  it('an entry that clients wait for overtakes catch-up traffic', async () => {
+  it('a new log entry is delivered before catch-up data that was queued earlier for the same peer', async () => {
     const { a, b } = await pair();
     await until(() => a.peers.isThere('b'));
     const entry = 'x'.repeat(2 ** 18);
@@ -241,7 +241,7 @@ describe('invalid incoming connections', () => {
     ['sends an oversized hello', hello({ from: 'x'.repeat(9000) }), /it sent a frame of 9\d+ bytes/],
     ['sends a hello with a wrong checksum', Buffer.concat([hello({}).subarray(0, -1), Buffer.from('!')]), /not as it was sent/],
     ['speaks another version', hello({ lockstep: 2, more: [] }), /b speaks version 1 .* not 2/],
-  ])('a peer that %s is disconnected, and the reason is reported', async (_, bytes, why) => {
+  ])('a server disconnects a peer with an invalid handshake, and reports what was wrong (the peer %s)', async (_, bytes, why) => {
     const b = await side('b', {});
     const { ended } = strange(b.port, bytes);
     const said = await ended;
@@ -251,14 +251,14 @@ describe('invalid incoming connections', () => {
     if (bytes.includes('"lockstep":2')) expect(said).toContain('{"refusal":"b speaks version 1 ');
   });
 
-  it('a peer that cannot prove it has the key is disconnected', async () => {
+  it("a peer that cannot prove that it has the cluster's shared key is disconnected", async () => {
     const b = await side('b', {}, { party: { key: keyFrom('what only servers know') } });
     const { ended } = strange(b.port, Buffer.concat([hello({ keyed: true }), encodeFrame(`{"proof":"${'00'.repeat(32)}"}`, checksum)]));
     await ended;
     expect(b.broken).toEqual(['127.0.0.1: it sent no proof that it has the key']);
   });
 
-  it('a replayed frame is detected on a connection with a key', async () => {
+  it('a replayed frame is detected on a connection that is authenticated with a shared key', async () => {
     const key = keyFrom('what only servers know');
     const b = await side('b', {}, { party: { key } });
     let isRepeating = false;

@@ -87,7 +87,7 @@ describe('a backup', () => {
       await expect(rowsIn(Buffer.from(text))).rejects.toThrow('not a lockstep backup');
   });
 
-  it('the header gives the number of keys without reading the rest of the backup', async () => {
+  it('the number of keys in a backup can be read from its header alone', async () => {
     async function* begun(): AsyncGenerator<Buffer> {
       yield written().subarray(0, 200);
       throw new Error('more was read');
@@ -96,7 +96,7 @@ describe('a backup', () => {
   });
 });
 
-it('a backup yields regularly while it skips expired keys', async () => {
+it('writing a backup yields control regularly, even while it skips many expired keys', async () => {
   let store = Store.EMPTY.set('live', '1');
   for (let n = 0; n < 10_000; n++) store = store.set(`k${n}`, '', 5);
   const pieces = [...backupOf({ ...HEAD, keys: 1 }, rowsOf([store.at(5)]))];

@@ -285,7 +285,7 @@ describe('HTTP', () => {
     },
   );
 
-  it('refuses a body that is not UTF-8', async () => {
+  it('the HTTP API refuses a request body that is not UTF-8', async () => {
     const body = Buffer.from('{"value":"caf\xe9"}', 'latin1');
     const response = await fetch(`http://127.0.0.1:${listening.port}/kv/a`, { method: 'PUT', headers: JSON_TYPE, body });
     expect([response.status, server.asked]).toEqual([400, []]);
@@ -306,7 +306,7 @@ describe('HTTP', () => {
 });
 
 describe('latencies', () => {
-  it('a latency quantile is the upper bound of its histogram bucket', () => {
+  it('a latency quantile is reported as the upper bound of the histogram bucket that contains it', () => {
     const counts = BOUNDS.map(() => 0);
     expect(quantile([...counts, 0], 0.5)).toBeUndefined();
     expect(quantile([98, 1, 1, ...counts.slice(2)], 0.99)).toBe(BOUNDS[1]);

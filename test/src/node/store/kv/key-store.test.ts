@@ -126,7 +126,7 @@ describe('the store of a node', () => {
     );
   });
 
-  it('isEarly detects a read of a key that has expired by the clock but not yet by the log’s time', () => {
+  it('isEarly is true for a read of a key that has expired by the wall clock but not yet by the log’s latest timestamp', () => {
     const set: StoreOp = { type: 'put', key: 'a', value: '1', due: { at: 5000 } };
     const { value: store } = machine.execute(machine.init, set, 4000);
     const get = (k: string): StoreOp => ({ type: 'get', key: k });
@@ -150,7 +150,7 @@ describe('the store of a node', () => {
     ).toBe(true);
   });
 
-  it('the operations of version 0.1.0 behave the same, and both versions read each other’s snapshots', () => {
+  it('the store runs the operations of version 0.1.0 as that version did, and each reads the other’s snapshots', () => {
     fc.assert(
       fc.property(fc.array(knownOp), (ops) => {
         let [store, known] = [machine.init, keyValue.machine.init];

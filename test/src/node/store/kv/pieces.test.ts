@@ -11,7 +11,7 @@ const { machine, save, saveToFiles = save, load, size = () => 0 } = keyStore;
 const piecesOf = (store: Store, how = save): readonly unknown[] => JSON.parse(JSON.stringify([...how(store)]));
 
 describe('loading a store', () => {
-  it('loading accepts keys in any order, and keeps the last value of a repeated key', () => {
+  it('loading a snapshot accepts keys in any order, and keeps the last value of a repeated key', () => {
     const check = (seed: number): void => {
       const below = seeded(seed);
       let expected = machine.init;
@@ -46,7 +46,7 @@ describe('loading a store', () => {
     expect(load(pieces.slice(1))).toBeUndefined();
   });
 
-  it('loading accepts the members of a sorted set in any order, and keeps a repeated member’s last score', () => {
+  it("loading a snapshot accepts a sorted set's members in any order, and keeps a repeated member’s last score", () => {
     const told = new Told();
     const loaded = (...items: readonly unknown[]): readonly string[] => {
       told.store = load([{ key: 'z', revision: 1, part: { type: 'zset', from: 0, items } }]) ?? machine.init;
@@ -64,7 +64,7 @@ describe('pages in a snapshot', () => {
     ['only short strings', 0],
     ['a few long strings and structures', 1],
     ['many long strings and structures', 15],
-  ])('a store with %s is restored from snapshot pages, and can then be changed', (_, others) => {
+  ])('a store that holds %s equals the original after a snapshot is loaded, also after further writes', (_, others) => {
     const check = (seed: number): void => {
       const below = seeded(seed);
       const changed = (before: Store, count: number, pick: typeof below): Store => {
@@ -94,7 +94,7 @@ describe('pages in a snapshot', () => {
     .map((key) => (key === 'a' ? '$a0one' : '%bc1@\x59\0\0\0\0\0\0two'));
   const page = (...entries: readonly string[]): unknown => [entries.join(''), entries.map(({ length }) => length)];
 
-  it('pages in the released on-disk format still load', () => {
+  it('snapshot pages that an earlier release wrote still load', () => {
     const loaded = load([{ pages: [page(first, second)] }]);
     expect([...(loaded ?? [])].sort()).toEqual([
       ['a', 'one', NEVER],
@@ -117,7 +117,7 @@ describe('pages in a snapshot', () => {
     ['pages out of order', [page(second), page(first)]],
     ['a repeated key', [page('$a0one', '$a0two')]],
     ['a repeated page', [page('$a0one'), page('$a0one')]],
-  ])('a snapshot piece with %s is rejected', (_, pages) => {
+  ])('loading rejects a malformed snapshot piece (one with %s)', (_, pages) => {
     expect(load([{ pages }])).toBeUndefined();
   });
 });

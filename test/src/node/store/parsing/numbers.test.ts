@@ -47,7 +47,7 @@ describe('doubles', () => {
     ['nan', undefined],
     ['', undefined],
     [' 1', undefined],
-  ])('"%s" parses to the nearest double, or is refused if invalid or out of range', (text, n) => {
+  ])('the text "%s" parses to the nearest double, or is refused if it is invalid or out of range', (text, n) => {
     expect(doubleOf(text)).toBe(n);
   });
 

@@ -118,12 +118,15 @@ beforeAll(() => {
 });
 
 describe('comparison with a real Redis server', () => {
-  it.for(Object.entries(CONVERSATIONS))('%s gives the same replies as in Redis', async ([name, lines], ctx) => {
-    const ways = lines.flatMap(waysOf);
-    // QUIT closes the connection, so each conversation needs its own.
-    const batches = name === 'QUIT' ? ways.map((way) => [way]) : [ways];
-    for (const batch of batches) expect((await differences(ctx, batch)).join('\n')).toBe('');
-  });
+  it.for(Object.entries(CONVERSATIONS))(
+    'the store gives the same replies as a real Redis server for the command %s',
+    async ([name, lines], ctx) => {
+      const ways = lines.flatMap(waysOf);
+      // QUIT closes the connection, so each conversation needs its own.
+      const batches = name === 'QUIT' ? ways.map((way) => [way]) : [ways];
+      for (const batch of batches) expect((await differences(ctx, batch)).join('\n')).toBe('');
+    },
+  );
 
   it.for(Object.entries(SCRIPTS))('Lua scripts give the same replies as in Redis: %s', async ([, scripts], ctx) => {
     expect((await differences(ctx, scripts.flatMap(scriptWays))).join('\n')).toBe('');

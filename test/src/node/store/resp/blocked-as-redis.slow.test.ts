@@ -72,11 +72,14 @@ let redis: RealRedis | undefined;
 afterAll(() => redis?.stop());
 
 describe('a blocked client', () => {
-  it.for(SCENARIOS)('after "%s", a client blocked in "%s" gets the expected reply when another runs "%s"', async (scenario) => {
-    expect(await playOnNode(scenario)).toBe(scenario[3]);
-  });
+  it.for(SCENARIOS)(
+    'a blocked client gets the same reply as in Redis (setup "%s", blocking command "%s", then another client runs "%s")',
+    async (scenario) => {
+      expect(await playOnNode(scenario)).toBe(scenario[3]);
+    },
+  );
 
-  it('a real Redis server gives the expected reply in every blocking scenario', async (ctx) => {
+  it("a real Redis server gives the replies that this file's tests of blocking commands expect", async (ctx) => {
     realRedis(ctx);
     redis = await startRedis();
     for (const scenario of SCENARIOS) {
@@ -87,7 +90,7 @@ describe('a blocked client', () => {
     }
   });
 
-  it('a blocked client keeps waiting if its key changes type just before the retry', async () => {
+  it('a blocked client keeps waiting if its key changes type between the wake-up and the retry of its command', async () => {
     let retries = 0;
     const answer = await playOnNode(['ping', 'blpop a b 0', 'rpush a x; rpush b y', ''], (server, op) => {
       if (op.type === 'pipeline' && retries++ === 0) server.store = server.store.set('a', 'text');

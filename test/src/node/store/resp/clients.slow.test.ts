@@ -137,7 +137,7 @@ describe('clients of a cluster', () => {
     await queue.close();
   });
 
-  it('redis-py repeats a transaction whose key another client has changed', async (ctx) => {
+  it('redis-py retries a transaction if another client has changed a watched key', async (ctx) => {
     const python = realRedisPy(ctx);
     const program = `
 import redis, sys
@@ -165,7 +165,7 @@ print(sorted(other.scan_iter(count=1)))
     ]);
   });
 
-  it('redis-py holds locks, and loses them when they expire', async (ctx) => {
+  it('redis-py can acquire a lock in the store, and loses it when it expires', async (ctx) => {
     const python = realRedisPy(ctx);
     const program = `
 import redis, sys, time
@@ -211,7 +211,7 @@ print(one.exists('lock'))
     expect(about(refused[0].msBeforeNext / 1000)).toBe(50_000);
   });
 
-  it('redis-cli --scan lists the keys of all groups', async (ctx) => {
+  it('redis-cli --scan lists the keys of all replication groups', async (ctx) => {
     realRedisTools(ctx);
     const client = await redisClient(ports[1]);
     const names = Array.from({ length: 100 }, (_, n) => `${'amz'.charAt(n % 3)}${n}`);

@@ -43,7 +43,7 @@ async function redisPort(ctx: TestContext): Promise<number> {
   return redis.port;
 }
 
-it('COMMAND describes every command in ten fields', () => {
+it('the reply to COMMAND has a ten-element entry for every supported command', () => {
   expect(String(list(described).length)).toBe(count);
   expect(all.map(([name]) => name)).toEqual(expect.arrayContaining(['get', 'ping', 'exec', 'eval', 'xgroup|create', 'client|id']));
   expect(all.filter((fields) => fields.length !== 10 || list(fields[6]).length === 0)).toEqual([]);
@@ -68,7 +68,7 @@ it('COMMAND gives the arities, flags, keys and categories that Redis gives', asy
   expect(shared.map(essence)).toEqual(list(theirs).map(list).map(essence));
 });
 
-it('random ACL rules allow the same commands as in Redis, also in the form that Redis saves', async (ctx) => {
+it('random ACL rules allow the same commands as in Redis, also after Redis has rewritten them for its ACL file', async (ctx) => {
   const port = await redisPort(ctx);
   // AUTH, HELLO and QUIT are always allowed, and a command with subcommands never runs alone.
   const runnable = shared.filter((fields) => list(fields[9]).length === 0 && !/^(auth|hello|quit)$/.test(String(fields[0])));

@@ -118,7 +118,7 @@ describe('commands about keys', () => {
   it('CAS sets a key only if it has the expected value', () =>
     check('CAS a "" 1 -> :0', 'SET a 1 -> +OK', 'CAS a 2 3 -> :0', 'CAS a 1 3 -> :1', 'GET a -> $1 3'));
 
-  it('a command with several keys runs as one atomic operation per group', async () => {
+  it('a command with several keys runs as one atomic operation in each replication group that it touches', async () => {
     await check(
       'MSET a 1 b 2 a 3 -> +OK',
       'MGET a none b -> *3 $1 3 $-1 $1 2',
@@ -141,7 +141,7 @@ describe('commands about keys', () => {
     ]);
   });
 
-  it('DBSIZE, KEYS, SCAN and FLUSHDB cover all groups', async () => {
+  it('DBSIZE, KEYS, SCAN and FLUSHDB cover the keys of all replication groups', async () => {
     server.boundary = 'n';
     const names = Array.from({ length: 40 }, (_, n) => `${n < 20 ? 'a' : 'z'}${n}`);
     await ask(`MSET ${names.map((name) => `${name} 1`).join(' ')}`);
@@ -262,7 +262,7 @@ describe('transactions', () => {
     await check('MULTI; SET a 1; EXEC -> +OK +QUEUED *-1', 'GET a -> $-1');
   });
 
-  it('a transaction with keys in two groups fails with CROSSSLOT', async () => {
+  it('a transaction with keys in two replication groups fails with CROSSSLOT', async () => {
     server.boundary = 'b';
     const refused = '-CROSSSLOT the keys are not all in one group';
     expect(await all('multi', 'set a 1', 'set b 1', 'exec', 'watch b', 'multi', 'set a 1', 'exec')).toBe(
@@ -273,7 +273,7 @@ describe('transactions', () => {
 });
 
 describe('commands about the connection', () => {
-  it('PING, CLIENT, SELECT, CONFIG, COMMAND and INFO return the expected replies', async () => {
+  it("PING, CLIENT, SELECT, CONFIG, COMMAND and INFO are answered in Redis's reply formats", async () => {
     await check(
       'PING -> +PONG',
       'PING hi -> $2 hi',
@@ -318,7 +318,7 @@ describe('a connection', () => {
     expect(server.asked).toHaveLength(1);
   });
 
-  it('commands that arrive during an operation are batched and submitted after it completes', async () => {
+  it('commands that arrive while an earlier one is being replicated are submitted as one batch after it completes', async () => {
     server.hold();
     client.send(command('set', 'a', '1'));
     while (server.asked.length === 0) await new Promise(setImmediate);
@@ -333,7 +333,7 @@ describe('a connection', () => {
     other.close();
   });
 
-  it('a pipeline whose replies exceed the size limit is completed in several operations', async () => {
+  it('a pipeline whose replies exceed the size limit is split into several batches, and every command is answered', async () => {
     const value = 'v'.repeat(1_000_000);
     client.send(command('set', 'a', value) + command('get', 'a').repeat(10) + command('incr', 'n') + command('quit'));
     expect(await client.rest()).toBe(`+OK\r\n${`$1000000\r\n${value}\r\n`.repeat(10)}:1\r\n+OK\r\n`);
@@ -371,7 +371,7 @@ describe('a connection', () => {
     }
   });
 
-  it('a client that stops reading causes bounded work, and gets all replies when it resumes', async () => {
+  it('the server does only bounded work for a client that stops reading, and sends all replies when it resumes', async () => {
     const value = 'v'.repeat(1_000_000);
     client.send(command('set', 'a', value));
     expect(await client.take(5)).toBe('+OK\r\n');

@@ -69,7 +69,7 @@ it('a request that is too long gets an error, aborts its transaction, and leaves
   ]);
 });
 
-it('a client that is still sending gets the error that ends its connection', async () => {
+it('a client whose connection is closed for an error still receives that error, even if it is still sending', async () => {
   expect(await new Promise((sent) => client.socket.write('x'.repeat(20_000_000), sent))).toBeFalsy();
   expect(await client.rest()).toBe('-ERR Protocol error: too big inline request\r\n');
 });

@@ -58,7 +58,7 @@ describe('scripts', () => {
     expect(server.asked.length).toBeLessThan(30);
   });
 
-  it('a script may use undeclared keys, but only within one group', async () => {
+  it('a Lua script may use keys that it did not declare, but only within one replication group', async () => {
     const script = "return redis.call('get', redis.call('get', KEYS[1]) .. ARGV[1])";
     const [client] = clients;
     expect(await say(client, 'mset a b b1 x z1 y', ['eval', script, '1', 'a', '1'])).toBe('+OK $1 x');
@@ -98,7 +98,7 @@ describe('scripts', () => {
     expect(await slow('d')).toBe('$1 d');
   });
 
-  it('a slow script, which moves to another thread, takes effect exactly once', async () => {
+  it('a Lua script that is moved to a worker thread for being slow takes effect exactly once', async () => {
     const [client] = clients;
     const long = [
       'for _ = 1, 1e6 do end',
@@ -121,7 +121,7 @@ describe('scripts', () => {
   it.each([
     ['a loop', ENDLESS],
     ['a single pattern match', ['eval', "return ('a'):rep(40):find(('a?'):rep(40) .. ('a'):rep(40))", '0']],
-  ])('a script is stopped if %s exceeds the time limit, and blocks only other scripts', async (_, script) => {
+  ])('a Lua script that is stuck in %s is stopped at the time limit, and meanwhile blocks only other scripts', async (_, script) => {
     const [client, other] = clients;
     const timers = vi.spyOn(globalThis, 'setTimeout');
     onTestFinished(() => timers.mockRestore());

@@ -77,7 +77,7 @@ describe('a pattern', () => {
     ['[ab', ['a', 'b'], ['[ab', 'ab']],
     ['a\\', ['a\\'], ['a']],
     ['', [''], ['a']],
-  ])('the glob pattern "%s" matches only the expected keys', (pattern, matching, others) => {
+  ])('the key pattern "%s" matches and rejects keys according to Redis glob rules', (pattern, matching, others) => {
     const matches = matcher(pattern);
     expect([matching.filter((name) => !matches(name)), others.filter(matches)]).toEqual([[], []]);
   });

@@ -126,7 +126,7 @@ describe('streams', () => {
     );
   });
 
-  it('a long list of pending entries survives save and load', () => {
+  it("a consumer group's long list of pending entries survives saving and loading a snapshot", () => {
     const told = new Told();
     for (let n = 1; n <= 250; n++) told.say('xadd', 'x', n, 'a', 'b');
     told.say('xgroup', 'create', 'x', 'g', 0);
@@ -147,7 +147,7 @@ describe('streams', () => {
     ]);
   });
 
-  it('generated stream IDs use the log’s time, and increase even if the clock goes back', () => {
+  it('generated stream IDs use the log entry’s timestamp, and increase even if the clock goes back', () => {
     const told = new Told();
     expect(told.say('xadd', 'x', '*', 'a', 'b')).toBe('2000-0');
     told.now = 1000;

@@ -67,7 +67,7 @@ function versions(seed: number, hash: (key: string) => number): readonly (readon
 
 describe('a hash table', () => {
   it.each(HASHES.map((hash, n) => [n, hash] as const))(
-    'the table matches a Map in hash order, and old versions stay unchanged (hash function %i)',
+    'the immutable hash table agrees with a Map after random changes, and old versions stay unchanged (hash function %i)',
     (_, hash) => {
       const check = (seed: number): void => {
         for (const [table, entries] of versions(seed, hash)) {
@@ -93,7 +93,7 @@ describe('a hash table', () => {
     },
   );
 
-  it('hashes keys as earlier releases do', () => {
+  it('the hash table computes the same hashes for keys as earlier releases did', () => {
     expect(['', 'a', 'key:1\xff'].map(hashOf)).toEqual([447841614, 187539957, 1576449460]);
     for (const [a, b] of COLLIDING) expect(hashOf(a)).toBe(hashOf(b));
   });
