@@ -13,7 +13,7 @@ it('evaluateExpression works without loading a grammar first', () => {
   expect(evaluateExpression('Cardinality({1, 2, 2})', { extends: ['FiniteSets'] }).text).toBe('2');
 });
 
-it.each(programs)('the program %s, written against a release, still runs', async (name) => {
+it.each(programs)('the example program %s, written against an earlier release, still runs', async (name) => {
   await expect(import(new URL(name, folder).pathname)).resolves.toBeDefined();
 });
 

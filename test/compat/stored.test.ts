@@ -101,7 +101,7 @@ const STRUCTURES: Contents = {
 it.each([
   [1, STRINGS],
   [2, STRUCTURES],
-])('a backup of format version %i is restored', (version, contents) =>
+])('a stored backup of format version %i can still be restored', (version, contents) =>
   withServers(join(scratch, `restored-${version}`), ['n1'], async ([node]) => {
     const restore = ['restore', `${version}.ndjson`, `http://127.0.0.1:${node?.httpPort}`];
     expect(await new Folder(join(scratch, '13ecaca0', 'backups')).run(restore)).toMatchObject({ code: 0 });

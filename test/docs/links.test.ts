@@ -20,13 +20,13 @@ describe('links in the documents', () => {
 });
 
 describe('the link checker', () => {
-  it('reports links to missing files and headings', () => {
+  it('the link check reports links to missing files and headings', () => {
     const links = '[a](no.md) [b](README.md#no) [c](README.md#questions-and-answers) [d](https://example.org/x) [e](#here)';
     expect(deadLinks(links, `${root}/docs/notes`)).toEqual(['no.md', 'README.md#no', '#here']);
     expect(deadLinks(`${links}\n## Here`, `${root}/docs/notes`)).toEqual(['no.md', 'README.md#no']);
   });
 
-  it('derives heading anchors as GitHub does', () => {
+  it('the link check derives heading anchors as GitHub does', () => {
     const page = '# One, two: `three`\n## [Four](x.md) & five\n## Same\n## Same\n```sh\n# no heading\n```';
     expect(anchors(page)).toEqual(['one-two-three', 'four--five', 'same', 'same-1']);
   });

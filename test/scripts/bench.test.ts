@@ -24,11 +24,11 @@ const run = (engine: string, wall: number, change: Partial<Run> = {}): Run => ({
 });
 
 describe('median', () => {
-  it('the median of an odd count is the middle number', () => expect(median([10, 9, 100])).toBe(10));
+  it('the median of an odd number of values is the middle value', () => expect(median([10, 9, 100])).toBe(10));
   it('the median of an even count is the mean of the middle two', () => expect(median([4, 1, 2, 100])).toBe(3));
   it('the median of an empty list is NaN', () => expect(median([])).toBeNaN());
 
-  it('takes the median of each measurement separately, and ignores missing values', () => {
+  it('the benchmark takes the median of each measurement separately, and ignores missing values', () => {
     const runs = [run(OURS, 3), run(OURS, 1), run(OURS, 2, { cost: { wall: 2, cpu: undefined, rss: 9e6 } })];
     expect(figuresOf(runs)).toEqual({ wall: 2, cpu: 4, rss: 3e6, generated: 4000, distinct: 1000, runs: 3 });
     expect(figuresOf([])).toBeUndefined();
@@ -41,19 +41,19 @@ describe('tlcCounts', () => {
   const progress =
     'Progress(20) at 2026-01-01 00:00:00: 900,000 states generated (1 s/min), 100,000 distinct states found (1 ds/min), 5 left.';
 
-  it("reads TLC's final counts and ignores its progress lines", () => {
+  it("the benchmark reads TLC's final counts and ignores its progress lines", () => {
     const early = '9 states generated, 8 distinct states found, 7 states left on queue.';
     const found = { generated: 2_808_396, distinct: 321_370, depth: 47 };
     expect(tlcCounts([progress, early, end, depth].join('\n'))).toEqual(found);
   });
 
-  it('rejects TLC output from an unfinished search', () => {
+  it('the benchmark rejects TLC output from an unfinished search', () => {
     expect(() => tlcCounts(progress)).toThrow('TLC did not say what it found');
     expect(() => tlcCounts(end)).toThrow('TLC did not say what it found');
   });
 });
 
-it("reads another checker's state count, or returns undefined if it prints none", () => {
+it("the benchmark reads another checker's state count, or returns undefined if it prints none", () => {
   expect(peerCounts('Explored 12 distinct states\nDone: 9,104 unique states, 14 s').distinct).toBe(9104);
   expect(peerCounts('No error.').distinct).toBeUndefined();
 });
@@ -101,7 +101,7 @@ describe('measuring', () => {
     expect(calls).toEqual([...first, `${THEIRS} A`, `${OURS} A`, `${THEIRS} B`, `${OURS} B`]);
   });
 
-  it('resumes an interrupted benchmark without repeating saved runs', async () => {
+  it('the benchmark resumes an interrupted benchmark without repeating saved runs', async () => {
     const path = join(folder, 'runs.json');
     const calls: string[] = [];
     const stopping: Engine = { name: THEIRS, run: () => Promise.reject(new Error('stopped')) };
@@ -123,7 +123,7 @@ describe('measuring', () => {
     );
   });
 
-  it('drops a model whose counts differ between engines, and continues with the other models', async () => {
+  it('the benchmark drops a model whose counts differ between engines, and continues with the other models', async () => {
     const [right, wrong] = [engine(THEIRS, []), engine(THEIRS, [], { ...counts, distinct: 999 })];
     const engines = [engine(OURS, []), { name: THEIRS, run: (model: Task) => (model.name === 'A' ? wrong : right).run(model) }];
     const { runs, failures } = await measure({

@@ -66,7 +66,7 @@ it('assertions count as not checked, because Apalache treats them as guards', as
 });
 
 describe('model options on the command line', () => {
-  it('passes --cinit, --inv and --features to Apalache without needing a configuration file', async () => {
+  it('check --engine apalache passes --cinit, --inv and --features to Apalache without needing a configuration file', async () => {
     const ran = await check('--cinit', 'ConstInit', '--inv', 'TypeOK,V!Safe', '--features', 'no-rows');
     expect([ran.code, ran.err]).toEqual([0, '']);
     expect(asked()).toEqual(['--features=no-rows', '--cinit=ConstInit', '--inv=TypeOK,V!Safe', '--length=4']);
@@ -82,20 +82,20 @@ describe('model options on the command line', () => {
     expect(ran.out).toContain('by Apalache: invariant K. Not checked: deadlock.');
   });
 
-  it('passes --constant in a generated configuration, because Apalache has no such option', async () => {
+  it('check --engine apalache passes --constant in a generated configuration, because Apalache has no such option', async () => {
     const ran = await check('--constant', 'Top=3', '--invariant', 'K', '--inv', 'L');
     expect([ran.code, ran.err]).toEqual([0, '']);
     expect(calls().map(({ config }) => config)).toEqual(['INIT Init\nNEXT Next\nCONSTANT Top = 3\n']);
     expect(asked()).toContain('--inv=L,K');
   });
 
-  it('accepts --length 0, which checks only the initial states', async () => {
+  it('check --engine apalache accepts --length 0, which checks only the initial states', async () => {
     folder.write({ 'Lift.cfg': 'INIT A NEXT B' });
     await folder.run(['check', 'Lift', '--engine', 'apalache', '--length', '0']);
     expect(asked()).toContain('--length=0');
   });
 
-  it('passes CHECK_DEADLOCK to Apalache, unless --no-deadlock overrides it', async () => {
+  it('check --engine apalache passes CHECK_DEADLOCK to Apalache, unless --no-deadlock overrides it', async () => {
     const cases = [
       ['INIT A NEXT B', [], []],
       ['INIT A NEXT B CHECK_DEADLOCK FALSE', [], ['--no-deadlock=true']],
@@ -109,7 +109,7 @@ describe('model options on the command line', () => {
     }
   });
 
-  it('rejects --init without --next if the configuration has a SPECIFICATION', async () => {
+  it('check --engine apalache rejects --init without --next if the configuration has a SPECIFICATION', async () => {
     folder.write({ 'Lift.cfg': 'SPECIFICATION Spec' });
     const ran = await check('--init', 'Start');
     expect([ran.code, calls()]).toEqual([151, []]);

@@ -159,7 +159,7 @@ describe('a distributed search', () => {
     expect(ran).toMatchObject({ code: 21, out: expect.stringContaining('INCOMPLETE the time limit of 1 s is reached') });
   });
 
-  it('leaves no processes or scratch folders behind if the command is killed', async () => {
+  it('check --distributed leaves no processes or scratch folders behind if the command is killed', async () => {
     pretend({});
     const command = spawn(process.execPath, [...LOCKSTEP, ...small('ok'), ...DISTRIBUTED], { stdio: 'ignore' });
     try {
@@ -194,7 +194,7 @@ describe('usage errors of --distributed', () => {
     expect(ran).toMatchObject({ code: 1, err: expect.stringMatching(/needs TLC 1\.7\.4, but .* is version 2026\.04\.29/) });
   });
 
-  it('rejects a model with features that distributed TLC mishandles, and lists them all', async () => {
+  it('check --distributed rejects a model with features that distributed TLC mishandles, and lists them all', async () => {
     pretend({});
     const body = `Init == x = 0\nNext == x' = RandomElement({0, 1})\nLive == <>(x = 1)\nUp == [][x' >= x]_x\nStep == x' > x\nV == x
 Near == TLCGet("level") < 3\nPost == TRUE`;

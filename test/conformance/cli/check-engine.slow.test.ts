@@ -115,7 +115,7 @@ describe('a verdict of TLC', () => {
     expect(JSON.parse(folder.read('lasso.itf.json'))).toMatchObject({ vars: ['count', 'log', 'owner'], loop: 0 });
   });
 
-  it("translates --workers, --seed, --no-deadlock and --library into TLC's options", async () => {
+  it("check --engine tlc translates --workers, --seed, --no-deadlock and --library into TLC's options", async () => {
     await check('ok', '--workers', '2', '--no-deadlock', '--library', folder.path, '--seed', '5');
     const text = readFileSync(join(folder.path, 'java', 'args'), 'utf8');
     expect(text).toMatch(/"-workers","2","-fp","0","-seed","5","-deadlock","-config"/);
@@ -123,7 +123,7 @@ describe('a verdict of TLC', () => {
     expect(text).toContain('"-noGenerateSpecTE"');
   });
 
-  it('gives TLC a temporary configuration for --invariant, then deletes it', async () => {
+  it('check --engine tlc gives TLC a temporary configuration for --invariant, then deletes it', async () => {
     const ran = await check('ok', '--invariant', 'Few', '--json');
     expect(ran.code, ran.err).toBe(0);
     const [, config = ''] = /"-config","([^"]*)"/.exec(readFileSync(join(folder.path, 'java', 'args'), 'utf8')) ?? [];
@@ -197,7 +197,7 @@ describe('runs that end without a verdict', () => {
     expect(JSON.parse(json.out)).toMatchObject({ verdict: 'error', error: { class: 'engine' } });
   });
 
-  it('explains what to install if TLC or Java is missing', async () => {
+  it('check --engine tlc explains what to install if TLC or Java is missing', async () => {
     const argv = ['check', join(SPECS, 'MCSmall'), '--config', join(SPECS, 'ok.cfg'), '--engine', 'tlc'];
     vi.stubEnv('TLA2TOOLS_JAR', '');
     vi.stubEnv('LOCKSTEP_ENGINES', folder.path);

@@ -12,7 +12,7 @@ describe('text output', () => {
   const ring =
     "Init == x = [i \\in 1..3 |-> {}]\nAdd(i) == x' = [x EXCEPT ![i] = @ \\cup {i}]\nNext == \\E i \\in 1..3 : Add(i)\nFew == Cardinality(x[3]) = 0 \\/ Cardinality(x[1]) = 0";
 
-  it("prints the shortest trace as the initial state followed by each step's changes", async () => {
+  it("check prints the shortest trace as the initial state followed by each step's changes", async () => {
     folder.write(spec('M', ring, 'INIT Init\nNEXT Next\nINVARIANT Few\n'));
     const { out } = await folder.run(['check', 'M.tla']);
     expect(out).toMatch(
@@ -50,7 +50,7 @@ describe('text output', () => {
     );
   });
 
-  it('prints only the changed parts of a large value, unless --whole-states is given', async () => {
+  it('check prints only the changed parts of a large value, unless --whole-states is given', async () => {
     const large = [
       'Init == x = [log |-> [i \\in 1..40 |-> <<>>], sent |-> {100, 200}, seen |-> [i \\in {0} |-> 0], other |-> 1..40]',
       "Step(i) == x' = [x EXCEPT !.log[i] = Append(@, i), !.sent = (@ \\ {200}) \\cup {i}, !.seen = [j \\in {0, i} |-> j]]",
@@ -82,14 +82,14 @@ describe('text output', () => {
     expect(out).toMatch(/x = << \[.*number \|-> 1.*\],\n {9}\[/);
   });
 
-  it('warns of actions that were never taken in a complete search', async () => {
+  it('check warns of actions that were never taken in a complete search', async () => {
     folder.write(spec('M', "Init == x = 0\nStay == x' = x\nNever == x > 9 /\\ x' = x\nNext == Stay \\/ Never"));
     const { out } = await folder.run(['check', 'M.tla']);
     expect(out).toMatch(/^Never +0 +0 +never taken$/m);
     expect(out).toMatch(/Warning 1 action never taken: Never\./);
   });
 
-  it('warns if no fair behaviour exists, and if an EXCEPT is outside the domain', async () => {
+  it('check warns if no fair behaviour exists, and if an EXCEPT is outside the domain', async () => {
     const body =
       "Init == x = 0\nNext == x' = x + 1\nSpec == Init /\\ [][Next]_x /\\ WF_x(Next)\nAgain == []<>(x = 0)\nFew == [<<x>> EXCEPT ![2] = 1][1] < 4\n";
     folder.write(spec('S', body, 'SPECIFICATION Spec\nPROPERTY Again\nCONSTRAINT Few\n'));

@@ -92,7 +92,7 @@ describe('a verdict', () => {
     expect(JSON.parse(none.out)).toMatchObject({ verdict: 'incomplete' });
   });
 
-  it('explains a deadlock and suggests --no-deadlock', async () => {
+  it('check explains a deadlock and suggests --no-deadlock', async () => {
     folder.write(spec('M', counter));
     const ran = await folder.run(['check', 'M.tla']);
     expect(ran.out).toMatch(/In a deadlock, no step of the specification is possible.*\n.*--no-deadlock, or CHECK_DEADLOCK FALSE/);
@@ -191,7 +191,7 @@ describe('errors in the specification or configuration', () => {
     expect(ran.err).toMatch(/^Warning: M\.cfg:3:10: .*\bN\b.*ignored/);
   });
 
-  it("rejects a file whose name differs from its module's name", async () => {
+  it("check rejects a file whose name differs from its module's name", async () => {
     const files = spec('M', `${init}Next == x' = x`);
     folder.write({ 'Other.tla': files['M.tla'] ?? '', 'Other.cfg': files['M.cfg'] ?? '' });
     const ran = await folder.run(['check', 'Other.tla']);
@@ -220,7 +220,7 @@ describe('wrong usage', () => {
     [['chekc', 'M.tla'], /^error: unknown command 'chekc'\n\(Did you mean check\?\)/],
     [[], /Usage: lockstep/],
   ];
-  it.each(cases)('the arguments %j give a usage error with exit code 1', async (argv, message) => {
+  it.each(cases)('the invalid command-line arguments %j give a usage error with exit code 1', async (argv, message) => {
     folder.write({ ...spec('M', "Init == x = 0\nNext == x' = x"), 'Lonely.tla': '---- MODULE Lonely ----\n====\n' });
     const ran = await folder.run(argv);
     expect(ran.err).toMatch(message);
@@ -260,23 +260,23 @@ describe('module lookup', () => {
   const lib = '---- MODULE Lib ----\nZero == 0\n====\n';
   const cfg = 'INIT Init\nNEXT Next\n';
 
-  it("finds an extended module in the specification's folder", async () => {
+  it("check finds an extended module in the specification's folder", async () => {
     folder.write({ 'a/User.tla': user, 'a/User.cfg': cfg, 'a/Lib.tla': lib });
     expect((await folder.run(['check', 'a/User.tla'])).code).toBe(0);
   });
 
-  it('finds an extended module in one of several --library folders', async () => {
+  it('check finds an extended module in one of several --library folders', async () => {
     folder.write({ 'a/User.tla': user, 'a/User.cfg': cfg, 'b/None.tla': '', 'c/Lib.tla': lib });
     expect((await folder.run(['check', 'a/User.tla'])).code).toBe(150);
     expect((await folder.run(['check', 'a/User.tla', '--library', 'b', '--library', 'c'])).code).toBe(0);
   });
 
-  it('resolves the library folders of manifest.json relative to the manifest', async () => {
+  it('check resolves the library folders of manifest.json relative to the manifest', async () => {
     folder.write({ 'a/User.tla': user, 'a/User.cfg': cfg, 'c/Lib.tla': lib, 'a/manifest.json': '{"library": ["../c"]}' });
     expect((await folder.run(['check', 'a/User.tla'])).code).toBe(0);
   });
 
-  it('reports an invalid manifest.json with its line and column', async () => {
+  it('check reports an invalid manifest.json with its line and column', async () => {
     folder.write({ 'a/User.tla': user, 'a/User.cfg': cfg, 'a/manifest.json': '{\n  "library": ["../d"]}' });
     const gone = await folder.run(['check', 'a/User.tla']);
     expect(gone.err).toMatch(/a\/manifest\.json:2:15: the library folder d is not there/);

@@ -30,7 +30,7 @@ Next == \\E s \\in Server : Ask(s) \\/ \\E m \\in Server : Grant(s, m)
 const cfg = 'CONSTANTS Server = {s1, s2}\nNil = Nil\nINIT Init\nNEXT Next\nCHECK_DEADLOCK FALSE\n';
 
 describe('lockstep codegen', () => {
-  it('generates TypeScript types for variables, messages and actions', async () => {
+  it('codegen generates TypeScript types for variables, messages and actions', async () => {
     const { code, out, err } = await folder.run(['codegen', 'Net.tla']);
     expect([code, err]).toEqual([0, '']);
     expect(out).toContain('lockstep codegen Net.tla\n');
@@ -45,7 +45,7 @@ describe('lockstep codegen', () => {
     expect(out).toContain("{ readonly type: 'Grant'; readonly s: Server; readonly m: Server }");
   });
 
-  it('merges the element types of a sequence into one union without duplicates', async () => {
+  it('codegen merges the element types of a sequence into one union without duplicates', async () => {
     folder.write({
       'Log.tla': `---- MODULE Log ----
 EXTENDS Naturals, Sequences
@@ -84,7 +84,7 @@ Next == Len(log) < 3 /\\ \\E e \\in {[seen |-> {1}], [left |-> 1]} : log' = Appe
     expect(folder.read('net.ts')).toBe(stale);
   });
 
-  it('writes no types if --max-states cuts the search short', async () => {
+  it('codegen writes no types if --max-states cuts the search short', async () => {
     const ran = await folder.run(['codegen', 'Net.tla', '--max-states', '3', '--out', 'net.ts']);
     expect(ran.code).toBe(1);
     expect(ran.err).toMatch(/^error: The types would be incomplete: the limit of 3 distinct states was reached/);
@@ -117,7 +117,7 @@ describe('lockstep codegen --engine apalache', () => {
   };
   const typecheck = { recorded: 'typecheck', json };
 
-  it("generates types from Apalache's type checker in declaration order, without a configuration", async () => {
+  it("codegen generates types from Apalache's type checker in declaration order, without a configuration", async () => {
     const calls = playApalache(folder.path, { typecheck });
     folder.write({ 'Net.cfg': 'not read' });
     const { code, out, err } = await folder.run(['codegen', 'Net.tla', '--engine', 'apalache', '--features', 'no-rows']);
@@ -144,7 +144,7 @@ describe('lockstep codegen --engine apalache', () => {
     expect(stale.err).toContain('readonly pair: number;');
   });
 
-  it("reports Apalache's type errors, and a missing output file as an engine failure", async () => {
+  it("codegen reports Apalache's type errors, and a missing output file as an engine failure", async () => {
     playApalache(folder.path, { typecheck: { recorded: 'types' } });
     const argv = ['codegen', 'Net.tla', '--engine', 'apalache'];
     const refused = await folder.run(argv);

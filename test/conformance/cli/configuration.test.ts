@@ -32,7 +32,7 @@ async function claim(...flags: readonly string[]): Promise<string> {
 describe('without a configuration', () => {
   const constants = ['--constant', 'N=3', '--constant', 'S={a, "b"}'];
 
-  it('checks Init and Next by default if there is no configuration file', async () => {
+  it('check uses Init and Next by default if there is no configuration file', async () => {
     expect(await claim(...constants, '--invariant', 'TypeOK')).toBe(
       'Proved for M, in all 4 reachable states, to depth 4: invariant TypeOK; no deadlock. Bounds: N = 3, S = {a, "b"}. Audited 4 states.',
     );
@@ -43,7 +43,7 @@ describe('without a configuration', () => {
     expect(await claim(...constants, '--property', 'Live', '--spec', 'Spec')).toMatch(/^Proved for M.*: property Live; no deadlock/);
   });
 
-  it('accepts a custom --init and a negative --constant', async () => {
+  it('check accepts a custom --init and a negative --constant', async () => {
     expect(await claim('--constant', 'N=-3', '--constant', 'S=s', '--init', 'Other')).toMatch(/Bounds: N = -3/);
   });
 
@@ -71,7 +71,7 @@ describe('without a configuration', () => {
     expect((await folder.run(['check', 'E'])).err).toMatch(/^error: The configuration E\.cfg cannot be read: .* with --config\n$/);
   });
 
-  it("lists the module's other configurations if the default configuration is missing", async () => {
+  it("check lists the module's other configurations if the default configuration is missing", async () => {
     folder.write({ 'M_small.cfg': '', 'M_large.cfg': '', 'Other.cfg': '' });
     expect((await folder.run(['check', 'M.tla'])).err).toMatch(/There are:\n {2}--config M_large\.cfg\n {2}--config M_small\.cfg\n$/);
   });

@@ -129,7 +129,7 @@ describe('conforming code', () => {
     expect(long.out).not.toContain('More: ');
   });
 
-  test('summarizes many models in one line per protocol, unless --verbose is given', async () => {
+  test('conform summarizes many models in one line per protocol, unless --verbose is given', async () => {
     const models = Array.from({ length: 13 }, (_, i) => `{ name: 'm${i}', config: 'Count.cfg', size: 'default' }`).join();
     const binding = write(CODE, BINDING.replace(/models: \[[^\]]*\]/, `models: [${models}]`));
     const short = await folder.run(['conform', binding, '--workers', '1']);
@@ -192,20 +192,20 @@ describe('divergent code', () => {
 });
 
 describe('incomplete runs', () => {
-  test('the verdict is incomplete when --max-states is reached', async () => {
+  test('conform reports "incomplete" when it reaches --max-states', async () => {
     const { code, document } = await json([write(), '--max-states', '2']);
     expect(code).toBe(21);
     expect(document).toMatchObject({ verdict: 'incomplete', message: 'count/default: the limit of 2 states was reached' });
     expect(document.models[0]?.complete).toBe(false);
   });
 
-  test('the verdict is incomplete if the model has no steps', async () => {
+  test('conform reports "incomplete" if the model has no steps', async () => {
     const { code, document } = await json([write(), '--model', 'still']);
     expect(code).toBe(21);
     expect(document.models[0]).toMatchObject({ verdict: 'incomplete', message: 'no step was compared' });
   });
 
-  test('the verdict is incomplete if an action was never taken', async () => {
+  test('conform reports "incomplete" if one of the specification\'s actions was never taken', async () => {
     const file = write();
     folder.write({ 'Count.tla': SPEC.replace('n > 0', 'n > 99') });
     folder.write({ [`code${runs}.mjs`]: CODE.replace('s.n > 0', 's.n > 99') });
@@ -215,7 +215,7 @@ describe('incomplete runs', () => {
     expect(out).toContain('INCOMPLETE Not proved: never taken, so not compared: count: Down;');
   });
 
-  test('the verdict is incomplete after an interrupt', async () => {
+  test('conform reports "incomplete" after an interrupt', async () => {
     let asked = 0;
     const interrupted = (): boolean => ++asked > 1;
     const { code, out, lastWords } = await folder.run(['conform', write(), '--mode', 'simulate', '--walks', '100', '--json'], {
@@ -290,7 +290,7 @@ describe('replay', () => {
     ['empty', () => '', /the file is empty/],
     ['missing its states', () => '{"vars":["n"],"states":[]}', /the trace has no state/],
     ['from another specification', () => '{"vars":["m"],"states":[{"m":1}]}', /lacks the variables n/],
-  ])('replay fails with a clear message on a trace file that is %s', async (_, change, message) => {
+  ])('replay fails with a message and no stack trace if the trace file is %s', async (_, change, message) => {
     const file = write();
     await check();
     const name = 'traces/behaviour-1.itf.json';
@@ -335,7 +335,7 @@ describe('wrong usage', () => {
     expect(out).toBe('');
   });
 
-  test('reports a binding file that exports no binding, fails to load or mismatches the specification', async () => {
+  test('conform reports a binding file that exports no binding, fails to load or mismatches the specification', async () => {
     folder.write({ 'none.mjs': 'export const x = 1;', 'broken.mjs': "throw new Error('no luck');" });
     expect((await folder.run(['conform', 'none.mjs'])).err).toContain('none.mjs exports no binding');
     expect((await folder.run(['conform', './broken.mjs'])).err).toContain('The binding ./broken.mjs cannot be loaded: no luck');

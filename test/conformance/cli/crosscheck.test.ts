@@ -46,7 +46,7 @@ describe('lockstep crosscheck', () => {
     expect(err).toContain('apalache is not available: it is not installed');
   });
 
-  it('the result is incomplete if only one engine is installed', async () => {
+  it('crosscheck reports "incomplete" if only one model checker is installed', async () => {
     there({ embedded: {} });
     const { code, out } = await folder.run(['crosscheck', 'S.tla']);
     expect(code).toBe(21);
@@ -79,7 +79,7 @@ describe('lockstep crosscheck', () => {
     });
   });
 
-  it('fails if one engine crashes, even if the others agree', async () => {
+  it('crosscheck fails if one engine crashes, even if the others agree', async () => {
     const failing = (): Words => {
       throw new EngineFailure('apalache', 'it was killed', 'java.lang.Error\nat Main');
     };
@@ -250,7 +250,7 @@ describe('lockstep crosscheck', () => {
     expect(namesOf(await folder.run(runs))).toEqual([]);
   });
 
-  it('rejects conflicting options, unknown protocols and missing files', async () => {
+  it('crosscheck rejects conflicting options, unknown protocols and missing files', async () => {
     there({ embedded: {}, tlc: {} });
     for (const [argv, words] of [
       [['paxos', '--config', 'S.cfg'], '--config and --library need a single specification'],

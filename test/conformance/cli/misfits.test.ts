@@ -133,7 +133,7 @@ describe('one mistake', () => {
   });
 });
 
-test('reports all mistakes in a binding together, without duplicates', async () => {
+test('conform reports all mistakes in a binding together, without duplicates', async () => {
   const { err } = await told(
     ['waiting: (s)', 'waitng: (s)'],
     ["name: 'Take'", "name: 'Tkae'"],
@@ -196,11 +196,11 @@ describe('a choice from a state-dependent set inside an action', () => {
     folder.write({ 'Choice.tla': spec });
   });
 
-  test('passes if the code covers every choice of a nondeterministic action', async () => {
+  test('conform passes if the code covers every choice of a nondeterministic action', async () => {
     expect(await told(...changes)).toEqual({ code: 0, err: '' });
   });
 
-  test('fails if the code omits one choice of a nondeterministic action', async () => {
+  test('conform fails if the code omits one choice of a nondeterministic action', async () => {
     const firstOnly = "a.type === 'Take' && a.c !== s.waiting[0] ? undefined : code[a.type](s, a.c)";
     expect(await told(...changes, ['code[a.type](s, a.c)', firstOnly])).toEqual({ code: EXIT.divergence, err: '' });
   });

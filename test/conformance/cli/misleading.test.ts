@@ -57,7 +57,7 @@ describe('a substitution', () => {
     ['one <- two', 'one has 1 argument, but two, which is to replace it, has 2 arguments'],
     ['one <- higher', 'Argument 1 of one is a value, but its replacement higher takes an operator with 1 argument'],
     ['higher <- one', 'Argument 1 of higher is an operator with 1 argument, but its replacement one takes a value'],
-  ])('rejects a configuration substitution with mismatched arguments: %s', async (line, message) => {
+  ])('check rejects a configuration substitution with mismatched arguments: %s', async (line, message) => {
     const { code, err } = await check(`${OPERATORS}\nASSUME one(1) = higher(one)`, `CONSTANT ${line}`);
     expect(err).toContain(`M.cfg:1:10: ${message}`);
     expect(code).toBe(151);
@@ -68,7 +68,7 @@ describe('a variable without a value', () => {
   const STEPS = 'INIT Init\nNEXT Next\n';
 
   it.each(['x > 0 /\\ x = 1', 'x = <<x>>', 'x[1] = 0'])(
-    'reports that x is read before it is set in the initial predicate %s',
+    'check reports that a variable is read before it is assigned in the initial predicate %s',
     async (init) => {
       const { code, out } = await check(`Init == ${init}\nNext == x' = x`, STEPS);
       expect(out).toContain('x has no value yet in the initial state');
@@ -78,7 +78,7 @@ describe('a variable without a value', () => {
   );
 
   it.each(["x[1]' = 2", "x'[1] = 2", "x'[1] \\in {2}", 'UNCHANGED x[1]', "First' = 2"])(
-    'suggests EXCEPT when an action sets only a part of a variable: %s',
+    'check suggests EXCEPT when an action sets only a part of a variable: %s',
     async (next) => {
       const { code, out } = await check(`First == x[1]\nInit == x = <<1>>\nNext == ${next}`, STEPS);
       expect(out).toMatch(/a part of x cannot be set alone.*EXCEPT/);

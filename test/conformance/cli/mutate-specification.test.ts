@@ -93,7 +93,7 @@ describe('lockstep mutate SPEC.tla', () => {
     expect((await json('--since', 'HEAD')).mutants).toMatchObject([{ title: 'Acquire leaves expires unchanged' }]);
   });
 
-  it('stops at the time limit even inside one evaluation, and reports the undecided mutants', async () => {
+  it('mutate stops at the time limit even inside one evaluation, and reports the undecided mutants', async () => {
     folder.write(
       spec(
         'Slow',

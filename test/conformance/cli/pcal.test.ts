@@ -45,7 +45,7 @@ describe('lockstep pcal', () => {
     expect(out).toContain('Count.tla: the translation does not match the algorithm\n');
   });
 
-  it("accepts both the Java translator's single-dash options and their double-dash forms", async () => {
+  it("pcal accepts both the Java translator's single-dash options and their double-dash forms", async () => {
     await folder.run(['pcal', '-labelRoot', 'step', '-termination', '-nocfg', 'Count.tla']);
     const one = folder.read('Count.tla');
     expect(one).toContain('\nstep1 == ');
@@ -57,7 +57,7 @@ describe('lockstep pcal', () => {
     expect(JSON.parse(out)).toMatchObject({ verdict: 'ok', files: [{ file: 'Count.tla', changed: false, labels, renamed: [] }] });
   });
 
-  it('writes nothing if one of the input files has a syntax error', async () => {
+  it('pcal writes nothing if one of the input files has a syntax error', async () => {
     folder.write({ 'Bad.tla': count('x = 1;').replace('MODULE Count', 'MODULE Bad') });
     const before = folder.list();
     const { code, err } = await folder.run(['pcal', 'Count.tla', 'Bad.tla']);
@@ -67,7 +67,7 @@ describe('lockstep pcal', () => {
     expect(folder.read('Count.tla')).not.toContain('TRANSLATION');
   });
 
-  it('rejects a missing file, a file that is not UTF-8, and unknown options', async () => {
+  it('pcal rejects a missing file, a file that is not UTF-8, and unknown options', async () => {
     writeFileSync(join(folder.path, 'Latin.tla'), Buffer.from(count('skip; \\* \u00e9'), 'latin1'));
     expect((await folder.run(['pcal', 'Latin.tla'])).err).toContain('it is not UTF-8');
     expect(await folder.run(['pcal', 'None.tla'])).toMatchObject({ code: 1, err: expect.stringContaining('there is no such file') });

@@ -73,8 +73,9 @@ describe('remaining time', () => {
     [0.5, 3, 'about 5 s left'],
     [0.1, 60, 'about 9 min left'],
     [0.05, 3600, 'about 19 h left'],
-  ])('a fraction of %d done after %d s gives the estimate "%s"', (done, seconds, text) =>
-    expect(timeLeft()(done, seconds)).toEqual([text]),
+  ])(
+    'with the fraction %d of the work done after %d seconds, the progress line estimates the remaining time as "%s"',
+    (done, seconds, text) => expect(timeLeft()(done, seconds)).toEqual([text]),
   );
 
   it('a search shows its remaining time only if its total number of states is known in advance', () => {

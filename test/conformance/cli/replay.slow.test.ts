@@ -177,7 +177,7 @@ describe('many traces', () => {
     folder.write({ [name]: text });
   });
 
-  test('skips and lists files that are not traces, but rejects an empty file', async () => {
+  test('replay skips and lists files that are not traces, but rejects an empty file', async () => {
     folder.write({ 'mixed/a.txt': recorded('output.txt'), 'mixed/M.tla': '---- MODULE M ----\n====\n', 'mixed/notes.md': '# Notes\n' });
     const { code, out } = await conform('--traces', 'mixed');
     expect(code).toBe(0);

@@ -88,7 +88,7 @@ describe('a change of the code', () => {
   });
 });
 
-test('reports a property violation if code and specification make the same bad change', async () => {
+test('review reports a property violation if code and specification make the same bad change', async () => {
   const spec = project.read('spec/Counter.tla');
   const wrong = spec.replace('count + k <= Limit', 'count + k <= Limit + 1');
   expect(wrong).not.toBe(spec);
@@ -107,7 +107,7 @@ test('if an edit loosens only the specification, review reports the step that th
   expect(out).toMatch(/Code and specification disagree on Add\(\d\): only the specification takes it/);
 });
 
-test('writes the review as a pull request comment, as SARIF and as HTML', async () => {
+test('review writes the review as a pull request comment, as SARIF and as HTML', async () => {
   const files = ['--markdown', 'review.md', '--reporter', 'sarif=review.sarif', '--report', 'report'];
   await reviewed('src/counter.ts', '> limit', '>= limit', ...files);
   expect(project.read('review.md')).toMatch(/^<!-- lockstep review -->\n\n### REFUTED 1 action changed \(Add\)/);
@@ -118,7 +118,7 @@ test('writes the review as a pull request comment, as SARIF and as HTML', async 
   expect(project.read('report/index.html')).toContain('The path there: Add is no longer possible');
 });
 
-test('rejects an unknown revision, binding or model, and a folder outside git', async () => {
+test('review rejects an unknown revision, binding or model, and a folder outside git', async () => {
   expect(await project.run(['review', 'nobody'])).toMatchObject({ code: 1 });
   expect((await project.run(['review', '--binding', 'none.ts'])).err).toContain('There is no file none.ts');
   expect((await project.run(['review', '--model', 'none'])).err).toContain('There is no model none; there are: counter/default');

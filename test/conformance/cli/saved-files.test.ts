@@ -157,7 +157,7 @@ describe('a backup', () => {
     [latin(text), /line 2 .*not UTF-8/],
     [Buffer.from(text.replace('"k"', '"j"')), /checksum/],
     [Buffer.from(text.slice(0, -9)), /truncated/],
-  ])('rejects a backup with invalid UTF-8, a wrong checksum or a truncated end', async (bytes, message) => {
+  ])('restore rejects a backup with invalid UTF-8, a wrong checksum or a truncated end', async (bytes, message) => {
     await expect(restored(bytes)).rejects.toThrow(message);
   });
 });

@@ -11,7 +11,7 @@ it('simulate --workers 1 runs all the requested seeds', async () => {
   expect(code).toBe(0);
 });
 
-it('rejects an unknown protocol or fault kind', async () => {
+it('simulate rejects an unknown protocol or fault kind', async () => {
   expect((await folder.run(['simulate', 'zab'])).code).toBe(1);
   expect((await folder.run(['simulate', 'raft', '--without', 'rain'])).err).toContain('--without needs kinds of faults');
 });
@@ -46,7 +46,7 @@ it.each([
   },
 );
 
-it('reports a missing export in the --machine file', async () => {
+it('simulate reports a missing export in the --machine file', async () => {
   folder.write({ 'half.mjs': 'export const machine = { initial: 0, apply: (state) => ({ state }) };' });
   expect(await folder.run([...SHORT, '--machine', 'half.mjs'])).toMatchObject({
     code: 1,

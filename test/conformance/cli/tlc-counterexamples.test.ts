@@ -75,7 +75,7 @@ Empty == mem = {}
 });
 
 /** TLC does not expand `Always` inside an instance, so it checks the property only after generating a state's successors. */
-it('checks a parameterized property from an instance as TLC does', async () => {
+it('lockstep tlc checks a parameterized property from an instance as TLC does', async () => {
   folder.write({
     'Clock.tla': `---- MODULE Clock ----
 EXTENDS Naturals

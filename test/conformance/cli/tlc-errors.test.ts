@@ -315,12 +315,12 @@ it.each(REFUSED)(
   },
 );
 
-it("reports an unsupported temporal formula with TLC's message code", async () => {
+it("lockstep tlc reports an unsupported temporal formula with TLC's message code", async () => {
   folder.write({ 'Odd.tla': moduleOf('Odd', 'Live == (<>(x = 0)) -+-> <>(x = 1)\n'), 'Odd.cfg': 'INIT Init NEXT Step PROPERTY Live' });
   expect((await folder.run(['tlc', '-tool', 'Odd.tla'])).out).toContain('@!@!@STARTMSG 2213:1 @!@!@');
 });
 
-it('rejects a module with a Java override class, unless --skip-java is given', async () => {
+it('lockstep tlc rejects a module with a Java override class, unless --skip-java is given', async () => {
   const text = "---- MODULE Compiled ----\nVARIABLE x\nInit == x = 1\nNext == x' = x\n====\n";
   folder.write({ 'Compiled.tla': text, 'Compiled.cfg': 'INIT Init NEXT Next' });
   expect(await folder.run(['tlc', 'Compiled.tla'])).toMatchObject({ code: 0 });

@@ -88,7 +88,7 @@ describe('lockstep tlc -dumpTrace', () => {
     ['for several steps', 'NEXT Next INVARIANT Low', [written, '<<"post", 3>>']],
     ['for a single state', 'NEXT Next INVARIANT Never', [written, '<<"post", 1>>']],
     ['except after an evaluation error, as in TLC', 'NEXT Fails', ['<<"post", 2>>']],
-  ])('-dumpTrace writes the trace before postconditions run, %s', async (_, config, expected) => {
+  ])('the file of -dumpTrace is written before the POSTCONDITION is evaluated (%s)', async (_, config, expected) => {
     folder.write({ 'Counted.tla': COUNTED, 'Counted.cfg': `INIT Init POSTCONDITION Post ${config}` });
     const { out } = await folder.run(['tlc', '-noTE', '-dumpTrace', 'json', 'seen.json', 'Counted.tla']);
     expect(out.match(/^"Counter.*|^<<"post".*/gm)).toEqual(expected);

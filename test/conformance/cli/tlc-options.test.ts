@@ -98,7 +98,7 @@ describe('an option of TLC', () => {
     expect((await folder.run(commandIn(ran.err))).code).toBe(0);
   });
 
-  it('suggests two dashes for a Lockstep option typed with one, and keeps the other arguments', async () => {
+  it('check suggests two dashes for a Lockstep option typed with one, and keeps the other arguments', async () => {
     const ran = await folder.run(['check', 'M.tla', '-max-states', '5', '--quiet', '-no-deadlock']);
     expect(commandIn(ran.err)).toEqual('check M.tla --max-states 5 --quiet --no-deadlock'.split(' '));
   });

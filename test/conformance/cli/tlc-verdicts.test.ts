@@ -139,7 +139,7 @@ describe('modules in a cycle', () => {
     [{ A: 'EXTENDS B', B: 'EXTENDS C', C: 'EXTENDS B' }, 'B -> C -> B'],
     [{ A: 'INSTANCE B', B: 'Inner == INSTANCE A' }, 'A -> B -> A'],
     [{ A: 'EXTENDS Functions', Functions: 'EXTENDS SequencesExt' }, 'Functions -> SequencesExt -> '],
-  ])('rejects the circular imports %j and prints the cycle', async (modules, cycle) => {
+  ])('lockstep tlc rejects the circular imports %j and prints the cycle', async (modules, cycle) => {
     for (const [name, body] of Object.entries(modules)) folder.write({ [`${name}.tla`]: `---- MODULE ${name} ----\n${body}\n====\n` });
     folder.write({ 'A.cfg': '' });
     expect(await folder.run(['tlc', 'A'])).toMatchObject({ code: 150, out: expect.stringContaining(cycle) });
@@ -164,7 +164,7 @@ describe('Print', () => {
 });
 
 describe('a JSON number that is not a 32-bit integer', () => {
-  it('warns when a JSON number does not fit in 32 bits', async () => {
+  it('lockstep tlc warns when a JSON number does not fit in 32 bits', async () => {
     folder.write({
       'log.json': '{"at": 4294967298}\n',
       'Log.tla': '---- MODULE Log ----\nEXTENDS Json\nASSUME ndJsonDeserialize("log.json")[1].at = 2\n====\n',
@@ -205,7 +205,7 @@ INIT Init NEXT Next VIEW View PROPERTY Stops
     },
   );
 
-  it('rejects a .tla file as --config if it has no embedded configuration', async () => {
+  it('lockstep tlc rejects a .tla file as --config if it has no embedded configuration', async () => {
     folder.write(spec('Clock', CLOCK));
     const { code, err } = await folder.run(['check', 'Clock.tla', '--config', 'Clock.tla']);
     expect([code, err]).toEqual([1, expect.stringContaining('no line ---- CONFIG Clock ----')]);

@@ -71,7 +71,7 @@ POSTCONDITION Many
   expect(plain).toBe(SAID);
 });
 
-it('supports -postCondition, -suppressMessages and -messagesAsErrors', async () => {
+it('lockstep tlc supports -postCondition, -suppressMessages and -messagesAsErrors', async () => {
   folder.write({ 'Words.tla': MODULE, 'Words.cfg': 'SPECIFICATION Spec\nINVARIANTS Const Small\n' });
   folder.write({ 'Post.tla': '---- MODULE Post ----\nEXTENDS TLC\nSeen == PrintT(TLCGet("distinct"))\nNever == FALSE\n====\n' });
   const both = await folder.run(['tlc', '-postCondition', 'Post!Seen', '-postCondition', 'Post!Never', 'Words.tla']);
@@ -117,7 +117,7 @@ it('-dfid reports the same state counts per level as TLC', async () => {
   expect([violated.code, violated.out]).toEqual([12, expect.stringContaining('\nState 1: \n/\\ x = 1\n')]);
 });
 
-it('names all temporal properties that the behaviour violates', async () => {
+it('lockstep tlc names all temporal properties that the behaviour violates', async () => {
   const text = "EXTENDS Naturals\nVARIABLE x\nInit == x = 0\nNext == x' = (x + 1) % 4\nSpec == Init /\\ [][Next]_x /\\ WF_x(Next)\n";
   const properties = 'A == <>[](x = 1)\nB == (x = 2) ~> (x = 5)\nC == []<>(x = 3)\nD == [](x = 0 => <>(x = 7))\n';
   folder.write({ 'Pp.tla': `---- MODULE Pp ----\n${text}${properties}====\n`, 'Pp.cfg': 'SPECIFICATION Spec PROPERTIES C A B D' });
@@ -125,7 +125,7 @@ it('names all temporal properties that the behaviour violates', async () => {
   expect([code, out]).toEqual([13, expect.stringContaining('\nError: Temporal properties A, B, and D were violated.\n')]);
 });
 
-it('labels the steps of an instantiated module as TLC does', async () => {
+it('lockstep tlc labels the steps of an instantiated module as TLC does', async () => {
   const inner =
     "CONSTANT N\nVARIABLE x\nInit == x = 0\nStep(k) == x < N /\\ x' = x + k\nNext == \\E k \\in {1} : Step(k)\nSpec == Init /\\ [][Next]_x\n";
   folder.write({ 'Inn.tla': `---- MODULE Inn ----\nEXTENDS Naturals\n${inner}====\n` });
@@ -164,7 +164,7 @@ it('a trace prints a set variable as a..b if the variable is only ever assigned 
   expect(out.match(/ t = .*/g)).toEqual([' t = {0, 1, 2, 3}', ' t = {0, 2, 3}']);
 });
 
-it('prints a large SUBSET in a state without enumerating it', async () => {
+it('lockstep tlc prints a large SUBSET in a state without enumerating it', async () => {
   const text = "EXTENDS Naturals\nVARIABLE s\nAll == SUBSET (1..12)\nInit == s = {}\nNext == s = {} /\\ s' = All\n";
   folder.write({ 'Lazy.tla': `---- MODULE Lazy ----\n${text}====\n`, 'Lazy.cfg': 'INIT Init NEXT Next' });
   expect((await folder.run(['tlc', 'Lazy.tla'])).out).toContain('\ns = SUBSET {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12}\n');
@@ -177,7 +177,7 @@ it('a search ended by TLCSet("exit", TRUE) counts as completed', async () => {
   expect([code, out]).toEqual([0, expect.stringContaining('\nModel checking completed. No error has been found.\n')]);
 });
 
-it('lists each parsed file once, even if it is imported twice', async () => {
+it('lockstep tlc lists each parsed file once, even if it is imported twice', async () => {
   folder.write({
     'Uses.tla': '---- MODULE Uses ----\nEXTENDS Over\nVARIABLE x\nInit == x = One\nNext == UNCHANGED x\n====\n',
     'Over.tla': '---- MODULE Over ----\nEXTENDS Under\nINSTANCE Shared\n====\n',

@@ -86,14 +86,14 @@ describe('lockstep tlc', () => {
     expect(answer.out.includes('Checking temporal properties')).toBe(when === 'final');
   });
 
-  it('prints an invariant violation exactly as TLC does', async () => {
+  it('lockstep tlc prints an invariant violation exactly as TLC does', async () => {
     const { code, out } = await tlc('-config', 'Short.cfg', '-workers', '1', 'Gate.tla');
     const said = out.replaceAll(/at 20[\d: -]+/g, 'at TIME');
     expect(said.slice(said.indexOf('Computing'), said.indexOf('State 4') + SHORT.length - SHORT.indexOf('State 4'))).toBe(SHORT);
     expect(code).toBe(12);
   });
 
-  it("prints variables in TLC's order, and the same statistics as TLC", async () => {
+  it("lockstep tlc prints variables in TLC's order, and the same statistics as TLC", async () => {
     const order = [
       [
         'EXTENDS Naturals, FiniteSets, TLC',
@@ -124,7 +124,7 @@ describe('lockstep tlc', () => {
     );
   });
 
-  it("returns TLC's exit codes for success, a violation, a bad configuration and a bad module", async () => {
+  it("lockstep tlc returns TLC's exit codes for success, a violation, a bad configuration and a bad module", async () => {
     const codes = await Promise.all(
       [
         ['-generateSpecTE', 'nomonolith', '-fpmem', '.5', 'Gate'],
@@ -151,7 +151,7 @@ describe('lockstep tlc', () => {
     expect(violated.states.map(({ text }) => text.trim().split('\n').length)).toEqual([2, 1, 2, 4]);
   });
 
-  it('prints an infinite behaviour in full, even with -difftrace', async () => {
+  it('lockstep tlc prints an infinite behaviour in full, even with -difftrace', async () => {
     const states = async (...more: readonly string[]) => read((await tlc('-tool', ...more, '-config', 'Shut.cfg', 'Gate.tla')).out).states;
     expect(await states('-difftrace')).toEqual(await states());
   });
@@ -179,7 +179,7 @@ describe('lockstep tlc', () => {
     expect((await tlc('Shown.tla')).out).toContain('\n-1504394061\n');
   });
 
-  it('rejects unsupported options and invalid arguments with an explanation', async () => {
+  it('lockstep tlc rejects unsupported options and invalid arguments with an explanation', async () => {
     for (const [words, why] of [
       [['-loadTrace', 'tlc', 'x.tlc', 'Gate.tla'], '-loadTrace is not supported: lockstep conform --mode replay'],
       [['-nonsense', 'Gate.tla'], 'Error: Unknown option -nonsense\n'],
@@ -295,7 +295,7 @@ describe('lockstep tlc', () => {
     );
   });
 
-  it("accepts Java's arguments, and finds modules through -DTLA-Library", async () => {
+  it("lockstep tlc accepts Java's arguments, and finds modules through -DTLA-Library", async () => {
     folder.write({ 'lib/Far.tla': '---- MODULE Far ----\nFew == 3\n====\n', 'lib/.keep': '' });
     folder.write({ 'Near.tla': "---- MODULE Near ----\nEXTENDS Far\nVARIABLE x\nInit == x = Few\nNext == x' = x\n====\n" });
     folder.write({ 'Near.cfg': 'INIT Init NEXT Next' });

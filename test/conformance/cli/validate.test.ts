@@ -45,13 +45,13 @@ const validate = (...args: readonly string[]): ReturnType<Folder['run']> =>
   folder.run(['validate', ...args, '--spec', 'TraceRing.tla', '--workers', '1']);
 
 describe('lockstep validate', () => {
-  it('accepts the example logs of docs/trace-log.md', async () => {
+  it('validate accepts the example logs of docs/trace-log.md', async () => {
     const { code, out } = await validate('good');
     expect({ code, out }).toMatchObject({ code: 0 });
     expect(out).toContain('EXPLAINED The logs are a behaviour of TraceRing.tla: 6 actions of a, b');
   });
 
-  it('reports the first invalid log line with the logged and the expected value', async () => {
+  it('validate reports the first invalid log line with the logged and the expected value', async () => {
     const { code, out } = await validate('bad/a.ndjson', 'bad/b.ndjson', '--json');
     expect(code).toBe(20);
     expect(JSON.parse(out)).toMatchObject({
@@ -70,7 +70,7 @@ describe('lockstep validate', () => {
     expect(out).toMatch(/^::error .*file=bad\/b\.ndjson,line=4/m);
   });
 
-  it('validates each replication group in a log separately', async () => {
+  it('validate checks each replication group in a log separately', async () => {
     const { code, out } = await validate('two', '--json');
     expect({ code, out }).toMatchObject({ code: 0 });
     expect(JSON.parse(out)).toMatchObject({
@@ -82,7 +82,7 @@ describe('lockstep validate', () => {
     });
   });
 
-  it('ignores a truncated last line', async () => {
+  it('validate ignores a truncated last line', async () => {
     expect(await validate('torn')).toMatchObject({ code: 0 });
   });
 

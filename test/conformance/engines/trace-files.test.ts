@@ -21,7 +21,7 @@ function folderWith(files: Readonly<Record<string, string | Uint8Array>>): strin
   return cwd;
 }
 
-test('finds traces in hidden files, long logs, UTF-16 files and files with several traces', () => {
+test('the search for trace files finds traces in hidden files, long logs, UTF-16 files and files with several traces', () => {
   const cwd = folderWith({
     '.hidden': TRACE,
     '2.log': `${'compiling\n'.repeat(50_000)}${TRACE}`,
@@ -56,7 +56,7 @@ test('searching a folder for traces lists each skipped file, why it was skipped,
   ]);
 });
 
-test('reads a file once if it is given twice, and reads a subfolder that is given explicitly', () => {
+test('the search for trace files reads a file once if it is given twice, and reads a subfolder that is given explicitly', () => {
   const cwd = folderWith({ 'a.out': TRACE, 'more/b.out': TRACE });
   expect(findTraces(cwd, ['t', './t/a.out', 't/more'])).toEqual({ files: ['t/a.out', 't/more/b.out'], leftOut: [] });
 });

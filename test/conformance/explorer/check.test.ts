@@ -111,23 +111,23 @@ describe('the playground', () => {
     expect(checked(older, FULL).withoutTranslation).toBeUndefined();
   });
 
-  it('adds only the missing settings to the configuration of a PlusCal algorithm', () => {
+  it('the playground adds only the missing settings to the configuration of a PlusCal algorithm', () => {
     const { verdict, translated } = checked(algorithm(2), 'INIT Init\nNEXT Next');
     expect([verdict, translated?.settings]).toEqual(['ok', ['CONSTANT defaultInitValue = defaultInitValue']]);
   });
 
-  it('does not treat "--algorithm" in a line comment as PlusCal', () => {
+  it('the playground does not treat "--algorithm" in a line comment as PlusCal', () => {
     expect(checked(COUNTER.replace('VARIABLE', '\\* no --algorithm here\nVARIABLE'), 'SPECIFICATION Spec').verdict).toBe('ok');
   });
 
   it.each([
     ['x := x + 1', 'x := x + z'],
     ['end while', 'end if'],
-  ])('reports a PlusCal error at its line in the algorithm: %s changed to %s', (right, wrong) => {
+  ])('the playground reports a PlusCal error at its line in the algorithm: %s changed to %s', (right, wrong) => {
     expect(checked(algorithm(2).replace(right, wrong), '').error).toMatch(/^T\.tla:6:\d+: .*\n6 \| {3}a: while/);
   });
 
-  it('truncates printed output after 1,000 lines, and says how many were omitted', () => {
+  it('the playground truncates printed output after 1,000 lines, and says how many were omitted', () => {
     const { printed } = checked(tla('ASSUME \\A i \\in 1..1200 : PrintT(i)'), '');
     expect([printed.length, printed.at(-1)]).toEqual([1001, '... and 200 more']);
   });

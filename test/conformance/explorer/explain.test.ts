@@ -76,7 +76,7 @@ describe('the explanation of a violation', () => {
     expect(failure.sentence).toBe('P is violated: x is 1, so x < 1 is false');
   });
 
-  it('highlights the false subformula in the source excerpt', () => {
+  it('the explorer highlights the false subformula in the source excerpt', () => {
     const { excerpt } = explained('P ==\r\n  /\\ x >= 0 \\* größer\r\n  /\\ \\A i \\in 1..3 : x + i < 4 \\* small');
     expect(excerpt).toEqual({
       path: 'T.tla',
@@ -90,7 +90,7 @@ describe('the explanation of a violation', () => {
     });
   });
 
-  it('omits the explanation if the property takes too long to re-evaluate', () => {
+  it('the explorer omits the explanation if the property takes too long to re-evaluate', () => {
     const failure = explained('P == x = 0 \\/ \\E a, b \\in 1..2000 : a * b + x = 0');
     expect(failure).toEqual({ property: 'P', sentence: 'P is violated', servers: [], variables: [] });
   });

@@ -177,7 +177,7 @@ describe('a failure of a built-in protocol', () => {
     ]);
   });
 
-  it('explains that an entry was committed with too few voters because a learner was counted', async () => {
+  it('the explorer explains that an entry was committed with too few voters because a learner was counted', async () => {
     expect(await eventsOf('raft LearnerCounts_bug', '0.0.2.0.2.3.4.5.6.5.8.0.10.11.12')).toEqual([
       '1 s2: won term 2 with votes from s2 and s3',
       '2 s1: committed the entry at index 1 while leading term 1, although only 1 of the 3 voters had it (s4 had it too, but has no vote)',
@@ -207,7 +207,7 @@ describe('a failure of a built-in protocol', () => {
     ]);
   });
 
-  it("shows the votes of Paxos in their ballots' columns, including votes that an acceptor has replaced", async () => {
+  it("the explorer shows the votes of Paxos in their ballots' columns, including votes that an acceptor has replaced", async () => {
     const scene = (await lastOf('paxos Agreement_bug'))?.scene;
     const votes = scene?.servers.map(({ name, log }) => [name, ...log.map(({ index, text }) => `${index}: ${text}`).sort()].join(' '));
     expect(votes).toEqual(['p1 1: v1', 'p2 2: v2', 'a1 1: v1 2: v2', 'a2 1: v1 2: v2', 'a3', 'l1']);
@@ -224,7 +224,7 @@ describe('a failure of a built-in protocol', () => {
     expect(failure?.excerpt?.path).toMatch(/UnrolledDuel.tla$/);
   });
 
-  it('shows a violation even if the next steps cannot be evaluated in the violating state', async () => {
+  it('the explorer shows a violation even if the next steps cannot be evaluated in the violating state', async () => {
     const views = await follow('raft LeaderAppendOnly_bug', '0.0.2.3.4.3.5.0.2.3.4.5.7.9.10');
     expect(views.at(-1)?.failure?.sentence).toMatch(/^The leader s\d (removed|overwrote) the entry/);
   });

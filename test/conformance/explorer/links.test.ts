@@ -40,7 +40,7 @@ it("a counterexample's link includes the command-line overrides and opens the vi
   expect(Number(variables[0]?.value.kind === 'atom' && variables[0].value.text)).toBeGreaterThan(7);
 });
 
-it('prints no explorer link if the path is too long for a command line', async () => {
+it('the CLI prints no explorer link if the path is too long for a command line', async () => {
   const far = "---- MODULE Far ----\nEXTENDS Naturals\nVARIABLE n\nInit == n = 0\nNext == n' = n + 1\nNear == n < 50\n====\n";
   folder.write({ 'Near.tla': far.replace('Far', 'Near'), 'Far.tla': far.replace('50', '5000') });
   const see = async (name: string): Promise<string> => (await folder.run(['check', name, '--invariant', 'Near'])).out;
@@ -74,7 +74,7 @@ it('every report format has an explorer link to the state where code and specifi
   expect(folder.read('out.xml').split(address.replaceAll('&', '&amp;'))).toHaveLength(2);
 });
 
-it('converts a specification and its options back into command-line arguments', () => {
+it('the CLI converts a specification and its options back into command-line arguments', () => {
   const spec = { path: 'A.tla', text: '' };
   expect(wordsFor({ spec }, { config: 'B.cfg', library: ['lib'], init: 'I', next: 'N', inv: ['P', 'Q'] })).toEqual(
     'A.tla --config B.cfg --library lib --init I --next N --inv P,Q'.split(' '),

@@ -106,7 +106,7 @@ describe('logs with more lines than the page keeps', async () => {
   });
 });
 
-it('rejects logs from different clusters, and files that are not logs', async () => {
+it('the explorer rejects logs from different clusters, and files that are not logs', async () => {
   const [first, second] = await logsOf('raft');
   const [other] = await logsOf('multi-paxos');
   if (first === undefined || second === undefined || other === undefined) throw new Error('there are no logs');

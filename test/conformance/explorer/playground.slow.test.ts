@@ -88,7 +88,7 @@ it('edits made in two browser tabs of the playground do not overwrite each other
 const FILL = `for (let size = 2 ** 22, n = 0; size >= 1; ) { try { localStorage.setItem('f' + n++, 'x'.repeat(size)); } catch { size /= 2; } }`;
 const BLOCK = `Object.defineProperty(window, 'localStorage', { get() { throw new DOMException('blocked', 'SecurityError'); } })`;
 
-it('warns if localStorage is full or blocked, and still keeps the text across a reload', async (ctx) => {
+it('the playground warns if localStorage is full or blocked, and still keeps the text across a reload', async (ctx) => {
   const page = await explorer.open(ctx, '#check');
   await page.evaluate(FILL);
   for (const config of ['full', 'blocked']) {

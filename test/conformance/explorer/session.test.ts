@@ -47,7 +47,7 @@ describe('a model with its code', async () => {
     expect(view.properties).toContainEqual({ name: 'ElectionSafety', holds: true });
   });
 
-  it("shows an action's full source in both the specification and the code", async () => {
+  it("the explorer shows an action's full source in both the specification and the code", async () => {
     const action = session.about.actions.find((a) => a.name === 'AdvanceCommitIndex');
     const shown = async (place: Place | undefined): Promise<readonly string[]> =>
       place === undefined ? [] : (await session.text(place.path)).split('\n').slice(place.line - 1, place.endLine);
@@ -56,7 +56,7 @@ describe('a model with its code', async () => {
     expect([spec.at(-1), code.at(-1)]).toEqual([expect.stringContaining('UNCHANGED'), '}']);
   });
 
-  it('reports the failing guard of a disabled action', async () => {
+  it('the explorer reports the failing guard of a disabled action', async () => {
     const guards = await session.guards(elected, 'Timeout', ['s1']);
     expect(guards.map((g) => [g.text, g.result])).toContainEqual(['i \\in Electable[currentTerm[i] + 1]', 'fails']);
   });
@@ -77,7 +77,7 @@ describe('a model with its code', async () => {
     expect(await session.walk(START, 8, 12)).not.toEqual(walked);
   });
 
-  it('rejects a path with a step that does not exist', async () => {
+  it('the explorer rejects a path with a step that does not exist', async () => {
     await expect(session.view({ initial: 0, steps: [0, 99] })).rejects.toThrow('state 2 has no possible step 100');
   });
 });

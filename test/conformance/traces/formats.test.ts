@@ -36,7 +36,7 @@ describe('TLC, as TLA+ text', () => {
     expect(text('counterexample.tla')).toEqual(expected);
   });
 
-  test('reads several single-variable counterexamples from one output', () => {
+  test('the trace parser reads several single-variable counterexamples from one output', () => {
     const heap = new Heap();
     const traces = read(recorded('several.txt'), heap);
     expect(traces.map((t) => t.states.length)).toEqual([3, 4, 4, 5, 5]);
@@ -47,7 +47,7 @@ describe('TLC, as TLA+ text', () => {
     ]);
   });
 
-  test("reads a trace file written by TLC's simulation mode", () => {
+  test("the trace parser reads a trace file written by TLC's simulation mode", () => {
     const found = text('simulation');
     expect(found.length).toBeGreaterThan(5);
     expect(found[1]).toMatch(/^Phase1a\(/);
@@ -55,7 +55,7 @@ describe('TLC, as TLA+ text', () => {
 
   const unnamed = LASSO.map((state) => state.replace(/^\w+\(\w*\) /, ''));
 
-  test('reads the states and the loop from a trace module (*_TTrace.tla) that TLC generated', () => {
+  test('the trace parser reads the states and the loop from a trace module (*_TTrace.tla) that TLC generated', () => {
     expect(text('lasso-ttrace.tla')).toEqual(unnamed);
   });
 
@@ -66,7 +66,7 @@ describe('TLC, as TLA+ text', () => {
     },
   );
 
-  test('reads -dfid output without action names, and an unnumbered initial-state violation', () => {
+  test('the trace parser reads -dfid output without action names, and an unnumbered initial-state violation', () => {
     expect(text('dfid.txt')).toEqual(unnamed.slice(0, 3));
     expect(text('initial.txt')).toEqual(unnamed.slice(0, 1));
   });
@@ -115,7 +115,7 @@ describe('TLC, as TLA+ text', () => {
     expect(only(recorded(name)).lines).toEqual(lines.flatMap((line, i) => (heading.test(line) ? [i + 1] : [])));
   });
 
-  test('parses intervals, sets, tuples, escaped strings, functions and records in a state', () => {
+  test('the trace parser reads intervals, sets, tuples, escaped strings, functions and records in a state', () => {
     const values = '1..3, {TRUE, FALSE}, <<>>, <<"\\\\\\"\\n", -7>>, (<<1, a>> :> {} @@ <<2, b>> :> {{}}), [q |-> (1 :> "x" @@ 2 :> "y")]';
     const heap = new Heap();
     const { states } = only(`State 1: <Initial predicate>\nx = <<${values}>>\n`, heap);
@@ -176,7 +176,7 @@ describe('TLC, as JSON', () => {
     expect(couldNot.filter(fits)).toEqual([]);
   });
 
-  test('reads JSON lines with the action name in `_action`', () => {
+  test('the trace parser reads JSON lines with the action name in `_action`', () => {
     const { states, vars } = only('{"x":0,"_action":"Init"}\n{"_action":"Up","x":1}\n{"x":2,"_action":{"name":"Up"}}\n');
     expect(vars).toEqual(['x']);
     expect(states.map((s) => s.action?.name)).toEqual([undefined, 'Up', 'Up']);
@@ -193,11 +193,11 @@ describe('other JSON', () => {
     expect(values('{"x":1,"y":2}\n{"y":3,"x":4}\n')).toEqual(['1,2', '4,3']);
   });
 
-  test('reads a trace from a JSON array of states', () => {
+  test('the trace parser reads a trace from a JSON array of states', () => {
     expect(values('[{"x":1,"y":2},\n{"x":4,"y":3}]')).toEqual(['1,2', '4,3']);
   });
 
-  test('reads a JSON counterexample without its wrapper object', () => {
+  test('the trace parser reads a JSON counterexample without its wrapper object', () => {
     const whole = recorded('lasso.json.txt');
     expect(values(JSON.stringify(JSON.parse(whole).counterexample))).toEqual(values(whole));
   });
@@ -217,13 +217,13 @@ describe('Apalache', () => {
     },
   );
 
-  test('drops the constants that Apalache lists in each state, but keeps all variables', () => {
+  test('the trace parser drops the constants that Apalache lists in each state, but keeps all variables', () => {
     const output = recorded('constants.out', 'apalache');
     expect(statesOf(output, ['x'])).toEqual(['x = 0', 'x = 1', 'x = 2']);
     expect(statesOf(output, ['N'])).toEqual(['N = 2 x = 0', 'N = 2 x = 1', 'N = 2 x = 2']);
   });
 
-  test('rejects an Apalache module that is truncated between two states', () => {
+  test('the trace parser rejects an Apalache module that is truncated between two states', () => {
     const module = recorded('kinds.tla', 'apalache');
     expect(() => read(module.slice(0, module.indexOf('(* State2')))).toThrow(/^f:\d+:1: the module has no end/);
   });
@@ -253,7 +253,7 @@ describe('ITF of other tools', () => {
   const itf = (vars: readonly string[], ...states: readonly object[]): string =>
     JSON.stringify({ vars, params: ['N'], states: states.map((s) => ({ ...s, N: { '#bigint': '3' } })) });
 
-  test("drops Apalache's internal variables from ITF, and maps names like p1_OF_P to model values", () => {
+  test("the trace parser drops Apalache's internal variables from ITF, and maps names like p1_OF_P to model values", () => {
     const heap = new Heap();
     const state = { __InLoop: false, __saved_x: 'p1_OF_P', x: { '#set': ['p1_OF_P', 'q_OF_P', 'v1'] } };
     const trace = only(itf(['__InLoop', '__saved_x', 'x'], state), heap);
@@ -261,7 +261,7 @@ describe('ITF of other tools', () => {
     expect(only(itf(['__InLoop', '__saved_x', 'x'], state), heap, ['x', '__saved_x']).vars).toEqual(['__saved_x', 'x']);
   });
 
-  test("reads Quint's ITF, with plain numbers and the action in mbt::actionTaken", () => {
+  test("the trace parser reads Quint's ITF, with plain numbers and the action in mbt::actionTaken", () => {
     const heap = new Heap();
     const state = (taken: string, x: number): object => ({
       x,
@@ -299,7 +299,7 @@ describe('malformed traces', () => {
     ['{"x":1}\n{"x":1.5}\n', 'f:2:6: 1.5 is not an integer'],
     ['{"x":1}\n{"y":1}\n', /^f:2:1: state 2 lacks x/],
     ['{"x":1}\n{"x":', /^f:2:6: the file ends where a value is expected/],
-  ])('rejects the malformed trace %j with its line and column', (input, message) => {
+  ])('the trace parser rejects the malformed trace %j with its line and column', (input, message) => {
     const failed = (): unknown => read(input);
     expect(failed).toThrow(expect.objectContaining({ errorClass: 'usage' }));
     expect(failed).toThrow(message instanceof RegExp ? message : new RegExp(`^${message.replace(/[.*+?^${}()|[\]\\]/g, '\\$&')}$`));
@@ -313,7 +313,7 @@ describe('malformed traces', () => {
     },
   );
 
-  test('rejects a JSON counterexample whose actions disagree with its list of states', () => {
+  test('the trace parser rejects a JSON counterexample whose actions disagree with its list of states', () => {
     const json = recorded('lasso.json.txt');
     const at = json.indexOf('"x":2');
     expect(() => read(`${json.slice(0, at)}"x":9${json.slice(at + 5)}`)).toThrow(/this state 3 is not the one in the list of states/);

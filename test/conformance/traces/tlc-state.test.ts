@@ -16,7 +16,7 @@ describe('a state', () => {
     ['/\\ a 1', /^f:1:6: unexpected "1" where "=" is expected$/],
     ['/\\ = 1', /^f:1:4: unexpected "=" where a variable is expected$/],
     ['', /^f:1:1: the text ends where a variable is expected/],
-  ])('rejects the malformed state %j', (text, message) => expect(() => printedState(reader(text))).toThrow(message));
+  ])('the parser rejects the malformed state %j', (text, message) => expect(() => printedState(reader(text))).toThrow(message));
 });
 
 describe('an action', () => {
@@ -26,7 +26,7 @@ describe('an action', () => {
     [`<Step ${place}`, 'Step', 0],
     [`<I!J!Step(1) ${place}`, 'I!J!Step', 1],
     ['<Up>', 'Up', 0],
-  ])('parses the action name and parameters from the TLC state heading %s', (heading, name, parameters) => {
+  ])('the parser reads the action name and parameters from the TLC state heading %s', (heading, name, parameters) => {
     const action = printedAction(reader(heading));
     expect([action?.name, action?.parameters.length]).toEqual([name, parameters]);
   });
@@ -38,7 +38,7 @@ describe('an action', () => {
     },
   );
 
-  it('rejects an action label with a missing parameter value', () => {
+  it('the parser rejects an action label with a missing parameter value', () => {
     expect(() => printedAction(reader(`<Step(p1, ) ${place}`))).toThrow(/^f:1:11: unexpected "\)" where a value is expected$/);
   });
 });

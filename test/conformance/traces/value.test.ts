@@ -29,7 +29,7 @@ const { value } = fc.letrec<{ value: string }>((tie) => ({
 }));
 
 describe('a value', () => {
-  it('decodes Unicode escapes in a string', () => {
+  it('the parser decodes Unicode escapes in a string', () => {
     const heap = new Heap();
     expect(readValue(heap, '"\\u001b##\\u005b"')).toBe(heap.str('\u001b##['));
   });
@@ -61,13 +61,13 @@ describe('a value', () => {
     expect(heap.toText(readValue(heap, written))).toBe(printed);
   });
 
-  it('parses a function with 5,000 keys', () => {
+  it('the parser reads a function with 5,000 keys', () => {
     const keys = Array.from({ length: 5000 }, (_, i) => `${i * 2} :> ${i}`);
     const heap = new Heap();
     expect(heap.size(heap.domain(readValue(heap, `(${keys.join(' @@ ')})`)))).toBe(5000);
   });
 
-  it("rejects an identifier that is not one of the model's model values", () => {
+  it("the parser rejects an identifier that is not one of the model's model values", () => {
     const source = { path: 'f', text: '{p1,\n p3}' };
     const node = new ValueReader(source).value();
     const decode = (modelValues: ReadonlySet<string>): Id => decodeTla({ heap: new Heap(), modelValues, source }, node);
@@ -75,7 +75,7 @@ describe('a value', () => {
     expect(decode(new Set(['p1', 'p3']))).toBeGreaterThan(0);
   });
 
-  it('parses a huge interval without enumerating it', () => {
+  it('the parser reads a huge interval without enumerating it', () => {
     const heap = new Heap();
     expect(heap.toText(readValue(heap, '0..2000000000'))).toBe('0..2000000000');
     expect(readValue(heap, '0..5000')).toBe(readValue(heap, `{${Array.from({ length: 5001 }, (_, i) => i).join(', ')}}`));
@@ -100,7 +100,7 @@ describe('a value', () => {
     ['<<\n{1, "a"}>>', /^f:1:1: ./],
     [`${'<<'.repeat(600)}${'>>'.repeat(600)}`, /nested deeper than 500 levels/],
   ];
-  it.each(wrong)('rejects the malformed value %s', (written, message) => {
+  it.each(wrong)('the parser rejects the malformed value %s', (written, message) => {
     const heap = new Heap();
     const before = heap.sp;
     expect(() => readValue(heap, written)).toThrow(TlaError);

@@ -15,12 +15,12 @@ describe('Redis replies', () => {
     ['$-1\r\n', { type: 'nothing' }],
     [':-7\r\n', { type: 'integer', value: -7 }],
     ['-UNKNOWN nobody knows\r\n', { type: 'error', code: 'UNKNOWN', message: 'nobody knows' }],
-  ])('parses the Redis reply %j only once it is complete', (text, reply) => {
+  ])('the fault tester parses the Redis reply %j only once it is complete', (text, reply) => {
     expect(readReply(`${text}rest`)).toEqual({ reply, rest: 'rest' });
     for (let n = 0; n < text.length; n++) expect(readReply(text.slice(0, n))).toBeUndefined();
   });
 
-  it('throws on an unsupported type of Redis reply', () => {
+  it('the fault tester throws on an unsupported type of Redis reply', () => {
     expect(() => readReply('*1\r\n')).toThrow('an answer that is none');
   });
 });

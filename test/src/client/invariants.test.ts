@@ -120,12 +120,12 @@ describe('invariants', () => {
 });
 
 describe('properties of steps', () => {
-  it('MonotonicSerial fails if a client’s serial number decreases', () => {
+  it('the property MonotonicSerial fails if a client’s serial number decreases', () => {
     expect(stepProperties.MonotonicSerial?.(c, client({ next: 2 }), client({ next: 1 }))).toBe(false);
     expect(stepProperties.MonotonicSerial?.(c, client({ next: 1 }), client({ next: 2 }))).toBe(true);
   });
 
-  it('LeaderForgetsNothing fails if a leader loses applied or uncommitted entries', () => {
+  it('the property LeaderForgetsNothing fails if a leader loses applied or uncommitted entries', () => {
     const [before, after] = [cluster({ log: [entry(1)], applied: { s1: 1, s2: 0 } }), cluster({ log: [entry(1)] })];
     expect(stepProperties.LeaderForgetsNothing?.(c, before, after)).toBe(false);
     expect(stepProperties.LeaderForgetsNothing?.(c, after, before)).toBe(true);

@@ -17,7 +17,7 @@ describe('ClientSessions.tla and src/client', () => {
     expect([...next].sort((a, b) => position(a) - position(b))).toEqual(next);
   });
 
-  it('each action has the specification’s parameters, plus the message that it receives', () => {
+  it('each action in the code takes the same parameters as in the TLA+ specification, plus the message that it receives', () => {
     const c = config({ clients: ['c1'], reads: { c1: [2] }, forgetful: ['c1'] });
     const sent = run(c, { type: 'Register' }, { type: 'AppendEntry' }, { type: 'Commit' }, { type: 'Apply', s: 's1' }).network;
     const messages: typeof sent = [
@@ -35,7 +35,7 @@ describe('ClientSessions.tla and src/client', () => {
     }
   });
 
-  it('the code has the specification’s safety properties, in the same order', () => {
+  it('the code defines the TLA+ specification’s safety properties, in the same order', () => {
     const inCode = properties('client/models/MCClientSessions_refuses').filter((name) => position(name) < position('EventualReply'));
     expect(inCode).toEqual([...Object.keys(invariants), ...Object.keys(stepProperties)]);
   });

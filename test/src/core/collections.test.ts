@@ -55,7 +55,7 @@ describe('functions as records', () => {
     expect(except(map, 'a', at(map, 'a'))).toBe(map);
   });
 
-  it('`at` throws for a missing key', () => {
+  it('the map lookup `at` throws for a missing key', () => {
     expect(() => at({ a: 1 }, 'b')).toThrow('no entry for b');
   });
 

@@ -55,7 +55,7 @@ describe('each invariant', () => {
     expect(violated({})).toEqual([]);
   });
 
-  it('TypeOK fails for a ballot or index out of range, and for acks of the wrong slots', () => {
+  it('the property TypeOK fails for a ballot or index out of range, and for acks of the wrong slots', () => {
     expect(violated({ replicas: { r3: { maxBal: 13 } } })).toEqual(['TypeOK']);
     expect(violated({ replicas: { r2: { acks: [[]] } } })).toEqual(['TypeOK']);
     expect(violated({ network: [{ type: 'Heartbeat', to: 'r3', bal: 2, commit: 7, round: 0 }] })).toEqual(['TypeOK']);
@@ -74,26 +74,26 @@ describe('each invariant', () => {
     expect(failing.map(([name]) => name)).toEqual(['Nontriviality']);
   });
 
-  it('OneValuePerBallot fails if one ballot proposes two values for the same slot', () => {
+  it('the property OneValuePerBallot fails if one ballot proposes two values for the same slot', () => {
     expect(violated({ network: [{ type: '2a', to: 'r3', bal: 1, slot: 1, val: y }] })).toEqual(['OneValuePerBallot']);
     expect(violated({ network: [{ type: '2a', to: 'r3', bal: 1, slot: 2, val: y }] })).toEqual([]);
   });
 
-  it('AcceptedWasProposed fails for a vote without a matching proposal', () => {
+  it('the property AcceptedWasProposed fails for a vote without a matching proposal', () => {
     const votes = [{ bal: 2, val: x }];
     expect(violated({ replicas: { r3: { maxBal: 2, votes } }, history: withVotes(vote('r3', 2, x)) })).toEqual(['AcceptedWasProposed']);
   });
 
-  it('VotedBelowSeen fails for a vote above the replica’s highest ballot', () => {
+  it('the property VotedBelowSeen fails for a vote above the replica’s highest ballot', () => {
     expect(violated({ replicas: { r1: { maxBal: 0 } } })).toEqual(['VotedBelowSeen']);
   });
 
-  it('LastVoteRemembered fails if a replica forgets a vote or stores a vote that it never cast', () => {
+  it('the property LastVoteRemembered fails if a replica forgets a vote or stores a vote that it never cast', () => {
     expect(violated({ replicas: { r3: { maxBal: 1, votes: [{ bal: 1, val: x }] } } })).toEqual(['LastVoteRemembered']);
     expect(violated({ replicas: { r1: { votes: [], commit: 0 } } })).toContain('LastVoteRemembered');
   });
 
-  it('PromisesKept fails for a vote below a promised ballot, even in a new slot', () => {
+  it('the property PromisesKept fails for a vote below a promised ballot, even in a new slot', () => {
     const late: Cast = { acc: 'r1', slot: 2, bal: 1, val: y };
     expect(violated({ history: withVotes(late) })).toContain('PromisesKept');
     expect(violated({ history: withVotes({ ...late, bal: 2 }) })).not.toContain('PromisesKept');
@@ -104,11 +104,11 @@ describe('each invariant', () => {
     expect(violated({ replicas: { r3: wrong } })).toEqual(['LastVoteRemembered', 'LearnedIsChosen', 'LogsAgree']);
   });
 
-  it('CommittedIsDurable fails if a majority lacks a committed value', () => {
+  it('the property CommittedIsDurable fails if a majority lacks a committed value', () => {
     expect(violated({ replicas: { r1: { votes: [], commit: 0 } } })).toContain('CommittedIsDurable');
   });
 
-  it('ReadsAreLinearizable fails if a read returns a stale or uncommitted index', () => {
+  it('the property ReadsAreLinearizable fails if a read returns a stale or uncommitted index', () => {
     const answer = (index: number): Changes => ({
       network: [{ type: 'ReadResponse', bal: 0, read: 'q1', index }],
       history: { asked: { q1: 1, q2: -1 } },
@@ -124,14 +124,14 @@ describe('each invariant', () => {
     expect(violated({ replicas: { r3: { reading } } })).toEqual(['PhaseHasItsOwn']);
   });
 
-  it('CountedHaveAnswered fails if a replica counts a reply that was never sent', () => {
+  it('the property CountedHaveAnswered fails if a replica counts a reply that was never sent', () => {
     const { reading } = replica(one, 'r2');
     expect(violated({ replicas: { r3: { phase: 'prepare', promised: ['r1'] } } })).toEqual(['CountedHaveAnswered']);
     expect(violated({ replicas: { r2: { acks: [['r3']] } } })).toEqual(['TypeOK', 'CountedHaveAnswered']);
     expect(violated({ replicas: { r2: { reading: { ...reading, acks: ['r3'] } } } })).toEqual(['CountedHaveAnswered']);
   });
 
-  it('NobodyAnswersItself fails if a replica sends a reply to itself', () => {
+  it('the property NobodyAnswersItself fails if a replica sends a reply to itself', () => {
     expect(violated({ network: [{ type: '2b', to: 'r2', from: 'r2', bal: 2, slot: 1 }] })).toEqual(['NobodyAnswersItself']);
   });
 });
@@ -139,29 +139,29 @@ describe('each invariant', () => {
 describe('each property of a step', () => {
   const breaks = (name: string, changes: Changes): boolean => stepProperties[name]?.(c, one, changed(changes)) === false;
 
-  it('MonotonicMaxBal fails if a replica’s ballot decreases', () => {
+  it('the property MonotonicMaxBal fails if a replica’s ballot decreases', () => {
     expect(breaks('MonotonicMaxBal', { replicas: { r1: { maxBal: 1 } } })).toBe(true);
     expect(breaks('MonotonicMaxBal', {})).toBe(false);
   });
 
-  it('MonotonicCommit fails if the commit index decreases, even in a crash', () => {
+  it('the property MonotonicCommit fails if the commit index decreases, even in a crash', () => {
     const crashed = { promised: [], best: [], acks: [], phase: 'idle' } as const;
     expect(breaks('MonotonicCommit', { replicas: { r1: crashed } })).toBe(false);
     expect(breaks('MonotonicCommit', { replicas: { r1: { ...crashed, commit: 0 } } })).toBe(true);
   });
 
-  it('LeaderKeepsBallot fails if a leader goes back to the prepare phase', () => {
+  it('the property LeaderKeepsBallot fails if a leader goes back to the prepare phase', () => {
     expect(breaks('LeaderKeepsBallot', { replicas: { r2: { phase: 'prepare' } } })).toBe(true);
     expect(breaks('LeaderKeepsBallot', { replicas: { r2: { phase: 'idle' } } })).toBe(false);
   });
 
-  it('OnlyLeadersPropose fails if a replica sends an accept request while it is not the leader', () => {
+  it('the property OnlyLeadersPropose fails if a replica sends an accept request while it is not the leader', () => {
     const again: MultiPaxosMessage = { type: '2a', to: 'r3', bal: 2, slot: 1, val: y };
     expect(breaks('OnlyLeadersPropose', { network: [again] })).toBe(false);
     expect(breaks('OnlyLeadersPropose', { network: [again], replicas: { r2: { phase: 'idle' } } })).toBe(true);
   });
 
-  it('NoReadIsLost fails if a leader drops a waiting read without answering it', () => {
+  it('the property NoReadIsLost fails if a leader drops a waiting read without answering it', () => {
     const reading = { queue: [{ read: 'q1', index: 1 }], batch: [], round: 0, acks: [] };
     const waiting = changed({ replicas: { r2: { reading } } });
     const isLost = (changes: Changes): boolean => stepProperties.NoReadIsLost?.(c, waiting, changed(changes)) === false;

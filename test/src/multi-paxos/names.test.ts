@@ -11,7 +11,7 @@ const reads = read('src/multi-paxos/reads.ts');
 const handlers = ['Phase1b', 'ReceivePromise', 'Phase2b', 'ReceiveAccepted', 'HandleHeartbeat', 'HandleHeartbeatReply'];
 
 describe('MultiPaxos.tla and src/multi-paxos', () => {
-  it('the code has the specification’s actions, in the same order', () => {
+  it('the code defines the TLA+ specification’s actions, in the same order', () => {
     expect(next.length).toBeGreaterThan(0);
     const ofReads = exported(reads);
     expect(ofReads).toEqual(next.filter((name) => ofReads.includes(name)));

@@ -68,7 +68,7 @@ describe('a replica that lacks compacted slots', () => {
 });
 
 describe('MultiPaxosSnapshots.tla and src/multi-paxos/snapshots.ts', () => {
-  it('the code has the specification’s snapshot actions, in the same order', () => {
+  it('the code defines the TLA+ specification’s snapshot actions, in the same order', () => {
     const { position } = specification('multi-paxos/MultiPaxosSnapshots');
     const own = exported(read('src/multi-paxos/snapshots.ts')).filter((name) => name.endsWith('Snapshot'));
     expect(own).toHaveLength(3);

@@ -150,7 +150,7 @@ describe('Learn (2.3)', () => {
     expect(Learn(c, unaware, heard, 1, 'v1')).toBeUndefined();
   });
 
-  it('a learner counts only 2b messages as votes', () => {
+  it('a learner counts only "accepted" (phase 2b) messages as votes', () => {
     const heard = deepFreeze([msg2b('a1', 1, 'v1'), msg1b('a2', 1, 1, 'v1'), msg2a(1, 'v1'), msg1a(1)]);
     expect(Learn(c, unaware, heard, 1, 'v1')).toBeUndefined();
   });

@@ -30,7 +30,7 @@ it.each([
   ['a value without a vote', { maxVBal: -1, maxVal: 'v1' }],
   ['a ballot below -1', { maxVBal: -2, maxVal: 'v1' }],
   ['an unknown field', { maxVBal: -1, other: 0 }],
-])('a promise or acceptor state with %s is rejected', (_, vote) => {
+])('the decoder rejects a malformed promise or acceptor state (one with %s)', (_, vote) => {
   expect(decode({ type: '1b', acc: 'a1', bal: 2, ...vote })).toBeUndefined();
   expect(decodeDurable({ role: 'acceptor', maxBal: 2, ...vote })).toBeUndefined();
 });

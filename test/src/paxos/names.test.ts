@@ -13,14 +13,14 @@ const next = [...(/^Next ==\n((?: {4}\\\/ .*\n)+)/m.exec(spec)?.[1] ?? '').match
 const position = (name: string): number => spec.search(new RegExp(`^${name}(\\(.*\\))? ==`, 'm'));
 
 describe('Paxos.tla and src/paxos', () => {
-  it('the code has the specification’s actions, in the same order', () => {
+  it('the code defines the TLA+ specification’s actions, in the same order', () => {
     const exported = [...code.matchAll(/^export function (\w+)/gm)].map((match) => match[1]);
     expect(next.length).toBeGreaterThan(0);
     expect(exported).toEqual(next);
     expect([...next].sort((a, b) => position(a) - position(b))).toEqual(next);
   });
 
-  it('each action has the specification’s parameters', () => {
+  it('each action in the code takes the same parameters as in the TLA+ specification', () => {
     const c = config(1);
     for (const name of next) {
       const parameters = new RegExp(`^${name}\\((.*)\\) ==`, 'm').exec(spec)?.[1]?.split(', ');

@@ -28,7 +28,7 @@ describe('decode', () => {
     expect(decode(m)).not.toBe(m);
   });
 
-  it('decodes every generated message from JSON unchanged', () => {
+  it('the decoder reads every generated message from JSON unchanged', () => {
     fc.assert(
       fc.property(anyMessage, (m) => {
         expect(decode(JSON.parse(JSON.stringify(m)))).toEqual(m);
@@ -63,7 +63,7 @@ describe('decode', () => {
     },
   );
 
-  it('rejects a message whose type is unknown or does not match its fields', () => {
+  it('the decoder rejects a message whose type is unknown or does not match its fields', () => {
     for (const type of ['', 'Timeout', 'constructor', '__proto__', 'RequestVote', 1, null, undefined])
       expect(decode({ ...stepUp(1), type })).toBeUndefined();
     for (const { type } of one) {
@@ -71,7 +71,7 @@ describe('decode', () => {
     }
   });
 
-  it('rejects a message with inherited fields or getters', () => {
+  it('the decoder rejects a message with inherited fields or getters', () => {
     const m = stepUp(1);
     expect(decode(Object.create(m))).toBeUndefined();
     expect(decode(Object.assign(Object.create({ term: 1 }), { type: m.type, to: m.to, from: m.from }))).toBeUndefined();
@@ -87,7 +87,7 @@ describe('decode', () => {
     expect(decode(Object.assign([], m))).toBeUndefined();
   });
 
-  it('accepts a position only if its term and index are both 0 or both positive integers', () => {
+  it('the decoder accepts a position only if its term and index are both 0 or both positive integers', () => {
     const at = (term: unknown, index: unknown): unknown => decode({ ...requestVote(1), position: { term, index } });
     expect(at(0, 0)).toBeDefined();
     expect(at(1, 1)).toBeDefined();
@@ -111,14 +111,14 @@ describe('decode', () => {
     expect(decode({ ...report(0, {}) })).toBeDefined();
   });
 
-  it('accepts an entry only with a positive term and an optional string value', () => {
+  it('the decoder accepts an entry only with a positive term and an optional string value', () => {
     const of = (found: unknown): unknown => decode({ ...answer, entries: found });
     expect(of([noop(1), { term: 1, value: '' }])).toBeDefined();
     for (const entry of [noop(0), { term: 1, value: undefined }, { term: 1, value: 1 }, { term: 1, type: 'noop' }, { value: 'x' }, null])
       expect(of([entry])).toBeUndefined();
   });
 
-  it('rejects a sparse array, an array with extra properties and an array-like object', () => {
+  it('the decoder rejects a sparse array, an array with extra properties and an array-like object', () => {
     const of = (found: unknown): unknown => decode({ ...answer, entries: found });
     expect(of([])).toBeDefined();
     expect(of(new Array(1))).toBeUndefined();
@@ -139,7 +139,7 @@ describe('decode', () => {
     expect(Object.getPrototypeOf(Reflect.get(Object(of(strange)), 'positions'))).toBe(Object.prototype);
   });
 
-  it('rejects a member name that is empty or not a string', () => {
+  it('the decoder rejects a member name that is empty or not a string', () => {
     for (const key of ['to', 'from']) {
       expect(decode({ ...stepUp(1), [key]: '' })).toBeUndefined();
       expect(decode({ ...stepUp(1), [key]: 1 })).toBeUndefined();

@@ -237,7 +237,7 @@ describe('HandleRequestVoteResponse (Raft section 5.2, and the paper, dry run)',
     ['a vote that reaches a primary', primary(2), vote(2, true)],
     ['a vote that reaches a secondary', secondary({ currentTerm: 2 }), vote(2, true)],
     ['a dry-run vote that reaches a secondary', secondary({ currentTerm: 2 }), vote(2, true, dry)],
-  ])('a member does not count a vote response that is refused or belongs to another election (%s)', (_, s, m) => {
+  ])('a member counts no vote from a response that is a refusal or does not match its term and role (%s)', (_, s, m) => {
     expect(HandleRequestVoteResponse(s, m)).toBeUndefined();
   });
 });

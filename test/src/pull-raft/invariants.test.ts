@@ -159,7 +159,7 @@ describe('the invariants (the paper, and Raft Figure 3)', () => {
     expect(Object.keys(wrong)).toEqual(Object.keys(invariants));
   });
 
-  it('LeaderCompleteness applies only to primaries, and to entries committed in older terms', () => {
+  it('the property LeaderCompleteness applies only to primaries, and to entries committed in older terms', () => {
     const holds = (changes: Changes): boolean => invariants.LeaderCompleteness?.(c, changed(changes)) === true;
     expect(holds({ members: { s1: { log: [noop(1)] } } })).toBe(true);
     expect(holds({ members: { s3: { state: 'Candidate', currentTerm: 3 } } })).toBe(true);
@@ -218,7 +218,7 @@ describe('the step properties (Raft Figures 2 and 3)', () => {
     expect(stepProperties.MonotonicCommitPoint?.(never, before, p.state)).toBe(false);
   });
 
-  it('PrimaryAppendOnly lets a primary append entries of older terms while it catches up', () => {
+  it('the property PrimaryAppendOnly lets a primary append entries of older terms while it catches up', () => {
     const elected = changed({ members: { s1: { currentTerm: 3 } } });
     const caughtUp = changed({ members: { s1: { currentTerm: 3, log: [...log, noop(2)] } } });
     expect(stepProperties.PrimaryAppendOnly?.(c, elected, caughtUp)).toBe(true);
@@ -230,13 +230,13 @@ describe('the step properties (Raft Figures 2 and 3)', () => {
     expect(stepProperties.MonotonicLastPosition?.(c, one, changed({ members: { s1: { state: 'Secondary', ...s2 } } }))).toBe(true);
   });
 
-  it('TransferIsToEqual fails if a primary hands over to a member that lacks an entry', () => {
+  it('the property TransferIsToEqual fails if a primary hands over to a member that lacks an entry', () => {
     const after = changed({ network: [...one.network, { type: 'StepUpRequest', to: 's2', from: 's1', term: 2 }] });
     const from = (s2: Partial<PullRaftState>) => stepProperties.TransferIsToEqual?.(c, changed({ members: { s2 } }), after);
     expect([from({}), from({ log: log.slice(0, 1) }), from({ log: [], currentTerm: 3 })]).toEqual([true, false, true]);
   });
 
-  it('NoReadIsLost fails if a primary drops a waiting read without answering it', () => {
+  it('the property NoReadIsLost fails if a primary drops a waiting read without answering it', () => {
     const before = changed({ members: { s1: { reading: waiting } } });
     const holds = (changes: Changes) => stepProperties.NoReadIsLost?.(c, before, changed(changes));
     expect(holds({})).toBe(false);

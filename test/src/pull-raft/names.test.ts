@@ -28,7 +28,7 @@ const delivered = messages.map((m): readonly PullRaftAction[] => pullRaft.delive
 const forMessages = next.filter((name) => name.startsWith('Handle') || ['Rollback', 'LeaveSyncSource'].includes(name));
 
 describe('PullRaft.tla and src/pull-raft', () => {
-  it('the code has the specification’s actions, in the same order', () => {
+  it('the code defines the TLA+ specification’s actions, in the same order', () => {
     expect(next.length).toBeGreaterThan(0);
     const byFile = files.map((code) => exported(code).filter((name) => !['MayStand', 'StartElection'].includes(name)));
     expect(byFile.flat().toSorted()).toEqual(next.toSorted());

@@ -147,7 +147,7 @@ describe('TypeOK', () => {
     ['a read at an index above the range', { asked: { r1: 8, r2: -1 } }],
     ['a read at an index below the range', { asked: { r1: -2, r2: -1 } }],
     ['a missing read', { asked: { r1: 1 } }],
-  ])('TypeOK rejects a history with %s', (_, changes) => {
+  ])('the type invariant TypeOK rejects malformed history variables (with %s)', (_, changes) => {
     expect(ofHistory(changes)).toBe(false);
   });
 });

@@ -64,13 +64,13 @@ const message: fc.Arbitrary<RaftMessage> = fc.oneof(
 );
 
 describe('decode', () => {
-  it('rejects a nonzero prevLogTerm when prevLogIndex is 0', () => {
+  it('the decoder rejects a nonzero prevLogTerm when prevLogIndex is 0', () => {
     const m = { type: 'AppendEntriesRequest', to: 's1', term: 1, leaderId: 's2', entries: [], leaderCommit: 0, round: 0 };
     expect(decode({ ...m, prevLogIndex: 0, prevLogTerm: 0 })).toBeDefined();
     expect(decode({ ...m, prevLogIndex: 0, prevLogTerm: 7 })).toBeUndefined();
   });
 
-  it('decodes every generated message from JSON unchanged', () => {
+  it('the decoder reads every generated message from JSON unchanged', () => {
     fc.assert(
       fc.property(message, (m) => {
         expect(decode(JSON.parse(JSON.stringify(m)))).toEqual(m);
@@ -91,7 +91,7 @@ describe('decode', () => {
     );
   });
 
-  it('rejects a message with an extra or missing field', () => {
+  it('the decoder rejects a message with an extra or missing field', () => {
     fc.assert(
       fc.property(message, (m) => {
         expect(decode({ ...m, extra: 1 })).toBeUndefined();
@@ -102,7 +102,7 @@ describe('decode', () => {
     );
   });
 
-  it('rejects a message with inherited fields or getters', () => {
+  it('the decoder rejects a message with inherited fields or getters', () => {
     const m = { type: 'TimeoutNowRequest', to: 's1', term: 1, leaderId: 's2' };
     expect(decode(m)).toEqual(m);
     expect(decode(Object.create(m))).toBeUndefined();
@@ -119,7 +119,7 @@ describe('decode', () => {
     expect(decode(Object.assign([], m))).toBeUndefined();
   });
 
-  it('rejects unsorted or duplicate voters, and a server that is both voter and learner', () => {
+  it('the decoder rejects unsorted or duplicate voters, and a server that is both voter and learner', () => {
     const m = (voters: readonly string[], learners: readonly string[]): unknown => ({
       type: 'InstallSnapshotRequest',
       to: 's1',
@@ -136,7 +136,7 @@ describe('decode', () => {
     expect(decode(m([''], []))).toBeUndefined();
   });
 
-  it('rejects a sparse array, an array with extra properties and an array-like object', () => {
+  it('the decoder rejects a sparse array, an array with extra properties and an array-like object', () => {
     const m = (entries: unknown): unknown => ({
       type: 'AppendEntriesRequest',
       to: 's1',

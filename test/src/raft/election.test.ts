@@ -147,7 +147,7 @@ describe('thesis 9.6, PreVote', () => {
     ['a response that reaches a candidate', candidate(2), preVote(2, true)],
     ['a response that reaches a follower', follower({ currentTerm: 2 }), preVote(2, true)],
     ['a response that reaches a leader', leader(2), preVote(2, true)],
-  ])('a server does not count a pre-vote response that is refused or belongs to another election (%s)', (_, s, m) => {
+  ])('a server counts no pre-vote from a response that is a refusal or does not match its term and role (%s)', (_, s, m) => {
     expect(HandleRequestPreVoteResponse(s, m)).toBeUndefined();
   });
 
@@ -275,7 +275,7 @@ describe('HandleRequestVoteResponse (section 5.2, leader election)', () => {
     ['a vote that reaches a leader', leader(2), vote(2, true)],
     ['a vote that reaches a follower', follower({ currentTerm: 2 }), vote(2, true)],
     ['a vote that reaches a pre-candidate', preCandidate(2), vote(2, true)],
-  ])('a server does not count a vote response that is refused or belongs to another election (%s)', (_, s, m) => {
+  ])('a server counts no vote from a response that is a refusal or does not match its term and role (%s)', (_, s, m) => {
     expect(HandleRequestVoteResponse(s, m)).toBeUndefined();
   });
 });

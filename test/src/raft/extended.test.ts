@@ -209,7 +209,7 @@ describe('Figure 13 and thesis 6.4: decode', () => {
       for (const value of [undefined, -1, 0.5, [1]]) expect(decode({ ...m, [key]: value }), key).toBeUndefined();
   });
 
-  it('rejects a snapshot chunk whose last index is 0 but whose last term is not', () => {
+  it('the decoder rejects a snapshot chunk whose last index is 0 but whose last term is not', () => {
     expect(decode({ ...chunk, lastIncludedIndex: 0 })).toBeUndefined();
   });
 });

@@ -193,14 +193,14 @@ describe('Figures 2 and 3, thesis 9.6: the properties of steps', () => {
     expect(stepProperties.TermNeedsMajority?.(c, one, changed({ servers: { s3: { currentTerm: 5 } } }))).toBe(true);
   });
 
-  it('TransferStopsRequests fails if a leader’s log changes during a leadership transfer', () => {
+  it('the property TransferStopsRequests fails if a leader’s log changes during a leadership transfer', () => {
     const before = changed({ servers: { s1: { transferee: 's2' } } });
     const log = entries(4);
     const holds = (s1: Partial<RaftState>) => stepProperties.TransferStopsRequests?.(c, before, changed({ servers: { s1 } }));
     expect([holds({ transferee: 's2', log }), holds({ log }), holds({ transferee: 's2' })]).toEqual([false, true, true]);
   });
 
-  it('TransferIsToEqual fails if TimeoutNow goes to a non-voter or to a server that lacks an entry', () => {
+  it('the property TransferIsToEqual fails if TimeoutNow goes to a non-voter or to a server that lacks an entry', () => {
     const after = changed({ network: [...one.network, { type: 'TimeoutNowRequest', to: 's2', term: 2, leaderId: 's1' }] });
     const from = (before: Changes) => stepProperties.TransferIsToEqual?.(c, changed(before), after);
     const alone = [...items(one.processes.s1?.log ?? []), members(2, ['s1'])];
@@ -210,7 +210,7 @@ describe('Figures 2 and 3, thesis 9.6: the properties of steps', () => {
     expect(from({ servers: { s2: { log: [noop(1)], currentTerm: 3 } } })).toBe(true);
   });
 
-  it('NextIndexBackOnRefusal lets nextIndex decrease only after a matching rejection', () => {
+  it('the property NextIndexBackOnRefusal lets nextIndex decrease only after a matching rejection', () => {
     const refusal = { type: 'AppendEntriesResponse', to: 's1', term: 2, from: 's3', success: false, matchIndex: 0, round: 0 } as const;
     const next = one.processes.s1?.nextIndex.s3 ?? 0;
     const back = { servers: { s1: { nextIndex: { ...one.processes.s1?.nextIndex, s3: 1 } } } };
@@ -235,7 +235,7 @@ describe('Figures 2 and 3, thesis 9.6: the properties of steps', () => {
     expect(stepProperties.StatesInOrder?.(same, state, play.state)).toBe(true);
   });
 
-  it('VotersHaveCaughtUp fails if a learner is promoted while it lacks committed entries', () => {
+  it('the property VotersHaveCaughtUp fails if a learner is promoted while it lacks committed entries', () => {
     const learning = { voters: ['s1', 's2'], learners: ['s3'] };
     const log = items(one.processes.s1?.log ?? []);
     const from = (s3: Partial<RaftState>) => {
@@ -246,7 +246,7 @@ describe('Figures 2 and 3, thesis 9.6: the properties of steps', () => {
     expect([from({ log }), from({ log: log.slice(0, 2) }), from({ log: log.slice(0, 1) })]).toEqual([true, true, false]);
   });
 
-  it('NoReadIsLost fails if a leader drops a waiting read without answering it', () => {
+  it('the property NoReadIsLost fails if a leader drops a waiting read without answering it', () => {
     const before = changed({ servers: { s1: { reading: waiting } } });
     const holds = (changes: Changes) => stepProperties.NoReadIsLost?.(c, before, changed(changes));
     const begun = { ...waiting, queue: [], batch: waiting.queue };

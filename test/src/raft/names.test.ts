@@ -13,7 +13,7 @@ const files = ['actions', 'leadership', 'reads', 'snapshots', 'members'].map((na
 const code = files.join('\n');
 
 describe('Raft.tla and src/raft', () => {
-  it('the code has the specification’s actions, in the same order', () => {
+  it('the code defines the TLA+ specification’s actions, in the same order', () => {
     expect(next.length).toBeGreaterThan(0);
     expect(exported(code).toSorted()).toEqual([...next, 'StartElection'].toSorted());
     for (const names of files.map(exported)) expect(names).toEqual(names.toSorted((a, b) => position(a) - position(b)));

@@ -230,7 +230,7 @@ describe('section 5.3, Figure 7: a follower is repaired', () => {
     expect(p.at('s1')).toEqual(repaired);
   });
 
-  it("after a follower's log is repaired, a delayed rejection does not move nextIndex back, even if its index matches", () => {
+  it("after a follower's log is repaired, a duplicate of an old rejection does not move nextIndex or matchIndex back", () => {
     const p = diverged();
     const rejection = p.answer(p.send({ type: 'AppendEntries', i: 's1', j: 's3' }));
     p.deliver(rejection);

@@ -6,7 +6,7 @@ const outgoing = (to: string, m: string, replaceable: Outgoing['replaceable']): 
 const sent = (messages: readonly Outgoing[]): readonly unknown[] => messages.map(({ m }) => m);
 
 describe('filtering outgoing messages', () => {
-  it('the outbox sends only the newest heartbeat-like message to each server, but every other message', () => {
+  it('the outbox sends only the newest of several heartbeats to a server, but every vote message', () => {
     const mail = new Mail(100);
     const messages = [
       outgoing('b', 'one', 'light'),

@@ -35,7 +35,7 @@ describe.each(parts)('%s.tla and src/storage/%s', (module, folder, actions, prop
   const disjuncts = /^Next ==\n((?: {4}\\\/ .*\n)+)/m.exec(text)?.[1] ?? '';
   const next = [...disjuncts.matchAll(/(?:\\\/|:) (\w+)(?:\(.*\))?$/gm)].map((match) => match[1] ?? '');
 
-  it('the code has the specification’s actions, in the same order', () => {
+  it('the code defines the TLA+ specification’s actions, in the same order', () => {
     expect(next.length).toBeGreaterThan(9);
     expect(exported(code)).toEqual(next);
     expect([...new Set(actions.map(({ type }) => type))]).toEqual(next);
@@ -43,7 +43,7 @@ describe.each(parts)('%s.tla and src/storage/%s', (module, folder, actions, prop
     expect([...next].sort((a, b) => inText(a) - inText(b))).toEqual(next);
   });
 
-  it('each action has the specification’s parameters', () => {
+  it('each action in the code takes the same parameters as in the TLA+ specification', () => {
     for (const name of next) {
       const action = actions.find(({ type }) => type === name);
       expect(Object.keys(action ?? {})).toEqual(['type', ...spec.parameters(name)]);

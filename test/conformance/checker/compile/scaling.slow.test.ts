@@ -83,7 +83,7 @@ describe('a chain of definitions that each use the previous definition several t
     expect(checkModel(modelOf({ defs, inv: `\\A k \\in 1..2 : I(k)!top = x + k + ${LENGTH}` })).verdict).toBe('ok');
   });
 
-  it('finds the violation of an invariant that is built from a chain of 48 definitions', () => {
+  it('the checker finds the violation of an invariant that is built from a chain of 48 definitions', () => {
     const result = checkModel(modelOf({ defs: chain('x', STEP), inv: `top < ${LENGTH} + 2` }));
     expect(result).toMatchObject({ verdict: 'safety', trace: { states: { length: 3 } } });
   });

@@ -126,11 +126,11 @@ describe('level checking', () => {
     ["Bad == Next(x' + 1) = 2", /already contains a prime/],
     ['Bad == [a |-> 1, b |-> 2, a |-> 3]', /given twice/],
     ['Bad == {r \\in [a : {1}, a : {2}] : TRUE}', /given twice/],
-  ])('rejects the ill-formed definition %s', (definition, message) => {
+  ])('the checker rejects the ill-formed definition %s', (definition, message) => {
     expect(() => load(definition)).toThrow(message);
   });
 
-  it('accepts valid combinations of state, action and temporal formulas', () => {
+  it('the checker accepts valid combinations of state, action and temporal formulas', () => {
     const good = [
       '[][A]_x',
       '<><<A>>_x',
@@ -144,7 +144,7 @@ describe('level checking', () => {
     expect(() => load(good.map((formula, i) => `Good${i} == ${formula}`).join('\n'))).not.toThrow();
   });
 
-  it('rejects a configuration that replaces a constant with a state function', () => {
+  it('the checker rejects a configuration that replaces a constant with a state function', () => {
     expect(() => check('CONSTANT C\nVARIABLE x\nNow == x', 'CONSTANT C <- Now\n')).toThrow(TlaError);
   });
 });

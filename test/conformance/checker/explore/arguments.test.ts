@@ -18,7 +18,7 @@ it.each([
   expect(check(`${definitions}\nNext == ${next}`, behaviour)).toEqual(expected);
 });
 
-it('finds the next-state relation when a specification passes it as an argument', () => {
+it('the checker finds the next-state relation when a specification passes it as an argument', () => {
   const always = "Next == n' = 1 - n\nAlways(F) == F\n";
   expect(check(`${always}Spec == Init /\\ Always([][Next]_n)`, 'SPECIFICATION Spec\n')).toEqual(['ok', 3, 2, 2]);
   expect(check(`${always}Steps == [][Next]_n\nSpec == Init /\\ Always(Steps)`, 'SPECIFICATION Spec\n')).toEqual(['ok', 3, 2, 2]);

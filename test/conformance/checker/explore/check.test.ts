@@ -47,25 +47,25 @@ describe('verdicts', () => {
     expect(r.actions).toEqual([{ name: 'Step', generated: 4, distinct: 3 }]);
   });
 
-  it('reports a violated invariant with a shortest trace', () => {
+  it('the checker reports a violated invariant with a shortest trace', () => {
     const m = model(CYCLE, 'INIT Init\nNEXT Next\nINVARIANT Small\n');
     const r = checkModel(m);
     expect(r).toMatchObject({ verdict: 'safety', property: 'Small', complete: false });
     expect(steps(m, r)).toEqual(['0', 'Step() 1', 'Step() 2', 'Step() 3']);
   });
 
-  it('finds an action property violation on a step to an already visited state', () => {
+  it('the checker finds an action property violation on a step to an already visited state', () => {
     const m = model(CYCLE, 'INIT Init\nNEXT Next\nPROPERTY Rises\n');
     const r = checkModel(m);
     expect(r).toMatchObject({ verdict: 'safety', property: 'Rises' });
     expect(steps(m, r).at(-1)).toBe('Step() 0');
   });
 
-  it('reports a property that is false in an initial state', () => {
+  it('the checker reports a property that is false in an initial state', () => {
     expect(check(CYCLE, 'INIT Init\nNEXT Next\nPROPERTY StartsAtOne\n')).toMatchObject({ verdict: 'safety', property: 'StartsAtOne' });
   });
 
-  it('reports a deadlock unless CHECK_DEADLOCK is FALSE', () => {
+  it('the checker reports a deadlock unless CHECK_DEADLOCK is FALSE', () => {
     const spec = "EXTENDS Naturals\nVARIABLE x\nInit == x = 0\nNext == x < 2 /\\ x' = x + 1\n";
     const r = check(spec, 'INIT Init\nNEXT Next\n');
     expect(r).toMatchObject({ verdict: 'deadlock', distinct: 3 });
@@ -85,7 +85,7 @@ describe('verdicts', () => {
     expect(check(spec, 'INIT Init\nNEXT Next\n', { maxDepth: 5 })).toMatchObject({ verdict: 'incomplete', complete: false });
   });
 
-  it('reports a violated liveness property with a counterexample', () => {
+  it('the checker reports a violated liveness property with a counterexample', () => {
     const m = model(`${CYCLE}Live == <>(x = 3)\n`, 'INIT Init\nNEXT Next\nPROPERTY Live\n');
     const r = checkModel(m);
     expect(r).toMatchObject({ verdict: 'liveness', property: 'Live', distinct: 4, complete: true });
@@ -174,7 +174,7 @@ Stay == UNCHANGED <<s, f, g>>
     expect(check(spec, 'INIT Init\nNEXT Next\nINVARIANT Inv\n')).toMatchObject({ verdict });
   });
 
-  it('does not explore states outside of a constraint, but checks invariants on them', () => {
+  it('the checker does not explore states outside of a constraint, but checks invariants on them', () => {
     const spec = "EXTENDS Naturals\nVARIABLE x\nInit == x = 0\nNext == x' = x + 1\nBound == x < 3\nInv == x < 3\n";
     expect(check(spec, 'INIT Init\nNEXT Next\nCONSTRAINT Bound\n')).toMatchObject({ verdict: 'ok', distinct: 3, generated: 4 });
     expect(check(spec, 'INIT Init\nNEXT Next\nCONSTRAINT Bound\nINVARIANT Inv\n')).toMatchObject({ verdict: 'safety', property: 'Inv' });
@@ -262,12 +262,12 @@ Not == {{2}} \\notin Parts /\\ {{1}, {n + 4}} \\notin Parts
 Wrong == {{1}, {4}} \\in Parts => n # 3
 `;
 
-  it('tests membership in a huge state-dependent set without enumerating it', () => {
+  it('the checker tests membership in a huge state-dependent set without enumerating it', () => {
     const cfg = 'INIT Init\nNEXT Next\nINVARIANTS In Not\nCHECK_DEADLOCK FALSE\n';
     expect(check(body, cfg)).toMatchObject({ verdict: 'ok', generated: 5, distinct: 5, depth: 5 });
   });
 
-  it('re-evaluates membership in a state-dependent set in each state', () => {
+  it('the checker re-evaluates membership in a state-dependent set in each state', () => {
     expect(check(body, 'INIT Init\nNEXT Next\nINVARIANT Wrong\n')).toMatchObject({ verdict: 'safety', depth: 3 });
   });
 });
@@ -288,7 +288,7 @@ Inv == Sum(v0) + Twice(v0) + Third(v0) < 100
 });
 
 describe('modules and the configuration', () => {
-  it('finds extended modules in the same file as the root module', () => {
+  it('the checker finds extended modules in the same file as the root module', () => {
     const text =
       "---- MODULE M ----\nEXTENDS Second\nVARIABLE x\nInit == x = Low\nNext == x < High /\\ x' = x + 1\n====\n\n" +
       '---- MODULE Third ----\nHigh == 3\n====\n---- MODULE Second ----\nEXTENDS Naturals, Third\nLow == 1\n====\n';

@@ -66,9 +66,12 @@ describe("TLC's errors", () => {
 });
 
 describe('a specification', () => {
-  it.each(['[](x < 2)', '[](x \\in Nat)', '[]ENABLED Next'])('rejects a specification with the conjunct %s, as TLC does', (conjunct) => {
-    const spec = `EXTENDS Naturals\nVARIABLE x\nInit == x = 0\nNext == x' \\in 0..3\nSpec == Init /\\ [][Next]_x /\\ ${conjunct}\n`;
-    const outcome = ours({ name: '', spec, config: 'SPECIFICATION Spec\n', exit: 150 });
-    expect(outcome).toMatchObject({ exit: 150, placed: true, message: expect.stringMatching(/cannot be a conjunct .* CONSTRAINT/) });
-  });
+  it.each(['[](x < 2)', '[](x \\in Nat)', '[]ENABLED Next'])(
+    'the checker rejects a SPECIFICATION formula with the unsupported conjunct %s, as TLC does',
+    (conjunct) => {
+      const spec = `EXTENDS Naturals\nVARIABLE x\nInit == x = 0\nNext == x' \\in 0..3\nSpec == Init /\\ [][Next]_x /\\ ${conjunct}\n`;
+      const outcome = ours({ name: '', spec, config: 'SPECIFICATION Spec\n', exit: 150 });
+      expect(outcome).toMatchObject({ exit: 150, placed: true, message: expect.stringMatching(/cannot be a conjunct .* CONSTRAINT/) });
+    },
+  );
 });

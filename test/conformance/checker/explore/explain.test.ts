@@ -66,11 +66,11 @@ describe('a violated invariant', () => {
     ],
     [String.raw`votes[CHOOSE p \in P : TRUE] \in {0}`, [String.raw`votes[CHOOSE p \in P : TRUE] \in {0} is false`]],
     [String.raw`\A p \in P : votes[p] = 0 \/ votes[p] = 1`, [String.raw`votes[p] = 0 \/ votes[p] = 1 is false, p = p1`]],
-  ])('reports the subformula and the values that violate the invariant %s', (formula, expected) => {
+  ])('the checker reports the subformula and the values that violate the invariant %s', (formula, expected) => {
     expect(reasons(formula)).toEqual(expected);
   });
 
-  it('reports the false subformula of an action property or an initial-state property', () => {
+  it('the checker reports the false subformula of an action property or an initial-state property', () => {
     const of = 'PROPERTY';
     expect(reasons(String.raw`[][\A p \in P : votes'[p] <= 1]_votes`, { of })).toEqual(["votes'[p] <= 1 is false, p = p1"]);
     const copies = String.raw`\A p \in P : votes[p] = 0 /\ [][votes'[p] < 2]_votes`;

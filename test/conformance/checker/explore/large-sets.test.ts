@@ -53,7 +53,7 @@ it.each([
   expect(withValue(expression, invariant)).toMatchObject({ verdict: 'ok', message: undefined, distinct: 1 });
 });
 
-it('filters more than a million elements within the default limits', () => {
+it('the checker can filter a set of more than a million elements within its default limits', () => {
   const diagonal = String.raw`{p \in (1..1001) \X (1..1001) : p[1] = p[2]}`;
   expect(withValue(diagonal, 'Cardinality(x) = 1001', THRESHOLDS)).toMatchObject({ verdict: 'ok', distinct: 1 });
 });

@@ -97,7 +97,7 @@ describe("TLC's verdicts", () => {
   });
 
   it.each(['\\A n \\in {x} : <>(x = n)', 'All({y})', 'LET S == {x} IN All(S)', 'All(Nat)'])(
-    'rejects a temporal formula quantified over a variable or infinite set: %s',
+    'the checker rejects a temporal formula quantified over a variable or infinite set: %s',
     (formula) => {
       const run = (): unknown => check(`${COUNTER}Wide == ${formula}`, 'SPECIFICATION Spec\nPROPERTY Wide\nCHECK_DEADLOCK FALSE\n');
       expect(run).toThrow('A temporal formula can be quantified over constant, finite sets only');
@@ -157,7 +157,7 @@ Low == [](x = 2 => [](x < 4 \\/ <>(y = 1)))
     expect(states).toEqual(['0 0', '1 0', '2 0', '3 0']);
   });
 
-  it('reports both a deadlock and the temporal property that its trace violates, as TLC does', () => {
+  it('the checker reports both a deadlock and the temporal property that its trace violates, as TLC does', () => {
     const { result } = check(`${body}Low3 == [](x = 1 => [](x < 3))\nUp == Init /\\ [][Inc]_vars\n`, 'SPECIFICATION Up\nPROPERTY Low3\n');
     expect(result).toMatchObject({ verdict: 'deadlock', distinct: 4, besides: { verdict: 'safety', property: 'Low3' } });
     expect(result.besides?.trace?.states).toHaveLength(4);
@@ -267,7 +267,7 @@ Wide == Init /\\ [][Next]_n /\\ WF_n(Next)
 Again == []<>(n = 0)
 `;
 
-  it('reports a property as vacuous if the constraint leaves no fair behaviour', () => {
+  it('the checker reports a property as vacuous if the constraint leaves no fair behaviour', () => {
     const cfg = 'PROPERTY Again\nCONSTRAINT Few\n';
     expect(check(COUNT, `SPECIFICATION Spec\n${cfg}`).result).toMatchObject({ verdict: 'ok', distinct: 4, vacuous: ['Again'] });
     const { result } = check(COUNT, `SPECIFICATION Wide\n${cfg}`);
@@ -307,7 +307,7 @@ describe('liveness in a simulation', () => {
 });
 
 describe('invalid temporal formulas', () => {
-  it('rejects <>A if the action A is not of the form <<A>>_v', () => {
+  it('the checker rejects <>A if the action A is not of the form <<A>>_v', () => {
     const body = `${COUNTER}Bad == <>(x' = x)\n`;
     expect(() => check(body, 'SPECIFICATION Spec\nPROPERTY Bad\n')).toThrow(/not of the form <<A>>_v/);
   });

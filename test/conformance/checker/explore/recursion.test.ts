@@ -100,7 +100,7 @@ it.each(cases)("the state counts match TLC's for a recursive action that %s", (_
   expect(checkModel(model)).toMatchObject({ verdict: 'ok', generated, distinct });
 });
 
-it('checks 40 mutually recursive definitions without exponential work', () => {
+it('the checker handles 40 mutually recursive definitions without exponential work', () => {
   const count = 40;
   const names = Array.from({ length: count }, (_, i) => `F${i}`);
   const bodies = names.map((name, i) => `${name}(n) == IF n = 0 THEN ${i} ELSE F${(i + 1) % count}(n - 1) + F${(i + 2) % count}(0)`);

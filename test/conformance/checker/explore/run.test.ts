@@ -170,7 +170,7 @@ describe('POSTCONDITION', () => {
     expect(check('Post == 1 = 2\n', 'POSTCONDITION Post\n').result.verdict).toBe('assumption');
   });
 
-  it('rejects a postcondition that reads a variable', () => {
+  it('the checker rejects a postcondition that reads a variable', () => {
     const body = "EXTENDS Naturals\nVARIABLE x\nInit == x = 0\nNext == x' = x\nPost == x = 0\n";
     expect(() => check(body, 'INIT Init\nNEXT Next\nPOSTCONDITION Post\n')).toThrow(/The postcondition must be a constant/);
   });
@@ -237,7 +237,7 @@ describe('random operators', () => {
     expect(values(5)).not.toEqual(values(5_000_000));
   });
 
-  it('reconstructs a counterexample whose initial state is random', () => {
+  it('the checker reconstructs a counterexample whose initial state is random', () => {
     const body =
       "EXTENDS TLC, Naturals\nVARIABLES x, n\nInit == x = RandomElement(1..100000000) /\\ n = 0\nNext == n' = n + 1 /\\ x' \\in {x, RandomElement(1..9)}\nInv == n < 3\n";
     const { result } = check(body, 'INIT Init\nNEXT Next\nINVARIANT Inv\n', 7);

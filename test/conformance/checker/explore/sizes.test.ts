@@ -136,7 +136,7 @@ Sym == ${symmetry}`;
     },
   );
 
-  it('rejects a symmetry set that is too large to enumerate', () => {
+  it('the checker rejects a symmetry set that is too large to enumerate', () => {
     expect(() => checkModel(loaded(body('Permutations(A)'), cfg(12, 0)).model)).toThrow(/too large to list/);
   });
 });

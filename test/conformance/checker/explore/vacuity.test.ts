@@ -96,7 +96,10 @@ describe('vacuity', () => {
       TLCGet("level") = 99 => y = 5
       Assert(x < 9, "too large") \/ TRUE
     `),
-  )('warns about exactly the vacuous parts of the invariant %s', (formula, expected) => expectWarnings('INVARIANT', formula, expected));
+  )(
+    'the checker warns only about those parts of an invariant that hold trivially, such as by a never-true premise: %s',
+    (formula, expected) => expectWarnings('INVARIANT', formula, expected),
+  );
 
   it.each(
     cases(String.raw`
@@ -138,7 +141,10 @@ describe('vacuity', () => {
       []<><<Flip>>_vars -- fairness
       <><<Inc>>_vars
     `),
-  )('warns about exactly the vacuous parts of the property %s', (formula, expected) => expectWarnings('PROPERTY', formula, expected));
+  )(
+    'the checker warns only about those parts of a temporal property that hold trivially, such as by a never-true premise: %s',
+    (formula, expected) => expectWarnings('PROPERTY', formula, expected),
+  );
 
   it('a premise that is true only outside the CONSTRAINT gives a vacuity warning for a temporal property, not for an invariant', () => {
     const body = `${BASE}I == x = 2 => y < 2\nL == x = 2 ~> y = 5\nSafe == Init /\\ [][Next]_vars`;
@@ -162,7 +168,7 @@ describe('vacuity', () => {
     expect(summary(checkModel(model, { vacuity: true }))).toEqual(['premise I(6)!Safe v = Top', 'premise I(n)!Live v = Top']);
   });
 
-  it('reports no vacuity after a violation, after an incomplete search, or when the check is off', () => {
+  it('the checker reports no vacuity after a violation, after an incomplete search, or when the check is off', () => {
     const body = `${BASE}P == x = 3 => y < 2`;
     expect(check(body, 'SPECIFICATION Spec\nINVARIANT P Low').vacuity).toBeUndefined();
     expect(check(body, 'SPECIFICATION Spec\nINVARIANT P', { maxDepth: 2 }).vacuity).toBeUndefined();
@@ -194,7 +200,7 @@ Nobody == \A p \in Both : {owner} = {p} \ {p} => FALSE`;
     expect(result.vacuity?.map(({ property }) => property)).toEqual(['Nobody']);
   });
 
-  it('reports vacuity as undecided if a property has too many subformulas', () => {
+  it('the checker reports vacuity as undecided if a property has too many subformulas', () => {
     const levels = Array.from({ length: 10 }, (_, i) => `D${i + 1}(n) == D${i}(n) /\\ D${i}(n + 0)`);
     const body = `${BASE}D0(n) == x = n => y < 2\n${levels.join('\n')}\nP == D10(0)`;
     expect(summary(check(body, 'SPECIFICATION Spec\nINVARIANT P'))).toEqual(['undecided']);

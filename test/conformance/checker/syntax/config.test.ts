@@ -37,7 +37,7 @@ describe('sections', () => {
     expect(config('INVARIANTS', 'CONSTANTS', 'PROPERTIES').invariants).toEqual([]);
   });
 
-  it('parses CHECK_DEADLOCK TRUE and FALSE', () => {
+  it('the .cfg parser reads both CHECK_DEADLOCK TRUE and CHECK_DEADLOCK FALSE', () => {
     expect([config('CHECK_DEADLOCK TRUE').checkDeadlock, config('CHECK_DEADLOCK FALSE').checkDeadlock]).toEqual([true, false]);
   });
 
@@ -71,12 +71,12 @@ describe('constants', () => {
         ],
       },
     ],
-  ])('parses the constant assignment %s', (text, value) => {
+  ])('the .cfg parser reads the constant assignment %s', (text, value) => {
     const [assignment] = config('CONSTANTS', text).assignments;
     expect(assignment).toMatchObject({ name: 'N', module: undefined, value });
   });
 
-  it('parses several assignments and replacements on one line, with module qualifiers', () => {
+  it('the .cfg parser reads several assignments and replacements on one line, with module qualifiers', () => {
     const c = config('CONSTANT A = [Mod] 1 B <- Op C <-[Mod2] Op2 D = 2', 'CONSTANTS I!J!E <- F', '+ <- Plus', 'Plus <- +');
     expect(c.assignments.map((a) => [a.name, a.module])).toEqual([
       ['A', 'Mod'],
@@ -96,13 +96,13 @@ describe('constants', () => {
     expect(config('INVARIANTS A, B').invariants.map(({ name }) => name)).toEqual(['A', ',', 'B']);
   });
 
-  it('parses assignments with arguments, such as F(1, a) = 2', () => {
+  it('the .cfg parser reads assignments with arguments, such as F(1, a) = 2', () => {
     const [one, other] = config('CONSTANT F(1, a) = 2 F({}, "b") = c').assignments;
     expect(one).toMatchObject({ name: 'F', args: [{ value: 1n }, { name: 'a' }], value: { value: 2n } });
     expect(other).toMatchObject({ name: 'F', args: [{ items: [] }, { value: 'b' }], value: { name: 'c' } });
   });
 
-  it('records the source location of an assignment', () => {
+  it('the .cfg parser records the source location of an assignment', () => {
     expect(config('CONSTANT', '  N = 1').assignments[0]?.loc).toMatchObject({ line: 2, col: 3, endCol: 4 });
   });
 });

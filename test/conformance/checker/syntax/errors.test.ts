@@ -41,22 +41,22 @@ describe('syntax errors', () => {
     [['d == /\\ (a', '  )'], '3:3 ) is not indented enough for the list item that it belongs to'],
     [['THEOREM a', '<1>1. b', 'd == 1'], '4:1 d is not expected here; expected: the next step of this proof, the last of which is QED'],
     [['d == <1>1'], '2:6 <1>1 is not expected here; expected: an expression'],
-  ])('reports the location and cause of the syntax error in %j', (lines, error) => {
+  ])('the parser reports the location and cause of the syntax error in %j', (lines, error) => {
     expect(errorOf(() => moduleOf(...lines))).toBe(`parse ${error}`);
   });
 
-  it('reports the first of two syntax errors in a long module', () => {
+  it('the parser reports the first of two syntax errors in a long module', () => {
     const lines = Array.from({ length: 400 }, (_, i) =>
       i === 300 || i === 350 ? `d${i} == [x |-> ]` : `d${i} == /\\ ${i}\n     /\\ TRUE`,
     );
     expect(errorOf(() => moduleOf(...lines))).toBe('parse 602:16 ] is not expected here; expected: an expression');
   });
 
-  it('reports the correct column after tabs and comments', () => {
+  it('the parser reports the correct column after tabs and comments', () => {
     expect(errorOf(() => moduleOf('\t(* \t *)\td == \t)'))).toBe('parse 2:16 ) is not expected here; expected: an expression');
   });
 
-  it('renders a syntax error with the source line and a caret', () => {
+  it('the parser renders a syntax error with the source line and a caret', () => {
     expect.assertions(1);
     try {
       moduleOf('d == a ++', 'e == 1');
@@ -69,19 +69,19 @@ describe('syntax errors', () => {
 
 describe('a file', () => {
   it.each(['', 'hello', 'd == 1', '---- MOD ULE M ----', '--algorithm x begin skip end algorithm'])(
-    'rejects a file without a module: %j',
+    'the parser rejects a file without a module: %j',
     (text) => {
       expect(errorOf(() => parseModule(sourceOf(text)))).toContain('parse 1:1 the file contains no module');
     },
   );
 
-  it('reports a missing ==== at the end of a module', () => {
+  it('the parser reports a missing ==== at the end of a module', () => {
     expect(errorOf(() => parseModule(sourceOf('---- MODULE M ----\nd == 1\n\n')))).toBe(
       'parse 2:7 the module has no end: ==== is missing, or something before it',
     );
   });
 
-  it('reports a module header without its closing dashes', () => {
+  it('the parser reports a module header without its closing dashes', () => {
     expect(errorOf(() => parseModule(sourceOf('---- MODULE M\nd == 1\n====')))).toBe(
       'parse 2:1 d is not expected here; expected: the line ----',
     );
@@ -96,12 +96,12 @@ describe('limits', () => {
     expect(errorOf(() => moduleOf(text()))).toMatch(/^unsupported .*this module is nested too deeply/);
   });
 
-  it('parses a chain of 50,000 operators, and bulleted /\\ and \\/ lists nested 300 deep', () => {
+  it('the parser reads a chain of 50,000 operators, and bulleted /\\ and \\/ lists nested 300 deep', () => {
     expect(moduleOf(`d == ${'"x" \\o '.repeat(50_000)} y`).units).toHaveLength(1);
     expect(moduleOf(`d == ${'/\\ '.repeat(300)}1`).units).toHaveLength(1);
   });
 
-  it('parses a conjunction of 1,000 items', () => {
+  it('the parser reads a conjunction of 1,000 items', () => {
     const conjunction = Array.from({ length: 1000 }, (_, i) =>
       `${i === 0 ? 'd == ' : '     '}/\\ x${i} /\\ y \\/ z`.replace('/\\ y \\/ z', '/\\ y /\\ z'),
     );

@@ -37,7 +37,7 @@ describe('units', () => {
     expect(showUnit(unitOf(text))).toBe(shape);
   });
 
-  it('omits proofs from the syntax tree', () => {
+  it('the parser omits proofs from the syntax tree', () => {
     const { units } = moduleOf(
       'THEOREM T == a',
       '<1>1. b',
@@ -50,18 +50,18 @@ describe('units', () => {
     expect(units.map(showUnit)).toEqual(['(theorem T a)', '(def d 1)']);
   });
 
-  it('omits separators, USE and HIDE from the syntax tree', () => {
+  it('the parser omits separators, USE and HIDE from the syntax tree', () => {
     expect(moduleOf('a == 1', '--------', 'USE DEF a', 'HIDE a', 'b == 2').units.map(showUnit)).toEqual(['(def a 1)', '(def b 2)']);
   });
 
-  it('parses a nested module', () => {
+  it('the parser reads a nested module', () => {
     const [unit] = moduleOf('  ---- MODULE Inner ----', '  EXTENDS Naturals', '  VARIABLE x', '  ====', 'I == INSTANCE Inner').units;
     if (unit?.k !== 'module') throw new Error(unit?.k);
     expect(unit.module.extends.map((e) => e.name)).toEqual(['Naturals']);
     expect(showUnit(unit)).toBe('(module Inner (variables x))');
   });
 
-  it('records the locations of a definition, its name and its parameters', () => {
+  it('the parser records the locations of a definition, its name and its parameters', () => {
     const unit = unitOf('  LOCAL Op(x) == x +', '     1');
     if (unit.k !== 'opDef') throw new Error(unit.k);
     expect(unit.loc).toMatchObject({ line: 2, col: 3, endLine: 3, endCol: 7 });
@@ -71,7 +71,7 @@ describe('units', () => {
 });
 
 describe('a module', () => {
-  it('parses the name and the EXTENDS list of a module', () => {
+  it('the parser reads the name and the EXTENDS list of a module', () => {
     const m = moduleOf('EXTENDS Naturals, Sequences', 'd == 1');
     expect(m.name).toBe('M');
     expect(m.extends.map((e) => [e.name, e.loc.line, e.loc.col])).toEqual([
@@ -81,17 +81,17 @@ describe('a module', () => {
     expect(m.loc).toMatchObject({ line: 1, col: 1, endLine: 4 });
   });
 
-  it('parses an empty module', () => {
+  it('the parser reads an empty module', () => {
     expect(moduleOf().units).toEqual([]);
   });
 
-  it('ignores text before and after the module', () => {
+  it('the parser ignores text before and after the module', () => {
     const text = 'Notes (* " here\n\n----MODULE A----\nx == 1\n====\nmore (* " ((\n---- MODULE B ----\ny == (\n====';
     const m = parseModule(sourceOf(text));
     expect([m.name, m.loc.line, ...m.units.map(showUnit)]).toEqual(['A', 3, '(def x 1)']);
   });
 
-  it('parses several modules in one file', () => {
+  it('the parser reads several modules in one file', () => {
     const text = '---- MODULE A ----\nx == 1\n====\n---- MODULE B ----\n---- MODULE C ----\n====\ny == 2\n====\n';
     expect(parseModules(sourceOf(text)).map((m) => [m.name, m.units.map(showUnit), m.loc.line])).toEqual([
       ['A', ['(def x 1)'], 1],
@@ -99,7 +99,7 @@ describe('a module', () => {
     ]);
   });
 
-  it('skips nested comments, line comments and comments between tokens', () => {
+  it('the parser skips nested comments, line comments and comments between tokens', () => {
     const m = moduleOf(
       '(* a (* nested *) comment ==== ---- MODULE X ---- " *)',
       'd == \\* to the end " (*',
@@ -110,12 +110,12 @@ describe('a module', () => {
     expect(m.units.map(showUnit)).toEqual(['(def d (+ 1 2))']);
   });
 
-  it('ignores invalid PlusCal inside a comment', () => {
+  it('the parser ignores invalid PlusCal inside a comment', () => {
     const algorithm = ['(* --algorithm a {', '  variables x = ; { fair { "} ', '} *)'];
     expect(moduleOf(...algorithm, 'd == 1').units.map(showUnit)).toEqual(['(def d 1)']);
   });
 
-  it('parses a module with CRLF line endings', () => {
+  it('the parser reads a module with CRLF line endings', () => {
     const m = parseModule(sourceOf('---- MODULE M ----\r\nd == /\\ a\r\n     /\\ b\r\n====\r\n'));
     expect(m.units.map(showUnit)).toEqual(['(def d [/\\ a b])']);
     expect(m.units[0]?.loc).toMatchObject({ endLine: 3, endCol: 10 });

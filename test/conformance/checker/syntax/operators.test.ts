@@ -44,7 +44,7 @@ describe('precedence', () => {
     ['a ~> b /\\ c', '(~> a (/\\ b c))'],
     ['a - -b', '(- a (-. b))'],
     ['x \\in S \\X T', '(\\in x (times S T))'],
-  ])('parses %s with the correct precedence', (text, shape) => {
+  ])('the parser groups the expression %s according to TLA+ operator precedence', (text, shape) => {
     expect(show(exprOf(text))).toBe(shape);
   });
 
@@ -63,7 +63,7 @@ describe('precedence', () => {
     ['a + b ++ c', '12', '+ and ++ follow one another'],
     ['S \\X T * U', '13', '\\X and * follow one another'],
     ['a / b / c', '12', '/ cannot be repeated'],
-  ])('rejects %s as a precedence conflict', (text, column, message) => {
+  ])("the parser rejects the expression %s because its operators' precedences conflict", (text, column, message) => {
     expect(errorOf(() => exprOf(text))).toContain(`parse 2:${column} ${message}`);
   });
 });
@@ -149,7 +149,7 @@ describe('symbols', () => {
     expect(show(exprOf(text))).toBe(shape);
   });
 
-  it('parses each operator in its infix, prefix or postfix position', () => {
+  it('the parser reads each operator in its infix, prefix or postfix position', () => {
     for (const { symbol, fixity } of operatorOfSymbol.values()) {
       if (symbol === '\\X') continue;
       const text = fixity === 'infix' ? `a ${symbol} b` : fixity === 'prefix' ? `${symbol === '-.' ? '-' : symbol} a` : `a${symbol}`;

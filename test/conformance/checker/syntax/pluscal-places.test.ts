@@ -75,7 +75,7 @@ const CASES: readonly (readonly [string, string])[] = [
 ];
 
 describe('the source map of a PlusCal translation', () => {
-  it.each(CASES)('maps the translated text %s to the PlusCal source %s', (part, expected) => {
+  it.each(CASES)('the generated TLA+ text %s maps back to the PlusCal source text %s', (part, expected) => {
     expect(traced(BRACES, part)).toBe(expected);
   });
 
@@ -93,10 +93,13 @@ describe('the source map of a PlusCal translation', () => {
 
   const LOOP = '--fair algorithm Test\nvariable a = 0;\nbegin l: while TRUE do await a < 3;\n  a := a + 1 end while end algorithm';
 
-  it.each([[[]], [['-version', '1.4']]])('maps a translation back to an algorithm in P-syntax, with the options %j', (options) => {
-    const text = translated(LOOP, options);
-    expect(['a < 3', "a' = a + 1", 'WF_vars(Next)'].map((part) => traced(text, part))).toEqual(['a < 3', 'a := a + 1', '--fair']);
-  });
+  it.each([[[]], [['-version', '1.4']]])(
+    "generated TLA+ maps back to an algorithm written in PlusCal's begin/end syntax (translator options %j)",
+    (options) => {
+      const text = translated(LOOP, options);
+      expect(['a < 3', "a' = a + 1", 'WF_vars(Next)'].map((part) => traced(text, part))).toEqual(['a < 3', 'a := a + 1', '--fair']);
+    },
+  );
 
   it('a fairness condition added by the -wf option maps back to the PlusCal process declaration', () => {
     const text = translated('--algorithm Test variable a = 0; process p = 1 begin l: a := 1 end process end algorithm', ['-wf']);

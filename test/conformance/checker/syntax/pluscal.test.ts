@@ -33,7 +33,7 @@ function algorithm(body: string): string {
 }
 
 describe('the translation of PlusCal', () => {
-  it('finds all six PlusCal fixtures', () => {
+  it('the fixtures folder holds all six PlusCal examples that these tests translate', () => {
     expect(files).toEqual(['Clock.tla', 'Draft.tla', 'Hanoi.tla', 'Layout.tla', 'Queue.tla', 'Ring.tla']);
   });
 
@@ -56,14 +56,14 @@ describe('the translation of PlusCal', () => {
     expect(translated(expected)).toBe(expected);
   });
 
-  it('reports the labels that the translator added or renamed', () => {
+  it('the PlusCal translator reports the labels that it added or renamed', () => {
     const { labels } = translatePlusCal({ path: 'Hanoi.tla', text: read('Hanoi.tla') });
     expect(labels[0]).toEqual({ label: 'Lbl_1', at: expect.objectContaining({ line: 12, col: 5 }) });
     const { renamed } = translatePlusCal({ path: 'Queue.tla', text: read('Queue.tla') });
     expect(renamed).toEqual(['\\* Label produce of process producer at line 22 col 5 changed to produce_']);
   });
 
-  it('applies translator options such as -label and -wf, and rejects invalid options', () => {
+  it('the PlusCal translator applies options such as -label and -wf, and rejects invalid options', () => {
     const text = algorithm('variable x = 0;\nbegin a: x := 1; x := 2;');
     expect(mistake(text)).toBe('4:18: A label is missing (the option -label adds it)');
     expect(translated(text, '-label', '-labelRoot', 'step')).toContain('\nstep1 == ');
@@ -88,7 +88,7 @@ describe('a mistake in an algorithm', () => {
       '4:18: A macro would assign to "2", which is no variable, in the macro called at line 5, column 7',
     ],
     ['variable x = 0;\nbegin m();', '4:7: There is no macro m'],
-  ])('reports the location and cause of the PlusCal error in: %s', (body, expected) => {
+  ])('the translator reports the location and cause of the PlusCal error in: %s', (body, expected) => {
     expect(mistake(algorithm(body))).toBe(expected);
   });
 });

@@ -33,7 +33,7 @@ describe('printExpr', () => {
     ['WF_(<<x>>)(A)', 'WF_<<x>>(A)'],
     ['[A]_(x.y)', '[A]_(x.y)'],
     ['F! !!(1, 2)', 'F! !!(1, 2)'],
-  ])('prints %s with normalized spacing and parentheses', (text, printed) => {
+  ])('the printer writes the expression %s with normalized spacing and parentheses', (text, printed) => {
     expect(printExpr(exprOf(text))).toBe(printed);
   });
 
@@ -41,18 +41,18 @@ describe('printExpr', () => {
     expect(printExpr(exprOf('/\\ a', '     /\\ x => \\/ b', '             \\/ c'))).toBe('/\\ a\n/\\ x => (\\/ b\n         \\/ c)');
   });
 
-  it('prints each definition of a LET on its own line', () => {
+  it('the printer writes each definition of a LET on its own line', () => {
     expect(printExpr(exprOf('LET a == 1 f[x \\in S] == x IN a'))).toBe('LET a == 1\n    f[x \\in S] == x\nIN a');
   });
 
-  it('wraps a long expression over several lines', () => {
+  it('the printer wraps a long expression over several lines', () => {
     const lines = printExpr(exprOf(`{${Array.from({ length: 100 }, (_, i) => i).join(', ')}}`)).split('\n');
     expect(lines.length).toBeGreaterThan(2);
     expect(Math.max(...lines.map((l) => l.length))).toBeLessThan(130);
   });
 });
 
-it('prints an INSTANCE definition and a whole module as TLA+ text', () => {
+it('the printer writes an INSTANCE definition and a whole module as TLA+ text', () => {
   const text = 'LOCAL I(x, _ + _) == INSTANCE N WITH a <- 1, + <- Op';
   expect(printUnit(unitOf(text))).toBe(text);
   expect(printModule(moduleOf('EXTENDS Naturals', 'CONSTANTS C, Op(_)', 'ASSUME A == C > 1'))).toBe(

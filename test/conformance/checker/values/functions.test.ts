@@ -47,7 +47,7 @@ describe('canonical forms', () => {
     expect(() => h.shape(['a', 'b', 'a'])).toThrow('The field a is given twice');
   });
 
-  test('stores every 32-bit integer, and reports an overflow beyond that range', () => {
+  test('the value heap stores every 32-bit integer, and reports an overflow beyond that range', () => {
     const h = new Heap();
     fc.assert(
       fc.property(
@@ -118,7 +118,7 @@ describe('functions', () => {
     expect(h.field(recOf(h, { b: 0, a: 2 }), h.str('a'))).toBe(2);
   });
 
-  test('looks up present and missing keys in a function with 100 keys', () => {
+  test('a lookup in a TLA+ function with 100 keys finds the keys that are present, and not those that are missing', () => {
     const h = new Heap();
     const pairs = Array.from({ length: 100 }, (_, i) => [setOf(h, h.int(i)), h.int(i * i)] as const);
     const f = fnOf(h, pairs);

@@ -173,7 +173,7 @@ describe('lazy sets', () => {
     );
   });
 
-  test('tests membership in huge and infinite sets without enumerating them', () => {
+  test('the value heap tests membership in huge and infinite sets without enumerating them', () => {
     const h = new Heap();
     const huge = h.interval(0, 2 ** 31 - 1);
     const functions = h.fcnSet(h.interval(1, 20), h.subsetOf(huge));

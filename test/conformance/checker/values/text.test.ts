@@ -71,7 +71,7 @@ const cases: readonly [string, (h: Heap) => Id][] = [
 ];
 
 describe('toText', () => {
-  test.each(cases)('prints the value %s in TLA+ syntax', (text, make) => {
+  test.each(cases)('the printer writes the value %s in TLA+ syntax', (text, make) => {
     const h = new Heap();
     expect(h.toText(make(h))).toBe(text);
   });

@@ -81,7 +81,7 @@ describe('surprising histories that are linearizable', () => {
         from(5, 6, { type: 'exists', key: 'x' }, done(false)),
       ],
     ],
-  ])('a history is linearizable if %s', (_, h) => {
+  ])('the checker accepts a valid history as linearizable (case: %s)', (_, h) => {
     expect(verdict(...h)).toBe('linearizable');
   });
 });
@@ -154,7 +154,7 @@ describe('the result of a check', () => {
     expect(judgeHistory(keyValueModel, [...hard, ...stale], { limit: 1000 }).verdict).toBe('violation');
   });
 
-  it('throws if an operation’s response is earlier than its request', () => {
+  it('the linearizability check throws if an operation’s response is earlier than its request', () => {
     expect(() => verdict(from(2, 1, get, value(null)))).toThrow(/c was answered at 1, before it was asked for at 2/);
   });
 });

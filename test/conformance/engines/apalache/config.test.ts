@@ -43,7 +43,7 @@ describe('a configuration', () => {
     expect(hasModelValues(read('SPECIFICATION S CONSTANTS A = {1, "a"}'))).toBe(false);
   });
 
-  it('lists the properties and constraints that Apalache ignores', () => {
+  it('the Apalache driver lists the properties and constraints that Apalache ignores', () => {
     const config = read('SPECIFICATION S PROPERTIES P Q CONSTRAINT C ACTION_CONSTRAINT D POSTCONDITION E VIEW V ALIAS L');
     expect(passedOver(config)).toEqual({
       unchecked: ['PROPERTY P', 'PROPERTY Q', 'POSTCONDITION E'],
@@ -62,7 +62,7 @@ describe('a configuration', () => {
     expect(() => text('SPECIFICATION S', { next: 'B' })).toThrow('Only one of the initial predicate and the next-state relation');
   });
 
-  it('rejects a constant override that is scoped to one module', () => {
+  it('the Apalache driver rejects a constant override that is scoped to one module', () => {
     expect(() => configText(read('SPECIFICATION S CONSTANT A =[M] 3'), undefined)).toThrow('Apalache: constants of one module only');
     expect(() => configText(read('SPECIFICATION S CONSTANT A <-[M] B'), undefined)).toThrow('Apalache: constants of one module only');
   });
@@ -75,7 +75,7 @@ describe('the types of declarations', () => {
     { kind: 'TlaOperDecl', name: 'Init', type: '(() => Bool)' },
   ];
 
-  it("reads declared types from Apalache's JSON intermediate representation", () => {
+  it("the Apalache driver reads declared types from Apalache's JSON intermediate representation", () => {
     const { constants, variables, operators } = declaredTypes(JSON.stringify({ modules: [{ declarations }] }));
     expect([...constants, ...variables, ...operators]).toEqual([
       ['A', 'Set(ACCEPTOR)'],
@@ -85,7 +85,7 @@ describe('the types of declarations', () => {
   });
 
   it.each(['', '{', '[]', '{"modules":[]}', '{"modules":[{"declarations":[{"kind":"TlaVarDecl","name":"x"}]}]}'])(
-    'rejects the malformed intermediate representation %j',
+    'the Apalache driver rejects the malformed intermediate representation %j',
     (json) => {
       expect(() => declaredTypes(json)).toThrow('cannot be understood');
     },

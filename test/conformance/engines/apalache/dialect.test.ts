@@ -52,7 +52,7 @@ describe('a value', () => {
   });
 });
 
-it("reads variable types from a trace's #meta.varTypes", () => {
+it("the Apalache driver reads variable types from a trace's #meta.varTypes", () => {
   expect(typesIn({ '#meta': { varTypes: { x: 'Set(Int)' } }, states: [] })).toEqual(new Map([['x', readType('Set(Int)')]]));
   expect([typesIn(undefined), typesIn({ vars: [] }), typesIn([])]).toEqual([new Map(), new Map(), new Map()]);
 });

@@ -66,27 +66,27 @@ describe('the explorer', () => {
     ['a snapshot that is no number', `reply({ ...${LOADED}, snapshotId: '0' })`],
     ['no parameters', `reply({ ...${LOADED}, specParameters: null })`],
     ['half an answer', "response.writeHead(200, { 'content-length': 100 }); response.write('{'); setTimeout(() => response.destroy(), 50)"],
-  ])('rejects a malformed server reply: %s', async (_, answer) => {
+  ])('the client for Apalache’s server rejects a malformed server reply: %s', async (_, answer) => {
     await expect(explore(serverThat(answer), load)).rejects.toThrow(EngineFailure);
   });
 
-  it('reports the exit code if the server exits during a call', async () => {
+  it('the client for Apalache’s server reports the exit code if the server exits during a call', async () => {
     await expect(explore(serverThat('process.exit(3)'), load)).rejects.toThrow('The explorer server has ended: exit code 3');
   });
 
-  it('fails if the server exits at startup or never becomes ready', async () => {
+  it('the client for Apalache’s server fails if the server exits at startup or never becomes ready', async () => {
     await expect(explore('console.log("no Java"); process.exit(1)', load)).rejects.toThrow('has ended: exit code 1');
     await expect(explore('setInterval(() => {}, 1000)', load, 0.5)).rejects.toThrow('did not start within 0.5 seconds');
   });
 
-  it('does not use a port until the child process announces that it listens there', async () => {
+  it('the client for Apalache’s server does not use a port until the child process announces that it listens there', async () => {
     // The port answers, but without the announcement it could belong to another program.
     await expect(explore(serverThat('reply({})', ''), load, 1)).rejects.toThrow('did not start within 1 seconds');
     const wrong = 'console.log(`JSON-RPC server running on http://localhost:1/rpc`)';
     await expect(explore(serverThat('reply({})', wrong), load, 1)).rejects.toThrow('did not start');
   });
 
-  it('retries with another port if the port is taken, up to five times', async () => {
+  it('the client for Apalache’s server retries with another port if the port is taken, up to five times', async () => {
     const folder = temporaryFolder();
     const tried = JSON.stringify(`${folder}/tried`);
     const text = `const fs = require('node:fs');

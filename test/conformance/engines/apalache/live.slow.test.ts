@@ -85,7 +85,7 @@ describe('the engine', () => {
     expect(answer).toMatchObject({ verdict: 'incomplete', message: 'time limit reached', complete: false });
   });
 
-  it('reports a type error with its line and column', async (ctx) => {
+  it('the Apalache driver reports a type error with its line and column', async (ctx) => {
     const config = join(temporaryFolder(), 'Typo.cfg');
     writeFileSync(config, 'INIT Init\nNEXT Next\n');
     const engine = await apalacheEngine(realApalache(ctx));

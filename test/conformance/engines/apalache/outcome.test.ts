@@ -129,7 +129,7 @@ describe('a violation', () => {
     expect(kindOf(bad.asked, run)).toBe('failure');
   });
 
-  it('rejects a violation whose trace file is truncated', () => {
+  it('the Apalache driver rejects a violation whose trace file is truncated', () => {
     for (let length = 0; length < text.trimEnd().length; length += 7)
       expect(kindOf(bad.asked, withFile(text.slice(0, length)))).toBe('failure');
   });

@@ -20,7 +20,7 @@ describe('a type', () => {
     ['((Int, (Str) => Bool) => Int)', { k: 'operator', parameters: [Int, expectOperator()], result: Int }],
     ['Some(Int) | None(UNIT)', { k: 'variant', options: new Map([...someOrNone()]), row: undefined }],
   ];
-  it.each(read)('parses the Apalache type %s', (text, type) => {
+  it.each(read)('the Apalache driver parses the Apalache type %s', (text, type) => {
     expect(readType(text)).toEqual(type);
   });
 
@@ -37,7 +37,7 @@ describe('a type', () => {
     'Some(Int) |',
     '9',
   ];
-  it.each(wrong)('rejects the malformed type %j', (text) => {
+  it.each(wrong)('the Apalache driver rejects the malformed type %j', (text) => {
     expect(() => readType(text)).toThrow('Apalache writes a type that cannot be read');
   });
 });

@@ -79,13 +79,13 @@ describe('options', () => {
     [{ tuning: { a: '1:b=2' } }],
     [{ tuning: { 'a=b': 1 } }],
     [{ features: ['a,b'] }],
-  ])('rejects options that Apalache would misparse: %j', (options) => {
+  ])('the Apalache driver rejects options that Apalache would misparse: %j', (options) => {
     expect(() => checkArguments(options)).toThrow(RangeError);
   });
 });
 
 describe('running Apalache', () => {
-  it("parses the outcome, version and warnings from Apalache's output", async () => {
+  it("the Apalache driver parses the outcome, version and warnings from Apalache's output", async () => {
     const { outcome, version, warnings } = await replaying('short').check(LIFT, { length: 5 });
     expect(outcome).toMatchObject(CASES.short?.outcome ?? {});
     expect(version).toContain('0.62.1');
@@ -113,19 +113,19 @@ describe('running Apalache', () => {
     );
   });
 
-  it('stops Apalache at the time limit', async () => {
+  it('the Apalache driver stops Apalache at the time limit', async () => {
     const { outcome } = await apalache(launcherThat(temporaryFolder(), 'setInterval(() => {}, 1000)')).check(LIFT, {
       limits: { seconds: 0.5 },
     });
     expect(outcome).toEqual({ kind: 'cut', cut: 'time limit' });
   });
 
-  it('rejects a missing specification or library folder', async () => {
+  it('the Apalache driver rejects a missing specification or library folder', async () => {
     await expect(replaying('ok').check(`${LIFT}x`)).rejects.toThrow('Lift.tlax cannot be read: there is no such file');
     await expect(replaying('ok').check(LIFT, { libraries: ['/no/such/folder'] })).rejects.toThrow('The library folder /no/such/folder');
   });
 
-  it('runs Apalache with isolated settings in a scratch folder, then deletes the folder', async () => {
+  it('the Apalache driver runs Apalache with isolated settings in a scratch folder, then deletes the folder', async () => {
     const folder = temporaryFolder();
     const told = join(folder, 'told.json');
     const text = `require('node:fs').writeFileSync(${JSON.stringify(told)}, JSON.stringify({ args, cwd: process.cwd(), env: process.env,

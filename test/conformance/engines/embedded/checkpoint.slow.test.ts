@@ -124,7 +124,7 @@ describe('checkpoints', () => {
     },
   );
 
-  it('refuses to overwrite a checkpoint, or to resume a mismatched, missing or corrupt one', () => {
+  it('the built-in checker refuses to overwrite a checkpoint, or to resume a mismatched, missing or corrupt one', () => {
     const checkpoint = join(folder, 'saved');
     interrupted(1, { workers: 1, checkpoint });
     expect(() => loaded(VALUES, CFG).run({ workers: 1, checkpoint })).toThrow(/saved already has a checkpoint: continue it \(--resume\)/);

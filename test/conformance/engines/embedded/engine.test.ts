@@ -20,7 +20,7 @@ const counter = "Init == x = 0\nNext == x' = (x + 1) % 5\nSmall == x < 3\n";
 const endless = "Init == x = 0\nNext == x' = x + 1\n";
 
 describe('the embedded engine', () => {
-  it('reports the same state counts with one thread or two', async () => {
+  it('the built-in checker reports the same state counts with one thread or two', async () => {
     for (const workers of [1, 2])
       expect(await ask(counter, undefined, { workers })).toMatchObject({
         engine: 'embedded',
@@ -34,26 +34,26 @@ describe('the embedded engine', () => {
       });
   });
 
-  it('returns a counterexample for a violated invariant', async () => {
+  it('the built-in checker returns a counterexample for a violated invariant', async () => {
     const answer = await ask(counter, 'INIT Init\nNEXT Next\nINVARIANT Small\n');
     expect(answer).toMatchObject({ verdict: 'safety', property: 'Small' });
     expect(answer.trace?.itf.vars).toEqual(['x']);
     expect(answer.trace?.itf.states).toHaveLength(4);
   });
 
-  it("applies the configuration's ALIAS to the counterexample", async () => {
+  it("the built-in checker applies the configuration's ALIAS to the counterexample", async () => {
     const answer = await ask(`${counter}Shown == [twice |-> x * 2]\n`, 'INIT Init\nNEXT Next\nINVARIANT Small\nALIAS Shown\n');
     expect(answer.trace?.itf).toMatchObject({ vars: ['twice'], states: [0, 2, 4, 6].map((n) => ({ values: [(n << 1) | 1] })) });
   });
 
-  it('finds modules in library folders', async () => {
+  it('the built-in checker finds modules in library folders', async () => {
     folder.write({ 'lib/Lib.tla': '---- MODULE Lib ----\nOne == 1\n====\n' });
     const body = "Lib == INSTANCE Lib\nInit == x = 0\nNext == x' = Lib!One\n";
     expect(await ask(body)).toMatchObject({ verdict: 'error', error: { errorClass: 'parse' } });
     expect(await ask(body, undefined, { libraries: [join(folder.path, 'lib')] })).toMatchObject({ verdict: 'ok', distinct: 2 });
   });
 
-  it('returns parse and evaluation errors as a verdict instead of throwing', async () => {
+  it('the built-in checker returns parse and evaluation errors as a verdict instead of throwing', async () => {
     expect(await ask('Init == x = y\n')).toMatchObject({ verdict: 'error', error: { errorClass: 'parse' }, complete: false });
     expect(await ask('Init == x = 1 + "a"\nNext == x\' = x\n')).toMatchObject({ verdict: 'error', error: { errorClass: 'evaluation' } });
   });
@@ -64,12 +64,12 @@ describe('the embedded engine', () => {
     expect(await ask("Init == FALSE /\\ x = 0\nNext == x' = x\n")).toMatchObject({ verdict: 'incomplete' });
   });
 
-  it('passes a Toolbox-style model that only evaluates an expression', async () => {
+  it('the built-in checker passes a model that only evaluates an expression, as the TLA+ Toolbox generates it', async () => {
     const body = "ASSUME PrintT(1 + 1)\nNone == FALSE /\\ x = 0\nInit == None\nNext == FALSE /\\ x' = x\n";
     expect(await ask(body)).toMatchObject({ verdict: 'ok', distinct: 0 });
   });
 
-  it('stops as incomplete at a time limit, at a depth limit and on an interrupt', async () => {
+  it('the built-in checker stops as incomplete at a time limit, at a depth limit and on an interrupt', async () => {
     expect(await ask(endless, undefined, { timeLimit: 0.2 })).toMatchObject({
       verdict: 'incomplete',
       message: 'the time limit of 0.2 s',
@@ -80,7 +80,7 @@ describe('the embedded engine', () => {
     expect(await ask(endless, undefined, { interrupted: () => true })).toMatchObject({ verdict: 'incomplete', message: 'interrupted' });
   });
 
-  it('ignores a deadlock if checkDeadlock is false', async () => {
+  it('the built-in checker ignores a deadlock if checkDeadlock is false', async () => {
     const once = "Init == x = 0\nNext == x = 0 /\\ x' = 1\n";
     expect(await ask(once)).toMatchObject({ verdict: 'deadlock' });
     expect(await ask(once, undefined, { checkDeadlock: false })).toMatchObject({ verdict: 'ok' });

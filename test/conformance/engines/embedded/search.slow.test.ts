@@ -47,7 +47,7 @@ Forward == \\A p \\in P : at'[p] >= at[p]`;
 
   const broken = (line: string): string => CFG.replace('INVARIANT Short', `INVARIANT ${line}`);
 
-  it.each(WAYS)('finds a violation at the same depth as a single-threaded search: %o', (way) => {
+  it.each(WAYS)('the built-in checker finds a violation at the same depth as a single-threaded search: %o', (way) => {
     const m = loaded(VALUES, broken('Few'));
     const alone = checkModel(m.model);
     const result = m.run(way);

@@ -82,7 +82,7 @@ describe('apalache', () => {
     expect(await lengths(request('apalache', 'CONSTANT Top = 1'))).toEqual([1, 1, 1]);
   });
 
-  it('suggests the other engines if Apalache gets a module without type annotations', async (ctx) => {
+  it('trace generation suggests the other engines if Apalache gets a module without type annotations', async (ctx) => {
     realApalache(ctx);
     const untyped = request('apalache', undefined, MODULE.replace(/.*@type.*\n/g, ''));
     await expect(generateBehaviours(untyped)).rejects.toThrow(/^Apalache cannot run Climb\.tla; use --engine tlc or --engine embedded/);
@@ -94,6 +94,6 @@ it.each(['tlc', 'apalache'] as const)('trace generation explains how to install 
   await expect(generateBehaviours({ ...request(engine), env })).rejects.toThrow(`is not available: run lockstep engines install ${engine}`);
 });
 
-it('fails with the configuration error if a constant has no value', async () => {
+it('trace generation fails with the configuration error if a constant has no value', async () => {
   await expect(generateBehaviours(request('embedded', ''))).rejects.toThrow(/Top/);
 });

@@ -10,11 +10,11 @@ import { launcherThat, temporaryFolder } from '../apalache/support.ts';
 const nowhere = () => ({ LOCKSTEP_ENGINES: temporaryFolder(), PATH: '' });
 
 describe('Apalache', () => {
-  it('suggests the install command if Apalache is missing', async () => {
+  it('openEngine suggests the install command if Apalache is missing', async () => {
     expect(await openEngine('apalache', nowhere())).toEqual({ why: expect.stringContaining('lockstep engines install apalache') });
   });
 
-  it('opens Apalache from PATH only if Java is available', async () => {
+  it('openEngine opens Apalache from PATH only if Java is available', async () => {
     const folder = temporaryFolder();
     launcherThat(folder, "console.log('0.62.1')");
     expect(await openEngine('apalache', { ...nowhere(), PATH: folder })).toEqual({ why: expect.stringContaining('it needs Java') });
@@ -25,7 +25,7 @@ describe('Apalache', () => {
     expect(opened).toMatchObject({ engine: { name: 'apalache', version: '0.62.1', capabilities: { check: 'bounded' } } });
   });
 
-  it('throws EngineFailure if Apalache crashes at startup', async () => {
+  it('openEngine throws EngineFailure if Apalache crashes at startup', async () => {
     const folder = temporaryFolder();
     launcherThat(folder, "console.error('UnsupportedClassVersionError'); process.exit(1)");
     launcherThat(folder, `console.error('openjdk version "8.0.1"')`, 'java');

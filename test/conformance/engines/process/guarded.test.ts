@@ -13,7 +13,7 @@ const node = (text: string, ...args: readonly string[]) => ({ program: process.e
 const FOREVER = 'setInterval(() => {}, 1000)';
 
 describe('a program', () => {
-  it('passes arguments without shell expansion, and returns the output and exit code', async () => {
+  it('the process runner passes arguments without shell expansion, and returns the output and exit code', async () => {
     const args = ['$HOME', 'a b', "it's", '*', '; exit 9'];
     const ended = await runProgram(
       node('console.log(JSON.stringify(process.argv.slice(1))); console.error("no"); process.exitCode = 12', ...args),
@@ -22,7 +22,7 @@ describe('a program', () => {
     expect(JSON.parse(ended.stdout)).toEqual(args);
   });
 
-  it('reports the signal that ended a program', async () => {
+  it('the process runner reports the signal that ended a program', async () => {
     expect(await runProgram(node('process.kill(process.pid, "SIGTERM")'))).toMatchObject({
       exit: undefined,
       signal: 'SIGTERM',
@@ -30,30 +30,30 @@ describe('a program', () => {
     });
   });
 
-  it('reports a program that is missing or not executable', async () => {
+  it('the process runner reports a program that is missing or not executable', async () => {
     await expect(runProgram({ program: 'no-such-program-here', args: [] })).rejects.toThrow(
       'no-such-program-here cannot be started: there is no such program',
     );
     await expect(runProgram({ program: fileURLToPath(import.meta.url), args: [] })).rejects.toThrow(CannotStart);
   });
 
-  it('stops a program at its time limit', async () => {
+  it('the process runner stops a program at its time limit', async () => {
     expect(await runProgram(node(FOREVER), { limits: { seconds: 0.3 } })).toMatchObject({ exit: undefined, cut: 'time limit' });
   });
 
-  it('stops a program at its output limit, even if the output has no newline', async () => {
+  it('the process runner stops a program at its output limit, even if the output has no newline', async () => {
     const text = 'const s = "x".repeat(1e5); (function f() { process.stdout.write(s, f) })()';
     const ended = await runProgram(node(text), { limits: { outputBytes: 1e6 } });
     expect(ended.cut).toBe('output limit');
     expect(ended.stdout.length).toBeLessThan(2e6);
   });
 
-  it('stops a program on an interrupt', async () => {
+  it('the process runner stops a program on an interrupt', async () => {
     const before = performance.now();
     expect(await runProgram(node(FOREVER), { interrupted: () => performance.now() - before > 200 })).toMatchObject({ cut: 'interrupted' });
   });
 
-  it("kills a program's child processes when the program exits", async () => {
+  it("the process runner kills a program's child processes when the program exits", async () => {
     let started = 0;
     const text = `require("node:child_process").spawn("sleep", ["1000"], { stdio: "inherit" }).once("spawn", function () { console.log(this.pid); process.exit(3) })`;
     const ended = await withScratch((scratch) => scratch.run(node(text), { onLine: (line) => (started = Number(line)) }));
@@ -100,7 +100,7 @@ async function startParent(): Promise<{ readonly parent: ChildProcess; readonly 
 
 describe('a killed parent', () => {
   it.each(['SIGKILL', 'SIGTERM', 'SIGINT'] as const)(
-    'child processes and the scratch folder are removed if the parent gets %s',
+    'child processes and the scratch folder are removed if the parent gets the signal %s',
     async (signal) => {
       const { parent, folder, pids } = await startParent();
       expect([existsSync(folder), ...pids.map(isAlive)]).toEqual([true, true, true]);

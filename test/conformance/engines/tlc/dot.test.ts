@@ -21,7 +21,7 @@ function file(lines: readonly string[]): string {
 const lines = readFileSync(GRAPH, 'utf8').split('\n');
 
 describe('a state graph', () => {
-  it("reads all states and labelled transitions from TLC's dot file", async () => {
+  it("the graph reader reads all states and labelled transitions from TLC's dot file", async () => {
     const { nodes, edges } = await readDot(GRAPH);
     expect(nodes.size).toBe(79);
     expect([...nodes.values()].filter((node) => node.initial)).toHaveLength(1);
@@ -44,7 +44,7 @@ describe('a state graph', () => {
     ['without a state', lines.filter((line) => !line.startsWith('-1445478012547589398 [')), /and not both states/],
     ['with another line', ['strict digraph DiskGraph {', 'rm -rf', '}'], /g\.dot:2: this is no line of a state graph: "rm -rf"/],
   ];
-  it.each(wrong)('rejects a damaged dot file: %s', async (_, text, message) => {
+  it.each(wrong)('the graph reader rejects a damaged dot file: %s', async (_, text, message) => {
     await expect(readDot(file(text))).rejects.toThrow(TlaError);
     await expect(readDot(file(text))).rejects.toThrow(message);
   });

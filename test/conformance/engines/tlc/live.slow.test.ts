@@ -88,7 +88,7 @@ describe('a real TLC', () => {
     expect(interrupted).toMatchObject({ verdict: 'incomplete', message: 'interrupted' });
   });
 
-  it('rejects a class path that does not contain TLC', async (ctx) => {
+  it('the TLC driver rejects a class path that does not contain TLC', async (ctx) => {
     await realTlc(ctx);
     const java = await locateJava(process.env);
     await expect(tlcEngine({ java: java?.program ?? '', classPath: folder })).rejects.toThrow(EngineFailure);

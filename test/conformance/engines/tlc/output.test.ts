@@ -45,7 +45,7 @@ describe('a recording', () => {
     },
   );
 
-  it('parses a counterexample with its actions and their parameters', async () => {
+  it('the output parser reads a counterexample with its actions and their parameters', async () => {
     expect(behaviour(await answer('action'))).toEqual([
       'count = (p1 :> 0 @@ p2 :> 0), log = <<>>, owner = None',
       'Step(p1, 1): count = (p1 :> 1 @@ p2 :> 0), log = <<[by |-> p1, what |-> {-1, 1}, text |-> "a \\"b\\"\\n/\\\\ c"]>>, owner = p1',
@@ -54,7 +54,7 @@ describe('a recording', () => {
     for (const name of ['initial', 'property-initial', 'half', 'typed']) expect(behaviour(await answer(name))).toHaveLength(1);
   });
 
-  it('parses a liveness counterexample that ends in a loop or in stuttering', async () => {
+  it('the output parser reads a liveness counterexample that ends in a loop or in stuttering', async () => {
     const lasso = await answer('lasso');
     expect(lasso.trace?.itf.loop).toBe(0);
     expect(lasso.trace?.back).toEqual({ name: 'FlipNext', parameters: [] });
@@ -91,7 +91,7 @@ describe('a recording', () => {
     },
   );
 
-  it('passes Print output and progress to the callbacks', async () => {
+  it('the output parser passes Print output and progress to the callbacks', async () => {
     const r = recorded('talks');
     const printed: string[] = [];
     const depths: number[] = [];
@@ -102,7 +102,7 @@ describe('a recording', () => {
 });
 
 describe('a recording edited into the format of TLC 1.7.4', () => {
-  it('parses the format of TLC 1.7.4, which omits action parameters and temporal property names', async () => {
+  it('the output parser reads the format of TLC 1.7.4, which omits action parameters and temporal property names', async () => {
     const old = (line: string): string =>
       line
         .replace(/^TLC2 Version .*/, 'TLC2 Version 2.19 of 08 August 2024 (rev: 5a47802)')
@@ -117,7 +117,7 @@ describe('a recording edited into the format of TLC 1.7.4', () => {
 });
 
 describe('damaged output', () => {
-  it('rejects TLC output that is truncated at any line', () => {
+  it('the output parser rejects TLC output that is truncated at any line', () => {
     for (const r of RECORDED) {
       const lines = linesOf(r);
       for (let n = 0; n < lines.length; n++)
@@ -126,7 +126,7 @@ describe('damaged output', () => {
     }
   });
 
-  it('rejects TLC output whose exit code contradicts its verdict', () => {
+  it('the output parser rejects TLC output whose exit code contradicts its verdict', () => {
     for (const r of RECORDED) {
       const lines = linesOf(r);
       const good = r.exit === 0;
@@ -172,7 +172,7 @@ describe('damaged output', () => {
       (lines) => [...lines.slice(0, 3), ...message(2110, 1, 'Invariant Few is violated.'), ...lines.slice(3)],
     ],
   ];
-  it.each(planted)('rejects TLC output with %s', async (_, name, change) => {
+  it.each(planted)('damaged or inconsistent TLC output is rejected (output with %s)', async (_, name, change) => {
     await expect(answer(name, change)).rejects.toThrow(EngineFailure);
     await expect(answer(name)).resolves.toBeDefined();
   });
@@ -253,7 +253,7 @@ describe('a simulation by release 1.7.4, which prints no statistics', () => {
     expect(await answer('simulate', pinned)).toMatchObject({ verdict: 'ok', complete: false, runs: 5 });
   });
 
-  it('rejects 1.7.4 simulation output if it is truncated, exits with an error, or was not requested', async () => {
+  it('the output parser rejects 1.7.4 simulation output if it is truncated, exits with an error, or was not requested', async () => {
     await expect(answer('simulate', (lines) => pinned(lines).slice(0, -3))).rejects.toThrow(EngineFailure);
     await expect(answer('simulate', pinned, 255)).rejects.toThrow(EngineFailure);
     await expect(answer('ok', () => pinned(linesOf(recorded('simulate'))))).rejects.toThrow(EngineFailure);

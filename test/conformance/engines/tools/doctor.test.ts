@@ -70,7 +70,7 @@ describe('where nothing is installed', () => {
 });
 
 describe('TLC', () => {
-  it('reports an installed TLC as working, with a matching checksum', async () => {
+  it('doctor reports an installed TLC as working, with a matching checksum', async () => {
     java('17.0.1');
     programs({ 'engines/tlc-1/tla2tools.jar': 'jar' });
     expect(await finding('tlc')).toEqual({
@@ -83,7 +83,7 @@ describe('TLC', () => {
     });
   });
 
-  it('reports an installed tool as broken if a file is corrupt or missing', async () => {
+  it('doctor reports an installed tool as broken if a file is corrupt or missing', async () => {
     java('17.0.1');
     programs({ 'engines/tlc-1/tla2tools.jar': 'damaged', 'engines/apalache-1/bin/apalache-mc': launcher('0.52.2') });
     expect(await finding('tlc')).toMatchObject({
@@ -113,7 +113,7 @@ describe('TLC', () => {
     });
   });
 
-  it('reports TLC as broken if Java is missing or too old', async () => {
+  it('doctor reports TLC as broken if Java is missing or too old', async () => {
     programs({ 'engines/tlc-1/tla2tools.jar': 'jar' });
     expect(await finding('tlc')).toMatchObject({ state: 'broken', problem: 'there is no Java to run it with' });
     java('1.8.0_292');
@@ -123,7 +123,7 @@ describe('TLC', () => {
 });
 
 describe('Apalache', () => {
-  it('reports Apalache as working only if it prints its version and exits with 0', async () => {
+  it('doctor reports Apalache as working only if it prints its version and exits with 0', async () => {
     java('17.0.1');
     programs({ 'engines/apalache-1/bin/apalache-mc': launcher('0.52.2'), 'engines/apalache-1/lib/apalache.jar': 'jar' });
     expect(await finding('apalache')).toMatchObject({ state: 'works', version: '0.52.2', checksum: 'as pinned' });
@@ -137,7 +137,7 @@ describe('Apalache', () => {
     expect(await finding('apalache', { APALACHE_HOME: join(folder, 'home') })).toMatchObject({ state: 'broken' });
   });
 
-  it('finds and runs an Apalache launcher in PATH', async () => {
+  it('doctor finds and runs an Apalache launcher in PATH', async () => {
     java('17.0.1');
     programs({ 'bin/apalache-mc': launcher('0.62.1') });
     expect(await finding('apalache')).toMatchObject({ state: 'works', origin: 'PATH', checksum: 'not the pinned one', version: '0.62.1' });

@@ -80,7 +80,7 @@ describe('a download', () => {
     expect((await install(pinned(jar))).done).toBe('installed');
   });
 
-  it('rejects and deletes a download with a wrong checksum', async () => {
+  it('the installer rejects and deletes a download with a wrong checksum', async () => {
     const other = Buffer.from(jar);
     other[1000] = 0;
     serve(whole(other));
@@ -90,7 +90,7 @@ describe('a download', () => {
     expect(readdirSync(folder)).toEqual([]);
   });
 
-  it('aborts a download that exceeds the expected size', async () => {
+  it('the installer aborts a download that exceeds the expected size', async () => {
     serve((_, response) => {
       response.writeHead(200);
       response.write(Buffer.concat([jar, jar]));
@@ -100,7 +100,7 @@ describe('a download', () => {
     expect(readdirSync(folder)).toEqual([]);
   });
 
-  it('rejects a short download even if the response ends cleanly', async () => {
+  it('the installer rejects a short download even if the response ends cleanly', async () => {
     serve((_, response) => void response.writeHead(200).end(jar.subarray(0, 5000)));
     expect(await refusal(pinned(jar))).toContain('it ended after 5000 of 200000 bytes. 5000 bytes are kept');
     const { size: _, ...unknown } = pinned(jar);
@@ -109,7 +109,7 @@ describe('a download', () => {
     expect(readdirSync(folder)).toEqual([]);
   });
 
-  it('reports a 404 and suggests --from', async () => {
+  it('the installer reports a 404 and suggests --from', async () => {
     serve((_, response) => void response.writeHead(404).end());
     expect(await refusal(pinned(jar))).toBe(
       `${server.url} could not be downloaded: the server answers 404 Not Found. Without a network, download it elsewhere and use --from FILE, or set TLA2TOOLS_JAR to your own jar.`,
@@ -117,7 +117,7 @@ describe('a download', () => {
     expect(readdirSync(folder)).toEqual([]);
   });
 
-  it('reports a refused connection and suggests --from', async () => {
+  it('the installer reports a refused connection and suggests --from', async () => {
     const tool = pinned(jar);
     await server.stop();
     const message = await refusal(tool);
@@ -127,7 +127,7 @@ describe('a download', () => {
     server = await FileServer.start(whole(jar));
   });
 
-  it('gives up on a stalled download', async () => {
+  it('the installer gives up on a stalled download', async () => {
     serve((_, response) => {
       response.writeHead(200, { 'content-length': jar.length });
       response.flushHeaders();
@@ -137,7 +137,7 @@ describe('a download', () => {
 });
 
 describe('an interrupted download', () => {
-  it('resumes a dropped download if the server supports range requests', async () => {
+  it('the installer resumes a dropped download if the server supports range requests', async () => {
     serve((request, response, n) => (n < 2 ? dying(jar, 60_000, received) : ranged(jar))(request, response, n));
     const { done, notes } = await install(pinned(jar));
     expect(done).toBe('installed');
@@ -146,7 +146,7 @@ describe('an interrupted download', () => {
     expect(leftovers()).toEqual([]);
   });
 
-  it('restarts a dropped download if the server ignores range requests', async () => {
+  it('the installer restarts a dropped download if the server ignores range requests', async () => {
     serve((request, response, n) => (n === 0 ? dying(jar, 60_000, received) : whole(jar))(request, response, n));
     expect((await install(pinned(jar))).done).toBe('installed');
     expect(server.ranges).toEqual(['', 'bytes=60000-']);
@@ -189,7 +189,7 @@ describe('an interrupted download', () => {
   }
   const ended = (): number => spawnSync(process.execPath, ['-e', '']).pid;
 
-  it("resumes a dead process's partial download, and leaves a running process's file alone", async () => {
+  it("the installer resumes a dead process's partial download, and leaves a running process's file alone", async () => {
     serve(ranged(jar));
     partial(jar.subarray(0, 100), ended());
     partial(jar.subarray(0, 5000), ended());
@@ -199,7 +199,7 @@ describe('an interrupted download', () => {
     expect(leftovers()).toEqual([running]);
   });
 
-  it('installs from a partial file that is already complete', async () => {
+  it('the installer installs from a partial file that is already complete', async () => {
     serve(ranged(jar));
     partial(jar, ended());
     expect((await install(pinned(jar))).done).toBe('installed');
@@ -208,7 +208,7 @@ describe('an interrupted download', () => {
   it.each([
     ['has the wrong contents', jar.length - 1],
     ['is too long', jar.length + 5],
-  ])('restarts the download if the partial file %s', async (_, length) => {
+  ])('the installer downloads from the start if a partly downloaded file is unusable (the file %s)', async (_, length) => {
     serve(ranged(jar));
     partial(Buffer.alloc(length, 7), ended());
     const { done, notes } = await install(pinned(jar));
@@ -236,7 +236,7 @@ describe('--from', () => {
 });
 
 describe('an installed tool', () => {
-  it('replaces a corrupt installation', async () => {
+  it('the installer replaces a corrupt installation', async () => {
     await install(pinned(jar));
     writeFileSync(join(target(), 'tool.jar'), 'damaged');
     const { done, notes } = await install(pinned(jar));
@@ -246,7 +246,7 @@ describe('an installed tool', () => {
     expect(leftovers()).toEqual([]);
   });
 
-  it('leaves a corrupt installation unchanged if the new download is invalid', async () => {
+  it('the installer leaves a corrupt installation unchanged if the new download is invalid', async () => {
     await install(pinned(jar));
     writeFileSync(join(target(), 'tool.jar'), 'damaged');
     serve(whole(Buffer.from('no jar')));
@@ -265,7 +265,7 @@ describe('an installed tool', () => {
     }
   });
 
-  it('reports an install folder that cannot be created', async () => {
+  it('the installer reports an install folder that cannot be created', async () => {
     rmSync(folder, { recursive: true });
     writeFileSync(folder, '');
     expect(await refusal(pinned(jar))).toContain('cannot be installed in');
@@ -283,7 +283,7 @@ describe('an archive', () => {
     return pinned(bytes, { unpack: 'tgz', files });
   };
 
-  it('unpacks an archive without its top-level folder, and keeps programs executable', async () => {
+  it('the installer unpacks an archive without its top-level folder, and keeps programs executable', async () => {
     const pax = `${10 + long.length} path=${long}\n`;
     const archive = tgz([
       { name: 'tool-1/', type: '5' },
@@ -315,12 +315,15 @@ describe('an archive', () => {
     'a device': [{ name: 'tool-1/null', type: '3' }, 'neither a file nor a folder'],
     'one name twice': [launcher, 'cannot be written'],
   };
-  it.each(Object.entries(hostile))('rejects an archive with %s, and leaves no files', async (_, [entry, words]) => {
-    expect(await refusal(tool(tgz([launcher, entry])))).toContain(words);
-    expect(readdirSync(folder)).toEqual([]);
-  });
+  it.each(Object.entries(hostile))(
+    'the installer rejects an unsafe or invalid archive and leaves no files (an archive with %s)',
+    async (_, [entry, words]) => {
+      expect(await refusal(tool(tgz([launcher, entry])))).toContain(words);
+      expect(readdirSync(folder)).toEqual([]);
+    },
+  );
 
-  it('rejects a corrupt archive, and leaves no files', async () => {
+  it('the installer rejects a corrupt archive, and leaves no files', async () => {
     const good = tgz([launcher]);
     expect(await refusal(tool(gzipSync(gunzipSync(good).subarray(0, 515))))).toContain('The archive is damaged');
     expect(await refusal(tool(tgz([launcher], Buffer.alloc(512, 1))))).toContain('The archive is damaged');
@@ -329,7 +332,7 @@ describe('an archive', () => {
     expect(readdirSync(folder)).toEqual([]);
   });
 
-  it('rejects an archive whose required file is missing or has a wrong checksum', async () => {
+  it('the installer rejects an archive whose required file is missing or has a wrong checksum', async () => {
     expect(await refusal(tool(tgz([{ name: 'tool-1/other', text: 'x' }])))).toContain('does not hold what it must: there is no bin/tool');
     expect(await refusal(tool(tgz([{ ...launcher, text: 'other' }])))).toContain('the SHA-256 of bin/tool is');
     expect(readdirSync(folder)).toEqual([]);

@@ -40,12 +40,12 @@ describe('the lock file', () => {
 });
 
 describe('locating TLC', () => {
-  it('finds TLC through TLA2TOOLS_JAR', () => {
+  it('the tool lookup finds TLC through TLA2TOOLS_JAR', () => {
     const jar = files('a/tla2tools.jar');
     expect(locateTlc(env({ TLA2TOOLS_JAR: jar }))).toEqual({ path: jar, origin: 'TLA2TOOLS_JAR' });
   });
 
-  it('accepts a class path in TLA2TOOLS_JAR only if every entry exists', () => {
+  it('the tool lookup accepts a class path in TLA2TOOLS_JAR only if every entry exists', () => {
     const jar = files('a/tla2tools.jar', 'lib/gson.jar');
     const path = [jar, join(folder, 'lib', '*'), join(folder, 'a')].join(delimiter);
     expect(locateTlc(env({ TLA2TOOLS_JAR: path }))?.path).toBe(path);
@@ -71,7 +71,7 @@ describe('locating TLC', () => {
 });
 
 describe('locating Apalache', () => {
-  it('finds Apalache through APALACHE_HOME, which must contain its jar', () => {
+  it('the tool lookup finds Apalache through APALACHE_HOME, which must contain its jar', () => {
     files('home/bin/apalache-mc');
     const APALACHE_HOME = join(folder, 'home');
     expect(() => locateApalache(env({ APALACHE_HOME }))).toThrow(`APALACHE_HOME names ${APALACHE_HOME}, which holds no lib/apalache.jar`);
@@ -79,7 +79,7 @@ describe('locating Apalache', () => {
     expect(locateApalache(env({ APALACHE_HOME }))).toEqual({ path: APALACHE_HOME, origin: 'APALACHE_HOME' });
   });
 
-  it('prefers a complete Apalache installation to PATH', () => {
+  it('the tool lookup prefers a complete Apalache installation to PATH', () => {
     const { version } = pinnedTools().apalache;
     const launcher = files('bin/apalache-mc', `engines/apalache-${version}/bin/apalache-mc`);
     const PATH = join(folder, 'bin');
@@ -88,7 +88,7 @@ describe('locating Apalache', () => {
     expect(locateApalache(env({ PATH }))).toEqual({ path: join(folder, 'engines', `apalache-${version}`), origin: 'installed' });
   });
 
-  it('returns undefined if Apalache is not installed', () => {
+  it('the tool lookup returns undefined if Apalache is not installed', () => {
     expect(locateApalache(env({ PATH: '' }))).toBeUndefined();
     expect(inPath({}, 'apalache-mc')).toBeUndefined();
   });

@@ -166,7 +166,7 @@ describe('a run', () => {
     await expect(run(mutant)).rejects.toThrow(error);
   });
 
-  it('reports a missing source file by name', async () => {
+  it('mutation testing reports a missing source file by name', async () => {
     await expect(readSources(root, { ...paxosMutants, entry: 'src/paxos/nothing.ts' })).rejects.toThrow(
       /Cannot read the source .*nothing\.ts/,
     );

@@ -49,7 +49,7 @@ describe('an edit', () => {
     expect(text.match(/^import.*/gm)).toEqual(["import { insert } from './core.ts';", "import { update } from './core.ts';"]);
   });
 
-  it("applies all of a mutant's edits to the file, and ignores edits to other files", () => {
+  it("mutation testing applies all of a mutant's edits to the file, and ignores edits to other files", () => {
     const text = apply(
       { file, in: 'Vote', guard: 'm.term' },
       { file, in: 'Other', guard: 'm.term' },

@@ -133,7 +133,7 @@ describe('lockstep mutate --generated', () => {
   };
   const run = (...more: readonly string[]) => folder.run(['mutate', 'paxos', '--generated', '--model', 'small', ...more]);
 
-  it('reports killed and surviving mutants, and lists functions that no model runs', async () => {
+  it('mutation testing reports killed and surviving mutants, and lists functions that no model runs', async () => {
     const killed = await mutant('Phase1b', 'm.bal <= s.maxBal', 'compare');
     // The small model has too few ballots for two votes to differ.
     const survivor = await mutant('HighestVotes', 's.promises.every((n) => n.maxVBal <= m.maxVBal)', 'quantifier');
@@ -192,7 +192,7 @@ describe('lockstep mutate --generated', () => {
     expect(report.states).toBeLessThan(100);
   });
 
-  it('rejects an unknown mutant id, and --since without --generated', async () => {
+  it('mutation testing rejects an unknown mutant id, and --since without --generated', async () => {
     expect((await run('--only', 'X1')).err).toMatch(/No mutant X1 can be generated/);
     expect((await folder.run(['mutate', 'paxos', '--since', 'HEAD'])).err).toMatch(/needs --generated/);
   });

@@ -40,7 +40,7 @@ class Queue extends Object {
 
 const mutants = mutantsOf(ts, 'queue.ts', QUEUE, false);
 
-it('generates mutants in constructors, accessors, arrow fields and all kinds of methods', () => {
+it('mutation testing generates mutants in constructors, accessors, arrow fields and all kinds of methods', () => {
   expect(mutants.map(({ title }) => title)).toEqual([
     "Queue.constructor: owners.set(this, 'me') becomes nothing",
     'Queue.count: Queue.made++ becomes nothing',
@@ -82,7 +82,7 @@ it('each mutant can be switched on at runtime, and an infinite loop is stopped',
   expect(results.at(-1)).toBe('Error: this never ends');
 });
 
-it('generates mutants in a JavaScript file', () => {
+it('mutation testing generates mutants in a JavaScript file', () => {
   const code = "export function ask(s, { send }) { send(s.to, { type: 'ask', from: s.id.toString() }); }";
   expect(mutantsOf(ts, 'ask.mjs', code, false).map(({ after }) => after)).toEqual(['undefined']);
 });

@@ -82,7 +82,7 @@ interface Judged {
   readonly line: number;
 }
 
-test('tests mutants of every file that the binding imports, without modifying the files', async () => {
+test('mutation testing tries mutants of every file that the binding imports, without modifying the files', async () => {
   const { code, out } = await folder.run(['mutate', 'check/binding.ts', '--json', '--workers', '1']);
   const { mutants, leftOut }: { readonly mutants: readonly Judged[]; readonly leftOut: unknown } = JSON.parse(out);
   expect(mutants.filter((m) => m.verdict !== 'killed').map((m) => `${m.verdict} ${m.file}:${m.line} ${m.title}`)).toEqual([
@@ -127,7 +127,7 @@ test('an interrupted run reports no survivors, and fails even with --min-score 0
   expect(code).toBe(21);
 });
 
-test('suggests another mutation tool for a binding in another language', async () => {
+test('mutation testing suggests another mutation tool for a binding in another language', async () => {
   expect(await folder.run(['mutate', 'other.json'])).toMatchObject({ code: 1, err: expect.stringContaining('Use a mutation tool for') });
 });
 

@@ -57,7 +57,7 @@ describe('a run', () => {
     expect(reports).toMatchObject([{ id: 'N2', verdict: 'incomplete', message: 'the limit of 3 seconds was reached' }]);
   });
 
-  it("reports the error of a mutant's process that fails to start", async () => {
+  it("mutation testing reports the error of a mutant's process that fails to start", async () => {
     const reports = await run([none], { program: new URL('file:///nowhere/to/be/found.js') });
     expect(reports).toMatchObject([{ verdict: 'incomplete', message: expect.stringMatching(/Cannot find module/) }]);
   });
@@ -77,7 +77,7 @@ describe('lockstep mutate', () => {
   const folder = new Folder();
   afterEach(() => folder.remove());
 
-  it('exits with 22 if a mutant survives because the model is too small', async () => {
+  it('mutation testing exits with 22 if a mutant survives because the model is too small', async () => {
     const { code, out } = await folder.run(['mutate', 'paxos', '--only', 'X2,X12', '--model', 'small', '--json']);
     const document: unknown = JSON.parse(out);
     expect(document).toMatchObject({
@@ -90,7 +90,7 @@ describe('lockstep mutate', () => {
     expect(code).toBe(22);
   });
 
-  it('prints a table of mutants and a summary in the last line', async () => {
+  it('mutation testing prints a table of mutants and a summary in the last line', async () => {
     const { code, out } = await folder.run(['mutate', '--only', 'X5', '--model', 'small'], { columns: 200 });
     expect(out).toMatch(
       /^mutant +bug +verdict +depth +by +then breaks\nX5 +maxBal not durable +killed +3 +lockstep: RestartAcceptor\(a1\) leads elsewhere +\w+ after \d+ steps\n/,
@@ -113,7 +113,7 @@ describe('lockstep mutate', () => {
     expect(code).toBe(0);
   });
 
-  it('kills a pull-based Raft mutant, and reports the violated property', async () => {
+  it('mutation testing kills a pull-based Raft mutant, and reports the violated property', async () => {
     const { code, out } = await folder.run(['mutate', 'pull-raft', '--only', 'P8,P16', '--json']);
     expect(JSON.parse(out)).toMatchObject({
       verdict: 'ok',

@@ -88,7 +88,7 @@ it('a mutant in a statement that writes to a cache is marked for a separate run'
   ]);
 });
 
-it('stops a mutant with infinite recursion before it exhausts memory', async () => {
+it('mutation testing stops a mutant with infinite recursion before it exhausts memory', async () => {
   const { code, shadows, titled } = await load();
   expect(code.Settle({ term: 0 }, [], 2)).toEqual([0, 1]);
   const suspects = [...shadows.suspects.keys()];

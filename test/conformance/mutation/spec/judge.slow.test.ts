@@ -154,7 +154,7 @@ Done == <>(x = 1)`;
     expect(survivor).toMatchObject({ verdict: 'survived', path: { shows: 'behaviour', loop: 1, steps: [{}, { action: 'A' }] } });
   });
 
-  it('kills a dropped fairness condition whose action is an operator parameter', () => {
+  it('mutation testing kills a dropped fairness condition whose action is an operator parameter', () => {
     const body = "VARIABLE x\nA == x' = 1\nFair(B) == WF_x(B)\nSpec == x = 0 /\\ [][A]_x /\\ Fair(A)\nDone == <>(x = 1)";
     const reports = judged([setupOf(tla('M', body), 'SPECIFICATION Spec\nPROPERTY Done')], { only: /WF_/ });
     expect(said(reports)).toEqual(['Fair without WF_x(B): killed, Done']);

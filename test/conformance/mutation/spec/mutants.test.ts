@@ -7,7 +7,7 @@ const listed = (modules: Modules, config = 'INIT Init\nNEXT Next') =>
   mutantsOf(setupOf(modules, config)).map(({ kind, title }) => `${kind}: ${title}`);
 
 describe('the mutants of a specification', () => {
-  it('mutates guards, conditions inside guards, comparisons, assignments, Init and fairness', () => {
+  it('mutation testing mutates guards, conditions inside guards, comparisons, assignments, Init and fairness', () => {
     const body = String.raw`VARIABLES n, r
 Low == n < 3
 Ready == Low /\ n # 7
@@ -61,7 +61,7 @@ Next == Put(x, x') \/ Both(x = 2, x' = 0)`;
     ]);
   });
 
-  it('generates each mutant once, even if its module is instantiated twice', () => {
+  it('mutation testing generates each mutant once, even if its module is instantiated twice', () => {
     const modules = {
       ...tla(
         'M',
@@ -94,7 +94,7 @@ Next == (Eq(x, 1) /\ Eq(y', 2) /\ x' = x /\ Pick) \/ (Pick /\ y' = y) \/ Up(1)`;
     ]);
   });
 
-  it('mutates guards that test primed variables', () => {
+  it('mutation testing mutates guards that test primed variables', () => {
     const body = String.raw`VARIABLE x
 Even == x' % 2 = 0
 Init == x = 0
@@ -106,7 +106,7 @@ Next == x' \in 0..9 /\ Even /\ (x = 0 => x' # 2) /\ \A k \in 4..5 : x' # k`;
     ]);
   });
 
-  it('finds Init and fairness mutants in nested definitions, and names each definition', () => {
+  it('mutation testing finds Init and fairness mutants in nested definitions, and names each definition', () => {
     const body = String.raw`VARIABLES x, y, z
 Bit == x \in 0..1
 Zero(v) == v = 0 /\ v # 1

@@ -74,7 +74,7 @@ test.each([
   await expectEnded(mode);
 });
 
-test('reports an adapter command that is missing or exits at startup', async () => {
+test('the conformance check reports an adapter command that is missing or exits at startup', async () => {
   await expect(check(folder, { spec: 'Counter.tla', command: ['./missing'] })).rejects.toThrow('./missing was not found');
   const command = [process.execPath, '-e', 'console.error("undefined: Lock"); process.exitCode = 1'];
   await expect(check(folder, { spec: 'Counter.tla', command })).rejects.toThrow('exited with code 1\nundefined: Lock');

@@ -68,13 +68,13 @@ describe('a bug in a copy of etcd', () => {
     return folder.run(['conform', 'binding.json', '--model', model, '--workers', '1']);
   }
 
-  it('detects a planted etcd bug where the leader commits an entry of an old term', async (ctx) => {
+  it('the conformance check detects a planted etcd bug where the leader commits an entry of an old term', async (ctx) => {
     const { code, out } = await conform(ctx, 'terms', 'log.go', 'at.index > l.committed && l.matchTerm(at)', 'at.index > l.committed');
     expect(code, out).toBe(20);
     expect(out).toContain('Committable(i) # {}');
   });
 
-  it('detects a planted etcd bug where the leader does not resend a lost request', async (ctx) => {
+  it('the conformance check detects a planted etcd bug where the leader does not resend a lost request', async (ctx) => {
     const { code, out } = await conform(ctx, 'learner', 'raft.go', 'pr.MsgAppFlowPaused = false', '');
     expect(code, out).toBe(20);
     expect(out).toContain('HandleHeartbeatResponse(s1, s2)');

@@ -23,7 +23,7 @@ describe('a class with state', () => {
     expect(details).toMatch(/guard is false:\n {2}Counter.tla:6: x = 3\n\nspec: Counter.tla:6:1\ncode: counter.ts:3\n/);
   });
 
-  test('reports code that refuses a step that the specification allows', async () => {
+  test('the conformance check reports code that refuses a step that the specification allows', async () => {
     const { divergence } = await check(folder, { ...counter, act: (c, a) => c.x < 2 && counter.act(c, a) });
     expect(divergence).toMatchObject({ message: 'the specification takes Add here, the code does not', path: ['Add', 'Add'] });
   });
@@ -87,7 +87,7 @@ describe('hidden state', () => {
     read: ({ data, copy }: Backup) => ({ data, copy }),
   });
 
-  test('finds an aliasing bug where two fields share a set, and passes once the set is copied', async () => {
+  test('the conformance check finds an aliasing bug where two fields share a set, and passes once the set is copied', async () => {
     const shared = await check(
       folder,
       backup((data) => data),

@@ -37,7 +37,7 @@ async function deposit(db: Db) {
   if (balance < 2) await db.set(balance + 1);
 }
 
-test('reports a lost update with the interleaving of its awaits', async () => {
+test('the conformance check reports a lost update with the interleaving of its awaits', async () => {
   const { divergence } = await bank((db) => () => deposit(db), 2, 'Bank.cfg');
   expect(divergence).toMatchObject({
     path: [
@@ -104,7 +104,7 @@ test("a race among three overlapping calls is found only if the binding's concur
   expect([(await bank(crowded)).verdict, (await bank(crowded, 3)).verdict]).toEqual(['identical', 'divergent']);
 });
 
-test('finds a race where a late reply fills a cache with a stale value', async () => {
+test('the conformance check finds a race where a late reply fills a cache with a stale value', async () => {
   const { divergence } = await check(folder, {
     spec: 'Cache.tla',
     concurrency: 2,
@@ -164,7 +164,7 @@ test('a state change made later by a timer is a divergence unless the specificat
   expect((await resetting(1)).divergence).toMatchObject({ step: 'a timer of 5 ms fires' });
 });
 
-test('reports endless polling for a lock that is never released, even with backoff', async () => {
+test('the conformance check reports endless polling for a lock that is never released, even with backoff', async () => {
   const { divergence } = await bank((db, { sleep }) => {
     let isLocked = false;
     return async () => {

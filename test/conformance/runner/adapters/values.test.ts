@@ -104,7 +104,7 @@ test('TLA+ constants that have no JSON form are left out of the constants passed
   expect(values.constants()).toEqual({ a: 'a', b: 'b', Nil: 'Nil' });
 });
 
-test('converts Sets, Maps and byte arrays to JSON, and rejects cycles and promises', () => {
+test('the value converter converts Sets, Maps and byte arrays to JSON, and rejects cycles and promises', () => {
   const value = { set: new Set([1n]), map: new Map([[1, undefined]]), pairs: new Map([[[1], 2]]), bytes: new Uint8Array([7]) };
   expect(toJson(value, 'It')).toEqual({ set: [1], map: { 1: null }, pairs: [[[1], 2]], bytes: [7] });
   const cycle: unknown[] = [];

@@ -38,7 +38,7 @@ describe('conforming code', () => {
 });
 
 describe('divergent code', () => {
-  test('reports a specification step that the code does not take', () => {
+  test('the conformance check reports a specification step that the code does not take', () => {
     const d = divergenceIn({ next: (s, a) => (a.type === 'Reset' && a.n === 'n2' ? undefined : next(s, a)) });
     expect(d).toMatchObject({ kind: 'spec-only', message: 'the specification takes Reset(n2) here, the code does not', code: [] });
     expect(d.path.map((p) => p.label)).toEqual([undefined, 'Increment(n2)', 'Increment(n2)']);
@@ -47,12 +47,12 @@ describe('divergent code', () => {
     expect(d.source).toEqual({ spec: 'spec/Toy.tla:16:1', action: 'Reset' });
   });
 
-  test('reports two actions that swap their results, although the reachable states are equal', () => {
+  test('the conformance check reports two actions that swap their results, although the reachable states are equal', () => {
     const d = divergenceIn({ next: (s, a) => next(s, a.type === 'Increment' ? { ...a, n: a.n === 'n1' ? 'n2' : 'n1' } : a) });
     expect(d).toMatchObject({ step: { label: 'Increment(n1)' }, path: [{ label: undefined }] });
   });
 
-  test('reports a code step that the specification does not allow', () => {
+  test('the conformance check reports a code step that the specification does not allow', () => {
     const d = divergenceIn({
       next: (s, a) => (a.type === 'Reset' && s.count[a.n] === 1 ? { ...s, count: { ...s.count, [a.n]: 0 } } : next(s, a)),
     });
@@ -61,7 +61,7 @@ describe('divergent code', () => {
     expect(d.code).toHaveLength(1);
   });
 
-  test('reports a step that leads to different states in code and specification', () => {
+  test('the conformance check reports a step that leads to different states in code and specification', () => {
     const d = divergenceIn({
       next: (s, a) => (a.type === 'Announce' && s.count[a.n] === 2 ? { ...s, msgs: [...s.msgs, { from: a.n, value: 1 }] } : next(s, a)),
     });
@@ -78,13 +78,13 @@ describe('divergent code', () => {
     expect(d.path).toHaveLength(1);
   });
 
-  test('reports an initial state that only the code has', () => {
+  test('the conformance check reports an initial state that only the code has', () => {
     const start: Toy = { count: { n1: 0, n2: 0 }, msgs: [] };
     const d = divergenceIn({ init: [start, { ...start, count: { n1: 1, n2: 0 } }] });
     expect(d).toMatchObject({ kind: 'initial', message: 'the code has an initial state that the specification lacks', path: [] });
   });
 
-  test('reports an initial state that only the specification has', () => {
+  test('the conformance check reports an initial state that only the specification has', () => {
     const model = toySpec((t) => t.replace('count = [n \\in Node |-> 0]', 'count \\in {[n \\in Node |-> 0], [n \\in Node |-> 1]}'));
     expect(divergenceIn({}, model)).toMatchObject({
       kind: 'initial',
@@ -92,7 +92,7 @@ describe('divergent code', () => {
     });
   });
 
-  test('reports code with no initial state', () => {
+  test('the conformance check reports code with no initial state', () => {
     expect(divergenceIn({ init: [] }).kind).toBe('initial');
   });
 
@@ -106,7 +106,7 @@ describe('divergent code', () => {
     expect(d.source?.action).toBe('Tick');
   });
 
-  test("reports a step whose parameter is outside the specification's range", () => {
+  test("the conformance check reports a step whose parameter is outside the specification's range", () => {
     const d = divergenceIn({
       actions: [...WITH_TICK, { type: 'Lose', n: 'n1', v: 7 }],
       next: (s, a) => (a.type === 'Lose' && a.v === 7 ? s : next(s, a)),
@@ -114,7 +114,7 @@ describe('divergent code', () => {
     expect(d).toMatchObject({ kind: 'no-such-step', message: 'the code took Lose(n1, 7), which is not a step of the specification' });
   });
 
-  test('reports an exception in the code with the step that threw it', () => {
+  test('the conformance check reports an exception in the code with the step that threw it', () => {
     const d = divergenceIn({
       next: (s, a) => {
         if (a.type === 'Lose' && a.v === 2) throw new RangeError('out of range');
@@ -124,7 +124,7 @@ describe('divergent code', () => {
     expect(d).toMatchObject({ kind: 'code-failed', message: 'the code raised an error in Lose(n1, 2): out of range' });
   });
 
-  test("reports an exception in the binding's state mapping", () => {
+  test("the conformance check reports an exception in the binding's state mapping", () => {
     const d = divergenceIn({
       variables: (all) => ({
         ...all,
@@ -188,7 +188,7 @@ describe('incomplete comparisons', () => {
     expect(result).toMatchObject({ verdict: 'incomplete', complete: false, transitions: 0, message: 'no step was compared' });
   });
 
-  test('an action that is never enabled has the count 0', () => {
+  test('the comparison reports an action that is never enabled as taken 0 times', () => {
     const model = toySpec((t) => t.replace('count[n] = Max\n', 'count[n] > Max\n'));
     const result = checkToy({ next: (s, a) => (a.type === 'Reset' ? undefined : next(s, a)) }, model);
     expect(result.verdict).toBe('identical');

@@ -58,7 +58,7 @@ describe('code with infinitely many states', () => {
 });
 
 describe('a specification with infinitely many states', () => {
-  test('suggests a constraint for an unbounded specification, and passes once it has a constraint', () => {
+  test('the conformance check suggests a constraint for an unbounded specification, and passes once it has a constraint', () => {
     expect(check(() => 0, {}, true).message).toMatch(
       /^the specification has infinitely many states: x is .* as Tick is taken repeatedly; to bound them, add Small == x <= 3 to the specification/,
     );

@@ -132,7 +132,7 @@ describe('invalid helpers in a binding', () => {
     expect(() => checkBallot({ helpers: () => ({ [name]: () => [] }) })).toThrow(`helpers.${name}: ${text}`);
   });
 
-  test('warns if the binding gives a helper too many arguments', () => {
+  test('the conformance check warns if the binding gives a helper too many arguments', () => {
     const helpers: Plant['helpers'] = (t) => ({ Low: () => [{ of: [t.int(1)], is: t.int(2) }] });
     const told: string[] = [];
     withProgram(ballotSpec(), (p) => lockstep(p, ballotBinding({ helpers }), { onWarning: (text) => told.push(text) }));

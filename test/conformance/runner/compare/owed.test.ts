@@ -60,7 +60,7 @@ describe('owed steps', () => {
     );
   });
 
-  test('the report shows the steps that the code took and the step that it skipped', () => {
+  test('when the code skips a required step, the report shows that step and the steps that the code took', () => {
     const model = ballotSpec();
     const { divergence } = checkBallot({ ...mute, owed: votes }, model);
     if (divergence === undefined) throw new Error('no divergence was found');

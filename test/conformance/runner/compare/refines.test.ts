@@ -92,7 +92,7 @@ describe('code that refines the specification', () => {
     expect(asked).toBe(8);
   });
 
-  test('the result is incomplete if the code only stutters', () => {
+  test("the refinement check is incomplete if no step of the code changes the specification's state", () => {
     const result = checkBallot({ next: (s) => s, claims: () => [] });
     expect(result).toMatchObject({ verdict: 'incomplete', message: 'no step was compared' });
   });

@@ -65,7 +65,7 @@ describe('the module of a configuration', () => {
     expect(find(name, text, paths)).toBe(found);
   });
 
-  it('reports a configuration whose module is ambiguous or missing', () => {
+  it('the module lookup reports a configuration whose module is ambiguous or missing', () => {
     expect(() => find('Locks.cfg', '', ['./Lock.tla', './B.tla'])).toThrow(/could be any of B, Lock\. Name its module/);
     expect(() => find('A.cfg', '', [])).toThrow(/has no module/);
     expect(() => find('A.cfg', '\\* module: B', ['./A.tla'])).toThrow(/There is no B.tla/);

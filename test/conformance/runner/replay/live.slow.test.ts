@@ -179,7 +179,7 @@ describe('a choice that the code never takes', () => {
     await expect(expectRefusal(binding, other, { root })).rejects.toThrow(message);
   });
 
-  test('reports a trace that starts in a valid initial state that the code never uses', async () => {
+  test('replay reports a trace that starts in a valid initial state that the code never uses', async () => {
     const nine = trace('nine.json', [
       { x: 9, picks: 0 },
       { x: 0, picks: 0 },

@@ -99,13 +99,13 @@ describe('a good trace', () => {
     expect(one({ ...trace, loop: 2 })).toMatchObject({ verdict: 'divergent', message: expect.stringMatching(/^no step leads to state 7/) });
   });
 
-  test('accepts stuttering in a trace without action labels', () => {
+  test('replay accepts stuttering in a trace without action labels', () => {
     const trace = good('none');
     const twice = { ...trace, states: trace.states.flatMap((s) => [s, s]).map((s, index) => ({ ...s, '#meta': { index } })) };
     expect(one(twice)).toMatchObject({ verdict: 'identical', steps: 6 });
   });
 
-  test("accepts code that takes internal steps between the trace's states", () => {
+  test("replay accepts code that takes internal steps between the trace's states", () => {
     const plant: Plant = {
       actions: WITH_TICK,
       next: (s, a) => {
@@ -173,7 +173,7 @@ describe('a trace that was tampered with', () => {
     ],
     ['a variable less', (t) => t.states.forEach((s) => Reflect.deleteProperty(s, 'msgs')), 'the trace lacks the variables msgs'],
   ];
-  test.each(tampered)('rejects a tampered trace and explains the change: %s', (what, tamper, message) => {
+  test.each(tampered)('replay rejects a tampered trace and explains the change: %s', (what, tamper, message) => {
     const trace = structuredClone(good());
     tamper(trace);
     if (what === 'another variable') trace.vars.push('clock');
@@ -184,7 +184,7 @@ describe('a trace that was tampered with', () => {
     else expect(result.message).toMatch(message);
   });
 
-  test('reports the nearest enabled step for an altered value in an unlabelled trace', () => {
+  test('replay reports the nearest enabled step for an altered value in an unlabelled trace', () => {
     const trace = good('none');
     Object.assign(trace.states[3] ?? {}, { msgs: { '#set': [] } });
     const result = one(trace);
@@ -223,7 +223,7 @@ describe('a bug in the code', () => {
     expect(result.message).toBe('trace 0: the specification takes Lose(n1, 1) here, the code does not; this is state 3 of the trace');
   });
 
-  test('finds a code bug in an enabled step that the trace does not take, even in the last state', () => {
+  test('replay finds a code bug in an enabled step that the trace does not take, even in the last state', () => {
     const trace = good();
     const short = { ...trace, states: trace.states.slice(0, 4) };
     const result = one(short, { next: (s, a) => (a.type === 'Reset' ? undefined : next(s, a)) });
@@ -246,7 +246,7 @@ describe('a bug in the code', () => {
     expect(one(good(), plant).divergence?.message).toBe('the specification takes Announce(n1) here, the code does not');
   });
 
-  test("reports code that lacks the trace's initial state", () => {
+  test("replay reports code that lacks the trace's initial state", () => {
     expect(run([good()], { init: [] })).toMatchObject({ verdict: 'divergent', divergence: { kind: 'initial' } });
   });
 });

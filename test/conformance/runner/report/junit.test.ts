@@ -41,7 +41,7 @@ describe('a JUnit document', () => {
     expect(three?.children).toMatchObject([{ name: 'skipped', attributes: { message: 'the search ended' } }]);
   });
 
-  it('replaces dots in class names, because JUnit viewers treat them as package separators', () => {
+  it('the JUnit report replaces dots in class names, because JUnit viewers treat them as package separators', () => {
     const root = readXml(junit(run([passed('spec/M.v2.cfg', 'one')])));
     expect(elements(root, 'testcase')[0]?.attributes).toMatchObject({ classname: 'spec/M_v2_cfg' });
     expect(elements(root, 'testsuite')[0]?.attributes).toMatchObject({ name: 'spec/M.v2.cfg' });

@@ -44,12 +44,12 @@ describe('a log of etcd-io/raft, with a lost entry, a snapshot, and a transfer i
     ['a vote that is refused', ['"SendRequestVoteResponse"', '"from":"3"'], '"reject":false', '"reject":true'],
     ['the voters', ['"ApplyConfChange"'], '"newconf":["2","3","4"]', '"newconf":["1","3","4"]'],
     ["the new leader's configuration", ['"BecomeLeader"'], '"conf":[["2","3","4"]', '"conf":[["1","2","3","4"]'],
-  ])('rejects an etcd log at the line with an altered field: %s', (_, texts, from, to) => {
+  ])('log validation rejects an etcd log at the line with an altered field: %s', (_, texts, from, to) => {
     const [changed, found] = foundAfter(one, texts, from, to);
     expect(found).toBe(changed);
   });
 
-  it('detects a wrong snapshot index when the follower installs the snapshot', () => {
+  it('log validation detects a wrong snapshot index when the follower installs the snapshot', () => {
     const [changed, found] = foundAfter(one, ['"ReceiveAppendEntriesRequest"', '"MsgSnap"'], '"entries":5', '"entries":4');
     expect(found).toBe(changed + 1);
   });
@@ -87,7 +87,7 @@ describe('a log of CCF, with two leaders', () => {
     ['the length of a log', ['"send_append_entries_response"'], '"last_idx":4', '"last_idx":3'],
     ['the index of a request', ['"send_append_entries"'], '"prev_idx":4', '"prev_idx":3'],
     ['a vote', ['"recv_request_vote_response"'], '"vote_granted":true', '"vote_granted":false'],
-  ])('rejects a CCF log at the line with an altered field: %s', (_, texts, from, to) => {
+  ])('log validation rejects a CCF log at the line with an altered field: %s', (_, texts, from, to) => {
     const [changed, found] = foundAfter(one, texts, from, to);
     expect(found).toBe(changed);
   });

@@ -73,7 +73,7 @@ describe.each([
     expect(validated(logs)).toMatchObject({ verdict: 'explained', at: undefined });
   });
 
-  it('rejects a candidate that logs a wrong term', () => {
+  it('log validation rejects a candidate that logs a wrong term', () => {
     const { at } = expectUnexplained(
       planted(({ action }) => action === 'BecomeCandidate', withSeen({ currentTerm: 700 })),
       /disagree on currentTerm/,
@@ -81,7 +81,7 @@ describe.each([
     expect(at?.differences).toEqual([{ variable: 'currentTerm', log: 700, spec: expect.stringMatching(/^\d\d?$/) }]);
   });
 
-  it('rejects a granted vote that does not update votedFor', () => {
+  it('log validation rejects a granted vote that does not update votedFor', () => {
     expectUnexplained(
       planted(
         ({ action, seen }) => action === 'HandleRequestVoteRequest' && 'votedFor' in seen,
@@ -91,7 +91,7 @@ describe.each([
     );
   });
 
-  it('rejects a log with a missing AppendEntries line', () => {
+  it('log validation rejects a log with a missing AppendEntries line', () => {
     const isLost = ({ action, seen }: Line): boolean => action === 'HandleAppendEntriesRequest' && 'lastIndex' in seen;
     expectUnexplained(
       planted(isLost, () => []),
@@ -100,7 +100,7 @@ describe.each([
     );
   });
 
-  it('rejects a server that becomes leader without a quorum', () => {
+  it('log validation rejects a server that becomes leader without a quorum', () => {
     const elected = (line: Line): readonly Line[] => [line, { g: 0, turn: line.turn, action: 'BecomeLeader', seen: { state: 'Leader' } }];
     // Avoids a sole voter, which could legitimately become leader at once.
     const [some] = planted(({ action, seen }) => action === 'BecomeCandidate' && 'votesGranted' in seen, elected);
@@ -109,7 +109,7 @@ describe.each([
     expect(at?.guards[0]?.at).toMatch(/^spec\/raft\/Raft\.tla:\d+:\d+$/);
   });
 
-  it('rejects a lease read after the lease has expired', () => {
+  it('log validation rejects a lease read after the lease has expired', () => {
     const seen = { promise: 0, lease: { left: 0, claim: 0, yielded: false } };
     const late = (line: Line): readonly Line[] => [{ g: 0, turn: line.turn, action: 'Elapse', d: 100_000, seen }, line];
     const [some] = planted(({ action }) => action === 'LeaseRead', late);
@@ -117,14 +117,14 @@ describe.each([
     expect(at?.guards.map(({ text }) => text)).toEqual(['lease[i].left > 0']);
   });
 
-  it('rejects a commit before a majority has the entry', () => {
+  it('log validation rejects a commit before a majority has the entry', () => {
     const early = (line: Line): readonly Line[] => [line, { g: 0, turn: line.turn, action: 'AdvanceCommitIndex', seen: {} }];
     const [some] = planted(({ action }) => action === 'ClientRequest', early);
     const { at } = expectUnexplained([some, ''], /not allow this action/, false);
     expect(at?.guards.map(({ text }) => text)).toEqual(['Committable(i) # {}']);
   });
 
-  it('rejects a server that ignores a message, a timeout or a committable entry', () => {
+  it('log validation rejects a server that ignores a message, a timeout or a committable entry', () => {
     const ignored = (action: string, variable: string): readonly [Logs, string] =>
       planted(
         (line) => line.action === action && variable in line.seen,
@@ -140,7 +140,7 @@ describe.each([
     }
   });
 
-  it('rejects a commit that is swapped with the previous log line', () => {
+  it('log validation rejects a commit that is swapped with the previous log line', () => {
     const isCommit = (text: string): boolean => text.includes('"AdvanceCommitIndex","seen":{"commitIndex"');
     const [name, lines] = [...logs].find(([, texts]) => texts.some(isCommit)) ?? ['', []];
     const n = lines.findIndex(isCommit);
@@ -160,7 +160,7 @@ describe.each([
     },
   );
 
-  it('rejects a restart that loses a vote or changes a log entry', () => {
+  it('log validation rejects a restart that loses a vote or changes a log entry', () => {
     const isLater = ({ action, seen }: Line): boolean => action === 'Restart' && seen.votedFor !== 'Nil';
     expectUnexplained(planted(isLater, withSeen({ votedFor: 'Nil' })), /disagree on votedFor/);
     const hasLog = ({ action, disk }: Line): boolean => action === 'Restart' && Object(disk).log?.length > 2;
@@ -171,7 +171,7 @@ describe.each([
     expectUnexplained(planted(hasLog, copied), /disagree on (lastIndex, )?log after/);
   });
 
-  it('rejects a received entry whose value differs from the sent entry', () => {
+  it('log validation rejects a received entry whose value differs from the sent entry', () => {
     const hasEntries = ({ m }: Line): boolean => Object(m).entries?.[0]?.type === 'value';
     const other = (line: Line): readonly Line[] => {
       const m = Object(line.m);

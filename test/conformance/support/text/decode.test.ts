@@ -19,7 +19,7 @@ it.each(SAVED)('text encoded as %s decodes to the same lines whether it is read 
   for (let size = 1; size < 9; size++) expect(inPieces(bytes, size)).toEqual(whole);
 });
 
-it('preserves invalid UTF-8 bytes, and flags exactly the inputs that contain them', () => {
+it('the text decoder preserves invalid UTF-8 bytes, and flags exactly the inputs that contain them', () => {
   const byte = fc.constantFrom(0x41, 0x80, 0x8f, 0x90, 0x9f, 0xa0, 0xbf, 0xc0, 0xc2, 0xe0, 0xe4, 0xed, 0xf0, 0xf4, 0xf5, 0xfc, 0xff);
   const encoded = (c: string): Buffer => (hasInvalidBytes(c) ? Buffer.of(c.charCodeAt(0) & 0xff) : Buffer.from(c));
   fc.assert(
@@ -34,7 +34,7 @@ it('preserves invalid UTF-8 bytes, and flags exactly the inputs that contain the
   );
 });
 
-it('flags UTF-16 that is truncated inside a character', () => {
+it('the text decoder flags UTF-16 that is truncated inside a character', () => {
   const bytes = Buffer.from('\ufeffab😀', 'utf16le');
   expect([1, 2, 3].map((n) => hasInvalidBytes(decodeText(bytes.subarray(0, -n))))).toEqual([true, true, true]);
 });

@@ -45,7 +45,7 @@ describe('values', () => {
     ['{"__proto__":true}', (h) => fnOf(h, [[h.str('__proto__'), 2]])],
     ['{"tag":"Some","value":{"#bigint":"1"}}', (h) => recOf(h, { tag: h.str('Some'), value: h.int(1) })],
   ];
-  test.each(forms)('encodes and decodes the ITF value %s', (text, make) => {
+  test.each(forms)('the ITF codec encodes and decodes the ITF value %s', (text, make) => {
     const h = new Heap();
     const mark = h.begin();
     h.model('n1');
@@ -67,12 +67,12 @@ describe('values', () => {
     [' { "#map" : [ [ "k" , -2147483648 ] ] } ', (h) => recOf(h, { k: h.int(-(2 ** 31)) })],
     ['"\\u0041\\n\\/"', (h) => h.str('A\n/')],
   ];
-  test.each(alternatives)('decodes the non-canonical ITF value %s', (text, make) => {
+  test.each(alternatives)('the ITF codec decodes the non-canonical ITF value %s', (text, make) => {
     const h = new Heap();
     expect(decode(h, text)).toBe(make(h));
   });
 
-  test('encodes lazy sets by enumeration, and infinite sets as #unserializable', () => {
+  test('the ITF codec encodes lazy sets by enumeration, and infinite sets as #unserializable', () => {
     const h = new Heap();
     expect(encodeValue(h, h.subsetOf(h.interval(1, 1)))).toEqual({ '#set': [{ '#set': [] }, { '#set': [{ '#bigint': '1' }] }] });
     expect(encodeValue(h, h.nat)).toEqual({ '#unserializable': 'Nat' });
@@ -90,7 +90,7 @@ const APALACHE = `{
 }`;
 
 describe('traces', () => {
-  test('reads an ITF trace written by Apalache', () => {
+  test('the ITF codec reads an ITF trace written by Apalache', () => {
     const h = new Heap();
     const trace = readItfTrace(APALACHE, h);
     expect(trace.vars).toEqual(['msgs', 'x']);
@@ -123,7 +123,7 @@ describe('traces', () => {
     );
   });
 
-  test('writes one line per state, with the action in #meta', () => {
+  test('the ITF codec writes one line per state, with the action in #meta', () => {
     const h = new Heap();
     const states = [
       { index: 0, action: undefined, values: [h.int(0)] },
@@ -178,7 +178,7 @@ describe('traces', () => {
     [`{"vars":["x"],"states":[{"x":${'['.repeat(600)}`, 'f:1:530: nested deeper than 500 levels'],
     ['{"vars":["\\q"]}', 'f:1:11: invalid escape in a string'],
   ];
-  test.each(wrong)('rejects invalid ITF with its line and column: %s', (text, message) => {
+  test.each(wrong)('the ITF codec rejects invalid ITF with its line and column: %s', (text, message) => {
     const h = new Heap();
     expect(messageOf(() => readItfTrace(text, h, { path: 'f' }))).toBe(message);
     try {

@@ -28,7 +28,7 @@ test('a partial replay result is incomplete until all batches of traces have run
   expect(told(found)).toEqual([[101, 'identical', undefined]]);
 });
 
-test.each([0, 2])('a replay interrupted after %i traces of its only batch is incomplete', async (most) => {
+test.each([0, 2])('a replay that is interrupted after %i of its traces is reported as incomplete', async (most) => {
   let asked = 0;
   const few = { ...job, task: { ...task, files: files.slice(0, 3) } };
   expect(told(await replayAll(few, 1, { ...observer, interrupted: () => ++asked > most }))).toEqual([[most, 'incomplete', 'interrupted']]);

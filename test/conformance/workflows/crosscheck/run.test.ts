@@ -12,7 +12,7 @@ const subjects: readonly Subject[] = ['a', 'b'].map((name) => ({
 const options: CrosscheckOptions = { workers: 1, bound: 6, timeLimit: 9 };
 
 describe('crosscheck', () => {
-  it('runs every engine on every model with the given options', async () => {
+  it('crosscheck runs every engine on every model with the given options', async () => {
     const asked: [string, Question][] = [];
     const engines = (['embedded', 'tlc', 'apalache'] as const).map((name) =>
       fake(name, (question) => {
@@ -34,7 +34,7 @@ describe('crosscheck', () => {
     expect(overall(reports, 2)).toBe('agree');
   });
 
-  it('continues with the next model after an engine fails', async () => {
+  it('crosscheck continues with the next model after an engine fails', async () => {
     const engines = [
       fake('embedded'),
       fake('tlc', ({ spec }) => {
@@ -52,7 +52,7 @@ describe('crosscheck', () => {
     expect(overall(reports.slice(0, 1), 1)).toBe('incomplete');
   });
 
-  it('rethrows an unexpected exception from an engine', async () => {
+  it('crosscheck rethrows an unexpected exception from an engine', async () => {
     const broken = fake('tlc', () => {
       throw new RangeError('a defect');
     });

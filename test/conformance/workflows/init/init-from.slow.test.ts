@@ -270,14 +270,14 @@ describe('existing files', () => {
     expect(folder.read('binding.ts')).toContain("spec: 'FairLock.tla'");
   });
 
-  test('writes a guessed configuration to a new file if the existing one is incomplete', async () => {
+  test('init --from writes a guessed configuration to a new file if the existing one is incomplete', async () => {
     folder.write({ 'FairLock.tla': SPEC, 'FairLock.cfg': 'INIT Init\nNEXT Next\n' });
     const { out } = await folder.run(['init', '--from', 'FairLock.tla']);
     expect(out).toContain('so init wrote FairLock_guess.cfg');
     expect(await compare('.')).toMatch(FIRST);
   });
 
-  test('refuses to overwrite an existing binding.ts', async () => {
+  test('init --from refuses to overwrite an existing binding.ts', async () => {
     folder.write({ 'FairLock.tla': SPEC, 'FairLock.cfg': CONFIG, 'binding.ts': 'mine' });
     const { code, err } = await folder.run(['init', '--from', 'FairLock.tla']);
     expect([code, err]).toEqual([1, expect.stringContaining('binding.ts is already in this folder. Nothing was written')]);

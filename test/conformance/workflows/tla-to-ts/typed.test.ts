@@ -58,7 +58,7 @@ const box = (last: string, put = '((ITEM) => Bool)') => {
 };
 
 describe('types from Apalache', () => {
-  it('generates types for variables, and for action parameters drawn from constant sets', () => {
+  it('codegen generates types for variables, and for action parameters drawn from constant sets', () => {
     const text = box('Int');
     expect(text).toContain('/** An element of Item, to Apalache of type ITEM. */\nexport type Item = string;');
     expect(text).toContain('  readonly held: ReadonlySet<Item>;\n  readonly last: number;');
@@ -66,7 +66,7 @@ describe('types from Apalache', () => {
     expect(text).toContain("{ readonly type: 'Put'; readonly i: Item }");
   });
 
-  it("converts Apalache's function, record and uninterpreted types to TypeScript", () => {
+  it("codegen converts Apalache's function, record and uninterpreted types to TypeScript", () => {
     expect(box('(KEY -> { a: Bool, b: Seq(<<Int, Str>>) })')).toContain(
       'readonly last: Readonly<Record<KEY, { readonly a: boolean; readonly b: readonly (readonly [number, string])[] }>>;',
     );
@@ -82,11 +82,11 @@ describe('types from Apalache', () => {
     ['Some(Int) | None(UNIT)', /^The type that Apalache finds for last is a variant/],
     ['((Int) => Int)', /^The type that Apalache finds for last is that of an operator$/],
     ['Set(', /^Apalache writes a type that cannot be read: Set\($/],
-  ])('rejects the unsupported Apalache type %s', (type, message) => {
+  ])('codegen rejects the unsupported Apalache type %s', (type, message) => {
     expect(() => box(type)).toThrow(message);
   });
 
-  it('rejects an action whose Apalache type is polymorphic or lacks its parameters', () => {
+  it('codegen rejects an action whose Apalache type is polymorphic or lacks its parameters', () => {
     expect(() => box('Int', '((a1) => Bool)')).toThrow('The type that Apalache finds for the parameter i of Put is left open');
     expect(() => box('Int', '(() => Bool)')).toThrow('The type that Apalache finds for Put is not that of an operator with parameters');
     expect(() => box('Int', 'Bool')).toThrow('The type that Apalache finds for Put is not that of an operator');

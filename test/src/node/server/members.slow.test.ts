@@ -143,7 +143,7 @@ describe('a server that is removed', () => {
   };
   const follower = (cluster: TestCluster): string => NAMES.find((name) => name !== cluster.leader()) ?? '';
 
-  it.each(PROTOCOLS)('a removed server learns of its removal, even after a restart, and can be added again (%s)', (protocol) => {
+  it.each(PROTOCOLS)('a removed server learns of its removal, even after a restart, and can be added again (case: %s)', (protocol) => {
     const cluster = withProtocol(protocol, (runnable) => threeServers(runnable));
     cluster.run(3000);
     const out = follower(cluster);

@@ -47,7 +47,7 @@ async function howMany(writer: Writer, count: number): Promise<number> {
   return atOnce;
 }
 
-it('writes synchronously while the disk is fast, and asynchronously while it is slow', async () => {
+it('the disk writer writes synchronously while the disk is fast, and asynchronously while it is slow', async () => {
   const disk = { takes: 0.2 };
   const writer = onDisk(disk);
   expect(await howMany(writer, 50)).toBeGreaterThan(35);
@@ -57,7 +57,7 @@ it('writes synchronously while the disk is fast, and asynchronously while it is 
   expect(await howMany(writer, 100)).toBeGreaterThan(50);
 });
 
-it('writes a large buffer asynchronously, even on a fast disk', async () => {
+it('the disk writer writes a large buffer asynchronously, even on a fast disk', async () => {
   const writer = onDisk({ takes: 0.2 });
   await howMany(writer, 50);
   const long = Buffer.alloc(2 ** 20, 'long');
@@ -67,7 +67,7 @@ it('writes a large buffer asynchronously, even on a fast disk', async () => {
   expect(readFileSync(join(scratch, 'file'), 'latin1').slice(0, 7)).toBe('soshort');
 });
 
-it('reports errors from both synchronous and asynchronous writes', async () => {
+it('the disk writer reports errors from both synchronous and asynchronous writes', async () => {
   const writer = onDisk({ takes: 0.2 });
   const readOnly = openSync(join(scratch, 'file'), 'r');
   const first = await write(writer, readOnly, Buffer.from('x'));

@@ -167,7 +167,7 @@ describe('comparison with a real Redis server', () => {
       'sadd m a b; zadd z 0 a 1 b 1 c 2 d 3 e; zadd y 0 a 0 b 0 c 0 d; ',
       'zrange z 0 -1 withscores; zrange y 0 -1 withscores',
     ],
-  ] as const)('random commands on %s give the same replies as in Redis', async ([, anyLine, before, after], ctx) => {
+  ] as const)('random commands on one data type (%s) give the same replies as in Redis', async ([, anyLine, before, after], ctx) => {
     await fc.assert(
       fc.asyncProperty(fc.array(anyLine, { minLength: 1, maxLength: 40, size: 'max' }), async (lines) => {
         expect((await differences(ctx, [[before, [...lines, after].join('; ')]])).join('\n')).toBe('');
