@@ -5,10 +5,13 @@ import { createRawNode } from '../../../src/replica/index.ts';
 it.each([
   ['Aa', ['Aa']],
   ['BB', []],
-])('when Aa and BB have the same hash, a prepare request from %s causes promises to %j', (from, receivers) => {
-  const members = ['a', 'b'];
-  const node = createRawNode({ name: 'a', members, others: ['Aa'], protocol: 'multi-paxos' });
-  const m = { type: '1a', to: 'a', bal: 2 ** 30 + PlaceOf({ order: members }, from), first: 2 };
-  node.receive({ from, to: 'a', body: { kind: 'protocol', m } });
-  expect(node.ready()?.sendAfterWrite.map(({ to }) => to)).toEqual(receivers);
-});
+])(
+  'if a known and an unknown server name hash to the same ballots, only the known one gets a promise (from %s, sent to %j)',
+  (from, receivers) => {
+    const members = ['a', 'b'];
+    const node = createRawNode({ name: 'a', members, others: ['Aa'], protocol: 'multi-paxos' });
+    const m = { type: '1a', to: 'a', bal: 2 ** 30 + PlaceOf({ order: members }, from), first: 2 };
+    node.receive({ from, to: 'a', body: { kind: 'protocol', m } });
+    expect(node.ready()?.sendAfterWrite.map(({ to }) => to)).toEqual(receivers);
+  },
+);
