@@ -151,6 +151,8 @@ const SECTIONS: Readonly<Record<string, readonly (readonly [path: string, title?
     ['spec/consensus/README.md', 'Abstract specifications'],
     ['docs/raft-and-pull-raft.md', 'Raft and pull-based Raft'],
     ['spec/bridge/README.md', 'Raft is Paxos'],
+    ['spec/progress/README.md'],
+    ['docs/authors.md'],
   ],
   'Model checkers': [['docs/model-checker.md'], ['docs/tlc-and-apalache.md'], ['docs/benchmarks.md', 'Benchmarks']],
   Servers: [
