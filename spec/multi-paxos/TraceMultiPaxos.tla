@@ -1,24 +1,24 @@
 --------------------------- MODULE TraceMultiPaxos ---------------------------
 (***************************************************************************)
-(* What the log of a running replica says, in terms of MultiPaxos: as      *)
-(* TraceRaft for Raft, which says more about it.                           *)
+(* Translates the trace log of a replica into steps of MultiPaxos.         *)
+(* TraceRaft.tla explains the method.                                      *)
 (***************************************************************************)
 EXTENDS MultiPaxosOnDisk, MultiPaxosMembers, NamedBallots, TLC
 
 CONSTANT
-    Header    \* the constants of the replicas, as the first line of their logs has them
+    Header    \* the replicas' constants, from the first line of their logs
 
 TraceReplica == {Header.Replica[k] : k \in DOMAIN Header.Replica}
 TraceOrder == Header.Order
 TraceMaxEntries == Header.MaxEntries
 TraceInput == [i \in TraceReplica |-> STRING]
 
-\* A replica that does not say how its members change has those that it began with.
+\* If the header does not describe membership changes, the members are fixed.
 TraceAlpha == IF "Alpha" \in DOMAIN Header THEN Header.Alpha ELSE 1073741823
 TraceFirstVoters == IF "FirstVoters" \in DOMAIN Header THEN {Header.FirstVoters[k] : k \in DOMAIN Header.FirstVoters} ELSE TraceReplica
 
 -----------------------------------------------------------------------------
-\* The action that a line names, where it has nothing to do with who votes, nor with snapshots.
+\* The action of a line, for actions that involve neither membership nor snapshots.
 PlainStep(i, line) ==
     LET named == line.action IN
     CASE named = "Phase1a" -> Phase1a(i)
@@ -52,8 +52,8 @@ MembersStep(i, line) ==
 
 TraceStep(i, line) == MembersStep(i, line)
 
-\* Variables that have a value of their own in the step of a line: the message that it shows, and the read that it asks for. Of a machine a log has only
-\* the last command that says who votes.
+\* The variables that a line sets before its step: its message and its read. A log abbreviates a
+\* state machine to its last membership change.
 TraceGiven(line) ==
     LET received == IF "m" \in DOMAIN line THEN {line.m} ELSE {}
         machine(m) == IF "members" \in DOMAIN m THEN <<m.members>> ELSE <<>>
@@ -61,7 +61,7 @@ TraceGiven(line) ==
          copies |-> {[to |-> m.to, from |-> m.from, slot |-> m.slot, machine |-> machine(m)] : m \in {n \in received : n.type = "Snapshot"}},
          asked |-> IF "r" \in DOMAIN line THEN line.r :> -1 ELSE <<>>]
 
-\* What was sent in a step, besides what was given.
+\* The messages that a step adds to the given message.
 TraceSent ==
     msgs \cup {LET sent == [type |-> "Snapshot", to |-> c.to, from |-> c.from, slot |-> c.slot]
                IN  IF c.machine = <<>> THEN sent ELSE [members |-> c.machine[1]] @@ sent : c \in copies}
@@ -69,7 +69,8 @@ TraceSent ==
 \* A leader proposes while it writes its own vote.
 TraceLeavesEarly(m) == m.type = "2a"
 
-\* What a log shows of replica i. Of best and acks, which a new leader has for all slots, only how long they are.
+\* The state of replica i as a log shows it. A log contains only the lengths of best and acks,
+\* because they can cover all slots.
 MembersSeen(i) ==
     [maxBal |-> maxBal[i],
      base |-> Base(i),
@@ -86,10 +87,11 @@ MembersSeen(i) ==
 
 TraceSeen(i) == MembersSeen(i)
 
-\* What is on its disk, as its log shows it after a start.
+\* The durable state, as a log shows it after a start.
 TraceDisk(i) == [votes |-> SubSeq(votes[i], Base(i) + 1, Len(votes[i]))]
 
-\* What must be true of a step of replica i: what it knows to be decided is what leaders have found to be decided.
+\* Checked at each step: the committed slots of replica i match the slots that leaders have
+\* committed.
 TraceProperties(i) ==
     [LearnedIsChosen |->
         \A k \in Max2(commit[i], snapshot'[i].slot) + 1 .. commit'[i] :
@@ -98,18 +100,18 @@ TraceProperties(i) ==
             /\ k <= Len(committed) => committed'[k] = committed[k]]
 
 -----------------------------------------------------------------------------
-\* What the configuration replaces.
+\* Definitions that the configuration replaces
 
 \* The same as Base.
 TraceBase(i) == snapshot[i].slot
 
-\* No command of a model says who votes.
+\* Membership changes come from the log, and not from a model's constants.
 TraceChange == <<>>
 
-\* A command that says who votes has each of them between commas; the others are hashes.
+\* A membership change lists its voters between commas. Other commands are hashes.
 TraceIsChange(v) == SubSeq(v, 1, 1) = ","
 
-\* The replicas that a text has between commas. The engine remembers what it has found for each.
+\* The replicas that a string lists between commas. The engine caches the result.
 TraceNamed[v \in STRING] ==
     IF v = ""
     THEN {}
@@ -120,21 +122,21 @@ TraceVotersAfter(entries) == IF entries = <<>> THEN TraceFirstVoters ELSE TraceN
 \* No action reads the history of votes.
 TraceVotes(i, b, values) == {}
 
-\* The changes up to slot n, as i knows them, in their order. What i knows to be decided is the same everywhere (LearnedIsChosen), and what was selected
-\* from the beginning of a sequence is remembered.
+\* The changes up to slot n that i knows, in order. Committed slots are the same on all replicas
+\* (LearnedIsChosen), and the engine caches selections from a prefix.
 TraceChanges(i, n) ==
     SelectSeq(SubSeq(committed, 1, Min2(n, commit[i])), TraceIsChange)
     \o SelectSeq([k \in 1 .. n - commit[i] |-> votes[i][commit[i] + k].val], TraceIsChange)
 
-\* Those after slot m.
+\* The changes after slot m.
 TraceChangesAfter(i, m, n) == LET all == TraceChanges(i, n) IN SubSeq(all, Len(TraceChanges(i, m)) + 1, Len(all))
 
-\* Machines without what no action looks at.
+\* State machines, without the commands that no action reads.
 TraceMachineAt(i, n) ==
     LET changes == TraceChangesAfter(i, TraceBase(i), n)
     IN  IF changes = <<>> THEN snapshot[i].machine ELSE <<changes[Len(changes)]>>
 
-\* The same as Electorates, LastAgain and DecidedByVoters, without a look at each slot.
+\* Faster equivalents of Electorates, LastAgain and DecidedByVoters, which do not visit every slot.
 TraceElectorates(i, n) ==
     LET first == Max2(n + 1 - Alpha, TraceBase(i))
         changes == TraceChangesAfter(i, first, n)
@@ -147,24 +149,25 @@ TraceLastAgain(i) ==
                   ELSE {s \in first .. commit[i] : Newest(i, s) # Newest(i, commit[i])}
     IN  Min2(commit[i] + Alpha, Max({Len(best[i])} \cup {s + Alpha : s \in before}))
 
-\* The last number before the first one from m to n that is not as it should be. Those after it are not looked at.
+\* The end of the longest prefix of m .. n that satisfies IsRight.
 TraceLast(m, n, IsRight(_)) ==
     IF \A s \in m .. n : IsRight(s) THEN n ELSE (CHOOSE s \in m .. n : ~ IsRight(s) /\ \A k \in m .. s - 1 : IsRight(k)) - 1
 
 TraceDecidedByVoters(i) ==
     commit[i] + 1 .. TraceLast(commit[i] + 1, Proposed(i), LAMBDA s : Choose(acks[i][s - commit[i]], VotersAt(i, s)))
 
-\* So many choose, and promise, whoever votes.
+\* The quorums for accepting and promising. They are majorities unless the header sets AcceptSize.
 TraceChoose(S, voters) == Cardinality(S \cap voters) >= IF "AcceptSize" \in DOMAIN Header THEN Header.AcceptSize ELSE Cardinality(voters) \div 2 + 1
 TracePromise(S, voters) ==
     IF "AcceptSize" \in DOMAIN Header
     THEN Cardinality(S \cap voters) >= Cardinality(voters) + 1 - Header.AcceptSize
     ELSE TraceChoose(S, voters)
 
-\* Ballots belong to the places in Order, and from 2^30 on to names.
+\* The position in Order decides which replica owns a ballot. From 2^30 on, the replica's name
+\* decides.
 TraceOwner(b) == NamedOwner(Order, Header.Replica, LAMBDA i : Header.Place[i], b)
 
-\* There is no last ballot; only the next one of i is of interest.
+\* Ballots are unbounded, so this set contains only the next ballot of i.
 TraceOwnBallots(i) ==
     LET places == IF "Place" \in DOMAIN Header THEN {Header.Place[i]} ELSE {k - 1 : k \in {n \in DOMAIN Order : Order[n] = i}}
     IN  {b \in {NextAtPlace(Order, place, maxBal[i]) : place \in places} : TraceOwner(b) = i}
@@ -184,6 +187,6 @@ TraceCommittedBy(i, n) ==
          \o [k \in 1 .. n - commit[i] |-> votes[i][commit[i] + k].val]
          \o SubSeq(committed, n + 1, Len(committed))
 
-\* The configuration needs a next-state relation; the logs say what is next.
+\* The configuration requires a next-state relation, although the logs determine each step.
 TraceNext == UNCHANGED membersVars
 =============================================================================

@@ -1,6 +1,7 @@
 ------------------------------ MODULE MCPullRaft ------------------------------
 (***************************************************************************)
-(* What a bounded model of PullRaft needs and a .cfg file cannot say.      *)
+(* Definitions for bounded models of PullRaft, which a .cfg file cannot    *)
+(* express.                                                                *)
 (***************************************************************************)
 EXTENDS PullRaft, TLC
 
@@ -31,7 +32,8 @@ CONSTANTS
     \* @type: Int;
     MaxRefusals     \* how many different refusals of a vote may be sent
 
-\* Who may stand in which term. In reality any voter may; a model says who to keep the number of states within reach.
+\* Values for Electable. Any real voter may run for election, but models restrict that to stay
+\* small.
 \* @type: Seq(Set(NAME));
 OneStands == <<{s1}>>
 \* @type: Seq(Set(NAME));
@@ -54,7 +56,7 @@ OneByOne == <<{s1}, {s2}, {s3}, {s1}, {s2}, {s3}>>
 EachTwice == <<{s1}, {s2}, {s1}, {s2}>>
 AnyVoter == [t \in 1 .. 12 |-> Voter]
 
-\* Who may pull from whom.
+\* Values for SyncFrom.
 FromAnyone == [i \in Server |-> Server]
 \* @type: NAME -> Set(NAME);
 FromNobody == [i \in Server |-> {}]
@@ -72,8 +74,8 @@ Tree == [i \in Server |-> IF i = s1 THEN {s2} ELSE IF i = s2 THEN {s1} ELSE IF i
 SecondAndThirdPull == [i \in Server |-> IF i = s2 THEN {s1} ELSE IF i = s3 THEN {s1, s2} ELSE {}]
 FirstAndStale == [i \in Server |-> IF i = s3 THEN {s1} ELSE IF i = s4 THEN {s1, s2} ELSE {}]
 
-\* A message may be sent at any time, and each that was sent may come at any time from then on; so the number of states grows
-\* with the number of those that were sent. Models bound it.
+\* Models bound the number of messages, because each message may arrive at any later time and so
+\* multiplies the states.
 Sent(type) == Cardinality({m \in msgs : m.type = type})
 PullsBound == Sent("PullEntriesRequest") <= MaxPulls /\ Sent("PullEntriesResponse") <= MaxResponses
 ReportsBound == Sent("UpdatePositionRequest") <= MaxReports
@@ -155,37 +157,40 @@ CommandsInOrder ==
 \* After the first election, only s3 votes.
 OthersVoteLater == \A m \in msgs : m.type = "RequestVoteResponse" => m.from = IF m.term = 1 THEN s2 ELSE s3
 
-\* With two members that stand in turn, one after the other, and a third: only that one votes for others.
+\* The two candidates do not vote for each other.
 OthersVote == \A m \in msgs : m.type = "RequestVoteResponse" => m.from \notin {s1, s2}
 
-\* With s1 and s3 that stand in turn: the second one elects both.
+\* s2 elects both s1 and s3.
 SecondVotes == \A m \in msgs : m.type = "RequestVoteResponse" => m.from = s2
 
-\* With s1 and s2 that stand in turn, three times: the third one elects both.
+\* s3 elects both s1 and s2, over three terms.
 ThirdVotes == \A m \in msgs : m.type = "RequestVoteResponse" => m.from = s3
 
-\* With s1 and s2 that stand in turn, where a member answers at once: s1 does not hear of s2 before that one has written, and s3 grants all.
+\* For members that answer at once: s3 grants every vote, and s1 hears of s2 only after s2 has
+\* written.
 ElectedByThird ==
     /\ written[2] = <<>> => currentTerm[s1] < 2
     /\ \A m \in msgs : m.type = "RequestVoteResponse" /\ m.from = s3 => m.voteGranted
 
-\* Nobody pulls before the third primary has written; the fourth member, only when something is committed; s3 reports all that it has.
+\* Pulling starts after the third primary has written, and s4 pulls only after a commit. s3 reports
+\* its whole log.
 LateFourth ==
     \A m \in msgs :
         /\ m.type = "PullEntriesRequest" => written[3] # <<>> /\ (m.from = s4 => committed # <<>>)
         /\ m.type = "PullEntriesResponse" => m.entries # <<>>
         /\ m.type = "UpdatePositionRequest" => m.from = s3 /\ m.positions[s3].index = 2
 
-\* What keeps the story of the cursor short: s1 writes one entry in term 1, s3 two in term 2, both elected by s2; s2 pulls from both,
-\* and s1, once it has its entry, from s2.
+\* Shortens the cursor scenario. s2 elects s1, which writes one entry in term 1, and s3, which
+\* writes two in term 2. s2 pulls from both. Once s1 has its entry, it pulls from s2.
 CursorStory ==
     /\ Len(written[1]) <= 1
     /\ \A m \in msgs :
         /\ m.type = "PullEntriesRequest" => (m.to = s1 => m.index = 0) /\ (m.from = s1 => m.index = 1)
         /\ m.type = "PullEntriesResponse" => m.entries # <<>> /\ (m.from = s3 => m.position.index = 2)
 
-\* Straight on: the first primary writes all before anybody pulls, whoever pulls gets all before it reports, and the second one stands
-\* once something is committed; the third term begins when that one has written. Heartbeats are for reads alone.
+\* Fixes the order of events. The first primary writes all its entries before any pull, and a member
+\* pulls them all before it reports. The second term starts after a commit, and the third after the
+\* second primary has written. Only reads cause heartbeats.
 StraightOn ==
     /\ \A i \in Server : currentTerm[i] > 2 => written[2] # <<>>
     /\ \A m \in msgs :
@@ -195,8 +200,8 @@ StraightOn ==
         /\ m.type = "HeartbeatRequest" => m.round > 0
         /\ m.type = "RequestVoteRequest" /\ m.from = s2 => committed # <<>>
 
-\* s1 leads in two terms, and reads once in each; the first one ends when the only heartbeat was answered. Whoever
-\* pulls gets an entry, and reports it.
+\* s1 leads two terms, and reads once in each. The first term ends after its only heartbeat is
+\* answered. Every pull returns an entry, which the member reports.
 ReadsInTurn ==
     /\ \A i \in Server : currentTerm[i] > 1 => Sent("HeartbeatResponse") > 0
     /\ Cardinality({r \in Read : asked[r] # -1}) <= currentTerm[s1]
@@ -205,10 +210,10 @@ ReadsInTurn ==
         /\ m.type = "PullEntriesRequest" => Len(written[m.index + 1]) > 0
         /\ m.type = "PullEntriesResponse" => m.position.index > m.index
 
-\* The last term is only asked for, in dry runs: nobody stands in it.
+\* The last term has dry runs, but no election.
 OnlyAsked == \A i \in Server : currentTerm[i] < MaxTerm
 
-\* No member asks before there is something to get, or answers if it has nothing to say.
+\* Leaves out queries and responses that carry no information.
 NoEmptyPulls == \A m \in msgs : m.type = "PullEntriesResponse" => m.position # NoPosition
 NoEmptyReports == \A m \in msgs : m.type = "UpdatePositionRequest" => m.positions[m.from] # NoPosition
 =============================================================================
