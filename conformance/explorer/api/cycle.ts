@@ -1,4 +1,6 @@
 /** The cycle of a liveness counterexample. No single state shows such a violation, so the subject and its link must name the cycle. */
+
+import { keyOf } from './path.ts';
 import type { Cycle } from './types.ts';
 
 interface Behaviour {
@@ -17,7 +19,7 @@ export function cycleLength({ states, loop }: Behaviour): number | undefined {
 export function formatCycle(cycle: Cycle | undefined): string {
   if (cycle === undefined) return '';
   const { property, steps, path } = cycle;
-  return `/${encodeURIComponent(property)}:${steps}:${[path.initial, ...path.steps].join('.')}`;
+  return `/${encodeURIComponent(property)}:${steps}:${keyOf(path)}`;
 }
 
 /** Parses the decoded segment. @throws Error if it is not a cycle */

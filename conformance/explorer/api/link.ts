@@ -2,7 +2,8 @@
 
 import { formatCycle, parseCycle } from './cycle.ts';
 import { differenceQuery, parseDifference, type StepDifference } from './difference.ts';
-import type { Path, Subject, TextFile } from './types.ts';
+import { keyOf } from './path.ts';
+import type { Path, SpecSubject, Subject, TextFile } from './types.ts';
 
 /** A message that the user dropped or duplicated, which is not a step of the specification. `at` is the number of earlier steps. */
 export interface Mark {
@@ -36,7 +37,7 @@ export interface Link {
 export function formatLink({ subject, trail, state, story, difference, line }: Link): string {
   if (line !== undefined) return `#${subject}?line=${line}`;
   const { path, at, marks } = trail;
-  const words = [`path=${[path.initial, ...path.steps].join('.')}`];
+  const words = [`path=${keyOf(path)}`];
   if (at !== path.steps.length) words.push(`at=${at}`);
   if (marks.length > 0) words.push(`net=${marks.map((m) => `${m.at}${m.kind === 'drop' ? 'd' : 'u'}${m.message}`).join('.')}`);
   if (story !== undefined) words.push(`story=${encodeURIComponent(story)}`);
@@ -73,14 +74,19 @@ function parseMark(text: string): readonly Mark[] {
 }
 
 /** The text that a link to a specification carries. The link compresses it with raw DEFLATE and encodes it as base64url. */
-export function specText({ module, config, files }: Extract<Subject, { readonly kind: 'spec' }>): string {
+export function specText({ module, config, files }: SpecSubject): string {
   return JSON.stringify([module, config, ...files.flatMap((file) => [file.path, file.text])]);
 }
 
 export async function formatSubject(subject: Subject): Promise<string> {
   if (subject.kind === 'spec') return `spec/${await pack(specText(subject))}${formatCycle(subject.cycle)}`;
   if (subject.kind === 'logs') return `logs/${subject.files.map(({ path }) => encodeURIComponent(path)).join('/')}`;
-  return [subject.protocol, subject.model, ...(subject.mutant === undefined ? [] : [subject.mutant])].map(encodeURIComponent).join('/');
+  return joinNames(subject.protocol, subject.model, subject.mutant);
+}
+
+/** Joins the segments of a subject, such as a protocol, a model and an optional mutant. */
+export function joinNames(...names: readonly (string | undefined)[]): string {
+  return names.flatMap((name) => (name === undefined ? [] : encodeURIComponent(name))).join('/');
 }
 
 /** Parses the subject of a link. @param beside reads a JSON file beside the page @throws Error if the text is not a valid subject */

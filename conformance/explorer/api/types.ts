@@ -273,13 +273,13 @@ export interface EntryScene {
 export interface ServerScene {
   readonly name: string;
   readonly role: string;
-  readonly term: number | undefined;
-  readonly votedFor: string | undefined;
+  readonly term?: number | undefined;
+  readonly votedFor?: string | undefined;
   /** In the order of their columns. */
   readonly log: readonly EntryScene[];
   /** The last index that the snapshot covers. The log begins after it. Default: 0. */
   readonly snapshot?: number;
-  readonly commitIndex: number | undefined;
+  readonly commitIndex?: number | undefined;
   /** The voting members in the latest configuration that the server has. */
   readonly voters?: readonly string[] | undefined;
   /** The time that is left on its lease. Default: 0. */
@@ -349,7 +349,7 @@ export interface Library {
   /** The running cluster that is shown before the user chooses a subject. */
   readonly running: Pick<Chapter, 'subject' | 'path'>;
   /** Checks a specification in its own thread. @param progress receives the number of states found, and returns whether to continue */
-  check(subject: Extract<Subject, { readonly kind: 'spec' }>, progress: (states: number) => boolean): Promise<Checked>;
+  check(subject: SpecSubject, progress: (states: number) => boolean): Promise<Checked>;
   /** @param progress when logs are opened, receives the number of lines explained so far */
   open(subject: Subject, progress?: (lines: number) => void): Promise<Session>;
 }

@@ -3,7 +3,7 @@ import * as pattern from 'ts-pattern';
 import * as core from '../../../src/core/index.ts';
 import { filesOf, type Mutant, mutate } from '../../mutation/index.ts';
 import { exportsOf } from '../../runner/index.ts';
-import { folderOf, joined, type Texts } from '../api/host.ts';
+import { folderOf, joined, sourceOf, type Texts } from '../api/host.ts';
 import type { Change } from '../api/types.ts';
 
 /** A guard in the text of an action. */
@@ -107,9 +107,7 @@ export class Variant {
   }
 
   private need(path: string): string {
-    const text = this.texts.get(path);
-    if (text === undefined) throw new Error(`There is no file ${path}`);
-    return text;
+    return sourceOf(this.texts, path).text;
   }
 
   private compiled(path: string): string {
@@ -128,15 +126,12 @@ export class Variant {
       const wanted = joined(folderOf(path), compiledPath(name)).replace(/\.js$/, '.ts');
       return wanted === CORE ? core : this.module(wanted);
     };
-    new Function('exports', 'require', GUARD, this.compiled(path))(exports, require, (i: number, fails: boolean) =>
-      this.told(`${path} ${i}`, fails),
-    );
+    const onGuard = (i: number, fails: boolean): boolean => {
+      this.seen.set(`${path} ${i}`, !fails);
+      return fails;
+    };
+    new Function('exports', 'require', GUARD, this.compiled(path))(exports, require, onGuard);
     return exports;
-  }
-
-  private told(id: string, fails: boolean): boolean {
-    this.seen.set(id, !fails);
-    return fails;
   }
 }
 

@@ -1,21 +1,15 @@
 /** Explains failures of votes in Paxos and MultiPaxos, including those after a change of members. */
 import { listOf } from '../../support/index.ts';
-import type { Value } from '../api/types.ts';
-import { tallies, type Vote, votersOfSlot } from '../scenes/paxos.ts';
+import { tallies, votersOfSlot } from '../scenes/paxos.ts';
 import { namesOf } from '../scenes/quorum.ts';
 import { at, itemsOf, keysOf, numberOf, textOf } from '../scenes/table.ts';
 import { about, type Explain, type Finding, firstOf, type Moment, mark, serverIn, wronglyCommitted } from './moment.ts';
-import { markInSlot } from './paxos.ts';
+import { type Cast, castVote, castVotes, disagreementInSlot } from './paxos.ts';
 import { count, field, messages, ofServer, ownerOf, read } from './state.ts';
 
-/** A vote with its slot, or with 0 in Paxos. */
-type Cast = Vote & { readonly slot: number };
-
 function votesOf(now: Moment): readonly Cast[] {
-  const voteOf = (c: Value): Cast => ({ by: field(c, 'acc'), ballot: count(c, 'bal'), value: field(c, 'val'), slot: count(c, 'slot') });
-  return [...itemsOf(now.variable('cast')), ...(keysOf(now.variable('maxVal')).length > 0 ? messages(now, { type: '2b' }) : [])].map(
-    voteOf,
-  );
+  const sent = keysOf(now.variable('maxVal')).length > 0 ? messages(now, { type: '2b' }) : [];
+  return [...castVotes(now), ...sent.map(castVote)];
 }
 
 const inSlot = ({ slot }: Cast): string => (slot === 0 ? '' : ` for slot ${slot}`);
@@ -38,17 +32,10 @@ export const twoChosenByVoters: Explain = (now) =>
     const [first, ...later] = choicesIn(now, index);
     const second = later.find(([{ value }]) => value !== first?.[0].value);
     if (first === undefined || second === undefined) return undefined;
-    const votes = [...first, ...second];
-    const entries = votes.map((vote) => ({ ...markInSlot(now, index, vote), wrong: true }));
-    const others = now.scene.decided?.entries.filter((entry) => entry.index !== index) ?? [];
-    const chosen = [first, second].map(([{ ballot, value }]) => ({ index, term: ballot, text: value, committed: true }));
     return {
-      sentence: `Two different values were chosen for slot ${index}: ${first[0].value} and ${second[0].value}`,
+      ...disagreementInSlot(now, index, first, second),
       detail: `${votersText(index, votersOf(now, index) ?? [])}. A quorum of the voters accepted each value, but only one value may ever be chosen.`,
-      servers: [...new Set(votes.map(({ by }) => by))].sort(),
-      notes: votes.map(({ by, value, ballot }) => ({ server: by, text: `accepted ${value} in ballot ${ballot}` })),
-      entries,
-      decided: { title: 'Chosen', entries: [...others, ...chosen] },
+      notes: [...first, ...second].map(({ by, value, ballot }) => ({ server: by, text: `accepted ${value} in ballot ${ballot}` })),
     };
   });
 
@@ -79,12 +66,8 @@ export const voterNotCaughtUp: Explain = ofServer(({ name, term }, now) => {
   const other = namesOf(read(now, 'current', name)).find((one) => !hasReported(one));
   if (other === undefined) return undefined;
   const detail = 'A leader may mark a replica as ready only after such a report, because a voter that is behind delays every commit.';
-  return about(
-    name,
-    `${name} marked ${other} as ready to become a voter, but ${other} never reported that it has caught up`,
-    detail,
-    `lists ${other} as ready`,
-  );
+  const sentence = `${name} marked ${other} as ready to become a voter, but ${other} never reported that it has caught up`;
+  return about(name, sentence, detail, `lists ${other} as ready`);
 });
 
 export const unreadyVoterProposed: Explain = (now) =>
@@ -97,10 +80,8 @@ export const unreadyVoterProposed: Explain = (now) =>
     if (other === undefined) return undefined;
     const detail = 'A replica may only become a voter after it has caught up, or it delays every commit.';
     const sentence = `${by} agreed to make ${other} a voter before ${other} had caught up`;
-    return {
-      ...about(by, sentence, detail, `accepted ${value}, which makes ${other} a voter, but ${other} never reported that it has the log`),
-      entries: [mark(by, { index: slot, term: ballot, text: value })],
-    };
+    const note = `accepted ${value}, which makes ${other} a voter, but ${other} never reported that it has the log`;
+    return about(by, sentence, detail, note, [mark(by, { index: slot, term: ballot, text: value })]);
   });
 
 export const voteAbovePromise: Explain = ofServer(({ name, role, term, log }) => {
@@ -109,7 +90,7 @@ export const voteAbovePromise: Explain = ofServer(({ name, role, term, log }) =>
   const sentence = `${name} accepted ${entry.text} in ballot ${entry.term} without raising its own ballot`;
   const note = `has ${term === undefined ? 'no ballot' : `ballot ${term}`}, but must have at least ballot ${entry.term}`;
   const detail = 'An acceptor must raise its ballot when it accepts, or an older proposal can overwrite the vote.';
-  return { ...about(name, sentence, detail, note), entries: [mark(name, entry)] };
+  return about(name, sentence, detail, note, [mark(name, entry)]);
 });
 
 export const voteForgotten: Explain = (now) =>
@@ -120,10 +101,8 @@ export const voteForgotten: Explain = (now) =>
     if (server === undefined || stored >= ballot || (slot > 0 && slot <= (server.snapshot ?? 0))) return undefined;
     const index = slot || (server.log.find(({ term }) => term === ballot)?.index ?? 0);
     const detail = 'An acceptor must remember its last vote, even in a crash, so that later leaders learn of it.';
-    return {
-      ...about(by, `${by} forgot that it accepted ${value}${inSlot(vote)} in ballot ${ballot}`, detail, 'no longer stores this vote'),
-      entries: [mark(by, { index, term: ballot, text: value }, 'lost')],
-    };
+    const sentence = `${by} forgot that it accepted ${value}${inSlot(vote)} in ballot ${ballot}`;
+    return about(by, sentence, detail, 'no longer stores this vote', [mark(by, { index, term: ballot, text: value }, 'lost')]);
   });
 
 export const voteNotProposed: Explain = (now) =>

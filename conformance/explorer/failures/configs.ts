@@ -80,12 +80,8 @@ export const firstConfigSent: Explain = (now) =>
     const [from, to] = [field(m, 'from'), field(m, 'to')];
     if (idOf(at(m, 'config')) !== 'version 1 of term 0') return undefined;
     const detail = 'Every server starts with that list. A sanity check of the specification forbids sending it.';
-    return about(
-      from,
-      `${from} sent ${to} a useless message: the initial member list`,
-      detail,
-      'must send a member list only after it has changed',
-    );
+    const sentence = `${from} sent ${to} a useless message: the initial member list`;
+    return about(from, sentence, detail, 'must send a member list only after it has changed');
   });
 
 export const formerMemberMayStand: Explain = ofServer(({ name, voters }, now) => {
@@ -93,21 +89,15 @@ export const formerMemberMayStand: Explain = ofServer(({ name, voters }, now) =>
   if (voters === undefined || other === undefined) return undefined;
   const who = other === name ? 'itself' : other;
   const note = `its members are ${listOf(voters)}, but its list of possible primaries still has ${other}`;
-  return about(
-    name,
-    `${name} lists ${who} as a possible primary, although ${other} is no longer a member`,
-    'Only members may be listed, or a removed server could become primary.',
-    note,
-  );
+  const sentence = `${name} lists ${who} as a possible primary, although ${other} is no longer a member`;
+  return about(name, sentence, 'Only members may be listed, or a removed server could become primary.', note);
 });
 
 export const arbiterHoldsData: Explain = ofServer(({ name, log }, now) => {
   if (!isArbiter(now, name) || log.length === 0) return undefined;
   const detail = 'An arbiter only votes. It must never store entries.';
-  return {
-    ...about(name, `The arbiter ${name} stored an entry`, detail, 'must have an empty log'),
-    entries: log.map((entry) => mark(name, entry)),
-  };
+  const entries = log.map((entry) => mark(name, entry));
+  return about(name, `The arbiter ${name} stored an entry`, detail, 'must have an empty log', entries);
 });
 
 /** Raft adds a server as a learner, which has no vote, before it makes it a voter. */
@@ -118,15 +108,8 @@ export const voterWasNoLearner: Explain = ofStep((was, is, now) => {
   const entry = is.log.at(-1);
   if (!leads(was) || was.voters === undefined || other === undefined || entry === undefined) return undefined;
   const detail = 'A new server must first join as a non-voter and catch up. Otherwise every commit may have to wait for it.';
-  return {
-    ...about(
-      is.name,
-      `${is.name} made the new server ${other} a voter without letting it catch up first`,
-      detail,
-      `made two changes in one entry: it added ${other}, and made it a voter`,
-    ),
-    entries: [mark(is.name, entry)],
-  };
+  const sentence = `${is.name} made the new server ${other} a voter without letting it catch up first`;
+  return about(is.name, sentence, detail, `made two changes in one entry: it added ${other}, and made it a voter`, [mark(is.name, entry)]);
 });
 
 export const versionSkipped: Explain = ofStep((_, { name }, now) => {
@@ -135,10 +118,6 @@ export const versionSkipped: Explain = ofStep((_, { name }, now) => {
   const newest = Math.max(...now.scene.servers.map((other) => count(configOf(now.before(), other.name), 'version')));
   if (to <= newest + 1) return undefined;
   const detail = 'This is a sanity check: the version counts the changes, so one step may raise it only by 1.';
-  return about(
-    name,
-    `${name} raised the version of the member list from ${from} to ${to} in one step`,
-    detail,
-    `skipped version ${to - 1}`,
-  );
+  const sentence = `${name} raised the version of the member list from ${from} to ${to} in one step`;
+  return about(name, sentence, detail, `skipped version ${to - 1}`);
 });

@@ -4,7 +4,7 @@ import { namesOf } from '../scenes/quorum.ts';
 import { at, itemsOf, keysOf, numberOf, textOf } from '../scenes/table.ts';
 import { type Event, inOrder, stepWhere, supported } from './events.ts';
 import { about, type Explain, type Finding, firstOf, history, leads, type Moment, type Note, ofStep, serverIn } from './moment.ts';
-import { messages } from './state.ts';
+import { messages, ofServer, read } from './state.ts';
 
 /** A server with a term in which it was elected. */
 interface Election {
@@ -79,12 +79,8 @@ export const termFell: Explain = ofStep((was, is, { scene: { era } }) => {
   if (was.term === undefined || (is.term ?? -1) >= was.term) return undefined;
   const sentence =
     is.term === undefined ? `${is.name} forgot ${era} ${was.term}` : `${is.name} went back from ${era} ${was.term} to ${era} ${is.term}`;
-  return about(
-    is.name,
-    sentence,
-    `A ${era} must never decrease, not even in a crash.`,
-    `its ${era} fell from ${was.term} to ${is.term ?? 'none'}`,
-  );
+  const detail = `A ${era} must never decrease, not even in a crash.`;
+  return about(is.name, sentence, detail, `its ${era} fell from ${was.term} to ${is.term ?? 'none'}`);
 });
 
 export const voteChanged: Explain = ofStep((was, is) => {
@@ -97,30 +93,24 @@ export const voteChanged: Explain = ofStep((was, is) => {
   return about(is.name, sentence, detail, `its vote changed from ${was.votedFor} to ${is.votedFor ?? 'nobody'}`);
 });
 
-export const leaseOutlived: Explain = (now) =>
-  firstOf(now.scene.servers, ({ name, term = 0, lease = 0 }): Finding | undefined => {
-    const later = electionsOf(now).find((election) => election.term > term);
-    if (later === undefined || lease === 0) return undefined;
-    return {
-      sentence: `${name} still holds a read lease, although ${later.name} was elected after it`,
-      detail: 'A lease lets a leader answer reads without asking the others, so it must end before another leader is elected.',
-      servers: [name, later.name],
-      notes: [
-        { server: name, text: `can still answer reads, and would miss what ${later.name} commits` },
-        { server: later.name, text: `was elected in term ${later.term}, before the lease of ${name} ended` },
-      ],
-    };
-  });
-
-/** A leader's `nextIndex` or `matchIndex` for a follower. */
-function progress(moment: Moment | undefined, variable: string, leader: string, follower: string): number {
-  return numberOf(at(at(moment?.variable(variable), leader), follower));
-}
+export const leaseOutlived: Explain = ofServer(({ name, term = 0, lease = 0 }, now) => {
+  const later = electionsOf(now).find((election) => election.term > term);
+  if (later === undefined || lease === 0) return undefined;
+  return {
+    sentence: `${name} still holds a read lease, although ${later.name} was elected after it`,
+    detail: 'A lease lets a leader answer reads without asking the others, so it must end before another leader is elected.',
+    servers: [name, later.name],
+    notes: [
+      { server: name, text: `can still answer reads, and would miss what ${later.name} commits` },
+      { server: later.name, text: `was elected in term ${later.term}, before the lease of ${name} ended` },
+    ],
+  };
+});
 
 export const resendsConfirmed: Explain = (now) =>
   firstOf(now.scene.servers.filter(leads), ({ name }) =>
     firstOf(keysOf(now.variable('nextIndex')), (follower): Finding | undefined => {
-      const [next, match] = [progress(now, 'nextIndex', name, follower), progress(now, 'matchIndex', name, follower)];
+      const [next, match] = [numberOf(read(now, 'nextIndex', name, follower)), numberOf(read(now, 'matchIndex', name, follower))];
       if (next > match) return undefined;
       return {
         sentence: `${name} will resend the entry at index ${next}, although it knows that ${follower} has it`,
@@ -140,7 +130,7 @@ export const resendsConfirmed: Explain = (now) =>
 
 export const matchIndexFell: Explain = ofStep((was, is, now) =>
   firstOf(leads(was) && leads(is) ? now.scene.servers : [], ({ name: follower }) => {
-    const [from, to] = [progress(now.before(), 'matchIndex', is.name, follower), progress(now, 'matchIndex', is.name, follower)];
+    const [from = 0, to = 0] = [now.before(), now].map((moment) => numberOf(read(moment, 'matchIndex', is.name, follower)));
     const isLate = messages(now, { type: 'AppendEntriesResponse', from: follower, success: 'TRUE', matchIndex: to }).length > 0;
     return to < from ? progressLost(is.name, follower, from, to, isLate) : undefined;
   }),

@@ -195,18 +195,12 @@ export const wrongCommit: Explain = (now) =>
       if (own !== undefined && right !== undefined && isSame(own, right)) continue;
       const place = placeOf(now.scene, index);
       const detail = 'A server may treat an entry as committed only if a leader has committed that very entry, because it then applies it.';
-      return {
-        ...about(
-          name,
-          wrongCommitText(now, name, place, own, right),
-          detail,
-          `treats its log up to ${placeOf(now.scene, commitIndex)} as committed`,
-        ),
-        entries: [
-          ...(own === undefined ? [] : [wronglyCommitted(name, own)]),
-          ...(right === undefined ? [] : [absence(now, server, right)]),
-        ],
-      };
+      const sentence = wrongCommitText(now, name, place, own, right);
+      const entries = [
+        ...(own === undefined ? [] : [wronglyCommitted(name, own)]),
+        ...(right === undefined ? [] : [absence(now, server, right)]),
+      ];
+      return about(name, sentence, detail, `treats its log up to ${placeOf(now.scene, commitIndex)} as committed`, entries);
     }
     return undefined;
   });
@@ -219,24 +213,21 @@ function wrongCommitText({ scene }: Moment, name: string, place: string, own: En
 }
 
 /** Pull-based Raft's commit point is a term and an index, which must name an entry of the member's log. */
-export const commitPointOutsideLog: Explain = (now) =>
-  firstOf(now.scene.servers, (server): Finding | undefined => {
-    const { name, commitIndex: index = 0 } = server;
-    const term = numberOf(at(at(now.variable('commitPoint'), name), 'term'));
-    const own = entryAt(server, index);
-    if (index === 0 || own?.term === term) return undefined;
-    const logs = [committedOf(now), ...now.scene.servers.map(({ log }) => log)];
-    const named = logs.flat().find((entry) => entry.index === index && entry.term === term) ?? { index, term, text: '' };
-    const sentence =
-      own === undefined
-        ? `${name} treats index ${index} as committed, but has no entry there`
-        : `${name} treats its entry of term ${own.term} as committed, but the commit was for an entry of term ${term}`;
-    const detail = 'A server may only treat an entry as committed if that entry is in its own log.';
-    return {
-      ...about(name, sentence, detail, `moved its commit index to the entry of term ${term} at index ${index}, which it does not have`),
-      entries: [...(own === undefined ? [] : [wronglyCommitted(name, own)]), absence(now, server, named)],
-    };
-  });
+export const commitPointOutsideLog: Explain = ofServer((server, now) => {
+  const { name, commitIndex: index = 0 } = server;
+  const term = numberOf(at(at(now.variable('commitPoint'), name), 'term'));
+  const own = entryAt(server, index);
+  if (index === 0 || own?.term === term) return undefined;
+  const logs = [committedOf(now), ...now.scene.servers.map(({ log }) => log)];
+  const named = logs.flat().find((entry) => entry.index === index && entry.term === term) ?? { index, term, text: '' };
+  const sentence =
+    own === undefined
+      ? `${name} treats index ${index} as committed, but has no entry there`
+      : `${name} treats its entry of term ${own.term} as committed, but the commit was for an entry of term ${term}`;
+  const detail = 'A server may only treat an entry as committed if that entry is in its own log.';
+  const note = `moved its commit index to the entry of term ${term} at index ${index}, which it does not have`;
+  return about(name, sentence, detail, note, [...(own === undefined ? [] : [wronglyCommitted(name, own)]), absence(now, server, named)]);
+});
 
 export const logsConflict: Explain = ({ scene }) =>
   firstOf(scene.servers, (a) =>
@@ -270,10 +261,8 @@ export const rolledBackCommitted: Explain = ofStep((was, is, now) => {
   const name = nameOf(now.scene, entry);
   const sentence = `${is.name} deleted the ${isCommitted ? `committed ${name}` : `entry of term ${entry.term}, which it had wrongly treated as committed`}`;
   const detail = 'A server must never remove an entry that it treats as committed, because clients may have read it.';
-  return {
-    ...about(is.name, sentence, detail, `had marked its entry of term ${entry.term} as committed, and then deleted it`),
-    entries: lost.map((one) => mark(is.name, one, 'lost')),
-  };
+  const entries = lost.map((one) => mark(is.name, one, 'lost'));
+  return about(is.name, sentence, detail, `had marked its entry of term ${entry.term} as committed, and then deleted it`, entries);
 });
 
 export const leaderRemovedEntry: Explain = ofStep((was, is, { scene }) => {
@@ -282,10 +271,8 @@ export const leaderRemovedEntry: Explain = ofStep((was, is, { scene }) => {
   if (entry === undefined) return undefined;
   const role = is.role.toLowerCase();
   const sentence = `The ${role} ${is.name} ${entryAt(is, entry.index) === undefined ? 'removed' : 'overwrote'} the ${nameOf(scene, entry)} in its own log`;
-  return {
-    ...about(is.name, sentence, `A ${role} may only append to its log.`, `no longer has its entry of term ${entry.term}`),
-    entries: lost.map((one) => mark(is.name, one, 'lost')),
-  };
+  const entries = lost.map((one) => mark(is.name, one, 'lost'));
+  return about(is.name, sentence, `A ${role} may only append to its log.`, `no longer has its entry of term ${entry.term}`, entries);
 });
 
 export const primaryCopiedEntry: Explain = ofStep((was, is) => {
@@ -293,7 +280,7 @@ export const primaryCopiedEntry: Explain = ofStep((was, is) => {
   if (entry === undefined) return undefined;
   const sentence = `${is.name} leads term ${is.term}, but appended an entry of term ${entry.term}`;
   const detail = 'A primary that accepts writes may only append entries of its own term.';
-  return { ...about(is.name, sentence, detail, `appended the entry at index ${entry.index}`), entries: [mark(is.name, entry)] };
+  return about(is.name, sentence, detail, `appended the entry at index ${entry.index}`, [mark(is.name, entry)]);
 });
 
 export const commitIndexFell: Explain = ofStep(({ commitIndex: from = 0 }, { name, commitIndex: to = 0, log }, { scene }) => {
@@ -312,12 +299,12 @@ export const termsOutOfOrder: Explain = ofServer((server, now) => {
   if (ahead !== undefined) {
     const sentence = `${name} has an entry of term ${ahead.term}, although it is only in term ${term}`;
     const detail = 'An entry must have the term of the leader that wrote it.';
-    return { ...about(name, sentence, detail, `stored an entry of a term that it has not reached`), entries: [mark(name, ahead)] };
+    return about(name, sentence, detail, `stored an entry of a term that it has not reached`, [mark(name, ahead)]);
   }
   const last = numberOf(read(now, 'snapshot', name, 'lastIncludedTerm'));
   const [first] = log;
   if (snapshot === 0 || first === undefined || (first.term ?? 0) >= last) return undefined;
   const sentence = `${name} kept an old entry of term ${first.term} after a snapshot of term ${last}`;
   const detail = 'Terms never decrease along a log. A server must drop the entries that conflict with a snapshot.';
-  return { ...about(name, sentence, detail, `its snapshot ends in term ${last}, so this entry is outdated`), entries: [mark(name, first)] };
+  return about(name, sentence, detail, `its snapshot ends in term ${last}, so this entry is outdated`, [mark(name, first)]);
 });

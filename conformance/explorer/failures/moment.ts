@@ -116,7 +116,7 @@ export function contrast({ era }: Scene, a: Entry, b: Entry): readonly [string, 
   return a.text === b.text ? [byTerm(a), byTerm(b)] : [a.text, b.text];
 }
 
-/** A finding about one server. */
-export function about(server: string, sentence: string, detail: string, note: string): Finding {
-  return { sentence, detail, servers: [server], notes: [{ server, text: note }] };
+/** A finding about one server. @param entries the entries to mark in the picture */
+export function about(server: string, sentence: string, detail: string, note: string, entries?: readonly MarkedEntry[]): Finding {
+  return { sentence, detail, servers: [server], notes: [{ server, text: note }], ...(entries && { entries }) };
 }

@@ -5,7 +5,7 @@ import { paxosChoices, paxosEntry, paxosProposals, paxosVotes, tallies, type Vot
 import { at, itemsOf, keysOf, numberOf, textOf, unless } from '../scenes/table.ts';
 import { inOrder, stepWhere } from './events.ts';
 import { about, type Explain, entryAt, type Finding, firstOf, holds, type Moment, mark, serverIn, wronglyCommitted } from './moment.ts';
-import { isSent, ownerOf } from './state.ts';
+import { count, field, isSent, messages, ownerOf } from './state.ts';
 
 /** The votes for one value in one ballot. */
 type Tally = readonly [Vote, ...Vote[]];
@@ -58,10 +58,11 @@ export const learnedAnother: Explain = (now) =>
     const [was, is] = [now.before(), now].map((moment) => unless('None', at(moment?.variable('learned'), learner)));
     if (was === undefined || is === undefined || was === is) return undefined;
     const detail = 'Only one value may ever be chosen, so a learner must never change its value.';
-    return {
-      ...about(learner, `The learner ${learner} learned ${was} and then ${is}`, detail, `changed its value from ${was} to ${is}`),
-      entries: paxosChoices(now.variable, now.constant).flatMap((votes) => votes.map((vote) => ({ ...markVote(now, vote), wrong: true }))),
-    };
+    const sentence = `The learner ${learner} learned ${was} and then ${is}`;
+    const entries = paxosChoices(now.variable, now.constant).flatMap((votes) =>
+      votes.map((vote) => ({ ...markVote(now, vote), wrong: true })),
+    );
+    return about(learner, sentence, detail, `changed its value from ${was} to ${is}`, entries);
   });
 
 export const twoProposals: Explain = (now) => {
@@ -70,21 +71,20 @@ export const twoProposals: Explain = (now) => {
     const b = proposals.find(({ ballot, value }) => ballot === a.ballot && value !== a.value);
     if (b === undefined) return undefined;
     const sentence = `${a.by} proposed both ${a.value} and ${b.value} in ballot ${a.ballot}`;
-    return { ...about(a.by, sentence, ONE_PROPOSAL, `used ballot ${a.ballot} twice`), entries: [markVote(now, a), markVote(now, b)] };
+    return about(a.by, sentence, ONE_PROPOSAL, `used ballot ${a.ballot} twice`, [markVote(now, a), markVote(now, b)]);
   });
 };
 
 export const promiseBroken: Explain = (now) =>
-  firstOf(itemsOf(now.variable('msgs')), (promise): Finding | undefined => {
-    if (textOf(at(promise, 'type')) !== '1b') return undefined;
-    const [acceptor, promised, reported] = [textOf(at(promise, 'acc')), numberOf(at(promise, 'bal')), numberOf(at(promise, 'maxVBal'))];
+  firstOf(messages(now, { type: '1b' }), (promise): Finding | undefined => {
+    const [acceptor, promised, reported] = [field(promise, 'acc'), count(promise, 'bal'), count(promise, 'maxVBal')];
     const vote = paxosVotes(now.variable).find(({ by, ballot }) => by === acceptor && reported < ballot && ballot < promised);
     if (vote === undefined) return undefined;
     return brokenPromise(now, vote, promise, markVote(now, vote));
   });
 
 function brokenPromise(now: Moment, { by, value, ballot }: Vote, promise: Value, entry: MarkedEntry): Finding {
-  const promised = numberOf(at(promise, 'bal'));
+  const promised = count(promise, 'bal');
   const voted = stepWhere(now, (moment) => moment.scene.servers.some((server) => server.name === by && holds(server, entry)));
   const isLate = voted !== undefined && isSent(voted, promise);
   const events = [
@@ -105,71 +105,72 @@ function brokenPromise(now: Moment, { by, value, ballot }: Vote, promise: Value,
   };
 }
 
-/** MultiPaxos keeps only an acceptor's last vote in a slot, so earlier votes come from the history variable `cast`. */
-function castVote(cast: Value): Vote {
-  return { by: textOf(at(cast, 'acc')), ballot: numberOf(at(cast, 'bal')), value: textOf(at(cast, 'val')) };
+/** A vote with its slot, or with 0 in Paxos. */
+export type Cast = Vote & { readonly slot: number };
+
+export function castVote(cast: Value): Cast {
+  return { by: field(cast, 'acc'), ballot: count(cast, 'bal'), value: field(cast, 'val'), slot: count(cast, 'slot') };
 }
 
-export function markInSlot(now: Moment, index: number, { by, ballot: term, value: text }: Vote): MarkedEntry {
+/** MultiPaxos keeps only an acceptor's last vote in a slot, so earlier votes come from the history variable `cast`. */
+export const castVotes = (now: Moment): readonly Cast[] => itemsOf(now.variable('cast')).map(castVote);
+
+function markInSlot(now: Moment, index: number, { by, ballot: term, value: text }: Vote): MarkedEntry {
   const server = serverIn(now, by);
   if (server !== undefined && holds(server, { index, term, text })) return mark(by, { index, term, text });
   return mark(by, { index, term, text }, server !== undefined && (entryAt(server, index)?.term ?? 0) > term ? 'replaced' : 'lost');
 }
 
 export const twoChosenInSlot: Explain = (now) => {
-  const cast = itemsOf(now.variable('cast'));
-  const pairs = [...new Set(cast.map((vote) => numberOf(at(vote, 'slot'))))].flatMap((index) => {
-    const inSlot = cast.filter((vote) => numberOf(at(vote, 'slot')) === index);
-    const all = tallies(inSlot.map(castVote));
+  const cast = castVotes(now);
+  const pairs = [...new Set(cast.map((vote) => vote.slot))].flatMap((index) => {
+    const all = tallies(cast.filter(({ slot }) => slot === index));
     return all.flatMap((a, n) => all.slice(n + 1).flatMap((b) => (a[0].value === b[0].value ? [] : [{ index, a, b }])));
   });
   // A quorum is defined by its size, so the pair with the most votes on its weaker side is a witness.
   const [pair] = pairs.sort((p, q) => Math.min(q.a.length, q.b.length) - Math.min(p.a.length, p.b.length));
-  if (pair === undefined) return undefined;
-  const { index, a, b } = pair;
+  return pair && disagreementInSlot(now, pair.index, pair.a, pair.b);
+};
+
+export function disagreementInSlot(now: Moment, index: number, a: Tally, b: Tally): Finding {
   const others = now.scene.decided?.entries.filter((entry) => entry.index !== index) ?? [];
   const chosen = [a, b].map(([{ ballot, value }]) => ({ index, term: ballot, text: value, committed: true }));
   return {
     ...disagreement(a, b, ` for slot ${index}`, (vote) => markInSlot(now, index, vote)),
     decided: { title: 'Chosen', entries: [...others, ...chosen] },
   };
-};
+}
 
 export const twoProposalsInSlot: Explain = (now) => {
-  const proposals = itemsOf(now.variable('msgs'))
-    .filter((m) => textOf(at(m, 'type')) === '2a')
-    .map((m) => ({ index: numberOf(at(m, 'slot')), term: numberOf(at(m, 'bal')), text: textOf(at(m, 'val')) }));
+  const proposals = messages(now, { type: '2a' }).map((m) => ({ index: count(m, 'slot'), term: count(m, 'bal'), text: field(m, 'val') }));
   return firstOf(proposals, (a): Finding | undefined => {
     const b = proposals.find(({ index, term, text }) => index === a.index && term === a.term && text !== a.text);
     const leader = serverIn(now, ownerOf(now, a.term));
     if (b === undefined || leader === undefined) return undefined;
     const sentence = `${leader.name} proposed both ${a.text} and ${b.text} for slot ${a.index} in ballot ${a.term}`;
-    return {
-      ...about(leader.name, sentence, ONE_PROPOSAL, `used ballot ${a.term} twice`),
-      entries: [a, b].map((entry) => mark(leader.name, entry, holds(leader, entry) ? undefined : 'lost')),
-    };
+    const entries = [a, b].map((entry) => mark(leader.name, entry, holds(leader, entry) ? undefined : 'lost'));
+    return about(leader.name, sentence, ONE_PROPOSAL, `used ballot ${a.term} twice`, entries);
   });
 };
 
 export const promiseBrokenInSlot: Explain = (now) =>
-  firstOf(itemsOf(now.variable('msgs')), (promise) =>
-    firstOf(textOf(at(promise, 'type')) === '1b' ? itemsOf(now.variable('cast')) : [], (cast): Finding | undefined => {
-      const vote = castVote(cast);
-      const [index, first, promised] = [numberOf(at(cast, 'slot')), numberOf(at(promise, 'first')), numberOf(at(promise, 'bal'))];
+  firstOf(messages(now, { type: '1b' }), (promise) =>
+    firstOf(castVotes(now), (vote): Finding | undefined => {
+      const [index, first, promised] = [vote.slot, count(promise, 'first'), count(promise, 'bal')];
       const reported = numberOf(at(itemsOf(at(promise, 'votes'))[index - first], 'bal'));
-      if (vote.by !== textOf(at(promise, 'from')) || index < first || vote.ballot <= reported || vote.ballot >= promised) return undefined;
+      if (vote.by !== field(promise, 'from') || index < first || vote.ballot <= reported || vote.ballot >= promised) return undefined;
       return brokenPromise(now, vote, promise, markInSlot(now, index, vote));
     }),
   );
 
 export const committedUnchosen: Explain = (now) => {
-  const cast = itemsOf(now.variable('cast'));
+  const cast = castVotes(now);
   const all = now.scene.servers.flatMap(({ name, log }) =>
     log
       .filter(({ committed }) => committed)
       .map((entry) => {
-        const votes = cast.filter((vote) => numberOf(at(vote, 'slot')) === entry.index && textOf(at(vote, 'val')) === entry.text);
-        return { name, entry, support: Math.max(0, ...tallies(votes.map(castVote)).map(({ length }) => length)) };
+        const votes = cast.filter((vote) => vote.slot === entry.index && vote.value === entry.text);
+        return { name, entry, support: Math.max(0, ...tallies(votes).map(({ length }) => length)) };
       }),
   );
   // A quorum is defined by its size, so the entry with the fewest votes is a witness.
@@ -178,5 +179,5 @@ export const committedUnchosen: Explain = (now) => {
   const { name, entry, support } = weakest;
   const sentence = `${name} committed ${entry.text} in slot ${entry.index}, although no quorum accepted it in one ballot`;
   const note = `only ${support} of the ${textOf(now.constant('AcceptSize'))} needed replicas accepted ${entry.text} in the same ballot; votes of other ballots do not count`;
-  return { ...about(name, sentence, CHOSEN, note), entries: [wronglyCommitted(name, entry)] };
+  return about(name, sentence, CHOSEN, note, [wronglyCommitted(name, entry)]);
 };

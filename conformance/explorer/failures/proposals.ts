@@ -5,6 +5,7 @@ import { votersOfSlot } from '../scenes/paxos.ts';
 import { namesOf } from '../scenes/quorum.ts';
 import { itemsOf, numberOf } from '../scenes/table.ts';
 import { about, type Explain, type Finding, firstOf, leads, mark, ofStep, serverIn } from './moment.ts';
+import { castVotes } from './paxos.ts';
 import { count, field, justSent, messages, ofServer, ownerOf, read, roleOf } from './state.ts';
 
 export const foreignBallot: Explain = ofServer(({ name, role, term = 0 }, now) => {
@@ -23,12 +24,9 @@ export const promiseNotAsked: Explain = (now) =>
     const [name, bal] = [field(m, 'acc'), count(m, 'bal')];
     if (messages(now, { type: '1a', bal }).length > 0) return undefined;
     const note = `sent its promise to ${ownerOf(now, bal)}, which has not started ballot ${bal}`;
-    return about(
-      name,
-      `${name} promised ballot ${bal}, although nobody asked for it`,
-      'An acceptor may only promise a ballot that a proposer has asked for. A promise blocks all lower ballots.',
-      note,
-    );
+    const sentence = `${name} promised ballot ${bal}, although nobody asked for it`;
+    const detail = 'An acceptor may only promise a ballot that a proposer has asked for. A promise blocks all lower ballots.';
+    return about(name, sentence, detail, note);
   });
 
 export const proposedWithoutPromises: Explain = (now) =>
@@ -66,20 +64,13 @@ export const proposedWithoutLeading: Explain = (now) =>
   });
 
 export const proposedTooFarAhead: Explain = (now) =>
-  firstOf(itemsOf(now.variable('cast')), (vote) => {
-    const [index, term, text] = [count(vote, 'slot'), count(vote, 'bal'), field(vote, 'val')];
+  firstOf(castVotes(now), ({ by, slot: index, ballot: term, value: text }) => {
     if (votersOfSlot(now.variable, now.constant, index) !== undefined) return undefined;
     const [name, decisive] = [ownerOf(now, term), index - numberOf(now.constant('Alpha'))];
     const detail = `Slot ${decisive} can change who votes in slot ${index}, so the leader must wait until slot ${decisive} is committed.`;
-    return {
-      ...about(
-        name,
-        `${name} proposed ${text} for slot ${index} before it knew who votes there`,
-        detail,
-        `did not wait for slot ${decisive}, so the voters of slot ${index} are unknown`,
-      ),
-      entries: [mark(field(vote, 'acc'), { index, term, text })],
-    };
+    const sentence = `${name} proposed ${text} for slot ${index} before it knew who votes there`;
+    const note = `did not wait for slot ${decisive}, so the voters of slot ${index} are unknown`;
+    return about(name, sentence, detail, note, [mark(by, { index, term, text })]);
   });
 
 export const leadsWithoutVoters: Explain = ofStep((was, is, now) => {

@@ -59,7 +59,7 @@ export const staleRead: Explain = (now) =>
         { step, note: { server: name, text: whyMissed(server, latest) } },
       ]),
       entries: missed.map((entry) => mark(READ, entry, 'missing')),
-      answer: { name: READ, role: `answered by ${name}`, term: undefined, votedFor: undefined, log, commitIndex: undefined, more: [] },
+      answer: { name: READ, role: `answered by ${name}`, log, more: [] },
     };
   });
 
@@ -111,7 +111,7 @@ export const readTakenTooEarly: Explain = ofServer(({ name, commitIndex = 0, ter
   if (entry === undefined || pendingReads(now, name, true).length === 0) return undefined;
   const detail = 'A new leader must first commit an entry of its own term. Only then does it know all committed entries.';
   const sentence = `${name} accepted a read before it knew that the ${nameOf(now.scene, entry)} is committed`;
-  return { ...about(name, sentence, detail, 'would answer the read without this entry'), entries: [mark(name, entry)] };
+  return about(name, sentence, detail, 'would answer the read without this entry', [mark(name, entry)]);
 });
 
 export const answeredReadKept: Explain = ofServer(({ name }, now) => {
@@ -119,10 +119,6 @@ export const answeredReadKept: Explain = ofServer(({ name }, now) => {
   if (kept === undefined || messages(now, { type: 'ReadIndexResponse', read: field(kept, 'read') }).length === 0) return undefined;
   const from = field(kept, 'from');
   const detail = 'This is a sanity check: only unanswered requests may be on the waiting list.';
-  return about(
-    name,
-    `${name} answered a read request from ${from}, but still lists the request as waiting`,
-    detail,
-    'still has the answered request on its waiting list',
-  );
+  const sentence = `${name} answered a read request from ${from}, but still lists the request as waiting`;
+  return about(name, sentence, detail, 'still has the answered request on its waiting list');
 });

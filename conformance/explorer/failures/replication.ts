@@ -14,12 +14,8 @@ export const electedByMinority: Explain = ofStep((was, is, now) => {
   const votes = namesOf(read(now.before(), 'votesGranted', is.name));
   if (leads(was) || !leads(is) || was.voters === undefined || isMajority(votes, was.voters)) return undefined;
   const note = `had ${votes.join() === is.name ? 'only its own vote' : `votes from ${listOf(votes) || 'nobody'}`}, but needs ${Math.floor(was.voters.length / 2) + 1} of the ${was.voters.length} voters`;
-  return about(
-    is.name,
-    `${is.name} began to lead without a majority of the votes`,
-    'A leader needs the votes of a majority. Otherwise a term can have two leaders.',
-    note,
-  );
+  const sentence = `${is.name} began to lead without a majority of the votes`;
+  return about(is.name, sentence, 'A leader needs the votes of a majority. Otherwise a term can have two leaders.', note);
 });
 
 export const committedTooEarly: Explain = ofStep((was, is, { scene }) => {
@@ -29,23 +25,16 @@ export const committedTooEarly: Explain = ofStep((was, is, { scene }) => {
   const [what, entries] = [`${name} committed the ${nameOf(scene, entry)}`, [wronglyCommitted(name, entry)]];
   if (entry.term !== term) {
     const detail = 'A leader may only commit by counting copies of an entry of its own term. An older entry can still be overwritten.';
-    return {
-      ...about(name, `${what}, which is from an older term`, detail, `leads term ${term}, but the entry is of term ${entry.term}`),
-      entries,
-    };
+    const sentence = `${what}, which is from an older term`;
+    return about(name, sentence, detail, `leads term ${term}, but the entry is of term ${entry.term}`, entries);
   }
   const holders = scene.servers.filter((server) => holds(server, entry)).map((server) => server.name);
   if (voters === undefined || isMajority(holders, voters)) return undefined;
   const note = `committed it, but it is only on ${listOf(holders)}`;
-  return {
-    ...about(
-      name,
-      `${what} before a majority had stored it`,
-      'An entry may be committed only once a majority stores it. Otherwise a leader can be elected without it.',
-      note,
-    ),
-    entries: [...entries, ...voters.filter((voter) => !holders.includes(voter)).map((voter) => mark(voter, entry, 'missing'))],
-  };
+  const sentence = `${what} before a majority had stored it`;
+  const detail = 'An entry may be committed only once a majority stores it. Otherwise a leader can be elected without it.';
+  const missing = voters.filter((voter) => !holders.includes(voter)).map((voter) => mark(voter, entry, 'missing'));
+  return about(name, sentence, detail, note, [...entries, ...missing]);
 });
 
 export const votedForStaleLog: Explain = ofStep((was, is, now) => {
@@ -54,10 +43,8 @@ export const votedForStaleLog: Explain = ofStep((was, is, now) => {
   if (candidate === undefined || (lastTerm(candidate) - lastTerm(is) || lastIndex(candidate) - lastIndex(is)) >= 0) return undefined;
   const detail = 'A server must refuse such a vote, or the new leader can lack a committed entry.';
   const sentence = `${is.name} voted for ${candidate.name}, whose log is behind its own`;
-  return {
-    ...about(is.name, sentence, detail, `should have refused its vote, because ${candidate.name} lacks its last entry`),
-    entries: is.log.filter((entry) => !holds(candidate, entry)).map((entry) => mark(candidate.name, entry, 'missing')),
-  };
+  const entries = is.log.filter((entry) => !holds(candidate, entry)).map((entry) => mark(candidate.name, entry, 'missing'));
+  return about(is.name, sentence, detail, `should have refused its vote, because ${candidate.name} lacks its last entry`, entries);
 });
 
 export const removedWithoutConflict: Explain = ofStep((was, is, { scene }) => {
@@ -67,15 +54,10 @@ export const removedWithoutConflict: Explain = ofStep((was, is, { scene }) => {
   if (entry === undefined || isReplaced) return undefined;
   const sentence = `${is.name} lost the ${nameOf(scene, entry)}, although no other entry replaced it`;
   const note = `its log ended at index ${lastIndex(was)}, and now ends at index ${lastIndex(is)}`;
-  return {
-    ...about(
-      is.name,
-      sentence,
-      'A server may remove an entry only if it conflicts with the log of the leader, because its copy may already count as committed.',
-      note,
-    ),
-    entries: lost.map((one) => mark(is.name, one, 'lost')),
-  };
+  const detail =
+    'A server may remove an entry only if it conflicts with the log of the leader, because its copy may already count as committed.';
+  const entries = lost.map((one) => mark(is.name, one, 'lost'));
+  return about(is.name, sentence, detail, note, entries);
 });
 
 export const copiedFromOldLeader: Explain = ofStep((was, is, now) => {
@@ -106,7 +88,7 @@ export const confirmedTooMuch: Explain = (now) =>
     const sentence = `${from.name} confirmed index ${index} to the leader ${to.name}, but their logs differ there`;
     const note = `has an entry of term ${own.term} there, but ${to.name} has ${right === undefined ? 'none' : `one of term ${right.term}`}`;
     const detail = 'A follower may only confirm entries that match the log of its leader, who counts them to commit.';
-    return { ...about(from.name, sentence, detail, note), entries: [mark(from.name, own)] };
+    return about(from.name, sentence, detail, note, [mark(from.name, own)]);
   });
 
 /** Pull-based Raft keeps each primary's log in the history variable `written`. */
@@ -124,8 +106,6 @@ export const logNeverWritten: Explain = ofServer(({ name, log }, now) => {
   const [actual, expected] = [own, written].map((entries) => words(entries[entry.index - 1]));
   const detail = 'A log must match the log of the primary that wrote its last entry, all the way back.';
   const note = `has ${actual} at index ${entry.index}, where the primary of term ${last.term} had ${expected}`;
-  return {
-    ...about(name, `The log of ${name} differs at index ${entry.index} from that of the primary of term ${last.term}`, detail, note),
-    entries: [wronglyCommitted(name, entry)],
-  };
+  const sentence = `The log of ${name} differs at index ${entry.index} from that of the primary of term ${last.term}`;
+  return about(name, sentence, detail, note, [wronglyCommitted(name, entry)]);
 });

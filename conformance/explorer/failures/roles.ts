@@ -33,12 +33,8 @@ export const leaseKept: Explain = ofServer((server, now) => {
   const lease = read(now, 'lease', name);
   if (leads(server) || (count(lease, 'left') + count(lease, 'claim') === 0 && field(lease, 'yielded') !== 'TRUE')) return undefined;
   const detail = 'A lease lets a server answer reads alone, so it must end when the server steps down.';
-  return about(
-    name,
-    `${name} no longer leads, but did not clear its read lease`,
-    detail,
-    `still has its lease data, but ${roleOf(server)} must have none`,
-  );
+  const sentence = `${name} no longer leads, but did not clear its read lease`;
+  return about(name, sentence, detail, `still has its lease data, but ${roleOf(server)} must have none`);
 });
 
 const CLEAR = 'A server must discard these records when its role changes, or it could rely on outdated ones when it next leads.';
@@ -56,12 +52,8 @@ export const leftovers: Explain = ofServer((server, now) =>
     const others = namesOf(read(now, variable, name));
     if (roles.test(role) || others.length === 0) return undefined;
     const note = `still has such a record for ${listOf(others.map((other) => (other === name ? 'itself' : other)))}`;
-    return about(
-      name,
-      `${name} ${variable === 'current' ? 'no longer leads' : 'is no longer a candidate'}, but kept the ${words}${variable === 'current' ? '' : ' that it had collected'}`,
-      CLEAR,
-      note,
-    );
+    const sentence = `${name} ${variable === 'current' ? 'no longer leads' : 'is no longer a candidate'}, but kept the ${words}${variable === 'current' ? '' : ' that it had collected'}`;
+    return about(name, sentence, CLEAR, note);
   }),
 );
 
@@ -89,10 +81,7 @@ export const followerCommitted: Explain = ofStep((was, is, now) => {
   const entry = is.log.find(({ index }) => from < index && index <= to && index <= (is.commitIndex ?? 0));
   if (entry === undefined || leads(was) || (was.commitIndex ?? 0) >= entry.index) return undefined;
   const sentence = `${is.name} committed the ${nameOf(now.scene, entry)}, although it does not lead`;
-  return {
-    ...about(is.name, sentence, 'Only a leader may commit a new entry.', `is only ${roleOf(was)}`),
-    entries: [wronglyCommitted(is.name, entry)],
-  };
+  return about(is.name, sentence, 'Only a leader may commit a new entry.', `is only ${roleOf(was)}`, [wronglyCommitted(is.name, entry)]);
 });
 
 export const voterLacksEntries: Explain = ofStep((was, is, now) =>
@@ -101,10 +90,10 @@ export const voterLacksEntries: Explain = ofStep((was, is, now) =>
     if (voter === undefined || was.voters?.includes(name) || lastIndex(voter) >= (was.commitIndex ?? 0)) return undefined;
     const sentence = `${is.name} made ${name} a voter before ${name} had caught up`;
     const note = `its log ends at index ${lastIndex(voter)}, but must reach index ${was.commitIndex}`;
-    return {
-      ...about(name, sentence, 'A new voter must have all committed entries, or it delays every commit.', note),
-      entries: was.log.filter(({ index, committed }) => committed && index > lastIndex(voter)).map((entry) => mark(name, entry, 'missing')),
-    };
+    const entries = was.log
+      .filter(({ index, committed }) => committed && index > lastIndex(voter))
+      .map((entry) => mark(name, entry, 'missing'));
+    return about(name, sentence, 'A new voter must have all committed entries, or it delays every commit.', note, entries);
   }),
 );
 
@@ -113,10 +102,8 @@ export const rollbackUncounted: Explain = ofStep((was, is, now) => {
   if (lastIndex(is) >= lastIndex(was) || from !== to) return undefined;
   const detail = 'Members that copy this log notice a rollback only by the counter. Without it, they mix old and new entries.';
   const note = `removed an entry, but its rollback counter is still ${to}`;
-  return {
-    ...about(is.name, `${is.name} rolled back an entry without counting the rollback`, detail, note),
-    entries: was.log.filter(({ index }) => index > lastIndex(is)).map((entry) => mark(is.name, entry, 'lost')),
-  };
+  const entries = was.log.filter(({ index }) => index > lastIndex(is)).map((entry) => mark(is.name, entry, 'lost'));
+  return about(is.name, `${is.name} rolled back an entry without counting the rollback`, detail, note, entries);
 });
 
 export const resignedWithoutReason: Explain = ofStep((was, is) => {
@@ -131,12 +118,8 @@ export const actsAsLeader: Explain = (now) =>
     if (server === undefined || leads(server)) return undefined;
     const { name } = server;
     const note = `is only ${roleOf(server)}, but told ${field(m, 'to')} to follow it`;
-    return about(
-      name,
-      `${name} acts as the leader, although it does not lead`,
-      'Only an elected leader may send entries and heartbeats.',
-      note,
-    );
+    const sentence = `${name} acts as the leader, although it does not lead`;
+    return about(name, sentence, 'Only an elected leader may send entries and heartbeats.', note);
   });
 
 export const writesDuringHandOver: Explain = ofStep((was, is, now) => {
@@ -145,7 +128,7 @@ export const writesDuringHandOver: Explain = ofStep((was, is, now) => {
   if (successor === undefined || entry === undefined || lastIndex(is) <= lastIndex(was)) return undefined;
   const detail = 'A leader must stop writing during a handover, or its successor may never catch up.';
   const sentence = `${is.name} wrote the ${nameOf(now.scene, entry)} while it was handing over leadership to ${successor}`;
-  return { ...about(is.name, sentence, detail, `had already chosen ${successor} as its successor`), entries: [mark(is.name, entry)] };
+  return about(is.name, sentence, detail, `had already chosen ${successor} as its successor`, [mark(is.name, entry)]);
 });
 
 export const repliedWithoutPromise: Explain = (now) =>
@@ -154,10 +137,6 @@ export const repliedWithoutPromise: Explain = (now) =>
     if (field(m, 'success') !== 'TRUE' || numberOf(read(now, 'promise', from)) > 0) return undefined;
     const detail =
       'After it confirms a leader, a server must refuse to vote for a while, or that leader may serve stale reads. A non-voter must too, because it may become a voter.';
-    return about(
-      from,
-      `${from} confirmed the leader ${to}, but did not block its own vote`,
-      detail,
-      'did not start the timer that blocks its vote',
-    );
+    const sentence = `${from} confirmed the leader ${to}, but did not block its own vote`;
+    return about(from, sentence, detail, 'did not start the timer that blocks its vote');
   });

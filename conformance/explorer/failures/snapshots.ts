@@ -39,14 +39,11 @@ function wrongCommands(
     ? 'A snapshot must be received in order, from its start and without gaps.'
     : `A ${what} must hold exactly the committed commands that it covers, in their order, and with all repeats.`;
   const note = `its ${what} holds ${inOrder(own)}, but the committed log up to ${placeOf(now.scene, last)} holds ${inOrder(all)}`;
-  return about(
-    name,
+  const sentence =
     isPart && missing.length > 0
       ? `${name} skipped ${listOf([...new Set(missing)])} while it received a snapshot`
-      : `The ${what} of ${name} ${problem}`,
-    detail,
-    note,
-  );
+      : `The ${what} of ${name} ${problem}`;
+  return about(name, sentence, detail, note);
 }
 
 export const wrongMachine: Explain = ofServer((server, now) => {
@@ -84,12 +81,8 @@ export const wrongSnapshotHeader: Explain = ofServer(({ name, snapshot: last = 0
   if (base > commitIndex) {
     const note = `its snapshot covers index ${base}, but its commit index is ${commitIndex}`;
     const sentence = `${name} forgot that the entries in its snapshot are committed`;
-    return about(
-      name,
-      sentence,
-      'A commit index must never be below the snapshot, or the server may try to roll back entries that cannot be undone.',
-      note,
-    );
+    const detail = 'A commit index must never be below the snapshot, or the server may try to roll back entries that cannot be undone.';
+    return about(name, sentence, detail, note);
   }
   const entries = itemsOf(now.variable('committed')).map((commit) => at(commit, 'entry'));
   if (last === 0 || last > entries.length) return undefined;

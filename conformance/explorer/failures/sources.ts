@@ -22,14 +22,11 @@ export const copiedFromWrongSource: Explain = ofStep((was, is, now) => {
     const detail =
       'A secondary must ignore late replies from a server that it no longer copies from, even the primary, or it may mix two logs.';
     const note = `had switched to ${source.name}, but still took the reply of ${sender}`;
-    return { ...about(name, `${name} stored an entry from ${sender}, although it now copies from ${source.name}`, detail, note), entries };
+    return about(name, `${name} stored an entry from ${sender}, although it now copies from ${source.name}`, detail, note, entries);
   }
   if (textOf(now.constant('Chaining')) !== 'FALSE' || own.some((m) => field(m, 'primary') === 'TRUE')) return undefined;
   const detail = 'In this cluster, a member may only copy from the primary.';
-  return {
-    ...about(name, `${name} copied from ${source.name}, which is not the primary`, detail, `took this from ${source.name}`),
-    entries,
-  };
+  return about(name, `${name} copied from ${source.name}, which is not the primary`, detail, `took this from ${source.name}`, entries);
 });
 
 export const rolledBackForOlderLog: Explain = ofStep((was, is, now) => {
@@ -59,12 +56,8 @@ export const positionFell: Explain = ofStep((was, { name }, now) =>
 export const ownPositionStored: Explain = ofServer(({ name }, now) => {
   if (count(read(now, 'lastPosition', name, name), 'index') === 0) return undefined;
   const detail = 'A server keeps a table of how far the other logs reach. Its own row must stay empty, because a report can be outdated.';
-  return about(
-    name,
-    `${name} stored a second-hand report of how far the log of ${name} reaches`,
-    detail,
-    `its table has a value for ${name} itself`,
-  );
+  const sentence = `${name} stored a second-hand report of how far the log of ${name} reaches`;
+  return about(name, sentence, detail, `its table has a value for ${name} itself`);
 });
 
 export const reportFromLaterTerm: Explain = ofServer(({ name, term = 0 }, now) =>
@@ -100,8 +93,6 @@ export const commandBeforeNoOp: Explain = ofServer(({ name, log }) => {
   if (entry === undefined) return undefined;
   const detail =
     'A new primary must first write a no-op, an entry without a command. That is how it learns which older entries are committed.';
-  return {
-    ...about(name, `Term ${entry.term} begins with the command ${entry.text}, and not with a no-op`, detail, 'skipped the no-op'),
-    entries: [mark(name, entry)],
-  };
+  const sentence = `Term ${entry.term} begins with the command ${entry.text}, and not with a no-op`;
+  return about(name, sentence, detail, 'skipped the no-op', [mark(name, entry)]);
 });

@@ -5,15 +5,15 @@
 
 import { deflateRawSync } from 'node:zlib';
 import type { Tagged } from '../../../src/core/index.ts';
-import { buildModel, compileProgram, Heap, loadModule, type Program, parseConfig, plainLayout } from '../../checker/internal.ts';
+import { compileProgram, type Heap, loadModel, type Program, plainLayout } from '../../checker/internal.ts';
 import type { Binding, Parts } from '../../runner/index.ts';
 import type { SpecFiles, SpecOptions } from '../../runner/index-node.ts';
 import { shellLine } from '../../support/index-node.ts';
 import { type ItfTrace, writeItfTrace } from '../../traces/index.ts';
 import { cycleLength, formatCycle } from '../api/cycle.ts';
 import { differenceFields, type StepDifference } from '../api/difference.ts';
-import { formatLink, specText } from '../api/link.ts';
-import type { Cycle, Subject, TextFile } from '../api/types.ts';
+import { formatLink, joinNames, specText } from '../api/link.ts';
+import type { Cycle, SpecSubject, TextFile } from '../api/types.ts';
 import { Variant } from '../code/variant.ts';
 import { type Machine, SpecMachine, type State } from '../session/machine.ts';
 import { CodeMachine } from '../session/machine-code.ts';
@@ -42,7 +42,7 @@ const LONGEST = 8000;
 /** A link to a model that is built into the page, such as `raft/small`, or `raft/small/R1` with a mutant. */
 export function linkInProtocol(protocol: string, model: string, mutant: string | undefined, at: At | undefined): StateLink {
   const argv = [protocol, '--model', model, ...(mutant === undefined ? [] : ['--mutant', mutant]), ...atWords(at)];
-  const subject = [protocol, model, ...(mutant === undefined ? [] : [mutant])].map(encodeURIComponent).join('/');
+  const subject = joinNames(protocol, model, mutant);
   return { argv, hash: at === undefined ? `#${subject}` : hashOf(subject, at) };
 }
 
@@ -63,13 +63,12 @@ export function linkToTrace(
   // Each step takes at least two characters.
   if (itf.states.length * 2 > LONGEST) return undefined;
   try {
-    const module = loadModule(files.spec, files.read);
-    const program = compileProgram(buildModel(module, parseConfig(files.config), new Heap()), plainLayout(module));
-    const machine = new SpecMachine(program);
+    const model = loadModel(files.spec, files.config, files.read);
+    const machine = new SpecMachine(compileProgram(model, plainLayout(model.module)));
     const steps = cycleLength(itf);
     const cycle = property === undefined || steps === undefined ? undefined : { property, steps };
     const text = writeItfTrace(cycle === undefined ? { ...itf, loop: undefined } : itf, heap);
-    const way = recordedWay(machine, program.model, { path: 'trace.itf.json', text });
+    const way = recordedWay(machine, model, { path: 'trace.itf.json', text });
     return linkInFiles(files, wordsFor(files, asked), { ...atOf(way), cycle });
   } catch {
     // With a VIEW, the cycle may return to a state that only has the same view. The link then ends before the cycle closes.
@@ -154,7 +153,7 @@ function modulesNamedIn(text: string): readonly string[] {
 }
 
 /** Packs a specification, its configuration and all modules that it reads for the page. */
-export function subjectOf({ spec, config, read }: SpecFiles): Extract<Subject, { readonly kind: 'spec' }> {
+export function subjectOf({ spec, config, read }: SpecFiles): SpecSubject {
   const files = new Map<string, TextFile>();
   const open: TextFile[] = [spec];
   for (let file = open.pop(); file !== undefined; file = open.pop()) {

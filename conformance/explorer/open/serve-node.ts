@@ -7,6 +7,7 @@ import type { AddressInfo } from 'node:net';
 import { extname, join, relative } from 'node:path';
 import { usageError } from '../../checker/internal.ts';
 import { packageRoot } from '../../runner/index-node.ts';
+import { messageOf } from '../../support/index.ts';
 import { Interrupted } from '../../support/index-node.ts';
 
 /** Opens a URL in the system's default browser. */
@@ -76,9 +77,7 @@ function serverOf(folder: string, made: Made): Server {
         const text = make();
         response.writeHead(200, headers).end(text);
       } catch (error) {
-        response
-          .writeHead(500, { 'content-type': 'text/plain; charset=utf-8' })
-          .end(error instanceof Error ? error.message : String(error));
+        response.writeHead(500, { 'content-type': 'text/plain; charset=utf-8' }).end(messageOf(error));
       }
     } else if (file === undefined) response.writeHead(404, { 'content-type': 'text/plain' }).end('not found\n');
     else {

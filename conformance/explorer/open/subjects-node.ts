@@ -5,6 +5,7 @@ import { bindings, catalogues } from '../../bindings/index.ts';
 import { usageError } from '../../checker/internal.ts';
 import { titleOf } from '../../runner/index.ts';
 import { isFolder, readTextFile } from '../../support/index-node.ts';
+import { joinNames } from '../api/link.ts';
 
 export function protocolNames(): readonly string[] {
   return bindings.filter((b) => b.relation !== 'refines').map(titleOf);
@@ -24,7 +25,7 @@ export function protocolLink(name: string, model: string | undefined, mutant: st
   if (model === undefined && mutant === undefined) return `#${encodeURIComponent(name)}`;
   const chosen = model ?? models[0] ?? '';
   if (!models.includes(chosen)) throw usageError(`${name} has no model ${model}; there are: ${models.join(', ')}`);
-  return `#${[name, chosen, ...(mutant === undefined ? [] : [mutant])].map(encodeURIComponent).join('/')}`;
+  return `#${joinNames(name, chosen, mutant)}`;
 }
 
 /** The suffix of trace logs. */

@@ -1,9 +1,10 @@
 /** Keeps the page's URL and the browser's history in step with the state that is shown. */
 import { useEffect, useLayoutEffect, useRef } from 'preact/hooks';
 import { formatLink, formatSubject, type Link, parseLink } from '../api/link.ts';
+import { keyOf } from '../api/path.ts';
 import type { Subject } from '../api/types.ts';
 import { isLocal } from './hosted.ts';
-import { keyOf, type Travel } from './trail.ts';
+import type { Travel } from './trail.ts';
 
 /** Milliseconds before a refused write of the URL is tried again. */
 const RETRY = 1000;

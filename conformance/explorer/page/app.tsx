@@ -1,4 +1,4 @@
-/** The page: the start, or what is open, as the address says it. */
+/** The whole page. It shows the screen that the URL names. */
 
 import type { JSX } from 'preact';
 import { useCallback, useEffect, useRef, useState } from 'preact/hooks';
@@ -9,8 +9,9 @@ import { PLAYGROUND } from './drafts.ts';
 import { Explorer, type Opened } from './explorer.tsx';
 import { openFiles, openLink } from './open.ts';
 import { reportsAnother } from './reported.ts';
-import { Start, TypingScreen } from './start.tsx';
-import { useTheme } from './theme.ts';
+import { Frame, Start } from './start.tsx';
+import { ThemeContext, useTheme } from './theme.ts';
+import { Typed } from './typed.tsx';
 
 type Screen =
   | { readonly kind: 'start'; readonly problem: string | undefined }
@@ -32,19 +33,17 @@ function useDrop(onFiles: (files: readonly File[]) => void): boolean {
       drag(event);
       onFiles([...(event.dataTransfer?.files ?? [])]);
     };
-    addEventListener('dragover', drag);
-    addEventListener('dragleave', drag);
-    addEventListener('drop', drop);
-    return () => {
-      removeEventListener('dragover', drag);
-      removeEventListener('dragleave', drag);
-      removeEventListener('drop', drop);
-    };
+    const listening = new AbortController();
+    const { signal } = listening;
+    addEventListener('dragover', drag, { signal });
+    addEventListener('dragleave', drag, { signal });
+    addEventListener('drop', drop, { signal });
+    return () => listening.abort();
   }, [onFiles]);
   return over;
 }
 
-/** Is it another state of what is open? Then the explorer goes there by itself. */
+/** Whether a link names another state of the open subject, to which the explorer moves by itself. */
 function isWithin(link: Link, { subject, story, isCure, reported }: Opened): boolean {
   const [id, part] = link.story?.split('/') ?? [];
   return link.subject === subject && id === story?.id && (part === 'cure') === isCure && !reportsAnother(link, reported);
@@ -52,7 +51,7 @@ function isWithin(link: Link, { subject, story, isCure, reported }: Opened): boo
 
 /** @param first what to show at once, on a page that was rendered in advance */
 export function App({ library, first }: { readonly library: Library; readonly first?: Opened }): JSX.Element {
-  const [theme, onTheme] = useTheme();
+  const theme = useTheme();
   const [screen, setScreen] = useState<Screen>(first === undefined ? { kind: 'opening' } : { kind: 'open', opened: first, visit: 0 });
   const latest = useRef(first);
   const visit = useRef(0);
@@ -99,24 +98,20 @@ export function App({ library, first }: { readonly library: Library; readonly fi
   };
   const over = useDrop(onFiles);
   return (
-    <>
-      {screen.kind === 'start' && <Start library={library} problem={screen.problem} theme={theme} onTheme={onTheme} onFiles={onFiles} />}
-      {screen.kind === 'typing' && <TypingScreen library={library} theme={theme} onTheme={onTheme} onOpen={onTyped} />}
+    <ThemeContext.Provider value={theme}>
+      {screen.kind === 'start' && <Start library={library} problem={screen.problem} onFiles={onFiles} />}
+      {screen.kind === 'typing' && (
+        <Frame>
+          <Typed library={library} onOpen={onTyped} />
+        </Frame>
+      )}
       {screen.kind === 'opening' && (
         <p class="opening">
           {screen.lines === undefined ? 'Reading the specification…' : `Checked ${screen.lines.toLocaleString('en')} lines…`}
         </p>
       )}
-      {screen.kind === 'open' && (
-        <Explorer
-          key={screen.visit}
-          opened={screen.opened}
-          theme={theme}
-          onTheme={onTheme}
-          onOpen={(subject) => (location.hash = `#${subject}`)}
-        />
-      )}
+      {screen.kind === 'open' && <Explorer key={screen.visit} opened={screen.opened} />}
       {over && <div class="drop">Drop a specification (.tla, .cfg), a trace, or the logs of a cluster (.ndjson)</div>}
-    </>
+    </ThemeContext.Provider>
   );
 }

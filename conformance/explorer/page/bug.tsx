@@ -3,8 +3,9 @@ import type { JSX } from 'preact';
 import { type BugPage, descriptionOf } from '../api/bug-page.ts';
 import type { Trail } from '../api/link.ts';
 import { parseLink } from '../api/link.ts';
+import { keyOf } from '../api/path.ts';
 import type { View } from '../api/types.ts';
-import { keyOf, START, type Travel } from './trail.ts';
+import { START, type Travel } from './trail.ts';
 
 /** The number of steps up to the first one that only the code takes, or 0 if there is none. */
 function firstMistake(views: readonly (View | undefined)[], { path }: Trail): number {

@@ -33,51 +33,31 @@ export function textOf(value: Value): string {
   }
 }
 
-type Parts = readonly (readonly [label: string, value: Value])[];
-
-/** The parts of a container by name; a sequence counts from 1, as TLA+ does. */
-function partsOf(value: Value): Parts | undefined {
-  switch (value.kind) {
-    case 'atom':
-    case 'set':
-      return undefined;
-    case 'sequence':
-      return value.items.map((item, n) => [String(n + 1), item]);
-    case 'record':
-      return value.fields;
-    case 'function':
-      return value.entries.map(([key, entry]) => [textOf(key), entry]);
-  }
+/** The parts of a container. A sequence counts from 1, as in TLA+, and the members of a set have no label. */
+export function partsOf(value: Exclude<Value, { readonly kind: 'atom' }>): readonly Part[] {
+  if (value.kind === 'record') return value.fields;
+  if (value.kind === 'function') return value.entries.map(([key, entry]) => [textOf(key), entry]);
+  return value.items.map((item, n) => [value.kind === 'sequence' ? String(n + 1) : undefined, item]);
 }
+
+type Part = readonly [label: string | undefined, value: Value];
+
+const idOf = ([label, value]: Part): string => label ?? textOf(value);
 
 export function difference(before: Value | undefined, after: Value): Changed {
   if (before === undefined || textOf(before) === textOf(after)) return { kind: 'same', value: after };
-  if (before.kind === 'set' && after.kind === 'set') return betweenSets(before.items, after.items);
+  if (before.kind === 'atom' || after.kind === 'atom' || before.kind !== after.kind) return { kind: 'replaced', before, after };
   const [old, now] = [partsOf(before), partsOf(after)];
-  if (before.kind !== after.kind || old === undefined || now === undefined) return { kind: 'replaced', before, after };
-  // Records of other fields are other things, such as two messages.
-  if (after.kind === 'record' && old.map(([name]) => name).join() !== now.map(([name]) => name).join())
-    return { kind: 'replaced', before, after };
-  const was = new Map(old);
-  const is = new Set(now.map(([label]) => label));
+  // Records with different fields are unrelated, such as two kinds of message.
+  if (after.kind === 'record' && old.map(idOf).join() !== now.map(idOf).join()) return { kind: 'replaced', before, after };
+  const was = new Map(old.map((part) => [idOf(part), part[1]]));
+  const is = new Set(now.map(idOf));
   const parts = now.map(([label, value]): ChangedPart => {
-    const past = was.get(label);
+    const past = was.get(idOf([label, value]));
     return { label, change: past === undefined ? { kind: 'added', value } : difference(past, value) };
   });
   const gone = old
-    .filter(([label]) => !is.has(label))
+    .filter((part) => !is.has(idOf(part)))
     .map(([label, value]): ChangedPart => ({ label, change: { kind: 'removed', value } }));
   return { kind: 'within', of: after.kind, parts: [...parts, ...gone] };
-}
-
-function betweenSets(before: readonly Value[], after: readonly Value[]): Changed {
-  const was = new Set(before.map(textOf));
-  const is = new Set(after.map(textOf));
-  const parts = after.map(
-    (value): ChangedPart => ({ label: undefined, change: { kind: was.has(textOf(value)) ? 'same' : 'added', value } }),
-  );
-  const gone = before
-    .filter((value) => !is.has(textOf(value)))
-    .map((value): ChangedPart => ({ label: undefined, change: { kind: 'removed', value } }));
-  return { kind: 'within', of: 'set', parts: [...parts, ...gone] };
 }

@@ -85,16 +85,14 @@ function commitsWrongly({ name, commitIndex = 0 }: ServerScene, marks: readonly 
   );
 }
 
-/** A server's log. An entry that a failure marks as absent is drawn in its column, below any entry that has taken its place. */
-export function Log({
-  server,
-  scene,
-  failure,
-}: {
+export interface LogProps {
   readonly server: ServerScene;
   readonly scene: Scene;
   readonly failure: Failure | undefined;
-}): JSX.Element {
+}
+
+/** A server's log. An entry that a failure marks as absent is drawn in its column, below any entry that has taken its place. */
+export function Log({ server, scene, failure }: LogProps): JSX.Element {
   const { name, snapshot = 0, commitIndex = 0 } = server;
   const { skipped = 0 } = scene;
   const marks = failure?.entries?.filter((mark) => mark.server === name) ?? [];

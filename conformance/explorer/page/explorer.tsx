@@ -1,8 +1,9 @@
-/** One subject, open: all panels, and what the keys and buttons do. */
+/** The screen of an open subject, with its panels, keys and buttons. */
 import type { JSX } from 'preact';
 import { useCallback, useMemo, useState } from 'preact/hooks';
 import type { BugPage } from '../api/bug-page.ts';
-import type { Link, Trail } from '../api/link.ts';
+import type { Link } from '../api/link.ts';
+import { pathTo } from '../api/path.ts';
 import type { About, Library, Path, Rule, Session, Step, Story as StoryData, View } from '../api/types.ts';
 import { sharedFragment, useAddress } from './address.ts';
 import { BugBanner } from './bug.tsx';
@@ -19,23 +20,18 @@ import { SpaceTime } from './space-time.tsx';
 import { columnsOf, Stage } from './stage.tsx';
 import { Steps } from './steps.tsx';
 import { isOnStory, Story } from './story.tsx';
-import type { Theme } from './theme.ts';
 import { Toolbar } from './toolbar.tsx';
-import { carried, pathTo, START, type Travel, useTravel } from './trail.ts';
+import { type Beginning, carried, START, type Travel, useTravel } from './trail.ts';
 import { Variables } from './variables.tsx';
 
 /** The open session and the position at which the page starts. */
-export interface Opened {
+export interface Opened extends Beginning {
   readonly library: Library;
   readonly session: Session;
   /** The subject as the address has it. */
   readonly subject: string;
-  readonly trail: Trail;
-  readonly view: View;
-  /** States on the way there, as far as they are known. */
-  readonly before?: readonly View[];
   readonly story: StoryData | undefined;
-  /** It is the story's end: what saves the protocol. */
+  /** Whether this is the story's second chapter, which shows the fix. */
   readonly isCure: boolean;
   /** Something to say about how it was opened. */
   readonly notice: string | undefined;
@@ -43,13 +39,6 @@ export interface Opened {
   readonly reported?: Reported | undefined;
   /** Set on the page of a reported bug. */
   readonly bug?: BugPage;
-}
-
-interface Props {
-  readonly opened: Opened;
-  readonly theme: Theme;
-  onTheme(): void;
-  onOpen(subject: string): void;
 }
 
 /** Steps that one random walk takes. */
@@ -60,7 +49,7 @@ function enabledBy(steps: readonly Step[]): Explained['enabled'] {
   return { spec: steps.some(({ side }) => side !== 'code'), code: steps.some(({ side }) => side !== 'spec') };
 }
 
-/** What the panel with the sources shows: an action that was asked about, until the next step; otherwise what the story ends with, or the last step. */
+/** The action in the source panel: the user's choice until the next step, or else the story's rule, or else the last step. */
 function useExplained(
   about: About,
   travel: Travel,
@@ -156,7 +145,7 @@ function Panels({ session, travel, chosen, gone, rule, isCure, isTold, call }: P
   const { scene } = view;
   const servers = useMemo(() => scene?.servers.map((s) => s.name) ?? [], [scene]);
   const begin = (initial: number): void => travel.go({ ...START, path: { initial, steps: [] } });
-  const source = <Source session={session} about={about} explained={explained} rule={rule} onExplain={explain} />;
+  const source = <Source session={session} explained={explained} rule={rule} onExplain={explain} />;
   const variables = <Variables view={view} before={views[trail.at - 1]} />;
   if (isTold)
     return (
@@ -167,15 +156,7 @@ function Panels({ session, travel, chosen, gone, rule, isCure, isTold, call }: P
     );
   return (
     <div class="panels">
-      <SpaceTime
-        views={views}
-        trail={trail}
-        servers={servers}
-        rows={travel.rows}
-        left={travel.left}
-        onSeek={travel.seek}
-        onReturn={travel.go}
-      />
+      <SpaceTime travel={travel} servers={servers} />
       <Steps about={about} view={view} chosen={chosen} gone={gone} onTake={travel.take} onExplain={explain}>
         {trail.at === 0 && <Initials session={session} chosen={trail.path.initial} onChoose={begin} />}
       </Steps>
@@ -201,7 +182,7 @@ function Overlays({ session, travel: { trail, go }, control }: OverlaysProps): J
   return <Search session={session} from={pathTo(trail.path, trail.at)} onFound={show} onClose={close} />;
 }
 
-export function Explorer({ opened, theme, onTheme, onOpen }: Props): JSX.Element {
+export function Explorer({ opened }: { readonly opened: Opened }): JSX.Element {
   const { library, session, story, isCure, notice, bug } = opened;
   const { about } = session;
   const travel = useTravel(session, opened);
@@ -228,17 +209,7 @@ export function Explorer({ opened, theme, onTheme, onOpen }: Props): JSX.Element
   const columns = useMemo(() => columnsOf([...views, view]), [views, view]);
   return (
     <div class="explorer" data-told={isTold && !all}>
-      <Toolbar
-        library={library}
-        about={about}
-        seed={control.seed}
-        share={share}
-        theme={theme}
-        onSeed={control.setSeed}
-        onCommand={control.run}
-        onTheme={onTheme}
-        onSubject={onOpen}
-      />
+      <Toolbar library={library} about={about} seed={control.seed} share={share} onSeed={control.setSeed} onCommand={control.run} />
       <main>
         {problem !== undefined && (
           <p class="notice problem" role="alert">
@@ -246,18 +217,7 @@ export function Explorer({ opened, theme, onTheme, onOpen }: Props): JSX.Element
           </p>
         )}
         {bug !== undefined && <BugBanner bug={bug} travel={travel} all={all} onAll={setAll} />}
-        {story !== undefined && (
-          <Story
-            story={story}
-            isCure={isCure}
-            trail={trail}
-            all={all}
-            onAll={setAll}
-            onSeek={travel.seek}
-            onChapter={(cure) => location.replace(`#story/${encodeURIComponent(story.id)}${cure ? '/cure' : '/end'}`)}
-            onReturn={() => travel.go({ ...START, path: (chapter ?? story).path })}
-          />
-        )}
+        {story !== undefined && <Story story={story} isCure={isCure} travel={travel} all={all} onAll={setAll} />}
         <Headline view={view} isBuiltIn={about.subject.kind === 'model'} />
         {view.scene !== undefined && (
           <Stage

@@ -1,4 +1,4 @@
-/** Finds the URL at which other people can open this page. */
+/** Finds the URL at which other people can open this page, and the command that serves it. */
 import { isLoopback } from '../../support/index.ts';
 
 /** Whether the page is served by the user's own machine. */
@@ -8,10 +8,19 @@ export const isLocal = (): boolean => isLoopback(location.hostname);
 export async function publicPage(): Promise<string | undefined> {
   if (!isLocal()) return `${location.origin}${location.pathname}`;
   try {
-    // `lockstep explore` serves this file, because the user's project may have its own setting.
-    const { url }: { readonly url?: string } = await (await fetch('hosted.json', { cache: 'no-store' })).json();
+    const { url } = await settings();
     return url === undefined || isLoopback(new URL(url).hostname) ? undefined : url;
   } catch {
     return undefined;
   }
+}
+
+/** The words that start Lockstep in the user's shell, such as `npx lockstep`. */
+export async function localCommand(): Promise<string> {
+  return (await settings().catch(() => undefined))?.command ?? 'lockstep';
+}
+
+/** `lockstep explore` serves this file, because the user's project may have its own settings. */
+async function settings(): Promise<{ readonly url?: string; readonly command?: string }> {
+  return (await fetch('hosted.json', { cache: 'no-store' })).json();
 }

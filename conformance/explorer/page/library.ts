@@ -1,7 +1,30 @@
-/** The page's side of the worker: the same interface as if everything were here. */
-import type { About, Checked, Guard, Library, Path, SearchResult, Session, Subject, TextFile, View } from '../api/types.ts';
+/** Gives the page a `Library` whose methods run in a worker. */
+import type { About, Checked, Library, Session, SpecSubject, Subject } from '../api/types.ts';
 
-type Ask = <K extends Call['to']>(call: Extract<Call, { readonly to: K }>, progress?: (count: number) => boolean) => Promise<Results[K]>;
+/** The methods of the worker itself. It appends a progress callback to the arguments of every call. */
+export interface WorkerMethods {
+  start(base: string): Promise<Pick<Library, 'protocols' | 'stories' | 'running'>>;
+  open(subject: Subject, progress: Progress): Promise<{ readonly session: number; readonly about: About }>;
+  check(subject: SpecSubject, progress: Progress): Checked;
+}
+
+type Methods = WorkerMethods & Omit<Session, 'about'>;
+type Progress = (count: number) => boolean;
+
+/** A call of a method of the worker, or of one of its sessions. Each call has its own port for the answer. */
+export interface Call<K extends keyof Methods = keyof Methods> {
+  readonly to: K;
+  readonly session?: number;
+  readonly args: Parameters<Methods[K]> extends [...infer Sent, Progress] ? Sent : Parameters<Methods[K]>;
+}
+
+export type Answer<R = unknown> =
+  | { readonly kind: 'result'; readonly result: R }
+  | { readonly kind: 'error'; readonly message: string }
+  | { readonly kind: 'progress'; readonly count: number };
+
+type Result<K extends keyof Methods> = Awaited<ReturnType<Methods[K]>>;
+type Ask = <K extends keyof Methods>(call: Call<K>, progress?: Progress) => Promise<Result<K>>;
 
 /** Calls a worker. A worker that cannot be loaded answers nothing, so its error is every call's. */
 function callsTo(worker: Worker): Ask {
@@ -11,16 +34,15 @@ function callsTo(worker: Worker): Ask {
   broken.catch(() => undefined);
   return (call, progress = () => true) => {
     const { port1, port2 } = new MessageChannel();
-    const answered = new Promise<Results[typeof call.to]>((resolve, reject) => {
-      port1.onmessage = ({ data }: MessageEvent): void => {
-        const answer: Answer = data;
+    const answered = new Promise<Result<typeof call.to>>((resolve, reject) => {
+      port1.onmessage = ({ data: answer }: MessageEvent<Answer<Result<typeof call.to>>>): void => {
         if (answer.kind === 'progress') {
           if (!progress(answer.count)) port1.postMessage('stop');
           return;
         }
         port1.close();
         if (answer.kind === 'error') reject(new Error(answer.message));
-        else resolve(data.result);
+        else resolve(answer.result);
       };
     });
     worker.postMessage(call, [port2]);
@@ -29,19 +51,19 @@ function callsTo(worker: Worker): Ask {
 }
 
 async function openSession(ask: Ask, subject: Subject, progress: (lines: number) => void = () => {}): Promise<Session> {
-  const { session, about } = await ask<'open'>({ to: 'open', subject }, (lines) => {
+  const { session, about } = await ask({ to: 'open', args: [subject] }, (lines) => {
     progress(lines);
     return true;
   });
   return {
     about,
-    view: (path) => ask<'view'>({ to: 'view', session, path }),
-    initial: () => ask<'initial'>({ to: 'initial', session }),
-    guards: (path, action, parameters) => ask<'guards'>({ to: 'guards', session, path, action, parameters }),
-    text: (path) => ask<'text'>({ to: 'text', session, path }),
-    walk: (path, seed, steps) => ask<'walk'>({ to: 'walk', session, path, seed, steps }),
-    search: (path, expression, progress) => ask<'search'>({ to: 'search', session, path, expression }, progress),
-    load: (file) => ask<'load'>({ to: 'load', session, file }),
+    view: (path) => ask({ to: 'view', session, args: [path] }),
+    initial: () => ask({ to: 'initial', session, args: [] }),
+    guards: (path, action, parameters) => ask({ to: 'guards', session, args: [path, action, parameters] }),
+    text: (path) => ask({ to: 'text', session, args: [path] }),
+    walk: (path, seed, steps) => ask({ to: 'walk', session, args: [path, seed, steps] }),
+    search: (path, expression, progress) => ask({ to: 'search', session, args: [path, expression] }, progress),
+    load: (file) => ask({ to: 'load', session, args: [file] }),
   };
 }
 
@@ -50,7 +72,7 @@ const newWorker = (): Worker => new Worker(new URL('./worker.ts', import.meta.ur
 /** Starts the worker, and loads the list of protocols and stories. */
 export async function openLibrary(): Promise<Library> {
   const ask = callsTo(newWorker());
-  const known = await ask<'start'>({ to: 'start', base: document.baseURI });
+  const known = await ask({ to: 'start', args: [document.baseURI] });
   return { ...known, open: (subject, progress) => openSession(ask, subject, progress), check };
 }
 
@@ -58,7 +80,7 @@ export async function openLibrary(): Promise<Library> {
 const POLL = 100;
 
 /** A check blocks its worker and may never report progress, so the page polls, and stops the check by ending the worker. */
-async function check(subject: Extract<Subject, { readonly kind: 'spec' }>, progress: (states: number) => boolean): Promise<Checked> {
+async function check(subject: SpecSubject, progress: (states: number) => boolean): Promise<Checked> {
   const worker = newWorker();
   let [states, timer] = [0, 0];
   try {
@@ -68,48 +90,10 @@ async function check(subject: Extract<Subject, { readonly kind: 'spec' }>, progr
         states = found;
         return true;
       };
-      callsTo(worker)<'check'>({ to: 'check', subject }, count).then(resolve, reject);
+      callsTo(worker)({ to: 'check', args: [subject] }, count).then(resolve, reject);
     });
   } finally {
     clearInterval(timer);
     worker.terminate();
   }
 }
-
-/** A request from the page to its worker. Each request has its own port for the reply. */
-export type Call =
-  | { readonly to: 'start'; readonly base: string }
-  | { readonly to: 'open'; readonly subject: Subject }
-  | { readonly to: 'check'; readonly subject: Extract<Subject, { readonly kind: 'spec' }> }
-  | { readonly to: 'view'; readonly session: number; readonly path: Path }
-  | { readonly to: 'initial'; readonly session: number }
-  | {
-      readonly to: 'guards';
-      readonly session: number;
-      readonly path: Path;
-      readonly action: string;
-      readonly parameters: readonly string[];
-    }
-  | { readonly to: 'text'; readonly session: number; readonly path: string }
-  | { readonly to: 'walk'; readonly session: number; readonly path: Path; readonly seed: number; readonly steps: number }
-  | { readonly to: 'search'; readonly session: number; readonly path: Path; readonly expression: string }
-  | { readonly to: 'load'; readonly session: number; readonly file: TextFile };
-
-/** The reply to each kind of request. */
-export interface Results {
-  readonly start: Pick<Library, 'protocols' | 'stories' | 'running'>;
-  readonly open: { readonly session: number; readonly about: About };
-  readonly check: Checked;
-  readonly view: View;
-  readonly initial: readonly View[];
-  readonly guards: readonly Guard[];
-  readonly text: string;
-  readonly walk: Path;
-  readonly search: SearchResult;
-  readonly load: Path;
-}
-
-export type Answer =
-  | { readonly kind: 'result'; readonly result: Results[keyof Results] }
-  | { readonly kind: 'error'; readonly message: string }
-  | { readonly kind: 'progress'; readonly count: number };

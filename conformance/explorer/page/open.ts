@@ -1,14 +1,15 @@
-/** From an address to what is open. */
+/** Opens the subject that a URL, the playground or dropped files name. */
 
 import { decodeText } from '../../support/index.ts';
 import type { BugPage } from '../api/bug-page.ts';
 import { formatSubject, type Link, parseLink, parseSubject, type Trail } from '../api/link.ts';
+import { pathTo } from '../api/path.ts';
 import type { Chapter, Counterexample, Library, Path, Recording, Session, SpecSubject, Subject, TextFile } from '../api/types.ts';
-import { localCommand } from './command.ts';
 import type { Opened } from './explorer.tsx';
+import { localCommand } from './hosted.ts';
 import { reportedBy } from './reported.ts';
 import { firstCaptioned } from './story.tsx';
-import { pathTo, START } from './trail.ts';
+import { START } from './trail.ts';
 import { usualFirst } from './usual.ts';
 
 /** Opens the subject of a link at the state in which the link was made. */
@@ -96,7 +97,7 @@ async function openSubject(library: Library, subject: Subject, progress: (lines:
   return { library, session, subject: name, story: undefined, isCure: false, notice: undefined, ...(await atStart(session)) };
 }
 
-/** A recording, where it is worth a look. */
+/** Opens a recording at its most interesting state. */
 async function recorded(library: Library, session: Session, subject: string, { steps, at, summary }: Recording): Promise<Opened> {
   const path = { initial: 0, steps: Array.from({ length: steps }, () => 0) };
   const opened = { library, session, subject, story: undefined, isCure: false, notice: summary };
@@ -140,18 +141,10 @@ export async function openFiles(
   progress: (lines: number) => void,
 ): Promise<Opened> {
   const dropped = sortFiles(await readFiles(files));
-  if (dropped.kind === 'refused') throw new Error(dropped.why);
-  if (dropped.kind === 'subject') return openSubject(library, dropped.subject, progress);
-  if (latest === undefined)
-    throw new Error(`${dropped.file.path} looks like a recorded behaviour. Open its model first, and drop it there.`);
-  return openTrace(latest, dropped.file);
+  if ('kind' in dropped) return openSubject(library, dropped, progress);
+  if (latest === undefined) throw new Error(`${dropped.path} looks like a recorded behaviour. Open its model first, and drop it there.`);
+  return openTrace(latest, dropped);
 }
-
-/** Files that someone drops on the page or chooses: a specification with its configuration, a recorded behaviour, or the logs of a cluster. */
-type Dropped =
-  | { readonly kind: 'subject'; readonly subject: Subject }
-  | { readonly kind: 'trace'; readonly file: TextFile }
-  | { readonly kind: 'refused'; readonly why: string };
 
 /** Larger files than that are no specification, and a trace of that size is for the command line. */
 const MAX_BYTES = 50_000_000;
@@ -176,29 +169,26 @@ function rootOf(modules: readonly TextFile[]): TextFile | undefined {
   return modules.find((module) => !isUsed(module)) ?? modules[0];
 }
 
-/** What is checked where no configuration says it: the names that most specifications have. */
+/** The default configuration, with the names that most specifications use. */
 function usualConfig({ path, text }: TextFile): TextFile {
   return { path: `${stem(path)}.cfg`, text: /^\s*Spec\s*==/m.test(text) ? 'SPECIFICATION Spec\n' : 'INIT Init\nNEXT Next\n' };
 }
 
-function sortFiles(files: readonly TextFile[]): Dropped {
+/** Returns a specification or a cluster's logs as a subject, and a trace as its file. @throws Error for other files */
+function sortFiles(files: readonly TextFile[]): Subject | TextFile {
   const modules = files.filter(({ path }) => path.endsWith('.tla'));
   const configs = files.filter(({ path }) => path.endsWith('.cfg'));
   const [trace] = files;
-  if (trace === undefined) return { kind: 'refused', why: 'You dropped no file.' };
-  if (modules.length === 0 && configs.length > 0)
-    return { kind: 'refused', why: `${configs[0]?.path} is a configuration. Drop its .tla file, too.` };
+  if (trace === undefined) throw new Error('You dropped no file.');
+  if (modules.length === 0 && configs.length > 0) throw new Error(`${configs[0]?.path} is a configuration. Drop its .tla file, too.`);
   // Each server of a cluster writes a log of its own.
-  if (files.every(({ path }) => path.endsWith('.ndjson'))) return { kind: 'subject', subject: { kind: 'logs', files } };
+  if (files.every(({ path }) => path.endsWith('.ndjson'))) return { kind: 'logs', files };
   if (modules.length === 0 && files.length > 1)
-    return { kind: 'refused', why: 'Drop one trace at a time; only the .ndjson logs of a cluster go together.' };
-  if (modules.length === 0) return { kind: 'trace', file: trace };
+    throw new Error('Drop one trace at a time; only the .ndjson logs of a cluster go together.');
+  if (modules.length === 0) return trace;
   const named = configs.flatMap((config) => modules.find((module) => stem(config.path).startsWith(stem(module.path))) ?? []);
   const root = named[0] ?? rootOf(modules);
-  if (root === undefined) return { kind: 'refused', why: 'None of these files is a TLA+ module.' };
+  if (root === undefined) throw new Error('None of these files is a TLA+ module.');
   const config = configs.find(({ path }) => stem(path) === stem(root.path)) ?? configs[0] ?? usualConfig(root);
-  return {
-    kind: 'subject',
-    subject: { kind: 'spec', module: root.path, config: config.path, files: [...modules, ...(configs.length === 0 ? [config] : configs)] },
-  };
+  return { kind: 'spec', module: root.path, config: config.path, files: [...modules, ...(configs.length === 0 ? [config] : configs)] };
 }

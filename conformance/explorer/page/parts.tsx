@@ -17,7 +17,6 @@ const PATHS = {
   holds: 'm3 8.5 3.2 3.2L13 5',
   fails: 'm4 4 8 8M12 4l-8 8',
   both: 'M3 6c2-3 4 2 6 0s3-1 4-1M3 11c2-3 4 2 6 0s3-1 4-1',
-  open: 'M2 13V3h4l1.5 2H14v8Z',
   close: 'm4 4 8 8M12 4l-8 8',
   fork: 'M4 2v12M4 9c0-3 7-1 7-5M9 5l2-2 2 2',
 } as const;

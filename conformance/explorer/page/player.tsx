@@ -1,7 +1,9 @@
 /** Plays a path, and draws its timeline with the terms, elections, commits, restarts and violations. */
 import type { JSX } from 'preact';
 import { useEffect, useLayoutEffect, useMemo, useState } from 'preact/hooks';
+import { violatedIn } from '../api/path.ts';
 import type { Chapter, Recording, Step, View } from '../api/types.ts';
+import { termClass } from './entries.tsx';
 import type { Command } from './keys.tsx';
 import { Icon } from './parts.tsx';
 import { isLeader } from './stage.tsx';
@@ -68,15 +70,12 @@ interface Mark extends Event {
   readonly steps: string;
 }
 
-const broken = (view: View | undefined): readonly string[] =>
-  [...(view?.properties ?? []), ...(view?.kept ?? [])].flatMap((p) => (p.holds ? [] : [p.name]));
-
 const isRestart = (action: string): boolean => /restart|crash|powerLoss/i.test(action);
 
 /** The most serious event between two states. */
 function eventBetween(before: View | undefined, view: View | undefined, actions: readonly string[]): Event | undefined {
   const was = new Map(before?.scene?.servers.map((server) => [server.name, server]));
-  const violated = broken(view).filter((name) => !broken(before).includes(name));
+  const violated = violatedIn(view).filter((name) => !violatedIn(before).includes(name));
   if (violated.length > 0) return { sign: 'violated', text: `violates ${violated.join(', ')}` };
   const restart = actions.find(isRestart);
   if (restart !== undefined) return { sign: 'crash', text: restart };
@@ -89,10 +88,7 @@ function eventBetween(before: View | undefined, view: View | undefined, actions:
   return commits === undefined ? undefined : { sign: 'commit', text: `${commits.name} commits index ${commits.commitIndex}` };
 }
 
-function termClass(view: View | undefined): string {
-  const latest = Math.max(0, ...(view?.scene?.servers.map((server) => server.term ?? 0) ?? []));
-  return latest === 0 ? 'term' : `term term-${((latest - 1) % 8) + 1}`;
-}
+const latestTerm = (view: View | undefined): number => Math.max(0, ...(view?.scene?.servers.map((server) => server.term ?? 0) ?? []));
 
 function Marks({ marks, last }: { readonly marks: readonly Mark[]; readonly last: number }): JSX.Element {
   return (
@@ -134,16 +130,16 @@ export function Player({ travel: { trail, views, samples, seek }, recording, pla
     [spans, views, path, recording],
   );
   const step = stepAfter(at - 1);
-  const move = (command: Command, icon: 'first' | 'back' | 'forward' | 'last', label: string, possible: boolean): JSX.Element => (
+  const move = (command: 'first' | 'back' | 'forward' | 'last', label: string, possible: boolean): JSX.Element => (
     <button type="button" aria-label={label} title={label} disabled={!possible} onClick={() => onCommand(command)}>
-      <Icon name={icon} />
+      <Icon name={command} />
     </button>
   );
   return (
     <section class="player" aria-label="Timeline">
       <div class="tools" role="toolbar" aria-label="Steps">
-        {move('first', 'first', 'To the start', at > 0)}
-        {move('back', 'back', 'Step back', at > 0)}
+        {move('first', 'To the start', at > 0)}
+        {move('back', 'Step back', at > 0)}
         <button
           type="button"
           class="primary"
@@ -154,8 +150,8 @@ export function Player({ travel: { trail, views, samples, seek }, recording, pla
         >
           <Icon name={playing.playing ? 'pause' : 'play'} />
         </button>
-        {move('forward', 'forward', 'Step forward', at < last)}
-        {move('last', 'last', 'To the end', at < last)}
+        {move('forward', 'Step forward', at < last)}
+        {move('last', 'To the end', at < last)}
         <button type="button" title="Change the playback speed" onClick={playing.changeSpeed}>
           {playing.speed}
         </button>
@@ -163,7 +159,7 @@ export function Player({ travel: { trail, views, samples, seek }, recording, pla
       <div class="track">
         <div class="terms" aria-hidden="true">
           {spans.slice(1).map(({ from, to }) => (
-            <span key={to} class={termClass(views[to])} style={{ flexGrow: to - from }} data-ahead={from >= at} />
+            <span key={to} class={termClass(latestTerm(views[to]))} style={{ flexGrow: to - from }} data-ahead={from >= at} />
           ))}
         </div>
         <input

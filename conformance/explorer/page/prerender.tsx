@@ -5,9 +5,7 @@ import type { Library } from '../api/types.ts';
 import { Explorer } from './explorer.tsx';
 import { openBug } from './open.ts';
 
-const nothing = (): void => {};
-
 export async function prerender(library: Library, bug: BugPage): Promise<string> {
   const opened = await openBug(library, bug, bug.link);
-  return renderToString(<Explorer opened={opened} theme="system" onTheme={nothing} onOpen={nothing} />);
+  return renderToString(<Explorer opened={opened} />);
 }

@@ -1,9 +1,8 @@
 /** Shows the step that a report's link points at as the failure of the link's state, in which all properties may still hold. */
 import { differenceQuery, headlineOf, type StepDifference } from '../api/difference.ts';
 import type { Link } from '../api/link.ts';
-import type { About, Step, View } from '../api/types.ts';
-
-type Call = Pick<Step, 'action' | 'parameters'>;
+import { type Call, labelOf } from '../api/path.ts';
+import type { About, View } from '../api/types.ts';
 
 export interface Reported {
   /** The fingerprint of the state. */
@@ -13,10 +12,6 @@ export interface Reported {
   readonly ofLink: StepDifference | undefined;
   /** The step's action, if the specification has it. */
   readonly call: Call | undefined;
-}
-
-function labelOf({ action, parameters }: Call): string {
-  return parameters.length === 0 ? action : `${action}(${parameters.join(', ')})`;
 }
 
 /** The first step on which the page's own code and specification differ. */

@@ -1,9 +1,10 @@
 /** A cluster at work, as a picture that moves: for the start page. */
 import type { JSX } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
+import { pathTo } from '../api/path.ts';
 import type { Library, View } from '../api/types.ts';
 import { columnsOf, Stage } from './stage.tsx';
-import { carried, pathTo, START } from './trail.ts';
+import { carried, START } from './trail.ts';
 
 /** Milliseconds for a step, and for the last state before it begins anew. */
 const STEP = 400;

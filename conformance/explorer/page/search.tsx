@@ -2,7 +2,7 @@
 
 import type { JSX } from 'preact';
 import { useRef, useState } from 'preact/hooks';
-import { messageOf } from '../../support/index.ts';
+import { counted, messageOf } from '../../support/index.ts';
 import type { Path, Session } from '../api/types.ts';
 import { Dialog } from './parts.tsx';
 import { questionsFor } from './questions.ts';
@@ -19,8 +19,6 @@ type Progress =
   | { readonly kind: 'running'; readonly states: number }
   | { readonly kind: 'over'; readonly message: string; readonly failed: boolean };
 
-const counted = (states: number): string => `${states.toLocaleString('en')} ${states === 1 ? 'state' : 'states'}`;
-
 /** Runs searches, one at a time. */
 function useSearch({ session, from, onFound }: Props): { readonly progress: Progress; search(expression: string): void; stop(): void } {
   const [progress, setProgress] = useState<Progress>({ kind: 'idle' });
@@ -35,8 +33,8 @@ function useSearch({ session, from, onFound }: Props): { readonly progress: Prog
       });
       if (result.found) return onFound(result.path);
       const message = result.complete
-        ? `No state matches. The search covered all ${counted(result.states)} that can be reached from here.`
-        : `Not found in ${counted(result.states)}, but the search was incomplete.`;
+        ? `No state matches. The search covered all ${counted(result.states, 'state')} that can be reached from here.`
+        : `Not found in ${counted(result.states, 'state')}, but the search was incomplete.`;
       setProgress({ kind: 'over', message, failed: false });
     } catch (error) {
       setProgress({ kind: 'over', message: messageOf(error), failed: true });
@@ -53,7 +51,7 @@ function useSearch({ session, from, onFound }: Props): { readonly progress: Prog
 function Outcome({ progress }: { readonly progress: Progress }): JSX.Element {
   return (
     <output>
-      {progress.kind === 'running' && `${counted(progress.states)} seen`}
+      {progress.kind === 'running' && `${counted(progress.states, 'state')} seen`}
       {progress.kind === 'over' && <span class={progress.failed ? 'bad message' : 'message'}>{progress.message}</span>}
     </output>
   );

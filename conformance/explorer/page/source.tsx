@@ -3,7 +3,7 @@
 import type { JSX } from 'preact';
 import { useEffect, useId, useMemo, useState } from 'preact/hooks';
 import { messageOf } from '../../support/index.ts';
-import type { About, Change, Guard, Path, Place, Rule, Session } from '../api/types.ts';
+import type { Change, Guard, Path, Place, Rule, Session } from '../api/types.ts';
 import { definitionOf, languageOf, linesOf, neighbours, type Texts, type Token, tokens, wayTo } from './definitions.ts';
 import { Icon, Scroll } from './parts.tsx';
 
@@ -14,7 +14,7 @@ export interface Explained {
   readonly path: Path;
   /** It was taken from there: the state is the one before. */
   readonly taken: boolean;
-  /** Who can take it there. What decides otherwise is the branch of a choice, and no guard. */
+  /** The sides on which the action is enabled. A false condition on such a side only selects a branch. */
   readonly enabled: { readonly spec: boolean; readonly code: boolean };
 }
 
@@ -74,7 +74,7 @@ interface Side {
   readonly texts: Texts;
   readonly guards: readonly Guard[];
   readonly changes: readonly Change[];
-  /** Words that decide. */
+  /** The text of the guard to highlight. */
   readonly rule: string | undefined;
   /** Names that are open from the start, one inside the other. */
   readonly way: readonly string[];
@@ -123,12 +123,12 @@ function Lines({ side, place, depth }: LinesProps): JSX.Element {
         const guard = guards.find((g) => within(g, number));
         const first = guard?.place.line === number;
         const change = changes.find((c) => c.place.path === place.path && c.place.line === number);
-        const opened: string[] = [];
+        const opened: (readonly [name: string, target: Place])[] = [];
         const words = tokens(line, language).map((token, i) => {
           const target = token.kind === 'name' ? definitionOf(texts, language, token.text) : undefined;
           const isItself = target !== undefined && within({ place }, target.line) && target.path === place.path;
           // Only where it stands first: below, the same name would open the same lines again.
-          if (target !== undefined && !isItself && isOpen(token.text) && !told.has(token.text)) opened.push(token.text);
+          if (target !== undefined && !isItself && isOpen(token.text) && !told.has(token.text)) opened.push([token.text, target]);
           if (target !== undefined) told.add(token.text);
           return <Word key={String(i)} token={token} target={isItself ? undefined : target} open={isOpen(token.text)} onToggle={toggle} />;
         });
@@ -154,16 +154,11 @@ function Lines({ side, place, depth }: LinesProps): JSX.Element {
               <code>{line === '' ? ' ' : words}</code>
               {first && <span class="for-readers">{`(this guard ${RESULTS[guard.result]})`}</span>}
             </li>
-            {opened.map((name) => {
-              const target = definitionOf(texts, language, name);
-              return (
-                target !== undefined && (
-                  <li key={`in ${name}`} class="within">
-                    <Lines side={side} place={target} depth={depth + 1} />
-                  </li>
-                )
-              );
-            })}
+            {opened.map(([name, target]) => (
+              <li key={`in ${name}`} class="within">
+                <Lines side={side} place={target} depth={depth + 1} />
+              </li>
+            ))}
           </>
         );
       })}
@@ -211,14 +206,14 @@ function Listing({ title, place, ...side }: ListingProps): JSX.Element {
 
 interface Props {
   readonly session: Session;
-  readonly about: About;
   readonly explained: Explained | undefined;
-  /** What decides, where a story ends here. */
+  /** The rule to highlight, if a story ends here. */
   readonly rule: Rule | undefined;
   onExplain(action: string, parameters: readonly string[]): void;
 }
 
-export function Source({ session, about, explained, rule, onExplain }: Props): JSX.Element {
+export function Source({ session, explained, rule, onExplain }: Props): JSX.Element {
+  const { about } = session;
   const { guards, texts, problem } = useSource(session, explained);
   const id = useId();
   const action = about.actions.find((a) => a.name === explained?.action);
@@ -228,6 +223,13 @@ export function Source({ session, about, explained, rule, onExplain }: Props): J
     guards.flatMap((g) =>
       g.side !== side ? [] : g.result === 'fails' && explained?.enabled[side] === true ? { ...g, result: 'not reached' as const } : g,
     );
+  const listing = (title: string, side: Guard['side'], changes: readonly Change[], text: string | undefined): JSX.Element | null => {
+    const place = action?.[side];
+    if (place === undefined || !texts.has(place.path)) return null;
+    return (
+      <Listing title={title} place={place} texts={texts} guards={guardsOf(side)} changes={changes} rule={isRuled ? text : undefined} />
+    );
+  };
   return (
     <section class="panel source" aria-labelledby="source-title">
       <h2 id="source-title">
@@ -258,26 +260,8 @@ export function Source({ session, about, explained, rule, onExplain }: Props): J
         </p>
       )}
       <div class="sides">
-        {action !== undefined && texts.has(action.spec.path) && (
-          <Listing
-            title="Specification"
-            place={action.spec}
-            texts={texts}
-            guards={guardsOf('spec')}
-            changes={[]}
-            rule={isRuled ? rule.text : undefined}
-          />
-        )}
-        {action?.code !== undefined && texts.has(action.code.path) && (
-          <Listing
-            title="Code"
-            place={action.code}
-            texts={texts}
-            guards={guardsOf('code')}
-            changes={about.changes}
-            rule={isRuled ? rule.code : undefined}
-          />
-        )}
+        {listing('Specification', 'spec', [], rule?.text)}
+        {listing('Code', 'code', about.changes, rule?.code)}
       </div>
     </section>
   );

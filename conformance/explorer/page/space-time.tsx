@@ -2,8 +2,10 @@
 import type { JSX } from 'preact';
 import { useEffect, useMemo, useRef } from 'preact/hooks';
 import type { Trail } from '../api/link.ts';
+import { violatedIn } from '../api/path.ts';
 import type { View } from '../api/types.ts';
 import { Icon, revealInPanel, Scroll } from './parts.tsx';
+import type { Travel } from './trail.ts';
 import type { Range } from './views.ts';
 
 const ROW = 24;
@@ -34,7 +36,7 @@ function eventsOf(all: readonly (View | undefined)[], trail: Trail, servers: rea
     return lane < 0 ? undefined : lane;
   };
   return views.map((view, row): Event => {
-    const violates = [...(view?.properties ?? []), ...(view?.kept ?? [])].filter((p) => !p.holds).map((p) => p.name);
+    const violates = violatedIn(view);
     if (first + row === 0) return { label: 'Initial state', parameters: '', lane: undefined, sent: undefined, violates };
     const before = views[row - 1];
     const step = before?.steps[trail.path.steps[first + row - 1] ?? -1];
@@ -87,18 +89,8 @@ function Lanes({
   );
 }
 
-interface Props {
-  readonly views: readonly (View | undefined)[];
-  readonly trail: Trail;
-  readonly servers: readonly string[];
-  /** The states that get a row. */
-  readonly rows: Range;
-  readonly left: readonly Trail[];
-  onSeek(at: number): void;
-  onReturn(to: Trail): void;
-}
-
-export function SpaceTime({ views, trail, servers, rows, left, onSeek, onReturn }: Props): JSX.Element {
+export function SpaceTime({ travel, servers }: { readonly travel: Travel; readonly servers: readonly string[] }): JSX.Element {
+  const { views, trail, rows, left, seek, go } = travel;
   const events = useMemo(() => eventsOf(views, trail, servers, rows), [views, trail, servers, rows]);
   const at = trail.at - rows.first;
   const current = useRef<HTMLButtonElement>(null);
@@ -127,7 +119,7 @@ export function SpaceTime({ views, trail, servers, rows, left, onSeek, onReturn 
                   aria-current={row === at ? 'step' : undefined}
                   data-ahead={row > at}
                   title={`${label}(${parameters})${violates.length === 0 ? '' : ` violates ${violates.join(', ')}`}`}
-                  onClick={() => onSeek(rows.first + row)}
+                  onClick={() => seek(rows.first + row)}
                 >
                   <span class="number">{rows.first + row}</span>
                   <span class="label">{label}</span>
@@ -143,7 +135,7 @@ export function SpaceTime({ views, trail, servers, rows, left, onSeek, onReturn 
         <p class="forks">
           <Icon name="fork" /> Other branches:
           {left.map((way, n) => (
-            <button type="button" key={String(n)} onClick={() => onReturn(way)}>
+            <button type="button" key={String(n)} onClick={() => go(way)}>
               {way.path.steps.length} steps
             </button>
           ))}

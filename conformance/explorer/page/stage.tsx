@@ -8,7 +8,7 @@ import { counted, listOf } from '../../support/index.ts';
 import { captionOf } from '../api/caption.ts';
 import type { EntryScene, Failure, MessageScene, Scene, ServerScene, Support, View } from '../api/types.ts';
 import { commonVoters, membersText } from '../api/voters.ts';
-import { DecidedRow, isLong, Legend, Log, termClass } from './entries.tsx';
+import { DecidedRow, isLong, Legend, Log, type LogProps, termClass } from './entries.tsx';
 import { Loop } from './loop.tsx';
 import { Members, Notes } from './notes.tsx';
 import type { Carried } from './trail.ts';
@@ -216,10 +216,7 @@ function More({ server: { more } }: { readonly server: ServerScene }): JSX.Eleme
   );
 }
 
-interface RowProps {
-  readonly server: ServerScene;
-  readonly scene: Scene;
-  readonly failure: Failure | undefined;
+interface RowProps extends LogProps {
   readonly columns: number;
   readonly acted?: boolean;
   /** The messages that wait for this server. */

@@ -1,25 +1,22 @@
 /** The start page, which lists the stories, the real bugs and the models. */
-import type { JSX } from 'preact';
+import type { ComponentChildren, JSX } from 'preact';
 import { useEffect, useId, useRef } from 'preact/hooks';
 import { pageFileOf } from '../api/bug-page.ts';
+import { joinNames } from '../api/link.ts';
 import type { Library } from '../api/types.ts';
 import { Running } from './running.tsx';
-import type { Theme } from './theme.ts';
 import { ThemeButton } from './toolbar.tsx';
-import { Typed } from './typed.tsx';
 import { usualFirst } from './usual.ts';
 
 interface Props {
   readonly library: Library;
   readonly problem: string | undefined;
-  readonly theme: Theme;
-  onTheme(): void;
   onFiles(files: readonly File[]): void;
 }
 
 type Protocol = Library['protocols'][number];
 
-const link = (...names: readonly string[]): string => `#${names.map(encodeURIComponent).join('/')}`;
+const link = (...names: readonly string[]): string => `#${joinNames(...names)}`;
 
 /** So many models are listed before one asks for more. */
 const FIRST = 4;
@@ -136,74 +133,63 @@ function OwnFiles({ problem, onFiles }: Pick<Props, 'problem' | 'onFiles'>): JSX
   );
 }
 
-function Header({ theme, onTheme }: Pick<Props, 'theme' | 'onTheme'>): JSX.Element {
-  return (
-    <header class="toolbar">
-      <h1>
-        <a class="home" href="#/">
-          Lockstep explorer
-        </a>
-      </h1>
-      <div class="tools end">
-        <ThemeButton theme={theme} onTheme={onTheme} />
-      </div>
-    </header>
-  );
-}
-
-export function TypingScreen({ theme, onTheme, ...typed }: Pick<Props, 'theme' | 'onTheme'> & Parameters<typeof Typed>[0]): JSX.Element {
+export function Frame({ children }: { readonly children: ComponentChildren }): JSX.Element {
   return (
     <div class="start">
-      <Header theme={theme} onTheme={onTheme} />
-      <main>
-        <Typed {...typed} />
-      </main>
+      <header class="toolbar">
+        <h1>
+          <a class="home" href="#/">
+            Lockstep explorer
+          </a>
+        </h1>
+        <div class="tools end">
+          <ThemeButton />
+        </div>
+      </header>
+      <main>{children}</main>
     </div>
   );
 }
 
-export function Start({ library, problem, theme, onTheme, onFiles }: Props): JSX.Element {
+export function Start({ library, problem, onFiles }: Props): JSX.Element {
   return (
-    <div class="start">
-      <Header theme={theme} onTheme={onTheme} />
-      <main>
-        <section class="hero" aria-labelledby="lead">
-          <h2 id="lead">Watch consensus work, and see how it fails</h2>
-          <Running library={library} />
-          <p>
-            <a class="button primary" href={link('story', 'figure-8')}>
-              Break it
-            </a>
-            <span>
-              With one check missing, a committed entry is lost. Or <a href={`${link('raft', 'replication')}`}>take the steps yourself</a>:
-              every state shows the TLA+ specification and the TypeScript side by side.
-            </span>
-          </p>
-        </section>
-        {library.stories.length > 0 && (
-          <section aria-labelledby="stories-title">
-            <h2 id="stories-title">Stories</h2>
-            <ul class="stories">
-              {library.stories.map((story) => (
-                <li key={story.id}>
-                  <a href={link('story', story.id)}>{story.title}</a>
-                  <p>{story.summary}</p>
-                </li>
-              ))}
-            </ul>
-          </section>
-        )}
-        <BugCatalogue library={library} />
-        <section aria-labelledby="protocols-title">
-          <h2 id="protocols-title">Protocols and their models</h2>
-          <div class="protocols">
-            {library.protocols.map((protocol) => (
-              <ProtocolSection key={protocol.name} protocol={protocol} />
+    <Frame>
+      <section class="hero" aria-labelledby="lead">
+        <h2 id="lead">Watch consensus work, and see how it fails</h2>
+        <Running library={library} />
+        <p>
+          <a class="button primary" href={link('story', 'figure-8')}>
+            Break it
+          </a>
+          <span>
+            With one check missing, a committed entry is lost. Or <a href={`${link('raft', 'replication')}`}>take the steps yourself</a>:
+            every state shows the TLA+ specification and the TypeScript side by side.
+          </span>
+        </p>
+      </section>
+      {library.stories.length > 0 && (
+        <section aria-labelledby="stories-title">
+          <h2 id="stories-title">Stories</h2>
+          <ul class="stories">
+            {library.stories.map((story) => (
+              <li key={story.id}>
+                <a href={link('story', story.id)}>{story.title}</a>
+                <p>{story.summary}</p>
+              </li>
             ))}
-          </div>
+          </ul>
         </section>
-        <OwnFiles problem={problem} onFiles={onFiles} />
-      </main>
-    </div>
+      )}
+      <BugCatalogue library={library} />
+      <section aria-labelledby="protocols-title">
+        <h2 id="protocols-title">Protocols and their models</h2>
+        <div class="protocols">
+          {library.protocols.map((protocol) => (
+            <ProtocolSection key={protocol.name} protocol={protocol} />
+          ))}
+        </div>
+      </section>
+      <OwnFiles problem={problem} onFiles={onFiles} />
+    </Frame>
   );
 }

@@ -1,9 +1,10 @@
 /** A story's caption for the current state, and its buttons. */
 import type { JSX } from 'preact';
 import type { Trail } from '../api/link.ts';
+import { keyOf, pathTo } from '../api/path.ts';
 import type { Chapter, Story as StoryData } from '../api/types.ts';
 import { Icon } from './parts.tsx';
-import { keyOf, pathTo } from './trail.ts';
+import { START, type Travel } from './trail.ts';
 
 /** Whether the current state is on the chapter's path, and the user has not branched off. */
 export function isOnStory({ path: told }: Chapter, { path, at }: Trail): boolean {
@@ -17,17 +18,13 @@ export const firstCaptioned = ({ path, texts }: Chapter): number => path.steps.l
 interface Props {
   readonly story: StoryData;
   readonly isCure: boolean;
-  readonly trail: Trail;
+  readonly travel: Travel;
   /** Whether all panels are shown. */
   readonly all: boolean;
   onAll(all: boolean): void;
-  onSeek(at: number): void;
-  /** Opens the chapter with the fix, or returns to the failure. */
-  onChapter(cure: boolean): void;
-  onReturn(): void;
 }
 
-export function Story({ story, isCure, trail, all, onAll, onSeek, onChapter, onReturn }: Props): JSX.Element {
+export function Story({ story, isCure, travel: { trail, seek, go }, all, onAll }: Props): JSX.Element {
   const chapter = isCure ? story.cure : story;
   const { at } = trail;
   const last = chapter.path.steps.length;
@@ -35,8 +32,9 @@ export function Story({ story, isCure, trail, all, onAll, onSeek, onChapter, onR
   const first = firstCaptioned(chapter);
   const number = isCure ? story.texts.length + at - first + 1 : at + 1;
   const isEnd = isCure && at === last;
-  const back = (): void => (isCure && at <= first ? onChapter(false) : onSeek(at - 1));
-  const next = (): void => (!isCure && at === last ? onChapter(true) : onSeek(at + 1));
+  const open = (part: 'cure' | 'end'): void => location.replace(`#story/${encodeURIComponent(story.id)}/${part}`);
+  const back = (): void => (isCure && at <= first ? open('end') : seek(at - 1));
+  const next = (): void => (!isCure && at === last ? open('cure') : seek(at + 1));
   return (
     <section class="story" data-cure={isCure} aria-label={`Story: ${story.title}`}>
       <h2>
@@ -56,7 +54,7 @@ export function Story({ story, isCure, trail, all, onAll, onSeek, onChapter, onR
       )}
       <div class="buttons">
         {!isOnIt && (
-          <button type="button" class="primary" onClick={onReturn}>
+          <button type="button" class="primary" onClick={() => go({ ...START, path: chapter.path })}>
             Back to the story
           </button>
         )}

@@ -1,12 +1,14 @@
 /** Light, dark, or as the system has it. */
+
+import { createContext } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 
 const THEMES = ['system', 'light', 'dark'] as const;
-export type Theme = (typeof THEMES)[number];
+type Theme = (typeof THEMES)[number];
 
 const KEY = 'lockstep-theme';
 
-/** A browser may refuse to remember anything; the page is as good without. */
+/** The stored theme. A browser may block its storage. */
 function remembered(): Theme {
   try {
     return THEMES.find((theme) => theme === localStorage.getItem(KEY)) ?? 'system';
@@ -28,3 +30,6 @@ export function useTheme(): readonly [Theme, () => void] {
   }, [theme]);
   return [theme, () => setTheme(THEMES[(THEMES.indexOf(theme) + 1) % THEMES.length] ?? 'system')];
 }
+
+/** The theme, and the function that switches to the next one. */
+export const ThemeContext = createContext<ReturnType<typeof useTheme>>(['system', () => {}]);

@@ -1,42 +1,34 @@
 /** The toolbar, which names the open subject and has the buttons that apply to all of it. */
 import type { JSX } from 'preact';
+import { useContext } from 'preact/hooks';
+import { joinNames } from '../api/link.ts';
 import type { About, Library } from '../api/types.ts';
 import type { Command } from './keys.tsx';
 import { Icon } from './parts.tsx';
 import { type Share, ShareButton } from './share.tsx';
-import type { Theme } from './theme.ts';
+import { ThemeContext } from './theme.ts';
 
 interface Props {
   readonly library: Library;
   readonly about: About;
   readonly seed: number;
   readonly share: Share;
-  readonly theme: Theme;
   onSeed(seed: number): void;
   onCommand(command: Command): void;
-  onTheme(): void;
-  /** Another model of the same protocol, or the same one with another mutant. */
-  onSubject(subject: string): void;
 }
 
 /** The title, and the menus that choose the protocol's model and mutant. */
-function Subject({ library, about, onSubject }: Pick<Props, 'library' | 'about' | 'onSubject'>): JSX.Element {
+function Subject({ library, about }: Pick<Props, 'library' | 'about'>): JSX.Element {
   const { subject, title } = about;
   const protocol = subject.kind === 'model' ? library.protocols.find((p) => p.name === subject.protocol) : undefined;
   if (subject.kind !== 'model' || protocol === undefined) return <h1>{title}</h1>;
   // A model that shows a mistake of the specification can be had without it.
   const mutant = subject.mutant === 'correct' ? undefined : subject.mutant;
-  const link = (model: string, id: string | undefined): string =>
-    [protocol.name, model, ...(id === undefined || id === '' ? [] : [id])].map(encodeURIComponent).join('/');
+  const open = (model: string, id: string | undefined): void => location.assign(`#${joinNames(protocol.name, model, id || undefined)}`);
   return (
     <>
       <h1>{title}</h1>
-      <select
-        aria-label="Model"
-        title={about.purpose}
-        value={subject.model}
-        onChange={(event) => onSubject(link(event.currentTarget.value, mutant))}
-      >
+      <select aria-label="Model" title={about.purpose} value={subject.model} onChange={(event) => open(event.currentTarget.value, mutant)}>
         {/* A mutant may have a model of its own. */}
         {[...new Set([subject.model, ...protocol.models.map(({ name }) => name)])].map((name) => (
           <option key={name}>{name}</option>
@@ -49,7 +41,7 @@ function Subject({ library, about, onSubject }: Pick<Props, 'library' | 'about' 
           data-mutant={mutant !== undefined}
           value={mutant ?? ''}
           onChange={({ currentTarget: { value } }) =>
-            onSubject(link(protocol.mutants.find((mutant) => mutant.id === value)?.model ?? subject.model, value))
+            open(protocol.mutants.find((mutant) => mutant.id === value)?.model ?? subject.model, value)
           }
         >
           <option value="">no bug planted in the code</option>
@@ -64,15 +56,14 @@ function Subject({ library, about, onSubject }: Pick<Props, 'library' | 'about' 
   );
 }
 
-export function Toolbar(props: Props): JSX.Element {
-  const { about, seed, share, theme, onSeed, onCommand, onTheme } = props;
+export function Toolbar({ library, about, seed, share, onSeed, onCommand }: Props): JSX.Element {
   return (
     <header class="toolbar">
       <a class="home" href="#/" title="Back to the start page">
         Lockstep
       </a>
       <div class="subject">
-        <Subject {...props} />
+        <Subject library={library} about={about} />
       </div>
       {/* A recording has only one path. */}
       {about.recording === undefined && (
@@ -97,7 +88,7 @@ export function Toolbar(props: Props): JSX.Element {
           <Icon name="search" /> <span class="word">Search</span>
         </button>
         <ShareButton share={share} />
-        <ThemeButton theme={theme} onTheme={onTheme} />
+        <ThemeButton />
         <button type="button" aria-label="Keyboard shortcuts" title="Keyboard shortcuts" onClick={() => onCommand('help')}>
           <Icon name="help" />
         </button>
@@ -106,7 +97,8 @@ export function Toolbar(props: Props): JSX.Element {
   );
 }
 
-export function ThemeButton({ theme, onTheme }: { readonly theme: Theme; onTheme(): void }): JSX.Element {
+export function ThemeButton(): JSX.Element {
+  const [theme, onTheme] = useContext(ThemeContext);
   const label = `Colour theme: ${theme === 'system' ? 'automatic' : theme}`;
   return (
     <button type="button" aria-label={label} title={label} onClick={onTheme}>

@@ -3,14 +3,13 @@
 import { useCallback, useRef, useState } from 'preact/hooks';
 import { messageOf } from '../../support/index.ts';
 import type { Mark, Trail } from '../api/link.ts';
+import { keyOf, pathTo } from '../api/path.ts';
 import type { MessageScene, Session, View } from '../api/types.ts';
-import { keyOf, pathTo, useViews, type Views } from './views.ts';
-
-export { keyOf, pathTo };
+import { useViews, type Views } from './views.ts';
 
 export const START: Trail = { path: { initial: 0, steps: [] }, at: 0, marks: [] };
 
-/** After a step: what was ahead is kept if the step leads there, and is left otherwise. */
+/** Takes a step. The rest of the path is kept only if it starts with that step. */
 function stepped(trail: Trail, step: number): Trail {
   const { path, at, marks } = trail;
   if (path.steps[at] === step) return { ...trail, at: at + 1 };
@@ -79,10 +78,11 @@ export interface Travel extends Omit<Views, 'load'> {
 
 const REMEMBERED_FORKS = 8;
 
-/** Where a way through a session begins. */
-interface Beginning {
+/** The position at which the page starts. */
+export interface Beginning {
   readonly trail: Trail;
   readonly view: View;
+  /** The earlier states of the path, if they are known. */
   readonly before?: readonly View[];
 }
 

@@ -2,7 +2,7 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { Value, View } from '../api/types.ts';
-import { type Changed, type ChangedPart, difference, textOf } from './difference.ts';
+import { type Changed, type ChangedPart, difference, partsOf, textOf } from './difference.ts';
 import { Scroll } from './parts.tsx';
 
 const SIGNS = { added: '+', removed: '−' } as const;
@@ -32,13 +32,7 @@ function Plain({ value, whole = false, marks = [] }: Partial<Marked> & { readonl
   const text = textOf(value);
   const isShort = text.length <= SHORT && value.kind !== 'function' && marks.every((keys) => keys.length === 0);
   if (whole || value.kind === 'atom' || isShort) return <span class="value">{text}</span>;
-  const parts: readonly ChangedPart[] = (
-    value.kind === 'record'
-      ? value.fields
-      : value.kind === 'function'
-        ? value.entries.map(([key, entry]) => [textOf(key), entry] as const)
-        : value.items.map((item, n) => [value.kind === 'sequence' ? String(n + 1) : undefined, item] as const)
-  ).map(([label, part]) => ({ label, change: { kind: 'same', value: part } }));
+  const parts: readonly ChangedPart[] = partsOf(value).map(([label, part]) => ({ label, change: { kind: 'same', value: part } }));
   return <Parts parts={parts} marks={marks} />;
 }
 

@@ -1,16 +1,8 @@
 /** Fetches the states along a path from the session, and caches them. */
 import { useCallback, useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import type { Trail } from '../api/link.ts';
+import { keyOf, pathTo } from '../api/path.ts';
 import type { Path, Session, View } from '../api/types.ts';
-
-/** The first `steps` steps of a path. */
-export function pathTo(path: Path, steps: number): Path {
-  return { initial: path.initial, steps: path.steps.slice(0, steps) };
-}
-
-export function keyOf(path: Path): string {
-  return [path.initial, ...path.steps].join('.');
-}
 
 /** A range of states, numbered by the steps that lead to them. It includes both ends. */
 export interface Range {

@@ -152,8 +152,6 @@ function pullRaftServer(s: Get<PullRaftVariable>, i: string): ServerScene {
 const raftOnDiskScene: SceneTable<RaftOnDiskVariable> = {
   servers: (s) => keysOf(s('memory')).map((i) => raftOnDiskServer(s, i)),
   overview: (s) => ({ decided: { title: 'Committed', entries: itemsOf(s('committed')).map((term) => entryOf(term, 1, true)) } }),
-  network: undefined,
-  keep: [],
 };
 
 function raftOnDiskServer(s: Get<RaftOnDiskVariable>, i: string): ServerScene {
@@ -166,7 +164,6 @@ function raftOnDiskServer(s: Get<RaftOnDiskVariable>, i: string): ServerScene {
     term: numberOf(at(memory, 'term')),
     votedFor: unless('None', at(memory, 'vote')),
     log: entry === 0 ? [] : [{ index: 1, term: entry, text: '', committed }],
-    commitIndex: undefined,
     more: told(['disk', textOf(at(s('disk'), i))], ['not yet synced', textOf(at(s('dirty'), i))]),
   };
 }
@@ -180,10 +177,7 @@ const clientScene: SceneTable<ClientVariable> = {
     {
       name: CLUSTER,
       role: 'Log',
-      term: undefined,
-      votedFor: undefined,
       log: entries(s, itemsOf(s('log')).length),
-      commitIndex: undefined,
       more: told(['leader', textOf(s('leader'))]),
     },
     ...keysOf(s('applied')).map((i) => clientServer(s, i)),
@@ -195,7 +189,6 @@ const clientScene: SceneTable<ClientVariable> = {
       return /Request$/.test(textOf(at(m, 'type'))) ? { from: c, to: [CLUSTER] } : { from: CLUSTER, to: [c] };
     },
   },
-  keep: [],
 };
 
 function client(s: Get<ClientVariable>, c: string): ServerScene {
@@ -204,7 +197,7 @@ function client(s: Get<ClientVariable>, c: string): ServerScene {
     ['next', textOf(at(s('next'), c))],
     ['outstanding', textOf(at(s('outstanding'), c))],
   );
-  return { name: c, role: 'Client', term: undefined, votedFor: undefined, log: [], commitIndex: undefined, more };
+  return { name: c, role: 'Client', log: [], more };
 }
 
 function clientServer(s: Get<ClientVariable>, i: string): ServerScene {
@@ -213,8 +206,6 @@ function clientServer(s: Get<ClientVariable>, i: string): ServerScene {
   return {
     name: i,
     role,
-    term: undefined,
-    votedFor: undefined,
     log: entries(s, applied),
     commitIndex: applied,
     more: told(['machine', textOf(at(s('machine'), i))]),
@@ -235,10 +226,10 @@ function entries(s: Get<ClientVariable>, count: number): ServerScene['log'] {
 const initialSyncScene: SceneTable<PullRaftVariable | 'base', 'Voter'> = {
   ...pullRaftScene,
   servers: (s, c) =>
-    keysOf(s('currentTerm')).map((i) => {
-      const member = pullRaftServer(s, i);
-      return { ...member, voters: votersIn(c('Voter')), more: [...told(['in the snapshot', textOf(at(s('base'), i))]), ...member.more] };
-    }),
+    pullRaftScene.servers(s, c).map((member) => ({
+      ...member,
+      more: [...told(['in the snapshot', textOf(at(s('base'), member.name))]), ...member.more],
+    })),
 };
 
 /** Draws PullRaftReconfig.tla, with each member's view of the configuration. */
@@ -248,10 +239,9 @@ const membersScene: SceneTable<PullRaftVariable | 'base' | 'config' | 'heldBy', 
     keysOf(s('currentTerm')).map((i) => {
       const member = pullRaftServer(s, i);
       const config = at(s('config'), i);
-      const learners = textOf(at(config, 'learners'));
       const known = told(
         ['voters', textOf(at(config, 'voters'))],
-        ['learners', learners === '{}' ? undefined : learners],
+        ['learners', textOf(at(config, 'learners'))],
         ['version', textOf(at(config, 'version'))],
         ['of term', textOf(at(config, 'term'))],
         ['held by', member.role === 'Primary' ? textOf(at(s('heldBy'), i)) : undefined],
@@ -273,9 +263,7 @@ const reconfigScene: SceneTable<ReconfigVariable> = {
         name: i,
         role: textOf(at(s('state'), i)),
         term: numberOf(at(s('currentTerm'), i)),
-        votedFor: undefined,
         log: itemsOf(at(s('log'), i)).map((entry, k) => entryOf(entry, k + 1, isCommitted(textOf(entry), k))),
-        commitIndex: undefined,
         voters: votersIn(at(config, 'members')),
         more: told(['membership', `version ${textOf(at(config, 'version'))} of term ${textOf(at(config, 'term'))}`]),
       };
@@ -288,8 +276,6 @@ const reconfigScene: SceneTable<ReconfigVariable> = {
     const entries = all.filter((entry) => all.find(({ index, term }) => index === entry.index && term === entry.term) === entry);
     return { decided: { title: 'Committed', entries } };
   },
-  network: undefined,
-  keep: [],
 };
 
 /** Draws PullLogArbiters.tla, with the members that may run for election. */

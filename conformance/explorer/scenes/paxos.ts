@@ -108,11 +108,10 @@ export const paxosScene: SceneTable<PaxosVariable, PaxosConstant> = {
       }
     },
   },
-  keep: [],
 };
 
 function none(name: string, role: string, ballot: number | undefined): ServerScene {
-  return { name, role, term: ballot === -1 ? undefined : ballot, votedFor: undefined, log: [], commitIndex: undefined, more: [] };
+  return { name, role, term: ballot === -1 ? undefined : ballot, log: [], more: [] };
 }
 
 function proposer(s: Get<PaxosVariable>, p: string): ServerScene {
@@ -180,7 +179,6 @@ export const multiPaxosScene: SceneTable<MultiPaxosVariable | 'snapshot', MultiP
       return { from: textOf(at(m, 'from') ?? owner), to: [textOf(at(m, 'to'))] };
     },
   },
-  keep: [],
 };
 
 function replica(s: Get<MultiPaxosVariable | 'snapshot'>, i: string): ServerScene {
@@ -197,7 +195,6 @@ function replica(s: Get<MultiPaxosVariable | 'snapshot'>, i: string): ServerScen
     name: i,
     role: ROLES[phase] ?? phase,
     term: numberOf(at(s('maxBal'), i)),
-    votedFor: undefined,
     // A slot without a vote has ballot 0.
     log: slots.filter(({ term }) => term > 0),
     // A snapshot has replaced the votes of its slots.

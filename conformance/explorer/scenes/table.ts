@@ -13,14 +13,14 @@ export interface Sent {
 /** How to draw one specification. `V` are the names of its variables, and `C` the names of the constants that the table reads. */
 export interface SceneTable<V extends string, C extends string = never> {
   servers(s: Get<V>, c: Get<C>): readonly ServerScene[];
-  /** The variable that holds the messages in flight, and how each is addressed; undefined where there is none. */
-  readonly network: { readonly variable: V; sent(message: Value, c: Get<C>): Sent } | undefined;
+  /** The variable that holds the messages in flight, and how each is addressed. */
+  readonly network?: { readonly variable: V; sent(message: Value, c: Get<C>): Sent };
   /** The row of decided entries and the names of the columns, if the specification has them. */
   overview?(s: Get<V>, c: Get<C>): Pick<Scene, 'axis' | 'decided' | 'quorum' | 'remark' | 'voters'>;
   /** Default: `term`. */
   readonly era?: Scene['era'];
   /** The actions that react to a message but leave it for another action to handle. */
-  readonly keep: readonly string[];
+  readonly keep?: readonly string[];
 }
 
 /** A `SceneTable` without its type parameters. */
@@ -31,7 +31,7 @@ export interface Picture {
 }
 
 export function picture<V extends string, C extends string>(table: SceneTable<V, C>): Picture {
-  const { keep, network, era = 'term' } = table;
+  const { keep = [], network, era = 'term' } = table;
   return {
     keep,
     network: network?.variable,

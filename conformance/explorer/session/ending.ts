@@ -1,7 +1,8 @@
 /** Explains the failures of a user's specification that are not a false invariant: deadlocks, liveness violations and evaluation errors. */
 import { type Model, type TlaError, wholePartOf } from '../../checker/internal.ts';
 import { counted, truncate } from '../../support/index.ts';
-import type { About, Cycle, Failure, Guard, Path, Step } from '../api/types.ts';
+import { type Call, keyOf, pathTo } from '../api/path.ts';
+import type { About, Cycle, Failure, Guard, Path } from '../api/types.ts';
 import { excerptOf, marksOf } from './explain.ts';
 import { isWithin, type Machine, type Move, type SpecGuards, type State } from './machine.ts';
 
@@ -11,8 +12,6 @@ const [MAX_LISTED, MAX_INSTANCES] = [4, 200];
 const [MAX_GUARD, MAX_CALL, MAX_MESSAGE] = [70, 40, 400];
 
 const NO_MARKS = { servers: [], variables: [] } as const;
-
-type Call = Pick<Step, 'action' | 'parameters'>;
 
 /** The parts of a session that an explanation needs. */
 interface Explored<T extends State> {
@@ -33,9 +32,9 @@ export function endingOf<T extends State>({ about, machine, specGuards, at }: Ex
   if (moves.length === 0 && model.checkDeadlock && isWithin(program, before, state))
     return deadlockFailure(about, ({ action, parameters }) => specGuards.of(state, action, parameters));
   const { cycle } = about.subject;
-  if (cycle === undefined || cycle.path.initial !== path.initial || cycle.path.steps.join() !== path.steps.join()) return undefined;
+  if (cycle === undefined || keyOf(cycle.path) !== keyOf(path)) return undefined;
   const first = path.steps.length - cycle.steps;
-  const after = (steps: number): ReturnType<typeof at> => at({ ...path, steps: path.steps.slice(0, steps) });
+  const after = (steps: number): ReturnType<typeof at> => at(pathTo(path, steps));
   // The specification may have changed since the link was made.
   const isCycle = first >= 0 && machine.key(after(first).state) === machine.key(state);
   if (!isCycle || !model.liveness.some(({ name }) => name === cycle.property)) return undefined;

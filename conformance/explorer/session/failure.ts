@@ -1,5 +1,7 @@
 /** Finds what went wrong in a state: a violated property, or a step that only the code takes. */
-import type { Failure, Step, View } from '../api/types.ts';
+
+import { labelOf } from '../api/path.ts';
+import type { Failure, Step } from '../api/types.ts';
 import { earlyCommit } from '../failures/early-commit.ts';
 import { withRestart } from '../failures/events.ts';
 import { explanationsOf, livenessOf } from '../failures/index.ts';
@@ -18,7 +20,7 @@ export function divergenceFailure(
   const [effect] = effectsOf(now);
   const detail = difference ?? rule;
   const committed = difference === undefined ? effect?.entries?.findLast(({ wrong }) => wrong) : undefined;
-  const call = parameters.length === 0 ? action : `${action}(${parameters.join(', ')})`;
+  const call = labelOf({ action, parameters });
   const step = effect === undefined ? `takes the step ${call}` : `lets ${server} ${effect.verb}`;
   return {
     property: action,
@@ -36,11 +38,6 @@ export function divergenceFailure(
     ...(difference === undefined && excerpt !== undefined ? { excerpt } : {}),
     ...(committed === undefined ? {} : earlyCommit(now, committed.server, committed)),
   };
-}
-
-/** The names of the violated properties, invariants first. */
-export function violatedIn({ properties, kept }: Pick<View, 'properties' | 'kept'>): readonly string[] {
-  return [...properties, ...kept].filter(({ holds }) => !holds).map(({ name }) => name);
 }
 
 /** Explains the most telling of the violated properties in the protocol's own terms. Undefined if none of them has an explanation. */

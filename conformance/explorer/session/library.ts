@@ -14,7 +14,7 @@ import {
 } from '../../checker/internal.ts';
 import type { Subject as Mutated } from '../../mutation/index.ts';
 import { definitionPlace, functionPlace, type Host, placeOf, readerOf, sourceOf, type Texts } from '../api/host.ts';
-import type { About, AboutAction, Library, Place, Session, Subject } from '../api/types.ts';
+import type { About, AboutAction, Library, Place, Session, SpecSubject, Subject } from '../api/types.ts';
 import { Variant } from '../code/variant.ts';
 import { pictureOf } from '../scenes/index.ts';
 import { running, stories } from '../stories/index.ts';
@@ -38,10 +38,9 @@ export async function createLibrary(host: Host): Promise<Library> {
     running,
     check: async (subject, progress) => check(subject, progress),
     open: async (subject, progress = () => {}) => {
-      const code = subject.kind === 'spec' ? undefined : host.code();
       if (subject.kind === 'spec') return openSpecification(subject);
-      const known = (await code) ?? new Map();
-      return subject.kind === 'logs' ? openLogs(texts, known, subject, progress) : openModel(texts, known, subject);
+      const code = await host.code();
+      return subject.kind === 'logs' ? openLogs(texts, code, subject, progress) : openModel(texts, code, subject);
     },
   };
 }
@@ -86,7 +85,7 @@ async function openModel(texts: Texts, code: Texts, subject: Extract<Subject, { 
 }
 
 /** Opens a specification that the user brought. */
-function openSpecification(subject: Extract<Subject, { readonly kind: 'spec' }>): Session {
+function openSpecification(subject: SpecSubject): Session {
   const files = specTexts(subject);
   const { texts, read } = files;
   const { model, config } = modelOf(files);

@@ -12,6 +12,7 @@ import {
   type ValidationResult,
   Validator,
 } from '../../runner/index.ts';
+import { counted } from '../../support/index.ts';
 import { definitionPlace } from '../api/host.ts';
 import type {
   About,
@@ -298,7 +299,7 @@ function openLogs(files: readonly TextFile[], group: number, onNote?: (note: str
   return files.map(({ path, text }) => new ProcessLog({ name: path, lines: text.split(/\r?\n/), onNote }, group));
 }
 
-const lines = (n: number): string => `${n.toLocaleString('en')} line${n === 1 ? '' : 's'}`;
+const lines = (n: number): string => counted(n, 'line');
 
 interface Counts {
   /** The lines that are steps of the behaviour, which excludes lines that a crash undid. */

@@ -86,17 +86,9 @@ export class CodeMachine<S, A extends Tagged> implements Machine<Pair<S>> {
     const sides = new Sides(this.program, telling);
     const text = callText(action, parameters);
     const actions = [...sides.code.actions(from.state)].filter((a) => sides.labelFor(a, from.state).text === text);
-    const counts = new Map<string, { held: number; failed: number }>();
-    for (const a of actions) {
-      for (const [id, held] of variant.watch(() => sides.code.next(from.state, a))) {
-        const count = counts.get(id) ?? { held: 0, failed: 0 };
-        counts.set(id, count);
-        if (held) count.held += 1;
-        else count.failed += 1;
-      }
-    }
+    const runs = actions.map((a) => variant.watch(() => sides.code.next(from.state, a)));
     return variant.guards(source.file, source.name).map(({ id, line, endLine, text: condition }): Guard => {
-      const { held, failed } = counts.get(id) ?? { held: 0, failed: 0 };
+      const [held = 0, failed = 0] = [true, false].map((value) => runs.filter((run) => run.get(id) === value).length);
       return { side: 'code', place: { path: source.file, line, endLine }, text: condition, result: resultOf(held, failed) };
     });
   }

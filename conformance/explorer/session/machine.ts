@@ -2,21 +2,19 @@
 import {
   compileProgram,
   constantValue,
+  elementsOf,
   type Heap,
-  K_BOOL,
   K_FN,
-  K_INT,
   K_LONG,
-  K_MODEL,
   K_REC,
   K_SEQ,
   K_SET,
-  K_STR,
   loadValues,
   type Model,
   type Program,
   plainLayout,
   type Sink,
+  setOf,
   withoutProperties,
   withPlace,
 } from '../../checker/internal.ts';
@@ -71,28 +69,22 @@ export function isWithin(program: Program, from: State | undefined, to: State): 
   return constraints.every((p) => p.holds()) && actionConstraints.every((p) => p.holds());
 }
 
-/** Collects the states that the program generates. */
-class Collector implements Sink {
-  action = -1;
-  readonly steps = false;
-  readonly found: { readonly instance: number; readonly state: State }[] = [];
-  private readonly program: Program;
-  private fpA = 0;
-  private fpB = 0;
-
-  constructor(program: Program) {
-    this.program = program;
-  }
-
-  offer(fpA: number, fpB: number): boolean {
-    this.fpA = fpA;
-    this.fpB = fpB;
-    return true;
-  }
-
-  take(): void {
-    this.found.push({ instance: this.action, state: { values: this.program.readT(), fpA: this.fpA, fpB: this.fpB } });
-  }
+/** Collects the states that the program generates during `run`, each with the index of its action instance. */
+function generated(program: Program, run: () => void): readonly { readonly instance: number; readonly state: State }[] {
+  const found: { readonly instance: number; readonly state: State }[] = [];
+  let offered = { fpA: 0, fpB: 0 };
+  const sink: Sink = {
+    action: -1,
+    steps: false,
+    offer(fpA, fpB) {
+      offered = { fpA, fpB };
+      return true;
+    },
+    take: () => found.push({ instance: sink.action, state: { values: program.readT(), ...offered } }),
+  };
+  program.setSink(sink);
+  withPlace(run, program.position);
+  return found;
 }
 
 /** Sorts by fingerprint, because the order in which sets are enumerated may depend on earlier states. */
@@ -113,13 +105,13 @@ export class SpecMachine implements Machine<State> {
   }
 
   initial(): readonly State[] {
-    const collector = this.collect(() => this.program.init());
-    return distinct(collector.found.map(({ state }) => state)).sort(byFingerprint);
+    const found = generated(this.program, () => this.program.init());
+    return distinct(found.map(({ state }) => state)).sort(byFingerprint);
   }
 
   moves(from: State): readonly Move<State>[] {
     loadState(this.program, from);
-    const { found } = this.collect(() => this.program.next());
+    const found = generated(this.program, () => this.program.next());
     return this.program.instances.flatMap(({ name, parameters }, instance) => {
       const label = { name, parameters: parameters.map((p) => p.value), side: 'both', difference: undefined } as const;
       return distinct(found.filter((f) => f.instance === instance).map(({ state }) => state))
@@ -134,13 +126,6 @@ export class SpecMachine implements Machine<State> {
 
   guards(): readonly Guard[] {
     return [];
-  }
-
-  private collect(run: () => void): Collector {
-    const collector = new Collector(this.program);
-    this.program.setSink(collector);
-    withPlace(run, () => this.program.position());
-    return collector;
   }
 }
 
@@ -207,9 +192,7 @@ export function handledMessages(
   };
   /** Loads the state with only this message in the network. A step handles a message if it is enabled then, but not with an empty network. */
   const alone = (message: number | undefined): void => {
-    const base = heap.begin();
-    if (message !== undefined) heap.push(message);
-    const set = heap.setFrom(base);
+    const set = setOf(heap, message === undefined ? [] : [message]);
     const values = from.values.map((value, v) => (v === network ? set : value));
     loadValues(program, values);
   };
@@ -244,31 +227,17 @@ function instancesOf(program: Program, { name, parameters }: Move<State>): reado
  */
 function leadsTo(program: Program, instance: number, from: State, to: State, network: number): boolean {
   const { heap } = program.model;
-  const messagesOf = ({ values }: State): number => values[network] ?? -1;
-  const has = (state: State, message: number): boolean => heap.has(messagesOf(state), message);
-  const isSent = (sent: State): boolean => {
-    const [all, some] = [messagesOf(to), messagesOf(sent)];
-    for (let n = 0; n < heap.size(some); n++) if (!heap.has(all, heap.elem(some, n))) return false;
-    for (let n = 0; n < heap.size(all); n++) {
-      const message = heap.elem(all, n);
-      if (!has(from, message) && !has(sent, message)) return false;
-    }
-    return true;
-  };
-  const collector = new Collector(program);
-  program.setSink(collector);
-  program.step(instance);
-  return collector.found.some(({ state }) => state.values.every((value, v) => v === network || value === to.values[v]) && isSent(state));
+  const messagesOf = ({ values }: State): readonly number[] => elementsOf(heap, values[network] ?? -1);
+  const has = ({ values }: State, message: number): boolean => heap.has(values[network] ?? -1, message);
+  const isSent = (sent: State): boolean =>
+    messagesOf(sent).every((m) => has(to, m)) && messagesOf(to).every((m) => has(from, m) || has(sent, m));
+  const found = generated(program, () => program.step(instance));
+  return found.some(({ state }) => state.values.every((value, v) => v === network || value === to.values[v]) && isSent(state));
 }
 
 /** Converts a value to a tree. A lazy set becomes one atom with the text that TLC would print. */
 export function treeOf(heap: Heap, id: number): Value {
   switch (heap.kind(id)) {
-    case K_BOOL:
-    case K_INT:
-    case K_STR:
-    case K_MODEL:
-      return { kind: 'atom', text: heap.toText(id) };
     case K_SET:
       return { kind: 'set', items: Array.from({ length: heap.size(id) }, (_, i) => treeOf(heap, heap.elem(id, i))) };
     case K_SEQ:

@@ -11,7 +11,7 @@ import {
   TlaError,
   withPlace,
 } from '../../checker/internal.ts';
-import { KnownTexts, openTraces } from '../../traces/index.ts';
+import { decodeTrace, openTraces } from '../../traces/index.ts';
 import type { Path, TextFile } from '../api/types.ts';
 import { isWithin, type Machine, type State } from './machine.ts';
 
@@ -82,10 +82,8 @@ export async function search<T extends State>(
 ): Promise<Found> {
   const seen = new Set([machine.key(start)]);
   const queue: Reached<T>[] = [{ state: start, from: undefined, step: -1 }];
-  for (let at = 0; at < queue.length; at++) {
-    const reached = queue[at];
-    if (reached === undefined) break;
-    if (isWanted(reached.state)) return { steps: stepsTo(reached) };
+  for (const [at, reached] of queue.entries()) {
+    if (isWanted(reached.state)) return { steps: pathOf(reached).steps };
     if (seen.size > MAX_STATES || (at % PROGRESS_EVERY === 0 && !(await progress(seen.size))))
       return { states: seen.size, complete: false };
     for (const [step, { to }] of machine.moves(reached.state).entries()) {
@@ -99,10 +97,11 @@ export async function search<T extends State>(
   return { states: seen.size, complete: true };
 }
 
-function stepsTo(reached: Reached<unknown>): readonly number[] {
+function pathOf(reached: Reached<unknown>): Path {
   const steps: number[] = [];
-  for (let r: Reached<unknown> | undefined = reached; r?.from !== undefined; r = r.from) steps.push(r.step);
-  return steps.reverse();
+  let at = reached;
+  for (; at.from !== undefined; at = at.from) steps.push(at.step);
+  return { initial: at.step, steps: steps.reverse() };
 }
 
 /** The maximum number of candidate paths that are followed for one trace. */
@@ -132,13 +131,7 @@ export function waysThrough<T extends State>(
     if (found.length === 0) return n;
     ways = found.slice(0, MAX_WAYS);
   }
-  return ways.map((way) => ({ state: way.state, path: { initial: initialOf(way), steps: stepsTo(way) } }));
-}
-
-function initialOf(reached: Reached<unknown>): number {
-  let r = reached;
-  while (r.from !== undefined) r = r.from;
-  return r.step;
+  return ways.map((way) => ({ state: way.state, path: pathOf(way) }));
 }
 
 /** Follows the first trace in a file. @throws Error or TlaError with the location and the reason */
@@ -146,7 +139,7 @@ export function recordedWay<T extends State>(machine: Machine<T>, model: Model, 
   const [open] = openTraces(file.text, file.path);
   if (open === undefined) throw new Error(`${file.path} has no trace`);
   const names = model.module.variables.map((v) => v.name);
-  const trace = open.decode({ heap: model.heap, modelValues: model.modelValues, variables: new Set(names), texts: new KnownTexts() });
+  const trace = decodeTrace(open, model);
   const missing = names.find((name) => !trace.vars.includes(name));
   if (missing !== undefined) throw new Error(`${file.path} lacks the variable ${missing}, so it belongs to another specification`);
   const order = names.map((name) => trace.vars.indexOf(name));

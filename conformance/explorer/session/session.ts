@@ -1,5 +1,6 @@
 /** A session over one subject. It answers the page's requests with the steps of a machine. */
 import { type Model, type Predicate, Random, TlaError, withPlace } from '../../checker/internal.ts';
+import { violatedIn } from '../api/path.ts';
 import type { About, Failure, Guard, Path, Property, Scene, SearchResult, Session, Step, TextFile, Value, View } from '../api/types.ts';
 import { withRule } from '../failures/fallback.ts';
 import type { Moment } from '../failures/moment.ts';
@@ -7,7 +8,7 @@ import { genericScene } from '../scenes/index.ts';
 import { arrowsOf, NOTHING, type Picture } from '../scenes/table.ts';
 import { endingOf, errorFailure } from './ending.ts';
 import { explainViolation } from './explain.ts';
-import { cycleFailure, divergenceFailure, protocolFailure, violatedIn } from './failure.ts';
+import { cycleFailure, divergenceFailure, protocolFailure } from './failure.ts';
 import { constantOf, handledMessages, isWithin, loadState, type Machine, type Move, SpecGuards, type State, treeOf } from './machine.ts';
 import { forbiddenBy, ruleOf } from './rules.ts';
 import { type ModelFiles, predicateOf, recordedWay, search } from './search.ts';
@@ -63,15 +64,8 @@ export class OpenSession<T extends State> implements Session {
     this.specGuards = new SpecGuards(this.model);
   }
 
-  async view(path: Path): Promise<View> {
-    return this.viewOf(path, this.at(path));
-  }
-
   async initial(): Promise<readonly View[]> {
-    return this.starts().map((_, initial) => {
-      const path: Path = { initial, steps: [] };
-      return this.viewOf(path, this.at(path));
-    });
+    return Promise.all(this.starts().map((_, initial) => this.view({ initial, steps: [] })));
   }
 
   async guards(path: Path, action: string, parameters: readonly string[]): Promise<readonly Guard[]> {
@@ -165,7 +159,8 @@ export class OpenSession<T extends State> implements Session {
     return found instanceof TlaError ? errorFailure(found, undefined) : found;
   }
 
-  private viewOf(path: Path, known: Known<T>): View {
+  async view(path: Path): Promise<View> {
+    const known = this.at(path);
     const { state } = known;
     const variables = this.about.variables.map((name, i) => ({ name, value: treeOf(this.model.heap, state.values[i] ?? 0) }));
     const scene = this.scene(variables);

@@ -1,0 +1,23 @@
+/** Helpers for paths and their steps, which both the page and the session use. */
+import type { Path, Step, View } from './types.ts';
+
+export type Call = Pick<Step, 'action' | 'parameters'>;
+
+/** Such as `Timeout(s1)`. */
+export function labelOf({ action, parameters }: Call): string {
+  return parameters.length === 0 ? action : `${action}(${parameters.join(', ')})`;
+}
+
+/** The first `steps` steps of a path. */
+export function pathTo(path: Path, steps: number): Path {
+  return { initial: path.initial, steps: path.steps.slice(0, steps) };
+}
+
+export function keyOf(path: Path): string {
+  return [path.initial, ...path.steps].join('.');
+}
+
+/** The names of the violated properties, invariants first. */
+export function violatedIn(view: Pick<View, 'properties' | 'kept'> | undefined): readonly string[] {
+  return [...(view?.properties ?? []), ...(view?.kept ?? [])].filter(({ holds }) => !holds).map(({ name }) => name);
+}
