@@ -2,7 +2,7 @@
  * Reads Apalache's trace formats other than ITF: `violation.tla`, and `violation.json` in its intermediate representation. Neither
  * format names the actions.
  */
-import { type JsonNode, jsonError, parseJson } from './itf/json.ts';
+import { type JsonNode, jsonError, parseJson, refuse } from './itf/json.ts';
 import { isAuxiliary } from './itf/trace.ts';
 import { printedState } from './tlc-text.ts';
 import { type Decoding, type OpenTrace, openStates, splitAtFirstStates, type TraceText, type WrittenState } from './trace.ts';
@@ -65,17 +65,17 @@ class IntermediateForm {
   }
 
   field(node: JsonNode, key: string): JsonNode {
-    return (node.kind === 'object' ? node.entries.get(key) : undefined) ?? this.refuse(node, `"${key}" is missing`);
+    return (node.kind === 'object' ? node.entries.get(key) : undefined) ?? refuse(this.source, node, `"${key}" is missing`);
   }
 
   list(node: JsonNode, key: string): readonly JsonNode[] {
     const found = this.field(node, key);
-    return found.kind === 'array' ? found.items : this.refuse(found, `"${key}" must be an array`);
+    return found.kind === 'array' ? found.items : refuse(this.source, found, `"${key}" must be an array`);
   }
 
   text(node: JsonNode, key: string): string {
     const found = this.field(node, key);
-    return found.kind === 'string' ? found.value : this.refuse(found, `"${key}" must be a string`);
+    return found.kind === 'string' ? found.value : refuse(this.source, found, `"${key}" must be a string`);
   }
 
   state(body: JsonNode): ReadonlyMap<string, TlaNode> {
@@ -84,7 +84,7 @@ class IntermediateForm {
       equations.map((equation) => {
         const [name, value] = this.list(equation, 'args');
         if (this.text(equation, 'oper') !== 'EQ' || name === undefined || value === undefined)
-          return this.refuse(equation, 'a state must consist of equations');
+          return refuse(this.source, equation, 'a state must consist of equations');
         return [this.text(name, 'name'), this.value(value)];
       }),
     );
@@ -99,7 +99,8 @@ class IntermediateForm {
     if (operator === 'TUPLE') return { k: 'tuple', at, items };
     if (operator === 'RECORD') return { k: 'record', at, fields: this.fields(node, items) };
     return (
-      apalacheCall(at, operator.replace(/^\w+!/, ''), items) ?? this.refuse(node, `${operator} does not give a value that can be read`)
+      apalacheCall(at, operator.replace(/^\w+!/, ''), items) ??
+      refuse(this.source, node, `${operator} does not give a value that can be read`)
     );
   }
 
@@ -108,7 +109,7 @@ class IntermediateForm {
     const fields = new Map<string, TlaNode>();
     for (let i = 0; i < items.length; i += 2) {
       const [name, value] = [items[i], items[i + 1]];
-      if (name?.k !== 'str' || value === undefined) return this.refuse(record, 'a record must consist of names and values');
+      if (name?.k !== 'str' || value === undefined) return refuse(this.source, record, 'a record must consist of names and values');
       fields.set(name.value, value);
     }
     return fields;
@@ -119,9 +120,5 @@ class IntermediateForm {
     if (node.kind === 'string') return { k: 'str', at, value: node.value };
     if (node.kind === 'boolean') return { k: 'bool', at, value: node.value };
     return { k: 'int', at, text: node.kind === 'number' ? node.text : this.text(node, 'bigInt') };
-  }
-
-  private refuse(node: JsonNode, message: string): never {
-    throw jsonError(this.source.path, this.source.text, node.at, message);
   }
 }

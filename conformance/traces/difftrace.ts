@@ -4,7 +4,7 @@
  * TLC versions after 1.7.4 treat the end of a breadth-first counterexample differently. They print the last state in full, and
  * compare the second-to-last state with the state two steps before it.
  */
-import { jsonError } from './itf/json.ts';
+import { refuse } from './itf/json.ts';
 import type { TraceText, WrittenState } from './trace.ts';
 import { type TlaNode, textOfNode } from './value.ts';
 
@@ -36,7 +36,7 @@ export function completed(source: TraceText, printed: readonly PrintedState[]): 
     const unclear = other && [...values.keys()].find((name) => !isSame(values.get(name), other.get(name)));
     if (unclear !== undefined && !COMPARES_WITH_PREDECESSOR.test(source.text)) {
       const message = `with -difftrace, this version of TLC does not tell the value of ${unclear} in state ${i + 1}; run it without that option`;
-      throw jsonError(source.path, source.text, state.at, message);
+      refuse(source, state, message);
     }
     states.push({ ...state, values });
   }

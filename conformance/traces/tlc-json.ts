@@ -4,9 +4,23 @@
  * have written it as this JSON, so no type information is needed.
  */
 
-import { type Heap, type Id, K_BOOL, K_FN, K_INT, K_MODEL, K_REC, K_SEQ, K_SET, K_STR } from '../checker/internal.ts';
-import { canonicalJson, type JsonNode, jsonError, parseJson, parseJsonLines } from './itf/json.ts';
-import { functionOf, recordOf, sequenceOf, setOf } from './itf/values.ts';
+import {
+  elementsOf,
+  type Heap,
+  type Id,
+  K_BOOL,
+  K_FN,
+  K_INT,
+  K_MODEL,
+  K_REC,
+  K_SEQ,
+  K_SET,
+  K_STR,
+  sequenceOf,
+  setOf,
+} from '../checker/internal.ts';
+import { canonicalJson, type JsonNode, parseJson, parseJsonLines, refuse } from './itf/json.ts';
+import { functionOf, recordOf } from './itf/values.ts';
 import { type NodeParts, openCounterexample, openSequence } from './tlc-text.ts';
 import {
   type Decoding,
@@ -29,7 +43,6 @@ const lossy: Decoding<JsonNode> = (source, model) => {
 };
 
 const JSON_PARTS: NodeParts<JsonNode> = {
-  at: (node) => node.at,
   items: (node) => (node.kind === 'array' ? node.items : undefined),
   fields: (node) => (node.kind === 'object' ? node.entries : undefined),
   integer: (node) => (node.kind === 'number' && /^\d+$/.test(node.text) ? Number(node.text) : undefined),
@@ -56,8 +69,7 @@ export function openJsonSequence(source: TraceText): OpenTrace {
  */
 export function openJsonLines(source: TraceText): OpenTrace {
   const states = parseJsonLines(source.text, source.path).map((node, index): WrittenState<JsonNode> => {
-    if (node.kind !== 'object')
-      throw jsonError(source.path, source.text, node.at, 'a line must be an object with the variables of a state');
+    if (node.kind !== 'object') refuse(source, node, 'a line must be an object with the variables of a state');
     const values = new Map([...node.entries].filter(([name]) => name !== ACTION));
     const action = index === 0 ? undefined : actionOf(source, node.entries.get(ACTION));
     return { at: node.at, index, action, values };
@@ -68,7 +80,7 @@ export function openJsonLines(source: TraceText): OpenTrace {
 function actionOf(source: TraceText, node: JsonNode | undefined): WrittenAction<JsonNode> | undefined {
   if (node === undefined || node.kind === 'null') return undefined;
   const name = node.kind === 'object' ? node.entries.get('name') : node;
-  if (name?.kind !== 'string') throw jsonError(source.path, source.text, node.at, `"${ACTION}" must be the name of an action`);
+  if (name?.kind !== 'string') refuse(source, node, `"${ACTION}" must be the name of an action`);
   return { name: name.value, parameters: [] };
 }
 
@@ -125,13 +137,10 @@ class LossyJson implements Notation {
   }
 
   private validate(node: JsonNode): void {
-    const refuse = (message: string): never => {
-      throw jsonError(this.source.path, this.source.text, node.at, message);
-    };
-    if (node.kind === 'null') refuse('null is not a TLA+ value');
-    if (node.kind === 'number' && !/^-?\d+$/.test(node.text)) refuse(`${node.text} is not an integer`);
+    if (node.kind === 'null') refuse(this.source, node, 'null is not a TLA+ value');
+    if (node.kind === 'number' && !/^-?\d+$/.test(node.text)) refuse(this.source, node, `${node.text} is not an integer`);
     if (node.kind === 'number' && (Number(node.text) | 0) !== Number(node.text))
-      refuse(`the integer ${node.text} does not fit into 32 bits, TLC's range`);
+      refuse(this.source, node, `the integer ${node.text} does not fit into 32 bits, TLC's range`);
     if (node.kind === 'array') for (const item of node.items) this.validate(item);
     if (node.kind === 'object') for (const value of node.entries.values()) this.validate(value);
   }
@@ -232,7 +241,7 @@ class LossyJson implements Notation {
     const { heap } = this.model;
     if (like !== undefined && heap.isSet(like) && heap.isEnumerable(like)) {
       const set = heap.norm(like);
-      const elements = Array.from({ length: heap.size(set) }, (_, i) => heap.elem(set, i));
+      const elements = elementsOf(heap, set);
       const same = (item: JsonNode): Id | undefined => elements.find((x) => this.fits(item, x)) ?? elements[0];
       return setOf(
         heap,

@@ -1,5 +1,5 @@
 /** Parsers that TLC's formats share: for states and actions as TLA+ text, and for the record or sequence that contains a whole trace. */
-import { jsonError } from './itf/json.ts';
+import { refuse } from './itf/json.ts';
 import {
   type Decoding,
   type OpenTrace,
@@ -46,9 +46,11 @@ export function printedAction(reader: ValueReader): WrittenAction<TlaNode> | und
   return reader.match(/>|line \d/y) === undefined ? undefined : { name, parameters };
 }
 
+/** A node with its offset in the text. */
+type Placed = { readonly at: number };
+
 /** Accessors for the nodes of one format, so that the same code can read JSON and TLA+ text. */
 export interface NodeParts<N> {
-  readonly at: (node: N) => number;
   readonly items: (node: N) => readonly N[] | undefined;
   readonly fields: (node: N) => ReadonlyMap<string, N> | undefined;
   readonly integer: (node: N) => number | undefined;
@@ -59,7 +61,6 @@ export interface NodeParts<N> {
 }
 
 export const TLA_PARTS: NodeParts<TlaNode> = {
-  at: (node) => node.at,
   items: (node) => (node.k === 'set' || node.k === 'tuple' ? node.items : undefined),
   fields: (node) => (node.k === 'record' ? node.fields : undefined),
   integer: (node) => (node.k === 'int' && Number(node.text) > 0 ? Number(node.text) : undefined),
@@ -69,14 +70,13 @@ export const TLA_PARTS: NodeParts<TlaNode> = {
 };
 
 /** Opens a trace that is a sequence of records, one per state. @throws TlaError `usage` for any other value */
-export function openSequence<N>(source: TraceText, parts: NodeParts<N>, root: N, loop?: WrittenLoop<N>): OpenTrace {
-  const refuse = (node: N, message: string): never => {
-    throw jsonError(source.path, source.text, parts.at(node), message);
-  };
-  const states = (parts.items(root) ?? refuse(root, 'the trace must be a sequence of states')).map((node, index): WrittenState<N> => {
-    const values = parts.fields(node) ?? refuse(node, `state ${index + 1} must be a record of its variables`);
-    return { at: parts.at(node), index, action: undefined, values };
-  });
+export function openSequence<N extends Placed>(source: TraceText, parts: NodeParts<N>, root: N, loop?: WrittenLoop<N>): OpenTrace {
+  const states = (parts.items(root) ?? refuse(source, root, 'the trace must be a sequence of states')).map(
+    (node, index): WrittenState<N> => {
+      const values = parts.fields(node) ?? refuse(source, node, `state ${index + 1} must be a record of its variables`);
+      return { at: node.at, index, action: undefined, values };
+    },
+  );
   return openStates(source, states, loop, parts.decoding);
 }
 
@@ -86,11 +86,11 @@ export function openSequence<N>(source: TraceText, parts: NodeParts<N>, root: N,
  * stuttering, and the action that TLC names for it is ignored.
  * @throws TlaError `usage` if the value has another form
  */
-export function openCounterexample<N>(source: TraceText, parts: NodeParts<N>, root: N): OpenTrace {
+export function openCounterexample<N extends Placed>(source: TraceText, parts: NodeParts<N>, root: N): OpenTrace {
   return new CounterexampleReader(source, parts).open(root);
 }
 
-class CounterexampleReader<N> {
+class CounterexampleReader<N extends Placed> {
   private readonly source: TraceText;
   private readonly parts: NodeParts<N>;
 
@@ -108,28 +108,22 @@ class CounterexampleReader<N> {
     for (const edge of this.items(this.field(root, 'action'), 'the steps')) {
       const [from, how, to] = this.items(edge, 'a step');
       if (from === undefined || how === undefined || to === undefined)
-        return this.refuse(edge, 'a step has a state, an action and a state');
+        return refuse(this.source, edge, 'a step has a state, an action and a state');
       const [a, b] = [this.checkedIndex(from, numbered), this.checkedIndex(to, numbered)];
       if (b === a + 1) actions.set(b, this.action(how));
-      else if (b <= a && a === numbered.length - 1) loop = { at: parts.at(edge), to: b, action: a === b ? undefined : this.action(how) };
-      else this.refuse(edge, `a step from state ${a + 1} to state ${b + 1}`);
+      else if (b <= a && a === numbered.length - 1) loop = { at: edge.at, to: b, action: a === b ? undefined : this.action(how) };
+      else refuse(this.source, edge, `a step from state ${a + 1} to state ${b + 1}`);
     }
-    const states = numbered.map(
-      ({ node, index, values }): WrittenState<N> => ({ at: parts.at(node), index, action: actions.get(index), values }),
-    );
+    const states = numbered.map(({ node, index, values }): WrittenState<N> => ({ at: node.at, index, action: actions.get(index), values }));
     return openStates(source, states, loop, parts.decoding);
   }
 
-  private refuse(node: N, message: string): never {
-    throw jsonError(this.source.path, this.source.text, this.parts.at(node), message);
-  }
-
   private items(node: N, what: string): readonly N[] {
-    return this.parts.items(node) ?? this.refuse(node, `${what} must be a list`);
+    return this.parts.items(node) ?? refuse(this.source, node, `${what} must be a list`);
   }
 
   private field(node: N, name: string): N {
-    return this.parts.fields(node)?.get(name) ?? this.refuse(node, `a counterexample of TLC is a record with the field ${name}`);
+    return this.parts.fields(node)?.get(name) ?? refuse(this.source, node, `a counterexample of TLC is a record with the field ${name}`);
   }
 
   /** Reads a numbered state, such as `<<1, [x |-> 0]>>`. */
@@ -137,7 +131,7 @@ class CounterexampleReader<N> {
     const [number, state] = this.items(node, 'a state with its number');
     const index = number === undefined ? undefined : this.parts.integer(number);
     const values = state === undefined ? undefined : this.parts.fields(state);
-    if (index === undefined || values === undefined) return this.refuse(node, 'a state has a number and variables');
+    if (index === undefined || values === undefined) return refuse(this.source, node, 'a state has a number and variables');
     return { node, index: index - 1, values };
   }
 
@@ -146,7 +140,7 @@ class CounterexampleReader<N> {
     const { index } = this.numbered(node);
     const before = states[index];
     if (before === undefined || this.parts.text(before.node) !== this.parts.text(node))
-      this.refuse(node, `this state ${index + 1} is not the one in the list of states`);
+      refuse(this.source, node, `this state ${index + 1} is not the one in the list of states`);
     return index;
   }
 
@@ -155,12 +149,12 @@ class CounterexampleReader<N> {
     const fields = this.parts.fields(node);
     const name = fields?.get('name');
     const text = name === undefined ? undefined : this.parts.string(name);
-    if (fields === undefined || text === undefined) return this.refuse(node, 'an action has a name');
+    if (fields === undefined || text === undefined) return refuse(this.source, node, 'an action has a name');
     const [names, context] = [fields.get('parameters'), fields.get('context')];
     const values = context === undefined ? undefined : this.parts.fields(context);
     if (names === undefined || values === undefined) return { name: text, parameters: [] };
     const parameters = this.items(names, 'the parameters').map(
-      (parameter) => values.get(this.parts.string(parameter) ?? '') ?? this.refuse(parameter, 'a parameter without a value'),
+      (parameter) => values.get(this.parts.string(parameter) ?? '') ?? refuse(this.source, parameter, 'a parameter without a value'),
     );
     return { name: text, parameters };
   }

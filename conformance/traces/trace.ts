@@ -1,7 +1,7 @@
 /** The types that all trace readers share, and the checks that turn a list of parsed states into a trace. */
 
 import type { Heap, Id } from '../checker/internal.ts';
-import { jsonError, lineAt } from './itf/json.ts';
+import { jsonError, lineAt, refuse } from './itf/json.ts';
 import type { ItfState, ItfTrace, KnownTexts } from './itf/trace.ts';
 
 /** The parts of a model that are needed to decode a trace's values. */
@@ -97,8 +97,7 @@ export function openStates<N>(
   if (first === undefined) throw jsonError(source.path, source.text, 0, 'the trace has no state');
   const vars = [...first.values.keys()];
   written.forEach((state, i) => {
-    if (state.index !== i)
-      throw jsonError(source.path, source.text, state.at, `this is state ${state.index + 1}, where state ${i + 1} is expected`);
+    if (state.index !== i) refuse(source, state, `this is state ${state.index + 1}, where state ${i + 1} is expected`);
     checkVariables(source, state, vars);
   });
   const states = loop === undefined ? written : [...written, loopState(source, written, loop)];
@@ -134,16 +133,13 @@ export function splitAtFirstStates<N>(states: readonly WrittenState<N>[]): reado
 function checkVariables<N>(source: TraceText, state: WrittenState<N>, vars: readonly string[]): void {
   const here = [...state.values.keys()];
   const missing = vars.find((name) => !state.values.has(name));
-  if (missing !== undefined)
-    throw jsonError(source.path, source.text, state.at, `state ${state.index + 1} lacks ${missing}; the file may be truncated`);
+  if (missing !== undefined) refuse(source, state, `state ${state.index + 1} lacks ${missing}; the file may be truncated`);
   const unknown = here.find((name) => !vars.includes(name));
-  if (unknown !== undefined)
-    throw jsonError(source.path, source.text, state.at, `state ${state.index + 1} has the variable ${unknown}, which the first one lacks`);
+  if (unknown !== undefined) refuse(source, state, `state ${state.index + 1} has the variable ${unknown}, which the first one lacks`);
 }
 
 function loopState<N>(source: TraceText, states: readonly WrittenState<N>[], loop: WrittenLoop<N>): WrittenState<N> {
   const target = states[loop.to];
-  if (target === undefined)
-    throw jsonError(source.path, source.text, loop.at, `the trace goes back to state ${loop.to + 1}, which it does not have`);
+  if (target === undefined) refuse(source, loop, `the trace goes back to state ${loop.to + 1}, which it does not have`);
   return { at: loop.at, index: states.length, action: loop.action, values: target.values };
 }

@@ -3,10 +3,10 @@
  * The module parser is not used, because traces contain many values and it would nest the `@@` of a large function thousands deep.
  */
 
-import { type Heap, type Id, TlaError } from '../checker/internal.ts';
+import { type Heap, type Id, sequenceOf, setOf, TlaError } from '../checker/internal.ts';
 import { hasInvalidBytes, NOT_UTF8 } from '../support/index.ts';
-import { jsonError } from './itf/json.ts';
-import { decodeName, functionOf, recordOf, sequenceOf, setOf } from './itf/values.ts';
+import { jsonError, refuse } from './itf/json.ts';
+import { decodeName, functionOf, recordOf } from './itf/values.ts';
 import type { TraceText } from './trace.ts';
 
 /** A parsed value. `at` is the offset of its first character in the text. */
@@ -228,12 +228,8 @@ export function decodeTla(context: ValueContext, node: TlaNode): Id {
   } catch (error) {
     context.heap.sp = mark;
     if (!(error instanceof TlaError) || error.errorClass === 'usage') throw error;
-    return refuse(context, node, error.message);
+    return refuse(context.source, node, error.message);
   }
-}
-
-function refuse({ source }: ValueContext, node: TlaNode, message: string): never {
-  throw jsonError(source.path, source.text, node.at, message);
 }
 
 function decode(context: ValueContext, node: TlaNode): Id {
@@ -247,7 +243,8 @@ function decode(context: ValueContext, node: TlaNode): Id {
     case 'str':
       return context.quotesModelValues === true ? decodeName(heap, context.modelValues, node.value) : heap.str(node.value);
     case 'name':
-      if (context.modelValues?.has(node.name) === false) return refuse(context, node, `${node.name} is not a model value of this model`);
+      if (context.modelValues?.has(node.name) === false)
+        return refuse(context.source, node, `${node.name} is not a model value of this model`);
       return heap.model(node.name);
     case 'set':
       return setOf(heap, items(node.items));
@@ -264,7 +261,7 @@ function decode(context: ValueContext, node: TlaNode): Id {
 
 function integer(context: ValueContext, node: TlaNode, text: string): number {
   const n = Number(text);
-  return (n | 0) === n ? n : refuse(context, node, `the integer ${text} does not fit into 32 bits, TLC's range`);
+  return (n | 0) === n ? n : refuse(context.source, node, `the integer ${text} does not fit into 32 bits, TLC's range`);
 }
 
 function decodeFunction(context: ValueContext, pairs: readonly (readonly [TlaNode, TlaNode])[]): Id {
@@ -272,14 +269,14 @@ function decodeFunction(context: ValueContext, pairs: readonly (readonly [TlaNod
   for (const [key, value] of pairs) {
     const x = decode(context, key);
     // `f @@ g` would keep the left value, but TLC never repeats a key, so a repeated key means that the trace is damaged.
-    if (values.has(x)) return refuse(context, key, `the key ${context.heap.toText(x)} occurs twice in this function`);
+    if (values.has(x)) return refuse(context.source, key, `the key ${context.heap.toText(x)} occurs twice in this function`);
     values.set(x, decode(context, value));
   }
   return functionOf(context.heap, values);
 }
 
 function decodeInterval(context: ValueContext, from: TlaNode, to: TlaNode): Id {
-  if (from.k !== 'int' || to.k !== 'int') return refuse(context, to, 'an interval has two integers');
+  if (from.k !== 'int' || to.k !== 'int') return refuse(context.source, to, 'an interval has two integers');
   const [a, b] = [integer(context, from, from.text), integer(context, to, to.text)];
   const set = context.heap.interval(a, b);
   // As in the engine's own states, an interval is expanded unless it is too large to enumerate.

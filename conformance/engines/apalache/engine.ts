@@ -3,7 +3,7 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { type CfgName, type CfgValue, type Config, type ErrorClass, Heap, parseConfig, TlaError } from '../../checker/internal.ts';
-import { readTextFile, reason } from '../../support/index-node.ts';
+import { orUsageError, readTextFile } from '../../support/index-node.ts';
 import { type ItfTrace, type Json, readItfTrace, writeItfTrace } from '../../traces/index.ts';
 import { type Answer, type ByName, checksNamed, type Engine, EngineFailure, type Question } from '../engine.ts';
 import { withScratch } from '../process/guarded.ts';
@@ -57,11 +57,7 @@ async function ask(program: Apalache, version: string, options: ByName, question
 function configOf({ config: path }: Question, { cinit, init, next, inv, features }: ByName): string {
   const named = [cinit, init, next, inv, features].some((option) => option !== undefined);
   if (named && !existsSync(path)) return '';
-  try {
-    return readTextFile(path);
-  } catch (error) {
-    throw new TlaError('usage', `The configuration ${path} cannot be read: ${reason(error)}`);
-  }
+  return orUsageError('The configuration', path, () => readTextFile(path));
 }
 
 async function run(
@@ -210,14 +206,12 @@ const CLASSES: Readonly<Record<Refusal, ErrorClass>> = {
   other: 'unsupported',
 };
 
-/** The locations of the checked modules. */
-interface Places {
-  readonly spec: string;
-  readonly libraries: readonly string[];
-}
-
 /** Converts Apalache's first complaint to an error located in the user's own file. */
-export function refusalError(refusal: Refusal, complaints: readonly Complaint[], { spec, libraries }: Places): TlaError {
+export function refusalError(
+  refusal: Refusal,
+  complaints: readonly Complaint[],
+  { spec, libraries }: Pick<Question, 'spec' | 'libraries'>,
+): TlaError {
   const [first] = complaints;
   const words = refusal === 'type' ? 'Apalache finds no types: ' : 'Apalache: ';
   const message = `${words}${first?.message ?? 'it is refused without a reason'}`;
@@ -285,10 +279,7 @@ function behavioursOf(outcome: CheckOutcome): readonly ApalacheTrace[] {
  * Overrides the configuration with the operators that the caller names.
  * @throws TlaError `config` if only one of `init` and `next` would replace a SPECIFICATION
  */
-export function amended(
-  config: Config,
-  { init, next, inv }: { readonly [K in 'init' | 'next']?: string } & { readonly inv?: readonly string[] },
-): Config {
+export function amended(config: Config, { init, next, inv }: ByName): Config {
   const loc = { source: config.source, line: 1, col: 1, endLine: 1, endCol: 1 };
   const named = (name: string | undefined): CfgName | undefined => (name === undefined ? undefined : { name, loc });
   const { specification } = config;

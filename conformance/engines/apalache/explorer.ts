@@ -6,9 +6,9 @@
 import { createServer } from 'node:net';
 import type { Json } from '../../traces/index.ts';
 import { EngineFailure } from '../engine.ts';
-import { type Ended, type Scratch, withScratch } from '../process/guarded.ts';
-import { type Call, isList, isObject, type JsonObject, rpcClient } from './rpc.ts';
-import { contained, environmentOf, type LaunchOptions, launcherOf, prepare, type RunOptions, start } from './run.ts';
+import { type Ended, ofEngine, type Scratch, withScratch } from '../process/guarded.ts';
+import { type Call, isList, isObject, type JsonObject, type Params, rpcClient } from './rpc.ts';
+import { contained, environmentOf, type LaunchOptions, launcherOf, prepare, type RunOptions } from './run.ts';
 
 export { RpcError } from './rpc.ts';
 
@@ -101,16 +101,13 @@ function startServer(scratch: Scratch, launcher: string, port: number, options: 
     args: ['server', ...settings, '--server-type=explorer', `--port=${port}`],
     env: environmentOf(launcher, scratch.folder, launch),
   };
-  const ended = start(scratch, command, {
-    ...(limits === undefined ? {} : { limits }),
-    ...(interrupted === undefined ? {} : { interrupted }),
-    onLine: (line, stream) => {
-      lines.push(line);
-      if (lines.length > TAIL) lines.shift();
-      // This line proves that our own child has the port, which a reply on the port would not.
-      if (stream === 'stdout' && line.startsWith(`JSON-RPC server running on http://localhost:${port}/rpc`)) onReady();
-    },
-  });
+  const onLine = (line: string, stream: 'stdout' | 'stderr'): void => {
+    lines.push(line);
+    if (lines.length > TAIL) lines.shift();
+    // This line proves that our own child has the port, which a reply on the port would not.
+    if (stream === 'stdout' && line.startsWith(`JSON-RPC server running on http://localhost:${port}/rpc`)) onReady();
+  };
+  const ended = ofEngine('apalache', scratch.run(command, { limits, interrupted, onLine }));
   let last: EngineFailure | undefined;
   const early = ended.then(({ exit, signal, cut }) => {
     const why = cut ?? signal ?? `exit code ${exit}`;
@@ -156,19 +153,17 @@ function explorerAt(port: number, server: Server): Explorer {
 /** Loads a specification. @throws RpcError if the server refuses it */
 async function loadSpec(call: Call, spec: ExplorerSpec): Promise<Session> {
   const { sources, init, next, invariants, exports, format } = spec;
-  const loaded = await call('loadSpec', {
-    sources: sources.map((text) => Buffer.from(text, 'utf8').toString('base64')),
-    ...given({ init, next, invariants, exports, format }),
-  });
+  const encoded = sources.map((text) => Buffer.from(text, 'utf8').toString('base64'));
+  const loaded = await call('loadSpec', { sources: encoded, init, next, invariants, exports, format });
   const id = text(loaded, 'sessionId');
   const snapshot = whole(loaded, 'snapshotId');
   return session(call, id, snapshot, parametersOf(loaded));
 }
 
 function session(call: Call, id: string, snapshot: number, parameters: SpecParameters): Session {
-  const ask = (method: string, params: JsonObject = {}): Promise<JsonObject> => call(method, { sessionId: id, ...params });
+  const ask = (method: string, params: Params = {}): Promise<JsonObject> => call(method, { sessionId: id, ...params });
   const assume = async (method: string, params: JsonObject, options: AssumeOptions) => {
-    const answer = await ask(method, { ...params, checkEnabled: options.checkEnabled ?? true, ...solver(options) });
+    const answer = await ask(method, { ...params, checkEnabled: options.checkEnabled ?? true, timeoutSec: options.timeoutSec });
     return { snapshot: whole(answer, 'snapshotId'), status: oneOf(answer, 'status', ['ENABLED', 'DISABLED', 'UNKNOWN']) };
   };
   return {
@@ -182,22 +177,22 @@ function session(call: Call, id: string, snapshot: number, parameters: SpecParam
       return { snapshot: whole(answer, 'snapshotId'), step: whole(answer, 'newStepNo') };
     },
     async checkInvariant(invariant, { kind = 'STATE', ...options } = {}) {
-      const answer = await ask('checkInvariant', { invariantId: invariant, kind, ...solver(options) });
-      return { status: oneOf(answer, 'invariantStatus', ['SATISFIED', 'VIOLATED', 'UNKNOWN']), trace: present(answer.trace) };
+      const answer = await ask('checkInvariant', { invariantId: invariant, kind, timeoutSec: options.timeoutSec });
+      return { status: oneOf(answer, 'invariantStatus', ['SATISFIED', 'VIOLATED', 'UNKNOWN']), trace: answer.trace ?? undefined };
     },
     async query({ kinds, operator, ...options }) {
-      const answer = await ask('query', { kinds, ...given({ operator }), ...solver(options) });
-      return { trace: present(answer.trace), state: present(answer.state), operatorValue: present(answer.operatorValue) };
+      const answer = await ask('query', { kinds, operator, timeoutSec: options.timeoutSec });
+      return { trace: answer.trace ?? undefined, state: answer.state ?? undefined, operatorValue: answer.operatorValue ?? undefined };
     },
     async nextModel(operator, options = {}) {
-      const answer = await ask('nextModel', { operator, ...solver(options) });
+      const answer = await ask('nextModel', { operator, timeoutSec: options.timeoutSec });
       const status = (name: string) => oneOf(answer, name, ['TRUE', 'FALSE', 'UNKNOWN']);
-      return { oldValue: present(answer.oldValue), hasOld: status('hasOld'), hasNext: status('hasNext') };
+      return { oldValue: answer.oldValue ?? undefined, hasOld: status('hasOld'), hasNext: status('hasNext') };
     },
     async rollback(to) {
       if (whole(await ask('rollback', { snapshotId: to }), 'snapshotId') !== to) throw invalid('snapshotId');
     },
-    compact: async (to, options = {}) => whole(await ask('compact', { snapshotId: to, ...solver(options) }), 'snapshotId'),
+    compact: async (to, options = {}) => whole(await ask('compact', { snapshotId: to, timeoutSec: options.timeoutSec }), 'snapshotId'),
     applyInOrder: async (calls) =>
       orderedResults(await ask('applyInOrder', { calls: calls.map(({ method, params }) => ({ method, params })) })),
     async dispose() {
@@ -206,21 +201,8 @@ function session(call: Call, id: string, snapshot: number, parameters: SpecParam
   };
 }
 
-function solver({ timeoutSec }: SolverOptions): JsonObject {
-  return given({ timeoutSec });
-}
-
-/** Removes the properties that are `undefined`. */
-function given(params: { readonly [name: string]: Json | undefined }): JsonObject {
-  return Object.fromEntries(Object.entries(params).flatMap(([name, value]) => (value === undefined ? [] : [[name, value]])));
-}
-
 function invalid(name: string): EngineFailure {
   return new EngineFailure('apalache', `The explorer server's answer has no ${name} that can be understood`);
-}
-
-function present(json: Json | undefined): Json | undefined {
-  return json === null ? undefined : json;
 }
 
 function text(answer: JsonObject, name: string): string {

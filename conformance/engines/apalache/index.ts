@@ -13,9 +13,9 @@ import {
   type CheckOptions,
   type CommonOptions,
   checkArguments,
+  commonArguments,
   configArgument,
   DEFAULT_LENGTH,
-  parseArguments,
   type SimulateOptions,
   simulateArguments,
   type TypecheckOptions,
@@ -109,7 +109,7 @@ export function apalache(path: string, launch: LaunchOptions = {}): Apalache {
       return resultOf(run, withOutput(run, typecheckOutcome(run)));
     },
     async parse(spec, options = {}) {
-      const run = await command('parse', { spec, args: parseArguments(options), options, output: true });
+      const run = await command('parse', { spec, args: commonArguments(options), options, output: true });
       return resultOf(run, withOutput(run, parseOutcome(run)));
     },
   };

@@ -89,29 +89,26 @@ function tuning(options: CheckOptions['tuning']): readonly string[] {
   return pairs.length === 0 ? [] : [`--tuning-options=${pairs.join(':')}`];
 }
 
-function common(options: CommonOptions): readonly string[] {
+/** The arguments that all commands share, and the only ones of `parse`. @throws RangeError */
+export function commonArguments(options: CommonOptions): readonly string[] {
   const { features } = options;
   for (const feature of features ?? []) if (!/^[\w-]+$/.test(feature)) throw new RangeError(`${feature} cannot be a feature`);
   return features === undefined || features.length === 0 ? [] : [`--features=${features.join(',')}`];
 }
 
-/** Returns the configuration's path. A configuration given as text is written to `folder`. */
-function configFile(config: Exclude<CheckOptions['config'], undefined>, folder: string): string {
-  if (typeof config === 'string') return resolve(config);
-  const path = join(folder, 'model.cfg');
-  writeFileSync(path, config.text);
-  return path;
-}
-
 /** Returns the `--config` argument. A configuration given as text is written to `folder`. */
 export function configArgument({ config }: CheckOptions, folder: string): readonly string[] {
-  return config === undefined ? [] : [`--config=${configFile(config, folder)}`];
+  if (config === undefined) return [];
+  if (typeof config === 'string') return flag('config', resolve(config));
+  const path = join(folder, 'model.cfg');
+  writeFileSync(path, config.text);
+  return flag('config', path);
 }
 
 /** The arguments of `check`, without the command, files and folders. @throws RangeError if Apalache would misread a value */
 export function checkArguments(options: CheckOptions): readonly string[] {
   return [
-    ...common(options),
+    ...commonArguments(options),
     ...name('init', options.init),
     ...name('next', options.next),
     ...name('cinit', options.cinit),
@@ -138,10 +135,5 @@ export function simulateArguments(options: SimulateOptions): readonly string[] {
 
 /** The arguments of `typecheck`, without the command, files and folders. @throws RangeError */
 export function typecheckArguments(options: TypecheckOptions): readonly string[] {
-  return [...common(options), ...flag('infer-poly', options.inferPoly)];
-}
-
-/** The arguments of `parse`, without the command, files and folders. @throws RangeError */
-export function parseArguments(options: CommonOptions): readonly string[] {
-  return common(options);
+  return [...commonArguments(options), ...flag('infer-poly', options.inferPoly)];
 }

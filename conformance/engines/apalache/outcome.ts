@@ -3,14 +3,10 @@
 import { messageOf } from '../../support/index.ts';
 import { parseJson } from '../../traces/index.ts';
 import { EngineFailure } from '../engine.ts';
-import type { Cut } from '../process/guarded.ts';
+import type { Cut, Ended } from '../process/guarded.ts';
 
 /** The exit status, output and files of a run. */
-export interface Evidence {
-  /** Undefined if a signal ended it. */
-  readonly exit: number | undefined;
-  readonly signal: string | undefined;
-  readonly cut: Cut | undefined;
+export interface Evidence extends Omit<Ended, 'seconds'> {
   readonly stdout: readonly string[];
   readonly stderr: readonly string[];
   /** The files named violationN.itf.json and exampleN.itf.json, in the order of N. */
@@ -328,8 +324,5 @@ export function readLog(lines: readonly string[]): Log {
 
 /** Matches the last line of each message against a pattern, and returns the matches. */
 function matches(messages: readonly Message[], form: RegExp): readonly RegExpExecArray[] {
-  return messages.flatMap(({ line }) => {
-    const match = form.exec(line);
-    return match === null ? [] : [match];
-  });
+  return messages.map(({ line }) => form.exec(line)).filter((match) => match !== null);
 }

@@ -17,8 +17,11 @@ export class RpcError extends Error {
 
 export type JsonObject = { readonly [key: string]: Json };
 
+/** Parameters that are `undefined` are not sent. */
+export type Params = Partial<JsonObject>;
+
 /** Calls a method, and returns its result. @throws RpcError if it is refused @throws EngineFailure if the response is invalid */
-export type Call = (method: string, params: JsonObject) => Promise<JsonObject>;
+export type Call = (method: string, params: Params) => Promise<JsonObject>;
 
 /** The maximum size of a response. */
 const MOST_BYTES = 256 * 2 ** 20;
@@ -46,12 +49,7 @@ export function isList(json: Json | undefined): json is readonly Json[] {
 function resultOf(method: string, id: number, text: string): JsonObject {
   const invalid = (): EngineFailure =>
     new EngineFailure('apalache', `${method}: what answers is not Apalache's explorer server`, text.slice(0, 1000));
-  let root: Json;
-  try {
-    root = JSON.parse(text);
-  } catch {
-    throw invalid();
-  }
+  const root = jsonIn(text);
   if (!isObject(root) || root.jsonrpc !== '2.0' || root.id !== id) throw invalid();
   const { result, error } = root;
   if (isObject(error) && typeof error.code === 'number' && typeof error.message === 'string')
@@ -82,4 +80,13 @@ function post(port: number, body: string): Promise<{ readonly status: number; re
     call.on('error', lost);
     call.end(body);
   });
+}
+
+/** Returns `undefined` if the text is not JSON. */
+export function jsonIn(text: string): Json | undefined {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
 }

@@ -1,11 +1,10 @@
 /** Starts Apalache in its own scratch folder, isolated from the user's Apalache settings. */
 
-import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, delimiter, dirname, join, resolve } from 'node:path';
 import { TlaError } from '../../checker/internal.ts';
-import { isRegularFile } from '../../support/index-node.ts';
-import { EngineFailure } from '../engine.ts';
-import { CannotStart, type Ended, type Limits, type Scratch, withScratch } from '../process/guarded.ts';
+import { isFolder, isRegularFile } from '../../support/index-node.ts';
+import { type Limits, ofEngine, withScratch } from '../process/guarded.ts';
 import type { Evidence } from './outcome.ts';
 
 /** Options for starting Apalache. */
@@ -38,8 +37,7 @@ const OUTPUT = 'output.json';
 
 /** Returns the launcher in the folder of an unpacked release, or `path` itself if it is not a folder. */
 export function launcherOf(path: string): string {
-  const folder = statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? false;
-  return folder ? join(path, 'bin', process.platform === 'win32' ? 'apalache-mc.bat' : 'apalache-mc') : path;
+  return isFolder('.', path) ? join(path, 'bin', process.platform === 'win32' ? 'apalache-mc.bat' : 'apalache-mc') : path;
 }
 
 /** Creates the folders that a run writes to. */
@@ -113,18 +111,12 @@ export async function runApalache(
   return withScratch(async (scratch) => {
     prepare(scratch.folder);
     const lines: Record<'stdout' | 'stderr', string[]> = { stdout: [], stderr: [] };
-    const ended = await start(
-      scratch,
-      { program: launcher, args: args(scratch.folder), env: environmentOf(launcher, scratch.folder, launch) },
-      {
-        ...(limits === undefined ? {} : { limits }),
-        ...(interrupted === undefined ? {} : { interrupted }),
-        onLine: (line, stream) => {
-          lines[stream].push(line);
-          if (stream === 'stdout') onLine?.(line);
-        },
-      },
-    );
+    const command = { program: launcher, args: args(scratch.folder), env: environmentOf(launcher, scratch.folder, launch) };
+    const keep = (line: string, stream: 'stdout' | 'stderr'): void => {
+      lines[stream].push(line);
+      if (stream === 'stdout') onLine?.(line);
+    };
+    const ended = await ofEngine('apalache', scratch.run(command, { limits, interrupted, onLine: keep }));
     return { ...ended, ...lines, files: tracesIn(join(scratch.folder, RUN)), output: textOf(join(scratch.folder, OUTPUT)) };
   });
 }
@@ -132,16 +124,6 @@ export async function runApalache(
 /** Returns the argument that makes `typecheck` and `parse` write the intermediate representation. */
 export function outputTo(folder: string): string {
   return `--output=${join(folder, OUTPUT)}`;
-}
-
-/** Runs the program to its end. @throws EngineFailure if it cannot be started */
-export async function start(scratch: Scratch, ...[command, options]: Parameters<Scratch['run']>): Promise<Ended> {
-  try {
-    return await scratch.run(command, options);
-  } catch (error) {
-    if (error instanceof CannotStart) throw new EngineFailure('apalache', error.message);
-    throw error;
-  }
 }
 
 function tracesIn(folder: string): Evidence['files'] {

@@ -2,7 +2,7 @@
 
 import type { Json } from '../../traces/index.ts';
 import { EngineFailure } from '../engine.ts';
-import { isList, isObject } from './rpc.ts';
+import { isList, isObject, jsonIn } from './rpc.ts';
 
 /** Types in Apalache's own notation (its Type System 1.2), such as `Set(ACCEPTOR)`, by name. */
 export interface DeclaredTypes {
@@ -32,12 +32,7 @@ export function declaredTypes(json: string): DeclaredTypes {
 }
 
 function declarationsOf(json: string): readonly Json[] {
-  let root: Json;
-  try {
-    root = JSON.parse(json);
-  } catch {
-    throw invalid();
-  }
+  const root = jsonIn(json);
   const modules = isObject(root) ? root.modules : undefined;
   const [module] = isList(modules) ? modules : [];
   const declarations = isObject(module) ? module.declarations : undefined;

@@ -7,7 +7,7 @@
 import { closeSync, mkdirSync, openSync, readSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { reserve } from '../../checker/internal.ts';
-import { readAll, writeAll } from './bytes.ts';
+import { readAll, withFile, writeAll } from './bytes.ts';
 
 /** The shared buffers, which can be sent to other threads. */
 export interface SharedArchive {
@@ -155,12 +155,9 @@ export class Archive {
     keys.sort();
     const name = Atomics.add(control, NEXT_NAME, 1);
     mkdirSync(this.shared.folder, { recursive: true });
-    const file = openSync(this.path(name), 'w');
-    try {
+    withFile(this.path(name), 'w', (file) => {
       for (const part of old === 0 ? [keys] : this.mergedWith(merged, keys)) writeAll(file, part);
-    } finally {
-      closeSync(file);
-    }
+    });
     if (merged.length > 0) {
       Atomics.store(control, FILES, 0);
       Atomics.store(control, USED, 0);
@@ -211,8 +208,7 @@ export class Archive {
     if (index + pages > memory.length)
       throw new RangeError('Array buffer allocation failed: no room for the filters of the states on disk');
     memory.fill(0, filter, index);
-    const handle = openSync(this.path(name), 'r');
-    try {
+    withFile(this.path(name), 'r', (handle) => {
       const piece = new Int32Array(PAGE * 2 * 64);
       for (let at = 0; at < keys; at += PAGE * 64) {
         const read = readSync(handle, piece, 0, piece.byteLength, at * 8) / 8;
@@ -223,9 +219,7 @@ export class Archive {
           this.enterFilter(filter, blocks, a, b);
         }
       }
-    } finally {
-      closeSync(handle);
-    }
+    });
     const files = Atomics.load(control, FILES);
     control.set([name, keys, filter, blocks, index], FIRST_RECORD + files * RECORD);
     Atomics.store(control, USED, index + pages);

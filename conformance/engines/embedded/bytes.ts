@@ -1,5 +1,5 @@
 /** Reads and writes whole arrays, because one system call may transfer only a part. */
-import { readSync, writeSync } from 'node:fs';
+import { closeSync, openSync, readSync, writeSync } from 'node:fs';
 
 /** The maximum number of bytes per system call. */
 const PIECE = 2 ** 26;
@@ -22,4 +22,14 @@ export function readAll(handle: number, array: ArrayBufferView, at?: number): vo
 
 function piece({ buffer, byteOffset, byteLength }: ArrayBufferView, from: number): Uint8Array {
   return new Uint8Array(buffer, byteOffset + from, Math.min(byteLength - from, PIECE));
+}
+
+/** Opens a file for the duration of `use`. */
+export function withFile(path: string, flags: string | number, use: (handle: number) => void): void {
+  const handle = openSync(path, flags);
+  try {
+    use(handle);
+  } finally {
+    closeSync(handle);
+  }
 }

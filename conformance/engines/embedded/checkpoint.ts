@@ -32,7 +32,7 @@ import {
   type ValuesImage,
 } from '../../checker/internal.ts';
 import type { ModelSources } from '../engine.ts';
-import { readAll, writeAll } from './bytes.ts';
+import { readAll, withFile, writeAll } from './bytes.ts';
 import type { WorkQueue } from './queue.ts';
 import type { KnownStates } from './states.ts';
 
@@ -106,7 +106,7 @@ export function saveCheckpoint(
   write(join(target, 'states'), [words]);
   write(join(target, 'waiting'), waitingWords(parts.queue));
   for (const file of parts.states.files()) linkOrCopy(file.path, join(target, file.name));
-  const archive = parts.states.archiveImage();
+  const archive = parts.states.archive.image();
   const full: CheckpointHead = { ...head, format: FORMAT, states: { base, bits }, archive, folder: name };
   const text = JSON.stringify(full, (_, v: unknown) => (v instanceof Float64Array ? [...v] : v));
   write(join(folder, `${ENTRY}.tmp`), [Buffer.from(text)]);
@@ -205,23 +205,15 @@ function* blocksIn(path: string): Generator<{ readonly level: 0 | 1; readonly wo
 
 function read(path: string): Int32Array {
   const words = new Int32Array(statSync(path).size / 4);
-  const handle = openSync(path, 'r');
-  try {
-    readAll(handle, words);
-  } finally {
-    closeSync(handle);
-  }
+  withFile(path, 'r', (handle) => readAll(handle, words));
   return words;
 }
 
 function write(path: string, parts: Iterable<ArrayBufferView>): void {
-  const handle = openSync(path, 'w');
-  try {
+  withFile(path, 'w', (handle) => {
     for (const part of parts) writeAll(handle, part);
     fsyncSync(handle);
-  } finally {
-    closeSync(handle);
-  }
+  });
 }
 
 /** A hard link is enough, because the files are immutable or append-only. */
@@ -236,12 +228,7 @@ function linkOrCopy(from: string, to: string): void {
 /** Makes the entries of a folder durable, where the system can. */
 function flush(folder: string): void {
   try {
-    const handle = openSync(folder, 'r');
-    try {
-      fsyncSync(handle);
-    } finally {
-      closeSync(handle);
-    }
+    withFile(folder, 'r', fsyncSync);
   } catch {
     // Windows cannot open a folder.
   }

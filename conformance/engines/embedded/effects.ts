@@ -1,11 +1,12 @@
 /** Lets a specification write files and start programs, as it can with TLC, if the user allows it. */
 import { spawnSync } from 'node:child_process';
-import { closeSync, constants, mkdirSync, openSync, writeFileSync } from 'node:fs';
+import { constants, mkdirSync, writeFileSync } from 'node:fs';
 import { constants as system } from 'node:os';
 import { dirname, resolve } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { type Model, TlaError } from '../../checker/internal.ts';
 import { reason } from '../../support/index-node.ts';
+import { withFile } from './bytes.ts';
 
 type Effects = NonNullable<NonNullable<Model['run']['outside']>['effects']>;
 type OpenOption = Parameters<Effects['write']>[2]['open'][number];
@@ -35,15 +36,8 @@ function effectsIn(cwd: string): Effects {
       const flags = (open.length === 0 ? (['CREATE', 'TRUNCATE_EXISTING'] as const) : open).map((option) => FLAGS[option]);
       try {
         if (folders) mkdirSync(dirname(target), { recursive: true });
-        const file = openSync(
-          target,
-          flags.reduce((all, flag) => all | flag, constants.O_WRONLY),
-        );
-        try {
-          writeFileSync(file, compressed ? gzipSync(content) : content);
-        } finally {
-          closeSync(file);
-        }
+        const mode = flags.reduce((all, flag) => all | flag, constants.O_WRONLY);
+        withFile(target, mode, (file) => writeFileSync(file, compressed ? gzipSync(content) : content));
       } catch (error) {
         throw new TlaError('evaluation', `The file ${path} cannot be written: ${reason(error)}`);
       }

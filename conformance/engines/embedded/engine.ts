@@ -90,35 +90,16 @@ function* explore(
   question: Question,
   onProgress: (progress: Progress) => void,
 ): InParts<CheckResult | SimulateResult> {
-  const { workers = 1, simulate, checkDeadlock, coverage = false, maxDepth, maxStates, memory, checkpoint, seed, onPrint } = question;
-  const { vacuity = false } = question;
-  const common = {
-    onProgress,
-    coverage,
-    audit: question.audit,
-    ...(onPrint === undefined ? {} : { onPrint }),
-    ...(checkDeadlock === undefined ? {} : { checkDeadlock }),
-  };
+  const { workers = 1, simulate, checkpoint, coverage = false, vacuity = false, ...rest } = question;
+  // The search takes its options under the same names as the question.
+  const options = { ...rest, workers, onProgress, coverage, vacuity };
   if (simulate !== undefined) {
     const { folder, ...walks } = simulate;
-    const result = simulateInParallel(model, sources, { ...common, ...walks, keep: folder !== undefined, workers });
+    const result = simulateInParallel(model, sources, { ...options, ...walks, keep: folder !== undefined });
     return vacuity && result.verdict === 'ok' && result.initial > 0 ? { ...result, vacuity: vacuityWarnings(model) } : result;
   }
-  const options = {
-    ...common,
-    vacuity,
-    ...(maxDepth === undefined ? {} : { maxDepth }),
-    ...(maxStates === undefined ? {} : { maxStates }),
-    ...(seed === undefined ? {} : { seed }),
-    ...(question.layout === undefined ? {} : { layout: question.layout }),
-  };
-  if (workers === 1 && memory === undefined && checkpoint === undefined) return yield* checkInParts(model, options);
-  return checkInParallel(model, sources, {
-    ...options,
-    workers,
-    ...(memory === undefined ? {} : { memory }),
-    ...(checkpoint === undefined ? {} : { checkpoint: checkpoint.folder, resume: checkpoint.resume }),
-  });
+  if (workers === 1 && options.memory === undefined && checkpoint === undefined) return yield* checkInParts(model, options);
+  return checkInParallel(model, sources, { ...options, ...(checkpoint && { checkpoint: checkpoint.folder, resume: checkpoint.resume }) });
 }
 
 function isSimulation(result: CheckResult): result is SimulateResult {

@@ -118,7 +118,7 @@ export interface PackedRuns {
 
 interface PackedRun {
   readonly run: Omit<Run, 'end' | 'thrown'>;
-  readonly end: Omit<End, 'error'> | undefined;
+  readonly end: End | undefined;
   readonly error: PackedError | undefined;
   readonly thrown: PackedError | { readonly k: 'mismatch'; readonly variable: number } | undefined;
 }
@@ -128,12 +128,7 @@ export function packRuns(heap: Heap, runs: readonly Run[]): PackedRuns {
   const packed = runs.map(
     ({ end, thrown, ...run }): PackedRun => ({
       run: { ...run, states: run.states.map((values) => values.map((v) => packer.add(v))) },
-      end: end && {
-        verdict: end.verdict,
-        message: end.message,
-        property: end.property,
-        trace: end.trace && movedTrace(end.trace, (v) => packer.add(v)),
-      },
+      end: end && { ...end, error: undefined, trace: end.trace && movedTrace(end.trace, (v) => packer.add(v)) },
       error: end?.error && packError(end.error),
       thrown: thrown === undefined ? undefined : packThrown(thrown),
     }),

@@ -168,17 +168,13 @@ export class ParallelSearch implements Explored {
     this.hear();
     if (this.setup.checkpoint !== undefined && now - this.saved > this.setup.checkpoint.every) this.save();
     try {
-      this.report(now);
+      const { generated, distinct, depth, queue } = this;
+      this.options.onProgress?.({ generated, distinct, depth, queue, seconds: (now - this.started) / 1000 });
     } catch (error) {
       // `onProgress` throws to stop the search. Saving is safe here, because this thread holds no block.
       this.save();
       throw error;
     }
-  }
-
-  private report(now: number): void {
-    const { generated, distinct, depth, queue } = this;
-    this.options.onProgress?.({ generated, distinct, depth, queue, seconds: (now - this.started) / 1000 });
   }
 
   private callHelpers(): void {

@@ -1,7 +1,6 @@
 /** Random simulation by several threads. Each runs different behaviours of a round. The results are merged in order, so they are the same as with one thread. */
 import { availableParallelism } from 'node:os';
 import {
-  type Counted,
   type Crew,
   type Duty,
   every,
@@ -26,6 +25,7 @@ import {
   type WalkStart,
   workOff,
 } from './runs.ts';
+import type { Setup as SearchSetup } from './search.ts';
 
 export interface ParallelSimulateOptions extends SimulateOptions {
   /** The number of threads. Default: the number of processors. */
@@ -49,13 +49,7 @@ export function simulateInParallel(model: Model, sources: ModelSources, options:
   return simulateModel(model, options, (duty) => new Team(duty, { sources, workers, alone, coverage: options.coverage ?? false }));
 }
 
-interface Setup {
-  readonly sources: ModelSources;
-  /** The total number of threads. */
-  readonly workers: number;
-  readonly alone: number;
-  readonly coverage: Counted;
-}
+type Setup = Pick<SearchSetup, 'sources' | 'workers' | 'alone' | 'coverage'>;
 
 interface Member extends Helper {
   ready: boolean;

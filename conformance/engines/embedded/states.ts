@@ -2,11 +2,11 @@
  * The set of visited states that all threads share. Each state is a 64-bit fingerprint with its own and its parent's number. Inserts use
  * compare-and-swap, so exactly one thread discovers each state. When memory is full, fingerprints go to sorted files and parents to a log.
  */
-import { closeSync, openSync, truncateSync } from 'node:fs';
+import { truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Gate, type Known, type Reached, reserve } from '../../checker/internal.ts';
 import { Archive, type SharedArchive } from './archive.ts';
-import { readAll, writeAll } from './bytes.ts';
+import { readAll, withFile, writeAll } from './bytes.ts';
 
 /** The shared buffers, which can be sent to other threads. */
 export interface SharedStates {
@@ -60,7 +60,7 @@ export class KnownStates implements Known, Reached {
   private readonly gate: Gate;
   private readonly control: Int32Array;
   private readonly words: Int32Array;
-  private readonly archive: Archive;
+  readonly archive: Archive;
   private readonly capacity: number;
   private table: Int32Array = new Int32Array(0);
   private mask = 0;
@@ -179,12 +179,7 @@ export class KnownStates implements Known, Reached {
     const { words, control } = this;
     const places = Atomics.load(control, NEXT);
     this.archive.add(keysOf(words, places));
-    const log = openSync(this.logPath(), 'a');
-    try {
-      writeAll(log, words.subarray(0, places * WORDS));
-    } finally {
-      closeSync(log);
-    }
+    withFile(this.logPath(), 'a', (log) => writeAll(log, words.subarray(0, places * WORDS)));
     words.fill(0, 0, places * WORDS);
     this.table.fill(0);
     Atomics.store(control, NEXT, 0);
@@ -222,12 +217,7 @@ export class KnownStates implements Known, Reached {
   private wordsOf(n: number): Int32Array {
     if (n >= this.base) return this.words.subarray((n - this.base) * WORDS, (n - this.base + 1) * WORDS);
     const found = new Int32Array(WORDS);
-    const log = openSync(this.logPath(), 'r');
-    try {
-      readAll(log, found, n * WORDS * 4);
-    } finally {
-      closeSync(log);
-    }
+    withFile(this.logPath(), 'r', (log) => readAll(log, found, n * WORDS * 4));
     return found;
   }
 
@@ -256,11 +246,6 @@ export class KnownStates implements Known, Reached {
   /** Whether a file name belongs to `files`. */
   isFile(name: string): boolean {
     return name === PARENTS || Archive.isFile(name);
-  }
-
-  /** Describes the archive's files for `restore`. */
-  archiveImage(): readonly number[] {
-    return this.archive.image();
   }
 
   /** Restores an image into an empty set. The archive's files must exist. @throws RangeError if the image exceeds the memory budget */

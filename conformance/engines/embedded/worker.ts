@@ -193,15 +193,12 @@ export class SearchWorker {
 }
 
 /** The data that a search thread starts with. */
-export interface WorkerStart {
+export interface WorkerStart extends Pick<SearchOptions, 'checkDeadlock' | 'maxStates' | 'maxDepth'> {
   readonly index: number;
   readonly sources: ModelSources;
   readonly thresholds: Thresholds;
   readonly layout: Layout;
   readonly shared: SharedSearch;
-  readonly checkDeadlock: boolean;
-  readonly maxStates: number;
-  readonly maxDepth: number;
   readonly isExhaustive: boolean;
   readonly coverage: Counted;
   readonly audit: AuditMode;

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { Readable } from 'node:stream';
 import { nodeArgs } from '../../support/index-node.ts';
+import { EngineFailure, type EngineName } from '../engine.ts';
 import { type FromGuard, STDERR, STDOUT, type ToGuard } from './messages.ts';
 
 /** A program with its arguments. */
@@ -39,11 +40,11 @@ export interface Ended {
 }
 
 export interface RunOptions {
-  readonly limits?: Limits;
+  readonly limits?: Limits | undefined;
   /** Called with each line of output as it arrives, without the line feed. */
   readonly onLine?: (line: string, stream: 'stdout' | 'stderr') => void;
   /** Polled ten times a second. If it returns true, the program is killed. */
-  readonly interrupted?: () => boolean;
+  readonly interrupted?: (() => boolean) | undefined;
 }
 
 /** A program could not be started. */
@@ -56,6 +57,11 @@ export class CannotStart extends Error {
     this.name = 'CannotStart';
     this.code = code;
   }
+}
+
+/** Reports a program that cannot be started as a failure of its engine. */
+export function ofEngine<T>(engine: EngineName, run: Promise<T>): Promise<T> {
+  return run.catch((error: unknown) => Promise.reject(error instanceof CannotStart ? new EngineFailure(engine, error.message) : error));
 }
 
 /** A scratch folder with a guard; one program can be run in it. */
@@ -88,10 +94,9 @@ export async function runProgram(
   options: Omit<RunOptions, 'onLine'> = {},
 ): Promise<Ended & { readonly stdout: string; readonly stderr: string }> {
   return withScratch(async (scratch) => {
-    const lines: Record<'stdout' | 'stderr', string[]> = { stdout: [], stderr: [] };
-    const ended = await scratch.run(command, { ...options, onLine: (line, stream) => lines[stream].push(line) });
-    const text = (stream: 'stdout' | 'stderr'): string => lines[stream].map((line) => `${line}\n`).join('');
-    return { ...ended, stdout: text('stdout'), stderr: text('stderr') };
+    const output = { stdout: '', stderr: '' };
+    const ended = await scratch.run(command, { ...options, onLine: (line, stream) => (output[stream] += `${line}\n`) });
+    return { ...ended, ...output };
   });
 }
 
@@ -197,8 +202,7 @@ class Guarded implements Scratch {
 }
 
 /** Applies changes to this process's environment, and removes the variables that would affect a child Node process. */
-function environment(changes: Readonly<NodeJS.ProcessEnv>): Readonly<Record<string, string>> {
+function environment(changes: Readonly<NodeJS.ProcessEnv>): NodeJS.ProcessEnv {
   const hidden = { NODE_OPTIONS: undefined, NODE_CHANNEL_FD: undefined, NODE_CHANNEL_SERIALIZATION_MODE: undefined };
-  const all: NodeJS.ProcessEnv = { ...process.env, ...hidden, ...changes };
-  return Object.fromEntries(Object.entries(all).flatMap(([name, value]) => (value === undefined ? [] : [[name, value]])));
+  return { ...process.env, ...hidden, ...changes };
 }

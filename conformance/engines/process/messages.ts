@@ -1,13 +1,7 @@
 /** The messages between a process and its guard. */
 
 export type ToGuard =
-  | {
-      readonly k: 'run';
-      readonly program: string;
-      readonly args: readonly string[];
-      readonly cwd: string;
-      readonly env: Readonly<Record<string, string>>;
-    }
+  | { readonly k: 'run'; readonly program: string; readonly args: readonly string[]; readonly cwd: string; readonly env: NodeJS.ProcessEnv }
   | { readonly k: 'kill' };
 
 export type FromGuard =

@@ -258,17 +258,13 @@ function failed(t: Transcript, problem: Message, exit: number, texts: Texts): Co
     return { verdict: 'error', message, error: made };
   };
   const [text = '', state] = ownWords(problem.text).split(/\nWhile working on the initial state:\n/);
-  if (exit === EXIT.parse) return { verdict: 'error', ...parserError(t.parser, texts) };
-  if (isRelease174(t) && (exit === EXIT.config || isConfig(problem.inner))) {
+  if (exit === EXIT.parse) return error('parse', ...parserError(t.parser, texts));
+  if (exit === EXIT.config || isConfig(problem.inner)) {
     const [, keyword] = NEWER_KEYWORD.exec(texts.config?.text ?? '') ?? [];
-    if (keyword !== undefined)
-      return error(
-        'unsupported',
-        `TLC 1.7.4 does not support ${keyword}; use the embedded engine, or set TLA2TOOLS_JAR to a newer TLC`,
-        configPlace(text, texts),
-      );
+    if (keyword === undefined || !isRelease174(t)) return error('config', text, configPlace(text, texts));
+    const message = `TLC 1.7.4 does not support ${keyword}; use the embedded engine, or set TLA2TOOLS_JAR to a newer TLC`;
+    return error('unsupported', message, configPlace(text, texts));
   }
-  if (exit === EXIT.config || isConfig(problem.inner)) return error('config', text, configPlace(text, texts));
   if (problem.code === CODE.noInitial) return NO_INITIAL;
   if (OUT_OF_MEMORY.has(problem.code)) return { verdict: 'incomplete', message: 'out of memory' };
   if (UNSUPPORTED.has(problem.code)) return error('unsupported', text);
@@ -331,24 +327,20 @@ function nestedPlace(problems: readonly Message[], texts: Texts): Loc | undefine
 }
 
 /** Extracts the first error from the parser's unstructured output. */
-function parserError(lines: readonly string[], texts: Texts): { readonly message: string; readonly error: TlaError } {
+function parserError(lines: readonly string[], texts: Texts): readonly [message: string, place: Loc | undefined] {
   const text = lines.join('\n');
-  const make = (message: string, place: Loc | undefined): { readonly message: string; readonly error: TlaError } => ({
-    message,
-    error: new TlaError('parse', message, place),
-  });
   const [, was, met, line, col] =
     /\*\*\*Parse Error\*\*\*\n([^\n]*)\n(?:Encountered ([^\n]*?) at line (\d+), column (\d+))?/.exec(text) ?? [];
   if (was !== undefined) {
     const module = /Could not parse module (\w+)/.exec(text)?.[1] ?? '';
     const place = line === undefined ? undefined : loc(texts, module, [line, col]);
-    return make(met === undefined ? was : `${was}, not ${met}`, place);
+    return [met === undefined ? was : `${was}, not ${met}`, place];
   }
   const [, where = '', message] = /^(line \d+, col \d+ to line \d+, col \d+ of module \w+)\n+([^\n]+)/m.exec(text) ?? [];
-  if (message !== undefined) return make(message.trim(), placeIn(where, texts));
+  if (message !== undefined) return [message.trim(), placeIn(where, texts)];
   const routine =
     /^(Fatal errors while parsing|tla2sany\.semantic\.AbortException|In module |Unknown location|\*\*\* |Residual stack trace|Semantic errors:|\s*$)/;
-  return make(lines.find((l) => !routine.test(l))?.trim() ?? 'The specification cannot be parsed', undefined);
+  return [lines.find((l) => !routine.test(l))?.trim() ?? 'The specification cannot be parsed', undefined];
 }
 
 /** Loads the model with our own engine, to get variable order and formula names. Returns `undefined` if that fails, although TLC may still accept the model. */

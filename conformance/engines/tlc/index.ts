@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { TlaError } from '../../checker/internal.ts';
 import { messageOf } from '../../support/index.ts';
 import { type Answer, type Engine, EngineFailure, type Question, type StateGraph } from '../engine.ts';
-import { CannotStart, runProgram, withScratch } from '../process/guarded.ts';
+import { ofEngine, runProgram, withScratch } from '../process/guarded.ts';
 import { answerOf, ownModel } from './answer.ts';
 import { checkDistributed } from './distributed.ts';
 import { GRAPH, type Installed, MAIN, runTlc, Tail, type TlcOptions } from './run.ts';
@@ -18,12 +18,8 @@ const ESCAPE = new RegExp(`${String.fromCharCode(27)}\\[[\\d;]*m`, 'g');
 /** Creates the engine, and asks TLC for its version. @throws EngineFailure if the class path contains no TLC */
 export async function tlcEngine(options: TlcOptions): Promise<Engine> {
   const { java, classPath } = options;
-  const { stdout, stderr } = await probing(() =>
-    runProgram(
-      { program: java, args: ['-XX:-UsePerfData', '-cp', classPath, MAIN, '-h'] },
-      { limits: { seconds: PROBE_SECONDS, outputBytes: 1e6 } },
-    ),
-  );
+  const command = { program: java, args: ['-XX:-UsePerfData', '-cp', classPath, MAIN, '-h'] };
+  const { stdout, stderr } = await ofEngine('tlc', runProgram(command, { limits: { seconds: PROBE_SECONDS, outputBytes: 1e6 } }));
   const help = stdout.replaceAll(ESCAPE, '');
   const version = /\bVersion (\S.*\S)/.exec(help)?.[1];
   if (version === undefined) {
@@ -36,17 +32,8 @@ export async function tlcEngine(options: TlcOptions): Promise<Engine> {
     name: 'tlc',
     version,
     capabilities: { check: 'exhaustive', simulate: true, liveness: true, counts: true, actionNames: true, coverage: true },
-    check: (question) => check(installed, question),
+    check: (question) => ofEngine('tlc', check(installed, question)),
   };
-}
-
-async function probing<T>(run: () => Promise<T>): Promise<T> {
-  try {
-    return await run();
-  } catch (error) {
-    if (error instanceof CannotStart) throw new EngineFailure('tlc', error.message);
-    throw error;
-  }
 }
 
 async function check(tlc: Installed, question: Question): Promise<Answer> {
@@ -57,16 +44,14 @@ async function check(tlc: Installed, question: Question): Promise<Answer> {
   if (question.simulate?.folder !== undefined) mkdirSync(question.simulate.folder, { recursive: true });
   const model = await ownModel(question);
   const { distributed } = question;
-  if (distributed !== undefined) return probing(() => checkDistributed(tlc, question, distributed, model));
-  return probing(() =>
-    withScratch(async (scratch) => {
-      const run = await runTlc(tlc, scratch, question);
-      const answer = answerOf(question, model, run, tlc.version, scratch.folder);
-      return question.graph === true && answer.verdict === 'ok' && question.simulate === undefined
-        ? { ...answer, graph: await graphIn(scratch.folder) }
-        : answer;
-    }),
-  );
+  if (distributed !== undefined) return checkDistributed(tlc, question, distributed, model);
+  return withScratch(async (scratch) => {
+    const run = await runTlc(tlc, scratch, question);
+    const answer = answerOf(question, model, run, tlc.version, scratch.folder);
+    return question.graph === true && answer.verdict === 'ok' && question.simulate === undefined
+      ? { ...answer, graph: await graphIn(scratch.folder) }
+      : answer;
+  });
 }
 
 /** Reads the graph that TLC wrote. @throws EngineFailure if it is missing or invalid */

@@ -62,7 +62,7 @@ export async function runTlc(
   };
   const ended = await scratch.run(
     { program: tlc.java, args: argumentsOf(tlc, question, scratch.folder), cwd: process.cwd() },
-    { onLine, limits: seconds === undefined ? {} : { seconds }, ...(interrupted === undefined ? {} : { interrupted }) },
+    { onLine, limits: seconds === undefined ? {} : { seconds }, interrupted },
   );
   return { transcript, garbled: reader.close(), ended, tail: tail.text() };
 }

@@ -1,4 +1,6 @@
 /** Collects TLC's messages during a run. answer.ts interprets them. */
+
+import type { Coverage } from '../../checker/index.ts';
 import type { Progress } from '../../checker/internal.ts';
 
 /** A state of a counterexample: `<Step(p1,2) line 11, col 3 to ...>` and TLA+ text. */
@@ -8,12 +10,6 @@ export interface PrintedState {
 }
 
 export type Ending = { readonly k: 'stuttering' } | { readonly k: 'back'; readonly to: number; readonly heading: string };
-
-interface TakenAction {
-  readonly name: string;
-  readonly generated: number;
-  readonly distinct: number;
-}
 
 interface TranscriptOptions {
   readonly onProgress?: ((progress: Progress) => void) | undefined;
@@ -52,7 +48,7 @@ export class Transcript implements Listener {
   simulated: { readonly generated: number; readonly seed: number; readonly runs: number | undefined } | undefined;
   progress: Progress | undefined;
   ending: Ending | undefined;
-  actions: TakenAction[] | undefined;
+  actions: Coverage[] | undefined;
   /** Describes the first unexpected message, if any. */
   wrong: string | undefined;
   /** Messages of the classes error and bug, in order. */
@@ -311,19 +307,15 @@ export class MessageReader {
     | { readonly code: number; readonly kind: number; readonly lines: string[]; inner: number | undefined; readonly inside: number[] }
     | undefined;
   private size = 0;
-  private wrong: string | undefined;
+  /** Describes the first malformed part of the output, if any. */
+  failure: string | undefined;
 
   constructor(listener: Listener) {
     this.listener = listener;
   }
 
-  /** Describes the first malformed part of the output, if any. */
-  get failure(): string | undefined {
-    return this.wrong;
-  }
-
   read(line: string): void {
-    if (this.wrong !== undefined) return;
+    if (this.failure !== undefined) return;
     if (line.includes('\0')) return this.fail('it wrote a NUL character');
     const start = START.exec(line);
     const end = END.exec(line);
@@ -336,12 +328,12 @@ export class MessageReader {
 
   /** Call it at the end of the output. Returns the first problem, if any. */
   close(): string | undefined {
-    if (this.wrong === undefined && this.open !== undefined) this.fail(`its output ends inside message ${this.open.code}`);
-    return this.wrong;
+    if (this.failure === undefined && this.open !== undefined) this.fail(`its output ends inside message ${this.open.code}`);
+    return this.failure;
   }
 
   private fail(why: string): void {
-    this.wrong = why;
+    this.failure = why;
   }
 
   private start(code: number, kind: number): void {

@@ -91,8 +91,16 @@ const COST = {
 
 async function tool(name: ToolName, env: Environment, lock: ToolsLock, java: Java | undefined): Promise<Finding> {
   const pinned = lock[name];
-  const remedy = `${lockstepCommand()} engines install ${name}, or ${name === 'tlc' ? 'set TLA2TOOLS_JAR to a tla2tools.jar' : 'set APALACHE_HOME to its folder'}`;
+  const install = `${lockstepCommand()} engines install ${name}`;
+  const remedy = `${install}, or ${name === 'tlc' ? 'set TLA2TOOLS_JAR to a tla2tools.jar' : 'set APALACHE_HOME to its folder'}`;
   const cost = COST[name];
+  const damaged = (how: string | undefined): Finding => ({
+    name,
+    state: 'broken',
+    problem: `it is damaged: ${how}`,
+    cost,
+    remedy: install,
+  });
   let found: Found | undefined;
   try {
     found = LOCATE[name](env, lock);
@@ -103,28 +111,12 @@ async function tool(name: ToolName, env: Environment, lock: ToolsLock, java: Jav
   if (found === undefined) {
     const folder = toolFolder(enginesFolder(env), name, pinned);
     if (statSync(folder, { throwIfNoEntry: false }) === undefined) return { name, state: 'missing', cost, remedy };
-    const problem = `it is damaged: ${await damageOf(folder, pinned)}`;
-    return {
-      name,
-      state: 'broken',
-      path: folder,
-      origin: 'installed',
-      problem,
-      cost,
-      remedy: `${lockstepCommand()} engines install ${name}`,
-    };
+    return { ...damaged(await damageOf(folder, pinned)), path: folder, origin: 'installed' };
   }
   const difference = await differenceOf(name, found, pinned);
   const checksum = difference === undefined ? 'as pinned' : 'not the pinned one';
   const place = { name, ...found, checksum } as const;
-  if (found.origin === 'installed' && difference !== undefined)
-    return {
-      ...place,
-      state: 'broken',
-      problem: `it is damaged: ${difference}`,
-      cost,
-      remedy: `${lockstepCommand()} engines install ${name}`,
-    };
+  if (found.origin === 'installed' && difference !== undefined) return { ...place, ...damaged(difference) };
   const answer = await asked(name, found, pinned, checksum === 'as pinned', java);
   if (!('version' in answer)) return { ...place, state: 'broken', problem: answer.problem, cost, remedy: answer.remedy ?? remedy };
   const warning = name === 'apalache' ? unsoundness(answer.version) : undefined;
@@ -143,12 +135,10 @@ type Answer = { readonly version: string } | { readonly problem: string; readonl
 
 /** Asks the program for its version. */
 async function asked(name: ToolName, found: Found, pinned: PinnedTool, isPinned: boolean, java: Java | undefined): Promise<Answer> {
-  if (java === undefined) return { problem: 'there is no Java to run it with', remedy: `install Java ${pinned.java} or later` };
+  const remedy = `install Java ${pinned.java} or later`;
+  if (java === undefined) return { problem: 'there is no Java to run it with', remedy };
   if (isPinned && java.major < pinned.java)
-    return {
-      problem: `it needs Java ${pinned.java}, and ${java.program} is ${java.version}`,
-      remedy: `install Java ${pinned.java} or later`,
-    };
+    return { problem: `it needs Java ${pinned.java}, and ${java.program} is ${java.version}`, remedy };
   try {
     const { exit, cut, stdout, stderr } = await runProgram(versionCommand(name, found, java), {
       limits: { seconds: SECONDS, outputBytes: 1e6 },

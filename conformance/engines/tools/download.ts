@@ -10,10 +10,7 @@ import type { PinnedTool } from './locate.ts';
 
 /** A tool could not be installed; the message says why and what else can be done. */
 export class InstallError extends Error {
-  constructor(message: string) {
-    super(message);
-    this.name = 'InstallError';
-  }
+  override name = 'InstallError';
 }
 
 export interface DownloadOptions {

@@ -3,7 +3,7 @@
  * large integers lose no digits.
  */
 
-import { TlaError } from '../../checker/internal.ts';
+import { type Source, TlaError } from '../../checker/internal.ts';
 import { hasInvalidBytes, NOT_UTF8 } from '../../support/index.ts';
 
 /** A JSON value; `at` is the offset of its first character in the text. */
@@ -39,6 +39,11 @@ export function jsonError(path: string, text: string, at: number, message: strin
   return new TlaError('usage', `${path}:${line}:${col}: ${message}`);
 }
 
+/** Throws `jsonError` for a node of a text. */
+export function refuse({ path, text }: Source, { at }: { readonly at: number }, message: string): never {
+  throw jsonError(path, text, at, message);
+}
+
 /** Caches the offsets of each file's line endings, because one file may contain thousands of traces. */
 const lineEnds = new WeakMap<object, readonly number[]>();
 
@@ -57,14 +62,12 @@ export function lineAt(source: { readonly text: string }, at: number): number {
 
 /** Parses a JSON document (RFC 8259). @throws TlaError `usage` at the first syntax error */
 export function parseJson(text: string, path: string): JsonNode {
-  const parser = new JsonParser(text, path);
-  return parser.document();
+  return new JsonParser(text, path).document();
 }
 
 /** Parses a sequence of JSON documents, such as newline-delimited JSON. @throws TlaError `usage` at the first syntax error */
 export function parseJsonLines(text: string, path: string): readonly JsonNode[] {
-  const parser = new JsonParser(text, path);
-  return parser.documents();
+  return new JsonParser(text, path).documents();
 }
 
 /** Serializes a value without white space and with sorted keys, so that equal values give equal strings. */

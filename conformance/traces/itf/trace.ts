@@ -6,9 +6,8 @@
  * repeats the first state of the loop, so a replay goes round the loop once.
  */
 
-import { type Heap, type Id, orUndefined, TlaError } from '../../checker/internal.ts';
-import type { JsonNode } from './json.ts';
-import { type JsonExtent, JsonParser, jsonError, lineAt, parseExtent } from './json.ts';
+import { type Heap, type Id, orUndefined, type Source, TlaError } from '../../checker/internal.ts';
+import { type JsonExtent, type JsonNode, JsonParser, lineAt, parseExtent, refuse } from './json.ts';
 import { type ApalacheType, readType } from './types.ts';
 import type { DecodeContext, Json } from './values.ts';
 import { decodeValue, encodeValue } from './values.ts';
@@ -73,7 +72,7 @@ export function readItfTrace(text: string, heap: Heap, options: ReadOptions = {}
  * @throws TlaError `usage` if the text is not a trace, or a state has missing or unknown variables
  */
 export function openItfTrace(text: string, path: string): OpenItf & { readonly lines: readonly number[] } {
-  const source: TraceSource = { path, text };
+  const source: Source = { path, text };
   const parser = new JsonParser(text, path);
   const begin = parser.begin();
   const heads = new Map<string, JsonNode>();
@@ -195,20 +194,13 @@ export function isAuxiliary(variable: string): boolean {
   return variable.startsWith('__') || variable.startsWith('mbt::');
 }
 
-/** The file name and text of a trace, for error messages. */
-type TraceSource = Pick<DecodeContext, 'path' | 'text'>;
-
 type ObjectNode = Extract<JsonNode, { kind: 'object' }>;
 
-function refuse(context: TraceSource, node: Pick<JsonNode, 'at'>, message: string): never {
-  throw jsonError(context.path, context.text, node.at, message);
-}
-
-function required(context: TraceSource, node: ObjectNode, key: string): JsonNode {
+function required(context: Source, node: ObjectNode, key: string): JsonNode {
   return node.entries.get(key) ?? refuse(context, node, `"${key}" is missing`);
 }
 
-function names(context: TraceSource, node: JsonNode, key: string): string[] {
+function names(context: Source, node: JsonNode, key: string): string[] {
   if (node.kind !== 'array') return refuse(context, node, `"${key}" must be an array of names`);
   const result = new Set<string>();
   for (const item of node.items) {
@@ -219,7 +211,7 @@ function names(context: TraceSource, node: JsonNode, key: string): string[] {
   return [...result];
 }
 
-function decodeLoop(context: TraceSource, node: JsonNode | undefined, length: number): number | undefined {
+function decodeLoop(context: Source, node: JsonNode | undefined, length: number): number | undefined {
   if (node === undefined || node.kind === 'null') return undefined;
   const loop = node.kind === 'number' ? Number(node.text) : Number.NaN;
   if (!Number.isInteger(loop) || loop < 0 || loop >= length) {
@@ -229,7 +221,7 @@ function decodeLoop(context: TraceSource, node: JsonNode | undefined, length: nu
 }
 
 /** Checks that a state has exactly the declared variables. It may also have constants. */
-function checkState(source: TraceSource, state: StateText, position: number, vars: readonly string[], known: ReadonlySet<string>): void {
+function checkState(source: Source, state: StateText, position: number, vars: readonly string[], known: ReadonlySet<string>): void {
   for (const [key, extent] of state.values) {
     if (!known.has(key)) refuse(source, extent, `state ${position + 1} has the variable ${key}, which "vars" does not name`);
   }

@@ -12,8 +12,8 @@
  * | model value | its name as a string, or `name_OF_TYPE`; the decoder needs the list of model values |
  * | set that cannot be enumerated | `{"#unserializable": text}`; refused when decoding |
  */
-import { type Heap, type Id, K_BOOL, K_FN, K_INT, K_MODEL, K_REC, K_SEQ, K_SET, K_STR } from '../../checker/internal.ts';
-import { type JsonNode, jsonError } from './json.ts';
+import { type Heap, type Id, K_BOOL, K_FN, K_INT, K_MODEL, K_REC, K_SEQ, K_SET, K_STR, sequenceOf, setOf } from '../../checker/internal.ts';
+import { type JsonNode, refuse } from './json.ts';
 import type { ApalacheType } from './types.ts';
 
 /** A JSON value, as `JSON.stringify` takes it. */
@@ -114,10 +114,6 @@ export function decodeName(heap: Heap, modelValues: ReadonlySet<string> | undefi
   return modelValues?.has(name) === true ? heap.model(name) : heap.str(text);
 }
 
-function refuse(context: DecodeContext, node: JsonNode, message: string): never {
-  throw jsonError(context.path, context.text, node.at, message);
-}
-
 function decodeInteger(context: DecodeContext, node: JsonNode, text: string): Id {
   if (!/^-?\d+$/.test(text)) return refuse(context, node, `${text} is not an integer`);
   const n = Number(text);
@@ -194,16 +190,6 @@ function decodeRecord(context: DecodeContext, node: ObjectNode, type: MaybeType)
   const typeOf = (name: string): MaybeType => (type?.k === 'record' ? type.fields.get(name) : type?.k === 'fn' ? type.value : undefined);
   const fields = [...node.entries].map(([name, field]): [string, Id] => [name, decodeValue(context, field, typeOf(name))]);
   return recordOf(context.heap, new Map(fields));
-}
-
-/** `<<x1, ..., xn>>`. */
-export function sequenceOf(heap: Heap, items: readonly Id[]): Id {
-  return heap.seqFrom(pushed(heap, items));
-}
-
-/** `{x1, ..., xn}`. @throws TlaError if the elements are not comparable */
-export function setOf(heap: Heap, items: readonly Id[]): Id {
-  return heap.setFrom(pushed(heap, items));
 }
 
 /** Builds a function from its entries. @throws TlaError if the keys are not comparable */

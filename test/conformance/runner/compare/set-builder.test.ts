@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { Heap } from '../../../../conformance/checker/index.ts';
 import { Random } from '../../../../conformance/checker/internal.ts';
 import { setBuilder } from '../../../../conformance/runner/compare/set-builder.ts';
-import { sequenceOf, setOf } from '../../../../conformance/traces/itf/values.ts';
+import { sequenceOf, setOf } from '../../../../conformance/traces/index.ts';
 
 it.each([0, 2, 3, 40, 256, 257])('setBuilder builds the same set as the general set constructor from %i random elements', (size) => {
   const heap = new Heap();
