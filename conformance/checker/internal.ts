@@ -30,7 +30,7 @@ export { Analysis, hasEffects, usesChance, usesRegisters } from './compile/analy
 export type { Budget } from './compile/generator/gen.ts';
 export { toJavaBytes } from './compile/natives/java-values.ts';
 export { json } from './compile/natives/json.ts';
-export { elementsOf, recordOf, sequenceOf, setOf } from './compile/natives/support.ts';
+export { elementsOf, functionOf, pushed, recordOf, sequenceOf, setOf } from './compile/natives/support.ts';
 export { drawConstants } from './compile/program/evaluate.ts';
 export { compileProgram, loadValues, type Predicate, type Program, type Sink } from './compile/program/program.ts';
 export {

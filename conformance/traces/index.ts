@@ -1,9 +1,9 @@
 /** Reads and writes the traces of model checkers. */
-export { sequenceOf, setOf } from '../checker/internal.ts';
+export { functionOf, pushed, sequenceOf, setOf } from '../checker/internal.ts';
 export { type JsonNode, jsonError, parseJson } from './itf/json.ts';
 export { type ItfAction, type ItfState, type ItfTrace, KnownTexts, readItfTrace, writeItfTrace } from './itf/trace.ts';
 export { type ApalacheType, readType } from './itf/types.ts';
-export { functionOf, type Json, pushed, recordOf, scalarOf } from './itf/values.ts';
+export { type Json, recordOf, scalarOf } from './itf/values.ts';
 export { decodeTrace, type NoTrace, openTraces, whyNoTrace } from './open.ts';
 export { printedAction, printedState } from './tlc-text.ts';
 export type { Notation, OpenTrace, RecordedTrace, TraceModel } from './trace.ts';

@@ -6,6 +6,7 @@
 
 import {
   elementsOf,
+  functionOf,
   type Heap,
   type Id,
   K_BOOL,
@@ -20,7 +21,7 @@ import {
   setOf,
 } from '../checker/internal.ts';
 import { canonicalJson, type JsonNode, parseJson, parseJsonLines, refuse } from './itf/json.ts';
-import { functionOf, recordOf } from './itf/values.ts';
+import { recordOf } from './itf/values.ts';
 import { type NodeParts, openCounterexample, openSequence } from './tlc-text.ts';
 import {
   type Decoding,

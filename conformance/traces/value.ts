@@ -3,10 +3,10 @@
  * The module parser is not used, because traces contain many values and it would nest the `@@` of a large function thousands deep.
  */
 
-import { type Heap, type Id, sequenceOf, setOf, TlaError } from '../checker/internal.ts';
+import { functionOf, type Heap, type Id, sequenceOf, setOf, TlaError } from '../checker/internal.ts';
 import { hasInvalidBytes, NOT_UTF8 } from '../support/index.ts';
 import { jsonError, refuse } from './itf/json.ts';
-import { decodeName, functionOf, recordOf } from './itf/values.ts';
+import { decodeName, recordOf } from './itf/values.ts';
 import type { TraceText } from './trace.ts';
 
 /** A parsed value. `at` is the offset of its first character in the text. */

@@ -222,8 +222,8 @@ function* searched(
   const search = { ...options, audit };
   const result =
     program.temporal === undefined
-      ? resultOf(program, explore === undefined ? yield* breadthFirst(program, search) : explore(program, search), 0)
-      : yield* withLiveness(program, program.temporal, search, (found) => resultOf(program, found, 0));
+      ? resultOf(program, explore === undefined ? yield* breadthFirst(program, search) : explore(program, search))
+      : yield* withLiveness(program, program.temporal, search, (found) => resultOf(program, found));
   return { ...result, seconds: seconds(), ...(audit && { audit: audit.summary }) };
 }
 
@@ -334,7 +334,7 @@ export function emptyResult(verdict: Verdict, seconds: number): CheckResult {
 }
 
 /** The result of a search that has ended. */
-function resultOf(program: Program, found: Explored, seconds: number): CheckResult {
+function resultOf(program: Program, found: Explored): CheckResult {
   const { stop, distinct } = found;
   const { heap } = program.model;
   // Read the coverage first, because building the trace repeats some steps.
@@ -349,7 +349,7 @@ function resultOf(program: Program, found: Explored, seconds: number): CheckResu
     depth: found.depth,
     queue: found.queue,
     complete: found.complete,
-    seconds,
+    seconds: 0,
     initial: found.initial,
     actions: actionsOf(program, found),
     collisionProbability: collisionProbability(found.generated, distinct),
@@ -365,7 +365,7 @@ function resultOf(program: Program, found: Explored, seconds: number): CheckResu
 }
 
 /** Sums the instances of each action. */
-function actionsOf(program: Program, search: Explored): readonly Coverage[] {
+export function actionsOf(program: Program, search: Pick<Explored, 'taken' | 'found'>): readonly Coverage[] {
   const byName = new Map<string, { generated: number; distinct: number }>();
   program.instances.forEach((inst, i) => {
     const c = byName.get(inst.name) ?? { generated: 0, distinct: 0 };

@@ -5,10 +5,11 @@ import { type Loc, orUndefined, TlaError } from '../common/errors.ts';
 import { writtenText } from '../common/source-text.ts';
 import { Analysis } from '../compile/analysis/analysis.ts';
 import type { Budget } from '../compile/generator/gen.ts';
+import { setOf } from '../compile/natives/support.ts';
 import { compileProgram, loadValues } from '../compile/program/program.ts';
 import { plainLayout } from '../compile/runtime/layout.ts';
 import { type Arg, type Binder, bodyOf, type ConstSym, type OpSym, type ParamSym, type X, type XOf } from '../semantics/ir.ts';
-import { type Model, type Named, withoutProperties } from '../semantics/model.ts';
+import { actionProperties, type Model, type Named, onlyDefinitions } from '../semantics/model.ts';
 import { FALSE, type Heap, type Id, K_FN, K_LONG, K_REC, K_SEQ, K_SET } from '../values/heap.ts';
 import { selectorText } from '../values/paths.ts';
 import type { CheckResult } from './result.ts';
@@ -46,17 +47,12 @@ export function reasonsOf(model: Model, { verdict, property, error, states: path
     const ofStep = new Explainer(model, before, last);
     // A name may have several formulas; those that are true have no reasons.
     for (const { x } of named(states)) if (ofState.valueOf(x) === FALSE) return ofState.parts(x);
-    for (const { x } of named(stepFormulas(model))) if (ofStep.valueOf(x) === FALSE) return ofStep.parts(x);
+    for (const { x } of named(actionProperties(model))) if (ofStep.valueOf(x) === FALSE) return ofStep.parts(x);
   } catch (error) {
     // A subformula may fail or overflow the stack when it is evaluated alone. The violation is then reported without a reason.
     if (!(error instanceof TlaError) && !(error instanceof RangeError)) throw error;
   }
   return [];
-}
-
-/** The action properties, each as a formula about one step. */
-export function stepFormulas({ impliedActions }: Model): readonly Named[] {
-  return impliedActions.map(({ name, action, sub }) => ({ name, x: { k: 'boxAction', action, sub, loc: action.loc } }));
 }
 
 /** The scope of a part. */
@@ -113,7 +109,7 @@ export class Explainer {
 
   /** @param now the values of the variables, @param next those of the next state; none for constant formulas */
   constructor(model: Model, now: readonly number[] | undefined, next: readonly number[] | undefined, budget?: Budget) {
-    this.model = { ...withoutProperties(model), init: undefined, next: undefined, view: undefined, constraints: [], actionConstraints: [] };
+    this.model = onlyDefinitions(model);
     this.now = now;
     this.next = next;
     this.budget = budget;
@@ -263,7 +259,7 @@ export class Explainer {
   private outside(values: readonly number[], set: X, place: Place): number | undefined {
     const { heap } = this.model;
     const { loc } = set;
-    const all = this.constant('values', heap.setFrom(pushed(heap, values)), loc);
+    const all = this.constant('values', setOf(heap, values), loc);
     const sym: ParamSym = { k: 'param', name: 'value', arity: 0, loc };
     const body: X = { k: 'prim', op: '\\notin', args: [{ k: 'ref', sym, loc }, set], loc };
     const found = this.valueOf(place.around({ k: 'setFilter', bound: { syms: [sym], tuple: false, set: all }, body, loc }));
@@ -275,21 +271,15 @@ function negated(x: X): X {
   return { k: 'prim', op: '~', args: [x], loc: x.loc };
 }
 
-function pushed(heap: Heap, items: readonly number[]): number {
-  const base = heap.begin();
-  for (const item of items) heap.push(item);
-  return base;
-}
-
 /** A definition of this body. `captures`: the body uses names that are bound around it. */
 function operator(name: string, params: readonly ParamSym[], body: X, captures: boolean): OpSym {
   return { k: 'op', name, module: '', loc: body.loc, params, instanceParams: 0, body, native: undefined, recursive: false, captures };
 }
 
 /** The text of a place, without comments, on one line. */
-export function textAt(loc: Loc): string {
+export function textAt(loc: Loc, max: number = MAX_TEXT): string {
   const text = writtenText(loc);
-  return text.length > MAX_TEXT ? `${text.slice(0, MAX_TEXT - 3)}...` : text;
+  return text.length > max ? `${text.slice(0, max - 3)}...` : text;
 }
 
 /** The part of a value that keeps it out of a set. For a function and [P -> S], that is an entry outside S. */
@@ -316,15 +306,11 @@ export function misfitOf(heap: Heap, outside: Outside, whole: Misfit): Misfit {
 function partOf(heap: Heap, outside: Outside, whole: Misfit): Misfit | undefined {
   const { path, set } = whole;
   const first = (parts: readonly Part[], of: X | undefined): Misfit | undefined => {
-    const found =
-      of === undefined || parts.length === 0
-        ? undefined
-        : outside(
-            parts.map((part) => part.value),
-            of,
-          );
+    if (of === undefined || parts.length === 0) return undefined;
+    const values = parts.map((part) => part.value);
+    const found = outside(values, of);
     const part = parts.find((one) => one.value === found);
-    return of === undefined || part === undefined ? undefined : { ...part, set: of };
+    return part && { ...part, set: of };
   };
   const parts = partsOf(heap, whole);
   switch (set.k) {

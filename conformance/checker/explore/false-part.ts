@@ -3,10 +3,10 @@
 import type { Loc } from '../common/errors.ts';
 import type { Budget } from '../compile/generator/gen.ts';
 import type { X } from '../semantics/ir.ts';
-import type { Model } from '../semantics/model.ts';
+import { actionProperties, type Model } from '../semantics/model.ts';
 import { FALSE, type Id } from '../values/heap.ts';
 import { Entries, type Entry, isSelection } from './entries.ts';
-import { type Culprit, Explainer, type Reason, stepFormulas, TOP, textAt } from './explain.ts';
+import { type Culprit, Explainer, type Reason, TOP, textAt } from './explain.ts';
 
 export interface FalsePart extends Omit<Reason, 'names'> {
   /** The bound variables and parameters that the part mentions. */
@@ -34,7 +34,7 @@ export function falsePartOf(model: Model, property: string, { before, after }: S
   const ofStep = new Explainer(model, before, after, budget);
   const formulas = [
     ...[...model.invariants, ...(before === undefined ? model.impliedInits : [])].map((named) => ({ ...named, explainer: ofState })),
-    ...(before === undefined ? [] : stepFormulas(model)).map((named) => ({ ...named, explainer: ofStep })),
+    ...(before === undefined ? [] : actionProperties(model)).map((named) => ({ ...named, explainer: ofStep })),
   ];
   // A property may consist of several formulas.
   const violated = formulas.find(({ name, x, explainer }) => name === property && explainer.valueOf(x) === FALSE);

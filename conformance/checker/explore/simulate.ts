@@ -11,9 +11,9 @@ import { hasEffects, usesChance, usesRegisters } from '../compile/analysis/analy
 import type { Program } from '../compile/program/program.ts';
 import type { Model } from '../semantics/model.ts';
 import type { Statistics } from '../semantics/run.ts';
-import { emptyResult, withoutSearch, withPostconditions } from './check.ts';
+import { actionsOf, emptyResult, withoutSearch, withPostconditions } from './check.ts';
 import { confirmed } from './confirm.ts';
-import type { CheckResult, Coverage, Progress, Trace } from './result.ts';
+import type { CheckResult, Progress, Trace } from './result.ts';
 import { withProgram } from './stepper.ts';
 import { Visited } from './visited.ts';
 import { isLast, isSampled, labelled, type Run, Transcript, Walker, type WalkOptions } from './walker.ts';
@@ -101,7 +101,7 @@ export function simulateModel(model: Model, options: SimulateOptions, gather: Ga
     model,
     (program) => {
       transcript.restart();
-      const simulation = new Simulation(program, options, transcript, started, ordered || guided ? undefined : gather);
+      const simulation = new Simulation(program, options, transcript, seconds, ordered || guided ? undefined : gather);
       try {
         return simulation.run(runs);
       } finally {
@@ -166,7 +166,7 @@ class Simulation {
   private readonly program: Program;
   private readonly options: SimulateOptions;
   private readonly transcript: Transcript;
-  private readonly started: number;
+  private readonly seconds: () => number;
   private readonly walker: Walker;
   private readonly crew: Crew;
   private readonly audit: Audit | undefined;
@@ -186,11 +186,11 @@ class Simulation {
   /** A lower bound on the number of states. */
   private atLeast = 0;
 
-  constructor(program: Program, options: SimulateOptions, transcript: Transcript, started: number, gather: Gather | undefined) {
+  constructor(program: Program, options: SimulateOptions, transcript: Transcript, seconds: () => number, gather: Gather | undefined) {
     this.program = program;
     this.options = options;
     this.transcript = transcript;
-    this.started = started;
+    this.seconds = seconds;
     this.taken = new Float64Array(program.instances.length);
     this.found = new Float64Array(program.instances.length);
     this.guards = new Float64Array(program.guardCounts?.length ?? 0);
@@ -267,10 +267,6 @@ class Simulation {
     this.options.onProgress?.({ generated: this.crew.generated(), distinct: this.atLeast, depth, queue: 0, seconds: this.seconds() });
   }
 
-  private seconds(): number {
-    return (performance.now() - this.started) / 1000;
-  }
-
   /** The statistics for TLCGet during behaviour number `traces`, counted from 1. */
   private statistics(traces: number): Statistics {
     const { known, walker, crew, depth } = this;
@@ -302,7 +298,7 @@ class Simulation {
       distinct: known.count,
       depth,
       initial,
-      actions: this.actions(),
+      actions: actionsOf(this.program, { taken: this.taken, found: this.found }),
       trace: last?.end?.trace ?? (last?.end === undefined || last.states.length === 0 ? undefined : this.trace(last)),
       simulation: { runs, depth: options.depth, seed: options.seed },
       behaviours: this.behaviours,
@@ -310,15 +306,6 @@ class Simulation {
       lengths: this.lengths(Math.max(1, last?.end === undefined ? runs : runs - 1)),
       ...(coverage === undefined ? {} : { coverage }),
     };
-  }
-
-  private actions(): readonly Coverage[] {
-    const byName = new Map<string, { generated: number; distinct: number }>();
-    this.program.instances.forEach((inst, i) => {
-      const c = byName.get(inst.name) ?? { generated: 0, distinct: 0 };
-      byName.set(inst.name, { generated: c.generated + (this.taken[i] ?? 0), distinct: c.distinct + (this.found[i] ?? 0) });
-    });
-    return [...byName].map(([name, c]) => ({ name, ...c }));
   }
 }
 

@@ -2,11 +2,12 @@
 
 import { evaluationError, TlaError } from '../common/errors.ts';
 import type { ActionInstance } from '../compile/actions/split.ts';
+import { elementsOf } from '../compile/natives/support.ts';
 import { createGen, evaluateConstant } from '../compile/program/evaluate.ts';
 import { compileProgram, loadValues, type Program, type ProgramOptions, type Sink } from '../compile/program/program.ts';
 import { type Layout, LayoutMismatch, plainLayout, widened } from '../compile/runtime/layout.ts';
 import type { X } from '../semantics/ir.ts';
-import { type Model, type Named, withoutProperties } from '../semantics/model.ts';
+import { type Model, type Named, onlyDefinitions, withoutProperties } from '../semantics/model.ts';
 import { type Heap, K_FN, K_REC, K_STR } from '../values/heap.ts';
 import type { ActionLabel, Trace } from './result.ts';
 import { learnLayout } from './sampling.ts';
@@ -74,33 +75,15 @@ export function labelOf(program: Program, instance: number): ActionLabel {
   return { name: i.name, parameters: i.parameters };
 }
 
-/** Collects all successors with their values; for reports, not for the inner loop of a search. */
-export class Collector implements Sink {
-  action = -1;
-  readonly steps = false;
-  readonly found: Successor[] = [];
-  private readonly program: Program;
-
-  constructor(program: Program) {
-    this.program = program;
-  }
-
-  offer(): boolean {
-    return true;
-  }
-
-  take(): void {
-    this.found.push({ instance: this.action, label: labelOf(this.program, this.action), values: this.program.readT() });
-  }
-}
-
 /** The successors of a state given by its values. The program's sink is replaced. */
 export function successorsOf(program: Program, values: readonly number[]): readonly Successor[] {
   loadValues(program, values);
-  const c = new Collector(program);
-  program.setSink(c);
+  const found: Successor[] = [];
+  const take = (): void => void found.push({ instance: sink.action, label: labelOf(program, sink.action), values: program.readT() });
+  const sink: Sink = { action: -1, steps: false, offer: () => true, take };
+  program.setSink(sink);
   program.next();
-  return c.found;
+  return found;
 }
 
 /** The values of the initial states, including those that violate a constraint. The program's sink is replaced. */
@@ -238,14 +221,6 @@ function written(x: X): readonly (readonly string[])[] {
 type Evaluate = (values: readonly number[], next: readonly number[], level: number) => number | string;
 
 function evaluator(model: Model, alias: Named): Evaluate {
-  const steps: Model = {
-    ...withoutProperties(model),
-    init: undefined,
-    next: undefined,
-    constraints: [],
-    actionConstraints: [],
-    view: undefined,
-  };
   const attempt = <T>(f: () => T): T | string => {
     try {
       return f();
@@ -255,7 +230,7 @@ function evaluator(model: Model, alias: Named): Evaluate {
     }
   };
   const options = { calls: { actions: [], values: [alias.name], next: [] } };
-  const program: Program | string = attempt(() => compileProgram(steps, plainLayout(model.module), options));
+  const program: Program | string = attempt(() => compileProgram(onlyDefinitions(model), plainLayout(model.module), options));
   if (typeof program === 'string') return () => program;
   return (values, next, level) => {
     loadValues(program, values);
@@ -269,8 +244,7 @@ function evaluator(model: Model, alias: Named): Evaluate {
 function fieldsOf(heap: Heap, value: number): Shown | undefined {
   const kind = heap.kind(value);
   if (kind !== K_REC && kind !== K_FN) return undefined;
-  const domain = heap.domain(value);
-  const keys = Array.from({ length: heap.size(domain) }, (_, i) => heap.elem(domain, i));
+  const keys = elementsOf(heap, heap.domain(value));
   if (keys.some((key) => heap.kind(key) !== K_STR)) return undefined;
   return new Map(keys.map((key) => [heap.strVal(key), heap.apply(value, key)]));
 }

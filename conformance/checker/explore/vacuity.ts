@@ -1,6 +1,5 @@
 /** Turns what a successful check has seen into warnings about properties that hold without testing anything. */
 import { formatLoc, type Loc } from '../common/errors.ts';
-import { writtenText } from '../common/source-text.ts';
 import type { Gen } from '../compile/generator/gen.ts';
 import { createGen } from '../compile/program/evaluate.ts';
 import { both, type Formula } from '../compile/program/temporal.ts';
@@ -11,6 +10,7 @@ import type { Model } from '../semantics/model.ts';
 import { Logic } from '../vacuity/logic.ts';
 import type { Watch } from '../vacuity/watch.ts';
 import type { Witness } from '../vacuity/witnesses.ts';
+import { textAt } from './explain.ts';
 import type { VacuityWarning } from './result.ts';
 import { atomsIn, isContradictory } from './satisfiable.ts';
 import { permutationsOf } from './symmetry.ts';
@@ -119,8 +119,7 @@ function absenceText({ kind, part, time, isGuarded }: Witness): string {
 }
 
 function quoted({ loc }: X): string {
-  const text = writtenText(loc);
-  return `\`${text.length > MAX_TEXT ? `${text.slice(0, MAX_TEXT - 3)}...` : text}\``;
+  return `\`${textAt(loc, MAX_TEXT)}\``;
 }
 
 /** Whether a formula treats all values of the SYMMETRY alike. Otherwise its witness may be a state that the search skipped. */

@@ -499,3 +499,8 @@ function classify(property: Named, binding: ConstantBinding, into: Implied, vari
     }
   }
 }
+
+/** A model without behaviour and properties, in which only single expressions are evaluated. */
+export function onlyDefinitions(model: Model): Model {
+  return { ...withoutProperties(model), init: undefined, next: undefined, view: undefined, constraints: [], actionConstraints: [] };
+}

@@ -4,6 +4,7 @@
  * their strings, each module after its imports.
  */
 import type { Module } from '../syntax/ast.ts';
+import { endOfComment } from '../syntax/tokens.ts';
 
 /** The parts of a module's text that affect the order. */
 interface Words {
@@ -164,22 +165,9 @@ function tokens(text: string): readonly string[] {
     parts.push(text.slice(at, found?.index).match(TOKEN) ?? []);
     if (found === null) return parts.flat();
     at = COMMENT_OR_STRING.lastIndex;
-    if (found[0] === '(*') at = endOfComment(text, at);
+    if (found[0] === '(*') at = endOfComment(text, found.index) ?? text.length;
     else if (found[0].startsWith('"')) parts.push([found[0]]);
   }
-}
-
-/** Where a comment ends that was opened just before `from`. */
-function endOfComment(text: string, from: number): number {
-  const mark = /\(\*|\*\)/g;
-  mark.lastIndex = from;
-  let depth = 1;
-  while (depth > 0) {
-    const m = mark.exec(text);
-    if (m === null) return text.length;
-    depth += m[0] === '(*' ? 1 : -1;
-  }
-  return mark.lastIndex;
 }
 
 /** The modules that a text names, those that it extends first. */

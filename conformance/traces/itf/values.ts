@@ -12,7 +12,22 @@
  * | model value | its name as a string, or `name_OF_TYPE`; the decoder needs the list of model values |
  * | set that cannot be enumerated | `{"#unserializable": text}`; refused when decoding |
  */
-import { type Heap, type Id, K_BOOL, K_FN, K_INT, K_MODEL, K_REC, K_SEQ, K_SET, K_STR, sequenceOf, setOf } from '../../checker/internal.ts';
+import {
+  functionOf,
+  type Heap,
+  type Id,
+  K_BOOL,
+  K_FN,
+  K_INT,
+  K_MODEL,
+  K_REC,
+  K_SEQ,
+  K_SET,
+  K_STR,
+  pushed,
+  sequenceOf,
+  setOf,
+} from '../../checker/internal.ts';
 import { type JsonNode, refuse } from './json.ts';
 import type { ApalacheType } from './types.ts';
 
@@ -192,26 +207,11 @@ function decodeRecord(context: DecodeContext, node: ObjectNode, type: MaybeType)
   return recordOf(context.heap, new Map(fields));
 }
 
-/** Builds a function from its entries. @throws TlaError if the keys are not comparable */
-export function functionOf(heap: Heap, values: ReadonlyMap<Id, Id>): Id {
-  const domain = setOf(heap, [...values.keys()]);
-  const base = heap.begin();
-  for (let i = 0; i < heap.size(domain); i++) heap.push(valueAt(values, heap.elem(domain, i)));
-  return heap.fnFrom(domain, base);
-}
-
 /** Builds a record from its fields. */
 export function recordOf(heap: Heap, fields: ReadonlyMap<string, Id>): Id {
   const shape = heap.shape([...fields.keys()]);
   const values = heap.shapeFields(shape).map((name) => valueAt(fields, heap.strVal(name)));
   return heap.recFrom(shape, pushed(heap, values));
-}
-
-/** Pushes the parts of a value onto the heap's stack, and returns the position of the first one. */
-export function pushed(heap: Heap, items: readonly Id[]): number {
-  const base = heap.begin();
-  for (const item of items) heap.push(item);
-  return base;
 }
 
 function valueAt<K>(values: ReadonlyMap<K, Id>, key: K): Id {

@@ -102,9 +102,7 @@ export class ActionCompiler {
     if (this.counters === undefined) return underGuard(this.g, js, ctx, (c) => this.rest(rest, c));
     const then = this.g.branch(ctx);
     this.rest(rest, then);
-    out.line(`if (${js}) {`);
-    out.parts.push(then.block.out);
-    out.line('}');
+    out.enclose(`if (${js}) {`, then);
   }
 
   /** Compiles unreachable code and discards it, so that coverage lists its guards too. */
@@ -180,9 +178,7 @@ export class ActionCompiler {
   private inBlock(ctx: Ctx, f: (ctx: Ctx) => void): void {
     const inner = this.g.branch(ctx);
     f(inner);
-    ctx.block.out.line(this.found === undefined ? '{' : `if (!${this.found}) {`);
-    ctx.block.out.parts.push(inner.block.out);
-    ctx.block.out.line('}');
+    ctx.block.out.enclose(this.found === undefined ? '{' : `if (!${this.found}) {`, inner);
   }
 
   /** A disjunct, or the body of `\E`. The cache of steps may record a large one apart from the others. */

@@ -168,9 +168,7 @@ export function overOutcomes(
     tests.join(' && ') || 'true',
     inner,
   );
-  ctx.block.out.line(`for (const ${u} of ${js}.found) {`);
-  ctx.block.out.parts.push(inner.block.out);
-  ctx.block.out.line('}');
+  ctx.block.out.enclose(`for (const ${u} of ${js}.found) {`, inner);
 }
 
 /**
@@ -197,9 +195,7 @@ export function overElements(
     const inner = g.loop({ ...ctx, assigned });
     const element = g.tmp(inner, { js: `H.elem(${s}, ${i})`, rep: 'id' });
     each(bindElement(g, bound, element, inner), (at) => `${from(at)}(${i} + 1);`);
-    out.line(`const ${name} = (${i}) => {\nif (${i} === H.size(${s})) {`);
-    out.parts.push(after.block.out);
-    out.line('return;\n}');
+    out.enclose(`const ${name} = (${i}) => {\nif (${i} === H.size(${s})) {`, after, 'return;\n}');
     out.parts.push(inner.block.out);
     out.line('};');
     return name;

@@ -139,9 +139,7 @@ export function compileEnabled(g: Gen, action: X, sub: X | undefined, ctx: Ctx):
     }
     const inner = g.branch({ ...at, env: ctx.env });
     const js = g.bool(changed, inner);
-    at.block.out.line(`if (!${flag}) {`);
-    at.block.out.parts.push(inner.block.out);
-    at.block.out.line(`${flag} = ${js};\n}`);
+    at.block.out.enclose(`if (!${flag}) {`, inner, `${flag} = ${js};\n}`);
   };
   new ActionCompiler(g, false, emit, { found: flag }).compile(action, ctx);
   return flag;

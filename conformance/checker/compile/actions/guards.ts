@@ -361,9 +361,7 @@ export class Counter {
     const holds = g.name('t');
     out.line(`const ${holds} = ${js};\nif (${holds}) { ${this.yes} } else { ${this.no} }`);
     if (this.tries) return this.attempt(g, holds, true, out, then.block.out);
-    out.line(`if (${holds}) {`);
-    out.parts.push(then.block.out);
-    out.line('}');
+    out.enclose(`if (${holds}) {`, then);
   }
 
   /**

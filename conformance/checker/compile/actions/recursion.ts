@@ -127,9 +127,7 @@ export class Recursion {
       if (!variant.ends.has(end)) variant.ends.set(end, at.assigned);
       return `k(${[...variant.ends.keys()].indexOf(end)});`;
     });
-    out.line(`const ${variant.name} = (${[...names, 'k'].join(', ')}) => {`);
-    out.parts.push(inner.block.out);
-    out.line('};');
+    out.enclose(`const ${variant.name} = (${[...names, 'k'].join(', ')}) => {`, inner, '};');
     return variant;
   }
 }

@@ -166,7 +166,5 @@ function storeUpdate(g: Gen, to: Path, u: ExceptUpdate, from: number, ctx: Ctx):
   if (/^\d+$/.test(position) || key.pos?.js === position) return storeUpdate(g, next, u, from + 1, ctx);
   const sub = g.branch(ctx);
   storeUpdate(g, next, u, from + 1, sub);
-  out.line(`if (${position} >= 0) {`);
-  out.parts.push(sub.block.out);
-  out.line(`} else unchanged(${g.toId(key)}, ${g.loc(u.loc)});`);
+  out.enclose(`if (${position} >= 0) {`, sub, `} else unchanged(${g.toId(key)}, ${g.loc(u.loc)});`);
 }

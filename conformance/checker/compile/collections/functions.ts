@@ -186,10 +186,7 @@ export function genEndlessFunction(g: Gen, fn: XOf<'fcn'>, ctx: Ctx): Code {
   const [a, name] = [g.name('a'), g.name('l')];
   const inner = g.loop(ctx);
   const js = g.any(fn.body, withArgument(g, fn.bounds, a, inner, fn.loc));
-  const { out } = ctx.block;
-  out.line(`const ${name} = (${a}) => {`);
-  out.parts.push(inner.block.out);
-  out.line(`return ${js};\n};`);
+  ctx.block.out.enclose(`const ${name} = (${a}) => {`, inner, `return ${js};\n};`);
   return deferFunction(g, fn.bounds, name, ctx);
 }
 
@@ -211,10 +208,7 @@ export function genEndlessSet(g: Gen, x: XOf<'setFilter'>, ctx: Ctx): Code {
   const [e, name] = [g.name('e'), g.name('l')];
   const inner = g.loop(ctx);
   const test = g.bool(body, bindElement(g, bound, { js: e, rep: 'id' }, inner));
-  const { out } = ctx.block;
-  out.line(`const ${name} = (${e}) => {`);
-  out.parts.push(inner.block.out);
-  out.line(`return ${test} ? ${TRUE} : ${FALSE};\n};`);
+  ctx.block.out.enclose(`const ${name} = (${e}) => {`, inner, `return ${test} ? ${TRUE} : ${FALSE};\n};`);
   return g.tmp(ctx, { js: `H.defer(${L_FILTER}, ${g.any(bound.set, ctx)}, ${name}, ${constant})`, rep: 'id', lazy: true });
 }
 

@@ -1,11 +1,9 @@
 /** Membership in a set that is known while compiling. */
 import type { X } from '../../semantics/ir.ts';
 import { type Heap, K_MODEL, K_SET, K_STR, L_FCNSET, L_INT, L_NAT, L_PROD, L_RECSET, L_SEQ, L_SUBSET } from '../../values/heap.ts';
-import type { Code, Ctx } from '../generator/code.ts';
+import { bool, type Code, type Ctx } from '../generator/code.ts';
 import type { Gen } from '../generator/gen.ts';
 import { unfold } from '../generator/names.ts';
-
-const bool = (js: string): Code => ({ js, rep: 'bool' });
 
 /** Compiles `x \in a..b` for constant bounds, without listing the interval. */
 function memberOfInterval(g: Gen, e: Code, set: X, ctx: Ctx): Code | undefined {

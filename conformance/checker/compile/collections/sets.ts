@@ -3,15 +3,13 @@ import { nth } from '../../common/cast.ts';
 import type { Loc } from '../../common/errors.ts';
 import type { Binder, ParamSym, X, XOf } from '../../semantics/ir.ts';
 import { K_SET, L_INTERVAL } from '../../values/heap.ts';
-import { type Code, type Ctx, konst } from '../generator/code.ts';
+import { bool, type Code, type Ctx, konst } from '../generator/code.ts';
 import type { Gen, Handlers } from '../generator/gen.ts';
 import { isPower, unfold, unfoldCalls } from '../generator/names.ts';
 import { domainOfPath, elementsOf, isBag, keyAt, keysOf, type Path, pathOf, readPath, segmentMethod } from '../generator/state.ts';
 import { RUN_ALL } from '../runtime/step-cache.ts';
 import { filtered, type Wanted } from './filter.ts';
 import { memberOfKnown } from './membership.ts';
-
-const bool = (js: string): Code => ({ js, rep: 'bool' });
 
 /** Hints for compiling a loop. */
 interface Loop {
@@ -91,9 +89,7 @@ function overFilter(g: Gen, x: XOf<'setFilter'>, at: Ctx, ctx: Ctx, body: (eleme
     if (test === 'false') return;
     const then = g.branch(inner);
     body(element, { ...then, env: ctx.env, mode: ctx.mode });
-    inner.block.out.line(`if (${test}) {`);
-    inner.block.out.parts.push(then.block.out);
-    inner.block.out.line('}');
+    inner.block.out.enclose(`if (${test}) {`, then);
   };
   forEach(g, x.bound.set, { ...ctx, env: at.env, mode: at.mode }, each, { ...wanting(x.bound, x.body, at), isOfSteps });
 }
@@ -205,9 +201,7 @@ export function genQuant(g: Gen, x: XOf<'quant'>, ctx: Ctx): Code {
     inner.block.out.line(`if (${found ? c : `!${c}`}) { ${t} = ${found}; break ${label}; }`);
   };
   forEachBinding(g, x.bounds, scope, each, { formula: x.body, isPremise: !found });
-  out.line(`let ${t} = ${!found};\n${label}: {`);
-  out.parts.push(scope.block.out);
-  out.line('}');
+  out.enclose(`let ${t} = ${!found};\n${label}: {`, scope);
   return bool(t);
 }
 
@@ -255,9 +249,7 @@ function allOf(g: Gen, items: readonly { path: Path; set: X }[], ctx: Ctx): Code
     const sub = g.branch(ctx);
     const nested = path.shape.k === 'atom' ? undefined : pathMember(g, path, set, sub);
     const c = nested ?? memberOf(g, g.tmp(sub, readPath(g, path)), set, sub);
-    out.line(`if (${t}) {`);
-    out.parts.push(sub.block.out);
-    out.line(`${t} = ${c.js};\n}`);
+    out.enclose(`if (${t}) {`, sub, `${t} = ${c.js};\n}`);
   }
   return bool(t);
 }
@@ -369,19 +361,14 @@ function memberOfUnion(g: Gen, e: Code, sets: X, ctx: Ctx): Code | undefined {
   } else {
     for (const s of x.items) scope.block.out.line(`if (${memberOf(g, e, s, scope).js}) { ${t} = true; break ${label}; }`);
   }
-  ctx.block.out.line(`let ${t} = false;\n${label}: {`);
-  ctx.block.out.parts.push(scope.block.out);
-  ctx.block.out.line('}');
+  ctx.block.out.enclose(`let ${t} = false;\n${label}: {`, scope);
   return bool(t);
 }
 
 function both(g: Gen, first: string, sub: Ctx, second: string, ctx: Ctx, op: '&&' | '||'): Code {
   if (sub.block.out.empty) return bool(`(${first} ${op} ${second})`);
   const t = g.name('b');
-  const { out } = ctx.block;
-  out.line(`let ${t} = ${first};\nif (${op === '&&' ? t : `!${t}`}) {`);
-  out.parts.push(sub.block.out);
-  out.line(`${t} = ${second};\n}`);
+  ctx.block.out.enclose(`let ${t} = ${first};\nif (${op === '&&' ? t : `!${t}`}) {`, sub, `${t} = ${second};\n}`);
   return bool(t);
 }
 

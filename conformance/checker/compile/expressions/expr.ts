@@ -7,7 +7,7 @@ import { NONE, TRUE } from '../../values/heap.ts';
 import { equalInPlace } from '../collections/compare.ts';
 import { anyChanged } from '../generator/arguments.ts';
 import { force } from '../generator/closures.ts';
-import { type Binding, type Code, type Ctx, type Env, konst, lookup, type Placeholder } from '../generator/code.ts';
+import { type Binding, bool, type Code, type Ctx, type Env, konst, lookup, type Placeholder } from '../generator/code.ts';
 import { armsOf, overArms } from '../generator/flat.ts';
 import type { Gen, Handlers } from '../generator/gen.ts';
 import { callLarge, isLargeCall } from '../generator/large.ts';
@@ -19,8 +19,6 @@ import { shared } from '../natives/support.ts';
 import { Source } from '../runtime/reads.ts';
 import { attempt } from '../runtime/tentative.ts';
 import { genPassedCall, genRecursiveCall, genRecursiveFunction, isRecursiveFunction } from './recursive-definitions.ts';
-
-const bool = (js: string): Code => ({ js, rep: 'bool' });
 
 /** Conjunctions (`and`) and disjunctions, evaluated from left to right and no further than needed. */
 function genChain(g: Gen, args: readonly X[], ctx: Ctx, and: boolean): Code {
@@ -38,9 +36,7 @@ function genChain(g: Gen, args: readonly X[], ctx: Ctx, and: boolean): Code {
     } else {
       const t = g.name('b');
       // The next operand runs only if the result is still undecided.
-      ctx.block.out.line(`let ${t} = ${acc};\nif (${and ? t : `!${t}`}) {`);
-      ctx.block.out.parts.push(sub.block.out);
-      ctx.block.out.line(`${t} = ${c};\n}`);
+      ctx.block.out.enclose(`let ${t} = ${acc};\nif (${and ? t : `!${t}`}) {`, sub, `${t} = ${c};\n}`);
       acc = t;
     }
     if (acc === zero) return bool(zero);

@@ -120,9 +120,7 @@ function fcnBody(g: Gen, op: OpSym, inner: Ctx, memo: string, a: string, loc: Lo
   if (ofFunctions) {
     const again = g.branch(at);
     const { js } = genEndlessFunction(g, body, again);
-    out.line(`if (known === ${BEGUN}) {`);
-    out.parts.push(again.block.out);
-    out.line(`return ${js};\n}\n${memo}.set(${a}, ${BEGUN});\ntry {`);
+    out.enclose(`if (known === ${BEGUN}) {`, again, `return ${js};\n}\n${memo}.set(${a}, ${BEGUN});\ntry {`);
   }
   const value = g.tmpJs(at, g.part(body, at));
   out.line(`if (!H.isDeferred(${value})) ${memo}.set(${a}, ${value});\nreturn ${value};`);

@@ -44,10 +44,7 @@ function cell(g: Gen, c: Closure, ctx: Ctx, inner: Ctx): Code {
     kept = { js: name, rep: 'id', ...(value.lazy === undefined ? {} : { lazy: value.lazy }) };
     c.cells.set(ctx.mode, kept);
   }
-  const { out } = ctx.block;
-  out.line(`if (${kept.js} === -2) {`);
-  out.parts.push(sub.block.out);
-  out.line(`${kept.js} = ${value.rep === 'id' ? value.js : g.toId(value)};\n}`);
+  ctx.block.out.enclose(`if (${kept.js} === -2) {`, sub, `${kept.js} = ${value.rep === 'id' ? value.js : g.toId(value)};\n}`);
   if (value.konst !== undefined) return value;
   return value.rep === 'bool' ? { js: `(${kept.js} === ${TRUE})`, rep: 'bool' } : kept;
 }

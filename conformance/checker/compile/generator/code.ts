@@ -71,6 +71,11 @@ export class Out {
     this.parts.push(text);
   }
 
+  /** Writes the statements of an inner scope between an opening and a closing line. */
+  enclose(opening: string, { block }: Ctx, closing = '}'): void {
+    this.parts.push(opening, block.out, closing);
+  }
+
   placeholder(): Placeholder {
     const p = { text: '' };
     this.parts.push(p);
@@ -245,3 +250,5 @@ export function assignedKey({ assigned }: Pick<Ctx, 'assigned'>, from = 0): stri
     .sort()
     .join(' ');
 }
+
+export const bool = (js: string): Code => ({ js, rep: 'bool' });

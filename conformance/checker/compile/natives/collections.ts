@@ -3,13 +3,12 @@ import { type Loc, TlaError } from '../../common/errors.ts';
 import type { Arg } from '../../semantics/ir.ts';
 import { Heap, K_LONG, TRUE } from '../../values/heap.ts';
 import { forEach } from '../collections/sets.ts';
-import type { Code, Ctx } from '../generator/code.ts';
+import { bool, type Code, type Ctx } from '../generator/code.ts';
 import type { Gen } from '../generator/gen.ts';
 import { unfold } from '../generator/names.ts';
 import {
   accumulate,
   applyOperator,
-  bool,
   elementsOf,
   id,
   int,
@@ -20,6 +19,7 @@ import {
   orders,
   overSequence,
   passed,
+  pushed,
   sequence,
   sequenceOf,
   setOf,
@@ -123,9 +123,7 @@ function foldFunction(g: Gen, args: readonly Arg[], ctx: Ctx, loc: Loc): Code {
     const inner = g.loop(scope);
     const e = g.tmp(inner, id(`H.fnValue(${f}, ${i})`));
     body(inner, (acc) => applyOperator(g, operator(args, 0), [e, acc], inner, loc));
-    scope.block.out.line(`for (let ${i} = 0, ${i}n = ${g.at(loc, `${size}(H, ${f})`)}; ${i} < ${i}n; ${i}++) {`);
-    scope.block.out.parts.push(inner.block.out);
-    scope.block.out.line('}');
+    scope.block.out.enclose(`for (let ${i} = 0, ${i}n = ${g.at(loc, `${size}(H, ${f})`)}; ${i} < ${i}n; ${i}++) {`, inner);
   });
 }
 
@@ -200,11 +198,7 @@ function antiFunction(heap: Heap, f: number): number {
 /** TLC's Permutations(S): all bijections of a finite set onto itself, as functions. */
 export function permutations(heap: Heap, set: number): number {
   if (!heap.isSet(set)) wrongArgument(heap, 'first', 'Permutations', 'finite set', set);
-  const images = orders(heap, elementsOf(heap, set)).map((order) => {
-    const base = heap.begin();
-    for (const v of order) heap.push(v);
-    return heap.fnFrom(set, base);
-  });
+  const images = orders(heap, elementsOf(heap, set)).map((order) => heap.fnFrom(set, pushed(heap, order)));
   return setOf(heap, images);
 }
 
@@ -277,9 +271,7 @@ function copiesOf(heap: Heap, b: number, which: string, name: string, check: 'fu
 }
 
 function bagOf(heap: Heap, copies: Copies): number {
-  const keys = heap.begin();
-  for (const e of copies.keys()) heap.push(e);
-  const domain = heap.setFrom(keys);
+  const domain = setOf(heap, [...copies.keys()]);
   const base = heap.begin();
   for (let i = 0; i < heap.size(domain); i++) heap.push(heap.int(copies.get(heap.elem(domain, i)) ?? 0));
   return heap.fnFrom(domain, base);
@@ -352,9 +344,7 @@ function foldBag(g: Gen, args: readonly Arg[], ctx: Ctx, loc: Loc): Code {
     const e = g.name('e');
     const inner = g.loop(scope);
     body(inner, (acc) => applyOperator(g, operator(args, 0), [acc, id(e)], inner, loc));
-    scope.block.out.line(`for (const ${e} of ${g.at(loc, `${list}(H, ${b})`)}) {`);
-    scope.block.out.parts.push(inner.block.out);
-    scope.block.out.line('}');
+    scope.block.out.enclose(`for (const ${e} of ${g.at(loc, `${list}(H, ${b})`)}) {`, inner);
   });
 }
 

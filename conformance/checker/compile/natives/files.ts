@@ -27,10 +27,6 @@ export function outside(module: string, name: string, f: (outside: Outside, heap
   };
 }
 
-function textOf(from: Outside, heap: Heap, name: string, path: number): string {
-  return heap.kind(path) === K_STR ? from.read(heap.strVal(path)) : wrongArgument(heap, 'first', name, 'string', path);
-}
-
 /** Converts JSON arrays to sequences, objects to records, and numbers to 32-bit integers. null is an error. */
 function fromJson(heap: Heap, node: unknown, run: Run): number {
   if (typeof node === 'string') return heap.str(node);
@@ -67,7 +63,8 @@ export const IO_ENV: NativeTable = {
 };
 
 function jsonReader(name: string, read: (heap: Heap, text: string, run: Run) => number): Native {
-  return (g, ...call) => outside('Json', name, (from, heap, path) => read(heap, textOf(from, heap, name, path), g.model.run))(g, ...call);
+  return (g, ...call) =>
+    outside('Json', name, (from, heap, path) => read(heap, from.read(textArgument(heap, path, 'first', name)), g.model.run))(g, ...call);
 }
 
 export const JSON_FILES: NativeTable = {
@@ -84,7 +81,7 @@ export const JSON_FILES: NativeTable = {
 /** The lines of a file; none where there is no such file, as in TLC. */
 function linesOf(from: Outside, heap: Heap, name: string, path: number): readonly string[] {
   if (heap.kind(path) === K_STR && from.exists?.(heap.strVal(path)) === false) return [];
-  const lines = textOf(from, heap, name, path).split(/\r\n|\n|\r/);
+  const lines = from.read(textArgument(heap, path, 'first', name)).split(/\r\n|\n|\r/);
   return lines.at(-1) === '' ? lines.slice(0, -1) : lines;
 }
 

@@ -4,7 +4,7 @@
  */
 import { TlaError } from '../../common/errors.ts';
 import { FALSE, type Heap, K_FN, K_MODEL, K_REC, K_SET, K_STR, TRUE } from '../../values/heap.ts';
-import { sequenceOf, setOf } from './support.ts';
+import { functionOf, sequenceOf, setOf } from './support.ts';
 
 const KIND = { bool: 0, int: 1, string: 3, record: 4, set: 5, tuple: 7, function: 9, model: 21, interval: 23, before: 26 } as const;
 
@@ -134,20 +134,11 @@ class Reader {
     if (this.byte() !== 0) return this.pairs(size);
     const low = this.int();
     this.int();
-    return this.functionOf(this.many(size).map((v, i) => [this.heap.int(low + i), v] as const));
+    return functionOf(this.heap, new Map(this.many(size).map((v, i) => [this.heap.int(low + i), v] as const)));
   }
 
   private pairs(size: number): number {
-    return this.functionOf(Array.from({ length: size }, () => [this.value(), this.value()] as const));
-  }
-
-  private functionOf(pairs: readonly (readonly [key: number, value: number])[]): number {
-    const { heap } = this;
-    const values = new Map(pairs);
-    const domain = setOf(heap, [...values.keys()]);
-    const base = heap.begin();
-    for (let i = 0; i < heap.size(domain); i++) heap.push(values.get(heap.elem(domain, i)) ?? FALSE);
-    return heap.fnFrom(domain, base);
+    return functionOf(this.heap, new Map(Array.from({ length: size }, () => [this.value(), this.value()] as const)));
   }
 
   private many(size: number): readonly number[] {

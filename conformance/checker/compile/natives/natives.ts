@@ -7,7 +7,7 @@ import type { Loc } from '../../common/errors.ts';
 import type { Arg, X } from '../../semantics/ir.ts';
 import { L_INTERVAL } from '../../values/kinds.ts';
 import { forEach } from '../collections/sets.ts';
-import { type Code, type Ctx, isSimple, konst } from '../generator/code.ts';
+import { bool, type Code, type Ctx, isSimple, konst } from '../generator/code.ts';
 import type { Gen } from '../generator/gen.ts';
 import { unfold } from '../generator/names.ts';
 import { keysOf, segmentMethod } from '../generator/state.ts';
@@ -16,7 +16,7 @@ import { CSV_EFFECTS, CSV_FILES, IO_EFFECTS, IO_ENV, IO_FILES, JSON_EFFECTS, JSO
 import { shortText, textWriter } from './intervals.ts';
 import { JSON_MODULE } from './json.ts';
 import { POSSIBLE, RANDOMIZATION, TLC_EXT_RUN, TLC_RUN } from './run.ts';
-import { applyOperator, bool, certainText, id, int, library, method, type Native, statement, table, value } from './support.ts';
+import { applyOperator, certainText, id, int, library, method, type Native, statement, table, value } from './support.ts';
 import { GRAPH_VIZ, STATISTICS, TLC_EXT_TOOLS, TLC_EXT_TRACE, VECTOR_CLOCKS } from './tools.ts';
 import { BITWISE, COMBINATORICS, IO_UTILS, SVG, TLC_EXT } from './values.ts';
 
@@ -76,9 +76,7 @@ function keptSelection(g: Gen, s: string, test: Arg, ctx: Ctx, loc: Loc): Code |
   const inner = g.loop(ctx);
   const js = g.toBool(applyOperator(g, test, [id('e')], inner, loc), loc);
   const f = g.name('f');
-  ctx.block.out.line(`const ${f} = (e) => {`);
-  ctx.block.out.parts.push(inner.block.out);
-  ctx.block.out.line(`return ${js};\n};`);
+  ctx.block.out.enclose(`const ${f} = (e) => {`, inner, `return ${js};\n};`);
   return id(g.tmpJs(ctx, g.at(loc, `${g.ref('kept', new Selection())}.of(H, ${s}, ${f})`)));
 }
 
@@ -88,10 +86,7 @@ function sortSeq(g: Gen, args: readonly Arg[], ctx: Ctx, loc: Loc): Code {
   const inner = g.loop(ctx);
   const before = g.toBool(applyOperator(g, nth(args, 1), [id('a'), id('b')], inner, loc), loc);
   const f = g.name('f');
-  const { out } = ctx.block;
-  out.line(`const ${f} = (a, b) => {`);
-  out.parts.push(inner.block.out);
-  out.line(`return ${before};\n};`);
+  ctx.block.out.enclose(`const ${f} = (a, b) => {`, inner, `return ${before};\n};`);
   return id(g.at(loc, `SORT(${s}, ${f})`));
 }
 

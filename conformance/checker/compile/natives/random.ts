@@ -2,7 +2,7 @@
 import { TlaError } from '../../common/errors.ts';
 import { type Chance, someOf } from '../../values/chance.ts';
 import { Heap, type Id, K_SET, L_CAP, L_CUP, L_FCNSET, L_INTERVAL, L_KSUBSET, L_PROD, L_RECSET, L_SUBSET } from '../../values/heap.ts';
-import { elementsOf, sequenceOf, setOf, wrongArgument } from './support.ts';
+import { elementsOf, pushed, sequenceOf, setOf, wrongArgument } from './support.ts';
 
 /** RandomSubset lists a set with at most this many elements. */
 const LISTED = 1 << 16;
@@ -14,11 +14,12 @@ export function randomElement(heap: Heap, chance: Chance, set: Id): Id {
   if (heap.sizeBound(set) === Infinity) throw new TlaError('evaluation', `RandomElement needs a finite set, not ${heap.toText(set)}`);
   const [first = set, ...others] = heap.kind(set) === K_SET ? [] : heap.parts(set);
   const draw = (sets: readonly Id[]): Id[] => sets.map((s) => randomElement(heap, chance, s));
+  const over = (values: readonly Id[]): Id => heap.fnFrom(heap.norm(first), pushed(heap, values));
   switch (heap.kind(set)) {
     case L_FCNSET:
-      return functionOf(heap, first, draw(new Array<Id>(heap.size(heap.norm(first))).fill(others[0] ?? set)));
+      return over(draw(new Array<Id>(heap.size(heap.norm(first))).fill(others[0] ?? set)));
     case L_RECSET:
-      return functionOf(heap, first, draw(others));
+      return over(draw(others));
     case L_PROD:
       return sequenceOf(heap, draw([first, ...others]));
     case L_INTERVAL:
@@ -26,13 +27,6 @@ export function randomElement(heap: Heap, chance: Chance, set: Id): Id {
     default:
       return (heap.isEnumerable(set) ? undefined : withoutListing(heap, chance, set)) ?? fromList(heap, chance, heap.norm(set));
   }
-}
-
-function functionOf(heap: Heap, domain: Id, values: readonly Id[]): Id {
-  const keys = heap.norm(domain);
-  const base = heap.begin();
-  for (const value of values) heap.push(value);
-  return heap.fnFrom(keys, base);
 }
 
 function fromList(heap: Heap, chance: Chance, set: Id): Id {

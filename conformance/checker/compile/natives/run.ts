@@ -11,6 +11,7 @@ import { polynomialOf } from './java-values.ts';
 import { randomElement, randomSetOfSubsets, randomSubset } from './random.ts';
 import {
   applyOperator,
+  functionOf,
   id,
   int,
   type Native,
@@ -247,14 +248,7 @@ function aroundStep(action: Loc, sub: Loc): Loc {
 /** Maps each numbered register to its values per worker. There is only one worker. */
 function allRegisters({ registers }: Run, heap: Heap): number {
   const numbers = [...registers.keys()].filter((key) => typeof key === 'number').sort((a, b) => a - b);
-  const domain = setOf(
-    heap,
-    numbers.map((n) => heap.int(n)),
-  );
-  const values = numbers.map((n) => sequenceOf(heap, [registers.get(n) ?? 0]));
-  const base = heap.begin();
-  for (const v of values) heap.push(v);
-  return heap.fnFrom(domain, base);
+  return functionOf(heap, new Map(numbers.map((n) => [heap.int(n), sequenceOf(heap, [registers.get(n) ?? 0])])));
 }
 
 /** The register that stands for the counts of `_POSSIBLE`. */
@@ -310,9 +304,7 @@ const tlcCache: Native = (g, args, ctx) => {
   const inner = g.branch(ctx);
   const js = g.id(x, inner);
   const { out } = ctx.block;
-  out.line(`let ${t} = ${kept}.get(${key});\nif (${t} === undefined) {`);
-  out.parts.push(inner.block.out);
-  out.line(`${t} = ${js};\n${kept}.set(${key}, ${t});\n}`);
+  out.enclose(`let ${t} = ${kept}.get(${key});\nif (${t} === undefined) {`, inner, `${t} = ${js};\n${kept}.set(${key}, ${t});\n}`);
   return id(t);
 };
 

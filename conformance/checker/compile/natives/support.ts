@@ -12,7 +12,6 @@ export type Native = (g: Gen, args: readonly Arg[], ctx: Ctx, loc: Loc) => Code;
 export type NativeTable = Readonly<Record<string, Native>>;
 
 export const int = (js: string): Code => ({ js, rep: 'int' });
-export const bool = (js: string): Code => ({ js, rep: 'bool' });
 export const id = (js: string): Code => ({ js, rep: 'id' });
 
 /** Prefixes the name of each operator in a table with its module. */
@@ -48,10 +47,7 @@ export function passed(g: Gen, op: Arg, arity: number, ctx: Ctx, loc: Loc): stri
   const inner = g.loop(ctx);
   const js = g.toId(applyOperator(g, op, names.map(id), inner, loc));
   const f = g.name('f');
-  const { out } = ctx.block;
-  out.line(`const ${f} = (${names.join(', ')}) => {`);
-  out.parts.push(inner.block.out);
-  out.line(`return ${js};\n};`);
+  ctx.block.out.enclose(`const ${f} = (${names.join(', ')}) => {`, inner, `return ${js};\n};`);
   return f;
 }
 
@@ -95,10 +91,32 @@ export function orders(heap: Heap, values: readonly number[]): number[][] {
   return out;
 }
 
-export function setOf(heap: Heap, values: readonly number[]): number {
+/** Pushes the parts of a value onto the heap's stack, and returns the position of the first one. */
+export function pushed(heap: Heap, values: readonly number[]): number {
   const base = heap.begin();
   for (const v of values) heap.push(v);
-  return heap.setFrom(base);
+  return base;
+}
+
+/** @throws TlaError if the elements are not comparable */
+export function setOf(heap: Heap, values: readonly number[]): number {
+  return heap.setFrom(pushed(heap, values));
+}
+
+export function sequenceOf(heap: Heap, values: readonly number[]): number {
+  return heap.seqFrom(pushed(heap, values));
+}
+
+/** Builds a function from its entries. @throws TlaError if the keys are not comparable */
+export function functionOf(heap: Heap, values: ReadonlyMap<number, number>): number {
+  const domain = setOf(heap, [...values.keys()]);
+  const base = heap.begin();
+  for (let i = 0; i < heap.size(domain); i++) {
+    const image = values.get(heap.elem(domain, i));
+    if (image === undefined) throw new Error('internal: a function has no value for an element of its domain');
+    heap.push(image);
+  }
+  return heap.fnFrom(domain, base);
 }
 
 export function recordOf(heap: Heap, fields: Readonly<Record<string, number>>): number {
@@ -107,12 +125,6 @@ export function recordOf(heap: Heap, fields: Readonly<Record<string, number>>): 
   const base = heap.begin();
   for (const name of heap.shapeFields(shape)) heap.push(values.get(name) ?? 0);
   return heap.recFrom(shape, base);
-}
-
-export function sequenceOf(heap: Heap, values: readonly number[]): number {
-  const base = heap.begin();
-  for (const v of values) heap.push(v);
-  return heap.seqFrom(base);
 }
 
 /** The elements of an explicit set. */

@@ -3,11 +3,10 @@ import { TlaError } from '../../common/errors.ts';
 import type { X } from '../../semantics/ir.ts';
 import type { Run } from '../../semantics/run.ts';
 import { type Heap, K_REC, K_STR } from '../../values/heap.ts';
-import type { Code } from '../generator/code.ts';
+import { bool, type Code } from '../generator/code.ts';
 import { fingerprint } from './java-values.ts';
 import { onRun, runOf } from './run.ts';
 import {
-  bool,
   elementsOf,
   id,
   int,
@@ -193,9 +192,7 @@ const assertError: Native = (g, args, ctx, loc) => {
   const js = g.any(value(args, 1), inner);
   const f = g.name('f');
   const { out } = ctx.block;
-  out.line(`const ${f} = () => {`);
-  out.parts.push(inner.block.out);
-  out.line(`return ${js};\n};`);
+  out.enclose(`const ${f} = () => {`, inner, `return ${js};\n};`);
   const result = g.name('t');
   out.line(`const ${result} = ${g.at(loc, `${shared(g, 'AssertError', failsWith)}(H, ${words}, ${f})`)};`);
   return bool(result);

@@ -13,7 +13,7 @@ import { FUNCTIONS, genEndlessFunction, genEndlessSet, isEndless } from '../coll
 import { forEach, genMember, genUnionOfPowers, memberOf, SETS } from '../collections/sets.ts';
 import { arg, CONTROL, drawn, LOGIC } from '../expressions/expr.ts';
 import { genRecursiveApply } from '../expressions/recursive-definitions.ts';
-import { type Binding, type Code, type Ctx, type Env, konst, lookup, type Member } from '../generator/code.ts';
+import { type Binding, bool, type Code, type Ctx, type Env, konst, lookup, type Member } from '../generator/code.ts';
 import { Gen, type Handler, type Handlers } from '../generator/gen.ts';
 import { memoized } from '../generator/memo.ts';
 import { link } from '../generator/runtime.ts';
@@ -21,8 +21,6 @@ import { domainOfPath, keysOf, segmentName } from '../generator/state.ts';
 import { type Layout, plainLayout } from '../runtime/layout.ts';
 
 type Primitive = (g: Gen, x: XOf<'prim'>, ctx: Ctx) => Code;
-
-const bool = (js: string): Code => ({ js, rep: 'bool' });
 
 /** A set operator of the heap; the result is lazy where an operand may be. */
 function setOperator(method: string): Primitive {

@@ -363,9 +363,7 @@ function actionFunction(g: Gen, group: readonly ActionInstance[], guards: GuardT
   const emit = (at: Ctx): void =>
     counters === undefined ? emitNext(g, at, inst) : counters.step(at.block.out, () => emitNext(g, at, inst));
   new ActionCompiler(g, false, emit, { counters, steps: true }).compile(inst.x, ctx);
-  g.link.globals.line(`function ${name}(${[number, ...params].join(', ')}) {`);
-  g.link.globals.parts.push(ctx.block.out);
-  g.link.globals.line('}');
+  g.link.globals.enclose(`function ${name}(${[number, ...params].join(', ')}) {`, ctx);
   return name;
 }
 
@@ -373,9 +371,7 @@ function predicate(g: Gen, x: X, mode: Mode): string {
   const name = g.name('pred');
   const ctx = { ...g.root(mode, true), unrecorded: true };
   const js = g.bool(x, ctx);
-  g.link.globals.line(`function ${name}() {`);
-  g.link.globals.parts.push(ctx.block.out);
-  g.link.globals.line(`return ${js};\n}`);
+  g.link.globals.enclose(`function ${name}() {`, ctx, `return ${js};\n}`);
   return name;
 }
 
@@ -418,9 +414,7 @@ function valueFunction(g: Gen, x: X, mode: Mode): string {
   const name = g.name('val');
   const ctx = { ...g.root(mode, true), unrecorded: true };
   const js = g.id(x, ctx);
-  g.link.globals.line(`function ${name}() {`);
-  g.link.globals.parts.push(ctx.block.out);
-  g.link.globals.line(`return ${js};\n}`);
+  g.link.globals.enclose(`function ${name}() {`, ctx, `return ${js};\n}`);
   return name;
 }
 
@@ -473,9 +467,7 @@ function valueCall(g: Gen, name: string, mode: Mode): string {
   const { ctx, params } = within(g, op, { ...g.root(mode, true), unrecorded: true });
   const js = g.name('call');
   const value = g.part(bodyOf(op), ctx);
-  g.link.globals.line(`function ${js}(${params.join(', ')}) {`);
-  g.link.globals.parts.push(ctx.block.out);
-  g.link.globals.line(`return ${value};\n}`);
+  g.link.globals.enclose(`function ${js}(${params.join(', ')}) {`, ctx, `return ${value};\n}`);
   return js;
 }
 
