@@ -220,7 +220,7 @@ describe('a failure of a built-in protocol', () => {
 
   it('a violated property without a custom explanation is described by its TLA+ comment and source', async () => {
     const { failure } = (await follow('paxos SameChoice_bug', '1.0.0.1.0.1.0.0.0.2.0')).at(-1) ?? {};
-    expect(failure?.sentence).toMatch(/^p1 broke the rule that nothing that was forgotten counts for a choice/);
+    expect(failure?.sentence).toMatch(/^p1 broke the rule that the discarded messages do not change which values are chosen/);
     expect(failure?.excerpt?.path).toMatch(/UnrolledDuel.tla$/);
   });
 

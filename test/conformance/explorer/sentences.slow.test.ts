@@ -199,6 +199,6 @@ describe('a headline', () => {
 
   it('in a state after the violating step, the explorer says that the state breaks the property, and blames no server', async () => {
     const { failure } = await viewOf('paxos SameChoice_bug', '1.0.0.1.0.1.0.0.0.2.0.0');
-    expect(failure?.sentence).toMatch(/^This state breaks the rule that nothing that was forgotten/);
+    expect(failure?.sentence).toMatch(/^This state breaks the rule that the discarded messages/);
   });
 });
