@@ -1,6 +1,5 @@
 /** Plants bugs in code and in specifications. These exports also run in a browser. */
 export {
-  type AnySubject,
   anySubject,
   type Bound,
   type BugReport,
@@ -8,7 +7,6 @@ export {
   type Catalogue,
   type Equivalent,
   type KnownMutants,
-  type LoadModule,
   type Mutant,
   type Properties,
   propertiesOf,

@@ -1,15 +1,6 @@
 /** Plausible bugs in an implementation of MultiPaxos, as edits to src/multi-paxos. */
 import { invariants, stepProperties } from '../../../src/multi-paxos/index.ts';
-import {
-  type AnySubject,
-  anySubject,
-  boundByModels,
-  type Catalogue,
-  type LoadModule,
-  type Mutant,
-  propertiesOf,
-  type Story,
-} from '../../mutation/index.ts';
+import { boundByModels, type Catalogue, type Mutant, propertiesOf, type Story } from '../../mutation/index.ts';
 import { type Module, multiPaxosBinding, multiPaxosConfig } from './binding.ts';
 import { extendedBounds } from './mutants-extended.ts';
 import { membersBounds } from './mutants-members.ts';
@@ -295,27 +286,18 @@ const reads: readonly Mutant[] = [
   },
 ];
 
-/** Binds a mutated copy of src/multi-paxos/index.ts. */
-async function subject(load: LoadModule): Promise<AnySubject> {
-  const mutated = await load<Module>();
-  return anySubject({
-    mutant: multiPaxosBinding(mutated.multiPaxos),
-    original: multiPaxosBinding(),
-    limits: { states: 50_000, walks: 300, steps: 40 },
-    properties: (constant) => propertiesOf(multiPaxosConfig(constant), { invariants, stepProperties }),
-  });
-}
+const core = boundByModels('multi-paxos', (own?: Module) => multiPaxosBinding(own?.multiPaxos), {
+  limits: { states: 50_000, walks: 300, steps: 40 },
+  properties: (constant) => propertiesOf(multiPaxosConfig(constant), { invariants, stepProperties }),
+});
 
 /** Running replicas are judged by their models alone, because no property describes a skipped step. */
 const step = boundByModels('multi-paxos/step', (own?: Module) => multiPaxosStepBinding(own?.multiPaxosStep, own));
 
 /** The mutants of MultiPaxos: M1 to M11 are X1 to X11 of Paxos, M12 is the control. */
 export const multiPaxosMutants: Catalogue = {
-  protocol: 'multi-paxos',
+  ...core,
   entry: 'src/multi-paxos/index.ts',
-  spec: multiPaxosBinding().spec,
-  models: multiPaxosBinding().models,
   mutants: [...paxos, ...log, ...reads],
-  subject,
   others: [step, ...snapshotsBounds, ...membersBounds, ...extendedBounds],
 };

@@ -1,6 +1,6 @@
 /** Plausible bugs in an implementation of Paxos, as edits to src/paxos. */
 import { invariants, stepProperties } from '../../../src/paxos/index.ts';
-import { type AnySubject, anySubject, type Catalogue, type LoadModule, type Mutant, propertiesOf } from '../../mutation/index.ts';
+import { boundByModels, type Catalogue, type Mutant, propertiesOf } from '../../mutation/index.ts';
 import { paxosBinding, paxosConfig } from './binding.ts';
 
 const ACTIONS = 'src/paxos/actions.ts';
@@ -131,22 +131,13 @@ const mutants: readonly Mutant[] = [
   },
 ];
 
-/** Binds a mutated copy of src/paxos/index.ts. */
-async function subject(load: LoadModule): Promise<AnySubject> {
-  const mutated = await load<typeof import('../../../src/paxos/index.ts')>();
-  return anySubject({
-    mutant: paxosBinding(mutated.paxos, mutated.majorities),
-    original: paxosBinding(),
-    properties: (constant) => propertiesOf(paxosConfig(constant), { invariants, stepProperties }),
-  });
-}
+const core = boundByModels('paxos', (own?: typeof import('../../../src/paxos/index.ts')) => paxosBinding(own?.paxos, own?.majorities), {
+  properties: (constant) => propertiesOf(paxosConfig(constant), { invariants, stepProperties }),
+});
 
 /** The mutants X1 to X12 of Paxos; X12 is the control. */
 export const paxosMutants: Catalogue = {
-  protocol: 'paxos',
+  ...core,
   entry: 'src/paxos/index.ts',
-  spec: paxosBinding().spec,
-  models: paxosBinding().models,
   mutants,
-  subject,
 };

@@ -1,7 +1,7 @@
 /** Bugs in the two models without messages, as changes to src/pull-raft/reconfig.ts and arbiters.ts. */
 import type { Tagged } from '../../../src/core/index.ts';
 import { reconfig } from '../../../src/pull-raft/index.ts';
-import { anySubject, type Bound, type Catalogue, type Mutant, type Story } from '../../mutation/index.ts';
+import { type Bound, boundByModels, type Catalogue, type Mutant, type Story } from '../../mutation/index.ts';
 import type { Binding } from '../../runner/index.ts';
 import { pullRaftArbitersBinding } from './arbiters.ts';
 import type { Code } from './binding.ts';
@@ -142,15 +142,8 @@ const ofArbiters: readonly Mutant[] = [
 
 /** Binds one of the two models. The search for a violated invariant visits at most `states` states. */
 function bound<A extends Tagged>(protocol: string, states: number, bind: (own?: Code) => Binding<reconfig.ReplicaSet, A>): Bound {
-  const original = bind();
   const limits = { states, walks: 0, steps: 0 };
-  return {
-    protocol,
-    spec: original.spec,
-    models: original.models,
-    subject: async (load) =>
-      anySubject({ mutant: bind(await load<Code>()), original, limits, properties: () => ({ states: reconfig.invariants, steps: {} }) }),
-  };
+  return boundByModels(protocol, bind, { limits, properties: () => ({ states: reconfig.invariants, steps: {} }) });
 }
 
 const changes = bound('pull-raft/reconfig', 20_000, (own) => pullRaftReconfigBinding(own?.reconfig));

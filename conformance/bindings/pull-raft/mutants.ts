@@ -1,18 +1,9 @@
 /** Bugs that implementations of pull-based Raft have had or could have, as changes to src/pull-raft. */
 import { mapValues } from '../../../src/core/index.ts';
 import { type CoreAction, invariants, type ObservedPullRaft, progress, stepProperties } from '../../../src/pull-raft/index.ts';
-import {
-  type AnySubject,
-  anySubject,
-  boundByModels,
-  type Catalogue,
-  type LoadModule,
-  type Mutant,
-  type Properties,
-  type Story,
-} from '../../mutation/index.ts';
+import { boundByModels, type Catalogue, type Mutant, type Properties, type Story } from '../../mutation/index.ts';
 import type { Plain } from '../../runner/index.ts';
-import { type Code, pullRaftBinding, pullRaftConfig } from './binding.ts';
+import { pullRaftBinding, pullRaftConfig } from './binding.ts';
 import { membersBounds } from './mutants-members.ts';
 import { reconfigBounds } from './mutants-reconfig.ts';
 import { snapshotsBounds } from './mutants-snapshots.ts';
@@ -282,22 +273,15 @@ export function pullRaftProperties(constant: (name: string) => Plain): Propertie
   };
 }
 
-async function subject(load: LoadModule): Promise<AnySubject> {
-  return anySubject({
-    mutant: pullRaftBinding(await load<Code>()),
-    original: pullRaftBinding(),
-    limits: { states: 20_000, walks: 0, steps: 0 },
-    properties: pullRaftProperties,
-  });
-}
+const core = boundByModels('pull-raft', pullRaftBinding, {
+  limits: { states: 20_000, walks: 0, steps: 0 },
+  properties: pullRaftProperties,
+});
 
 /** The mutants P1 to P19. P16 is the control. */
 export const pullRaftMutants: Catalogue = {
-  protocol: 'pull-raft',
+  ...core,
   entry: 'src/pull-raft/index.ts',
-  spec: pullRaftBinding().spec,
-  models: pullRaftBinding().models,
   mutants,
-  subject,
   others: [boundByModels('pull-raft/step', pullRaftStepBinding), ...snapshotsBounds, ...reconfigBounds, ...membersBounds],
 };
