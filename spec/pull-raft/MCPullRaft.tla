@@ -83,6 +83,9 @@ HeartbeatsBound == Sent("HeartbeatRequest") <= MaxHeartbeats /\ Sent("HeartbeatR
 RollbacksBound == \A i \in Server : rollbackId[i] <= MaxRollbacks
 RefusalsBound == Cardinality({m \in msgs : m.type = "RequestVoteResponse" /\ ~ m.voteGranted}) <= MaxRefusals
 
+\* Running members review their sync source after this many heartbeat timeouts. With 0, they choose only the primary.
+SourceReviewInterval == 0
+
 \* Bounds the messages of all types together. A configuration that uses this bound overrides MaxMessages.
 MaxMessages == 0
 MessagesBound == Cardinality(msgs) <= MaxMessages

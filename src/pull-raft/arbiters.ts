@@ -21,7 +21,7 @@ import type { Index } from './types.ts';
 
 /**
  * Arbiters, which vote but store no data, and members that may not run for election (priority 0). This is
- * spec/pull-raft/PullLogArbiters.tla under the same names, and it extends the model in reconfig.ts.
+ * spec/pull-raft/PullLogArbiters.tla under the same names, and it extends the model in reconfig.ts. No server runs it.
  */
 
 /** The constants of the specification. */

@@ -2,8 +2,7 @@
  * A running member. It turns each event into a sequence of the specification's actions, so every safety property of the specification also
  * holds for it. The specification leaves some choices open, and this file makes them:
  *
- * - Only a primary sends heartbeats, and a member pulls from the sender of a heartbeat. Chains of sync sources therefore form only while
- *   the primary changes.
+ * - Only a primary sends heartbeats. A member pulls from their sender, unless sources.ts chooses a secondary.
  * - A query from a member that is up to date waits until there are new entries (MongoDB's awaitData).
  * - A new primary writes its first entry immediately. It does not catch up, because uncommitted entries may be lost.
  * - No configuration is sent before the first membership change. After that, every new primary stamps its configuration with its term and
@@ -28,10 +27,24 @@ import {
   when,
 } from '../core/index.ts';
 import { changeMembers, type MemberChange, notCaughtUp } from '../core/members.ts';
-import { among, ConfigOf, HasCommittedInTerm, Id, IsQuorum, LastIndex, LastTerm, NewerConfig, Overlap, Reported } from './log.ts';
+import {
+  among,
+  ConfigOf,
+  HasCommittedInTerm,
+  Id,
+  IsQuorum,
+  LastIndex,
+  LastPosition,
+  LastTerm,
+  Newer,
+  NewerConfig,
+  Overlap,
+  Reported,
+} from './log.ts';
 import { ConfigIsHeld, LogIsHeld } from './members.ts';
 import { inputs, isBetweenMembers } from './messages.ts';
 import { protocol } from './protocol.ts';
+import { afterHeartbeat, afterTimeout, keepsSource, type Review, shouldSwitch } from './sources.ts';
 import type {
   ConfigRequest,
   HeartbeatRequest,
@@ -57,6 +70,8 @@ export interface RunningMember extends PullRaftState {
   readonly waiting: readonly PullEntriesRequest[];
   /** The membership that this primary is changing to. */
   readonly wanted?: Members;
+  /** Is present only with the option `sources`. */
+  readonly review?: Review;
 }
 
 /** Every event of a running member. */
@@ -110,10 +125,21 @@ function report(c: PullRaftConfig, i: string): Course {
   return when((s) => s.syncSource !== undefined, take(c, i, { type: 'UpdatePosition' }));
 }
 
-/** Answers the waiting queries if the end of the log has moved. */
-function answerWaiting(c: PullRaftConfig, i: string): Course {
+/** True if a continued query has reached the end of the log. */
+function isUpToDate(s: RunningMember, m: PullEntriesRequest): boolean {
+  return m.exclusive && m.index === LastIndex(s);
+}
+
+/** Under load, a member that leaves the primary is slightly ahead of its new source. So its first query may wait too. */
+function mayWait(c: PullRaftConfig, s: RunningMember, m: PullEntriesRequest): boolean {
+  const isEarly = c.sources !== undefined && s.state !== 'Primary' && !m.exclusive && m.index > LastIndex(s);
+  return isEarly || isUpToDate(s, m);
+}
+
+/** Answers the waiting queries, except those for which `stays` is true. */
+function answerWaiting(c: PullRaftConfig, i: string, stays: typeof isUpToDate): Course {
   return (run) => {
-    const due = run.state.waiting.filter((m) => m.index !== LastIndex(run.state));
+    const due = run.state.waiting.filter((m) => !stays(run.state, m));
     if (due.length === 0) return run;
     const waiting = run.state.waiting.filter((m) => !due.includes(m));
     return inTurn(...due.map((m) => sendEntries(c, i, m)))({ ...run, state: { ...run.state, waiting } });
@@ -130,7 +156,7 @@ function settle(c: PullRaftConfig, i: string): Course {
     when((s) => s.state === 'Candidate', lead),
     when((s) => s.state === 'Primary' && s.commitPoint.index < LastIndex(s), take(c, i, { type: 'AdvanceCommitPoint' })),
     when((s) => s.reading.batch.length > 0, take(c, i, { type: 'AnswerReads' })),
-    answerWaiting(c, i),
+    answerWaiting(c, i, (s, m) => mayWait(c, s, m)),
   );
 }
 
@@ -139,11 +165,11 @@ function pull(c: PullRaftConfig, i: string): Course {
   return (run) => take(c, i, { type: run.state.cursor === -1 ? 'PullEntries' : 'GetMore' })(run);
 }
 
-/** Answers a query, or lets it wait if its sender is up to date. */
+/** Answers a query, or lets it wait for new entries. */
 function answerQuery(c: PullRaftConfig, i: string, m: PullEntriesRequest): Course {
   return (run) => {
     const { state } = run;
-    if (!m.exclusive || m.index !== LastIndex(state)) return sendEntries(c, i, m)(run);
+    if (!mayWait(c, state, m)) return sendEntries(c, i, m)(run);
     const waiting = insert(
       state.waiting.filter((known) => known.from !== m.from),
       m,
@@ -159,7 +185,7 @@ function follow(c: PullRaftConfig, i: string, j: string): Course {
 
 /**
  * Handles entries from the sync source. If the logs match, the member reports any progress and asks for more. Otherwise it rolls back or
- * leaves the source, and starts a new query if the source is the current primary.
+ * leaves the source, and starts a new query if the source is the current primary or is ahead.
  */
 function receiveEntries(c: PullRaftConfig, i: string, m: PullEntriesResponse): Course {
   return (run) => {
@@ -169,7 +195,8 @@ function receiveEntries(c: PullRaftConfig, i: string, m: PullEntriesResponse): C
       const getMore = take(c, i, { type: 'GetMore' });
       return inTurn(taken.state.log === log ? ignore : report(c, i), getMore)(taken);
     }
-    const again = m.primary && m.term === currentTerm ? follow(c, i, m.from) : ignore;
+    const isAhead = c.sources !== undefined && Newer(m.position, LastPosition(run.state));
+    const again = isAhead || (m.primary && m.term === currentTerm) ? follow(c, i, m.from) : ignore;
     const goBack = andThen(take(c, i, { type: 'Rollback', m }), again);
     const left = goBack(run);
     return left === run ? andThen(take(c, i, { type: 'LeaveSyncSource', m }), again)(run) : left;
@@ -182,6 +209,17 @@ function installSnapshot(c: PullRaftConfig, i: string, m: PullEntriesResponse): 
   return andThen(take(c, i, { type: 'InitialSync', m }), resume);
 }
 
+/** Handles a response. If its sender is a better source, the member switches first, and reports so that the new chain knows of it. */
+function receiveResponse(c: PullRaftConfig, i: string, m: PullEntriesResponse): Course {
+  const use = m.snapshot === undefined ? receiveEntries(c, i, m) : installSnapshot(c, i, m);
+  return (run) => {
+    if (!shouldSwitch(c, i, run.state, m)) return use(run);
+    const begin = m.index === LastIndex(run.state) ? use : pull(c, i);
+    const introduce = when((s) => s.log === run.state.log, report(c, i));
+    return andThen(take(c, i, { type: 'ChooseSyncSource', j: m.from }), inTurn(begin, introduce))(run);
+  };
+}
+
 /** Merges a report of positions, and forwards it to the sync source if it contains anything new. */
 function receiveReport(c: PullRaftConfig, i: string, m: UpdatePositionRequest): Course {
   return (run) => {
@@ -191,17 +229,20 @@ function receiveReport(c: PullRaftConfig, i: string, m: UpdatePositionRequest): 
 }
 
 /**
- * Handles a heartbeat. If it is in the member's term, its sender is the primary, so the member ends its dry run and pulls from it. A member
- * whose log has diverged from the primary's could wait forever for more entries, so it compares the logs again.
+ * Handles a heartbeat. If it is in the member's term, its sender is the primary, so the member ends its dry run. It pulls from the primary
+ * unless it has a working source that it prefers. A member whose log has diverged from the primary's could wait forever for more entries, so
+ * it compares the logs again.
  */
 function receiveHeartbeat(c: PullRaftConfig, i: string, m: HeartbeatRequest): Course {
   return andThen(take(c, i, { type: 'HandleHeartbeatRequest', m }), (run) => {
     const { state } = run;
     if (m.term !== state.currentTerm) return run;
     const isForked = m.position.term > LastTerm(state) && m.position.index <= LastIndex(state);
-    const known = state.primary === m.from ? run : { ...run, state: { ...state, primary: m.from } };
+    const isKnown = state.primary === m.from;
+    const known = { ...run, state: afterHeartbeat(c, isKnown ? state : { ...state, primary: m.from }) };
+    const choose = isKnown && keepsSource(c, i, state) ? ignore : follow(c, i, m.from);
     const endDryRun = state.state === 'DryRunCandidate' ? take(c, i, { type: 'LoseQuorum', heard: none() }) : ignore;
-    return inTurn(endDryRun, follow(c, i, m.from), isForked ? take(c, i, { type: 'PullEntries' }) : ignore)(known);
+    return inTurn(endDryRun, choose, isForked ? take(c, i, { type: 'PullEntries' }) : ignore)(known);
   });
 }
 
@@ -210,7 +251,7 @@ function handle(c: PullRaftConfig, i: string, message: MemberMessage): Course {
   const settled = (course: Course): Course => andThen(course, settle(c, i));
   return match(message)
     .with({ type: 'PullEntriesRequest' }, (m) => settled(answerQuery(c, i, m)))
-    .with({ type: 'PullEntriesResponse' }, (m) => settled(m.snapshot === undefined ? receiveEntries(c, i, m) : installSnapshot(c, i, m)))
+    .with({ type: 'PullEntriesResponse' }, (m) => settled(receiveResponse(c, i, m)))
     .with({ type: 'UpdatePositionRequest' }, (m) => settled(receiveReport(c, i, m)))
     .with({ type: 'HeartbeatRequest' }, (m) => settled(receiveHeartbeat(c, i, m)))
     .with({ type: 'HeartbeatResponse' }, { type: 'RequestVoteRequest' }, { type: 'RequestVoteResponse' }, { type: 'StepUpRequest' }, (m) =>
@@ -235,11 +276,23 @@ function read(c: PullRaftConfig, i: string, r: string): Course {
 }
 
 /**
- * A primary sends heartbeats. Any other member repeats its query, because the query may have been lost or its source may have restarted.
+ * Repeats the query, because it may have been lost or the source may have restarted. At a review, the member also queries its candidates.
+ * Only a sync source can be queried, so it chooses each candidate in turn, and then its source again.
  */
+function queryAgain(c: PullRaftConfig, i: string): Course {
+  return (run) => {
+    const { state, candidates } = afterTimeout(c, i, run.state);
+    const probes = inTurn(...candidates.map((j) => follow(c, i, j)));
+    if (state.syncSource === undefined) return probes({ ...run, state });
+    const back = take(c, i, { type: 'ChooseSyncSource', j: state.syncSource });
+    return inTurn(andThen(probes, back), pull(c, i))({ ...run, state });
+  };
+}
+
+/** A primary sends heartbeats. Any other member answers the first queries that still wait, and queries again. */
 function onHeartbeatTimeout(c: PullRaftConfig, i: string): Course {
   const lead = inTurn(take(c, i, { type: 'StartReadRound' }), heartbeats(c, i), settle(c, i));
-  return (run) => (run.state.state === 'Primary' ? lead : pull(c, i))(run);
+  return (run) => (run.state.state === 'Primary' ? lead : inTurn(answerWaiting(c, i, isUpToDate), queryAgain(c, i)))(run);
 }
 
 // Membership changes.

@@ -114,6 +114,13 @@ export interface PullRaftConfig {
   readonly sourceTermChecked: boolean;
   /** A member may pull from a secondary. */
   readonly chaining: boolean;
+  /** How a running member chooses among the secondaries. This needs `chaining` and `cursor`. By default, it chooses only the primary. */
+  readonly sources?: {
+    /** The members to pull from instead of the primary, best first. A member ignores the names from its own name on. */
+    readonly preferred: readonly string[];
+    /** The number of heartbeat timeouts between two reviews of the source. */
+    readonly interval: number;
+  };
   /** A member asks whether it would be elected before it raises its term. */
   readonly dryRun: boolean;
   /** A member may continue a query after the last entry that it received, without comparing the logs again. */

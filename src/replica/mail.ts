@@ -42,11 +42,11 @@ export class Mail {
   }
 
   /**
-   * Selects the messages of a turn that are worth sending. A new term invalidates the missed entries in flight.
+   * Selects the messages of a turn that are worth sending. A new term invalidates the missed entries and the requests in flight.
    * @param first the index after the snapshot. A new snapshot is sent at once, or a follower of a busy leader would always get one that is outdated.
    */
   sorted(messages: readonly Outgoing[], now: number, term: number = this.term, first: number = this.first): readonly Outgoing[] {
-    if (term !== this.term) this.missed.clear();
+    if (term !== this.term) for (const inFlight of [this.missed, this.questions]) inFlight.clear();
     if (first !== this.first) this.snapshots.clear();
     [this.term, this.first] = [term, first];
     if (messages.every((m) => m.replaceable === undefined && m.missed === undefined)) return messages;

@@ -10,3 +10,11 @@ export function checkName(name: unknown): void {
   const why = whyNoName(name);
   if (why !== undefined) throw new TypeError(why);
 }
+
+/** Explains what is wrong with the option `syncFrom`, or returns `undefined` if it is valid. */
+export function whyNoSources(names: readonly string[] | undefined, protocol: string | undefined): string | undefined {
+  if (names === undefined) return undefined;
+  if (!Array.isArray(names)) return 'syncFrom must be a list of names';
+  if (protocol !== 'pull-raft') return `${protocol} has no sync sources: choose the protocol pull-raft, or name no sources`;
+  return names.map(whyNoName).find((why) => why !== undefined);
+}

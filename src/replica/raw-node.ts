@@ -1,7 +1,7 @@
 import { read } from '../core/index.ts';
 import type { View } from './contract/runnable.ts';
 import { type Acceptance, type Body, type ClusterChange, Loop, type Message, type Refusal } from './loop.ts';
-import { checkName } from './names.ts';
+import { checkName, whyNoSources } from './names.ts';
 import { PROTOCOLS, type ProtocolName, protocolName, withProtocol } from './protocols/index.ts';
 import { randomOf } from './random.ts';
 import { type Change, type Key, parsed, type Records, recordsOf } from './records.ts';
@@ -23,6 +23,8 @@ export interface RawNodeOptions {
   readonly others?: readonly string[];
   /** Lets this replica serve `read` as a follower or learner too. Pull-based Raft does not support this. */
   readonly followerReads?: boolean;
+  /** For pull-based Raft: the members to pull from instead of the leader, best first (spec/pull-raft/chaining.md). */
+  readonly syncFrom?: readonly string[];
   /** Milliseconds between a leader's heartbeats. Default: 100. */
   readonly heartbeat?: number;
   /** The election timeout in milliseconds. A replica that hears no leader runs for election after 1 to 1.5 times this time. Default: 1000. */
@@ -120,10 +122,12 @@ function text(x: string, what: string): string {
   return x;
 }
 
-function checkOptions({ name, members, others = [], protocol = 'raft', heartbeat = 100, election = 1000 }: RawNodeOptions): void {
+function checkOptions({ name, members, others = [], syncFrom, protocol = 'raft', heartbeat = 100, election = 1000 }: RawNodeOptions): void {
   if (!Array.isArray(members) || members.length === 0) throw new TypeError('members must be a list with at least one name');
   for (const server of [name, ...members, ...others]) checkName(server);
   if (protocolName(protocol) === undefined) throw new TypeError(`there is no protocol ${protocol}: choose one of ${PROTOCOLS.join(', ')}`);
+  const refusal = whyNoSources(syncFrom, protocol);
+  if (refusal !== undefined) throw new TypeError(refusal);
   if (!(heartbeat > 0 && election > heartbeat)) throw new TypeError('heartbeat must be above 0, and election above heartbeat');
 }
 
@@ -150,7 +154,10 @@ class LoopNode implements RawNode {
     const { replica, flushTrace } = withProtocol(protocol, (runnable, traced) => {
       const withOptions = starts === undefined ? <C>(c: C): C => c : runnable.withFollowerReads;
       if (withOptions === undefined) throw new TypeError(`${protocol} has no follower reads: omit followerReads, and read on the leader`);
-      const config = (known: readonly string[] = servers) => withOptions(runnable.config(members, (machine) => machine, known));
+      const config = (known: readonly string[] = servers) => {
+        const c = withOptions(runnable.config(members, (machine) => machine, known));
+        return runnable.withSyncSources?.(c, options.syncFrom ?? [], election / heartbeat) ?? c;
+      };
       const tracer = write && createTracer({ self, groups: 1, traced, config, act: runnable.act, write });
       return {
         replica: openReplica({ runnable, self, group: 0, servers, acceptsUnlisted: true, config, records, tracer }),

@@ -26,8 +26,10 @@ export function pullRaftMembersConfig(constant: (name: string) => Plain): PullRa
   );
   const bounds = { ...config.bounds, wanted, maxVersion: asNumber(constant('MaxVersion')) };
   const voters = asNames(constant('InitVoter'));
+  const interval = asNumber(constant('SourceReviewInterval'));
+  const sources = { preferred: config.servers.slice(1), interval };
   // As on a running server, only the first voters get heartbeats until the membership changes.
-  return { ...config, voters, members: voters, bounds };
+  return { ...config, voters, members: voters, bounds, ...(interval > 0 && { sources }) };
 }
 
 function variables(t: Tla, c: PullRaftModelConfig): Variables<MembersVariable> {
@@ -115,6 +117,7 @@ export function pullRaftMembersStepBinding(own: Code = code): Binding<Running, P
   return withDeepModels(binding, membersStepRuns, [
     { name: 'unaware', config: 'models/MCPullRaftReconfigDeep_step_unaware.cfg' },
     { name: 'lagging', config: 'models/MCPullRaftReconfigDeep_step_lagging.cfg' },
+    { name: 'chained', config: 'models/MCPullRaftReconfigDeep_step_chained.cfg', walks: { count: 6, depth: 40 } },
     { name: 'grown', config: 'models/MCPullRaftReconfigDeep_step_grown.cfg', walks: { count: 5, depth: 45 } },
   ]);
 }

@@ -12,6 +12,7 @@ import {
   LastIndex,
   LastPosition,
   LastTerm,
+  Newer,
   type PullRaftAction,
   type PullRaftEvent,
   type PullRaftHistory,
@@ -49,9 +50,15 @@ function isOfPrimary(m: PullRaftMessage, { currentTerm }: RunningMember): boolea
   return m.term === currentTerm && (m.type === 'HeartbeatRequest' || (m.type === 'PullEntriesResponse' && m.primary));
 }
 
-/** True if m is a query from a member that is up to date. Such a query waits for new entries. */
-function waits(m: PullRaftMessage, s: RunningMember): boolean {
-  return m.type === 'PullEntriesRequest' && m.exclusive && m.index === LastIndex(s);
+/** True if m is a query that waits for new entries after event a. A secondary keeps a query beyond its log only until its next timeout. */
+function waits(c: PullRaftModelConfig, a: PullRaftStepAction, m: PullRaftMessage, s: RunningMember): boolean {
+  if (m.type !== 'PullEntriesRequest') return false;
+  if (m.exclusive) return m.index === LastIndex(s);
+  return c.sources !== undefined && a.type !== 'HeartbeatTimeout' && s.state !== 'Primary' && m.index > LastIndex(s);
+}
+
+function isPreferred(c: PullRaftModelConfig, j: string | undefined): boolean {
+  return c.sources?.preferred.some((name) => name === j) === true;
 }
 
 /** One event at one member, with the member's state before it and the code's result. */
@@ -74,6 +81,12 @@ function learnsOfFork({ a, state }: Handled): boolean {
   return a.m.position.term > LastTerm(state) && a.m.position.index <= LastIndex(state);
 }
 
+/** True if the member has switched to the sender of a response. */
+function switches(handled: Handled): boolean {
+  const { a, before } = handled;
+  return a.type === 'Receive' && a.m.type === 'PullEntriesResponse' && a.m.from !== before.syncSource && took(handled, 'ChooseSyncSource');
+}
+
 /** The rules for every event except a restart. */
 const RULES: Readonly<Record<string, Rule>> = {
   /** A member learns the primary from a heartbeat. It forgets the primary when its term changes, or, without a vote, at a timeout. */
@@ -83,25 +96,34 @@ const RULES: Readonly<Record<string, Rule>> = {
     return state.primary === (state.currentTerm === before.currentTerm && !isLost ? before.primary : undefined);
   },
   /** A member keeps exactly the queries of up-to-date members waiting, and only the latest query of each. */
-  OthersWaitForMore: (_, { a, before, state }) => {
-    const asked = a.type === 'Receive' && waits(a.m, state) ? [a.m] : [];
+  OthersWaitForMore: (c, { a, before, state }) => {
+    const asked = a.type === 'Receive' && waits(c, a, a.m, state) ? [a.m] : [];
     const others = before.waiting.filter((m) => asked.every(({ from }) => from !== m.from));
-    const waiting = [...others.filter((m) => waits(m, state)), ...asked];
+    const waiting = [...others.filter((m) => waits(c, a, m, state)), ...asked];
     return state.waiting.length === waiting.length && waiting.every((m) => state.waiting.some((known) => compare(known, m) === 0));
   },
   /** A member answers a query only if the query has just arrived or has been waiting, and does not wait any longer. */
-  AnswersWhatWasAsked: (_, { a, before, state, taken }) => {
-    const asked = [...before.waiting, ...(a.type === 'Receive' ? [a.m] : [])].filter((m) => !waits(m, state));
+  AnswersWhatWasAsked: (c, { a, before, state, taken }) => {
+    const asked = [...before.waiting, ...(a.type === 'Receive' ? [a.m] : [])].filter((m) => !waits(c, a, m, state));
     return taken.every((input) => input.type !== 'HandlePullEntriesRequest' || asked.some((m) => compare(m, input.m) === 0));
   },
-  /** A member chooses a sync source only when that source has just shown that it is the primary. */
-  PullsFromThePrimary: (_, { a, state, taken }) =>
-    taken.every((input) => input.type !== 'ChooseSyncSource' || (a.type === 'Receive' && input.j === a.m.from && isOfPrimary(a.m, state))),
+  /** A member chooses the primary. With `sources`, it also chooses a member that has answered and is ahead or preferred. */
+  ChoosesUsefulSources: (c, { a, before, state, taken }) => {
+    const chosen = taken.flatMap((input) => (input.type === 'ChooseSyncSource' ? [input.j] : []));
+    if (chosen.length === 0) return true;
+    // A review only queries the candidates.
+    if (a.type === 'HeartbeatTimeout') return c.sources !== undefined && [undefined, state.syncSource].includes(before.syncSource);
+    if (a.type !== 'Receive' || chosen.some((j) => j !== a.m.from)) return false;
+    if (isOfPrimary(a.m, state)) return true;
+    if (c.sources === undefined || a.m.type !== 'PullEntriesResponse') return false;
+    return Newer(a.m.position, LastPosition(before)) || isPreferred(c, a.m.from);
+  },
   /** A member starts a query exactly when it has to compare logs, or when its previous query may have been lost. */
   StartsQueries: (_, handled) => {
     const { a, before, state } = handled;
     const repeats = a.type === 'HeartbeatTimeout' && before.cursor === -1;
-    const isDue = repeats || took(handled, 'ChooseSyncSource') || took(handled, 'InitialSync') || learnsOfFork(handled);
+    const hasNewSource = took(handled, 'ChooseSyncSource') && !took(handled, 'HandlePullEntriesResponse');
+    const isDue = repeats || hasNewSource || took(handled, 'InitialSync') || learnsOfFork(handled);
     return took(handled, 'PullEntries') === (isDue && state.syncSource !== undefined);
   },
   /** A member continues its query exactly when the query was answered or may have been lost. */
@@ -109,11 +131,12 @@ const RULES: Readonly<Record<string, Rule>> = {
     const isDue = handled.a.type === 'HeartbeatTimeout' || took(handled, 'HandlePullEntriesResponse');
     return took(handled, 'GetMore') === (isDue && handled.state.cursor !== -1);
   },
-  /** A member reports to its sync source exactly when its log has grown or a report has told it something new. */
+  /** A member reports to its sync source exactly when its log has grown, a report has told it something new, or it has switched. */
   ReportsNews: (_, handled) => {
     const { before, state } = handled;
     const isTold = took(handled, 'HandleUpdatePositionRequest') && compare(state.lastPosition, before.lastPosition) !== 0;
-    return took(handled, 'UpdatePosition') === ((isTold || LastIndex(state) > LastIndex(before)) && state.syncSource !== undefined);
+    const isDue = isTold || LastIndex(state) > LastIndex(before) || (switches(handled) && !took(handled, 'Rollback'));
+    return took(handled, 'UpdatePosition') === (isDue && state.syncSource !== undefined);
   },
   /** A primary sends heartbeats to exactly its members: when it is elected, when its timer expires, and when its configuration changes. */
   SendsHeartbeats: (c, handled) => {
@@ -129,7 +152,10 @@ const RULES: Readonly<Record<string, Rule>> = {
   SendsNothingOutdated: (_, { a, state, send }) =>
     send.every((message) =>
       match(message)
-        .with({ type: 'PullEntriesRequest' }, (m) => m.index === LastIndex(state) && m.to === state.syncSource)
+        .with(
+          { type: 'PullEntriesRequest' },
+          (m) => m.index === LastIndex(state) && (m.to === state.syncSource || a.type === 'HeartbeatTimeout'),
+        )
         .with({ type: 'UpdatePositionRequest' }, (m) => compare(m.positions[a.i], LastPosition(state)) === 0)
         .with({ type: 'HeartbeatRequest' }, (m) => compare(m.position, LastPosition(state)) === 0)
         .otherwise(() => true),
@@ -178,8 +204,8 @@ export function runningProperties(
     ),
     /** A restart erases the bookkeeping that the specification lacks. */
     RestartsAfresh: (a, to) => {
-      const { primary, waiting, wanted } = at(to.processes, a.i);
-      return a.type !== 'Restart' || (primary === undefined && waiting.length === 0 && wanted === undefined);
+      const { primary, waiting, wanted, review } = at(to.processes, a.i);
+      return a.type !== 'Restart' || (primary === undefined && waiting.length === 0 && wanted === undefined && review === undefined);
     },
   };
 }
@@ -204,19 +230,21 @@ export function owedSteps(
     const alone = { ...to, network: networkOf(m) };
     return asks(m).map((step) => ({ ...step, in: alone }));
   };
-  const received = (i: string, m: PullRaftMessage, to: Running, from: Running): readonly Owed[] => {
+  const received = (a: Extract<MemberEvent, { readonly type: 'Receive' }>, to: Running, from: Running): readonly Owed[] => {
+    const { i, m } = a;
     const [before, after] = [at(from.processes, i), at(to.processes, i)];
     // A member that has left the primary, for example to roll back, must choose it again.
-    const follows = m.type !== 'PullEntriesResponse' || (before.syncSource === m.from && after.syncSource === undefined);
+    const hasLeft = before.syncSource === m.from && after.syncSource === undefined;
+    const follows = m.type === 'PullEntriesResponse' ? hasLeft : !isPreferred(config, after.syncSource);
     return [
       specStep({ type: 'UpdateTerm', i, t: m.term }),
-      ...(waits(m, after) ? [] : answers(m, to)),
+      ...(waits(config, a, m, after) ? [] : answers(m, to)),
       ...(follows && isOfPrimary(m, after) ? [specStep({ type: 'ChooseSyncSource', i, j: m.from })] : []),
     ];
   };
   const asked = (action: PullRaftStepAction, to: Running, from: Running): readonly Owed[] =>
     match(action)
-      .with({ type: 'Receive' }, ({ i, m }) => received(i, m, to, from))
+      .with({ type: 'Receive' }, (a) => received(a, to, from))
       .with({ type: 'ElectionTimeout' }, ({ i }) => [once(specStep({ type: 'Timeout', i }))])
       .with({ type: 'TransferLeadership' }, ({ i, j }) => [once(specStep({ type: 'StepDown', i, j }))])
       .with({ type: 'QuorumTimeout' }, ({ i, heard }) => [specStep({ type: 'LoseQuorum', i, heard })])
@@ -234,7 +262,7 @@ export function owedSteps(
       ...asked(a, to, from),
       ...at(settled, i),
       ...(isDone && !wanted.voters.includes(i) ? wanted.voters.map((j) => specStep({ type: 'StepDown', i, j })) : []),
-      ...before.waiting.filter((m) => !waits(m, after)).flatMap((m) => answers(m, to)),
+      ...before.waiting.filter((m) => !waits(config, a, m, after)).flatMap((m) => answers(m, to)),
     ];
   };
 }

@@ -80,6 +80,16 @@ export const membersStepRuns: Readonly<Record<string, Run>> = {
     ...follow('s1', 's4'),
     ...follow('s1', 's5'),
   ],
+  // The only voter has two learners. s3 prefers s2 and has queried it, and s1 has just sent a new entry to s2.
+  chained: [
+    { type: 'ElectionTimeout', i: 's1' },
+    ...['s2', 's3'].flatMap((j) => [{ type: 'AddLearner', i: 's1', j }, ...follow('s1', j)]),
+    ...confirm('s1', 's3', 3),
+    { type: 'HeartbeatTimeout', i: 's3' },
+    receive('s2', 's3', 'PullEntriesRequest'),
+    receive('s1', 's2', 'PullEntriesRequest', { index: 1 }),
+    ...write('s1', '1'),
+  ],
   // s1 has begun to add a learner, and s2 has been elected before it heard of that.
   unaware: [...led, { type: 'AddLearner', i: 's1', j: 's4' }, ...elect('s2', 's3')],
   // The only voter has committed 65 entries, and its learner has one. With one more entry, the learner is too far behind to get a vote.

@@ -30,6 +30,7 @@ interface Flags {
   readonly acceptQuorum?: number;
   readonly new?: boolean;
   readonly recoverWithout?: readonly string[];
+  readonly syncFrom?: readonly string[];
   readonly keyFile?: string;
   readonly tlsCert?: string;
   readonly tlsKey?: string;
@@ -103,6 +104,7 @@ export function registerNode(program: Command, host: Host): void {
       'servers that are gone for ever: if the data folder is an old copy, recover without them, and lose the writes that only they had',
       list,
     )
+    .option('--sync-from <names>', 'for pull-raft: the servers to pull entries from instead of the leader, best first', list)
     .option('--key-file <file>', 'a file with a shared secret of at least 16 characters, which the servers use to authenticate each other')
     .option(
       '--tls-cert <file>',

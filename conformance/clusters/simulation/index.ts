@@ -75,8 +75,8 @@ function summed(a: Tally['faults'], b: Tally['faults']): Tally['faults'] {
 }
 
 /** The situations that never occurred. */
-export function unreached({ situations }: Tally): readonly string[] {
-  return SITUATIONS.filter((name) => situations[name] === 0);
+export function unreached({ protocol, situations }: Tally): readonly string[] {
+  return SITUATIONS.filter((name) => situations[name] === 0 && (name !== 'entries-from-follower' || protocol === 'pull-raft'));
 }
 
 /** Adds two tallies. The lists of seeds stay sorted. */

@@ -10,6 +10,8 @@ interface Parts {
   readonly cluster: Cluster;
   readonly random: Random;
   readonly kinds: readonly LeaderFault[];
+  /** Whether followers pass entries on. */
+  readonly hasChains: boolean;
   /** The election timeout, and the longest time that a leader is left alone, in milliseconds. */
   readonly election: number;
   readonly tenure: number;
@@ -24,16 +26,21 @@ export class LeaderFaults {
   /** Identifies the one timer that is still wanted. */
   private turn = 0;
   private mend = (): void => {};
+  /** The second half of a bridge, which waits for the next election. */
+  private afterElection: ((leader: string) => void) | undefined;
   private isOver = false;
 
   constructor(p: Parts) {
     this.p = p;
   }
 
-  elected(group: number): void {
+  elected(leader: string, group: number): void {
     const { cluster, random, election, tenure } = this.p;
-    cluster.machines.after(election * random.between(0, 1.5), this.mend);
-    this.strikeAfter(group, random.between(0, random.chance(0.15) ? 5 : tenure));
+    const delay = this.afterElection === undefined ? 0 : 1.5 * election;
+    if (!this.isOver) this.afterElection?.(leader);
+    this.afterElection = undefined;
+    cluster.machines.after(delay + election * random.between(0, 1.5), this.mend);
+    this.strikeAfter(group, delay + random.between(0, random.chance(0.15) ? 5 : tenure));
   }
 
   end(): void {
@@ -48,8 +55,9 @@ export class LeaderFaults {
       const [kind, [leader]] = [anyOf(kinds, random), leadersOf(cluster.machines, group)];
       if (this.isOver || turn !== this.turn || kind === undefined || leader === undefined) return;
       this.mend();
-      if (kind === 'depose') this.depose(leader.name, leader.voters);
-      else this.reElect(group, leader.name, leader.voters);
+      if (kind === 're-elect') this.reElect(group, leader.name, leader.voters);
+      else if (this.p.hasChains && random.chance(0.5)) this.bridge(leader.name, leader.voters);
+      else this.depose(leader.name, leader.voters);
       this.strikeAfter(group, kind === 'depose' ? 2 * MAX_EXILE * election : election / 2);
     });
   }
@@ -61,8 +69,7 @@ export class LeaderFaults {
     const companion = voters.length >= 5 && random.chance(0.5) ? anyOf(voters, random) : undefined;
     const side = machines.names.filter((name) => name === leader || name === companion || (!voters.includes(name) && random.chance(0.5)));
     const rest = machines.names.filter((name) => !side.includes(name));
-    this.mend = machines.network.cut(side.flatMap((a) => rest.flatMap((b) => [[a, b] as const, [b, a] as const])));
-    machines.after(MAX_EXILE * election, this.mend);
+    this.mend = this.cut(side, rest);
     // A paused leader does not notice that it has lost its quorum.
     const pause = random.chance(0.5) ? Math.round(election * random.between(1, 2)) : 0;
     if (pause > 0) machines.pause(leader, pause);
@@ -70,6 +77,37 @@ export class LeaderFaults {
       'depose',
       `partition until another leader is elected: ${side.join(' ')} | ${rest.join(' ')}${pause > 0 ? `; ${leader} stands still for ${pause} ms` : ''}`,
     );
+  }
+
+  /**
+   * Leaves the leader a single link, so that its entries reach the others only through a chain. If those are a majority, they first elect
+   * another leader, which stands still while they pull the old leader's entries. Only the term in their reports then prevents a commit.
+   */
+  private bridge(leader: string, voters: readonly string[]): void {
+    const { cluster, random, election, happened } = this.p;
+    const { machines } = cluster;
+    const others = machines.names.filter((name) => name !== leader);
+    const middle = anyOf(others, random) ?? leader;
+    const rest = others.filter((name) => name !== middle);
+    this.mend = this.cut([leader], rest);
+    happened('depose', `${leader} reaches only ${middle}`);
+    if (voters.length < 5) return;
+    const join = this.cut([middle], rest);
+    // Each short pause restarts the leader's wait for its quorum, so it stays in office.
+    for (let n = 1; n < 2 * MAX_EXILE; n++) machines.after((n * election) / 2, () => machines.pause(leader, election / 3));
+    this.afterElection = (next) => {
+      happened('depose', `${next} stands still, and ${middle} reaches the others again`);
+      machines.pause(next, election * random.between(0.8, 1.3));
+      join();
+    };
+  }
+
+  /** Cuts all links between two sides for a limited time. Returns a function that mends them earlier. */
+  private cut(side: readonly string[], rest: readonly string[]): () => void {
+    const { machines } = this.p.cluster;
+    const mend = machines.network.cut(side.flatMap((a) => rest.flatMap((b) => [[a, b] as const, [b, a] as const])));
+    machines.after(MAX_EXILE * this.p.election, mend);
+    return mend;
   }
 
   private reElect(group: number, leader: string, voters: readonly string[]): void {

@@ -22,6 +22,8 @@ export interface Mix {
   readonly padding: number;
   /** The number of servers that start as non-members. */
   readonly spares: number;
+  /** The probability that a server prefers another as its sync source. Ignored except in pull-based Raft. */
+  readonly preference: number;
   readonly plan: Plan;
   /** Whether all machines lose their power together, as the last fault. */
   readonly hasBlackout: boolean;
@@ -58,6 +60,7 @@ export function mixOf(seed: number, without: readonly FaultKind[]): Mix {
     pause: isTargeted ? election * random.pick([0.5, 2, 4, 8]) : random.pick([30, 100, 300, 1000]),
     changes,
     padding: randomOf(seed, 'padding').pick([0, 0, 9000]),
+    preference: randomOf(seed, 'preference').pick([0, 0.4, 1]),
     spares: changes > 0 && random.chance(0.3) ? 1 : 0,
     // Faults that come much faster than elections only keep the servers restarting.
     plan: { ...plan, gap: Math.max(plan.gap, election * (isTargeted ? 10 : 0.3)) },

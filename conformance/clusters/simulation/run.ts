@@ -131,7 +131,21 @@ class Run implements Cluster {
       acceptsUnlisted: user !== undefined,
       followerReads: user !== undefined,
     };
-    const parts = { protocol, common, machines, watch, findings, groups: this.groups, plant, trace, say: options.say && this.say };
+    const sources = randomOf(seed, 'sources');
+    // These preferences often form cycles, and they change at each restart.
+    const syncFrom = (self: string): readonly string[] => names.filter((name) => name !== self && sources.chance(mix.preference));
+    const parts = {
+      protocol,
+      common,
+      syncFrom,
+      machines,
+      watch,
+      findings,
+      groups: this.groups,
+      plant,
+      trace,
+      say: options.say && this.say,
+    };
     this.servers = withProtocol<Run['servers']>(protocol, (runnable, traced) => new Servers(runnable, traced, parts));
     this.workload =
       user === undefined
@@ -142,7 +156,14 @@ class Run implements Cluster {
     const { happened, restored } = this;
     this.oldFolders = new OldFolders({ machines, watch, election, random: randomOf(seed, 'old folders'), restored });
     this.oldMessages = new OldMessages({ ...mix.messages, machines, election, random: randomOf(seed, 'old messages'), happened });
-    this.leaderFaults = new LeaderFaults({ ...mix.leaders, cluster: this, election, random: randomOf(seed, 'leaders'), happened });
+    this.leaderFaults = new LeaderFaults({
+      ...mix.leaders,
+      hasChains: protocol === 'pull-raft',
+      cluster: this,
+      election,
+      random: randomOf(seed, 'leaders'),
+      happened,
+    });
   }
 
   readonly say = (text: string): void => this.options.say?.(`${this.machines.now.toFixed(2).padStart(10)} ${text}`);
@@ -204,7 +225,7 @@ class Run implements Cluster {
 
   private elected(name: string, group: number): void {
     this.oldMessages.elected(name);
-    this.leaderFaults.elected(group);
+    this.leaderFaults.elected(name, group);
     this.operators.elected(group);
     // A new leader may not know yet what is committed, and its first write makes the state of the old leader stale.
     for (const kind of ['read', 'write'] as const) if (this.random.chance(0.6)) this.workload.probe(name, group, kind);

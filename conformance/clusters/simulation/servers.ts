@@ -21,6 +21,8 @@ import type { Watch } from './checks/watch.ts';
 
 /** A bug that is injected into the servers, to test whether the simulation finds it. */
 export interface Plant {
+  /** Turns off the protocol's `Rules`, so that the run goes on until the bug does harm. */
+  readonly waitsForHarm?: boolean;
   /** Wraps the server's disk, network and clock. */
   world?(world: World): World;
   /** Wraps the server's protocol. */
@@ -44,6 +46,7 @@ export interface GroupChecks {
 export interface ServerParts {
   readonly protocol: ProtocolName;
   readonly common: Common;
+  readonly syncFrom: (self: string) => readonly string[];
   readonly machines: Machines<Node>;
   readonly watch: Watch;
   readonly findings: Findings;
@@ -112,7 +115,7 @@ export class Servers<C, S, M, I extends Tagged, D> {
       });
     const world = { ...given, send, disk: { ...given.disk, write } };
     const server = createEmbedded(
-      { ...common, self, gateway: { ...common.gateway, client: `${self}.${this.runs}` } },
+      { ...common, self, syncFrom: this.p.syncFrom(self), gateway: { ...common.gateway, client: `${self}.${this.runs}` } },
       plant?.protocol?.(this.runnable) ?? this.runnable,
       app,
       plant?.world?.(world) ?? world,
@@ -262,7 +265,10 @@ export class Servers<C, S, M, I extends Tagged, D> {
     replica.state = after;
     if (event !== undefined && taken.length > 0) this.p.watch.steps += 1;
     if (taken.length > 0) this.p.say?.(`${self} ${eventText(event)}: ${taken.map((action) => action.type).join(' ')}`);
-    rules.step({ self, before, after, send, received: event?.type === 'Receive' ? event.m : undefined, now: clock.now() });
+    const received = event?.type === 'Receive' ? event.m : undefined;
+    if (this.p.plant?.waitsForHarm !== true) rules.step({ self, before, after, send, received, now: clock.now() });
+    const last = (state: S): number => this.runnable.view(this.config, self, state).last;
+    if (read.peek(received, 'primary') === false && last(after) > last(before)) this.p.findings.count('entries-from-follower');
     this.checkReads(replica, before, result);
   }
 

@@ -65,6 +65,7 @@ export const pullRaftFeatures: Features<PullRaftModelConfig, PullRaftConfig> = {
       positionTerm: true,
       sourceTermChecked: true,
       chaining: true,
+      sources: true,
       dryRun: true,
       cursor: true,
       checkQuorum: true,

@@ -44,6 +44,8 @@ export interface MemberStatus {
   /** `learner` also covers a server that is not a member. */
   readonly role: Role;
   readonly leader: string | undefined;
+  /** In pull-based Raft, the member from which this one pulls entries. */
+  readonly syncSource?: string;
   /** The term of Raft, or the ballot of MultiPaxos. */
   readonly term: number;
   readonly voters: readonly string[];
@@ -196,8 +198,8 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
   }
 
   get status(): MemberStatus {
-    const { role = 'learner', leader, term = 0, voters = [], learners = [] } = this.seen?.view ?? {};
-    return { role, leader, term, voters: [...voters], learners: [...learners] };
+    const { role = 'learner', leader, syncSource, term = 0, voters = [], learners = [] } = this.seen?.view ?? {};
+    return { role, leader, term, voters: [...voters], learners: [...learners], ...(syncSource !== undefined && { syncSource }) };
   }
 
   get clusterId(): string | undefined {

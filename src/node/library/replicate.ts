@@ -47,6 +47,8 @@ export interface MemberOptions {
   readonly isNew?: boolean | undefined;
   /** Members that are gone for ever. A member whose folder is an old copy otherwise waits for every voter. */
   readonly recoverWithout?: readonly string[] | undefined;
+  /** For pull-based Raft: the members to pull from instead of the leader, best first (spec/pull-raft/chaining.md). */
+  readonly syncFrom?: readonly string[] | undefined;
   /** The path of a trace log for `lockstep validate`. The log ends when a member is added that `members` does not list. */
   readonly trace?: string | undefined;
   /** Receives each event for operators as one line of JSON. By default, warnings and errors go to `console.warn`. */
@@ -56,7 +58,7 @@ export interface MemberOptions {
 }
 
 const KNOWN: readonly string[] =
-  'initial apply codec version previous migrate digests name members address data protocol timeout heartbeat election cluster key tls insecure isNew recoverWithout trace log signal'.split(
+  'initial apply codec version previous migrate digests name members address data protocol timeout heartbeat election cluster key tls insecure isNew recoverWithout syncFrom trace log signal'.split(
     ' ',
   );
 
@@ -111,6 +113,7 @@ export function serverOptions(options: MemberOptions): ServerOptions {
     ...(tls && { tls }),
     ...(trace !== undefined && { trace }),
     ...(signal && { signal }),
+    ...(options.syncFrom !== undefined && { syncFrom: options.syncFrom }),
     ...(options.recoverWithout && { recoverWithout: options.recoverWithout }),
     cluster,
     insecure: insecure === true,

@@ -535,7 +535,8 @@ export function configFor<C, S, M, I extends Tagged, D>(
   condense: Condense = (machine) => machine,
 ): (known?: readonly string[]) => C {
   return (known = settings.servers) => {
-    const c = runnable.config(settings.members, condense, known, leaseTimesFor(settings), settings.acceptQuorum);
+    const plain = runnable.config(settings.members, condense, known, leaseTimesFor(settings), settings.acceptQuorum);
+    const c = runnable.withSyncSources?.(plain, settings.syncFrom ?? [], settings.election / settings.heartbeat) ?? plain;
     return settings.followerReads === true ? (runnable.withFollowerReads?.(c) ?? c) : c;
   };
 }

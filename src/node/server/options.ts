@@ -39,6 +39,8 @@ export interface ServerOptions {
   readonly isNew?: boolean;
   /** Servers that are gone for ever. A server whose folder is an old copy recovers without them, so writes that only they had are lost. */
   readonly recoverWithout?: readonly string[];
+  /** For pull-based Raft: the members to pull from instead of the leader, best first (spec/pull-raft/chaining.md). */
+  readonly syncFrom?: readonly string[];
   /** A shared secret of at least 16 characters, with which servers authenticate each other. */
   readonly key?: string;
   readonly tls?: Certificates;
@@ -142,7 +144,7 @@ export function checkOptions(options: ServerOptions): void {
 
 /** Derives a server's settings from its options. @param client a client name that was never used before */
 export function settingsFor(
-  { self, peers, protocol, leaseReads, clockDrift, recoverWithout, tuning }: Omit<ServerOptions, 'data'>,
+  { self, peers, protocol, leaseReads, clockDrift, recoverWithout, syncFrom, tuning }: Omit<ServerOptions, 'data'>,
   agreed: Readonly<Record<string, string>>,
   client: string,
 ): Settings {
@@ -161,6 +163,7 @@ export function settingsFor(
     leastSnapshotSize: tuning?.snapshotSize ?? 4_000_000,
     ...(leaseReads === undefined ? {} : { leaseReads }),
     ...(clockDrift === undefined ? {} : { clockDrift }),
+    ...(syncFrom === undefined ? {} : { syncFrom }),
     ...(recoverWithout === undefined ? {} : { recoverWithout }),
     ...(agreed['accept-quorum'] === undefined ? {} : { acceptQuorum: Number(agreed['accept-quorum']) }),
     ...tuning,

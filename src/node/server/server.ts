@@ -39,6 +39,8 @@ export interface Settings {
   readonly acceptQuorum?: number;
   /** Servers that are gone for ever. A server whose folder is an old copy recovers without them, so writes that only they had are lost. */
   readonly recoverWithout?: readonly string[];
+  /** For pull-based Raft: the members to pull from instead of the leader, best first (spec/pull-raft/chaining.md). */
+  readonly syncFrom?: readonly string[];
   /** The maximum number of uncommitted entries (batches) that a leader appends. */
   readonly pipeline: number;
   /** No more commands are put into a batch once it has this length. */

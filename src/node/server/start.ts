@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { whyNoSources } from '../../replica/names.ts';
 import { isMember } from '../../replica/outsiders.ts';
 import { protocolName, withProtocol } from '../../replica/protocols/index.ts';
 import { createTracer } from '../../replica/trace/tracer.ts';
@@ -239,7 +240,9 @@ export interface Started<V, O, R> extends RunningServer<O, R> {
 }
 
 /** @throws OptionError if the folder's protocol does not support an option */
-function checkProtocol({ leaseReads }: ServerOptions, agreed: Readonly<Record<string, string>>): void {
+function checkProtocol({ leaseReads, syncFrom }: ServerOptions, agreed: Readonly<Record<string, string>>): void {
+  const refusal = whyNoSources(syncFrom, agreed.protocol);
+  if (refusal !== undefined) throw new OptionError(refusal);
   if (leaseReads === true && agreed.protocol !== 'raft') throw new OptionError(`${agreed.protocol} has no leases; only Raft does`);
   if (agreed['accept-quorum'] !== undefined && agreed.protocol !== 'multi-paxos')
     throw new OptionError(`${agreed.protocol} always needs a majority; only MultiPaxos has other quorums`);
@@ -261,6 +264,10 @@ export async function startEmbedded<V, O, R>(
   firstMembers?: readonly string[],
 ): Promise<Started<V, O, R>> {
   checkOptions(options);
+  // A member of the library may prefer a source that joins later.
+  const stranger = firstMembers === undefined ? options.syncFrom?.find((name) => options.peers[name] === undefined) : undefined;
+  if (stranger !== undefined)
+    throw new OptionError(`the sync source ${stranger} is not among the servers: ${Object.keys(options.peers).join(', ')}`);
   const { self, peers: addresses, key } = options;
   const emit = eventLog(self, options.log);
   const closing = new Closing();

@@ -45,6 +45,8 @@ export interface View {
   readonly term: number;
   /** The leader, as far as the replica knows. */
   readonly leader: string | undefined;
+  /** In pull-based Raft, the member from which the replica pulls entries. */
+  readonly syncSource?: string;
   /** The highest index that the replica knows to be committed, or 0. */
   readonly commit: number;
   /** The index of the log's first entry. `last` is the index of its last entry, or `first - 1` if the log is empty. */
@@ -128,6 +130,8 @@ export interface Runnable<C, S, M, I extends Tagged, D> {
   config(members: readonly string[], condense: Condense, servers: readonly string[], leases?: LeaseTimes, acceptQuorum?: number): C;
   /** Lets followers accept `ClientRead`. It is absent if the protocol has no follower reads. */
   withFollowerReads?(c: C): C;
+  /** Tells a follower how to choose its sync source. It is absent if the protocol's followers do not pull. */
+  withSyncSources?(c: C, preferred: readonly string[], beatsPerElection: number): C;
   init(c: C, self: string): S;
   restart(c: C, self: string, durable: D): S;
   durable(state: S): D;

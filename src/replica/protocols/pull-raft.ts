@@ -29,6 +29,9 @@ import type { Recoverable, Role, Runnable, View } from '../contract/runnable.ts'
 /** The maximum number of entries in one response. Each entry is a batch of commands. */
 const MAX_ENTRIES = 16;
 
+/** A member reviews its source twice per election timeout, but a single late heartbeat must not make it switch. */
+const MIN_REVIEW_INTERVAL = 2;
+
 /** A member without a vote is shown as a learner, unless it is still primary. */
 function roleOf(c: PullRaftConfig, self: string, s: RunningMember): Role {
   return s.state === 'Primary' || ConfigOf(c, s).voters.includes(self) ? ROLES[s.state] : 'learner';
@@ -106,11 +109,16 @@ export const pullRaft: Runnable<PullRaftConfig, RunningMember, PullRaftMessage, 
     positionTerm: true,
     sourceTermChecked: false,
     chaining: true,
+    sources: { preferred: none(), interval: MIN_REVIEW_INTERVAL },
     dryRun: true,
     cursor: true,
     checkQuorum: true,
     distinctRounds: true,
     maxEntries: MAX_ENTRIES,
+  }),
+  withSyncSources: (c, preferred, beatsPerElection) => ({
+    ...c,
+    sources: { preferred, interval: Math.max(MIN_REVIEW_INTERVAL, Math.ceil(beatsPerElection / 2)) },
   }),
   init: runningProtocol.init,
   restart: runningProtocol.restart,
@@ -154,6 +162,7 @@ export const pullRaft: Runnable<PullRaftConfig, RunningMember, PullRaftMessage, 
     role: roleOf(c, self, s),
     term: s.currentTerm,
     leader: s.state === 'Primary' ? self : s.primary,
+    ...(s.syncSource !== undefined && { syncSource: s.syncSource }),
     commit: s.commitPoint.index,
     first: Base(s) + 1,
     last: LastIndex(s),

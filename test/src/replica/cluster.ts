@@ -7,6 +7,8 @@ import { Validator } from '../../../conformance/runner/validate/validator.ts';
 import { createRawNode, type Message, type ProtocolName, type RawNode, type Ready } from '../../../src/replica/index.ts';
 import { type Random, randomOf } from '../../../src/replica/random.ts';
 
+type Members = Readonly<Record<string, { readonly syncFrom?: readonly string[] }>>;
+
 export interface Machine {
   readonly stored: Map<string, string>;
   trace: string;
@@ -26,13 +28,16 @@ export class Cluster {
   /** Decides whether a message enters the network. */
   passes: (message: Message) => boolean = () => true;
   private network: string[] = [];
+  private readonly members: Members;
   private readonly protocol: ProtocolName;
   private readonly followerReads: boolean;
 
-  constructor(protocol: ProtocolName, seed = 1, followerReads = false) {
+  /** @param members the options of each first member */
+  constructor(protocol: ProtocolName, seed = 1, followerReads = false, members: Members = { a: {}, b: {}, c: {} }) {
+    this.members = members;
     this.followerReads = followerReads;
     [this.protocol, this.random] = [protocol, randomOf(seed, 'test')];
-    for (const name of ['a', 'b', 'c']) this.start(name);
+    for (const name of Object.keys(members)) this.start(name);
   }
 
   /** Starts a replica, or starts it again. A write that was under way is lost. */
@@ -43,7 +48,15 @@ export class Cluster {
       machine.trace += lines;
     };
     const { protocol, followerReads } = this;
-    machine.node = createRawNode({ name, members: ['c', 'a', 'b'], protocol, followerReads, stored: [...stored].reverse(), trace: write });
+    machine.node = createRawNode({
+      name,
+      members: Object.keys(this.members).reverse(),
+      ...this.members[name],
+      protocol,
+      followerReads,
+      stored: [...stored].reverse(),
+      trace: write,
+    });
     this.machines.set(name, machine);
   }
 

@@ -44,6 +44,7 @@ export const SITUATIONS = [
   'restart-from-snapshot',
   'command-logged-twice',
   'library-call-answered',
+  'entries-from-follower',
 ] as const;
 
 export type Situation = (typeof SITUATIONS)[number];

@@ -54,8 +54,10 @@ function ofGroups(groups: readonly GroupStatus[]): readonly string[] {
   const each = (name: string, type: 'counter' | 'gauge', help: string, value: (g: GroupStatus) => number): string =>
     perGroup(groups, name, type, help, value);
   const roles = groups.flatMap((g) => ROLES.map((role): Sample => [{ group: g.group, role }, g.role === role ? 1 : 0]));
+  const sources = groups.flatMap(({ group, syncSource: source }): Sample[] => (source === undefined ? [] : [[{ group, source }, 1]]));
   return [
     family('lockstep_group_role', 'gauge', 'The role of this node in the group: 1 for its current role.', roles),
+    family('lockstep_group_sync_source', 'gauge', 'In pull-based Raft, the member from which this node pulls entries.', sources),
     each('has_leader', 'gauge', 'Whether this node knows who leads the group.', (g) => (g.leader === undefined ? 0 : 1)),
     each('term', 'gauge', 'The term or ballot of this node.', (g) => g.term),
     each('commit_index', 'gauge', 'The index up to which this node knows the log to be committed.', (g) => g.commit),

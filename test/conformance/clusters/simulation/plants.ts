@@ -191,3 +191,9 @@ export const losesChunks: Plant = {
     ...(chunks && { chunks: { ...chunks, write: (name, bytes, done) => chunks.write(name, bytes, () => chunks.remove(name, done)) } }),
   }),
 };
+
+/** MongoDB's SERVER-22136: UpdatePosition carries no term. */
+export const reportsWithoutTerm: Plant = {
+  waitsForHarm: true,
+  protocol: (runnable) => ({ ...runnable, config: (...settings) => ({ ...runnable.config(...settings), positionTerm: false }) }),
+};

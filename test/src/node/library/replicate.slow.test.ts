@@ -207,3 +207,16 @@ it.each<[Record<string, unknown>, string]>([
 ])('replicate() rejects the invalid options %j', async (options, message) => {
   await expect(start('a', options)).rejects.toMatchObject({ name: 'OptionError', message: expect.stringContaining(message) });
 });
+
+it('a member of pull-raft with syncFrom pulls from that follower, and its status shows the source', async () => {
+  const protocol = 'pull-raft';
+  const all = await Promise.all([
+    start('a', { protocol, syncFrom: ['b'] }),
+    start('b', { protocol, syncFrom: ['c'] }),
+    start('c', { protocol, syncFrom: ['a'] }),
+  ]);
+  const isChained = ({ status: { leader, syncSource = leader } }: (typeof all)[0]) => leader !== undefined && syncSource !== leader;
+  await expect.poll(() => all.some(isChained)).toBe(true);
+  await all[0].submit('x');
+  await expect.poll(() => all.map(({ state }) => state)).toEqual([['x'], ['x'], ['x']]);
+});
