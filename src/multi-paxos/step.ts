@@ -1,7 +1,7 @@
 import { match } from 'ts-pattern';
 import { andThen, type Course as CourseOf, compare, inTurn, none, type Taken as TakenBy, take as takeAction, when } from '../core/index.ts';
-import { Electorates, IsQuorum, IsSettled, Newest, Owner } from './log.ts';
-import { type MembershipRequest, membersAfter } from './members.ts';
+import { Electorates, IsQuorum, Newest, Owner } from './log.ts';
+import { type MembershipRequest, membersAfter, Retire } from './members.ts';
 import { asksForSlots, delivery, isBetweenReplicas, sender } from './messages.ts';
 import { protocol } from './protocol.ts';
 import type { Members, MultiPaxosConfig, MultiPaxosInput, MultiPaxosMessage, MultiPaxosState, Value } from './types.ts';
@@ -167,7 +167,7 @@ function continueRecovery(c: MultiPaxosConfig, i: string): Actions {
 
 /** A leader that has lost its vote hands over to a voter that is caught up, and steps down. */
 function retire(c: MultiPaxosConfig, i: string, s: MultiPaxosState): Actions {
-  if (Newest(c, s).voters.includes(i) || !IsSettled(c, s)) return nothing;
+  if (Retire(c, i, s) === undefined) return nothing;
   const j = Newest(c, s).voters.find((name) => s.reading.current?.includes(name));
   return j === undefined ? nothing : inTurn(take(c, i, { type: 'HandOver', j }), take(c, i, { type: 'Retire' }));
 }

@@ -79,12 +79,12 @@ export const multiPaxosKnown: Readonly<Record<string, KnownMutants>> = {
       { id: 'step-old-value-zwrwd', reason: 'The two values are the same object there.' },
       ...alike('At most one of the two swapped stages takes an action.', [
         'handle-swap-stages-q2xo0',
-        'handle-swap-stages-5ftls',
+        'handle-swap-stages-q98fo',
         'read-swap-stages-gjnwc',
         'actionsForEvent-swap-stages-d01wy',
       ]),
       ...alike('The swapped stages commute. Only the order of the messages changes, and the network may reorder them anyway.', [
-        'handle-swap-stages-hx360',
+        'handle-swap-stages-k1m6a',
         'receive-swap-stages-v2fpt',
         'actionsForEvent-swap-stages-z74ti',
         'actionsForEvent-swap-stages-0t230',

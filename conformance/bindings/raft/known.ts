@@ -1,10 +1,11 @@
 /** The generated mutants of src/raft that no model catches. */
-import { alike, BOUNDS, type KnownMutants, NOBODY, OFFERED_EVENTS, SHORT_LOGS } from '../common/known.ts';
+import { alike, BOUNDS, type KnownMutants, NOBODY, OFFERED_EVENTS, SAVES_DISPATCH, SHORT_LOGS } from '../common/known.ts';
 
 /** The lists, by catalogue. */
 export const raftKnown: Readonly<Record<string, KnownMutants>> = {
   raft: {
     equivalent: [
+      ...alike(SAVES_DISPATCH, ['settle-no-operand-82ltb', 'settle-no-operand-8lvd6', 'step-no-operand-1go5a', 'step-no-operand-uzy1c']),
       {
         id: 'MayBeNeeded-one-more-gxzzr',
         reason:
@@ -50,9 +51,9 @@ export const raftKnown: Readonly<Record<string, KnownMutants>> = {
         'raftExtendedStep-keep-field-diavw',
       ]),
       ...alike('At most one of the two stages is enabled, and neither enables the other.', [
-        'answerReads-swap-stages-rojav',
+        'answerReads-swap-stages-hr7r7',
         'followUp-swap-stages-pplf8',
-        'receive-swap-stages-7y33l',
+        'receive-swap-stages-t74nn',
         'read-swap-stages-mxxfy',
         'heartbeat-swap-stages-7j3i2',
         'actionsForEvent-swap-stages-gq2ck',
@@ -76,7 +77,7 @@ export const raftKnown: Readonly<Record<string, KnownMutants>> = {
           'If one reply confirms a round and commits the removal of the leader, the reads are dropped. A leader may always drop reads when it steps down.',
       },
       {
-        id: 'read-wrong-set-rabdl',
+        id: 'read-wrong-set-qiy1n',
         reason:
           'A leader that is the only new voter of a joint configuration starts a round before the next heartbeat, which the specification allows.',
       },
