@@ -63,6 +63,16 @@ export const pullRaftKnown: Readonly<Record<string, KnownMutants>> = {
       { id: 'isCore-quantifier-9xusg', reason: 'The system of PullRaft.tla never sends the messages of snapshots or membership changes.' },
     ],
     surviving: [
+      ...alike('It changes only which sync source a member chooses, and the specification allows any. sources.test.ts tests the choice.', [
+        'receiveEntries-no-operand-7e0se',
+        'receiveEntries-no-operand-3rjkt',
+        'receiveHeartbeat-no-operand-0qwal',
+        'receiveHeartbeat-no-operand-i9typ',
+      ]),
+      ...alike(
+        'It matters if logs diverge in a chain. A query then waits longer, which the specification allows. sources.test.ts tests that.',
+        ['mayWait-no-operand-dcs89', 'mayWait-no-operand-lgw48'],
+      ),
       { id: 'EntryAt-no-guard-xb1q5', reason: 'It matters if a caller asks for a compacted entry. No action does.' },
       {
         id: 'isBetweenMembers-no-operand-ozxf9',

@@ -18,10 +18,13 @@ export interface Project extends Scope {
   readonly exportsBindings: boolean;
 }
 
-/** The code of a catalogue is the folder of its entry. History variables are not mutated, because only properties use them. */
+/** Only properties use the history variables, and the specification allows any choice of sync sources. */
+const NOT_MUTATED = /\/(history|sources)\.ts$/;
+
+/** The code of a catalogue is the folder of its entry. */
 export function projectOf(root: string, { entry }: Pick<Catalogue, 'entry'>): Project {
   const folder = entry.slice(0, entry.lastIndexOf('/') + 1);
-  const isMutated = (file: string): boolean => file.startsWith(folder) && file !== `${folder}history.ts`;
+  const isMutated = (file: string): boolean => file.startsWith(folder) && !NOT_MUTATED.test(file);
   return { root, entry, isMutated, isPure: true, exportsBindings: false };
 }
 
