@@ -208,6 +208,7 @@ export class Loop<T> {
   receive(from: string, body: Body): void {
     if (body.kind === 'protocol') {
       this.replica.meet(from);
+      this.mail.heard(from);
       this.flow.heard(from);
       this.timers.heard(from);
       this.outsiders.heard(from);
@@ -304,9 +305,10 @@ export class Loop<T> {
   ready(applies = true): Turn<T> {
     this.takeEvents();
     this.phase = 'writing';
+    const wasReading = this.readers.hasOpenRead;
     const refusedReads = this.offerReads().flatMap((reader) => ('token' in reader ? [reader.token] : []));
     this.look();
-    if (this.replica.awaitsRound()) this.flow.beat();
+    if (this.replica.awaitsRound() ?? (this.readers.hasOpenRead && !wasReading)) this.flow.beat();
     const replication = this.flow.due(this.replica, this.current, this.clock.now());
     if (replication !== undefined) this.handle(replication);
     this.look();
@@ -446,7 +448,7 @@ export class Loop<T> {
     const { readers } = this;
     const hasLeader = this.timers.hasLeader(this.current, this.timing.self);
     if (!hasLeader) readers.startOver();
-    if (!readers.needsRead) return [];
+    if (!readers.needsRead || (readers.hasOpenRead && this.replica.awaitsRound() === undefined)) return [];
     if (this.current.role === 'leader') {
       if (this.timing.leaseReads !== true || !this.startRead('LeaseRead')) this.startRead('ClientRead');
       return [];

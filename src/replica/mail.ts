@@ -1,6 +1,8 @@
 import { lengthOf } from './length.ts';
 import type { Outgoing } from './replica.ts';
 
+/** The maximum number of heavy messages to a server that has not answered. */
+const MAX_HEAVY = 4;
 /** A snapshot is resent only after this many times `patience`, because it is slow to send and to load. */
 const SNAPSHOT_RETRY = 20;
 
@@ -23,11 +25,18 @@ interface Question {
   readonly at: number;
 }
 
+/** Counts the heavy messages sent to a server since its last message. */
+interface Silence {
+  readonly heavy: number;
+  readonly since: number;
+}
+
 /**
  * Drops redundant messages. At each turn a leader may resend everything that a follower has not confirmed, so a slow follower would otherwise get the
  * same entries or snapshot hundreds of times.
  */
 export class Mail {
+  private readonly silences: Map<string, Silence> = new Map();
   /** When each server was last sent a snapshot. */
   private readonly snapshots: Map<string, number> = new Map();
   private readonly questions: Map<string, Question> = new Map();
@@ -36,9 +45,14 @@ export class Mail {
   private term = 0;
   private first = 1;
 
-  /** @param patience the milliseconds between heartbeats */
+  /** @param patience milliseconds after which a server that does not answer is sent heavy messages again */
   constructor(patience: number) {
     this.patience = patience;
+  }
+
+  /** Records a message from another server. */
+  heard(from: string): void {
+    this.silences.delete(from);
   }
 
   /**
@@ -89,7 +103,13 @@ export class Mail {
     if (replaceable === 'snapshot') {
       if (now - (this.snapshots.get(to) ?? Number.NEGATIVE_INFINITY) < this.patience * SNAPSHOT_RETRY) return false;
       this.snapshots.set(to, now);
+      return true;
     }
+    if (replaceable !== 'heavy') return true;
+    const known = this.silences.get(to);
+    const isOver = known === undefined || now - known.since >= this.patience;
+    if (!isOver && known.heavy >= MAX_HEAVY) return false;
+    this.silences.set(to, isOver ? { heavy: 1, since: now } : { ...known, heavy: known.heavy + 1 });
     return true;
   }
 }

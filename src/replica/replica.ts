@@ -71,8 +71,8 @@ export interface Replica {
   toPoll(): readonly string[] | undefined;
   /** See `Runnable.poll`. */
   wouldElect(supporters: readonly string[]): boolean;
-  /** Whether the next heartbeat would start a round of reads. */
-  awaitsRound(): boolean;
+  /** Whether the next heartbeat would start a round of reads, if the protocol tells. */
+  awaitsRound(): boolean | undefined;
   /** See `Runnable.followers`. Returns `undefined` if the protocol sends entries by itself. */
   followers(): readonly Follower[] | undefined;
   /** See `Recoverable` for these three. */
@@ -204,6 +204,7 @@ class ProtocolReplica<C, S, M, I extends Tagged, D> implements Replica {
     this.servers = [...this.servers, server].toSorted();
     // The view is refreshed because MultiPaxos derives the leader from the ballot and the known names.
     this.viewed = { state: this.state, view: this.p.runnable.view(this.config, this.p.self, this.state) };
+    this.p.tracer?.unlisted?.(this.p.group, server);
     this.p.tracer?.knows?.(this.p.group, this.servers);
   }
 
@@ -216,9 +217,9 @@ class ProtocolReplica<C, S, M, I extends Tagged, D> implements Replica {
     return this.p.runnable.poll?.wouldElect(this.config, this.state, supporters) === true;
   }
 
-  awaitsRound(): boolean {
-    const { queue, batch } = this.p.runnable.reading(this.state);
-    return queue.length > 0 && batch.length === 0;
+  awaitsRound(): boolean | undefined {
+    const reading = this.p.runnable.reading?.(this.state);
+    return reading && reading.queue.length > 0 && reading.batch.length === 0;
   }
 
   followers(): readonly Follower[] | undefined {

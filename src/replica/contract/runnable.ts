@@ -32,8 +32,8 @@ export interface NewVoters {
   readonly voters: readonly string[];
 }
 
-/** The size class of a message that a later one supersedes: `light` for a heartbeat, or `snapshot`. */
-export type Weight = 'light' | 'snapshot';
+/** The size class of a message that a later one supersedes: `light` for a heartbeat, `heavy` for entries, or `snapshot`. */
+export type Weight = 'light' | 'heavy' | 'snapshot';
 
 /** A replica's role in its group. */
 export type Role = 'leader' | 'candidate' | 'follower' | 'learner';
@@ -156,11 +156,11 @@ export interface Runnable<C, S, M, I extends Tagged, D> {
   /** Returns the server that a message is for, or `undefined` for a reply to a client. */
   receiver(m: M): string | undefined;
   readAt(m: M): ReadAt | undefined;
-  /** A leader's reads that wait for a round, and the reads of its current round. */
-  reading(state: S): { readonly queue: readonly unknown[]; readonly batch: readonly unknown[] };
+  /** A leader's reads that wait for a round, and the reads of its current round. Without it, the loop starts one read at a time. */
+  reading?(state: S): { readonly queue: readonly unknown[]; readonly batch: readonly unknown[] };
   /**
    * Returns a weight if the next message of the same kind to the same server supersedes this one. The loop then sends only the last of them, and limits
-   * how often a snapshot is sent.
+   * heavy messages to a server that does not answer.
    */
   replaceable(m: M): Weight | undefined;
   /**

@@ -100,7 +100,7 @@ function due(
   }
 }
 
-function seen(s: MultiPaxosState, c: MultiPaxosConfig): Readonly<Record<string, unknown>> {
+function seen(s: MultiPaxosState, c?: MultiPaxosConfig): Readonly<Record<string, unknown>> {
   const { queue, batch, round, acks, current = [], heard = [] } = s.reading;
   return {
     maxBal: s.maxBal,
@@ -115,7 +115,7 @@ function seen(s: MultiPaxosState, c: MultiPaxosConfig): Readonly<Record<string, 
     reading: { queue, batch, round, acks },
     current,
     heard,
-    ...(c.followerReads === true && { asking: s.asking ?? [], waiting: s.waiting ?? [] }),
+    ...(c?.followerReads === true && { asking: s.asking ?? [], waiting: s.waiting ?? [] }),
   };
 }
 

@@ -47,7 +47,7 @@ export interface Traced<C, S, M, I extends Tagged> {
   /** A received message, without its bulk data. */
   message(m: M): Readonly<Record<string, unknown>>;
   /** The variables of a process. Long sequences are shown as their length and their last element. */
-  seen(state: S, c: C): Readonly<Record<string, unknown>>;
+  seen(state: S, c?: C): Readonly<Record<string, unknown>>;
   /** The long sequences in full, which are logged after a restart. */
   long(state: S): Readonly<Record<string, unknown>>;
 }
@@ -62,6 +62,8 @@ export interface Tracer<S, M, I extends Tagged> {
   timed?(group: number, before: S, result: Taken<S, M, I>): void;
   /** Like `event`, for a change of several voters at once. */
   newVoters?(group: number, before: S, change: NewVoters, result: Taken<S, M, I>): void;
+  /** The replica has met a server that was not listed. */
+  unlisted?(group: number, server: string): void;
   /** Logs the servers that a replica knows, if it accepts servers that were not listed. */
   knows?(group: number, servers: readonly string[]): void;
   /** Writes the lines of this turn. Call it before the turn's disk write starts. */

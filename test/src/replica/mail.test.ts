@@ -9,7 +9,7 @@ describe('filtering outgoing messages', () => {
   it('the outbox sends only the newest of several heartbeats to a server, but every vote message', () => {
     const mail = new Mail(100);
     const messages = [
-      outgoing('b', 'one', 'light'),
+      outgoing('b', 'one', 'heavy'),
       outgoing('b', 'vote', undefined),
       outgoing('c', 'two', 'light'),
       outgoing('b', 'three', 'light'),
@@ -18,11 +18,29 @@ describe('filtering outgoing messages', () => {
     expect(sent(mail.sorted(messages, 0))).toEqual(['vote', 'two', 'three', 'vote again']);
   });
 
+  it('the outbox throttles large messages to an unresponsive server, but not to a server that replies', () => {
+    const mail = new Mail(100);
+    const turn = (to: string, now: number): number => mail.sorted([outgoing(to, 'x', 'heavy')], now).length;
+    const silent = Array.from({ length: 10 }, (_, n) => turn('b', n));
+    expect(silent).toEqual([1, 1, 1, 1, 0, 0, 0, 0, 0, 0]);
+    expect(mail.sorted([outgoing('b', 'x', 'light')], 10)).toHaveLength(1);
+    const answering = Array.from({ length: 10 }, (_, n) => {
+      mail.heard('c');
+      return turn('c', n);
+    });
+    expect(answering).toEqual(Array.from({ length: 10 }, () => 1));
+    // Sending to the unresponsive server resumes after a delay.
+    expect([turn('b', 99), turn('b', 100), turn('b', 101)]).toEqual([0, 1, 1]);
+  });
+
   it('the outbox drops a second snapshot for the same server until a waiting period has passed', () => {
     const mail = new Mail(100);
-    const turn = (to: string, now: number): number => mail.sorted([outgoing(to, 'x', 'snapshot')], now).length;
+    const turn = (to: string, now: number): number => {
+      mail.heard(to);
+      return mail.sorted([outgoing(to, 'x', 'snapshot')], now).length;
+    };
     expect([turn('b', 0), turn('c', 0), turn('b', 100), turn('b', 1999), turn('b', 2000), turn('b', 2001)]).toEqual([1, 1, 0, 0, 1, 0]);
-    expect(mail.sorted([outgoing('b', 'x', 'light')], 2002)).toHaveLength(1);
+    expect(mail.sorted([outgoing('b', 'x', 'heavy')], 2002)).toHaveLength(1);
   });
 
   it('the outbox drops a repeated request until a timeout has passed, but sends a different request immediately', () => {
