@@ -7,6 +7,7 @@ import { isMember } from '../../replica/outsiders.ts';
 import type { Group } from './group.ts';
 import type { Settings } from './server.ts';
 import type { ReplyEnvelope, RequestEnvelope } from './world/envelope.ts';
+import { oneOf, withFields } from './world/fields.ts';
 import type { Cancel, World } from './world/world.ts';
 
 /**
@@ -25,6 +26,7 @@ export interface Goal {
 }
 
 const ROLES = ['voter', 'learner', 'removed', 'leader'] as const;
+const readGoal = withFields({ be: oneOf(ROLES), name: read.name }, { address: read.name, force: read.flag });
 
 /** The leader's report on a goal. `reason` says why it is not reached. */
 export interface Progress {
@@ -111,13 +113,9 @@ export class Membership {
     const { settings, send } = this.p;
     if (settings.acceptsUnlisted !== true || request.type !== 'ReadRequest' || read.peek(request.op, 'type') !== GOAL) return false;
     const { client, serial, op } = request;
-    const be = ROLES.find((role) => role === read.peek(op, 'be'));
-    const [name, address] = [read.name(read.peek(op, 'name')), read.name(read.peek(op, 'address'))];
-    const force = read.peek(op, 'force') === true;
-    if (be !== undefined && name !== undefined)
-      this.consider({ be, name, address, force }, (progress) =>
-        send(from, { kind: 'reply', group: 0, reply: answer(client, serial, progress) }),
-      );
+    const goal = readGoal(op);
+    if (goal !== undefined)
+      this.consider(goal, (progress) => send(from, { kind: 'reply', group: 0, reply: answer(client, serial, progress) }));
     return true;
   }
 

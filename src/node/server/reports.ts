@@ -1,6 +1,7 @@
 import { read } from '../../core/index.ts';
 import type { Settings } from './server.ts';
 import { type Envelope, NO_GROUP } from './world/envelope.ts';
+import { withFields } from './world/fields.ts';
 import type { World } from './world/world.ts';
 
 /**
@@ -24,11 +25,7 @@ export interface Report {
 /** A report is sent with one of this many heartbeats. */
 const BEATS = 3;
 
-/** Later releases may add fields. */
-function positionOf(x: unknown): Position | undefined {
-  const [commit, applied] = [read.index(read.peek(x, 'commit')), read.index(read.peek(x, 'applied'))];
-  return commit === undefined || applied === undefined ? undefined : { commit, applied };
-}
+const readPositions = read.list(withFields({ commit: read.index, applied: read.index }));
 
 interface Parts {
   readonly world: Pick<World, 'now'>;
@@ -74,7 +71,7 @@ export class Reports {
   /** Returns true if the envelope is a report. */
   heard(from: string, envelope: Envelope): boolean {
     if (envelope.kind !== 'refusal') return false;
-    const groups = read.list(positionOf)(read.peek(envelope.report, 'groups'));
+    const groups = readPositions(read.peek(envelope.report, 'groups'));
     if (groups === undefined) return false;
     this.latest.set(from, { at: this.p.world.now(), groups });
     if (read.peek(envelope.report, 'isAnswer') !== true) this.callers.add(from);

@@ -25,7 +25,7 @@ export interface Counted<V, R> {
   readonly count: number;
 }
 
-const { all, fieldsOf, index, list, peek, record } = read;
+const { index, list, object, peek, record } = read;
 
 /** A snapshot is due early once the log is this many times as long as the state. */
 const LOG_TO_STATE_RATIO = 4;
@@ -97,21 +97,9 @@ function* headed(head: string, pieces: Generator<string, undefined>): Generator<
 }
 
 function sessionReader<V, O, R>(app: Application<V, O, R>): (x: unknown) => Session<R> | undefined {
-  const response = (x: unknown): Response<R> | undefined => {
-    // JSON leaves out a response that is `undefined`.
-    const alone = index(fieldsOf(x, ['serial'])?.[0]);
-    if (alone !== undefined) return { serial: alone, response: asGiven(undefined) };
-    const fields = fieldsOf(x, ['serial', 'response']) ?? [];
-    const [serial, said] = [index(fields[0]), app.decodeResponse(fields[1])];
-    return serial === undefined || said === undefined ? undefined : { serial, response: said };
-  };
-  return (x) => {
-    const fields = fieldsOf(x, ['id', 'lowest', 'responses', 'active']) ?? [];
-    const found = [index(fields[0]), index(fields[1]), list(response)(fields[2]), index(fields[3])] as const;
-    if (!all(found)) return undefined;
-    const [id, lowest, responses, active] = found;
-    return { id, lowest, responses, active };
-  };
+  const response = object<Response<R>>({ serial: index, response: asGiven(read.maybe((x) => app.decodeResponse(x))) });
+  // JSON leaves out a response that is `undefined`.
+  return object<Session<R>>({ id: index, lowest: index, responses: list(read.omittable('response', response)), active: index });
 }
 
 /** For an application that loads only all pieces at once. */
@@ -126,13 +114,12 @@ function unreadable(): never {
 
 /** Decodes a head and the pieces that follow it. Each method throws UnreadableError if the application cannot load them. */
 export class BaseReader<V, O, R> {
-  private readonly head: readonly [count: number, time: number, sessions: Machine<V, R>['sessions']];
+  private readonly head: Omit<Machine<V, R>, 'value'> & { readonly count: number };
   private readonly loader: Loader<V>;
 
   constructor(app: Application<V, O, R>, head: string) {
-    const fields = fieldsOf(parsed(head), ['count', 'time', 'sessions', 'pieces']) ?? [];
-    const found = [index(fields[0]), index(fields[1]), record(sessionReader(app))(fields[2])] as const;
-    this.head = all(found) && index(fields[3]) !== undefined ? found : unreadable();
+    const readHead = object({ count: index, time: index, sessions: record(sessionReader(app)), pieces: index });
+    this.head = readHead(parsed(head)) ?? unreadable();
     this.loader = app.loader?.() ?? collector(app);
   }
 
@@ -141,7 +128,7 @@ export class BaseReader<V, O, R> {
   }
 
   finish(): Counted<V, R> {
-    const [count, time, sessions] = this.head;
+    const { count, time, sessions } = this.head;
     const value = this.loader.finish();
     return value === undefined ? unreadable() : { count, machine: { time, sessions, value } };
   }

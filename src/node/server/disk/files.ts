@@ -1,4 +1,4 @@
-import { closeSync, constants, fdatasync, fsync, fsyncSync, open, openSync, write, writeSync } from 'node:fs';
+import { closeSync, constants, fdatasync, fsync, fsyncSync, open, openSync, write, writeFile, writeSync } from 'node:fs';
 import { rename } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -55,7 +55,8 @@ export async function makeFile(
   try {
     let [length, synced] = [0, 0];
     const add = async (bytes: Uint8Array): Promise<void> => {
-      length += await writeAll(fd, bytes);
+      await promisify(writeFile)(fd, bytes);
+      length += bytes.length;
       if (length - synced < PORTION) return;
       synced = length;
       const began = performance.now();
@@ -78,11 +79,6 @@ export async function makeFile(
   } finally {
     closeSync(names);
   }
-}
-
-async function writeAll(fd: number, bytes: Uint8Array): Promise<number> {
-  for (let done = 0; done < bytes.length; ) done += (await promisify(write)(fd, bytes, done)).bytesWritten;
-  return bytes.length;
 }
 
 /** Writes up to this many bytes take about equally long. */

@@ -1,4 +1,5 @@
 import { read } from '../../../core/index.ts';
+import { oneOf, withFields } from '../world/fields.ts';
 
 /** The history of a data folder, and how another server tells that a part of it is missing. */
 
@@ -34,12 +35,9 @@ export interface Memory {
 export type Finding = 'intact' | 'old' | 'recovered' | 'diverged' | 'alone';
 
 /** Validates untrusted data as a history. */
-export const readRuns: read.Reader<readonly Run[]> = read.list((x) => {
-  const [id, from, time] = ['id', 'from', 'time'].map((field) => read.index(read.peek(x, field)));
-  const outcome = OUTCOMES.find((known) => known === read.peek(x, 'outcome'));
-  if (id === undefined || from === undefined || time === undefined) return undefined;
-  return { id, from, time, ...(outcome && { outcome }) };
-});
+export const readRuns: read.Reader<readonly Run[]> = read.list(
+  withFields({ id: read.index, from: read.index, time: read.index }, { outcome: oneOf(OUTCOMES) }),
+);
 
 /** Compares a folder's history with what is remembered of it. */
 export function examine(runs: readonly Run[], memory: Memory | undefined): Finding {

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { read } from '../../../core/index.ts';
 import { parsed } from '../../../replica/records.ts';
+import { withFields } from '../world/fields.ts';
 import { authentication, checksum, FrameError, isSame, proof, type Seal, sessionKey } from './frames.ts';
 
 /**
@@ -65,6 +66,8 @@ export type Dialed =
 
 const { flag, index, name, peek, record, text } = read;
 
+const readHello = withFields({ from: name, to: name, store: name, joined: flag, keyed: flag, agreed: record(text) });
+
 function parse(body: Buffer): unknown {
   const data = parsed(body.toString());
   if (data === undefined) throw new FrameError('what is no hello');
@@ -112,16 +115,9 @@ export class Acceptor {
     const version = index(peek(said, 'lockstep'));
     if (version === undefined) throw new FrameError('what is no hello');
     if (version !== VERSION) return refuse(`${self} speaks version ${VERSION} of the protocol between servers, not ${version}`);
-    const found = [
-      name(peek(said, 'from')),
-      name(peek(said, 'to')),
-      name(peek(said, 'store')),
-      flag(peek(said, 'joined')),
-      flag(peek(said, 'keyed')),
-      record(text)(peek(said, 'agreed')),
-    ] as const;
-    if (!read.all(found)) throw new FrameError('what is no hello');
-    const [from, to, store, joined, keyed, agreed] = found;
+    const hello = readHello(said);
+    if (hello === undefined) throw new FrameError('what is no hello');
+    const { from, to, store, joined, keyed, agreed } = hello;
     if (to !== self) return refuse(`this is ${self}, not ${to}`);
     if (keyed && key === undefined) return refuse(`${from} has a key, and ${self} has none`);
     if (!keyed && key !== undefined) return refuse(`${self} has a key, and ${from} has none`);

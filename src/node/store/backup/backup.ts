@@ -2,6 +2,7 @@ import { isUtf8 } from 'node:buffer';
 import { createHash, type Hash } from 'node:crypto';
 import { read } from '../../../core/index.ts';
 import { parsed } from '../../../replica/records.ts';
+import { withFields } from '../../server/world/fields.ts';
 import { decodePart, type Part } from '../kv/commands/serialize.ts';
 
 /**
@@ -108,10 +109,9 @@ function headIn(line: unknown): Head {
     throw new BackupError(
       `it was written by a newer version of lockstep (it has format ${version}, but this version reads up to ${VERSION.structures})`,
     );
-  const found = [index(peek(line, 'keys')), text(peek(line, 'protocol')), index(peek(line, 'groups')), text(peek(line, 'time'))] as const;
-  if (!read.all(found)) throw new BackupError('its first line is damaged');
-  const [keys, protocol, groups, time] = found;
-  return { keys, protocol, groups, time };
+  const head = withFields({ keys: index, protocol: text, groups: index, time: text })(line);
+  if (head === undefined) throw new BackupError('its first line is damaged');
+  return head;
 }
 
 /** Decodes a value that is given either as a string or as base64 to latin1 bytes. */
@@ -144,11 +144,7 @@ export function rowIn(x: unknown): Row | undefined {
 }
 
 /** Parses the last line. Returns `undefined` for any other line. */
-function endIn(x: unknown): End | undefined {
-  const [end, keys, sha256] = read.fieldsOf(x, ['end', 'keys', 'sha256']) ?? [];
-  const found = [read.index(keys), read.text(sha256)] as const;
-  return end === true && read.all(found) ? { keys: found[0], sha256: found[1] } : undefined;
-}
+const endIn: read.Reader<End> = read.object({ end: read.is(true), keys: read.index, sha256: read.text });
 
 /** The target length of a piece, in characters. The server does other work between two pieces. */
 const PIECE = 65_536;
