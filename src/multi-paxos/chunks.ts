@@ -3,7 +3,10 @@ import { snapshotChunk } from './messages.ts';
 import { InstallSnapshot } from './snapshots.ts';
 import type { ChunkRequest, MultiPaxosConfig, MultiPaxosMessage, MultiPaxosState, SnapshotChunk } from './types.ts';
 
-/** The actions of spec/multi-paxos/MultiPaxosExtended.tla that transfer a snapshot in chunks. `SendSnapshot` sends the first chunk. */
+/**
+ * The actions of spec/multi-paxos/MultiPaxosExtended.tla that transfer a snapshot in chunks. `SendSnapshot` sends the first chunk.
+ * Lockstep's servers do not use this option (spec/storage/snapshot-files.md).
+ */
 
 type Result = Outcome<MultiPaxosState, MultiPaxosMessage>;
 

@@ -3,7 +3,10 @@ import { Base, unlessEmpty } from './log.ts';
 import { msg2a } from './messages.ts';
 import type { Entry, HeartbeatReply, MultiPaxosConfig, MultiPaxosMessage, MultiPaxosState, Slot } from './types.ts';
 
-/** The part of spec/multi-paxos/MultiPaxosExtended.tla that keeps decided values behind a snapshot. See spec/multi-paxos/extended.md. */
+/**
+ * The part of spec/multi-paxos/MultiPaxosExtended.tla that keeps decided values behind a snapshot. See spec/multi-paxos/extended.md.
+ * Lockstep's servers do not use this option (spec/storage/snapshot-files.md).
+ */
 
 /** MultiPaxosExtended!RetainedBase: the slot before the retained slots. */
 export function RetainedBase(s: MultiPaxosState): Slot {

@@ -131,7 +131,7 @@ export interface PullRaftConfig {
   readonly distinctRounds?: boolean;
   /** `MaxEntries`: the maximum number of new entries in one response. The default is no limit. */
   readonly maxEntries?: number;
-  /** `MaxRetained`: how many of the entries that a snapshot covers are kept with it. The default is 0. Older releases reject such snapshots. */
+  /** `MaxRetained`: how many of the entries that a snapshot covers are kept with it. The default is 0, which servers use. Older releases reject such snapshots. */
   readonly maxRetained?: number;
   readonly bounds?: PullRaftBounds;
 }

@@ -1,4 +1,7 @@
-/** The actions of spec/raft/RaftExtended.tla for snapshots that are sent in chunks: Figure 13. */
+/**
+ * The actions of spec/raft/RaftExtended.tla for snapshots that are sent in chunks: Figure 13.
+ * Lockstep's servers do not use this option (spec/storage/snapshot-files.md).
+ */
 import { items, none, produce, spliced, update } from '../core/index.ts';
 import { extendedOf, NeedsSnapshot, withExtended } from './extended.ts';
 import { Base, Members } from './log.ts';

@@ -1,4 +1,7 @@
-/** The action of spec/raft/RaftExtended.tla for entries that a server keeps behind its snapshot. extended.ts decides which entries those are. */
+/**
+ * The action of spec/raft/RaftExtended.tla for entries that a server keeps behind its snapshot. extended.ts decides which entries those are.
+ * Lockstep's servers do not use this option (spec/storage/snapshot-files.md).
+ */
 import { produce } from '../core/index.ts';
 import { extendedOf, NeedsSnapshot, RetainedBase, RetainedTermAt } from './extended.ts';
 import { Base, IsPipelined, Members, nextIndexOf } from './log.ts';

@@ -24,6 +24,8 @@ function moduleOf(model: { readonly module: string }): string {
 const PARENTS: Readonly<Record<string, readonly string[]>> = {
   MCMultiPaxosExtended: ['MCMultiPaxos'],
   MCRaftEtcd: ['MCRaft'],
+  // `moduleOf` shortens MCServerSnapshots to this name.
+  MCServer: ['MCSnapshotFiles'],
   MCRaftRollback: ['MCRaft'],
   MCRaftExtended: ['MCRaft', 'MCRaftLease'],
   MCPullRaftInitialSync: ['MCPullRaft'],

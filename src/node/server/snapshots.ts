@@ -63,7 +63,7 @@ interface OnDisk {
 
 /**
  * Takes, sends and loads the snapshots of one group (docs/adr/0038-snapshots-are-files.md). Snapshots are whole texts inside the protocol's state while a
- * member may run an earlier release, and chunks on the disk from then on.
+ * member may run an earlier release, and chunks on the disk from then on. spec/storage/ServerSnapshots.tla specifies the chunks.
  */
 export class Snapshots<V, O, R> {
   private readonly p: SnapshotParts<V, O, R>;
