@@ -152,6 +152,7 @@ const SECTIONS: Readonly<Record<string, readonly (readonly [path: string, title?
     ['docs/raft-and-pull-raft.md', 'Raft and pull-based Raft'],
     ['spec/bridge/README.md', 'Raft is Paxos'],
     ['spec/progress/README.md'],
+    ['spec/recovery/README.md', 'Recovery'],
     ['docs/authors.md'],
   ],
   'Model checkers': [['docs/model-checker.md'], ['docs/tlc-and-apalache.md'], ['docs/benchmarks.md', 'Benchmarks']],

@@ -1,7 +1,7 @@
 import type { Terms } from './contract/runnable.ts';
 
 /**
- * What a replica may do while its disk may be older than what it has confirmed (spec/raft/rollback.md). The loop enforces the limits by dropping
+ * What a replica may do while its disk may be older than what it has confirmed (spec/recovery/README.md). The loop enforces the limits by dropping
  * messages and timeouts, which every protocol tolerates.
  */
 export interface Limits {
@@ -22,7 +22,7 @@ export function mayVoteFor({ takesPart, candidates }: Limits, candidate: string)
   return takesPart && (candidates === 'all' || candidates.includes(candidate));
 }
 
-/** Whether a replica in term `own` may handle a message with these terms. The protocol itself rejects a message from a term before `own`. */
+/** RecoveryRules!Admits: whether a replica in term `own` may handle a message with these terms. The protocol itself rejects a message from a term before `own`. */
 export function admits(limits: Limits, own: number, from: string, { term, election, isGrant }: Terms): boolean {
   const { takesPart, floor, mayWin } = limits;
   if (!takesPart) return false;

@@ -204,7 +204,7 @@ describe('lockstep crosscheck', () => {
     // The command writes its partial report again after each model, which is slow for hundreds of instant answers.
     const all = modelsNamed(folder.path, ['all'], { size: 'all' }).map(({ name }) => name);
     expect(new Set(all.map((name) => name.split('/')[0]))).toEqual(
-      new Set(['bridge', 'client', 'consensus', 'multi-paxos', 'paxos', 'progress', 'pull-raft', 'raft', 'storage']),
+      new Set(['bridge', 'client', 'consensus', 'multi-paxos', 'paxos', 'progress', 'pull-raft', 'raft', 'recovery', 'storage']),
     );
     // Models for random walks are too large to search.
     expect(all.some((name) => /walks$/.test(name))).toBe(false);
@@ -257,7 +257,7 @@ describe('lockstep crosscheck', () => {
       [['S.tla', 'S.tla', '--config', 'S.cfg'], '--config and --library need a single specification'],
       [
         ['zab'],
-        'There is no protocol zab; there are: bridge, client, consensus, multi-paxos, paxos, progress, pull-raft, raft, storage, all',
+        'There is no protocol zab; there are: bridge, client, consensus, multi-paxos, paxos, progress, pull-raft, raft, recovery, storage, all',
       ],
       [['Gone.tla'], 'The specification Gone.tla cannot be read'],
       [['S.tla', '--time-limit', 'x'], '--time-limit needs a positive whole number'],

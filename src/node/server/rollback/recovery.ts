@@ -2,7 +2,7 @@ import { compare } from '../../../core/index.ts';
 import type { Rank } from '../../../replica/contract/runnable.ts';
 import type { Limits } from '../../../replica/limits.ts';
 
-/** Decides what a server with an old folder may do in one group. The rules are those of spec/raft/RaftRollback.tla. */
+/** Decides what a server with an old folder may do in one group. The rules are those of spec/recovery/RecoveryRules.tla. */
 
 /** A server's state in one group. */
 export interface Standing {
@@ -58,7 +58,8 @@ export function answerOf(server: string, standing: Standing, before: Answer | un
 }
 
 export function recoveryOf(survey: Survey): Recovery {
-  const { self, own, commit, answers, witness, gone, acceptQuorum } = survey;
+  const { self, own, commit, witness, gone, acceptQuorum } = survey;
+  const answers = survey.answers.toSorted((a, b) => compare(a.server, b.server));
   // The server's own list of members may be out of date.
   const newest = answers.reduce<Standing>((best, answer) => (compare(answer.rank, best.rank) >= 0 ? answer : best), own);
   const voters = [...new Set(newest.voters.flat())];
@@ -71,7 +72,7 @@ export function recoveryOf(survey: Survey): Recovery {
 
   const quorum = ({ length }: readonly string[]): number => length + 1 - (acceptQuorum ?? Math.ceil(length / 2));
   const before = answers.filter((answer) => !answer.isOld || outranks(answer, self, own.firstRank));
-  // RaftRollback!IsNeeded. Those that may vote are exactly one quorum, so every intact server must take part in the election.
+  // RecoveryRules!IsNeededBy. Those that may vote are exactly one quorum, so every intact server must take part in the election.
   const isNeededIn = (set: readonly string[]): boolean =>
     set.includes(self) && before.filter(({ server }) => set.includes(server)).length < quorum(set);
   // A candidate counts votes by its own list of voters. If that list is out of date, a quorum of it may leave out the intact servers.
@@ -100,7 +101,7 @@ function electoratesOf({ electorates, voters }: Standing): Standing['voters'] {
   return electorates ?? voters;
 }
 
-/** RaftRollback!Outranks. */
+/** RecoveryRules!Outranks. */
 function outranks({ server, firstRank }: Answer, self: string, rank: Rank): boolean {
   return (compare(firstRank, rank) || compare(self, server)) > 0;
 }

@@ -1,0 +1,61 @@
+/** Compares what each protocol contributes to a recovery with its module in spec/recovery, in the states of random behaviours. */
+import { readFileSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import { loadModel, simulateModel } from '../../../../../conformance/checker/index.ts';
+import { findSpec } from '../../../../../conformance/runner/project/spec-files.ts';
+import { withProtocol } from '../../../../../src/replica/protocols/index.ts';
+import { ABSENT } from './recovery-cluster.ts';
+
+const SERVERS = ['s1', 's2', 's3'];
+
+/** `fields` have the same names and forms in the code and in the specification. */
+const CASES = [
+  { protocol: 'raft', module: 'Raft', types: 9, fields: 'currentTerm log snapshot state commitIndex matchIndex transferee' },
+  { protocol: 'pull-raft', module: 'PullRaft', types: 8, fields: 'currentTerm log state commitPoint lastPosition syncSource cursor' },
+  { protocol: 'multi-paxos', module: 'MultiPaxos', types: 6, fields: 'maxBal votes commit phase acks' },
+] as const;
+
+type Sample =
+  | { readonly m: { readonly type: string }; readonly header: object }
+  | { readonly i: string; readonly state: object; readonly view: { readonly last: number }; readonly forgotten: Record<string, object> };
+
+/** The behaviours start with a leader, and use only the protocol's own actions. */
+function samplesOf(name: string, fields: readonly string[]): readonly Sample[] {
+  const module = `MC${name}Recovery`;
+  const text = String.raw`---- MODULE Samples ----
+EXTENDS ${module}, TLC, Json
+Behaviours == Committed({s1, s2}, {}) /\ [][Next /\ UNCHANGED folderVars]_vars
+Show ==
+    /\ \A m \in msgs : PrintT(ToJson([m |-> m, header |-> HeaderOf(m)]))
+    /\ \A i \in Everyone : PrintT(ToJson([i |-> i, state |-> [${fields.map((field) => `${field} |-> ${field}[i]`).join()}],
+                                          view |-> ViewOf(i), forgotten |-> [j \in Everyone |-> Forgotten(i, j)]]))
+====`;
+  const path = `spec/recovery/models/${module}_walks.cfg`;
+  const config = readFileSync(path, 'utf8').replace('RecoverySpec', 'Behaviours').replace('INVARIANT Safety', 'INVARIANT Show');
+  const { read } = findSpec('.', `spec/recovery/${module}.tla`, { config: path });
+  const printed = new Set<string>();
+  const model = loadModel({ path: 'spec/recovery/Samples.tla', text }, { path, text: config }, read);
+  simulateModel(model, { runs: 4, depth: 60, seed: 1, audit: 'off', onPrint: (line) => printed.add(line) });
+  return [...printed].map((line) => JSON.parse(JSON.parse(line), (_, x) => (x === 'Nil' ? undefined : x)));
+}
+
+it.each(CASES)('$protocol classifies messages, ranks logs and forgets entries as specified', ({ protocol, module, types, fields }) => {
+  const samples = samplesOf(module, fields.split(' '));
+  expect(new Set(samples.flatMap((sample) => ('m' in sample ? [sample.m.type] : []))).size).toBe(types);
+  withProtocol(protocol, (runnable) => {
+    const recovery = runnable.recovery ?? expect.fail('the protocol cannot recover');
+    const c = runnable.config(SERVERS, (machine) => machine, SERVERS);
+    for (const sample of samples) {
+      if ('m' in sample) {
+        const { term, election = ABSENT, isGrant } = recovery.terms(sample.m);
+        expect(sample).toMatchObject({ header: { term, election, isGrant } });
+        continue;
+      }
+      const state = { ...runnable.init(c, sample.i), ...sample.state };
+      const { term, commit, role, last } = runnable.view(c, sample.i, state);
+      const leads = role === 'leader' && runnable.whyUnsettled?.(c, sample.i, state) === undefined;
+      expect(sample).toMatchObject({ view: { term, commit, rank: recovery.rank(state), last: leads ? last : ABSENT } });
+      for (const j of SERVERS) expect(recovery.forget(state, j)).toEqual({ ...state, ...sample.forgotten[j] });
+    }
+  });
+});
