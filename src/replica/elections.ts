@@ -29,38 +29,6 @@ export function membersOf(view: View): readonly string[] {
   return [...electors(view), ...view.learners];
 }
 
-/** Tracks which servers have sent a message recently. A leader needs this for CheckQuorum (Ongaro's dissertation, 6.2). */
-class Contact {
-  private readonly heardAt: Map<string, number> = new Map();
-  private readonly patience: number;
-  /** When the leader began to wait for the others. */
-  private since = 0;
-
-  /** @param patience an election timeout, in milliseconds */
-  constructor(patience: number) {
-    this.patience = patience;
-  }
-
-  /** Starts a grace period, because the server has just become leader or its process was paused. */
-  begin(now: number): void {
-    this.since = now;
-  }
-
-  heard(from: string, now: number): void {
-    this.heardAt.set(from, now);
-  }
-
-  /** Whether the leader has waited for an election timeout since `begin`, so that the others have had time to reply. */
-  hasWaited(now: number): boolean {
-    return now - this.since >= this.patience;
-  }
-
-  hears(server: string, now: number, since: number): boolean {
-    const at = this.heardAt.get(server) ?? Number.NEGATIVE_INFINITY;
-    return at > since && now - at < this.patience;
-  }
-}
-
 /** The random part of an election timeout, as a fraction of the minimum. */
 const SPREAD = 0.5;
 /** When several servers are about to run for election, their starts are staggered by this fraction of an election timeout. */
@@ -141,7 +109,10 @@ export class Timers {
   private readonly heartbeat: number;
   private readonly election: number;
   private readonly clock: Pick<Clock, 'now'>;
-  private readonly contact: Contact;
+  /** When each server last sent a message. A leader needs this for CheckQuorum (Ongaro's dissertation, 6.2). */
+  private readonly heardAt: Map<string, number> = new Map();
+  /** When the leader began to wait for the others, because it was elected or its process was paused. */
+  private waitsSince = 0;
   private readonly timer: ElectionTimer;
   private tickedAt: number;
   /** The deadline of a leadership transfer. */
@@ -151,7 +122,6 @@ export class Timers {
 
   constructor({ self, heartbeat, election }: Timing, clock: Clock, view: View) {
     [this.self, this.heartbeat, this.election, this.clock] = [self, heartbeat, election, clock];
-    this.contact = new Contact(election);
     this.tickedAt = clock.now();
     this.timer = new ElectionTimer(election, () => clock.random(), this.tickedAt);
     // The only voter need not wait for another leader.
@@ -169,7 +139,7 @@ export class Timers {
     if (paused > Math.min(this.heartbeat, this.election / 10)) {
       this.timer.shift(paused);
       this.ledAt += paused;
-      this.contact.begin(now);
+      this.waitsSince = now;
     }
     this.tickedAt = now;
     const events: ReplicaEvent<never>[] = beat ? [{ type: 'HeartbeatTimeout' }] : [];
@@ -192,7 +162,7 @@ export class Timers {
 
   /** Records a message from another server. */
   heard(from: string): void {
-    this.contact.heard(from, this.clock.now());
+    this.heardAt.set(from, this.clock.now());
   }
 
   /** Records a message from the leader, or a vote for a candidate. Either restarts the election timer. */
@@ -208,12 +178,13 @@ export class Timers {
 
   /** Whether a message from `server` arrived within the last election timeout, and after `since`. */
   hears(server: string, since: number = Number.NEGATIVE_INFINITY): boolean {
-    return this.contact.hears(server, this.clock.now(), since);
+    const at = this.heardAt.get(server) ?? Number.NEGATIVE_INFINITY;
+    return at > since && this.clock.now() - at < this.election;
   }
 
   /** The other voters that a leader has heard during the last election timeout, or `undefined` if it is too early to judge. */
   heardVoters(view: View): readonly string[] | undefined {
-    if (!this.contact.hasWaited(this.clock.now())) return undefined;
+    if (this.clock.now() - this.waitsSince < this.election) return undefined;
     return electors(view)
       .filter((name) => name !== this.self && this.hears(name))
       .toSorted();
@@ -242,7 +213,7 @@ export class Timers {
 
   /** Records that this server has become the leader. */
   leads(): void {
-    this.contact.begin(this.clock.now());
+    this.waitsSince = this.clock.now();
   }
 
   /** Starts the deadline of a leadership transfer, which is one election timeout (Ongaro's dissertation, 3.10). */

@@ -148,10 +148,7 @@ export function createTracer<C, S, M, I extends Tagged>(settings: TracerSettings
       const input = traced.newVoters?.(change);
       written(group, before, result, undefined, () => (input === undefined ? [] : [input]));
     },
-    timed: (group, before, { taken }) => {
-      const c = configs[group];
-      if (c !== undefined) actions(c, before, taken, (input) => ({ g: group, turn, action: input.type, ...traced.parameters(c, input) }));
-    },
+    timed: (group, before, result) => written(group, before, result, undefined, () => []),
     knows: (group, servers) => {
       configs[group] = settings.config(servers);
       const constants = traced.constants(configs[group]);
