@@ -142,6 +142,7 @@ const SECTIONS: Readonly<Record<string, readonly (readonly [path: string, title?
     ['docs/related-tools.md'],
   ],
   Protocols: [
+    ['docs/features.md', 'Features'],
     ['spec/paxos/README.md', 'Paxos'],
     ['spec/multi-paxos/README.md', 'MultiPaxos'],
     ['spec/raft/README.md', 'Raft'],
