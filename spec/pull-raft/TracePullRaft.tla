@@ -100,7 +100,8 @@ TraceGiven(line) ==
      asked |-> IF line.action = "ClientRead" THEN line.r :> -1 ELSE <<>>]
 
 \* The messages that a step adds to the given message.
-TraceSent == msgs
+\* A log omits the entries of a snapshot, so it tells two snapshots of one sender apart by their length.
+TraceSent == {IF m.type = "SnapshotResponse" THEN m @@ [base |-> Len(m.entries)] ELSE m : m \in msgs}
 
 \* A primary sends entries while it writes them to disk.
 TraceLeavesEarly(m) == m.type = "PullEntriesResponse" /\ m.primary

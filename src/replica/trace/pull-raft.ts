@@ -29,7 +29,7 @@ function message(m: PullRaftMessage): Readonly<Record<string, unknown>> {
   if (snapshot !== undefined) {
     // The contents of a snapshot are omitted, because the sender's trace log already shows them.
     const { entries: _, ...told } = rest;
-    return { ...told, type: 'SnapshotResponse', syncSource: m.syncSource ?? 'Nil' };
+    return { ...told, type: 'SnapshotResponse', base: snapshot.position.index, syncSource: m.syncSource ?? 'Nil' };
   }
   return { ...m, entries: m.entries.map(shortEntry), syncSource: m.syncSource ?? 'Nil' };
 }

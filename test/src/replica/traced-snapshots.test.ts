@@ -1,0 +1,11 @@
+import { expect, it } from 'vitest';
+import { pullEntriesResponse } from '../../../src/pull-raft/messages.ts';
+import { pullRaft } from '../../../src/replica/protocols/pull-raft.ts';
+import { tracedPullRaft } from '../../../src/replica/trace/pull-raft.ts';
+
+it('a trace log of pull-raft tells apart two responses that differ only in their snapshots', () => {
+  const c = pullRaft.config(['a'], (machine) => machine, ['a', 'b']);
+  const response = pullEntriesResponse(c, 'a', pullRaft.init(c, 'a'), 'b', 0, false);
+  const logged = (index: number) => tracedPullRaft.message({ ...response, snapshot: { position: { term: 1, index }, machine: [] } });
+  expect([logged(7), logged(10)]).toMatchObject([{ base: 7 }, { base: 10 }]);
+});
