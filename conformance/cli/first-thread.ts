@@ -6,6 +6,7 @@ import { setImmediate } from 'node:timers/promises';
 import { getHeapStatistics } from 'node:v8';
 import { Script } from 'node:vm';
 import type { InParts } from '../checker/internal.ts';
+import { errorCode } from '../support/index.ts';
 import { CLEAR, EXIT, type Io, type LastWords } from './shared/host.ts';
 
 /**
@@ -118,7 +119,7 @@ export class FirstThread {
     try {
       return within(limit, part);
     } catch (error) {
-      const code = error instanceof Error && 'code' in error ? error.code : undefined;
+      const code = errorCode(error);
       this.isCut = code === 'ERR_SCRIPT_EXECUTION_INTERRUPTED';
       if (this.isCut || code === 'ERR_SCRIPT_EXECUTION_TIMEOUT') this.isLost = true;
       throw error;
@@ -175,16 +176,10 @@ const CALLED = 'lockstepCalled';
 
 /** Runs a function inside a `vm` script, because only scripts support a timeout and can be aborted by Ctrl-C. @throws Error after the timeout or Ctrl-C */
 export function within<T>(milliseconds: number, part: () => T): T {
-  let result: { readonly value: T } | undefined;
-  const called = (): void => {
-    result = { value: part() };
-  };
-  Object.defineProperty(globalThis, CALLED, { value: called, configurable: true });
+  Object.defineProperty(globalThis, CALLED, { value: part, configurable: true });
   try {
-    new Script(`${CALLED}()`).runInThisContext({ timeout: Math.ceil(milliseconds), breakOnSigint: true });
+    return new Script(`${CALLED}()`).runInThisContext({ timeout: Math.ceil(milliseconds), breakOnSigint: true });
   } finally {
     Reflect.deleteProperty(globalThis, CALLED);
   }
-  if (result === undefined) throw new Error('internal: the script did not call');
-  return result.value;
 }

@@ -5,7 +5,7 @@ import { exitCodeOf, TlaError } from '../checker/internal.ts';
 import { colorsFor, placeAt } from '../runner/index-node.ts';
 import { Interrupted, lockstepCommand, outOfMemory, packageOf, shellLine } from '../support/index-node.ts';
 import { escaping } from './print/terminal.ts';
-import { EXIT, errorDocument, type Host, type Io, type LastWords } from './shared/host.ts';
+import { EXIT, errorDocument, type Host, type Io } from './shared/host.ts';
 import { type Failure as ReportedFailure, Reporting } from './shared/reporting.ts';
 
 /** Runs a command line (without the program's name). Never throws. @returns the exit code */
@@ -15,12 +15,7 @@ export async function run(argv: readonly string[], io: Io): Promise<number> {
   const { GITHUB_WORKSPACE: workspace, GITHUB_STEP_SUMMARY: summary } = process.env;
   const safe = escaping(io, argv.includes('--json'));
   // Reporters escape their documents themselves.
-  const documents = {
-    cwd: io.cwd,
-    out: (text: string) => io.out(text),
-    err: safe.err,
-    lastWords: (words: LastWords) => io.lastWords(words),
-  };
+  const documents = { cwd: io.cwd, out: io.out, err: safe.err, lastWords: io.lastWords };
   const reporting = new Reporting(argv, documents, packageOf().version, { workspace, summary });
   const counting: Io = {
     cwd: io.cwd,

@@ -1,27 +1,19 @@
 /** Finds the lines that `--since` selects. */
-import { execFileSync } from 'node:child_process';
 import { posix } from 'node:path';
-import { MutationSetupError } from './verdict.ts';
+import { git } from '../support/index-node.ts';
 
 /** Returns whether any line from `first` to `last` of a file has changed. */
 export type Changed = (file: string, first: number, last: number) => boolean;
 
 /**
  * Finds the lines that differ from a revision, committed or not. All lines of an untracked file count as changed.
- * @param until a second revision to compare with instead of the working tree @throws MutationSetupError
+ * @param until a second revision to compare with instead of the working tree @throws TlaError `usage`
  */
 export function changedLines(root: string, revision: string, until?: string): Changed {
-  const git = (...args: readonly string[]): string => {
-    try {
-      return execFileSync('git', args, { cwd: root, encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'], maxBuffer: 2 ** 28 });
-    } catch (error) {
-      const stderr = error instanceof Error && 'stderr' in error ? String(error.stderr).trim() : '';
-      throw new MutationSetupError(`git cannot list the changes since ${revision}: ${stderr || String(error)}`);
-    }
-  };
+  const ask = (...args: readonly string[]): string => git(root, args, process.env, `git cannot list the changes since ${revision}`);
   // `--end-of-options` keeps a name that starts with a dash from being read as an option.
-  const commit = git('rev-parse', '--verify', '--end-of-options', `${revision}^{commit}`).trim();
-  const diff = git(
+  const commit = ask('rev-parse', '--verify', '--end-of-options', `${revision}^{commit}`).trim();
+  const diff = ask(
     '-c',
     'core.quotePath=false',
     'diff',
@@ -36,11 +28,11 @@ export function changedLines(root: string, revision: string, until?: string): Ch
     ...(until === undefined ? [] : [until]),
   );
   const fresh = new Set(
-    until === undefined ? git('ls-files', '--others', '--exclude-standard', '--full-name', '-z', ':/').split('\0') : [],
+    until === undefined ? ask('ls-files', '--others', '--exclude-standard', '--full-name', '-z', ':/').split('\0') : [],
   );
   const changes = hunksOf(diff);
   // The code may be outside the folder of its binding, so paths are compared from the top of the repository.
-  const prefix = git('rev-parse', '--show-prefix').trim();
+  const prefix = ask('rev-parse', '--show-prefix').trim();
   return (file, first, last) => {
     const path = posix.join(prefix, file);
     return fresh.has(path) || (changes.get(path) ?? []).some((hunk) => hunk.first <= last && first <= hunk.last);

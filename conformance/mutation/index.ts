@@ -17,4 +17,4 @@ export { filesOf, mutate, StaleMutant } from './edit.ts';
 export { KINDS, type Kind, type SpecMutant } from './spec/mutants.ts';
 export { DEADLOCK, EVALUATION_ERROR, type Path, type SpecReport } from './spec/report.ts';
 export { type PropertyWork, workOf } from './spec/summary.ts';
-export { INTERRUPTED, type MutantReport, MutationSetupError, type MutationVerdict, overall, scoreOf } from './verdict.ts';
+export { type MutantReport, MutationSetupError, type MutationVerdict, overall, scoreOf } from './verdict.ts';

@@ -1,11 +1,10 @@
-/** The message of a mutant that was still alive when the run was stopped. */
-export const INTERRUPTED = 'interrupted';
+/** The verdicts on mutants of code and of specifications. */
+import { TlaError } from '../checker/internal.ts';
 
 /** An error that prevents the run from starting. */
-export class MutationSetupError extends Error {
+export class MutationSetupError extends TlaError {
   constructor(message: string) {
-    super(message);
-    this.name = 'MutationSetupError';
+    super('usage', message);
   }
 }
 
@@ -50,13 +49,13 @@ export interface MutantReport {
   readonly seconds: number;
   readonly message: string | undefined;
   /** The link or command that opens the explorer at the difference. */
-  readonly explorer?: string;
+  readonly explorer?: string | undefined;
   /** The results for all generated mutants, if this run checked the schemata that contain them. */
-  readonly shared?: SharedFinding;
+  readonly shared?: SharedFinding | undefined;
   /** The longest time in seconds for which that run reported no progress. */
   readonly silence?: number;
   /** Explains a known survivor, which is a real bug that the models are too small to expose. */
-  readonly reason?: string;
+  readonly reason?: string | undefined;
   /** The modules of the mutant cannot be loaded. */
   readonly unloadable?: true;
 }

@@ -1,5 +1,5 @@
 /** The exports of this folder that need Node. */
-export { isLive, type LiveBinding, startedBinding } from './adapters/binding.ts';
+export { isChild, isLive, type LiveBinding, startedBinding } from './adapters/binding.ts';
 export { checkLive, type LiveCheck, type LiveResult } from './adapters/check.ts';
 export { importBindings } from './loader/import-bindings.ts';
 export { importFile } from './loader/import-file.ts';
@@ -53,7 +53,7 @@ export {
 export { briefText, countsOf, refuseImpossible, verdictOf, wrongCounts, wrongVerdict } from './project/unexpected.ts';
 export { guardAt, returnTaken } from './replay/code-guard-node.ts';
 export { type Generating, generateTraces, RUNS, STEPS, type TraceOrigin } from './replay/generate-node.ts';
-export { once, ReplayModel } from './replay/model.ts';
+export { ReplayModel } from './replay/model.ts';
 export { type Replayed, Session } from './replay/session-node.ts';
 export { type Colors, colorsFor } from './report/colors.ts';
 export { coverageLine, coverageTable, type ProtocolCoverage, protocolCoverage, protocolTable } from './report/coverage.ts';

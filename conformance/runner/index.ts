@@ -1,10 +1,10 @@
 /** Compares code, traces and logs with a specification. These exports also run in a browser. */
-export type { Action } from './adapters/contract.ts';
+export type { Action, Fields, Json } from './adapters/contract.ts';
 export { pathsFile } from './adapters/export.ts';
 export { Unfinished } from './adapters/graph.ts';
 export { LiveModel } from './adapters/model.ts';
 export { Values } from './adapters/values.ts';
-export { Witnesses } from './adapters/witnesses.ts';
+export { fieldName, Witnesses } from './adapters/witnesses.ts';
 export {
   type Abstraction,
   type AnyBinding,
@@ -25,13 +25,14 @@ export {
   type Stranger,
   titleOf,
 } from './compare/binding.ts';
-export { exportsOf, stateOf, type TlaValue, tlaValue, typedAs } from './compare/cast.ts';
+export { calledDefinitions } from './compare/called.ts';
+export { exportsOf, type TlaValue, tlaValue, typedAs } from './compare/cast.ts';
+export { CodeHash } from './compare/code-hash.ts';
+export { evaluate, StateCollector } from './compare/collector.ts';
 export { divergenceOf, pathStep } from './compare/divergence.ts';
-export { Encoder } from './compare/encode.ts';
-export { type Around, type LockstepOptions, lockstep, lockstepWaiting, type OnPair, type PairPath } from './compare/exhaustive.ts';
+export { type Around, type LockstepOptions, lockstep, lockstepWaiting, type OnPair } from './compare/exhaustive.ts';
 export { requireParts, unreadParts } from './compare/fit.ts';
 export { initialPairs, NOTHING } from './compare/initial.ts';
-export { errorText } from './compare/misfit.ts';
 export { type PairCheck, pairCheck } from './compare/pair.ts';
 export type {
   ClaimedSequence,
@@ -43,9 +44,35 @@ export type {
   Sequence,
   Violation,
 } from './compare/result.ts';
+export { stoppedResult } from './compare/result.ts';
 export { DEFAULT_SEED, type SearchOptions, search, searchWaiting } from './compare/search.ts';
-export { CodeSuccessor, callText, type Mismatch, Pair, pairA, pairB, Sides, STUTTER } from './compare/sides.ts';
-export { asMap, asMaps, asName, asNames, asNumber, asNumbers, asSets, createTla, type Plain, type Tla, toPlain } from './compare/tla.ts';
+export {
+  CodeSuccessor,
+  callText,
+  type Mismatch,
+  Pair,
+  type PairPath,
+  pairA,
+  pairB,
+  Sides,
+  type SpecState,
+  STUTTER,
+} from './compare/sides.ts';
+export {
+  asMap,
+  asMaps,
+  asName,
+  asNames,
+  asNumber,
+  asNumbers,
+  asSets,
+  constantReader,
+  createTla,
+  elementsOf,
+  explicit,
+  type Plain,
+  type Tla,
+} from './compare/tla.ts';
 export { atOnce, finished, type Waiting } from './compare/waiting.ts';
 export { type WalkOptions, walks, walksWaiting } from './compare/walk.ts';
 export {
@@ -82,9 +109,9 @@ export {
   type ReportModel,
   type ReportPlaces,
   type ReportStyle,
+  reportModel,
 } from './report/text.ts';
-export type { Json } from './validate/json.ts';
-export { commonHeader, type Event, type Fields, ProcessLog } from './validate/log.ts';
+export { commonHeader, type Event, ProcessLog } from './validate/log.ts';
 export type { Unexplained, ValidationResult } from './validate/result.ts';
 export { Specification, type SpecificationFiles } from './validate/specification.ts';
 export { type ExplainedEvent, Validator } from './validate/validator.ts';

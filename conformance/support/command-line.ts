@@ -1,6 +1,7 @@
 /** Writes the `lockstep` commands that the user is told to run, so that they work in the user's shell. */
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
+import { once } from './collections.ts';
 import { packageOf } from './package.ts';
 import { shellWords } from './text/escape.ts';
 
@@ -14,13 +15,8 @@ export function withPlainCommands(json: string): string {
   return json.replaceAll(`"command":${JSON.stringify(`${lockstepCommand()} `).slice(0, -1)}`, '"command":"lockstep ');
 }
 
-let known: string | undefined;
-
 /** The words that start Lockstep in the current folder, such as `npx lockstep`. */
-export function lockstepCommand(): string {
-  known ??= lockstepCommandIn(undefined);
-  return known;
-}
+export const lockstepCommand: () => string = once(() => lockstepCommandIn(undefined));
 
 /**
  * The words that start this installation of Lockstep in a folder. LOCKSTEP_COMMAND overrides them, for example in a wrapper script.

@@ -13,9 +13,9 @@ import {
   statSync,
   writeFileSync,
 } from 'node:fs';
-import { basename, dirname, join, resolve } from 'node:path';
-import { TlaError } from '../checker/internal.ts';
-import { messageOf } from './text/message.ts';
+import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
+import { type TlaError, usageError } from '../checker/internal.ts';
+import { errorCode, messageOf } from './text/message.ts';
 
 /** Writes a file atomically, by writing a temporary file and renaming it. @throws TlaError `usage` */
 export function writeWhole(cwd: string, path: string, text: string | Uint8Array): void {
@@ -32,7 +32,7 @@ export function writeWhole(cwd: string, path: string, text: string | Uint8Array)
     renameSync(draft, target);
   } catch (error) {
     rmSync(draft, { force: true });
-    throw new TlaError('usage', `The file ${path} cannot be written: ${reason(error)}`);
+    throw usageError(`The file ${path} cannot be written: ${reason(error)}`);
   }
 }
 
@@ -51,8 +51,7 @@ export function isFolder(cwd: string, path: string): boolean {
 
 /** Describes a file system error in words. */
 export function reason(error: unknown): string {
-  const code = error instanceof Error && 'code' in error ? String(error.code) : '';
-  switch (code) {
+  switch (errorCode(error)) {
     case 'ENOENT':
       return 'there is no such file or folder';
     case 'ENOTDIR':
@@ -73,8 +72,8 @@ export function reason(error: unknown): string {
 /** Checks that an output file's path is usable, so that a long run does not fail at its end. @throws TlaError `usage` */
 export function checkOutput(cwd: string, path: string): void {
   const folder = dirname(path);
-  if (!isFolder(cwd, folder)) throw new TlaError('usage', `The file ${path} cannot be written: there is no folder ${folder}`);
-  if (isFolder(cwd, path)) throw new TlaError('usage', `The file ${path} cannot be written: it is a folder`);
+  if (!isFolder(cwd, folder)) throw usageError(`The file ${path} cannot be written: there is no folder ${folder}`);
+  if (isFolder(cwd, path)) throw usageError(`The file ${path} cannot be written: it is a folder`);
 }
 
 /** Creates a folder if it is missing. @throws TlaError `usage` */
@@ -82,7 +81,7 @@ export function makeFolder(cwd: string, path: string): void {
   try {
     mkdirSync(resolve(cwd, path), { recursive: true });
   } catch (error) {
-    throw new TlaError('usage', `The folder ${path} cannot be made: ${reason(error)}`);
+    throw usageError(`The folder ${path} cannot be made: ${reason(error)}`);
   }
 }
 
@@ -91,8 +90,7 @@ export function checkWritable(cwd: string, path: string): void {
   const folder = resolve(cwd, path);
   let existing = folder;
   while (!existsSync(existing) && existing !== dirname(existing)) existing = dirname(existing);
-  const refusal = (why: string): TlaError =>
-    new TlaError('usage', `The folder ${path} cannot be ${existing === folder ? 'written' : 'made'}: ${why}`);
+  const refusal = (why: string): TlaError => usageError(`The folder ${path} cannot be ${existing === folder ? 'written' : 'made'}: ${why}`);
   if (!isFolder(cwd, existing)) throw refusal('a part of the path is not a folder');
   try {
     accessSync(existing, constants.W_OK | constants.X_OK);
@@ -105,6 +103,11 @@ export function checkWritable(cwd: string, path: string): void {
 export function checkFolder(cwd: string, path: string): void {
   const found = statSync(resolve(cwd, path), { throwIfNoEntry: false });
   if (found === undefined) return checkOutput(cwd, join(dirname(path), 'behaviours'));
-  if (!found.isDirectory())
-    throw new TlaError('usage', `The behaviours cannot be written to ${path}: it is a file; --simulate writes a folder`);
+  if (!found.isDirectory()) throw usageError(`The behaviours cannot be written to ${path}: it is a file; --simulate writes a folder`);
+}
+
+/** Returns the path from a folder to a file, or undefined if the file is outside the folder. */
+export function pathIn(folder: string, file: string): string | undefined {
+  const parts = relative(folder, file).split(sep);
+  return parts[0] === '..' || isAbsolute(parts.join(sep)) ? undefined : parts.join('/');
 }

@@ -1,6 +1,18 @@
 /** The exports of this folder that need Node. */
 export { lockstepCommand, lockstepCommandIn, shellLine, withPlainCommands } from './command-line.ts';
-export { checkFolder, checkOutput, checkWritable, isFile, isFolder, isRegularFile, makeFolder, reason, writeWhole } from './files.ts';
+export {
+  checkFolder,
+  checkOutput,
+  checkWritable,
+  isFile,
+  isFolder,
+  isRegularFile,
+  makeFolder,
+  pathIn,
+  reason,
+  writeWhole,
+} from './files.ts';
+export { git } from './git.ts';
 export { packageOf } from './package.ts';
 export type { JobContext } from './pool/messages.ts';
 export { answerOf, type Ending, POLL_MS, type PoolOptions, PoolWorker, runInPool } from './pool/pool.ts';
@@ -16,7 +28,7 @@ export {
   readText,
   readTextFile,
 } from './read.ts';
-export { foundIn, inOrder, randomShare, readShares, type SavedShare, SHARDS, type Shard, shareOf, writeShare } from './shards.ts';
+export { foundIn, inOrder, randomShare, readShares, SHARDS, type Shard, type Shares, shareOf, writeShare } from './shards.ts';
 export {
   ALONE,
   CONFORM_FLAGS,
@@ -38,4 +50,5 @@ export {
   startThread,
   threadOutOfMemory,
   unpackError,
+  withAbortSignal,
 } from './threads.ts';

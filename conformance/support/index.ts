@@ -1,5 +1,8 @@
 /** General helpers. These exports also run in a browser. */
+
+export { getOrCompute, groupBy, once } from './collections.ts';
 export { anySeed, DEPTH } from './random.ts';
+export { stopwatch } from './stopwatch.ts';
 export { decodeText, hasInvalidBytes, LineDecoder, NOT_UTF8 } from './text/decode.ts';
 export {
   annotationProperty,
@@ -18,5 +21,5 @@ export {
 } from './text/escape.ts';
 export { alignColumns, bytes, counted, duration, grouped, joinBlocks, listOf, roundSeconds, sumOf, truncate } from './text/format.ts';
 export { fingerprint } from './text/hash.ts';
-export { messageOf } from './text/message.ts';
+export { errorCode, INTERRUPTED, messageOf } from './text/message.ts';
 export { isLoopback } from './text/url.ts';

@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { once } from './collections.ts';
 
 export interface Package {
   /** The folder of `package.json`. */
@@ -13,12 +14,7 @@ export interface Package {
   readonly parts: ReadonlyMap<string, string>;
 }
 
-let known: Package | undefined;
-
-export function packageOf(): Package {
-  known ??= readPackage();
-  return known;
-}
+export const packageOf: () => Package = once(readPackage);
 
 function readPackage(): Package {
   for (const path of ['../../package.json', '../../../package.json']) {

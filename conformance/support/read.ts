@@ -7,9 +7,10 @@ import { closeSync, mkdtempSync, openSync, readFileSync, readSync, rmSync, statS
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
-import { TlaError } from '../checker/internal.ts';
+import { usageError } from '../checker/internal.ts';
 import { reason } from './files.ts';
 import { decodeText, hasInvalidBytes, LineDecoder, NOT_UTF8 } from './text/decode.ts';
+import { errorCode } from './text/message.ts';
 
 /** Reads text that may have comments in any encoding, such as a specification. Its parser refuses invalid bytes elsewhere. */
 export function readTextFile(path: string): string {
@@ -43,7 +44,7 @@ export function orUsageError<T>(what: string, path: string, read: () => T): T {
   try {
     return read();
   } catch (error) {
-    throw new TlaError('usage', `${what} ${path} cannot be read: ${reason(error)}`);
+    throw usageError(`${what} ${path} cannot be read: ${reason(error)}`);
   }
 }
 
@@ -152,7 +153,7 @@ function readWaiting(file: number, into: Uint8Array, at: number | null): number 
     try {
       return readSync(file, into, 0, into.length, at);
     } catch (error) {
-      if (!(error instanceof Error && 'code' in error && error.code === 'EAGAIN')) throw error;
+      if (errorCode(error) !== 'EAGAIN') throw error;
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 5);
     }
   }

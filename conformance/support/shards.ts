@@ -7,11 +7,12 @@ import { createHash } from 'node:crypto';
 import { readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { MAX_SEED, usageError } from '../checker/internal.ts';
+import { groupBy } from './collections.ts';
 import { shellLine } from './command-line.ts';
-import { makeFolder, reason, writeWhole } from './files.ts';
+import { makeFolder, writeWhole } from './files.ts';
 import { packageOf } from './package.ts';
 import { anySeed } from './random.ts';
-import { readData } from './read.ts';
+import { orUsageError, readData } from './read.ts';
 
 /** The number of this machine, from 1, and the number of machines. */
 export interface Shard {
@@ -34,6 +35,9 @@ export interface SavedShare {
   /** The command's own result, as JSON. */
   readonly found: string;
 }
+
+/** All shares of one run. */
+export type Shares = readonly [SavedShare, ...SavedShare[]];
 
 /** Takes every n-th item. Neighbouring items tend to take equally long, so this balances the machines. */
 export function shareOf<T>(all: readonly T[], shard: Shard | undefined): readonly T[] {
@@ -81,30 +85,21 @@ export function writeShare(cwd: string, argv: readonly string[], shard: Shard, f
 }
 
 /** Reads the shares in a folder, grouped by run and sorted by index. @throws TlaError `usage` if a share is missing or from another version */
-export function readShares(cwd: string, folder: string): readonly (readonly [SavedShare, ...SavedShare[]])[] {
-  const runs = new Map<string, SavedShare[]>();
-  for (const name of namesIn(cwd, folder)) {
-    const kept = keptIn(join(folder, name), readData(cwd, join(folder, name), 'The share'));
-    const key = JSON.stringify([kept.argv, kept.shard.count]);
-    runs.set(key, [...(runs.get(key) ?? []), kept]);
-  }
-  return [...runs.values()].map((shares) => {
-    const [first, ...others] = shares.sort((a, b) => a.shard.index - b.shard.index);
-    if (first === undefined) throw new Error('a run without shares');
+export function readShares(cwd: string, folder: string): readonly Shares[] {
+  const all = namesIn(cwd, folder).map((name) => keptIn(join(folder, name), readData(cwd, join(folder, name), 'The share')));
+  return [...groupBy(all, ({ argv, shard }) => JSON.stringify([argv, shard.count])).values()].map(([...shares]) => {
+    const [first] = shares.sort((a, b) => a.shard.index - b.shard.index);
     const { count } = first.shard;
     const missing = Array.from({ length: count }, (_, i) => i + 1).filter((i) => !shares.some(({ shard }) => shard.index === i));
     if (missing.length > 0) throw usageError(`${folder} lacks share ${missing.join(', ')} of ${count} of: ${shellLine(first.argv)}`);
-    return [first, ...others];
+    return shares;
   });
 }
 
 function namesIn(cwd: string, folder: string): readonly string[] {
-  try {
-    const names = readdirSync(resolve(cwd, folder)).filter((name) => /-\d+-of-\d+\.json$/.test(name));
-    if (names.length > 0) return names.sort();
-  } catch (error) {
-    throw usageError(`The folder ${folder} cannot be read: ${reason(error)}`);
-  }
+  const all = orUsageError('The folder', folder, () => readdirSync(resolve(cwd, folder)));
+  const names = all.filter((name) => /-\d+-of-\d+\.json$/.test(name));
+  if (names.length > 0) return names.sort();
   throw usageError(`There is no share of a run in ${folder}; --shard writes them there`);
 }
 
@@ -124,10 +119,10 @@ function keptIn(file: string, text: string): SavedShare {
 }
 
 /** Parses the result in each share. */
-export function foundIn<T>(shares: readonly SavedShare[]): readonly T[] {
+export function foundIn<T>([first, ...others]: Shares): readonly [T, ...T[]] {
   const revived = (_: string, value: { readonly map?: Iterable<readonly [string, unknown]> } | null): unknown =>
     typeof value === 'object' && value?.map !== undefined && Object.hasOwn(value, 'map') && Object.keys(value).length === 1
       ? new Map(value.map)
       : value;
-  return shares.map(({ found }) => JSON.parse(found, revived));
+  return [JSON.parse(first.found, revived), ...others.map(({ found }) => JSON.parse(found, revived))];
 }

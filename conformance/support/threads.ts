@@ -4,6 +4,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { getHeapStatistics } from 'node:v8';
 import { MessageChannel, type MessagePort, type ResourceLimits, receiveMessageOnPort, Worker } from 'node:worker_threads';
 import { TlaError } from '../checker/internal.ts';
+import { errorCode } from './text/message.ts';
 
 /** The stack size of threads, in megabytes. It is large because a specification's recursive operators become recursive JavaScript. */
 export const STACK_MB = 64;
@@ -67,7 +68,7 @@ export function outOfMemory(error: unknown): boolean {
 
 /** Whether a thread ended because its heap was full. */
 export function threadOutOfMemory(error: unknown): boolean {
-  return error instanceof Error && 'code' in error && error.code === 'ERR_WORKER_OUT_OF_MEMORY';
+  return errorCode(error) === 'ERR_WORKER_OUT_OF_MEMORY';
 }
 
 export function stackOverflow(error: unknown): boolean {
@@ -162,5 +163,16 @@ export class Interrupted extends Error {
   constructor() {
     super('interrupted');
     this.name = 'Interrupted';
+  }
+}
+
+/** Runs `work` with a signal that aborts within 50 ms after `isStopped` becomes true. */
+export async function withAbortSignal<T>(isStopped: () => boolean, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
+  const controller = new AbortController();
+  const timer = setInterval(() => isStopped() && controller.abort(), 50);
+  try {
+    return await work(controller.signal);
+  } finally {
+    clearInterval(timer);
   }
 }

@@ -1,7 +1,6 @@
 /** The commands and test helpers that combine the other folders. */
 export { claim, MAX_LISTED_MODELS, total, wordOf } from './conform/claim.ts';
 export { conformReport } from './conform/findings.ts';
-export type { Job } from './conform/job.ts';
 export { compareAll, longestFirst, type Observer, replayAll, replayJobCount } from './conform/jobs.ts';
 export { catalogueFor, isOwnModel } from './conform/load.ts';
 export {
@@ -9,6 +8,7 @@ export {
   type ConformReport,
   type ConformVerdict,
   detailsOf,
+  type Job,
   type ModelReport,
   neverTaken,
   overallVerdict,

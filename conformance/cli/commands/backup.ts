@@ -5,9 +5,9 @@ import type { Command } from 'commander';
 import { BackupError, type Head, isFirst, readBackup, readHead } from '../../../src/node/store/backup/backup.ts';
 import { usageError } from '../../checker/internal.ts';
 import { commandLine, contents, nodeAt, Writer, withNode, writeThrough } from '../../clusters/index.ts';
-import { bytes, counted, duration, grouped } from '../../support/index.ts';
+import { bytes, counted, duration, grouped, stopwatch } from '../../support/index.ts';
 import { checkOutput, Interrupted, lockstepCommand, reason } from '../../support/index-node.ts';
-import { liveLine, steadyLine, stopwatch, timeLeft } from '../print/progress.ts';
+import { liveLine, steadyLine, timeLeft } from '../print/progress.ts';
 import { EXIT, type Host, type Io } from '../shared/host.ts';
 import { jsonOption } from '../shared/options.ts';
 
@@ -52,16 +52,12 @@ export async function backup(host: Host, url: URL, flags: BackupFlags): Promise<
   checkOutput(io.cwd, output);
   const size = { bytes: 0 };
   const line = keyLine(io, () => [bytes(size.bytes)]);
-  const head = await withNode(
-    url,
-    () => io.interrupted(),
-    async (client) => {
-      const response = await client.ask('GET', '/backup');
-      return writeThrough(resolve(io.cwd, output), counting(response, size), (source) =>
-        readBackup(source, (rows, { keys }) => line.add(rows.filter(isFirst).length, keys)),
-      );
-    },
-  ).finally(() => line.end());
+  const head = await withNode(url, io.interrupted, async (client) => {
+    const response = await client.ask('GET', '/backup');
+    return writeThrough(resolve(io.cwd, output), counting(response, size), (source) =>
+      readBackup(source, (rows, { keys }) => line.add(rows.filter(isFirst).length, keys)),
+    );
+  }).finally(() => line.end());
   const seconds = line.seconds();
   if (json)
     io.out(`${JSON.stringify({ verdict: 'ok', file: output, ...head, bytes: size.bytes, seconds, command: commandLine(host.argv) })}\n`);
@@ -126,29 +122,25 @@ async function restore(host: Host, file: string, url: URL, { overwrite = false, 
   const { io } = host;
   const { keys } = await check(io, file);
   const line = keyLine(io, () => []);
-  await withNode(
-    url,
-    () => io.interrupted(),
-    async (client) => {
-      const { keys: there } = await readHead(await client.ask('GET', '/backup'));
-      if (there > 0 && !overwrite)
-        throw usageError(
-          `the cluster has ${counted(there, 'key')}: --overwrite replaces those that are in the backup, and leaves the others`,
-        );
-      const writer = new Writer(client, (count) => line.add(count, keys));
-      try {
-        await readBackup(
-          contents(resolve(io.cwd, file), () => {}),
-          (rows) => writer.add(rows),
-        );
-        await writer.finish();
-      } catch (error) {
-        line.end();
-        io.err(`${writer.outcome(keys)}\n`);
-        throw error;
-      }
-    },
-  ).finally(() => line.end());
+  await withNode(url, io.interrupted, async (client) => {
+    const { keys: there } = await readHead(await client.ask('GET', '/backup'));
+    if (there > 0 && !overwrite)
+      throw usageError(
+        `the cluster has ${counted(there, 'key')}: --overwrite replaces those that are in the backup, and leaves the others`,
+      );
+    const writer = new Writer(client, (count) => line.add(count, keys));
+    try {
+      await readBackup(
+        contents(resolve(io.cwd, file), () => {}),
+        (rows) => writer.add(rows),
+      );
+      await writer.finish();
+    } catch (error) {
+      line.end();
+      io.err(`${writer.outcome(keys)}\n`);
+      throw error;
+    }
+  }).finally(() => line.end());
   const seconds = line.seconds();
   if (json) io.out(`${JSON.stringify({ verdict: 'ok', file, keys, seconds, command: commandLine(host.argv) })}\n`);
   else io.out(`${counted(keys, 'key')} restored in ${duration(seconds)}\n`);

@@ -5,8 +5,7 @@ import { basename, dirname, resolve } from 'node:path';
 import { type Config, orUndefined, parseConfig, usageError } from '../../checker/internal.ts';
 import type { Answer, ByName, Engine, Question } from '../../engines/index.ts';
 import { amended, openEngine } from '../../engines/index-node.ts';
-import type { Parts } from '../../runner/index.ts';
-import { ENGINE_TITLES, namedSubject } from '../../runner/index.ts';
+import { ENGINE_TITLES, namedSubject, type Parts } from '../../runner/index.ts';
 import { configurationFile, findModel, manifestLibraries, type SpecFiles, shownPlace, withShownPlace } from '../../runner/index-node.ts';
 import { anySeed, DEPTH } from '../../support/index.ts';
 import { shellLine } from '../../support/index-node.ts';
@@ -23,14 +22,9 @@ export async function externalTask(host: Host, spec: string, given: CheckFlags):
   const flags = inv === undefined ? given : { ...given, inv: [...new Set([...inv, ...(invariant ?? [])])] };
   // Overrides go into a configuration file, except for those that Apalache takes as options.
   const { spec: specification, property, constant, config, library } = flags;
-  const parts: Parts = {
-    ...(symbolic ? {} : byNameOf(flags)),
-    ...(specification === undefined ? {} : { spec: specification }),
-    ...(property === undefined ? {} : { property }),
-    ...(constant === undefined ? {} : { constant }),
-  };
+  const parts: Parts = { ...(symbolic ? {} : byNameOf(flags)), spec: specification, property, constant };
   const configOptional = BY_NAME.some((option) => flags[option] !== undefined);
-  const options = { ...parts, ...(config === undefined ? {} : { config }), ...(library === undefined ? {} : { library }), configOptional };
+  const options = { ...parts, config, library, configOptional };
   const { files, remove } = configurationFile(host.io.cwd, findModel(host.io.cwd, host.argv, spec, options), parts);
   try {
     const opened = await openEngine(flags.engine, process.env, byNameOf(flags));

@@ -6,8 +6,8 @@ import { basename } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 import type { Command, Option } from 'commander';
 import { usageError } from '../../checker/internal.ts';
-import { type ConfigModel, colorsFor, modelsBelow } from '../../runner/index-node.ts';
-import { counted, grouped, sumOf } from '../../support/index.ts';
+import { type ConfigModel, modelsBelow } from '../../runner/index-node.ts';
+import { counted, grouped, INTERRUPTED, stopwatch, sumOf } from '../../support/index.ts';
 import {
   type Ending,
   foundIn,
@@ -15,14 +15,15 @@ import {
   OPTIMIZE_LATER_STILL,
   type PoolWorker,
   runInPool,
-  type SavedShare,
+  type Shares,
   shareOf,
   shellLine,
 } from '../../support/index-node.ts';
-import { type FolderRun, folderDocument, folderExit, folderReport, folderText, INTERRUPTED, type Row } from '../print/check-folder.ts';
-import { readingWidth } from '../print/layout.ts';
-import { statusLine, stopwatch } from '../print/progress.ts';
+import { type FolderRun, folderDocument, folderExit, folderReport, folderText, type Row } from '../print/check-folder.ts';
+import { pageStyle } from '../print/layout.ts';
+import { statusLine } from '../print/progress.ts';
 import { EXIT, type Host } from '../shared/host.ts';
+import type { JsonFlag } from '../shared/options.ts';
 import { keepShare } from '../shared/shards.ts';
 import { about, errorRow, type Job } from './check-folder-job.ts';
 import type { CheckFlags } from './check-task.ts';
@@ -76,10 +77,10 @@ export async function checkAll(host: Host, folder: string, flags: CheckFlags, co
 }
 
 /** Reports the shares of several machines as one run. @throws TlaError `usage` */
-export function mergeFolder(host: Host, shares: readonly [SavedShare, ...SavedShare[]], flags: { readonly json?: boolean }): number {
+export function mergeFolder(host: Host, shares: Shares, flags: JsonFlag): number {
   const found = foundIn<Share>(shares);
   const [first] = found;
-  if (first === undefined || found.some(({ digest }) => digest !== first.digest))
+  if (found.some(({ digest }) => digest !== first.digest))
     throw usageError(`The shares of "${shellLine(host.argv)}" do not fit together, because the machines found different configurations`);
   const rows = sorted(found.flatMap(({ run }) => run.rows));
   const seconds = Math.max(...found.map(({ run }) => run.seconds));
@@ -132,8 +133,7 @@ async function runJobs({ io }: Host, jobs: readonly Job[], threads: number, flag
   const isOutOfMemory = memoryLimit(running, flags.memory);
   try {
     await runInPool(jobs, pool, async (worker: PoolWorker<Job, number, Row>, job) => {
-      const started = performance.now();
-      const elapsed = (): number => (performance.now() - started) / 1000;
+      const elapsed = stopwatch();
       running.set(job, 0);
       const ending = await worker.run(job, {
         onMessage: (states) => running.set(job, states),
@@ -183,7 +183,7 @@ function sorted(rows: readonly Row[]): readonly Row[] {
 
 function printRun(host: Host, run: FolderRun, { json, quiet }: Pick<CheckFlags, 'json' | 'quiet'>): number {
   const { io } = host;
-  const style = { colors: colorsFor(io.colors), reading: readingWidth(io), quiet: quiet === true };
+  const style = { ...pageStyle(io), quiet: quiet === true };
   io.out(json === true ? `${JSON.stringify(folderDocument(run))}\n` : folderText(run, style));
   host.report(folderReport(run));
   return folderExit(run);

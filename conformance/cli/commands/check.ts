@@ -6,7 +6,7 @@ import { demandOf, exitCodeOf, meetsDemand, type Progress, TlaError, wantsCovera
 import { type Answer, ENGINE_NAMES, EngineFailure } from '../../engines/index.ts';
 import { stoppedAnswer } from '../../engines/index-node.ts';
 import { hasOverrides, vacuityOf } from '../../runner/index.ts';
-import { colorsFor, hostedExplorer, joined, type Report } from '../../runner/index-node.ts';
+import { hostedExplorer, joined, type Report } from '../../runner/index-node.ts';
 import { anySeed, counted, DEPTH } from '../../support/index.ts';
 import {
   checkFolder,
@@ -14,7 +14,7 @@ import {
   foundIn,
   isFile,
   isFolder,
-  type SavedShare,
+  type Shares,
   shellLine,
   stackOverflow,
   writeWhole,
@@ -23,13 +23,14 @@ import { writeItfTrace } from '../../traces/index.ts';
 import { answerDocument, answerText, engineFailed } from '../print/check.ts';
 import { expectedNote } from '../print/check-expected.ts';
 import { checkReport, failureReport } from '../print/check-findings.ts';
-import { readingWidth } from '../print/layout.ts';
+import { pageStyle } from '../print/layout.ts';
 import { progressLine } from '../print/progress.ts';
 import { EXIT, type Host } from '../shared/host.ts';
 import {
   auditOption,
   byteCount,
   hostName,
+  type JsonFlag,
   jsonOption,
   libraryOption,
   nameList,
@@ -260,7 +261,7 @@ interface Found {
 }
 
 /** Merges shards. It prints the first violation, or else the result of each shard. */
-export function mergeBehaviours(host: Host, shares: readonly [SavedShare, ...SavedShare[]], { json }: { readonly json?: boolean }): number {
+export function mergeBehaviours(host: Host, shares: Shares, { json }: JsonFlag): number {
   const found = foundIn<Found>(shares);
   const bad = found.find(({ exit }) => exit !== EXIT.ok && exit !== EXIT.incomplete) ?? found.find(({ exit }) => exit !== EXIT.ok);
   const shown = bad === undefined ? found : [bad];
@@ -328,9 +329,7 @@ function textOf(
     return `${JSON.stringify({ ...answerDocument(answer, subject.steps, command, explorer), expected, ...(warnings.length === 0 ? {} : { warnings }) })}\n`;
   }
   return answerText(answer, subject, {
-    colors: colorsFor(io.colors),
-    columns: io.columns,
-    reading: readingWidth(io),
+    ...pageStyle(io),
     quiet: flags.quiet === true,
     wholeStates: flags.wholeStates,
     coverageRequired: demandOf(flags),

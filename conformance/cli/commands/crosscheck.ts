@@ -4,7 +4,7 @@ import { type Command, Option } from 'commander';
 import { usageError } from '../../checker/internal.ts';
 import { ENGINE_NAMES, type Engine, type EngineName, unsoundness } from '../../engines/index.ts';
 import { type Colors, colorsFor, isUserProject } from '../../runner/index-node.ts';
-import { alignColumns, counted, duration, grouped, joinBlocks, roundSeconds, sumOf } from '../../support/index.ts';
+import { alignColumns, counted, duration, grouped, joinBlocks, roundSeconds, stopwatch, sumOf } from '../../support/index.ts';
 import { lockstepCommand, type Shard, shareOf, shellLine } from '../../support/index-node.ts';
 import {
   type Absent,
@@ -22,7 +22,7 @@ import {
   type Size,
   type Subject,
 } from '../../workflows/index.ts';
-import { progressText, statusLine, stopwatch } from '../print/progress.ts';
+import { progressText, statusLine } from '../print/progress.ts';
 import { EXIT, type Host } from '../shared/host.ts';
 import { jsonOption, libraryOption, positiveInteger, threadCount } from '../shared/options.ts';
 import { shardOption } from '../shared/shards.ts';
@@ -174,8 +174,7 @@ function repeatCommand(cwd: string, subject: Subject, engine: EngineName, flags:
 /** The fraction of the recorded states that is explored, or 0 if some model has no record. */
 function partDone(subjects: readonly Subject[], done: number): number {
   const states = subjects.map(({ expected }) => expected?.distinct ?? Number.NaN);
-  const sum = (some: readonly number[]): number => some.reduce((total, n) => total + n, 0);
-  return sum(states.slice(0, done)) / sum(states) || 0;
+  return sumOf(states.slice(0, done), Number) / sumOf(states, Number) || 0;
 }
 
 export interface Summary {

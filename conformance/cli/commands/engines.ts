@@ -19,7 +19,7 @@ import { bytes } from '../../support/index.ts';
 import { Interrupted, lockstepCommand, shellLine } from '../../support/index-node.ts';
 import { fitted } from '../print/layout.ts';
 import { CLEAR, EXIT, type Host } from '../shared/host.ts';
-import { jsonOption } from '../shared/options.ts';
+import { type JsonFlag, jsonOption } from '../shared/options.ts';
 
 interface InstallFlags {
   readonly from?: string;
@@ -59,7 +59,7 @@ export function registerEngines(program: Command, host: Host): void {
       `Prints the versions of the embedded engine, Java, TLC and Apalache. Exits with ${EXIT.usage} if an installed engine does not work. A missing engine is not an error.`,
     )
     .addOption(jsonOption())
-    .action(async (flags: { readonly json?: boolean }) => host.exit(await doctor(host, flags.json === true)));
+    .action(async (flags: JsonFlag) => host.exit(await doctor(host, flags.json === true)));
 }
 
 async function install(host: Host, tool: ToolName | 'all', { from, json = false }: InstallFlags): Promise<number> {

@@ -2,16 +2,13 @@
 import type { Command } from 'commander';
 import { usageError } from '../../checker/internal.ts';
 import { joined, type Report } from '../../runner/index-node.ts';
-import { readShares, type SavedShare, SHARDS } from '../../support/index-node.ts';
+import { readShares, SHARDS, type Shares } from '../../support/index-node.ts';
 import { EXIT, type Host } from '../shared/host.ts';
+import type { JsonFlag } from '../shared/options.ts';
 import { reporterOption, reportOption } from '../shared/reporting.ts';
 
-interface Flags {
-  readonly json?: boolean;
-}
-
 /** Prints one run. @returns its exit code */
-type Merger = (host: Host, shares: readonly [SavedShare, ...SavedShare[]], flags: Flags) => number;
+type Merger = (host: Host, shares: Shares, flags: JsonFlag) => number;
 
 /** The commands that have `--shard`. */
 const MERGERS: Readonly<Record<string, (argv: readonly string[]) => Promise<Merger>>> = {
@@ -34,10 +31,10 @@ export function registerMerge(program: Command, host: Host): void {
     .option('--json', 'print one JSON document for each run on stdout, and everything else on stderr')
     .addOption(reporterOption())
     .addOption(reportOption())
-    .action(async (folder: string, flags: Flags) => host.exit(await merge(host, folder, flags)));
+    .action(async (folder: string, flags: JsonFlag) => host.exit(await merge(host, folder, flags)));
 }
 
-async function merge(host: Host, folder: string, flags: Flags): Promise<number> {
+async function merge(host: Host, folder: string, flags: JsonFlag): Promise<number> {
   const reports: Report[] = [];
   let exit: number = EXIT.ok;
   for (const shares of readShares(host.io.cwd, folder)) {

@@ -14,7 +14,7 @@ import {
   type Watcher,
 } from '../../mutation/index-node.ts';
 import { type AnyBinding, titleOf } from '../../runner/index.ts';
-import { isLive, selectModels, typedPath } from '../../runner/index-node.ts';
+import { isChild, selectModels, typedPath } from '../../runner/index-node.ts';
 import { shellLine } from '../../support/index-node.ts';
 import { catalogueFor } from '../../workflows/index.ts';
 
@@ -34,7 +34,7 @@ export function runCode(cwd: string, kind: 'known' | 'generated', request: Reque
 
 async function runBindingFile(cwd: string, path: string, request: Request, watcher: Watcher): Promise<MutationResult> {
   const { bindings } = await catalogueFor(path, cwd);
-  const foreign = bindings.filter((binding) => isLive(binding) && binding.live.command !== undefined);
+  const foreign = bindings.filter(isChild);
   const native = bindings.filter((binding) => !foreign.includes(binding));
   if (native.length === 0)
     throw usageError(

@@ -9,11 +9,11 @@ import { KINDS, type Kind, type MutationVerdict, overall, scoreOf } from '../../
 import { cataloguesOf, type ModelSetup, mutateSpecification, type SpecRequest, type SpecResult } from '../../mutation/index-node.ts';
 import { type Parts, refuseMisspelledOverrides } from '../../runner/index.ts';
 import { entriesOf, findModel, manifestOf, modelsOf, packageRoot, pathsOf, selectModels, typedPath } from '../../runner/index-node.ts';
-import { counted } from '../../support/index.ts';
-import { foundIn, inOrder, isFile, type SavedShare, shellLine } from '../../support/index-node.ts';
+import { counted, stopwatch } from '../../support/index.ts';
+import { foundIn, inOrder, isFile, type Shares, shellLine } from '../../support/index-node.ts';
 import { catalogueFor } from '../../workflows/index.ts';
-import { readingWidth } from '../print/layout.ts';
-import { statusLine, stopwatch } from '../print/progress.ts';
+import { pageStyle } from '../print/layout.ts';
+import { statusLine } from '../print/progress.ts';
 import { type SpecRun, specDocument, specReport, specText } from '../print/spec-mutation.ts';
 import { EXIT, type Host } from '../shared/host.ts';
 import { libraryOption, nameList, operatorName, positiveInteger, repeated } from '../shared/options.ts';
@@ -119,13 +119,11 @@ export async function mutateSpecificationOf(host: Host, argument: string, flags:
 }
 
 /** Prints the shards as one run. */
-export function mergeSpecMutation(host: Host, shares: readonly [SavedShare, ...SavedShare[]], style: Style): number {
-  const [first, ...others] = foundIn<Found>(shares);
-  if (first === undefined) return EXIT.incomplete;
-  const all = [first, ...others];
+export function mergeSpecMutation(host: Host, shares: Shares, style: Style): number {
+  const all = foundIn<Found>(shares);
   const stops = all.flatMap(({ stop }) => stop ?? []);
   const whole: Found = {
-    ...first,
+    ...all[0],
     mutants: inOrder(all.map(({ mutants }) => mutants)),
     reports: inOrder(all.map(({ reports }) => reports)),
     stop: stops.find(({ k }) => k === 'interrupted') ?? stops[0],
@@ -146,9 +144,7 @@ function runOf({ argv }: Host, found: Found): SpecRun {
 }
 
 function textOf({ io }: Host, run: SpecRun, { json, wholeStates = false }: Style): string {
-  return json === true
-    ? `${JSON.stringify(specDocument(run))}\n`
-    : specText(run, { colors: io.colors, reading: readingWidth(io), wholeStates });
+  return json === true ? `${JSON.stringify(specDocument(run))}\n` : specText(run, { ...pageStyle(io), wholeStates });
 }
 
 function print(host: Host, found: Found, style: Style): number {

@@ -3,16 +3,16 @@
 import type { Command } from 'commander';
 import { catalogues, known } from '../../bindings/index.ts';
 import { usageError } from '../../checker/internal.ts';
-import { type MutantReport, MutationSetupError, type MutationVerdict, overall, StaleMutant, scoreOf } from '../../mutation/index.ts';
+import { type MutantReport, type MutationVerdict, overall, StaleMutant, scoreOf } from '../../mutation/index.ts';
 import type { MutationResult, Request, Watcher } from '../../mutation/index-node.ts';
 import { BINDING_FILES, bindingFileIn, hostedExplorer, isInLockstep } from '../../runner/index-node.ts';
-import { counted } from '../../support/index.ts';
-import { foundIn, inOrder, lockstepCommand, type SavedShare, shellLine } from '../../support/index-node.ts';
-import { readingWidth } from '../print/layout.ts';
+import { counted, stopwatch } from '../../support/index.ts';
+import { foundIn, inOrder, lockstepCommand, type Shares, shellLine, withAbortSignal } from '../../support/index-node.ts';
+import { pageStyle } from '../print/layout.ts';
 import { generatedText, mutationDocument, mutationReport, mutationText } from '../print/mutation.ts';
-import { statusLine, stopwatch } from '../print/progress.ts';
+import { statusLine } from '../print/progress.ts';
 import { EXIT, type Host } from '../shared/host.ts';
-import { jsonOption, percentage, positiveInteger } from '../shared/options.ts';
+import { type JsonFlag, jsonOption, percentage, positiveInteger } from '../shared/options.ts';
 import { reporterOption, reportOption } from '../shared/reporting.ts';
 import { keepShare, reportEmptyShare, shardOption } from '../shared/shards.ts';
 import { isBindingFile, runCode } from './mutate-code.ts';
@@ -24,9 +24,6 @@ interface MutateFlags extends Omit<Request, 'catalogues' | 'known' | 'protocol'>
   readonly minScore?: number;
   readonly json?: boolean;
 }
-
-/** The interval, in milliseconds, at which the command checks for an interruption. */
-const POLL_MS = 100;
 
 export function registerMutate(program: Command, host: Host): void {
   const forSpecifications = specificationOptions();
@@ -98,8 +95,6 @@ interface Found extends MutationResult {
   readonly isInterrupted?: boolean;
 }
 
-type Style = Pick<MutateFlags, 'json'>;
-
 /** The kind of mutants that the options select. @throws TlaError `usage` */
 function kindOf({ generated, since }: MutateFlags, isFile: boolean): Found['kind'] {
   if (isFile) return 'generated';
@@ -130,33 +125,30 @@ async function mutateCode(host: Host, protocol: string, flags: MutateFlags): Pro
 }
 
 /** Prints the shards as one run. */
-export function mergeMutation(host: Host, shares: readonly [SavedShare, ...SavedShare[]], flags: Style): number {
+export function mergeMutation(host: Host, shares: Shares, flags: JsonFlag): number {
   if (foundIn<{ readonly kind: string }>(shares)[0]?.kind === 'specification') return mergeSpecMutation(host, shares, flags);
   const found = foundIn<Found>(shares);
   const whole: Found = {
-    kind: found[0]?.kind ?? 'known',
+    ...found[0],
     reports: inOrder(found.map(({ reports }) => reports)),
     generated: found.flatMap(({ generated }) => generated),
-    notes: found[0]?.notes ?? [],
     places: found.flatMap(({ places }) => places),
     seconds: Math.max(...found.map(({ seconds }) => seconds)),
-    minScore: found[0]?.minScore,
     isInterrupted: found.some(({ isInterrupted }) => isInterrupted),
   };
   return printResult(host, whole, flags);
 }
 
-function textOf({ io, argv }: Host, verdict: MutationVerdict, found: Found, { json }: Style): string {
+function textOf({ io, argv }: Host, verdict: MutationVerdict, found: Found, { json }: JsonFlag): string {
   const { kind, reports, generated, seconds, minScore } = found;
-  const widths = { columns: io.columns, reading: readingWidth(io) };
-  const options = { colors: io.colors, ...widths, seconds, command: shellLine(argv), json: json === true, minScore };
+  const options = { ...pageStyle(io), seconds, command: shellLine(argv), json: json === true, minScore };
   if (kind === 'generated') return generatedText(verdict, reports, generated, { ...options, notes: found.notes });
   if (json === true) return `${JSON.stringify(mutationDocument(verdict, reports, options))}\n`;
   return mutationText(verdict, reports, options);
 }
 
 /** Prints the result, and returns the exit code. */
-function printResult(host: Host, found: Found, style: Style): number {
+function printResult(host: Host, found: Found, style: JsonFlag): number {
   const programs = found.reports.filter((r) => r.unloadable !== true);
   const verdict = overall(programs);
   const places = new Map(found.places);
@@ -169,11 +161,9 @@ function printResult(host: Host, found: Found, style: Style): number {
 }
 
 /** Runs the mutants, and shows the progress. */
-async function run(host: Host, kind: Found['kind'], request: Request, style: Style): Promise<Found> {
+async function run(host: Host, kind: Found['kind'], request: Request, style: JsonFlag): Promise<Found> {
   const { io } = host;
   const seconds = stopwatch();
-  const abort = new AbortController();
-  const poll = setInterval(() => io.interrupted() && abort.abort(), POLL_MS);
   const reports: MutantReport[] = [];
   let [total, activity] = [0, 'compiling'];
   const setLastWords = (): void => {
@@ -184,8 +174,7 @@ async function run(host: Host, kind: Found['kind'], request: Request, style: Sty
   const line = statusLine(io, (left) =>
     total === 0 ? [activity] : [`${reports.length} of ${counted(total, 'mutant')}`, ...left(reports.length / total), activity],
   );
-  const watcher: Watcher = {
-    signal: abort.signal,
+  const watcher: Omit<Watcher, 'signal'> = {
     onSelected(count) {
       total = count;
     },
@@ -200,12 +189,11 @@ async function run(host: Host, kind: Found['kind'], request: Request, style: Sty
     },
   };
   try {
-    const result = await runCode(io.cwd, kind, request, watcher);
+    const result = await withAbortSignal(io.interrupted, (signal) => runCode(io.cwd, kind, request, { ...watcher, signal }));
     return { ...result, kind, seconds: seconds() };
   } catch (error) {
-    throw error instanceof StaleMutant || error instanceof MutationSetupError ? usageError(error.message) : error;
+    throw error instanceof StaleMutant ? usageError(error.message) : error;
   } finally {
-    clearInterval(poll);
     line.end();
   }
 }

@@ -9,7 +9,8 @@ import { OptionError } from '../../../src/node/server/options.ts';
 import { type NodeOptions, type RunningNode, startNode } from '../../../src/node/store/start-node.ts';
 import { PROTOCOLS, type ProtocolName } from '../../../src/replica/protocols/index.ts';
 import { usageError } from '../../checker/internal.ts';
-import { lockstepCommand, readData, readDataFile, readText } from '../../support/index-node.ts';
+import { messageOf } from '../../support/index.ts';
+import { lockstepCommand, readData, readDataFile, readText, withAbortSignal } from '../../support/index-node.ts';
 import { EXIT, type Host } from '../shared/host.ts';
 import { naturalNumber, positiveInteger } from '../shared/options.ts';
 import { ServerFlags } from '../shared/server-flags.ts';
@@ -160,19 +161,13 @@ function optionsOf({ io }: Host, flags: Flags, signal: AbortSignal): NodeOptions
 async function serve(host: Host, flags: Flags): Promise<number> {
   const { io } = host;
   io.lastWords({ stdout: '', stderr: 'the server did not stop in time\n', exitCode: EXIT.internal, patience: PATIENCE_MS });
-  const stopping = new AbortController();
-  const options = optionsOf(host, flags, stopping.signal);
-  const watching = setInterval(() => io.interrupted() && stopping.abort(), POLL_MS);
   const v8 = new ServerFlags();
   try {
-    return await run(host, options, stopping.signal, v8);
+    return await withAbortSignal(io.interrupted, (signal) => run(host, optionsOf(host, flags, signal), signal, v8));
   } finally {
-    clearInterval(watching);
     v8.close();
   }
 }
-
-const POLL_MS = 50;
 
 async function run({ io }: Host, options: NodeOptions, signal: AbortSignal, v8: ServerFlags): Promise<number> {
   const { self } = options;
@@ -230,7 +225,7 @@ function applyConfigFile(command: Command, path: string): void {
   try {
     said = JSON.parse(readDataFile(path));
   } catch (error) {
-    throw usageError(`${path}: ${error instanceof Error ? error.message : error}`);
+    throw usageError(`${path}: ${messageOf(error)}`);
   }
   if (typeof said !== 'object' || said === null || Array.isArray(said)) throw usageError(`${path} has no object of options`);
   for (const [name, value] of Object.entries(asRecord(said))) {

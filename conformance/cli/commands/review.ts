@@ -3,14 +3,12 @@
 import { availableParallelism } from 'node:os';
 import { type Command, Option } from 'commander';
 import { known } from '../../bindings/index.ts';
-import { usageError } from '../../checker/internal.ts';
 import { protocolNames } from '../../explorer/index.ts';
-import { MutationSetupError } from '../../mutation/index.ts';
 import { colorsFor, hostedExplorer } from '../../runner/index-node.ts';
-import { counted, duration } from '../../support/index.ts';
+import { counted, duration, stopwatch } from '../../support/index.ts';
 import { shellLine, writeWhole } from '../../support/index-node.ts';
 import { type Review, type ReviewVerdict, type ReviewWatcher, runReview, verdictOf } from '../../workflows/index.ts';
-import { type SteadyLine, steadyLine, stopwatch } from '../print/progress.ts';
+import { type SteadyLine, steadyLine } from '../print/progress.ts';
 import { KINDS, reviewDocument, reviewMarkdown, reviewReport, reviewText } from '../print/review.ts';
 import { EXIT, type Host, type Io } from '../shared/host.ts';
 import { jsonOption, naturalNumber, positiveInteger } from '../shared/options.ts';
@@ -102,11 +100,7 @@ async function review(host: Host, change: string | undefined, flags: ReviewFlags
   const own = { explored: protocolNames(), known: new Map(listed.map(({ id, reason }) => [id, reason])) };
   const request = { cwd: io.cwd, change, binding, model, maxStates, seconds, slipSeconds, workers, program: JUDGE, ...own };
   const { watcher, end } = progressOf(io);
-  const result = await runReview(request, watcher)
-    .catch((error: unknown) => {
-      throw error instanceof MutationSetupError ? usageError(error.message) : error;
-    })
-    .finally(end);
+  const result = await runReview(request, watcher).finally(end);
   const found: Review = { ...result, command: shellLine(host.argv), explorer, seconds: elapsed() };
   io.out(flags.json === true ? `${JSON.stringify(reviewDocument(found))}\n` : reviewText(found, colorsFor(io.colors)));
   host.report(reviewReport(found, flags.exitCode === true));

@@ -26,11 +26,11 @@ import {
   verdictOf,
 } from '../../clusters/index.ts';
 import { colorsFor, type Finding, isUserProject, problemFinding, type Report, seeText } from '../../runner/index-node.ts';
-import { alignColumns, counted, duration, grouped, joinBlocks, roundSeconds, sumOf } from '../../support/index.ts';
-import { foundIn, type SavedShare, type Shard, shellLine } from '../../support/index-node.ts';
-import { statusLine, stopwatch } from '../print/progress.ts';
+import { alignColumns, counted, duration, grouped, joinBlocks, roundSeconds, stopwatch, sumOf } from '../../support/index.ts';
+import { foundIn, type Shard, type Shares, shellLine } from '../../support/index-node.ts';
+import { statusLine } from '../print/progress.ts';
 import { EXIT, type Host } from '../shared/host.ts';
-import { jsonOption, naturalNumber, positiveInteger } from '../shared/options.ts';
+import { type JsonFlag, jsonOption, naturalNumber, positiveInteger } from '../shared/options.ts';
 import { reporterOption } from '../shared/reporting.ts';
 import { seedOption } from '../shared/seed.ts';
 import { keepShare, reportEmptyShare, shardOption } from '../shared/shards.ts';
@@ -138,7 +138,7 @@ export async function run(host: Host, argument: string, flags: Flags): Promise<n
   const logs: LogOptions = { validate: flags.validate, ...(flags.trace === undefined ? {} : { folder: resolve(io.cwd, flags.trace) }) };
   const seeds = flags.seeds ?? (flags.seed === undefined ? SEEDS : 1);
   const jobs = jobsOf(firsts, seeds, logs, flags.shard);
-  const total = jobs.reduce((sum, job) => sum + job.seeds, 0);
+  const total = sumOf(jobs, (job) => job.seeds);
   const seconds = stopwatch();
   const tallies = new Map<string, Tally>(firsts.map(({ protocol }) => [protocol, emptyTally(protocol)]));
   const resultOf = (complete: boolean, story?: Story): SimulationResult => {
@@ -163,18 +163,18 @@ export async function run(host: Host, argument: string, flags: Flags): Promise<n
   return flags.shard !== undefined && total === 0 ? reportEmptyShare(host, flags.shard) : printResult(host, result, flags);
 }
 
-function textOf({ io }: Host, result: SimulationResult, { json }: { readonly json?: boolean }): string {
+function textOf({ io }: Host, result: SimulationResult, { json }: JsonFlag): string {
   return json === true ? `${JSON.stringify(simulationDocument(result))}\n` : simulationText(result, io.colors);
 }
 
-function printResult(host: Host, result: SimulationResult, flags: { readonly json?: boolean }): number {
+function printResult(host: Host, result: SimulationResult, flags: JsonFlag): number {
   host.io.out(textOf(host, result, flags));
   host.report(simulationReport(result));
   return CODES[result.verdict];
 }
 
 /** Prints the shards as one run. */
-export function mergeSimulation(host: Host, shares: readonly [SavedShare, ...SavedShare[]], flags: { readonly json?: boolean }): number {
+export function mergeSimulation(host: Host, shares: Shares, flags: JsonFlag): number {
   return printResult(host, mergeResults(foundIn<SimulationResult>(shares), shellLine(host.argv)), flags);
 }
 

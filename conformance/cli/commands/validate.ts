@@ -2,7 +2,6 @@
 
 import { availableParallelism } from 'node:os';
 import type { Command } from 'commander';
-
 import { foreignFormats, plainTraceSpecifications, traceSpecifications } from '../../bindings/index.ts';
 import type { Unexplained, ValidationResult } from '../../runner/index.ts';
 import {
@@ -20,10 +19,9 @@ import {
   seeText,
   validateLogs,
 } from '../../runner/index-node.ts';
-import { counted, duration, grouped, joinBlocks, oneLine, roundSeconds, sumOf } from '../../support/index.ts';
+import { counted, duration, grouped, joinBlocks, oneLine, roundSeconds, stopwatch, sumOf } from '../../support/index.ts';
 import { shellLine } from '../../support/index-node.ts';
-
-import { statusLine, stopwatch } from '../print/progress.ts';
+import { statusLine } from '../print/progress.ts';
 import { EXIT, type Host } from '../shared/host.ts';
 import { jsonOption, libraryOption, threadCount } from '../shared/options.ts';
 import { reporterOption, reportOption } from '../shared/reporting.ts';
@@ -65,6 +63,8 @@ const CODES: Readonly<Record<ValidationResult['verdict'], number>> = {
 };
 
 interface ValidateReport extends LogsResult {
+  /** The number of explained actions in all groups. */
+  readonly events: number;
   readonly seconds: number;
   /** The command that opens the first unexplained line in the explorer. Undefined if the explorer cannot read these logs. */
   readonly explorer: string | undefined;
@@ -95,14 +95,10 @@ async function validate(host: Host, paths: readonly string[], flags: ValidateFla
   }).finally(line.end);
   const isShown = result.verdict === 'unexplained' && flags.spec === undefined && flags.from === undefined;
   const explorer = isShown ? shellLine(['explore', ...paths, '--open']) : undefined;
-  const report = { ...result, seconds: seconds(), explorer, command: shellLine(host.argv) };
+  const report = { ...result, events: sumOf(result.groups, (g) => g.events), seconds: seconds(), explorer, command: shellLine(host.argv) };
   host.report(validateReport(report));
   io.out(flags.json === true ? `${JSON.stringify(validateDocument(report))}\n` : validateText(report, colorsFor(io.colors)));
   return CODES[report.verdict];
-}
-
-function eventsOf({ groups }: ValidateReport): number {
-  return groups.reduce((sum, { events }) => sum + events, 0);
 }
 
 /** The first unexplained line, from the first group that has one. */
@@ -121,7 +117,7 @@ function validateDocument(report: ValidateReport): unknown {
   const notes = notesOf(report);
   return {
     verdict,
-    events: eventsOf(report),
+    events: report.events,
     seconds: roundSeconds(seconds),
     message,
     at,
@@ -178,7 +174,7 @@ function actionTable({ groups }: ValidateReport, colors: Colors): string {
 function validateClaim(report: ValidateReport, colors: Colors): string {
   const { verdict, message, processes, spec, groups, seconds } = report;
   const of = processes.length === 0 ? '' : ` of ${oneLine(processes.join(', '))}`;
-  const size = `${counted(eventsOf(report), 'action')}${of}${groups.length < 2 ? '' : ` in ${groups.length} groups`}`;
+  const size = `${counted(report.events, 'action')}${of}${groups.length < 2 ? '' : ` in ${groups.length} groups`}`;
   const at = firstUnexplained(report);
   const skips = notesOf(report).length === 0 ? '' : ' Some input was skipped.';
   if (verdict === 'explained')

@@ -1,8 +1,7 @@
 /** Prints the results of `lockstep check FOLDER` as text, as JSON and as findings. */
 import { basename, dirname } from 'node:path';
 import type { AuditSummary } from '../../checker/internal.ts';
-import type { Mark } from '../../runner/index.ts';
-import { auditText } from '../../runner/index.ts';
+import { auditText, type Mark } from '../../runner/index.ts';
 import {
   type Colors,
   type Counts,
@@ -13,9 +12,9 @@ import {
   problemFinding,
   type Report,
 } from '../../runner/index-node.ts';
-import { alignColumns, counted, duration, grouped, joinBlocks, oneLine, roundSeconds, sumOf } from '../../support/index.ts';
+import { alignColumns, counted, duration, grouped, INTERRUPTED, joinBlocks, oneLine, roundSeconds, sumOf } from '../../support/index.ts';
 import { EXIT } from '../shared/host.ts';
-import { paragraph } from './layout.ts';
+import { type PageStyle, paragraph } from './layout.ts';
 
 /** The result of one configuration. It is plain data, because it travels between threads and between machines. */
 export interface Row {
@@ -61,10 +60,7 @@ export function folderExit({ rows, share }: FolderRun): number {
   return worst[0]?.exit ?? (rows.length === 0 && share === undefined ? EXIT.incomplete : EXIT.ok);
 }
 
-export interface FolderStyle {
-  readonly colors: Colors;
-  /** The width at which paragraphs wrap. */
-  readonly reading: number | undefined;
+export interface FolderStyle extends PageStyle {
   /** Print only the models that did not pass, without their counterexamples. */
   readonly quiet: boolean;
 }
@@ -88,9 +84,6 @@ export function folderText(run: FolderRun, { colors, reading, quiet }: FolderSty
     ],
   ]);
 }
-
-/** The message of a model that Ctrl-C stopped, or kept from starting. */
-export const INTERRUPTED = 'interrupted';
 
 function label({ status }: Row): string {
   return status === 'passed' ? 'ok' : status.toUpperCase();

@@ -1,14 +1,15 @@
 /** Prints the answer of any engine as text and as JSON. Figures that an engine does not report are left out. */
 
-import { type ActionLabel, type CoverageDemand, formatLoc, type Loc, type Reason, type Trace } from '../../checker/internal.ts';
+import { type ActionLabel, formatLoc, type Loc, type Reason, type Trace } from '../../checker/internal.ts';
 import type { Answer, EngineFailure } from '../../engines/index.ts';
 import { claimsOf, claimText, ENGINE_TITLES, type Subject, unevaluated } from '../../runner/index.ts';
 import { type Colors, colorsFor, coverageLine, coverageTable, seeText } from '../../runner/index-node.ts';
 import { bytes, counted, duration, grouped, joinBlocks, roundSeconds, truncate } from '../../support/index.ts';
 import { type ItfAction, writeItfTrace } from '../../traces/index.ts';
 import { EXIT, errorDocument, type Host } from '../shared/host.ts';
+import type { CheckReportOptions } from './check-findings.ts';
 import { vacuityDocument, vacuityText } from './check-vacuity.ts';
-import { paragraph } from './layout.ts';
+import { type PageStyle, paragraph } from './layout.ts';
 import { traceText } from './trace.ts';
 
 /** Bytes per state are only shown from this many states on, because initial allocations distort smaller counts. */
@@ -84,7 +85,7 @@ export function answerDocument(answer: Answer, steps: number | undefined, comman
     seconds: roundSeconds(answer.seconds),
     ...(search === undefined ? {} : { queue: search.queue, initial: search.initial }),
     property,
-    ...(answer.reasons === undefined ? {} : { reasons: answer.reasons.map(reasonDocument) }),
+    reasons: answer.reasons?.map(reasonDocument),
     message,
     ...(error === undefined ? {} : { error: errorDocument(error) }),
     bound,
@@ -108,23 +109,11 @@ function traceDocument({ engine }: Answer, { itf, heap }: NonNullable<Answer['tr
   return JSON.parse(writeItfTrace(engine === 'embedded' ? { ...itf, description: undefined } : itf, heap));
 }
 
-export interface AnswerStyle {
-  readonly colors: Colors;
-  readonly columns: number;
-  /** The width at which paragraphs wrap. Undefined turns wrapping off. */
-  readonly reading?: number | undefined;
+export interface AnswerStyle extends PageStyle, Omit<CheckReportOptions, 'bounded'> {
   /** Print only the verdict and the last line. */
   readonly quiet: boolean;
   /** Print every variable in each state of a trace. */
   readonly wholeStates?: boolean | undefined;
-  /** The coverage below which the run fails. */
-  readonly coverageRequired: CoverageDemand;
-  /** Whether vacuity warnings are errors. */
-  readonly failOnVacuity?: boolean | undefined;
-  /** The command that repeats the run. */
-  readonly command: string;
-  /** A link that opens the last state of the trace in the explorer. */
-  readonly explorer?: string | undefined;
   /** Lines about files that were written. */
   readonly notes: readonly string[];
 }
@@ -203,12 +192,8 @@ export function shownTrace({ itf, back }: NonNullable<Answer['trace']>): Trace {
   const states = itf.states.map(({ values, action }, i) => ({ values, action: i === 0 ? undefined : label(action) }));
   const { vars: variables, loop } = itf;
   if (loop === undefined) return { variables, states };
-  return { variables, states, loop, back: stutters({ itf, back }) ? undefined : label(back) };
-}
-
-/** Whether the trace ends by stuttering in its last state. */
-function stutters({ itf, back }: Pick<NonNullable<Answer['trace']>, 'itf'> & { readonly back: ItfAction | undefined }): boolean {
-  return back === undefined && itf.loop === itf.states.length - 1;
+  const stutters = back === undefined && loop === states.length - 1;
+  return { variables, states, loop, back: stutters ? undefined : label(back) };
 }
 
 function countsText(answer: Answer): string {
@@ -229,14 +214,7 @@ function countsText(answer: Answer): string {
     ...(engine === 'embedded' ? [] : [row('engine', `${ENGINE_TITLES[engine]} ${version}`)]),
     ...(answer.distributed === undefined ? [] : [row('workers', grouped(answer.distributed.workers))]),
     ...memoryText(answer).map((text) => row('memory', text)),
-    ...(search === undefined || !complete
-      ? []
-      : [
-          row(
-            'collision',
-            `${chance(search.collisionProbability)}, an optimistic estimate of the probability that two states have the same fingerprint`,
-          ),
-        ]),
+    ...(search === undefined || !complete ? [] : [row('collision', collisionText(search.collisionProbability))]),
   ].join('\n');
 }
 
@@ -248,8 +226,9 @@ function memoryText({ search, distinct = 0 }: Answer): readonly string[] {
   return used === 0 ? [] : [`${bytes(used)}${distinct >= MIN_STATES_FOR_SIZE ? ` (${grouped(used / distinct)} bytes per state)` : ''}`];
 }
 
-function chance(p: number): string {
-  return p === 0 ? '0' : p.toExponential(1).toUpperCase();
+function collisionText(p: number): string {
+  const chance = p === 0 ? '0' : p.toExponential(1).toUpperCase();
+  return `${chance}, an optimistic estimate of the probability that two states have the same fingerprint`;
 }
 
 /** The table of actions. After a complete search by the embedded engine, it warns about actions that were never taken. */

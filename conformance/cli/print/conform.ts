@@ -1,7 +1,7 @@
 /** Prints the result of `lockstep conform` as text and as JSON. */
 
 import { type Colors, coverageLine, protocolTable } from '../../runner/index-node.ts';
-import { alignColumns, counted, duration, grouped, joinBlocks, roundSeconds } from '../../support/index.ts';
+import { alignColumns, counted, duration, groupBy, grouped, joinBlocks, roundSeconds, sumOf } from '../../support/index.ts';
 import {
   type ConformReport,
   type ConformVerdict,
@@ -14,7 +14,7 @@ import {
   total,
   wordOf,
 } from '../../workflows/index.ts';
-import { paragraph } from './layout.ts';
+import { type PageStyle, paragraph } from './layout.ts';
 
 export function conformDocument(report: ConformReport): unknown {
   const { verdict, message, models, task, command } = report;
@@ -60,12 +60,7 @@ function traceDocument({ name: file, verdict, steps, message, stateNumber, line,
 }
 
 /** The level of detail for a successful run. A failed run prints more. */
-export interface ConformStyle {
-  readonly colors: Colors;
-  /** The width of the terminal. */
-  readonly columns: number;
-  /** The width at which paragraphs wrap. Undefined turns wrapping off. */
-  readonly reading?: number | undefined;
+export interface ConformStyle extends PageStyle {
   /** Print each model's bounds, and how often each action was taken. */
   readonly verbose: boolean;
   /** Print each guard, if guards were counted. */
@@ -121,10 +116,9 @@ const MAX_MODEL_ROWS = 12;
 
 /** One row for each binding. It is only used if all models passed. */
 function bindingTable({ models, task }: ConformReport, colors: Colors): string {
-  const rows = [...new Set(models.map((m) => m.binding))].map((binding) => {
-    const own = models.filter((m) => m.binding === binding);
+  const rows = [...groupBy(models, (m) => m.binding)].map(([binding, own]) => {
     const word = [...new Set(own.map(wordOf))].join(', ');
-    const seconds = own.reduce((sum, m) => sum + m.result.seconds, 0);
+    const seconds = sumOf(own, (m) => m.result.seconds);
     const counts = [total(own, (r) => r.states), total(own, (r) => r.transitions)];
     const walked = own.filter((m) => m.walked !== undefined).length;
     const note = walked === 0 ? '' : `  ${walked} by random walks`;
@@ -161,8 +155,7 @@ const WIDEST = 100;
 function columnsOf(models: readonly ModelReport[], left: number, most: number): readonly Column[] {
   const each = models.map((m) => ({ title: m.name, models: [m] }));
   if (each.reduce((width, c) => width + 2 + widthOf(c), left) <= Math.min(most, WIDEST)) return each;
-  const bindings = [...new Set(models.map((m) => m.binding))];
-  return bindings.map((binding) => ({ title: binding, models: models.filter((m) => m.binding === binding) }));
+  return [...groupBy(models, (m) => m.binding)].map(([title, own]) => ({ title, models: own }));
 }
 
 /** Splits the columns into tables that fit the terminal. */
@@ -190,7 +183,7 @@ function widthOf(column: Column): number {
 /** How often the models of a column took an action. Undefined if they do not have the action. */
 export function taken({ models }: Column, name: string): number | undefined {
   const counts = models.flatMap((m) => m.result.actions.get(name) ?? []);
-  return counts.length === 0 ? undefined : counts.reduce((sum, n) => sum + n, 0);
+  return counts.length === 0 ? undefined : sumOf(counts, (n) => n);
 }
 
 /** The table of actions. It warns about actions that were never taken, because they were not compared. */

@@ -1,6 +1,20 @@
 /** Lays out text for a terminal. */
 import { stripVTControlCharacters } from 'node:util';
+import { type Colors, colorsFor } from '../../runner/index-node.ts';
 import { oneLine, terminalText } from '../../support/index.ts';
+import type { Io } from '../shared/host.ts';
+
+export interface PageStyle {
+  readonly colors: Colors;
+  /** The width of the terminal. */
+  readonly columns: number;
+  /** The width at which paragraphs wrap. Output that does not go to a terminal is not wrapped. */
+  readonly reading?: number | undefined;
+}
+
+export function pageStyle({ colors, columns, isRead }: Io): PageStyle {
+  return { colors: colorsFor(colors), columns, reading: isRead === true ? columns : undefined };
+}
 
 /** Wraps a paragraph between words. @param columns undefined leaves it on one line */
 export function paragraph(text: string, columns: number | undefined): string {
@@ -15,11 +29,6 @@ export function paragraph(text: string, columns: number | undefined): string {
     } else line = longer;
   }
   return [...lines, line].join('\n');
-}
-
-/** The width at which to wrap paragraphs. Output that does not go to a terminal is not wrapped. */
-export function readingWidth({ isRead, columns }: { readonly isRead?: boolean; readonly columns: number }): number | undefined {
-  return isRead === true ? columns : undefined;
 }
 
 /** Characters that take two columns: East Asian scripts and emoji. */

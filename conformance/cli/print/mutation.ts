@@ -1,19 +1,10 @@
 /** Prints the result of `lockstep mutate` as text and as JSON, and converts it into findings. */
 
-import { INTERRUPTED, type MutantReport, type MutationVerdict, scoreOf } from '../../mutation/index.ts';
+import { type MutantReport, type MutationVerdict, scoreOf } from '../../mutation/index.ts';
 import type { GeneratedMutant, MutationResult } from '../../mutation/index-node.ts';
-import {
-  type Colors,
-  colorsFor,
-  type Finding,
-  NO_EXHIBITS,
-  type Place,
-  problemFinding,
-  type Report,
-  seeText,
-} from '../../runner/index-node.ts';
-import { counted, duration, joinBlocks, roundSeconds } from '../../support/index.ts';
-import { paragraph } from './layout.ts';
+import { type Colors, type Finding, NO_EXHIBITS, type Place, problemFinding, type Report, seeText } from '../../runner/index-node.ts';
+import { counted, duration, groupBy, INTERRUPTED, joinBlocks, roundSeconds, sumOf } from '../../support/index.ts';
+import { type PageStyle, paragraph } from './layout.ts';
 
 /** The JSON document. @param extra returns further fields for a mutant */
 export function mutationDocument(
@@ -41,12 +32,7 @@ function closing(claimed: string, reports: readonly MutantReport[], options: Mut
   return [...required, `Repeat: ${command}`, paragraph(`${claimed} (${duration(seconds)})`, reading)];
 }
 
-interface MutationTextOptions {
-  readonly colors: boolean;
-  /** The width of the terminal. By default it is unlimited. */
-  readonly columns?: number;
-  /** The width at which paragraphs wrap. Undefined turns wrapping off. */
-  readonly reading?: number | undefined;
+interface MutationTextOptions extends PageStyle {
   readonly seconds: number;
   readonly command: string;
   readonly minScore?: number | undefined;
@@ -54,8 +40,7 @@ interface MutationTextOptions {
 
 /** The text report: a table, remarks on unexpected verdicts, and the claim. */
 export function mutationText(verdict: MutationVerdict, reports: readonly MutantReport[], options: MutationTextOptions): string {
-  const colors = colorsFor(options.colors);
-  const { columns = Number.POSITIVE_INFINITY } = options;
+  const { colors, columns } = options;
   const [head = '', ...rows] = mutationTable(reports, columns);
   const table = [colors.bold(head), ...rows.map((row, i) => paint(reports[i], colors)(row))];
   const words = reports.flatMap((r) => [...remark(r), ...(remark(r).length === 0 ? [] : seeText(r.explorer))]);
@@ -154,7 +139,7 @@ export function generatedText(
   // The claim counts the mutants that an interruption has left undecided.
   const remarks = reports
     .filter((r) => r.message !== INTERRUPTED)
-    .flatMap((report) => generatedRemark(report, mutants.get(report.id), colorsFor(options.colors)));
+    .flatMap((report) => generatedRemark(report, mutants.get(report.id), options.colors));
   return joinBlocks([remarks, leftOutText(leftOut), notes, closing(generatedClaim(verdict, reports), reports, options)]);
 }
 
@@ -167,40 +152,19 @@ function generatedClaim(verdict: MutationVerdict, reports: readonly MutantReport
   return `Shown: the lockstep check (models ${models}) kills every mutant that was tried: ${counts}.`;
 }
 
-type Located = { readonly file: string; readonly line: number } | undefined;
-
-/** A red heading, the title of the mutant, and further lines. */
-function remarkLines(
-  label: string,
-  { id, title }: MutantReport,
-  at: Located,
-  colors: Colors,
-  ...more: readonly string[]
-): readonly string[] {
-  return [
-    colors.red(`${label}  ${id}  ${at === undefined ? '' : `${at.file}:${at.line}`}`),
-    ...[title, ...more].map((line) => `  ${line}`),
-  ];
-}
-
-/** The remark on a mutant that survived or is undecided. */
-function survivorRemark(report: MutantReport, at: Located, colors: Colors): readonly string[] {
-  const { verdict, by = '', message = 'no known reason', reason } = report;
-  if (verdict === 'incomplete') return remarkLines('undecided', report, at, colors, message);
-  if (verdict !== 'survived') return [];
-  return reason === undefined
-    ? remarkLines('survived ', report, at, colors, by)
-    : remarkLines('known survivor', report, at, colors, reason);
-}
-
 /** The remark on a generated mutant whose verdict is unexpected. */
 function generatedRemark(report: MutantReport, mutant: GeneratedMutant | undefined, colors: Colors): readonly string[] {
-  const { verdict, control, by = '', reason } = report;
-  if (verdict !== 'killed') return survivorRemark(report, mutant, colors);
-  if (reason !== undefined)
-    return remarkLines('killed   ', report, mutant, colors, `by ${by}, although it is listed as a known survivor: ${reason}`);
+  const { id, title, verdict, control, by = '', message = 'no known reason', reason } = report;
+  const lines = (label: string, ...more: readonly string[]): readonly string[] => [
+    colors.red(`${label}  ${id}  ${mutant === undefined ? '' : `${mutant.file}:${mutant.line}`}`),
+    ...[title, ...more].map((line) => `  ${line}`),
+  ];
+  if (verdict === 'equivalent') return [];
+  if (verdict === 'incomplete') return lines('undecided', message);
+  if (verdict === 'survived') return reason === undefined ? lines('survived ', by) : lines('known survivor', reason);
+  if (reason !== undefined) return lines('killed   ', `by ${by}, although it is listed as a known survivor: ${reason}`);
   const because = mutant?.control === true ? [`listed as equivalent: ${mutant.why}`] : [];
-  return control ? remarkLines('not equivalent', report, mutant, colors, by, ...because) : [];
+  return control ? lines('not equivalent', by, ...because) : [];
 }
 
 /** The generated mutants that were not judged. */
@@ -212,23 +176,17 @@ interface LeftOut {
 }
 
 function functionsOf(mutants: readonly GeneratedMutant[]): LeftOut['notRun'] {
-  const found = new Map<string, { file: string; function: string; mutants: number }>();
-  for (const { file, within } of mutants) {
-    const key = `${file} ${within}`;
-    const known = found.get(key) ?? { file, function: within, mutants: 0 };
-    found.set(key, { ...known, mutants: known.mutants + 1 });
-  }
-  return [...found.values()];
+  const functions = groupBy(mutants, ({ file, within }) => `${file} ${within}`);
+  return [...functions.values()].map((own) => ({ file: own[0].file, function: own[0].within, mutants: own.length }));
 }
 
 function leftOutText({ noProgram, notRun }: LeftOut): string {
-  const files = new Map<string, string[]>();
-  for (const { file, function: name } of notRun) files.set(file, [...(files.get(file) ?? []), name]);
-  const count = notRun.reduce((sum, f) => sum + f.mutants, 0);
+  const files = groupBy(notRun, ({ file }) => file);
+  const count = sumOf(notRun, (f) => f.mutants);
   return [
     ...(noProgram === 0 ? [] : [`Left out: ${counted(noProgram, 'mutant')} that do not load.`]),
     ...(count === 0 ? [] : [`Left out: ${counted(count, 'mutant')} in functions that no model runs:`]),
-    ...[...files].map(([file, names]) => `  ${file}: ${names.join(', ')}`),
+    ...[...files].map(([file, own]) => `  ${file}: ${own.map((f) => f.function).join(', ')}`),
   ].join('\n');
 }
 

@@ -2,7 +2,7 @@
 
 import type { Progress } from '../../checker/internal.ts';
 import type { LockstepProgress } from '../../runner/index.ts';
-import { counted, duration, grouped, sumOf } from '../../support/index.ts';
+import { counted, duration, grouped, stopwatch, sumOf } from '../../support/index.ts';
 import type { ModelReport } from '../../workflows/index.ts';
 import { CLEAR, type Io } from '../shared/host.ts';
 import { fits, fitted } from './layout.ts';
@@ -138,12 +138,12 @@ export type Searches = ReadonlyMap<string, number | undefined>;
 
 /** Shows the running searches. It also estimates the time left, if most models have a recorded size. */
 export class Board {
+  readonly line: SteadyLine;
   private readonly io: Io;
   private readonly searches: Searches;
-  private readonly line: SteadyLine;
   private readonly running: Map<string, Row> = new Map();
   private readonly ended: Set<string> = new Set();
-  private readonly started: number = performance.now();
+  private readonly seconds: () => number = stopwatch();
   private readonly left: TimeLeft = timeLeft();
   /** Once the line has been too long, it keeps its short form, so that it does not flicker. */
   private isShort = false;
@@ -173,17 +173,8 @@ export class Board {
     this.line.show();
   }
 
-  /** Erases the line, so that other text can follow. */
-  clear(): void {
-    this.line.clear();
-  }
-
-  end(): void {
-    this.line.end();
-  }
-
   private text(): string {
-    const seconds = (performance.now() - this.started) / 1000;
+    const seconds = this.seconds();
     const rows = [...this.running.values()];
     const left = this.left(this.done(), seconds);
     const text = (): string => boardText(rows, this.ended.size, this.searches.size, seconds, left, this.isShort);
@@ -229,12 +220,6 @@ export function statusLine(io: Io, parts: (left: (done: number) => readonly stri
   const seconds = stopwatch();
   const left = timeLeft();
   return steadyLine(io, () => [...parts((done) => left(done, seconds())), duration(seconds())].filter((part) => part !== '').join(' · '));
-}
-
-/** Returns a function that gives the seconds since this call. */
-export function stopwatch(): () => number {
-  const started = performance.now();
-  return () => (performance.now() - started) / 1000;
 }
 
 /** A line that counts the replayed traces. @param total the number of jobs */

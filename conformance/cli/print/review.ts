@@ -13,7 +13,7 @@ import {
   seeMarkdown,
   seeText,
 } from '../../runner/index-node.ts';
-import { counted, duration, htmlLine, joinBlocks, markdownBlock, markdownCode, markdownText, sumOf } from '../../support/index.ts';
+import { counted, duration, groupBy, htmlLine, joinBlocks, markdownBlock, markdownCode, markdownText, sumOf } from '../../support/index.ts';
 import {
   type ActionChange,
   type CheckChange,
@@ -199,18 +199,14 @@ function slipLines({ slips, moreSlips }: Review): readonly string[] {
   const open = slips.filter((slip) => slip.isOpen);
   const silent = slips.filter((slip) => slip.model === undefined && slip.by === undefined && !slip.isOpen && slip.untried === undefined);
   const untried = slips.filter((slip) => slip.untried !== undefined);
-  const models = [...new Set(shown.flatMap((slip) => slip.model ?? []))].map(
-    (name) => `${name} ${shown.filter((slip) => slip.model === name).length}`,
-  );
+  const models = [...groupBy(shown, (slip) => slip.model)].map(([name, own]) => `${name} ${own.length}`);
   return [
     `${shown.length} of ${counted(slips.length, 'mutant')} killed${models.length === 0 ? '' : `: ${models.join(', ')}`}`,
     ...silent
       .slice(0, LISTED)
       .map(({ title, file, line, isMet }) => `no model ${isMet ? 'kills' : 'reaches'} this mutant: ${title} (${file}:${line})`),
     ...more(silent.length - LISTED),
-    ...[...new Set(untried.map((slip) => slip.untried))].map(
-      (why) => `${untried.filter((slip) => slip.untried === why).length} could not be tried, because ${why}`,
-    ),
+    ...[...groupBy(untried, (slip) => slip.untried)].map(([why, own]) => `${own.length} could not be tried, because ${why}`),
     ...(known.length === 0 ? [] : [`${known.length} listed as equivalent or as known survivors`]),
     ...(open.length === 0 ? [] : [`${open.length} undecided at the time limit (--mutant-seconds)`]),
     ...(moreSlips === 0 ? [] : [`${moreSlips} more were not tried`]),
@@ -356,40 +352,20 @@ export function reviewDocument(review: Review): unknown {
     verdict: verdictOf(review),
     before: names[0],
     after: names[1],
-    changes: changesOf(review).map(({ example: { way: _, ...example }, link, ...change }) => ({
-      ...change,
-      ...example,
-      explorer: linkOf(review, { link }) ?? null,
+    changes: changesOf(review).map(({ example: { way: _, ...example }, ...change }) => linked({ ...change, ...example })),
+    models: models.map((model) => ({
+      name: model.name,
+      states: model.states,
+      transitions: model.transitions,
+      complete: model.complete,
+      refuted: model.refuted,
+      difference: model.difference === undefined ? null : linked(model.difference),
+      violated: model.violated === undefined ? null : linked(model.violated),
+      unread: model.unread ?? null,
+      leftOut: model.leftOut ?? null,
+      unproved: model.unproved ?? null,
+      seconds: model.seconds,
     })),
-    models: models.map(
-      ({
-        name,
-        states,
-        transitions,
-        complete,
-        refuted,
-        difference = null,
-        violated = null,
-        unread: why,
-        leftOut = null,
-        unproved = null,
-        seconds: took,
-      }) => {
-        return {
-          name,
-          states,
-          transitions,
-          complete,
-          refuted,
-          difference: difference && linked(difference),
-          violated: violated && linked(violated),
-          unread: why ?? null,
-          leftOut,
-          unproved,
-          seconds: took,
-        };
-      },
-    ),
     checks,
     notRun,
     counterparts,

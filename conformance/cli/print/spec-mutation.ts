@@ -12,9 +12,9 @@ import {
   workOf,
 } from '../../mutation/index.ts';
 import type { SpecResult } from '../../mutation/index-node.ts';
-import { type Colors, colorsFor, type Finding, NO_EXHIBITS, problemFinding, type Report } from '../../runner/index-node.ts';
+import { type Colors, type Finding, NO_EXHIBITS, problemFinding, type Report } from '../../runner/index-node.ts';
 import { alignColumns, counted, duration, joinBlocks, oneLine, roundSeconds, truncate } from '../../support/index.ts';
-import { paragraph } from './layout.ts';
+import { type PageStyle, paragraph } from './layout.ts';
 
 /** A result, and how it was judged. */
 export interface SpecRun extends SpecResult {
@@ -24,10 +24,7 @@ export interface SpecRun extends SpecResult {
   readonly command: string;
 }
 
-export interface SpecStyle {
-  readonly colors: boolean;
-  /** The width at which paragraphs wrap. Undefined turns wrapping off. */
-  readonly reading: number | undefined;
+export interface SpecStyle extends PageStyle {
   readonly wholeStates: boolean;
 }
 
@@ -67,7 +64,7 @@ export function specDocument(run: SpecRun): object {
 }
 
 export function specText(run: SpecRun, style: SpecStyle): string {
-  const colors = colorsFor(style.colors);
+  const { colors } = style;
   const rows = rowsOf(run);
   const work = workOf(run.properties, run.reports);
   const sentences = (lines: readonly string[]): readonly string[] => lines.map((line) => paragraph(oneLine(line), style.reading));

@@ -1,9 +1,9 @@
 /** Prints a trace for a terminal, with the action of each step and its changes. Long values are broken across lines. */
 
 import { type Heap, K_FN, K_REC, K_SEQ, K_SET, type Trace } from '../../checker/internal.ts';
-import { actionText, type Difference, differences, messageText } from '../../runner/index.ts';
+import { actionText, type Difference, differences, elementsOf, messageText } from '../../runner/index.ts';
 import type { Colors } from '../../runner/index-node.ts';
-import { oneLine } from '../../support/index.ts';
+import { oneLine, sumOf } from '../../support/index.ts';
 
 interface TraceStyle {
   readonly colors: Colors;
@@ -152,7 +152,7 @@ function docOf(heap: Heap, id: number, before: number): Doc {
 type Item = Extract<Doc, { k: 'group' }>['items'][number];
 
 function group(open: string, close: string, separator: string, items: readonly Item[], changed: boolean): Doc {
-  const inner = items.reduce((sum, item) => sum + item.key.length + widthOf(item.doc), 0);
+  const inner = sumOf(items, (item) => item.key.length + widthOf(item.doc));
   const between = Math.max(0, items.length - 1) * (separator.length + 1);
   return { k: 'group', open, close, separator, items, changed, width: open.length + inner + between + close.length };
 }
@@ -164,8 +164,7 @@ function widthOf(doc: Doc): number {
 /** Marks the new elements, or the whole set if the previous value was not a set. */
 function setDoc(heap: Heap, id: number, before: number): Doc {
   const comparable = heap.kind(before) === K_SET;
-  const items = Array.from({ length: heap.size(id) }, (_, i): Item => {
-    const x = heap.elem(id, i);
+  const items = elementsOf(heap, id).map((x): Item => {
     const fresh = comparable && !heap.has(before, x);
     return { key: '', doc: fresh ? { k: 'leaf', text: heap.toText(x), changed: true } : docOf(heap, x, x) };
   });
@@ -177,11 +176,8 @@ function sequenceDoc(heap: Heap, id: number, before: number): Doc {
   const known = comparable ? heap.len(before) : 0;
   const items = Array.from({ length: heap.len(id) }, (_, i): Item => {
     const x = heap.fnValue(id, i);
-    const doc: Doc =
-      i < known || !comparable
-        ? docOf(heap, x, comparable ? heap.fnValue(before, i) : x)
-        : { k: 'leaf', text: heap.toText(x), changed: true };
-    return { key: '', doc };
+    if (comparable && i >= known) return { key: '', doc: { k: 'leaf', text: heap.toText(x), changed: true } };
+    return { key: '', doc: docOf(heap, x, comparable ? heap.fnValue(before, i) : x) };
   });
   return group('<<', '>>', ',', items, !comparable);
 }

@@ -80,6 +80,10 @@ export function auditOption(): Option {
   return new Option('--audit <which>', description).choices(['sample', 'all', 'off']);
 }
 
+export interface JsonFlag {
+  readonly json?: boolean;
+}
+
 export function jsonOption(): Option {
   return new Option('--json', 'print one JSON document on stdout, and everything else on stderr');
 }

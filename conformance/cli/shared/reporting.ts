@@ -1,7 +1,7 @@
 /** Writes the documents that `--reporter` and `--report` ask for. Each file first records a failure, and is replaced with the result when the run ends. */
 
 import { appendFileSync } from 'node:fs';
-import { dirname, isAbsolute, join, relative, resolve } from 'node:path';
+import { dirname, join, relative, resolve } from 'node:path';
 import { Option } from 'commander';
 import { usageError } from '../../checker/internal.ts';
 import {
@@ -18,7 +18,7 @@ import {
   sarif,
   summary,
 } from '../../runner/index-node.ts';
-import { checkOutput, makeFolder, reason, shellLine, writeWhole } from '../../support/index-node.ts';
+import { checkOutput, makeFolder, pathIn, reason, shellLine, writeWhole } from '../../support/index-node.ts';
 import { EXIT, type Io, type LastWords } from './host.ts';
 
 /** The environment variables of GitHub Actions. */
@@ -71,11 +71,11 @@ export class Reporting {
     const twice = files.find((file, i) => files.indexOf(file) < i);
     if (twice !== undefined) throw usageError(`Two reporters cannot write to the same file, ${twice}`);
     this.begun = true;
-    const { stdout, exitCode } = this.lastWords({ stdout: '', stderr: '', exitCode: INTERRUPTED });
+    const { stdout, exitCode } = this.lastWords({ stdout: '', stderr: '', exitCode: EXIT.incomplete });
     if (this.ownsStdout) this.io.lastWords({ stdout, stderr: 'incomplete: interrupted\n', exitCode, unended: stdout });
     for (const { reporter, file } of this.wanted) {
       if (file === undefined) continue;
-      if (isOfFolder(reporter)) makeFolder(this.io.cwd, dirname(file));
+      if (Object.hasOwn(REPORT, reporter)) makeFolder(this.io.cwd, dirname(file));
       checkOutput(this.io.cwd, file);
       writeWhole(this.io.cwd, file, render(reporter, this.unended()));
     }
@@ -107,18 +107,13 @@ export class Reporting {
     const run = this.failed(failure, exitCode);
     // The failure may be a conflict over stdout, so at most one document is printed, and none with --json.
     const printed = this.argv.includes('--json') ? undefined : this.wanted.find((w) => w.file === undefined);
-    for (const wanted of this.wanted) {
-      if (wanted.file === undefined && wanted !== printed) continue;
+    const writes = this.wanted.filter((w) => w.file !== undefined || w === printed).map((w) => () => this.write(w, run));
+    for (const write of [...writes, () => this.summarize(run)]) {
       try {
-        this.write(wanted, run);
+        write();
       } catch (error) {
         this.io.err(`${reason(error)}\n`);
       }
-    }
-    try {
-      this.summarize(run);
-    } catch (error) {
-      this.io.err(`${reason(error)}\n`);
     }
   }
 
@@ -128,7 +123,7 @@ export class Reporting {
   }
 
   private unended(): Run {
-    return this.failed({ rule: 'incomplete', message: 'the run did not end' }, INTERRUPTED);
+    return this.failed({ rule: 'incomplete', message: 'the run did not end' }, EXIT.incomplete);
   }
 
   private failed(failure: Failure, exitCode: number): Run {
@@ -160,18 +155,10 @@ export class Reporting {
   private located(place: Place): Place {
     const { cwd } = this.io;
     const { workspace } = this.actions;
-    const root = workspace !== undefined && workspace !== '' && isBelow(workspace, cwd) ? workspace : cwd;
+    const root = workspace !== undefined && workspace !== '' && pathIn(workspace, cwd) !== undefined ? workspace : cwd;
     const path = resolve(cwd, place.file);
-    return { ...place, file: isBelow(root, path) ? relative(root, path) : path };
+    return { ...place, file: pathIn(root, path) === undefined ? path : relative(root, path) };
   }
-}
-
-/** The exit code of a run that was killed. */
-const INTERRUPTED: number = EXIT.incomplete;
-
-function isBelow(folder: string, path: string): boolean {
-  const way = relative(folder, path);
-  return !isAbsolute(way) && !/^\.\.(?:[/\\]|$)/.test(way);
 }
 
 /** Adds an error finding if the findings would look like a pass although nothing was checked or the exit code is not 0. */
@@ -206,11 +193,6 @@ interface Wanted {
   readonly reporter: ReporterName | ReportName;
   /** Undefined means stdout. */
   readonly file: string | undefined;
-}
-
-/** Whether a document belongs to `--report`, whose folder is created if needed. */
-function isOfFolder(reporter: Wanted['reporter']): boolean {
-  return Object.hasOwn(REPORT, reporter);
 }
 
 function render(reporter: Wanted['reporter'], run: Run): string {

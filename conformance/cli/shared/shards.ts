@@ -2,11 +2,11 @@
 
 import { Option } from 'commander';
 import { usageError } from '../../checker/internal.ts';
-import { type SavedShare, SHARDS, type Shard, shellLine, writeShare } from '../../support/index-node.ts';
+import { SHARDS, type Shard, type Shares, shellLine, writeShare } from '../../support/index-node.ts';
 import { EXIT, type Host } from './host.ts';
 
 /** The command that repeats a merged run. A random run needs the same number of shards, because the seeds depend on it. */
-export function repeatedBy({ argv }: Host, [{ shard }]: readonly [SavedShare, ...SavedShare[]], isRandom: boolean): string {
+export function repeatedBy({ argv }: Host, [{ shard }]: Shares, isRandom: boolean): string {
   return isRandom && shard.count > 1
     ? `${shellLine([...argv, '--shard'])} I/${shard.count}, with I from 1 to ${shard.count}`
     : shellLine(argv);

@@ -141,9 +141,9 @@ function tellTrace(trace: Trace, { messages, behaviours }: Telling): void {
 /** Prints an evaluation error. The message code and the exit code depend on the kind of formula that failed. */
 function tellFailure({ trace, otherError }: CheckResult, error: TlaError, telling: Telling): Ending {
   const { model, messages, behaviours } = telling;
-  const tell = (code: number, text: string, shown: Trace | undefined = trace): void => {
+  const tell = (code: number, text: string): void => {
     messages.error(code, text);
-    if (shown !== undefined) tellTrace(shown, telling);
+    if (trace !== undefined) tellTrace(trace, telling);
   };
   if (/nested too deeply/.test(error.message)) {
     tell(CODE.stackOverflow, located(error));

@@ -3,12 +3,7 @@ import { type CheckResult, type Loc, type Model, type OpSym, placeOf, type X } f
 import { CODE } from './codes.ts';
 import { type Messages, moment } from './messages.ts';
 
-interface Counts {
-  readonly depth: number;
-  readonly generated: number;
-  readonly distinct: number;
-  readonly queue: number;
-}
+type Counts = Pick<CheckResult, 'depth' | 'generated' | 'distinct' | 'queue'>;
 
 /** @param minutes the duration of the search so far; without it, the rates are left out */
 export function progressText({ depth, generated, distinct, queue }: Counts, minutes?: number): string {

@@ -45,15 +45,12 @@ export function writeTraces({ traces }: TlcCommand, trace: Trace, behaviours: Be
   });
   const [last, first] = [states.at(-1), states[trace.loop ?? -1]];
   const back = behaviours.actionBack(trace);
-  const all = last !== undefined && first !== undefined && back !== undefined ? [...steps, { from: last, action: back, to: first }] : steps;
+  if (last !== undefined && first !== undefined && back !== undefined) steps.push({ from: last, action: back, to: first });
   const writer = new Writer(behaviours);
   for (const { format, file } of traces) {
     makeFolder(cwd, dirname(file));
-    writeWhole(
-      cwd,
-      file,
-      format === 'tlc' ? traceBytes(behaviours.model, trace) : writer.text(format, basename(file, extname(file)), { states, steps: all }),
-    );
+    const name = basename(file, extname(file));
+    writeWhole(cwd, file, format === 'tlc' ? traceBytes(behaviours.model, trace) : writer.text(format, name, { states, steps }));
     messages.plain(`"CounterExample written: ${file}"`);
   }
 }

@@ -7,7 +7,7 @@ import { PassThrough, pipeline, Readable } from 'node:stream';
 import { promisify } from 'node:util';
 import { createGunzip, createGzip } from 'node:zlib';
 import { BackupError } from '../../../src/node/store/backup/backup.ts';
-import { hasInvalidBytes, LineDecoder, NOT_UTF8 } from '../../support/index.ts';
+import { errorCode, hasInvalidBytes, LineDecoder, NOT_UTF8 } from '../../support/index.ts';
 import { isPipe, readPieces } from '../../support/index-node.ts';
 
 /** The longest line, in characters. This only bounds the memory, and `readBackup` enforces the limit of the format. */
@@ -55,8 +55,7 @@ async function* unzipped(path: string, passed: (part: number) => void): AsyncGen
     yield* source;
   } catch (error) {
     // The messages of zlib would not help the user.
-    if (error instanceof Error && 'code' in error && String(error.code).startsWith('Z_'))
-      throw new BackupError('it is damaged or truncated');
+    if (errorCode(error)?.startsWith('Z_')) throw new BackupError('it is damaged or truncated');
     throw error;
   } finally {
     file.destroy();

@@ -1,5 +1,6 @@
 /** Polls the status of a cluster's nodes over HTTP, and derives their lag, throughput and latency. */
-import { get as httpGet } from 'node:http';
+import { get, type IncomingMessage } from 'node:http';
+import { json } from 'node:stream/consumers';
 import { read } from '../../../src/core/index.ts';
 import { quantile } from '../../../src/node/store/http/latency.ts';
 
@@ -52,47 +53,25 @@ export interface Row extends Place {
 }
 
 function groupOf(x: unknown): Group | undefined {
-  const [role, term, commit, applied] = [
-    text(peek(x, 'role')),
-    index(peek(x, 'term')),
-    index(peek(x, 'commit')),
-    index(peek(x, 'applied')),
-  ];
+  const role = text(peek(x, 'role'));
+  const [term, commit, applied] = ['term', 'commit', 'applied'].map((field) => index(peek(x, field)));
   const [voters = [], learners = [], outgoing = []] = ['voters', 'learners', 'outgoing'].map((field) => list(text)(peek(x, field)));
   if (role === undefined || term === undefined || commit === undefined || applied === undefined) return undefined;
   return { role, term, leader: text(peek(x, 'leader')), commit, applied, voters, learners, outgoing };
 }
 
-/** The body of a GET request, or undefined after an error or a timeout. */
-function get(port: number, path: string, milliseconds: number): Promise<string | undefined> {
-  return new Promise((resolve) => {
-    const request = httpGet({ host: '127.0.0.1', port, path, agent: false }, (response) => {
-      let text = '';
-      response.setEncoding('utf8');
-      response.on('data', (chunk: string) => {
-        text += chunk;
-      });
-      response.on('end', () => resolve(text));
-    });
-    const timer = setTimeout(() => request.destroy(), milliseconds);
-    request.on('error', () => {});
-    request.on('close', () => {
-      clearTimeout(timer);
-      resolve(undefined);
-    });
-  });
-}
-
 async function ask(port: number, milliseconds: number): Promise<Status | undefined> {
-  const text = await get(port, '/status', milliseconds);
-  // The node is starting, paused or down.
-  if (text === undefined) return undefined;
   try {
-    const status: unknown = JSON.parse(text);
+    const response = await new Promise<IncomingMessage>((resolve, reject) => {
+      const signal = AbortSignal.timeout(milliseconds);
+      get({ host: '127.0.0.1', port, path: '/status', agent: false, signal }, resolve).on('error', reject);
+    });
+    const status = await json(response);
     const groups = list(groupOf)(peek(status, 'groups'));
     const counts = list(index)(peek(peek(status, 'latencies'), 'counts'));
     return groups === undefined || counts === undefined ? undefined : { groups, counts, at: performance.now() };
   } catch {
+    // The node is starting, paused or down.
     return undefined;
   }
 }

@@ -1,8 +1,8 @@
 /** Searches for a property that a mutant violates after it has diverged from its specification. */
 
 import type { Model as CodeModel, Tagged } from '../../../src/core/index.ts';
-import { Heap, Random } from '../../checker/internal.ts';
-import { Encoder } from '../../runner/index.ts';
+import { Random } from '../../checker/internal.ts';
+import { CodeHash } from '../../runner/index.ts';
 import type { ConsequenceLimits, Properties } from '../catalogue.ts';
 import type { Violation } from '../verdict.ts';
 
@@ -58,8 +58,8 @@ class Search<S, A extends Tagged> {
 
   /** Searches breadth first. @returns the greatest depth if all reachable states were explored, and otherwise `undefined` */
   breadthFirst(start: Start<S>, maxStates: number): number | undefined {
-    const encoder = new Encoder(new Heap());
-    const known = new Set<number>([encoder.encode(start.state)]);
+    const hash = new CodeHash();
+    const known = new Set([hash.keyOf(start.state)]);
     let { depth } = start;
     let level: S[] = [start.state];
     let count = 1;
@@ -70,7 +70,7 @@ class Search<S, A extends Tagged> {
       for (const s of level) {
         for (const t of this.successors(s, depth - 1)) {
           this.checkStep(s, t, depth);
-          const key = encoder.encode(t);
+          const key = hash.keyOf(t);
           if (!known.has(key)) {
             known.add(key);
             this.checkState(t, depth);

@@ -1,5 +1,5 @@
 /** Recognizes the forms of ts-pattern, immer, classes and assignments in a syntax tree. */
-import type { ClassElement, Compiler, Expression, Node } from './sources-node.ts';
+import type { BinaryExpression, ClassElement, Compiler, Expression, Node } from './sources-node.ts';
 
 /** One `.with(PATTERN, ..., HANDLER)` of a `match`. */
 export interface Arm {
@@ -31,14 +31,21 @@ export function memberName(member: ClassElement): string {
   return member.name?.getText() ?? (/^static\s*\{/.test(member.getText()) ? 'static' : 'constructor');
 }
 
+export function isAssignment(ts: Compiler, { operatorToken: { kind } }: BinaryExpression): boolean {
+  return ts.SyntaxKind.FirstAssignment <= kind && kind <= ts.SyntaxKind.LastAssignment;
+}
+
+/** Returns the operand of `++` or `--`. */
+export function counterOf(ts: Compiler, node: Node): Expression | undefined {
+  if (!ts.isPrefixUnaryExpression(node) && !ts.isPostfixUnaryExpression(node)) return undefined;
+  return [ts.SyntaxKind.PlusPlusToken, ts.SyntaxKind.MinusMinusToken].includes(node.operator) ? node.operand : undefined;
+}
+
 /** Returns whether a node is the target of an assignment, or part of a pattern that is. No other expression can take its place. */
 export function isAssigned(ts: Compiler, node: Node): boolean {
   const { parent } = node;
-  const { FirstAssignment, LastAssignment, PlusPlusToken, MinusMinusToken } = ts.SyntaxKind;
-  if (ts.isBinaryExpression(parent))
-    return parent.left === node && FirstAssignment <= parent.operatorToken.kind && parent.operatorToken.kind <= LastAssignment;
-  if (ts.isPrefixUnaryExpression(parent) || ts.isPostfixUnaryExpression(parent))
-    return [PlusPlusToken, MinusMinusToken].includes(parent.operator);
+  if (ts.isBinaryExpression(parent)) return parent.left === node && isAssignment(ts, parent);
+  if (counterOf(ts, parent) !== undefined) return true;
   if (ts.isForOfStatement(parent) || ts.isForInStatement(parent)) return parent.initializer === node;
   const wrappers = [ts.isParenthesizedExpression, ts.isNonNullExpression, ts.isAssertionExpression];
   const patterns = [

@@ -1,16 +1,18 @@
 /** Checks one mutant on one model, and finds the property that its bug violates. */
 import type { Model as CodeModel, Tagged } from '../../../src/core/index.ts';
-import { constantValue, Heap, KeptProgram, type Model, type Program, TlaError } from '../../checker/internal.ts';
+import { KeptProgram, type Model, type Program, TlaError } from '../../checker/internal.ts';
 import {
   type Binding,
+  CodeHash,
+  constantReader,
   type Divergence,
-  Encoder,
   type LockstepResult,
   type SearchOptions,
   Sides,
   search,
-  toPlain,
+  typedAs,
 } from '../../runner/index.ts';
+import { messageOf } from '../../support/index.ts';
 import type { AnySubject, Subject } from '../catalogue.ts';
 import type { Violation } from '../verdict.ts';
 import { consequence, type Start } from './consequence.ts';
@@ -44,74 +46,51 @@ export function judge(kept: KeptProgram, subject: AnySubject, options: JudgeOpti
 
 function judgeTyped<S, A extends Tagged>(kept: KeptProgram, subject: Subject<S, A>, options: JudgeOptions): Finding {
   const { model } = kept;
-  const { binding, isState } = recordingStates(subject.mutant);
-  const result = kept.run((program) => search(program, binding, options));
-  const { states, depth, message, divergence } = result;
-  if (divergence === undefined) {
-    const verdict = hasPassed(result) ? 'identical' : 'incomplete';
-    return { verdict, by: undefined, depth, states, violation: undefined, message };
-  }
-  const constant = (name: string) => toPlain(model.heap, constantValue(model, name));
+  const result = kept.run((program) => search(program, subject.mutant, options));
+  const { divergence } = result;
+  if (divergence === undefined) return findingOf(result);
+  const constant = constantReader(model);
   const [mutant, original] = [subject.mutant.code(constant), subject.original.code(constant)];
   const way = divergence.path.map(({ values }) => values);
-  const found = { by: `lockstep: ${differenceText(divergence)}`, depth: divergence.path.length, states, way };
-  const at = divergence.codeState;
+  const found = { ...findingOf(result), way };
   // If the initial states differ, there is no state of the code to start from.
-  const start = divergence.kind !== 'initial' && isState(at) ? { state: at, depth: divergence.path.length - 1 } : undefined;
+  const start = divergence.kind === 'initial' ? undefined : { state: typedAs<S>(divergence.codeState), depth: divergence.path.length - 1 };
   // The mutant may have damaged state that the specification does not see. The original then fails from that state, but never reaches it.
   const originalDiffers = (): boolean => !hasPassed(kept.run((program) => search(program, subject.original, options)));
   if (behavesAlike(mutant, original, start?.state) && originalDiffers()) {
-    return { ...found, verdict: 'blind', violation: undefined, message: 'the original code differs from the specification here, too' };
+    return { ...found, verdict: 'blind', message: 'the original code differs from the specification here, too' };
   }
   const { breaks, story } = options;
-  if (breaks === '') return { ...found, verdict: 'killed', violation: undefined, message: divergence.message };
+  if (breaks === '') return found;
   const violation =
     story === undefined
       ? findViolation(kept, subject, breaks, { start })
       : findViolation(KeptProgram.ofBounds(story), subject, breaks, { alone: true });
-  return { ...found, verdict: 'killed', violation, message: divergence.message };
+  return { ...found, violation };
+}
+
+/** The finding of a search, before a violated property is looked for. */
+export function findingOf(result: LockstepResult): Finding {
+  const { states, depth, message, divergence } = result;
+  const common = { states, violation: undefined };
+  if (divergence === undefined)
+    return { ...common, verdict: hasPassed(result) ? 'identical' : 'incomplete', by: undefined, depth, message };
+  const by = `lockstep: ${differenceText(divergence)}`;
+  return { ...common, verdict: 'killed', by, depth: divergence.path.length, message: divergence.message };
 }
 
 /** True if the search or the walks ran to their end, compared something, and found no difference. */
-export function hasPassed(result: LockstepResult): boolean {
+function hasPassed(result: LockstepResult): boolean {
   return result.verdict === 'identical' && result.states > 0 && result.transitions > 0;
-}
-
-/** Wraps a binding to record the states that it expands. `isState` can then restore the type of the state in a report. */
-function recordingStates<S, A extends Tagged>(
-  binding: Binding<S, A>,
-): { readonly binding: Binding<S, A>; readonly isState: (x: unknown) => x is S } {
-  // The set is weak so that it does not keep millions of states alive.
-  const objects = new WeakSet<object>();
-  const others = new Set<unknown>();
-  const isObject = (x: unknown): x is object => typeof x === 'object' && x !== null;
-  const remember = (s: S): void => void (isObject(s) ? objects.add(s) : others.add(s));
-  return {
-    binding: {
-      ...binding,
-      code: (constant): CodeModel<S, A> => {
-        const code = binding.code(constant);
-        return {
-          init: () => code.init(),
-          actions: (s) => {
-            remember(s);
-            return code.actions(s);
-          },
-          next: (s, action) => code.next(s, action),
-        };
-      },
-    },
-    isState: (x): x is S => (isObject(x) ? objects.has(x) : others.has(x)),
-  };
 }
 
 /** Returns whether both versions take the same steps from `at`, or have the same initial states if `at` is undefined. */
 function behavesAlike<S, A extends Tagged>(mutant: CodeModel<S, A>, original: CodeModel<S, A>, at: S | undefined): boolean {
-  const encoder = new Encoder(new Heap());
-  const behaviour = (code: CodeModel<S, A>): number =>
+  const hash = new CodeHash();
+  const behaviour = (code: CodeModel<S, A>): string =>
     at === undefined
-      ? encoder.encode(attempt(() => code.init()))
-      : encoder.encode([...code.actions(at)].map((action) => [action, attempt(() => code.next(at, action))]));
+      ? hash.keyOf(attempt(() => code.init()))
+      : hash.keyOf([...code.actions(at)].map((action) => [action, attempt(() => code.next(at, action))]));
   return behaviour(mutant) === behaviour(original);
 }
 
@@ -120,7 +99,7 @@ function attempt<T>(f: () => T): T | string {
   try {
     return f();
   } catch (error) {
-    return `error: ${error instanceof Error ? error.message : String(error)}`;
+    return `error: ${messageOf(error)}`;
   }
 }
 
@@ -145,7 +124,7 @@ function findViolation<S, A extends Tagged>(
   breaks: string,
   { start, alone }: ViolationSearch<S>,
 ): Violation | undefined {
-  const constant = (name: string) => toPlain(kept.model.heap, constantValue(kept.model, name));
+  const constant = constantReader(kept.model);
   const mutant = subject.mutant.code(constant);
   return kept.run((program) => {
     const within = boundsOf(program, subject.original);

@@ -1,5 +1,5 @@
 /** Mutations for code of any style: a dropped assignment or call, a branch that is always or never taken, and a wrong sign. */
-import { isInRecipe } from './forms.ts';
+import { counterOf, isAssignment, isInRecipe } from './forms.ts';
 import { type Change, type Context, type Operator, replaced, textOf } from './operator.ts';
 import { syntaxOperator } from './operator-syntax.ts';
 import type { Expression, Node } from './sources-node.ts';
@@ -13,18 +13,6 @@ export function inPlaceOperator(context: Context): Operator {
   const { ts, checker } = context;
   const syntax = syntaxOperator(context);
 
-  const isAssignment = (node: Node): boolean =>
-    ts.isBinaryExpression(node) &&
-    node.operatorToken.kind >= ts.SyntaxKind.FirstAssignment &&
-    node.operatorToken.kind <= ts.SyntaxKind.LastAssignment;
-
-  /** Returns the operand of `++` or `--`. */
-  const counterOf = (node: Node): Expression | undefined =>
-    (ts.isPrefixUnaryExpression(node) || ts.isPostfixUnaryExpression(node)) &&
-    [ts.SyntaxKind.PlusPlusToken, ts.SyntaxKind.MinusMinusToken].includes(node.operator)
-      ? node.operand
-      : undefined;
-
   const isString = (node: Node): boolean => (checker.getTypeAtLocation(node).flags & ts.TypeFlags.StringLike) !== 0;
 
   const statement = (node: Expression): readonly Change[] => {
@@ -36,7 +24,7 @@ export function inPlaceOperator(context: Context): Operator {
   /** Removes the effect from an expression whose value is used, as in `return this.next++`. */
   const effect = (node: Expression): readonly Change[] => {
     if (ts.isExpressionStatement(node.parent) || ts.isForStatement(node.parent)) return [];
-    const value = ts.isBinaryExpression(node) && isAssignment(node) ? node.right : counterOf(node);
+    const value = ts.isBinaryExpression(node) && isAssignment(ts, node) ? node.right : counterOf(ts, node);
     return value === undefined ? [] : [replaced('no-effect', node, `(${textOf(value)})`, node)];
   };
 

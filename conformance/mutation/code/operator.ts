@@ -1,4 +1,6 @@
 /** A mutation operator returns the changes that it can make to one node of a syntax tree. */
+
+import { counterOf } from './forms.ts';
 import type { Block, Compiler, Expression, Node, ObjectLiteralExpression, TypeChecker } from './sources-node.ts';
 
 export interface Context {
@@ -37,7 +39,7 @@ export function replacedValue(ts: Compiler, kind: string, before: Expression, re
     ts.isArrayLiteralExpression(node) && ts.isBinaryExpression(node.parent) && node.parent.left === node;
   if (isPattern(site.parent) && ts.isExpression(site.parent)) site = site.parent;
   const { parent } = site;
-  const isCounter = ts.isPostfixUnaryExpression(parent) || (ts.isPrefixUnaryExpression(parent) && /^(\+\+|--)/.test(textOf(parent)));
+  const isCounter = ts.isExpression(parent) && counterOf(ts, parent) !== undefined;
   const isUser = ts.isCallExpression(parent) || ts.isBinaryExpression(parent) || ts.isDeleteExpression(parent) || isCounter;
   return replaced(kind, before, replace, isUser ? parent : site);
 }

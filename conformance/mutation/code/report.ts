@@ -1,3 +1,4 @@
+import { sumOf } from '../../support/index.ts';
 import type { Mutant } from '../catalogue.ts';
 import type { MutantReport, SharedFinding } from '../verdict.ts';
 import type { Finding } from './judge.ts';
@@ -15,12 +16,9 @@ export function reportOf(mutant: Mutant, findings: readonly NamedFinding[], seco
   const control = mutant.control === true;
   const last = findings.at(-1);
   const models = findings.map((f) => f.model);
-  const states = findings.reduce((sum, f) => sum + f.states, 0);
-  const more = {
-    ...(last?.shared === undefined ? {} : { shared: last.shared }),
-    ...(last?.explorer === undefined ? {} : { explorer: last.explorer }),
-  };
-  const common = { id, title, control, models, states, depth: last?.depth, violation: last?.violation, seconds, ...more };
+  const states = sumOf(findings, (f) => f.states);
+  const { depth, violation, shared, explorer } = last ?? {};
+  const common = { id, title, control, models, states, depth, violation, seconds, shared, explorer };
   if (last?.verdict === 'killed') return { ...common, verdict: 'killed', by: last.by, message: last.message };
   if (failure !== undefined || last?.verdict !== 'identical') {
     const message = failure ?? last?.message ?? 'no model was checked';

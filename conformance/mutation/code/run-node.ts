@@ -1,9 +1,10 @@
 /** Runs mutants in parallel. Each mutant gets its own copy of the modules. */
 
 import { availableParallelism } from 'node:os';
+import { INTERRUPTED } from '../../support/index.ts';
 import { POLL_MS, type PoolWorker, runInPool } from '../../support/index-node.ts';
 import type { Catalogue, Mutant, Story } from '../catalogue.ts';
-import { INTERRUPTED, type MutantReport, MutationSetupError } from '../verdict.ts';
+import { type MutantReport, MutationSetupError } from '../verdict.ts';
 import { type NamedFinding, reportOf } from './report.ts';
 import type { Together } from './shadows.ts';
 import { type Copy, compileMutant, readSources, type Sources, writeCopy } from './sources-node.ts';
@@ -24,7 +25,7 @@ export interface MutationOptions {
   readonly together?: () => Together;
   readonly signal: AbortSignal;
   /** The number of mutants to check at once. The default is the number of processors. */
-  readonly workers?: number;
+  readonly workers?: number | undefined;
   readonly limits?: ChildLimits;
   readonly onProgress?: (mutant: Mutant, p: ChildProgress) => void;
   readonly onReport?: (report: MutantReport) => void;

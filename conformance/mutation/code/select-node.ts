@@ -13,16 +13,13 @@ import { locate } from '../edit.ts';
 import type { MutantReport } from '../verdict.ts';
 import type { GeneratedMutant } from './generate.ts';
 import { runMutants } from './run-node.ts';
-import { type Asked, type Generated, generateAll, type Project, projectOf, reportOf, survey } from './survey-node.ts';
-
-/** The catalogues of all protocols, and the lists of mutants that no model catches. */
-export interface Registry {
-  readonly catalogues: readonly Catalogue[];
-  readonly known: Readonly<Record<string, KnownMutants>>;
-}
+import { type Asked, aliveReport, type Generated, generateAll, type Project, projectOf, survey } from './survey-node.ts';
 
 /** The options of `lockstep mutate`, and the mutants to choose from. */
-export interface Request extends Registry {
+export interface Request {
+  readonly catalogues: readonly Catalogue[];
+  /** The mutants that no model catches, by protocol. */
+  readonly known: Readonly<Record<string, KnownMutants>>;
   readonly protocol?: string | undefined;
   readonly only?: readonly string[];
   readonly model?: string;
@@ -61,15 +58,10 @@ export function cataloguesOf({ catalogues, protocol = 'all' }: Pick<Request, 'ca
   return chosen;
 }
 
-/** Applies `--only`, `--since` and `--shard`. @param unknownText the message for ids in `--only` that do not exist */
-function chosenOf<T extends Pick<GeneratedMutant, 'id' | 'file' | 'line' | 'lastLine'>>(
-  all: readonly T[],
-  { only, since, shard }: Request,
-  unknownText: (ids: string) => string,
-  root: string = packageRoot(),
-): ReadonlySet<T> {
+/** Applies `--only`, `--since` and `--shard`. */
+function chosenOf(all: readonly GeneratedMutant[], { only, since, shard }: Request, root: string): ReadonlySet<GeneratedMutant> {
   const unknown = only?.filter((id) => !all.some((one) => one.id === id)) ?? [];
-  if (unknown.length > 0) throw usageError(unknownText(unknown.join(', ')));
+  if (unknown.length > 0) throw usageError(`No mutant ${unknown.join(', ')} can be generated from the current code`);
   const changed = since === undefined ? undefined : changedLines(root, since);
   const wanted = all.filter(({ id, file, line, lastLine }) => (only?.includes(id) ?? true) && (changed?.(file, line, lastLine) ?? true));
   return new Set(shareOf(wanted, shard));
@@ -100,7 +92,7 @@ export async function runCatalogued(request: Request, program: URL, watcher: Wat
       models: (mutant) => (model === undefined ? modelsFor(mutant, usual) : usual),
       mutants: request.verdictsOnly === true ? mutants.map(({ story: _, ...mutant }) => ({ ...mutant, breaks: '' })) : mutants,
       signal: watcher.signal,
-      ...(workers === undefined ? {} : { workers }),
+      workers,
       onProgress: (mutant, p) => watcher.onProgress(`${mutant.id} on ${p.model}: ${counted(p.states, 'state')}, depth ${p.depth}`),
       onReport(report) {
         watcher.onProgress(`${report.id} ${report.verdict}`);
@@ -140,14 +132,10 @@ export async function runGenerated(targets: readonly Target[], request: Request,
   const made: (Target & { readonly generated: Generated })[] = [];
   for (const target of targets) {
     const generated = await generateAll(target.project);
-    const { equivalent = [], surviving = [] } = target.known;
-    made.push({
-      ...target,
-      generated: { ...generated, mutants: withReasons(generated.mutants, equivalent, surviving, 'mutants of the code') },
-    });
+    made.push({ ...target, generated: { ...generated, mutants: withReasons(generated.mutants, target.known) } });
   }
   const all = made.flatMap(({ generated }) => generated.mutants);
-  const chosen = chosenOf(all, request, (ids) => `No mutant ${ids} can be generated from the current code`, root);
+  const chosen = chosenOf(all, request, root);
   watcher.onSelected(chosen.size);
   const reports: MutantReport[] = [];
   const surveyed: MutationResult['generated'][number][] = [];
@@ -158,12 +146,12 @@ export async function runGenerated(targets: readonly Target[], request: Request,
       program,
       signal: watcher.signal,
       trustKnown: request.trustKnown === true,
-      ...(workers === undefined ? {} : { workers }),
+      workers,
       onProgress: (run, p) => watcher.onProgress(`${run.title} in the model ${p.model}, ${counted(p.states, 'state')}`),
       onKilled: (report) => watcher.onReport(report),
     });
     const models = asked.flatMap((a) => a.models.map((model) => `${a.prefix}${model}`));
-    reports.push(...judged, ...unseen.map((mutant) => unseenReport(mutant, models)));
+    reports.push(...judged, ...unseen.map((mutant) => aliveReport(mutant, 'no model reaches this code', models)));
     const located = (mutant: GeneratedMutant): GeneratedMutant => ({ ...mutant, file: shown(mutant.file) });
     surveyed.push({ all: generated.mutants.map(located), elsewhere: elsewhere.map(located) });
   }
@@ -203,28 +191,18 @@ function askedOf(catalogue: Catalogue, name: string | undefined): readonly Asked
   });
 }
 
-/** The report of a mutant that no model reaches, and that therefore behaves like the original. */
-function unseenReport(mutant: GeneratedMutant, models: readonly string[]): MutantReport {
-  const verdict = mutant.control === true ? 'equivalent' : 'survived';
-  return { ...reportOf(mutant), verdict, by: 'no model reaches this code', depth: undefined, models, states: 0 };
-}
-
-type Known = Partial<Pick<GeneratedMutant, 'control' | 'why' | 'reason'>>;
-
 /**
  * Annotates mutants from the recorded lists: an equivalent mutant becomes a control, and a known survivor gets its reason.
- * @param kind the name of the mutants in an error message
  * @throws TlaError if a listed mutant no longer exists
  */
-export function withReasons<T extends { readonly id: string }>(
-  mutants: readonly T[],
-  equivalent: readonly Equivalent[],
-  surviving: readonly Equivalent[],
-  kind: string,
-): readonly (T & Known)[] {
+export function withReasons(
+  mutants: readonly GeneratedMutant[],
+  { equivalent = [], surviving = [] }: KnownMutants,
+): readonly GeneratedMutant[] {
   const ids = new Set(mutants.map((m) => m.id));
   const gone = [...equivalent, ...surviving].map((known) => known.id).filter((id) => !ids.has(id));
-  if (gone.length > 0) throw usageError(`The lists of ${kind} are out of date: the current source does not produce ${gone.join(', ')}`);
+  if (gone.length > 0)
+    throw usageError(`The lists of mutants of the code are out of date: the current source does not produce ${gone.join(', ')}`);
   const reasons = (known: readonly Equivalent[]): ReadonlyMap<string, string> => new Map(known.map(({ id, reason }) => [id, reason]));
   const [equal, beyond] = [reasons(equivalent), reasons(surviving)];
   return mutants.map((mutant) => {

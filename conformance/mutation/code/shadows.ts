@@ -21,9 +21,10 @@ import {
   Sides,
   search,
 } from '../../runner/index.ts';
+import { getOrCompute } from '../../support/index.ts';
 import type { AnySubject } from '../catalogue.ts';
 import type { Caught, SharedFinding } from '../verdict.ts';
-import { differenceText, type Finding, hasPassed } from './judge.ts';
+import { differenceText, type Finding, findingOf } from './judge.ts';
 
 /** The mutants to check together, by number. `sites` gives each one's site, `ofMemory` lists those that change a cache, and `alive` the uncaught ones. */
 export interface Together {
@@ -207,9 +208,7 @@ export class Shadows {
       if (this.callAt(mutant) < call) continue;
       // Closures cannot be compared, so a result that contains a function always makes the mutant a suspect.
       if (!holds && this.hasSameResult(mutant, original, result)) continue;
-      const suspicion = this.suspects.get(mutant) ?? new Suspicion();
-      suspicion.add(args);
-      this.suspects.set(mutant, suspicion);
+      getOrCompute(this.suspects, mutant, () => new Suspicion()).add(args);
     }
     return holds ? this.wrap(result) : result;
   }
@@ -283,28 +282,17 @@ class SharedWalk<S, A extends Tagged> {
 
   private search(): Finding {
     try {
-      return this.searchToEnd();
+      const result = this.kept.run((program) => {
+        // The program may have been recompiled, which invalidates the trials that were bound to the old one.
+        this.trials.clear();
+        return search(program, this.binding, this.options, (pair, path) => this.examine(program, pair, path));
+      });
+      // A difference in the original code kills no mutant.
+      return result.divergence === undefined ? findingOf(result) : { ...findingOf(result), verdict: 'incomplete' };
     } catch (error) {
       if (!(error instanceof AllCaught)) throw error;
       return { verdict: 'identical', by: undefined, depth: 0, states: this.pairs, violation: undefined, message: undefined };
     }
-  }
-
-  private searchToEnd(): Finding {
-    const result = this.kept.run((program) => {
-      // The program may have been recompiled, which invalidates the trials that were bound to the old one.
-      this.trials.clear();
-      return search(program, this.binding, this.options, (pair, path) => this.examine(program, pair, path));
-    });
-    const { states, depth, message, divergence } = result;
-    return {
-      verdict: hasPassed(result) ? 'identical' : 'incomplete',
-      by: divergence && differenceText(divergence),
-      depth,
-      states,
-      violation: undefined,
-      message: message ?? divergence?.message,
-    };
   }
 
   /** Compares the suspects that may behave differently at this pair. */

@@ -2,8 +2,10 @@
  * Judges generated mutants, for `mutate` and for `review`. The original code runs first, in a copy that records which mutants each model
  * reaches. Each of those mutants is then checked alone, in a copy of its own.
  */
+
+import { getOrCompute, INTERRUPTED } from '../../support/index.ts';
 import type { Catalogue, Mutant } from '../catalogue.ts';
-import { INTERRUPTED, type MutantReport, MutationSetupError } from '../verdict.ts';
+import { type MutantReport, MutationSetupError } from '../verdict.ts';
 import { type GeneratedMutant, generate, type Scope } from './generate.ts';
 import { type MutationOptions, runMutants } from './run-node.ts';
 import { schemataOf } from './schemata.ts';
@@ -195,13 +197,12 @@ class Findings {
   /** Records the results of a search with all mutants. */
   addShared(bound: Asked, { shared, id: model, states }: MutantReport): void {
     const place = { bound, model };
-    for (const n of shared?.met ?? []) listAt(this.met, n).push(place);
-    for (const n of shared?.open ?? []) listAt(this.left, n).push(place);
+    for (const n of shared?.met ?? []) getOrCompute(this.met, n, () => []).push(place);
+    for (const n of shared?.open ?? []) getOrCompute(this.left, n, () => []).push(place);
     for (const { mutant: n, by, depth } of shared?.killed ?? []) {
       const mutant = this.mutants[n];
       if (mutant === undefined || this.killed.has(n)) continue;
-      const models = [nameOf(place)];
-      this.kill(n, { ...reportOf(mutant), verdict: 'killed', by, depth, models, states });
+      this.kill(n, { ...aliveReport(mutant, by, [nameOf(place)]), verdict: 'killed', depth, states });
     }
   }
 
@@ -209,7 +210,7 @@ class Findings {
   addSingle({ prefix }: Asked, found: MutantReport): void {
     const n = this.mutants.findIndex((m) => m.id === found.id);
     const reason = this.mutants[n]?.reason;
-    const report = { ...found, models: found.models.map((model) => `${prefix}${model}`), ...(reason === undefined ? {} : { reason }) };
+    const report = { ...found, models: found.models.map((model) => `${prefix}${model}`), reason };
     if (report.verdict === 'killed' || report.unloadable === true) this.kill(n, report);
     else if (report.verdict === 'incomplete') this.alone.set(n, report);
   }
@@ -224,8 +225,7 @@ class Findings {
     const judged = this.chosen.flatMap((n): readonly MutantReport[] => {
       const mutant = this.mutants[n];
       if (mutant === undefined) return [];
-      const open = { verdict: 'incomplete', by: undefined, depth: undefined, models: [], states: 0, message: INTERRUPTED } as const;
-      return [this.killed.get(n) ?? { ...reportOf(mutant), ...open }];
+      return [this.killed.get(n) ?? { ...aliveReport(mutant, undefined, []), verdict: 'incomplete', message: INTERRUPTED }];
     });
     return { judged, unseen: [], elsewhere: [] };
   }
@@ -249,28 +249,17 @@ class Findings {
     const mutant = this.mutants[n];
     const models = (this.met.get(n) ?? []).map(nameOf);
     if (mutant === undefined || models.length === 0) return undefined;
-    const verdict = mutant.control === true ? 'equivalent' : 'survived';
-    return { ...reportOf(mutant), verdict, by: `lockstep: identical (${models.join(', ')})`, depth: undefined, models, states: 0 };
+    return aliveReport(mutant, `lockstep: identical (${models.join(', ')})`, models);
   }
 }
 
-/** Returns the fields of a report that do not depend on any result. */
-export function reportOf({
-  id,
-  title,
-  control,
-  reason,
-}: GeneratedMutant): Omit<MutantReport, 'verdict' | 'by' | 'depth' | 'models' | 'states'> {
-  const known = reason === undefined ? {} : { reason };
-  return { id, title, control: control === true, violation: undefined, seconds: 0, message: undefined, ...known };
+/** The report of a mutant that has behaved like the original in these models. */
+export function aliveReport(mutant: GeneratedMutant, by: string | undefined, models: readonly string[]): MutantReport {
+  const { id, title, control = false, reason } = mutant;
+  const unmeasured = { depth: undefined, states: 0, violation: undefined, seconds: 0, message: undefined };
+  return { id, title, control, reason, verdict: control ? 'equivalent' : 'survived', by, models, ...unmeasured };
 }
 
 function nameOf({ bound, model }: Place): string {
   return `${bound.prefix}${model}`;
-}
-
-function listAt<T>(lists: Map<number, T[]>, n: number): T[] {
-  const known = lists.get(n) ?? [];
-  lists.set(n, known);
-  return known;
 }

@@ -20,6 +20,7 @@ import {
 } from '../../checker/internal.ts';
 import type { ModelSources } from '../../engines/index.ts';
 import { allowEffects, modelAgain } from '../../engines/index-node.ts';
+import { getOrCompute } from '../../support/index.ts';
 import { outOfMemory } from '../../support/index-node.ts';
 import { StateGraph } from './graph.ts';
 import { Mutants } from './mutants.ts';
@@ -212,9 +213,7 @@ export class Original {
   }
 
   private mutant(id: string): Model {
-    const model = this.mutated.get(id) ?? this.mutants.modelOf(id, (variable) => this.stateGraph().valuesOf(variable));
-    this.mutated.set(id, model);
-    return model;
+    return getOrCompute(this.mutated, id, () => this.mutants.modelOf(id, (variable) => this.stateGraph().valuesOf(variable)));
   }
 
   private stateGraph(): StateGraph {

@@ -1,5 +1,6 @@
 /** Edits the resolved form of a specification. Definitions that lead to an edit are copied, so the original stays as it was. */
 import { type Arg, type Binder, type Callee, calledBy, forEachChild, type OpSym, type X } from '../../checker/internal.ts';
+import { getOrCompute } from '../../support/index.ts';
 
 /** Returns the replacement of an expression, or undefined to keep it. */
 export type Edit = (x: X) => X | undefined;
@@ -21,12 +22,7 @@ export class Rewriter {
   }
 
   expression(x: X): X {
-    let result = this.rewritten.get(x);
-    if (result === undefined) {
-      result = this.edit(x) ?? this.withParts(x);
-      this.rewritten.set(x, result);
-    }
-    return result;
+    return getOrCompute(this.rewritten, x, () => this.edit(x) ?? this.withParts(x));
   }
 
   /** Returns the edited copy of a definition, if one of the rewritten expressions uses it. */

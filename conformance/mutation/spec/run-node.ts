@@ -7,7 +7,6 @@ import { boundsText } from '../../runner/index.ts';
 import { counted, sumOf } from '../../support/index.ts';
 import { answerOf, type PoolWorker, runInPool, type Shard, shareOf } from '../../support/index-node.ts';
 import { type Changed, changedLines } from '../changes-node.ts';
-import { MutationSetupError } from '../verdict.ts';
 import { type Job, undecided } from './judge.ts';
 import { acceptedSurvivors } from './known-node.ts';
 import { KINDS, type Kind, Mutants, type SpecMutant } from './mutants.ts';
@@ -97,7 +96,7 @@ export async function mutateSpecification(request: SpecRequest, watcher: SpecWat
   const reports = new Map<string, SpecReport>();
   const resultOf = (stop: SpecResult['stop']): SpecResult => ({
     mutants,
-    reports: mutants.map((mutant) => withReason(reports.get(mutant.id) ?? undecided(mutant), known.reasons.get(mutant.id))),
+    reports: mutants.map((mutant) => ({ ...(reports.get(mutant.id) ?? undecided(mutant)), reason: known.reasons.get(mutant.id) })),
     models: loaded.map(({ setup, model }, i) => ({ name: setup.name, distinct: models[i]?.distinct ?? 0, bounds: boundsText(model) })),
     properties: [...new Set(loaded.flatMap(({ model }) => propertiesOf(model)))],
     hasTable: request.verdictsOnly !== true,
@@ -109,10 +108,6 @@ export async function mutateSpecification(request: SpecRequest, watcher: SpecWat
     watcher.onProgress(report.title, () => resultOf({ k: 'interrupted' }));
   });
   return resultOf(stop);
-}
-
-function withReason(report: SpecReport, reason: string | undefined): SpecReport {
-  return reason === undefined ? report : { ...report, reason };
 }
 
 /** Applies `--kinds`, `--modules`, `--only` and `--since`. @throws TlaError `usage` */
@@ -133,13 +128,8 @@ function select(all: readonly SpecMutant[], { models, kinds = KINDS, modules, on
 
 /** The changed lines of each folder, because a library may lie outside the current folder. @throws TlaError `usage` */
 function changesSince(cwd: string, revision: string, mutants: readonly SpecMutant[]): ReadonlyMap<string, Changed> {
-  try {
-    return new Map(
-      [...new Set(mutants.map(({ file }) => dirname(file)))].map((folder) => [folder, changedLines(resolve(cwd, folder), revision)]),
-    );
-  } catch (error) {
-    throw error instanceof MutationSetupError ? usageError(error.message) : error;
-  }
+  const folders = new Set(mutants.map(({ file }) => dirname(file)));
+  return new Map([...folders].map((folder) => [folder, changedLines(resolve(cwd, folder), revision)]));
 }
 
 /** @returns undefined if the user interrupts the check @throws TlaError */

@@ -11,6 +11,7 @@ import {
   type X,
   type XOf,
 } from '../../checker/internal.ts';
+import { getOrCompute } from '../../support/index.ts';
 import type { DefinitionOf } from './rewrite.ts';
 import { contains } from './written.ts';
 
@@ -250,8 +251,7 @@ class SiteFinder {
 
   /** Returns true the first time that a definition is entered in a role. */
   private enters(op: OpSym, role: string): boolean {
-    const roles = this.entered.get(op) ?? new Set();
-    this.entered.set(op, roles);
+    const roles = getOrCompute(this.entered, op, () => new Set());
     const isFirst = !roles.has(role);
     roles.add(role);
     return isFirst;

@@ -84,6 +84,11 @@ export function isLive(binding: AnyBinding): binding is LiveBinding {
   return 'live' in binding;
 }
 
+/** Whether the binding's code runs as another program. */
+export function isChild(binding: AnyBinding): boolean {
+  return isLive(binding) && binding.live.command !== undefined;
+}
+
 /** A binding for a system that is already started. */
 export function startedBinding({ protocol, spec, relation, models }: LiveBinding, model: LiveModel): Binding<number, Edge> {
   const parts = { code: () => model.code, refinement: () => model.refinement, source: () => ({ file: '', name: '' }) };

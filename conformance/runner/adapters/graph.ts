@@ -3,7 +3,7 @@
  * new system. With a network, each node has its own states, so a step of a node runs only once, however many global states contain it.
  */
 import { TlaError } from '../../checker/internal.ts';
-import { truncate } from '../../support/index.ts';
+import { getOrCompute, truncate } from '../../support/index.ts';
 import { callText } from '../compare/sides.ts';
 import type { Waiting } from '../compare/waiting.ts';
 import {
@@ -212,11 +212,10 @@ export class Graph {
 
   private localFor(node: number, seen: Observation, via: Edge | undefined, apart: number): Local {
     const identity = `${node} ${apart} ${JSON.stringify(seen.variables)}${seen.key ?? ''}`;
-    let local = this.locals.get(identity);
-    if (local === undefined) {
+    return getOrCompute(this.locals, identity, () => {
       this.options.validate(seen);
       const depth = via === undefined ? 0 : via.from.depth + 1;
-      local = {
+      return {
         id: this.locals.size,
         node,
         seen,
@@ -228,26 +227,21 @@ export class Graph {
         own: undefined,
         received: undefined,
       };
-      this.locals.set(identity, local);
-    }
-    return local;
+    });
   }
 
   /** @throws TlaError if the receiver does not exist */
   messageFor({ to, message, payload }: Sent): Message {
     const identity = JSON.stringify({ to, message: message ?? undefined, payload: payload ?? undefined });
-    let found = this.messages.get(identity);
-    if (found === undefined) {
+    return getOrCompute(this.messages, identity, () => {
       const { nodes } = this.options;
       const node = nodes.indexOf(String(to));
       if (node < 0) {
         const known = nodes[0] === undefined ? 'the binding has no `network`' : `the nodes are ${nodes.join(', ')}`;
         throw new TlaError('config', `The code sends a message to ${JSON.stringify(to)}, but ${known}`);
       }
-      found = { id: this.messages.size, node, to, message: message ?? undefined, payload: payload ?? undefined, value: undefined };
-      this.messages.set(identity, found);
-    }
-    return found;
+      return { id: this.messages.size, node, to, message: message ?? undefined, payload: payload ?? undefined, value: undefined };
+    });
   }
 
   /** Formats an action: `Acquire(c1)`, or with a network `s1: Campaign`. */

@@ -1,8 +1,8 @@
 /** Runs a JavaScript system in this thread. It waits only if the code starts asynchronous work. */
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { TlaError } from '../../checker/internal.ts';
+import { TlaError, usageError } from '../../checker/internal.ts';
+import { messageOf } from '../../support/index.ts';
 import { typedAs } from '../compare/cast.ts';
-import { errorText } from '../compare/misfit.ts';
 import { awaited, type Waiting } from '../compare/waiting.ts';
 import {
   type Action,
@@ -130,7 +130,7 @@ export class InProcess<S, A, C> implements Driver {
       const made = options.map((_, i) => given[i] ?? 0);
       for (let i = given.length; i < options.length; i++)
         for (let option = 1; option < (options[i] ?? 0); option++) variants.push({ ...action, [CHOICES]: [...made.slice(0, i), option] });
-      if (variants.length > MAX_CHOICES) throw new TlaError('usage', `${action.type} has more than ${MAX_CHOICES} combinations of choices`);
+      if (variants.length > MAX_CHOICES) throw usageError(`${action.type} has more than ${MAX_CHOICES} combinations of choices`);
       return { action: made.length === 0 ? action : { ...action, [CHOICES]: made }, seen: yield* this.observe(instance, effects), text };
     } catch (error) {
       return { action, seen: failure(error) };
@@ -254,5 +254,5 @@ function choicesOf(action: Action): readonly number[] {
 /** A mistake in the binding is rethrown, so that it is not blamed on the code. */
 function failure(error: unknown): Failure {
   if (error instanceof TlaError) throw error;
-  return { error: errorText(error), cause: error };
+  return { error: messageOf(error), cause: error };
 }

@@ -1,4 +1,6 @@
 /** Decides which states of a live system count as one, and notices when their number seems to have no bound. */
+
+import { getOrCompute } from '../../support/index.ts';
 import { edgesTo, type Local, merged, routeTo, Unfinished } from './graph.ts';
 import type { State } from './steps.ts';
 import type { Variables } from './variables.ts';
@@ -30,8 +32,7 @@ export class Merger {
     if (local.values !== undefined || local.seen.isBusy === true) return merged(local);
     local.values = this.variables.partOf(state, local.node);
     const identity = `${local.node} ${local.values.join()}`;
-    const group = this.groups.get(identity) ?? new Map<string, Local>();
-    this.groups.set(identity, group);
+    const group = getOrCompute(this.groups, identity, () => new Map());
     const key = `${local.apart} ${local.seen.key ?? ''}`;
     local.same = group.get(key);
     if (local.same !== undefined) return local.same;

@@ -4,6 +4,7 @@
  */
 import type { Model as CodeModel } from '../../../src/core/index.ts';
 import { compileProgram, type Program, plainLayout, TlaError } from '../../checker/internal.ts';
+import { getOrCompute } from '../../support/index.ts';
 import type { OwedStep, Refinement, Relation, Running, SpecStep } from '../compare/binding.ts';
 import { tlaValue } from '../compare/cast.ts';
 import { atOnce, begun, type Waiting } from '../compare/waiting.ts';
@@ -327,12 +328,7 @@ export class LiveModel implements Running<number, Edge> {
     let identity = global.state.join();
     for (const { id } of global.locals) identity += ` ${id}`;
     for (const { id } of global.messages) identity += `;${id}`;
-    let id = this.ids.get(identity);
-    if (id === undefined) {
-      id = this.globals.push(global) - 1;
-      this.ids.set(identity, id);
-    }
-    return id;
+    return getOrCompute(this.ids, identity, () => this.globals.push(global) - 1);
   }
 
   /** With a network, only the messages of this action count. An older message could otherwise hide a missing or wrong reply. */

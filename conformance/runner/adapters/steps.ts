@@ -2,9 +2,11 @@
  * Finds the steps of the specification that explain an action of a live system. This also gives the variables that `read` leaves out.
  * The runner then verifies these steps, as it does for any binding.
  */
-import { initialStatesOf, loadValues, type Program, type Sink, TlaError, withPlace } from '../../checker/internal.ts';
+import { initialStatesOf, loadValues, type Program, type Sink, TlaError, usageError } from '../../checker/internal.ts';
+import { groupBy } from '../../support/index.ts';
 import type { SpecStep } from '../compare/binding.ts';
 import { tlaValue } from '../compare/cast.ts';
+import { evaluate } from '../compare/collector.ts';
 import { suggestion } from '../compare/misfit.ts';
 import { Recent } from '../compare/recent.ts';
 import { type Action, BACKGROUND, type Call } from './contract.ts';
@@ -151,12 +153,9 @@ export class Steps {
       loadValues(program, run.state);
       for (const step of choices) {
         this.found = [];
-        withPlace(
-          () => {
-            for (const instance of step.instances) program.step(instance);
-          },
-          () => program.position(),
-        );
+        evaluate(program, () => {
+          for (const instance of step.instances) program.step(instance);
+        });
         for (const state of this.found)
           out.push({ uncompared: run.uncompared, steps: run.steps.length === 0 ? step.alone : [...run.steps, step], state });
       }
@@ -245,17 +244,12 @@ function doubted(run: Run, { type }: Action, field: string | undefined): Run {
 
 /** @throws TlaError */
 function bounded(runs: readonly Run[]): readonly Run[] {
-  if (runs.length > MAX_RUNS) throw new TlaError('usage', `One action of the code has more than ${MAX_RUNS} possible explanations`);
+  if (runs.length > MAX_RUNS) throw usageError(`One action of the code has more than ${MAX_RUNS} possible explanations`);
   return distinct(runs);
 }
 
 /** Keeps the first run to each state. */
 function distinct(runs: readonly Run[]): readonly Run[] {
   if (runs.length < 2) return runs;
-  const found = new Map<string, Run>();
-  for (const run of runs) {
-    const identity = run.state.join();
-    if (!found.has(identity)) found.set(identity, run);
-  }
-  return [...found.values()];
+  return [...groupBy(runs, (run) => run.state.join()).values()].map(([first]) => first);
 }

@@ -2,7 +2,7 @@
  * Compares plain JSON with TLA+ values. JSON cannot tell a set from a sequence or a string from a model value, so the specification's
  * value decides how the JSON is read. That is why an adapter needs no types.
  */
-import { constantValue, type Heap, K_MODEL, type Model, TlaError } from '../../checker/internal.ts';
+import { constantValue, type Heap, K_MODEL, type Model, orUndefined, TlaError } from '../../checker/internal.ts';
 import { functionOf, scalarOf, sequenceOf, setOf } from '../../traces/index.ts';
 import { explicit } from '../compare/tla.ts';
 import { type Fields, isFields, isList, type Json } from './contract.ts';
@@ -23,20 +23,9 @@ export class Values {
 
   /** The model's constants, except operators and infinite sets. */
   constants(): Fields {
-    const found = this.model.module.constants.flatMap(({ name, arity }) => {
-      try {
-        return arity > 0 ? [] : [[name, this.constant(name)] as const];
-      } catch (error) {
-        if (error instanceof TlaError) return [];
-        throw error;
-      }
-    });
+    const plain = this.model.module.constants.filter(({ arity }) => arity === 0);
+    const found = plain.flatMap(({ name }) => orUndefined(() => [[name, this.toJson(constantValue(this.model, name))] as const]) ?? []);
     return Object.fromEntries(found);
-  }
-
-  /** @throws TlaError if the model has no such constant */
-  constant(name: string): Json {
-    return this.toJson(constantValue(this.model, name));
   }
 
   /** @throws TlaError for an infinite set */

@@ -10,9 +10,9 @@ import {
   plainLayout,
   successorsOf,
   withoutProperties,
-  withPlace,
   type X,
 } from '../../checker/internal.ts';
+import { evaluate } from '../compare/collector.ts';
 
 /** One result of an action. */
 export interface Witnessed {
@@ -60,10 +60,7 @@ export class Witnesses {
     const { heap } = this.model;
     copy.program ??= compileProgram(copy.model, plainLayout(copy.model.module));
     const { program } = copy;
-    const found = withPlace(
-      () => successorsOf(program, [...state, ...names.map(() => heap.int(0))]),
-      () => program.position(),
-    );
+    const found = evaluate(program, () => successorsOf(program, [...state, ...names.map(() => heap.int(0))]));
     copy.from = state.join();
     copy.results = found.map(({ values }) => ({
       state: values.slice(0, state.length),
@@ -166,7 +163,7 @@ function stored(variable: Variable, ...items: readonly X[]): X {
   return { k: 'prim', op: '=', args: [next, { k: 'tuple', items, loc }], loc };
 }
 
-/** The field of an action that carries a parameter. */
+/** The field of an action that carries a parameter. `type` becomes `type_`, because the field `type` contains the action's name. */
 export function fieldName(parameter: string): string {
   return parameter === 'type' ? 'type_' : parameter;
 }

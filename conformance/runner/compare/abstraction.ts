@@ -3,9 +3,10 @@
  * depend on only one part of the state are cached by that part's identity, so a step recomputes only the parts that it changes.
  */
 import type { Program } from '../../checker/internal.ts';
+import { messageOf } from '../../support/index.ts';
 import type { Abstraction } from './binding.ts';
 import { type TlaValue, tlaValue } from './cast.ts';
-import { errorText, type Misfit, misread, rawProperty } from './misfit.ts';
+import { type Misfit, misread, rawProperty } from './misfit.ts';
 import { Recent } from './recent.ts';
 
 /** The number of cached results per part. */
@@ -183,7 +184,7 @@ function readError<S>(read: (s: S) => unknown, state: S, isUnknownToSpec: boolea
   try {
     value = read(state);
   } catch (error) {
-    return ` cannot be read: ${errorText(error)}${misread(read, state)}`;
+    return ` cannot be read: ${messageOf(error)}${misread(read, state)}`;
   }
   if (typeof value === 'number' && (!isUnknownToSpec || rawProperty(read, '=> *') === undefined)) return undefined;
   const found = typeof value === 'object' ? 'an object' : typeof value === 'string' ? JSON.stringify(value) : String(value);

@@ -27,17 +27,12 @@ export function exportsOf<M>(module: object): M {
   return module as M;
 }
 
-/** Restores the type of a code state that a result stores as `unknown`. Only the binding that produced the state may call this. */
-export function stateOf<S>(codeState: unknown): S {
-  return codeState as S;
-}
-
 /** True for a plain object with its own `toJSON`, such as a long `List`. It has methods, so its JSON stands for it as data. */
 export function hasJson(x: object): x is { toJSON(): unknown } {
   return Object.hasOwn(x, 'toJSON') && typeof Reflect.get(x, 'toJSON') === 'function';
 }
 
-/** Gives a live system's data the type that its binding declares: its actions, its constants, and the objects that it wraps. */
+/** Gives data the type that its binding declares: a state that a result stores, or a live system's actions, constants and objects. */
 export function typedAs<T>(data: unknown): T {
   return data as T;
 }

@@ -3,7 +3,7 @@
  * incrementally: a step rehashes only the fields that it changes. The fingerprints of nested objects are cached by identity.
  */
 import { asRecord } from '../../../src/core/assert.ts';
-import { TlaError } from '../../checker/internal.ts';
+import { usageError } from '../../checker/internal.ts';
 import { hasJson } from './cast.ts';
 import { Recent } from './recent.ts';
 
@@ -90,6 +90,12 @@ export class CodeHash {
     this.b = 0;
     this.add(this.root, state, 1);
     return { keyA: this.a, keyB: this.b };
+  }
+
+  /** The fingerprint of a state as a key for a map or set. */
+  keyOf(state: unknown): string {
+    const { keyA, keyB } = this.of(state);
+    return `${keyA},${keyB}`;
   }
 
   /** Computes the fingerprint of `to` incrementally from `key`, the fingerprint of `from`. */
@@ -205,7 +211,7 @@ export class CodeHash {
       case 'object':
         return x === null ? this.leaf(path, KIND.null, 0, sign) : this.object(path, x, sign);
       default:
-        throw new TlaError('usage', `A state of the code contains a ${typeof x}, which is not data`);
+        throw usageError(`A state of the code contains a ${typeof x}, which is not data`);
     }
   }
 
@@ -224,7 +230,7 @@ export class CodeHash {
         this.item(path.field(name), fields[name], sign);
       }
       this.leaf(path, KIND.object, n, sign);
-    } else throw new TlaError('usage', 'A state of the code contains a class instance, which is not data');
+    } else throw usageError('A state of the code contains a class instance, which is not data');
   }
 
   /** Hashes a map or set. The entries' hashes are summed, so their order does not matter. */

@@ -6,12 +6,13 @@
 import { match, P } from 'ts-pattern';
 import type { Tagged } from '../../../src/core/index.ts';
 import { compileProgram, formatLoc, loadValues, type OpSym, type Program, successorsOf } from '../../checker/internal.ts';
+import { messageOf } from '../../support/index.ts';
 import type { HelperCall } from './binding.ts';
-import { mentions, miscalled } from './fit.ts';
-import { errorText } from './misfit.ts';
+import { calledDefinitions } from './called.ts';
+import { miscalled } from './fit.ts';
 import type { PairCheck } from './pair.ts';
 import type { Divergence, HelperDifference, PathStep } from './result.ts';
-import { type CodeSuccessor, callText, type LeftOut, type Mismatch, type Pair, type Sides, STUTTER } from './sides.ts';
+import { type CodeSuccessor, callText, type LeftOut, type Mismatch, type Pair, type PairPath, type Sides, STUTTER } from './sides.ts';
 import { explicit } from './tla.ts';
 
 /** Converts a pair to a step of a reported path. */
@@ -30,7 +31,7 @@ export function pathStep<S, A extends Tagged>(sides: Sides<S, A>, c: Pair<S> | C
 export function divergenceAfter<S, A extends Tagged>(
   sides: Sides<S, A>,
   pair: Pair<S>,
-  path: readonly (Pair<S> | CodeSuccessor<S, A>)[],
+  path: PairPath<S, A>,
   { mismatches, successors }: PairCheck<S, A>,
 ): Divergence {
   const steps = path.map((one) => pathStep(sides, one));
@@ -51,19 +52,21 @@ export function divergenceOf<S, A extends Tagged>(
   const m = mismatches.find((x) => x.kind === 'code-failed') ?? mismatches.find((x) => x.kind === 'spec-only') ?? mismatches[0];
   if (m === undefined) throw new Error('internal: there is no mismatch to report');
   const helper = helperOf(sides, pair, m);
-  return { ...reportOf(sides, pair, path, m, successors), ...(helper === undefined ? {} : { helper }) };
+  return { ...reportOf(sides, pair, m, successors), path, codeState: pair.state, ...(helper === undefined ? {} : { helper }) };
 }
+
+/** The part of a divergence that depends on the kind of mismatch. */
+type Described = Omit<Divergence, 'path' | 'codeState'>;
 
 function reportOf<S, A extends Tagged>(
   sides: Sides<S, A>,
   pair: Pair<S>,
-  path: readonly PathStep[],
   m: Mismatch<S, A>,
   successors: readonly CodeSuccessor<S, A>[],
-): Divergence {
-  if (m.kind === 'no-sequence') return noSequence(sides, pair, path, m);
-  if (m.kind === 'left-out') return leftOut(sides, pair, path, m);
-  if (m.kind === 'broken') return brokenRule(sides, pair, path, m);
+): Described {
+  if (m.kind === 'no-sequence') return noSequence(sides, m);
+  if (m.kind === 'left-out') return leftOut(sides, m);
+  if (m.kind === 'broken') return brokenRule(sides, pair, m);
   const label = labelOf(sides, pair, m);
   const found = label < 0 ? [] : successorsOf(sides.program, pair.values);
   const allowed = m.kind === 'code-only' ? sides.running?.allowed?.(pair.state, m.successor.action) : undefined;
@@ -75,18 +78,16 @@ function reportOf<S, A extends Tagged>(
   const step = label >= 0 && !isOwn ? sides.labelText(label) : m.kind === 'no-such-step' ? m.text : ownText(sides, m);
   const action = actionTypeOf(m) ?? boundTo(sides, pair, label);
   const isUnwritten = code.length === 0 && action !== undefined && sides.unwritten.has(action);
-  const text = `${isUnwritten ? `${action} is not written yet: ` : ''}${messageOf(m, step, spec.length, code.length)}`;
+  const text = `${isUnwritten ? `${action} is not written yet: ` : ''}${mismatchText(m, step, spec.length, code.length)}`;
   // The error of a child process goes on with its output.
   const [message = '', output] = sides.running === undefined ? [text] : text.split(/\n(.*)/s);
   return {
     kind: m.kind,
     message,
     ...(output === undefined ? {} : { output }),
-    path,
     step: step === undefined ? undefined : { label: step, action: label < 0 ? undefined : sides.action(label) },
     spec,
     code,
-    codeState: pair.state,
     source: { spec: placeOf(sides, label), action },
   };
 }
@@ -110,16 +111,8 @@ function labelOf<S, A extends Tagged>(sides: Sides<S, A>, pair: Pair<S>, m: Step
 
 /** Returns the type of the code's action that caused the mismatch, if known. */
 function actionTypeOf(m: StepMismatch<unknown, Tagged>): string | undefined {
-  switch (m.kind) {
-    case 'spec-only':
-      return undefined;
-    case 'code-only':
-    case 'not-a-stutter':
-      return m.successor.action.type;
-    case 'code-failed':
-    case 'no-such-step':
-      return m.action.type;
-  }
+  if (m.kind === 'spec-only') return undefined;
+  return 'action' in m ? m.action.type : m.successor.action.type;
 }
 
 /** Names an action of the code that is not bound to a single step. */
@@ -136,11 +129,11 @@ function boundTo<S, A extends Tagged>(sides: Sides<S, A>, pair: Pair<S>, label: 
 }
 
 /** Describes a mismatch in one sentence. `spec` and `code` are the numbers of states that the step leads to on each side. */
-function messageOf(m: StepMismatch<unknown, Tagged>, step: string | undefined, spec: number, code: number): string {
+function mismatchText(m: StepMismatch<unknown, Tagged>, step: string | undefined, spec: number, code: number): string {
   return match({ m, spec, code })
     .with(
       { m: { kind: 'code-failed' } },
-      ({ m: { action, error } }) => `the code raised an error in ${step ?? action.type}: ${errorText(error)}`,
+      ({ m: { action, error } }) => `the code raised an error in ${step ?? action.type}: ${messageOf(error)}`,
     )
     .with({ m: { kind: 'no-such-step' } }, () => `the code took ${step}, which is not a step of the specification`)
     .with(
@@ -163,12 +156,7 @@ function placeOf<S, A extends Tagged>(sides: Sides<S, A>, label: number): string
 }
 
 /** Reports a step of the code that does not match the sequence of steps that it is bound to. */
-function noSequence<S, A extends Tagged>(
-  sides: Sides<S, A>,
-  pair: Pair<S>,
-  path: readonly PathStep[],
-  m: Extract<Mismatch<S, A>, { readonly kind: 'no-sequence' }>,
-): Divergence {
+function noSequence<S, A extends Tagged>(sides: Sides<S, A>, m: Extract<Mismatch<S, A>, { readonly kind: 'no-sequence' }>): Described {
   const { successor, at } = m;
   const { steps } = successor.claim;
   const distance = (values: readonly number[]): number => values.filter((x, v) => x !== successor.values[v]).length;
@@ -177,29 +165,25 @@ function noSequence<S, A extends Tagged>(
   return {
     kind: m.kind,
     message: sequenceMessage(sides, successor, at),
-    path,
     step: { label: sides.actionText(successor.action), action: undefined },
     spec: all ? reached : [],
     code: [successor.values],
     sequence: { steps: steps.map((s) => s.text), at, reached, refused: sides.action(steps[at]?.label ?? STUTTER) },
-    codeState: pair.state,
     source: { spec: placeOf(sides, (steps[at] ?? steps.at(-1))?.label ?? STUTTER), action: successor.action.type },
   };
 }
 
 /** Reports a required step that the code skipped. */
-function leftOut<S, A extends Tagged>(sides: Sides<S, A>, pair: Pair<S>, path: readonly PathStep[], m: LeftOut<S, A>): Divergence {
+function leftOut<S, A extends Tagged>(sides: Sides<S, A>, m: LeftOut<S, A>): Described {
   const { action, step, taken, reached, judged, leads } = m;
   const label = sides.actionText(action);
   return {
     kind: 'no-sequence',
     message: `the code owes ${step.text} after ${label}, but skips it: the specification can still take it`,
-    path,
     step: { label, action: undefined },
     spec: leads.map((s) => s.values),
     code: [judged.values],
     omitted: { step: step.text, taken: taken.map((s) => s.text), reached: reached.values },
-    codeState: pair.state,
     source: { spec: placeOf(sides, step.label), action: action.type },
   };
 }
@@ -208,19 +192,16 @@ function leftOut<S, A extends Tagged>(sides: Sides<S, A>, pair: Pair<S>, path: r
 function brokenRule<S, A extends Tagged>(
   sides: Sides<S, A>,
   pair: Pair<S>,
-  path: readonly PathStep[],
   { action, rule, text, to }: Extract<Mismatch<S, A>, { readonly kind: 'broken' }>,
-): Divergence {
+): Described {
   const label = sides.actionText(action);
   return {
     kind: 'not-a-stutter',
     message: `${text} after ${label}`,
-    path,
     step: { label, action: undefined },
     spec: to === pair ? [] : [pair.values],
     code: to === pair ? [] : [to.values],
     rule,
-    codeState: pair.state,
     source: { spec: undefined, action: action.type },
   };
 }
@@ -319,7 +300,7 @@ export function helperDifference<S, A extends Tagged>(
 }
 
 function uses({ body }: OpSym, wanted: OpSym): boolean {
-  return body !== undefined && mentions(body, wanted);
+  return body !== undefined && calledDefinitions([body]).has(wanted);
 }
 
 function callable(program: Program, names: readonly string[]): Program {

@@ -7,19 +7,16 @@ import { Growth } from './growth.ts';
 import { initialPairsUpTo } from './initial.ts';
 import { type PairCheck, pairCheck } from './pair.ts';
 import { type Divergence, type LockstepProgress, type LockstepResult, Tally } from './result.ts';
-import { type CodeSuccessor, type Pair, pairA, pairB, Sides, STUTTER } from './sides.ts';
+import { type CodeSuccessor, type Pair, type PairPath, pairA, pairB, Sides, STUTTER } from './sides.ts';
 import { atOnce, type Waiting } from './waiting.ts';
 
 export interface LockstepOptions {
   /** The check stops as incomplete after finding more pairs than this. Without a limit, it stops if it detects unbounded growth. */
-  readonly maxStates?: number;
+  readonly maxStates?: number | undefined;
   readonly onProgress?: (p: LockstepProgress) => void;
   /** Called at the end for each likely mistake in the binding that affects only actions that were never taken. */
   readonly onWarning?: (text: string) => void;
 }
-
-/** A path from an initial pair. Every later pair includes the action that reached it. */
-export type PairPath<S, A> = readonly (Pair<S> | CodeSuccessor<S, A>)[];
 
 /** The surroundings of a pair at which both sides agree. */
 export interface Around<S, A extends Tagged> {

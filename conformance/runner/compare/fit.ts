@@ -4,10 +4,12 @@
  */
 import { asRecord } from '../../../src/core/assert.ts';
 import type { Tagged } from '../../../src/core/index.ts';
-import { forEachChild, formatLoc, K_MODEL, K_STR, levelOfOperator, type OpSym, type Program, type X } from '../../checker/internal.ts';
+import { formatLoc, K_MODEL, K_STR, levelOfOperator, type Program } from '../../checker/internal.ts';
+import { counted, getOrCompute, messageOf } from '../../support/index.ts';
 import type { BoundModel, HelperCall, Refinement, SpecStep } from './binding.ts';
+import { calledDefinitions } from './called.ts';
 import { entryOf } from './cast.ts';
-import { BindingError, errorText, type Misfit, misread, nearest, rawProperty, suggestion } from './misfit.ts';
+import { BindingError, type Misfit, misread, nearest, rawProperty, suggestion } from './misfit.ts';
 
 type Kind = 'string' | 'function' | 'array' | 'object';
 
@@ -144,7 +146,7 @@ export function miscalled({ model: { module } }: Program, name: string, { of }: 
   const found = module.lookup(name);
   const count = found?.k === 'op' ? found.params.length : 0;
   if (count === of.length) return undefined;
-  return `${name} has ${count === 1 ? '1 parameter' : `${count} parameters`}, but the binding gives ${of.length}`;
+  return `${name} has ${counted(count, 'parameter')}, but the binding gives ${of.length}`;
 }
 
 /** The names and parameters of the specification's actions, used to validate the steps that a binding returns. */
@@ -193,7 +195,7 @@ class ActionNames {
     const defined = module.lookup(name);
     if (defined?.k !== 'op') return `the specification has no action ${name}${this.hint(name)}`;
     // If Next omits the action, the binding is fine and the missing step is reported as a divergence.
-    if (next === undefined || !mentions(next.x, defined)) return undefined;
+    if (next === undefined || !calledDefinitions([next.x]).has(defined)) return undefined;
     return [
       `${name} (${formatLoc(defined.loc)}) is not a separate step of the specification: ${this.names.join(', ')} chooses it from a set that`,
       'depends on the state. Bind the action to that step, or let Next choose from a constant set',
@@ -207,20 +209,17 @@ class ActionNames {
 
   private countError(name: string, list: readonly string[], given: number): string {
     const chosen = list.length === 0 && given > 0 ? '. A value that the action chooses from a state-dependent set is not a parameter' : '';
-    const has = list.length === 0 ? 'no parameters' : list.length === 1 ? '1 parameter' : `${list.length} parameters`;
+    const has = list.length === 0 ? 'no parameters' : counted(list.length, 'parameter');
     return `the action ${this.shown(name)} has ${has}, but the binding gives ${given}${chosen}`;
   }
 
   /** Returns the kinds of values (integer, string and so on) that a parameter of an action takes. */
   private kindsOf(name: string, i: number): ReadonlySet<number> {
-    const key = `${i} ${name}`;
-    const known = this.kinds.get(key);
-    if (known !== undefined) return known;
-    const { heap } = this.program.model;
-    const values = this.program.instances.flatMap((inst) => (inst.name === name ? (inst.parameters[i]?.value ?? []) : []));
-    const found = new Set(values.map((v) => heap.kind(v)));
-    this.kinds.set(key, found);
-    return found;
+    const { instances, model } = this.program;
+    return getOrCompute(this.kinds, `${i} ${name}`, () => {
+      const values = instances.flatMap((inst) => (inst.name === name ? (inst.parameters[i]?.value ?? []) : []));
+      return new Set(values.map((v) => model.heap.kind(v)));
+    });
   }
 
   /** Returns an error message if a value has the wrong kind. A wrong value of the right kind is the code's fault, not the binding's. */
@@ -247,27 +246,6 @@ class ActionNames {
 function plainText(value: unknown): string {
   if (value === undefined) return 'undefined';
   return typeof value === 'string' ? JSON.stringify(value) : `a ${typeof value}`;
-}
-
-/** Returns true if an expression calls a definition, directly or indirectly. */
-export function mentions(x: X, wanted: OpSym): boolean {
-  const seen = new Set<OpSym>();
-  const visit = (part: X): boolean => {
-    if (part.k === 'call' && part.op.k === 'op') {
-      const { op } = part;
-      if (op === wanted) return true;
-      if (op.body !== undefined && !seen.has(op)) {
-        seen.add(op);
-        if (visit(op.body)) return true;
-      }
-    }
-    let found = false;
-    forEachChild(part, (child) => {
-      found ||= visit(child);
-    });
-    return found;
-  };
-  return visit(x);
 }
 
 // Validates a binding's table of actions. A wrong entry is harmless while its action is never taken, so it becomes an error only
@@ -303,7 +281,7 @@ export class Claims<S, A extends Tagged> {
     try {
       steps = entry(action, from);
     } catch (error) {
-      return say(`actions.${type} fails: ${errorText(error)}${misread((a) => entry({ ...action, ...a }, from), action)}`);
+      return say(`actions.${type} fails: ${messageOf(error)}${misread((a) => entry({ ...action, ...a }, from), action)}`);
     }
     if (!isSteps(steps))
       return say(`actions.${type} must return a list of steps, such as [{ name: '${type}', parameters: [] }], or an empty list for none`);

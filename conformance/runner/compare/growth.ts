@@ -8,7 +8,7 @@ import { asRecord } from '../../../src/core/assert.ts';
 import type { Tagged } from '../../../src/core/index.ts';
 import { type Heap, K_FN, K_INT, K_REC, K_SEQ, K_SET, selectorText, TlaError } from '../../checker/internal.ts';
 import { type PairCheck, pairCheck } from './pair.ts';
-import { type CodeSuccessor, type Pair, pairA, pairB, type Sides, STUTTER } from './sides.ts';
+import { type CodeSuccessor, type Pair, type PairPath, pairA, pairB, type Sides, STUTTER } from './sides.ts';
 
 /** The first probe happens at this many states. Later probes wait until the count has at least doubled. */
 const FIRST_PROBE = 1 << 12;
@@ -20,8 +20,6 @@ const ROUNDS = 0x10001;
 /** The length of the longest cycle that is repeated, and the number of candidates of each kind that are tried on one path. */
 const MAX_CYCLE_LENGTH = 8;
 const MAX_TRIED = 4;
-
-type Path<S, A> = readonly (Pair<S> | CodeSuccessor<S, A>)[];
 type Steps<S, A> = readonly CodeSuccessor<S, A>[];
 
 export class Growth<S, A extends Tagged> {
@@ -43,7 +41,7 @@ export class Growth<S, A extends Tagged> {
   }
 
   /** Tries to repeat steps from three recently found states. Returns a description of the unbounded growth, if there is any. */
-  probe(states: number, pathTo: (state: number) => Path<S, A>): string | undefined {
+  probe(states: number, pathTo: (state: number) => PairPath<S, A>): string | undefined {
     this.spent = 0;
     for (const part of [1, 0.9, 0.75]) {
       const path = pathTo(Math.floor((states - 1) * part));
@@ -57,7 +55,7 @@ export class Growth<S, A extends Tagged> {
   }
 
   /** Repeats the steps from the end of a path, until they fail, revisit a state, or reach the number of rounds. */
-  private repeat(path: Path<S, A>, steps: Steps<S, A>): string | undefined {
+  private repeat(path: PairPath<S, A>, steps: Steps<S, A>): string | undefined {
     const seen = new Set<number>();
     const rounds: Pair<S>[] = [];
     for (let at: Pair<S> | undefined = path.at(-1), round = 1; at !== undefined; round++) {
@@ -94,7 +92,7 @@ export class Growth<S, A extends Tagged> {
   }
 
   /** Describes the growth in one sentence. @param all if false, only a growing collection counts */
-  private describe(path: Path<S, A>, states: readonly Pair<S>[], steps: Steps<S, A>, all: boolean): string | undefined {
+  private describe(path: PairPath<S, A>, states: readonly Pair<S>[], steps: Steps<S, A>, all: boolean): string | undefined {
     const { program, variables } = this.sides;
     const [first] = states;
     const onlyCodeGrows = states.every((s) => s.fpA === first?.fpA && s.fpB === first.fpB);
@@ -123,7 +121,7 @@ function boundOn(name: string): string {
 }
 
 /** Returns step sequences that are worth repeating: first cycles in the specification's state, then the path's shortest suffixes. */
-function repeatable<S, A>(path: Path<S, A>): readonly Steps<S, A>[] {
+function repeatable<S, A>(path: PairPath<S, A>): readonly Steps<S, A>[] {
   const steps = path.filter((p): p is CodeSuccessor<S, A> => 'action' in p);
   const back: Steps<S, A>[] = [];
   for (let to = path.length - 1; to > 0 && back.length < MAX_TRIED; to--) {

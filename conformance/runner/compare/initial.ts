@@ -1,9 +1,10 @@
 /** Compares the initial states. The two sets must be equal, or with the relation `refines`, the code's set must be a subset. */
 
 import type { Tagged } from '../../../src/core/index.ts';
-import { initUpTo, type Program, type Sink, TlaError } from '../../checker/internal.ts';
+import { initUpTo, type Program, TlaError } from '../../checker/internal.ts';
+import { messageOf } from '../../support/index.ts';
 import { isNotWritten } from './binding.ts';
-import { errorText } from './misfit.ts';
+import { StateCollector } from './collector.ts';
 import type { Divergence } from './result.ts';
 import type { Pair, Sides } from './sides.ts';
 
@@ -12,18 +13,25 @@ export type Initial<S> = { readonly pairs: readonly Pair<S>[] } | { readonly div
 
 /** Pairs up the initial states. */
 export function initialPairs<S, A extends Tagged>(sides: Sides<S, A>): Initial<S> {
-  const spec = new InitialStates(sides.program);
-  initUpTo(sides.program, Infinity, spec);
-  return paired(sides, spec);
+  return paired(sides, specStates(sides.program, Infinity).found);
 }
 
 /** Like `initialPairs`, but returns undefined if the specification has more than `limit` initial states. */
 export function initialPairsUpTo<S, A extends Tagged>(sides: Sides<S, A>, limit: number): Initial<S> | undefined {
-  const spec = new InitialStates(sides.program);
-  return initUpTo(sides.program, limit, spec) ? undefined : paired(sides, spec);
+  const { found, hasMore } = specStates(sides.program, limit);
+  return hasMore ? undefined : paired(sides, found);
 }
 
-function paired<S, A extends Tagged>(sides: Sides<S, A>, spec: InitialStates): Initial<S> {
+/** The values of the specification's states, by fingerprint. */
+type States = ReadonlyMap<string, readonly number[]>;
+
+function specStates(program: Program, limit: number): { readonly found: States; readonly hasMore: boolean } {
+  const found = new Map<string, readonly number[]>();
+  const collector = new StateCollector(program, ({ fpA, fpB, values }) => found.set(`${fpA},${fpB}`, values));
+  return { found, hasMore: initUpTo(program, limit, collector) };
+}
+
+function paired<S, A extends Tagged>(sides: Sides<S, A>, spec: States): Initial<S> {
   const { program } = sides;
   const seen = new Set<string>();
   const pairs: Pair<S>[] = [];
@@ -32,24 +40,24 @@ function paired<S, A extends Tagged>(sides: Sides<S, A>, spec: InitialStates): I
     states = sides.code.init();
   } catch (error) {
     if (sides.running !== undefined && error instanceof TlaError) throw error;
-    const message = `${isNotWritten(error) ? '' : 'the code raised an error in its initial state: '}${errorText(error)}`;
-    return { divergence: { ...NOTHING, message, spec: [...spec.found.values()] } };
+    const message = `${isNotWritten(error) ? '' : 'the code raised an error in its initial state: '}${messageOf(error)}`;
+    return { divergence: { ...NOTHING, message, spec: [...spec.values()] } };
   }
   const [first] = states;
   if (first !== undefined) sides.tryVariables(first, false);
   for (const state of states) {
     const pair = sides.pair(state);
     const key = `${pair.fpA},${pair.fpB}`;
-    if (!spec.found.has(key)) {
+    if (!spec.has(key)) {
       const message = `the code has an initial state that the specification lacks${sides.tryVariables(state, true)}`;
-      return { divergence: { ...NOTHING, message, spec: [...spec.found.values()], code: [pair.values], codeState: state } };
+      return { divergence: { ...NOTHING, message, spec: [...spec.values()], code: [pair.values], codeState: state } };
     }
     seen.add(key);
     // Only state constraints apply to initial states; action constraints do not.
     sides.project(pair);
     if (program.constraints.every((c) => c.holds())) pairs.push(pair);
   }
-  for (const [key, values] of spec.found) {
+  for (const [key, values] of spec) {
     if (seen.has(key)) continue;
     if (first !== undefined) sides.choices?.record('Init', 'Init', values, sides.abstract(first));
     if (sides.relation === 'refines' || sides.running !== undefined) continue;
@@ -70,25 +78,3 @@ export const NOTHING: Divergence = {
   codeState: undefined,
   source: undefined,
 };
-
-/** Collects the spec's initial states by fingerprint. */
-class InitialStates implements Sink {
-  action = -1;
-  readonly steps = false;
-  readonly found: Map<string, readonly number[]> = new Map();
-  private key = '';
-  private readonly program: Program;
-
-  constructor(program: Program) {
-    this.program = program;
-  }
-
-  offer(a: number, b: number): boolean {
-    this.key = `${a},${b}`;
-    return true;
-  }
-
-  take(): void {
-    this.found.set(this.key, this.program.readT());
-  }
-}

@@ -132,8 +132,3 @@ export function rawProperty(f: unknown, before: string): string | undefined {
   if (parameter === undefined) return undefined;
   return new RegExp(`${before}(?<![\\w.(])(${parameter}(?:\\.\\w+)+)\\s*(?:[,\\]}]|$)`).exec(text)?.[1];
 }
-
-/** Returns the message of anything that the user's code threw. */
-export function errorText(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
-}

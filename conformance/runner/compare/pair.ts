@@ -4,9 +4,10 @@
  */
 
 import { compare, none, type Tagged } from '../../../src/core/index.ts';
-import { type Program, type Sink, TlaError, withPlace } from '../../checker/internal.ts';
+import { type Sink, usageError } from '../../checker/internal.ts';
+import { messageOf } from '../../support/index.ts';
 import type { OwedStep, SpecStep } from './binding.ts';
-import { errorText } from './misfit.ts';
+import { evaluate, StateCollector } from './collector.ts';
 import { Recent } from './recent.ts';
 import {
   type CodeSuccessor,
@@ -95,10 +96,7 @@ class Comparison<S, A extends Tagged> implements Sink, PairCheck<S, A> {
     sides.codeSuccessors(pair, this.successors, this.mismatches, refused);
     sides.load(pair);
     program.setSink(this);
-    withPlace(
-      () => program.next(),
-      () => program.position(),
-    );
+    evaluate(program, () => program.next());
     for (const c of this.successors) {
       if (c.label === STUTTER) {
         if (c.fpA !== pair.fpA || c.fpB !== pair.fpB) this.mismatches.push({ kind: 'not-a-stutter', successor: c });
@@ -146,7 +144,9 @@ class RefinementCheck<S, A extends Tagged> implements PairCheck<S, A> {
   transitions = 0;
   private readonly sides: Sides<S, A>;
   private readonly onMatch: OnMatch<S, A> | undefined;
-  private readonly collector: Collector;
+  private readonly collector: StateCollector;
+  /** The states that the collector has received. The array is allocated lazily, because most steps are disabled. */
+  private found: SpecState[] | undefined;
   private readonly owedSteps: OwedSteps<S, A>;
   private readonly known: SpecStateCache = new SpecStateCache();
   /** The program's current state, tracked to avoid loading it again. */
@@ -155,7 +155,10 @@ class RefinementCheck<S, A extends Tagged> implements PairCheck<S, A> {
   constructor(sides: Sides<S, A>, onMatch?: OnMatch<S, A>) {
     this.sides = sides;
     this.onMatch = onMatch;
-    this.collector = new Collector(sides.program);
+    this.collector = new StateCollector(sides.program, (state) => {
+      this.found ??= [];
+      this.found.push(state);
+    });
     this.owedSteps = new OwedSteps(sides, (from, label) => this.after(from, label));
   }
 
@@ -193,8 +196,7 @@ class RefinementCheck<S, A extends Tagged> implements PairCheck<S, A> {
     for (const { label, text } of c.claim.steps) {
       const next = this.afterAny(reached, label);
       if (next.length === 0) return void this.mismatches.push({ kind: 'no-sequence', successor: c, at, reached });
-      if (next.length > MAX_REACHED)
-        throw new TlaError('usage', `${text} leads to more than ${MAX_REACHED} states in one step of the code`);
+      if (next.length > MAX_REACHED) throw usageError(`${text} leads to more than ${MAX_REACHED} states in one step of the code`);
       reached = next;
       at += 1;
     }
@@ -222,18 +224,15 @@ class RefinementCheck<S, A extends Tagged> implements PairCheck<S, A> {
   }
 
   private generated(from: SpecState, label: number): readonly SpecState[] {
-    const { sides, collector } = this;
+    const { sides } = this;
     const { program } = sides;
-    collector.found = undefined;
-    withPlace(
-      () => {
-        if (this.loaded !== from) sides.load(from);
-        this.loaded = from;
-        for (const instance of sides.instancesOf(label)) program.step(instance);
-      },
-      () => program.position(),
-    );
-    return collector.found ?? none();
+    this.found = undefined;
+    evaluate(program, () => {
+      if (this.loaded !== from) sides.load(from);
+      this.loaded = from;
+      for (const instance of sides.instancesOf(label)) program.step(instance);
+    });
+    return this.found ?? none();
   }
 
   /** Evaluates the constraints on the code's whole step. The specification's intermediate states do not count. */
@@ -255,32 +254,6 @@ class RefinementCheck<S, A extends Tagged> implements PairCheck<S, A> {
 
 function distinct(states: readonly SpecState[]): readonly SpecState[] {
   return states.length < 2 ? states : [...new Map(states.map((s) => [`${s.fpA},${s.fpB}`, s])).values()];
-}
-
-/** Collects the states that the program generates. */
-class Collector implements Sink {
-  action = -1;
-  readonly steps = false;
-  /** The array is allocated lazily, because most steps are disabled. */
-  found: SpecState[] | undefined;
-  private fpA = 0;
-  private fpB = 0;
-  private readonly program: Program;
-
-  constructor(program: Program) {
-    this.program = program;
-  }
-
-  offer(fpA: number, fpB: number): boolean {
-    this.fpA = fpA;
-    this.fpB = fpB;
-    return true;
-  }
-
-  take(): void {
-    this.found ??= [];
-    this.found.push({ values: this.program.readT(), fpA: this.fpA, fpB: this.fpB });
-  }
 }
 
 /** Returns the states that the specification reaches by the steps with this label. */
@@ -416,7 +389,7 @@ function complaint<S, A>(holds: (a: A, to: S, from: S) => boolean, action: A, to
   try {
     return holds(action, to, from) ? undefined : text;
   } catch (error) {
-    return `fails (${errorText(error)})`;
+    return `fails (${messageOf(error)})`;
   }
 }
 

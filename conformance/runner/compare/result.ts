@@ -1,6 +1,7 @@
 /** The results of the lockstep check, and the counters that produce them. */
 import type { Tagged } from '../../../src/core/index.ts';
 import type { ActionCoverage, ActionLabel, AuditSummary } from '../../checker/internal.ts';
+import { stopwatch } from '../../support/index.ts';
 import type { UntakenChoice } from './choices.ts';
 import { type CodeSuccessor, type Label, type Mismatch, type Sides, STUTTER } from './sides.ts';
 
@@ -152,6 +153,22 @@ export interface LockstepProgress {
   readonly seconds: number;
 }
 
+/** The partial result of a check that was stopped. */
+export function stoppedResult(message: string, last?: LockstepProgress): LockstepResult {
+  const { states = 0, transitions = 0, depth = 0, seconds = 0 } = last ?? {};
+  return {
+    verdict: 'incomplete',
+    complete: false,
+    states,
+    transitions,
+    depth,
+    actions: new Map(),
+    seconds,
+    divergence: undefined,
+    message,
+  };
+}
+
 /** A result without the fields that `Tally` adds. */
 type Ending = Omit<LockstepResult, 'transitions' | 'actions' | 'sequences' | 'oneWay' | 'seconds'>;
 
@@ -161,7 +178,8 @@ export class Tally<S, A extends Tagged> {
   steps = 0;
   /** The number of steps that were compared. */
   transitions = 0;
-  private readonly started: number = performance.now();
+  /** The time since the check started. */
+  readonly seconds: () => number = stopwatch();
   private readonly sides: Sides<S, A>;
   private readonly byLabel: Float64Array;
   private readonly byType: Map<string, number> = new Map();
@@ -179,11 +197,6 @@ export class Tally<S, A extends Tagged> {
       this.byClaim.set(c.claim, (this.byClaim.get(c.claim) ?? 0) + 1);
     } else if (c.label === STUTTER) this.byType.set(c.action.type, (this.byType.get(c.action.type) ?? 0) + 1);
     else this.byLabel[c.label] = (this.byLabel[c.label] ?? 0) + 1;
-  }
-
-  /** Returns the time since the check started. */
-  seconds(): number {
-    return (performance.now() - this.started) / 1000;
   }
 
   /** Adds the counts and the elapsed time to a result. */

@@ -4,15 +4,15 @@ import type { Model as CodeModel, Tagged } from '../../../src/core/index.ts';
 import {
   type ActionLabel,
   Analysis,
-  constantValue,
   decisiveVariables,
   LayoutMismatch,
   type Predicate,
   type Program,
   successorsOf,
   TlaError,
+  usageError,
 } from '../../checker/internal.ts';
-import { oneLine } from '../../support/index.ts';
+import { oneLine, truncate } from '../../support/index.ts';
 import { Abstractions, type Parts, type PartValue } from './abstraction.ts';
 import { type Binding, isNotWritten, type Refinement, type Relation, type Running, type SpecStep, titleOf } from './binding.ts';
 import { entryOf, type TlaValue } from './cast.ts';
@@ -22,7 +22,7 @@ import { Claims, codeMisfits, helperMisfits, miscalled, refinementMisfits, varia
 import { BindingError, type Misfit } from './misfit.ts';
 import { Purity } from './purity.ts';
 import { Recent } from './recent.ts';
-import { createTla, type Plain, toPlain } from './tla.ts';
+import { constantReader, createTla } from './tla.ts';
 
 /** The number of step lists and parameter lists whose labels are cached. */
 const CACHE_SIZE = 1 << 14;
@@ -86,6 +86,9 @@ export class CodeSuccessor<S, A> extends Pair<S> {
     this.label = claim.label;
   }
 }
+
+/** A path from an initial pair. Every later pair includes the action that reached it. */
+export type PairPath<S, A> = readonly (Pair<S> | CodeSuccessor<S, A>)[];
 
 /** One way in which the two sides disagree at a pair. */
 export type Mismatch<S, A> =
@@ -180,7 +183,7 @@ export class Sides<S, A extends Tagged> {
     this.program = program;
     this.title = titleOf(binding);
     this.constraints = [...program.constraints, ...program.actionConstraints];
-    const constant = (name: string): Plain => toPlain(model.heap, constantValue(model, name));
+    const constant = constantReader(model);
     this.running = binding.start?.(program);
     this.choices = this.running && new Choices(program);
     this.newCode = () => this.running?.code ?? binding.code(constant);
@@ -197,7 +200,7 @@ export class Sides<S, A extends Tagged> {
     this.labelsOfType = new Map(this.actionTypes.map((type) => [type, new Set()]));
     const instancesOfLabel: number[][] = [];
     this.labelOfInstance = program.instances.map((inst, i) => {
-      const key = labelKey(inst);
+      const key = stepKey({ name: inst.name, parameters: inst.parameters.map((p) => p.value) });
       const known = this.labels.get(key);
       if (known !== undefined) {
         instancesOfLabel[known]?.push(i);
@@ -298,8 +301,7 @@ export class Sides<S, A extends Tagged> {
     const steps = this.stepsOf(entry, action, from);
     if (entry === undefined || steps === undefined) return { label: NO_SUCH_STEP, text: action.type, steps: [] };
     if (steps.length > 1 && this.relation === 'identical')
-      throw new TlaError(
-        'usage',
+      throw usageError(
         `The action ${action.type} is bound to ${steps.length} steps of the specification; more than one needs relation: 'refines' in the binding`,
       );
     const label = this.labelOfList.get(steps) ?? this.labelOfSteps(steps);
@@ -413,7 +415,7 @@ export class Sides<S, A extends Tagged> {
       action.type,
       fields.map(([, value]) => {
         const text = typeof value === 'object' ? JSON.stringify(value, (_, x) => (typeof x === 'bigint' ? String(x) : x)) : String(value);
-        return text.length > FIELD_LENGTH ? `${text.slice(0, FIELD_LENGTH - 3)}...` : text;
+        return truncate(text, FIELD_LENGTH);
       }),
     );
   }
@@ -508,11 +510,7 @@ export function callText(name: string, parameters: readonly string[]): string {
   return oneLine(parameters.length === 0 ? name : `${name}(${parameters.join(', ')})`);
 }
 
-function labelKey(label: ActionLabel): string {
-  return `${label.name}(${label.parameters.map((p) => p.value).join(',')})`;
-}
-
-function stepKey(step: SpecStep): string {
+function stepKey(step: { readonly name: string; readonly parameters: readonly number[] }): string {
   return `${step.name}(${step.parameters.join(',')})`;
 }
 

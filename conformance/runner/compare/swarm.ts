@@ -3,6 +3,7 @@
  * walk gets deep. So the model names those actions as rare, and each walk draws its own odds, as in swarm testing.
  */
 import type { Random } from '../../checker/internal.ts';
+import { getOrCompute } from '../../support/index.ts';
 
 /** A possible step. `actor` identifies the process that takes it. */
 export interface Candidate<T> {
@@ -52,8 +53,6 @@ export class Swarm {
   }
 
   private drawn<K>(weights: Map<K, number>, key: K, choices: readonly number[]): number {
-    const weight = weights.get(key) ?? this.random.pick(choices) ?? 1;
-    weights.set(key, weight);
-    return weight;
+    return getOrCompute(weights, key, () => this.random.pick(choices) ?? 1);
   }
 }

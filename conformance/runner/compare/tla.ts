@@ -1,5 +1,5 @@
 /** Converts between the code's data and TLA+ values: builders for values, and readers for a specification's constants. */
-import { type Heap, K_FN, K_REC, K_SEQ, K_SET, TlaError } from '../../checker/internal.ts';
+import { constantValue, type Heap, K_FN, K_REC, K_SEQ, K_SET, type Model, TlaError } from '../../checker/internal.ts';
 import { functionOf, pushed, scalarOf, sequenceOf, setOf } from '../../traces/index.ts';
 import { type TlaValue, tlaValue } from './cast.ts';
 import { Recent } from './recent.ts';
@@ -135,24 +135,27 @@ export function explicit(heap: Heap, id: number): number {
   return heap.isSet(id) && heap.isEnumerable(id) ? heap.norm(id) : id;
 }
 
+export function elementsOf(heap: Heap, set: number): readonly number[] {
+  return Array.from({ length: heap.size(set) }, (_, i) => heap.elem(set, i));
+}
+
+/** Returns the function with which a binding reads the constants of a model. */
+export function constantReader(model: Model): (name: string) => Plain {
+  return (name) => toPlain(model.heap, constantValue(model, name));
+}
+
 /** Converts a TLA+ value to plain data. @throws TlaError for sets that cannot be enumerated */
 export function toPlain(heap: Heap, id: number): Plain {
   const scalar = scalarOf(heap, id);
   if (scalar !== undefined) return scalar;
   switch (heap.kind(id)) {
     case K_SET:
-      return Array.from({ length: heap.size(id) }, (_, i) => toPlain(heap, heap.elem(id, i)));
+      return elementsOf(heap, id).map((x) => toPlain(heap, x));
     case K_SEQ:
       return Array.from({ length: heap.len(id) }, (_, i) => toPlain(heap, heap.at(id, i + 1)));
     case K_FN:
-    case K_REC: {
-      const domain = heap.domain(id);
-      const entries = Array.from({ length: heap.size(domain) }, (_, i): readonly [Plain, Plain] => [
-        toPlain(heap, heap.elem(domain, i)),
-        toPlain(heap, heap.fnValue(id, i)),
-      ]);
-      return new Map(entries);
-    }
+    case K_REC:
+      return new Map(elementsOf(heap, heap.domain(id)).map((key, i) => [toPlain(heap, key), toPlain(heap, heap.fnValue(id, i))]));
     default: {
       const expanded = heap.norm(id);
       if (expanded === id) throw new TlaError('evaluation', `${heap.toText(id)} has no plain form`);

@@ -2,8 +2,9 @@
 
 import { existsSync, realpathSync } from 'node:fs';
 import { createRequire, isBuiltin } from 'node:module';
-import { dirname, isAbsolute, join, relative, sep } from 'node:path';
+import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { pathIn } from '../../support/index-node.ts';
 import { packageRoot } from '../project/folder.ts';
 
 /** The file that a specifier names. */
@@ -23,10 +24,10 @@ export async function resolverFor(root: string, tsconfig: string | undefined): P
   const lockstep = realpathSync(packageRoot());
   const isCopied = (file: string): boolean => {
     // The root itself is in node_modules when an installed Lockstep mutates its protocols.
-    const isPackage = (isInside(root, file) ? relative(root, file) : file).split(sep).includes('node_modules');
+    const isPackage = (pathIn(root, file) ?? file).split(/[/\\]/).includes('node_modules');
     if (isPackage || !/\.[cm]?[jt]s$/.test(file)) return false;
     // A project may contain Lockstep, and Lockstep may contain a project.
-    return !isInside(lockstep, file) || (isInside(lockstep, root) && isInside(root, file));
+    return pathIn(lockstep, file) === undefined || (pathIn(lockstep, root) !== undefined && pathIn(root, file) !== undefined);
   };
   const find = (specifier: string, from: string, isRequired: boolean): string => {
     const plain = join(dirname(from), specifier);
@@ -44,9 +45,4 @@ export async function resolverFor(root: string, tsconfig: string | undefined): P
       return undefined;
     }
   };
-}
-
-function isInside(folder: string, file: string): boolean {
-  const path = relative(folder, file);
-  return path.split(sep)[0] !== '..' && !isAbsolute(path);
 }

@@ -21,7 +21,7 @@ export function withPlaces(error: unknown, binding: AnyBinding, cwd: string): un
 }
 
 /** Matches the source files of this package that create bindings. Built files are recognised by their folder instead. */
-const BINDING_FACTORIES = /conformance[\\/]((lockstep|adapters)[\\/]binding|vitest[\\/]\w+)\.[jt]s$/;
+const BINDING_FACTORIES = /conformance[\\/](runner[\\/](compare|adapters)[\\/]binding|workflows[\\/]vitest[\\/]\w+)\.[jt]s$/;
 
 /** The first stack frame outside this package. */
 function placeOf(stack: string | undefined): Place | undefined {

@@ -2,8 +2,7 @@
 
 import { existsSync, readdirSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { isFolder, readTextFile } from '../../support/index-node.ts';
+import { isFolder, packageOf, readTextFile } from '../../support/index-node.ts';
 
 /** The default names of a project's binding file, in order of preference. */
 export const BINDING_FILES: readonly string[] = ['ts', 'mts', 'js', 'mjs', 'json'].map((suffix) => `binding.${suffix}`);
@@ -15,7 +14,7 @@ export function bindingFileIn(folder: string): string | undefined {
 /** Whether a folder belongs to Lockstep's own package, and not to a project that uses it. */
 export function isInLockstep(folder: string): boolean {
   if (bindingFileIn(folder) !== undefined) return false;
-  if (existsSync(join(folder, 'package.json'))) return isLockstepRoot(folder);
+  if (existsSync(join(folder, 'package.json'))) return packageJsonIn(folder)?.name === 'lockstep-consensus';
   return dirname(folder) !== folder && isInLockstep(dirname(folder));
 }
 
@@ -26,25 +25,22 @@ export function isUserProject(folder: string): boolean {
   return !isInLockstep(folder) && (bindingFileIn(folder) !== undefined || hasSpec('.') || hasSpec('spec'));
 }
 
-function isLockstepRoot(folder: string): boolean {
+export function packageJsonIn(
+  folder: string,
+): { readonly name?: unknown; readonly lockstep?: { readonly explorer?: unknown } } | undefined {
   try {
-    const { name }: { readonly name?: unknown } = JSON.parse(readTextFile(join(folder, 'package.json')));
-    return name === 'lockstep-consensus';
+    return JSON.parse(readTextFile(join(folder, 'package.json')));
   } catch {
-    // A missing or malformed package.json is not Lockstep's.
-    return false;
+    // npm reports a malformed package.json, which may belong to an unrelated folder above the project.
+    return undefined;
   }
 }
 
 /** The root folder of this package, whether it runs from the sources or from the build. */
 export function packageRoot(): string {
-  let folder = dirname(fileURLToPath(import.meta.url));
-  while (!isLockstepRoot(folder)) {
-    const above = dirname(folder);
-    if (above === folder) throw new Error('internal: the folder of the package was not found');
-    folder = above;
-  }
-  return folder;
+  const { root } = packageOf();
+  if (root === '') throw new Error('internal: the folder of the package was not found');
+  return root;
 }
 
 /** An absolute path as the user would type it: relative if it is below the current folder, and otherwise unchanged. */

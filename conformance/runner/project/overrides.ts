@@ -16,12 +16,12 @@ import { nearest, suggestion } from '../compare/misfit.ts';
 export interface Parts {
   readonly init?: string;
   readonly next?: string;
-  readonly spec?: string;
+  readonly spec?: string | undefined;
   readonly inv?: readonly string[];
   readonly invariant?: readonly string[];
-  readonly property?: readonly string[];
+  readonly property?: readonly string[] | undefined;
   /** For example, `N=3` or `C <- Op`. */
-  readonly constant?: readonly string[];
+  readonly constant?: readonly string[] | undefined;
 }
 
 export function hasOverrides({ init, next, spec, inv, invariant, property, constant }: Parts): boolean {

@@ -1,10 +1,8 @@
 /** Reads the URL of the hosted explorer, which is the field `lockstep.explorer` of a repository's package.json. */
-import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { usageError } from '../../checker/internal.ts';
 import { isLoopback } from '../../support/index.ts';
-import { readTextFile } from '../../support/index-node.ts';
-import { packageRoot } from './folder.ts';
+import { packageJsonIn, packageRoot } from './folder.ts';
 
 /**
  * The URL of the hosted explorer, or undefined if there is none. LOCKSTEP_EXPLORER comes first, and an empty value means none. Otherwise the
@@ -22,7 +20,7 @@ function nearestSetting(folder: string): string | undefined {
 
 function settingIn(folder: string): string | undefined {
   const file = join(folder, 'package.json');
-  const url = manifestAt(file)?.lockstep?.explorer;
+  const url = packageJsonIn(folder)?.lockstep?.explorer;
   if (url === undefined || url === '') return url;
   const parsed = typeof url === 'string' && /^https?:\/\/[^#?]+$/.test(url) && URL.canParse(url) ? new URL(url) : undefined;
   if (parsed === undefined || isLoopback(parsed.hostname))
@@ -31,13 +29,4 @@ function settingIn(folder: string): string | undefined {
     );
   // The page loads its files by relative paths, which need the slash.
   return /(\/|\.html)$/.test(parsed.href) ? parsed.href : `${parsed.href}/`;
-}
-
-function manifestAt(file: string): { readonly lockstep?: { readonly explorer?: unknown } } | undefined {
-  try {
-    return existsSync(file) ? JSON.parse(readTextFile(file)) : undefined;
-  } catch {
-    // npm reports a malformed package.json, which may belong to an unrelated folder above the project.
-    return undefined;
-  }
 }

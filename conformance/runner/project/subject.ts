@@ -10,7 +10,7 @@ import {
   type ResolvedModule,
   type Source,
 } from '../../checker/internal.ts';
-import { truncate } from '../../support/index.ts';
+import { once, truncate } from '../../support/index.ts';
 
 interface SpecFiles {
   readonly spec: Source;
@@ -80,11 +80,7 @@ export function subjectOf(model: Model, files: Pick<SpecFiles, 'spec' | 'config'
 /** The subject of a check by TLC or Apalache. @param config undefined if Lockstep cannot parse it, although the other engine may */
 export function namedSubject(module: string, files: SpecFiles, config: Config | undefined, { steps, deadlock }: Asked): Subject {
   // The module is only loaded when a location is needed.
-  let known: { readonly module: ResolvedModule | undefined } | undefined;
-  const definitions = (): ResolvedModule | undefined => {
-    known ??= { module: orUndefined(() => loadModule(files.spec, files.read)) };
-    return known.module;
-  };
+  const definitions = once(() => orUndefined(() => loadModule(files.spec, files.read)));
   const limits = config === undefined ? [] : limitsOf(config);
   return {
     module,

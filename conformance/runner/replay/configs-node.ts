@@ -17,6 +17,7 @@ import {
   type ResolvedModule,
 } from '../../checker/internal.ts';
 import { configsIn, moduleReader, movedConfig } from '../../engines/index-node.ts';
+import { getOrCompute, once } from '../../support/index.ts';
 import { readText } from '../../support/index-node.ts';
 import { isLive } from '../adapters/binding.ts';
 import { titleOf } from '../compare/binding.ts';
@@ -24,7 +25,7 @@ import { toPlain } from '../compare/tla.ts';
 import { type Catalogue, pathsOf, type Selected } from '../project/catalogue.ts';
 import { refuseMisspelledOverrides } from '../project/overrides.ts';
 import { findSpec, loadSpec, NO_PROPERTIES, type SpecFiles } from '../project/spec-files.ts';
-import { type Configured, once } from './model.ts';
+import type { Configured } from './model.ts';
 
 /** The configurations of one binding. */
 export class Configs {
@@ -200,9 +201,7 @@ export class Configs {
   }
 
   private read(path: string): Config {
-    const config = this.parsed.get(path) ?? parseConfig({ path, text: readText(this.cwd, path, 'The configuration') });
-    this.parsed.set(path, config);
-    return config;
+    return getOrCompute(this.parsed, path, () => parseConfig({ path, text: readText(this.cwd, path, 'The configuration') }));
   }
 
   private pathOf(config: string): string {

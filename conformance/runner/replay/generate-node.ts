@@ -6,7 +6,7 @@ import { basename, join, relative, resolve } from 'node:path';
 import { orUndefined, usageError } from '../../checker/internal.ts';
 import type { EngineName } from '../../engines/index.ts';
 import { generateBehaviours } from '../../engines/index-node.ts';
-import { counted } from '../../support/index.ts';
+import { counted, groupBy } from '../../support/index.ts';
 import { checkFolder, Interrupted, isFolder } from '../../support/index-node.ts';
 import { type Catalogue, modelsOf, pathsOf, type Selected, selectModels } from '../project/catalogue.ts';
 import { findModule } from '../project/spec-files.ts';
@@ -112,8 +112,7 @@ async function sourcesOf(catalogue: Catalogue, cwd: string, { model, config, eng
     (a, b) => catalogue.bindings.indexOf(a.binding) - catalogue.bindings.indexOf(b.binding),
   );
   const replayed = all.filter(({ binding }) => isReplayed(binding, all));
-  const firstOf = (key: (one: Selected) => unknown): readonly Selected[] =>
-    replayed.filter((one, i) => replayed.findIndex((other) => key(other) === key(one)) === i);
+  const firstOf = (key: (one: Selected) => unknown): readonly Selected[] => [...groupBy(replayed, key).values()].map(([first]) => first);
   if (config === undefined)
     return firstOf((one) => one.binding.protocol).map((one) => ({ ...pathsOf(catalogue, one, cwd), model: one.name }));
   const opened = await Promise.all(firstOf((one) => one.binding).map((one) => Configs.open(catalogue, one, cwd)));

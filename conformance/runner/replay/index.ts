@@ -5,6 +5,7 @@
 
 import type { Tagged } from '../../../src/core/index.ts';
 import { type ActionLabel, type Heap, initialStatesOf, type Program, successorsOf, usageError } from '../../checker/internal.ts';
+import { groupBy, sumOf } from '../../support/index.ts';
 import type { ItfAction, Notation, RecordedTrace } from '../../traces/index.ts';
 import type { Binding } from '../compare/binding.ts';
 import { divergenceOf, pathStep } from '../compare/divergence.ts';
@@ -135,8 +136,8 @@ export function summary(results: readonly TraceResult[]): Omit<ReplayResult, 'ac
     verdict: results.length === 0 ? 'incomplete' : (worst?.verdict ?? 'identical'),
     // A replay never covers all behaviours.
     complete: false,
-    states: results.reduce((sum, r) => sum + r.steps + 1, 0),
-    transitions: results.reduce((sum, r) => sum + r.steps, 0),
+    states: sumOf(results, (r) => r.steps + 1),
+    transitions: sumOf(results, (r) => r.steps),
     depth: results.reduce((most, r) => Math.max(most, r.steps + 1), 0),
     divergence: worst?.divergence,
     message: results.length === 0 ? 'there is no trace to replay' : worst === undefined ? undefined : `${worst.name}: ${worst.message}`,
@@ -468,9 +469,7 @@ class Replay<S, A extends Tagged> {
 
 function distinct<S, A>(all: readonly Reached<S, A>[]): readonly Reached<S, A>[] {
   if (all.length < 2) return all;
-  const first = new Map<string, Reached<S, A>>();
-  for (const one of all) if (!first.has(pairKey(one.pair))) first.set(pairKey(one.pair), one);
-  return [...first.values()];
+  return [...groupBy(all, ({ pair }) => pairKey(pair)).values()].map(([first]) => first);
 }
 
 /** True if steps are counted under the names of the code's actions, and not under the specification's names. */

@@ -12,6 +12,7 @@ import {
   type Program,
   withoutProperties,
 } from '../../checker/internal.ts';
+import { once } from '../../support/index.ts';
 import { KnownTexts, type OpenTrace, type RecordedTrace, type TraceModel } from '../../traces/index.ts';
 import { isLive } from '../adapters/binding.ts';
 import { finished } from '../compare/waiting.ts';
@@ -33,14 +34,6 @@ export interface Configured {
   readonly changes: readonly string[];
   /** The specification with these changes, in the same heap. Undefined if there are none, or if its module was not found. */
   readonly changed: Model | undefined;
-}
-
-export function once<T>(make: () => T): () => T {
-  let made: { readonly value: T } | undefined;
-  return () => {
-    made ??= { value: make() };
-    return made.value;
-  };
 }
 
 /** Compiles a program that keeps each variable as one value, so that any value in a trace fits its layout. */

@@ -3,6 +3,7 @@
 import { basename } from 'node:path';
 import { type ActionLabel, type AuditMode, type Counted, type Model, orUndefined, TlaError, usageError } from '../../checker/internal.ts';
 import type { TraceInFile } from '../../engines/index-node.ts';
+import { getOrCompute, once } from '../../support/index.ts';
 import type { OpenTrace, RecordedTrace } from '../../traces/index.ts';
 import { type AnyBinding, titleOf } from '../compare/binding.ts';
 import { withPlaces } from '../project/binding-errors.ts';
@@ -11,7 +12,7 @@ import { Configs } from './configs-node.ts';
 import type { Fit } from './follow.ts';
 import { settingOf } from './guards.ts';
 import type { NamedTrace, ReplayResult } from './index.ts';
-import { type Configured, once, ReplayModel } from './model.ts';
+import { type Configured, ReplayModel } from './model.ts';
 
 /** The options that select the models. */
 export interface Wanted {
@@ -216,9 +217,5 @@ function unreadable(models: readonly ReplayModel[], file: TraceInFile, fitsBug: 
 
 function cached<T>(f: (name: string) => T): (name: string) => T {
   const known = new Map<string, () => T>();
-  return (name) => {
-    const value = known.get(name) ?? once(() => f(name));
-    known.set(name, value);
-    return value();
-  };
+  return (name) => getOrCompute(known, name, () => once(() => f(name)))();
 }

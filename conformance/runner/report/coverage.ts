@@ -7,7 +7,7 @@ import {
   mergeCoverage,
   summarizeCoverage,
 } from '../../checker/internal.ts';
-import { counted, grouped, truncate } from '../../support/index.ts';
+import { counted, groupBy, grouped, truncate } from '../../support/index.ts';
 import type { Colors } from './colors.ts';
 
 /** Longer guards are truncated. */
@@ -130,8 +130,7 @@ export function protocolCoverage(models: readonly CoveredModel[]): readonly Prot
     if (new Set(own.map((m) => m.spec)).size < 2) return protocol;
     return own.find((m) => m.spec === spec)?.binding ?? binding;
   };
-  const found = [...new Set(models.map(nameOf))].map((protocol) => {
-    const own = models.filter((m) => nameOf(m) === protocol);
+  const found = [...groupBy(models, nameOf)].map(([protocol, own]) => {
     const refines = own.every((m) => m.relation === 'refines');
     return { protocol, refines, actions: mergeCoverage(own.map((m) => m.result.coverage ?? [])) };
   });

@@ -1,7 +1,7 @@
 /** A structural diff of TLA+ values. It descends into two values for as long as they have the same shape. */
 
 import { type Heap, isPlainName, K_FN, K_REC, K_SEQ, K_SET, K_STR, selectorText } from '../../checker/internal.ts';
-import { explicit } from '../compare/tla.ts';
+import { elementsOf, explicit } from '../compare/tla.ts';
 
 /** One difference. `left` and `right` are heap ids; a side that has no value at this path is undefined. */
 export interface Difference {
@@ -49,14 +49,8 @@ function collect(heap: Heap, path: string, left: number, right: number, out: Dif
 }
 
 function collectElements(heap: Heap, path: string, left: number, right: number, out: Difference[]): void {
-  for (let i = 0; i < heap.size(left); i++) {
-    const x = heap.elem(left, i);
-    if (!heap.has(right, x)) out.push({ path, left: x, right: undefined, element: true });
-  }
-  for (let i = 0; i < heap.size(right); i++) {
-    const x = heap.elem(right, i);
-    if (!heap.has(left, x)) out.push({ path, left: undefined, right: x, element: true });
-  }
+  for (const x of elementsOf(heap, left)) if (!heap.has(right, x)) out.push({ path, left: x, right: undefined, element: true });
+  for (const x of elementsOf(heap, right)) if (!heap.has(left, x)) out.push({ path, left: undefined, right: x, element: true });
 }
 
 function collectItems(heap: Heap, path: string, left: number, right: number, out: Difference[]): void {

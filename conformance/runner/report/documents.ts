@@ -3,7 +3,7 @@
 import { formatLoc, type Model } from '../../checker/internal.ts';
 import type { Divergence } from '../compare/result.ts';
 import { stateDifferences } from './diff.ts';
-import { closestOutcomes } from './text.ts';
+import { closestOutcomes, reportModel } from './text.ts';
 
 /** The variables of a state, with values in TLA+ notation. */
 type StateDocument = Readonly<Record<string, string>>;
@@ -69,7 +69,7 @@ function stateOf({ heap, module }: Model, values: StateValues): StateDocument | 
 export function divergenceDocument(model: Model, divergence: Divergence, codeSource: string | undefined): DivergenceDocument {
   const { kind, message, path, step, source, sequence, omitted, rule, helper } = divergence;
   const here = path.at(-1)?.values;
-  const [spec, code] = closestOutcomes({ heap: model.heap, variables: model.module.variables.map((v) => v.name) }, divergence);
+  const [spec, code] = closestOutcomes(reportModel(model), divergence);
   const reached = sequence && { outcomes: sequence.reached.length, changes: changesOf(model, here, sequence.reached[0]) };
   return {
     kind: omitted !== undefined ? 'left-out' : rule !== undefined ? 'broken' : kind,

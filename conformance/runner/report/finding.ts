@@ -1,6 +1,7 @@
 /** The common form of a run's results. The reporters convert it to JUnit, GitHub annotations, SARIF and the page of `--report`. */
 
 import type { Loc } from '../../checker/internal.ts';
+import { groupBy } from '../../support/index.ts';
 import type { ProtocolCoverage } from './coverage.ts';
 import type { SpaceTime } from './space-time.ts';
 
@@ -137,20 +138,12 @@ export interface SharedProblem {
 
 /** The problems of a run, in order. Equal problems in one suite are merged. */
 export function problemsOf({ findings }: Report): readonly SharedProblem[] {
-  const found = new Map<string, SharedProblem>();
-  for (const finding of findings) {
-    if (!('problem' in finding)) continue;
-    const { suite, name, problem } = finding;
-    const key = JSON.stringify([suite, problem.rule, problem.message, problem.places]);
-    const same = found.get(key);
-    found.set(
-      key,
-      same === undefined
-        ? { suite, names: [name], problem, isNoted: finding.verdict === 'noted' }
-        : { ...same, names: [...same.names, name] },
-    );
-  }
-  return [...found.values()];
+  const failed = findings.filter((finding) => 'problem' in finding);
+  const groups = groupBy(failed, ({ suite, problem }) => JSON.stringify([suite, problem.rule, problem.message, problem.places]));
+  return [...groups.values()].map((same) => {
+    const [{ suite, problem, verdict }] = same;
+    return { suite, names: same.map(({ name }) => name), problem, isNoted: verdict === 'noted' };
+  });
 }
 
 /** The rule of a finding's problem, or its verdict if it has no problem. */
@@ -206,7 +199,7 @@ export interface MutantRow {
   readonly depth: number | undefined;
   readonly violation: { readonly property: string; readonly depth: number } | undefined;
   readonly message: string | undefined;
-  readonly explorer?: string;
+  readonly explorer?: string | undefined;
 }
 
 export const NO_EXHIBITS: Exhibits = { models: [], coverage: [], actions: [], mutants: [], ways: [] };

@@ -35,18 +35,16 @@ function problemLines(run: Run, { suite, names, problem, isNoted }: SharedProble
   ];
 }
 
-function placeProperties(place: Place | undefined): Readonly<Record<string, string>> {
-  if (place === undefined) return {};
-  const { file, line, column } = place;
-  return {
-    file,
-    ...(line === undefined ? {} : { line: String(line) }),
-    ...(line === undefined || column === undefined ? {} : { col: String(column) }),
-  };
+function placeProperties(place: Place | undefined): Properties {
+  return { file: place?.file, line: place?.line, col: place?.line && place.column };
 }
 
-function command(name: 'error' | 'warning' | 'notice', properties: Readonly<Record<string, string>>, message: string): string {
-  const given = Object.entries(properties).map(([key, value]) => `${key}=${annotationProperty(value)}`);
+type Properties = Readonly<Record<string, string | number | undefined>>;
+
+function command(name: 'error' | 'warning' | 'notice', properties: Properties, message: string): string {
+  const given = Object.entries(properties).flatMap(([key, value]) =>
+    value === undefined ? [] : `${key}=${annotationProperty(String(value))}`,
+  );
   return `::${name}${given.length === 0 ? '' : ` ${given.join(',')}`}::${annotationText(message)}`;
 }
 
@@ -101,16 +99,8 @@ export function verdictOf(problems: readonly SharedProblem[]): RunVerdict {
 }
 
 function outcomeText(finding: Finding): string {
-  switch (finding.verdict) {
-    case 'passed':
-      return 'passed';
-    case 'undecided':
-      return `undecided: ${finding.message}`;
-    case 'failed':
-    case 'noted':
-    case 'error':
-      return `${wordOf(finding)}: ${finding.problem.message}`;
-  }
+  if (finding.verdict === 'passed') return 'passed';
+  return `${wordOf(finding)}: ${'problem' in finding ? finding.problem.message : finding.message}`;
 }
 
 function cut(text: string): string {

@@ -1,21 +1,20 @@
 /** A run as JUnit XML for CI servers, with a test suite for each model and a test case for each check. */
-import { xmlAttribute, xmlText } from '../../support/index.ts';
+import { groupBy, xmlAttribute, xmlText } from '../../support/index.ts';
 import { type Finding, type Run, seeText } from './finding.ts';
 
 /** A check that ended early is an error. A skipped check always has a reason. */
 export function junit(run: Run): string {
-  const suites = [...new Set(run.findings.map((f) => f.suite))];
+  const suites = [...groupBy(run.findings, (f) => f.suite)];
   const lines = [
     '<?xml version="1.0" encoding="UTF-8"?>',
     `<testsuites${attributes({ name: run.title, ...counts(run.findings) })}>`,
-    ...suites.flatMap((suite) => suiteLines(run, suite)),
+    ...suites.flatMap(([suite, findings]) => suiteLines(run, suite, findings)),
     '</testsuites>',
   ];
   return `${lines.join('\n')}\n`;
 }
 
-function suiteLines(run: Run, suite: string): readonly string[] {
-  const findings = run.findings.filter((f) => f.suite === suite);
+function suiteLines(run: Run, suite: string, findings: readonly Finding[]): readonly string[] {
   const property = (name: string, value: string): string => `      <property${attributes({ name, value })}/>`;
   return [
     `  <testsuite${attributes({ name: suite, ...counts(findings) })}>`,
@@ -57,10 +56,7 @@ function caseText(finding: Finding): string {
     case 'error': {
       const { rule, message, places, details, explorer } = finding.problem;
       const [place] = places;
-      const at = {
-        ...(place === undefined ? {} : { file: place.file }),
-        ...(place?.line === undefined ? {} : { line: String(place.line) }),
-      };
+      const at = { file: place?.file, line: place?.line?.toString() };
       const element = finding.verdict === 'failed' ? 'failure' : 'error';
       const text = [
         ...places.map((p) => [p.file, p.line, p.column].filter((part) => part !== undefined).join(':')),
@@ -79,8 +75,8 @@ function seconds(n: number): string {
   return n.toFixed(3);
 }
 
-function attributes(values: Readonly<Record<string, string>>): string {
+function attributes(values: Readonly<Record<string, string | undefined>>): string {
   return Object.entries(values)
-    .map(([name, value]) => ` ${name}="${xmlAttribute(value)}"`)
+    .map(([name, value]) => (value === undefined ? '' : ` ${name}="${xmlAttribute(value)}"`))
     .join('');
 }

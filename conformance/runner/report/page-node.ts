@@ -3,16 +3,16 @@
 import { readFileSync } from 'node:fs';
 import { stripVTControlCharacters } from 'node:util';
 import { type ActionCoverage, deadAlternatives, summarizeCoverage } from '../../checker/internal.ts';
-import { counted, duration, grouped, htmlText, markdownText, truncate } from '../../support/index.ts';
+import { counted, duration, groupBy, grouped, htmlText, markdownText, truncate } from '../../support/index.ts';
 import { colorsFor } from './colors.ts';
 import { coverageLine, type ProtocolCoverage } from './coverage.ts';
-import type { MutantRow } from './finding.ts';
 import {
   type ActionsExhibit,
   type Exhibits,
   type Finding,
   isAddress,
   type ModelExhibit,
+  type MutantRow,
   NO_EXHIBITS,
   problemsOf,
   type Run,
@@ -137,8 +137,7 @@ function counts({ of, actions }: ActionsExhibit): Html {
 
 function plots({ models }: Exhibits): Html {
   const levels = models.filter((m) => m.levels.length > 1).map(levelsPlot);
-  const modelsOf = (protocol: string): readonly ModelExhibit[] => models.filter((m) => m.of === protocol);
-  const growth = [...new Set(models.map((m) => m.of))].map((of) => growthPlot(of, modelsOf(of)));
+  const growth = [...groupBy(models, (m) => m.of)].map(([of, own]) => growthPlot(of, own));
   return join([
     section('States by depth', levels.length === 0 ? [] : [html`<div class="plots">${levels}</div>\n`]),
     section('How the state space grows with the bounds', growth),

@@ -1,5 +1,6 @@
 /** Converts a behaviour to a space-time diagram, which shows the process that took each step and the messages between steps. */
 import { type ActionLabel, type Heap, K_FN, K_MODEL, K_SET, K_STR } from '../../checker/internal.ts';
+import { elementsOf } from '../compare/tla.ts';
 import { receiverOf, stateDifferences } from './diff.ts';
 import { differenceLines } from './text.ts';
 
@@ -57,16 +58,8 @@ export function spaceTime(heap: Heap, variables: readonly string[], behaviour: r
 
 /** Guesses the process names from the domains of variables that are functions, such as `p` in `state[p]`. */
 function processNames(heap: Heap, values: readonly number[]): ReadonlySet<number> {
-  const found = new Set<number>();
-  for (const value of values) {
-    if (heap.kind(value) !== K_FN) continue;
-    const domain = heap.domain(value);
-    for (let i = 0; i < heap.size(domain); i++) {
-      const key = heap.elem(domain, i);
-      if (heap.kind(key) === K_MODEL || heap.kind(key) === K_STR) found.add(key);
-    }
-  }
-  return found;
+  const keys = values.filter((value) => heap.kind(value) === K_FN).flatMap((f) => elementsOf(heap, heap.domain(f)));
+  return new Set(keys.filter((key) => heap.kind(key) === K_MODEL || heap.kind(key) === K_STR));
 }
 
 /** Maps each message in flight to its receiver. A message is a record in a set or a bag that names a process as its receiver. */
@@ -76,8 +69,7 @@ function inFlight(heap: Heap, values: readonly number[], processes: ReadonlySet<
     const kind = heap.kind(value);
     const set = kind === K_SET ? value : kind === K_FN ? heap.domain(value) : undefined;
     if (set === undefined || heap.kind(set) !== K_SET) continue;
-    for (let i = 0; i < heap.size(set); i++) {
-      const message = heap.elem(set, i);
+    for (const message of elementsOf(heap, set)) {
       const receiver = receiverOf(heap, message);
       if (receiver !== undefined && processes.has(receiver)) found.set(message, receiver);
     }

@@ -1,8 +1,9 @@
 /** Formats a divergence as a text report, or as a trace for other tools. */
 
-import { type ActionLabel, type Heap, K_SET } from '../../checker/internal.ts';
+import { type ActionLabel, type Heap, K_SET, type Model } from '../../checker/internal.ts';
 import type { ItfState, ItfTrace } from '../../traces/index.ts';
 import type { Divergence, OmittedStep, PathStep } from '../compare/result.ts';
+import { elementsOf } from '../compare/tla.ts';
 import { type Difference, messageText, stateDifferences } from './diff.ts';
 
 /** Functions that style the parts of a report, for example with colours. The default, `PLAIN`, adds no styling. */
@@ -18,6 +19,10 @@ export const PLAIN: ReportStyle = { heading: (t) => t, label: (t) => t, minor: (
 export interface ReportModel {
   readonly heap: Heap;
   readonly variables: readonly string[];
+}
+
+export function reportModel({ heap, module }: Model): ReportModel {
+  return { heap, variables: module.variables.map((v) => v.name) };
 }
 
 /** Source locations and other context for the report of a divergence. */
@@ -205,7 +210,7 @@ const WIDTH = 100;
 function wrappedText(heap: Heap, value: number | undefined, column: number): string {
   const text = textOf(heap, value);
   if (value === undefined || column + text.length <= WIDTH || heap.kind(value) !== K_SET || heap.size(value) < 2) return text;
-  const elements = Array.from({ length: heap.size(value) }, (_, i) => heap.toText(heap.elem(value, i)));
+  const elements = elementsOf(heap, value).map((x) => heap.toText(x));
   return `{ ${elements.join(`,\n${' '.repeat(column + 2)}`)} }`;
 }
 

@@ -1,6 +1,7 @@
 /** Decides whether a line of a log is a step of the specification, and if not, how the allowed steps differ from it. */
 import { TlaError } from '../../checker/internal.ts';
-import { type Json, matches } from './json.ts';
+import type { Json } from '../adapters/contract.ts';
+import { matches } from './json.ts';
 import type { Event } from './log.ts';
 import type { Network } from './network.ts';
 import type { Difference, FalseGuard } from './result.ts';
@@ -25,10 +26,8 @@ export interface Explanation {
 }
 
 /** The steps that the specification allows for one candidate message. */
-interface Possible {
+interface Possible extends Pick<Explanation, 'error'> {
   readonly steps: readonly Step[];
-  /** The error, if evaluating the action failed. */
-  readonly error: TlaError | undefined;
 }
 
 export class Explainer {
@@ -78,7 +77,8 @@ export class Explainer {
   /** Returns the guards that disable an action. */
   falseGuards(process: number, state: State, event: Event): readonly FalseGuard[] {
     const [m] = event.message === undefined ? [] : this.network.find(event.message);
-    return this.spec.falseGuards(state, process, event, m);
+    const guards = this.spec.guards(state, process, event, m);
+    return guards.filter((g) => g.false > 0).map(({ at, text }) => ({ at, text }));
   }
 
   /** Lists the differences between an allowed step and the logged event. */

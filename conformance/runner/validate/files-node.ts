@@ -4,10 +4,12 @@ import { readdirSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { loadModule, usageError } from '../../checker/internal.ts';
 import { answerOf, isFolder, type JobContext, type PoolWorker, readLines, reason, runInPool } from '../../support/index-node.ts';
+import type { Fields } from '../adapters/contract.ts';
 import { packageRoot, typedPath } from '../project/folder.ts';
 import { findSpec } from '../project/spec-files.ts';
-import { type ForeignLine, foreignConstants, foreignLines, processesIn } from './foreign.ts';
-import { commonHeader, type Fields, type Log, type LogSource, ProcessLog } from './log.ts';
+import { foreignConstants, processesIn } from './foreign.ts';
+import { type ObjectLine, objectLines } from './lines.ts';
+import { commonHeader, type Log, type LogSource, ProcessLog } from './log.ts';
 import type { ValidationResult } from './result.ts';
 import { Specification } from './specification.ts';
 import { Validator } from './validator.ts';
@@ -105,8 +107,8 @@ function foreignValidator(
 }
 
 /** The lines of a log in a foreign format. @throws TlaError `usage` */
-function openForeign(cwd: string, path: string, onNote?: LogSource['onNote']): Generator<ForeignLine, void, void> {
-  return foreignLines({ name: path, lines: linesOf(cwd, path), onNote });
+function openForeign(cwd: string, path: string, onNote?: LogSource['onNote']): Generator<ObjectLine, void, void> {
+  return objectLines({ name: path, lines: linesOf(cwd, path), onNote });
 }
 
 export interface LogsResult {

@@ -8,10 +8,10 @@
  * - `TraceTimes` (optional): the names of the fields that contain times, which are then counted from the start of the log.
  */
 
-import { orUndefined, TlaError } from '../../checker/internal.ts';
-import { isObject, type Json } from './json.ts';
-import { objectLines } from './lines.ts';
-import type { Event, Fields, LogSource } from './log.ts';
+import { orUndefined, TlaError, usageError } from '../../checker/internal.ts';
+import { type Fields, isFields, isList } from '../adapters/contract.ts';
+import type { ObjectLine } from './lines.ts';
+import type { Event } from './log.ts';
 import type { Specification, State } from './specification.ts';
 
 const NAMES = 'TraceNames';
@@ -19,22 +19,10 @@ const LINES = 'TraceLines';
 const TIMES = 'TraceTimes';
 const EVENT = 'TraceEventName';
 
-/** A line of a log in another format. */
-export interface ForeignLine {
-  /** The 1-based line number. */
-  readonly line: number;
-  readonly data: Fields;
-}
-
 /** The events of one process that a line describes. */
 interface ForeignTurn {
   readonly process: string;
   readonly events: readonly Event[];
-}
-
-/** @throws TlaError `usage` for a line that is not a JSON object, unless it is the last line and a crash truncated it */
-export function foreignLines(source: LogSource): Generator<ForeignLine, void, void> {
-  return objectLines(source);
 }
 
 /** Returns the specification's constants for a log with these processes. */
@@ -47,10 +35,12 @@ export function foreignConstants(processes: readonly string[]): Fields {
  * later.
  * @param spec the specification, instantiated without processes
  */
-export function processesIn(spec: Specification, lines: Iterable<ForeignLine>): readonly string[] {
+export function processesIn(spec: Specification, lines: Iterable<ObjectLine>): readonly string[] {
   const found = new Set<string>();
-  for (const { data } of lines)
-    for (const process of listOf(orUndefined(() => spec.told(NAMES, data, spec.initial)) ?? [])) found.add(String(process));
+  for (const { data } of lines) {
+    const names = orUndefined(() => spec.told(NAMES, data, spec.initial));
+    if (isList(names)) for (const name of names) found.add(String(name));
+  }
   return [...found].sort((a, b) => a.length - b.length || (a < b ? -1 : 1));
 }
 
@@ -58,19 +48,19 @@ export function processesIn(spec: Specification, lines: Iterable<ForeignLine>): 
 export function timeFields(spec: Specification): readonly string[] {
   const names = spec.has(TIMES) ? spec.constant(TIMES) : [];
   if (Array.isArray(names) && names.every((name) => typeof name === 'string')) return names;
-  throw new TlaError('usage', `${TIMES} in ${spec.path} must be a set of field names, such as {"ts"}`);
+  throw usageError(`${TIMES} in ${spec.path} must be a set of field names, such as {"ts"}`);
 }
 
 /** Returns the name of a line's event, if the module defines `TraceEventName`. */
-export function eventName(spec: Specification, state: State, { data }: ForeignLine): string | undefined {
+export function eventName(spec: Specification, state: State, { data }: ObjectLine): string | undefined {
   const name = spec.has(EVENT) ? orUndefined(() => spec.told(EVENT, data, state)) : undefined;
   return typeof name === 'string' ? name : undefined;
 }
 
 /** Translates a line. Returns undefined if the module skips it. @throws TlaError `evaluation` if the module does not understand it */
-export function foreignTurn(spec: Specification, state: State, { line, data }: ForeignLine): ForeignTurn | undefined {
+export function foreignTurn(spec: Specification, state: State, { line, data }: ObjectLine): ForeignTurn | undefined {
   const steps = spec.told(LINES, data, state);
-  if (!Array.isArray(steps) || !steps.every(isObject)) throw new TlaError('evaluation', `${LINES} is not a sequence of records`);
+  if (!Array.isArray(steps) || !steps.every(isFields)) throw new TlaError('evaluation', `${LINES} is not a sequence of records`);
   if (steps.length === 0) return undefined;
   const process = steps[0]?.process;
   if (typeof process !== 'string') throw new TlaError('evaluation', `${LINES} names no process as a string`);
@@ -79,15 +69,11 @@ export function foreignTurn(spec: Specification, state: State, { line, data }: F
     action: String(action),
     taken: true,
     parameters,
-    message: isObject(m) ? m : undefined,
-    sent: isObject(sent) ? sent : undefined,
-    seen: isObject(seen) ? seen : {},
+    message: isFields(m) ? m : undefined,
+    sent: isFields(sent) ? sent : undefined,
+    seen: isFields(seen) ? seen : {},
     disk: {},
     isFirst: false,
   }));
   return { process, events };
-}
-
-function listOf(x: Json): readonly Json[] {
-  return Array.isArray(x) ? x : [];
 }

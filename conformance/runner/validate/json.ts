@@ -1,23 +1,18 @@
 /** Converts and compares a log's JSON values and TLA+ values. A JSON array can mean either a sequence or a set in any order. */
 
-import { type Heap, K_BOOL, K_INT, K_LONG, K_MODEL, K_REC, K_SEQ, K_SET, K_STR } from '../../checker/internal.ts';
-import { recordOf, sequenceOf } from '../../traces/index.ts';
-
-/** A JSON value from a log. */
-export type Json = null | boolean | number | string | readonly Json[] | { readonly [name: string]: Json };
-
-export function isObject(x: Json | undefined): x is { readonly [name: string]: Json } {
-  return typeof x === 'object' && x !== null && !Array.isArray(x);
-}
+import { type Heap, K_LONG, K_REC, K_SEQ, K_SET } from '../../checker/internal.ts';
+import { recordOf, scalarOf, sequenceOf } from '../../traces/index.ts';
+import { isFields, isList, type Json } from '../adapters/contract.ts';
+import { elementsOf } from '../compare/tla.ts';
 
 /** JSON text that does not depend on the order of keys. */
 export function sortedJson(x: Json): string {
-  return JSON.stringify(x, (_, y: Json) => (isObject(y) ? Object.fromEntries(Object.entries(y).sort(([a], [b]) => (a < b ? -1 : 1))) : y));
+  return JSON.stringify(x, (_, y: Json) => (isFields(y) ? Object.fromEntries(Object.entries(y).sort(([a], [b]) => (a < b ? -1 : 1))) : y));
 }
 
 /** Merges objects into one object, or lists into one sorted list without duplicates. */
 export function union(parts: readonly Json[]): Json {
-  return parts.some(isObject) ? Object.assign({}, ...parts) : [...new Set(parts.flat())].sort();
+  return parts.some(isFields) ? Object.assign({}, ...parts) : [...new Set(parts.flat())].sort();
 }
 
 /** Converts JSON to a TLA+ value. Arrays become sequences. */
@@ -26,7 +21,7 @@ export function fromJson(heap: Heap, x: Json): number {
   if (typeof x === 'number') return (x | 0) === x ? heap.int(x) : heap.str(String(x));
   if (typeof x === 'boolean') return x ? 2 : 0;
   if (x === null) return heap.str('null');
-  if (isObject(x)) return recordOf(heap, new Map(Object.entries(x).map(([name, y]) => [name, fromJson(heap, y)])));
+  if (isFields(x)) return recordOf(heap, new Map(Object.entries(x).map(([name, y]) => [name, fromJson(heap, y)])));
   return sequenceOf(
     heap,
     x.map((y) => fromJson(heap, y)),
@@ -36,14 +31,6 @@ export function fromJson(heap: Heap, x: Json): number {
 /** Converts a TLA+ value to JSON. */
 export function toJson(heap: Heap, id: number): Json {
   switch (heap.kind(id)) {
-    case K_INT:
-      return heap.intVal(id);
-    case K_BOOL:
-      return id === 2;
-    case K_STR:
-      return heap.strVal(id);
-    case K_MODEL:
-      return heap.modelName(id);
     case K_SET:
       return elementsOf(heap, id).map((e) => toJson(heap, e));
     case K_SEQ:
@@ -52,7 +39,7 @@ export function toJson(heap: Heap, id: number): Json {
     case K_REC:
       return recordJson(heap, id);
     default:
-      return heap.toText(id);
+      return scalarOf(heap, id) ?? heap.toText(id);
   }
 }
 
@@ -62,37 +49,20 @@ function recordJson(heap: Heap, id: number): Json {
   return Object.fromEntries(fields.sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-/** The elements of a set. */
-export function elementsOf(heap: Heap, set: number): readonly number[] {
-  return Array.from({ length: heap.size(set) }, (_, i) => heap.elem(set, i));
-}
-
 /** Returns true if the JSON matches the value. Record fields that the JSON omits may have any value. */
 export function matches(heap: Heap, x: Json, id: number): boolean {
   switch (heap.kind(id)) {
-    case K_INT:
-      return x === heap.intVal(id);
-    case K_BOOL:
-      return x === (id === 2);
-    case K_STR:
-      return x === heap.strVal(id);
-    case K_MODEL:
-      return x === heap.modelName(id);
     case K_SET:
       return isList(x) && matchesSet(heap, x, id);
     case K_SEQ:
     case K_LONG:
-      if (isObject(x)) return heap.len(id) === 0 && Object.keys(x).length === 0;
+      if (isFields(x)) return heap.len(id) === 0 && Object.keys(x).length === 0;
       return isList(x) && x.length === heap.len(id) && x.every((y, i) => matches(heap, y, heap.at(id, i + 1)));
     case K_REC:
-      return isObject(x) && Object.entries(x).every(([name, y]) => matchesField(heap, y, id, name));
+      return isFields(x) && Object.entries(x).every(([name, y]) => matchesField(heap, y, id, name));
     default:
-      return x === heap.toText(id);
+      return x === (scalarOf(heap, id) ?? heap.toText(id));
   }
-}
-
-function isList(x: Json): x is readonly Json[] {
-  return Array.isArray(x);
 }
 
 function matchesSet(heap: Heap, x: readonly Json[], set: number): boolean {
@@ -113,21 +83,13 @@ function matchesField(heap: Heap, x: Json, record: number, name: string): boolea
 
 /** Returns a lookup key for JSON. A matching TLA+ value has the same key, but different values may share a key too. */
 export function keyOfJson(x: Json): string {
-  if (isObject(x)) return recordKey(Object.entries(x).map(([name, y]) => [name, keyOfJson(y)]));
+  if (isFields(x)) return recordKey(Object.entries(x).map(([name, y]) => [name, keyOfJson(y)]));
   return isList(x) ? listKey(x.map(keyOfJson)) : String(x);
 }
 
 /** Returns the key of a TLA+ value, to compare with `keyOfJson`. */
 export function keyOfValue(heap: Heap, id: number): string {
   switch (heap.kind(id)) {
-    case K_INT:
-      return String(heap.intVal(id));
-    case K_BOOL:
-      return String(id === 2);
-    case K_STR:
-      return heap.strVal(id);
-    case K_MODEL:
-      return heap.modelName(id);
     case K_SET:
       return listKey(elementsOf(heap, id).map((e) => keyOfValue(heap, e)));
     case K_SEQ:
@@ -136,7 +98,7 @@ export function keyOfValue(heap: Heap, id: number): string {
     case K_REC:
       return recordKey(heap.shapeFields(heap.domain(id)).map((name, i) => [heap.strVal(name), keyOfValue(heap, heap.fnValue(id, i))]));
     default:
-      return heap.toText(id);
+      return String(scalarOf(heap, id) ?? heap.toText(id));
   }
 }
 

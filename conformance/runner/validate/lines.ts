@@ -1,10 +1,8 @@
 /** Parses the lines of a log as JSON objects. Only a line that a crash truncated is skipped, and each skipped line gets a note. */
 
-import { TlaError } from '../../checker/internal.ts';
+import { type TlaError, usageError } from '../../checker/internal.ts';
 import { hasInvalidBytes, NOT_UTF8 } from '../../support/index.ts';
-import { isObject, type Json } from './json.ts';
-
-export type Fields = { readonly [name: string]: Json };
+import { type Fields, isFields, type Json } from '../adapters/contract.ts';
 
 export interface LogSource {
   /** The log's name in reports, usually the path of the file. */
@@ -15,7 +13,7 @@ export interface LogSource {
   readonly onNote?: ((note: string) => void) | undefined;
 }
 
-interface ObjectLine {
+export interface ObjectLine {
   /** The 1-based line number. */
   readonly line: number;
   readonly data: Fields;
@@ -35,7 +33,7 @@ const GZIP = '\u001f\udc8b';
 
 /** @throws TlaError `usage` for a malformed line */
 export function* objectLines({ name, lines, onNote }: LogSource, format: Format = {}): Generator<ObjectLine, void, void> {
-  const refusal = (at: number, why: string): TlaError => new TlaError('usage', `${name}:${at}: this line ${why}`);
+  const refusal = (at: number, why: string): TlaError => usageError(`${name}:${at}: this line ${why}`);
   const skip = (at: number): void => onNote?.(`${name}:${at}: this line is skipped, because it was cut off, probably by a crash`);
   let line = 0;
   let isFirst = true;
@@ -43,7 +41,7 @@ export function* objectLines({ name, lines, onNote }: LogSource, format: Format 
   for (const text of lines) {
     line += 1;
     if (text.trim() === '') continue;
-    if (line === 1 && text.startsWith(GZIP)) throw new TlaError('usage', `${name} is compressed; unpack it, or name it as <(zcat FILE)`);
+    if (line === 1 && text.startsWith(GZIP)) throw usageError(`${name} is compressed; unpack it, or name it as <(zcat FILE)`);
     const data = format.shortcut?.(text) ?? parsed(text);
     if (torn !== undefined) {
       if (data === undefined || format.followsCrash?.(data) !== true)
@@ -66,7 +64,7 @@ export function* objectLines({ name, lines, onNote }: LogSource, format: Format 
 export function parsed(text: string): Fields | undefined {
   try {
     const x: Json = JSON.parse(text);
-    return isObject(x) ? x : undefined;
+    return isFields(x) ? x : undefined;
   } catch {
     return undefined;
   }

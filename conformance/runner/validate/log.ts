@@ -1,10 +1,11 @@
 /** Reads trace logs turn by turn. docs/trace-log.md describes the format. */
 
-import { TlaError } from '../../checker/internal.ts';
-import { isObject, sortedJson, union } from './json.ts';
-import { type Fields, type LogSource, objectLines, parsed } from './lines.ts';
+import { type TlaError, usageError } from '../../checker/internal.ts';
+import { type Fields, isFields } from '../adapters/contract.ts';
+import { sortedJson, union } from './json.ts';
+import { type LogSource, objectLines, parsed } from './lines.ts';
 
-export type { Fields, LogSource };
+export type { LogSource };
 
 /** The first line of a log, and of each part that was written after a restart. */
 interface Header {
@@ -107,8 +108,7 @@ export class ProcessLog implements Log {
       if (entry.k === 'other') continue;
       const event = isFirst ? { ...entry.event, isFirst } : entry.event;
       if (isFirst && !event.taken)
-        throw new TlaError(
-          'usage',
+        throw usageError(
           `${this.name}:${event.line}: the first line after a start must show all variables, so its action must have been taken`,
         );
       isFirst = false;
@@ -123,11 +123,11 @@ export class ProcessLog implements Log {
 }
 
 function addsNames({ names, action }: Fields): boolean {
-  return isObject(names) && action === undefined;
+  return isFields(names) && action === undefined;
 }
 
 function noHeader(name: string): TlaError {
-  return new TlaError('usage', `${name} is not a trace log: its first line must be a JSON object with "trace"`);
+  return usageError(`${name} is not a trace log: its first line must be a JSON object with "trace"`);
 }
 
 function* entriesOf(source: LogSource, group: number): Generator<Entry, void, void> {
@@ -143,8 +143,7 @@ function* entriesOf(source: LogSource, group: number): Generator<Entry, void, vo
       const header = headerOf(data, `${name}:${line}`);
       first ??= header;
       if (header.process !== first.process)
-        throw new TlaError(
-          'usage',
+        throw usageError(
           `${name}:${line}: a log of ${header.process} begins inside the log of ${first.process}; each process needs its own file`,
         );
       yield { k: 'header', header };
@@ -165,10 +164,7 @@ function otherGroup(text: string, group: number, groups: number): Fields | undef
 /** Returns a line's group. A group that the header does not list is an error, because its lines would never be validated. */
 function groupOf({ g = 0 }: Fields, { groups }: Header, name: string, line: number): number {
   if (typeof g === 'number' && groups[g] !== undefined) return g;
-  throw new TlaError(
-    'usage',
-    `${name}:${line}: "g" is ${JSON.stringify(g)}, but must be a number below ${groups.length}, the number of groups`,
-  );
+  throw usageError(`${name}:${line}: "g" is ${JSON.stringify(g)}, but must be a number below ${groups.length}, the number of groups`);
 }
 
 /** Returns a line's turn. A line without the field `turn` is a turn of its own. */
@@ -178,22 +174,19 @@ function turnOf({ turn }: Fields, number: number): number {
 
 function headerOf({ trace, protocol, process, groups }: Fields, place: string): Header {
   if (trace !== VERSION)
-    throw new TlaError(
-      'usage',
-      `${place}: this is a trace log of version ${JSON.stringify(trace)}, but this program reads version ${VERSION}`,
-    );
-  if (typeof protocol !== 'string' || typeof process !== 'string' || !Array.isArray(groups) || !groups.every(isObject))
-    throw new TlaError('usage', `${place}: the first line of a trace log needs "protocol", "process" and "groups"`);
+    throw usageError(`${place}: this is a trace log of version ${JSON.stringify(trace)}, but this program reads version ${VERSION}`);
+  if (typeof protocol !== 'string' || typeof process !== 'string' || !Array.isArray(groups) || !groups.every(isFields))
+    throw usageError(`${place}: the first line of a trace log needs "protocol", "process" and "groups"`);
   return { protocol, process, groups };
 }
 
 function eventOf(data: Fields, name: string, line: number): Event {
   const { g: _, turn: _turn, action, taken, m, seen, disk, ...parameters } = data;
-  if (typeof action !== 'string') throw new TlaError('usage', `${name}:${line}: this line has no "action"`);
-  if (taken !== undefined && typeof taken !== 'boolean') throw new TlaError('usage', `${name}:${line}: "taken" must be true or false`);
-  if (m !== undefined && !isObject(m)) throw new TlaError('usage', `${name}:${line}: "m" must be an object, the message`);
-  if (seen !== undefined && !isObject(seen)) throw new TlaError('usage', `${name}:${line}: "seen" must be an object`);
-  if (disk !== undefined && !isObject(disk)) throw new TlaError('usage', `${name}:${line}: "disk" must be an object`);
+  if (typeof action !== 'string') throw usageError(`${name}:${line}: this line has no "action"`);
+  if (taken !== undefined && typeof taken !== 'boolean') throw usageError(`${name}:${line}: "taken" must be true or false`);
+  if (m !== undefined && !isFields(m)) throw usageError(`${name}:${line}: "m" must be an object, the message`);
+  if (seen !== undefined && !isFields(seen)) throw usageError(`${name}:${line}: "seen" must be an object`);
+  if (disk !== undefined && !isFields(disk)) throw usageError(`${name}:${line}: "disk" must be an object`);
   return { line, action, taken: taken !== false, parameters, message: m, seen: seen ?? {}, disk: disk ?? {}, isFirst: false };
 }
 
@@ -209,7 +202,7 @@ function namesIn(logs: readonly ProcessLog[], groups: number): readonly Fields[]
     const added = lines
       .filter(({ g = 0 }) => g === group)
       .map(({ names }) => names)
-      .filter(isObject);
+      .filter(isFields);
     const all = [...added, ...logs.map(({ header }) => header.groups[group] ?? {})];
     const constants = new Set(added.flatMap(Object.keys));
     return Object.fromEntries([...constants].map((name) => [name, union(all.map((fields) => fields[name] ?? []))]));
@@ -219,17 +212,16 @@ function namesIn(logs: readonly ProcessLog[], groups: number): readonly Fields[]
 /** Combines the headers of a cluster's logs, which it reads to the end. @throws TlaError `usage` if they disagree, or share a process */
 export function commonHeader(logs: readonly ProcessLog[]): CommonHeader {
   const [first] = logs;
-  if (first === undefined) throw new TlaError('usage', 'there are no logs');
+  if (first === undefined) throw usageError('there are no logs');
   const names = namesIn(logs, first.header.groups.length);
   const withNames = (header: Header): readonly Fields[] => header.groups.map((constants, g) => ({ ...constants, ...names[g] }));
   const [{ protocol }, groups] = [first.header, withNames(first.header)];
   const constants = sortedJson([protocol, groups]);
   logs.forEach(({ name, header }, n) => {
     const same = logs.findIndex((log) => log.header.process === header.process);
-    if (same < n)
-      throw new TlaError('usage', `${logs[same]?.name} and ${name} are both from ${header.process}, but a process has only one log`);
+    if (same < n) throw usageError(`${logs[same]?.name} and ${name} are both from ${header.process}, but a process has only one log`);
     if (sortedJson([header.protocol, withNames(header)]) !== constants)
-      throw new TlaError('usage', `${first.name} and ${name} have different constants, so their servers cannot be in one cluster`);
+      throw usageError(`${first.name} and ${name} have different constants, so their servers cannot be in one cluster`);
   });
   return { protocol, groups, processes: logs.map(({ header }) => header.process) };
 }

@@ -1,9 +1,8 @@
 /** Stores the messages that were sent, so that they can be found by the fields that a receiver's log shows. */
 import { type Heap, spread } from '../../checker/internal.ts';
-import { fromJson, type Json, keyOfJson, keyOfValue, matches } from './json.ts';
-
-/** The fields of a message that a log shows. */
-export type Told = { readonly [name: string]: Json };
+import { getOrCompute } from '../../support/index.ts';
+import type { Fields } from '../adapters/contract.ts';
+import { fromJson, keyOfJson, keyOfValue, matches } from './json.ts';
 
 /** A sent message that differs from a logged one in exactly one field. */
 export interface Near {
@@ -30,10 +29,10 @@ export class Network {
   /** The indexes, keyed by their field names. There are few, because a log shows the same fields for all messages of one kind. */
   private readonly indexes: Map<string, Index> = new Map();
   /** Caches lookup keys, because a process that waits for a message looks it up repeatedly. */
-  private readonly asked: WeakMap<Told, { readonly index: Index; readonly key: number }> = new WeakMap();
+  private readonly asked: WeakMap<Fields, { readonly index: Index; readonly key: number }> = new WeakMap();
 
   /** The messages that are treated as sent although they were not. */
-  private readonly assumed: Map<Told, number> = new Map();
+  private readonly assumed: Map<Fields, number> = new Map();
 
   constructor(heap: Heap, forgotten: Forgotten = new Forgotten()) {
     [this.heap, this.forgotten] = [heap, forgotten];
@@ -45,19 +44,19 @@ export class Network {
   }
 
   /** Returns the messages that match the logged fields, except those that have been forgotten. */
-  find(logged: Told): readonly number[] {
+  find(logged: Fields): readonly number[] {
     const sent = this.sent(logged);
     const assumed = sent.length > 0 ? undefined : this.assumed.get(logged);
     return assumed === undefined ? sent : [assumed];
   }
 
   /** Treats a logged message as sent from now on. @param as the value to use for it */
-  assume(logged: Told, as: number = fromJson(this.heap, logged)): void {
+  assume(logged: Fields, as: number = fromJson(this.heap, logged)): void {
     this.assumed.set(logged, as);
   }
 
   /** Returns the most recently sent message that matches all but one of the logged fields. */
-  nearest(logged: Told): Near | undefined {
+  nearest(logged: Fields): Near | undefined {
     const { heap } = this;
     for (const message of [...this.messages].reverse()) {
       const others = Object.keys(logged).filter((name) => !matches(heap, { [name]: logged[name] ?? null }, message));
@@ -69,12 +68,12 @@ export class Network {
   }
 
   /** Returns true if the message was really sent, not merely assumed. */
-  isSent(logged: Told): boolean {
+  isSent(logged: Fields): boolean {
     return this.sent(logged).length > 0;
   }
 
   /** Returns true if a message that is not found may have been sent and then forgotten. */
-  mayBeForgotten(logged: Told): boolean {
+  mayBeForgotten(logged: Fields): boolean {
     const { index, key } = this.questionFor(logged);
     return this.forgotten.mayHave(index.question, key);
   }
@@ -108,18 +107,16 @@ export class Network {
     }
   }
 
-  private sent(logged: Told): readonly number[] {
+  private sent(logged: Fields): readonly number[] {
     const { index, key } = this.questionFor(logged);
     return index.known.get(key)?.filter((m) => matches(this.heap, logged, m)) ?? [];
   }
 
-  private questionFor(logged: Told): { readonly index: Index; readonly key: number } {
-    const known = this.asked.get(logged);
-    if (known !== undefined) return known;
-    const index = this.indexFor(Object.keys(logged));
-    const question = { index, key: hashOfText(index.fields.map((f) => keyOfJson(logged[f] ?? null)).join()) };
-    this.asked.set(logged, question);
-    return question;
+  private questionFor(logged: Fields): { readonly index: Index; readonly key: number } {
+    return getOrCompute(this.asked, logged, () => {
+      const index = this.indexFor(Object.keys(logged));
+      return { index, key: hashOfText(index.fields.map((f) => keyOfJson(logged[f] ?? null)).join()) };
+    });
   }
 
   private indexFor(fields: readonly string[]): Index {
@@ -196,12 +193,10 @@ class Forgotten {
   /** Returns the question for these fields, creating it if necessary. */
   questionBy(fields: readonly string[]): Question {
     const name = fields.join();
-    const known = this.questions.get(name);
-    if (known !== undefined) return known;
-    const isLate = [...this.shapes.values()].some((shape) => fields.every((f) => shape.has(f)));
-    const question = { salt: hashOfText(name) | 0, isLate };
-    this.questions.set(name, question);
-    return question;
+    return getOrCompute(this.questions, name, () => {
+      const isLate = [...this.shapes.values()].some((shape) => fields.every((f) => shape.has(f)));
+      return { salt: hashOfText(name) | 0, isLate };
+    });
   }
 
   /** Adds a forgotten message. @param key the hash of the message's values for the question's fields */

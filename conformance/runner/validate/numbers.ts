@@ -1,7 +1,6 @@
 /** Handles the numbers of a log that the specification cannot compute with, because its integers have 32 bits. */
 
-import { isObject, type Json } from './json.ts';
-import type { Fields } from './lines.ts';
+import { type Fields, isFields, type Json } from '../adapters/contract.ts';
 
 /** Rewrites the times in a log's lines, such as epoch milliseconds, so that they count from the first time. */
 export class RelativeTimes {
@@ -24,7 +23,7 @@ export class RelativeTimes {
   }
 
   private timesIn(x: Json, isTime: boolean): readonly number[] {
-    if (isObject(x)) return Object.entries(x).flatMap(([name, y]) => this.timesIn(y, this.fields.has(name)));
+    if (isFields(x)) return Object.entries(x).flatMap(([name, y]) => this.timesIn(y, this.fields.has(name)));
     if (Array.isArray(x)) return x.flatMap((y) => this.timesIn(y, isTime));
     return isTime && isShifted(x) ? [x] : [];
   }
@@ -34,7 +33,7 @@ export class RelativeTimes {
   }
 
   private shifted(x: Json, isTime: boolean): Json {
-    if (isObject(x)) return this.shiftedFields(x);
+    if (isFields(x)) return this.shiftedFields(x);
     if (Array.isArray(x)) return x.map((y) => this.shifted(y, isTime));
     return isTime && isShifted(x) ? x - (this.origin ?? 0) : x;
   }

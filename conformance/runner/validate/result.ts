@@ -1,5 +1,5 @@
 /** The results of validating logs. */
-import type { Json } from './json.ts';
+import type { Json } from '../adapters/contract.ts';
 
 /** A variable whose logged value differs from its value in the specification. */
 export interface Difference {

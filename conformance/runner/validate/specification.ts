@@ -28,10 +28,13 @@ import {
   plainLayout,
   type Source,
   TlaError,
+  usageError,
 } from '../../checker/internal.ts';
 import { recordOf, setOf } from '../../traces/index.ts';
-import { elementsOf, fromJson, isObject, type Json, toJson } from './json.ts';
-import type { Event, Fields } from './log.ts';
+import { type Fields, isFields, type Json } from '../adapters/contract.ts';
+import { elementsOf } from '../compare/tla.ts';
+import { fromJson, toJson } from './json.ts';
+import type { Event } from './log.ts';
 import type { FalseGuard } from './result.ts';
 
 const STEP = 'TraceStep';
@@ -82,7 +85,7 @@ const NAME = 'TraceRun';
 function expression(x: Json, key = 'TheHeaderKey'): string {
   if (typeof x === 'string') return JSON.stringify(x);
   if (typeof x === 'boolean') return x ? 'TRUE' : 'FALSE';
-  if (!isObject(x)) return typeof x === 'object' && x !== null ? `<<${x.map((y) => expression(y, key)).join(', ')}>>` : String(x);
+  if (!isFields(x)) return typeof x === 'object' && x !== null ? `<<${x.map((y) => expression(y, key)).join(', ')}>>` : String(x);
   // This is not written as a record, because a key such as "node-1" is no identifier.
   const cases = Object.entries(x).map(([name, y]) => `${key} = ${expression(name)} -> ${expression(y, `${key}_`)}`);
   const domain = Object.keys(x).map((name) => expression(name));
@@ -161,10 +164,7 @@ export class Specification {
     this.row = new Int32Array(variables.length);
     const [first, ...others] = initialStatesOf(this.program);
     if (first === undefined || others.length > 0)
-      throw new TlaError(
-        'usage',
-        `${files.spec.path} must have one initial state; it has ${others.length + (first === undefined ? 0 : 1)}`,
-      );
+      throw usageError(`${files.spec.path} must have one initial state; it has ${others.length + (first === undefined ? 0 : 1)}`);
     this.initial = first;
     this.listen(this.program);
     // Fix the order of names now, because values later move to a new heap (`renewed`) that meets the logs' strings in another order.
@@ -253,12 +253,6 @@ export class Specification {
       .map(({ at, text, ...counts }) => ({ at, text, true: counts.true, false: counts.false }));
   }
 
-  /** Returns the guards that were false, to explain why `steps` found no step. */
-  falseGuards(state: State, process: number, event: Event, message: number | undefined): readonly FalseGuard[] {
-    const guards = this.guards(state, process, event, message);
-    return guards.filter((g) => g.false > 0).map(({ at, text }) => ({ at, text }));
-  }
-
   /** Evaluates a definition in a state, with a JSON argument and a JSON result. */
   told(definition: string, data: Json, state: State): Json {
     const { heap, program } = this;
@@ -287,7 +281,7 @@ export class Specification {
     const changed = [...state];
     heap.shapeFields(heap.domain(record)).forEach((name, n) => {
       const at = this.variables.get(heap.strVal(name));
-      if (at === undefined) throw new TlaError('usage', `${definition} gives a value to ${heap.strVal(name)}, which is not a variable`);
+      if (at === undefined) throw usageError(`${definition} gives a value to ${heap.strVal(name)}, which is not a variable`);
       changed[at] = heap.fnValue(record, n);
     });
     return changed;

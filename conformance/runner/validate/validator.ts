@@ -6,12 +6,14 @@
 
 import { TlaError, unpackValues, ValuePacker } from '../../checker/internal.ts';
 import { oneLine } from '../../support/index.ts';
+import type { Fields } from '../adapters/contract.ts';
 import { Explainer, type Explanation, type Shown } from './explain.ts';
-import { eventName, type ForeignLine, foreignTurn, timeFields } from './foreign.ts';
+import { eventName, foreignTurn, timeFields } from './foreign.ts';
+import type { ObjectLine } from './lines.ts';
 import type { Event, Log, Turn } from './log.ts';
-import { type Near, Network, type Told } from './network.ts';
+import { type Near, Network } from './network.ts';
 import { numberProblem, RelativeTimes } from './numbers.ts';
-import type { Difference, Unexplained, UnknownEvent, ValidationResult } from './result.ts';
+import type { Unexplained, UnknownEvent, ValidationResult } from './result.ts';
 import type { Specification, State, Step } from './specification.ts';
 
 interface Process {
@@ -27,7 +29,7 @@ interface Process {
 interface Waiting {
   readonly process: Process;
   readonly event: Event;
-  readonly message: Told;
+  readonly message: Fields;
   /** A similar message that was sent and may be the intended one. */
   readonly near: Near | undefined;
 }
@@ -72,7 +74,7 @@ export interface ValidatorOptions extends Limits {
   /** True if the logs are complete, so a message that they do not send was never sent. A killed server's log may lack its last lines. */
   readonly areWhole: boolean;
   /** The lines of a log in another format, which all processes share. */
-  readonly foreign: Iterator<ForeignLine, void, void> | undefined;
+  readonly foreign: Iterator<ObjectLine, void, void> | undefined;
   readonly foreignName: string;
   /** Called for each explained event, in the order of the behaviour that is found. */
   readonly onExplained: ((explained: ExplainedEvent) => void) | undefined;
@@ -195,7 +197,7 @@ export class Validator {
   }
 
   /** Takes the next line of a shared log. Its lines are totally ordered, so no other line can go first. */
-  private takeLine(lines: Iterator<ForeignLine, void, void>): boolean {
+  private takeLine(lines: Iterator<ObjectLine, void, void>): boolean {
     const { value } = lines.next();
     if (value === undefined) return false;
     const turn = this.meaningOf(value);
@@ -214,7 +216,7 @@ export class Validator {
     return true;
   }
 
-  private meaningOf(line: ForeignLine): ReturnType<typeof foreignTurn> {
+  private meaningOf(line: ObjectLine): ReturnType<typeof foreignTurn> {
     try {
       return foreignTurn(this.spec, this.state, { ...line, data: this.times.of(line.data) });
     } catch (error) {
@@ -223,7 +225,7 @@ export class Validator {
     }
   }
 
-  private notUnderstood(line: ForeignLine, why: string): Unknown {
+  private notUnderstood(line: ObjectLine, why: string): Unknown {
     const event = eventName(this.spec, this.state, line);
     const what = event === undefined ? JSON.stringify(line.data).replace(/(?<=^.{300}).+/s, '...') : JSON.stringify(event);
     const at = { file: this.options.foreignName, line: line.line, event };
@@ -320,13 +322,18 @@ export class Validator {
           continue;
         }
         this.reportExplained(process, events, steps);
-        return this.notTaken(process, event, this.explainer.differences(event, left, shown));
+        const differences = this.explainer.differences(event, left, shown);
+        const message = 'the specification allows this action here, but the server did not take it';
+        // It counts as a violation, so that `pretend` does not blame the server if an assumed message merely came too early.
+        throw this.unexplained(process, event, message, { differences }, 'violation');
       }
       const found = this.explainer.explain(process.id, state, event, shown);
       const { step } = found;
       if (step === undefined || step.violated.length > 0) {
         this.reportExplained(process, events, steps);
-        return step === undefined ? this.stuck(process, state, event, found, shown) : this.violated(process, event, step.violated);
+        if (step === undefined) return this.stuck(process, state, event, found, shown);
+        const message = `the specification allows this step, which violates ${step.violated.join(', ')}`;
+        throw this.unexplained(process, event, message, {}, 'violation');
       }
       state = step.state;
       shown = found.shown;
@@ -370,24 +377,6 @@ export class Validator {
     throw this.unexplained(process, event, `the specification and the log disagree on ${names} after this action`, { differences });
   }
 
-  /**
-   * Reports an allowed action that the server did not take. It counts as a violation, so `pretend` does not blame the server if an
-   * assumed message merely came too early.
-   */
-  private notTaken(process: Process, event: Event, differences: readonly Difference[]): never {
-    throw this.unexplained(
-      process,
-      event,
-      'the specification allows this action here, but the server did not take it',
-      { differences },
-      'violation',
-    );
-  }
-
-  private violated(process: Process, event: Event, properties: readonly string[]): never {
-    throw this.unexplained(process, event, `the specification allows this step, which violates ${properties.join(', ')}`, {}, 'violation');
-  }
-
   /** Called when every process is blocked, which means that some log receives a message that was never sent. */
   private missing(): never {
     const waiting = this.processes.flatMap((process) =>
@@ -428,7 +417,7 @@ export class Validator {
   }
 
   /** Returns the possible senders of a message: the other processes that it names, or all other processes if it names none. */
-  private sendersOf(message: Told, receiver: Process): readonly string[] {
+  private sendersOf(message: Fields, receiver: Process): readonly string[] {
     const { process, groups } = receiver.log.header;
     // A constant that lists the receiver is assumed to be a list of processes.
     const lists = Object.values(groups[this.group] ?? {}).filter((x) => Array.isArray(x) && x.includes(process));
@@ -448,7 +437,7 @@ export class Validator {
     this.renewAt = Number.POSITIVE_INFINITY;
     this.onExplained = undefined;
     // If a sent message differs in only one field, assume that it was meant, so that the other processes can proceed.
-    const guessed = new Set<Told>();
+    const guessed = new Set<Fields>();
     for (const { message, near } of waiting) {
       if (near !== undefined) guessed.add(message);
       this.network.assume(message, near?.message);
@@ -470,7 +459,7 @@ export class Validator {
    * @param guessed the logged messages that are replaced by a similar sent one; a guess that fails falls back to the logged fields
    * @returns the waiting events of this turn, if the turn cannot be explained
    */
-  private pretend(process: Process, waiting: readonly Waiting[], guessed: Set<Told>): readonly Waiting[] {
+  private pretend(process: Process, waiting: readonly Waiting[], guessed: Set<Fields>): readonly Waiting[] {
     const { turn } = process;
     if (turn === undefined || !this.isReady(turn)) return [];
     try {

@@ -1,9 +1,8 @@
 /** The last line of `lockstep conform`, which states what was proved and within which bounds. */
 
-import type { Relation } from '../../runner/index.ts';
-import { auditText } from '../../runner/index.ts';
+import { auditText, type Relation } from '../../runner/index.ts';
 import type { Colors } from '../../runner/index-node.ts';
-import { counted, grouped, sumOf } from '../../support/index.ts';
+import { counted, groupBy, grouped, sumOf } from '../../support/index.ts';
 import { limitClaims } from './limits.ts';
 import { type ConformReport, type ModelReport, type Task, violationOf } from './model-report.ts';
 
@@ -77,8 +76,7 @@ function boundsOf(models: readonly ModelReport[]): string {
 /** Lists the names of a few models. For many models, it counts them by binding. */
 function namesOf(models: readonly ModelReport[]): string {
   if (models.length <= MAX_LISTED_MODELS) return models.map((m) => m.name).join(', ');
-  const titles = [...new Set(models.map((m) => m.binding))];
-  return titles.map((title) => `${title} (${counted(models.filter((m) => m.binding === title).length, 'model')})`).join(', ');
+  return [...groupBy(models, (m) => m.binding)].map(([title, own]) => `${title} (${counted(own.length, 'model')})`).join(', ');
 }
 
 export function total(models: readonly ModelReport[], f: (r: ModelReport['result']) => number): string {

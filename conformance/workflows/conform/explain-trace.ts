@@ -13,11 +13,12 @@ import {
   type Guard,
   guardText,
   type ReplayFailure,
+  reportModel,
   Sides,
   type StateValues,
   settingOf,
-  stateOf,
   type TraceResult,
+  typedAs,
 } from '../../runner/index.ts';
 import {
   guardAt,
@@ -30,7 +31,7 @@ import {
   sourceReader,
 } from '../../runner/index-node.ts';
 import type { ModelReport, TraceFailureDocument, TraceReport } from './model-report.ts';
-import { type Context, explain, explorerOf, reportModel, reportOf, styleFor } from './run.ts';
+import { type Context, explain, explorerOf, reportOf, styleFor } from './run.ts';
 
 /** The report of one trace on one model. @param inFull whether to explain a failure, which takes time */
 export function traceReport(run: Omit<Context, 'selected' | 'model'>, replayed: Replayed, inFull: boolean): ModelReport {
@@ -132,7 +133,7 @@ function inCode(
     }
     // A fresh instance of the code is needed, because an instance that has run may have cached its results.
     const sides = new Sides(on.program(), binding);
-    const from = stateOf<S>(state);
+    const from = typedAs<S>(state);
     const actions = [...sides.code.actions(from)].filter((action) => sides.labelFor(action, from).text === step);
     const type = actions[0]?.type ?? sides.actionTypes.find((name) => name === step.replace(/\(.*/s, ''));
     if (type === undefined) return { place: 'the binding maps no action of the code to this step in this state' };

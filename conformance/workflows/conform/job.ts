@@ -1,8 +1,14 @@
 /** Runs one job of `lockstep conform`, which compares a model or replays traces. Jobs and outcomes are plain data, so that they can pass between threads. */
 
 import { join, resolve, sep } from 'node:path';
-import type { Counted } from '../../checker/internal.ts';
-import { type BoundModel, DEFAULT_SEED, type LockstepProgress, refuseMisspelledOverrides, unreadParts } from '../../runner/index.ts';
+import {
+  type BoundModel,
+  DEFAULT_SEED,
+  type LockstepProgress,
+  refuseMisspelledOverrides,
+  stoppedResult,
+  unreadParts,
+} from '../../runner/index.ts';
 import {
   type Catalogue,
   expectedStates,
@@ -16,41 +22,13 @@ import {
   shownPath,
   withPlaces,
 } from '../../runner/index-node.ts';
+import { INTERRUPTED } from '../../support/index.ts';
 import { Interrupted, type JobContext } from '../../support/index-node.ts';
 import { catalogueFor } from './load.ts';
-import type { ModelReport, Search, Task, Walking } from './model-report.ts';
+import type { Job, ModelReport, Search, Walking } from './model-report.ts';
 import { loadSharedModel } from './modules.ts';
 import { replayFiles } from './replay-job.ts';
-import {
-  emptyReport,
-  explain,
-  INTERRUPTED,
-  OUT_OF_MEMORY,
-  reportOf,
-  runLive,
-  runModel,
-  stopped,
-  type TraceDraft,
-  type Watcher,
-} from './run.ts';
-
-/** One of the selected models, or some of the traces. */
-export interface Job {
-  /** The protocol or the file, as the user named it. */
-  readonly argument: string;
-  readonly model: string | undefined;
-  /** The position among the selected models. In a replay it is the number of the run instead, so that its jobs share loaded models. */
-  readonly index: number;
-  /** The name of the model, such as `paxos/default`. */
-  readonly name: string;
-  readonly task: Task;
-  /** Whether and how the guards of the specification are counted. */
-  readonly coverage: Counted;
-  readonly cwd: string;
-  readonly colors: boolean;
-  /** Whether to return the paths for `--export`. */
-  readonly exports?: boolean;
-}
+import { emptyReport, explain, OUT_OF_MEMORY, reportOf, runLive, runModel, type TraceDraft, type Watcher } from './run.ts';
 
 /** The result of a job. */
 export interface Outcome {
@@ -101,16 +79,10 @@ function defaultWalks({ walks }: BoundModel): Walking | undefined {
 export async function compare(
   catalogue: Catalogue,
   selected: Selected,
-  {
-    argument,
-    cwd,
-    colors,
-    coverage,
-    exports,
-    task: asked,
-  }: Pick<Job, 'argument' | 'cwd' | 'colors' | 'coverage' | 'exports'> & { readonly task: Search },
+  job: Pick<Job, 'argument' | 'cwd' | 'colors' | 'coverage' | 'exports'> & { readonly task: Search },
   watcher: Watcher,
 ): Promise<Outcome> {
+  const { argument, cwd, colors, coverage, exports, task: asked } = job;
   const walked = asked.mode === 'exhaustive' ? defaultWalks(selected.model) : undefined;
   const task = walked ?? asked;
   const paths = pathsOf(catalogue, selected, cwd);
@@ -120,7 +92,7 @@ export async function compare(
   refuseMisspelledOverrides(model, files.config);
   for (const warning of model.warnings) watcher.warn(warning);
   for (const { text } of selected.binding.open(unreadParts)) watcher.warn(text);
-  const soFar = (p: LockstepProgress | undefined) => (): ModelReport => reportOf(selected, spec, model, stopped(INTERRUPTED, p));
+  const soFar = (p: LockstepProgress | undefined) => (): ModelReport => reportOf(selected, spec, model, stoppedResult(INTERRUPTED, p));
   watcher.progress(undefined, soFar(undefined));
   const listener = { progress: (p: LockstepProgress) => watcher.progress(p, soFar(p)), warn: (text: string) => watcher.warn(text) };
   const states = task.mode === 'exhaustive' ? Math.min(expectedStates(catalogue, selected), task.maxStates ?? Number.POSITIVE_INFINITY) : 0;

@@ -5,11 +5,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type LockstepProgress, pathsFile } from '../../runner/index.ts';
 import { type Catalogue, expectedStates, selectModels } from '../../runner/index-node.ts';
-import { counted } from '../../support/index.ts';
+import { counted, INTERRUPTED } from '../../support/index.ts';
 import { shellLine, writeWhole } from '../../support/index-node.ts';
-import type { Job, Outcome } from './job.ts';
-import { byModel, type ModelReport, type Replaying } from './model-report.ts';
-import { emptyReport, INTERRUPTED } from './run.ts';
+import type { Outcome } from './job.ts';
+import { byModel, type Job, type ModelReport, type Replaying } from './model-report.ts';
+import { emptyReport } from './run.ts';
 import { runJobs } from './schedule.ts';
 
 /** Follows a run. Jobs are identified by the names of their models. */

@@ -1,5 +1,5 @@
 /** What the last line of `lockstep conform` adds to its verdict: what was compared and checked, and what was left out. */
-import { counted, grouped, sumOf } from '../../support/index.ts';
+import { counted, groupBy, grouped, sumOf } from '../../support/index.ts';
 import type { ConformReport, ModelReport } from './model-report.ts';
 
 /** A sentence shows this many properties or actions. The JSON lists them all. */
@@ -57,8 +57,7 @@ function sentencesFor(models: readonly ModelReport[]): readonly string[] {
   const summaries = models.flatMap((m) => m.result.live ?? []);
   const [{ compared = [], notCompared = [], neverTaken = [], deviations = {} } = {}] = summaries;
   const choices = models.flatMap((m) => m.result.choices ?? []);
-  const untaken = [...new Set(choices.map(({ action }) => action))].map((action) => {
-    const own = choices.filter((choice) => choice.action === action);
+  const untaken = [...groupBy(choices, ({ action }) => action)].map(([action, own]) => {
     const count = sumOf(own, (choice) => choice.count);
     return `${counted(count, 'result')} of ${action}, such as ${own[0]?.example}`;
   });

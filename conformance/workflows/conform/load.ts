@@ -4,8 +4,9 @@ import { existsSync } from 'node:fs';
 import { dirname, resolve, sep } from 'node:path';
 import { bindings } from '../../bindings/index.ts';
 import { usageError } from '../../checker/internal.ts';
-import { errorText, requireParts, titleOf } from '../../runner/index.ts';
+import { requireParts, titleOf } from '../../runner/index.ts';
 import { bindingsIn, type Catalogue, importBindings, modelsOf, packageRoot } from '../../runner/index-node.ts';
+import { messageOf } from '../../support/index.ts';
 
 /** Whether a name such as `raft/small` is a model of one of Lockstep's own protocols. */
 export function isOwnModel(name: string | undefined): boolean {
@@ -31,7 +32,7 @@ async function fileCatalogue(path: string, cwd: string): Promise<Catalogue> {
   if (!existsSync(file)) throw usageError(`The binding ${path} cannot be read: there is no such file or folder`);
   const exported = await importBindings(cwd, path).catch((error: unknown) => {
     if (file.endsWith('.json')) throw error;
-    throw usageError(`The binding ${path} cannot be loaded: ${errorText(error).replaceAll(`${cwd}${sep}`, '')}`);
+    throw usageError(`The binding ${path} cannot be loaded: ${messageOf(error).replaceAll(`${cwd}${sep}`, '')}`);
   });
   const found = bindingsIn(exported);
   for (const binding of found) binding.open(requireParts);

@@ -1,10 +1,10 @@
 /** The tasks and results of `lockstep conform`. All of them are plain data, because they pass between threads. */
 
-import { type AuditMode, mergeAudits, mergeCoverage } from '../../checker/internal.ts';
+import { type AuditMode, type Counted, mergeAudits, mergeCoverage } from '../../checker/internal.ts';
 import type { LeftOut } from '../../engines/index-node.ts';
 import type { Changes, DivergenceDocument, Guard, LockstepResult, Relation, SpaceTime, TraceResult } from '../../runner/index.ts';
 import type { ProtocolCoverage, TraceOrigin } from '../../runner/index-node.ts';
-import { counted } from '../../support/index.ts';
+import { counted, groupBy, sumOf } from '../../support/index.ts';
 
 interface Audited {
   readonly audit?: AuditMode | undefined;
@@ -32,6 +32,24 @@ export interface Replaying extends Audited {
   readonly config: string | undefined;
   /** The model checker that wrote the traces for this run. */
   readonly generated?: TraceOrigin | undefined;
+}
+
+/** One of the selected models, or some of the traces. */
+export interface Job {
+  /** The protocol or the file, as the user named it. */
+  readonly argument: string;
+  readonly model: string | undefined;
+  /** The position among the selected models. In a replay it is the number of the run instead, so that its jobs share loaded models. */
+  readonly index: number;
+  /** The name of the model, such as `paxos/default`. */
+  readonly name: string;
+  readonly task: Task;
+  /** Whether and how the guards of the specification are counted. */
+  readonly coverage: Counted;
+  readonly cwd: string;
+  readonly colors: boolean;
+  /** Whether to return the paths for `--export`. */
+  readonly exports?: boolean;
 }
 
 /** A task that explores the model itself, and needs no traces. */
@@ -150,8 +168,7 @@ export function violationOf({ verdict, models }: ConformReport): LockstepResult[
 /** The actions that no model of their binding took. */
 export function neverTaken(models: readonly ModelReport[]): readonly string[] {
   const out: string[] = [];
-  for (const binding of new Set(models.map((m) => m.binding))) {
-    const own = models.filter((m) => m.binding === binding);
+  for (const [binding, own] of groupBy(models, (m) => m.binding)) {
     const names = new Set(own.flatMap((m) => [...m.result.actions.keys()]));
     for (const name of names) if (own.every((m) => (m.result.actions.get(name) ?? 0) === 0)) out.push(`${binding}: ${name}`);
   }
@@ -160,13 +177,7 @@ export function neverTaken(models: readonly ModelReport[]): readonly string[] {
 
 /** Merges the reports for each model. Models keep the order in which they first appear. */
 export function byModel(reports: readonly ModelReport[]): readonly ModelReport[] {
-  const groups = new Map<string, [ModelReport, ...ModelReport[]]>();
-  for (const report of reports) {
-    const group = groups.get(report.name);
-    if (group === undefined) groups.set(report.name, [report]);
-    else group.push(report);
-  }
-  return [...groups.values()].map(mergeReports);
+  return [...groupBy(reports, ({ name }) => name).values()].map(mergeReports);
 }
 
 /** A divergence between code and specification takes precedence over a trace that both refuse. */
@@ -193,10 +204,10 @@ function mergeReports(reports: readonly [ModelReport, ...ModelReport[]]): ModelR
     verdict: worst.result.verdict,
     message: worst.result.message,
     complete: false,
-    states: results.reduce((sum, r) => sum + r.states, 0),
-    transitions: results.reduce((sum, r) => sum + r.transitions, 0),
+    states: sumOf(results, (r) => r.states),
+    transitions: sumOf(results, (r) => r.transitions),
     depth: results.reduce((most, r) => Math.max(most, r.depth), 0),
-    seconds: results.reduce((sum, r) => sum + r.seconds, 0),
+    seconds: sumOf(results, (r) => r.seconds),
     actions,
     ...(first.result.oneWay === undefined ? {} : { oneWay: true }),
     ...(live && { live: { ...live, limits } }),

@@ -1,25 +1,13 @@
 /** Replays the files of one job. */
 
-import type { Counted } from '../../checker/internal.ts';
 import { readTraceFile } from '../../engines/index-node.ts';
 import type { LockstepProgress } from '../../runner/index.ts';
 import { type Catalogue, type ReplayModel, Session } from '../../runner/index-node.ts';
+import { INTERRUPTED } from '../../support/index.ts';
 import { traceReport } from './explain-trace.ts';
 import { catalogueFor } from './load.ts';
-import { byModel, EXPLAINED, type ModelReport, type Replaying } from './model-report.ts';
-import { emptyReport, INTERRUPTED, type Watcher, withinLimits } from './run.ts';
-
-interface ReplayJob {
-  readonly argument: string;
-  readonly model: string | undefined;
-  readonly name: string;
-  readonly task: Replaying;
-  readonly coverage: Counted;
-  readonly cwd: string;
-  readonly colors: boolean;
-  /** Identifies the run. A new run loads the models again, because their files may have changed. */
-  readonly index: number;
-}
+import { byModel, EXPLAINED, type Job, type ModelReport, type Replaying } from './model-report.ts';
+import { emptyReport, limitOf, type Watcher } from './run.ts';
 
 /** Traces add values to the models, so the models are loaded again when their values exceed this many bytes. */
 const MAX_BYTES = 2 ** 29;
@@ -30,20 +18,16 @@ const NO_PROGRESS: LockstepProgress = { states: 0, transitions: 0, depth: 0, que
 let last: { readonly index: number; readonly catalogue: Catalogue; readonly session: Session } | undefined;
 
 export async function replayFiles(
-  job: ReplayJob,
+  job: Job & { readonly task: Replaying },
   watcher: Watcher,
 ): Promise<{ readonly reports: readonly ModelReport[]; readonly cut: boolean }> {
   const { argument, cwd, colors, task, model, coverage, index } = job;
+  // A new run loads the models again, because their files may have changed.
   // Guards are counted per job, so a job that counts them needs fresh programs.
   if (last?.index !== index || coverage !== false || last.session.bytes() > MAX_BYTES) {
     const catalogue = await catalogueFor(argument, cwd);
-    last = {
-      index,
-      catalogue,
-      session: await Session.open({ catalogue, cwd, model, config: task.config, coverage, audit: task.audit }, (text) =>
-        watcher.warn(text),
-      ),
-    };
+    const wanted = { catalogue, cwd, model, config: task.config, coverage, audit: task.audit };
+    last = { index, catalogue, session: await Session.open(wanted, (text) => watcher.warn(text)) };
   }
   const { catalogue, session } = last;
   const reports: ModelReport[] = [];
@@ -63,14 +47,7 @@ export async function replayFiles(
     }
   };
   const stop = await replayAll()
-    .catch((error: unknown) =>
-      withinLimits<string>(
-        () => {
-          throw error;
-        },
-        (why) => why,
-      ),
-    )
+    .catch(limitOf)
     .finally(() => session.close());
   const counted = byModel(reports).map((report) => {
     const found = used.get(report.name)?.coverage();

@@ -40,11 +40,12 @@ import {
   NOTHING,
   type OnPair,
   type PathStep,
-  type ReportModel,
   type ReportStyle,
+  reportModel,
   type SpaceTime,
   sourceProblem,
   spaceTime,
+  stoppedResult,
   titleOf,
   type Waiting,
   type WalkOptions,
@@ -67,14 +68,12 @@ import {
   sourceReader,
   unambiguous,
 } from '../../runner/index-node.ts';
+import { INTERRUPTED } from '../../support/index.ts';
 import { Interrupted, outOfMemory, stackOverflow } from '../../support/index-node.ts';
 import { writeItfTrace } from '../../traces/index.ts';
 import { Inspection } from './inspection.ts';
 import type { ModelReport, Search, Task } from './model-report.ts';
 import { uncheckedProperties } from './properties.ts';
-
-/** The message of a result when the user has stopped the run. */
-export const INTERRUPTED = 'interrupted';
 /** The message of a result when memory has run out. */
 export const OUT_OF_MEMORY = 'out of memory';
 
@@ -145,12 +144,7 @@ class Run {
     const search =
       task.mode === 'simulate'
         ? walksWaiting(program, binding, { walks: task.walks, depth: task.depth, seed: task.seed, rare, ...callbacks }, onPair)
-        : lockstepWaiting(
-            program,
-            binding,
-            { ...callbacks, ...(task.maxStates === undefined ? {} : { maxStates: task.maxStates }) },
-            onPair,
-          );
+        : lockstepWaiting(program, binding, { ...callbacks, maxStates: task.maxStates }, onPair);
     return inspection.judged(yield* search);
   }
 
@@ -159,7 +153,7 @@ class Run {
   }
 
   stopped(why: string): LockstepResult {
-    return stopped(why, this.last);
+    return stoppedResult(why, this.last);
   }
 
   withCoverage(result: LockstepResult): LockstepResult {
@@ -183,12 +177,11 @@ export function runModel<S, A extends Tagged, V extends string>(
     states > MANY_STATES && binding.relation !== 'refines'
       ? new KeptProgram(checked, { coverage })
       : KeptProgram.ofValues(checked, { coverage });
-  return run.withCoverage(
-    withinLimits(
-      () => kept().run((program) => atOnce(run.search(program, binding))),
-      (why) => run.stopped(why),
-    ),
-  );
+  try {
+    return run.withCoverage(kept().run((program) => atOnce(run.search(program, binding))));
+  } catch (error) {
+    return run.withCoverage(run.stopped(limitOf(error)));
+  }
 }
 
 /** Like `runModel`, for a live system. */
@@ -216,17 +209,8 @@ export async function runLive(
   return { result: run.withCoverage(result), paths };
 }
 
-/** Calls `run`. After an interruption or when memory runs out, it returns `ended(message)` instead. @throws TlaError */
-export function withinLimits<R>(run: () => R, ended: (why: string) => R): R {
-  try {
-    return run();
-  } catch (error) {
-    return ended(limitOf(error));
-  }
-}
-
 /** Names the limit that has caused an error. Any other error is thrown again. */
-function limitOf(error: unknown): string {
+export function limitOf(error: unknown): string {
   if (error instanceof Interrupted) return INTERRUPTED;
   if (outOfMemory(error)) return OUT_OF_MEMORY;
   if (stackOverflow(error))
@@ -234,26 +218,10 @@ function limitOf(error: unknown): string {
   throw error;
 }
 
-/** The partial result of a check that was stopped. */
-export function stopped(why: string, last: LockstepProgress | undefined): LockstepResult {
-  const { states, transitions, depth, seconds } = last ?? { states: 0, transitions: 0, depth: 0, seconds: 0 };
-  return {
-    verdict: 'incomplete',
-    complete: false,
-    states,
-    transitions,
-    depth,
-    actions: new Map(),
-    seconds,
-    divergence: undefined,
-    message: why,
-  };
-}
-
 /** The report of a job that ended before it had loaded its model. */
 export function emptyReport(name: string, why: string): ModelReport {
   const nothing = { spec: '', relation: 'identical', bounds: '', traces: [], divergence: undefined, details: '' } as const;
-  return { name, binding: name, ...nothing, result: stopped(why, undefined) };
+  return { name, binding: name, ...nothing, result: stoppedResult(why) };
 }
 
 /** The report without an explanation. It drops the divergence, which contains a state of the code and so is not plain data. */
@@ -297,19 +265,15 @@ interface Explanation {
 /** Explains the divergence or the violation of a result. The explanation is empty if there is neither. */
 export function explain(context: Context, { divergence, live, violation, message = '' }: LockstepResult, codeGuard?: string): Explanation {
   const { task } = context;
+  const [shown, style] = [reportModel(context.model), styleFor(context.colors)];
   if (violation !== undefined) {
     const places = { code: undefined, notes: [`spec: ${violation.source}`], shortest: false };
-    const details = divergenceText(
-      reportModel(context.model),
-      { ...NOTHING, message, path: violation.path },
-      places,
-      styleFor(context.colors),
-    );
+    const details = divergenceText(shown, { ...NOTHING, message, path: violation.path }, places, style);
     return { details, divergence: undefined, trace: undefined };
   }
   if (divergence === undefined) return { details: '', divergence: undefined, trace: undefined };
   const code = codeOf(context, divergence);
-  const explorer = explorerOf(context, divergence.path, stepDifference(reportModel(context.model), divergence));
+  const explorer = explorerOf(context, divergence.path, stepDifference(shown, divergence));
   const guards = refusingGuards(context.model, divergence);
   const places = {
     code,
@@ -319,7 +283,7 @@ export function explain(context: Context, { divergence, live, violation, message
     shortest: task.mode === 'exhaustive' && live?.isPathLonger !== true,
   };
   return {
-    details: divergenceText(reportModel(context.model), divergence, places, styleFor(context.colors)),
+    details: divergenceText(shown, divergence, places, style),
     divergence: {
       ...divergenceDocument(context.model, divergence, code),
       ...(divergence.output === undefined ? {} : { output: divergence.output }),
@@ -365,10 +329,6 @@ export function explorerOf(
   const { spec, config } = pathsOf(catalogue, selected, cwd);
   const files = findSpec(cwd, spec, { config });
   return linkText(linkInFiles(files, wordsFor(files, { config }), at), hostedExplorer(cwd));
-}
-
-export function reportModel({ heap, module }: Model): ReportModel {
-  return { heap, variables: module.variables.map((v) => v.name) };
 }
 
 export function styleFor(enabled: boolean): ReportStyle {

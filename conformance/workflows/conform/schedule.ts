@@ -2,9 +2,8 @@
 
 import type { LockstepProgress } from '../../runner/index.ts';
 import { CONFORM_LIMITS, Interrupted, type PoolWorker, runInPool } from '../../support/index-node.ts';
-import type { JobMessage } from './job.ts';
-import { type Job, type Outcome, outOfMemoryOutcome, perform } from './job.ts';
-import type { ModelReport } from './model-report.ts';
+import { type JobMessage, type Outcome, outOfMemoryOutcome, perform } from './job.ts';
+import type { Job, ModelReport } from './model-report.ts';
 
 /** Follows the jobs, which are identified by their positions in the list. */
 interface Listener {

@@ -69,15 +69,9 @@ export function compare(
     ...FIELDS.flatMap((field) => fieldDifference(whole, field, conditions)),
     ...bounded.flatMap((claim) => whole.flatMap((other) => contradiction(claim, other))),
   ];
-  const compared = [
-    ...new Set(
-      claims.flatMap((a) =>
-        claims
-          .filter((b) => a !== b && (a.bounded ? !b.bounded && isComparable(a, b) : !b.bounded || isComparable(b, a)))
-          .map(() => a.source),
-      ),
-    ),
-  ].filter((source) => source !== 'record');
+  const hasPartner = (a: Claim): boolean =>
+    claims.some((b) => a !== b && (a.bounded ? !b.bounded && isComparable(a, b) : !b.bounded || isComparable(b, a)));
+  const compared = claims.filter(hasPartner).flatMap(({ source }) => (source === 'record' ? [] : [source]));
   const failed = Object.values(outcomes).some(({ kind }) => kind === 'failed');
   const verdict = differences.length > 0 ? 'disagree' : failed || compared.length === 0 ? 'incomplete' : 'agree';
   return { verdict, differences, compared };

@@ -10,6 +10,7 @@ import {
   type Node,
   type SourceFile,
 } from '../../mutation/index-node.ts';
+import { groupBy } from '../../support/index.ts';
 import type { Version } from './versions-node.ts';
 
 /** A top-level function, class or variable. */
@@ -187,7 +188,7 @@ class Reader {
     // A getter and its setter share a name, and so do the overloads of a method.
     const parts = value.members.filter((member) => !ts.isSemicolonClassElement(member));
     const all = parts.map((member) => this.described(`${name}.${memberName(member)}`, member, member));
-    const members = [...new Set(all.map((one) => one.name))].map((own) => merged(all.filter((one) => one.name === own)));
+    const members = [...groupBy(all, (one) => one.name).values()].map(merged);
     this.declarations.set(name, { ...declaration, members: [head, ...members] });
   }
 

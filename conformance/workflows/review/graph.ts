@@ -4,12 +4,14 @@
  */
 
 import type { Tagged } from '../../../src/core/index.ts';
-import { type Heap, initUpTo, type Program, type Sink, Visited, withPlace } from '../../checker/internal.ts';
+import { type Heap, initUpTo, type Program, type Sink, Visited } from '../../checker/internal.ts';
 import {
+  actionText,
   type CodeSuccessor,
   callText,
   createTla,
-  errorText,
+  evaluate,
+  explicit,
   finished,
   isNotWritten,
   type Mismatch,
@@ -19,11 +21,14 @@ import {
   pairB,
   pairCheck,
   type Sides,
+  type SpecState,
   STUTTER,
+  StateCollector,
   type TlaValue,
   tlaValue,
   Unfinished,
 } from '../../runner/index.ts';
+import { getOrCompute, groupBy, messageOf, oneLine } from '../../support/index.ts';
 
 /** Numbers the labels of steps. All versions share one numbering. */
 export class Labels {
@@ -31,13 +36,7 @@ export class Labels {
   private readonly numbers: Map<string, number> = new Map();
 
   of(text: string): number {
-    let n = this.numbers.get(text);
-    if (n === undefined) {
-      n = this.texts.length;
-      this.numbers.set(text, n);
-      this.texts.push(text);
-    }
-    return n;
+    return getOrCompute(this.numbers, text, () => this.texts.push(text) - 1);
   }
 }
 
@@ -119,8 +118,7 @@ const BATCH = 64;
 /** Returns a function that packs the given variables of a state into one value of the heap. */
 export function identityOf(heap: Heap, variables: readonly number[]): (state: Node) => number {
   const { seq } = createTla(heap);
-  const explicit = (id: number): number => (heap.isSet(id) && heap.isEnumerable(id) ? heap.norm(id) : id);
-  return ({ values }) => seq(variables.map((v): TlaValue => tlaValue(explicit(values[v] ?? 0))));
+  return ({ values }) => seq(variables.map((v): TlaValue => tlaValue(explicit(heap, values[v] ?? 0))));
 }
 
 /** Explores a side breadth first. */
@@ -213,13 +211,9 @@ export interface Example {
   readonly after: readonly number[];
 }
 
+/** Steps are compared only from the states that both versions reach. */
 export interface Comparison {
   readonly changes: readonly Change[];
-  /** The numbers of states that only the new version reaches, and that only the old version reaches. */
-  readonly gained: number;
-  readonly lost: number;
-  /** The number of states that both versions reach. Steps are compared only from these states. */
-  readonly common: number;
   /** The initial states of both versions, if they differ. */
   readonly initial: { readonly before: readonly number[]; readonly after: readonly number[] } | undefined;
 }
@@ -250,11 +244,9 @@ export function compareGraphs(before: Graph, after: Graph, labels: Labels): Comp
       known.refuted += refuted;
     }
   };
-  let common = 0;
   for (const [state, numbers] of now) {
     const others = old.get(state);
     if (others === undefined) continue;
-    common += 1;
     const [from = 0] = numbers;
     const [left, right] = [stepsFrom(before, others), stepsFrom(after, numbers)];
     if (isSame(left, right)) continue;
@@ -268,19 +260,13 @@ export function compareGraphs(before: Graph, after: Graph, labels: Labels): Comp
   }
   const [first, second] = [before, after].map(({ states, initial }) => distinct(states.slice(0, initial)));
   const initial = first === undefined || second === undefined || isSame(first, second) ? undefined : { before: first, after: second };
-  return { changes: [...changes.values()], gained: now.size - common, lost: old.size - common, common, initial };
+  return { changes: [...changes.values()], initial };
 }
 
 /** Groups the numbers of the expanded states by value, because several code states may map to one specification state. */
 function statesOf({ states, steps }: Graph): ReadonlyMap<number, readonly number[]> {
-  const found = new Map<number, number[]>();
-  states.forEach((state, n) => {
-    if (steps[n] === undefined) return;
-    const known = found.get(state);
-    if (known === undefined) found.set(state, [n]);
-    else known.push(n);
-  });
-  return found;
+  const expanded = [...states.keys()].filter((n) => steps[n] !== undefined);
+  return groupBy(expanded, (n) => states[n] ?? 0);
 }
 
 /** Returns all steps from the given states, and a `REFUSED` step for each label that only some of them take. */
@@ -307,9 +293,7 @@ function byLabel(steps: readonly number[]): ReadonlyMap<number, readonly number[
   const found = new Map<number, number[]>();
   for (const step of steps) {
     const { label, to } = partsOfStep(step);
-    const known = found.get(label);
-    if (known === undefined) found.set(label, [to]);
-    else known.push(to);
+    getOrCompute(found, label, () => []).push(to);
   }
   return found;
 }
@@ -352,7 +336,7 @@ export class CodeSide<S, A extends Tagged> implements Side<Pair<S>> {
     const failed = mismatches.flatMap((m): readonly Step<Pair<S>>[] => {
       if (m.kind !== 'code-failed' || isNotWritten(m.error)) return [];
       // The error of a child process goes on with its output.
-      const [text] = errorText(m.error).split('\n');
+      const [text] = messageOf(m.error).split('\n');
       return [{ label: this.labels.of(`${m.action.type}: ${text}`), to: from }];
     });
     const wrong = new Set<Pair<S>>(mismatches.flatMap((m) => ('successor' in m ? [m.successor] : [])));
@@ -407,56 +391,37 @@ export class CodeSide<S, A extends Tagged> implements Side<Pair<S>> {
   }
 
   private labelOfSpec(spec: number): number {
-    let label = this.known.get(spec);
-    if (label === undefined) {
-      label = this.labels.of(this.sides.labelText(spec));
-      this.known.set(spec, label);
-    }
-    return label;
+    return getOrCompute(this.known, spec, () => this.labels.of(this.sides.labelText(spec)));
   }
 
   private ownLabel(action: A): number {
-    let label = this.ofAction.get(action);
-    if (label === undefined) {
-      label = this.labels.of(this.sides.running === undefined ? ownText(action) : this.sides.actionText(action));
-      this.ofAction.set(action, label);
-    }
-    return label;
+    const { sides, labels } = this;
+    return getOrCompute(this.ofAction, action, () => labels.of(sides.running === undefined ? ownText(action) : sides.actionText(action)));
   }
 }
 
-/** A state of the specification alone. */
-interface SpecNode {
-  readonly values: readonly number[];
-  readonly fpA: number;
-  readonly fpB: number;
-}
-
 /** The specification of a version. */
-export class SpecSide implements Side<SpecNode> {
+export class SpecSide implements Side<SpecState> {
   private readonly program: Program;
   private readonly labels: readonly number[];
 
   constructor(program: Program, labels: Labels) {
     const { heap } = program.model;
     this.program = program;
-    this.labels = program.instances.map(({ name, parameters }) => {
-      const values = parameters.map((p) => heap.toText(p.value));
-      return labels.of(callText(name, values));
-    });
+    this.labels = program.instances.map((instance) => labels.of(oneLine(actionText(heap, instance))));
   }
 
-  initial(limit: number): readonly SpecNode[] {
+  initial(limit: number): readonly SpecState[] {
     return this.found((sink) => initUpTo(this.program, limit, sink)).map(({ to }) => to);
   }
 
-  next(from: SpecNode): readonly Step<SpecNode>[] {
+  next(from: SpecState): readonly Step<SpecState>[] {
     this.program.assign(from.values);
     this.program.advance(from.fpA, from.fpB);
     return this.found(() => this.program.next());
   }
 
-  isWithin(to: SpecNode, isInitial: boolean): boolean {
+  isWithin(to: SpecState, isInitial: boolean): boolean {
     const { constraints, actionConstraints } = this.program;
     const all = isInitial ? constraints : [...constraints, ...actionConstraints];
     if (all.length === 0) return true;
@@ -464,37 +429,20 @@ export class SpecSide implements Side<SpecNode> {
     return all.every((c) => c.holds());
   }
 
-  a({ fpA }: SpecNode): number {
+  a({ fpA }: SpecState): number {
     return fpA;
   }
 
-  b({ fpB }: SpecNode): number {
+  b({ fpB }: SpecState): number {
     return fpB;
   }
 
-  private found(generate: (sink: Sink) => void): readonly Step<SpecNode>[] {
+  private found(generate: (sink: Sink) => void): readonly Step<SpecState>[] {
     const { program, labels } = this;
-    const steps: Step<SpecNode>[] = [];
-    const sink: Sink & { fpA: number; fpB: number } = {
-      action: -1,
-      steps: false,
-      fpA: 0,
-      fpB: 0,
-      offer(fpA, fpB) {
-        this.fpA = fpA;
-        this.fpB = fpB;
-        return true;
-      },
-      take() {
-        const { fpA, fpB } = this;
-        steps.push({ label: labels[this.action] ?? -1, to: { values: program.readT(), fpA, fpB } });
-      },
-    };
+    const steps: Step<SpecState>[] = [];
+    const sink = new StateCollector(program, (to, instance) => steps.push({ label: labels[instance] ?? -1, to }));
     program.setSink(sink);
-    withPlace(
-      () => generate(sink),
-      () => program.position(),
-    );
+    evaluate(program, () => generate(sink));
     return steps;
   }
 }

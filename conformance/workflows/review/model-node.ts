@@ -5,7 +5,6 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Tagged } from '../../../src/core/index.ts';
 import {
-  type ActionLabel,
   buildModel,
   type Config,
   checkModel,
@@ -23,7 +22,7 @@ import { endOf, type StateLink, stepDifference } from '../../explorer/index.ts';
 import { conformLive } from '../../mutation/index-node.ts';
 import {
   type AnyBinding,
-  callText,
+  actionText,
   type Divergence,
   type DivergenceDocument,
   divergenceDocument,
@@ -33,6 +32,7 @@ import {
   type LockstepProgress,
   type LockstepResult,
   lockstep,
+  reportModel,
   Sides,
   titleOf,
 } from '../../runner/index.ts';
@@ -41,11 +41,13 @@ import {
   findModule,
   findSpec,
   importBindings,
+  isChild,
   isLive,
   modelsOf,
   NO_PROPERTIES,
   startedBinding,
 } from '../../runner/index-node.ts';
+import { getOrCompute, messageOf, oneLine, stopwatch } from '../../support/index.ts';
 import { isFile, type JobContext } from '../../support/index-node.ts';
 import { readsData } from './checks-node.ts';
 import { differenceOf, type ExampleContext, type ShownExample, shownExample, shownInitial, wayTo } from './examples-node.ts';
@@ -170,8 +172,7 @@ export function emptyReview(name: string, binding: string): ModelReview {
 
 /** Compares two versions in one model, in a thread. @throws TlaError if the new version cannot be loaded */
 export async function work(job: ModelJob, { progress, isStopped }: JobContext<number>): Promise<ModelReview> {
-  const started = performance.now();
-  const seconds = (): number => (performance.now() - started) / 1000;
+  const seconds = stopwatch();
   if (job.watched !== undefined) await startWatching();
   const [before, after] = [await bindingOf(job.before, job), await bindingOf(job.after, job)];
   const bound = after?.models.find(({ name }) => name === job.model);
@@ -223,8 +224,7 @@ async function checkProperties(
   );
   if (verdict === 'ok') return {};
   if (verdict !== 'safety') return { unchecked: `the check of the properties ended with the verdict "${verdict}"; run lockstep check` };
-  const argumentsOf = ({ parameters }: ActionLabel): readonly string[] => parameters.map((p) => heap.toText(p.value));
-  const path = (trace?.states ?? []).flatMap(({ action }) => (action === undefined ? [] : callText(action.name, argumentsOf(action))));
+  const path = (trace?.states ?? []).flatMap(({ action }) => (action === undefined ? [] : oneLine(actionText(heap, action))));
   const way = (trace?.states ?? []).map(({ values }) => values);
   const program = KeptProgram.ofValues(withoutProperties(model));
   return {
@@ -244,7 +244,7 @@ function inOldVersion<T>(read: () => T): T {
 }
 
 function blameOldVersion(error: unknown): never {
-  throw new OldVersionError(error instanceof Error ? error.message : String(error));
+  throw new OldVersionError(messageOf(error));
 }
 
 /** The binding of a job in one version. If the model has its own module, that becomes the binding's specification. */
@@ -296,20 +296,16 @@ function boundAlike(job: ModelJob, before: AnyBinding, after: AnyBinding, config
 }
 
 /** Returns the result of the first function that succeeds. If all fail, it throws the first error. */
-function firstOf<T>([first, ...others]: readonly (() => T)[]): T {
-  if (first === undefined) throw new Error('internal: there is no way');
-  try {
-    return first();
-  } catch (error) {
-    for (const other of others) {
-      try {
-        return other();
-      } catch {
-        // Only the first error is reported.
-      }
+function firstOf<T>(attempts: readonly (() => T)[]): T {
+  const errors: unknown[] = [];
+  for (const attempt of attempts) {
+    try {
+      return attempt();
+    } catch (error) {
+      errors.push(error);
     }
-    throw error;
   }
+  throw errors[0];
 }
 
 function partsOf(home: string, spec: string, config: string): Parts {
@@ -531,9 +527,7 @@ class Versions {
   }
 
   private programOf({ model }: Bound): KeptProgram {
-    const known = this.programs.get(model) ?? KeptProgram.ofValues(withoutProperties(model));
-    this.programs.set(model, known);
-    return known;
+    return getOrCompute(this.programs, model, () => KeptProgram.ofValues(withoutProperties(model)));
   }
 
   /** A link to the state before a changed step. */
@@ -556,7 +550,7 @@ class Versions {
       program: this.programOf(version),
       find: (machine) => endOf(machine, way),
     });
-    const difference = stepDifference({ heap: this.after.model.heap, variables: namesOf(this.after.model) }, divergence);
+    const difference = stepDifference(reportModel(this.after.model), divergence);
     return difference && reviewLink(this.job, target(this.after), target(this.before), difference);
   }
 
@@ -581,10 +575,6 @@ class Versions {
         throw error;
       });
   }
-}
-
-export function isChild(binding: AnyBinding): boolean {
-  return isLive(binding) && binding.live.command !== undefined;
 }
 
 function namesOf({ module }: Model): readonly string[] {

@@ -3,8 +3,10 @@
  * model that kills each.
  */
 import { join, posix } from 'node:path';
-import { INTERRUPTED, type MutantReport, MutationSetupError } from '../../mutation/index.ts';
+import { type MutantReport, MutationSetupError } from '../../mutation/index.ts';
 import { type Asked, type Changed, type GeneratedMutant, generateAll, loadCompiler, survey } from '../../mutation/index-node.ts';
+import { INTERRUPTED } from '../../support/index.ts';
+import { withAbortSignal } from '../../support/index-node.ts';
 import type { Declaration } from './declarations-node.ts';
 import type { LoadedVersion } from './model-node.ts';
 import { loadable, type Version } from './versions-node.ts';
@@ -60,9 +62,6 @@ export interface Slips {
 
 export const NO_SLIPS: Slips = { slips: [], others: 0, notes: [] };
 
-/** Milliseconds between two checks for the end of the time or an interruption. */
-const POLL_MS = 100;
-
 /** Generates mutants in the changed lines, and tries them. */
 export async function slipsOf(options: SlipOptions): Promise<Slips> {
   const { version, isChanged, bindings, workers, program } = options;
@@ -75,8 +74,6 @@ export async function slipsOf(options: SlipOptions): Promise<Slips> {
   const isMutated = (file: string): boolean => isCode(version, inRepository(file)) && isChanged(inRepository(file), 1, Infinity);
   if (![...version.texts.keys()].some((file) => isMutated(posix.relative(home, file))))
     return { ...NO_SLIPS, notes: withoutMutants(options, []) };
-  const abort = new AbortController();
-  let poll: NodeJS.Timeout | undefined;
   try {
     const generated = await generateAll({
       root: join(folder, home),
@@ -91,31 +88,26 @@ export async function slipsOf(options: SlipOptions): Promise<Slips> {
     const notes = withoutMutants(options, all.map(located));
     if (mutants.length === 0) return { ...NO_SLIPS, notes };
     const end = performance.now() + options.seconds * 1000;
-    poll = setInterval(() => (performance.now() > end || options.interrupted()) && abort.abort(), POLL_MS);
+    const isStopped = (): boolean => performance.now() > end || options.interrupted();
     // Each model is a stage of its own, so that the small ones kill most mutants before the time is up.
     const stages = [...bindings].flatMap(([protocol, models]) =>
       models.map((model): readonly Asked[] => [{ protocol, models: [model], prefix: `${protocol}/` }]),
     );
-    const { judged } = await survey({ ...generated, mutants }, () => true, stages, {
-      root: version.loaded.home,
-      program,
-      workers,
-      signal: abort.signal,
-      onProgress: (_, { model }) => options.onProgress(model),
-    });
-    const slips = mutants.map((mutant) =>
-      slipOf(
-        located(mutant),
-        judged.find(({ id }) => id === mutant.id),
-        options.known,
-      ),
+    const { judged } = await withAbortSignal(isStopped, (signal) =>
+      survey({ ...generated, mutants }, () => true, stages, {
+        root: version.loaded.home,
+        program,
+        workers,
+        signal,
+        onProgress: (_, { model }) => options.onProgress(model),
+      }),
     );
+    const reports = new Map(judged.map((report) => [report.id, report]));
+    const slips = mutants.map((mutant) => slipOf(located(mutant), reports.get(mutant.id), options.known));
     return { slips, others: all.length - mutants.length, notes };
   } catch (error) {
     if (!(error instanceof MutationSetupError)) throw error;
     return { ...NO_SLIPS, notes: [`The mutants could not be judged. ${error.message}`] };
-  } finally {
-    clearInterval(poll);
   }
 }
 

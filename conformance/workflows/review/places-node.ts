@@ -14,7 +14,7 @@ import {
 } from '../../checker/internal.ts';
 import { definitionPlace } from '../../explorer/index.ts';
 import type { Changed } from '../../mutation/index-node.ts';
-import { type AnyBinding, titleOf } from '../../runner/index.ts';
+import { type AnyBinding, calledDefinitions, titleOf } from '../../runner/index.ts';
 import { findSpec } from '../../runner/index-node.ts';
 import { readTextFile } from '../../support/index-node.ts';
 import type { Declaration } from './declarations-node.ts';
@@ -47,7 +47,6 @@ export interface Counterpart {
 interface Piece {
   readonly file: string;
   readonly line: number;
-  readonly endLine: number;
   readonly meaning: string;
   readonly comment: string;
   readonly text: readonly string[];
@@ -108,21 +107,8 @@ function constantsIn(definitions: Iterable<OpSym>): ReadonlySet<string> {
 
 /** The definitions with these names, and all definitions that they use. */
 function neededBy(module: ResolvedModule, names: readonly string[]): ReadonlySet<OpSym> {
-  const found = new Set<OpSym>();
-  const follow = (x: X): void => {
-    if (x.k === 'call' && x.op.k === 'op') add(x.op);
-    forEachChild(x, follow);
-  };
-  const add = (op: OpSym): void => {
-    if (found.has(op)) return;
-    found.add(op);
-    if (op.body !== undefined) follow(op.body);
-  };
-  for (const name of names) {
-    const sym = module.lookup(name);
-    if (sym?.k === 'op') add(sym);
-  }
-  return found;
+  const roots = names.map((name) => module.lookup(name)).filter((sym) => sym?.k === 'op');
+  return calledDefinitions(roots.map((op) => ({ k: 'call', op, args: [], loc: op.loc })));
 }
 
 /** Whether an operator is defined in TLA+, and not built into the engine. */
@@ -137,7 +123,7 @@ function pieceOf({ loc, body }: OpSym, folder: string): Piece {
   const text = lines.filter((one) => !isComment(one)).map((one) => one.replace(/\s*\\\*.*$/, ''));
   const comment = lines.filter(isComment).map((one) => one.replace(/^\s*\\\*\s?/, ''));
   const meaning = text.join(' ').replace(/\s+/g, ' ').trim();
-  return { file: posix.join(folder, path), line: loc.line, endLine, meaning, comment: comment.join(' '), text };
+  return { file: posix.join(folder, path), line: loc.line, meaning, comment: comment.join(' '), text };
 }
 
 /**

@@ -1,8 +1,8 @@
 /** Asks git about the versions of a project. */
-import { execFileSync } from 'node:child_process';
 import { realpathSync, rmSync } from 'node:fs';
 import { posix } from 'node:path';
-import { TlaError } from '../../checker/internal.ts';
+import { orUndefined, usageError } from '../../checker/internal.ts';
+import { git } from '../../support/index-node.ts';
 
 /** The two versions to compare. */
 export interface Range {
@@ -61,15 +61,8 @@ export class Repository {
 
   private mainBranch(): string {
     const known = ['origin/HEAD', 'origin/main', 'origin/master', 'main', 'master'];
-    const found = known.find((name) => {
-      try {
-        return this.commit(name) !== '';
-      } catch {
-        return false;
-      }
-    });
-    if (found === undefined)
-      throw new TlaError('usage', `There is no branch ${known.slice(1).join(', ')} here: name the revision to compare with`);
+    const found = known.find((name) => orUndefined(() => this.commit(name)) !== undefined);
+    if (found === undefined) throw usageError(`There is no branch ${known.slice(1).join(', ')} here: name the revision to compare with`);
     return found;
   }
 
@@ -109,13 +102,3 @@ export class Repository {
 
 /** Installed packages count as ignored, even without a .gitignore. */
 const UNTRACKED: readonly string[] = ['--others', '--exclude-standard', '--exclude=node_modules'];
-
-/** @throws TlaError `usage` with git's error message */
-function git(cwd: string, args: readonly string[], env: NodeJS.ProcessEnv = process.env): string {
-  try {
-    return execFileSync('git', args, { cwd, env, encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'], maxBuffer: 2 ** 28 });
-  } catch (error) {
-    const output = error instanceof Error && 'stderr' in error ? String(error.stderr).trim() : '';
-    throw new TlaError('usage', `git ${args[0]} failed: ${output === '' ? String(error) : output}`);
-  }
-}

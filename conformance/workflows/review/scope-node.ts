@@ -2,12 +2,12 @@
 import { join } from 'node:path';
 import type { Compiler } from '../../mutation/index-node.ts';
 import { type AnyBinding, titleOf } from '../../runner/index.ts';
-import { expectedStates, modelsOf, type Selected } from '../../runner/index-node.ts';
+import { expectedStates, isChild, modelsOf, type Selected } from '../../runner/index-node.ts';
+import { pathIn } from '../../support/index-node.ts';
 import { type CheckChange, type Checks, changedChecks } from './checks-node.ts';
 import { changedDependency, isSameCode, isSelfContained } from './evidence-node.ts';
-import { isChild, type LoadedVersion, type ModelJob } from './model-node.ts';
+import type { LoadedVersion, ModelJob } from './model-node.ts';
 import type { Range, Repository } from './repository-node.ts';
-import { pathIn } from './snapshot-node.ts';
 import type { Version } from './versions-node.ts';
 
 export interface ScopeOptions {

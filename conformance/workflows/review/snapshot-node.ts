@@ -13,10 +13,10 @@ import {
   unlinkSync,
   writeFileSync,
 } from 'node:fs';
-import { basename, dirname, isAbsolute, join, posix, relative, sep } from 'node:path';
+import { basename, dirname, join, posix } from 'node:path';
 import { orUndefined } from '../../checker/internal.ts';
 import { readTsconfig } from '../../runner/index-node.ts';
-import { isFolder, isRegularFile, moduleAddress, packageOf } from '../../support/index-node.ts';
+import { isFolder, isRegularFile, moduleAddress, packageOf, pathIn } from '../../support/index-node.ts';
 import { Repository } from './repository-node.ts';
 
 export const ENGINE_PACKAGE = 'lockstep-consensus';
@@ -123,12 +123,6 @@ function linkIfFree(target: string, link: string): boolean {
   if (process.platform === 'win32' && isRegularFile(target)) copyFileSync(target, link);
   else symlinkSync(target, link, 'junction');
   return true;
-}
-
-/** Returns the path from a folder to a file, or undefined if the file is outside the folder. */
-export function pathIn(folder: string, file: string): string | undefined {
-  const parts = relative(folder, file).split(sep);
-  return parts[0] === '..' || isAbsolute(parts.join(sep)) ? undefined : parts.join('/');
 }
 
 export function isInPackage(path: string): boolean {

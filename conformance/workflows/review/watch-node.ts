@@ -8,8 +8,8 @@ import { syncBuiltinESMExports } from 'node:module';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import workerThreads from 'node:worker_threads';
-import { isRegularFile, packageOf } from '../../support/index-node.ts';
-import { isInPackage, pathIn } from './snapshot-node.ts';
+import { isRegularFile, packageOf, pathIn } from '../../support/index-node.ts';
+import { isInPackage } from './snapshot-node.ts';
 
 export interface Watched {
   /** The root of the working tree. */

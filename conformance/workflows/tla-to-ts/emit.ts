@@ -1,6 +1,8 @@
 /** Generates TypeScript types from the shapes that learn.ts found. The output is already formatted. */
 
 import type { Model, ResolvedModule } from '../../checker/internal.ts';
+import { fieldName } from '../../runner/index.ts';
+import { groupBy } from '../../support/index.ts';
 import {
   type FunctionShape,
   type Learned,
@@ -100,20 +102,15 @@ export class Emitter {
     );
     return [
       ...each,
-      `/** The messages, told apart by their ${code(messages[0]?.tag?.field ?? 'type')}. */\n${unionAlias('Message', messages.map(nameOf))}`,
+      `/** The messages, told apart by their \`${messages[0]?.tag?.field ?? 'type'}\`. */\n${unionAlias('Message', messages.map(nameOf))}`,
     ];
   }
 
   private actionSections(): readonly string[] {
     const { actions } = this.learned;
-    const lists = new Map<string, readonly string[]>();
-    for (const a of actions)
-      if (!lists.has(a.name))
-        lists.set(
-          a.name,
-          a.parameters.map((p) => p.name),
-        );
-    const table = [...lists].map(([name, parameters]) => `  ${propertyName(name)}: [${parameters.map(quoted).join(', ')}],`);
+    const table = [...groupBy(actions, (a) => a.name)].map(
+      ([name, [{ parameters }]]) => `  ${propertyName(name)}: [${parameters.map((p) => quoted(p.name)).join(', ')}],`,
+    );
     return [
       `/** The actions in the order of the next-state relation, with the names of their parameters in order. */\nexport const ACTIONS = {\n${table.join('\n')}\n} as const;`,
       `/** A step's label: an action with its parameters. */\n${unionAlias(
@@ -124,7 +121,7 @@ export class Emitter {
   }
 
   private action(action: LearnedAction): string {
-    const fields = action.parameters.map((p): [string, string] => [fieldOf(p.name), this.type(p.shape)]);
+    const fields = action.parameters.map((p): [string, string] => [fieldName(p.name), this.type(p.shape)]);
     return objectType([['type', quoted(action.name)], ...fields]);
   }
 
@@ -231,11 +228,6 @@ export class Emitter {
   }
 }
 
-/** Returns a parameter's field in an action object. `type` becomes `type_`, because the field `type` contains the action's name. */
-export function fieldOf(parameter: string): string {
-  return parameter === 'type' ? 'type_' : parameter;
-}
-
 type Field = readonly [name: string, type: string];
 
 function objectType(fields: readonly Field[], partial = false): string {
@@ -260,10 +252,6 @@ function constArray(name: string, items: readonly string[]): string {
 export function quoted(text: string): string {
   const escaped = JSON.stringify(text).slice(1, -1).replaceAll('\\"', '"').replaceAll("'", "\\'");
   return `'${escaped}'`;
-}
-
-function code(text: string): string {
-  return `\`${text}\``;
 }
 
 export function propertyName(name: string): string {

@@ -25,9 +25,12 @@ import {
   type ResolvedModule,
   Search,
   TlaError,
+  usageError,
   type X,
 } from '../../checker/internal.ts';
-import { type ApalacheType, readType } from '../../traces/index.ts';
+import { elementsOf } from '../../runner/index.ts';
+import { getOrCompute, groupBy } from '../../support/index.ts';
+import { type ApalacheType, readType, scalarOf } from '../../traces/index.ts';
 
 export interface LearnedAction {
   readonly name: string;
@@ -103,11 +106,10 @@ export function learn(model: Model, options: LearnOptions): Learned {
   search.run();
   if (search.stop?.error !== undefined) throw search.stop.error;
   if (!search.complete && options.partial !== true)
-    throw new TlaError(
-      'usage',
+    throw usageError(
       `The types would be incomplete: ${search.stop?.message ?? 'the search was not complete'}; use a smaller model or a higher --max-states`,
     );
-  if (search.visited.count === 0) throw new TlaError('usage', 'The types would be empty: the model has no initial state');
+  if (search.visited.count === 0) throw usageError('The types would be empty: the model has no initial state');
   // Both can add kinds of message.
   const actions = learnedActions(program.instances, shapes);
   const constants = options.constants === true ? learnedConstants(model, shapes) : undefined;
@@ -141,25 +143,16 @@ type Instances = ReturnType<typeof compileProgram>['instances'];
 
 /** Returns one action for each name and parameter list, in the order of the next-state relation. */
 function learnedActions(instances: Instances, shapes: Shapes): readonly LearnedAction[] {
-  const found = new Map<
-    string,
-    { readonly name: string; readonly parameters: readonly { name: string; shape: Shape; values: Set<number> }[] }
-  >();
-  for (const { name, parameters } of instances) {
-    const key = JSON.stringify([name, ...parameters.map((p) => p.name)]);
-    const action = found.get(key) ?? {
-      name,
-      parameters: parameters.map((p) => ({ name: p.name, shape: emptyShape(), values: new Set<number>() })),
-    };
-    found.set(key, action);
-    parameters.forEach((p, i) => {
-      const known = action.parameters[i];
-      if (known === undefined) return;
-      shapes.add(known.shape, p.value);
-      known.values.add(p.value);
-    });
-  }
-  return [...found.values()];
+  const actions = groupBy(instances, ({ name, parameters }) => JSON.stringify([name, ...parameters.map((p) => p.name)]));
+  return [...actions.values()].map((own) => ({
+    name: own[0].name,
+    parameters: own[0].parameters.map(({ name }, i) => {
+      const values = new Set(own.flatMap(({ parameters }) => parameters[i]?.value ?? []));
+      const shape = emptyShape();
+      for (const value of values) shapes.add(shape, value);
+      return { name, shape, values };
+    }),
+  }));
 }
 
 function nameSets(model: Model): readonly NameSet[] {
@@ -167,7 +160,7 @@ function nameSets(model: Model): readonly NameSet[] {
   return model.module.constants.flatMap((constant) => {
     const value = model.values.get(constant);
     if (value === undefined || heap.kind(value) !== K_SET || heap.size(value) === 0) return [];
-    const members = Array.from({ length: heap.size(value) }, (_, i) => heap.elem(value, i));
+    const members = elementsOf(heap, value);
     const kinds = new Set(members.map((m) => heap.kind(m)));
     if (![K_MODEL, K_STR].some((k) => kinds.size === 1 && kinds.has(k))) return [];
     const isModel = kinds.has(K_MODEL);
@@ -342,10 +335,8 @@ class Shapes {
   private tagOf(values: ReadonlyMap<string, number>): Tag | undefined {
     for (const field of TAG_FIELDS) {
       const value = values.get(field);
-      if (value === undefined) continue;
-      const kind = this.heap.kind(value);
-      if (kind === K_STR) return { field, value: this.heap.strVal(value) };
-      if (kind === K_MODEL) return { field, value: this.heap.modelName(value) };
+      const scalar = value === undefined ? undefined : scalarOf(this.heap, value);
+      if (typeof scalar === 'string') return { field, value: scalar };
     }
     return undefined;
   }
@@ -367,7 +358,7 @@ export interface TypeTexts {
 export function learnFromTypes(module: ResolvedModule, next: string, types: TypeTexts): Learned {
   const relation = module.lookup(next);
   if (relation?.k !== 'op' || relation.body === undefined || relation.params.length > 0)
-    throw new TlaError('usage', `Module ${module.name} does not define a next-state relation ${next}`);
+    throw usageError(`Module ${module.name} does not define a next-state relation ${next}`);
   const sorts = new Sorts(module, types.constants);
   const variables = module.variables.map(({ name }) => ({ name, shape: sorts.shape(typeFor(types.variables, name), name) }));
   const actions = actionsOf(relation).map((action): LearnedAction => {
@@ -427,9 +418,7 @@ class Sorts {
   }
 
   private nameOf(sort: string): string {
-    const known = this.sets.get(sort) ?? { name: sort, about: `A value of Apalache's type ${sort}.`, members: [] };
-    this.sets.set(sort, known);
-    return known.name;
+    return getOrCompute(this.sets, sort, () => ({ name: sort, about: `A value of Apalache's type ${sort}.`, members: [] })).name;
   }
 
   /** @param what names the owner of the type in error messages @throws TlaError `unsupported` */

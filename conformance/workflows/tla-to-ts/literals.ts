@@ -1,5 +1,6 @@
 /** Formats TLA+ values as TypeScript literals of the generated types. */
 import { type Heap, K_FN, K_REC, K_SEQ, K_SET } from '../../checker/internal.ts';
+import { elementsOf } from '../../runner/index.ts';
 import { scalarOf } from '../../traces/index.ts';
 import { type Emitter, propertyName, quoted } from './emit.ts';
 import { emptyShape, type Shape } from './learn.ts';
@@ -7,7 +8,6 @@ import { emptyShape, type Shape } from './learn.ts';
 /** @param shape the shape of the place that holds the value. It decides, for example, whether a function is an object or a Map */
 export function literal(heap: Heap, emitter: Emitter, id: number, shape: Shape = emptyShape()): string {
   const part = (value: number, of: Shape | undefined): string => literal(heap, emitter, value, of);
-  const elements = (set: number): readonly number[] => Array.from({ length: heap.size(set) }, (_, i) => heap.elem(set, i));
   const collection = (kind: string, items: readonly string[]): string => {
     if (emitter.form === 'json') return `[${items.join(', ')}]`;
     return items.length === 0 ? `new ${kind}()` : `new ${kind}([${items.join(', ')}])`;
@@ -16,7 +16,7 @@ export function literal(heap: Heap, emitter: Emitter, id: number, shape: Shape =
     case K_SET:
       return collection(
         'Set',
-        elements(id).map((element) => part(element, shape.set)),
+        elementsOf(heap, id).map((element) => part(element, shape.set)),
       );
     case K_SEQ: {
       const { sequence } = shape;
@@ -25,7 +25,7 @@ export function literal(heap: Heap, emitter: Emitter, id: number, shape: Shape =
     }
     case K_FN: {
       const { key = emptyShape(), value = emptyShape() } = shape.fn ?? {};
-      const entries = elements(heap.domain(id)).map((k, i) => [k, part(heap.fnValue(id, i), value)] as const);
+      const entries = elementsOf(heap, heap.domain(id)).map((k, i) => [k, part(heap.fnValue(id, i), value)] as const);
       if (emitter.isObjectKey(key)) return object(entries.map(([k, text]) => [String(scalarOf(heap, k)), text]));
       // The compiler does not infer a union from entries of different types.
       return collection(

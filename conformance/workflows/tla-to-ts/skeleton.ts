@@ -1,6 +1,8 @@
 /** Generates a starter project whose code is a pure function for each action. */
+
+import { fieldName } from '../../runner/index.ts';
 import { Builders, toTlaText } from './builders.ts';
-import { Emitter, fieldOf, member, propertyName, quoted } from './emit.ts';
+import { Emitter, member, propertyName, quoted } from './emit.ts';
 import { Identifiers } from './identifiers.ts';
 import type { LearnedAction } from './learn.ts';
 import { literal } from './literals.ts';
@@ -128,7 +130,7 @@ ${needsToTla ? `${toTlaText(modelValues)}\n\n` : ''}${body}`;
 
 /** Generates the entry of `refinement.actions` for an action. */
 function stepText({ action, variants, parameters }: Stub, builders: Builders): string {
-  const values = variants.flatMap((variant) => variant.parameters).map((p) => builders.build(p.shape, member('a', fieldOf(p.name))));
+  const values = variants.flatMap((variant) => variant.parameters).map((p) => builders.build(p.shape, member('a', fieldName(p.name))));
   const list = variants.length > 1 ? 'Object.values(a).slice(1).map((x) => toTla(t, x))' : `[${values.join(', ')}]`;
   return `      ${propertyName(action)}: (${parameters.length === 0 ? '' : 'a'}) => [{ name: ${quoted(action)}, parameters: ${list} }],`;
 }
@@ -137,7 +139,7 @@ function stepText({ action, variants, parameters }: Stub, builders: Builders): s
 function listText({ name, parameters }: LearnedAction, input: SkeletonInput, emitter: Emitter): string {
   if (parameters.length === 0) return `      { type: ${quoted(name)} },`;
   const scope = new Identifiers(['constant', 'asNames', 'asNumbers']);
-  const named = parameters.map((p) => ({ field: fieldOf(p.name), variable: scope.add(p.name), values: valuesText(p, input, emitter) }));
+  const named = parameters.map((p) => ({ field: fieldName(p.name), variable: scope.add(p.name), values: valuesText(p, input, emitter) }));
   const fields = named.map(({ field, variable }) => (field === variable ? field : `${propertyName(field)}: ${variable}`));
   const text = named.reduceRight(
     (inner, { variable, values }, i) => `${values}.${i === named.length - 1 ? 'map' : 'flatMap'}((${variable}) => ${inner})`,

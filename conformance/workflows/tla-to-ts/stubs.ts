@@ -1,6 +1,8 @@
 /** The parts that both kinds of starter project share: the input, the stubs for the actions, and the test. */
 import type { Heap } from '../../checker/internal.ts';
-import { type Emitter, fieldOf, member, quoted } from './emit.ts';
+import { fieldName } from '../../runner/index.ts';
+import { groupBy } from '../../support/index.ts';
+import { type Emitter, member, quoted } from './emit.ts';
 import { camel, Identifiers } from './identifiers.ts';
 import type { Learned, LearnedAction } from './learn.ts';
 
@@ -46,15 +48,14 @@ export interface Stub {
 
 /** @param identify returns the identifier for an action's name */
 export function stubsOf({ actions }: Learned, emitter: Emitter, identify: (action: string) => string): readonly Stub[] {
-  return [...new Set(actions.map((a) => a.name))].map((action) => {
-    const variants = actions.filter((a) => a.name === action);
+  return [...groupBy(actions, (a) => a.name)].map(([action, variants]) => {
     const scope = new Identifiers(['state']);
     const parameters =
       variants.length > 1
         ? [{ name: 'action', type: `Extract<Action, { type: ${quoted(action)} }>`, argument: 'a' }]
         : variants
             .flatMap((variant) => variant.parameters)
-            .map((p) => ({ name: scope.add(p.name), type: emitter.type(p.shape), argument: member('a', fieldOf(p.name)) }));
+            .map((p) => ({ name: scope.add(p.name), type: emitter.type(p.shape), argument: member('a', fieldName(p.name)) }));
     return { action, identifier: identify(action), variants, parameters };
   });
 }

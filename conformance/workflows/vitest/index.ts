@@ -7,7 +7,7 @@ import type { Tagged } from '../../../src/core/index.ts';
 import { TlaError } from '../../checker/internal.ts';
 import type { AnyBinding, Binding } from '../../runner/index.ts';
 import { colorsFor, problemsOf, protocolCoverage, selectModels } from '../../runner/index-node.ts';
-import { anySeed, DEPTH } from '../../support/index.ts';
+import { anySeed, DEPTH, sumOf } from '../../support/index.ts';
 import { claim } from '../conform/claim.ts';
 import { conformReport } from '../conform/findings.ts';
 import { compare } from '../conform/job.ts';
@@ -83,10 +83,9 @@ export async function expectLockstep<S, A extends Tagged, V extends string>(
   };
   const problem = problemText(report);
   if (problem !== undefined) throw new Error([problem, ...[...warnings].map((text) => `Warning: ${text}`)].join('\n\n'));
-  const sum = (f: (m: ModelReport) => number): number => models.reduce((all, m) => all + f(m), 0);
   return {
-    states: sum((m) => m.result.states),
-    transitions: sum((m) => m.result.transitions),
+    states: sumOf(models, (m) => m.result.states),
+    transitions: sumOf(models, (m) => m.result.transitions),
     proved: models.every((m) => m.result.complete),
     claim: claim(report, colorsFor(false)),
   };

@@ -99,7 +99,7 @@ describe('remaining time', () => {
       vi.advanceTimersByTime(10_000);
       board.update('a', progress);
       vi.advanceTimersByTime(300);
-      board.end();
+      board.line.end();
       expect(said.at(-2)).toMatch(
         second === undefined ? /0 of 2 models done · a 50 states/ : /0 of 2 models done · about \d+ s left · a 50/,
       );

@@ -9,8 +9,9 @@ import type { GeneratedMutant } from '../../../../conformance/mutation/code/gene
 import { reportOf } from '../../../../conformance/mutation/code/report.ts';
 import { withReasons } from '../../../../conformance/mutation/code/select-node.ts';
 import { loadCompiler } from '../../../../conformance/mutation/code/sources-node.ts';
-import { generateAll, reportOf as generatedReport, projectOf } from '../../../../conformance/mutation/code/survey-node.ts';
-import { MutationSetupError, overall } from '../../../../conformance/mutation/verdict.ts';
+import { aliveReport, generateAll, projectOf } from '../../../../conformance/mutation/code/survey-node.ts';
+import { overall } from '../../../../conformance/mutation/verdict.ts';
+import { colorsFor } from '../../../../conformance/runner/report/colors.ts';
 import { Folder } from '../../cli/support.ts';
 import { mutantsOf } from './mutants-of.ts';
 
@@ -122,7 +123,7 @@ describe('changedLines', () => {
     expect(changed('a b.ts', 1, 3)).toBe(true);
     expect(changed('new.ts', 1, 1)).toBe(true);
     expect(changed('same.ts', 1, 1)).toBe(false);
-    expect(() => changedLines(folder.path, '--output=x')).toThrow(MutationSetupError);
+    expect(() => changedLines(folder.path, '--output=x')).toThrow('git cannot list the changes since --output=x');
   });
 });
 
@@ -151,9 +152,9 @@ describe('lockstep mutate --generated', () => {
   });
 
   it('mutate reports an error if it kills a mutant that is declared equivalent, or if a declared mutant no longer exists', () => {
-    const [first, ...others] = withReasons(mutantsOf(ts, 'step.ts', STEP), [], [], 'mutants');
+    const [first, ...others] = withReasons(mutantsOf(ts, 'step.ts', STEP), {});
     if (first === undefined) return expect.unreachable();
-    const [control, second] = withReasons([first, ...others], [{ id: first.id, reason: 'So it seemed.' }], [], 'mutants');
+    const [control, second] = withReasons([first, ...others], { equivalent: [{ id: first.id, reason: 'So it seemed.' }] });
     expect([control?.control, second?.control]).toEqual([true, undefined]);
     const found = { model: 'small', by: 'lockstep: Step', depth: 1, states: 1, violation: undefined, message: undefined };
     const report = reportOf(control ?? first, [{ ...found, verdict: 'killed' }], 1, undefined);
@@ -166,19 +167,32 @@ describe('lockstep mutate --generated', () => {
       all: control ? [control] : [],
       elsewhere: [],
     };
-    const text = generatedText('false-alarm', [report], [selection], { colors: false, seconds: 1, command: '', json: false });
+    const text = generatedText('false-alarm', [report], [selection], {
+      colors: colorsFor(false),
+      columns: 100,
+      seconds: 1,
+      command: '',
+      json: false,
+    });
     expect(text).toMatch(/^not equivalent .* step.ts:2\n.*\n {2}lockstep: Step\n {2}listed as equivalent: So it seemed\./);
-    expect(() => withReasons([first], [], [{ id: 'Phase9-no-guard-00000', reason: 'It was there once.' }], 'mutants')).toThrow(
+    expect(() => withReasons([first], { surviving: [{ id: 'Phase9-no-guard-00000', reason: 'It was there once.' }] })).toThrow(
       /out of date: .* Phase9-no-guard-00000/,
     );
   });
 
   it('mutate points out a mutant that is on the list of known survivors but is now killed', () => {
     const all = mutantsOf(ts, 'step.ts', STEP);
-    const [listed = expect.unreachable()] = withReasons(all, [], [{ id: all[0]?.id ?? '', reason: 'Too deep.' }], 'mutants');
-    const report = { ...generatedReport(listed), verdict: 'killed', by: 'Step', depth: 1, models: ['small'], states: 1 } as const;
+    const [listed = expect.unreachable()] = withReasons(all, { surviving: [{ id: all[0]?.id ?? '', reason: 'Too deep.' }] });
+    const report = {
+      ...aliveReport(listed, undefined, []),
+      verdict: 'killed',
+      by: 'Step',
+      depth: 1,
+      models: ['small'],
+      states: 1,
+    } as const;
     const print = (json: boolean) =>
-      generatedText('ok', [report], [{ all, elsewhere: [] }], { colors: false, seconds: 1, command: '', json });
+      generatedText('ok', [report], [{ all, elsewhere: [] }], { colors: colorsFor(false), columns: 100, seconds: 1, command: '', json });
     expect(print(false)).toContain('although it is listed as a known survivor: Too deep.');
     expect(JSON.parse(print(true)).listedButKilled).toEqual([listed.id]);
   });

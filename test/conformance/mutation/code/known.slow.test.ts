@@ -12,9 +12,7 @@ it.each(own.map((catalogue) => [catalogue.protocol, catalogue] as const))(
   'every mutant that protocol %s declares as equivalent or surviving is still produced by the generator',
   async (protocol, catalogue) => {
     const { mutants } = await generateAll(projectOf(root, catalogue));
-    expect(withReasons(mutants, known[protocol]?.equivalent ?? [], known[protocol]?.surviving ?? [], 'mutants of the code')).toHaveLength(
-      mutants.length,
-    );
+    expect(withReasons(mutants, known[protocol] ?? {})).toHaveLength(mutants.length);
   },
 );
 

@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { pullRaftBinding } from '../../../../conformance/bindings/index.ts';
 import { pullRaftMutants, pullRaftProperties } from '../../../../conformance/bindings/pull-raft/mutants.ts';
-import { Heap, type Model } from '../../../../conformance/checker/index.ts';
+import type { Model } from '../../../../conformance/checker/index.ts';
 import { withoutProperties, withProgram } from '../../../../conformance/checker/internal.ts';
 import { consequence } from '../../../../conformance/mutation/code/consequence.ts';
 import { boundsOf } from '../../../../conformance/mutation/code/judge.ts';
 import { readSources, writeCopy } from '../../../../conformance/mutation/code/sources-node.ts';
-import { Encoder } from '../../../../conformance/runner/compare/encode.ts';
+import { CodeHash } from '../../../../conformance/runner/compare/code-hash.ts';
 import { toPlain } from '../../../../conformance/runner/compare/tla.ts';
 import { replay } from '../../../../conformance/runner/replay/index.ts';
 import type { Model as CodeModel } from '../../../../src/core/index.ts';
@@ -88,12 +88,12 @@ function search(
   const order = orderOf(model);
   const constant = constantsOf(model);
   const holds = pullRaftProperties(constant).states[property] ?? expect.unreachable(`no property ${property}`);
-  const encoder = new Encoder(new Heap());
+  const hash = new CodeHash();
   const queue: Way[] = code.init().map((state) => ({ state, label: '', from: undefined }));
-  const known = new Set(queue.map((way) => encoder.encode(way.state)));
+  const known = new Set(queue.map((way) => hash.keyOf(way.state)));
   for (const way of queue) {
     for (const next of stepsFrom(code, way, order)) {
-      const key = encoder.encode(next.state);
+      const key = hash.keyOf(next.state);
       if (known.has(key)) continue;
       known.add(key);
       if (!holds(next.state)) return labelsTo(next);

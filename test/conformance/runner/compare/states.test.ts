@@ -1,9 +1,8 @@
-/** Keys of code states. CodeHash and Encoder must both give equal keys exactly for equal data. */
+/** Keys of code states. CodeHash must give equal keys exactly for equal data. */
+import { isDeepStrictEqual } from 'node:util';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { Heap } from '../../../../conformance/checker/index.ts';
 import { CodeHash } from '../../../../conformance/runner/compare/code-hash.ts';
-import { Encoder } from '../../../../conformance/runner/compare/encode.ts';
 
 const leaf = fc.oneof(
   fc.constantFrom<unknown>(undefined, null, true, false, '', 'a', '1', 0, 1, -1, 2 ** 40, 0.5, Number.NaN, 1n, 2n),
@@ -26,10 +25,9 @@ describe('any data', () => {
   test('a value and its deep copy have the same key', () => {
     fc.assert(
       fc.property(data, (x) => {
-        const [hash, encoder] = [new CodeHash(), new Encoder(new Heap())];
+        const hash = new CodeHash();
         const copy = structuredClone(x);
         expect(hash.of(copy)).toEqual(hash.of(x));
-        expect(encoder.encode(copy)).toBe(encoder.encode(x));
       }),
     );
   });
@@ -37,9 +35,8 @@ describe('any data', () => {
   test('two random values have the same hash exactly if they have the same encoding', () => {
     fc.assert(
       fc.property(data, data, (x, y) => {
-        const [hash, encoder] = [new CodeHash(), new Encoder(new Heap())];
-        const [a, b] = [hash.of(x), hash.of(y)];
-        expect(a.keyA === b.keyA && a.keyB === b.keyB).toBe(encoder.encode(x) === encoder.encode(y));
+        const hash = new CodeHash();
+        expect(hash.keyOf(x) === hash.keyOf(y)).toBe(isDeepStrictEqual(x, y));
       }),
       { numRuns: 1000 },
     );
@@ -88,17 +85,16 @@ describe('similar values', () => {
     [true, 'true'],
   ];
   test.each(alike.map(([x, y], i) => [i, x, y] as const))(
-    'similar but unequal JavaScript values get different hashes and encodings (pair %i)',
+    'similar but unequal JavaScript values get different hashes (pair %i)',
     (_, x, y) => {
-      const [hash, encoder] = [new CodeHash(), new Encoder(new Heap())];
+      const hash = new CodeHash();
       expect(hash.of(x)).not.toEqual(hash.of(y));
-      expect(encoder.encode(x)).not.toBe(encoder.encode(y));
     },
   );
 });
 
 test("a state's key ignores the order of fields, map entries and set elements, but not of arrays", () => {
-  const [hash, encoder] = [new CodeHash(), new Encoder(new Heap())];
+  const hash = new CodeHash();
   const [ab, ba] = [
     {
       m: new Map([
@@ -116,7 +112,6 @@ test("a state's key ignores the order of fields, map entries and set elements, b
     },
   ];
   expect(hash.of(ab)).toEqual(hash.of(ba));
-  expect(encoder.encode(ab)).toBe(encoder.encode(ba));
   expect(hash.of([1, 2])).not.toEqual(hash.of([2, 1]));
 });
 
@@ -126,5 +121,4 @@ test.each<readonly [string, unknown]>([
   ['an instance of a class', new Date(0)],
 ])('hashing a state throws if the state contains an unsupported value (%s)', (_, x) => {
   expect(() => new CodeHash().of(x)).toThrow(/not data/);
-  expect(() => new Encoder(new Heap()).encode(x)).toThrow(/not data/);
 });

@@ -4,6 +4,7 @@ import { execFileSync } from 'node:child_process';
 import fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
 import { mutationReport, mutationText } from '../../../../conformance/cli/print/mutation.ts';
+import { colorsFor } from '../../../../conformance/runner/report/colors.ts';
 import type { Run } from '../../../../conformance/runner/report/finding.ts';
 import { github } from '../../../../conformance/runner/report/github.ts';
 import { junit } from '../../../../conformance/runner/report/junit.ts';
@@ -129,7 +130,11 @@ describe('report formats', () => {
         } as const;
         const report = mutationReport('survived', [mutant], text, () => ({ file: text }));
         expectQuietDocuments(run([], report));
-        expectQuietLog(terminalText(mutationText('survived', [mutant], { colors: false, seconds: 0, command: text, reading: 40 })));
+        expectQuietLog(
+          terminalText(
+            mutationText('survived', [mutant], { colors: colorsFor(false), columns: Infinity, seconds: 0, command: text, reading: 40 }),
+          ),
+        );
       }),
       { numRuns: 30 },
     );

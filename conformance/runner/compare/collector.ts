@@ -1,0 +1,33 @@
+/** Runs the compiled specification, and collects the states that it generates. */
+import { type Program, type Sink, withPlace } from '../../checker/internal.ts';
+import type { SpecState } from './sides.ts';
+
+/** Runs compiled code, and adds its current position to an evaluation error. */
+export function evaluate<T>(program: Program, run: () => T): T {
+  return withPlace(run, () => program.position());
+}
+
+/** Passes each generated state to `onState`, with the number of its action instance. */
+export class StateCollector implements Sink {
+  action = -1;
+  readonly steps = false;
+  private fpA = 0;
+  private fpB = 0;
+  private readonly program: Program;
+  private readonly onState: (state: SpecState, instance: number) => void;
+
+  constructor(program: Program, onState: (state: SpecState, instance: number) => void) {
+    this.program = program;
+    this.onState = onState;
+  }
+
+  offer(fpA: number, fpB: number): boolean {
+    this.fpA = fpA;
+    this.fpB = fpB;
+    return true;
+  }
+
+  take(): void {
+    this.onState({ values: this.program.readT(), fpA: this.fpA, fpB: this.fpB }, this.action);
+  }
+}
