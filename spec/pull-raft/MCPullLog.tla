@@ -19,4 +19,7 @@ ThirdLearnsNothing == commitPoint[s3].index = 0
 
 \* Only s3 reports its position.
 ThirdReports == \A r \in reported : r.member = s3
+
+\* Replaces Acknowledged. Members then learn no commit that an old primary makes after a later one.
+NeverAcknowledged(t, n) == FALSE
 =============================================================================

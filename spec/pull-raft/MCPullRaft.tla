@@ -213,6 +213,17 @@ ReadsInTurn ==
         /\ m.type = "PullEntriesRequest" => Len(written[m.index + 1]) > 0
         /\ m.type = "PullEntriesResponse" => m.position.index > m.index
 
+\* s2 reports s1's entry and is elected. s3 then reports both entries to s2, so either primary may
+\* commit first. Heartbeats follow s1's commit.
+LateCommit ==
+    /\ currentTerm[s1] < 2
+    /\ currentTerm[s2] = 2 => Sent("UpdatePositionRequest") > 0
+    /\ syncSource[s3] # Nil => written[2] # <<>>
+    /\ \A m \in msgs :
+        /\ m.type = "PullEntriesRequest" => m.index = 0
+        /\ m.type = "UpdatePositionRequest" => m.positions[m.from].term = m.term
+        /\ m.type = "HeartbeatRequest" => m.commitPoint.index > 0 /\ m.to = s2 /\ Len(committed) = 2
+
 \* The last term has dry runs, but no election.
 OnlyAsked == \A i \in Server : currentTerm[i] < MaxTerm
 

@@ -81,14 +81,34 @@ Chosen ==
         EntryOf(k, c) == c.entry
     IN  MapSeq(EntryOf, committed)
 
-\* With these entries, i may know that the first n are committed: it never forgets, and never knows what is not so. The last of them
-\* must have been committed in its own term; for those that only a later term committed, there may be a newer log without them.
+\* Member j has voted for i in term t. A candidate votes for itself.
+\* @type: (NAME, NAME, Int) => Bool;
+Backs(j, i, t) ==
+    IF j = i
+    THEN \E s \in standing : s.term = t /\ s.candidate = i
+    ELSE [term |-> t, voter |-> j, candidate |-> i] \in votes
+
+\* A majority has voted for i in term t.
+HasWon(i, t) == IsQuorum({j \in Server : Backs(j, i, t)})
+
+\* Member j counts for the entry of term t at index n, because it wrote or reported that entry in term t.
+\* @type: (NAME, Int, Int) => Bool;
+CountsFor(j, t, n) ==
+    \/ HasWon(j, t)
+    \/ \E r \in reported : r.member = j /\ r.position.term = t /\ r.position.index >= n
+
+\* A majority counts for that entry, so its primary may commit it, even after a later primary has.
+Acknowledged(t, n) == IsQuorum({j \in Server : CountsFor(j, t, n)})
+
+\* With these entries, i may know that the first n are committed. The last of them must have been
+\* committed or acknowledged in its own term. Otherwise a newer log may lack that entry, and cause
+\* a rollback behind the commit point.
 \* @type: (NAME, Seq($entry), Int) => Bool;
 MayKnow(i, entries, n) ==
     /\ commitPoint[i].index <= n
     /\ n <= Min2(Len(entries), Len(committed))
     /\ First(entries, n) = First(Chosen, n)
-    /\ n > 0 => committed[n].term = entries[n].term
+    /\ n > 0 /\ committed[n].term # entries[n].term => Acknowledged(entries[n].term, n)
 
 \* And then it does know it.
 Knows(i, entries, n) == commitPoint' = [commitPoint EXCEPT ![i] = PositionAt(entries, n)]
