@@ -126,6 +126,7 @@ const SECTIONS: Readonly<Record<string, readonly (readonly [path: string, title?
     ['docs/getting-started.md'],
     ['docs/library.md'],
     ['docs/four-checks.md'],
+    ['docs/proofs.md'],
     ['docs/vacuity.md'],
     ['docs/cli.md', 'Command reference'],
     ['docs/bindings.md'],

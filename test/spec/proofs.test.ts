@@ -1,65 +1,52 @@
-/**
- * The proofs of spec/. The TLA+ Proof System checks them, and continuous integration does not have it. Here: that they parse, that they leave no
- * step out, and that neither they nor what they speak of has changed since they were checked.
- */
-import { createHash } from 'node:crypto';
-import { readdirSync } from 'node:fs';
-import { join } from 'node:path';
+/** `npm run proofs` checks the proofs with tlapm. These tests cover the parts of that check that need no tlapm. */
 import { describe, expect, it } from 'vitest';
-import { loadModule, type ModuleReader } from '../../conformance/checker/index.ts';
-import { findModule } from '../../conformance/runner/project/spec-files.ts';
-import { folders, root } from '../../scripts/models/manifest.ts';
+import { REMOVALS } from '../../scripts/proofs/removals.ts';
+import { proofs, runsOf, summaryIfExpected } from '../../scripts/proofs/runs.ts';
 
-/**
- * What tlapm has checked: the hash of each proof with the modules of spec/ that it speaks of. When a test fails that compares it, run tlapm
- * (spec/raft/README.md says how), and write the new hash here only if all obligations are proved.
- */
-const CHECKED: Readonly<Record<string, string>> = {
-  'raft/RaftLog_proofs.tla': '9fc7bac597b21c1b76476831d9a4ecece1cf2401c191deaaa00361de31a4ce4c',
-};
+const runs = new Map([...proofs.keys()].map((proof) => [proof, runsOf(proof)]));
+const modules = new Map([...runs.values()].flatMap(([whole]) => Object.entries(whole?.modules ?? {})));
 
-const proofs = folders.flatMap((folder) =>
-  readdirSync(join(root, folder))
-    .filter((file) => file.endsWith('_proofs.tla'))
-    .map((file) => `${folder}/${file}`),
-);
-
-/** The text without comments and what stands at the end of lines, which mean nothing. */
-function code(text: string): string {
-  return text
-    .replace(/\(\*[\s\S]*?\*\)|\\\*.*/g, '')
-    .replace(/[ \t]+$/gm, '')
-    .replace(/\n+/g, '\n');
-}
-
-/** The proof and all modules of spec/ that it extends or has instances of, by name. */
-function textsOf(proof: string): ReadonlyMap<string, string> {
-  const { spec, read } = findModule(root, proof, {});
-  const texts = new Map([[spec.path, code(spec.text)]]);
-  const seen: ModuleReader = (name, from) => {
-    const source = read(name, from);
-    if (source !== undefined) texts.set(name, code(source.text));
-    return source;
-  };
-  loadModule(spec, seen);
-  return texts;
-}
-
-it('every TLAPS proof in spec/ has a stored hash of its last verified text', () => {
-  expect(proofs).toEqual(Object.keys(CHECKED));
-});
-
-describe.each(proofs)('%s', (proof) => {
-  const texts = textsOf(proof);
-
-  it('each TLAPS proof has a QED step and no OMITTED step', () => {
-    expect(texts.get(proof)).toMatch(/\bQED\b/);
-    expect(texts.get(proof)).not.toMatch(/\bOMITTED\b/);
+describe('the proofs', () => {
+  it('no proof omits a step or uses an axiom', () => {
+    for (const [name, text] of modules) expect(/\b(OMITTED|AXIOM)\b/.test(text), name).toBe(false);
   });
 
-  it('the text of each TLAPS proof still has the hash that was stored when it was last verified', () => {
-    const hash = createHash('sha256');
-    for (const [, text] of [...texts].sort(([a], [b]) => (a < b ? -1 : 1))) hash.update(text);
-    expect(hash.digest('hex')).toBe(CHECKED[proof]);
+  it('only SetFacts states a lemma outside the modules that tlapm checks', () => {
+    const withLemmas = [...modules].filter(([, text]) => /\b(LEMMA|THEOREM|COROLLARY|PROPOSITION)\b/.test(text)).map(([name]) => name);
+    expect(withLemmas.toSorted()).toEqual([...proofs.keys(), 'SetFacts'].toSorted());
+  });
+
+  it('SetFacts states exactly the lemmas that SetFacts_proofs proves', () => {
+    const body = (name: string) => modules.get(name)?.split(/^EXTENDS .*/m)[1];
+    expect(body('SetFacts')).toContain('LEMMA');
+    expect(body('SetFacts')).toBe(body('SetFacts_proofs')?.replace(/^(<1>| {2}BY).*\n/gm, ''));
+  });
+
+  it("every protocol's proof is also run with a guard removed from its specification", () => {
+    const ofProtocols = [...proofs].filter(([, path]) => !path.startsWith('consensus')).map(([name]) => name);
+    expect(Object.keys(REMOVALS).toSorted()).toEqual(ofProtocols.toSorted());
+    for (const [whole, ...removals] of runs.values()) for (const run of removals) expect(run.modules).not.toEqual(whole?.modules);
+  });
+
+  it('an unknown name of a proof is rejected with the known names', () => {
+    expect(() => runsOf('Paxos')).toThrow(/no proof Paxos\. .*Paxos_proofs/);
+  });
+});
+
+describe('the verdict on a run of tlapm', () => {
+  const PROVED = '[INFO]: All 30 obligations proved.';
+  const FAILED = '[ERROR]: 1/16 obligations failed.';
+
+  it.each([
+    ['a complete proof passes', 'proved', 0, PROVED, true],
+    ['a proof with an unproved step fails', 'proved', 10, FAILED, false],
+    ['a proof with an omitted step fails', 'proved', 11, PROVED, false],
+    ['a proof without obligations fails', 'proved', 0, '[INFO]: All 0 obligation proved.', false],
+    ['an interrupted proof fails', 'proved', 0, '', false],
+    ['a removed guard passes if a step is unproved', 'unproved', 10, FAILED, true],
+    ['a removed guard fails if the lemma is still proved', 'unproved', 0, PROVED, false],
+    ['a removed guard fails if it causes a syntax error', 'unproved', 3, 'tlapm ending abnormally', false],
+  ] as const)('%s', (_, expected, exitCode, output, passes) => {
+    expect(summaryIfExpected(expected, exitCode, output) !== undefined).toBe(passes);
   });
 });

@@ -1,0 +1,58 @@
+/** Guards that the proofs must depend on. A proof that passes without one of them proves less than it seems to. */
+export interface Removal {
+  /** The rule that the guard enforces. */
+  readonly rule: string;
+  /** The module that contains the guard. */
+  readonly module: string;
+  readonly guard: string;
+  /** The default is `TRUE`. */
+  readonly replacement?: string;
+  /** The lemma that must fail without the guard. */
+  readonly lemma: string;
+}
+
+export const REMOVALS: Readonly<Record<string, readonly Removal[]>> = {
+  Paxos_proofs: [
+    { rule: 'an acceptor keeps its promise', module: 'Paxos', guard: 'b >= maxBal[a]', lemma: 'InvNext' },
+    { rule: 'a proposer adopts the highest vote', module: 'Paxos', guard: 'n.maxVBal <= m.maxVBal', lemma: 'ProposalIsSafe' },
+  ],
+  PullLog_proofs: [
+    {
+      rule: "a member reports an entry only in that entry's term",
+      module: 'PullLog',
+      guard: 'LastTerm(i) = currentTerm[i]\n',
+      replacement: 'TRUE\n',
+      lemma: 'ReportsAreInTerm',
+    },
+    { rule: 'a voter refuses an older log', module: 'PullLog', guard: '~ Newer(LastPosition(i), s.position)', lemma: 'OldEntryIsKept' },
+    {
+      rule: 'a primary commits in its own term',
+      module: 'PullLog',
+      guard: 'log[i][n].term = currentTerm[i]',
+      lemma: 'CommitIsAcknowledged',
+    },
+  ],
+  PullRaft_proofs: [
+    {
+      rule: 'UpdatePosition carries the term',
+      module: 'PullRaft',
+      guard: 'IF PositionTerm THEN currentTerm[i] ELSE 0',
+      replacement: '0',
+      lemma: 'ReportHasTerm',
+    },
+    {
+      rule: 'a cursor ends when its source rolls back',
+      module: 'PullRaft',
+      guard: 'THEN m.rollbackId = cursor[i]',
+      replacement: 'THEN TRUE',
+      lemma: 'BatchExtends',
+    },
+  ],
+  RaftHistory_proofs: [
+    { rule: 'a server votes once per term', module: 'Raft', guard: 'votedFor[i] \\in {Nil, j}', lemma: 'StepIsCore' },
+    { rule: 'a leader commits in its own term', module: 'Raft', guard: 'TermAt(i, n) = currentTerm[i]', lemma: 'CommitRefines' },
+  ],
+  RaftLog_proofs: [
+    { rule: 'a follower checks the previous term', module: 'RaftLog', guard: 'TermAt(s, m) = TermAt(r, m)', lemma: 'MadeOfTaken' },
+  ],
+};
