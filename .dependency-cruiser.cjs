@@ -98,7 +98,7 @@ const conformance = [
     'by-the-entry-point',
     'A folder imports another only through its index.ts or index-node.ts.',
     { path: '^conformance/([^/]+)' },
-    { path: '^conformance/', pathNot: ['^conformance/$1/', '^conformance/[^/]+/(internal|index)(-node)?\\.ts$'] },
+    { path: '^conformance/', pathNot: ['^conformance/$1/', '^conformance/[^/]+/index(-node)?\\.ts$'] },
   ),
   forbid(
     'engines-know-no-code',

@@ -34,7 +34,7 @@ export {
   snapshotsBinding,
   snapshotsStepBinding,
 } from './bindings/index.ts';
-export { withProgram } from './checker/internal.ts';
+export { withProgram } from './checker/index.ts';
 export {
   type Abstraction,
   type AnyBinding,

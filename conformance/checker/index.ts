@@ -1,43 +1,143 @@
-/** The TLA+ engine. It loads a specification with its configuration, and checks or simulates it. */
-import type { Source } from './common/errors.ts';
-import type { ResolvedModule } from './semantics/ir.ts';
-import { buildModel, type Model } from './semantics/model.ts';
-import { type ModuleReader, resolveModule } from './semantics/modules.ts';
-import { parseConfig } from './syntax/config.ts';
-import { parseModule, parseModules } from './syntax/parser.ts';
-import { Heap } from './values/heap.ts';
+/** The checker's exports for the other folders. Users get only `published.ts`. */
 
-export { caretLines, type ErrorClass, exitCodeOf, formatLoc, type Loc, type Source, TlaError } from './common/errors.ts';
-export type { ActionCoverage, Decides, GuardCoverage } from './compile/actions/guards.ts';
-export { usesChance, usesRegisters } from './compile/analysis/analysis.ts';
-export { type Evaluated, type EvaluateOptions, evaluateExpression } from './evaluate.ts';
-export type { CheckOptions } from './explore/check.ts';
-export { checkModel } from './explore/check.ts';
-export type { ActionLabel, CheckResult, Coverage, Progress, Trace, VacuityWarning, Verdict } from './explore/result.ts';
-export { type CoverageSummary, mergeCoverage, summarizeCoverage } from './explore/result.ts';
+export { type Audit, auditOf } from './audit/audit.ts';
+export { type AuditMode, type AuditSummary, mergeAudits } from './audit/opinion.ts';
+export {
+  allOf,
+  type ErrorClass,
+  evaluationError,
+  exitCodeOf,
+  formatLoc,
+  isStackOverflow,
+  type Loc,
+  orUndefined,
+  type Source,
+  TlaError,
+  usageError,
+  withOthers,
+  withPlace,
+} from './common/errors.ts';
+// The text of expressions.
+export { codeOf, writtenText } from './common/source-text.ts';
+export { type ActionCoverage, type Counted, type GuardCoverage, neverDecides } from './compile/actions/guards.ts';
+export { decisiveVariables } from './compile/actions/possible.ts';
+export { type ActionInstance, placeOfAction } from './compile/actions/split.ts';
+// The compiler.
+export { Analysis, hasEffects, usesChance, usesRegisters } from './compile/analysis/analysis.ts';
+export type { Budget } from './compile/generator/gen.ts';
+export { toJavaBytes } from './compile/natives/java-values.ts';
+export { json } from './compile/natives/json.ts';
+export { elementsOf, functionOf, pushed, recordOf, sequenceOf, setOf } from './compile/natives/support.ts';
+export { drawConstants } from './compile/program/evaluate.ts';
+export { compileProgram, loadValues, type Predicate, type Program, type Sink } from './compile/program/program.ts';
+export {
+  ATOM,
+  coversDomains,
+  type Layout,
+  LayoutMismatch,
+  layoutOf,
+  learnShape,
+  movedLayout,
+  plainLayout,
+  widened,
+} from './compile/runtime/layout.ts';
+// The parts of a search and of a random walk.
+export { type Explored, reachedNextLevel, Search, type SearchOptions } from './explore/bfs.ts';
+export {
+  type CheckOptions,
+  checkInParts,
+  checkModel,
+  counterexampleOf,
+  emptyResult,
+  joinsStates,
+  postconditionsAfter,
+  withoutSearch,
+} from './explore/check.ts';
+export type { Entry } from './explore/entries.ts';
+export { Expander, type Known, limitReached, type Stop, type Tally, type Waiting } from './explore/expand.ts';
+export { type Reason, reasonsOf } from './explore/explain.ts';
+export { type FalsePart, falsePartOf, wholePartOf } from './explore/false-part.ts';
+export { branchesOf, isViolatedByCycles } from './explore/liveness.ts';
+export { type InParts, whole } from './explore/parts.ts';
+export { LostPath, type Reached, traceOf } from './explore/paths.ts';
+export {
+  type ActionLabel,
+  type CheckResult,
+  type Coverage,
+  type CoverageDemand,
+  type CoverageSummary,
+  countedFor,
+  deadAlternatives,
+  demandOf,
+  meetsDemand,
+  mergeCoverage,
+  type Progress,
+  summarizeCoverage,
+  type Trace,
+  type VacuityWarning,
+  type Verdict,
+  wantsCoverage,
+} from './explore/result.ts';
 export { learnLayout } from './explore/sampling.ts';
-export { type SimulateOptions, type SimulateResult, simulateModel } from './explore/simulate.ts';
-export type { Model } from './semantics/model.ts';
+export { type Crew, type Duty, every, type SimulateOptions, type SimulateResult, simulateModel, walkAlone } from './explore/simulate.ts';
+// Single steps.
+export {
+  aliased,
+  constantValue,
+  initialStatesOf,
+  initUpTo,
+  KeptProgram,
+  Steps,
+  successorsOf,
+  withProgram,
+} from './explore/stepper.ts';
+export { Canonical, permutationsOf, symmetricLayout } from './explore/symmetry.ts';
+export { vacuityWarnings } from './explore/vacuity.ts';
+export { Frontier, Visited } from './explore/visited.ts';
+export { type End, isLast, type Run, Transcript, Walker, type WalkOptions } from './explore/walker.ts';
+// PlusCal.
+export { algorithmPlaces } from './pluscal/places.ts';
+export { configurationOf, type Translation, translatePlusCal, translationState } from './pluscal/translate.ts';
+export { type AlgorithmWarning, algorithmWarnings, warningText } from './pluscal/warnings.ts';
+export { loadModel, loadModule } from './published.ts';
+// Parsed and resolved specifications and configurations.
+export {
+  type Arg,
+  type Binder,
+  bodyOf,
+  type Callee,
+  calledBy,
+  forEachChild,
+  levelOf,
+  levelOfOperator,
+  type OpSym,
+  type ResolvedModule,
+  type X,
+  type XOf,
+} from './semantics/ir.ts';
+export { actionProperties, buildModel, hasBehaviour, type Model, withoutProperties } from './semantics/model.ts';
 export type { ModuleReader } from './semantics/modules.ts';
-export { MAX_SEED } from './values/chance.ts';
-export { Heap } from './values/heap.ts';
-
-/** Parses and resolves a module and the modules that it imports. @throws TlaError */
-export function loadModule(source: Source, read: ModuleReader): ResolvedModule {
-  return resolveModule(parseModule(source), { read, parse: parseModule, parseAll: parseModules });
-}
-
-/** Loads a module and applies a configuration to it. @param heap stores the model's values @throws TlaError */
-export function loadModel(source: Source, config: Source, read: ModuleReader, heap: Heap = new Heap()): Model {
-  return buildModel(loadModule(source, read), parseConfig(config), heap);
-}
-
-/** The argument of `loadGrammarFrom`, which ignores it. */
-export interface GrammarFiles {
-  readonly runtime: Uint8Array;
-  readonly grammar: Uint8Array;
-}
-
-/** Does nothing. It exists for programs that were written when the parser had to be loaded first. @deprecated */
-export async function loadGrammarFrom(_files: () => Promise<GrammarFiles>): Promise<void> {}
-export { AuditFailure, type AuditMode, type AuditSummary } from './audit/opinion.ts';
+export type { RunOptions } from './semantics/run.ts';
+export type { CfgName, CfgValue, Config } from './syntax/ast.ts';
+export { cfgTokens, configInModuleFile, parseConfig } from './syntax/config.ts';
+export { parseModules } from './syntax/parser.ts';
+// TLC's conventions, for `lockstep tlc`.
+export { type Failure, failureIn, isInitialSet } from './tlc/failure.ts';
+export { InstanceActions, UNNAMED_ACTION } from './tlc/instance-actions.ts';
+export { misleadingFields } from './tlc/lint.ts';
+export { placeOf, spanOf } from './tlc/places.ts';
+export { withTlcNames } from './tlc/property-names.ts';
+export { RuleViolation, withoutNext, withTlcRules } from './tlc/rules.ts';
+export { variableWriter } from './tlc/state-values.ts';
+export { inTlcOrder } from './tlc/variable-order.ts';
+// Which parts of the properties a search has tested.
+export { type SavedWitnesses, Watch } from './vacuity/watch.ts';
+// Values, and their transfer between threads.
+export { MAX_SEED, Random } from './values/chance.ts';
+export { Heap, type Id, K_BOOL, K_FN, K_INT, K_LONG, K_MODEL, K_REC, K_SEQ, K_SET, K_STR, type Permutation } from './values/heap.ts';
+export { isPlainName, selectorText } from './values/paths.ts';
+export type { Gate } from './values/shared.ts';
+export { imageOf, locked, reserve, restoreValues, type SharedValues, type ValuesImage } from './values/shared.ts';
+export { spread } from './values/storage.ts';
+export type { Thresholds } from './values/thresholds.ts';
+export { type PackedValues, unpackValues, ValuePacker } from './values/transfer.ts';

@@ -5,7 +5,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { getHeapStatistics } from 'node:v8';
 import { Script } from 'node:vm';
-import type { InParts } from '../checker/internal.ts';
+import type { InParts } from '../checker/index.ts';
 import { errorCode } from '../support/index.ts';
 import { CLEAR, EXIT, type Io, type LastWords } from './shared/host.ts';
 

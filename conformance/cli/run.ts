@@ -1,7 +1,7 @@
 /** Runs a command line against an `Io` and returns the exit code, without touching the process. Tests call it directly. */
 
 import { Command, CommanderError, Help } from 'commander';
-import { exitCodeOf, TlaError } from '../checker/internal.ts';
+import { exitCodeOf, TlaError } from '../checker/index.ts';
 import { colorsFor, placeAt } from '../runner/index-node.ts';
 import { Interrupted, lockstepCommand, outOfMemory, packageOf, shellLine } from '../support/index-node.ts';
 import { escaping } from './print/terminal.ts';

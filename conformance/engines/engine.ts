@@ -3,7 +3,7 @@
  * can be printed and compared uniformly.
  */
 
-import type { AuditMode, CheckResult, Counted, Heap, InParts, Model, Progress, Reason, Source, TlaError } from '../checker/internal.ts';
+import type { AuditMode, CheckResult, Counted, Heap, InParts, Model, Progress, Reason, Source, TlaError } from '../checker/index.ts';
 import type { ItfAction, ItfTrace } from '../traces/index.ts';
 
 /** The engines, in display order. */

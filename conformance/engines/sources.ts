@@ -1,6 +1,6 @@
 /** Reads the files of a question for TLC or Apalache, so that our own parser can inspect them. */
 import { dirname, join } from 'node:path';
-import type { ModuleReader, Source } from '../checker/internal.ts';
+import type { ModuleReader, Source } from '../checker/index.ts';
 import { isRegularFile, readTextFile } from '../support/index-node.ts';
 import type { Question } from './engine.ts';
 

@@ -3,7 +3,7 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { TlaError } from '../checker/internal.ts';
+import { TlaError } from '../checker/index.ts';
 import { keepPipe, orUsageError, readText } from '../support/index-node.ts';
 import { type NoTrace, type OpenTrace, openTraces, whyNoTrace } from '../traces/index.ts';
 

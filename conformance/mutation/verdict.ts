@@ -1,5 +1,5 @@
 /** The verdicts on mutants of code and of specifications. */
-import { TlaError } from '../checker/internal.ts';
+import { TlaError } from '../checker/index.ts';
 
 /** An error that prevents the run from starting. */
 export class MutationSetupError extends TlaError {

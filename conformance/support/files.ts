@@ -14,7 +14,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
-import { type TlaError, usageError } from '../checker/internal.ts';
+import { type TlaError, usageError } from '../checker/index.ts';
 import { errorCode, messageOf } from './text/message.ts';
 
 /** Writes a file atomically, by writing a temporary file and renaming it. @throws TlaError `usage` */

@@ -1,6 +1,6 @@
 /** Runs git. */
 import { execFileSync } from 'node:child_process';
-import { usageError } from '../checker/internal.ts';
+import { usageError } from '../checker/index.ts';
 
 /** @param failure begins the error message @throws TlaError `usage` with git's own message */
 export function git(

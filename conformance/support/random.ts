@@ -1,5 +1,5 @@
 /** The defaults for random behaviours. */
-import { MAX_SEED } from '../checker/internal.ts';
+import { MAX_SEED } from '../checker/index.ts';
 
 /** The default number of steps in a behaviour. */
 export const DEPTH = 100;

@@ -7,7 +7,7 @@ import { closeSync, mkdtempSync, openSync, readFileSync, readSync, rmSync, statS
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
-import { usageError } from '../checker/internal.ts';
+import { usageError } from '../checker/index.ts';
 import { reason } from './files.ts';
 import { decodeText, hasInvalidBytes, LineDecoder, NOT_UTF8 } from './text/decode.ts';
 import { errorCode } from './text/message.ts';

@@ -6,7 +6,7 @@
 import { createHash } from 'node:crypto';
 import { readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { MAX_SEED, usageError } from '../checker/internal.ts';
+import { MAX_SEED, usageError } from '../checker/index.ts';
 import { groupBy } from './collections.ts';
 import { shellLine } from './command-line.ts';
 import { makeFolder, writeWhole } from './files.ts';

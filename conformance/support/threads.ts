@@ -3,7 +3,7 @@ import { createRequire } from 'node:module';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { getHeapStatistics } from 'node:v8';
 import { MessageChannel, type MessagePort, type ResourceLimits, receiveMessageOnPort, Worker } from 'node:worker_threads';
-import { TlaError } from '../checker/internal.ts';
+import { TlaError } from '../checker/index.ts';
 import { errorCode } from './text/message.ts';
 
 /** The stack size of threads, in megabytes. It is large because a specification's recursive operators become recursive JavaScript. */

@@ -1,5 +1,5 @@
 /** Reads and writes the traces of model checkers. */
-export { functionOf, pushed, sequenceOf, setOf } from '../checker/internal.ts';
+export { functionOf, pushed, sequenceOf, setOf } from '../checker/index.ts';
 export { type JsonNode, jsonError, parseJson } from './itf/json.ts';
 export { type ItfAction, type ItfState, type ItfTrace, KnownTexts, readItfTrace, writeItfTrace } from './itf/trace.ts';
 export { type ApalacheType, readType } from './itf/types.ts';

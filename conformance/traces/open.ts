@@ -1,6 +1,6 @@
 /** Detects the format of a trace from its content, and opens it with the matching reader. */
 
-import { type Model, orUndefined } from '../checker/internal.ts';
+import { type Model, orUndefined } from '../checker/index.ts';
 import { APALACHE_JSON, APALACHE_MODULE, openApalacheJson, openApalacheModules } from './apalache.ts';
 import { JsonParser, jsonError } from './itf/json.ts';
 import { isAuxiliary, KnownTexts, openItfTrace } from './itf/trace.ts';

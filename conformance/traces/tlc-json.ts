@@ -19,7 +19,7 @@ import {
   K_STR,
   sequenceOf,
   setOf,
-} from '../checker/internal.ts';
+} from '../checker/index.ts';
 import { canonicalJson, type JsonNode, parseJson, parseJsonLines, refuse } from './itf/json.ts';
 import { recordOf } from './itf/values.ts';
 import { type NodeParts, openCounterexample, openSequence } from './tlc-text.ts';

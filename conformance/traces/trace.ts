@@ -1,6 +1,6 @@
 /** The types that all trace readers share, and the checks that turn a list of parsed states into a trace. */
 
-import type { Heap, Id } from '../checker/internal.ts';
+import type { Heap, Id } from '../checker/index.ts';
 import { jsonError, lineAt, refuse } from './itf/json.ts';
 import type { ItfState, ItfTrace, KnownTexts } from './itf/trace.ts';
 

@@ -3,7 +3,7 @@
  * The module parser is not used, because traces contain many values and it would nest the `@@` of a large function thousands deep.
  */
 
-import { functionOf, type Heap, type Id, sequenceOf, setOf, TlaError } from '../checker/internal.ts';
+import { functionOf, type Heap, type Id, sequenceOf, setOf, TlaError } from '../checker/index.ts';
 import { hasInvalidBytes, NOT_UTF8 } from '../support/index.ts';
 import { jsonError, refuse } from './itf/json.ts';
 import { decodeName, recordOf } from './itf/values.ts';

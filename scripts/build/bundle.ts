@@ -210,7 +210,9 @@ function groupsOf(root: string, modules: ReadonlyMap<string, string>): CodeSplit
   // What a server shares with `check` counts as basic, so that a server starts without loading the checker.
   const isBasic = (path: string): boolean => command?.has(path) === true || (check?.has(path) === true && server?.has(path) === true);
   // These entry points run in a browser, so their modules must not share a file with a module that needs Node.
-  const portable = new Set(['', 'checker/', 'traces/itf/'].flatMap((part) => [...loadedWith(modules, `conformance/${part}index.ts`)]));
+  const portable = new Set(
+    ['index', 'checker/published', 'traces/itf/index'].flatMap((part) => [...loadedWith(modules, `conformance/${part}.ts`)]),
+  );
   const groups: Readonly<Record<string, (path: string) => boolean>> = {
     'portable-basics': (path) => isBasic(path) && portable.has(path),
     basics: (path) => isBasic(path) && !ofCommandLine(path),

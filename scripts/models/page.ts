@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { basename, dirname, join, posix } from 'node:path';
 import { bindings } from '../../conformance/bindings/index.ts';
-import { parseConfig } from '../../conformance/checker/internal.ts';
+import { parseConfig } from '../../conformance/checker/index.ts';
 import { purposeOf } from '../../conformance/explorer/session/catalogue.ts';
 import { isDefault, titleOf } from '../../conformance/runner/compare/binding.ts';
 import type { Coverage } from './features/coverage.ts';

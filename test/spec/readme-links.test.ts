@@ -6,7 +6,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { checkModel } from '../../conformance/checker/index.ts';
+import { checkModel } from '../../conformance/checker/published.ts';
 import { loadSpec } from '../../conformance/runner/project/spec-files.ts';
 import { actionText } from '../../conformance/runner/report/action.ts';
 import { documents, lineOf, readFrom, relink } from '../../scripts/readme-links.ts';

@@ -6,7 +6,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { loadModel, simulateModel } from '../../conformance/checker/index.ts';
+import { loadModel, simulateModel } from '../../conformance/checker/published.ts';
 import { packageRoot } from '../../conformance/runner/project/folder.ts';
 import { loadSpec } from '../../conformance/runner/project/spec-files.ts';
 import { shellLine } from '../../conformance/support/command-line.ts';

@@ -3,7 +3,7 @@
  * run. `npm run deep-starts` checks each run against the specification, and records its last state in a TLA+ module.
  */
 import { compare, type Model, type Tagged } from '../../../src/core/index.ts';
-import { TlaError } from '../../checker/internal.ts';
+import { TlaError } from '../../checker/index.ts';
 import type { Binding, BoundModel, Plain } from '../../runner/index.ts';
 
 /** Matches the actions that have these fields. A nested object matches in the same way. */

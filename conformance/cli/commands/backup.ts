@@ -3,7 +3,7 @@
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
 import { BackupError, type Head, isFirst, readBackup, readHead } from '../../../src/node/store/backup/backup.ts';
-import { usageError } from '../../checker/internal.ts';
+import { usageError } from '../../checker/index.ts';
 import { commandLine, contents, nodeAt, Writer, withNode, writeThrough } from '../../clusters/index.ts';
 import { bytes, counted, duration, grouped, stopwatch } from '../../support/index.ts';
 import { checkOutput, Interrupted, lockstepCommand, reason } from '../../support/index-node.ts';

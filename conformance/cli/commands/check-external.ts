@@ -2,7 +2,7 @@
 
 import { hostname } from 'node:os';
 import { basename, dirname, resolve } from 'node:path';
-import { type Config, orUndefined, parseConfig, usageError } from '../../checker/internal.ts';
+import { type Config, orUndefined, parseConfig, usageError } from '../../checker/index.ts';
 import type { Answer, ByName, Engine, Question } from '../../engines/index.ts';
 import { amended, openEngine } from '../../engines/index-node.ts';
 import { ENGINE_TITLES, namedSubject, type Parts } from '../../runner/index.ts';

@@ -1,7 +1,7 @@
 /** Checks one model of `lockstep check FOLDER` in a thread, and compares its result with the expected one. */
 
 import { basename } from 'node:path';
-import { exitCodeOf, TlaError } from '../../checker/internal.ts';
+import { exitCodeOf, TlaError } from '../../checker/index.ts';
 import type { Answer } from '../../engines/index.ts';
 import { expectationText } from '../../runner/index.ts';
 import {

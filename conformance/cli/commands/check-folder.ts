@@ -5,7 +5,7 @@ import { availableParallelism, totalmem } from 'node:os';
 import { basename } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 import type { Command, Option } from 'commander';
-import { usageError } from '../../checker/internal.ts';
+import { usageError } from '../../checker/index.ts';
 import { type ConfigModel, modelsBelow } from '../../runner/index-node.ts';
 import { counted, grouped, INTERRUPTED, stopwatch, sumOf } from '../../support/index.ts';
 import {

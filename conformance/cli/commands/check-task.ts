@@ -1,7 +1,7 @@
 /** Converts the options of `lockstep check` into a task for the embedded engine. check-external.ts does the same for TLC and Apalache. */
 
 import { resolve } from 'node:path';
-import { type AuditMode, countedFor, joinsStates, type Model, usageError, usesChance } from '../../checker/internal.ts';
+import { type AuditMode, countedFor, joinsStates, type Model, usageError, usesChance } from '../../checker/index.ts';
 import type { ByName, Engine, EngineName, Question } from '../../engines/index.ts';
 import { allowEffects, embeddedEngine, type ModelLoader, makeModel, whyAlone, whyInOrder } from '../../engines/index-node.ts';
 import { type Parts, refuseMisspelledOverrides, type Subject, subjectOf } from '../../runner/index.ts';

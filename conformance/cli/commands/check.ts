@@ -2,7 +2,7 @@
 
 import { basename } from 'node:path';
 import { type Command, Option } from 'commander';
-import { demandOf, exitCodeOf, meetsDemand, type Progress, TlaError, wantsCoverage } from '../../checker/internal.ts';
+import { demandOf, exitCodeOf, meetsDemand, type Progress, TlaError, wantsCoverage } from '../../checker/index.ts';
 import { type Answer, ENGINE_NAMES, EngineFailure } from '../../engines/index.ts';
 import { stoppedAnswer } from '../../engines/index-node.ts';
 import { hasOverrides, vacuityOf } from '../../runner/index.ts';

@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { type Command, Option } from 'commander';
-import { type Progress, usageError } from '../../checker/internal.ts';
+import { type Progress, usageError } from '../../checker/index.ts';
 import { EngineFailure } from '../../engines/index.ts';
 import { loadSpec, type SpecOptions } from '../../runner/index-node.ts';
 import { shellWords } from '../../support/index.ts';

@@ -1,7 +1,7 @@
 /** `lockstep crosscheck` checks that all installed engines give the same answer for each model. */
 
 import { type Command, Option } from 'commander';
-import { usageError } from '../../checker/internal.ts';
+import { usageError } from '../../checker/index.ts';
 import { ENGINE_NAMES, type Engine, type EngineName, unsoundness } from '../../engines/index.ts';
 import { type Colors, colorsFor, isUserProject } from '../../runner/index-node.ts';
 import { alignColumns, counted, duration, grouped, joinBlocks, roundSeconds, stopwatch, sumOf } from '../../support/index.ts';

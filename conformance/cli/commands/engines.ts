@@ -2,7 +2,7 @@
 
 import { resolve } from 'node:path';
 import { Argument, type Command } from 'commander';
-import { usageError } from '../../checker/internal.ts';
+import { usageError } from '../../checker/index.ts';
 import {
   enginesFolder,
   examine,

@@ -5,7 +5,7 @@ import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
 import { bindings } from '../../bindings/index.ts';
-import { usageError } from '../../checker/internal.ts';
+import { usageError } from '../../checker/index.ts';
 import {
   differenceQuery,
   formatCycle,

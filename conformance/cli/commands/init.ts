@@ -1,7 +1,7 @@
 /** `lockstep init` writes a small example project, or a skeleton for the user's own specification. */
 import { resolve } from 'node:path';
 import { type Command, Option } from 'commander';
-import { usageError } from '../../checker/internal.ts';
+import { usageError } from '../../checker/index.ts';
 import {
   APPLICATION,
   EXAMPLES,

@@ -1,6 +1,6 @@
 /** `lockstep merge` reports the shards from several machines as one run. */
 import type { Command } from 'commander';
-import { usageError } from '../../checker/internal.ts';
+import { usageError } from '../../checker/index.ts';
 import { joined, type Report } from '../../runner/index-node.ts';
 import { readShares, SHARDS, type Shares } from '../../support/index-node.ts';
 import { EXIT, type Host } from '../shared/host.ts';

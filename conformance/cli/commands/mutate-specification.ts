@@ -3,7 +3,7 @@
 import { basename, join } from 'node:path';
 import { Option } from 'commander';
 import { catalogues } from '../../bindings/index.ts';
-import { usageError } from '../../checker/internal.ts';
+import { usageError } from '../../checker/index.ts';
 import { makeModel } from '../../engines/index-node.ts';
 import { KINDS, type Kind, type MutationVerdict, overall, scoreOf } from '../../mutation/index.ts';
 import { cataloguesOf, type ModelSetup, mutateSpecification, type SpecRequest, type SpecResult } from '../../mutation/index-node.ts';

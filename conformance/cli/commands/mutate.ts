@@ -2,7 +2,7 @@
 
 import type { Command } from 'commander';
 import { catalogues, known } from '../../bindings/index.ts';
-import { usageError } from '../../checker/internal.ts';
+import { usageError } from '../../checker/index.ts';
 import { type MutantReport, type MutationVerdict, overall, StaleMutant, scoreOf } from '../../mutation/index.ts';
 import type { MutationResult, Request, Watcher } from '../../mutation/index-node.ts';
 import { BINDING_FILES, bindingFileIn, hostedExplorer, isInLockstep } from '../../runner/index-node.ts';

@@ -8,7 +8,7 @@ import { StoreError } from '../../../src/node/server/disk/identity.ts';
 import { OptionError } from '../../../src/node/server/options.ts';
 import { type NodeOptions, type RunningNode, startNode } from '../../../src/node/store/start-node.ts';
 import { PROTOCOLS, type ProtocolName } from '../../../src/replica/protocols/index.ts';
-import { usageError } from '../../checker/internal.ts';
+import { usageError } from '../../checker/index.ts';
 import { messageOf } from '../../support/index.ts';
 import { lockstepCommand, readData, readDataFile, readText, withAbortSignal } from '../../support/index-node.ts';
 import { EXIT, type Host } from '../shared/host.ts';

@@ -1,7 +1,7 @@
 /** `lockstep pcal` translates PlusCal algorithms in place, as pcal.trans does. */
 
 import type { Command } from 'commander';
-import { usageError, warningText } from '../../checker/internal.ts';
+import { usageError, warningText } from '../../checker/index.ts';
 import { isChanged, type TranslatedFile, translateFile, writeTranslation } from '../../runner/index-node.ts';
 import { lockstepCommand, shellLine } from '../../support/index-node.ts';
 import { EXIT, type Host } from '../shared/host.ts';

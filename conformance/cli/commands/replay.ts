@@ -4,7 +4,7 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
 import { type Command, Option } from 'commander';
 import { bindings } from '../../bindings/index.ts';
-import { usageError } from '../../checker/internal.ts';
+import { usageError } from '../../checker/index.ts';
 import { ENGINE_NAMES, EngineFailure } from '../../engines/index.ts';
 import { titleOf } from '../../runner/index.ts';
 import { type Generating, generateTraces, RUNS, STEPS } from '../../runner/index-node.ts';

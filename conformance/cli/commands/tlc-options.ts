@@ -4,7 +4,7 @@
 
 import { dirname, join } from 'node:path';
 import type { Option } from 'commander';
-import { usageError } from '../../checker/internal.ts';
+import { usageError } from '../../checker/index.ts';
 import { isFile, lockstepCommand, shellLine } from '../../support/index-node.ts';
 import type { Host } from '../shared/host.ts';
 

@@ -1,5 +1,5 @@
 /** Tells whether the check of a single model gave the verdict that its configuration expects. This never changes the exit code. */
-import { formatLoc, type Source, TlaError } from '../../checker/internal.ts';
+import { formatLoc, type Source, TlaError } from '../../checker/index.ts';
 import type { Answer } from '../../engines/index.ts';
 import { commentsOf, expectationText, type Subject } from '../../runner/index.ts';
 import { refuseImpossible, verdictOf, wrongVerdict } from '../../runner/index-node.ts';

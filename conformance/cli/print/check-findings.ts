@@ -1,6 +1,6 @@
 /** Converts the answer of any engine into findings: one for each property, and one for the search itself. */
 import { basename } from 'node:path';
-import { type CoverageDemand, meetsDemand, summarizeCoverage } from '../../checker/internal.ts';
+import { type CoverageDemand, meetsDemand, summarizeCoverage } from '../../checker/index.ts';
 import type { Answer, EngineFailure } from '../../engines/index.ts';
 import { actionText, claimText, covers, ENGINE_TITLES, type SpaceTime, type Subject, spaceTime, unevaluated } from '../../runner/index.ts';
 import {

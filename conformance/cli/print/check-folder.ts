@@ -1,6 +1,6 @@
 /** Prints the results of `lockstep check FOLDER` as text, as JSON and as findings. */
 import { basename, dirname } from 'node:path';
-import type { AuditSummary } from '../../checker/internal.ts';
+import type { AuditSummary } from '../../checker/index.ts';
 import { auditText, type Mark } from '../../runner/index.ts';
 import {
   type Colors,

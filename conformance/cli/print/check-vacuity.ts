@@ -1,5 +1,5 @@
 /** Presents the vacuity warnings of a check as text, as JSON and as findings. */
-import type { VacuityWarning } from '../../checker/internal.ts';
+import type { VacuityWarning } from '../../checker/index.ts';
 import type { Answer } from '../../engines/index.ts';
 import { inAlgorithm, type Subject, vacuityLine, vacuityOf } from '../../runner/index.ts';
 import { type Colors, type Finding, placeAt, problemFinding } from '../../runner/index-node.ts';

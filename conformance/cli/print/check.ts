@@ -1,6 +1,6 @@
 /** Prints the answer of any engine as text and as JSON. Figures that an engine does not report are left out. */
 
-import { type ActionLabel, formatLoc, type Loc, type Reason, type Trace } from '../../checker/internal.ts';
+import { type ActionLabel, formatLoc, type Loc, type Reason, type Trace } from '../../checker/index.ts';
 import type { Answer, EngineFailure } from '../../engines/index.ts';
 import { claimsOf, claimText, ENGINE_TITLES, type Subject, unevaluated } from '../../runner/index.ts';
 import { type Colors, colorsFor, coverageLine, coverageTable, seeText } from '../../runner/index-node.ts';

@@ -1,6 +1,6 @@
 /** Shows progress on stderr. A terminal gets one line that is rewritten, and a log gets a new line every few seconds. */
 
-import type { Progress } from '../../checker/internal.ts';
+import type { Progress } from '../../checker/index.ts';
 import type { LockstepProgress } from '../../runner/index.ts';
 import { counted, duration, grouped, stopwatch, sumOf } from '../../support/index.ts';
 import type { ModelReport } from '../../workflows/index.ts';

@@ -1,6 +1,6 @@
 /** The interface between a command and its process: output, interruption and exit codes. Tests provide their own implementation. */
 
-import { allOf, type InParts, type TlaError } from '../../checker/internal.ts';
+import { allOf, type InParts, type TlaError } from '../../checker/index.ts';
 import type { Report } from '../../runner/index-node.ts';
 
 export interface Host {

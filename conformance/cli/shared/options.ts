@@ -2,7 +2,7 @@
 
 import { availableParallelism } from 'node:os';
 import { Option } from 'commander';
-import { usageError } from '../../checker/internal.ts';
+import { usageError } from '../../checker/index.ts';
 
 /** Parses a comma-separated list of operators (such as `Safe` or `V!Safe`) or of features (such as `no-rows`). */
 export function nameList(option: string, kind: 'operators' | 'features' = 'operators'): (text: string) => readonly string[] {

@@ -1,5 +1,5 @@
 /** Parses `--seed`. It is separate from options.ts because it loads the model checker, which the commands for servers do not need. */
-import { MAX_SEED, usageError } from '../../checker/internal.ts';
+import { MAX_SEED, usageError } from '../../checker/index.ts';
 
 export function seedOption(text: string): number {
   const n = Number(text);

@@ -1,7 +1,7 @@
 /** The option `--shard`, and the output that all commands with this option have in common. */
 
 import { Option } from 'commander';
-import { usageError } from '../../checker/internal.ts';
+import { usageError } from '../../checker/index.ts';
 import { SHARDS, type Shard, type Shares, shellLine, writeShare } from '../../support/index-node.ts';
 import { EXIT, type Host } from './host.ts';
 

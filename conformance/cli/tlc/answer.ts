@@ -11,7 +11,7 @@ import {
   spanOf,
   type TlaError,
   type Trace,
-} from '../../checker/internal.ts';
+} from '../../checker/index.ts';
 import { EXIT } from '../shared/host.ts';
 import type { Behaviours } from './behaviour.ts';
 import { CODE, evaluationCode, exitOf } from './codes.ts';

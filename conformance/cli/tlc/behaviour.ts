@@ -11,7 +11,7 @@ import {
   type Trace,
   UNNAMED_ACTION,
   variableWriter,
-} from '../../checker/internal.ts';
+} from '../../checker/index.ts';
 import { layout } from './layout.ts';
 import type { Messages } from './messages.ts';
 

@@ -1,5 +1,5 @@
 /** The message codes of TLC's `-tool` mode, and the exit codes that follow from them. */
-import { RuleViolation, type TlaError } from '../../checker/internal.ts';
+import { RuleViolation, type TlaError } from '../../checker/index.ts';
 import { CODE as READ_CODE } from '../../engines/index.ts';
 
 /** The codes that Lockstep writes but does not read in TLC's output. */

@@ -1,5 +1,5 @@
 /** `-dfid`: a search that is repeated with one more level each time. */
-import { type CheckResult, checkModel } from '../../checker/internal.ts';
+import { type CheckResult, checkModel } from '../../checker/index.ts';
 import { tellVerdict } from './answer.ts';
 import { CODE, exitOf } from './codes.ts';
 import { Refused } from './messages.ts';

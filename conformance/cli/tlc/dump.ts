@@ -1,7 +1,7 @@
 /** `-dump`: writes all states to a text file, or the whole state graph in GraphViz format. */
 import { closeSync, copyFileSync, mkdirSync, openSync, writeFileSync, writeSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import type { ActionInstance, CheckOptions } from '../../checker/internal.ts';
+import type { ActionInstance, CheckOptions } from '../../checker/index.ts';
 import { reason } from '../../support/index-node.ts';
 import type { Behaviours } from './behaviour.ts';
 import { type Dump, type TlcCommand, WrongCommandLine } from './options.ts';

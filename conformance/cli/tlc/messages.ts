@@ -1,5 +1,5 @@
 /** Prints messages in TLC's two formats: plain text, or with `-tool`, each message between two marker lines that give its code and class. */
-import { type Loc, placeOf } from '../../checker/internal.ts';
+import { type Loc, placeOf } from '../../checker/index.ts';
 import { CLASS } from '../../engines/index.ts';
 import { CODE } from './codes.ts';
 

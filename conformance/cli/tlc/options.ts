@@ -1,6 +1,6 @@
 /** Parses TLC's command line. */
 
-import type { CheckOptions } from '../../checker/internal.ts';
+import type { CheckOptions } from '../../checker/index.ts';
 import { lockstepCommand } from '../../support/index-node.ts';
 import { CODE } from './codes.ts';
 import { type JavaSettings, OVERRIDES, readJava } from './java.ts';

@@ -11,7 +11,7 @@ import {
   type Source,
   TlaError,
   translationState,
-} from '../../checker/internal.ts';
+} from '../../checker/index.ts';
 import { shellLine } from '../../support/index-node.ts';
 import { CODE } from './codes.ts';
 

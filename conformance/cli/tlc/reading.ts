@@ -12,7 +12,7 @@ import {
   withoutNext,
   withTlcNames,
   withTlcRules,
-} from '../../checker/internal.ts';
+} from '../../checker/index.ts';
 import type { ModelSources, ReadModel } from '../../engines/index.ts';
 import { allowEffects, makeModel, movedConfig, remembering, translationFaults } from '../../engines/index-node.ts';
 import { configWithin, findModule } from '../../runner/index-node.ts';

@@ -16,7 +16,7 @@ import {
   postconditionsAfter,
   TlaError,
   type Trace,
-} from '../../checker/internal.ts';
+} from '../../checker/index.ts';
 import type { ReadModel } from '../../engines/index.ts';
 import { checkInParallel, type ParallelOptions, whyAlone } from '../../engines/index-node.ts';
 import { checkWritable, Interrupted, outOfMemory, stackOverflow } from '../../support/index-node.ts';

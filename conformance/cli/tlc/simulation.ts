@@ -1,6 +1,6 @@
 /** `-simulate`: generates random behaviours until one violates a property or the requested number is reached. */
 
-import type { Progress, SimulateResult, Trace } from '../../checker/internal.ts';
+import type { Progress, SimulateResult, Trace } from '../../checker/index.ts';
 import { simulateInParallel } from '../../engines/index-node.ts';
 import { Interrupted, writeWhole } from '../../support/index-node.ts';
 import { type Telling, tellVerdict } from './answer.ts';

@@ -1,5 +1,5 @@
 /** Prints the progress, the final counts and the coverage of a search. */
-import { type CheckResult, type Loc, type Model, type OpSym, placeOf, type X } from '../../checker/internal.ts';
+import { type CheckResult, type Loc, type Model, type OpSym, placeOf, type X } from '../../checker/index.ts';
 import { CODE } from './codes.ts';
 import { type Messages, moment } from './messages.ts';
 

@@ -12,7 +12,7 @@ import {
   spanOf,
   type Trace,
   toJavaBytes,
-} from '../../checker/internal.ts';
+} from '../../checker/index.ts';
 import { makeFolder, writeWhole } from '../../support/index-node.ts';
 import { type Behaviours, shownParameters } from './behaviour.ts';
 import type { Messages } from './messages.ts';

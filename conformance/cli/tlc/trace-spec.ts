@@ -1,7 +1,7 @@
 /** Writes `Spec_TTrace_TIME.tla`, a specification whose only behaviour is the counterexample. Users add expressions to it in order to explore the states. */
 import { mkdirSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
-import type { CfgValue, Config, Trace } from '../../checker/internal.ts';
+import type { CfgValue, Config, Trace } from '../../checker/index.ts';
 import { reason, writeWhole } from '../../support/index-node.ts';
 import type { Behaviours } from './behaviour.ts';
 import { CODE } from './codes.ts';

@@ -6,7 +6,7 @@ import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { read } from '../../../src/core/index.ts';
 import { BackupError, isFirst, keyText, type Row, rowText } from '../../../src/node/store/backup/backup.ts';
-import { usageError } from '../../checker/internal.ts';
+import { usageError } from '../../checker/index.ts';
 import { counted, grouped } from '../../support/index.ts';
 import { Interrupted, readDataFile, reason, shellLine } from '../../support/index-node.ts';
 

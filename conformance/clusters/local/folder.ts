@@ -7,7 +7,7 @@ import { asRecord } from '../../../src/core/assert.ts';
 import { read } from '../../../src/core/index.ts';
 import { foreignFiles } from '../../../src/node/server/disk/foreign-files.ts';
 import { type ProtocolName, protocolName } from '../../../src/replica/protocols/index.ts';
-import { usageError } from '../../checker/internal.ts';
+import { usageError } from '../../checker/index.ts';
 import { readTextFile } from '../../support/index-node.ts';
 
 /** The settings that cannot change once there is data. */

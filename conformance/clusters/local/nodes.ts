@@ -4,7 +4,7 @@ import { request } from 'node:http';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { usageError } from '../../checker/internal.ts';
+import { usageError } from '../../checker/index.ts';
 import { nodeArgs } from '../../support/index-node.ts';
 import type { Folder, Roster } from './folder.ts';
 import type { Place, ProcessState, Row } from './watch.ts';

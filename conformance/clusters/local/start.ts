@@ -3,7 +3,7 @@
 import { mkdirSync, rmSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { ProtocolName } from '../../../src/replica/protocols/index.ts';
-import { usageError } from '../../checker/internal.ts';
+import { usageError } from '../../checker/index.ts';
 import { type Folder, openFolder, Roster } from './folder.ts';
 import { Members, Nodes, Ports } from './nodes.ts';
 

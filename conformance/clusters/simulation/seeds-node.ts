@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { ProtocolName } from '../../../src/replica/protocols/index.ts';
 
 import { traceSpecifications } from '../../bindings/index.ts';
-import { usageError } from '../../checker/internal.ts';
+import { usageError } from '../../checker/index.ts';
 import { commonHeader, type Fields, ProcessLog, Specification, type Unexplained, Validator } from '../../runner/index.ts';
 import { findSpec, packageRoot } from '../../runner/index-node.ts';
 import { counted } from '../../support/index.ts';

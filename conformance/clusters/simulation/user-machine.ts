@@ -3,7 +3,7 @@ import { RejectedError } from '../../../src/node/library/errors.ts';
 import type { Machine } from '../../../src/node/library/machine.ts';
 import { prepare } from '../../../src/node/library/prepare.ts';
 import { messageOf } from '../../../src/node/server/world/errors.ts';
-import { usageError } from '../../checker/internal.ts';
+import { usageError } from '../../checker/index.ts';
 import { importFile } from '../../runner/index-node.ts';
 
 /** A state machine for `replicate`, and the commands to try on it. The file of `--machine` has these exports. */

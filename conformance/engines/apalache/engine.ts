@@ -2,7 +2,7 @@
 
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { type CfgName, type CfgValue, type Config, type ErrorClass, Heap, parseConfig, TlaError } from '../../checker/internal.ts';
+import { type CfgName, type CfgValue, type Config, type ErrorClass, Heap, parseConfig, TlaError } from '../../checker/index.ts';
 import { orUsageError, readTextFile } from '../../support/index-node.ts';
 import { type ItfTrace, type Json, readItfTrace, writeItfTrace } from '../../traces/index.ts';
 import { type Answer, type ByName, checksNamed, type Engine, EngineFailure, type Question } from '../engine.ts';

@@ -2,7 +2,7 @@
 
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, delimiter, dirname, join, resolve } from 'node:path';
-import { TlaError } from '../../checker/internal.ts';
+import { TlaError } from '../../checker/index.ts';
 import { isFolder, isRegularFile } from '../../support/index-node.ts';
 import { type Limits, ofEngine, withScratch } from '../process/guarded.ts';
 import type { Evidence } from './outcome.ts';

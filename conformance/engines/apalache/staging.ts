@@ -1,7 +1,7 @@
 /** Writes a model to a temporary folder, in a form that Apalache accepts. */
 import { writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { type Config, loadModule, orUndefined, type ResolvedModule, type Source } from '../../checker/internal.ts';
+import { type Config, loadModule, orUndefined, type ResolvedModule, type Source } from '../../checker/index.ts';
 import type { ByName, Question } from '../engine.ts';
 import { moduleReader, sourceOf } from '../sources.ts';
 import type { DeclaredTypes } from './types.ts';

@@ -1,5 +1,5 @@
 /** Apalache rejects a model if it cannot type any one definition, even an unused one. This module blanks the definitions that a run does not need. */
-import { orUndefined, parseModules, type Source } from '../../checker/internal.ts';
+import { orUndefined, parseModules, type Source } from '../../checker/index.ts';
 
 /** A declaration, definition or assumption, as offsets into its file. */
 interface Part {

@@ -1,5 +1,5 @@
 /** Reports errors in a PlusCal translation at their place in the algorithm. */
-import { algorithmWarnings, allOf, type ModuleReader, type Source, TlaError, withOthers } from '../../checker/internal.ts';
+import { algorithmWarnings, allOf, type ModuleReader, type Source, TlaError, withOthers } from '../../checker/index.ts';
 
 /** For an error inside a PlusCal translation, first reports its causes in the algorithm, because the user edits the algorithm. */
 export function withAlgorithmPlaces(error: TlaError, modules: readonly (Source | undefined)[], read: ModuleReader): TlaError {

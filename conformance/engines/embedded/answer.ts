@@ -8,7 +8,7 @@ import {
   reasonsOf,
   type SimulateResult,
   type Trace,
-} from '../../checker/internal.ts';
+} from '../../checker/index.ts';
 import type { ItfAction, ItfTrace } from '../../traces/index.ts';
 import type { Answer } from '../engine.ts';
 

@@ -6,7 +6,7 @@
  */
 import { closeSync, mkdirSync, openSync, readSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { reserve } from '../../checker/internal.ts';
+import { reserve } from '../../checker/index.ts';
 import { readAll, withFile, writeAll } from './bytes.ts';
 
 /** The shared buffers, which can be sent to other threads. */

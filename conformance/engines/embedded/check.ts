@@ -12,7 +12,7 @@ import {
   TlaError,
   usesChance,
   usesRegisters,
-} from '../../checker/internal.ts';
+} from '../../checker/index.ts';
 import type { ModelSources } from '../engine.ts';
 import { type CheckpointHead, digestOf, hasCheckpoint, openCheckpoint, removeCheckpoint, restoreCheckpointValues } from './checkpoint.ts';
 import { type Budget, ParallelSearch } from './search.ts';

@@ -30,7 +30,7 @@ import {
   type Tally,
   TlaError,
   type ValuesImage,
-} from '../../checker/internal.ts';
+} from '../../checker/index.ts';
 import type { ModelSources } from '../engine.ts';
 import { readAll, withFile, writeAll } from './bytes.ts';
 import type { WorkQueue } from './queue.ts';

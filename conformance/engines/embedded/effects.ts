@@ -4,7 +4,7 @@ import { constants, mkdirSync, writeFileSync } from 'node:fs';
 import { constants as system } from 'node:os';
 import { dirname, resolve } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { type Model, TlaError } from '../../checker/internal.ts';
+import { type Model, TlaError } from '../../checker/index.ts';
 import { reason } from '../../support/index-node.ts';
 import { withFile } from './bytes.ts';
 

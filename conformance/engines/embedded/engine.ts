@@ -13,7 +13,7 @@ import {
   TlaError,
   vacuityWarnings,
   whole,
-} from '../../checker/internal.ts';
+} from '../../checker/index.ts';
 import { outOfMemory, packageOf, readText, stackOverflow, writeWhole } from '../../support/index-node.ts';
 import { writeItfTrace } from '../../traces/index.ts';
 import { type Answer, type Engine, EngineFailure, type ModelSources, type Question, type ReadModel } from '../engine.ts';

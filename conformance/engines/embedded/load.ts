@@ -15,7 +15,7 @@ import {
   translationState,
   warningText,
   withOthers,
-} from '../../checker/internal.ts';
+} from '../../checker/index.ts';
 import { isFile, isPipe, lockstepCommand, readBytes, readDataFile, readText, reason, shellLine } from '../../support/index-node.ts';
 import type { ModelSources } from '../engine.ts';
 import { withAlgorithmPlaces } from './algorithm-errors.ts';

@@ -5,7 +5,7 @@
  */
 import { closeSync, mkdirSync, openSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Gate, type Layout, locked, type Program, reserve, type Waiting } from '../../checker/internal.ts';
+import { type Gate, type Layout, locked, type Program, reserve, type Waiting } from '../../checker/index.ts';
 import { readAll, writeAll } from './bytes.ts';
 
 /** The shared buffers, which can be sent to other threads. */

@@ -18,7 +18,7 @@ import {
   ValuePacker,
   type Walker,
   type WalkOptions,
-} from '../../checker/internal.ts';
+} from '../../checker/index.ts';
 import { type PackedError, packError, unpackError } from '../../support/index-node.ts';
 import type { ModelSources } from '../engine.ts';
 

@@ -17,7 +17,7 @@ import {
   type Stop,
   type Trace,
   traceOf,
-} from '../../checker/internal.ts';
+} from '../../checker/index.ts';
 import { dismissHelper, type Helper, hearHelper, startHelper, unpackError } from '../../support/index-node.ts';
 import type { ModelSources } from '../engine.ts';
 import { type CheckpointHead, restoreCheckpointStates, type SearchParts, saveCheckpoint } from './checkpoint.ts';

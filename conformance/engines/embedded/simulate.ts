@@ -11,7 +11,7 @@ import {
   type SimulateResult,
   simulateModel,
   walkAlone,
-} from '../../checker/internal.ts';
+} from '../../checker/index.ts';
 import { ALONE, dismissHelper, type Helper, hearHelper, startHelper, unpackError } from '../../support/index-node.ts';
 import type { ModelSources } from '../engine.ts';
 import {

@@ -4,7 +4,7 @@
  */
 import { truncateSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Gate, type Known, type Reached, reserve } from '../../checker/internal.ts';
+import { type Gate, type Known, type Reached, reserve } from '../../checker/index.ts';
 import { Archive, type SharedArchive } from './archive.ts';
 import { readAll, withFile, writeAll } from './bytes.ts';
 

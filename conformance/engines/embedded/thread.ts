@@ -10,7 +10,7 @@ import {
   type Program,
   permutationsOf,
   Watch,
-} from '../../checker/internal.ts';
+} from '../../checker/index.ts';
 import { packError } from '../../support/index-node.ts';
 import { modelAgain } from './load.ts';
 import {

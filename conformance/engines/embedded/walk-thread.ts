@@ -1,6 +1,6 @@
 /** A helper thread of a simulation. It loads the model again with its own values, and runs behaviours on request. */
 import { type MessagePort, workerData } from 'node:worker_threads';
-import { compileProgram, Heap, Transcript, Visited, Walker } from '../../checker/internal.ts';
+import { compileProgram, Heap, Transcript, Visited, Walker } from '../../checker/index.ts';
 import { packError } from '../../support/index-node.ts';
 import { modelAgain } from './load.ts';
 import { ANSWERS, packRuns, type RoundMessage, unpackLayout, type WalkMessage, type WalkStart, workOff } from './runs.ts';

@@ -17,7 +17,7 @@ import {
   type Tally,
   type Thresholds,
   TlaError,
-} from '../../checker/internal.ts';
+} from '../../checker/index.ts';
 import { type PackedError, packError, unpackError } from '../../support/index-node.ts';
 import type { ModelSources } from '../engine.ts';
 import { type Block, type SharedQueue, WorkQueue } from './queue.ts';

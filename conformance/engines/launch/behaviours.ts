@@ -1,7 +1,7 @@
 /** Uses a model checker to generate random behaviours of a model, as files that can be replayed. */
 import { readdirSync } from 'node:fs';
 import { basename } from 'node:path';
-import { TlaError } from '../../checker/internal.ts';
+import { TlaError } from '../../checker/index.ts';
 import { makeFolder, writeWhole } from '../../support/index-node.ts';
 import { writeItfTrace } from '../../traces/index.ts';
 import type { Answer, Engine, EngineName, Question } from '../engine.ts';

@@ -13,7 +13,7 @@ import {
   type Source,
   TlaError,
   type Verdict,
-} from '../../checker/internal.ts';
+} from '../../checker/index.ts';
 import { type Answer, EngineFailure, type Question } from '../engine.ts';
 import type { Ended } from '../process/guarded.ts';
 import { moduleReader, sourceOf } from '../sources.ts';

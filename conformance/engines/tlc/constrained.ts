@@ -4,7 +4,7 @@
  */
 import { writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { type Config, cfgTokens, parseConfig } from '../../checker/internal.ts';
+import { type Config, cfgTokens, parseConfig } from '../../checker/index.ts';
 import { readTextFile } from '../../support/index-node.ts';
 import type { Question } from '../engine.ts';
 import { ownModel } from './answer.ts';

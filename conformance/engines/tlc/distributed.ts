@@ -3,7 +3,7 @@
  * TLC runs before it, up to the initial states, and again after it if the workers find a violation.
  */
 
-import { Analysis, type Model, usageError, usesChance, usesRegisters, type X } from '../../checker/internal.ts';
+import { Analysis, type Model, usageError, usesChance, usesRegisters, type X } from '../../checker/index.ts';
 import { lockstepCommand } from '../../support/index-node.ts';
 import { type Answer, EngineFailure, type Question, type ServerAddress } from '../engine.ts';
 import { withScratch } from '../process/guarded.ts';

@@ -2,7 +2,7 @@
 
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { TlaError } from '../../checker/internal.ts';
+import { TlaError } from '../../checker/index.ts';
 import { messageOf } from '../../support/index.ts';
 import { type Answer, type Engine, EngineFailure, type Question, type StateGraph } from '../engine.ts';
 import { ofEngine, runProgram, withScratch } from '../process/guarded.ts';

@@ -2,7 +2,7 @@
 
 import { createReadStream } from 'node:fs';
 import { createInterface } from 'node:readline';
-import { type Heap, type Id, orUndefined, TlaError } from '../../checker/internal.ts';
+import { type Heap, type Id, orUndefined, TlaError } from '../../checker/index.ts';
 import {
   decodeTla,
   type ItfAction,

@@ -1,7 +1,6 @@
 /** Collects TLC's messages during a run. answer.ts interprets them. */
 
-import type { Coverage } from '../../checker/index.ts';
-import type { Progress } from '../../checker/internal.ts';
+import type { Coverage, Progress } from '../../checker/index.ts';
 
 /** A state of a counterexample: `<Step(p1,2) line 11, col 3 to ...>` and TLA+ text. */
 export interface PrintedState {

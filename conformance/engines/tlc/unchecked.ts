@@ -1,5 +1,5 @@
 /** Finds the parts of a model that a successful run of TLC does not cover. TLC's output does not list them. */
-import { type Config, joinsStates, type Model } from '../../checker/internal.ts';
+import { type Config, joinsStates, type Model } from '../../checker/index.ts';
 import { checksNamed } from '../engine.ts';
 
 interface Gap {

@@ -3,7 +3,7 @@
 import { randomUUID } from 'node:crypto';
 import { copyFileSync, mkdirSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
-import { checkModel, loadModel, TlaError } from '../../checker/internal.ts';
+import { checkModel, loadModel, TlaError } from '../../checker/index.ts';
 import { messageOf } from '../../support/index.ts';
 import { isRegularFile, lockstepCommand, packageOf, reason } from '../../support/index-node.ts';
 import { unsoundness } from '../apalache/version.ts';

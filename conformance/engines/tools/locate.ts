@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { delimiter, dirname, join, resolve } from 'node:path';
-import { TlaError } from '../../checker/internal.ts';
+import { TlaError } from '../../checker/index.ts';
 import { isRegularFile } from '../../support/index-node.ts';
 import { runProgram } from '../process/guarded.ts';
 import lock from './tools.lock.json' with { type: 'json' };

@@ -1,5 +1,5 @@
 /** The explorer's access to files. A browser fetches them, and a test reads them from the disk. */
-import type { Loc, ModuleReader, Source } from '../../checker/internal.ts';
+import type { Loc, ModuleReader, Source } from '../../checker/index.ts';
 import type { Place } from './types.ts';
 
 /** File contents, keyed by their path from the package root. */

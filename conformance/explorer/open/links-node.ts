@@ -5,7 +5,7 @@
 
 import { deflateRawSync } from 'node:zlib';
 import type { Tagged } from '../../../src/core/index.ts';
-import { compileProgram, type Heap, loadModel, type Program, plainLayout } from '../../checker/internal.ts';
+import { compileProgram, type Heap, loadModel, type Program, plainLayout } from '../../checker/index.ts';
 import type { Binding, Parts } from '../../runner/index.ts';
 import type { SpecFiles, SpecOptions } from '../../runner/index-node.ts';
 import { shellLine } from '../../support/index-node.ts';

@@ -1,7 +1,7 @@
 /** Makes the URLs of preview images absolute, because most sites that show link previews ignore a relative URL. */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { usageError } from '../../checker/internal.ts';
+import { usageError } from '../../checker/index.ts';
 import { xmlAttribute } from '../../support/index.ts';
 
 /**

@@ -5,7 +5,7 @@ import { createReadStream, existsSync, readdirSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { extname, join, relative } from 'node:path';
-import { usageError } from '../../checker/internal.ts';
+import { usageError } from '../../checker/index.ts';
 import { packageRoot } from '../../runner/index-node.ts';
 import { messageOf } from '../../support/index.ts';
 import { Interrupted } from '../../support/index-node.ts';

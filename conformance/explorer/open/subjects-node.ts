@@ -2,7 +2,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { bindings, catalogues } from '../../bindings/index.ts';
-import { usageError } from '../../checker/internal.ts';
+import { usageError } from '../../checker/index.ts';
 import { titleOf } from '../../runner/index.ts';
 import { isFolder, readTextFile } from '../../support/index-node.ts';
 import { joinNames } from '../api/link.ts';

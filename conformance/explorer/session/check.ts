@@ -9,7 +9,7 @@ import {
   TlaError,
   type Trace,
   warningText,
-} from '../../checker/internal.ts';
+} from '../../checker/index.ts';
 import { type Answer, answerOf, itfTraceOf } from '../../engines/index.ts';
 import { claimText, subjectOf, vacuityLine, vacuityOf } from '../../runner/index.ts';
 import { counted, grouped, messageOf } from '../../support/index.ts';

@@ -1,5 +1,5 @@
 /** Explains the failures of a user's specification that are not a false invariant: deadlocks, liveness violations and evaluation errors. */
-import { type Model, type TlaError, wholePartOf } from '../../checker/internal.ts';
+import { type Model, type TlaError, wholePartOf } from '../../checker/index.ts';
 import { counted, truncate } from '../../support/index.ts';
 import { type Call, keyOf, pathTo } from '../api/path.ts';
 import type { About, Cycle, Failure, Guard, Path } from '../api/types.ts';

@@ -9,7 +9,7 @@ import {
   type Loc,
   type Model,
   selectorText,
-} from '../../checker/internal.ts';
+} from '../../checker/index.ts';
 import { listOf, truncate } from '../../support/index.ts';
 import type { Excerpt, Failure, Scene } from '../api/types.ts';
 import { type State, treeOf } from './machine.ts';

@@ -11,7 +11,7 @@ import {
   parseConfig,
   plainLayout,
   type ResolvedModule,
-} from '../../checker/internal.ts';
+} from '../../checker/index.ts';
 import type { Subject as Mutated } from '../../mutation/index.ts';
 import { definitionPlace, functionPlace, type Host, placeOf, readerOf, sourceOf, type Texts } from '../api/host.ts';
 import type { About, AboutAction, Library, Place, Session, SpecSubject, Subject } from '../api/types.ts';

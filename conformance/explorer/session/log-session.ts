@@ -1,5 +1,5 @@
 /** A session over a cluster's logs, which form a single path through the specification. */
-import { type Model, parseConfig } from '../../checker/internal.ts';
+import { type Model, parseConfig } from '../../checker/index.ts';
 import {
   commonHeader,
   type Event,

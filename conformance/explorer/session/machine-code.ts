@@ -4,7 +4,7 @@
  */
 
 import type { Tagged } from '../../../src/core/index.ts';
-import type { Program } from '../../checker/internal.ts';
+import type { Program } from '../../checker/index.ts';
 import {
   type Binding,
   type CodeSuccessor,

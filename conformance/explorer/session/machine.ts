@@ -17,7 +17,7 @@ import {
   setOf,
   withoutProperties,
   withPlace,
-} from '../../checker/internal.ts';
+} from '../../checker/index.ts';
 import type { Guard, Place, Step, Value } from '../api/types.ts';
 import { NOTHING } from '../scenes/table.ts';
 

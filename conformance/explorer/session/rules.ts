@@ -1,5 +1,5 @@
 /** Reads a rule in plain words from the comment above its definition in a built-in specification. */
-import type { Model } from '../../checker/internal.ts';
+import type { Model } from '../../checker/index.ts';
 import type { Failure, Guard } from '../api/types.ts';
 
 /** A leading reference, such as `Section 5.4.2: `. */

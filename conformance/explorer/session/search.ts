@@ -10,7 +10,7 @@ import {
   plainLayout,
   TlaError,
   withPlace,
-} from '../../checker/internal.ts';
+} from '../../checker/index.ts';
 import { decodeTrace, openTraces } from '../../traces/index.ts';
 import type { Path, TextFile } from '../api/types.ts';
 import { isWithin, type Machine, type State } from './machine.ts';

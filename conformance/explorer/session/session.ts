@@ -1,5 +1,5 @@
 /** A session over one subject. It answers the page's requests with the steps of a machine. */
-import { type Model, type Predicate, Random, TlaError, withPlace } from '../../checker/internal.ts';
+import { type Model, type Predicate, Random, TlaError, withPlace } from '../../checker/index.ts';
 import { violatedIn } from '../api/path.ts';
 import type { About, Failure, Guard, Path, Property, Scene, SearchResult, Session, Step, TextFile, Value, View } from '../api/types.ts';
 import { withRule } from '../failures/fallback.ts';

@@ -12,7 +12,7 @@ import {
   type Source,
   TlaError,
   translatePlusCal,
-} from '../../checker/internal.ts';
+} from '../../checker/index.ts';
 import { withAlgorithmPlaces } from '../../engines/index.ts';
 import { folderOf, readerOf, sourceOf, type Texts } from '../api/host.ts';
 import type { SpecSubject, Translated } from '../api/types.ts';

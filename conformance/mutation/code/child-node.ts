@@ -3,7 +3,7 @@
 import { rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { KeptProgram, withoutProperties } from '../../checker/internal.ts';
+import { KeptProgram, withoutProperties } from '../../checker/index.ts';
 import { type AnyBinding, anyBinding, type BoundModel, type LockstepProgress, type SearchOptions, titleOf } from '../../runner/index.ts';
 import { bindingsIn, importBindings, loadSpec } from '../../runner/index-node.ts';
 import { messageOf } from '../../support/index.ts';

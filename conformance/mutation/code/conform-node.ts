@@ -1,6 +1,6 @@
 /** Compares pure or live code with its specification in one model, as `conform` does. */
 
-import type { KeptProgram, Program } from '../../checker/internal.ts';
+import type { KeptProgram, Program } from '../../checker/index.ts';
 import { type AnyBinding, type LockstepResult, type SearchOptions, search, searchWaiting, stoppedResult } from '../../runner/index.ts';
 import { checkLive, isLive, type LiveBinding } from '../../runner/index-node.ts';
 import { type Finding, findingOf } from './judge.ts';

@@ -1,7 +1,7 @@
 /** Searches for a property that a mutant violates after it has diverged from its specification. */
 
 import type { Model as CodeModel, Tagged } from '../../../src/core/index.ts';
-import { Random } from '../../checker/internal.ts';
+import { Random } from '../../checker/index.ts';
 import { CodeHash } from '../../runner/index.ts';
 import type { ConsequenceLimits, Properties } from '../catalogue.ts';
 import type { Violation } from '../verdict.ts';

@@ -1,6 +1,6 @@
 /** Checks one mutant on one model, and finds the property that its bug violates. */
 import type { Model as CodeModel, Tagged } from '../../../src/core/index.ts';
-import { KeptProgram, type Model, type Program, TlaError } from '../../checker/internal.ts';
+import { KeptProgram, type Model, type Program, TlaError } from '../../checker/index.ts';
 import {
   type Binding,
   CodeHash,

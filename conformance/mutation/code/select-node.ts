@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { usageError } from '../../checker/internal.ts';
+import { usageError } from '../../checker/index.ts';
 import { isDefault } from '../../runner/index.ts';
 import { packageRoot } from '../../runner/index-node.ts';
 import { counted } from '../../support/index.ts';

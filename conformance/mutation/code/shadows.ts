@@ -6,7 +6,7 @@
  */
 
 import { compare, type Tagged } from '../../../src/core/index.ts';
-import { type KeptProgram, LayoutMismatch, type Program } from '../../checker/internal.ts';
+import { type KeptProgram, LayoutMismatch, type Program } from '../../checker/index.ts';
 import {
   type Binding,
   type Divergence,

@@ -15,7 +15,7 @@ import {
   traceOf,
   Visited,
   withoutProperties,
-} from '../../checker/internal.ts';
+} from '../../checker/index.ts';
 import { Fingerprints, NEW, StateNumbers, type StoredState, type Targets, UNCHANGED } from './steps.ts';
 import type { Watch } from './watch.ts';
 

@@ -8,7 +8,7 @@ import {
   type Source,
   writtenText,
   type X,
-} from '../../checker/internal.ts';
+} from '../../checker/index.ts';
 import { fingerprint } from '../../support/index.ts';
 import { type DefinitionOf, type Edit, Rewriter } from './rewrite.ts';
 import { definitionsOf, type Site, sitesOf } from './sites.ts';

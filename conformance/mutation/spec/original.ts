@@ -17,7 +17,7 @@ import {
   widened,
   withoutProperties,
   withoutSearch,
-} from '../../checker/internal.ts';
+} from '../../checker/index.ts';
 import type { ModelSources } from '../../engines/index.ts';
 import { allowEffects, modelAgain } from '../../engines/index-node.ts';
 import { getOrCompute } from '../../support/index.ts';

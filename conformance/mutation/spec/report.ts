@@ -1,6 +1,6 @@
 /** The result for one mutant of a specification, as plain data. */
 
-import type { Heap, Trace } from '../../checker/internal.ts';
+import type { Heap, Trace } from '../../checker/index.ts';
 import { actionText, stateDifferences } from '../../runner/index.ts';
 import type { MutantReport } from '../verdict.ts';
 

@@ -1,5 +1,5 @@
 /** Edits the resolved form of a specification. Definitions that lead to an edit are copied, so the original stays as it was. */
-import { type Arg, type Binder, type Callee, calledBy, forEachChild, type OpSym, type X } from '../../checker/internal.ts';
+import { type Arg, type Binder, type Callee, calledBy, forEachChild, type OpSym, type X } from '../../checker/index.ts';
 import { getOrCompute } from '../../support/index.ts';
 
 /** Returns the replacement of an expression, or undefined to keep it. */

@@ -2,7 +2,7 @@
 
 import { availableParallelism } from 'node:os';
 import { basename, dirname, resolve } from 'node:path';
-import { checkInParts, usageError } from '../../checker/internal.ts';
+import { checkInParts, usageError } from '../../checker/index.ts';
 import { boundsText } from '../../runner/index.ts';
 import { counted, sumOf } from '../../support/index.ts';
 import { answerOf, type PoolWorker, runInPool, type Shard, shareOf } from '../../support/index-node.ts';

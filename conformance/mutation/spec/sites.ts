@@ -10,7 +10,7 @@ import {
   type OpSym,
   type X,
   type XOf,
-} from '../../checker/internal.ts';
+} from '../../checker/index.ts';
 import { getOrCompute } from '../../support/index.ts';
 import type { DefinitionOf } from './rewrite.ts';
 import { contains } from './written.ts';

@@ -1,5 +1,5 @@
 /** Collects the steps that some action instances take from one state, so that a mutant's steps can be compared with the original's. */
-import { Expander, evaluationError, type Known, type Permutation, type Program, type Sink, type Visited } from '../../checker/internal.ts';
+import { Expander, evaluationError, type Known, type Permutation, type Program, type Sink, type Visited } from '../../checker/index.ts';
 
 /** A state of the original, as the expander takes it. */
 export type StoredState = Readonly<Parameters<Expander['expand']>>;

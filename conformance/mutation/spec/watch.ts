@@ -1,5 +1,5 @@
 /** Stops the work on a mutant that takes too much time or memory, such as one whose values grow without bound. */
-import type { Budget, Heap, InParts } from '../../checker/internal.ts';
+import type { Budget, Heap, InParts } from '../../checker/index.ts';
 
 export class TooCostly extends Error {}
 

@@ -1,5 +1,5 @@
 /** Finds where the expressions of a specification are written. */
-import { type Arg, codeOf, type Loc } from '../../checker/internal.ts';
+import { type Arg, codeOf, type Loc } from '../../checker/index.ts';
 
 export function contains(outer: Loc, inner: Loc): boolean {
   const startsInside = (inner.line - outer.line || inner.col - outer.col) >= 0;

@@ -2,7 +2,7 @@
  * Tests the assumption that states with the same key behave alike. The search reaches each state by one path only, so this takes other
  * paths on one living system, and compares the result with what the search has recorded.
  */
-import { Random } from '../../checker/internal.ts';
+import { Random } from '../../checker/index.ts';
 import type { Waiting } from '../compare/waiting.ts';
 import { isFailure, isFields, isList, type Json, type Observation, type Reply } from './contract.ts';
 import { type Edge, edgesFrom, edgesTo, type Graph, type Local, merged, type Route } from './graph.ts';

@@ -1,6 +1,6 @@
 /** `liveBinding`, which binds objects with state, async code and child processes. */
 import { basename } from 'node:path';
-import { usageError } from '../../checker/internal.ts';
+import { usageError } from '../../checker/index.ts';
 import { type AnyBinding, anyBinding, type Binding, type BoundModel, type Relation } from '../compare/binding.ts';
 import { BindingError, type Misfit, suggestion } from '../compare/misfit.ts';
 import { ChildDriver } from './child.ts';

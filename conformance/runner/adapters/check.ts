@@ -1,5 +1,5 @@
 /** Checks one model of a live system: it starts the system, runs the search, confirms a difference or tests the key, and says how much the result shows. */
-import { type Program, TlaError, usageError } from '../../checker/internal.ts';
+import { type Program, TlaError, usageError } from '../../checker/index.ts';
 import type { Binding } from '../compare/binding.ts';
 import { suggestion } from '../compare/misfit.ts';
 import type { LiveSummary, LockstepResult } from '../compare/result.ts';

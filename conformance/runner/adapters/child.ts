@@ -1,6 +1,6 @@
 /** Runs a system in a child process, which speaks JSON lines on stdin and stdout. docs/other-languages.md describes the protocol. */
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
-import { TlaError } from '../../checker/internal.ts';
+import { TlaError } from '../../checker/index.ts';
 import { oneLine, truncate } from '../../support/index.ts';
 import { awaited, type Waiting } from '../compare/waiting.ts';
 import {

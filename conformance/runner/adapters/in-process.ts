@@ -1,6 +1,6 @@
 /** Runs a JavaScript system in this thread. It waits only if the code starts asynchronous work. */
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { TlaError, usageError } from '../../checker/internal.ts';
+import { TlaError, usageError } from '../../checker/index.ts';
 import { messageOf } from '../../support/index.ts';
 import { typedAs } from '../compare/cast.ts';
 import { awaited, type Waiting } from '../compare/waiting.ts';

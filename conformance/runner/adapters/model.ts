@@ -3,7 +3,7 @@
  * messages sent so far, and the values of the specification's variables. An action is a recorded edge.
  */
 import type { Model as CodeModel } from '../../../src/core/index.ts';
-import { compileProgram, type Program, plainLayout, TlaError } from '../../checker/internal.ts';
+import { compileProgram, type Program, plainLayout, TlaError } from '../../checker/index.ts';
 import { getOrCompute } from '../../support/index.ts';
 import type { OwedStep, Refinement, Relation, Running, SpecStep } from '../compare/binding.ts';
 import { tlaValue } from '../compare/cast.ts';

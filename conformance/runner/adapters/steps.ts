@@ -2,7 +2,7 @@
  * Finds the steps of the specification that explain an action of a live system. This also gives the variables that `read` leaves out.
  * The runner then verifies these steps, as it does for any binding.
  */
-import { initialStatesOf, loadValues, type Program, type Sink, TlaError, usageError } from '../../checker/internal.ts';
+import { initialStatesOf, loadValues, type Program, type Sink, TlaError, usageError } from '../../checker/index.ts';
 import { groupBy } from '../../support/index.ts';
 import type { SpecStep } from '../compare/binding.ts';
 import { tlaValue } from '../compare/cast.ts';

@@ -1,5 +1,5 @@
 /** Converts the values of JavaScript code to JSON. The result is a copy, so later steps of the system cannot change it. */
-import { TlaError } from '../../checker/internal.ts';
+import { TlaError } from '../../checker/index.ts';
 import { type Action, type Fields, isFields, isList, type Json } from './contract.ts';
 
 /** Deeper values are almost certainly cyclic. */

@@ -2,7 +2,7 @@
  * Compares plain JSON with TLA+ values. JSON cannot tell a set from a sequence or a string from a model value, so the specification's
  * value decides how the JSON is read. That is why an adapter needs no types.
  */
-import { constantValue, type Heap, K_MODEL, type Model, orUndefined, TlaError } from '../../checker/internal.ts';
+import { constantValue, type Heap, K_MODEL, type Model, orUndefined, TlaError } from '../../checker/index.ts';
 import { functionOf, scalarOf, sequenceOf, setOf } from '../../traces/index.ts';
 import { explicit } from '../compare/tla.ts';
 import { type Fields, isFields, isList, type Json } from './contract.ts';

@@ -11,7 +11,7 @@ import {
   successorsOf,
   withoutProperties,
   type X,
-} from '../../checker/internal.ts';
+} from '../../checker/index.ts';
 import { evaluate } from '../compare/collector.ts';
 
 /** One result of an action. */

@@ -1,5 +1,5 @@
 /** What a JavaScript system gets from outside: the completion of the calls that it awaits, time, random numbers, and a network. */
-import { TlaError } from '../../checker/internal.ts';
+import { TlaError } from '../../checker/index.ts';
 import type { Action, Effects, Sent } from './contract.ts';
 import type { Awaitable, Scheduler } from './scheduler.ts';
 import { requireActions, toJson } from './to-json.ts';

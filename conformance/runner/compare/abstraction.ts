@@ -2,7 +2,7 @@
  * Applies a binding's abstraction function, which computes the specification's variables from a state of the code. Variables that
  * depend on only one part of the state are cached by that part's identity, so a step recomputes only the parts that it changes.
  */
-import type { Program } from '../../checker/internal.ts';
+import type { Program } from '../../checker/index.ts';
 import { messageOf } from '../../support/index.ts';
 import type { Abstraction } from './binding.ts';
 import { type TlaValue, tlaValue } from './cast.ts';

@@ -3,7 +3,7 @@
  * from a state of the code, and a table that maps the code's actions to the specification's steps. The rest of the runner is generic.
  */
 import type { Model as CodeModel, Tagged } from '../../../src/core/index.ts';
-import type { Program } from '../../checker/internal.ts';
+import type { Program } from '../../checker/index.ts';
 import type { ActionOf } from './cast.ts';
 import type { Plain, Tla, TlaValue } from './tla.ts';
 import type { Waiting } from './waiting.ts';

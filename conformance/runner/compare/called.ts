@@ -1,5 +1,5 @@
 /** Follows the calls in a specification. */
-import { forEachChild, type OpSym, type X } from '../../checker/internal.ts';
+import { forEachChild, type OpSym, type X } from '../../checker/index.ts';
 
 /** The definitions that these formulas call, directly or indirectly, in depth-first order. */
 export function calledDefinitions(formulas: readonly X[]): ReadonlySet<OpSym> {

@@ -3,7 +3,7 @@
  * incrementally: a step rehashes only the fields that it changes. The fingerprints of nested objects are cached by identity.
  */
 import { asRecord } from '../../../src/core/assert.ts';
-import { usageError } from '../../checker/internal.ts';
+import { usageError } from '../../checker/index.ts';
 import { hasJson } from './cast.ts';
 import { Recent } from './recent.ts';
 

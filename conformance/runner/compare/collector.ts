@@ -1,5 +1,5 @@
 /** Runs the compiled specification, and collects the states that it generates. */
-import { type Program, type Sink, withPlace } from '../../checker/internal.ts';
+import { type Program, type Sink, withPlace } from '../../checker/index.ts';
 import type { SpecState } from './sides.ts';
 
 /** Runs compiled code, and adds its current position to an evaluation error. */

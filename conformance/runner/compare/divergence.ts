@@ -5,7 +5,7 @@
 
 import { match, P } from 'ts-pattern';
 import type { Tagged } from '../../../src/core/index.ts';
-import { compileProgram, formatLoc, loadValues, type OpSym, type Program, successorsOf } from '../../checker/internal.ts';
+import { compileProgram, formatLoc, loadValues, type OpSym, type Program, successorsOf } from '../../checker/index.ts';
 import { messageOf } from '../../support/index.ts';
 import type { HelperCall } from './binding.ts';
 import { calledDefinitions } from './called.ts';

@@ -1,6 +1,6 @@
 /** The exhaustive check: a breadth-first search over all reachable pairs of a code state and a specification state. */
 import type { Tagged } from '../../../src/core/index.ts';
-import { type Program, Visited } from '../../checker/internal.ts';
+import { type Program, Visited } from '../../checker/index.ts';
 import type { Binding } from './binding.ts';
 import { divergenceAfter } from './divergence.ts';
 import { Growth } from './growth.ts';

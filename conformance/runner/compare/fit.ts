@@ -4,7 +4,7 @@
  */
 import { asRecord } from '../../../src/core/assert.ts';
 import type { Tagged } from '../../../src/core/index.ts';
-import { formatLoc, K_MODEL, K_STR, levelOfOperator, type Program } from '../../checker/internal.ts';
+import { formatLoc, K_MODEL, K_STR, levelOfOperator, type Program } from '../../checker/index.ts';
 import { counted, getOrCompute, messageOf } from '../../support/index.ts';
 import type { BoundModel, HelperCall, Refinement, SpecStep } from './binding.ts';
 import { calledDefinitions } from './called.ts';

@@ -6,7 +6,7 @@
 
 import { asRecord } from '../../../src/core/assert.ts';
 import type { Tagged } from '../../../src/core/index.ts';
-import { type Heap, K_FN, K_INT, K_REC, K_SEQ, K_SET, selectorText, TlaError } from '../../checker/internal.ts';
+import { type Heap, K_FN, K_INT, K_REC, K_SEQ, K_SET, selectorText, TlaError } from '../../checker/index.ts';
 import { type PairCheck, pairCheck } from './pair.ts';
 import { type CodeSuccessor, type Pair, type PairPath, pairA, pairB, type Sides, STUTTER } from './sides.ts';
 

@@ -1,7 +1,7 @@
 /** Compares the initial states. The two sets must be equal, or with the relation `refines`, the code's set must be a subset. */
 
 import type { Tagged } from '../../../src/core/index.ts';
-import { initUpTo, type Program, TlaError } from '../../checker/internal.ts';
+import { initUpTo, type Program, TlaError } from '../../checker/index.ts';
 import { messageOf } from '../../support/index.ts';
 import { isNotWritten } from './binding.ts';
 import { StateCollector } from './collector.ts';

@@ -1,5 +1,5 @@
 /** Errors in a binding, as opposed to bugs in the code. All of a binding's errors are reported together. */
-import { TlaError } from '../../checker/internal.ts';
+import { TlaError } from '../../checker/index.ts';
 
 /** One way in which a binding does not fit its specification. */
 export interface Misfit {

@@ -4,7 +4,7 @@
  */
 
 import { compare, none, type Tagged } from '../../../src/core/index.ts';
-import { type Sink, usageError } from '../../checker/internal.ts';
+import { type Sink, usageError } from '../../checker/index.ts';
 import { messageOf } from '../../support/index.ts';
 import type { OwedStep, SpecStep } from './binding.ts';
 import { evaluate, StateCollector } from './collector.ts';

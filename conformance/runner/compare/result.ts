@@ -1,6 +1,6 @@
 /** The results of the lockstep check, and the counters that produce them. */
 import type { Tagged } from '../../../src/core/index.ts';
-import type { ActionCoverage, ActionLabel, AuditSummary } from '../../checker/internal.ts';
+import type { ActionCoverage, ActionLabel, AuditSummary } from '../../checker/index.ts';
 import { stopwatch } from '../../support/index.ts';
 import type { UntakenChoice } from './choices.ts';
 import { type CodeSuccessor, type Label, type Mismatch, type Sides, STUTTER } from './sides.ts';

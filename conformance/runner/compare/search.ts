@@ -1,6 +1,6 @@
 /** Checks a model in the way that its binding asks for: exhaustively, or along the same random walks in every run. */
 import type { Tagged } from '../../../src/core/index.ts';
-import type { Program } from '../../checker/internal.ts';
+import type { Program } from '../../checker/index.ts';
 import type { Binding, BoundModel } from './binding.ts';
 import { type LockstepOptions, lockstepWaiting, type OnPair } from './exhaustive.ts';
 import type { LockstepResult } from './result.ts';

@@ -11,7 +11,7 @@ import {
   successorsOf,
   TlaError,
   usageError,
-} from '../../checker/internal.ts';
+} from '../../checker/index.ts';
 import { oneLine, truncate } from '../../support/index.ts';
 import { Abstractions, type Parts, type PartValue } from './abstraction.ts';
 import { type Binding, isNotWritten, type Refinement, type Relation, type Running, type SpecStep, titleOf } from './binding.ts';

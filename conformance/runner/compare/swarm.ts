@@ -2,7 +2,7 @@
  * Chooses the steps of one random walk. With equal odds for all actions, crashes and timeouts undo progress as fast as it is made, and no
  * walk gets deep. So the model names those actions as rare, and each walk draws its own odds, as in swarm testing.
  */
-import type { Random } from '../../checker/internal.ts';
+import type { Random } from '../../checker/index.ts';
 import { getOrCompute } from '../../support/index.ts';
 
 /** A possible step. `actor` identifies the process that takes it. */

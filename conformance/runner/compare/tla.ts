@@ -1,5 +1,5 @@
 /** Converts between the code's data and TLA+ values: builders for values, and readers for a specification's constants. */
-import { constantValue, type Heap, K_FN, K_REC, K_SEQ, K_SET, type Model, TlaError } from '../../checker/internal.ts';
+import { constantValue, type Heap, K_FN, K_REC, K_SEQ, K_SET, type Model, TlaError } from '../../checker/index.ts';
 import { functionOf, pushed, scalarOf, sequenceOf, setOf } from '../../traces/index.ts';
 import { type TlaValue, tlaValue } from './cast.ts';
 import { Recent } from './recent.ts';

@@ -1,5 +1,5 @@
 /** A search is a generator that yields whenever it must wait for the code, so the same search serves synchronous and async code. */
-import { usageError } from '../../checker/internal.ts';
+import { usageError } from '../../checker/index.ts';
 
 /** A computation that may have to wait. The promises that it yields never reject. */
 export type Waiting<T> = Generator<Promise<void>, T, void>;

@@ -1,6 +1,6 @@
 /** Random walks, for models that are too large to search exhaustively. Each pair on a walk is compared in full. */
 import type { Tagged } from '../../../src/core/index.ts';
-import { type Program, Random, Visited } from '../../checker/internal.ts';
+import { type Program, Random, Visited } from '../../checker/index.ts';
 import type { Binding } from './binding.ts';
 import { divergenceAfter } from './divergence.ts';
 import type { OnPair } from './exhaustive.ts';

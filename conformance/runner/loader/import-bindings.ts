@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { usageError } from '../../checker/internal.ts';
+import { usageError } from '../../checker/index.ts';
 import { readText } from '../../support/index-node.ts';
 import { parseJson } from '../../traces/index.ts';
 import { liveBinding } from '../adapters/binding.ts';

@@ -1,6 +1,6 @@
 /** Reads a user's tsconfig.json, so that every command compiles and resolves their modules alike. */
 import { getTsconfig, type TsConfigJson, type TsConfigResult } from 'get-tsconfig';
-import { usageError } from '../../checker/internal.ts';
+import { usageError } from '../../checker/index.ts';
 import { messageOf } from '../../support/index.ts';
 
 /** @throws TlaError `usage` */

@@ -1,7 +1,7 @@
 /** A catalogue is a list of bindings. This file selects its models and resolves its paths. */
 
 import { dirname, join, resolve } from 'node:path';
-import { usageError } from '../../checker/internal.ts';
+import { usageError } from '../../checker/index.ts';
 import { isRegularFile, readTextFile } from '../../support/index-node.ts';
 import { type AnyBinding, type BoundModel, isDefault, titleOf } from '../compare/binding.ts';
 import { typedPath } from './folder.ts';

@@ -1,5 +1,5 @@
 /** States what a check has shown, and within which bounds. The command and the explorer's playground both use these sentences. */
-import { type AuditSummary, algorithmPlaces, formatLoc, type Loc, mergeAudits, type VacuityWarning } from '../../checker/internal.ts';
+import { type AuditSummary, algorithmPlaces, formatLoc, type Loc, mergeAudits, type VacuityWarning } from '../../checker/index.ts';
 import type { Answer } from '../../engines/index.ts';
 import { counted, grouped } from '../../support/index.ts';
 import type { Subject, Wanted } from './subject.ts';

@@ -1,7 +1,7 @@
 /** Combines a configuration's comments with its entry in a manifest. Every reader of expected verdicts goes through this file. */
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, join, parse, resolve } from 'node:path';
-import { type Loc, orUndefined, parseConfig, type Source, TlaError } from '../../checker/internal.ts';
+import { type Loc, orUndefined, parseConfig, type Source, TlaError } from '../../checker/index.ts';
 import { moduleOfConfig } from './config-module.ts';
 import {
   agree,

@@ -1,5 +1,5 @@
 /** Finds the module that a configuration belongs to. It uses no file system, so that the explorer can use it too. */
-import { TlaError } from '../../checker/internal.ts';
+import { TlaError } from '../../checker/index.ts';
 import type { Comments } from './expectation.ts';
 
 /** The files around a configuration. Paths are relative to its folder, and use `/`. */

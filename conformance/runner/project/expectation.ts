@@ -1,5 +1,5 @@
 /** Reads the comments in which a configuration states its expected verdict and its module, such as `\* expect: violates Agreement`. */
-import { type Loc, type Source, TlaError } from '../../checker/internal.ts';
+import { type Loc, type Source, TlaError } from '../../checker/index.ts';
 import { nearest } from '../compare/misfit.ts';
 
 export type Violation = 'safety' | 'liveness' | 'assumption';

@@ -1,7 +1,7 @@
 /** Finds every configuration below a folder, for `lockstep check FOLDER`. */
 import { type Dirent, readdirSync, realpathSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { orUndefined, type Source, TlaError, usageError } from '../../checker/internal.ts';
+import { orUndefined, type Source, TlaError, usageError } from '../../checker/index.ts';
 import { isRegularFile, readText, reason } from '../../support/index-node.ts';
 import { type ConfigModel, configModel } from './config-model.ts';
 import { listedConfigs, recordedFor } from './manifest.ts';

@@ -1,7 +1,7 @@
 /** Reads `manifest.json`, which lies beside a specification and records the counts and sizes of its models. */
 
 import { basename, dirname, join, relative, resolve } from 'node:path';
-import { orUndefined, TlaError } from '../../checker/internal.ts';
+import { orUndefined, TlaError } from '../../checker/index.ts';
 import { specFolderOf } from '../../engines/index-node.ts';
 import { isFile, isFolder, isRegularFile, readText } from '../../support/index-node.ts';
 import { type JsonNode, jsonError, parseJson } from '../../traces/index.ts';

@@ -9,7 +9,7 @@ import {
   type Source,
   TlaError,
   usageError,
-} from '../../checker/internal.ts';
+} from '../../checker/index.ts';
 import { nearest, suggestion } from '../compare/misfit.ts';
 
 /** The options that override parts of a configuration. */

@@ -9,7 +9,7 @@ import {
   type Translation,
   translatePlusCal,
   usageError,
-} from '../../checker/internal.ts';
+} from '../../checker/index.ts';
 import { moduleReader } from '../../engines/index-node.ts';
 import { isFile, reason, writeWhole } from '../../support/index-node.ts';
 

@@ -1,6 +1,6 @@
 /** Reads the URL of the hosted explorer, which is the field `lockstep.explorer` of a repository's package.json. */
 import { dirname, join } from 'node:path';
-import { usageError } from '../../checker/internal.ts';
+import { usageError } from '../../checker/index.ts';
 import { isLoopback } from '../../support/index.ts';
 import { packageJsonIn, packageRoot } from './folder.ts';
 

@@ -16,7 +16,7 @@ import {
   type Source,
   TlaError,
   usageError,
-} from '../../checker/internal.ts';
+} from '../../checker/index.ts';
 import type { ModelSources } from '../../engines/index.ts';
 import { configsIn, type ModelLoader, makeModel, moduleReader, movedConfig, untranslatedHint } from '../../engines/index-node.ts';
 import { isFile, isFolder, isPipe, readText, shellLine } from '../../support/index-node.ts';

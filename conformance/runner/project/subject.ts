@@ -9,7 +9,7 @@ import {
   orUndefined,
   type ResolvedModule,
   type Source,
-} from '../../checker/internal.ts';
+} from '../../checker/index.ts';
 import { once, truncate } from '../../support/index.ts';
 
 interface SpecFiles {

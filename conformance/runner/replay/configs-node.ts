@@ -15,7 +15,7 @@ import {
   orUndefined,
   parseConfig,
   type ResolvedModule,
-} from '../../checker/internal.ts';
+} from '../../checker/index.ts';
 import { configsIn, moduleReader, movedConfig } from '../../engines/index-node.ts';
 import { getOrCompute, once } from '../../support/index.ts';
 import { readText } from '../../support/index-node.ts';

@@ -3,7 +3,7 @@
  * cannot influence the choice of model.
  */
 
-import { type ActionLabel, initialStatesOf, loadValues, orUndefined, type Program, successorsOf } from '../../checker/internal.ts';
+import { type ActionLabel, initialStatesOf, loadValues, orUndefined, type Program, successorsOf } from '../../checker/index.ts';
 import type { RecordedTrace } from '../../traces/index.ts';
 
 /** How well a trace fits a model. */

@@ -11,7 +11,7 @@ import {
   plainLayout,
   withoutProperties,
   type X,
-} from '../../checker/internal.ts';
+} from '../../checker/index.ts';
 
 /** A condition in the specification or in the code. */
 export interface Guard {

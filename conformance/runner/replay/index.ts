@@ -4,7 +4,7 @@
  */
 
 import type { Tagged } from '../../../src/core/index.ts';
-import { type ActionLabel, type Heap, initialStatesOf, type Program, successorsOf, usageError } from '../../checker/internal.ts';
+import { type ActionLabel, type Heap, initialStatesOf, type Program, successorsOf, usageError } from '../../checker/index.ts';
 import { groupBy, sumOf } from '../../support/index.ts';
 import type { ItfAction, Notation, RecordedTrace } from '../../traces/index.ts';
 import type { Binding } from '../compare/binding.ts';

@@ -3,7 +3,7 @@
  * that change no variable, such as the completion of an await, are added only if the code cannot follow the trace without them.
  */
 
-import type { Program } from '../../checker/internal.ts';
+import type { Program } from '../../checker/index.ts';
 import { type LiveBinding, startedBinding } from '../adapters/binding.ts';
 import { confirm, unconfirmed } from '../adapters/confirm.ts';
 import { type Action, type Driver, isFailure, type Reply, type Request } from '../adapters/contract.ts';

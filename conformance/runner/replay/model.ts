@@ -11,7 +11,7 @@ import {
   type Model,
   type Program,
   withoutProperties,
-} from '../../checker/internal.ts';
+} from '../../checker/index.ts';
 import { once } from '../../support/index.ts';
 import { KnownTexts, type OpenTrace, type RecordedTrace, type TraceModel } from '../../traces/index.ts';
 import { isLive } from '../adapters/binding.ts';

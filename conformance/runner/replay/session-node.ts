@@ -1,7 +1,7 @@
 /** Chooses the models for each trace, and replays it on them. Models stay loaded from one trace to the next. */
 
 import { basename } from 'node:path';
-import { type ActionLabel, type AuditMode, type Counted, type Model, orUndefined, TlaError, usageError } from '../../checker/internal.ts';
+import { type ActionLabel, type AuditMode, type Counted, type Model, orUndefined, TlaError, usageError } from '../../checker/index.ts';
 import type { TraceInFile } from '../../engines/index-node.ts';
 import { getOrCompute, once } from '../../support/index.ts';
 import type { OpenTrace, RecordedTrace } from '../../traces/index.ts';

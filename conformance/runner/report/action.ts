@@ -1,5 +1,5 @@
 /** Formats the label of a step in a trace. */
-import type { ActionLabel, Heap } from '../../checker/internal.ts';
+import type { ActionLabel, Heap } from '../../checker/index.ts';
 
 /** For example, `Phase1b(a1, 2)`. */
 export function actionText(heap: Heap, action: ActionLabel | undefined): string {

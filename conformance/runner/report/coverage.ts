@@ -6,7 +6,7 @@ import {
   type GuardCoverage,
   mergeCoverage,
   summarizeCoverage,
-} from '../../checker/internal.ts';
+} from '../../checker/index.ts';
 import { counted, groupBy, grouped, truncate } from '../../support/index.ts';
 import type { Colors } from './colors.ts';
 

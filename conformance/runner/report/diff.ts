@@ -1,6 +1,6 @@
 /** A structural diff of TLA+ values. It descends into two values for as long as they have the same shape. */
 
-import { type Heap, isPlainName, K_FN, K_REC, K_SEQ, K_SET, K_STR, selectorText } from '../../checker/internal.ts';
+import { type Heap, isPlainName, K_FN, K_REC, K_SEQ, K_SET, K_STR, selectorText } from '../../checker/index.ts';
 import { elementsOf, explicit } from '../compare/tla.ts';
 
 /** One difference. `left` and `right` are heap ids; a side that has no value at this path is undefined. */

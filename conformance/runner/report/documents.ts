@@ -1,6 +1,6 @@
 /** A divergence as `--json` prints it. It contains everything that the text report shows. */
 
-import { formatLoc, type Model } from '../../checker/internal.ts';
+import { formatLoc, type Model } from '../../checker/index.ts';
 import type { Divergence } from '../compare/result.ts';
 import { stateDifferences } from './diff.ts';
 import { closestOutcomes, reportModel } from './text.ts';

@@ -1,6 +1,6 @@
 /** The common form of a run's results. The reporters convert it to JUnit, GitHub annotations, SARIF and the page of `--report`. */
 
-import type { Loc } from '../../checker/internal.ts';
+import type { Loc } from '../../checker/index.ts';
 import { groupBy } from '../../support/index.ts';
 import type { ProtocolCoverage } from './coverage.ts';
 import type { SpaceTime } from './space-time.ts';

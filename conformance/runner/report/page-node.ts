@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { stripVTControlCharacters } from 'node:util';
-import { type ActionCoverage, deadAlternatives, summarizeCoverage } from '../../checker/internal.ts';
+import { type ActionCoverage, deadAlternatives, summarizeCoverage } from '../../checker/index.ts';
 import { counted, duration, groupBy, grouped, htmlText, markdownText, truncate } from '../../support/index.ts';
 import { colorsFor } from './colors.ts';
 import { coverageLine, type ProtocolCoverage } from './coverage.ts';

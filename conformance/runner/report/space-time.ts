@@ -1,5 +1,5 @@
 /** Converts a behaviour to a space-time diagram, which shows the process that took each step and the messages between steps. */
-import { type ActionLabel, type Heap, K_FN, K_MODEL, K_SET, K_STR } from '../../checker/internal.ts';
+import { type ActionLabel, type Heap, K_FN, K_MODEL, K_SET, K_STR } from '../../checker/index.ts';
 import { elementsOf } from '../compare/tla.ts';
 import { receiverOf, stateDifferences } from './diff.ts';
 import { differenceLines } from './text.ts';

@@ -1,6 +1,6 @@
 /** Formats a divergence as a text report, or as a trace for other tools. */
 
-import { type ActionLabel, type Heap, K_SET, type Model } from '../../checker/internal.ts';
+import { type ActionLabel, type Heap, K_SET, type Model } from '../../checker/index.ts';
 import type { ItfState, ItfTrace } from '../../traces/index.ts';
 import type { Divergence, OmittedStep, PathStep } from '../compare/result.ts';
 import { elementsOf } from '../compare/tla.ts';

@@ -1,5 +1,5 @@
 /** Decides whether a line of a log is a step of the specification, and if not, how the allowed steps differ from it. */
-import { TlaError } from '../../checker/internal.ts';
+import { TlaError } from '../../checker/index.ts';
 import type { Json } from '../adapters/contract.ts';
 import { matches } from './json.ts';
 import type { Event } from './log.ts';

@@ -2,7 +2,7 @@
 
 import { readdirSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
-import { loadModule, usageError } from '../../checker/internal.ts';
+import { loadModule, usageError } from '../../checker/index.ts';
 import { answerOf, isFolder, type JobContext, type PoolWorker, readLines, reason, runInPool } from '../../support/index-node.ts';
 import type { Fields } from '../adapters/contract.ts';
 import { packageRoot, typedPath } from '../project/folder.ts';

@@ -8,7 +8,7 @@
  * - `TraceTimes` (optional): the names of the fields that contain times, which are then counted from the start of the log.
  */
 
-import { orUndefined, TlaError, usageError } from '../../checker/internal.ts';
+import { orUndefined, TlaError, usageError } from '../../checker/index.ts';
 import { type Fields, isFields, isList } from '../adapters/contract.ts';
 import type { ObjectLine } from './lines.ts';
 import type { Event } from './log.ts';

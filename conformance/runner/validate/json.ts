@@ -1,6 +1,6 @@
 /** Converts and compares a log's JSON values and TLA+ values. A JSON array can mean either a sequence or a set in any order. */
 
-import { type Heap, K_LONG, K_REC, K_SEQ, K_SET } from '../../checker/internal.ts';
+import { type Heap, K_LONG, K_REC, K_SEQ, K_SET } from '../../checker/index.ts';
 import { recordOf, scalarOf, sequenceOf } from '../../traces/index.ts';
 import { isFields, isList, type Json } from '../adapters/contract.ts';
 import { elementsOf } from '../compare/tla.ts';

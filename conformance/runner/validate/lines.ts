@@ -1,6 +1,6 @@
 /** Parses the lines of a log as JSON objects. Only a line that a crash truncated is skipped, and each skipped line gets a note. */
 
-import { type TlaError, usageError } from '../../checker/internal.ts';
+import { type TlaError, usageError } from '../../checker/index.ts';
 import { hasInvalidBytes, NOT_UTF8 } from '../../support/index.ts';
 import { type Fields, isFields, type Json } from '../adapters/contract.ts';
 

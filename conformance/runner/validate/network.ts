@@ -1,5 +1,5 @@
 /** Stores the messages that were sent, so that they can be found by the fields that a receiver's log shows. */
-import { type Heap, spread } from '../../checker/internal.ts';
+import { type Heap, spread } from '../../checker/index.ts';
 import { getOrCompute } from '../../support/index.ts';
 import type { Fields } from '../adapters/contract.ts';
 import { fromJson, keyOfJson, keyOfValue, matches } from './json.ts';

@@ -29,7 +29,7 @@ import {
   type Source,
   TlaError,
   usageError,
-} from '../../checker/internal.ts';
+} from '../../checker/index.ts';
 import { recordOf, setOf } from '../../traces/index.ts';
 import { type Fields, isFields, type Json } from '../adapters/contract.ts';
 import { elementsOf } from '../compare/tla.ts';

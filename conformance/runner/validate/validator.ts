@@ -4,7 +4,7 @@
  * messages, so every interleaving with this order allows the same steps. docs/adr/0017 has the argument.
  */
 
-import { TlaError, unpackValues, ValuePacker } from '../../checker/internal.ts';
+import { TlaError, unpackValues, ValuePacker } from '../../checker/index.ts';
 import { oneLine } from '../../support/index.ts';
 import type { Fields } from '../adapters/contract.ts';
 import { Explainer, type Explanation, type Shown } from './explain.ts';

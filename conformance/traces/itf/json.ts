@@ -3,7 +3,7 @@
  * large integers lose no digits.
  */
 
-import { type Source, TlaError } from '../../checker/internal.ts';
+import { type Source, TlaError } from '../../checker/index.ts';
 import { hasInvalidBytes, NOT_UTF8 } from '../../support/index.ts';
 
 /** A JSON value; `at` is the offset of its first character in the text. */

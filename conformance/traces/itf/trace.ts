@@ -6,7 +6,7 @@
  * repeats the first state of the loop, so a replay goes round the loop once.
  */
 
-import { type Heap, type Id, orUndefined, type Source, TlaError } from '../../checker/internal.ts';
+import { type Heap, type Id, orUndefined, type Source, TlaError } from '../../checker/index.ts';
 import { type JsonExtent, type JsonNode, JsonParser, lineAt, parseExtent, refuse } from './json.ts';
 import { type ApalacheType, readType } from './types.ts';
 import type { DecodeContext, Json } from './values.ts';

@@ -1,5 +1,5 @@
 /** Parses the types in a trace's header, which use Apalache's Type System 1.2: `Set(Int)`, `Some(Int) | None(UNIT)`. */
-import { TlaError } from '../../checker/internal.ts';
+import { TlaError } from '../../checker/index.ts';
 
 /** A type, as Apalache's type checker writes it. */
 export type ApalacheType =

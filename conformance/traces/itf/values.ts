@@ -27,7 +27,7 @@ import {
   pushed,
   sequenceOf,
   setOf,
-} from '../../checker/internal.ts';
+} from '../../checker/index.ts';
 import { type JsonNode, refuse } from './json.ts';
 import type { ApalacheType } from './types.ts';
 

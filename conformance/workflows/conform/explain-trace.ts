@@ -1,7 +1,7 @@
 /** Explains a replayed trace: the step that is refused, the guards that refuse it, and the constants that may be the cause. */
 
 import type { Tagged } from '../../../src/core/index.ts';
-import { formatLoc, type Model } from '../../checker/internal.ts';
+import { formatLoc, type Model } from '../../checker/index.ts';
 import {
   type Binding,
   type Changes,

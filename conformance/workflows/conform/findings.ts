@@ -1,6 +1,6 @@
 /** Converts the result of `lockstep conform` into findings: one for each model, and one for each requirement on all models of a binding together. */
 import { stripVTControlCharacters } from 'node:util';
-import { type CoverageDemand, meetsDemand } from '../../checker/internal.ts';
+import { type CoverageDemand, meetsDemand } from '../../checker/index.ts';
 import type { DivergenceDocument } from '../../runner/index.ts';
 import {
   colorsFor,

@@ -1,6 +1,6 @@
 /** Looks at each state in which the sides agree, for faults that comparing their steps does not show. */
 import type { Tagged } from '../../../src/core/index.ts';
-import { type Audit, formatLoc, type Model, Visited } from '../../checker/internal.ts';
+import { type Audit, formatLoc, type Model, Visited } from '../../checker/index.ts';
 import {
   type Action,
   type Around,

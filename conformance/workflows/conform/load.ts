@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import { dirname, resolve, sep } from 'node:path';
 import { bindings } from '../../bindings/index.ts';
-import { usageError } from '../../checker/internal.ts';
+import { usageError } from '../../checker/index.ts';
 import { requireParts, titleOf } from '../../runner/index.ts';
 import { bindingsIn, type Catalogue, importBindings, modelsOf, packageRoot } from '../../runner/index-node.ts';
 import { messageOf } from '../../support/index.ts';

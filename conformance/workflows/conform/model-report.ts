@@ -1,6 +1,6 @@
 /** The tasks and results of `lockstep conform`. All of them are plain data, because they pass between threads. */
 
-import { type AuditMode, type Counted, mergeAudits, mergeCoverage } from '../../checker/internal.ts';
+import { type AuditMode, type Counted, mergeAudits, mergeCoverage } from '../../checker/index.ts';
 import type { LeftOut } from '../../engines/index-node.ts';
 import type { Changes, DivergenceDocument, Guard, LockstepResult, Relation, SpaceTime, TraceResult } from '../../runner/index.ts';
 import type { ProtocolCoverage, TraceOrigin } from '../../runner/index-node.ts';

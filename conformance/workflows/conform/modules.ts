@@ -8,7 +8,7 @@ import {
   parseConfig,
   type ResolvedModule,
   type Source,
-} from '../../checker/internal.ts';
+} from '../../checker/index.ts';
 
 /** A module, with every file that was looked up to resolve it. */
 interface Resolved {

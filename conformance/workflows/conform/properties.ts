@@ -12,7 +12,7 @@ import {
   withoutProperties,
   withPlace,
   type X,
-} from '../../checker/internal.ts';
+} from '../../checker/index.ts';
 import type { PropertySummary, Relation, Violation } from '../../runner/index.ts';
 
 type State = readonly number[];

@@ -11,7 +11,7 @@ import {
   plainLayout,
   TlaError,
   withoutProperties,
-} from '../../checker/internal.ts';
+} from '../../checker/index.ts';
 import {
   endOf,
   linkInFiles,

@@ -2,7 +2,7 @@
 
 import { existsSync, readdirSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { orUndefined, usageError } from '../../checker/internal.ts';
+import { orUndefined, usageError } from '../../checker/index.ts';
 import { ENGINE_NAMES, type Engine, EngineFailure, type EngineName } from '../../engines/index.ts';
 import { openEngine } from '../../engines/index-node.ts';
 import {

@@ -1,6 +1,6 @@
 /** Runs every engine on every model, one at a time, and compares the answers. */
 
-import { initialStatesOf, type Model, type Program, successorsOf, withoutProperties, withProgram } from '../../checker/internal.ts';
+import { initialStatesOf, type Model, type Program, successorsOf, withoutProperties, withProgram } from '../../checker/index.ts';
 import { type Engine, EngineFailure, type EngineName, type Question, type StateGraph } from '../../engines/index.ts';
 import { ownModel, readState } from '../../engines/index-node.ts';
 import type { Expected } from '../../runner/index-node.ts';

@@ -1,5 +1,5 @@
 /** Finds the constants and constant definitions of a model that are small sets. */
-import { constantValue, levelOfOperator, type Model, orUndefined } from '../../checker/internal.ts';
+import { constantValue, levelOfOperator, type Model, orUndefined } from '../../checker/index.ts';
 import { calledDefinitions, elementsOf } from '../../runner/index.ts';
 
 export interface ConstantSet {

@@ -14,7 +14,7 @@ import {
   usageError,
   withoutProperties,
   withProgram,
-} from '../../checker/internal.ts';
+} from '../../checker/index.ts';
 import { configsIn, makeModel } from '../../engines/index-node.ts';
 import { findModule } from '../../runner/index-node.ts';
 import { shellWords } from '../../support/index.ts';

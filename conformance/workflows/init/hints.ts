@@ -1,14 +1,5 @@
 /** Advice for the author of a binding about how the specification's actions are written. */
-import {
-  forEachChild,
-  levelOf,
-  type Model,
-  type OpSym,
-  withoutProperties,
-  withProgram,
-  writtenText,
-  type X,
-} from '../../checker/internal.ts';
+import { forEachChild, levelOf, type Model, type OpSym, withoutProperties, withProgram, writtenText, type X } from '../../checker/index.ts';
 import type { Learned } from '../tla-to-ts/learn.ts';
 import { type ConstantSet, smallestWith } from './constant-sets.ts';
 

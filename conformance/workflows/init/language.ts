@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { usageError } from '../../checker/internal.ts';
+import { usageError } from '../../checker/index.ts';
 import { packageRoot } from '../../runner/index-node.ts';
 import { lockstepCommandIn, readTextFile } from '../../support/index-node.ts';
 import type { ProjectFile } from './project.ts';

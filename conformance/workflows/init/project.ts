@@ -2,7 +2,7 @@
 
 import { existsSync, mkdirSync, readdirSync, realpathSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
-import { usageError } from '../../checker/internal.ts';
+import { usageError } from '../../checker/index.ts';
 import { packageRoot } from '../../runner/index-node.ts';
 import { lockstepCommand, packageOf, readTextFile, reason } from '../../support/index-node.ts';
 

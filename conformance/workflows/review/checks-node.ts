@@ -1,7 +1,7 @@
 /** Compares what the models of two versions check. Equal steps say nothing about a dropped model, a weaker property or a smaller bound. */
 import { realpathSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { type CfgValue, type Config, loadModule, orUndefined, parseConfig, type ResolvedModule } from '../../checker/internal.ts';
+import { type CfgValue, type Config, loadModule, orUndefined, parseConfig, type ResolvedModule } from '../../checker/index.ts';
 import { remembering } from '../../engines/index-node.ts';
 import type { AnyBinding } from '../../runner/index.ts';
 import { findSpec, isLive, modelsOf, type Selected } from '../../runner/index-node.ts';

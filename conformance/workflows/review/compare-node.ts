@@ -1,6 +1,6 @@
 /** Runs the models of a review in threads. Every model gets a result, or the review fails. */
 
-import { usageError } from '../../checker/internal.ts';
+import { usageError } from '../../checker/index.ts';
 import { answerOf, type PoolOptions, type PoolWorker, runInPool } from '../../support/index-node.ts';
 import type { ModelJob, ModelReview } from './model-node.ts';
 import type { Plan } from './plan-node.ts';

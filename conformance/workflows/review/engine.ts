@@ -1,4 +1,4 @@
 /** Stands in for the engine when `review` loads Lockstep's own bindings from a commit. It exports every name that they have ever imported. */
-export { TlaError } from '../../checker/internal.ts';
+export { TlaError } from '../../checker/index.ts';
 export { anySubject, boundByModels, propertiesOf } from '../../mutation/index.ts';
 export { anyBinding, asMap, asMaps, asName, asNames, asNumber, asNumbers, asSets, ofPart } from '../../runner/index.ts';

@@ -1,6 +1,6 @@
 /** Builds the example for a changed step: a shortest path to it, its effect in each version, and its position in the explorer. */
 
-import type { ActionLabel, Heap } from '../../checker/internal.ts';
+import type { ActionLabel, Heap } from '../../checker/index.ts';
 import { type At, atOf, detailOf, type Machine, type State, type StepDifference, waysThrough } from '../../explorer/index.ts';
 import { differenceLines, type Moment, type ReportModel, type SpaceTime, spaceTime, stateDifferences } from '../../runner/index.ts';
 import { type ChangeKind, type Example, type Graph, type Labels, REFUSED } from './graph.ts';

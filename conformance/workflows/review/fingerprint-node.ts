@@ -1,6 +1,6 @@
 /** Identifies resolved formulas. Unlike their text, this ignores comments and covers indentation, substitutions and every definition in use. */
 import { createHash } from 'node:crypto';
-import { levelOf, type X } from '../../checker/internal.ts';
+import { levelOf, type X } from '../../checker/index.ts';
 
 /** These fields only say where something is written. Every other field counts, so a new kind of expression needs no code here. */
 const PLACES: ReadonlySet<string> = new Set(['loc', 'none', 'module', 'index']);

@@ -4,7 +4,7 @@
  */
 
 import type { Tagged } from '../../../src/core/index.ts';
-import { type Heap, initUpTo, type Program, type Sink, Visited } from '../../checker/internal.ts';
+import { type Heap, initUpTo, type Program, type Sink, Visited } from '../../checker/index.ts';
 import {
   actionText,
   type CodeSuccessor,

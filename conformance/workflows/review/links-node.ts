@@ -1,6 +1,6 @@
 /** Makes the links with which a review opens its findings in the explorer. */
 import { posix } from 'node:path';
-import type { KeptProgram } from '../../checker/internal.ts';
+import type { KeptProgram } from '../../checker/index.ts';
 import {
   type At,
   linkInFiles,

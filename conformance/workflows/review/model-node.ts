@@ -16,7 +16,7 @@ import {
   parseConfig,
   type Source,
   withoutProperties,
-} from '../../checker/internal.ts';
+} from '../../checker/index.ts';
 import { makeModel } from '../../engines/index-node.ts';
 import { endOf, type StateLink, stepDifference } from '../../explorer/index.ts';
 import { conformLive } from '../../mutation/index-node.ts';

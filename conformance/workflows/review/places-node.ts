@@ -11,7 +11,7 @@ import {
   parseConfig,
   type ResolvedModule,
   type X,
-} from '../../checker/internal.ts';
+} from '../../checker/index.ts';
 import { definitionPlace } from '../../explorer/index.ts';
 import type { Changed } from '../../mutation/index-node.ts';
 import { type AnyBinding, calledDefinitions, titleOf } from '../../runner/index.ts';

@@ -2,7 +2,7 @@
 
 import { join, posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { usageError } from '../../checker/internal.ts';
+import { usageError } from '../../checker/index.ts';
 import { type Changed, type Compiler, changedLines, loadCompiler } from '../../mutation/index-node.ts';
 import { type AnyBinding, titleOf } from '../../runner/index.ts';
 import { bindingsIn, importBindings, modelsOf } from '../../runner/index-node.ts';

@@ -1,7 +1,7 @@
 /** Asks git about the versions of a project. */
 import { realpathSync, rmSync } from 'node:fs';
 import { posix } from 'node:path';
-import { orUndefined, usageError } from '../../checker/internal.ts';
+import { orUndefined, usageError } from '../../checker/index.ts';
 import { git } from '../../support/index-node.ts';
 
 /** The two versions to compare. */

@@ -3,7 +3,7 @@
 import { existsSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { usageError } from '../../checker/internal.ts';
+import { usageError } from '../../checker/index.ts';
 import { titleOf } from '../../runner/index.ts';
 import { BINDING_FILES, isChild } from '../../runner/index-node.ts';
 import type { CheckChange } from './checks-node.ts';

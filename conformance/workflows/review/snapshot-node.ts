@@ -14,7 +14,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { basename, dirname, join, posix } from 'node:path';
-import { orUndefined } from '../../checker/internal.ts';
+import { orUndefined } from '../../checker/index.ts';
 import { readTsconfig } from '../../runner/index-node.ts';
 import { isFolder, isRegularFile, moduleAddress, packageOf, pathIn } from '../../support/index-node.ts';
 import { Repository } from './repository-node.ts';

@@ -1,6 +1,6 @@
 /** Gets the types of a specification from Apalache's type checker. */
 import { resolve } from 'node:path';
-import { loadModule, usageError } from '../../checker/internal.ts';
+import { loadModule, usageError } from '../../checker/index.ts';
 import { declaredTypes, openApalache, refusalError } from '../../engines/index-node.ts';
 import { findModule, withShownPlace } from '../../runner/index-node.ts';
 import { Interrupted } from '../../support/index-node.ts';

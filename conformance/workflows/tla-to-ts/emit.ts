@@ -1,6 +1,6 @@
 /** Generates TypeScript types from the shapes that learn.ts found. The output is already formatted. */
 
-import type { Model, ResolvedModule } from '../../checker/internal.ts';
+import type { Model, ResolvedModule } from '../../checker/index.ts';
 import { fieldName } from '../../runner/index.ts';
 import { groupBy } from '../../support/index.ts';
 import {

@@ -27,7 +27,7 @@ import {
   TlaError,
   usageError,
   type X,
-} from '../../checker/internal.ts';
+} from '../../checker/index.ts';
 import { elementsOf } from '../../runner/index.ts';
 import { getOrCompute, groupBy } from '../../support/index.ts';
 import { type ApalacheType, readType, scalarOf } from '../../traces/index.ts';

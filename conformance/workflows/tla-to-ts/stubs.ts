@@ -1,5 +1,5 @@
 /** The parts that both kinds of starter project share: the input, the stubs for the actions, and the test. */
-import type { Heap } from '../../checker/internal.ts';
+import type { Heap } from '../../checker/index.ts';
 import { fieldName } from '../../runner/index.ts';
 import { groupBy } from '../../support/index.ts';
 import { type Emitter, member, quoted } from './emit.ts';

@@ -4,7 +4,7 @@
  */
 
 import type { Tagged } from '../../../src/core/index.ts';
-import { TlaError } from '../../checker/internal.ts';
+import { TlaError } from '../../checker/index.ts';
 import type { AnyBinding, Binding } from '../../runner/index.ts';
 import { colorsFor, problemsOf, protocolCoverage, selectModels } from '../../runner/index-node.ts';
 import { anySeed, DEPTH, sumOf } from '../../support/index.ts';

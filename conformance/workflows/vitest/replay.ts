@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Tagged } from '../../../src/core/index.ts';
-import { TlaError } from '../../checker/internal.ts';
+import { TlaError } from '../../checker/index.ts';
 import { findTraces, type LeftOut, readTraceFile, readTraces, type TraceInFile } from '../../engines/index-node.ts';
 import { type AnyBinding, anyBinding, type Binding, type Guard, requireParts } from '../../runner/index.ts';
 import { type Catalogue, packageRoot, Session } from '../../runner/index-node.ts';

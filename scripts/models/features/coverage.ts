@@ -1,6 +1,6 @@
 /** Computes which features and settings the default models of `conform` turn on, from the constants that the bindings give to the code. */
 import { dirname, join } from 'node:path';
-import { constantValue } from '../../../conformance/checker/internal.ts';
+import { constantValue } from '../../../conformance/checker/index.ts';
 import { type AnyBinding, isDefault, titleOf } from '../../../conformance/runner/compare/binding.ts';
 import { type Plain, toPlain } from '../../../conformance/runner/compare/tla.ts';
 import { packageRoot } from '../../../conformance/runner/project/folder.ts';

@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { Heap } from '../../../conformance/checker/index.ts';
+import { Heap } from '../../../conformance/checker/published.ts';
 import { readItfTrace } from '../../../conformance/traces/itf/index.ts';
 import { type Call, playApalache } from './apalache-player.ts';
 import { Folder } from './support.ts';

@@ -1,7 +1,7 @@
 /** Reports built from recorded answers of TLC, and from answers of Apalache, which leaves some properties unchecked. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { parseConfig } from '../../../conformance/checker/internal.ts';
+import { parseConfig } from '../../../conformance/checker/index.ts';
 import { checkReport } from '../../../conformance/cli/print/check-findings.ts';
 import type { Answer } from '../../../conformance/engines/engine.ts';
 import { namedSubject, type Subject } from '../../../conformance/runner/project/subject.ts';

@@ -1,7 +1,7 @@
 /** `lockstep check`: exit codes, messages, JSON output and trace files. */
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { Heap } from '../../../conformance/checker/index.ts';
+import { Heap } from '../../../conformance/checker/published.ts';
 import { type ProgressLine, progressLine } from '../../../conformance/cli/print/progress.ts';
 import { readItfTrace } from '../../../conformance/traces/itf/index.ts';
 import { Folder, spec } from './support.ts';

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { TlaError } from '../../../conformance/checker/index.ts';
+import { TlaError } from '../../../conformance/checker/published.ts';
 import type { EngineName, Question } from '../../../conformance/engines/engine.ts';
 import { EngineFailure } from '../../../conformance/engines/engine.ts';
 import type { Opened } from '../../../conformance/engines/launch/open.ts';

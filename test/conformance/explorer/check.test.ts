@@ -1,6 +1,6 @@
 /** The playground gives the same verdict as `lockstep check`. */
 import { afterAll, describe, expect, it } from 'vitest';
-import { translatePlusCal } from '../../../conformance/checker/internal.ts';
+import { translatePlusCal } from '../../../conformance/checker/index.ts';
 import type { SpecSubject } from '../../../conformance/explorer/api/types.ts';
 import { check } from '../../../conformance/explorer/session/check.ts';
 import { Folder } from '../cli/support.ts';

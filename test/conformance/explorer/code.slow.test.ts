@@ -2,8 +2,8 @@
 import { describe, expect, it } from 'vitest';
 import { bindings } from '../../../conformance/bindings/index.ts';
 import { catalogues } from '../../../conformance/bindings/mutants.ts';
-import { loadModel } from '../../../conformance/checker/index.ts';
-import { constantValue } from '../../../conformance/checker/internal.ts';
+import { constantValue } from '../../../conformance/checker/index.ts';
+import { loadModel } from '../../../conformance/checker/published.ts';
 import { readerOf, sourceOf } from '../../../conformance/explorer/api/host.ts';
 import { Variant } from '../../../conformance/explorer/code/variant.ts';
 import { librariesOf } from '../../../conformance/explorer/session/catalogue.ts';

@@ -1,6 +1,6 @@
 /** The explanation of a violated property in a user's specification. */
 import { describe, expect, it } from 'vitest';
-import { checkModel, loadModel } from '../../../conformance/checker/index.ts';
+import { checkModel, loadModel } from '../../../conformance/checker/published.ts';
 import type { Failure, Value } from '../../../conformance/explorer/api/types.ts';
 import { explainViolation } from '../../../conformance/explorer/session/explain.ts';
 

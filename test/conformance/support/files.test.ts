@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { checkModel } from '../../../conformance/checker/index.ts';
+import { checkModel } from '../../../conformance/checker/published.ts';
 import { makeModel, moduleReader } from '../../../conformance/engines/embedded/load.ts';
 import { readText } from '../../../conformance/support/read.ts';
 import { SAVED } from './text/saved.ts';

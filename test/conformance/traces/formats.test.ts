@@ -1,6 +1,6 @@
 /** Reads the trace formats of TLC and Apalache, and rejects damaged traces. */
 import { describe, expect, test } from 'vitest';
-import { Heap } from '../../../conformance/checker/index.ts';
+import { Heap } from '../../../conformance/checker/published.ts';
 import { whyNoTrace } from '../../../conformance/traces/open.ts';
 import { only, read, recorded, shown, statesOf } from './support.ts';
 

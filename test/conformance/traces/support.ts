@@ -1,6 +1,6 @@
 /** Reads traces without a model, and shows them as text. */
 import { fileURLToPath } from 'node:url';
-import { Heap } from '../../../conformance/checker/index.ts';
+import { Heap } from '../../../conformance/checker/published.ts';
 import { readTextFile } from '../../../conformance/support/read.ts';
 import { KnownTexts } from '../../../conformance/traces/itf/index.ts';
 import { openTraces, type RecordedTrace } from '../../../conformance/traces/open.ts';

@@ -1,8 +1,8 @@
 /** Reading a value is the inverse of printing it. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { Heap, TlaError } from '../../../conformance/checker/index.ts';
-import type { Id } from '../../../conformance/checker/internal.ts';
+import type { Id } from '../../../conformance/checker/index.ts';
+import { Heap, TlaError } from '../../../conformance/checker/published.ts';
 import { decodeTla, ValueReader } from '../../../conformance/traces/value.ts';
 
 /** Parses one value, and treats any identifier as a model value. */

@@ -4,7 +4,7 @@
  */
 import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { type ActionLabel, checkModel } from '../../../conformance/checker/index.ts';
+import { type ActionLabel, checkModel } from '../../../conformance/checker/published.ts';
 import { loadSpec } from '../../../conformance/runner/project/spec-files.ts';
 import { chosen, NO_BALLOT, type PaxosAction, type PaxosMessage, type PaxosState, type PaxosSystem } from '../../../src/paxos/index.ts';
 import { deepFreeze } from '../freeze.ts';

@@ -1,7 +1,7 @@
 /** The memoised model of a system takes exactly the same steps as the plain `perform`. */
 import { describe, expect, it } from 'vitest';
 import { rememberingModel } from '../../../../conformance/bindings/system/model.ts';
-import { Random } from '../../../../conformance/checker/internal.ts';
+import { Random } from '../../../../conformance/checker/index.ts';
 import { client } from '../../../../src/client/index.ts';
 import type { Assembly, System, Tagged } from '../../../../src/core/index.ts';
 import { paxos } from '../../../../src/paxos/index.ts';

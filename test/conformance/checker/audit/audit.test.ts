@@ -2,7 +2,7 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { NATIVES } from '../../../../conformance/checker/compile/natives/natives.ts';
 import { value } from '../../../../conformance/checker/compile/natives/support.ts';
-import { AuditFailure, checkModel, loadModel, simulateModel } from '../../../../conformance/checker/index.ts';
+import { AuditFailure, checkModel, loadModel, simulateModel } from '../../../../conformance/checker/published.ts';
 import { liveBinding } from '../../../../conformance/runner/adapters/index.ts';
 import { expectLockstep } from '../../../../conformance/workflows/vitest/index.ts';
 import { Folder, spec } from '../../cli/support.ts';

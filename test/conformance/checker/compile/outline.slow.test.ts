@@ -1,7 +1,7 @@
 /** Outlining moves the disjuncts of a formula into separate functions. It must not change any result. */
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { checkModel, loadModel } from '../../../../conformance/checker/index.ts';
+import { checkModel, loadModel } from '../../../../conformance/checker/published.ts';
 import { loadSpec } from '../../../../conformance/runner/project/spec-files.ts';
 import { type ModelEntry, modelsOf } from '../../../../scripts/models/manifest.ts';
 

@@ -7,7 +7,7 @@ import { decisiveVariables } from '../../../../conformance/checker/compile/actio
 import { Analysis } from '../../../../conformance/checker/compile/analysis/analysis.ts';
 import type { Program } from '../../../../conformance/checker/compile/program/program.ts';
 import { withProgram } from '../../../../conformance/checker/explore/stepper.ts';
-import { loadModel } from '../../../../conformance/checker/index.ts';
+import { loadModel } from '../../../../conformance/checker/published.ts';
 import { withoutProperties } from '../../../../conformance/checker/semantics/model.ts';
 import { type AnyBinding, anyBinding, type Binding } from '../../../../conformance/runner/compare/binding.ts';
 import { lockstep } from '../../../../conformance/runner/compare/exhaustive.ts';

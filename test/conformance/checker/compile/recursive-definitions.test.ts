@@ -1,6 +1,6 @@
 /** Recursion together with primes. The audit is off, so that these test the compiler alone. */
 import { expect, it } from 'vitest';
-import { checkModel, loadModel } from '../../../../conformance/checker/index.ts';
+import { checkModel, loadModel } from '../../../../conformance/checker/published.ts';
 
 const DEFINITIONS = String.raw`
 RECURSIVE Now(_), After(_), Primed(_, _), With(_, _, _), Put(_, _, _), Later(_, _)

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { GrowingMap } from '../../../../conformance/checker/compile/analysis/growing-map.ts';
 import { compileProgram } from '../../../../conformance/checker/compile/program/program.ts';
 import { plainLayout } from '../../../../conformance/checker/compile/runtime/layout.ts';
-import { checkModel, loadModel, type Model } from '../../../../conformance/checker/index.ts';
+import { checkModel, loadModel, type Model } from '../../../../conformance/checker/published.ts';
 
 interface Parts {
   readonly variables?: string;

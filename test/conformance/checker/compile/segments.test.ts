@@ -1,6 +1,6 @@
 /** Invariants in a model that is large enough to store its messages as a segment and its functions as slots. The audit is off. */
 import { expect, it } from 'vitest';
-import { checkModel, loadModel } from '../../../../conformance/checker/index.ts';
+import { checkModel, loadModel } from '../../../../conformance/checker/published.ts';
 
 function verdictOf(formula: string, action = 'FALSE'): string {
   const text = String.raw`---- MODULE M ----

@@ -1,6 +1,6 @@
 /** Regression tests for disagreements with TLC. The expected verdicts, counts and output come from TLC. */
 import { describe, expect, it } from 'vitest';
-import { type CheckResult, checkModel, loadModel, TlaError } from '../../../../conformance/checker/index.ts';
+import { type CheckResult, checkModel, loadModel, TlaError } from '../../../../conformance/checker/published.ts';
 
 function check(body: string, cfg: string): { readonly result: CheckResult; readonly printed: readonly string[] } {
   const printed: string[] = [];

@@ -1,7 +1,7 @@
 /** Traces with an ALIAS. The expected values come from TLC. */
 import { expect, it } from 'vitest';
-import { checkModel, loadModel } from '../../../../conformance/checker/index.ts';
-import { aliased } from '../../../../conformance/checker/internal.ts';
+import { aliased } from '../../../../conformance/checker/index.ts';
+import { checkModel, loadModel } from '../../../../conformance/checker/published.ts';
 
 const SPEC = `---- MODULE M ----
 EXTENDS Naturals, TLC

@@ -1,6 +1,6 @@
 /** Definitions that are given parts of an action, or of a specification, as arguments. The counts are TLC's. */
 import { expect, it } from 'vitest';
-import { checkModel, loadModel } from '../../../../conformance/checker/index.ts';
+import { checkModel, loadModel } from '../../../../conformance/checker/published.ts';
 
 function check(definitions: string, config: string): readonly [verdict: string, generated: number, distinct: number, depth: number] {
   const spec = { path: 'M.tla', text: `---- MODULE M ----\nEXTENDS Naturals\nVARIABLE n\nInit == n = 0\n${definitions}\n====\n` };

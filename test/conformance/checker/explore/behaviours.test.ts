@@ -1,6 +1,6 @@
 /** Trace and CounterExample of TLCExt: what TLC prints for the same models. */
 import { describe, expect, it } from 'vitest';
-import { checkModel, loadModel, simulateModel } from '../../../../conformance/checker/index.ts';
+import { checkModel, loadModel, simulateModel } from '../../../../conformance/checker/published.ts';
 
 const BODY = `EXTENDS Naturals, TLC, TLCExt
 VARIABLES x, y

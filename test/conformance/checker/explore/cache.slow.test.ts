@@ -5,7 +5,7 @@ import { Credit } from '../../../../conformance/checker/compile/runtime/credit.t
 import { DecisionTrees } from '../../../../conformance/checker/compile/runtime/decision-trees.ts';
 import { ATOM, type Layout, layoutOf, learnShape } from '../../../../conformance/checker/compile/runtime/layout.ts';
 import { RUN_ALL, StepCache } from '../../../../conformance/checker/compile/runtime/step-cache.ts';
-import { checkModel, Heap, type Model } from '../../../../conformance/checker/index.ts';
+import { checkModel, Heap, type Model } from '../../../../conformance/checker/published.ts';
 import { THRESHOLDS, type Thresholds } from '../../../../conformance/checker/values/thresholds.ts';
 import { modelAgain } from '../../../../conformance/engines/embedded/load.ts';
 

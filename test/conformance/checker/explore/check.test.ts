@@ -9,7 +9,7 @@ import {
   loadModel,
   type Model,
   type Source,
-} from '../../../../conformance/checker/index.ts';
+} from '../../../../conformance/checker/published.ts';
 
 const ROOT = join(dirname(fileURLToPath(import.meta.url)), '../../../..');
 

@@ -1,6 +1,6 @@
 /** Action composition; counts and verdicts are TLC's on the same text (with its property tlc2.tool.impl.Tool.cdot). */
 import { describe, expect, it } from 'vitest';
-import { type CheckResult, checkModel, loadModel } from '../../../../conformance/checker/index.ts';
+import { type CheckResult, checkModel, loadModel } from '../../../../conformance/checker/published.ts';
 
 const SPEC = `---- MODULE M ----
 EXTENDS Naturals, Sequences

@@ -13,7 +13,7 @@ import {
   mergeCoverage,
   simulateModel,
   summarizeCoverage,
-} from '../../../../conformance/checker/index.ts';
+} from '../../../../conformance/checker/published.ts';
 
 const SPEC = join(dirname(fileURLToPath(import.meta.url)), '../../../../spec');
 

@@ -1,6 +1,6 @@
 /** Tests of ENABLED. The expected counts and verdicts come from TLC. */
 import { describe, expect, it } from 'vitest';
-import { type CheckResult, checkModel, loadModel } from '../../../../conformance/checker/index.ts';
+import { type CheckResult, checkModel, loadModel } from '../../../../conformance/checker/published.ts';
 
 const SPEC = `---- MODULE M ----
 EXTENDS Integers

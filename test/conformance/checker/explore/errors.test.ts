@@ -6,7 +6,7 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { checkModel, exitCodeOf, loadModel, TlaError } from '../../../../conformance/checker/index.ts';
+import { checkModel, exitCodeOf, loadModel, TlaError } from '../../../../conformance/checker/published.ts';
 import { ERROR_DEVIATIONS } from './error-deviations.ts';
 
 interface Case {

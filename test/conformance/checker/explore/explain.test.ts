@@ -1,7 +1,7 @@
 /** Which part of a violated formula is false, and for which values. */
 import { describe, expect, it } from 'vitest';
-import { type CheckResult, checkModel, loadModel } from '../../../../conformance/checker/index.ts';
-import { reasonsOf } from '../../../../conformance/checker/internal.ts';
+import { reasonsOf } from '../../../../conformance/checker/index.ts';
+import { type CheckResult, checkModel, loadModel } from '../../../../conformance/checker/published.ts';
 
 const LINES = String.raw`EXTENDS Integers, FiniteSets, Sequences
 CONSTANT P

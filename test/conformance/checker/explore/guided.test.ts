@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { loadModel, type SimulateOptions, simulateModel } from '../../../../conformance/checker/index.ts';
+import { loadModel, type SimulateOptions, simulateModel } from '../../../../conformance/checker/published.ts';
 
 /** Each process climbs a ladder, and a crash puts all of them back at the bottom. Uniform walks do not get far. */
 function simulate(definitions: string, config: string, options: Partial<SimulateOptions> = {}, processes = '{a, b, c}') {

@@ -1,6 +1,6 @@
 /** Operators on finite sets that are too large to list. */
 import { describe, expect, it } from 'vitest';
-import { type CheckResult, checkModel, Heap, loadModel } from '../../../../conformance/checker/index.ts';
+import { type CheckResult, checkModel, Heap, loadModel } from '../../../../conformance/checker/published.ts';
 import { THRESHOLDS, type Thresholds } from '../../../../conformance/checker/values/thresholds.ts';
 
 /** The same code runs as at the real limits, in a thousandth of the time. */

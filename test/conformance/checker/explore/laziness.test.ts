@@ -1,6 +1,6 @@
 /** Lazy evaluation of infinite values and self-referential functions. The expected results come from TLC. */
 import { describe, expect, it } from 'vitest';
-import { type CheckResult, checkModel, loadModel } from '../../../../conformance/checker/index.ts';
+import { type CheckResult, checkModel, loadModel } from '../../../../conformance/checker/published.ts';
 
 function check(body: string, cfg = 'INIT Init\nNEXT Next\nCHECK_DEADLOCK FALSE\n'): CheckResult {
   const text = `---- MODULE M ----\nEXTENDS Integers, Sequences, FiniteSets, TLC, TLCExt\n${body}\n====\n`;

@@ -1,7 +1,7 @@
 /** Temporal properties. Known cases are compared with TLC's verdicts, and random cases with a direct evaluation of the definitions. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { type CheckResult, checkModel, loadModel, simulateModel } from '../../../../conformance/checker/index.ts';
+import { type CheckResult, checkModel, loadModel, simulateModel } from '../../../../conformance/checker/published.ts';
 
 function check(body: string, cfg: string): { readonly result: CheckResult; readonly states: readonly string[] } {
   const model = loadModel({ path: 'M.tla', text: `---- MODULE M ----\n${body}\n====\n` }, { path: 'M.cfg', text: cfg }, () => undefined);

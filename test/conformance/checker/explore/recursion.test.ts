@@ -1,6 +1,6 @@
 /** RECURSIVE operators that assign primed variables. The expected counts come from TLC. */
 import { expect, it } from 'vitest';
-import { checkModel, loadModel } from '../../../../conformance/checker/index.ts';
+import { checkModel, loadModel } from '../../../../conformance/checker/published.ts';
 
 const cases: readonly (readonly [what: string, body: string, generated: number, distinct: number])[] = [
   [

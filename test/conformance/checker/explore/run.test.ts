@@ -11,7 +11,7 @@ import {
   TlaError,
   usesChance,
   usesRegisters,
-} from '../../../../conformance/checker/index.ts';
+} from '../../../../conformance/checker/published.ts';
 
 function load(body: string, cfg: string): Model {
   return loadModel({ path: 'M.tla', text: `---- MODULE M ----\n${body}\n====\n` }, { path: 'M.cfg', text: cfg }, () => undefined);

@@ -1,7 +1,7 @@
 /** The walk that samples states finds late shapes, and has no influence on the search. */
 import { describe, expect, it } from 'vitest';
 import { layoutWithoutProperties, learnLayout } from '../../../../conformance/checker/explore/sampling.ts';
-import { checkModel, Heap, loadModel, type Model } from '../../../../conformance/checker/index.ts';
+import { checkModel, Heap, loadModel, type Model } from '../../../../conformance/checker/published.ts';
 import { THRESHOLDS } from '../../../../conformance/checker/values/thresholds.ts';
 
 /** A model with the variables x, y and n. Each step changes n, which counts up, or y, which makes the levels wide. */

@@ -3,7 +3,7 @@
  * layout, which has one slot per variable and skips much less.
  */
 import { describe, expect, it } from 'vitest';
-import { type CheckResult, checkModel, loadModel } from '../../../../conformance/checker/index.ts';
+import { type CheckResult, checkModel, loadModel } from '../../../../conformance/checker/published.ts';
 
 const SPEC = `EXTENDS Naturals, FiniteSets
 CONSTANTS a1, a2

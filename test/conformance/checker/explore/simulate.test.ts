@@ -7,7 +7,7 @@ import {
   type SimulateOptions,
   type SimulateResult,
   simulateModel,
-} from '../../../../conformance/checker/index.ts';
+} from '../../../../conformance/checker/published.ts';
 import { Random } from '../../../../conformance/checker/values/chance.ts';
 import { TOY_CONFIG, toySpec } from '../../runner/compare/toy.ts';
 

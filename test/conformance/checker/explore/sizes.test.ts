@@ -1,7 +1,7 @@
 /** Models on both sides of the real thresholds, in every mode. The oracle's tests cross the same thresholds at low values. */
 import { describe, expect, it } from 'vitest';
-import { type CheckResult, checkModel, simulateModel } from '../../../../conformance/checker/index.ts';
-import { initialStatesOf, initUpTo, permutationsOf, successorsOf, withProgram } from '../../../../conformance/checker/internal.ts';
+import { initialStatesOf, initUpTo, permutationsOf, successorsOf, withProgram } from '../../../../conformance/checker/index.ts';
+import { type CheckResult, checkModel, simulateModel } from '../../../../conformance/checker/published.ts';
 import { loaded } from '../../engines/embedded/support.ts';
 
 const HEAD = 'EXTENDS Integers, Sequences, FiniteSets, TLC, SequencesExt';

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { compileProgram } from '../../../../conformance/checker/compile/program/program.ts';
 import { learnLayout } from '../../../../conformance/checker/explore/sampling.ts';
-import { checkModel, loadModel, type Model } from '../../../../conformance/checker/index.ts';
+import { checkModel, loadModel, type Model } from '../../../../conformance/checker/published.ts';
 
 /** A module whose variable `v` is replaced in a module with the variable x, which goes from 0 to 3. */
 function model(inner: string, outer: string, cfg: string): Model {

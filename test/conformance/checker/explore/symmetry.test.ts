@@ -4,7 +4,6 @@ import type { Shape } from '../../../../conformance/checker/compile/runtime/layo
 import { Search } from '../../../../conformance/checker/explore/bfs.ts';
 import type { Witness } from '../../../../conformance/checker/explore/expand.ts';
 import { Canonical } from '../../../../conformance/checker/explore/symmetry.ts';
-import { checkModel, Heap, loadModel, type Model } from '../../../../conformance/checker/index.ts';
 import {
   ATOM,
   compileProgram,
@@ -15,7 +14,8 @@ import {
   permutationsOf,
   plainLayout,
   symmetricLayout,
-} from '../../../../conformance/checker/internal.ts';
+} from '../../../../conformance/checker/index.ts';
+import { checkModel, Heap, loadModel, type Model } from '../../../../conformance/checker/published.ts';
 import { THRESHOLDS, type Thresholds } from '../../../../conformance/checker/values/thresholds.ts';
 
 /** It has a bag, a set of records, nested functions, a sequence, and states that are symmetric in several ways. */

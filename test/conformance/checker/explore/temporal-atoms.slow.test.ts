@@ -7,7 +7,7 @@ import { plainLayout } from '../../../../conformance/checker/compile/runtime/lay
 import { BehaviourGraph } from '../../../../conformance/checker/explore/behaviour-graph.ts';
 import { Search } from '../../../../conformance/checker/explore/bfs.ts';
 import { learnLayout } from '../../../../conformance/checker/explore/sampling.ts';
-import { checkModel, loadModel } from '../../../../conformance/checker/index.ts';
+import { checkModel, loadModel } from '../../../../conformance/checker/published.ts';
 import type { Model } from '../../../../conformance/checker/semantics/model.ts';
 
 const INNER = `---- MODULE Inner ----

@@ -1,6 +1,6 @@
 /** Vacuity warnings: each kind beside a similar property that must not get one. */
 import { describe, expect, it } from 'vitest';
-import { type CheckOptions, type CheckResult, checkModel, Heap, loadModel } from '../../../../conformance/checker/index.ts';
+import { type CheckOptions, type CheckResult, checkModel, Heap, loadModel } from '../../../../conformance/checker/published.ts';
 import { THRESHOLDS, type Thresholds } from '../../../../conformance/checker/values/thresholds.ts';
 
 /** x counts to 3, y flips, `seen` collects the values of x, and `lost` stays empty. */

@@ -3,7 +3,7 @@
 import { Opinion } from '../../../../conformance/checker/audit/opinion.ts';
 import { TlaError } from '../../../../conformance/checker/common/errors.ts';
 import { evaluateDefinition } from '../../../../conformance/checker/evaluate.ts';
-import { Heap, loadModule } from '../../../../conformance/checker/index.ts';
+import { Heap, loadModule } from '../../../../conformance/checker/published.ts';
 import { NO_STEP } from '../../../../conformance/checker/reference/names.ts';
 import { NoValue, type Reading } from '../../../../conformance/checker/reference/values.ts';
 import type { ResolvedModule } from '../../../../conformance/checker/semantics/ir.ts';

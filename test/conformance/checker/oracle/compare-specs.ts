@@ -1,6 +1,6 @@
 /** Runs one generated specification in the engine and in the reference interpreter. */
 import { Opinion } from '../../../../conformance/checker/audit/opinion.ts';
-import { type AuditMode, checkModel, Heap, type Model, TlaError } from '../../../../conformance/checker/index.ts';
+import { type AuditMode, checkModel, Heap, type Model, TlaError } from '../../../../conformance/checker/published.ts';
 import { OutOfReach, type Reading } from '../../../../conformance/checker/reference/values.ts';
 import { THRESHOLDS, type Thresholds } from '../../../../conformance/checker/values/thresholds.ts';
 import { modelAgain } from '../../../../conformance/engines/embedded/load.ts';

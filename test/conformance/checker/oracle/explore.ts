@@ -1,6 +1,6 @@
 /** A breadth-first search with the reference interpreter. It checks what the audit does not: counts, depths, VIEW and SYMMETRY. */
 import type { Opinion } from '../../../../conformance/checker/audit/opinion.ts';
-import type { Model } from '../../../../conformance/checker/index.ts';
+import type { Model } from '../../../../conformance/checker/published.ts';
 import { NO_STEP, type State, type Step } from '../../../../conformance/checker/reference/names.ts';
 import { attempt, giveUp, kindOf, NoValue, sequence, type Universe, type Value } from '../../../../conformance/checker/reference/values.ts';
 import type { Named } from '../../../../conformance/checker/semantics/ir.ts';

@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { Opinion } from '../../../../conformance/checker/audit/opinion.ts';
 import { evaluated } from '../../../../conformance/checker/explore/stepper.ts';
-import { loadModel } from '../../../../conformance/checker/index.ts';
+import { loadModel } from '../../../../conformance/checker/published.ts';
 import { NO_STEP } from '../../../../conformance/checker/reference/names.ts';
 import { NoValue } from '../../../../conformance/checker/reference/values.ts';
 import { bodyOf } from '../../../../conformance/checker/semantics/ir.ts';

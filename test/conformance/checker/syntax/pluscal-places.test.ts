@@ -1,6 +1,6 @@
 /** Expressions in a PlusCal translation are traced back to the text of the algorithm. */
 import { describe, expect, it } from 'vitest';
-import { algorithmPlaces, translatePlusCal } from '../../../../conformance/checker/internal.ts';
+import { algorithmPlaces, translatePlusCal } from '../../../../conformance/checker/index.ts';
 
 const path = 'Test.tla';
 

@@ -1,6 +1,6 @@
 /** The translator warns where a translation does not mean what the algorithm suggests, and not about similar harmless code. */
 import { describe, expect, it } from 'vitest';
-import { algorithmWarnings, translatePlusCal } from '../../../../conformance/checker/internal.ts';
+import { algorithmWarnings, translatePlusCal } from '../../../../conformance/checker/index.ts';
 
 /** The warnings as `line: message`. The given lines are lines 4 and up of the module. */
 function warnings(lines: readonly string[], options: readonly string[] = [], extended: string = 'Integers, Sequences, TLC'): string {

@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { TlaError } from '../../../../conformance/checker/common/errors.ts';
-import { configurationOf, translatePlusCal } from '../../../../conformance/checker/internal.ts';
+import { configurationOf, translatePlusCal } from '../../../../conformance/checker/index.ts';
 
 const folder = new URL('../../../fixtures/pluscal/', import.meta.url);
 const files = readdirSync(folder).filter((name) => name.endsWith('.tla'));

@@ -1,6 +1,6 @@
 /** Converts TLC configurations for Apalache. */
 import { describe, expect, it } from 'vitest';
-import { parseConfig } from '../../../../conformance/checker/internal.ts';
+import { parseConfig } from '../../../../conformance/checker/index.ts';
 import { amended, configText, hasModelValues, passedOver } from '../../../../conformance/engines/apalache/engine.ts';
 import { declaredTypes } from '../../../../conformance/engines/apalache/types.ts';
 

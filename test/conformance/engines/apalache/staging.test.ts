@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { parseConfig } from '../../../../conformance/checker/internal.ts';
+import { parseConfig } from '../../../../conformance/checker/index.ts';
 import { stageConstants, stageModules } from '../../../../conformance/engines/apalache/staging.ts';
 import { temporaryFolder } from './support.ts';
 

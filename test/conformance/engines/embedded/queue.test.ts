@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { Heap } from '../../../../conformance/checker/index.ts';
-import { ATOM, layoutOf } from '../../../../conformance/checker/internal.ts';
+import { ATOM, layoutOf } from '../../../../conformance/checker/index.ts';
+import { Heap } from '../../../../conformance/checker/published.ts';
 import { type Block, reserveQueue, type SharedQueue, WorkQueue } from '../../../../conformance/engines/embedded/queue.ts';
 
 const LAYOUT = layoutOf([ATOM, { k: 'set', size: 0 }]);

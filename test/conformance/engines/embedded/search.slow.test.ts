@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { checkModel } from '../../../../conformance/checker/index.ts';
+import { checkModel } from '../../../../conformance/checker/published.ts';
 import type { ParallelOptions } from '../../../../conformance/engines/embedded/check.ts';
 import { WorkQueue } from '../../../../conformance/engines/embedded/queue.ts';
 import { awaitLeaving, CONTROL_BYTES, JOINED, LEFT } from '../../../../conformance/engines/embedded/worker.ts';

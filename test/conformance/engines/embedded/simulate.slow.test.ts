@@ -1,5 +1,6 @@
 /** A random simulation gives the same result with any number of threads. */
 import { describe, expect, it } from 'vitest';
+import { ATOM, layoutOf, learnShape, type Run } from '../../../../conformance/checker/index.ts';
 import {
   type ActionLabel,
   Heap,
@@ -8,8 +9,7 @@ import {
   type Progress,
   type SimulateResult,
   type Trace,
-} from '../../../../conformance/checker/index.ts';
-import { ATOM, layoutOf, learnShape, type Run } from '../../../../conformance/checker/internal.ts';
+} from '../../../../conformance/checker/published.ts';
 import { remembering } from '../../../../conformance/engines/embedded/load.ts';
 import { packLayout, packRuns, unpackLayout, unpackRuns } from '../../../../conformance/engines/embedded/runs.ts';
 import { type ParallelSimulateOptions, simulateInParallel } from '../../../../conformance/engines/embedded/simulate.ts';

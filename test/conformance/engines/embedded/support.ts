@@ -1,4 +1,4 @@
-import { type CheckResult, loadModel, type Model } from '../../../../conformance/checker/index.ts';
+import { type CheckResult, loadModel, type Model } from '../../../../conformance/checker/published.ts';
 import { checkInParallel, type ParallelOptions } from '../../../../conformance/engines/embedded/check.ts';
 import { remembering } from '../../../../conformance/engines/embedded/load.ts';
 

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { Heap, TlaError } from '../../../../conformance/checker/index.ts';
+import { Heap, TlaError } from '../../../../conformance/checker/published.ts';
 import { readDot, readState } from '../../../../conformance/engines/tlc/trace.ts';
 import { GRAPH } from './recorded.ts';
 

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { Model } from '../../../../conformance/checker/index.ts';
+import type { Model } from '../../../../conformance/checker/published.ts';
 import type { Answer, Question } from '../../../../conformance/engines/engine.ts';
 import { answerOf, ownModel } from '../../../../conformance/engines/tlc/answer.ts';
 import { MessageReader, Transcript } from '../../../../conformance/engines/tlc/transcript.ts';

@@ -1,6 +1,6 @@
 /** Converts TLC's printed states and actions into values. */
 import { describe, expect, it } from 'vitest';
-import { Heap } from '../../../../conformance/checker/index.ts';
+import { Heap } from '../../../../conformance/checker/published.ts';
 import { readAction, readState } from '../../../../conformance/engines/tlc/trace.ts';
 
 describe('a state', () => {

@@ -1,7 +1,7 @@
 /** A success of TLC does not cover the checks that it skips or can get wrong. */
 import { expect, it } from 'vitest';
-import { loadModel } from '../../../../conformance/checker/index.ts';
-import { parseConfig } from '../../../../conformance/checker/internal.ts';
+import { parseConfig } from '../../../../conformance/checker/index.ts';
+import { loadModel } from '../../../../conformance/checker/published.ts';
 import { uncheckedByTlc } from '../../../../conformance/engines/tlc/unchecked.ts';
 
 const text = String.raw`---- MODULE Token ----

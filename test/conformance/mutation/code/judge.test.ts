@@ -1,7 +1,7 @@
 /** The verdict on a mutant, tested with a tiny counter. */
 import { beforeAll, describe, expect, it } from 'vitest';
-import { loadModel } from '../../../../conformance/checker/index.ts';
-import { KeptProgram } from '../../../../conformance/checker/internal.ts';
+import { KeptProgram } from '../../../../conformance/checker/index.ts';
+import { loadModel } from '../../../../conformance/checker/published.ts';
 import { anySubject, type Properties } from '../../../../conformance/mutation/catalogue.ts';
 import { consequence } from '../../../../conformance/mutation/code/consequence.ts';
 import { type Finding, judge } from '../../../../conformance/mutation/code/judge.ts';

@@ -1,7 +1,7 @@
 /** Each verdict is compared with the check of a specification whose text was edited. */
 import { assert, describe, expect, it } from 'vitest';
-import { checkModel } from '../../../../conformance/checker/index.ts';
-import { type Program, withoutProperties } from '../../../../conformance/checker/internal.ts';
+import { type Program, withoutProperties } from '../../../../conformance/checker/index.ts';
+import { checkModel } from '../../../../conformance/checker/published.ts';
 import type { SpecMutant } from '../../../../conformance/mutation/spec/mutants.ts';
 import { loadSetup } from '../../../../conformance/mutation/spec/original.ts';
 import type { SpecReport } from '../../../../conformance/mutation/spec/report.ts';

@@ -1,6 +1,6 @@
 /** Which mutants a specification has. */
 import { describe, expect, it } from 'vitest';
-import { translatePlusCal } from '../../../../conformance/checker/internal.ts';
+import { translatePlusCal } from '../../../../conformance/checker/index.ts';
 import { type Modules, mutantsOf, setupOf, tla } from './support.ts';
 
 const listed = (modules: Modules, config = 'INIT Init\nNEXT Next') =>

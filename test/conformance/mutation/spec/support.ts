@@ -1,5 +1,5 @@
 /** Judges the mutants of a specification in this thread. */
-import { checkModel, loadModel } from '../../../../conformance/checker/index.ts';
+import { checkModel, loadModel } from '../../../../conformance/checker/published.ts';
 import { remembering } from '../../../../conformance/engines/embedded/load.ts';
 import { work } from '../../../../conformance/mutation/spec/judge.ts';
 import { Mutants, type SpecMutant } from '../../../../conformance/mutation/spec/mutants.ts';

@@ -1,5 +1,5 @@
 import { beforeAll, expect, test } from 'vitest';
-import { constantValue } from '../../../../conformance/checker/internal.ts';
+import { constantValue } from '../../../../conformance/checker/index.ts';
 import type { Json } from '../../../../conformance/runner/adapters/contract.ts';
 import { toJson } from '../../../../conformance/runner/adapters/to-json.ts';
 import { Values } from '../../../../conformance/runner/adapters/values.ts';

@@ -1,7 +1,7 @@
 /** A small protocol whose code takes several specification steps at once. Tests plant bugs in its code and binding. */
 
-import { loadModel, type Model as SpecModel } from '../../../../conformance/checker/index.ts';
-import { withProgram } from '../../../../conformance/checker/internal.ts';
+import { withProgram } from '../../../../conformance/checker/index.ts';
+import { loadModel, type Model as SpecModel } from '../../../../conformance/checker/published.ts';
 import type { Binding, OwedStep, Refinement, SpecStep } from '../../../../conformance/runner/compare/binding.ts';
 import { lockstep } from '../../../../conformance/runner/compare/exhaustive.ts';
 import type { Divergence, LockstepResult } from '../../../../conformance/runner/compare/result.ts';

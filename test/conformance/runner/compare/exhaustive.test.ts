@@ -1,7 +1,7 @@
 /** The exhaustive comparison passes correct code, and finds each kind of planted difference. */
 import { describe, expect, test } from 'vitest';
-import { checkModel } from '../../../../conformance/checker/index.ts';
-import { KeptProgram } from '../../../../conformance/checker/internal.ts';
+import { KeptProgram } from '../../../../conformance/checker/index.ts';
+import { checkModel } from '../../../../conformance/checker/published.ts';
 import { lockstep } from '../../../../conformance/runner/compare/exhaustive.ts';
 import { checkToy, divergenceIn, next, type Plant, TOY_CONFIG, type Toy, toyBinding, toySpec, WITH_TICK } from './toy.ts';
 

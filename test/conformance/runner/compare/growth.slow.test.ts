@@ -1,7 +1,7 @@
 /** Infinite state spaces are reported with the value that grows. Finite state spaces are searched to the end. */
 import { describe, expect, test } from 'vitest';
-import { loadModel } from '../../../../conformance/checker/index.ts';
-import { withProgram } from '../../../../conformance/checker/internal.ts';
+import { withProgram } from '../../../../conformance/checker/index.ts';
+import { loadModel } from '../../../../conformance/checker/published.ts';
 import type { Binding } from '../../../../conformance/runner/compare/binding.ts';
 import { type LockstepOptions, lockstep } from '../../../../conformance/runner/compare/exhaustive.ts';
 import type { LockstepResult } from '../../../../conformance/runner/compare/result.ts';

@@ -7,7 +7,7 @@ import { pullRaftMutants } from '../../../../conformance/bindings/pull-raft/muta
 import { raftBinding } from '../../../../conformance/bindings/raft/binding.ts';
 import { raftMutants } from '../../../../conformance/bindings/raft/mutants.ts';
 import { raftStepBinding } from '../../../../conformance/bindings/raft/step.ts';
-import { withProgram } from '../../../../conformance/checker/internal.ts';
+import { withProgram } from '../../../../conformance/checker/index.ts';
 import type { Catalogue } from '../../../../conformance/mutation/catalogue.ts';
 import type { Edit } from '../../../../conformance/mutation/edit.ts';
 import { anyBinding, type Binding } from '../../../../conformance/runner/compare/binding.ts';

@@ -1,7 +1,7 @@
 /** A `next` that is not a pure function is reported as a mistake in the binding. */
 import { expect, expectTypeOf, test } from 'vitest';
-import { loadModel } from '../../../../conformance/checker/index.ts';
-import { withProgram } from '../../../../conformance/checker/internal.ts';
+import { withProgram } from '../../../../conformance/checker/index.ts';
+import { loadModel } from '../../../../conformance/checker/published.ts';
 import { anyBinding, type Refinement } from '../../../../conformance/runner/compare/binding.ts';
 import { lockstep } from '../../../../conformance/runner/compare/exhaustive.ts';
 

@@ -1,6 +1,6 @@
 /** Refinement: each code step must equal a sequence of specification steps. */
 import { describe, expect, test } from 'vitest';
-import { withProgram } from '../../../../conformance/checker/internal.ts';
+import { withProgram } from '../../../../conformance/checker/index.ts';
 import { anyBinding, titleOf } from '../../../../conformance/runner/compare/binding.ts';
 import { walks } from '../../../../conformance/runner/compare/walk.ts';
 import { replay } from '../../../../conformance/runner/replay/index.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { Heap } from '../../../../conformance/checker/index.ts';
-import { Random } from '../../../../conformance/checker/internal.ts';
+import { Random } from '../../../../conformance/checker/index.ts';
+import { Heap } from '../../../../conformance/checker/published.ts';
 import { setBuilder } from '../../../../conformance/runner/compare/set-builder.ts';
 import { sequenceOf, setOf } from '../../../../conformance/traces/index.ts';
 

@@ -1,7 +1,7 @@
 /** A four-action protocol, as a specification and as code. Tests plant differences between the two. */
 
-import { loadModel, type Model as SpecModel } from '../../../../conformance/checker/index.ts';
-import { withProgram } from '../../../../conformance/checker/internal.ts';
+import { withProgram } from '../../../../conformance/checker/index.ts';
+import { loadModel, type Model as SpecModel } from '../../../../conformance/checker/published.ts';
 import type { Binding } from '../../../../conformance/runner/compare/binding.ts';
 import { type LockstepOptions, lockstep } from '../../../../conformance/runner/compare/exhaustive.ts';
 import type { Divergence, LockstepResult } from '../../../../conformance/runner/compare/result.ts';

@@ -1,7 +1,7 @@
 /** Checks an edited copy of a protocol's code on a model from spec/. */
 
-import { loadModel } from '../../../../conformance/checker/index.ts';
-import { KeptProgram, withoutProperties } from '../../../../conformance/checker/internal.ts';
+import { KeptProgram, withoutProperties } from '../../../../conformance/checker/index.ts';
+import { loadModel } from '../../../../conformance/checker/published.ts';
 import type { Catalogue } from '../../../../conformance/mutation/catalogue.ts';
 import { readSources, type Sources, writeCopy } from '../../../../conformance/mutation/code/sources-node.ts';
 import type { Edit } from '../../../../conformance/mutation/edit.ts';

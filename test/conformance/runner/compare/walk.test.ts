@@ -1,6 +1,6 @@
 /** Random walks are determined by their seed, and compare all steps in each state that they visit. */
 import { describe, expect, test } from 'vitest';
-import { withProgram } from '../../../../conformance/checker/internal.ts';
+import { withProgram } from '../../../../conformance/checker/index.ts';
 import type { LockstepResult } from '../../../../conformance/runner/compare/result.ts';
 import { type WalkOptions, walks } from '../../../../conformance/runner/compare/walk.ts';
 import { next, type Plant, type Toy, toyBinding, toySpec, WITH_TICK } from './toy.ts';

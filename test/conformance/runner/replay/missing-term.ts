@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { pullRaftConfig } from '../../../../conformance/bindings/pull-raft/binding.ts';
-import { checkModel, type Model } from '../../../../conformance/checker/index.ts';
-import { constantValue } from '../../../../conformance/checker/internal.ts';
+import { constantValue } from '../../../../conformance/checker/index.ts';
+import { checkModel, type Model } from '../../../../conformance/checker/published.ts';
 import { itfTraceOf } from '../../../../conformance/engines/embedded/answer.ts';
 import type { Binding, Plain } from '../../../../conformance/runner/compare/binding.ts';
 import { toPlain } from '../../../../conformance/runner/compare/tla.ts';

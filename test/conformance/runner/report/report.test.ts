@@ -1,7 +1,7 @@
 /** Divergence reports: the path, the differing values, the source locations, and a replayable trace. */
 import { describe, expect, test } from 'vitest';
-import { Heap, type Model } from '../../../../conformance/checker/index.ts';
-import { withProgram } from '../../../../conformance/checker/internal.ts';
+import { withProgram } from '../../../../conformance/checker/index.ts';
+import { Heap, type Model } from '../../../../conformance/checker/published.ts';
 import type { Divergence } from '../../../../conformance/runner/compare/result.ts';
 import { type ReplayResult, replay } from '../../../../conformance/runner/replay/index.ts';
 import { failureText } from '../../../../conformance/runner/replay/text.ts';

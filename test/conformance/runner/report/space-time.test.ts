@@ -1,6 +1,6 @@
 /** Space-time diagrams: who took a step, and which message led to it. */
 import { expect, test } from 'vitest';
-import { Heap } from '../../../../conformance/checker/index.ts';
+import { Heap } from '../../../../conformance/checker/published.ts';
 import { spaceTime } from '../../../../conformance/runner/report/space-time.ts';
 import { recOf, setOf } from '../../checker/values/support.ts';
 

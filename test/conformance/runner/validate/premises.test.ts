@@ -3,8 +3,8 @@
  * never disable a step.
  */
 import { describe, expect, it } from 'vitest';
-import { loadModule } from '../../../../conformance/checker/index.ts';
-import { forEachChild, type OpSym, type X } from '../../../../conformance/checker/internal.ts';
+import { forEachChild, type OpSym, type X } from '../../../../conformance/checker/index.ts';
+import { loadModule } from '../../../../conformance/checker/published.ts';
 import { findModule } from '../../../../conformance/runner/project/spec-files.ts';
 
 const isMsgs = (x: X | undefined): boolean => x?.k === 'ref' && x.sym.k === 'var' && x.sym.name === 'msgs';

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { Heap, TlaError } from '../../../../conformance/checker/index.ts';
+import { Heap, TlaError } from '../../../../conformance/checker/published.ts';
 import { decodeValue, encodeValue, KnownTexts, parseJson, readItfTrace, writeItfTrace } from '../../../../conformance/traces/itf/index.ts';
 import { anyTree, build, fnOf, messageOf, recOf, seqOf, setOf } from '../../checker/values/support.ts';
 

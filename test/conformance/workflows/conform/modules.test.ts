@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { Model } from '../../../../conformance/checker/index.ts';
-import { constantValue } from '../../../../conformance/checker/internal.ts';
+import { constantValue } from '../../../../conformance/checker/index.ts';
+import type { Model } from '../../../../conformance/checker/published.ts';
 import { loadSharedModel } from '../../../../conformance/workflows/conform/modules.ts';
 
 function load(n: number, { own = 10, extended = 100 } = {}): Model {

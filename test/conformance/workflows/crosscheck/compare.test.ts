@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { TlaError } from '../../../../conformance/checker/index.ts';
+import { TlaError } from '../../../../conformance/checker/published.ts';
 import { ENGINE_NAMES } from '../../../../conformance/engines/engine.ts';
 import type { Expected } from '../../../../conformance/runner/project/config-model.ts';
 import { type Comparison, compare, type Outcome, outcomeOf } from '../../../../conformance/workflows/crosscheck/compare.ts';

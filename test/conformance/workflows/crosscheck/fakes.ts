@@ -1,6 +1,6 @@
 /** Fake engines with scripted answers. */
 
-import { Heap } from '../../../../conformance/checker/index.ts';
+import { Heap } from '../../../../conformance/checker/published.ts';
 import type { Answer, Engine, EngineName, Question } from '../../../../conformance/engines/engine.ts';
 
 /** The default answer: a complete search with no violation. */

@@ -1,6 +1,6 @@
 /** Compares our checker's state graph with a graph recorded from TLC, and with altered copies of that graph. */
 import { describe, expect, it } from 'vitest';
-import type { Model } from '../../../../conformance/checker/index.ts';
+import type { Model } from '../../../../conformance/checker/published.ts';
 import { embeddedEngine } from '../../../../conformance/engines/embedded/engine.ts';
 import type { DotEdge, StateGraph } from '../../../../conformance/engines/engine.ts';
 import { ownModel } from '../../../../conformance/engines/tlc/answer.ts';

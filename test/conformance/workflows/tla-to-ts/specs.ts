@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { Source } from '../../../../conformance/checker/index.ts';
+import type { Source } from '../../../../conformance/checker/published.ts';
 import type { TypeTexts } from '../../../../conformance/workflows/tla-to-ts/learn.ts';
 
 export const SPEC: string = fileURLToPath(new URL('../../../../spec/', import.meta.url));

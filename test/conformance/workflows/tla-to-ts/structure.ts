@@ -11,7 +11,7 @@
  * function's domain starts at 1. Variable and action names are not compared, because both generators take them from the same parser.
  */
 
-import type { Model } from '../../../../conformance/checker/index.ts';
+import type { Model } from '../../../../conformance/checker/published.ts';
 import { type ApalacheType, readType } from '../../../../conformance/traces/itf/types.ts';
 import type { Learned, Shape, Variant } from '../../../../conformance/workflows/tla-to-ts/learn.ts';
 

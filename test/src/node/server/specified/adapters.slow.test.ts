@@ -1,7 +1,7 @@
 /** Compares what each protocol contributes to a recovery with its module in spec/recovery, in the states of random behaviours. */
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { loadModel, simulateModel } from '../../../../../conformance/checker/index.ts';
+import { loadModel, simulateModel } from '../../../../../conformance/checker/published.ts';
 import { findSpec } from '../../../../../conformance/runner/project/spec-files.ts';
 import { withProtocol } from '../../../../../src/replica/protocols/index.ts';
 import { ABSENT } from './recovery-cluster.ts';
