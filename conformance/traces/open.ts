@@ -10,7 +10,7 @@ import { COUNTEREXAMPLE, openCounterexamples, openSequences, openSimulations, SE
 import { isOutput, openOutput, showsNoBehaviour } from './tlc-output.ts';
 import type { OpenTrace, RecordedTrace, TraceText } from './trace.ts';
 
-export type { OpenTrace, RecordedTrace, TraceModel } from './trace.ts';
+export type { OpenTrace, RecordedTrace } from './trace.ts';
 
 /** Why a file cannot be replayed. */
 export interface NoTrace {

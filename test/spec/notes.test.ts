@@ -44,22 +44,21 @@ function entryOf({ argv }: Command): ModelEntry | string {
 const all = pages.flatMap((name) => commands(text(name)).map((command) => [command.argv.join(' '), command] as const));
 const checks = all.filter(([, { argv }]) => argv[0] === 'check');
 
-describe.each(pages)('docs/notes/%s', (name) => {
-  if (name !== 'README.md')
-    it('each feature page in spec/ is linked from its index, and has an example command and a Sources section', () => {
-      expect(text('README.md')).toContain(`](${name})`);
-      expect(commands(text(name)).length).toBeGreaterThan(0);
-      expect(text(name)).toMatch(/^## Sources\n\n- /m);
-    });
+describe.each(pages.filter((name) => name !== 'README.md'))('docs/notes/%s', (name) => {
+  it('each page in docs/notes is linked from its index, and has an example command and a Sources section', () => {
+    expect(text('README.md')).toContain(`](${name})`);
+    expect(commands(text(name)).length).toBeGreaterThan(0);
+    expect(text(name)).toMatch(/^## Sources\n\n- /m);
+  });
 });
 
 describe('the commands of docs/notes', () => {
-  it.each(checks)('the exit code that a page in spec/ gives for the command `%s` matches the manifest', (_, command) => {
+  it.each(checks)('the exit code that a page in docs/notes gives for the command `%s` matches the manifest', (_, command) => {
     const entry = entryOf(command);
     expect(typeof entry === 'string' ? entry : EXIT[entry.result]).toBe(command.exit);
   });
 
-  it('the commands on the feature pages in spec/ are check, conform or mutate, and name only existing protocols', () => {
+  it('the commands on the pages in docs/notes are check, conform or mutate, and name only existing protocols', () => {
     for (const [, { argv }] of all) {
       const [kind = '', protocol = ''] = argv;
       expect(['check', 'conform', 'mutate']).toContain(kind);

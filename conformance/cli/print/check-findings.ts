@@ -1,6 +1,7 @@
 /** Converts the answer of any engine into findings: one for each property, and one for the search itself. */
+
 import { basename } from 'node:path';
-import { type CoverageDemand, meetsDemand, summarizeCoverage } from '../../checker/index.ts';
+import { meetsDemand, summarizeCoverage } from '../../checker/index.ts';
 import type { Answer, EngineFailure } from '../../engines/index.ts';
 import { actionText, claimText, covers, ENGINE_TITLES, type SpaceTime, type Subject, spaceTime, unevaluated } from '../../runner/index.ts';
 import {
@@ -17,22 +18,9 @@ import {
   type Report,
   type TraceStep,
 } from '../../runner/index-node.ts';
-import { reasonLines, reasonText, shownTrace } from './check.ts';
+import { type CheckReportOptions, reasonLines, reasonText, shownTrace } from './check.ts';
 import { vacuityFindings } from './check-vacuity.ts';
 import { traceText } from './trace.ts';
-
-export interface CheckReportOptions {
-  /** Whether the engine only checks behaviours up to a length. */
-  readonly bounded: boolean;
-  /** The coverage below which the run fails. */
-  readonly coverageRequired: CoverageDemand;
-  /** Whether vacuity warnings are errors. */
-  readonly failOnVacuity?: boolean | undefined;
-  /** A link that opens the last state of the trace in the explorer. */
-  readonly explorer?: string | undefined;
-  /** The command that repeats the run. */
-  readonly command: string;
-}
 
 /** One check. `property` is its name in the engine's answer. */
 interface Item {

@@ -1,13 +1,12 @@
 /** Prints the answer of any engine as text and as JSON. Figures that an engine does not report are left out. */
 
-import { type ActionLabel, formatLoc, type Loc, type Reason, type Trace } from '../../checker/index.ts';
+import { type ActionLabel, type CoverageDemand, formatLoc, type Loc, type Reason, type Trace } from '../../checker/index.ts';
 import type { Answer, EngineFailure } from '../../engines/index.ts';
 import { claimsOf, claimText, ENGINE_TITLES, type Subject, unevaluated } from '../../runner/index.ts';
 import { type Colors, colorsFor, coverageLine, coverageTable, seeText } from '../../runner/index-node.ts';
 import { bytes, counted, duration, grouped, joinBlocks, roundSeconds, truncate } from '../../support/index.ts';
 import { type ItfAction, writeItfTrace } from '../../traces/index.ts';
 import { EXIT, errorDocument, type Host } from '../shared/host.ts';
-import type { CheckReportOptions } from './check-findings.ts';
 import { vacuityDocument, vacuityText } from './check-vacuity.ts';
 import { type PageStyle, paragraph } from './layout.ts';
 import { traceText } from './trace.ts';
@@ -107,6 +106,19 @@ export function answerDocument(answer: Answer, steps: number | undefined, comman
 function traceDocument({ engine }: Answer, { itf, heap }: NonNullable<Answer['trace']>): unknown {
   // The embedded engine's description repeats the message, which is already in the document.
   return JSON.parse(writeItfTrace(engine === 'embedded' ? { ...itf, description: undefined } : itf, heap));
+}
+
+export interface CheckReportOptions {
+  /** Whether the engine only checks behaviours up to a length. */
+  readonly bounded: boolean;
+  /** The coverage below which the run fails. */
+  readonly coverageRequired: CoverageDemand;
+  /** Whether vacuity warnings are errors. */
+  readonly failOnVacuity?: boolean | undefined;
+  /** A link that opens the last state of the trace in the explorer. */
+  readonly explorer?: string | undefined;
+  /** The command that repeats the run. */
+  readonly command: string;
 }
 
 export interface AnswerStyle extends PageStyle, Omit<CheckReportOptions, 'bounded'> {

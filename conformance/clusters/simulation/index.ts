@@ -1,9 +1,9 @@
 import { FAULT_KINDS } from '../../../src/node/server/simulation/faults.ts';
 import type { ProtocolName } from '../../../src/replica/protocols/index.ts';
-import { type Found, SITUATIONS } from './checks/findings.ts';
+import type { Found } from './checks/findings.ts';
 import type { RunReport } from './run.ts';
 
-export { type Found, SITUATIONS } from './checks/findings.ts';
+export type { Found } from './checks/findings.ts';
 /** Runs the servers of src/node in a simulated world, and checks the properties of their specifications. */
 export { minimized, type RunOptions, type RunReport, simulate } from './run.ts';
 

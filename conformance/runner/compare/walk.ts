@@ -86,6 +86,8 @@ class Walks<S, A extends Tagged> {
       if (divergence !== undefined) return this.result('divergent', divergence);
     }
     if (this.tally.steps === 0) return this.result('incomplete', undefined, 'no step was compared');
+    const unwritten = [...this.sides.unwritten];
+    if (unwritten.length > 0) return this.result('incomplete', undefined, `not written yet: ${unwritten.join(', ')}`);
     return this.result('identical');
   }
 

@@ -198,6 +198,7 @@ function mergeReports(reports: readonly [ModelReport, ...ModelReport[]]): ModelR
   const { live } = first.result;
   const audits = results.flatMap(({ audit }) => audit ?? []);
   const unproved = results.find((r) => r.unproved !== undefined)?.unproved;
+  const choices = results.flatMap((r) => r.choices ?? []);
   const limits = [...new Set(results.flatMap((r) => r.live?.limits ?? []))];
   const sharedSteps = [...new Set(results.flatMap((r) => r.sharedSteps ?? []))];
   const result: ModelReport['result'] = {
@@ -215,6 +216,7 @@ function mergeReports(reports: readonly [ModelReport, ...ModelReport[]]): ModelR
     ...(audits.length === 0 ? {} : { audit: mergeAudits(audits) }),
     ...(violation && { violation }),
     ...(unproved === undefined ? {} : { unproved }),
+    ...(choices.length === 0 ? {} : { choices }),
     ...(sharedSteps.length === 0 ? {} : { sharedSteps }),
     ...(coverage.length === 0 ? {} : { coverage: mergeCoverage(coverage) }),
   };

@@ -1,7 +1,7 @@
 /** Refinement: each code step must equal a sequence of specification steps. */
 import { describe, expect, test } from 'vitest';
 import { withProgram } from '../../../../conformance/checker/index.ts';
-import { anyBinding, titleOf } from '../../../../conformance/runner/compare/binding.ts';
+import { anyBinding, notWritten, titleOf } from '../../../../conformance/runner/compare/binding.ts';
 import { walks } from '../../../../conformance/runner/compare/walk.ts';
 import { replay } from '../../../../conformance/runner/replay/index.ts';
 import { divergenceText, divergenceTrace } from '../../../../conformance/runner/report/text.ts';
@@ -215,4 +215,10 @@ describe('code that does not refine the specification', () => {
     expect(mended).toMatchObject({ verdict: 'identical', transitions: 1 });
     expect(mended.actions.get('Request')).toBe(1);
   });
+});
+
+test('random walks end as incomplete if an action of the code is not written yet', () => {
+  const binding = ballotBinding({ next: (s, a) => (a.type === 'Repaint' ? notWritten('Repaint') : next(s, a)) });
+  const result = withProgram(ballotSpec(), (program) => walks(program, binding, { walks: 3, depth: 5, seed: 1 }));
+  expect(result).toMatchObject({ verdict: 'incomplete', message: 'not written yet: Repaint' });
 });

@@ -5,6 +5,8 @@ import { afterAll, expect, test } from 'vitest';
 import { compareAll, replayAll } from '../../../../conformance/workflows/conform/jobs.ts';
 import { catalogueFor } from '../../../../conformance/workflows/conform/load.ts';
 import type { ModelReport } from '../../../../conformance/workflows/conform/model-report.ts';
+import { byModel } from '../../../../conformance/workflows/conform/model-report.ts';
+import { emptyReport } from '../../../../conformance/workflows/conform/run.ts';
 import { Folder } from '../../cli/support.ts';
 
 const folder = new Folder();
@@ -56,4 +58,10 @@ test('after an interrupt, a model that never started is reported as incomplete, 
   const options = { catalogue: await catalogueFor('one.mjs', folder.path), workers: 2, traceOut: undefined };
   const reports = await compareAll(jobs, options, { ...observer, interrupted: () => true });
   expect(reports.map(({ result }) => result.verdict)).toEqual(['identical', 'identical', 'incomplete']);
+});
+
+test('merged shards still list the results that the specification allows but the code never produces', () => {
+  const plain = emptyReport('lock', '');
+  const choices = [{ action: 'Grant', count: 1, example: 'holder = c2' }];
+  expect(byModel([plain, { ...plain, result: { ...plain.result, choices } }])).toMatchObject([{ result: { choices } }]);
 });
