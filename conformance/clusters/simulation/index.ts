@@ -1,6 +1,6 @@
 import { FAULT_KINDS } from '../../../src/node/server/simulation/faults.ts';
 import type { ProtocolName } from '../../../src/replica/protocols/index.ts';
-import type { Found } from './checks/findings.ts';
+import { type Found, SITUATIONS } from './checks/findings.ts';
 import type { RunReport } from './run.ts';
 
 export type { Found } from './checks/findings.ts';
