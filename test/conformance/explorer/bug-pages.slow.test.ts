@@ -51,25 +51,22 @@ describe('the catalogue', () => {
     expect(citing.map(({ id }) => id)).toEqual([]);
   });
 
-  it('each bug report has a unique id, URL, title and summary', () => {
+  it('no two real-world bugs listed in the explorer share an id, URL, title or summary', () => {
     expect(reports.length).toBeGreaterThan(10);
     for (const field of ['id', 'url', 'title', 'summary'] as const)
       expect(new Set(reports.map((report) => report[field])).size, field).toBe(reports.length);
   });
 
-  it.for(reportedBugs)(
-    'the saved steps for the bug page $key end in a property violation that only the buggy code can reach',
-    async (bug) => {
-      const state = storedStates()[bug.key] ?? expect.unreachable(AGAIN);
-      const session = await library.open(subjectOf(bug, state.model));
-      const path = pathOf(state);
-      const view = await session.view(path);
-      expect(violates(view, state.property), AGAIN).toBe(true);
-      const before = await Promise.all(path.steps.map((_, n) => session.view({ ...path, steps: path.steps.slice(0, n) })));
-      // The mutant must be the cause, so the specification refuses at least one step.
-      expect(path.steps.map((step, n) => before[n]?.steps[step]?.side)).toContain('code');
-    },
-  );
+  it.for(reportedBugs)('the trace shown on the page of the bug $key ends in a property violation', async (bug) => {
+    const state = storedStates()[bug.key] ?? expect.unreachable(AGAIN);
+    const session = await library.open(subjectOf(bug, state.model));
+    const path = pathOf(state);
+    const view = await session.view(path);
+    expect(violates(view, state.property), AGAIN).toBe(true);
+    const before = await Promise.all(path.steps.map((_, n) => session.view({ ...path, steps: path.steps.slice(0, n) })));
+    // The mutant must be the cause, so the specification refuses at least one step.
+    expect(path.steps.map((step, n) => before[n]?.steps[step]?.side)).toContain('code');
+  });
 });
 
 describe('a preview image', () => {

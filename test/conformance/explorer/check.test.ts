@@ -95,11 +95,14 @@ describe('the playground', () => {
     ['with checksums', STALE],
     ['without checksums', STALE.replace(/ \(chksum.*/, '')],
     ['of a fair algorithm', translated(algorithm(2, 'fair ')).replace('while x < 2', 'while x < 4')],
-  ])('the playground detects an outdated PlusCal translation and can check the algorithm instead (a translation %s)', (_, module) => {
-    const { verdict, withoutTranslation = '' } = checked(module, FULL);
-    const again = checked(withoutTranslation, FULL);
-    expect([verdict, again.verdict, again.withoutTranslation]).toEqual(['ok', 'safety', undefined]);
-  });
+  ])(
+    'if a PlusCal algorithm was edited after its translation, the playground can check the edited algorithm (a translation %s)',
+    (_, module) => {
+      const { verdict, withoutTranslation = '' } = checked(module, FULL);
+      const again = checked(withoutTranslation, FULL);
+      expect([verdict, again.verdict, again.withoutTranslation]).toEqual(['ok', 'safety', undefined]);
+    },
+  );
 
   it('an up-to-date PlusCal translation is not reported as stale', () => {
     expect(checked(windows(translated(algorithm(2))), FULL)).toMatchObject({ translated: undefined, withoutTranslation: undefined });
@@ -111,7 +114,7 @@ describe('the playground', () => {
     expect(checked(older, FULL).withoutTranslation).toBeUndefined();
   });
 
-  it('the playground adds only the missing settings to the configuration of a PlusCal algorithm', () => {
+  it("if a PlusCal algorithm's configuration already has INIT and NEXT, the playground adds only the constant defaultInitValue", () => {
     const { verdict, translated } = checked(algorithm(2), 'INIT Init\nNEXT Next');
     expect([verdict, translated?.settings]).toEqual(['ok', ['CONSTANT defaultInitValue = defaultInitValue']]);
   });

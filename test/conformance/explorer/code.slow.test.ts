@@ -85,7 +85,7 @@ describe('the guards of the code', () => {
 });
 
 describe('the binding of each protocol', () => {
-  it('every binding whose steps map one to one to its specification has a list of mutants, which the explorer needs', () => {
+  it('every protocol whose code matches its specification step for step has a list of mutants for the explorer to offer', () => {
     const names = bindings.filter((b) => b.relation !== 'refines').map(titleOf);
     expect(catalogues.map((c) => c.protocol)).toEqual(names);
   });

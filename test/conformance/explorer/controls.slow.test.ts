@@ -72,7 +72,7 @@ it('playing a guided tour shows each caption for a time that grows with its numb
   await page.locator('.start').waitFor();
 });
 
-it('the shortcuts Space and g still work after a mouse click on a control, but Space presses a button focused with Tab', async (ctx) => {
+it("the explorer's keyboard shortcuts still work after a mouse click on a slider, menu or button", async (ctx) => {
   const page = await explorer.open(ctx, '#raft/replication?path=0.0.0.2.1.2.3.4.5.4');
   const controls = [
     '.track input',

@@ -84,7 +84,7 @@ it.each(['CHECK_DEADLOCK FALSE', 'CONSTRAINT Small'])(
   },
 );
 
-it('the explorer shows a violated liveness property as false, and highlights the variables that cause a deadlock', async () => {
+it('the explorer marks what failed at the end of a counterexample: the liveness property, or the variable behind a deadlock', async () => {
   const live = await counterexample('SPECIFICATION Spec PROPERTY Back');
   expect((await live.session.view(live.path)).kept).toEqual([{ name: 'Back', holds: false }]);
   const stuck = await counterexample('INIT Init NEXT Up');

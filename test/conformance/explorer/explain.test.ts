@@ -65,7 +65,7 @@ describe('the explanation of a violation', () => {
     expect(failure.variables).toEqual(['pc']);
   });
 
-  it('the explanation of a violation puts a long value of a bound variable in the caption, not in the headline', () => {
+  it('if a \\A invariant fails for a long record, the explanation shows the record in its caption and keeps its headline short', () => {
     const { sentence, excerpt } = explained('P == \\A m \\in {[to |-> 1, text |-> "too long for a headline by far"]} : x < m.to');
     expect(sentence).toBe('P is violated: x is 1, so x < m.to is false');
     expect(excerpt?.caption).toContain('too long for a headline by far');

@@ -185,12 +185,12 @@ describe('a failure of a built-in protocol', () => {
     ]);
   });
 
-  it('if membership changes take effect when applied, the diagram shows the voter set that each server has applied', async () => {
+  it("if two Raft servers have applied different membership changes, the diagram shows each server's own set of voters", async () => {
     const view = (await follow('raft applytime_VolatileCommitIndex_bug', '0.1.0.0.0.0.0.1.2.3.0.0.2.4.4.0.0.6.0.0')).at(-1);
     expect(view?.scene?.servers.map(({ voters }) => voters)).toEqual([['s1'], ['s2']]);
   });
 
-  it("for conflicting commits during reconfiguration, the diagram shows each commit's members and who acknowledged it", async () => {
+  it('if two servers commit conflicting entries during a membership change, the diagram shows which servers acknowledged each commit', async () => {
     const notes = (await lastOf('pull-raft/reconfig reconfig_CommitsAgree_bug'))?.failure?.notes;
     expect(notes?.flatMap(({ server, support }) => (support === undefined ? [] : [{ server, ...support }]))).toEqual([
       { server: 's1', kind: 'commit', members: ['s1'], supporters: ['s1'] },
@@ -198,7 +198,7 @@ describe('a failure of a built-in protocol', () => {
     ]);
   });
 
-  it('the diagram of a violation shows leases, voter sets or log indexes when the violated property concerns them', async () => {
+  it("the diagram of a violation shows the state that the property is about, such as each server's lease for a lease invariant", async () => {
     expect((await lastOf('raft/lease lease_LeaseIsAlone_bug'))?.scene?.servers.map(({ lease }) => lease)).toEqual([1, 0, 0]);
     expect((await lastOf('pull-raft CutCommitPoint_bug'))?.scene?.servers.at(-1)).toMatchObject({ name: 's4', voters: ['s1', 's2', 's3'] });
     expect((await lastOf('raft NextIndexAboveMatchIndex_bug'))?.failure?.pointers).toEqual([

@@ -59,7 +59,7 @@ export const count = { ...binding, open: (use) => use(binding) };
 `;
 const COUNT = "---- MODULE Count ----\nEXTENDS Integers\nVARIABLE n\nInit == n = 0\nUp == n < 3 /\\ n' = n + 1\n====\n";
 
-it('every report format has an explorer link to the state where code and specification diverge', async () => {
+it('the text, HTML, Markdown, SARIF and JUnit reports link to the explorer at the state where code and specification diverge', async () => {
   vi.stubEnv('LOCKSTEP_EXPLORER', HOSTED);
   folder.write({ 'binding.mjs': BINDING, 'Count.tla': COUNT, 'Count.cfg': 'INIT Init\nNEXT Up\nCHECK_DEADLOCK FALSE\n' });
   const documents = ['--report', 'report', '--reporter', 'sarif=out.sarif', '--reporter', 'junit=out.xml'];
@@ -74,7 +74,7 @@ it('every report format has an explorer link to the state where code and specifi
   expect(folder.read('out.xml').split(address.replaceAll('&', '&amp;'))).toHaveLength(2);
 });
 
-it('the CLI converts a specification and its options back into command-line arguments', () => {
+it('options such as { init: "I", inv: ["P", "Q"] } are turned back into the arguments --init I --inv P,Q', () => {
   const spec = { path: 'A.tla', text: '' };
   expect(wordsFor({ spec }, { config: 'B.cfg', library: ['lib'], init: 'I', next: 'N', inv: ['P', 'Q'] })).toEqual(
     'A.tla --config B.cfg --library lib --init I --next N --inv P,Q'.split(' '),

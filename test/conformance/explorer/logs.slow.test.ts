@@ -23,7 +23,7 @@ async function logsOf(protocol: ProtocolName, change: (line: string) => string =
 const open = async (files: readonly TextFile[]): Promise<Session> => library.open({ kind: 'logs', files });
 
 describe.each(['raft', 'pull-raft', 'multi-paxos'] as const)('logs of %s', (protocol) => {
-  it('each log line becomes one step, with its servers and delivered message', async () => {
+  it("the explorer shows each line of a cluster's event logs as one step of the specification", async () => {
     const files = await logsOf(protocol);
     const session = await open(files);
     const { recording, variables } = session.about;
@@ -71,7 +71,7 @@ describe('a log line that the specification rejects', async () => {
     expect(await session.guards(path, 'BecomeLeader', [])).toEqual([]);
   });
 
-  it('in a log that fails validation, the explorer can still show guards, search and step up to the rejected line', async () => {
+  it('if the specification rejects a line of a log, the explorer can still search and step through the lines before it', async () => {
     const before = await session.view(pathTo(at - 1));
     const guards = await session.guards(before.path, before.steps[0]?.action ?? '', []);
     expect(guards.length).toBeGreaterThan(0);

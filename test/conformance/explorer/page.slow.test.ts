@@ -55,7 +55,7 @@ describe('a path', () => {
     await expect.poll(() => rows(page).last().textContent()).toContain('UpdateTerm(s2, 1)');
   });
 
-  it("opening a copied URL restores the same view, and warns if the URL's steps now lead to a different state", async (ctx) => {
+  it("opening a copy of the explorer's URL in another page shows the same steps and state", async (ctx) => {
     const page = await explorer.open(ctx, '#raft/replication');
     await page.getByRole('button', { name: 'Walk' }).click();
     await expect.poll(() => rows(page).count()).toBe(11);
@@ -157,7 +157,7 @@ describe('a failure', () => {
     expect(await page.locator('.server[data-role=rival] h3').allTextContents()).toEqual(['s1 ★ Leader', 's2 ★ Leader']);
   });
 
-  it("an old link to a guided tour that now uses another model still opens its steps, without the tour's captions", async (ctx) => {
+  it("a link to an earlier version of the Figure 8 guided tour still opens its violation, without the tour's captions", async (ctx) => {
     const steps = '0.0.0.0.0.3.1.3.4.5.6.5.4.0.0.1.3.6.7.6.0.0.9.10.11.9.11.1.7.8.9.14.16';
     const page = await explorer.open(ctx, `#raft/Figure8_bug/R16?path=${steps}&story=figure-8`);
     expect(await page.locator('.failure h2').textContent()).toBe(

@@ -34,7 +34,7 @@ async function type(page: Page, module: string, config: string = CONFIG): Promis
   await box(page, 'Configuration').fill(config);
 }
 
-it("the editor's text survives a reload and sharing, and opening a link keeps existing drafts", async (ctx) => {
+it('a module typed into the playground is still there after a reload, and after its Share link is opened in another browser', async (ctx) => {
   const author = await explorer.open(ctx, '#check');
   await type(author, MODULE);
   await author.reload();

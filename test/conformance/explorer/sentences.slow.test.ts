@@ -191,13 +191,13 @@ describe('a headline', () => {
     ]);
   });
 
-  it('if a membership bug lets two values be chosen for one slot, the diagram shows both, including the overwritten one', async () => {
+  it('if a MultiPaxos bug lets two values be chosen for one slot, the diagram shows both values', async () => {
     const { failure } = await viewOf('multi-paxos/members members_OldPromises_bug');
     expect(failure?.decided?.entries.map(({ index, text }) => `${index} ${text}`)).toEqual(['1 v1', '2 v1', '2 v2']);
     expect(failure?.entries).toContainEqual(expect.objectContaining({ server: 'r2', index: 2, text: 'v1', absent: 'replaced' }));
   });
 
-  it('in a state after the violating step, the explorer says that the state breaks the property, and blames no server', async () => {
+  it('the explorer headlines a violation of the Paxos invariant SameChoice with "This state breaks the rule that …"', async () => {
     const { failure } = await viewOf('paxos SameChoice_bug', '1.0.0.1.0.1.0.0.0.2.0.0');
     expect(failure?.sentence).toMatch(/^This state breaks the rule that the discarded messages/);
   });

@@ -61,7 +61,7 @@ describe('a model with its code', async () => {
     expect(guards.map((g) => [g.text, g.result])).toContainEqual(['i \\in Electable[currentTerm[i] + 1]', 'fails']);
   });
 
-  it('search finds the nearest state that satisfies an expression, and locates errors in it', async () => {
+  it('searching for a state in which another server is a candidate returns a shortest path from the current state', async () => {
     const { path } = await session.view(elected);
     const found = await session.search(path, 'state["s1"] = 1 \\/ \\E i \\in Server : commitIndex[i] > 0', () => true).catch(String);
     expect(found).toMatch(/line 1, column/);

@@ -67,7 +67,7 @@ describe('stories', () => {
   );
 
   it.each(library.stories.map((s) => [s.id, s.cure] as const))(
-    'with its bug fixed, the guided tour "%s" violates no property and points to the rule that prevents the bug',
+    'the guided tour "%s" violates no property when it is replayed with its bug fixed',
     async (id, { subject, path, texts, rule }) => {
       const session = await library.open(subject);
       const views = await Promise.all([...path.steps, 0].map((_, n) => session.view({ ...path, steps: path.steps.slice(0, n) })));

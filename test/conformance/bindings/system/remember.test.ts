@@ -60,7 +60,7 @@ describe('the memoised model of a system', () => {
 });
 
 describe('sharing between equal states', () => {
-  it('the memoised model reuses one network object when two orders of actions reach equal states', () => {
+  it('a memoised model returns the very same network object whether two messages are sent in one order or in the reverse order', () => {
     const model = rememberingModel(toy('set'), { names: ['a', 'b'] });
     const pings: readonly ToyAction[] = [
       { type: 'Ping', from: 'a', to: 'b' },

@@ -121,7 +121,7 @@ it('an interrupted backup or restore exits with 21 and leaves no partial file', 
   expect(folder.list()).toEqual(['b']);
 });
 
-it('backup and restore authenticate with a password, and omit it from the printed command', async () => {
+it('`lockstep backup` and `lockstep restore` log in to a password-protected server with --password-file', async () => {
   const access = accessOf('user default on >p@ss:w/ö ~* +@all\nuser carol on >c1 ~* +@all\nuser dave on >d1 ~* +@read');
   const guarded = await serveHttp(node, { host: '127.0.0.1', port: 0, cut: (done) => node.cut(done), access });
   const at = `127.0.0.1:${guarded.port}`;

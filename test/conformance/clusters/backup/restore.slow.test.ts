@@ -109,7 +109,7 @@ const BEGIN: readonly Words[] = [
   ['xreadgroup', 'group', 'g', 'c', 'count', 2, 'streams', 's', '>'],
 ];
 
-it('a random store is restored exactly, even into a cluster with different groups', async () => {
+it('a backup of random data is restored exactly, even into a cluster that shards its keys differently', async () => {
   const boundary = fc.option(word('i', 't'), { nil: undefined });
   await fc.assert(
     fc.asyncProperty(fc.array(anyCommand, { maxLength: 150, size: 'max' }), boundary, boundary, async (commands, before, after) => {
@@ -138,7 +138,7 @@ const LARGE: readonly Words[] = [
   ['set', 'stays', '1'],
 ];
 
-it('large values that span several rows of a backup file are restored whole, unless they have expired since', async () => {
+it('values so large that they span several lines of the backup file are restored whole', async () => {
   const [from, to, later] = [nodeWith(LARGE), nodeWith([], 'm'), nodeWith([])];
   expect((await copy(from, to)).out).toMatch(/^6 keys restored/);
   expect(folder.read('b').split('\n').length).toBeGreaterThan(18);

@@ -104,7 +104,7 @@ describe('the model of a key', () => {
     fc.constant<KeyResponse>({ type: 'error', message: 'no' }),
   );
 
-  it('the sequential model accepts exactly the responses that the real store gives', () => {
+  it("the linearizability checker's model of a key accepts exactly the responses that the real key-value store gives", () => {
     fc.assert(
       fc.property(fc.array(any, { maxLength: 12 }), said, (ops, other) => {
         let [store, state]: [typeof keyValue.machine.init, KeyValueState] = [keyValue.machine.init, null];
@@ -129,7 +129,7 @@ describe('the model of a key', () => {
 describe('the result of a check', () => {
   const other = (o: Kv): Kv => ({ ...o, op: { ...o.op, key: 'y' } });
 
-  it('a violation reports the key, the longest valid order and the operations that do not fit', () => {
+  it('the report of a stale read names the key, the writes that could be linearized, and the read that could not', () => {
     const h = [
       from(1, 2, set('a'), done()),
       from(3, 4, set('b'), done()),
@@ -142,7 +142,7 @@ describe('the result of a check', () => {
     expect(violations.map(violationText).join()).toContain('5..6 reader: {"type":"get","key":"x"} -> {"type":"value","value":"a"}');
   });
 
-  it('the verdict is incomplete if no operation was answered or the search reaches its limit', () => {
+  it('the linearizability check is inconclusive if no operation got a response or its search limit is reached', () => {
     expect(verdict()).toBe('incomplete');
     expect(verdict(lost(1, set('a')))).toBe('incomplete');
     // Each subset of these increments has a different sum, so the search space is exponential.

@@ -23,7 +23,7 @@ async function seedThatLosesAnEntry(): Promise<number> {
   throw new Error('no seed has lost a committed entry');
 }
 
-it('servers lose a committed entry if UpdatePosition has no term, and the same seed loses nothing with the term', async () => {
+it('a simulated run that loses a committed entry when followers omit the term from progress reports is safe once they send it', async () => {
   const { violation, situations } = await simulate({ ...options, seed: await seedThatLosesAnEntry() });
   expect(violation).toBeUndefined();
   expect(situations.get('entries-from-follower')).toBeGreaterThan(0);

@@ -112,7 +112,7 @@ describe('changedLines', () => {
   const git = (...args: readonly string[]): void =>
     void execFileSync('git', ['-c', 'user.name=t', '-c', 'user.email=t@localhost', ...args], { cwd: folder.path, stdio: 'ignore' });
 
-  it('changed lines include edits, the neighbours of deletions, and all lines of new files', () => {
+  it('the lines counted as changed since a git commit are edited lines, lines next to a deletion, and all lines of new files', () => {
     folder.write({ 'a b.ts': '1\n2\n3\n4\n5\n6\n', 'same.ts': '1\n' });
     git('init');
     git('add', '.');
@@ -151,7 +151,7 @@ describe('lockstep mutate --generated', () => {
     expect(code).toBe(22);
   });
 
-  it('mutate reports an error if it kills a mutant that is declared equivalent, or if a declared mutant no longer exists', () => {
+  it('mutation testing reports "not equivalent" if it kills a mutant that was declared equivalent to the original code', () => {
     const [first, ...others] = withReasons(mutantsOf(ts, 'step.ts', STEP), {});
     if (first === undefined) return expect.unreachable();
     const [control, second] = withReasons([first, ...others], { equivalent: [{ id: first.id, reason: 'So it seemed.' }] });

@@ -111,7 +111,7 @@ describe('a mutant', () => {
     expect(find((s, a) => right({ ...s }, a))).toMatchObject({ verdict: 'identical', by: undefined, states: 5 });
   });
 
-  it("a mutant's verdict is incomplete if the state limit is reached", () => {
+  it('the check of a mutant is inconclusive if it stops at the state limit', () => {
     expect(find(right, right, 0, 2)).toMatchObject({ verdict: 'incomplete', by: undefined });
   });
 
@@ -131,7 +131,7 @@ describe('the search for a property that a mutant violates', () => {
   const up: Next = (s, a) => (a.type === 'Up' ? { x: s.x + a.n } : undefined);
   const start = [{ state: { x: 0 }, depth: 10 }];
 
-  it('the search for a property that a mutant violates reports a nearby violation at its smallest depth', () => {
+  it('if a mutant lets a counter exceed 4, the invariant AtMostFour is reported with the depth of its earliest violation', () => {
     expect(consequence(code(up), start, properties, 'AtMostFour')).toEqual({ property: 'AtMostFour', depth: 13 });
   });
 
@@ -149,7 +149,7 @@ describe('the search for a property that a mutant violates', () => {
     expect(consequence(code(stuck), start, properties, 'AtMostFour')).toEqual({ property: 'Moves', depth: 11 });
   });
 
-  it("the search for a mutant's violation checks the first states outside the model's bounds, but not their successors", () => {
+  it("with the state constraint x <= 2, a mutant's invariants are checked in the first state with x > 2, but not in its successors", () => {
     const within = (s: Counter): boolean => s.x <= 2;
     expect(consequence(code(up), start, properties, 'AtMostFour', { within })).toBeUndefined();
     expect(consequence(code(up), start, { states: { AtMostTwo: (s: Counter) => s.x <= 2 }, steps: {} }, 'AtMostTwo', { within })).toEqual({
@@ -165,7 +165,7 @@ describe('the search for a property that a mutant violates', () => {
     expect(consequence(code(stuck), start, { ...properties, enabled }, 'Resets')).toEqual({ property: 'Resets', depth: 12 });
   });
 
-  it('a mutant is reported as unable to reach a required state only after a complete search from the initial state', () => {
+  it('a mutant is reported as never reaching the goal x = 4 only if all of its reachable states were searched', () => {
     const short: Next = (s, a) => (a.type === 'Up' && s.x < 2 ? right(s, a) : undefined);
     const reachable = { Four: (s: Counter) => s.x === 4 };
     const beginning = [{ state: { x: 0 }, depth: 0 }];
@@ -177,7 +177,7 @@ describe('the search for a property that a mutant violates', () => {
     expect(of(short, beginning, { states: 2, walks: 0, steps: 0 })).toBeUndefined();
   });
 
-  it("with the option `alone`, the search for a mutant's violation checks only the requested property", () => {
+  it("if the search is restricted to one property, a mutant's violations of other properties are not reported", () => {
     const stuck: Next = (s, a) => (a.type === 'Up' && s.x < 4 ? { x: s.x } : undefined);
     expect(consequence(code(stuck), start, properties, 'AtMostFour', { alone: true })).toBeUndefined();
     expect(consequence(code(up), start, properties, 'AtMostFour', { alone: true })).toEqual({ property: 'AtMostFour', depth: 13 });
@@ -218,11 +218,11 @@ describe('the verdict', () => {
     ['a limit', of(control, ['identical', 'incomplete'])],
     ['a divergence in the original code', of(bug, ['blind'])],
     ['no finding at all', of(bug, [])],
-  ])('a mutant\'s verdict is "incomplete" if its check was inconclusive (cause: %s)', (_, report) => {
+  ])('a mutant is reported as inconclusive, neither killed nor survived, if its check ends with %s', (_, report) => {
     expect(report.verdict).toBe('incomplete');
   });
 
-  it("a run's verdict is the worst verdict of its mutants", () => {
+  it('a mutation run fails if even one mutant survives, is undecided, or is killed although it is declared harmless', () => {
     const [killed, survived, equivalent] = [of(bug, ['identical', 'killed']), of(bug, ['identical']), of(control, ['identical'])];
     const undecided = of(bug, []);
     expect(overall([killed, equivalent])).toBe('ok');

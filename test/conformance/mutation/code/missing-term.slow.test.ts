@@ -116,7 +116,7 @@ describe('the mutant P1', () => {
     expect(steps).toEqual(labelsOf(noTerm, trace));
   });
 
-  it('code that omits the term from UpdatePosition can replay the missing-term counterexample, but the correct code cannot', () => {
+  it("only code that omits the term from followers' progress reports can replay the counterexample that loses a committed entry", () => {
     const verdict = (binding: PullRaftBinding): string => {
       const named = { name: 'golden', trace: goldenTrace(noTerm) };
       return withProgram(noTerm, (program) => replay(program, withTerm(binding), [named])).verdict;
@@ -125,7 +125,7 @@ describe('the mutant P1', () => {
     expect(verdict(pullRaftBinding())).toBe('divergent');
   });
 
-  it('the correct code does not violate LeaderCompleteness within the bounds of the missing-term counterexample', () => {
+  it("if followers' progress reports carry the term, a search of up to 20,000 states finds no violation of LeaderCompleteness", () => {
     const { story } = pullRaftMutants.mutants.find((m) => m.id === 'P1') ?? expect.unreachable('no P1');
     const bounds = (file: string): readonly string[] => {
       const text = readFileSync(join(root, file), 'utf8');

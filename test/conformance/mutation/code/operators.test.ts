@@ -109,7 +109,7 @@ describe('old values', () => {
     declare function update<T>(before: T, changes: Partial<T>): T;
     declare function produce<T>(before: T, recipe: (next: T) => void): T;`;
 
-  it('a mutant replaces an updated state by the state before the update', () => {
+  it('a mutant reads the state from before an update, so send(updated.term) becomes send(old.term)', () => {
     const code = `${DECLARED} function Step(s: State) {
       const state = { ...s, term: 2 };
       return { state, sent: send(state.term), seen: send(See(s, 3)), isIdle: state === s };
@@ -157,7 +157,7 @@ describe('quorums', () => {
     expect(changes('wrong-set', code)).toEqual(['Members(c) becomes Voters(c)', 'Members(c).includes(j) becomes c.voters.includes(j)']);
   });
 
-  it("a mutant replaces one Paxos phase's quorum test with the other phase's, or drops its voters argument", () => {
+  it('a mutant swaps one kind of Paxos quorum for another, so IsPrepareQuorum(S, voters) becomes IsQuorum(S, voters)', () => {
     const code = `function IsQuorum(S: string[], voters: string[] = []): boolean { return true; }
       function IsPrepareQuorum(S: string[], voters: string[] = []): boolean { return true; }
       const Lead = (S: string[], now: string[]) => IsPrepareQuorum(S, now);`;

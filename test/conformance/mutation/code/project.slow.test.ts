@@ -121,7 +121,7 @@ test('mutate stops with an error if the unmodified code does not conform', async
   expect(ran).toMatchObject({ code: 1, err: expect.stringMatching(/original code must pass .* fails in the model default of Counter/) });
 });
 
-test('an interrupted run reports no survivors, and fails even with --min-score 0', async () => {
+test('an interrupted mutation run fails even if the required mutation score is 0', async () => {
   const { code, out } = await folder.run(['mutate', 'check/binding.ts', '--min-score', '0'], { interrupted: () => true });
   expect(out).toMatch(/0 mutants killed, 0 survived/);
   expect(code).toBe(21);

@@ -39,7 +39,7 @@ async function oneHeartbeat(): Promise<Model> {
 }
 
 describe('each half of a mutant is caught by itself', () => {
-  it("mutation testing kills a mutant in which a stale position report overwrites a member's newer position", async () => {
+  it("mutation testing kills a mutant in which a follower's delayed progress report overwrites its newer report", async () => {
     const { also: _, ...half } = known('P4');
     expect(await found(half, await loadPullRaft('nonvoter'))).toMatchObject({
       verdict: 'killed',
@@ -47,7 +47,7 @@ describe('each half of a mutant is caught by itself', () => {
     });
   });
 
-  it("mutation testing kills a mutant in which a new primary keeps the members' positions from before its election", async () => {
+  it("mutation testing kills a mutant in which a new leader keeps the followers' progress reports from before its election", async () => {
     const { also, ...half } = known('P4');
     const finding = await found({ ...half, ...also?.[0] }, await loadPullRaft('pair'));
     expect(finding).toMatchObject({ verdict: 'killed', by: 'lockstep: BecomePrimary(s2) leads elsewhere' });

@@ -125,7 +125,7 @@ describe('lockstep mutate', () => {
     expect(code).toBe(0);
   });
 
-  it('an interrupted run is incomplete, with exit code 21', async () => {
+  it('an interrupted `lockstep mutate` exits with 21, the code for an inconclusive result', async () => {
     const { code, out, lastWords } = await folder.run(['mutate', 'all', '--json'], { interrupted: () => true });
     expect(JSON.parse(out)).toMatchObject({ verdict: 'incomplete' });
     expect(code).toBe(21);

@@ -57,7 +57,7 @@ async function load(): Promise<{ readonly code: Code; readonly shadows: Shadows;
   return { code, shadows, titled: (numbers) => [...numbers].map((n) => mutants[n]?.title.replace(/^\w+: /, '') ?? '') };
 }
 
-it('running mutants alongside the original call flags those that change its result or loop for ever', async () => {
+it('when a function is called, its mutants run on the same arguments and are flagged if they return another result or never end', async () => {
   const { code, shadows, titled } = await load();
   expect(titled(shadows.fixed)).toEqual([
     'if ((memory.get(s) ?? 0) > 2) return false; becomes nothing',
@@ -77,7 +77,7 @@ it('running mutants alongside the original call flags those that change its resu
   expect(other.titled(other.shadows.suspects.keys())).toContain('s.term > 0 becomes s.term >= 0');
 });
 
-it('a mutant in a statement that writes to a cache is marked for a separate run', () => {
+it('a mutant in a statement that writes to a module-level WeakMap is marked to run apart from the original code', () => {
   const text = `const least = new WeakMap();
     function note(s, times) { least.set(s, times.reduce((a, b) => Math.min(...[a, b]))); return s.size > 0; }`;
   const mutants = mutantsOf(ts, FILE, text);
@@ -100,7 +100,7 @@ it('mutation testing stops a mutant with infinite recursion before it exhausts m
   expect(terms).toEqual([1500, 1501, 1502]);
 });
 
-it("a mutant that changed a call's result is rechecked in the states that hold the call's arguments, or else in all states", async () => {
+it("a mutant that changed a function's result for one server's state is rechecked in the global states that contain that state", async () => {
   const { code, shadows } = await load();
   const s = { term: 1, log: 0 };
   code.Step(s, 2);

@@ -137,7 +137,7 @@ const small = (body: string, config: string, options: Parameters<typeof judged>[
   judged([setupOf(tla('M', body), `INIT Init\nNEXT Next\nCHECK_DEADLOCK FALSE\n${config}`)], options);
 
 describe('a dropped fairness condition', () => {
-  it('a mutant that drops a fairness condition is killed if a property needs it, and equivalent if the other conditions imply it', () => {
+  it('a mutant that drops a fairness condition is killed only if a liveness property needs that condition', () => {
     const body = String.raw`VARIABLES x, y
 A == x = 0 /\ x' = 1 /\ UNCHANGED y
 B == y' = 1 - y /\ UNCHANGED x
@@ -162,7 +162,7 @@ Done == <>(x = 1)`;
 });
 
 describe('a dropped conjunct of Init', () => {
-  it('when Init is mutated in a module instantiated twice, each instance starts only with values that its own variable reaches', () => {
+  it('if a module is instantiated for both a and b, a mutant of its Init never starts b with a value that only a reaches', () => {
     const modules = {
       ...tla(
         'M',
@@ -216,7 +216,7 @@ describe('a property', () => {
 });
 
 describe('a mutant', () => {
-  it('a mutant is equivalent if another action already takes its new steps', () => {
+  it('with Next == A \\/ B, a mutant of A counts as equivalent if B already allows every step that the mutation adds or removes', () => {
     const body = "VARIABLE x\nA == x = 0 /\\ x' = 1\nB == x' = 1\nInit == x \\in {0, 2}\nNext == A \\/ B";
     expect(small(body, '', { only: /^A / })).toMatchObject([{ verdict: 'equivalent' }, { verdict: 'equivalent' }]);
   });
@@ -243,7 +243,7 @@ describe('a mutant', () => {
     expect(reports).toMatchObject([{ verdict: 'killed', by: 'Inv' }]);
   });
 
-  it("deleting a guard that is just a variable of an instantiated module leaves the variable's other uses unchanged", () => {
+  it("a mutant that deletes the guard `on` from an instantiated module's action leaves that action's `IF on THEN` unchanged", () => {
     const modules = {
       ...tla('M', 'VARIABLES n, on\nI == INSTANCE C\nInit == n = 0 /\\ on \\in BOOLEAN\nNext == I!Up\nInv == n # 7'),
       ...tla('C', "VARIABLES n, on\nUp == on /\\ n' = (IF on THEN 1 ELSE 7) /\\ on' = on"),
@@ -261,7 +261,7 @@ describe('a mutant', () => {
     expect(deep).toMatchObject({ verdict: 'survived', isExhaustive: false, states: 1000, path: { shows: 'state', steps: { length: 4 } } });
   });
 
-  it('a mutant whose records gain a field is still compared with the original', () => {
+  it('a mutant that reaches a record with an extra field and violates nothing is reported as a survivor, with the path to that record', () => {
     const body =
       "VARIABLE f\nInit == f = [a |-> 0]\nNext == \\/ f.a # 3 /\\ f' = [f EXCEPT !.a = @ + 1]\n        \\/ f.a = 9 /\\ f' = [a |-> 0, b |-> 0]";
     expect(small(body, '', { only: /= 9/ })).toMatchObject([

@@ -47,7 +47,7 @@ Spec == Init /\ [][Next]_<<n, r>> /\ WF_n(Add) /\ \A k \in 1..2 : SF_n(Rest) /\ 
     ]);
   });
 
-  it('the mutant generator never deletes a conjunct that assigns a variable through an operator parameter', () => {
+  it("no mutant deletes the conjunct `new = old + 1` from an operator that is called with x' as `new`", () => {
     const body = String.raw`VARIABLE x
 Put(old, new) == old # 2 /\ new = old + 1
 Both(g, A) == g /\ A
@@ -76,7 +76,7 @@ Next == Put(x, x') \/ Both(x = 2, x' = 0)`;
     ]);
   });
 
-  it('the mutant generator never deletes a conjunct that assigns a variable in just one of its calls, or by mutual recursion', () => {
+  it("no mutant deletes a conjunct that can act as an assignment, such as `a = b` in an operator called with both x and y' as `a`", () => {
     const body = String.raw`VARIABLES x, y
 Eq(a, b) == a = b /\ b # 3
 Pick == x' \in 0..1 /\ y # 4
@@ -106,7 +106,7 @@ Next == x' \in 0..9 /\ Even /\ (x = 0 => x' # 2) /\ \A k \in 4..5 : x' # k`;
     ]);
   });
 
-  it('mutation testing finds Init and fairness mutants in nested definitions, and names each definition', () => {
+  it('mutants are also generated inside the helper definitions that the initial predicate and the fairness conditions use', () => {
     const body = String.raw`VARIABLES x, y, z
 Bit == x \in 0..1
 Zero(v) == v = 0 /\ v # 1

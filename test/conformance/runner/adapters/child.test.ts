@@ -37,7 +37,7 @@ async function expectEnded(mode: string) {
   await expect.poll(() => isAlive(Number(folder.read(`${mode}.pid`)))).toBe(false);
 }
 
-test('code in a child process is reported as "proved" only if it supplies a key that identifies its state, else as "tested"', async () => {
+test('conformance of code in a child process counts as proved only if the process reports a fingerprint of its whole state', async () => {
   expect((await run('noisy')).claim).toMatch(/^TESTED Tested, not proved, .* the binding has no `key`/);
   expect((await run('keyed')).claim).toMatch(/^IDENTICAL Proved/);
   await expectEnded('keyed');
@@ -110,7 +110,7 @@ test('conform --export writes test paths that try every action in every state, i
   expect([...covered].sort()).toEqual(['0 Add 1', '0 Reset 0', '1 Add 2', '1 Reset 1', '2 Add 3', '2 Reset 2', '3 Add 3', '3 Reset 0']);
 });
 
-test('an exported counterexample ends with the result that the specification expects', async () => {
+test("for buggy code, `conform --export` writes a test case whose last step expects the specification's result, not the code's", async () => {
   bind('eager');
   expect((await folder.run(['conform', '--export', 'bug.jsonl'])).code).toBe(20);
   expect(lines('bug.jsonl')[1].steps).toEqual([
@@ -120,7 +120,7 @@ test('an exported counterexample ends with the result that the specification exp
   ]);
 });
 
-test('conform --export writes nothing if the check is incomplete, and says so', async () => {
+test('`conform --export` writes no file of test cases if the check stops early at --max-states', async () => {
   bind('keyed');
   const { code, err } = await folder.run(['conform', '--export', 'part.jsonl', '--max-states', '2']);
   expect([code, err, existsSync(join(folder.path, 'part.jsonl'))]).toEqual([21, expect.stringContaining('was not written'), false]);

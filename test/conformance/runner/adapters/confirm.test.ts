@@ -22,7 +22,7 @@ function quota(limit: number) {
 }
 
 test.each([undefined, { mode: 'simulate', walks: 2, depth: 6, seed: 1 } as const])(
-  'correct code that keeps state in a closure passes, and buggy code that does so still diverges (options %o)',
+  "code that hides a counter in a closure passes only if its limit equals the specification's limit (options %o)",
   async (task) => {
     expect((await check(folder, quota(3), task)).claim).toMatch(/^TESTED .* the key does not identify the whole state/);
     expect((await check(folder, quota(4), task)).divergence?.path).toEqual(['Use', 'Use']);
@@ -30,7 +30,7 @@ test.each([undefined, { mode: 'simulate', walks: 2, depth: 6, seed: 1 } as const
   },
 );
 
-test('a divergence that cannot be reproduced makes the result incomplete', async () => {
+test('if a mismatch between code and specification does not recur in a second run, the code is reported as not deterministic', async () => {
   let calls = 0;
   const { claim } = await check(folder, { ...counter, act: (c, a) => calls++ > 0 && counter.act(c, a) });
   expect(claim).toMatch(/^INCOMPLETE .* did not recur on a new system.* not deterministic/);

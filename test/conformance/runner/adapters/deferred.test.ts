@@ -54,7 +54,7 @@ test.each<[string, () => unknown]>([
   ['a cleared timer', () => clearTimeout(globalThis.setTimeout(() => {}, 1e6))],
   ['synchronous work', () => [readFileSync(file), randomBytes(4), gzipSync('a')]],
   ['awaited work', () => Promise.all([read(file), setTimeout(2), promisify(gzip)('a')])],
-])('code is still reported as "proved" if an action leaves no work pending, as with %s', async (_, work) => {
+])('conformance still counts as proved if an action leaves nothing running in the background (the action has %s)', async (_, work) => {
   expect((await checked((add) => () => [add(), work()][1])).claim).toMatch(/^IDENTICAL Proved/);
 });
 
@@ -65,7 +65,7 @@ test.each<[string, () => unknown]>([
   expect((await checked((add) => () => void [add(), work()])).claim).toMatch(new RegExp(`^TESTED .*${name}`));
 });
 
-test('code is reported as "tested" instead of "proved" if an action makes an already running loop start a file read', async () => {
+test('conformance counts as tested, not proved, if an action hands a file read to a background job queue', async () => {
   let submit = (_: () => void) => {};
   void (async () => {
     for (;;) {
@@ -83,12 +83,12 @@ test('an unhandled promise rejection is reported as a divergence', async () => {
   expect(divergence?.message).toBe('the code raised an error in Set: disk full');
 });
 
-test('code that updates its state from a real timer is reported as incomplete or "tested", never as divergent or proved', async () => {
+test('code that updates its state 50 ms after an action returns is reported neither as buggy nor as proved correct', async () => {
   const { claim } = await checked((add) => () => void setTimeout(50).then(add));
   expect(claim).toMatch(/^(INCOMPLETE|TESTED) /);
 });
 
-test('code in a child process is reported as "tested" instead of "proved" if it says that work is still running', async () => {
+test('conformance counts as tested, not proved, if the child process under test reports that a background task is still running', async () => {
   const script = `require('readline').createInterface(process.stdin).on('line', (line) => {
     const { path = [], next = [] } = JSON.parse(line), seen = (x) => ({ variables: { x }, key: '' });
     console.log(JSON.stringify({ lockstep: 1, state: seen(Math.min(path.length, 1)), next: next.map(() => seen(1)), pending: 'a fiber' }));

@@ -63,7 +63,7 @@ const STATES: readonly (() => unknown)[] = [
   () => Object.defineProperty({}, 'hidden', { value: 2 }),
 ];
 
-test('equal states have equal keys, and different states have different ones', () => {
+test('two JavaScript states get the same fingerprint exactly if they are equal', () => {
   const keys = STATES.map((make) => keyOf(make()));
   expect(STATES.map((make) => keyOf(make()))).toEqual(keys);
   expect(new Set(keys.map(({ key }) => key)).size).toBe(STATES.length);

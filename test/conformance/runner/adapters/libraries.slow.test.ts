@@ -41,7 +41,7 @@ describe.each(LANGUAGES)('%s', (language) => {
     return out.split('\n').flatMap((line) => (line.startsWith('{"lockstep"') ? [JSON.parse(line)] : []));
   }
 
-  it("each language's adapter library keeps answering requests even if the user's code prints or throws", (ctx) => {
+  it("a Go, Python or Rust program under test keeps answering the checker's requests after an action prints or throws", (ctx) => {
     realToolchain(ctx, language);
     const line = source.split('\n').findIndex((text) => text.includes('"planted"')) + 1;
     const error = expect.stringContaining(`planted\n  at ${main}:${line}`);
@@ -86,7 +86,7 @@ describe.each(LANGUAGES)('%s', (language) => {
     ]);
   });
 
-  it("each language's adapter library calls the user's optional key, copy and actions functions", (ctx) => {
+  it('a Go, Python or Rust program under test can supply its own functions to fingerprint a state, copy it and list its actions', (ctx) => {
     realToolchain(ctx, language);
     const next = [
       { type: 'Set', set: { x: 1 } },
@@ -99,7 +99,7 @@ describe.each(LANGUAGES)('%s', (language) => {
     ]);
   });
 
-  it('the adapter library reports pending work if an action leaves a thread running', (ctx) => {
+  it('a program under test tells the checker if an action leaves a thread or goroutine running', (ctx) => {
     realToolchain(ctx, language);
     const isSeen = language !== 'rust' || process.platform === 'linux';
     const [, reply] = ask([HELLO, { path: [], next: [{ type: 'Leak' }] }]);
@@ -107,19 +107,19 @@ describe.each(LANGUAGES)('%s', (language) => {
   });
 
   if (language === 'python')
-    it('the Python adapter library runs ready asyncio callbacks after an action, and reports a timer as pending work', (ctx) => {
+    it('a Python program under test runs its ready asyncio callbacks before it reports its state to the checker', (ctx) => {
       realToolchain(ctx, language);
       const [, soon, later] = ask([HELLO, ...['Soon', 'Later'].map((type) => ({ path: [{ type }], next: [] }))]);
       expect(soon).toEqual({ lockstep: 1, state: { variables: { x: 1, y: 0 } }, next: [] });
       expect(later).toMatchObject({ pending: 'an asyncio task or timer' });
     });
 
-  it("each language's adapter library rejects an unsupported protocol version", (ctx) => {
+  it('a Go, Python or Rust program under test answers with an error if the checker asks for version 2 of their wire protocol', (ctx) => {
     realToolchain(ctx, language);
     expect(ask([{ ...HELLO, lockstep: 2 }])).toEqual([{ lockstep: 1, error: 'this library supports version 1, not version 2' }]);
   });
 
-  it("each language's adapter library replays valid exported test paths, and gives the same errors for invalid ones", (ctx) => {
+  it('Go, Python and Rust programs give the same passes and errors when they replay the same files of test cases', (ctx) => {
     realToolchain(ctx, language);
     const named = Object.fromEntries(REPLAY_CASES.map(({ file }, n) => [`${n}.jsonl`, file]));
     folder.write(named);
@@ -132,7 +132,7 @@ describe.each(LANGUAGES)('%s', (language) => {
     expect(failures.at(-1)).toContain('missing.jsonl');
   });
 
-  it('init --language does not overwrite an existing copy of the adapter library', async () => {
+  it('running `lockstep init --language` again in the same folder fails and does not overwrite a file that the user edited', async () => {
     const other = new Folder();
     const { out } = await other.run(['init', '--language', language, 'new']);
     expect(out).toMatch(/Next:\n {2}cd new\n[\s\S]*binding\.json/);
@@ -149,7 +149,7 @@ describe.each(LANGUAGES)('%s', (language) => {
 it.for([
   ['go', ['go', 'test', '-vet=off', '.']],
   ['python', ['pytest', '-q', '-p', 'no:cacheprovider']],
-] as const)('the unit tests of the adapter library for %s pass', ([language, command], ctx) => {
+] as const)('the library that connects %s programs to the checker passes its own unit tests', ([language, command], ctx) => {
   realToolchain(ctx, language);
   const { code, out, err } = runIn(libraryFolder(language), command);
   expect(code, out + err).toBe(0);

@@ -101,6 +101,9 @@ test.each<[object, string]>([
     { act: (s: Voter, _: unknown, world: World) => [Object.assign(s, { vote: 'n1' }), world.took({ type: 'Ask', n: 1 })] },
     'unknown parameter n',
   ],
-])('a mistake in a network binding is a binding error, not a divergence: case %#', async (more, message) => {
-  await expect(check(folder, { ...ballot(), ...more })).rejects.toThrow(message);
-});
+])(
+  'a mistake in the setup of a simulated network, such as a misspelled variable, throws an error that names it (case %#)',
+  async (more, message) => {
+    await expect(check(folder, { ...ballot(), ...more })).rejects.toThrow(message);
+  },
+);

@@ -28,7 +28,7 @@ describe('a class with state', () => {
     expect(divergence).toMatchObject({ message: 'the specification takes Add here, the code does not', path: ['Add', 'Add'] });
   });
 
-  test("a divergence is reported if the binding's `actions` omits an action that the specification can take", async () => {
+  test("the check fails if the specification can take Reset but the code's list of available actions contains only Add", async () => {
     const { divergence } = await check(folder, { ...counter, actions: () => [{ type: 'Add' }] });
     expect(divergence?.message).toBe('the specification takes Reset here, the code does not');
   });
@@ -122,13 +122,16 @@ describe('hidden state', () => {
   test.each([
     ['the default key', {}],
     ['a key that omits that state', { key: () => 'same' }],
-  ])('a bug in state that is hidden in a closure is found when states are identified by %s', async (_, more) => {
-    const { divergence, details } = await check(folder, { ...closure, ...more });
-    expect(divergence).toMatchObject({ path: ['Reset', 'Reset'], message: 'the specification takes Add here, the code does not' });
-    expect(details).toContain('The path there');
-  });
+  ])(
+    'a bug that depends on a variable hidden in a closure is found, even though visited states are deduplicated by %s',
+    async (_, more) => {
+      const { divergence, details } = await check(folder, { ...closure, ...more });
+      expect(divergence).toMatchObject({ path: ['Reset', 'Reset'], message: 'the specification takes Add here, the code does not' });
+      expect(details).toContain('The path there');
+    },
+  );
 
-  test('an object with a function field is reported as "tested", not "proved", unless the binding\'s `key` identifies its state', async () => {
+  test('conformance of an object with a function-valued field counts as proved only if the user supplies a state fingerprint', async () => {
     const create = () => Object.assign(new Counter(), { log: () => {} });
     const { claim, result } = await check(folder, { ...counter, create });
     expect(claim).toMatch(/^TESTED Tested, not proved, .* the field log is a function/);
@@ -137,7 +140,7 @@ describe('hidden state', () => {
     expect((await check(folder, { ...counter, create, key: (c) => c.x })).claim).toContain('Proved');
   });
 
-  test('code is reported as "tested", not "proved", if the binding\'s `key` is equal for states that behave differently', async () => {
+  test("conformance counts as tested, not proved, if the user's state fingerprint is equal for two states that behave differently", async () => {
     const picker = () => ({ x: 0, next: 1 });
     const act = (s: ReturnType<typeof picker>, { type }: { type: string }) => {
       if (type === 'Pick' && s.x === 0) s.x = s.next;
@@ -153,7 +156,7 @@ describe('hidden state', () => {
     expect(claim).toMatch(/^TESTED .* the key does not identify the whole state/);
   });
 
-  test('an ever-growing field makes the result incomplete, and is named in the message', async () => {
+  test('if the object under test has a call counter that grows for ever, the check stops as inconclusive and names that field', async () => {
     const create = () => Object.assign(new Counter(), { calls: 0 });
     const { verdict, claim } = await check<ReturnType<typeof create>>(folder, {
       ...counter,
@@ -164,19 +167,19 @@ describe('hidden state', () => {
     expect(claim).toMatch(/infinitely many states.*They differ in the field calls. Give the binding a `key`/);
   });
 
-  test('an unbounded specification stops as incomplete, with a hint to add a CONSTRAINT', async () => {
+  test('if the specification counts up for ever, the check stops as inconclusive and suggests a CONSTRAINT', async () => {
     const { claim } = await check(folder, { ...counter, spec: 'Endless.tla', act: (c) => c.x++ });
     expect(claim).toMatch(/^INCOMPLETE .* more than 1000 steps. Bound the model with a CONSTRAINT/);
   });
 
-  test("if the binding's `create` returns a different object each time, the error names the field that differs", async () => {
+  test('if each new instance of the class under test gets a different id, the check is inconclusive and names the field id', async () => {
     let made = 0;
     const { verdict, claim } = await check(folder, { ...counter, create: () => Object.assign(new Counter(), { id: made++ }) });
     expect(verdict).toBe('incomplete');
     expect(claim).toContain('the system is not deterministic: create gave two different keys. They differ in the field id.');
   });
 
-  test("a binding's `copy` function reduces the calls to `create`, and is rejected if its copy is inexact or shallow", async () => {
+  test('a user-supplied function that clones the object under test is accepted only if its clones are deep and exact', async () => {
     const created = async (more: object) => {
       let count = 0;
       const create = () => {
@@ -210,7 +213,7 @@ describe("the specification's choices", () => {
       read: ({ x }) => ({ x }),
     });
 
-  test("the result lists the specification's nondeterministic outcomes that the code never produces, and uncompared variables", async () => {
+  test('if the specification may pick x = 2 but the code always picks 1, the check passes and lists x = 2 as never chosen', async () => {
     const { claim } = await picker(() => 1);
     expect(claim).toMatch(/^REFINES Proved for Pick\/default: the code takes exactly the enabled actions/);
     expect(claim).toContain('Variables compared: x. Not compared, because `read` leaves them out: picks.');
@@ -223,12 +226,12 @@ describe("the specification's choices", () => {
     expect(divergence?.differences).toMatchObject([{ path: 'x', code: '4' }]);
   });
 
-  test("a specification's guard still applies if it tests a variable that the binding's `read` does not return", async () => {
+  test("code that ignores the specification's guard `picks < 2` is caught even though it does not expose the variable picks", async () => {
     const { divergence } = await picker(() => 1, 3);
     expect(divergence).toMatchObject({ path: ['Pick', 'Drop', 'Pick'], guards: ['Pick.tla:6: picks < 2'] });
   });
 
-  test('a binding is rejected if its `read` omits a variable that the specification sets nondeterministically', async () => {
+  test('the check throws if the code does not expose a variable for which Init allows several values', async () => {
     await expect(check(folder, { ...counter, spec: 'Pick.tla', read: () => ({ picks: 0 }) })).rejects.toThrow(
       'After Init, the specification allows several values of x',
     );
@@ -250,12 +253,12 @@ test.each<[object, string]>([
   await expect(check(folder, { ...counter, ...more })).rejects.toThrow(message);
 });
 
-test('code is reported as "tested", not "proved", if the binding\'s `read` function modifies the object', async () => {
+test('conformance counts as tested, not proved, if reading the variables of the object under test modifies that object', async () => {
   const { claim } = await check(folder, { ...counter, read: (c) => ({ x: Object.assign(c, { cached: c.x }).cached }) });
   expect(claim).toMatch(/^TESTED .* `read` changes the system/);
 });
 
-test('a divergence is reported if the code ignores an action in just one outcome of a nondeterministic choice', async () => {
+test('the check fails if the code nondeterministically either performs or ignores an action that the specification enables', async () => {
   const { divergence } = await check(folder, { ...counter, act: (c, a, world) => world.choose([true, false]) && counter.act(c, a) });
   expect(divergence).toMatchObject({ path: [], step: 'Add', differences: [{ path: 'x', spec: '1', code: '0' }] });
 });

@@ -81,7 +81,7 @@ const CORRECT: Record<string, Parameters<typeof bank>[0]> = {
 };
 
 test.each(Object.entries(CORRECT))(
-  'race-free async code passes as "tested", not "proved", because only two calls were overlapped (case: %s)',
+  'race-free async code passes, with the caveat that at most two concurrent calls were tried (case: %s)',
   async (_, make) => {
     const { claim, result } = await bank(make);
     expect(claim).toMatch(/^TESTED Tested, not proved, .* only groups of up to 2 overlapping calls were tried/);
@@ -189,7 +189,7 @@ test('unawaited background work is a divergence if it changes the state, but not
   expect((await background((db) => db.get())).verdict).toBe('identical');
 });
 
-test('world.wrap intercepts the methods of a nested, frozen database client, so a race between them is found', async () => {
+test('a lost update through nested methods such as db.account.set() is found, even if the database client is a frozen object', async () => {
   const nested = (isWrapped: boolean) =>
     check(folder, {
       spec: 'Bank.tla',

@@ -88,7 +88,7 @@ beforeAll(async () => {
 });
 
 test.each(CASES.map((one, i) => [...one, i] as const))(
-  'the TLA+ value %s converts to JSON, and matches only its equivalent JSON forms',
+  'the TLA+ value %s compares equal to its JSON representations, and unequal to other JSON values',
   (_, fitting, differing, i) => {
     const id = ids[i] ?? -1;
     expect(values.toJson(id)).toEqual(fitting[0]);

@@ -48,7 +48,7 @@ describe.each([
 });
 
 test.each([{ relation: 'refines' }, { concurrency: 2 }])(
-  'code that removes a different set element than requested is also caught under the binding options %o',
+  'code that is asked to remove one element of a set but removes another is caught (check options %o)',
   async (more) => {
     expect((await checked(PLAIN, neighbour, more)).verdict).toBe('divergent');
     expect((await checked(PLAIN, right, more)).divergence).toBeUndefined();
@@ -59,13 +59,13 @@ test.each([
   [{ field: 'id' }, 'id of Drop'],
   [{ type: 'drop' }, 't of drop'],
 ])(
-  'code is reported as "tested", not "proved", if an action\'s argument matches no name in the specification (%o)',
+  'conformance counts as tested, not proved, if the code names an action or its parameter differently from the specification (%o)',
   async (more, field) => {
     expect((await checked(PLAIN, neighbour, more)).claim).toMatch(new RegExp(`^TESTED .* the field ${field} was not compared`));
   },
 );
 
-test('code that reports its own steps with world.took is "proved" only if each report includes the action\'s argument', async () => {
+test('if the code reports that it took the step Drop(t) but leaves out the value of t, conformance counts as tested, not proved', async () => {
   const reporting = (drop: Drop, isNamed: boolean) =>
     checked(PLAIN, (open, t, world) => drop(open, t, world) && world.took({ type: 'Drop', ...(isNamed && { t }) }), {
       relation: 'refines',

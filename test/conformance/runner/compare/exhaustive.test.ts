@@ -19,7 +19,7 @@ describe('conforming code', () => {
     expect(result).toMatchObject({ verdict: 'identical', states: 144 });
   });
 
-  test('a CONSTRAINT bounds the search, but steps that cross it are still compared', () => {
+  test('code and specification are also compared on a step that leads to a state outside the CONSTRAINT', () => {
     const model = (): ReturnType<typeof toySpec> => toySpec((t) => t, `${TOY_CONFIG}CONSTRAINT Few\n`);
     expect(checkToy({}, model())).toMatchObject({ verdict: 'identical', states: checkModel(model()).distinct });
     const outside = divergenceIn({ next: (s, a) => (a.type === 'Increment' && s.count[a.n] === 1 ? undefined : next(s, a)) }, model());
@@ -47,7 +47,7 @@ describe('divergent code', () => {
     expect(d.source).toEqual({ spec: 'spec/Toy.tla:16:1', action: 'Reset' });
   });
 
-  test('the conformance check reports two actions that swap their results, although the reachable states are equal', () => {
+  test('the conformance check catches code that increments n2 when asked for n1 and vice versa, although it reaches the same states', () => {
     const d = divergenceIn({ next: (s, a) => next(s, a.type === 'Increment' ? { ...a, n: a.n === 'n1' ? 'n2' : 'n1' } : a) });
     expect(d).toMatchObject({ step: { label: 'Increment(n1)' }, path: [{ label: undefined }] });
   });
@@ -137,7 +137,7 @@ describe('divergent code', () => {
     expect(d.message).toMatch(/^the code raised an error in Announce\(n\d\): too many messages$/);
   });
 
-  test('a divergence has a shortest path with the values of each state', () => {
+  test('a mismatch between code and specification is reported with a shortest path from the initial state', () => {
     const d = divergenceIn({ next: (s, a) => (a.type === 'Lose' && s.msgs.length === 4 ? undefined : next(s, a)) });
     expect(d.path).toHaveLength(9);
     expect(new Set(d.path.map((p) => p.values.join())).size).toBe(9);
@@ -170,19 +170,19 @@ describe('state that the specification does not model', () => {
 });
 
 describe('incomplete comparisons', () => {
-  test('the result is incomplete when the state limit is reached', () => {
+  test('the conformance check is inconclusive if the model has more states than maxStates', () => {
     const result = checkToy({}, toySpec(), { maxStates: 20 });
     expect(result).toMatchObject({ verdict: 'incomplete', complete: false, message: 'the limit of 20 states was reached' });
     expect(checkToy({}, toySpec(), { maxStates: 144 }).verdict).toBe('identical');
   });
 
-  test('the result is incomplete if the initial states alone exceed the state limit', () => {
+  test('the conformance check is inconclusive if the specification has more initial states than maxStates', () => {
     const model = toySpec((t) => t.replace('count = [n \\in Node |-> 0]', 'count \\in [Node -> 0..99]'));
     const message = 'the specification has more initial states than the limit of 20';
     expect(checkToy({}, model, { maxStates: 20 })).toMatchObject({ verdict: 'incomplete', message });
   });
 
-  test('the result is incomplete if no step is enabled', () => {
+  test('the conformance check is inconclusive if neither code nor specification can take any step', () => {
     const model = toySpec((t) => t.replace('count[n] < Max\n', 'count[n] < 0\n'));
     const result = checkToy({ next: (s, a) => (a.type === 'Increment' ? undefined : next(s, a)) }, model);
     expect(result).toMatchObject({ verdict: 'incomplete', complete: false, transitions: 0, message: 'no step was compared' });
@@ -214,7 +214,7 @@ test('onProgress is called repeatedly during a comparison', () => {
   expect(seen.length).toBeGreaterThan(1);
 });
 
-test('a variable that changes type during the run is a divergence, not an error in the code', () => {
+test('if a variable of the code turns from a function into a set, the check reports a mismatch with the specification, not a crash', () => {
   const variables: Plant['variables'] = (all) => ({ ...all, count: (s) => (s.count.n1 === 2 ? all.msgs(s) : all.count(s)) });
   const learned = divergenceIn({ variables });
   const plain = KeptProgram.ofValues(toySpec()).run((program) => lockstep(program, toyBinding({ variables })));

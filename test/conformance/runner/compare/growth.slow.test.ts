@@ -52,7 +52,7 @@ describe('code with infinitely many states', () => {
     },
   );
 
-  test('an explicit maxStates turns off the detection of unbounded growth', () => {
+  test('if maxStates is set, code whose state grows for ever is explored up to that limit instead of being stopped early', () => {
     expect(check(listing, { maxStates: 5000 }).message).toBe('the limit of 5000 states was reached');
   });
 });

@@ -117,7 +117,7 @@ function differing<S, A extends Tagged>(variants: Variants, model: string, bindi
 }
 
 describe('unmodified helpers', () => {
-  test("the protocols' helper functions return the same values as their TLA+ definitions in a model's first states", () => {
+  test('the helper functions of Raft, pull-based Raft and MultiPaxos return the same values as their TLA+ definitions', () => {
     expect(differing(new Variants(raftMutants, raft), 'MCRaft_terms', raftBinding())).toEqual([]);
     expect(differing(new Variants(pullRaftMutants, pullRaft), 'MCPullRaft_pair', pullRaftBinding())).toEqual([]);
     expect(differing(new Variants(multiPaxosMutants, multiPaxos), 'MCMultiPaxos_pair', multiPaxosBinding())).toEqual([]);

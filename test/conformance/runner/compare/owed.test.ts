@@ -15,7 +15,7 @@ const mute: Plant = {
 const votes: NonNullable<Plant['owed']> = (steps, a) => [steps.vote(a.n)];
 
 describe('owed steps', () => {
-  test('code that skips a step still passes if the binding declares no required (`owed`) steps, and the result is marked one-way', () => {
+  test('a node that never votes still refines its specification if no step is declared mandatory', () => {
     expect(checkBallot(mute)).toMatchObject({ verdict: 'identical', complete: true, oneWay: true });
     expect(checkBallot({ owed: votes })).not.toHaveProperty('oneWay');
   });
@@ -29,14 +29,14 @@ describe('owed steps', () => {
     });
   });
 
-  test('code that refuses an action altogether diverges if the binding declares a required (`owed`) step for it', () => {
+  test('a node that ignores every request fails the check once raising its term on a request is declared mandatory', () => {
     const deaf: Plant = { next: (s, a) => (a.n === 'n1' && a.type === 'Request' ? undefined : next(s, a)) };
     const raises: Plant['owed'] = (steps, a, to) => (a.type === 'Request' && nodeOf(to, a.n).term === 0 ? [steps.raise(a.n, a.t)] : []);
     expect(checkBallot(deaf)).toMatchObject({ verdict: 'identical' });
     expect(ballotDivergence({ ...deaf, owed: raises }).omitted).toMatchObject({ step: 'Raise(n1, 1)', taken: [] });
   });
 
-  test('a required step that stays enabled does not count as skipped if the code took a step in its `unless` list', () => {
+  test('a mandatory step that is always enabled is not reported as skipped if the code took a step declared to satisfy it', () => {
     const paints = (paid: boolean): Plant => ({
       owed: (steps, a) => (a.type === 'Repaint' ? [{ ...steps.paint(a.n), ...(paid ? { unless: [steps.paint(a.n)] } : {}) }] : []),
     });
@@ -45,7 +45,7 @@ describe('owed steps', () => {
     expect(ballotDivergence(paints(false)).omitted).toMatchObject({ step: 'Paint(n1)', taken: ['Paint(n1)', 'Paint(n1)'] });
   });
 
-  test('a required step with the option `in` is tested for being enabled in that state, not in the state after the action', () => {
+  test('a mandatory step is not reported as skipped if it is disabled in the state that its declaration says to evaluate it in', () => {
     const blank = (s: Ballot, n: string): Ballot => ({ ...s, [n]: { ...nodeOf(s, n), colour: 0 } });
     const washes = (before: boolean): Plant => ({
       owed: (steps, a, to) => [{ ...steps.wash(a.n), ...(before ? { in: blank(to, a.n) } : {}) }],

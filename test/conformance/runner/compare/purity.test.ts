@@ -46,7 +46,7 @@ function verdictOf(next: Next): string {
   return binding.open((typed) => withProgram(model, (program) => lockstep(program, typed, { maxStates: 2 * LAST })).verdict);
 }
 
-test('code that does not mutate its input passes if it is correct, and diverges if it omits a step', () => {
+test('a next-state function without side effects passes the check only if it takes every step of the specification', () => {
   expect(verdictOf(pure)).toBe('identical');
   expect(verdictOf((s, a) => (s.x === 3 ? undefined : pure(s, a)))).toBe('divergent');
 });
@@ -82,7 +82,7 @@ test.each([
   expect(() => verdictOf(next)).toThrow(/next returned a promise for Reset.*liveBinding.*docs\/bindings\.md/);
 });
 
-test('an action whose `type` is a union keeps its field types in the action mapping', () => {
+test('an action typed { type: "Place" | "Ship" } keeps its TypeScript type in the function that maps Place to the specification', () => {
   type Order = { readonly type: 'Place' | 'Ship'; readonly o: string };
   type Table = Refinement<State, Order | { readonly type: 'Start' }, 'x'>['actions'];
   expectTypeOf<Parameters<Table['Place']>[0]>().toEqualTypeOf<Order>();

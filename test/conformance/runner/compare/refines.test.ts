@@ -38,7 +38,7 @@ function counted(step: (s: Ballot, a: BallotAction) => Ballot | undefined, withi
 }
 
 describe('code that refines the specification', () => {
-  test('refinement holds if each code step equals zero or more specification steps, even if the code never takes some', () => {
+  test('the refinement check passes if each step of the code equals a sequence of zero or more specification steps', () => {
     const result = checkBallot();
     expect(result).toMatchObject({ verdict: 'identical', complete: true, divergence: undefined, ...counted(next) });
     const { actions, sequences } = result;
@@ -50,7 +50,7 @@ describe('code that refines the specification', () => {
     expect(() => checkBallot({ relation: 'identical' })).toThrow(/Request is bound to 2 steps .* needs relation: 'refines'/);
   });
 
-  test('a nondeterministic step passes if any of its outcomes matches the code', () => {
+  test('a step of the code passes if it matches any one outcome of a nondeterministic specification action', () => {
     const once: Plant = { claims: (s, a, from) => (a.type === 'Repaint' ? [s.paint(a.n)] : claims(s, a, from)) };
     expect(checkBallot(once)).toMatchObject({ verdict: 'identical', complete: true });
     const back: Plant = {
@@ -62,7 +62,7 @@ describe('code that refines the specification', () => {
   test.each([
     ['CONSTRAINT Low\n', (_: Ballot, t: Ballot) => Object.values(t).every((n) => n.term < 2)],
     ['ACTION_CONSTRAINT Slow\n', (s: Ballot, t: Ballot) => Object.keys(t).every((n) => nodeOf(t, n).term <= nodeOf(s, n).term + 1)],
-  ])('a wrong code step is caught even if it leaves the bounds set by %s', (constraint, within) => {
+  ])('a step of the code that contradicts the specification is caught even if it leaves the bounds set by %s', (constraint, within) => {
     const model = (): ReturnType<typeof ballotSpec> => ballotSpec(`${BALLOT_CONFIG}${constraint}`);
     expect(checkBallot({}, model())).toMatchObject({ verdict: 'identical', complete: true, ...counted(next, within) });
     const wrong: Plant = {
@@ -78,7 +78,7 @@ describe('code that refines the specification', () => {
     expect(more).toMatchObject({ verdict: 'identical', complete: true, states: counted(next).states });
   });
 
-  test('a mapping from code actions to specification steps that ignores the state is called only once per action', () => {
+  test('a mapping from code actions to specification steps that is declared stateless is called once per action, not once per state', () => {
     let asked = 0;
     const result = checkBallot({
       stateless: true,
@@ -92,18 +92,18 @@ describe('code that refines the specification', () => {
     expect(asked).toBe(8);
   });
 
-  test("the refinement check is incomplete if no step of the code changes the specification's state", () => {
+  test('the refinement check is inconclusive if the code only ever stutters', () => {
     const result = checkBallot({ next: (s) => s, claims: () => [] });
     expect(result).toMatchObject({ verdict: 'incomplete', message: 'no step was compared' });
   });
 
-  test('random walks accept a correct refinement and reject a wrong one', () => {
+  test("random walks detect a refinement mapping that lists only the first of an action's two specification steps", () => {
     const run = (plant: Plant) => withProgram(ballotSpec(), (p) => walks(p, ballotBinding(plant), { walks: 20, depth: 10, seed: 1 }));
     expect(run({})).toMatchObject({ verdict: 'identical', complete: false, message: undefined });
     expect(run({ claims: (s, a, from) => claims(s, a, from).slice(0, 1) })).toMatchObject({ verdict: 'divergent' });
   });
 
-  test('anyBinding keeps a binding\'s relation "refines", and titleOf names the binding "protocol/part"', () => {
+  test('a refinement binding keeps its name and its kind when it is wrapped to erase its type parameters', () => {
     const binding = anyBinding(ballotBinding());
     expect([titleOf(binding), binding.relation]).toEqual(['ballot/step', 'refines']);
   });
@@ -175,7 +175,7 @@ describe('code that does not refine the specification', () => {
     expect(labels(late)).toEqual([undefined, 'Request(n1, 1) = Raise(n1, 1); Vote(n1)']);
   });
 
-  test("a refinement failure's report shows which of the claimed specification steps are enabled, and the closest resulting state", () => {
+  test('if a code action is mapped to Raise, Vote, Vote, the failure report shows that the specification cannot take the second Vote', () => {
     const model = ballotSpec();
     const reported = (plant: Plant): string => {
       const { divergence } = checkBallot(plant, model);
@@ -199,7 +199,7 @@ describe('code that does not refine the specification', () => {
     expect(painted).toContain('(the closest pair of next states; the specification has 2 and the code has 1):\n  colour[n1]: spec ');
   });
 
-  test("replaying a divergence's trace reproduces it, and passes with the correct binding", () => {
+  test('replaying the trace of a refinement failure gives the same failure until the refinement mapping is fixed', () => {
     const model = ballotSpec();
     const late: Plant = { claims: (s, a, from) => (a.type === 'Repaint' ? [s.wash(a.n)] : claims(s, a, from)) };
     const { divergence } = checkBallot(late, model);
@@ -217,7 +217,7 @@ describe('code that does not refine the specification', () => {
   });
 });
 
-test('random walks end as incomplete if an action of the code is not written yet', () => {
+test('random walks are inconclusive if they reach an action whose code is still a "not written yet" stub', () => {
   const binding = ballotBinding({ next: (s, a) => (a.type === 'Repaint' ? notWritten('Repaint') : next(s, a)) });
   const result = withProgram(ballotSpec(), (program) => walks(program, binding, { walks: 3, depth: 5, seed: 1 }));
   expect(result).toMatchObject({ verdict: 'incomplete', message: 'not written yet: Repaint' });

@@ -8,7 +8,7 @@ describe("properties of the code's own state", () => {
     expect(checkBallot({ properties: { NeverForgets: () => true } })).toMatchObject({ verdict: 'identical', complete: true, states });
   });
 
-  test('a violated binding property is reported with its name and the action that broke it', () => {
+  test('a violated invariant that is written in TypeScript is reported with its name and the action that broke it', () => {
     const properties: Plant['properties'] = { StaysLow: (a, to) => nodeOf(to, a.n).term < 2 };
     expect(ballotDivergence({ properties })).toMatchObject({
       rule: 'StaysLow',
@@ -30,7 +30,7 @@ describe("properties of the code's own state", () => {
     expect([...seen]).toEqual(['n1', 'n2']);
   });
 
-  test('a binding property that throws counts as violated', () => {
+  test('an invariant that is written in TypeScript counts as violated if it throws', () => {
     const properties: Plant['properties'] = {
       Reads: () => {
         throw new Error('nothing there');

@@ -22,7 +22,7 @@ const { data } = fc.letrec((tie) => ({
 }));
 
 describe('any data', () => {
-  test('a value and its deep copy have the same key', () => {
+  test('a value and its deep copy have the same hash', () => {
     fc.assert(
       fc.property(data, (x) => {
         const hash = new CodeHash();
@@ -32,7 +32,7 @@ describe('any data', () => {
     );
   });
 
-  test('two random values have the same hash exactly if they have the same encoding', () => {
+  test('two random values have the same hash exactly if they are deeply equal', () => {
     fc.assert(
       fc.property(data, data, (x, y) => {
         const hash = new CodeHash();

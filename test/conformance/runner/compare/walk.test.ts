@@ -74,7 +74,7 @@ describe('planted bugs', () => {
   });
 });
 
-test('the result is incomplete if the walks take no step', () => {
+test('random walks are inconclusive if neither code nor specification can take any step', () => {
   const model = toySpec((t) => t.replace('count[n] < Max\n', 'count[n] < 0\n'));
   const result = walk({}, { next: (s, a) => (a.type === 'Increment' ? undefined : next(s, a)) }, model);
   expect(result).toMatchObject({ verdict: 'incomplete', message: 'no step was compared' });

@@ -7,7 +7,7 @@ import { Folder } from '../../cli/support.ts';
 const folder = new Folder();
 afterAll(() => folder.remove());
 
-test("the loader resolves imports as Node does, and tells a project's own files from packages even inside node_modules", async () => {
+test('the module loader resolves a package to its .mjs file for `import` and to its .cjs file for `require`', async () => {
   folder.write({
     'node_modules/dual/package.json': '{ "exports": { "require": "./index.cjs", "import": "./index.mjs" } }',
     'node_modules/dual/index.cjs': '',

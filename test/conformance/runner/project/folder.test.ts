@@ -38,7 +38,7 @@ describe('without an argument', () => {
     expect((await folder.run(['conform', '--model', 'paxos/small', '--max-states', '5'])).out).toContain('paxos/small  incomplete');
   });
 
-  test("a folder counts as part of Lockstep's own repository unless it belongs to a user project nested inside it", () => {
+  test("spec/raft counts as part of Lockstep's own repository, but an example project nested in that repository does not", () => {
     const folders = ['', 'spec/raft', 'conformance/workflows/init/templates/counter', '..'];
     const inside = folders.map((path) => isInLockstep(fileURLToPath(new URL(`../../../../${path}`, import.meta.url))));
     expect(inside).toEqual([true, true, false, false]);
@@ -62,7 +62,7 @@ describe('a name that does not exist', () => {
     },
   );
 
-  test('--constant can override a definition', async () => {
+  test('`lockstep check --constant Retries=3` is accepted although Retries is a definition, not a CONSTANT', async () => {
     expect(await doorProject().run(['check', 'Door.tla', '--constant', 'Retries=3'])).toMatchObject({ code: 0, err: '' });
   });
 
@@ -86,7 +86,7 @@ describe('a name that does not exist', () => {
 });
 
 describe('a named model', () => {
-  test('conform --model passes even if that model never takes some actions, and lists them', async () => {
+  test('`lockstep conform` on a single model that never enables the action Lock passes, and lists Lock as never taken', async () => {
     const folder = doorProject();
     const { code, out } = await folder.run(['conform', '--model', 'no_key', '--reporter', 'junit=out.xml']);
     expect(code).toBe(0);
@@ -99,7 +99,7 @@ describe('a named model', () => {
   });
 
   test.for(['--require-coverage', '--require-decisive'])(
-    'with the option %s, conform --model is incomplete if that model never takes one of the actions',
+    "`lockstep conform %s` is inconclusive on a model that never enables one of the specification's actions",
     async (flag) => {
       const { code, out } = await doorProject().run(['conform', '--model', 'no_key', flag]);
       expect([code, out]).toEqual([21, expect.stringContaining('INCOMPLETE')]);

@@ -91,7 +91,7 @@ describe('in the code without the term', () => {
 });
 
 describe('in the code with the term', () => {
-  it('if UpdatePosition carries the term, the code departs from the missing-term counterexample at that message', () => {
+  it("code that sends the term in followers' progress reports stops matching the buggy specification at such a report", () => {
     const result = replayed(withTerm(pullRaftBinding()));
     // Replay compares all enabled steps, and s3 can report as soon as it has a sync source.
     expect(result).toMatchObject({ verdict: 'divergent', steps: labels.indexOf('ChooseSyncSource(s3, s1)') + 1 });

@@ -184,7 +184,7 @@ describe('a trace that was tampered with', () => {
     else expect(result.message).toMatch(message);
   });
 
-  test('replay reports the nearest enabled step for an altered value in an unlabelled trace', () => {
+  test("if no step leads to a trace's next state, replay names the enabled step whose result is most similar to that state", () => {
     const trace = good('none');
     Object.assign(trace.states[3] ?? {}, { msgs: { '#set': [] } });
     const result = one(trace);
@@ -196,7 +196,7 @@ describe('a trace that was tampered with', () => {
 });
 
 describe('traces without steps', () => {
-  test('replaying a trace with a single state gives the verdict "incomplete"', () => {
+  test('replaying a trace with a single state is inconclusive, because there is no step to compare', () => {
     const trace = good();
     expect(one({ ...trace, states: trace.states.slice(0, 1) })).toMatchObject({
       verdict: 'incomplete',
@@ -205,13 +205,13 @@ describe('traces without steps', () => {
     });
   });
 
-  test('replaying a trace whose state never changes gives the verdict "incomplete"', () => {
+  test('replaying a trace whose state never changes is inconclusive', () => {
     const [first] = good('none').states;
     const states = [0, 1, 2].map((index) => ({ ...first, '#meta': { index } }));
     expect(one({ vars: ['count', 'msgs'], states }).verdict).toBe('incomplete');
   });
 
-  test('a replay with no traces is incomplete', () => {
+  test('replaying an empty list of traces is inconclusive', () => {
     expect(run([])).toMatchObject({ verdict: 'incomplete', message: 'there is no trace to replay' });
   });
 });

@@ -31,14 +31,14 @@ describe('conform --json', () => {
     },
   );
 
-  test('for a refinement failure, --json includes the claimed specification steps and what each changes', async () => {
+  test('if a code action fails the refinement check, the JSON report lists the specification steps that it is mapped to', async () => {
     const folder = doorProject(ELSEWHERE, ['binding.mjs', "protocol: 'door',", "protocol: 'door', relation: 'refines',"]);
     const { out } = await folder.run(['conform', '--json', '--trace-out', 'trace.json']);
     const changes = [{ path: 'door', before: open, after: locked }];
     expect(JSON.parse(out).models[0].divergence.sequence).toEqual({ steps: ['Close'], at: 1, outcomes: 1, changes });
   });
 
-  test('--json includes the changes and an explorer link for a rejected trace', async () => {
+  test('if a trace has a step that the specification forbids, the JSON report shows the values before and after that step', async () => {
     const folder = doorProject();
     folder.write({ 'wrong.itf.json': JSON.stringify({ vars: ['door'], states: [{ door: 'shut' }, { door: 'gone' }] }) });
     const { out } = await folder.run(['conform', '--model', 'key', '--traces', 'wrong.itf.json', '--json']);
@@ -71,7 +71,7 @@ describe('review', () => {
     expect(document).toMatchObject({ verdict: 'refuted', models: [{ difference }] });
   });
 
-  test('review fails if an edit marks a binding\'s only default model as "large", so that it is no longer checked', async () => {
+  test('`lockstep review` fails if an edit takes a project\'s only routinely checked model out of the checks by labelling it "large"', async () => {
     const { code, text } = await reviewed(SPEC_ONLY, ['binding.mjs', "size: 'default'", "size: 'large'"]);
     expect(code).toBe(20);
     expect(text).toContain('size was changed (default -> large)');

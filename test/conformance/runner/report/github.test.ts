@@ -55,7 +55,7 @@ describe('workflow commands', () => {
     ]);
   });
 
-  it('checks of one suite with the same problem share one annotation', () => {
+  it('two checks of one model that are inconclusive for the same reason are merged into one GitHub annotation', () => {
     const found = commands(github(run([open('A', 'one'), open('A', 'two'), open('B', 'one')])));
     expect(found.map((c) => c.properties.title)).toEqual(['lockstep check: incomplete: A: one, two', 'lockstep check: incomplete: B: one']);
   });

@@ -68,7 +68,7 @@ function textOf(model: Model, divergence: Divergence): string {
 }
 
 describe('the report', () => {
-  test('the report for differing next states shows the path, state, difference and source lines', () => {
+  test('if an action gives different states in code and specification, the report shows the path there and the differing values', () => {
     const model = toySpec();
     const plant: Plant = {
       next: (s, a) => (a.type === 'Announce' && s.count[a.n] === 2 ? { ...s, msgs: [...s.msgs, { from: a.n, value: 1 }] } : next(s, a)),
@@ -160,7 +160,7 @@ describe('the trace of a divergence', () => {
   });
 });
 
-test("the report of a rejected trace shows what the trace's step changed beside what the closest valid step would change", () => {
+test("if a trace's Increment step leaves the counter at 1, the report shows that the specification's Increment would give 2", () => {
   const model = toySpec();
   const { heap } = model;
   const state = (n: number, index: number): unknown => ({

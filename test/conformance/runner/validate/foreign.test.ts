@@ -65,7 +65,7 @@ it.each([
   ['etcd', 'Tick', () => '{"event":{"name":"Tick"}}'],
   ['ccf', 'bootstrap', (line: string) => line.replace(/"function":"\w+"/, '"function":"bootstrap"')],
   ['ccf', 'step_down', () => '{"msg":{"function":"step_down"}}'],
-])('validation is incomplete if a log in the %s format has the unknown event "%s"', (format, event, changed) => {
+])('validating a log in the %s format is inconclusive if the log has the unknown event "%s"', (format, event, changed) => {
   const { lines, validated } = caseOf(format);
   expect(validated(lines.map((line, n) => (n === 2 ? changed(line) : line)))).toMatchObject({
     verdict: 'incomplete',

@@ -140,7 +140,7 @@ describe.each([
     }
   });
 
-  it('log validation rejects a commit that is swapped with the previous log line', () => {
+  it("validation rejects a server's log in which the line that advances the commit index is moved one line earlier", () => {
     const isCommit = (text: string): boolean => text.includes('"AdvanceCommitIndex","seen":{"commitIndex"');
     const [name, lines] = [...logs].find(([, texts]) => texts.some(isCommit)) ?? ['', []];
     const n = lines.findIndex(isCommit);
@@ -189,7 +189,7 @@ describe('memory limits', () => {
   it.each([
     [{ values: 1 }, /has more than 1 values/],
     [{ messages: 0 }, /^n\d:\d+ handles a message that may have been sent too long ago/],
-  ])('the verdict is incomplete when the validator reaches the limit %j', (limit, message) => {
+  ])('log validation is inconclusive if it needs to keep more values or messages in memory than the limit %j allows', (limit, message) => {
     const result = validated(logs, { ...LITTLE, ...limit });
     expect(result).toMatchObject({ verdict: 'incomplete', message: expect.stringMatching(message), at: undefined });
   });

@@ -20,7 +20,7 @@ function validated(logs: Logs, files: SpecificationFiles, limits: Partial<Limits
 describe.each(PROTOCOLS)('logs of %s', (protocol) => {
   const files = findSpec(process.cwd(), traceSpecifications[protocol] ?? '', {});
 
-  it('log validation gives the same result with and without its faster replacements for TLA+ definitions', async () => {
+  it('log validation gives the same result whether or not the .cfg file overrides TLA+ definitions with faster versions', async () => {
     const logs = await tracedRun({ protocol, seed: 2, steps: 200 });
     const plain = { ...files, config: { ...files.config, text: files.config.text.replace(REPLACED, '') } };
     expect(plain.config.text).not.toBe(files.config.text);
@@ -30,7 +30,7 @@ describe.each(PROTOCOLS)('logs of %s', (protocol) => {
     expect(results[0]?.events).toBeGreaterThan(300);
   });
 
-  it('valid logs still pass with frequent garbage collection of old values and messages', async () => {
+  it("a correct cluster's logs are still accepted if the validator frequently discards old values and messages to save memory", async () => {
     const logs = await tracedRun({ protocol, seed: 2, steps: 1000, mix: EVENTFUL });
     expect([...logs.values()].flat().filter((line) => line.includes('"TakeSnapshot"')).length).toBeGreaterThan(20);
     expect(validated(logs, files, { garbage: 3000, messages: 300 })).toMatchObject({ verdict: 'explained', at: undefined });

@@ -77,7 +77,7 @@ test('an invariant violation does not hide a later divergence', async () => {
   ).rejects.toThrow('Add leads to different states');
 });
 
-test('code that swaps the results of two argument values of a nondeterministic action is reported as "tested", not "proved"', async () => {
+test("if the code adds 2 for Add(1) and 1 for Add(2), and the specification's Add allows either, conformance is not called proved", async () => {
   write('');
   const { claim } = await expectLockstep(
     pure((x, n) => x + 3 - n),
@@ -86,7 +86,7 @@ test('code that swaps the results of two argument values of a nondeterministic a
   expect(claim).toMatch(/^TESTED .* Add\(1\) has the result that Add gives for another n.* compared as a set, not per choice: Add\./);
 });
 
-test("conform uses check's exit codes for a violated invariant or assumption", async () => {
+test('`lockstep conform` exits with 12 for a violated invariant and with 10 for a false ASSUME', async () => {
   folder.write({
     'binding.mjs': `import { liveBinding } from '${new URL('../../../../conformance/runner/adapters/index.ts', import.meta.url)}';
 export const m = liveBinding({ spec: 'M.tla', create: () => ({ x: 0 }), act: (s) => s.x < 2 && (s.x += s.x + 1), read: (s) => s });`,

@@ -23,7 +23,7 @@ const observer = { soFar() {}, warn() {}, outOfMemory() {}, interrupted: () => f
 const told = (reports: readonly ModelReport[] = []): unknown =>
   reports.map(({ traces, result }) => [traces.length, result.verdict, result.message]);
 
-test('a partial replay result is incomplete until all batches of traces have run', async () => {
+test('the interim report after replaying 50 of 101 traces is marked as inconclusive', async () => {
   const heard: (readonly ModelReport[])[] = [];
   const found = await replayAll(job, 1, { ...observer, soFar: (reports) => heard.push(reports) });
   expect(told(heard[0])).toEqual([[50, 'incomplete', 'interrupted']]);
@@ -60,7 +60,7 @@ test('after an interrupt, a model that never started is reported as incomplete, 
   expect(reports.map(({ result }) => result.verdict)).toEqual(['identical', 'identical', 'incomplete']);
 });
 
-test('merged shards still list the results that the specification allows but the code never produces', () => {
+test('merging two partial reports on one model keeps the list of outcomes that the specification allows but the code never produces', () => {
   const plain = emptyReport('lock', '');
   const choices = [{ action: 'Grant', count: 1, example: 'holder = c2' }];
   expect(byModel([plain, { ...plain, result: { ...plain.result, choices } }])).toMatchObject([{ result: { choices } }]);

@@ -57,7 +57,7 @@ describe('two exhaustive engines', () => {
     },
   );
 
-  it('if verdicts differ, only the verdict is reported and counts are ignored', () => {
+  it('if one model checker passes and another finds a violation, only that difference is reported, not their state counts', () => {
     expect(differences({ embedded: {}, tlc: violation })).toEqual([['verdict', { embedded: 'ok', tlc: 'safety' }]]);
     expect(differences({ embedded: violation, tlc: { ...violation, verdict: 'deadlock' } })).toEqual([
       ['verdict', { embedded: 'safety', tlc: 'deadlock' }],
@@ -77,7 +77,7 @@ describe('two exhaustive engines', () => {
     expect(comparison({ embedded: violation, tlc: { ...violation, property: undefined } }).verdict).toBe('agree');
   });
 
-  it('liveness violations are compared only by verdict and property', () => {
+  it('two model checkers that find the same liveness property violated agree, even if their state counts and trace lengths differ', () => {
     const lasso: Words = { ...violation, verdict: 'liveness' };
     expect(differences({ embedded: lasso, tlc: { ...lasso, generated: 1, distinct: 2, depth: 3, states: 9 } })).toEqual([]);
     expect(differences({ embedded: lasso, tlc: { ...lasso, property: 'Other' } })).toHaveLength(1);
@@ -103,11 +103,11 @@ describe('incomplete comparisons', () => {
     ['a model that one engine does not support', { embedded: {}, tlc: error('unsupported') }],
     ['a bounded search without a bound', { embedded: {}, apalache: {} }],
     ['a bounded engine that refuses the model', { embedded: {}, apalache: error('parse') }],
-  ] as const)('crosscheck is incomplete if fewer than two model checkers give a usable result (case: %s)', (_, said: Said) => {
+  ] as const)('a cross-check is inconclusive if fewer than two model checkers give a definite result (case: %s)', (_, said: Said) => {
     expect(comparison(said)).toEqual({ verdict: 'incomplete', differences: [], compared: [] });
   });
 
-  it('the comparison is incomplete if one engine crashed, even if the others agree', () => {
+  it('a cross-check is inconclusive if Apalache crashed, even if TLC and the built-in model checker agree', () => {
     const outcomes = {
       embedded: outcomeOf(answer('embedded'), fake('embedded').capabilities),
       tlc: outcomeOf(answer('tlc'), fake('tlc').capabilities),
@@ -120,7 +120,7 @@ describe('incomplete comparisons', () => {
 describe('the recorded result', () => {
   const record: Expected = { verdict: 'safety', property: 'Inv', generated: 50, distinct: 20, depth: 4, trace: 4 };
 
-  it('crosscheck passes if both model checkers match the result stored in the manifest', () => {
+  it("a cross-check passes if TLC and the built-in model checker both match the model's recorded result", () => {
     expect(comparison({ embedded: violation, tlc: violation, record }).verdict).toBe('agree');
   });
 
@@ -131,13 +131,16 @@ describe('the recorded result', () => {
     ['distinct', { distinct: 21 }],
     ['depth', { depth: 5 }],
     ['trace', { trace: 5 }],
-  ] as const)('crosscheck reports a disagreement if the result stored in the manifest differs in the field "%s"', (field, changed) => {
-    const result = comparison({ embedded: violation, tlc: violation, record: { ...record, ...changed } });
-    expect(result.verdict).toBe('disagree');
-    expect(result.differences.map((d) => d.field)).toEqual([field]);
-    // The recorded result is also compared with a single engine.
-    expect(comparison({ embedded: violation, record: { ...record, ...changed } }).verdict).toBe('disagree');
-  });
+  ] as const)(
+    'a cross-check fails if the model checkers\' result differs from the model\'s recorded result in the field "%s"',
+    (field, changed) => {
+      const result = comparison({ embedded: violation, tlc: violation, record: { ...record, ...changed } });
+      expect(result.verdict).toBe('disagree');
+      expect(result.differences.map((d) => d.field)).toEqual([field]);
+      // The recorded result is also compared with a single engine.
+      expect(comparison({ embedded: violation, record: { ...record, ...changed } }).verdict).toBe('disagree');
+    },
+  );
 });
 
 describe('a bounded engine', () => {
@@ -164,7 +167,7 @@ describe('a bounded engine', () => {
     expect(differences({ apalache: violation, record: { verdict: 'ok' } })).toHaveLength(1);
   });
 
-  it('a depth-limited checker disagrees if its counterexample is shorter than the one that another checker calls shortest', () => {
+  it('a cross-check fails if Apalache finds a 2-step counterexample where breadth-first search says that the shortest has 3 steps', () => {
     expect(differences({ embedded: violation, apalache: { ...violation, states: 3 } })).toEqual([
       ['trace', { apalache: 'safety after 2 steps', embedded: 'safety after 3 steps' }],
     ]);

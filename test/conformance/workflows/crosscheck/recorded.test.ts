@@ -28,7 +28,7 @@ const clean: Words = { verdict: 'ok', bound: 3, generated: undefined, distinct: 
 const found: Words = { ...violation, property: 'IndInv', states: 2 };
 
 describe('a recorded Apalache-only run', () => {
-  it("an Apalache run listed in the manifest is repeated on Apalache only, with the manifest's options", async () => {
+  it('cross-checking a recorded Apalache result reruns only Apalache, with the recorded options', async () => {
     const asked: Question[] = [];
     const report = await ask('ok', clean, asked);
     expect(asked).toMatchObject([{ byName, maxDepth: 3, checkDeadlock: false }]);
@@ -37,7 +37,7 @@ describe('a recorded Apalache-only run', () => {
     expect(overall([report], 1)).toBe('agree');
   });
 
-  it("if the manifest expects a safety violation, Apalache agrees by violating any of that run's invariants", async () => {
+  it('a recorded safety violation is confirmed if rerunning Apalache finds one of the recorded invariants violated', async () => {
     expect(await ask('safety', found)).toMatchObject({ verdict: 'agree' });
   });
 
@@ -49,7 +49,7 @@ describe('a recorded Apalache-only run', () => {
     ['a violation of something else', 'safety', { ...found, property: 'Nontriviality' }, 'property'],
     ['a violation after more steps than it was asked for', 'safety', { ...found, states: 5 }, 'trace'],
     ['a deadlock', 'ok', { ...found, verdict: 'deadlock' }, 'verdict'],
-  ])("crosscheck reports a disagreement with the manifest's expected result if Apalache finds %s", async (_, result, says, field) => {
+  ])('cross-checking a recorded Apalache result fails if the new run finds %s', async (_, result, says, field) => {
     const report = await ask(result, says);
     expect(report).toMatchObject({ verdict: 'disagree', differences: [{ field }] });
     expect(overall([report], 1)).toBe('disagree');
@@ -59,7 +59,7 @@ describe('a recorded Apalache-only run', () => {
     ['does not finish', { verdict: 'incomplete', complete: false }],
     ['skips some properties', { ...clean, complete: false }],
     ['rejects the model', { verdict: 'error', complete: false, message: 'no type of x' }],
-  ])("comparing Apalache with the manifest's expected result is incomplete if Apalache %s", async (_, says) => {
+  ])('cross-checking a recorded Apalache result is inconclusive if the new run %s', async (_, says) => {
     expect(await ask('ok', says)).toMatchObject({ verdict: 'incomplete', compared: [] });
   });
 });

@@ -59,7 +59,7 @@ describe('crosscheck', () => {
     await expect(crosscheck(subjects, [broken], options)).rejects.toThrow('a defect');
   });
 
-  it('an interrupt stops after the current model, and the result is incomplete', async () => {
+  it('a cross-check that is interrupted after the first of two models skips the second and is inconclusive', async () => {
     let stop = false;
     const reports = await crosscheck(subjects, [fake('embedded'), fake('tlc')], {
       ...options,
@@ -72,7 +72,7 @@ describe('crosscheck', () => {
     expect(overall(reports, 2)).toBe('incomplete');
   });
 
-  it('a crosscheck of no models is incomplete', () => {
+  it('a cross-check of an empty list of models is inconclusive', () => {
     expect(overall([], 0)).toBe('incomplete');
   });
 });

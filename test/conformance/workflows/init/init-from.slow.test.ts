@@ -40,7 +40,7 @@ async function compare(project: string): Promise<string> {
 
 const FIRST = /^fair-lock\/default: Acquire is not written yet: the specification takes Acquire\(c1\) here, the code does not\./;
 
-test('a project generated from a specification compiles, names each unimplemented action, and passes once all are implemented', async () => {
+test('a project generated from a specification passes its conformance check only once every action stub is implemented', async () => {
   folder.write({ 'FairLock.tla': SPEC, 'FairLock.cfg': CONFIG });
   const { code, err } = await folder.run(['init', 'p', '--from', 'FairLock.tla']);
   expect([code, err]).toEqual([0, '']);
@@ -84,7 +84,7 @@ describe('with --live', () => {
     },
   );
 
-  test("init --live generates plain JSON types, and the command in the file's header regenerates them", async () => {
+  test('in a project generated to test a class, TLA+ constants get plain JSON types, so a set of sets becomes an array of arrays', async () => {
     const text = SPEC.replace('\nCONSTANT Client', ', Naturals\nCONSTANTS Client, Groups, Mode, Any, Rank(_)\nOne(c) == 1');
     const config = `${CONFIG}CONSTANTS Groups = {{c1}, {c2}} Mode = "fair" Any <- Nat Rank <- One\n`;
     folder.write({ 'FairLock.tla': text, 'FairLock.cfg': config });
@@ -222,7 +222,7 @@ Next == (\\E p \\in Proc : Set(p) \\/ Action(p)) \\/ State \\/ Action(state)`,
   },
 };
 
-test('projects generated from unusual specifications compile, and their check stops at the first unimplemented action', async () => {
+test('projects generated from a collection of edge-case TLA+ specifications compile without TypeScript errors', async () => {
   const projects = Object.entries(HARD).flatMap(([name, spec]) => [
     { ...spec, name, project: `out/pure/${name}`, flags: [] },
     { ...spec, name, project: `out/live/${name}`, flags: ['--live'] },
@@ -243,7 +243,7 @@ test.each([
   ['\\E t \\in tx : Close(t)', 'Close is chosen from tx, which changes: choose from TxId, and keep t \\in tx as a guard.'],
   ['\\E t \\in tx \\cap TxId : Close(t)', 'choose from a constant set, and keep t \\in tx \\cap TxId as a guard.'],
   ["tx' = {}", 'Some steps of Next have no name.'],
-])('init --from prints advice if a step of Next has no name or takes its argument from a changing set: %s', async (alternative, hint) => {
+])('generating a project prints a hint on how to rewrite the specification if Next has the disjunct %s', async (alternative, hint) => {
   const text = `---- MODULE Tx ----
 CONSTANTS Other, TxId
 VARIABLE tx
@@ -270,7 +270,7 @@ describe('existing files', () => {
     expect(folder.read('binding.ts')).toContain("spec: 'FairLock.tla'");
   });
 
-  test('init --from writes a guessed configuration to a new file if the existing one is incomplete', async () => {
+  test("if a specification's .cfg file gives its constants no values, `lockstep init` writes guessed values to a new .cfg file", async () => {
     folder.write({ 'FairLock.tla': SPEC, 'FairLock.cfg': 'INIT Init\nNEXT Next\n' });
     const { out } = await folder.run(['init', '--from', 'FairLock.tla']);
     expect(out).toContain('so init wrote FairLock_guess.cfg');

@@ -52,7 +52,7 @@ test('every example project that init offers is covered by a test', () => {
 });
 
 describe.each(examples)('%s', (example) => {
-  test('the unmodified example project passes with full guard coverage', async () => {
+  test('a freshly generated example project passes its conformance check, with every guard of the specification exercised', async () => {
     expect(await folder.run(['init', 'project', '--example', example])).toMatchObject({ code: 0, err: '' });
     const test = folder.list().find((path) => path.endsWith('.test.ts'));
     expect(folder.read(test ?? '')).toContain("{ coverage: 'guards' }");
@@ -118,7 +118,7 @@ test.for([
   ['https://example.org/lockstep-consensus-0.2.0.tgz', ['allow-remote=root']],
   ['file:../lockstep', []],
   ['0.2.0', []],
-] as const)('a project that installs from %s needs the npm settings %j', ([origin, settings]) => {
+] as const)('a new project that installs Lockstep from %s gets the npm settings %j', ([origin, settings]) => {
   expect(npmSettings(origin)).toEqual(settings);
 });
 

@@ -30,7 +30,7 @@ const modules = {
     export function decode() { return 'nobody asks'; }`,
 };
 
-test("review counts as a binding's code only the declarations that it references, directly or through re-exports", () => {
+test('the code under review includes only declarations that its entry point references, directly or through re-exports', () => {
   const declarations = declarationsOf(modules);
   const neededBy = (element: number): readonly string[] =>
     [...declarations.neededBy(declarations.rootsOf('binding.ts', 'all', element)).keys()].sort();
@@ -66,7 +66,7 @@ const PROTOCOL = `
 const protocolOf = (text: string, name: string) =>
   declarationsOf({ 'code.ts': text, 'other.ts': 'export const next = 1, reading = 2;' }).neededBy([{ file: 'code.ts', name }]);
 
-test('an immer draft or field is not confused with an imported declaration of the same name', () => {
+test('a function whose callback parameter or field shares a name with an import does not count as depending on that import', () => {
   expect([...protocolOf(PROTOCOL, 'Timeout').keys()]).toEqual(['code.ts Timeout']);
   expect([...protocolOf(PROTOCOL, 'Read').keys()]).toEqual(['code.ts Read', 'other.ts next']);
 });
@@ -76,7 +76,7 @@ test.each([
   ['an arm for two types', 'Read(s, r)', 'Read(s, 0)', ['Read', 'Write']],
   ['a new arm', '.exhaustive', ".with({ type: 'Stop' }, () => s).exhaustive", ['Stop']],
   ['the code around the arms', 'match(input)', 'match(s)', []],
-])('review works out which input types an edit inside a match() expression affects (edited: %s)', (_, before, after, types) => {
+])('an edit to a match() over input types is attributed to just the types whose arms changed (edited: %s)', (_, before, after, types) => {
   const stepOf = (text: string) => protocolOf(text, 'step').get('code.ts step') ?? expect.unreachable();
   const [old, now] = [stepOf(PROTOCOL), stepOf(PROTOCOL.replace(before, after))];
   expect(changedArms(old, now)).toEqual(types);
@@ -97,7 +97,7 @@ test.each([
   expect(meanings(code.replace('1', '2'))).not.toEqual(meanings(code));
 });
 
-test("review lists a class's members, and tells a constructor's parameter property from a plain parameter", () => {
+test("changing constructor(n) to constructor(private n) counts as a change to the class's constructor", () => {
   const membersOf = (parameter: string) =>
     protocolOf(`class Lock {\n constructor(${parameter}) {}\n get a() {}\n set a(x) {}\n #b = () => 1;\n}`, 'Lock').get('code.ts Lock')
       ?.members ?? [];

@@ -64,7 +64,7 @@ test.each([
   expect(review(dial.edit([file, '1', '3']))).toMatch(/^REFUTED/m);
 });
 
-test('a changed lockfile makes the review incomplete only if the code imports a package', () => {
+test('a changed yarn.lock makes `lockstep review` inconclusive only if the reviewed code imports a package', () => {
   const gear = { 'node_modules/gear/package.json': GEAR, 'node_modules/gear/index.js': 'export const stride = 1;', 'yarn.lock': '7' };
   const dial = new Dial({ ...gear, 'stride.js': from('gear') }).commit();
   expect(review(dial.edit(['package.json', '{', '{ "version": "2.0.0",']))).toMatch(/^UNCHANGED/m);
@@ -74,7 +74,7 @@ test('a changed lockfile makes the review incomplete only if the code imports a 
   expect(review(new Dial(gear).commit().edit(['yarn.lock', '7', '8']))).toMatch(/^UNCHANGED/m);
 });
 
-test('the review is incomplete if a package is linked from outside the repository', () => {
+test('`lockstep review` is inconclusive if the code imports a package that is symlinked from outside the repository', () => {
   const gear = new Dial({ 'package.json': GEAR, 'index.js': from('./stride.js') });
   const dial = new Dial({ 'stride.js': from('gear') }, { 'node_modules/gear': gear.path });
   expect(review(dial.commit())).toMatch(/is outside the repository.*\nINCOMPLETE/s);
@@ -107,7 +107,7 @@ test('code that calls process.exit makes the review fail with an error', () => {
   expect(review(dial)).toMatch(/Dial\/one was not compared, because the thread exited with code 0.*exit 1$/s);
 });
 
-test('a binding that is no longer exported is reported as a removed model', () => {
+test('if an edit deletes the `export` that makes a model available for checking, `lockstep review` reports the model as removed', () => {
   expect(review(new Dial().commit().edit(['binding.js', 'export ', '']))).toMatch(/A model was removed: Dial\/one\n.*\nCHANGED.*exit 20/s);
 });
 
@@ -117,24 +117,24 @@ test('a newly added invariant is checked even if no step changed', () => {
   expect(dial.read('out.xml')).toMatch(/<failure.*violates Init/);
 });
 
-test('selecting another SPECIFICATION in the configuration is reported as changed steps', () => {
+test('if an edit selects another SPECIFICATION in the .cfg file, `lockstep review` names the action that is no longer possible', () => {
   expect(review(new Dial().commit().edit(['Dial.cfg', 'Spec', 'Idle']))).toContain('Turn is no longer possible where it was before');
 });
 
-test('the review is incomplete if a JSON file read by the specification has changed', () => {
+test('`lockstep review` is inconclusive if a JSON file that the specification reads has changed', () => {
   const dial = new Dial({ 'top.json': '[5]' }).edit(['Dial.tla', 'TLC', 'Json'], ['Dial.tla', '== 5', '== JsonDeserialize("top.json")[1]']);
   expect(review(dial.commit())).toMatch(/^UNCHANGED/m);
   expect(review(dial.edit(['top.json', '5', '6']))).toMatch(/top.json has changed.*\nINCOMPLETE/s);
 });
 
-test('review also runs a model that has its own TLA+ module, and names the large models that it skips', () => {
+test('`lockstep review` finds a bug that shows only in a second model, whose TLA+ module extends the main specification', () => {
   const models = "{ name: 'wide', spec: 'Wide.tla', config: 'Wide.cfg' }, { name: 'huge', config: 'Wide.cfg', size: 'large' },";
   const dial = new Dial({ 'Wide.tla': '---- MODULE Wide ----\nEXTENDS Dial\n====', 'Wide.cfg': 'CONSTANT Size = 5 SPECIFICATION Spec' });
   dial.edit(['binding.js', 'models: [', `models: [${models}`]).commit();
   expect(review(dial.edit(['stride.js', '1', '5']))).toMatch(/^REFUTED .* in 1 of 2 models. Not run: Dial\/huge/m);
 });
 
-test('the review is incomplete if the binding stops reading a variable', () => {
+test("`lockstep review` is inconclusive if an edit stops one of the code's variables from being compared with the specification", () => {
   const dial = new Dial().edit(
     ['Dial.tla', 'VARIABLE x', 'VARIABLE x, y'],
     ['Dial.tla', 'Init ==', 'Init == y = 0 /\\'],
@@ -144,7 +144,7 @@ test('the review is incomplete if the binding stops reading a variable', () => {
   expect(review(dial.commit().edit(['binding.js', ', y: 0', '']))).toMatch(/no longer reads y from the code.*\nINCOMPLETE/s);
 });
 
-test('the review is incomplete if the new code leaves a timer pending', () => {
+test('`lockstep review` is inconclusive if an edit makes an action leave a timer running', () => {
   const dial = new Dial().commit().edit(['binding.js', 'act(dial) {', 'act(dial) { setTimeout(() => dial.x++, 1e9);']);
   expect(review(dial)).toMatch(/Partly compared: Dial\/one.*\nINCOMPLETE/s);
 });

@@ -86,7 +86,7 @@ describe('types from Apalache', () => {
     expect(() => box(type)).toThrow(message);
   });
 
-  it('codegen rejects an action whose Apalache type is polymorphic or lacks its parameters', () => {
+  it("generating TypeScript types fails if Apalache infers no concrete type for an action's parameter", () => {
     expect(() => box('Int', '((a1) => Bool)')).toThrow('The type that Apalache finds for the parameter i of Put is left open');
     expect(() => box('Int', '(() => Bool)')).toThrow('The type that Apalache finds for Put is not that of an operator with parameters');
     expect(() => box('Int', 'Bool')).toThrow('The type that Apalache finds for Put is not that of an operator');

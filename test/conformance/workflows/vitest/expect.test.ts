@@ -99,7 +99,7 @@ describe('incomplete comparisons', () => {
     }
   });
 
-  test('requiring guard coverage for a "refines" binding fails with a hint to use check --require-coverage instead', async () => {
+  test('a refinement test that requires every guard to be false in some state fails, and suggests `lockstep check --require-coverage`', async () => {
     const refines = binding({ relation: 'refines' });
     expect(await fails({ coverage: 'guards' }, refines)).toMatch(/never false.*With the relation refines.*check --require-coverage/s);
   });
