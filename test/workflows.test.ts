@@ -175,7 +175,7 @@ function tlcMinutes(models: readonly { readonly name: string }[]): number {
 }
 
 describe('the engines', () => {
-  it('the crosscheck job has enough shards that TLC needs under a third of the time limit in each', () => {
+  it("the CI job that compares results with TLC is split so that each shard's estimated time is under a third of its timeout", () => {
     const job = workflows.find(([name]) => name === 'ci.yml')?.[1].jobs.engines ?? expect.fail('There is no job');
     const shards = job.strategy?.matrix.shard ?? expect.fail('The job has no shards');
     expect(commands(job)).toContain('npm run -s lockstep -- crosscheck --shard "$SHARD"');
@@ -239,7 +239,7 @@ describe('the nightly workflow', () => {
 describe('a release', () => {
   const release = workflows.find(([name]) => name === 'release.yml')?.[1];
 
-  it('each release job with extra permissions downloads the already built package and has only one `run` step', () => {
+  it('each privileged job of the release workflow runs only one shell step, on a package that an earlier job built', () => {
     for (const [id, job] of Object.entries(release?.jobs ?? {}).filter(([, { permissions }]) => permissions !== undefined)) {
       expect(
         job.steps.flatMap(({ run }) => run ?? []),
@@ -251,7 +251,7 @@ describe('a release', () => {
     }
   });
 
-  it('the release sets a repository URL from which the package can derive its issue URL', () => {
+  it('the repository URL that the release workflow writes into package.json yields the correct link to the GitHub issues page', () => {
     const [, url = ''] = /"repository\.url=([^"]+)"/.exec(read('.github/workflows/release.yml')) ?? [];
     const address = url.replace('$GITHUB_SERVER_URL', 'https://github.com').replace('$GITHUB_REPOSITORY', 'someone/lockstep');
     expect(issuesOf({ type: 'git', url: address })).toBe('https://github.com/someone/lockstep/issues');

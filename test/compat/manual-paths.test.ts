@@ -8,7 +8,7 @@ import { Folder } from '../conformance/cli/support.ts';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
 
-it('every file path in the released manuals still resolves', () => {
+it('every file path in the manuals of earlier releases still leads to a file, even if that file has moved', () => {
   const paths = readFileSync(new URL('manual-paths.txt', import.meta.url), 'utf8').split('\n');
   expect(paths.length).toBeGreaterThan(50);
   expect(paths.filter((path) => !existsSync(join(root, movedConfig(root, path))))).toEqual([]);
@@ -19,6 +19,6 @@ it.each([
   [0, 'check spec/raft/MCRaft.tla --config spec/raft/MCRaft_joint_transfer'],
   [0, 'tlc -config MCRaft_joint_transfer.cfg spec/raft/MCRaft.tla'],
   [1, 'check spec/raft/MCRaft.tla --config spec/raft/MCRaft_missing.cfg'],
-])('a command that names a .cfg file by its path in an earlier release exits with code %i: lockstep %s', async (code, command) => {
+])('a command line that uses the .cfg paths of an earlier release still exits with code %i: lockstep %s', async (code, command) => {
   expect(await new Folder(root).run(command.split(' '))).toMatchObject({ code });
 });

@@ -9,7 +9,7 @@ import { expect, it } from 'vitest';
 const folder = new URL('./programs/', import.meta.url);
 const programs = readdirSync(folder).filter((name) => name.endsWith('.ts'));
 
-it('evaluateExpression works without loading a grammar first', () => {
+it('evaluateExpression evaluates `Cardinality({1, 2, 2})` to 2 without any setup call', () => {
   expect(evaluateExpression('Cardinality({1, 2, 2})', { extends: ['FiniteSets'] }).text).toBe('2');
 });
 
@@ -17,7 +17,7 @@ it.each(programs)('the example program %s, written against an earlier release, s
   await expect(import(new URL(name, folder).pathname)).resolves.toBeDefined();
 });
 
-it('every entry point of the package is imported by a compatibility program', () => {
+it('every entry point in package.json is imported by one of the programs that test backward compatibility', () => {
   const { name, exports }: { readonly name: string; readonly exports: object } = JSON.parse(
     readFileSync(new URL('../../package.json', import.meta.url), 'utf8'),
   );

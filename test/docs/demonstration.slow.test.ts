@@ -36,7 +36,7 @@ function copySources(): void {
   }
 }
 
-test('after deleting a guard as the README says, the printed explorer command shows the step that the specification forbids', async (ctx) => {
+test("following the README's demo, which deletes a guard from the Paxos code, shows the forbidden step in the browser", async (ctx) => {
   copySources();
   const compare = () =>
     spawnSync(inReadme(/^npm ci && (npm run lockstep -- conform .*)$/m), { shell: true, cwd: clone.path, env, encoding: 'utf8' });

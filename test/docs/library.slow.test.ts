@@ -65,7 +65,7 @@ test('the TypeScript examples pass a strict type check', () => {
   expect(checked).toEqual(expect.arrayContaining(['todo.ts', 'raw-todo.ts', 'stock.test.ts', 'my-list/src/main.ts']));
 });
 
-test('every code block in docs/library.md names its file, and the examples stay within their line limits', () => {
+test('the three main code examples in docs/library.md stay within 15, 30 and 100 lines', () => {
   const text = readFileSync(new URL('../../docs/library.md', import.meta.url), 'utf8');
   expect(text.match(/^```[jt]s$/gm)).toHaveLength(Object.keys(page.files).length);
   const lines = (name: string): number => example(name).trimEnd().split('\n').length;
@@ -74,7 +74,7 @@ test('every code block in docs/library.md names its file, and the examples stay 
   expect(lines('raw-todo.ts')).toBeLessThan(100);
 });
 
-test('the commands that docs/library.md marks as covered by this test file are the four that it runs', () => {
+test('docs/library.md marks exactly four shell commands as tested by this file: three server starts and one log validation', () => {
   expect(page.commands.filter((command) => command.test === 'test/docs/library.slow.test.ts').map(({ line }) => line)).toEqual([
     'node --import tsx todo.ts a',
     'node --import tsx todo.ts d 127.0.0.1:7004',

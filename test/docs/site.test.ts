@@ -7,7 +7,7 @@ import { sourcePage } from '../../scripts/site/source.ts';
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
 describe('the contents', () => {
-  it('the table of contents lists every page exactly once', () => {
+  it('the table of contents of the docs site lists every page exactly once', () => {
     const pages = markdownFiles(root).flatMap((path) => pageOf(path) ?? []);
     const links = contents(root).flatMap(({ items }) => items.map(({ link }) => link));
     expect([...links].sort()).toEqual(pages.map((page) => `/${page.replace(/(?:^|(?<=\/))index\.md$|\.md$/, '')}`).sort());

@@ -15,7 +15,7 @@ function folderWith(modules: Readonly<Record<string, string>>): string {
   return folder;
 }
 
-it("renames an author's module and its imports, so that our modules with the same names cannot replace them", () => {
+it('before our Paxos specification is compared with the published original, the original is renamed TheirPaxos to avoid a name clash', () => {
   const theirs = folderWith({ Paxos: 'EXTENDS Integers,\n Defs\nV == INSTANCE Voting', Voting: 'EXTENDS Defs', Defs: '' });
   const out = folderWith({});
   prepare(paxos, join(theirs, 'Paxos.tla'), out);
@@ -25,13 +25,16 @@ it("renames an author's module and its imports, so that our modules with the sam
   expect(readdirSync(out)).toEqual(expect.arrayContaining(['TheirVoting.tla', 'TheirDefs.tla']));
 });
 
-it('rejects a file with another module, and names the expected module', () => {
+it('the script that compares our Paxos specification with the published original rejects a file that lacks the module Paxos', () => {
   const theirs = folderWith({ PaxosCommit: '' });
   expect(() => prepare(paxos, join(theirs, 'PaxosCommit.tla'), folderWith({}))).toThrow('does not contain the module Paxos');
 });
 
-it.each(Object.values(mappings))('writes a separate configuration for every check of $module', (mapping) => {
-  const out = folderWith({});
-  prepare(mapping, join(folderWith({ [mapping.theirs]: '' }), `${mapping.theirs}.tla`), out);
-  expect(readdirSync(out).filter((name) => name.endsWith('.cfg'))).toHaveLength(mapping.checks.length);
-});
+it.each(Object.values(mappings))(
+  'the script that compares our specifications with the published originals writes one .cfg file per check of $module',
+  (mapping) => {
+    const out = folderWith({});
+    prepare(mapping, join(folderWith({ [mapping.theirs]: '' }), `${mapping.theirs}.tla`), out);
+    expect(readdirSync(out).filter((name) => name.endsWith('.cfg'))).toHaveLength(mapping.checks.length);
+  },
+);

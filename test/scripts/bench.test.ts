@@ -101,7 +101,7 @@ describe('measuring', () => {
     expect(calls).toEqual([...first, `${THEIRS} A`, `${OURS} A`, `${THEIRS} B`, `${OURS} B`]);
   });
 
-  it('the benchmark resumes an interrupted benchmark without repeating saved runs', async () => {
+  it('an interrupted benchmark resumes without repeating the measurements that it already saved', async () => {
     const path = join(folder, 'runs.json');
     const calls: string[] = [];
     const stopping: Engine = { name: THEIRS, run: () => Promise.reject(new Error('stopped')) };
@@ -169,7 +169,7 @@ describe('the tables', () => {
   ];
   const text = (models: readonly Task[], runs: readonly Run[]): string => figuresText(models, { runs, conditions: ['a machine'] });
 
-  it('the tables show the speedup over TLC and the number of rounds for each model', () => {
+  it("the benchmark's result table shows the speedup over TLC for each model", () => {
     const big = { group: 'workers', task: 'Big' } as const;
     const runs = [...pair('Ring', 2, 30), run(OURS, 4, { round: 2, commit: 'def' }), run(OURS, 9, big), run(TWO_WORKERS, 5, big)];
     const page = text([task('Ring'), { ...task('Big'), group: 'workers' }], runs);
@@ -185,14 +185,14 @@ describe('the tables', () => {
     expect(page).toContain('| 1 long models ');
   });
 
-  it('the summary states how many models were compared, and empty tables are omitted', () => {
+  it("the benchmark's summary counts only the models that were measured with both Lockstep and TLC", () => {
     const page = text([task('Ring'), task('Half'), task('Never')], [...pair('Ring', 1, 2), run(OURS, 1, { task: 'Half' })]);
     expect(rowOf(page, 'Summary of the public models')[0]).toBe('1 of the 3 short models');
     expect(page).not.toContain('Never');
     expect(page).not.toContain('### Two workers');
   });
 
-  it('writing new figures replaces only the marked section of the page', () => {
+  it('writing benchmark results into a Markdown page replaces only the text between the two marker comments', () => {
     const page = '# Title\n<!-- figures: written by `npm run bench -- --write` -->\nold\n<!-- end of the figures -->\nbelow\n';
     const written = replaceFigures(page, 'new');
     expect(written).toContain('# Title\n');

@@ -38,7 +38,7 @@ it.each([
   expect(files.filter((file) => !read.includes(file))).toEqual([]);
 });
 
-it('the list of modules that an entry point loads includes the source of a re-export, but not the re-exporting module', () => {
+it('if main.ts imports a name that is only re-exported, the build counts the defining module as loaded, not the re-exporting module', () => {
   const modules = new Map([
     ['a/main.ts', "import { type All, one as first } from './door.ts';\nimport type { Two } from './two.ts';\n"],
     ['a/door.ts', "export { one } from './deep/one.ts';\nexport { two } from './two.ts';\n"],

@@ -25,7 +25,7 @@ describe('the list of checks', () => {
   const models = (sizes: readonly string[]): readonly string[] =>
     folders.flatMap((folder) => modelsOf(folder).flatMap(({ name, size }) => (sizes.includes(size) ? [`${folder}/${name}`] : [])));
 
-  it('the nightly run model-checks every model of size "default" or "large", and simulates every random-walk model', () => {
+  it('the nightly run checks every TLA+ model that manifest.json marks with the size "default" or "large", or as simulation-only', () => {
     expect(namesOf('check')).toEqual([...models(['default', 'large']), ...[...walkModels(), ...guidedModels()].map(({ name }) => name)]);
   });
 
@@ -34,7 +34,7 @@ describe('the list of checks', () => {
     expect(namesOf('apalache')).toEqual(folders.flatMap((folder) => apalacheOf(folder).map(({ name }) => `${folder}/${name}`)));
   });
 
-  it('the nightly run compares code with specification on every large model and every random-walk model', () => {
+  it('the nightly run compares code with specification on every model that is marked as large or as simulation-only', () => {
     const left = bindings.flatMap((binding) =>
       binding.models.filter(({ size }) => size === 'large' || size === 'walks').map(({ name }) => `${titleOf(binding)}/${name}`),
     );
@@ -75,14 +75,14 @@ describe('the verdict on a result', () => {
     for (const [field, value] of Object.entries(changes)) expect(reason(judge, { ...same, [field]: value })).toMatch(`${field} is `);
   });
 
-  it('an incomplete search, an incomplete simulation and a crash count as failures', () => {
+  it('the nightly run counts a check as failed if it stopped before finishing or crashed', () => {
     const judge = byModelRecord({ verdict: 'ok' });
     expect(reason(judge, { verdict: 'ok', complete: false })).toBe('the check is incomplete');
     expect(reason(checkNamed('simulate', 'raft').judge, { verdict: 'incomplete', failure: null })).toBe('the verdict is incomplete');
     expect(judge.failureOf({ code: 70, stdout: '', stderr: 'out of memory\nat ...' })?.reason).toBe('exit code 70: out of memory');
   });
 
-  it('an Apalache check fails unless its verdict, bound and property match the manifest', () => {
+  it('the nightly run fails an Apalache check whose result differs from the expected result in manifest.json', () => {
     const [step, bug] = [checkNamed('apalache', 'paxos/step').judge, checkNamed('apalache', 'paxos/step_bug').judge];
     expect(reason(step, { verdict: 'ok', complete: true, bound: 1 })).toBeUndefined();
     expect(reason(step, { verdict: 'ok', complete: true, bound: 0 })).toBe('0 of 1 steps were checked');

@@ -48,7 +48,7 @@ it.each([
   ['cjs', 'program.cjs'],
   ['esm', 'program.mjs'],
 ] as const)(
-  "a user's minified bundle (%s) can run a cluster member and the store, and says that Lua scripts need the installed package",
+  "a user's program can still run a cluster member and the key-value store after it is bundled and minified (format %s)",
   async (format, file) => {
     writeFileSync(join(scratch, file), await bundled(SERVERS, { platform: 'node', format, minify: true }));
     const [port] = await new Ports().any(1);

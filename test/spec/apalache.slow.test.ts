@@ -96,7 +96,7 @@ describe('an inductive invariant', () => {
   const modules = [...new Set(all.filter((run) => run.args.inv.includes('IndInv')).map((run) => run.module))];
 
   it.each(modules)(
-    'the manifest checks the inductive invariant of module %s: base case, inductive step, safety, and a variant that must fail',
+    'manifest.json lists Apalache runs for both the base case and the inductive step of the invariant in module %s',
     (module) => {
       const runs = all.filter((run) => run.module === module);
       const steps = ({ args }: ApalacheEntry): boolean => args.init !== 'Init' && args.length === 1;

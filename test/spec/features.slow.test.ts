@@ -22,7 +22,7 @@ describe.each(all.map((coverage) => [coverage.title, coverage] as const))('%s', 
   });
 });
 
-it('the coverage check reports a setting or server configuration that no model covers', async () => {
+it('a Raft setting such as preVote is reported as untested if no TLA+ model turns it on', async () => {
   const sources = raftFeatures.sources.map((source) => ({
     ...source,
     binding: { ...source.binding, models: source.binding.models.slice(0, 1) },

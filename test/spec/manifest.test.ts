@@ -43,7 +43,7 @@ describe.each(folders)('spec/%s', (folder) => {
     for (const model of models) expect(files).toContain(`${model.module}.tla`);
   });
 
-  it('`lockstep check spec/` covers exactly the small models of the manifest', () => {
+  it('`lockstep check spec/` selects exactly the models that manifest.json marks with the size "small"', () => {
     const found = modelsBelow(join(root, folder), '.');
     const checked = found.models.filter(({ mark }) => mark === undefined).map(({ config }) => config);
     expect(checked).toEqual(models.flatMap(({ size, config }) => (size === 'small' ? [config] : [])).sort());

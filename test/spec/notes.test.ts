@@ -71,7 +71,7 @@ describe('the commands of docs/notes', () => {
 describe('the helpers of this file', () => {
   const page = 'npm run lockstep -- check spec/a/A.tla --config spec/a/A.cfg  # exit 12: no\nnpm run lockstep -- conform a # yes';
 
-  it('commands are extracted from a page with their documented exit codes', () => {
+  it('the parser for pages in docs/notes extracts each lockstep command with the exit code that the page gives for it', () => {
     expect(commands(page)).toEqual([
       { argv: ['check', 'spec/a/A.tla', '--config', 'spec/a/A.cfg'], exit: 12 },
       { argv: ['conform', 'a'], exit: undefined },

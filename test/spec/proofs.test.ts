@@ -11,24 +11,24 @@ describe('the proofs', () => {
     for (const [name, text] of modules) expect(/\b(OMITTED|AXIOM)\b/.test(text), name).toBe(false);
   });
 
-  it('only SetFacts states a lemma outside the modules that tlapm checks', () => {
+  it('every TLA+ lemma that the proofs can use is in a module that the TLAPS prover checks, except those in SetFacts.tla', () => {
     const withLemmas = [...modules].filter(([, text]) => /\b(LEMMA|THEOREM|COROLLARY|PROPOSITION)\b/.test(text)).map(([name]) => name);
     expect(withLemmas.toSorted()).toEqual([...proofs.keys(), 'SetFacts'].toSorted());
   });
 
-  it('SetFacts states exactly the lemmas that SetFacts_proofs proves', () => {
+  it('SetFacts.tla states exactly the lemmas that SetFacts_proofs.tla proves', () => {
     const body = (name: string) => modules.get(name)?.split(/^EXTENDS .*/m)[1];
     expect(body('SetFacts')).toContain('LEMMA');
     expect(body('SetFacts')).toBe(body('SetFacts_proofs')?.replace(/^(<1>| {2}BY).*\n/gm, ''));
   });
 
-  it("every protocol's proof is also run with a guard removed from its specification", () => {
+  it("each protocol's TLAPS proof has a negative control, in which a guard is removed from the specification", () => {
     const ofProtocols = [...proofs].filter(([, path]) => !path.startsWith('consensus')).map(([name]) => name);
     expect(Object.keys(REMOVALS).toSorted()).toEqual(ofProtocols.toSorted());
     for (const [whole, ...removals] of runs.values()) for (const run of removals) expect(run.modules).not.toEqual(whole?.modules);
   });
 
-  it('an unknown name of a proof is rejected with the known names', () => {
+  it('asking to run a proof that does not exist gives an error that lists the existing proofs', () => {
     expect(() => runsOf('Paxos')).toThrow(/no proof Paxos\. .*Paxos_proofs/);
   });
 });
@@ -46,7 +46,7 @@ describe('the verdict on a run of tlapm', () => {
     ['a removed guard passes if a step is unproved', 'unproved', 10, FAILED, true],
     ['a removed guard fails if the lemma is still proved', 'unproved', 0, PROVED, false],
     ['a removed guard fails if it causes a syntax error', 'unproved', 3, 'tlapm ending abnormally', false],
-  ] as const)('%s', (_, expected, exitCode, output, passes) => {
+  ] as const)('when `npm run proofs` judges the exit code and output of the TLAPS prover, %s', (_, expected, exitCode, output, passes) => {
     expect(summaryIfExpected(expected, exitCode, output) !== undefined).toBe(passes);
   });
 });

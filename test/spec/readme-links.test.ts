@@ -87,7 +87,7 @@ describe('links to lines', () => {
   const files: Readonly<Record<string, string>> = { 'A.tla': tla, '../a.ts': ts };
   const broken = (readme: string): readonly string[] => relink(readme, (path) => files[path]).broken;
 
-  it("the target line of a README's source link is found from the definition’s name and the quoted text", () => {
+  it('the README link checker finds the line number of a quoted piece of code within the definition that the link names', () => {
     expect(lineOf('A.tla', tla, 'Vote', 'a[i] = 1')).toBe(4);
     expect(lineOf('A.tla', tla, 'Vote', 'c')).toBe(5);
     expect(lineOf('A.tla', tla, 'Next', 'c')).toBe(8);
@@ -102,7 +102,7 @@ describe('links to lines', () => {
     expect(broken(readme)).toEqual([]);
   });
 
-  it('a link is reported as broken if its quoted text is missing or ambiguous', () => {
+  it('a README link that quotes source code is reported as broken if the quote matches no line or several lines', () => {
     expect(broken('`Vote` [`a[i] = 2`](A.tla#L4)')).toEqual(['Vote in A.tla has no line with `a[i] = 2`']);
     expect(broken('`Vote` [`/\\`](A.tla#L4)')).toEqual(['Vote in A.tla has more than one line with `/\\`']);
     expect(broken('`Voted` [`c`](A.tla#L4)')).toEqual(['A.tla does not define Voted']);

@@ -13,7 +13,7 @@ const lists = folders.flatMap((folder) =>
 );
 
 it.each(lists)(
-  'every mutant in the survivors file of the specification %s/%s is still produced by the mutant generator',
+  'the list of accepted undetected mutants of the specification %s/%s names no mutant that no longer exists',
   async (folder, module) => {
     const entry = modelsOf(folder).find((one) => one.module === `MC${module}` && one.result === 'ok');
     assert(entry !== undefined);

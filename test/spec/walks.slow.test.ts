@@ -35,7 +35,7 @@ describe('random behaviours', () => {
 
 describe('guided behaviours', () => {
   it.each(guidedModels().map((one) => [one.name, one] as const))(
-    'guided simulations of the model %s violate no property',
+    '30 random simulations of the model %s, steered towards rare states, violate no property',
     async (_, guidedModel) => {
       const { spec, config, depth } = guidedModel;
       const { model } = await loadSpec(packageRoot(), spec, { config });

@@ -56,7 +56,7 @@ describe('files that a specification writes', () => {
     expect(folder.read('frame_007.svg')).toContain("<line stroke='red' x1='0' y1='1' x2='2' y2='3'></line></svg>");
   });
 
-  it('constraints and properties write to files as often as in TLC, and in the same order', async () => {
+  it('CSVWrite inside a constraint, invariant or property writes as many lines as it does under TLC', async () => {
     const write = (what: string, file: string): string => `CSVWrite("%s", <<<<${what}>>>>, "${file}.csv")`;
     folder.write({
       'Walk.tla': [

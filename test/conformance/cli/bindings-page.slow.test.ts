@@ -80,7 +80,7 @@ test("the manual's buggy example lock fails with the report that the manual show
   await expect(compare(project(live, FIX))).resolves.toMatchObject({ states: 16, claim: expect.stringContaining('IDENTICAL Proved') });
 });
 
-test('a binding for a class can map one method call to several specification steps, as the manual shows', async () => {
+test("the manual's example lock conforms when one method call is mapped to two specification steps, Release and Acquire", async () => {
   const reports: Edit = ['binding.ts', /^ {2}act: .*\n/m, live.block('// binding.ts, with several steps')];
   const requeues: Edit = [
     'lock.ts',
@@ -115,7 +115,7 @@ test('misspelled action and variable names in a binding produce the error report
   expect((await failure(compare(folder))).trim()).toBe(pure.block('The binding of lock does not fit its specification:').trim());
 });
 
-test("the manual's example binding catches a lock that ignores requests only if it declares the required steps in `owed`", async () => {
+test("the manual's example check catches a lock that ignores requests only if Acquire is declared as a step that the code must take", async () => {
   const requeues: readonly Edit[] = [
     ['binding.ts', /^ {4}actions: \{\n.*?^ {4}\},\n/ms, pure.block('// binding.ts, in refinement')],
     ['binding.ts', "protocol: 'lock',", "protocol: 'lock', relation: 'refines',"],

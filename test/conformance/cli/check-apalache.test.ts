@@ -60,7 +60,7 @@ it.for([
   expect([complete, unchecked]).toEqual([expected === undefined, expected]);
 });
 
-it('assertions count as not checked, because Apalache treats them as guards', async () => {
+it('with Apalache, `check` prints "Not checked: assertions" for a specification that calls Assert', async () => {
   folder.write({ 'Lift.tla': '---- MODULE Lift ----\nEXTENDS TLC\nNext == Assert(FALSE, "stuck")\n====\n' });
   expect((await check('--inv', 'Safe', '--no-deadlock')).out).toMatch(/ Not checked: assertions\.\n$/);
 });
@@ -121,7 +121,7 @@ describe('random behaviours', () => {
   const simulate = (...flags: readonly string[]) =>
     folder.run(['check', 'Lift', '--engine', 'apalache', '--cinit', 'ConstInit', '--simulate', '2', '--depth', '3', ...flags]);
 
-  it('a simulation with Apalache is reported as incomplete, and claims no number of steps as fully checked', async () => {
+  it('the JSON result of a random simulation with Apalache does not claim an exhaustive search to any depth', async () => {
     expect((await simulate()).out).toMatch(/^OK no violation in any state explored\n/);
     expect(JSON.parse((await simulate('--json')).out)).not.toHaveProperty('bound');
     const { complete, unchecked } = JSON.parse((await simulate('--json', '--no-deadlock')).out);

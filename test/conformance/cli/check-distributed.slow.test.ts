@@ -118,7 +118,7 @@ describe('a distributed search', () => {
     expect(ran.code).toBe(0);
   });
 
-  it('a distributed TLC run is reported as incomplete if a worker failed on a batch of states and carried on', async () => {
+  it('a distributed TLC run warns that states may have been missed if a worker hit an error and carried on', async () => {
     expect(await check({ end: REPEATED + SUCCESS })).toMatchObject({ code: 21, out: expect.stringContaining('may have been missed') });
   });
 
@@ -147,14 +147,14 @@ describe('a distributed search', () => {
     await expectReaped(['server']);
   });
 
-  it('an interrupt stops the server and the worker, and the result is incomplete', async () => {
+  it('Ctrl-C during a distributed TLC run stops both the server process and the worker process', async () => {
     pretend({});
     const ran = await folder.run([...small('ok'), ...DISTRIBUTED], { interrupted: () => started('worker') });
     expect(ran).toMatchObject({ code: 21, out: expect.stringContaining('INCOMPLETE interrupted') });
     await expectReaped();
   });
 
-  it('a distributed run stops as incomplete at --time-limit', async () => {
+  it('a distributed TLC run that reaches --time-limit stops and exits with code 21', async () => {
     const ran = await check({}, '--time-limit', '1');
     expect(ran).toMatchObject({ code: 21, out: expect.stringContaining('INCOMPLETE the time limit of 1 s is reached') });
   });

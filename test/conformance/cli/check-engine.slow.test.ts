@@ -185,7 +185,7 @@ describe('a report', () => {
 });
 
 describe('runs that end without a verdict', () => {
-  it('truncated TLC output is an engine error with exit code 255', async () => {
+  it("`check --engine tlc` exits with code 255 if TLC's output breaks off before the end", async () => {
     pretend(['@!@!@STARTMSG 2193:0 @!@!@', 'All is well.', '@!@!@ENDMSG 2193 @!@!@'], 0);
     const argv = ['check', join(SPECS, 'MCSmall'), '--config', join(SPECS, 'ok.cfg'), '--engine', 'tlc'];
     const ran = await folder.run(argv);

@@ -94,7 +94,7 @@ describe('a report of TLC', () => {
     });
   });
 
-  it("the report of a violation points to line 1 if the locations of the module's definitions are unknown", async () => {
+  it('a report places a violation at line 1 of the module if the line of the violated invariant is unknown', async () => {
     expect(cases(await reportOf('safety', { wanted: undefined }))).toEqual(['Few: safety', `${states}: undecided`]);
     const failed = (await reportOf('safety', { definitionOf: () => undefined })).findings.find((f) => f.verdict === 'failed');
     if (failed?.verdict !== 'failed') throw new Error('nothing failed');

@@ -134,13 +134,13 @@ describe('lockstep check FOLDER', () => {
     expect(JSON.parse(folder.read('r.sarif')).runs[0].results).toMatchObject([{ ruleId: matching(/safety/), codeFlows: [{}] }]);
   });
 
-  it('a vacuous invariant is a warning, or a failure with --fail-on-vacuity', async () => {
+  it('checking a folder warns of a vacuously true invariant, and fails on it only with --fail-on-vacuity', async () => {
     folder.write({ 'M.cfg': config('', 'INVARIANT Idle') });
     expect(await folder.run(['check', '.'])).toMatchObject({ code: 0, out: matching(/^Warning M.cfg: M.tla:\d+: Idle: .*1 warning\)/ms) });
     expect(await check('--fail-on-vacuity')).toEqual([21, { 'M.cfg': matching(/^vacuous: Idle: /) }]);
   });
 
-  it('checking a folder reports an endless model as incomplete at the time limit, at the memory limit or on an interrupt', async () => {
+  it('checking a folder gives up on an infinite model with exit code 21 at the time limit, at the memory limit or on Ctrl-C', async () => {
     folder.write({ 'A.cfg': config('', 'NEXT Endless') });
     rmSync(join(folder.path, 'M.cfg'));
     expect(await check('--time-limit', '1')).toEqual([21, { 'A.cfg': matching(/^incomplete: stopped at the time limit of 1 s/) }]);
@@ -151,7 +151,7 @@ describe('lockstep check FOLDER', () => {
     expect([code, lastLine(out)]).toEqual([21, matching(/^Interrupted: 0 of 2 .*; 2 incomplete/)]);
   });
 
-  it('lockstep merge combines the results of --shard runs, and fails if a shard is missing or saw other .cfg files', async () => {
+  it('`lockstep merge` combines the results of `check --shard` runs only if all shards ran, and on the same .cfg files', async () => {
     folder.write({ 'M_bug.cfg': config('holds') });
     const shard = async (i: number): Promise<number> => (await folder.run(['check', '.', '--shard', `${i}/3`])).code;
     expect([await shard(1), await shard(3)]).toEqual([0, 0]);
@@ -190,13 +190,10 @@ describe('lockstep check SPEC.tla', () => {
     ['violates Small', true, /^As the configuration expects: violates Small$/m],
     ['holds', false, /^Not as the configuration expects: expected "holds", but found "violates Small"$/m],
     ['violate Small', null, /^Warning: M.cfg:1:4: .*did you mean violates/m],
-  ])(
-    'checking one file says whether the verdict matches the comment "expect: %s", but keeps the verdict\'s exit code',
-    async (comment, met, line) => {
-      folder.write({ 'M.cfg': config(comment) });
-      expect(await folder.run(['check', 'M'])).toMatchObject({ code: 12, out: matching(line) });
-      expect(JSON.parse((await folder.run(['check', 'M', '--json'])).out).expected).toMatchObject({ met });
-      expect((await folder.run(['check', 'M', '--constant', 'N=2'])).out).not.toMatch(/expect/);
-    },
-  );
+  ])('`check` says whether its result matches the comment "expect: %s" in the .cfg file', async (comment, met, line) => {
+    folder.write({ 'M.cfg': config(comment) });
+    expect(await folder.run(['check', 'M'])).toMatchObject({ code: 12, out: matching(line) });
+    expect(JSON.parse((await folder.run(['check', 'M', '--json'])).out).expected).toMatchObject({ met });
+    expect((await folder.run(['check', 'M', '--constant', 'N=2'])).out).not.toMatch(/expect/);
+  });
 });

@@ -28,7 +28,7 @@ it('a --rare action is still taken sometimes while other actions are enabled', a
   expect(walks.some((name) => folder.read(name).includes('Crash'))).toBe(true);
 });
 
-it('--rare warns of an unknown action, and needs --simulate and the embedded engine', async () => {
+it('`check` explains a misuse of --rare, such as a misspelled action name or a missing --simulate', async () => {
   expect((await simulate('--rare', 'Crash,Crush')).err).toContain('--rare names Crush, which module Climb does not define');
   expect((await folder.run(['check', 'Climb.tla', '--rare', 'Crash'])).err).toContain('--rare needs --simulate');
   expect((await simulate('--rare', 'Crash', '--engine', 'tlc')).err).toContain('--rare works only with the embedded engine');

@@ -89,7 +89,7 @@ describe('text output', () => {
     expect(out).toMatch(/Warning 1 action never taken: Never\./);
   });
 
-  it('check warns if no fair behaviour exists, and if an EXCEPT is outside the domain', async () => {
+  it('`check` says that a liveness property is not proved if the CONSTRAINT excludes every fair behaviour', async () => {
     const body =
       "Init == x = 0\nNext == x' = x + 1\nSpec == Init /\\ [][Next]_x /\\ WF_x(Next)\nAgain == []<>(x = 0)\nFew == [<<x>> EXCEPT ![2] = 1][1] < 4\n";
     folder.write(spec('S', body, 'SPECIFICATION Spec\nPROPERTY Again\nCONSTRAINT Few\n'));
@@ -100,7 +100,7 @@ describe('text output', () => {
     expect(err).toMatch(/^Warning: S\.tla:\d+:\d+: EXCEPT changes nothing here, as 2 is not in the domain$/m);
   });
 
-  it('the last line lists the constants, overrides and constraints that bound the model', async () => {
+  it('the last line that `check` prints lists the constant values and constraints from the .cfg file', async () => {
     folder.write(
       spec(
         'M',

@@ -41,7 +41,7 @@ describe('check', () => {
     expect((await check('--fail-on-vacuity', '--config', 'Tested.cfg')).code).toBe(0);
   });
 
-  it('--fail-on-vacuity fails if a constraint leaves no fair behaviour', async () => {
+  it('`check --fail-on-vacuity` fails if a liveness property holds only because the CONSTRAINT excludes every fair behaviour', async () => {
     const { code, out } = await check('--fail-on-vacuity', '--config', 'Cut.cfg');
     expect(code).toBe(21);
     expect(out).toContain('Error Light.tla:12:1: Again: no fair behaviour stays within the constraint');
@@ -75,7 +75,7 @@ describe('check', () => {
     },
   );
 
-  it('with --simulate, check gives only the vacuity warnings that need no full search, such as for a constant invariant', async () => {
+  it('a random simulation warns of an invariant that is constant, but gives no vacuity warning that needs an exhaustive search', async () => {
     const { out } = await check('--simulate', '2', '--inv', 'Never,Same', '--json');
     expect(JSON.parse(out).vacuity).toMatchObject([{ kind: 'constant', property: 'Same' }]);
     const refused = await check('--simulate', '2', '--fail-on-vacuity');

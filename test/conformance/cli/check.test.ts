@@ -71,7 +71,7 @@ describe('a verdict', () => {
     },
   );
 
-  it('the verdict is incomplete at --max-states or --max-depth', async () => {
+  it('`check` exits with code 21 instead of passing if --max-states or --max-depth cuts the search short', async () => {
     folder.write(spec('M', "Init == x = 0\nNext == x' = x + 1"));
     const states = await folder.run(['check', 'M.tla', '--max-states', '10']);
     expect(states.code).toBe(21);
@@ -82,7 +82,7 @@ describe('a verdict', () => {
     expect(JSON.parse(depth.out)).toMatchObject({ verdict: 'incomplete', complete: false, depth: 5 });
   });
 
-  it('the verdict is incomplete if there is no initial state or the configuration is empty', async () => {
+  it('`check` exits with code 21 instead of passing if no state satisfies Init or the .cfg file is empty', async () => {
     folder.write({ ...spec('Empty', "Init == x = 0 /\\ x = 1\nNext == x' = x"), ...spec('None', "Init == x = 0\nNext == x' = x", '\n') });
     const empty = await folder.run(['check', 'Empty.tla']);
     expect(empty.code).toBe(21);
@@ -247,12 +247,15 @@ describe('models that need a single thread', () => {
     ['RandomElement(0..1)', ['--simulate', '3'], 'one thread runs the behaviours, because the specification makes random choices'],
     ['TLCGet("distinct")', ['--simulate', '3'], 'one thread runs the behaviours, because the specification uses registers'],
     ['TLCGet("level")', ['--simulate', '3'], undefined],
-  ])('check warns if the specification forces one thread despite --workers (expression %s, options %j)', async (value, argv, why) => {
-    folder.write(spec('M', `Init == x = 0\nNext == x' = x % 2 \\/ x' = ${value} % 2`));
-    const { err } = await folder.run(['check', 'M.tla', '--workers', '2', ...argv]);
-    if (why === undefined) expect(err).not.toContain('Warning');
-    else expect(err).toMatch(new RegExp(`^Warning: --workers.* no effect: ${why}`));
-  });
+  ])(
+    '`check` warns that --workers has no effect only if an expression needs a single thread (expression %s, options %j)',
+    async (value, argv, why) => {
+      folder.write(spec('M', `Init == x = 0\nNext == x' = x % 2 \\/ x' = ${value} % 2`));
+      const { err } = await folder.run(['check', 'M.tla', '--workers', '2', ...argv]);
+      if (why === undefined) expect(err).not.toContain('Warning');
+      else expect(err).toMatch(new RegExp(`^Warning: --workers.* no effect: ${why}`));
+    },
+  );
 });
 
 describe('module lookup', () => {
@@ -378,7 +381,7 @@ describe('Ctrl-C', () => {
     expect(JSON.parse(ran.out).distinct).toBeGreaterThan(0);
   });
 
-  it('check prepares an "interrupted" result to print if the search does not stop in time after Ctrl-C', async () => {
+  it('`check` keeps an "interrupted" message ready, to be printed if the search hangs after Ctrl-C', async () => {
     folder.write(endless);
     const json = await folder.run(['check', 'M.tla', '--json'], { interrupted: () => true });
     expect(json.lastWords?.exitCode).toBe(21);
@@ -443,7 +446,7 @@ describe('progress', () => {
   });
 });
 
-it('--audit sets how many states the interpreter rechecks, and check prints that number', async () => {
+it('`check --audit all` double-checks every state with a second evaluator, while the default double-checks only a sample', async () => {
   folder.write(spec('M', "Init == x = 0\nNext == x' = (x + 1) % 500", 'INIT Init\nNEXT Next\n'));
   const out = async (...flags: readonly string[]) => (await folder.run(['check', 'M.tla', ...flags])).out;
   expect(JSON.parse(await out('--json')).audit.states).toBeLessThan(300);

@@ -71,7 +71,7 @@ Next == Len(log) < 3 /\\ \\E e \\in {[seen |-> {1}], [left |-> 1]} : log' = Appe
     expect(folder.list()).toEqual(['Net.cfg', 'Net.tla', 'net.ts']);
   });
 
-  it('--check fails on a stale and on a missing file, and writes nothing', async () => {
+  it('`codegen --check` fails if the generated TypeScript file is outdated or missing', async () => {
     const missing = await folder.run(['codegen', 'Net.tla', '--out', 'net.ts', '--check']);
     expect(missing.code).toBe(20);
     expect(missing.err).toMatch(/^net\.ts does not exist\nTo update it: lockstep codegen Net\.tla --out net\.ts\n$/);
@@ -132,7 +132,7 @@ describe('lockstep codegen --engine apalache', () => {
     expect(calls().map(({ args }) => [args[0], args.includes('--features=no-rows')])).toEqual([['typecheck', true]]);
   });
 
-  it('--check passes on a fresh file, and fails after Apalache infers a different type', async () => {
+  it('`codegen --check` fails if Apalache now infers a different type than the generated file has', async () => {
     playApalache(folder.path, { typecheck });
     const argv = ['codegen', 'Net', '--engine', 'apalache', '--next', 'Next', '--out', 'net.ts'];
     expect((await folder.run(argv)).code).toBe(0);

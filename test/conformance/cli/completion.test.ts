@@ -49,7 +49,7 @@ describe('completion candidates', () => {
     for (const word of not) expect(found).not.toContain(word);
   });
 
-  it('every entry of the completion table refers to an existing argument or option', async () => {
+  it('every argument or option for which shell completion suggests values exists in the CLI', async () => {
     const program = new Command();
     const nothing = (): void => {};
     const io = {

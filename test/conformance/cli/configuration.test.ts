@@ -53,7 +53,7 @@ describe('without a configuration', () => {
     );
   });
 
-  it('without a configuration, suggests a command that works once its constants are filled in', async () => {
+  it("without a .cfg file, `check` suggests a command line that works once the user fills in the constants' values", async () => {
     const ran = await folder.run(['check', 'M.tla', '--quiet']);
     expect([ran.code, ran.out]).toEqual([1, '']);
     const [, command = ''] = /\n {2}lockstep (.*)\n$/.exec(ran.err) ?? [];
@@ -86,7 +86,7 @@ INVARIANT TypeOK
 `;
   beforeEach(() => folder.write({ 'M.cfg': config }));
 
-  it('a command-line option overrides only its own section of the .cfg file', async () => {
+  it('an option such as --invariant replaces the matching entry of the .cfg file and keeps the other entries', async () => {
     expect(await claim()).toMatch(/Small does not hold/);
     expect(await claim('--invariant', 'TypeOK')).toMatch(/: invariant TypeOK; no deadlock\. Bounds: N = 3, S = \{a\}\. Audited/);
     expect(await claim('--constant', 'N=1')).toMatch(/in all 2 reachable states.*: invariants TypeOK, Small; no deadlock/);
@@ -94,7 +94,7 @@ INVARIANT TypeOK
     expect(await claim('--constant', 'N=1', '--spec', 'Spec', '--property', 'Live')).toMatch(/: invariants TypeOK, Small; property Live;/);
   });
 
-  it('--constant can replace a substitution with a value, and a value with a substitution', async () => {
+  it('--constant overrides a constant of the .cfg file, whether it is written as `N = 1` or as `N <- Three`', async () => {
     folder.write({ 'M.tla': module.replace('====', 'Three == 3\n===='), 'M.cfg': config.replace('N = 3', 'N <- Three') });
     expect(await claim('--constant', 'N=1')).toMatch(/in all 2 reachable states.* Bounds: S = \{a\}, N = 1\. Audited/);
     expect(await claim('--constant', 'S <- Three', '--inv', 'TypeOK')).toMatch(/Bounds: N <- Three, S <- Three\. Audited/);

@@ -110,7 +110,7 @@ describe('conforming code', () => {
     });
   });
 
-  test("conform's last line says that code and specification take the same steps, in how many states and for which constants", async () => {
+  test('when the code matches the specification, `conform` ends with a line that gives the number of states compared', async () => {
     const { code, out } = await folder.run(['conform', write()]);
     expect(code).toBe(0);
     expect(out).toContain('count/default  identical       5           11      3');
@@ -148,7 +148,7 @@ describe('conforming code', () => {
 });
 
 describe('divergent code', () => {
-  test('when code and specification diverge, conform shows the path, the difference, the source lines and a trace to replay', async () => {
+  test('when the code and the specification reach different states, `conform` prints the shortest sequence of steps that leads there', async () => {
     const binding = write(WRONG);
     const { code, out } = await folder.run(['conform', binding, '--trace-out', 'd.itf.json']);
     expect(code).toBe(20);
@@ -170,7 +170,7 @@ describe('divergent code', () => {
     expect(mended.code).toBe(0);
   });
 
-  test('--json describes a divergence, whose trace goes to a temporary folder by default', async () => {
+  test('when the code and the specification reach different states, `conform --json` names the step and the variable that differs', async () => {
     const { code, document } = await json([write(WRONG)]);
     const divergence = document.models[0]?.divergence;
     try {
@@ -192,20 +192,20 @@ describe('divergent code', () => {
 });
 
 describe('incomplete runs', () => {
-  test('conform reports "incomplete" when it reaches --max-states', async () => {
+  test('`conform` exits with code 21 instead of passing if --max-states cuts the comparison of code and specification short', async () => {
     const { code, document } = await json([write(), '--max-states', '2']);
     expect(code).toBe(21);
     expect(document).toMatchObject({ verdict: 'incomplete', message: 'count/default: the limit of 2 states was reached' });
     expect(document.models[0]?.complete).toBe(false);
   });
 
-  test('conform reports "incomplete" if the model has no steps', async () => {
+  test('`conform` exits with code 21 instead of passing if no action is ever enabled, because no step was compared', async () => {
     const { code, document } = await json([write(), '--model', 'still']);
     expect(code).toBe(21);
     expect(document.models[0]).toMatchObject({ verdict: 'incomplete', message: 'no step was compared' });
   });
 
-  test('conform reports "incomplete" if one of the specification\'s actions was never taken', async () => {
+  test("`conform` exits with code 21 instead of passing if one of the specification's actions was never taken", async () => {
     const file = write();
     folder.write({ 'Count.tla': SPEC.replace('n > 0', 'n > 99') });
     folder.write({ [`code${runs}.mjs`]: CODE.replace('s.n > 0', 's.n > 99') });
@@ -215,7 +215,7 @@ describe('incomplete runs', () => {
     expect(out).toContain('INCOMPLETE Not proved: never taken, so not compared: count: Down;');
   });
 
-  test('conform reports "incomplete" after an interrupt', async () => {
+  test('`conform` exits with code 21 instead of passing if Ctrl-C interrupts it', async () => {
     let asked = 0;
     const interrupted = (): boolean => ++asked > 1;
     const { code, out, lastWords } = await folder.run(['conform', write(), '--mode', 'simulate', '--walks', '100', '--json'], {
@@ -301,7 +301,7 @@ describe('replay', () => {
     expect(out + err).not.toMatch(/\n\s+at /);
   });
 
-  test('replaying a trace that has one state and no steps gives the verdict "incomplete"', async () => {
+  test('replaying a trace with only an initial state does not pass, because no step was compared', async () => {
     const file = write();
     folder.write({ 'one.itf.json': '{"vars":["n"],"states":[{"n":0}]}' });
     const { code, out } = await folder.run(['conform', file, '--traces', 'one.itf.json']);
@@ -348,7 +348,7 @@ describe('wrong usage', () => {
     expect([code, document.verdict]).toEqual([1, 'error']);
   });
 
-  test('check --simulate rejects incompatible options and an unusable --trace-out', async () => {
+  test('`check` explains invalid simulation options, such as --depth without --simulate', async () => {
     write();
     folder.write({ file: '' });
     const err = async (...argv: readonly string[]): Promise<string> => (await folder.run(['check', 'Count.tla', ...argv])).err;

@@ -93,7 +93,7 @@ Next == Up \\/ Back \\/ Lost`;
     expect([ran.code, ran.out]).toEqual([21, expect.stringContaining('there is no action')]);
   });
 
-  it('a violation keeps its exit code under --require-coverage', async () => {
+  it('an invariant violation exits with its usual code 12, even if --require-coverage is not met either', async () => {
     folder.write(spec('M', `${ONE_SIDED}\nSmall == x < 2`, `${CONFIG}INVARIANT Small\n`));
     expect((await folder.run(['check', 'M.tla', '--require-coverage'])).code).toBe(12);
   });
@@ -169,7 +169,7 @@ describe('conform', () => {
     ]);
   });
 
-  it('--require-decisive fails if a guard is never the only false guard of its action', async () => {
+  it('`conform --require-decisive` fails on a redundant guard, which is false only when another guard of its action is false too', async () => {
     const { code, out } = await run('--require-decisive', '--coverage');
     expect(code).toBe(21);
     expect(out).toMatch(/Max > 0 +3 +2 {2}never the only false guard\n/);
@@ -178,7 +178,7 @@ describe('conform', () => {
     expect((await run('--require-decisive')).code).toBe(0);
   });
 
-  it('conform marks a guard that is never false, and fails only with --require-coverage', async () => {
+  it('a guard that is true in every state makes `conform` fail only with --require-coverage', async () => {
     const { code, out } = await run('--coverage', '--model', 'two');
     expect(code).toBe(0);
     expect(out).toMatch(/Count\.tla:6:7 +Max > 0 +3 +0 {2}never false\n/);
@@ -186,7 +186,7 @@ describe('conform', () => {
     expect((await run('--require-coverage', '--model', 'two')).code).toBe(21);
   });
 
-  it('conform counts coverage in random walks, and reports none without --coverage', async () => {
+  it('`conform --mode simulate --coverage` includes the coverage of its random runs in the JSON output', async () => {
     const walked = await run('--coverage', '--mode', 'simulate', '--walks', '3', '--seed', '1', '--json', '--model', 'two');
     expect(JSON.parse(walked.out).coverage[0].full).toBe(false);
     const plain = await run('--json', '--model', 'two');
@@ -214,7 +214,7 @@ describe('the coverage of a protocol', () => {
 test.each([
   ['Base.tla:2:1', true],
   ['Other.tla:2:1', false],
-])("a branch counts as covered by another model's action only if both use the same definition (defined at %s)", (at, full) => {
+])('an action taken in one model counts as covered in another model only if both share its definition (defined at %s)', (at, full) => {
   const guard = { at: 'Base.tla:2:1', text: 'x > 0', kind: 'guard', true: 1, false: 1 } as const;
   const call = { at: 'More.tla:5:1', text: 'Down(i)', fired: 0 };
   const caller = { name: 'Rest', fired: 1, guards: [{ ...guard, via: [call.at] }], alternatives: [call] };

@@ -46,7 +46,7 @@ describe('lockstep crosscheck', () => {
     expect(err).toContain('apalache is not available: it is not installed');
   });
 
-  it('crosscheck reports "incomplete" if only one model checker is installed', async () => {
+  it('`crosscheck` does not pass if only one model checker is installed, because there is nothing to compare', async () => {
     there({ embedded: {} });
     const { code, out } = await folder.run(['crosscheck', 'S.tla']);
     expect(code).toBe(21);
@@ -119,7 +119,7 @@ describe('lockstep crosscheck', () => {
     expect(lastLine(second.out)).toContain('apalache apalache-1 (0 of 1 model within 8 steps)');
   });
 
-  it('an interrupted run prints the models compared so far, even if it is stopped by force', async () => {
+  it('after Ctrl-C, `crosscheck` prints the results of the models that it has compared so far', async () => {
     let asked = 0;
     there({
       embedded: {},
@@ -144,7 +144,7 @@ describe('lockstep crosscheck', () => {
     });
   });
 
-  it('the run does not pass if --engines names a missing or unknown engine', async () => {
+  it('`crosscheck` does not pass if --engines names a model checker that is unknown or not installed', async () => {
     there({ embedded: {}, tlc: {} });
     const both = ['crosscheck', 'S.tla', '--engines'];
     expect((await folder.run([...both, 'embedded,tlc'])).code).toBe(0);
@@ -211,7 +211,7 @@ describe('lockstep crosscheck', () => {
     expect((await names('all', '--shard', '1/10')).length).toBeGreaterThan(10);
   });
 
-  it('crosscheck repeats the Apalache runs listed in manifest.json, and fails if a verdict differs from the one stored there', async () => {
+  it('`crosscheck` fails if Apalache finds no violation in a run for which manifest.json expects a violation', async () => {
     const asked: Question[] = [];
     const lying =
       (lie: boolean) =>

@@ -37,12 +37,12 @@ describe('lockstep engines', () => {
     });
   });
 
-  it('install rejects --from without a tool name, and an unknown tool', async () => {
+  it('`lockstep engines install` exits with code 1 if the tool is unknown, or if --from is given without a tool name', async () => {
     expect(await folder.run(['engines', 'install', '--from', 'x'])).toMatchObject({ code: 1, err: expect.stringContaining('name it') });
     expect(await folder.run(['engines', 'install', 'spin'])).toMatchObject({ code: 1, err: expect.stringContaining('tlc, apalache, all') });
   });
 
-  it('doctor lists missing engines and exits with 0', async () => {
+  it('`lockstep engines doctor` lists Java, TLC and Apalache as missing if they are not installed, and still exits with 0', async () => {
     const { code, out } = await folder.run(['engines', 'doctor']);
     expect(code).toBe(0);
     expect(out).toContain('TLC: missing\n  without it: ');

@@ -51,7 +51,7 @@ describe('choice of thread', () => {
     expect(placeFor(line === '' ? [] : line.split(' '), ROOM)).toBe(expected);
   });
 
-  it('check goes straight to a worker thread if the heap limit is low', () => {
+  it("`check` starts in a worker thread instead of the main thread if Node's memory limit is only 256 MB", () => {
     expect(placeFor(['check', 'A.tla'], 2 ** 28)).toBe('thread');
   });
 });
@@ -72,7 +72,7 @@ describe('a command in the main thread', () => {
   });
 
   it.each(['Endless', 'Deep'])(
-    "a check that exceeds the main thread's time or stack limit prints nothing and asks to be rerun in a worker (model %s)",
+    'a model check that is too slow or recurses too deeply for the main thread gives up silently, so a worker can rerun it (model %s)',
     async (name) => {
       expect(await tried(['check', name], 100)).toEqual({ ended: { written: 0 }, said: [] });
     },
@@ -100,7 +100,7 @@ it("within(ms, f) throws a timeout error if f loops forever, and otherwise passe
   ).toThrow(new RangeError('its own'));
 });
 
-it("a check whose module overflows the parser's stack in the main thread prints nothing and asks to be rerun in a worker", async () => {
+it('checking a module with 20,000 nested parentheses gives up silently in the main thread, so a worker thread can rerun it', async () => {
   writeFileSync(join(place, 'Nested.tla'), `---- MODULE Nested ----\nASSUME ${'('.repeat(20_000)}TRUE${')'.repeat(20_000)}\n====\n`);
   writeFileSync(join(place, 'Nested.cfg'), '');
   const said: string[] = [];

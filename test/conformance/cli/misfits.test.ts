@@ -148,13 +148,13 @@ test('conform reports all mistakes in a binding together, without duplicates', a
   ).toEqual(['variables.waitng', 'actions.Take', 'actions.Release']);
 });
 
-test("if the code takes an action that the specification's Next omits, conform reports a divergence, not a binding error", async () => {
+test('`conform` reports that code and specification disagree if the code takes an action that is missing from Next', async () => {
   folder.write({ 'Short.tla': files['Lock.tla'].replace('MODULE Lock', 'MODULE Short').replace(' \\/ Release(c)', '') });
   const { code, err } = await told(["spec: 'Lock.tla'", "spec: 'Short.tla'"]);
   expect([code, err]).toEqual([EXIT.divergence, '']);
 });
 
-test("conform rejects a binding if Next draws an action's parameter from a set that depends on the state", async () => {
+test("`conform` reports an error if Next takes an action's parameter from a variable, as in `\\E w \\in waiting : Take(w)`", async () => {
   const spec = files['Lock.tla']
     .replace('MODULE Lock', 'MODULE Inner')
     .replace('\\/ Take(c)', '')
@@ -164,7 +164,7 @@ test("conform rejects a binding if Next draws an action's parameter from a set t
   expect(err).toMatch(/actions\.Take: .*a set that depends on the state/);
 });
 
-test('an unknown binding field and an unmapped action that is never enabled are only warnings', async () => {
+test('`conform` only warns of harmless mistakes in the mapping from code to specification, such as the misspelled field `sourse`', async () => {
   const never = 'Object.keys(code).map((type) => ({ type, c }))';
   const { code, err } = await told(
     [never, `[...${never}, { type: 'Steal', c }]`],
@@ -176,7 +176,7 @@ test('an unknown binding field and an unmapped action that is never enabled are 
   expect(code).toBe(EXIT.ok);
 });
 
-test('a binding exported as a plain object gets a hint to use anyBinding', async () => {
+test('if the mapping from code to specification is exported as a plain object, `conform` says to wrap it in anyBinding(...)', async () => {
   expect(await told(['lock = anyBinding({', 'lock = ({'])).toMatchObject({
     code: EXIT.usage,
     err: expect.stringContaining('lock must be wrapped in anyBinding(...)'),

@@ -45,7 +45,7 @@ describe('a substitution', () => {
     expect(err).not.toContain('Inner.tla');
   });
 
-  it('INSTANCE can replace an operator constant with a built-in operator, or with a definition of a parameterized instance', async () => {
+  it('`check` accepts valid substitutions for an operator constant, such as `INSTANCE Inner WITH C <- \\cup`', async () => {
     expect(await instance('CONSTANT C(_, _)', 'INSTANCE Inner WITH C <- \\cup\nASSUME Use = {1, 2}', 'Use == C({1}, {2})')).toMatchObject({
       code: 0,
     });
@@ -86,7 +86,7 @@ describe('a variable without a value', () => {
     },
   );
 
-  it("reading x' before it is set is an error, but testing a part of x' afterwards is allowed", async () => {
+  it("`x' > 0 /\\ x' = 1` is an error, because it reads x' before giving it a value", async () => {
     const early = await check("Init == x = 1\nNext == x' > 0 /\\ x' = 1", STEPS);
     expect(early.out).toContain('x has no value in the next state yet. An earlier conjunct must set it');
     expect(await check("Init == x = <<1>>\nNext == x' = x /\\ x'[1] = 1", STEPS)).toMatchObject({ code: 0 });

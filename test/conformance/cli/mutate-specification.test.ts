@@ -63,7 +63,7 @@ describe('lockstep mutate SPEC.tla', () => {
     expect(code).toBe(22);
   });
 
-  it('mutate passes if the score reaches --min-score, or if the survivors file accepts every surviving mutant', async () => {
+  it('`mutate` passes despite undetected mutants if --min-score is reached or a .survivors.json file lists them all', async () => {
     const { score, mutants } = await json('--kinds', 'assignment');
     expect(score).toBe(40);
     expect((await mutate('--kinds', 'assignment', '--min-score', '40')).code).toBe(0);
@@ -76,7 +76,7 @@ describe('lockstep mutate SPEC.tla', () => {
     expect(code).toBe(0);
   });
 
-  it('merged shards give the same verdicts as a single run', async () => {
+  it('a mutation run that is split with --shard and then merged gives each mutant the same result as an unsplit run', async () => {
     const whole = await json('--kinds', 'comparison');
     for (const shard of ['1/2', '2/2']) await mutate('--kinds', 'comparison', '--shard', shard);
     const merged = await folder.run(['merge', '--json']);
@@ -107,7 +107,7 @@ describe('lockstep mutate SPEC.tla', () => {
     expect(code).toBe(21);
   });
 
-  it('the result is incomplete after an interrupt or if there are no mutants', async () => {
+  it('`mutate` exits with code 21 instead of passing if it is interrupted or generates no mutants', async () => {
     const interrupted = await folder.run(['mutate', 'Lease.tla', '--min-score', '0'], { interrupted: () => true });
     expect([interrupted.code, interrupted.out]).toEqual([21, expect.stringContaining('The run was interrupted.')]);
     expect((await mutate('--kinds', 'fairness', '--min-score', '0')).code).toBe(21);
@@ -145,7 +145,7 @@ describe('lockstep mutate PROTOCOL --specification', () => {
     });
   });
 
-  it('mutating a built-in protocol rejects --no-deadlock unless --specification is given', async () => {
+  it('`mutate paxos` rejects --no-deadlock, because it mutates code and that option applies only to mutating a specification', async () => {
     expect((await folder.run(['mutate', 'paxos', '--no-deadlock'])).err).toMatch(/--no-deadlock applies only to a specification/);
   });
 });

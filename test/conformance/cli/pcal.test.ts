@@ -101,7 +101,7 @@ describe('lockstep check', () => {
 });
 
 describe('an algorithm with a misleading translation', () => {
-  it("pcal, check and tlc warn when a defined operator reads a variable's old value", async () => {
+  it('a PlusCal step that assigns x and then uses a `define` operator that reads x gets a warning that it sees the old value', async () => {
     folder.write({ 'Count.tla': count('x := 1; await Now = 0;').replace('begin', 'define Now == x end define; begin') });
     folder.write({ 'Root.tla': '---- MODULE Root ----\nVARIABLES pc, x\nINSTANCE Count\n====\n', 'Root.cfg': 'SPECIFICATION Spec\n' });
     const warning = 'Count.tla:6:17: Now reads the old value of x';

@@ -59,7 +59,7 @@ describe('on a terminal', () => {
 });
 
 describe('remaining time', () => {
-  it('estimates the remaining time from the recent rate, because runs start slowly', () => {
+  it('the progress line estimates the remaining time from the recent speed, not from the average since the start', () => {
     const left = timeLeft();
     expect(left(0, 0)).toEqual([]);
     expect(left(0, 0.5)).toEqual([]);
@@ -85,7 +85,7 @@ describe('remaining time', () => {
     expect(said.map((text) => text.includes('about 30 s left · 250 distinct states'))).toEqual([true, false]);
   });
 
-  it('a run of several models shows its remaining time only if the state counts of most are known in advance', () => {
+  it('the progress line for two models omits the remaining time if the total number of states of one model is unknown', () => {
     const progress = { states: 50, transitions: 0, depth: 3, queue: 5, seconds: 10 };
     for (const second of [100, undefined]) {
       const board = new Board(

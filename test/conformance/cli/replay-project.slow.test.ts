@@ -75,7 +75,7 @@ describe('replayTests', () => {
     expect(message).toContain('code: src/election.ts:8\n');
   });
 
-  test('a failed replay names the specification line and the code line, even if the state after the wrong step is unreadable', async () => {
+  test("a failed replay names the lines in specification and code, even if the code's faulty state cannot be converted to TLA+ values", async () => {
     change('src/election.ts', GUARD, "if (e.votedFor[server] !== undefined) return { ...e, leaders: ['x'] };");
     change('binding.ts', 'e.leaders.map(t.model)', "e.leaders.map((s) => (s === 'x' ? t.int(Number(s)) : t.model(s)))");
     expect((await outcomes('traces/good'))['traces/good/walk_0_0']).toMatch(/Election\.tla:23: votedFor[\s\S]*code: src\/election\.ts:8\n/);
@@ -88,7 +88,7 @@ describe('replayTests', () => {
     );
   });
 
-  test('replayTests fails on empty folders and unreadable traces, and skips files that are not traces', async () => {
+  test('replayTests defines a failing test for an empty trace folder and for each trace file that cannot be parsed', async () => {
     folder.write({ 'empty/.gitkeep': '', 'traces/good/notes.md': '# Notes\n', 'traces/good/cut.itf.json': '{"vars": [' });
     folder.write({ 'traces/good/all.dot': DOT });
     expect(await outcomes('empty')).toEqual({ empty: expect.stringContaining('There is no trace in the folder empty') });
@@ -103,13 +103,13 @@ describe('replayTests', () => {
 });
 
 describe('a counterexample', () => {
-  test('expectRefusal returns the step of a counterexample that correct code refuses, and the guards that refuse it', async () => {
+  test('given a trace in which a server votes twice, expectRefusal returns the step that the correct code rejects', async () => {
     expect(await expectRefusal(await binding(), TWICE, { config: BUG })).toMatchObject({ ...REFUSAL, line: 23 });
     expect(folder.read('test/counterexample.test.ts')).toContain(`stateNumber: 6,\n    step: '${REFUSAL.step}'`);
   });
 
   test.each([{}, { model: 'default' }])(
-    'expectRefusal finds the refused step of a counterexample without being given its .cfg file (options %j)',
+    "expectRefusal finds the step of a trace that the code rejects, without being told the trace's .cfg file (options %j)",
     async (options) => {
       expect(await expectRefusal(await binding(), TWICE, options)).toMatchObject(REFUSAL);
     },
@@ -118,18 +118,18 @@ describe('a counterexample', () => {
   test.each([
     ['no action', /<\w+\(.*>/g, '<Action line 1, col 1 to line 1, col 2 of module M>'],
     ['no parameter', /\(s\d(,s\d)?\) line/g, ' line'],
-  ])("expectRefusal finds the refused step of a counterexample even if the trace's step labels name %s", async (_, before, after) => {
+  ])("expectRefusal finds the step of a trace that the code rejects, even if the trace's step labels name %s", async (_, before, after) => {
     change(TWICE, before, after);
     expect(await expectRefusal(await binding(), TWICE)).toMatchObject(REFUSAL);
   });
 
-  test('expectRefusal finds the refused step of a counterexample that came from a module with a different Next', async () => {
+  test('expectRefusal finds the step of a trace that the code rejects, even if the trace came from a module with an extra action in Next', async () => {
     change('spec/ElectionBug.tla', /^====/m, 'Loose == Next \\/ \\E s, c \\in Server : VoteAgain(s, c)\n====');
     change(BUG, /NEXT Next([\s\S]*) {4}Vote <- VoteAgain\n/, 'NEXT Loose$1');
     expect(await expectRefusal(await binding(), TWICE, { config: BUG })).toMatchObject(REFUSAL);
   });
 
-  test('expectRefusal quotes the refusing guard in full, even if it spans lines and follows a comment or string with "return"', async () => {
+  test('when a multi-line `if` in the code rejects a step of a trace, expectRefusal quotes the whole statement', async () => {
     const block =
       "// return early\n  const word = 'return )';\n  if (\n    e.votedFor[server] !== undefined && word\n  ) {\n    return undefined;\n  }";
     change('src/election.ts', GUARD, block);
@@ -137,18 +137,18 @@ describe('a counterexample', () => {
     expect(codeGuard).toMatchObject({ line: 11, text: 'if ( e.votedFor[server] !== undefined && word ) { return undefined; }' });
   });
 
-  test('expectRefusal names no guard in the code if the binding, not the code, refuses the step', async () => {
+  test("expectRefusal quotes no guard from the implementation if a step is rejected by the test's glue code instead", async () => {
     change('src/election.ts', GUARD, '');
     change('binding.ts', 'Vote(e, a.s, a.c)', '[Vote(e, a.s, a.c)].find(() => e.votedFor[a.s] === undefined)');
     expect(await expectRefusal(await binding(), TWICE)).toMatchObject({ ...REFUSAL, codeGuard: undefined });
   });
 
-  test('a guard inside a helper definition is reported with the line that uses the helper', async () => {
+  test('when a condition in a TLA+ helper operator rejects a step, expectRefusal gives the lines of both the condition and the call', async () => {
     change('spec/Election.tla', /Vote\(s, c\) ==\n.*/, 'Free(s) == s \\in Server /\\ votedFor[s] = Nobody\nVote(s, c) ==\n    /\\ Free(s)');
     expect((await expectRefusal(await binding(), TWICE)).specGuard).toMatchObject({ line: 22, usedAt: 'spec/Election.tla:24' });
   });
 
-  test("expectRefusal fails on a valid trace, and on code that shares the counterexample's bug", async () => {
+  test('expectRefusal throws if the code does not reject the trace, because the trace is valid or the code is buggy', async () => {
     const right = await binding();
     await expect(expectRefusal(right, 'traces/good/walk_0_0')).rejects.toThrow('was not refused: the code takes all its 4 steps');
     await expect(expectReplay(right, TWICE)).rejects.toThrow('Specification and code both reject Vote(s1, s2) in state 5');
@@ -161,7 +161,7 @@ describe('a counterexample', () => {
   });
 
   test.each([[['replay', TWICE]], [['conform', '--mode', 'replay', '--traces', TWICE]]])(
-    'replaying a counterexample with the command %j prints the guards in specification and code that refuse it',
+    'replaying a trace with a forbidden second vote prints the guards that reject it in specification and code (command %j)',
     async (argv) => {
       const { code, out } = await folder.run([...argv, '--config', BUG]);
       expect(code).toBe(20);
@@ -195,7 +195,7 @@ describe('the model of a trace', () => {
     expect(err).toMatch(/s7 is not a model value of this model: election\/default has Server = \{s1, s2, s3\}\. .*--config/);
   });
 
-  test('if only a *_bug.cfg file fits a trace, replay fails and suggests that file instead of using it', async () => {
+  test('if a trace matches only the constants of a *_bug.cfg file, `replay` fails and suggests passing that file with --config', async () => {
     const made = await behaviourWith('{s1, s2}', 'spec/Two_bug.cfg');
     expect(await folder.run(['replay', made])).toMatchObject({ code: 20, out: expect.stringContaining('add --config spec/Two_bug.cfg') });
   });
@@ -216,14 +216,14 @@ describe('the model of a trace', () => {
 });
 
 describe('the command', () => {
-  test('an unreadable trace makes the replay incomplete', async () => {
+  test('`replay` exits with code 21 instead of passing if the trace folder also contains a .dot state graph, which it cannot replay', async () => {
     folder.write({ 'traces/good/all.dot': DOT });
     const { code, out } = await folder.run(['replay', './binding.ts', 'traces/good', '--json']);
     expect(code).toBe(21);
     expect(JSON.parse(out)).toMatchObject({ verdict: 'incomplete', leftOut: [{ path: 'traces/good/all.dot', holdsTrace: true }] });
   });
 
-  test('replay without traces generates behaviours, and prints the seed to repeat them', async () => {
+  test('given no trace files, `replay` generates random traces and prints the seed that repeats them', async () => {
     const { code, out } = await folder.run(['replay', '--walks', '5', '--trace-out', 'new']);
     expect(code).toBe(0);
     expect(out).toMatch(/Repeat: lockstep replay --walks 5 --trace-out new --seed (\d+)\nIDENTICAL 5 traces from embedded \S+ \(seed \1\)/);

@@ -96,7 +96,7 @@ describe("TLC's trace formats", () => {
     expect((await json('--traces', 't_0_1')).code).toBe(20);
   });
 
-  test('a failed replay shows how the trace differs from the nearest valid step', async () => {
+  test('if a value in a trace was altered, the failed replay prints it next to the value that the action really produces', async () => {
     const [name, change] = CHANGED[2] ?? ['', (text: string) => text];
     folder.write({ 'bad.txt': change(recorded(name)) });
     const { out } = await conform('--traces', 'bad.txt');

@@ -65,7 +65,7 @@ test('the report of a violation shows its trace', async () => {
   expect(shown(html)).toMatch(/1 Step\(.*2 Step\(/);
 });
 
-test('the report of conform says "incomplete" during the run, and shows the result afterwards', async () => {
+test('the HTML report of `conform` says "the run did not end" until the final result replaces it', async () => {
   folder.write({
     ...COUNTER,
     'binding.mjs': `import { readFileSync, writeFileSync } from 'node:fs';

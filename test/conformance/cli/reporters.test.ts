@@ -97,7 +97,7 @@ describe('a check', () => {
     },
   );
 
-  it('no reporter shows a pass after a state limit or missing coverage', async () => {
+  it('JUnit, GitHub and SARIF reports show no pass if `check` stops at --max-states or fails --require-coverage', async () => {
     folder.write(spec('M', counter, OK));
     for (const more of [
       ['--max-states', '2'],
@@ -244,7 +244,7 @@ describe('a conformance run', () => {
     expect(cases(readXml(ran.out))).toEqual(['count/default: passed', 'every action is taken: passed']);
   });
 
-  it('a divergence is reported with its trace and its locations in code and specification', async () => {
+  it('when code and specification disagree, the GitHub annotations of `conform` point to a line in each', async () => {
     const file = bind('(s.x < 3 ? { x: s.x === 1 ? 1 : s.x + 1 } : undefined)');
     const argv = ['conform', file, '--trace-out', 'd.itf.json', '--reporter', 'sarif=a.sarif', '--reporter', 'github'];
     const ran = await folder.run(argv, { colors: true });
@@ -265,7 +265,7 @@ describe('a conformance run', () => {
     expect(result.properties.details).not.toContain('\u001b');
   });
 
-  it("conform's report does not pass if an action was never taken or a limit was reached", async () => {
+  it('the CI reports of `conform` show no pass if an action was never taken or --max-states was reached', async () => {
     const file = bind('(s.x < 3 ? { x: s.x + 1 } : undefined)');
     for (const name of NAMES) {
       expect(passes(name, (await folder.run(['conform', file, '--max-states', '2', '--reporter', name])).out), name).toBe(false);
@@ -327,7 +327,7 @@ describe('errors and interrupts', () => {
     }
   });
 
-  it('reports say "incomplete" during the run, in case the process is killed', async () => {
+  it('while `check` runs, its JUnit file marks the run as unfinished, so a killed process leaves no earlier pass behind', async () => {
     folder.write({ ...spec('M', "Init == x = 0\nNext == x' = x + 1", 'INIT Init\nNEXT Next\n'), 'out.xml': 'passed' });
     let during = '';
     const ran = await folder.run(['check', 'M.tla', '--max-states', '100000', '--reporter', 'github', '--reporter', 'junit=out.xml'], {
@@ -360,7 +360,7 @@ describe('mutants', () => {
     message: 'why',
   });
 
-  it('in a mutation report, a bug passes if it was detected, and a harmless change passes if it was not flagged', () => {
+  it('the report of a mutation run lists an undetected bug, and a false alarm on a harmless change, as failed test cases', () => {
     const reports = [
       report('X1', 'killed'),
       report('X2', 'survived'),
@@ -409,12 +409,12 @@ describe('a report that does not fit the exit code', () => {
   const one: Finding = { suite: 'S', name: 'one', seconds: 0, verdict: 'passed' };
   const of = (...findings: readonly Finding[]): Report => ({ findings, claim: '', command: 'lockstep check' });
 
-  it('a report gets an extra "incomplete" case if all its checks passed but the exit code is not 0', () => {
+  it('if a command exits with a non-zero code although all its checks passed, its CI report marks the run as unfinished', () => {
     expect(end(0, of(one))).toEqual(['one: passed']);
     expect(end(21, of(one))).toEqual(['one: passed', 'the run: incomplete']);
   });
 
-  it('a report in which no check passed or failed is marked incomplete, even with exit code 0', () => {
+  it('if a command exits with 0 but no check passed or failed, its CI report marks the run as unfinished', () => {
     expect(end(0)).toEqual(['the run: incomplete']);
     expect(end(0, of())).toEqual(['the run: incomplete']);
     expect(end(0, of({ suite: 'S', name: 'one', seconds: 0, verdict: 'undecided', message: 'why' }))).toEqual([

@@ -89,7 +89,7 @@ describe('a class', () => {
     expect(out).toContain('\nREFUTED');
   });
 
-  test('review reports UNCHANGED if an edit only affects a class field that the specification does not see', async () => {
+  test('`review` reports unchanged behaviour if an edit adds a class field that maps to no TLA+ variable', async () => {
     const out = await reviewed(
       'binding.ts',
       ['counter.ts', 'await null;', 'this.isUsed = !this.isUsed;'],
@@ -102,7 +102,7 @@ describe('a class', () => {
     expect(out).toContain('\nUNCHANGED');
   });
 
-  test('review reports INCOMPLETE if a class field that the specification does not see grows without bound', async () => {
+  test('`review` says that the code seems to have infinitely many states if an edit adds an unbounded call counter to a class', async () => {
     const out = await reviewed('binding.ts --mutant-seconds 0', ['counter.ts', 'await null;', 'this.calls = (this.calls ?? 0) + 1;']);
     expect(out).toMatch(/Partly compared: Counter\/default: the code seems to have infinitely many states.*\nINCOMPLETE/s);
   });
@@ -130,19 +130,19 @@ describe('a child process', () => {
     ['adapter.cjs', 'x % 3', 'x > 1 ? 0 : x'],
   ];
 
-  test('for code that runs as a child process, review says that it compared only the new version with the specification', async () => {
+  test('if the implementation is an external program, `review` says that only its edited version was compared with the specification', async () => {
     const out = await reviewed('child.json', ...earlier);
     expect(out).toMatch(/^Reset is possible where it was not before, in the specification/);
     expect(out).toMatch(/only its new version was compared with the specification, and no mutants were tried\n\nCHANGED/);
     expect(out).not.toContain('No model runs');
   });
 
-  test('if only code that runs as a child process changed, review reports REFUTED for a bug and INCOMPLETE otherwise', async () => {
+  test('if an edit plants a bug in an implementation that is an external program, `review` reports that it contradicts the specification', async () => {
     expect(await reviewed('child.json', ...earlier.slice(1))).toMatch(/disagree on Reset: only the code takes it.*\nREFUTED/s);
     expect(await reviewed('child.json', ['adapter.cjs', 'x + 1', '1 + x'])).toContain('\nINCOMPLETE');
   });
 
-  test('review does not run child-process code of a revision that is not checked out, and asks to check it out', async () => {
+  test('if the implementation is an external program on another git branch, `review` asks the user to check out that branch', async () => {
     git('checkout', '-b', 'other');
     edit(earlier);
     git('commit', '--all', '--message', 'Reset earlier');

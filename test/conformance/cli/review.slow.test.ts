@@ -51,7 +51,7 @@ describe('a change of the code', () => {
     expect(withoutTime(out)).toBe(shown[0]);
   });
 
-  test('review reports a pure refactoring as unchanged behaviour, and counts the killed mutants of the edited lines', async () => {
+  test('`review` reports unchanged behaviour if an edit only rewrites `count + k > limit` as `limit < k + count`', async () => {
     const { out, code } = await reviewed('src/counter.ts', 's.count + k > limit', 'limit < k + s.count', '--exit-code');
     expect(code).toBe(0);
     expect(out).toMatch(/\d of \d mutants? killed: counter\/default/);
@@ -68,7 +68,7 @@ describe('a change of the code', () => {
     },
   );
 
-  test('the review is incomplete if a model was only partly explored', async () => {
+  test('`review --exit-code` exits with code 21 instead of passing if --max-states cuts the search short', async () => {
     const { out, code } = await reviewed(
       'src/counter.ts',
       's.count + k > limit',
@@ -163,13 +163,13 @@ export function step(limit, s, action) {
     git('commit', '--message', 'Use match');
   });
 
-  test("review attributes an edit in one branch of a match() to that branch's action only, and mutation-tests it", async () => {
+  test('if an edit changes the Add branch of a match() over all actions, `review` lists only Add as affected', async () => {
     const { out } = await reviewed('src/step.ts', 'Add(limit, s, k)', 'Add(+limit, s, k)');
     expect(out).toMatch(/^ {2}step .*: used by Add$/m);
     expect(out).toMatch(/2 of 2 mutants killed/);
   });
 
-  test("review attributes an edit inside an immer update function to that function's action only, and mutation-tests it", async () => {
+  test('if an edit changes the Immer callback of the Remove action, `review` lists Remove as affected, but not Add', async () => {
     const { out } = await reviewed('src/step.ts', 's.count - 1', '-1 + s.count');
     expect(out).toMatch(/^ {2}Remove /m);
     expect(out).not.toMatch(/^ {2}(Add|step) /m);

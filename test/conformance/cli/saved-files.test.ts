@@ -73,14 +73,14 @@ describe('a log', () => {
     expect((await folder.run(['validate', 'p.ndjson', '--spec', 'TraceLamp.tla'])).out).toMatch(/^Note: p\.ndjson:4: /m);
   });
 
-  it('validate notes that it skips a rotated log in the folder', async () => {
+  it('`validate` tells the user that it skips a rotated log file such as q.ndjson.1', async () => {
     folder.write({ 'logs/p.ndjson': LOG, 'logs/q.ndjson.1': header('q'), 'logs/README': '' });
     const { out } = await folder.run(['validate', 'logs', '--spec', 'TraceLamp.tla', '--json']);
     expect(JSON.parse(out).notes).toEqual([expect.stringContaining('q.ndjson.1 is skipped')]);
   });
 
   it.each(['', ',"taken":false', ',"m":{"from":"q"}'])(
-    'validation is incomplete if the log has an action that the specification lacks: %s',
+    '`validate` exits with code 21 instead of passing if a log line names an action that the specification lacks (extra fields: %s)',
     async (more) => {
       expect(await validated(`${LOG}{"action":"Dim"${more}}\n`)).toMatchObject({
         code: 21,

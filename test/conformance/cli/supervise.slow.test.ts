@@ -31,7 +31,7 @@ describe.each(['SIGTERM', 'SIGINT'] as const)('a command that gets %s', (signal)
     expect(await ended).toEqual({ out: 'what there is\n', code: 21, signal: null });
   });
 
-  it('if a command ignores a termination signal, the CLI prints the result that it prepared in advance and exits with 21', async () => {
+  it("if a running command ignores a termination signal, the CLI still prints the command's fallback message and exits with code 21", async () => {
     const { child, ended } = await start('deaf');
     child.kill(signal);
     expect(await ended).toEqual({ out: 'last words\n', code: 21, signal: null });

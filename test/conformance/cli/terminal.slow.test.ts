@@ -49,7 +49,7 @@ describe('live displays', () => {
     expect(terminal.erased.filter((line) => !whole.test(line))).toEqual([]);
   });
 
-  it('an overlong progress line drops its middle fields first, and counts wide characters twice', () => {
+  it('a progress line that is wider than the terminal drops its middle fields first', () => {
     const line = '3/9 done · 1 min left · 模型 starts · b starts · 4 s';
     expect([53, 52, 41, 20, 10, 6].map((columns) => fitted(line, columns))).toEqual([
       line,

@@ -131,7 +131,7 @@ describe('several models', () => {
       70,
       /a\/m was not compared, because the thread exited with code 0/,
     ],
-  ])('conform with several workers fails with the error of the first model %s', async (_, list, code, message) => {
+  ])('when `conform` runs several models in parallel, it fails with the error message of the model %s', async (_, list, code, message) => {
     const ran = await conform(list, ['--workers', '3']);
     expect(ran).toMatchObject({ code, out: '', err: expect.stringMatching(message) });
   });
@@ -186,7 +186,7 @@ describe('a binding that maps one code step to several specification steps', () 
     return { ...binding, open: (use) => use(binding) };
   })()`;
 
-  test('conform says "refines" if a code step maps to several specification steps, and "identical" if steps map one to one', async () => {
+  test('`conform` prints "refines" instead of "identical" if one step of the code stands for two steps of the specification', async () => {
     const list = `short('a'), ${twice('[up, up]')}`;
     const { code, out } = await conform(list, ['--workers', '1', '--verbose']);
     expect(code).toBe(0);
@@ -210,7 +210,7 @@ describe('a binding that maps one code step to several specification steps', () 
     });
   });
 
-  test('conform reports a divergence if a binding maps a code step to too few specification steps', async () => {
+  test('`conform` fails if a code step that adds 2 is mapped to a single specification step that adds 1', async () => {
     const list = `short('a'), ${twice('from.n === 2 ? [up] : [up, up]')}`;
     const { code, out } = await conform(list, ['--workers', '1', '--trace-out', 'd.itf.json']);
     expect(code).toBe(20);
@@ -222,7 +222,7 @@ describe('a binding that maps one code step to several specification steps', () 
     expect(again).toMatchObject({ code: 20, out: expect.stringContaining("The code's Jump(2) is bound to Up") });
   });
 
-  test('replay uses a binding that maps one code step to several specification steps only if --model selects it', async () => {
+  test('a trace that jumps from 0 to 2 passes replay only if --model selects the implementation that takes two increments in one step', async () => {
     const trace = (...states: readonly number[]): string => JSON.stringify({ vars: ['n'], states: states.map((n) => ({ n })) });
     await conform(`short('a'), ${twice('[up, up]')}`, ['--workers', '1']);
     folder.write({ 'one.itf.json': trace(0, 1, 2), 'two.itf.json': trace(0, 2) });
@@ -236,7 +236,7 @@ describe('a binding that maps one code step to several specification steps', () 
 });
 
 describe('many models', () => {
-  test("with many models, conform's last line gives totals, and each model's bounds appear only with --verbose", async () => {
+  test("after comparing five models, `conform` ends with their total state count instead of listing each model's constants", async () => {
     const { code, out } = await conform(['a', 'b', 'c', 'd', 'e'].map((name) => `short('${name}')`).join(', '), ['--workers', '1']);
     expect(code).toBe(0);
     expect(out.trimEnd().split('\n').at(-1)).toBe(

@@ -55,7 +55,7 @@ describe('trace exploration specifications', () => {
     expect(readFileSync(join(folder.path, 'seen/Mine.tla'), 'utf8')).toMatch(/^---- MODULE Mine ----$/m);
   });
 
-  it('lockstep tlc generates no trace-exploration module on success, with -noGenerateSpecTE, or by default with -tool', async () => {
+  it('`lockstep tlc` writes a TLA+ module that reproduces a counterexample only after a violation, and not with -noGenerateSpecTE', async () => {
     expect((await violate('SPECIFICATION Spec')).path).toBe('');
     expect((await violate('SPECIFICATION Spec INVARIANT Low', '-noGenerateSpecTE')).path).toBe('');
     expect((await violate('SPECIFICATION Spec INVARIANT Low', '-tool')).out).not.toContain('Trace exploration');

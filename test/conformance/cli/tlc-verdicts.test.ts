@@ -52,7 +52,7 @@ describe('-continue', () => {
     },
   );
 
-  it('-continue still stops at a deadlock, and succeeds if nothing is violated', async () => {
+  it('`lockstep tlc -continue` still exits with code 11 at a deadlock', async () => {
     expect((await tlc('INIT Init NEXT Stuck INVARIANT NotFour', '-continue')).code).toBe(11);
     expect(await tlc('SPECIFICATION Spec', '-continue')).toMatchObject({ code: 0, out: expect.stringContaining(SUCCESS) });
   });
@@ -62,7 +62,7 @@ describe('tlc2.TLC.stopAfter', () => {
   const soon = '-Dtlc2.TLC.stopAfter=0.05 tlc2.TLC';
 
   it.each(['', '-workers 2', '-continue', '-dfid 99'])(
-    'TLC\'s stopAfter time limit ends an endless search, which is reported as incomplete (options "%s")',
+    'when the time limit -Dtlc2.TLC.stopAfter ends an infinite search, `lockstep tlc` prints no success message (options "%s")',
     async (more) => {
       const { code, out } = await tlc('INIT Init NEXT Endless', `${soon} ${more}`);
       expect([code, out.includes(SUCCESS)]).toEqual([0, false]);
@@ -82,7 +82,7 @@ describe('tlc2.TLC.stopAfter', () => {
 });
 
 describe('checks in the configuration', () => {
-  it('postconditions and properties are checked in early-exit, -dfid, parallel and simulated runs', async () => {
+  it('`lockstep tlc` still checks a POSTCONDITION if the specification ends the search early, or if the search is depth-first', async () => {
     expect((await tlc('INIT Init NEXT Quit POSTCONDITION Never', '')).code).toBe(10);
     expect((await tlc('SPECIFICATION Spec POSTCONDITION Never', '-dfid 9')).code).toBe(10);
     expect((await tlc('SPECIFICATION Spec POSTCONDITION Deep', '-workers 2')).code).toBe(0);
@@ -123,7 +123,7 @@ describe('an option', () => {
     expect(await tlc('SPECIFICATION Spec', line)).toMatchObject({ code: 1, out: expect.stringContaining(why) });
   });
 
-  it('Java -D properties and -messagesAsErrors affect the exit code of lockstep tlc as they do in TLC', async () => {
+  it("`lockstep tlc` obeys TLC's Java system properties, such as the property that turns warnings into errors", async () => {
     expect((await tlc('SPECIFICATION Spec POSTCONDITION Given', '-Dsize=small -Dsize=large tlc2.TLC')).code).toBe(0);
     expect((await tlc('SPECIFICATION Spec', '-Dtlc2.output.MP.warning2error=true tlc2.TLC -view')).code).toBe(255);
     expect((await tlc('SPECIFICATION Spec SYMMETRY Never', '-Dtlc2.tool.impl.ModelConfig.nosymmetry=true tlc2.TLC')).code).toBe(0);
@@ -205,7 +205,7 @@ INIT Init NEXT Next VIEW View PROPERTY Stops
     },
   );
 
-  it('lockstep tlc rejects a .tla file as --config if it has no embedded configuration', async () => {
+  it('`check` rejects a .tla file given as --config if the file has no `---- CONFIG` section', async () => {
     folder.write(spec('Clock', CLOCK));
     const { code, err } = await folder.run(['check', 'Clock.tla', '--config', 'Clock.tla']);
     expect([code, err]).toEqual([1, expect.stringContaining('no line ---- CONFIG Clock ----')]);

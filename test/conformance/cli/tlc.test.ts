@@ -151,7 +151,7 @@ describe('lockstep tlc', () => {
     expect(violated.states.map(({ text }) => text.trim().split('\n').length)).toEqual([2, 1, 2, 4]);
   });
 
-  it('lockstep tlc prints an infinite behaviour in full, even with -difftrace', async () => {
+  it('`lockstep tlc` prints a liveness counterexample with all variables, even if -difftrace asks for only the changed variables', async () => {
     const states = async (...more: readonly string[]) => read((await tlc('-tool', ...more, '-config', 'Shut.cfg', 'Gate.tla')).out).states;
     expect(await states('-difftrace')).toEqual(await states());
   });

@@ -101,7 +101,7 @@ describe('lockstep validate', () => {
     );
   });
 
-  it('validation is incomplete if the log-format module given with --from does not understand a line', async () => {
+  it("`validate` exits with code 21 and quotes the log line if the user's TLA+ module for a custom log format cannot interpret it", async () => {
     const { code, out } = await folder.run(['validate', '--from', 'TraceTalk.tla', 'talk/odd.ndjson']);
     expect(code).toBe(21);
     expect(out).toContain('talk/odd.ndjson:5 has the event {"who":3}, which TraceTalk.tla does not understand');
@@ -122,16 +122,19 @@ describe('lockstep validate', () => {
     expect(out + err).toMatch(message);
   });
 
-  it.each(['empty', 'silent'])('the result is incomplete if the logs have no events: %s', async (name) => {
-    const { code, out } = await validate(name);
-    expect({ code, out }).toMatchObject({ code: 21 });
-    expect(out).toContain('INCOMPLETE');
-  });
+  it.each(['empty', 'silent'])(
+    '`validate` exits with code 21 instead of passing if the logs contain no events (case: %s)',
+    async (name) => {
+      const { code, out } = await validate(name);
+      expect({ code, out }).toMatchObject({ code: 21 });
+      expect(out).toContain('INCOMPLETE');
+    },
+  );
 
   it.each([
     ['is missing', 'good/a.ndjson', /a\.ndjson:4 handles a message that no server sent in these logs, but there is no log of b/],
     ['ends early', 'cut', /a\.ndjson:4 handles .* but cut\/b\.ndjson ends before b could have sent it/],
-  ])("validation is incomplete, not failed, if a server received a message and the sender's log %s", async (_, name, message) => {
+  ])("`validate` neither accepts nor rejects the logs if a server received a message and the sender's log %s", async (_, name, message) => {
     const { code, out } = await validate(name);
     expect({ code, out }).toMatchObject({ code: 21, out: expect.stringMatching(message) });
   });

@@ -28,7 +28,7 @@ describe('Redis replies', () => {
 describe('responseOf', () => {
   const set = { type: 'set', key: 'k', value: 'v', when: 'absent' } as const;
 
-  it('the fault tester reads no reply or UNKNOWN as an unknown outcome, CLUSTERDOWN as not executed, and ERR as an error', () => {
+  it('the fault tester tells a write with an unknown outcome (no reply) from a write that was not executed (CLUSTERDOWN)', () => {
     const error = (code: string) => ({ type: 'error', code, message: 'why' }) as const;
     expect(responseOf(set, undefined)).toBe('unknown');
     expect(responseOf(set, error('UNKNOWN'))).toBe('unknown');
@@ -87,7 +87,7 @@ describe('a link between two servers', () => {
     expect(await answer).toMatchObject({ text: 'OK' });
   });
 
-  it('a blocked proxy link loses the pending request if it is reopened with its buffer discarded', async () => {
+  it('a request held up by a simulated partition gets no reply if the fault tester drops the buffered data when it heals the partition', async () => {
     const { links, ask } = await connected();
     links.set(() => 'shut');
     const answer = ask();
