@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { expect, it, vi } from 'vitest';
 import { nodeArgs } from '../../../conformance/support/threads.ts';
 
-it('without LOCKSTEP_BUILT, the CLI and its worker threads run from the TypeScript sources', () => {
+it('the CLI runs a Raft simulation directly from its TypeScript sources if the environment variable LOCKSTEP_BUILT is not set', () => {
   vi.stubEnv('LOCKSTEP_BUILT', undefined);
   const program = nodeArgs(new URL('../../../conformance/cli/main.ts', import.meta.url));
   expect(program.at(-1)).toMatch(/main\.ts$/);

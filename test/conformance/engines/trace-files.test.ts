@@ -56,7 +56,7 @@ test('searching a folder for traces lists each skipped file, why it was skipped,
   ]);
 });
 
-test('the search for trace files reads a file once if it is given twice, and reads a subfolder that is given explicitly', () => {
+test('the search for trace files lists a file only once if both the file and its folder are given as arguments', () => {
   const cwd = folderWith({ 'a.out': TRACE, 'more/b.out': TRACE });
   expect(findTraces(cwd, ['t', './t/a.out', 't/more'])).toEqual({ files: ['t/a.out', 't/more/b.out'], leftOut: [] });
 });

@@ -3,7 +3,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { LOCKSTEP } from '../../processes.ts';
 import { Folder } from '../cli/support.ts';
 
-it('check ends as incomplete, instead of hanging, when a helper thread runs out of memory', () => {
+it('`lockstep check` exits with advice to raise --max-old-space-size, instead of hanging, if a worker thread runs out of memory', () => {
   const folder = new Folder();
   onTestFinished(() => folder.remove());
   folder.write({

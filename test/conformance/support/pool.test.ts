@@ -82,7 +82,7 @@ it('the worker pool reports a process ended by SIGKILL as killed from outside, n
   expect(await endingsOf(['killed'], { processMegabytes: 32 })).toMatchObject([{ k: 'outside' }]);
 });
 
-it('after an interrupt, the worker pool still collects the results of jobs that stop by themselves', async () => {
+it('after an interrupt, the worker pool still returns the results of jobs that notice the interrupt and finish early', async () => {
   const endings = await endingsOf(['until stopped', 'until stopped'], { interrupted: () => true, stopsItself: true });
   expect(endings.map(({ k }) => k)).toEqual(['done', 'done']);
 });

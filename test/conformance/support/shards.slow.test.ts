@@ -23,23 +23,23 @@ async function both(command: readonly string[], machines: number): Promise<reado
 }
 
 describe('merged shards', () => {
-  it('merging the results of conform --shard gives the same result as one run, even with more shards than models', async () => {
+  it('`lockstep conform` on one model gives the same report whether it runs whole or as two shards that are then merged', async () => {
     const [alone, merged] = await both(['conform', 'storage/page-store', '--model', 'small'], 2);
     expect(merged).toEqual(alone);
   });
 
-  it('merging the results of mutate --shard gives the same result as one run', async () => {
+  it('`lockstep mutate` gives the same report whether it runs whole or as two shards that are then merged', async () => {
     const [alone, merged] = await both(['mutate', 'storage/page-store', '--only', 'S10,S11,S12'], 2);
     expect(merged).toEqual(alone);
   });
 
-  it('merging the results of simulate --shard gives the same result as one run', async () => {
+  it('`lockstep simulate` gives the same report whether it runs whole or as two shards that are then merged', async () => {
     const [alone, merged] = await both(['simulate', 'raft', '--seeds', '11', '--steps', '100', '--validate', '0'], 2);
     expect(merged).toEqual(alone);
   });
 });
 
-it('shards take different random walks, which add up to the requested number', async () => {
+it('when 41 random walks are split over two shards, the merged report counts exactly 41 walks', async () => {
   const command = ['conform', 'storage/page-store', '--model', 'small', '--mode', 'simulate', '--walks', '41', '--depth', '60'];
   expect((await folder.run([...command, '--shard', '1/2'])).err).toContain('need the same --seed');
   for (const share of ['1/2', '2/2']) await folder.run([...command, '--seed', '7', '--shard', share]);
@@ -49,7 +49,7 @@ it('shards take different random walks, which add up to the requested number', a
   expect(randomShare(5, 7, { index: 1, count: 2 }).seed).not.toBe(randomShare(5, 7, { index: 2, count: 2 }).seed);
 });
 
-it('merge names the missing shards, and an invalid --shard is rejected', async () => {
+it('`lockstep merge` fails and names shards 1 and 3 as missing if only shard 2 of 3 has run', async () => {
   await folder.run(['conform', 'storage/page-store', '--model', 'small', '--shard', '2/3']);
   const { code, err } = await folder.run(['merge']);
   expect(err).toContain('lacks share 1, 3 of 3 of: lockstep conform storage/page-store --model small');
@@ -58,7 +58,7 @@ it('merge names the missing shards, and an invalid --shard is rejected', async (
   expect((await folder.run(['conform', '--shard', '3/2'])).err).toContain('--shard needs the number of the share');
 });
 
-it('shards partition the items, and merging restores their order', () => {
+it('splitting a list into shards and merging the shards gives back the original list, in order', () => {
   const property = fc.property(fc.nat(20), fc.integer({ min: 1, max: 6 }), (length, count) => {
     const all = Array.from({ length }, (_, i) => i);
     const shards = Array.from({ length: count }, (_, i) => ({ index: i + 1, count }));
@@ -68,7 +68,7 @@ it('shards partition the items, and merging restores their order', () => {
   fc.assert(property, { numRuns: 50 });
 });
 
-it('shards of check --simulate merge into one report', async () => {
+it('`lockstep merge` combines two passing shards of `lockstep check --simulate` into one JUnit report without failures', async () => {
   folder.write({ 'Up.tla': "---- MODULE Up ----\nEXTENDS Naturals\nVARIABLE n\nInit == n = 0\nNext == n' = n + 1\nInv == n < 9\n====\n" });
   folder.write({ 'Up.cfg': 'INIT Init\nNEXT Next\nINVARIANT Inv\n' });
   const command = ['check', 'Up.tla', '--simulate', '3', '--depth', '5', '--seed', '1'];

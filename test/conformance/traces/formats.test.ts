@@ -28,7 +28,7 @@ describe('TLC, as TLA+ text', () => {
     expect(text('stuttering.txt')).toEqual(LASSO.slice(0, 3));
   });
 
-  test('plain output, -tool output and a TLA+ dump give the same counterexample', () => {
+  test("the same counterexample is read from TLC's console output, its machine-readable (-tool) output and its TLA+ trace dump", () => {
     const expected = text('output.txt');
     expect(expected).toHaveLength(10);
     expect(expected[9]).toMatch(/^Learn\(l1,1,v1\) bal = \(p1 :> 1 @@ p2 :> -1\) learned = \(l1 :> v1\)/);
@@ -66,7 +66,7 @@ describe('TLC, as TLA+ text', () => {
     },
   );
 
-  test('the trace parser reads -dfid output without action names, and an unnumbered initial-state violation', () => {
+  test("the trace parser reads a counterexample from TLC's depth-first search (-dfid), which prints no action names", () => {
     expect(text('dfid.txt')).toEqual(unnamed.slice(0, 3));
     expect(text('initial.txt')).toEqual(unnamed.slice(0, 1));
   });
@@ -82,7 +82,7 @@ describe('TLC, as TLA+ text', () => {
     return `TLC2 Version ${banner}\n${printed.join('')}Finished in 1s\n`;
   };
 
-  test('reads -difftrace output of newer TLC versions, which print the second-to-last state as a diff from two states earlier', () => {
+  test("the trace parser recovers the second-to-last state when TLC's -difftrace prints it as changes from two states earlier", () => {
     const states = statesOf(changes('2026.04', 'x=0 y=0 z=0', 'x=1 z=1', 'x=1 y=1', 'x=2 y=1 z=0'));
     expect(states[2]).toBe('Step() x = 1 y = 1 z = 0');
   });
@@ -197,7 +197,7 @@ describe('other JSON', () => {
     expect(values('[{"x":1,"y":2},\n{"x":4,"y":3}]')).toEqual(['1,2', '4,3']);
   });
 
-  test('the trace parser reads a JSON counterexample without its wrapper object', () => {
+  test('TLC\'s JSON trace is read the same with or without its outer {"counterexample": ...} object', () => {
     const whole = recorded('lasso.json.txt');
     expect(values(JSON.stringify(JSON.parse(whole).counterexample))).toEqual(values(whole));
   });
@@ -253,7 +253,7 @@ describe('ITF of other tools', () => {
   const itf = (vars: readonly string[], ...states: readonly object[]): string =>
     JSON.stringify({ vars, params: ['N'], states: states.map((s) => ({ ...s, N: { '#bigint': '3' } })) });
 
-  test("the trace parser drops Apalache's internal variables from ITF, and maps names like p1_OF_P to model values", () => {
+  test("the trace parser drops Apalache's internal variables, such as __InLoop, from a JSON (ITF) trace", () => {
     const heap = new Heap();
     const state = { __InLoop: false, __saved_x: 'p1_OF_P', x: { '#set': ['p1_OF_P', 'q_OF_P', 'v1'] } };
     const trace = only(itf(['__InLoop', '__saved_x', 'x'], state), heap);
@@ -306,7 +306,7 @@ describe('malformed traces', () => {
   });
 
   test.each(['counterexample.json.txt', 'counterexample.tla', 'output.txt', 'output-tool.txt', 'simulation', 'lasso-tlcplain.tla'])(
-    'the trace file %s is rejected when it is cut off at any of 59 positions',
+    'the trace file %s is rejected with a line and column if it is truncated (59 different lengths are tried)',
     (name) => {
       const whole = recorded(name).trimEnd();
       for (let i = 1; i < 60; i++) expect(() => read(whole.slice(0, Math.floor((whole.length * i) / 60)))).toThrow(/^f:\d+:\d+: /);

@@ -42,6 +42,6 @@ test('the column of a parse error in a TLC log counts the prefix that a logger a
   expect(() => read('12:00 State 1: <Initial predicate>\n12:01 x = ?\n')).toThrow(/^f:2:11: /);
 });
 
-test("another program's output in the middle of a state causes an error", () => {
+test('reading a TLC log fails if a line from another program, such as an npm warning, appears in the middle of a state', () => {
   expect(() => read(recorded('lasso.txt').replace('/\\ x = 2\n', 'npm warn deprecated\n$&'))).toThrow(/state 3 lacks x/);
 });

@@ -40,25 +40,25 @@ describe('the audit of a faulty compiler', () => {
     ['invents a step to a violation', { next: "x' = 1 * 0", P: 'x = 0', config: 'INVARIANT P' }],
     ['invents a deadlock', { next: "1 * 0 = x /\\ x' = x" }],
     ['invents a violated temporal property', { P: '[]<>(x = 9 * 0)', config: 'PROPERTY P' }],
-  ])('the audit, which rechecks compiled results with an interpreter, fails if a planted compiler bug %s', (_, parts) => {
+  ])('a model check fails its cross-check against the reference interpreter if a planted compiler bug %s', (_, parts) => {
     expect(checkModel(model(parts)).audit).toBeDefined();
     breakMultiplication();
     expect(() => checkModel(model(parts))).toThrow(AuditFailure);
     expect(checkModel(model(parts), { audit: 'off' }).audit).toBeUndefined();
   });
 
-  it('auditing all states fails if compiled code raises an evaluation error that the interpreter does not', () => {
+  it('cross-checking all states against the reference interpreter catches an evaluation error that only the compiled code raises', () => {
     breakMultiplication();
     expect(() => checkModel(model({ next: "x' = <<0>>[(0 - 1) * (0 - 1)]" }), { audit: 'all' })).toThrow(/interpreter: no error/);
   });
 
-  it('auditing all states catches a compiler bug that hides an invariant violation, even in a state that is never expanded', () => {
+  it('cross-checking all states against the reference interpreter names the state in which a compiler bug hides an invariant violation', () => {
     breakMultiplication();
     const parts = { next: "x' \\in 1 .. 5", P: 'x * 2 < 5', config: 'INVARIANT P' };
     expect(() => checkModel(model(parts), { audit: 'all' })).toThrow(/x = 3/);
   });
 
-  it('the audit of a simulation fails if the compiler hides a violated invariant', () => {
+  it('a simulation fails its cross-check against the reference interpreter if a planted compiler bug hides an invariant violation', () => {
     breakMultiplication();
     expect(() => simulateModel(model({ P: 'x * 2 < 5', config: 'INVARIANT P' }), { runs: 1, depth: 5, seed: 0 })).toThrow(AuditFailure);
   });
@@ -67,23 +67,26 @@ describe('the audit of a faulty compiler', () => {
     ['makes the specification match wrong code', '1 * 2', 'TRUE'],
     ['makes the specification differ from correct code', '(2 * 0) + 1', 'TRUE'],
     ['hides a violated invariant from the runner', '1', 'x * 2 < 2'],
-  ])('expectLockstep fails with "reference interpreter disagree" if a planted compiler bug %s', async (_, next, invariant) => {
-    const folder = new Folder();
-    onTestFinished(() => folder.remove());
-    folder.write(
-      spec('M', `Init == x = 0\nSet == x' = ${next}\nNext == Set\nInv == ${invariant}`, 'INIT Init\nNEXT Next\nINVARIANT Inv\n'),
-    );
-    const actions = () => [{ type: 'Set' }];
-    const binding = liveBinding({
-      spec: 'M.tla',
-      create: () => ({ x: 0 }),
-      actions,
-      act: (s) => Object.assign(s, { x: 1 }),
-      read: (s) => s,
-    });
-    breakMultiplication();
-    await expect(expectLockstep(binding, { root: folder.path })).rejects.toThrow('reference interpreter disagree');
-  });
+  ])(
+    'testing code against a specification fails with "reference interpreter disagree" if a planted bug in the TLA+ compiler %s',
+    async (_, next, invariant) => {
+      const folder = new Folder();
+      onTestFinished(() => folder.remove());
+      folder.write(
+        spec('M', `Init == x = 0\nSet == x' = ${next}\nNext == Set\nInv == ${invariant}`, 'INIT Init\nNEXT Next\nINVARIANT Inv\n'),
+      );
+      const actions = () => [{ type: 'Set' }];
+      const binding = liveBinding({
+        spec: 'M.tla',
+        create: () => ({ x: 0 }),
+        actions,
+        act: (s) => Object.assign(s, { x: 1 }),
+        read: (s) => s,
+      });
+      breakMultiplication();
+      await expect(expectLockstep(binding, { root: folder.path })).rejects.toThrow('reference interpreter disagree');
+    },
+  );
 
   it('when compiled code and interpreter disagree, the error shows the formula, both values and the state', () => {
     breakMultiplication();
@@ -94,7 +97,7 @@ describe('the audit of a faulty compiler', () => {
 describe('the audit of a model with 8,191 states', () => {
   const tree = "IF x < 4095 THEN x' \\in {x + x + 1, x + x + 2} ELSE x' = x";
 
-  it('the audit rechecks fewer than 300 of 8,191 states by default, and all of them with audit: "all"', () => {
+  it("by default, the reference interpreter rechecks fewer than 300 of a model's 8,191 states", () => {
     expect(checkModel(model({ next: tree })).audit?.states).toBeLessThan(300);
     expect(checkModel(model({ next: tree }), { audit: 'all' }).audit).toEqual({ states: 8191, unevaluated: [] });
   });
@@ -102,7 +105,7 @@ describe('the audit of a model with 8,191 states', () => {
   it.each([
     ['an action that fires in one state', `(${tree}) \\/ (x = 7001 /\\ x' = 1 * 2)`],
     ['a level of one state', `IF x = 8190 THEN x' = -1 ELSE IF x = -1 THEN x' = 1 * 2 ELSE ${tree}`],
-  ])('the default audit, which samples states, still catches a compiler bug that only affects %s', (_, next) => {
+  ])('rechecking only a sample of states with the reference interpreter still catches a compiler bug that affects only %s', (_, next) => {
     breakMultiplication();
     expect(() => checkModel(model({ next }))).toThrow(AuditFailure);
   });
@@ -112,21 +115,21 @@ it.each([
   ['TLCGet', { P: 'TLCGet("level") < 9', config: 'INVARIANT P' }],
   ['too much work', { P: '\\E s \\in SUBSET (0 .. 19) : x \\notin s', config: 'INVARIANT P' }],
   ['a temporal property', { P: '[]<>(x = 0)', config: 'PROPERTY P' }],
-])('a property that the auditing interpreter cannot evaluate is reported as not audited (reason: %s)', (reason, parts) => {
+])('a model check lists a property as not cross-checked if the reference interpreter cannot evaluate it (reason: %s)', (reason, parts) => {
   expect(checkModel(model(parts))).toMatchObject({ verdict: 'ok', audit: { states: 4, unevaluated: [{ name: 'P', reason }] } });
 });
 
-it('the audit skips and reports a state whose text would be exponentially long', () => {
+it("the cross-check by the reference interpreter reports skipped states if a variable's value doubles in size at each of 60 steps", () => {
   const { verdict, audit } = checkModel(model({ init: 'x = <<0>>', next: "x' = IF x[1] < 60 THEN <<x[1] + 1, x, x>> ELSE x" }));
   expect([verdict, audit?.unevaluated]).toEqual(['ok', expect.arrayContaining([{ name: 'some states', reason: 'too large a value' }])]);
 });
 
-it('the audit marks a counterexample as confirmed only if the reference interpreter can repeat its steps', () => {
+it('a counterexample is marked as confirmed only if the reference interpreter can replay its steps', () => {
   const confirmed = (next: string) => checkModel(model({ next, P: 'x = 0', config: 'INVARIANT P' })).audit?.confirmed;
   expect([confirmed("x' = 1"), confirmed("x' = RandomElement({1})")]).toEqual([true, false]);
 });
 
-it("turning the audit on does not change a model check's PrintT output or coverage counts", () => {
+it("cross-checking with the reference interpreter does not change a model check's PrintT output or coverage counts", () => {
   const observed = (audit: 'all' | 'off') => {
     const printed: string[] = [];
     const next = "x < 3 /\\ PrintT(x) /\\ x' = x + 1";

@@ -66,8 +66,11 @@ describe('disjuncts that use outer names', () => {
       { heavy },
     );
 
-  it.each([1, 5, 20, 1e9])('verdicts stay the same when disjuncts of size %i or more are compiled as separate functions', (heavy) => {
-    expect(check('Known', heavy)).toMatchObject({ verdict: 'ok', generated: 61, distinct: 16 });
-    expect(check('Wrong', heavy)).toMatchObject({ verdict: 'safety', property: 'Wrong', trace: { states: { length: 2 } } });
-  });
+  it.each([1, 5, 20, 1e9])(
+    'compiling each disjunct of size %i or more as a separate function does not change whether an invariant is found to hold',
+    (heavy) => {
+      expect(check('Known', heavy)).toMatchObject({ verdict: 'ok', generated: 61, distinct: 16 });
+      expect(check('Wrong', heavy)).toMatchObject({ verdict: 'safety', property: 'Wrong', trace: { states: { length: 2 } } });
+    },
+  );
 });

@@ -105,7 +105,7 @@ describe('the models of running servers', () => {
     ['pull-raft', anyBinding(pullRaftStepBinding()), 'MCPullRaft_step'],
     ['multi-paxos', anyBinding(multiPaxosStepBinding()), 'MCMultiPaxos_step'],
   ])(
-    "in the %s model, two states with equal values of an action's guard variables both enable it or both do not",
+    "in the %s model, two states that agree on the variables in an action's guards also agree on whether the action is enabled",
     async (protocol, binding, config) => {
       const { model } = await loadSpec(root, binding.spec, { config: `spec/${protocol}/models/${config}.cfg` });
       const found = binding.open((typed) => withProgram(withoutProperties(model), (program) => answersOf(program, typed)));

@@ -78,7 +78,7 @@ describe('a chain of definitions that each use the previous definition several t
       expect(checkModel(model)).toMatchObject({ verdict: 'ok', generated: 4, distinct: 3 });
   });
 
-  it('a chain of reused definitions in a parameterized instance is checked without exponential work', () => {
+  it('48 definitions that each use the previous definition three times are checked without exponential work inside an INSTANCE', () => {
     const defs = `---- MODULE N ----\nVARIABLE y\n${chain('y', '$ + $ - $ + 1')}\n====\nI(k) == INSTANCE N WITH y <- x + k`;
     expect(checkModel(modelOf({ defs, inv: `\\A k \\in 1..2 : I(k)!top = x + k + ${LENGTH}` })).verdict).toBe('ok');
   });
@@ -155,18 +155,18 @@ describe('large specifications', () => {
 });
 
 describe('long chains of one infix operator', () => {
-  it('in a union of 40 sets, the subexpression selectors !1 and !2 pick the operands as the source groups them', () => {
+  it('with Long == {0} \\cup {1} \\cup ... \\cup {39}, the subexpression Long!1 is 0..38 and Long!2 is {39}', () => {
     const defs = `Long == ${join(40, ' \\cup ', (i) => `{${i}}`)}`;
     expect(checkModel(modelOf({ defs, inv: 'Long!1 = 0..38 /\\ Long!2 = {39} /\\ Long!1!2 = {38}' })).verdict).toBe('ok');
   });
 
-  it('a long operator chain stays left-associative if the configuration replaces the operator', () => {
+  it('if the configuration replaces \\o with subtraction, 1 \\o 1 \\o ... \\o 1 with 40 operands evaluates from the left, to -38', () => {
     const parts = { defs: 'Minus(a, b) == a - b', inv: `(${join(40, ' \\o ', () => '1')}) = -38`, config: 'CONSTANT \\o <- Minus' };
     expect(checkModel(modelOf(parts)).verdict).toBe('ok');
   });
 });
 
-it('adding a key to a GrowingMap returns a new version and leaves all earlier versions unchanged', () => {
+it("adding a key to the compiler's persistent map (GrowingMap) leaves all earlier versions of the map unchanged", () => {
   const versions = [{ map: new GrowingMap<number, number>(), list: new Map<number, number>() }];
   for (let i = 0; i < 300; i++) {
     // Two of three steps extend a version that is not the newest.

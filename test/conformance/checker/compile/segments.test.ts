@@ -32,7 +32,7 @@ it.each([
   expect(verdictOf(formula)).toBe(verdict);
 });
 
-it('removing a message from a set is an evaluation error if its field is a string where the others have a number', () => {
+it('removing [from |-> "1"] from a set of records whose `from` fields are numbers is an evaluation error', () => {
   expect(verdictOf('TRUE', `sent' = sent \\ {Note("1")}`)).toBe('error');
 });
 
@@ -40,7 +40,7 @@ it("the built-in operator BagIn gives the same answer in an action's guard as in
   expect(verdictOf('~BagIn(1, numbers)', "BagIn(1, numbers) /\\ sent' = 0")).toBe('ok');
 });
 
-it('f[k] with a key of the wrong type raises no error if an earlier guard of the action is false', () => {
+it('applying a record to a set, as in f[{}], raises no error if an earlier guard of the action is false', () => {
   const text = String.raw`---- MODULE M ----
 EXTENDS Integers
 VARIABLE f

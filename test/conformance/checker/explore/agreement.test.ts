@@ -21,7 +21,7 @@ Back == x' < x
 Jump == x' = x + 2
 Shown == PrintT(TLCGet("all:named"))`;
 
-  it("the predicates in a configuration's _POSSIBLE section are counted in every generated state and step, even duplicates", () => {
+  it('the checker counts in how many generated states or steps each predicate listed under _POSSIBLE in the .cfg file is true', () => {
     const { result, printed } = check(CYCLE, 'INIT Init\nNEXT Next\n_POSSIBLE Low High Back\nPOSTCONDITION Shown\n');
     expect(result).toMatchObject({ verdict: 'ok', generated: 6, distinct: 3, depth: 3 });
     expect(printed).toEqual(['("s:_possible" :> <<[Low |-> 4, High |-> 1, Back |-> 2]>>)']);
@@ -102,7 +102,7 @@ Both == Next \\/ Up(1)
     ['Able', 'Both', { verdict: 'ok', generated: 25, distinct: 8, depth: 2 }],
     ['Start', 'Same', { verdict: 'error', generated: 2 }],
   ])(
-    'assigning variables through other definitions gives the same verdict and counts as in TLC (INIT %s, NEXT %s)',
+    'variables that are assigned inside helper definitions give the same verdict and state counts as in TLC (INIT %s, NEXT %s)',
     (init, next, expected) => {
       expect(check(MOVES, `INIT ${init}\nNEXT ${next}\nINVARIANT Let\n`).result).toMatchObject(expected);
     },
@@ -194,7 +194,7 @@ Kept == x' = [i \\in Nat |-> i]
 });
 
 describe('duplicate names', () => {
-  it('repeated declarations of a name are merged, even across extended modules', () => {
+  it('a variable that is declared twice, in one module or in two extended modules, is treated as one variable', () => {
     const other = (name: string, body: string): string => `====\n---- MODULE ${name} ----\nEXTENDS Naturals\nVARIABLES x, y\n${body}\n`;
     const body = `EXTENDS Up, Along
 CONSTANTS N, N

@@ -238,19 +238,19 @@ describe('cached searches', () => {
 describe('the cache settings of these tests', () => {
   afterEach(() => void vi.restoreAllMocks());
 
-  it('with the default settings, more than three quarters of the successor states come from the cache', () => {
+  it('a model check with default settings reuses cached results for more than three quarters of the successor states that it generates', () => {
     const emit = vi.spyOn(StepCache.prototype, 'emit');
     const { generated } = outcome({}, {});
     expect(emit.mock.calls.length).toBeLessThan(Number(generated) / 4);
   });
 
-  it('if an action reads too much of the state to be cached whole, its branches are cached separately', () => {
+  it("the cache of successor states stores an action's disjuncts separately if one disjunct reads a whole bag of messages", () => {
     const alternative = vi.spyOn(StepCache.prototype, 'alternative');
     outcome(SPLIT, EAGER);
     expect(alternative.mock.results.some(({ value }) => value !== RUN_ALL)).toBe(true);
   });
 
-  it('the cache of successor states pauses itself after too many misses', () => {
+  it('the cache of successor states is switched off temporarily once it has used up its allowance of cache misses', () => {
     const isPaused = vi.spyOn(Credit.prototype, 'isPaused');
     outcome(SPLIT, SETTINGS['little credit'] ?? {});
     expect(isPaused).toHaveReturnedWith(true);

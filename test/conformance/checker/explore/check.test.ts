@@ -79,7 +79,7 @@ describe('verdicts', () => {
     ).toMatchObject({ verdict: 'assumption', property: 'Odd' });
   });
 
-  it('the verdict is incomplete if the search reaches the state or depth limit', () => {
+  it('a search of an infinite state space that stops at maxStates or maxDepth reports "incomplete" instead of "ok"', () => {
     const spec = "EXTENDS Naturals\nVARIABLE x\nInit == x = 0\nNext == x' = x + 1\n";
     expect(check(spec, 'INIT Init\nNEXT Next\n', { maxStates: 10 })).toMatchObject({ verdict: 'incomplete', complete: false });
     expect(check(spec, 'INIT Init\nNEXT Next\n', { maxDepth: 5 })).toMatchObject({ verdict: 'incomplete', complete: false });
@@ -96,19 +96,19 @@ describe('verdicts', () => {
 });
 
 describe('state counts that match TLC', () => {
-  it("in an action's guard, each value that satisfies \\E and each true disjunct counts as one generated state", () => {
+  it('an action guarded by an \\E with two witnesses and by a disjunction with two true sides counts as four generated states', () => {
     // Two of three values satisfy the guard, and both disjuncts hold for each of them.
     const spec =
       "EXTENDS Naturals\nVARIABLE x\nInit == x = 0\nNext == /\\ \\E y \\in 1..3 : y > 1\n        /\\ (x >= 0 \\/ x < 5)\n        /\\ x' = 0\n";
     expect(check(spec, 'INIT Init\nNEXT Next\n')).toMatchObject({ generated: 5, distinct: 1 });
   });
 
-  it('once all variables are assigned, an existential quantifier generates no extra states', () => {
+  it("x' = 0 /\\ \\E y \\in 1..3 : y > 1 counts as one generated state, although two values of y satisfy it", () => {
     const spec = "EXTENDS Naturals\nVARIABLE x\nInit == x = 0\nNext == /\\ x' = 0\n        /\\ \\E y \\in 1..3 : y > 1\n";
     expect(check(spec, 'INIT Init\nNEXT Next\n')).toMatchObject({ generated: 2, distinct: 1 });
   });
 
-  it('each true disjunct counts as a generated state, even inside a function or recursive operator used as a guard', () => {
+  it('the guard w = 0 \\/ w = 0 counts as two generated states even if it is inside a function or a recursive operator', () => {
     const spec = `EXTENDS Integers
 VARIABLE w
 Init == w = 0
@@ -153,10 +153,13 @@ Stay == UNCHANGED <<s, f, g>>
     ['A(1, {2, 3}) \\/ A(2, {4}) \\/ Bad(3)', 'error', 4, 3],
     ['A(1, {2, 3}) \\/ Bad(2)', 'error', 3, 2],
     ['A(1, {2, 5}) \\/ A(2, {3})', 'error', 3, 2],
-  ])('a search stopped by a deadlock or error reports the depth of the last new state (Next == %s)', (next, verdict, distinct, depth) => {
-    const spec = `EXTENDS Naturals\nVARIABLE n\nInit == n = 1\nA(x, S) == n = x /\\ n' \\in S\nBad(x) == n = x /\\ n' = 1 + "a"\nNext == ${next}\nInv == n # 5 \\/ 1 + "a" = 3\n`;
-    expect(check(spec, 'INIT Init\nNEXT Next\nINVARIANT Inv\n')).toMatchObject({ verdict, distinct, depth });
-  });
+  ])(
+    'a search stopped by a deadlock or error reports the depth of the deepest state that it has found (Next == %s)',
+    (next, verdict, distinct, depth) => {
+      const spec = `EXTENDS Naturals\nVARIABLE n\nInit == n = 1\nA(x, S) == n = x /\\ n' \\in S\nBad(x) == n = x /\\ n' = 1 + "a"\nNext == ${next}\nInv == n # 5 \\/ 1 + "a" = 3\n`;
+      expect(check(spec, 'INIT Init\nNEXT Next\nINVARIANT Inv\n')).toMatchObject({ verdict, distinct, depth });
+    },
+  );
 
   it('if an invariant cannot be evaluated in a state, the trace ends with that state', () => {
     const m = model(`${CYCLE}Inv == x # 2 \\/ 1 + "a" = 3\n`, 'INIT Init\nNEXT Next\nINVARIANT Inv\n');
@@ -169,7 +172,7 @@ Stay == UNCHANGED <<s, f, g>>
     ['[key : 0..1] \\cup {0 - 1}', 'ok'],
     ['[key : 0..k] \\cup [z : 0..k] \\cup {0 - 1}', 'ok'],
     ['[key : 0..k] \\cup ({0 - 1} \\cup [z : 0..k])', 'error'],
-  ])('testing whether a number is in a union with record sets tries the explicitly listed sets first: %s', (set, verdict) => {
+  ])('testing -1 \\in %s, a union of record sets and {-1}, succeeds unless {-1} is inside a parenthesized inner union', (set, verdict) => {
     const spec = `EXTENDS Integers\nVARIABLES c, S, k\nInit == c = 0 - 1 /\\ S = {0 - 1} /\\ k = 1\nNext == UNCHANGED <<c, S, k>>\nInv == c \\in ${set}\n`;
     expect(check(spec, 'INIT Init\nNEXT Next\nINVARIANT Inv\n')).toMatchObject({ verdict });
   });
@@ -208,7 +211,7 @@ Next == /\\ n < 4000
     expect(check(spec, cfg)).toMatchObject({ verdict: 'ok', distinct: 4001 });
   });
 
-  it('checking Paxos gives the same state counts with the optimized and the plain state encoding', () => {
+  it('checking Paxos gives the same state counts whether variables are stored whole or split into their fields', () => {
     const read = (path: string): Source => ({ path, text: readFileSync(path, 'utf8') });
     const folders = ['spec/paxos', 'spec/consensus'].map((f) => join(ROOT, f));
     const find = (name: string): Source | undefined => {
@@ -232,7 +235,7 @@ Next == /\\ n < 4000
 });
 
 it.each(['learned', 'plain'] as const)(
-  'an EXCEPT on a key outside the domain gives one warning per source location (state encoding: %s)',
+  "an EXCEPT on a key outside the function's domain is warned about once, however often it is evaluated (state encoding: %s)",
   (layout) => {
     const spec = `EXTENDS Naturals, Sequences
 VARIABLES r, f, q
@@ -298,7 +301,7 @@ describe('modules and the configuration', () => {
     expect(() => loadModel(other, { path: 'M.cfg', text: '' }, () => undefined)).toThrow(/Cannot find module Fourth/);
   });
 
-  it('the configuration line C <- Op replaces uses of C inside its module, but not a direct reference I!C to an instance', () => {
+  it('with I == INSTANCE Lib, the configuration line Start <- Two does not change the meaning of I!Start', () => {
     const lib = "---- MODULE Lib ----\nEXTENDS Naturals\nVARIABLE x\nStart == x = 0\nInit == Start\nNext == x < 3 /\\ x' = x + 1\n====\n";
     const run = (body: string, cfg: string): CheckResult => {
       const read = (name: string): Source | undefined => (name === 'Lib' ? { path: 'Lib.tla', text: lib } : undefined);
@@ -321,7 +324,7 @@ describe('modules and the configuration', () => {
     expect(checkModel(model)).toMatchObject({ verdict: 'ok', distinct: 3 });
   });
 
-  it('the configuration line C = v overrides uses of C inside its module, but not a direct reference I!C to an instance', () => {
+  it('with I == INSTANCE Lib, the configuration line Low = 9 changes the value of Low but not of I!Low', () => {
     const lib = '---- MODULE Lib ----\nEXTENDS Naturals\nCONSTANT K\nLow == K + 1\nUses == Low * 10\n====\n';
     const run = (body: string, cfg: string): readonly string[] => {
       const printed: string[] = [];
@@ -346,7 +349,7 @@ describe('modules and the configuration', () => {
     // These are ignored with a warning.
     ['Nat = [Naturals]{1}', '<<TRUE, TRUE, 1, 1>>'],
     ['Nix = [Lib]7', '<<TRUE, TRUE, 1, 1>>'],
-  ])('the configuration line "%s" overrides the same definitions of extended modules as in TLC', (line, expected) => {
+  ])('the configuration line "%s", which names a module in brackets, has the same effect as in TLC', (line, expected) => {
     const read = (name: string): Source | undefined =>
       name === 'Lib'
         ? { path: 'Lib.tla', text: '---- MODULE Lib ----\nEXTENDS Naturals\nOwn == 1\nSmall(x) == x \\in Nat\n====\n' }
@@ -397,7 +400,7 @@ describe('modules and the configuration', () => {
     expect(checkModel(m)).toMatchObject({ verdict: 'ok', generated: 61, distinct: 10, depth: 7 });
   });
 
-  it('a configuration can define an operator as a table, in which the first matching row wins', () => {
+  it('a .cfg file can define an operator by listing its results, in lines such as Edge(2, {1}) = 3', () => {
     const body = `EXTENDS Naturals, TLC
 CONSTANT Edge(_, _)
 Low(n) == n
@@ -450,7 +453,7 @@ describe('semantic checks that match SANY', () => {
     expect(read(body)).not.toThrow();
   });
 
-  it('a module may redefine a name that a library module imports', () => {
+  it('a module that extends SequencesExt may define its own Range, although SequencesExt imports an operator of that name', () => {
     const text = '---- MODULE M ----\nEXTENDS SequencesExt, TLC\nRange(f) == 7\nASSUME PrintT(<<Range(1), ToSet(<<2>>)>>)\n====\n';
     const printed: string[] = [];
     const m = loadModel({ path: 'M.tla', text }, { path: 'M.cfg', text: '' }, () => undefined);

@@ -241,7 +241,7 @@ Next == (\E i \in S : A(i) \/ \E j \in 1..2 : B(j)) \/ C`,
     expect(summarizeCoverage(both).full).toBe(true);
   });
 
-  it('coverage counts guards in operator arguments, in recursive definitions and after branches', () => {
+  it('coverage counts how often a guard is true and false even if it is passed as an argument, calls a recursive operator or follows an IF', () => {
     expect(
       seen(String.raw`VARIABLES x, y
 RECURSIVE Below(_)
@@ -274,7 +274,7 @@ describe('decisive guards', () => {
   const deciding = (body: string): readonly string[] =>
     covered(() => model(body)).flatMap((a) => a.guards.map((g) => `${g.text}: ${g.decides}`));
 
-  it('coverage reports for each guard whether it ever blocks a step alone, prevents an error, or is redundant', () => {
+  it('in an action with the guards x < 4 and x < 3, coverage reports that x < 4 is never the only reason why a step is disabled', () => {
     expect(
       deciding(String.raw`VARIABLE x
 Init == x = 0
@@ -289,7 +289,7 @@ Next == Up \/ Pick \/ Back`),
     ).toEqual(['x < 4: never', 'x < 3: alone', 'x \\in 1..2: error', '<<2, 3>>[x] = 3: alone', 'x = 4: alone']);
   });
 
-  it('coverage reports whether a guard ever blocks a step alone, also for disjunctions, primed guards and guards under \\E', () => {
+  it('coverage reports whether a guard is ever the only false guard of its action, even if the guard is primed or inside an \\E', () => {
     expect(
       deciding(String.raw`VARIABLE x
 Init == x = 0
@@ -302,7 +302,7 @@ Next == A \/ (x > 1 /\ x' = 1)`),
     ).toEqual(['x = 0 \\/ x = 1: never', 'd > 1: alone', "x' < 4: never", "x' < 9: never", 'x > 1: alone']);
   });
 
-  it('coverage does not test whether a guard is redundant if the test would run PrintT an extra time', () => {
+  it('searching for redundant guards does not run a PrintT that follows a false guard', () => {
     const printed: string[] = [];
     const noisy = model(String.raw`LOCAL INSTANCE TLC
 VARIABLE x

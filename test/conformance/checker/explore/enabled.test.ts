@@ -139,7 +139,7 @@ describe('ENABLED in an instance that replaces a variable by an expression', () 
     );
   });
 
-  it('a specification refines an instantiated specification with fairness only if it has fairness itself', () => {
+  it("a refinement check against a specification with fairness reports a liveness violation once the implementation's fairness is removed", () => {
     expect(refine('SPECIFICATION Fair\nPROPERTY ISpec\nCHECK_DEADLOCK FALSE\n')).toMatchObject({ verdict: 'ok', distinct: 10 });
     const result = refine('SPECIFICATION Spec\nPROPERTY ISpec\nCHECK_DEADLOCK FALSE\n');
     expect(result).toMatchObject({ verdict: 'liveness', property: 'ISpec', distinct: 10 });

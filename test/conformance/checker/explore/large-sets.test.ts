@@ -49,9 +49,12 @@ it.each([
   ...['Huge', String.raw`Huge \ {{}}`, '[1..3 -> Huge]', String.raw`{s \in Huge : 1 \in s}`, 'SeqOf({0, 1}, 50)', 'kSubset(9, 1..40)'].map(
     (set) => [`RandomSubset(5, ${set})`, `Cardinality(x) = 5 /\\ x \\subseteq ${set}`],
   ),
-])('an expression over a set larger than the set size limit still evaluates if its result is small: %s', (expression, invariant) => {
-  expect(withValue(expression, invariant)).toMatchObject({ verdict: 'ok', message: undefined, distinct: 1 });
-});
+])(
+  "the expression %s evaluates correctly although it uses a set with more elements than the checker's set size limit",
+  (expression, invariant) => {
+    expect(withValue(expression, invariant)).toMatchObject({ verdict: 'ok', message: undefined, distinct: 1 });
+  },
+);
 
 it('the checker can filter a set of more than a million elements within its default limits', () => {
   const diagonal = String.raw`{p \in (1..1001) \X (1..1001) : p[1] = p[2]}`;
@@ -94,7 +97,7 @@ Next == Len(x) < 6 /\ x' = <<1, ${item}>> \o x`,
     expect(refine(0)).toMatchObject({ verdict: 'ok', distinct: 4 });
   });
 
-  it('\\E over a huge set of sequences gives an error with its source location if none of the first elements satisfies it', () => {
+  it('\\E s \\in BoundedSeq({0, 1}, 45) with no witness fails with a "too large" error that gives the source line', () => {
     const { error } = refine(2);
     expect(error?.message).toContain('The union is too large');
     expect(error?.loc).toMatchObject({ source: { path: 'M.tla' }, line: LINE });

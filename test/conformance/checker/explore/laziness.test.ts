@@ -42,7 +42,7 @@ describe('values that cannot be listed', () => {
     ["y' = [a |-> Nat, b |-> 1]", 'A state cannot contain Nat'],
     ["y' = {<<Int, 1>>}", 'A state cannot contain Int'],
     ["y' = SUBSET SUBSET (1..40)", 'has too many elements to count'],
-  ])('assigning an infinite or huge set (%s) is an error only if the rest of the action is true', (action, message) => {
+  ])('the assignment %s of an infinite or huge set is an error, unless a later conjunct disables the action', (action, message) => {
     const states = `VARIABLES x, y\nInit == x = 0 /\\ y = {}\nNext == x' = x + 1 /\\ ${action}`;
     const r = check(states);
     expect(r).toMatchObject({ verdict: 'error', generated: 2, distinct: 1, depth: 1 });
@@ -70,7 +70,7 @@ Inv == Sum[x][6 - x] = 6 /\ Both[1, 2][3] = 24 + 8 * x`,
   });
 });
 
-it('an action that leaves a variable unassigned is an error, and its successor still counts as a generated state', () => {
+it("an action that assigns x' but leaves y' unassigned ends the model check with an error", () => {
   const r = check("VARIABLES x, y\nInit == x = 0 /\\ y \\in 0..1\nNext == \\/ x = 0 /\\ x' = 1\n        \\/ x' = 2 /\\ y' = 2");
   expect(r).toMatchObject({ verdict: 'error', generated: 3, distinct: 2 });
 });

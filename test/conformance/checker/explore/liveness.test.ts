@@ -144,7 +144,7 @@ Back == [](x = 2 => [](x = 2))
 Low == [](x = 2 => [](x < 4 \\/ <>(y = 1)))
 `;
 
-  it('a finite prefix that violates a temporal property stops the search with a safety verdict', () => {
+  it('without fairness, a temporal property that a finite trace already refutes is reported as a safety violation, with no cycle', () => {
     const { result, states } = check(body, 'SPECIFICATION Spec\nPROPERTY Once\nCHECK_DEADLOCK FALSE\n');
     expect(result).toMatchObject({ verdict: 'safety', property: 'Once', generated: 7, distinct: 5, depth: 3 });
     expect(result.trace?.loop).toBeUndefined();
@@ -157,7 +157,7 @@ Low == [](x = 2 => [](x < 4 \\/ <>(y = 1)))
     expect(states).toEqual(['0 0', '1 0', '2 0', '3 0']);
   });
 
-  it('the checker reports both a deadlock and the temporal property that its trace violates, as TLC does', () => {
+  it('if the trace to a deadlock also violates a temporal property, the checker reports both problems, as TLC does', () => {
     const { result } = check(`${body}Low3 == [](x = 1 => [](x < 3))\nUp == Init /\\ [][Inc]_vars\n`, 'SPECIFICATION Up\nPROPERTY Low3\n');
     expect(result).toMatchObject({ verdict: 'deadlock', distinct: 4, besides: { verdict: 'safety', property: 'Low3' } });
     expect(result.besides?.trace?.states).toHaveLength(4);
@@ -175,7 +175,7 @@ Low == [](x = 2 => [](x < 4 \\/ <>(y = 1)))
     expect(states.at(-1)).toBe('4 0');
   });
 
-  it('a violated property of the form \\A x : Spec(x) stops the search with a safety verdict, as in TLC', () => {
+  it('a property of the form \\A n \\in S : Init /\\ [][A(n)]_v /\\ []P(n) that fails is reported as a safety violation, as in TLC', () => {
     const copies = (next: string): string => `EXTENDS Naturals
 VARIABLE count
 Up(limit) == [][count' = count + 1 /\\ count' <= limit]_count
@@ -215,12 +215,15 @@ Low == n < 5
     ['SYMMETRY Perms', 'Still', 'liveness', 6],
     ['VIEW Turn', 'Up', 'ok', 2],
     ['VIEW Turn', 'Back', 'liveness', 2],
-  ])('with states merged by "%s", checking the temporal property %s gives the verdict "%s"', (joined, property, verdict, distinct) => {
-    const { result, states } = check(TURNS, cfg(`${joined}\nPROPERTY ${property}`));
-    // The counts come from the reduced search.
-    expect(result).toMatchObject({ verdict, distinct, complete: true });
-    if (verdict === 'liveness') expect(states.at(-1)).toMatch(/^p[12] 5$/);
-  });
+  ])(
+    'with the line "%s" in the .cfg file, checking the temporal property %s gives the verdict "%s"',
+    (joined, property, verdict, distinct) => {
+      const { result, states } = check(TURNS, cfg(`${joined}\nPROPERTY ${property}`));
+      // The counts come from the reduced search.
+      expect(result).toMatchObject({ verdict, distinct, complete: true });
+      if (verdict === 'liveness') expect(states.at(-1)).toMatch(/^p[12] 5$/);
+    },
+  );
 
   const TALLY = `EXTENDS Naturals
 VARIABLES light, tally
@@ -300,7 +303,7 @@ describe('liveness in a simulation', () => {
     expect(often.trace?.back).toMatchObject({ name: 'Flip' });
   });
 
-  it('a fair behaviour that the depth limit cuts short is not a counterexample', () => {
+  it('a simulation reports no liveness violation just because its depth limit ends a random walk before the goal is reached', () => {
     expect(simulate('Fair', 'Done', 2)).toMatchObject({ verdict: 'ok' });
     expect(simulate('Fair', 'Done')).toMatchObject({ verdict: 'ok' });
   });
@@ -429,7 +432,7 @@ const fairness = fc.uniqueArray(fc.record({ k: fc.constantFrom('weak' as const, 
 });
 
 describe('random graphs and formulas', () => {
-  it('on random graphs and formulas, verdicts match a direct evaluation and counterexamples are valid', () => {
+  it('on random state graphs and temporal formulas, the liveness checker agrees with evaluating the formula directly on behaviours', () => {
     const seen = { ok: 0, liveness: 0, safety: 0 };
     fc.assert(
       fc.property(edges, edges, fairness, formula, (A, B, fair, property) => {

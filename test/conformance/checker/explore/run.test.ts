@@ -44,7 +44,7 @@ ASSUME TLCGet("-Dtlc2.tool.impl.Tool.cdot") = "true"
 const SEARCH_CFG = 'INIT Init\nNEXT Next\nCONSTRAINT Con\nACTION_CONSTRAINT ACon\nINVARIANT Inv\nPROPERTY Prop\n';
 
 describe('TLCGet and TLCSet in a search', () => {
-  it('TLCGet returns the same level, counts and registers as in TLC', () => {
+  it('during a search, TLCGet returns the same depth, state counts and values stored by TLCSet as in TLC', () => {
     const { result, printed } = check(SEARCH, `${SEARCH_CFG}POSTCONDITION Post\n`);
     expect(result).toMatchObject({ verdict: 'ok', generated: 4, distinct: 3, depth: 3, complete: true });
     expect(printed).toEqual([
@@ -86,13 +86,13 @@ describe('TLCGet and TLCSet in a search', () => {
     expect(check(body, 'INIT Init\nNEXT Next\nINVARIANT Inv\nCHECK_DEADLOCK FALSE\n').result).toMatchObject({ verdict: 'ok', distinct: 6 });
   });
 
-  it('TLCSet calls made while the checker samples states beforehand do not affect TLCGet in the real search', () => {
+  it('a counter that Next increments with TLCSet is exactly 3 after a search of three steps', () => {
     const body =
       "EXTENDS TLC, Naturals\nVARIABLE x\nASSUME TLCSet(1, 0)\nInit == x = 0\nNext == x < 3 /\\ x' = x + 1 /\\ TLCSet(1, TLCGet(1) + 1)\nPost == TLCGet(1) = 3\n";
     expect(check(body, 'INIT Init\nNEXT Next\nPOSTCONDITION Post\nCHECK_DEADLOCK FALSE\n').result.verdict).toBe('ok');
   });
 
-  it('a temporal property that reads TLCGet("queue") accepts a log that matches the specification and rejects one that does not', () => {
+  it('a trace-validation property written with TLCGet("queue") is violated only if the recorded log contains an impossible step', () => {
     const trace = `EXTENDS Naturals, Sequences, TLC
 VARIABLES x, l
 CONSTANT Log
@@ -147,7 +147,7 @@ it('PrintT prints an infinite set symbolically', () => {
 });
 
 describe('POSTCONDITION', () => {
-  it('a false postcondition gives the verdict "assumption" and keeps the state counts', () => {
+  it('a false POSTCONDITION is reported by name, with the same verdict as a false ASSUME', () => {
     const { result } = check(SEARCH, `${SEARCH_CFG}POSTCONDITION PostFalse\n`);
     expect(result).toMatchObject({ verdict: 'assumption', property: 'PostFalse', distinct: 3, generated: 4 });
     expect(result.message).toBe('Postcondition PostFalse is false');
@@ -257,7 +257,7 @@ describe('random operators', () => {
     // A constant that the configuration replaces is evaluated at each use.
     ['{RandomElement(1..99999)}', 'safety'],
   ])(
-    'a random constant keeps one value only inside TLCEval: the invariant that %s equals itself gives the verdict "%s"',
+    'with the random definition Drawn == %s and C <- Drawn in the .cfg file, the invariant C = Drawn gives the verdict "%s"',
     (drawn, verdict) => {
       const body = `EXTENDS TLC, Naturals\nCONSTANT C\nVARIABLE x\nDrawn == ${drawn}\nInit == x \\in C\nNext == x' \\in C\nSame == C = Drawn\n`;
       const { result } = check(body, 'INIT Init\nNEXT Next\nINVARIANT Same\nCONSTANT C <- Drawn\n');
@@ -266,7 +266,7 @@ describe('random operators', () => {
     },
   );
 
-  it('a random value in a LET is drawn once and shared by all branches', () => {
+  it('in LET r == RandomElement(S) IN A \\/ B, both disjuncts see the same value of r', () => {
     const body =
       "EXTENDS TLC, Naturals\nVARIABLES x, y\nInit == x = 0 /\\ y = 0\nNext == x = 0 /\\ LET r == RandomElement(1..99999) IN ((x' = r /\\ y' = r) \\/ (x' = r /\\ y' = r + 0))\n";
     expect(check(body, 'INIT Init\nNEXT Next\nCHECK_DEADLOCK FALSE\n').result).toMatchObject({ verdict: 'ok', generated: 3, distinct: 2 });

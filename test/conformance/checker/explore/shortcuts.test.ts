@@ -71,8 +71,9 @@ describe('invariants', () => {
     ['an operator of constants', 'safety', '\\A m \\in msgs : Bits(m.bal, 1) + Bits(m.bal, 2) < 6'],
     ['a quantifier for each message', 'safety', '\\A m \\in msgs : \\E b \\in Ballot : m.bal = b /\\ (m.type = Ask \\/ b < 3)'],
     ['a missing field', 'error', '\\A m \\in msgs : m.was >= 0'],
-  ])('the optimized and the plain state encoding give the same result for an invariant about %s', (_, verdict, definition) =>
-    same(definition, 'INVARIANT', verdict),
+  ])(
+    'checking an invariant about %s gives the same result whether variables are stored whole or split into their fields',
+    (_, verdict, definition) => same(definition, 'INVARIANT', verdict),
   );
 });
 
@@ -83,8 +84,9 @@ describe('action properties', () => {
     ['that fail when their variable is unchanged', 'safety', "[][high' > high]_vars"],
     ['that fail only in some states', 'safety', "[][high' > high \\/ high < 3]_vars"],
     ['of two variables', 'safety', "[][high' = high => \\A a \\in A : bal'[a] # 2]_vars"],
-  ])('the optimized and the plain state encoding give the same result for action properties %s', (_, verdict, definition) =>
-    same(definition, 'PROPERTY', verdict),
+  ])(
+    'checking action properties %s gives the same result whether variables are stored whole or split into their fields',
+    (_, verdict, definition) => same(definition, 'PROPERTY', verdict),
   );
 });
 
@@ -103,9 +105,12 @@ Next == Put \\/ Odd \\/ \\E i \\in 0..6 : Get(i)
     ['lack a field but have another type', 'ok', '[type |-> "n", n |-> 1]'],
     ['cannot be compared, but are of another type', 'ok', '[type |-> "n", to |-> "x", n |-> 1]'],
     ['contain model values', 'ok', '[type |-> "m", to |-> a1, n |-> 1]'],
-  ])('the optimized and the plain state encoding give the same result for a model with messages that %s', (_, verdict, message) => {
-    const learned = run('TRUE', 'INVARIANT', 'learned', odd(message));
-    expect(learned.verdict).toBe(verdict);
-    expect(summary(learned)).toEqual(summary(run('TRUE', 'INVARIANT', 'plain', odd(message))));
-  });
+  ])(
+    'a model check gives the same result whether variables are stored whole or split into their fields, if some messages %s',
+    (_, verdict, message) => {
+      const learned = run('TRUE', 'INVARIANT', 'learned', odd(message));
+      expect(learned.verdict).toBe(verdict);
+      expect(summary(learned)).toEqual(summary(run('TRUE', 'INVARIANT', 'plain', odd(message))));
+    },
+  );
 });

@@ -21,7 +21,7 @@ function labels(result: SimulateResult): readonly string[] {
 }
 
 describe('Random', () => {
-  test('random numbers are evenly distributed', () => {
+  test("the simulator's random number generator spreads 10,000 draws evenly over five values", () => {
     const random = new Random(42);
     const counts = [0, 0, 0, 0, 0];
     for (let i = 0; i < 10_000; i++) {
@@ -36,7 +36,7 @@ describe('Random', () => {
     expect(Array.from({ length: 8 }, () => random.below(100))).toEqual([45, 30, 66, 61, 15, 22, 68, 80]);
   });
 
-  test('the same seed gives the same behaviours, and another seed gives different behaviours', () => {
+  test('two simulations take the same random walks with the same seed, and different walks with different seeds', () => {
     const first = simulate({ keep: true, seed: 9 });
     expect(labels(first)).toEqual(labels(simulate({ keep: true, seed: 9 })));
     expect(labels(first)).not.toEqual(labels(simulate({ keep: true, seed: 10 })));
@@ -60,7 +60,7 @@ Next == x' = x
 });
 
 describe('a run without violation', () => {
-  test('a simulation without a violation is reported as ok but not complete', () => {
+  test('a simulation that finds no violation passes, but does not claim to have explored every state', () => {
     const result = simulate();
     expect(result).toMatchObject({
       verdict: 'ok',

@@ -32,7 +32,7 @@ describe.each([64, 65, 1024, 1025, 4097])('a sequence of %i elements', (n) => {
     expect(search(marking(n), cfg)).toMatchObject(violated);
   });
 
-  it('a state with a very long sequence loses no elements in a simulation or when one successor is computed', () => {
+  it('a variable that holds a very long sequence loses no elements during a random simulation', () => {
     expect(simulateModel(loaded(marking(n), cfg).model, { runs: 1, depth: 5, seed: 1 })).toMatchObject(violated);
     const { model } = loaded(marking(n), cfg);
     const [row = 0] = withProgram(model, (program) => successorsOf(program, initialStatesOf(program)[0] ?? [])[0]?.values ?? []);
@@ -65,23 +65,23 @@ Inv == \A i \in DOMAIN f : f[i] \subseteq {<<0 - i>>} /\ i \in Range30`;
     expect(search(body, `${CFG}INVARIANT Inv`)).toMatchObject({ verdict: 'ok', distinct: 16, generated: 65 });
   });
 
-  it('the state limit stops the enumeration of initial states', () => {
+  it('a search with maxStates stops as soon as it exceeds that limit, even while it is still enumerating 2^18 initial states', () => {
     const body = `${HEAD}\nVARIABLE x\nInit == x \\in [1..18 -> BOOLEAN]\nNext == UNCHANGED x`;
     for (const limit of [5, 2000]) expect(search(body, CFG, limit)).toMatchObject({ verdict: 'incomplete', distinct: limit + 1, depth: 1 });
   });
 
-  it("the state limit stops the enumeration of a single state's successors", () => {
+  it('a search limited to 50 states stops partway through the 300,000 successors of a single state', () => {
     const body = `${HEAD}\nVARIABLE x\nInit == x = 0\nNext == x = 0 /\\ x' \\in 1..300000`;
     expect(search(body, CFG, 50)).toMatchObject({ verdict: 'incomplete', distinct: 52, depth: 2 });
   });
 
-  it('the search is complete if the number of states equals the limit', () => {
+  it('a search limited to 5 states counts as exhaustive if the model has exactly 5 states', () => {
     const body = `${HEAD}\nVARIABLE x\nInit == x \\in 1..5\nNext == UNCHANGED x`;
     expect(search(body, CFG, 5)).toMatchObject({ verdict: 'ok', complete: true });
   });
 });
 
-it('a disk-backed search still gives the full counterexample after a tuple changes length and forces it to restart', () => {
+it('a search that keeps states on disk returns all 3,001 states of a counterexample in which a tuple changes length near the end', () => {
   const body = String.raw`${HEAD}
 VARIABLES n, pair
 Init == n = 0 /\ pair = <<0, 0>>
@@ -91,7 +91,7 @@ Inv == n < 3000`;
   expect(result).toMatchObject({ verdict: 'safety', trace: { states: { length: 3001 } } });
 });
 
-it('initUpTo stops enumerating initial states once it exceeds its limit', () => {
+it('enumerating 30,000 initial states with a limit of 10 stops early and reports that the limit was exceeded', () => {
   const { model } = loaded(`${HEAD}\nVARIABLE x\nInit == \\E i \\in 0..59999 : x = i \\div 2\nNext == UNCHANGED x`, CFG);
   const offered = (limit: number): readonly [boolean, number] => {
     let count = 0;

@@ -118,7 +118,7 @@ describe.each(CASES)('%s', (lines) => {
     },
   );
 
-  it('under SYMMETRY, state counts are the same with and without the fast path for states that were already seen', () => {
+  it('under SYMMETRY, state counts are the same whether or not exact duplicates of a state are detected before permutations are applied', () => {
     const [always, never] = [0, Infinity].map((repeatedStates) => {
       const { verdict, generated, distinct } = checkModel(modelOf(lines, { repeatedStates }));
       return { verdict, generated, distinct };

@@ -96,9 +96,8 @@ describe('vacuity', () => {
       TLCGet("level") = 99 => y = 5
       Assert(x < 9, "too large") \/ TRUE
     `),
-  )(
-    'the checker warns only about those parts of an invariant that hold trivially, such as by a never-true premise: %s',
-    (formula, expected) => expectWarnings('INVARIANT', formula, expected),
+  )('the checker warns about exactly those parts of the invariant %s that are vacuously true, if there are any', (formula, expected) =>
+    expectWarnings('INVARIANT', formula, expected),
   );
 
   it.each(
@@ -142,11 +141,11 @@ describe('vacuity', () => {
       <><<Inc>>_vars
     `),
   )(
-    'the checker warns only about those parts of a temporal property that hold trivially, such as by a never-true premise: %s',
+    'the checker warns about exactly those parts of the temporal property %s that are vacuously true, if there are any',
     (formula, expected) => expectWarnings('PROPERTY', formula, expected),
   );
 
-  it('a premise that is true only outside the CONSTRAINT gives a vacuity warning for a temporal property, not for an invariant', () => {
+  it('P ~> Q is reported as vacuously true if P holds only in states that the CONSTRAINT excludes', () => {
     const body = `${BASE}I == x = 2 => y < 2\nL == x = 2 ~> y = 5\nSafe == Init /\\ [][Next]_vars`;
     const { vacuity } = check(body, 'SPECIFICATION Safe\nINVARIANT I\nPROPERTY L\nCONSTRAINT Low');
     expect(vacuity?.map(({ property }) => property)).toEqual(['L']);
@@ -168,7 +167,7 @@ describe('vacuity', () => {
     expect(summary(checkModel(model, { vacuity: true }))).toEqual(['premise I(6)!Safe v = Top', 'premise I(n)!Live v = Top']);
   });
 
-  it('the checker reports no vacuity after a violation, after an incomplete search, or when the check is off', () => {
+  it('the checker gives no vacuity warnings if the search stops early, at a violation or a depth limit, or if they are turned off', () => {
     const body = `${BASE}P == x = 3 => y < 2`;
     expect(check(body, 'SPECIFICATION Spec\nINVARIANT P Low').vacuity).toBeUndefined();
     expect(check(body, 'SPECIFICATION Spec\nINVARIANT P', { maxDepth: 2 }).vacuity).toBeUndefined();
@@ -186,7 +185,7 @@ describe('vacuity', () => {
     expect(lines[1]).toEqual(lines[0]);
   });
 
-  it('a premise that is true only in a state that SYMMETRY skips gets no vacuity warning', () => {
+  it('an invariant P => Q is not reported as vacuously true if P holds only in a state that SYMMETRY merges with another state', () => {
     const body = String.raw`EXTENDS TLC
 CONSTANTS a, b
 VARIABLE owner
@@ -200,7 +199,7 @@ Nobody == \A p \in Both : {owner} = {p} \ {p} => FALSE`;
     expect(result.vacuity?.map(({ property }) => property)).toEqual(['Nobody']);
   });
 
-  it('the checker reports vacuity as undecided if a property has too many subformulas', () => {
+  it('the checker says that it cannot decide whether an invariant is vacuously true if the invariant expands to 1,024 implications', () => {
     const levels = Array.from({ length: 10 }, (_, i) => `D${i + 1}(n) == D${i}(n) /\\ D${i}(n + 0)`);
     const body = `${BASE}D0(n) == x = n => y < 2\n${levels.join('\n')}\nP == D10(0)`;
     expect(summary(check(body, 'SPECIFICATION Spec\nINVARIANT P'))).toEqual(['undecided']);

@@ -56,7 +56,7 @@ function comparable(text: string): string {
 }
 
 describe('the comparison', () => {
-  it('the comparison with TLC ignores interval notation but detects different values', () => {
+  it("the test helper that compares results with TLC's treats {1, 2} and 1..2 as equal, but not <<1, 2>> and <<2, 1>>", () => {
     expect(comparable('{1, 2}')).toBe(comparable('1..2'));
     expect(comparable('"a b"')).not.toBe(comparable('"ab"'));
     expect(comparable('<<1, 2>>')).not.toBe(comparable('<<2, 1>>'));

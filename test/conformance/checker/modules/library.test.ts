@@ -37,15 +37,18 @@ describe('each module', () => {
 describe('operators that the engine computes or refuses', () => {
   const names = [...NATIVE_DEFINITIONS].flatMap(([module, operators]) => [...operators].map((o) => [module, o] as const));
 
-  it.each(names)("the natively implemented operator %s!%s is also defined in its module's TLA+ source", (module, operator) => {
-    const text = STANDARD_SOURCES.get(module) ?? '';
-    const symbol = operator.replace(/[()|^*+\\]/g, '\\$&');
-    expect(text).toMatch(
-      new RegExp(/\w/.test(operator) && !operator.startsWith('\\') ? `^(?:LOCAL )?${symbol}\\b.*==` : `^\\w+ ${symbol} \\w+ *==`, 'm'),
-    );
-  });
+  it.each(names)(
+    "the library operator %s!%s, which is implemented in TypeScript, is also defined in its module's TLA+ source",
+    (module, operator) => {
+      const text = STANDARD_SOURCES.get(module) ?? '';
+      const symbol = operator.replace(/[()|^*+\\]/g, '\\$&');
+      expect(text).toMatch(
+        new RegExp(/\w/.test(operator) && !operator.startsWith('\\') ? `^(?:LOCAL )?${symbol}\\b.*==` : `^\\w+ ${symbol} \\w+ *==`, 'm'),
+      );
+    },
+  );
 
-  it('every native implementation belongs to a declared operator', () => {
+  it('every TypeScript implementation of a library operator belongs to an operator that a bundled TLA+ module declares', () => {
     const known = new Set(names.map(([module, operator]) => `${module}!${operator}`));
     for (const [module, { operators }] of NATIVE_MODULES) for (const { name } of operators) known.add(`${module}!${name}`);
     expect(Object.keys(NATIVES).filter((key) => !known.has(key))).toEqual([]);
@@ -75,7 +78,7 @@ describe('a module beside the specification', () => {
     expect(evaluateExpression('IsInjective(<<1>>)', { extends: ['Functions'], read }).text).toBe('"mine"');
   });
 
-  it("a user's module cannot override a fully native module such as Naturals", () => {
+  it("a user's own Naturals.tla does not replace the built-in Naturals module", () => {
     const naturals = (name: string): { path: string; text: string } | undefined =>
       name === 'Naturals' ? { path: 'Naturals.tla', text: '---- MODULE Naturals ----\na + b == 0\n====\n' } : undefined;
     expect(evaluateExpression('1 + 1', { extends: ['Naturals'], read: naturals }).text).toBe('2');
@@ -99,7 +102,7 @@ describe('duplicate definitions', () => {
     [[], 'same == 3\nother(x) == x\nINSTANCE One', '3'],
     [[], 'other == 3\nINSTANCE One', 'parse'],
   ])(
-    'a name defined twice takes its first definition or is a parse error (EXTENDS %j, definitions "%s", result %s)',
+    'with EXTENDS %j and the definitions "%s", which define a name twice, the result is %s (a value, or a parse error)',
     (names, definitions, expected) => {
       let answer: string;
       try {

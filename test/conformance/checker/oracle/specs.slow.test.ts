@@ -47,7 +47,7 @@ const ROWS: readonly Row[] = [
 describe('random specifications', () => {
   // Each row has specifications of its own.
   it.each(ROWS.map((row, i) => ({ ...row, seed: SEED + i })))(
-    'the engine agrees with the reference interpreter on random specifications: $name',
+    'the model checker agrees with the reference interpreter on random specifications: $name',
     (row) => {
       const seen: Record<string, number> = {};
       const count = (what: string): void => {

@@ -165,7 +165,7 @@ describe('source locations', () => {
     expect(e.args[0]?.loc).toMatchObject({ col: 7, endCol: 12 });
   });
 
-  it('both names in \\E x, y \\in S share one node for the set', () => {
+  it('in the syntax tree of \\E x, y \\in S : P, the bounds of x and y refer to the same node for S', () => {
     const e = exprOf('\\E x, y \\in S : x = y');
     if (e.k !== 'quant') throw new Error(e.k);
     expect(e.bounds[0]?.set).toBe(e.bounds[1]?.set);

@@ -110,12 +110,12 @@ describe('the source map of a PlusCal translation', () => {
     expect(traced(BRACES.replace('mine[self] # 4', 'mine[self] /= 4'), 'mine[self] /= 4')).toBe('mine # 4');
   });
 
-  it('after an edit to the algorithm, only the edited expressions lose their source location', () => {
+  it('if PlusCal code is edited but not translated again, only the edited expressions can no longer be traced from TLA+ back to PlusCal', () => {
     const text = BRACES.replace('mine # 4', 'mine # 5').replace('v >= n', 'v + 1 >= n');
     expect(['mine[self] # 4', 'a >= (j + 1)', "b' = 6"].map((part) => traced(text, part))).toEqual([undefined, undefined, 'b := 6']);
   });
 
-  it('an expression outside the translation has no PlusCal location', () => {
+  it('a TLA+ definition written after END TRANSLATION is not mapped to any PlusCal source text', () => {
     expect(traced(BRACES.replace('====', 'Inv == a < 77\n===='), 'a < 77')).toBeUndefined();
   });
 

@@ -83,11 +83,14 @@ describe('PlusCal warnings', () => {
       [SET, 'process (p = 1) { l: call set(); goto l }', 'process (q = 2) { l: skip }'],
       /^5: the goto .* label l /,
     ],
-  ])('a warning gives the line of PlusCal code whose translation does not mean what it seems to (case: %s)', (_, lines, expected) => {
-    expect(warnings(lines)).toMatch(expected);
-  });
+  ])(
+    'PlusCal code that would translate to invalid or misleading TLA+ gets a warning with its line number (case: %s)',
+    (_, lines, expected) => {
+      expect(warnings(lines)).toMatch(expected);
+    },
+  );
 
-  it('fairness warnings take the options -wf and -nof into account', () => {
+  it("the warning that a PlusCal procedure's steps are not fair also appears if fairness comes from the translator's -wf option", () => {
     const lines = (fair: string): readonly string[] => ['macro m() { call set() }', SET, `${fair} process (p = 1) { l: m() }`];
     expect(warnings(lines(''), ['-wf'])).toContain('not fair');
     expect([warnings(lines('')), warnings(lines('fair'), ['-nof'])]).toEqual(['', '']);

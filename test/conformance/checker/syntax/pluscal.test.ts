@@ -51,7 +51,7 @@ describe('the translation of PlusCal', () => {
     expect(translated(stale)).toBe(expected);
   });
 
-  it('translating again adds no checksums if the existing translation has none', () => {
+  it('translating PlusCal again adds no checksums to a BEGIN TRANSLATION line that has none', () => {
     const expected = read('Clock.tla').replace(/ \(chksum.*/, '');
     expect(translated(expected)).toBe(expected);
   });
@@ -102,7 +102,7 @@ describe('the configuration of a translation', () => {
     );
   });
 
-  it("updating a configuration replaces the generated lines and keeps the user's lines", () => {
+  it("when the PlusCal translator updates a .cfg file, it replaces the lines that it generated and keeps the user's lines", () => {
     const before = 'SPECIFICATION Old\nPROPERTY Termination\n\\* Add statements after this line.\nINVARIANT Fits\n';
     const after = 'SPECIFICATION Spec\nCONSTANT defaultInitValue = defaultInitValue\n\\* Add statements after this line.\nINVARIANT Fits\n';
     expect(configurationOf(queue, before)).toBe(after);

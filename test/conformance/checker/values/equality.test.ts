@@ -4,7 +4,7 @@ import { Heap, NONE } from '../../../../conformance/checker/values/heap.ts';
 import { anyTree, build, canonical, comparableTrees, elems } from './support.ts';
 
 describe('equality, order and hashes', () => {
-  test('two values have the same id and hash exactly if they are equal', () => {
+  test('two random TLA+ values are interned under the same id exactly if they are equal', () => {
     fc.assert(
       fc.property(comparableTrees, (trees) => {
         const h = new Heap();
@@ -37,7 +37,7 @@ describe('equality, order and hashes', () => {
     );
   });
 
-  test('[S -> T] and S \\X T with an empty S or T are equal to any set with the same elements', () => {
+  test('function sets and products over an empty set compare by their elements, so [{} -> {1}] equals [{} -> Nat]', () => {
     const h = new Heap();
     const set = (...values: readonly number[]): number => {
       const base = h.begin();
@@ -71,7 +71,7 @@ describe('equality, order and hashes', () => {
     );
   });
 
-  test('hashes do not depend on the order in which values and names were created', () => {
+  test('the hash of a TLA+ value does not depend on which other values were created before it', () => {
     fc.assert(
       fc.property(fc.array(anyTree, { minLength: 1, maxLength: 6 }), fc.infiniteStream(fc.nat()), (trees, random) => {
         const one = new Heap();
@@ -124,7 +124,7 @@ describe('TLC order', () => {
     expect(h.toText(build(h, { t: 'set', v: ['c', 'z'].map((v) => ({ t: 'model', v })) }))).toBe('{z, c}');
   });
 
-  test('strings created after sealNames sort last, in alphabetical order', () => {
+  test('once the order of existing strings is frozen, new strings sort after them, alphabetically', () => {
     const h = new Heap();
     h.str('z');
     h.sealNames();

@@ -47,7 +47,7 @@ describe('canonical forms', () => {
     expect(() => h.shape(['a', 'b', 'a'])).toThrow('The field a is given twice');
   });
 
-  test('the value heap stores every 32-bit integer, and reports an overflow beyond that range', () => {
+  test('creating a TLA+ integer outside the signed 32-bit range throws an overflow error', () => {
     const h = new Heap();
     fc.assert(
       fc.property(
@@ -105,7 +105,7 @@ describe('functions', () => {
     );
   });
 
-  test('for a key outside the domain, applyOr returns NONE and EXCEPT changes nothing', () => {
+  test('[f EXCEPT ![k] = v] returns f unchanged if k is not in DOMAIN f', () => {
     const h = new Heap();
     const f = fnOf(h, [[h.int(3), h.int(4)]]);
     expect(h.applyOr(f, h.int(1))).toBe(NONE);
@@ -171,7 +171,7 @@ describe('sequences', () => {
 });
 
 describe('heap growth', () => {
-  test('the heap grows to hold 200,000 sequences and the set of all of them', () => {
+  test('the storage for TLA+ values grows to hold 200,000 sequences without losing any', () => {
     const h = new Heap();
     const ids: number[] = [];
     for (let i = 0; i < 200_000; i++) ids.push(h.append(seqOf(h, h.int(i)), h.int(i + 1)));

@@ -135,7 +135,7 @@ const lazySet: fc.Arbitrary<Lazy> = fc
   });
 
 describe('lazy sets', () => {
-  test('membership, enumeration and cardinality of lazy sets agree with their definitions', () => {
+  test('a set that is stored symbolically has the same members and cardinality as the same set listed element by element', () => {
     fc.assert(
       fc.property(lazySet, (lazy) => {
         const h = new Heap();
@@ -156,7 +156,7 @@ describe('lazy sets', () => {
     );
   });
 
-  test('a lazy set inside another value is enumerated, so that equal values have equal ids', () => {
+  test('a value that contains a symbolically stored set is identical to the value that contains the same set listed element by element', () => {
     fc.assert(
       fc.property(lazySet, (lazy) => {
         const h = new Heap();
@@ -173,7 +173,7 @@ describe('lazy sets', () => {
     );
   });
 
-  test('the value heap tests membership in huge and infinite sets without enumerating them', () => {
+  test('membership in a huge or infinite set, such as Seq(Nat), is decided without enumerating the set', () => {
     const h = new Heap();
     const huge = h.interval(0, 2 ** 31 - 1);
     const functions = h.fcnSet(h.interval(1, 20), h.subsetOf(huge));
@@ -209,7 +209,7 @@ describe('lazy sets', () => {
     expect(h.eq(h.seqSet(h.nat), h.seqSet(h.intSet))).toBe(false);
   });
 
-  test('SUBSET enumerates by size and then lexicographically, and [S -> T] varies the last value fastest', () => {
+  test('SUBSET (1..3) lists its elements by size, and lexicographically within each size', () => {
     const h = new Heap();
     expect(h.toText(h.norm(h.subsetOf(h.interval(1, 3))))).toBe('{{}, {1}, {2}, {3}, {1, 2}, {1, 3}, {2, 3}, {1, 2, 3}}');
     expect(h.toText(h.norm(h.fcnSet(h.interval(1, 2), h.booleanSet)))).toBe(
@@ -217,7 +217,7 @@ describe('lazy sets', () => {
     );
   });
 
-  test('enumerating or counting a huge set is an error, but putting it inside another set is not', () => {
+  test('listing the elements of SUBSET (1..23) fails with a "too large to list" error', () => {
     const h = new Heap();
     const large = h.subsetOf(h.interval(1, 23));
     expect(() => h.norm(large)).toThrow(`The set is too large to list: it has more than ${2 ** 22} elements`);

@@ -47,7 +47,7 @@ function changed(
 }
 
 describe('long sequences as trees', () => {
-  test('after random operations, a tree-backed sequence has the right elements and a canonical id', () => {
+  test('a long sequence that is stored as a tree has the same elements as a JavaScript array after the same random operations', () => {
     fc.assert(
       fc.property(fc.array(fc.nat(3), { maxLength: 300, size: 'max' }), fc.array(change, { maxLength: 12 }), (first, changes) => {
         const heap = treeHeap();
@@ -63,32 +63,35 @@ describe('long sequences as trees', () => {
   });
 
   // At these lengths a tree gets another level, or its last block is full.
-  test.each([32, 72, 520, 4104, 32_776])('equal sequences of about %i elements have the same id, however they were built', (length) => {
-    const around = fc.integer({ min: length - 2, max: length + 2 });
-    const places = fc.array(fc.tuple(fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true }), fc.nat(3)), { maxLength: 6 });
-    const heap = treeHeap();
-    const all = Array.from({ length: length + 60 }, (_, i) => i % 11);
-    const longer = sequence(heap, all);
-    fc.assert(
-      fc.property(around, around, places, (n, m, replaced) => {
-        const items = all.slice(0, m);
-        let s = heap.subSeq(longer, 1, n);
-        for (let i = n; i < m; i++) s = heap.append(s, heap.int(all[i] ?? -1));
-        s = heap.subSeq(s, 1, Math.min(n, m));
-        s = heap.concat(s, sequence(heap, all.slice(n, m)));
-        for (const [part, x] of replaced) {
-          const i = Math.floor(part * m);
-          items[i] = x;
-          s = heap.except(s, heap.int(i + 1), heap.int(x));
-        }
-        expect(s).toBe(sequence(heap, items));
-        for (const i of [0, m >> 1, m - 17, m - 1]) expect(heap.at(s, i + 1)).toBe(heap.int(items[i] ?? -1));
-      }),
-      { numRuns: 25 },
-    );
-  });
+  test.each([32, 72, 520, 4104, 32_776])(
+    'equal sequences of about %i elements are interned as one value, whether built directly or with Append, SubSeq and EXCEPT',
+    (length) => {
+      const around = fc.integer({ min: length - 2, max: length + 2 });
+      const places = fc.array(fc.tuple(fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true }), fc.nat(3)), { maxLength: 6 });
+      const heap = treeHeap();
+      const all = Array.from({ length: length + 60 }, (_, i) => i % 11);
+      const longer = sequence(heap, all);
+      fc.assert(
+        fc.property(around, around, places, (n, m, replaced) => {
+          const items = all.slice(0, m);
+          let s = heap.subSeq(longer, 1, n);
+          for (let i = n; i < m; i++) s = heap.append(s, heap.int(all[i] ?? -1));
+          s = heap.subSeq(s, 1, Math.min(n, m));
+          s = heap.concat(s, sequence(heap, all.slice(n, m)));
+          for (const [part, x] of replaced) {
+            const i = Math.floor(part * m);
+            items[i] = x;
+            s = heap.except(s, heap.int(i + 1), heap.int(x));
+          }
+          expect(s).toBe(sequence(heap, items));
+          for (const i of [0, m >> 1, m - 17, m - 1]) expect(heap.at(s, i + 1)).toBe(heap.int(items[i] ?? -1));
+        }),
+        { numRuns: 25 },
+      );
+    },
+  );
 
-  test('tree-backed sequences sort in the same order as flat sequences', () => {
+  test('two sequences compare in the same order whether they are stored as trees or as arrays', () => {
     const near = fc.tuple(fc.integer({ min: 0, max: 200 }), fc.integer({ min: 30, max: 200 }), fc.nat(2));
     fc.assert(
       fc.property(near, near, (a, b) => {
@@ -102,7 +105,7 @@ describe('long sequences as trees', () => {
     );
   });
 
-  test('a sequence of 30,000 elements can be copied to another heap', () => {
+  test('a sequence of 30,000 elements keeps all its elements when it is serialized and deserialized', () => {
     const [from, to] = [treeHeap(), treeHeap()];
     const items = Array.from({ length: 30_000 }, (_, i) => i % 7);
     const packer = new ValuePacker(from);

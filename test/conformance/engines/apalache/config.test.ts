@@ -51,7 +51,7 @@ describe('a configuration', () => {
     });
   });
 
-  it('the init, next and inv options override the configuration', () => {
+  it("the Apalache driver's init, next and inv options override INIT, NEXT and INVARIANT in the .cfg file", () => {
     const text = (config: string, by: Parameters<typeof amended>[1]) => configText(amended(read(config), by), undefined).text;
     expect(text('', {})).toBe('');
     expect(text('', { init: 'A' })).toBe('INIT A\nNEXT Next\n');

@@ -117,7 +117,7 @@ describe('a trace', () => {
   const validate = (states: readonly { readonly x?: number }[], options = {}) =>
     explore(DOUBLING, (explorer) => validateTrace(explorer, { sources: [''] }, states, options));
 
-  it('validating a correct trace with Apalache returns the transitions that produce it', async () => {
+  it("validating a correct trace through Apalache's server API returns which transition of the specification each step takes", async () => {
     expect(await validate([{ x: 2 }, { x: 5 }, { x: 10 }])).toEqual({ kind: 'explained', transitions: [0, 1, 0] });
   });
 
@@ -125,7 +125,7 @@ describe('a trace', () => {
     expect(await validate([{}, {}, {}, { x: 23 }])).toEqual({ kind: 'explained', transitions: [0, 1, 1, 1] });
   });
 
-  it('an invalid trace is rejected at its first impossible step', async () => {
+  it("validating an invalid trace through Apalache's server API reports the first step that the specification cannot take", async () => {
     expect(await validate([{ x: 2 }, { x: 5 }, { x: 12 }, { x: 24 }])).toEqual({ kind: 'unexplained', step: 2 });
     expect(await validate([{ x: 3 }])).toEqual({ kind: 'unexplained', step: 0 });
   });

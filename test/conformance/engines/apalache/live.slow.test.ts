@@ -23,7 +23,7 @@ describe('a real Apalache', () => {
     },
   );
 
-  it('typecheck returns the types of constants and variables', async (ctx) => {
+  it("running Apalache's type checker returns the types of a specification's constants and variables", async (ctx) => {
     const { outcome } = await apalache(realApalache(ctx)).typecheck(LIFT);
     const { constants, variables } = declaredTypes(outcome.kind === 'ok' ? outcome.json : '');
     expect([...constants, ...variables].sort()).toEqual([
@@ -65,13 +65,13 @@ describe('the engine', () => {
     expect(['{c1, c2}', '{c2, c1}']).toContain(texts[2]?.[0]);
   });
 
-  it('a violation is reported as incomplete if an ignored CONSTRAINT might exclude it', async (ctx) => {
+  it('a violation that Apalache finds is reported as inconclusive if the model has a CONSTRAINT, which Apalache ignores', async (ctx) => {
     const answer = await lock(realApalache(ctx), 'CONSTANT Careless = FALSE INVARIANT NeverFirst CONSTRAINT Small');
     expect(answer).toMatchObject({ verdict: 'incomplete', complete: false });
     expect(answer.message).toBe('a violation of NeverFirst was found, but perhaps outside the model: not checked: CONSTRAINT Small');
   });
 
-  it('an Apalache simulation without a violation passes, and its result has no checked depth or seed', async (ctx) => {
+  it('an Apalache simulation that finds no violation passes, without claiming that all behaviours up to some length were checked', async (ctx) => {
     const simulate = { runs: 2, depth: 2, seed: 1 };
     const answer = await lock(realApalache(ctx), 'CONSTANT Careless = FALSE INVARIANT AtMostOne', { simulate });
     expect(answer).toMatchObject({ verdict: 'ok', complete: false });
@@ -80,7 +80,7 @@ describe('the engine', () => {
     expect(answer.seed).toBeUndefined();
   });
 
-  it('the verdict is incomplete when Apalache reaches the time limit', async (ctx) => {
+  it('an Apalache run that is stopped at its time limit is reported as unfinished, with the message "time limit reached"', async (ctx) => {
     const answer = await lock(realApalache(ctx), 'CONSTANT Careless = FALSE INVARIANT AtMostOne', { timeLimit: 0.5 });
     expect(answer).toMatchObject({ verdict: 'incomplete', message: 'time limit reached', complete: false });
   });
@@ -98,7 +98,7 @@ describe('the engine', () => {
 describe('the explorer', () => {
   const state = (floor: number): ItfValues => ({ floor: { '#bigint': String(floor) } });
 
-  it('the explorer server accepts valid traces and finds the first invalid step', async (ctx) => {
+  it('validating a trace with a real Apalache server finds the first step that the specification does not allow', async (ctx) => {
     const spec = { sources: [readFileSync(LIFT, 'utf8')] };
     await withExplorer(realApalache(ctx), { cinit: 'ConstInit' }, async (explorer) => {
       const validate = (floors: readonly (number | undefined)[]) =>
@@ -120,7 +120,7 @@ describe('the explorer', () => {
     });
   });
 
-  it("Apalache's server can validate a trace whose values are encoded as the other model checkers write them", async (ctx) => {
+  it("Apalache's server can validate a trace whose integers, tuples and functions are given as plain JSON numbers, arrays and objects", async (ctx) => {
     const spec = { sources: [SHAPES] };
     const state = { who: 'a', held: { a: 1 }, pair: [1, 'x'], seat: [true], log: ['b'] };
     await withExplorer(realApalache(ctx), {}, async (explorer) => {

@@ -101,11 +101,11 @@ describe('a reported pass', () => {
     expect(kindOf(good.asked, run)).toBe('failure');
   });
 
-  it("Apalache's success is rejected if it checked a different number of steps than requested", () => {
+  it('Apalache output that claims success is rejected if the run checked a different number of steps than requested', () => {
     expect(() => checkOutcome(good.run, 5, 'check')).toThrow('does not say that it looked at all behaviours of 5 steps');
   });
 
-  it('the outcome is unknown if the SMT solver timed out', () => {
+  it('Apalache output that mentions an SMT solver timeout is parsed as "unknown", not as a pass', () => {
     const timeout = 'state invariant 0 => TIMEOUT. Assuming it holds true.';
     expect(kindOf(good.asked, replaced(good.run, /state invariant 0 holds\./, timeout))).toBe('unknown');
     expect(kindOf(good.asked, replaced(good.run, /outcome is: NoError/, 'outcome is: SmtTimeout'))).toBe('unknown');
@@ -134,7 +134,7 @@ describe('a violation', () => {
       expect(kindOf(bad.asked, withFile(text.slice(0, length)))).toBe('failure');
   });
 
-  it('the violated invariant is unnamed if the output does not identify it', () => {
+  it("a violation is reported without an invariant name if Apalache's output does not show which invariant failed", () => {
     const outcome = checkOutcome(replaced(bad.run, /VCGen produced/, 'VCGen has'), 4, 'check');
     expect(outcome).toMatchObject({ kind: 'violation', violations: [{ property: undefined }] });
   });
@@ -146,7 +146,7 @@ it('an internal or unexplained Apalache error is an engine failure', () => {
   expect(kindOf(good.asked, { ...run, stdout: run.stdout.filter((line) => !/ E@/.test(line)) })).toBe('failure');
 });
 
-it('random mixes of lines from failed runs are never parsed as a pass', () => {
+it('a random mix of output lines from failed Apalache runs is never parsed as a pass', () => {
   const lines = named.filter(([name]) => recorded(name).exit !== 0).flatMap(([name]) => recorded(name).stdout);
   const line = fc.oneof(fc.constantFrom(...lines), fc.string(), fc.constantFrom('EXITCODE: OK', 'EXITCODE: ERROR (12)'));
   fc.assert(
@@ -156,7 +156,7 @@ it('random mixes of lines from failed runs are never parsed as a pass', () => {
   );
 });
 
-it('a passing run with lines removed is never parsed as a violation', () => {
+it('the output of a passing Apalache run is never parsed as a violation when random lines are removed', () => {
   fc.assert(
     fc.property(fc.array(fc.boolean(), { minLength: good.run.stdout.length, maxLength: good.run.stdout.length }), (kept) => {
       const kind = kindOf(good.asked, { ...good.run, stdout: good.run.stdout.filter((_, i) => kept[i]) });

@@ -99,11 +99,11 @@ describe('running Apalache', () => {
     ['that ends in the middle', 'run.stdout.length = 40; run.exit = 0'],
     ['that is killed', 'process.kill(process.pid, "SIGKILL")'],
     ['that loses the trace', 'run.files = []'],
-  ])('check() throws EngineFailure for a misbehaving Apalache process (one %s)', async (_, change) => {
+  ])('a model check throws EngineFailure instead of giving a verdict for an Apalache process %s', async (_, change) => {
     await expect(replaying('violation', change).check(LIFT, CASES.violation?.options)).rejects.toThrow(EngineFailure);
   });
 
-  it('typecheck fails if Apalache writes no output file', async () => {
+  it('type checking throws an error if Apalache exits without writing its result file', async () => {
     await expect(replaying('typecheck').typecheck(LIFT)).rejects.toThrow('did not write the file');
   });
 
@@ -147,7 +147,7 @@ describe('running Apalache', () => {
     expect(existsSync(cwd)).toBe(false);
   });
 
-  it("version() returns Apalache's version, and fails on other output", async () => {
+  it('asking for Apalache\'s version throws if the program prints "command not found" instead of a version number', async () => {
     const saying = (line: string) => apalache(launcherThat(temporaryFolder(), `console.log(${JSON.stringify(line)})`)).version();
     expect(await saying('0.62.1')).toBe('0.62.1');
     await expect(saying('command not found')).rejects.toThrow('does not tell its version');

@@ -31,7 +31,7 @@ describe('checkpoints', () => {
   it.each([
     { workers: 1, memory: 2 ** 30 },
     { workers: 2, memory: 1 },
-  ])('a search resumed twice has the same counts as an uninterrupted search: %o', (way) => {
+  ])('a search that is resumed twice from checkpoints has the same state counts as an uninterrupted search (options %o)', (way) => {
     const expected = counts(checkModel(loaded(VALUES, CFG).model));
     const checkpoint = join(folder, 'saved');
     interrupted(1, { ...way, checkpoint });
@@ -83,7 +83,7 @@ describe('checkpoints', () => {
     expect(m.model.heap.toText(result.trace?.states[0]?.values[0] ?? -1)).toBe('<<>>');
   });
 
-  it('resuming fails for a checkpoint in which version 0.1.0 wrongly stored only two elements of a long sequence', () => {
+  it('the checker refuses to resume from a checkpoint that holds only two elements of a 1,500-element sequence (a bug of version 0.1.0)', () => {
     const checkpoint = join(folder, 'saved');
     const spec = `EXTENDS Naturals\nVARIABLES row, n\nInit == row = [i \\in 1..1500 |-> 0] /\\ n = 0\nNext == n' = (n + 1) % 9 /\\ UNCHANGED row`;
     const cfg = 'INIT Init\nNEXT Next';
@@ -108,7 +108,7 @@ describe('checkpoints', () => {
     ['view', { generated: 84, distinct: 27, depth: 7 }],
     ['both', { generated: 57, distinct: 18, depth: 8 }],
   ])(
-    'a search with SYMMETRY or VIEW keeps its state counts when its old-format checkpoint is saved again and resumed (%s)',
+    'a search with SYMMETRY or VIEW ends with the correct state counts after its checkpoint is upgraded from format 1 to format 2 (%s)',
     (name, expected) => {
       unpack(readFileSync(new URL('../../../fixtures/reduced-checkpoints.gz', import.meta.url)), folder);
       const text = (file: string): string => readFileSync(join(folder, file), 'utf8');
@@ -124,7 +124,7 @@ describe('checkpoints', () => {
     },
   );
 
-  it('the built-in checker refuses to overwrite a checkpoint, or to resume a mismatched, missing or corrupt one', () => {
+  it('the built-in checker refuses to resume from a checkpoint that is missing, corrupt or made for another model', () => {
     const checkpoint = join(folder, 'saved');
     interrupted(1, { workers: 1, checkpoint });
     expect(() => loaded(VALUES, CFG).run({ workers: 1, checkpoint })).toThrow(/saved already has a checkpoint: continue it \(--resume\)/);

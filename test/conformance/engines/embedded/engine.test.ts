@@ -58,7 +58,7 @@ describe('the embedded engine', () => {
     expect(await ask('Init == x = 1 + "a"\nNext == x\' = x\n')).toMatchObject({ verdict: 'error', error: { errorClass: 'evaluation' } });
   });
 
-  it('the verdict is incomplete if there is no initial state', async () => {
+  it('the built-in checker does not pass a model whose Init allows no state', async () => {
     expect(await ask("Init == x \\in {}\nNext == x' = x\n")).toMatchObject({ verdict: 'incomplete' });
     expect(await ask("ASSUME 1 + 1 = 2\nInit == x \\in {}\nNext == x' = x\n")).toMatchObject({ verdict: 'incomplete' });
     expect(await ask("Init == FALSE /\\ x = 0\nNext == x' = x\n")).toMatchObject({ verdict: 'incomplete' });
@@ -69,7 +69,7 @@ describe('the embedded engine', () => {
     expect(await ask(body)).toMatchObject({ verdict: 'ok', distinct: 0 });
   });
 
-  it('the built-in checker stops as incomplete at a time limit, at a depth limit and on an interrupt', async () => {
+  it('the built-in checker reports a search as unfinished if a time limit, a depth limit or an interrupt stops it', async () => {
     expect(await ask(endless, undefined, { timeLimit: 0.2 })).toMatchObject({
       verdict: 'incomplete',
       message: 'the time limit of 0.2 s',

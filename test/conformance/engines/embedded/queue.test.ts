@@ -82,18 +82,21 @@ describe('a thread that has run out of blocks', () => {
   it.each([
     { least: 4, kept: [1, 2], given: [3, 4, 5] },
     { least: 6, kept: [1, 2, 3, 4, 5], given: undefined },
-  ])("an idle thread gets half of a busy thread's queued states only if the minimum of $least states remains", ({ least, kept, given }) => {
-    const [busy, idle] = twoThreads();
-    const block = busy.take(() => {});
-    if (block === undefined) throw new Error('the queue is empty');
-    busy.expanded(block, 2);
-    expect(busy.isWanted).toBe(false);
-    const half = idle.take(() => {
-      expect(busy.isWanted).toBe(true);
-      busy.split(block, LAYOUT, least);
-      if (busy.isWanted) busy.end();
-    });
-    expect(drain(busy, block)).toEqual(kept);
-    expect(half && drain(idle, half)).toEqual(given);
-  });
+  ])(
+    'a thread with 5 queued states shares them with an idle thread only if 5 reaches the minimum for sharing (here $least)',
+    ({ least, kept, given }) => {
+      const [busy, idle] = twoThreads();
+      const block = busy.take(() => {});
+      if (block === undefined) throw new Error('the queue is empty');
+      busy.expanded(block, 2);
+      expect(busy.isWanted).toBe(false);
+      const half = idle.take(() => {
+        expect(busy.isWanted).toBe(true);
+        busy.split(block, LAYOUT, least);
+        if (busy.isWanted) busy.end();
+      });
+      expect(drain(busy, block)).toEqual(kept);
+      expect(half && drain(idle, half)).toEqual(given);
+    },
+  );
 });

@@ -79,7 +79,7 @@ Forward == \\A p \\in P : at'[p] >= at[p]`;
     ]);
   });
 
-  it('a parallel search finds a deadlock, and stops at maxDepth and maxStates', () => {
+  it('a search with two threads finds a deadlock with a trace of the same length as a single-threaded search', () => {
     const way = { workers: 2, memory: 1 };
     const body = VALUES.replace('Len(log) < N\n', 'Len(log) < N /\\ seen = {}\n').replace("seen' =", "log[i].value = 2 /\\ seen' =");
     const cfg = CFG.replace('CHECK_DEADLOCK FALSE\n', '');
@@ -142,7 +142,7 @@ Forward == \\A p \\in P : at'[p] >= at[p]`;
     expect(loaded(VALUES, CFG).run({ workers: 2, coverage: true }).coverage).toEqual(alone.coverage);
   });
 
-  it("state counts stay correct if a record's fields change late in the search, which forces the search to restart", () => {
+  it('two threads count as many states as one thread if a record variable gets different fields after 4,000 steps', () => {
     const body = `EXTENDS Naturals
 VARIABLES n, f
 Init == n = 0 /\\ f = [a |-> 0, b |-> 0]

@@ -146,7 +146,7 @@ Slow == \\A i \\in 1..2000 : i % 7 # n + 10`;
     expect(simulate(body, cfg, { ...options, workers: 5 })).toEqual(one);
   });
 
-  it("a simulation that must restart because a record's fields changed does not repeat its PrintT output", () => {
+  it('a simulation does not repeat earlier PrintT output if a record variable gets different fields late in a random walk', () => {
     const body = `EXTENDS Naturals, TLC
 VARIABLES n, f
 Init == n = 0 /\\ f = [a |-> 0, b |-> 0]
@@ -208,7 +208,7 @@ it('a longer simulation starts with the same behaviours as a shorter run with th
   expect(of(45).slice(0, 20)).toEqual(of(20));
 });
 
-it('progress counts never decrease, and throwing from onProgress stops a parallel simulation', () => {
+it('an exception thrown by the onProgress callback stops a simulation that runs on two threads', () => {
   const progress: Progress[] = [];
   const interrupt = (p: Progress): void => {
     progress.push(p);
@@ -220,7 +220,7 @@ it('progress counts never decrease, and throwing from onProgress stops a paralle
   expect(distinct.at(-1)).toBeGreaterThan(100);
 });
 
-it('the description of how states are encoded survives being copied to another thread', () => {
+it('the memory layout of states describes the same function keys after it is serialized for another thread and read back', () => {
   const here = new Heap();
   const there = new Heap();
   there.str('first');

@@ -34,7 +34,7 @@ function interrupted(): string {
 }
 
 describe('vacuity warnings', () => {
-  it("a premise that is true in any thread's states gets no vacuity warning", () => {
+  it('a search with two threads does not report P => Q as vacuously true if P holds in just one state, whichever thread finds it', () => {
     expect(warnings({ workers: 2, memory: 1 })).toEqual(['Never premise']);
   });
 

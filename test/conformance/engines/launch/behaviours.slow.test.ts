@@ -66,13 +66,13 @@ describe.each(['embedded', 'tlc'] as const)('%s', (engine) => {
   });
 });
 
-it('TLC generates full-length random traces even if some steps would violate the CONSTRAINT', async (ctx) => {
+it('TLC generates random traces of the requested length even if some possible steps would violate the CONSTRAINT', async (ctx) => {
   await realTlc(ctx);
   expect(await lengths(request('tlc', 'CONSTANT Top = 99 CONSTRAINT Even'))).toEqual([6, 6, 6]);
 });
 
 describe('apalache', () => {
-  it('Apalache generates full-length behaviours even if an invariant is violated', async (ctx) => {
+  it('Apalache generates random traces of the requested length even if they violate an invariant', async (ctx) => {
     realApalache(ctx);
     expect(await lengths(request('apalache', 'CONSTANT Top = 99 INVARIANT Low'))).toEqual([6, 6, 6]);
   });

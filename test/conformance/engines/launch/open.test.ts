@@ -53,7 +53,7 @@ describe('TLC', () => {
     expect(starts()).toBe(1);
   });
 
-  it('opening TLC throws EngineFailure if TLC itself fails, but says "it needs Java" if Java fails', async () => {
+  it('when TLC cannot start, the error says "it needs Java" only if Java itself fails to run', async () => {
     await expect(openEngine('tlc', machine(works, fails).env)).rejects.toThrow(EngineFailure);
     expect(await openEngine('tlc', machine(fails, fails).env)).toEqual({ why: expect.stringContaining('it needs Java') });
   });

@@ -64,7 +64,7 @@ describe('a program', () => {
 });
 
 describe('a scratch folder', () => {
-  it('a scratch folder has mode 0700 and is deleted afterwards', async () => {
+  it('the temporary folder for running an external program is accessible only to its owner (mode 0700)', async () => {
     let known = '';
     const result = await withScratch(async ({ folder, run: _ }) => {
       known = folder;
@@ -75,7 +75,7 @@ describe('a scratch folder', () => {
     expect(existsSync(known)).toBe(false);
   });
 
-  it('a scratch folder is deleted after an error', async () => {
+  it('the temporary folder for running an external program is deleted even if the code that uses it throws', async () => {
     let known = '';
     const failing = withScratch(async ({ folder }) => {
       known = folder;

@@ -79,7 +79,7 @@ describe('a real TLC', () => {
     expect(readdirSync(join(folder, 'behaviours'))).toHaveLength(3);
   });
 
-  it('TLC stops as incomplete at a time limit and on an interrupt', async (ctx) => {
+  it('a TLC run that is stopped by a time limit or an interrupt is reported as unfinished', async (ctx) => {
     const tlc = await realTlc(ctx);
     const limited = await tlc.check({ ...endless, timeLimit: 8 });
     expect(limited).toMatchObject({ verdict: 'incomplete', complete: false, message: 'the time limit of 8 s is reached' });

@@ -253,7 +253,7 @@ describe('a simulation by release 1.7.4, which prints no statistics', () => {
     expect(await answer('simulate', pinned)).toMatchObject({ verdict: 'ok', complete: false, runs: 5 });
   });
 
-  it('the output parser rejects 1.7.4 simulation output if it is truncated, exits with an error, or was not requested', async () => {
+  it('the output of a TLC 1.7.4 simulation is rejected if it is truncated or TLC exited with an error code', async () => {
     await expect(answer('simulate', (lines) => pinned(lines).slice(0, -3))).rejects.toThrow(EngineFailure);
     await expect(answer('simulate', pinned, 255)).rejects.toThrow(EngineFailure);
     await expect(answer('ok', () => pinned(linesOf(recorded('simulate'))))).rejects.toThrow(EngineFailure);

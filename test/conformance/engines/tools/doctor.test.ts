@@ -57,7 +57,7 @@ async function finding(name: Finding['name'], more: Readonly<Record<string, stri
 }
 
 describe('where nothing is installed', () => {
-  it('with no tool installed, doctor says for each tool what will not work and how to install it', async () => {
+  it('with Java, TLC and Apalache all missing, `lockstep engines doctor` says for each what will not work and how to install it', async () => {
     const found = await examine(env(), lock);
     expect(found.map(({ name, state }) => [name, state])).toEqual([
       ['embedded', 'works'],
@@ -70,7 +70,7 @@ describe('where nothing is installed', () => {
 });
 
 describe('TLC', () => {
-  it('doctor reports an installed TLC as working, with a matching checksum', async () => {
+  it('`lockstep engines doctor` reports an installed TLC as working if it runs and its jar has the expected checksum', async () => {
     java('17.0.1');
     programs({ 'engines/tlc-1/tla2tools.jar': 'jar' });
     expect(await finding('tlc')).toEqual({
@@ -83,7 +83,7 @@ describe('TLC', () => {
     });
   });
 
-  it('doctor reports an installed tool as broken if a file is corrupt or missing', async () => {
+  it('`lockstep engines doctor` reports an installed TLC or Apalache as broken if its jar is corrupt or missing', async () => {
     java('17.0.1');
     programs({ 'engines/tlc-1/tla2tools.jar': 'damaged', 'engines/apalache-1/bin/apalache-mc': launcher('0.52.2') });
     expect(await finding('tlc')).toMatchObject({
@@ -94,7 +94,7 @@ describe('TLC', () => {
     expect(await finding('apalache')).toMatchObject({ state: 'broken', problem: 'it is damaged: there is no lib/apalache.jar' });
   });
 
-  it('doctor accepts a TLC jar in TLA2TOOLS_JAR that is not the pinned release, provided that it runs', async () => {
+  it("`lockstep engines doctor` reports a user's own TLC jar, given in TLA2TOOLS_JAR, as working if it runs, whatever its checksum", async () => {
     java('17.0.1');
     programs({ 'mine.jar': 'other' });
     const TLA2TOOLS_JAR = join(folder, 'mine.jar');
@@ -113,7 +113,7 @@ describe('TLC', () => {
     });
   });
 
-  it('doctor reports TLC as broken if Java is missing or too old', async () => {
+  it('`lockstep engines doctor` reports TLC as broken if Java is missing or older than version 11', async () => {
     programs({ 'engines/tlc-1/tla2tools.jar': 'jar' });
     expect(await finding('tlc')).toMatchObject({ state: 'broken', problem: 'there is no Java to run it with' });
     java('1.8.0_292');
@@ -123,7 +123,7 @@ describe('TLC', () => {
 });
 
 describe('Apalache', () => {
-  it('doctor reports Apalache as working only if it prints its version and exits with 0', async () => {
+  it('`lockstep engines doctor` reports Apalache as working only if Apalache prints its version and exits with code 0', async () => {
     java('17.0.1');
     programs({ 'engines/apalache-1/bin/apalache-mc': launcher('0.52.2'), 'engines/apalache-1/lib/apalache.jar': 'jar' });
     expect(await finding('apalache')).toMatchObject({ state: 'works', version: '0.52.2', checksum: 'as pinned' });
@@ -137,7 +137,7 @@ describe('Apalache', () => {
     expect(await finding('apalache', { APALACHE_HOME: join(folder, 'home') })).toMatchObject({ state: 'broken' });
   });
 
-  it('doctor finds and runs an Apalache launcher in PATH', async () => {
+  it('`lockstep engines doctor` reports Apalache as working if it finds a working apalache-mc in PATH', async () => {
     java('17.0.1');
     programs({ 'bin/apalache-mc': launcher('0.62.1') });
     expect(await finding('apalache')).toMatchObject({ state: 'works', origin: 'PATH', checksum: 'not the pinned one', version: '0.62.1' });

@@ -62,7 +62,7 @@ const serve = (behave: Behaviour): void => {
 };
 
 describe('a download', () => {
-  it('install downloads a tool once, and a second install does not download it again', async () => {
+  it('installing the same tool twice downloads it only once', async () => {
     const seen: number[] = [];
     expect((await install(pinned(jar), { onProgress: (received) => seen.push(received) })).done).toBe('installed');
     expect(readFileSync(join(target(), 'tool.jar')).equals(jar)).toBe(true);
@@ -109,7 +109,7 @@ describe('a download', () => {
     expect(readdirSync(folder)).toEqual([]);
   });
 
-  it('the installer reports a 404 and suggests --from', async () => {
+  it('if a download gets HTTP 404, the installer suggests installing from a local file with --from', async () => {
     serve((_, response) => void response.writeHead(404).end());
     expect(await refusal(pinned(jar))).toBe(
       `${server.url} could not be downloaded: the server answers 404 Not Found. Without a network, download it elsewhere and use --from FILE, or set TLA2TOOLS_JAR to your own jar.`,
@@ -117,7 +117,7 @@ describe('a download', () => {
     expect(readdirSync(folder)).toEqual([]);
   });
 
-  it('the installer reports a refused connection and suggests --from', async () => {
+  it('if the download server refuses the connection, the installer suggests installing from a local file with --from', async () => {
     const tool = pinned(jar);
     await server.stop();
     const message = await refusal(tool);
@@ -152,7 +152,7 @@ describe('an interrupted download', () => {
     expect(server.ranges).toEqual(['', 'bytes=60000-']);
   });
 
-  it('the next install resumes a failed download', async () => {
+  it('after a download fails at 60,000 bytes, running the installer again resumes from that byte', async () => {
     serve((request, response, n) =>
       (n === 0 ? dying(jar, 60_000, received) : (_: unknown, r: typeof response) => void r.destroy())(request, response, n),
     );
@@ -189,7 +189,7 @@ describe('an interrupted download', () => {
   }
   const ended = (): number => spawnSync(process.execPath, ['-e', '']).pid;
 
-  it("the installer resumes a dead process's partial download, and leaves a running process's file alone", async () => {
+  it('the installer resumes a partial download left by an exited process, not a download that another installer is still writing', async () => {
     serve(ranged(jar));
     partial(jar.subarray(0, 100), ended());
     partial(jar.subarray(0, 5000), ended());
@@ -199,7 +199,7 @@ describe('an interrupted download', () => {
     expect(leftovers()).toEqual([running]);
   });
 
-  it('the installer installs from a partial file that is already complete', async () => {
+  it('the installer succeeds if an interrupted earlier install had already downloaded every byte of the file', async () => {
     serve(ranged(jar));
     partial(jar, ended());
     expect((await install(pinned(jar))).done).toBe('installed');
@@ -220,7 +220,7 @@ describe('an interrupted download', () => {
 });
 
 describe('--from', () => {
-  it('a --from file is verified like a download, and is not deleted', async () => {
+  it('installing from a local file with --from is refused if the file is one byte shorter than the official release', async () => {
     const from = join(folder, 'mine.jar');
     writeFileSync(from, jar);
     expect((await install(pinned(jar), { from })).done).toBe('installed');

@@ -22,7 +22,7 @@ function files(...names: readonly string[]): string {
 const env = (variables: Readonly<Record<string, string>>) => ({ LOCKSTEP_ENGINES: join(folder, 'engines'), ...variables });
 
 describe('the lock file', () => {
-  it('the lock file has a URL, a Java version and checksums for every tool', () => {
+  it('the list of pinned TLC and Apalache releases gives each a download URL, a Java version and checksums', () => {
     const lock = pinnedTools();
     expect(Object.keys(lock)).toEqual(TOOL_NAMES);
     for (const name of TOOL_NAMES) {
@@ -79,7 +79,7 @@ describe('locating Apalache', () => {
     expect(locateApalache(env({ APALACHE_HOME }))).toEqual({ path: APALACHE_HOME, origin: 'APALACHE_HOME' });
   });
 
-  it('the tool lookup prefers a complete Apalache installation to PATH', () => {
+  it('the Apalache that Lockstep installed is preferred to an Apalache in PATH, unless its jar is missing', () => {
     const { version } = pinnedTools().apalache;
     const launcher = files('bin/apalache-mc', `engines/apalache-${version}/bin/apalache-mc`);
     const PATH = join(folder, 'bin');
@@ -95,7 +95,7 @@ describe('locating Apalache', () => {
 });
 
 describe('the folder of the engines', () => {
-  it("the engines folder is LOCKSTEP_ENGINES, or else in the user's cache folder", () => {
+  it("TLC and Apalache are installed in the folder that LOCKSTEP_ENGINES names, or by default in the user's cache folder", () => {
     expect(enginesFolder({ LOCKSTEP_ENGINES: folder })).toBe(folder);
     expect(enginesFolder({ XDG_CACHE_HOME: folder })).toBe(join(folder, 'lockstep', 'engines'));
     expect(enginesFolder({ LOCKSTEP_ENGINES: '', XDG_CACHE_HOME: '' })).toMatch(/\.cache[/\\]lockstep[/\\]engines$/);

@@ -19,7 +19,7 @@ it.each(SAVED)('text encoded as %s decodes to the same lines whether it is read 
   for (let size = 1; size < 9; size++) expect(inPieces(bytes, size)).toEqual(whole);
 });
 
-it('the text decoder preserves invalid UTF-8 bytes, and flags exactly the inputs that contain them', () => {
+it('decoding text that contains invalid UTF-8 loses nothing: the original bytes can be recovered from the result', () => {
   const byte = fc.constantFrom(0x41, 0x80, 0x8f, 0x90, 0x9f, 0xa0, 0xbf, 0xc0, 0xc2, 0xe0, 0xe4, 0xed, 0xf0, 0xf4, 0xf5, 0xfc, 0xff);
   const encoded = (c: string): Buffer => (hasInvalidBytes(c) ? Buffer.of(c.charCodeAt(0) & 0xff) : Buffer.from(c));
   fc.assert(

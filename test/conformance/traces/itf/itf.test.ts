@@ -11,7 +11,7 @@ function decode(h: Heap, text: string): number {
 }
 
 describe('values', () => {
-  test('values survive an ITF round trip, into the same heap or another', () => {
+  test("a random TLA+ value is unchanged after it is encoded as ITF (Apalache's JSON trace format) and decoded again", () => {
     fc.assert(
       fc.property(anyTree, (tree) => {
         const [h, other] = [new Heap(), new Heap()];
@@ -72,7 +72,7 @@ describe('values', () => {
     expect(decode(h, text)).toBe(make(h));
   });
 
-  test('the ITF codec encodes lazy sets by enumeration, and infinite sets as #unserializable', () => {
+  test('the infinite set Nat is written to an ITF trace as {"#unserializable": "Nat"}', () => {
     const h = new Heap();
     expect(encodeValue(h, h.subsetOf(h.interval(1, 1)))).toEqual({ '#set': [{ '#set': [] }, { '#set': [{ '#bigint': '1' }] }] });
     expect(encodeValue(h, h.nat)).toEqual({ '#unserializable': 'Nat' });
@@ -102,7 +102,7 @@ describe('traces', () => {
     ]);
   });
 
-  test('a trace with actions and a loop survives a round trip', () => {
+  test('a random trace keeps its states, actions and loop when it is written as ITF and read back', () => {
     fc.assert(
       fc.property(
         fc.array(fc.tuple(anyTree, anyTree, fc.array(anyTree, { maxLength: 2 })), { minLength: 1, maxLength: 4 }),
@@ -196,7 +196,7 @@ describe('traces', () => {
     }
   });
 
-  test('writing fails if a state lacks a value for a variable', () => {
+  test('writing an ITF trace throws an error if a state has no value for one of the variables', () => {
     const trace = { vars: ['x'], states: [{ index: 0, action: undefined, values: [] }], loop: undefined, description: undefined };
     expect(() => writeItfTrace(trace, new Heap())).toThrow('State 0 of the trace has no value for x.');
   });
@@ -224,13 +224,16 @@ describe('traces', () => {
     // A record that only looks like a variant.
     ['{ tag: Str, value: Int }', '{"tag":"Some","value":1}', '[tag |-> "Some", value |-> 1]'],
     ['what is this?', '{"tag":"Some","value":1}', '[tag |-> "Some", value |-> 1]'],
-  ])("the ITF reader uses a variable's declared type (%s) to tell variants from records", (type, written, value) => {
-    const h = new Heap();
-    const meta = JSON.stringify({ varTypes: { x: type } });
-    const texts = new KnownTexts();
-    const plain = readItfTrace(`{"vars":["x"],"states":[{"x":${written}}]}`, h, { texts });
-    const typed = readItfTrace(`{"#meta":${meta},"vars":["x"],"states":[{"x":${written}}]}`, h, { texts });
-    expect(h.toText(typed.states[0]?.values[0] ?? 0)).toBe(value);
-    expect(typed.states[0]?.values[0] === plain.states[0]?.values[0]).toBe(value.includes('tag |-> "Some"'));
-  });
+  ])(
+    'the ITF reader uses a variable\'s declared type (%s) to decide whether a {"tag", "value"} object is a variant or a record',
+    (type, written, value) => {
+      const h = new Heap();
+      const meta = JSON.stringify({ varTypes: { x: type } });
+      const texts = new KnownTexts();
+      const plain = readItfTrace(`{"vars":["x"],"states":[{"x":${written}}]}`, h, { texts });
+      const typed = readItfTrace(`{"#meta":${meta},"vars":["x"],"states":[{"x":${written}}]}`, h, { texts });
+      expect(h.toText(typed.states[0]?.values[0] ?? 0)).toBe(value);
+      expect(typed.states[0]?.values[0] === plain.states[0]?.values[0]).toBe(value.includes('tag |-> "Some"'));
+    },
+  );
 });
