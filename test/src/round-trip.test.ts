@@ -111,13 +111,13 @@ function testRoundTrips<C, S, M extends Message, D>(subject: Subject<C, S, M, D>
     );
   });
 
-  it('every message type survives encoding, with unsorted voters and empty values', () => {
+  it('every message type is unchanged by encoding and decoding, even with empty commands and server names such as "__proto__"', () => {
     const found = new Set<string>();
     play(subject, { servers: ['z', '__proto__', '10', '9'], value: '', length: 70, operations: TOUR }, (x) => features(x, found));
     expect(expected.filter((feature) => !found.has(feature))).toEqual([]);
   });
 
-  it('extracting the durable state returns the same array for an unchanged log, and a long log survives a JSON round trip', () => {
+  it("extracting a server's durable state twice returns the same log array, not a new copy, if the log has not changed", () => {
     const cluster = new EncodedCluster(subject, ['a'], ['a'], () => undefined);
     cluster.on('a', { type: 'ElectionTimeout' });
     for (let n = 0; n < 70; n++) cluster.on('a', { type: 'ClientRequest', v: `${n}` });

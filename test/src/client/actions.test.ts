@@ -52,13 +52,13 @@ describe('a client', () => {
     expect(SendRead(c, 'c1', { ...full, next: 3 }, op(3))).toBeUndefined();
   });
 
-  it('a read needs no session, and does not count toward the lowest unanswered serial number', () => {
+  it('a client can send a read before it has registered a session', () => {
     expect(SendRead(c, 'c1', { ...fresh, next: 3 }, op(3))?.send).toEqual([readRequest('c1', 3, op(3))]);
     expect(SendRead(c, 'c1', { ...fresh, next: 2 }, op(2))).toBeUndefined();
     expect(SendCommand(c, 'c1', waiting(3), op(4))?.send).toEqual([commandRequest('c1', 1, 4, 4, op(4))]);
   });
 
-  it('a retry keeps its serial number, and carries the current lowest unanswered serial number', () => {
+  it('a client that retries a command sends it with the same serial number', () => {
     expect(Retry(c, 'c1', waiting(2), 2)).toEqual({ state: waiting(2), send: [commandRequest('c1', 1, 2, 2, op(2))] });
     expect(Retry(c, 'c1', waiting(1, 2), 2)?.send).toEqual([commandRequest('c1', 1, 2, 1, op(2))]);
     expect(Retry(c, 'c1', waiting(3), 3)?.send).toEqual([readRequest('c1', 3, op(3))]);
@@ -136,13 +136,13 @@ describe('a leader', () => {
     ['committed but not applied', cluster(log, { s1: 1 })],
     ['in its session table', cluster(log, { s1: 2 })],
     ['executed and forgotten', cluster([...log, entry(2, 2)], { s1: 3 })],
-  ])('with duplicate detection on, a leader does not append a command that is already %s', (_, s) => {
+  ])('a leader that filters duplicates does not append a retried command that is already %s', (_, s) => {
     expect(AppendEntry(c, s, request(1), 0)).toBeUndefined();
     const notToRefuse = { ...c, refuses: false, bounds: { ...c.bounds, maxLog: 9 } };
     expect(AppendEntry(notToRefuse, s, request(1), 0)).toBeDefined();
   });
 
-  it('a leader answers a repeated command with the stored response, or drops it if none is stored', () => {
+  it('a leader answers a retry of an executed command with the response that it stored the first time', () => {
     expect(AnswerDuplicate(c, cluster(log, { s1: 2 }), request(1))?.send).toEqual([answer('c1', 1, 1)]);
     expect(AnswerDuplicate(c, cluster(log, { s1: 2 }), registerRequest('c1'))?.send).toEqual([registerReply('c1', 1)]);
     expect(AnswerDuplicate(c, cluster(log, { s1: 1 }), request(1))).toBeUndefined();
@@ -212,7 +212,7 @@ describe('the log and its servers', () => {
     expect(RestartServer(config({ crashable: ['s1', 's2'] }), s, 's1')).toBeUndefined();
   });
 
-  it('in the client-session model, the process that stands for the whole cluster keeps its full state across a restart', () => {
+  it('the client-session model treats the cluster as one process, which loses no state when it restarts', () => {
     const s = cluster([registered], { s1: 1 });
     expect(protocol.restart(c, 'cluster', protocol.durable(s))).toEqual(s);
   });

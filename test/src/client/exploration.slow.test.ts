@@ -47,7 +47,7 @@ describe('all states', () => {
   it.each([
     ['small', config()],
     ['atmostonce', once],
-  ])('the code’s state count for the model %s matches the specification, and every property holds', (name, c) => {
+  ])('exploring the client-session code reaches as many states as the TLA+ model "%s", and violates no property', (name, c) => {
     const { distinct, depth } = manifest.models.find((entry) => entry.name === name) ?? {};
     expect(explore(c)).toEqual({ distinct, depth, broken: [] });
   });

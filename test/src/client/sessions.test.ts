@@ -86,14 +86,14 @@ describe('a command', () => {
     expect(machine.sessions.a?.responses.map((r) => r.serial)).toEqual([1, 2]);
   });
 
-  it('a command below the client’s lowest unanswered serial number is neither executed nor answered', () => {
+  it('a late duplicate of a command is neither executed nor answered once the client has confirmed that it got the answer', () => {
     const { machine, replies } = applyAll(register('a'), command('a', 1, 1), command('a', 1, 2, { lowest: 2 }), command('a', 1, 1));
     expect(machine.value).toEqual({ x: 2 });
     expect(replies[3]).toBeUndefined();
     expect(machine.sessions.a?.responses).toEqual([{ serial: 2, response: 2 }]);
   });
 
-  it("a delayed command cannot lower a session's lowest unanswered serial number, so older commands stay blocked", () => {
+  it('a delayed command cannot make a session accept serial numbers that the client has already declared finished', () => {
     const { machine } = applyAll(register('a'), command('a', 1, 2, { lowest: 2 }), command('a', 1, 3, { lowest: 1 }), command('a', 1, 1));
     expect(machine.sessions.a?.lowest).toBe(2);
     expect(machine.value).toEqual({ x: 2 });

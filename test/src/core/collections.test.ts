@@ -47,7 +47,7 @@ describe('sets and bags as sorted lists', () => {
 });
 
 describe('functions as records', () => {
-  it('`except` replaces one value, and returns the same map if the value is unchanged', () => {
+  it("except(map, key, value) returns a copy of the map in which only that key's value is replaced", () => {
     const map = deepFreeze(mapOf(['a', 'b'], (key) => ({ key })));
     const changed = except(map, 'a', { key: 'c' });
     expect(changed).toEqual({ a: { key: 'c' }, b: { key: 'b' } });
@@ -68,7 +68,7 @@ describe('functions as records', () => {
 });
 
 describe('immer', () => {
-  it('`produce` returns an updated copy without freezing it', () => {
+  it('produce(object, edit) returns an edited copy of the object, and does not freeze that copy', () => {
     const before = deepFreeze({ log: [{ term: 1 }], other: {} });
     const after = produce(before, (draft) => {
       for (const entry of draft.log) entry.term = 2;

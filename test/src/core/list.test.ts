@@ -41,7 +41,7 @@ function same<T>(a: readonly T[], b: readonly T[]): boolean {
 }
 
 describe('a list', () => {
-  it('a list matches an array after random changes, and earlier versions stay unchanged', () => {
+  it('the immutable list holds the same items as a plain array after the same random changes', () => {
     const isOdd = finder<Item>(({ n }) => n % 2 === 1);
     fc.assert(
       fc.property(fc.nat(1500), fc.array(change, { maxLength: 12 }), fc.nat(6000), fc.nat(6000), (length, changes, first, end) => {
@@ -91,7 +91,7 @@ describe('a list', () => {
     expect(all.reduce<List<Item>>(append, [])).toStrictEqual(spliced([], 0, all));
   });
 
-  it('appending to a long list shares all full chunks with the original', () => {
+  it("appending to an immutable list of 100,000 items reuses the original's storage instead of copying all items", () => {
     const list = append(some(100_000), { n: 0 });
     const next = append(list, { n: 1 });
     expect('full' in list && 'full' in next && next.full === list.full).toBe(true);

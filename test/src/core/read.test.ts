@@ -8,7 +8,7 @@ const { either, index, is, maybe, name, object, omittable, tagged, text, where }
 describe('an object', () => {
   const vote = object({ term: index, votedFor: maybe(name) });
 
-  it('the object validator returns fields in declared order, and rejects extra, missing or invalid fields', () => {
+  it('the object validator rejects an object with an extra, missing or invalid field', () => {
     expect(JSON.stringify(vote({ votedFor: 's1', term: 1 }))).toBe('{"term":1,"votedFor":"s1"}');
     for (const x of [
       { term: 1 },
@@ -21,7 +21,7 @@ describe('an object', () => {
       expect(vote(x)).toBeUndefined();
   });
 
-  it('the object validator accepts undefined only in a field declared `maybe`, and rejects getters without calling them', () => {
+  it('the object validator accepts undefined only in a field whose declaration allows it', () => {
     expect(vote({ term: 1, votedFor: undefined })).toEqual({ term: 1, votedFor: undefined });
     expect(vote({ term: undefined, votedFor: undefined })).toBeUndefined();
     expect(vote({ term: 1, votedFor: '' })).toBeUndefined();
@@ -56,7 +56,7 @@ it('the `tagged` validator checks an object against the shape that its `type` fi
     expect(message(x)).toBeUndefined();
 });
 
-it('the `either` validator uses the first alternative that accepts a value, and `where` rejects values that fail a predicate', () => {
+it("a validator built as \"either a number below 10 or 'all'\" accepts 1 and 'all', and rejects 11", () => {
   const small = where(index, (n) => n < 10);
   expect([1, 11, 'all'].map(either<number | string>(small, is('all')))).toEqual([1, undefined, 'all']);
 });

@@ -101,16 +101,13 @@ describe('retained slots', () => {
   it.each([
     [3, 0],
     [2, 1],
-  ])(
-    "if the leader's compacted log retains %i of the 3 slots that a follower lacks, catching up takes %i snapshots",
-    (maxRetained, snapshots) => {
-      const cluster = new Cluster({ maxRetained });
-      cluster.commitWithoutC('x', 'y', 'z');
-      cluster.handle('a', { type: 'TakeSnapshot' });
-      cluster.beat();
-      cluster.beat();
-      expect(cluster.state('c').commit).toBe(3);
-      expect(cluster.sent('Snapshot')).toHaveLength(snapshots);
-    },
-  );
+  ])('a leader that still has %i of the 3 slots that a follower lacks sends %i snapshots to catch it up', (maxRetained, snapshots) => {
+    const cluster = new Cluster({ maxRetained });
+    cluster.commitWithoutC('x', 'y', 'z');
+    cluster.handle('a', { type: 'TakeSnapshot' });
+    cluster.beat();
+    cluster.beat();
+    expect(cluster.state('c').commit).toBe(3);
+    expect(cluster.sent('Snapshot')).toHaveLength(snapshots);
+  });
 });

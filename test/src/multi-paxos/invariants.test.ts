@@ -55,7 +55,7 @@ describe('each invariant', () => {
     expect(violated({})).toEqual([]);
   });
 
-  it('the property TypeOK fails for a ballot or index out of range, and for acks of the wrong slots', () => {
+  it("the type invariant TypeOK fails if a ballot or commit index exceeds the model's bounds", () => {
     expect(violated({ replicas: { r3: { maxBal: 13 } } })).toEqual(['TypeOK']);
     expect(violated({ replicas: { r2: { acks: [[]] } } })).toEqual(['TypeOK']);
     expect(violated({ network: [{ type: 'Heartbeat', to: 'r3', bal: 2, commit: 7, round: 0 }] })).toEqual(['TypeOK']);

@@ -58,7 +58,7 @@ describe('ballots', () => {
     expect(owners.size).toBe(30);
   });
 
-  it('a new server is refused if its name would give it the same ballots as another server', () => {
+  it("a leader refuses to add a server whose name hashes to the same ballot numbers as another server's name", () => {
     const place = PlaceOf(config, 'n4');
     const double = Array.from({ length: 1000 }, (_, n) => `m${n}`).find((name) => PlaceOf(config, name) === place) ?? '';
     const c = { ...config, replicas: [double, ...NAMES] };
@@ -107,7 +107,7 @@ describe('a server', () => {
     expect([promises(learning.commit + 1), promises(learning.commit + 2)]).toEqual([false, true]);
   });
 
-  it('a learner raises its ballot when a voter sends a prepare request with a stale ballot', () => {
+  it('a non-voting replica raises its own ballot when a voter sends it a prepare request with an outdated ballot', () => {
     const learning = { ...changedBy(leader(), { type: 'AddLearner', j: 'n4' }), phase: 'idle', maxBal: 100 } as const;
     const told = (i: string, from: string): number | undefined => {
       const bal = Array.from({ length: 99 }, (_, n) => n + 1).findLast((b) => Owner(config, b) === from) ?? 0;
@@ -133,7 +133,7 @@ describe('a server', () => {
   });
 });
 
-it('a replica that has started no ballot stays idle, even if the quorum sizes would let it lead with no promises', () => {
+it('a replica that has not started phase 1 does not become leader, even if the phase 1 quorum size is zero', () => {
   const c: MultiPaxosConfig = { ...config, acceptSize: FIRST.length + 1 };
   expect(step(c, 'n4', protocol.init(c, 'n4'), { type: 'HeartbeatTimeout' }).state.phase).toBe('idle');
 });

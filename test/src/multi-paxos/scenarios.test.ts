@@ -125,7 +125,7 @@ describe('a crash (section 2.5)', () => {
 });
 
 describe('ballots (section 2.5)', () => {
-  it('ballots rotate among the possible leaders, and each picks its next ballot above the highest seen', () => {
+  it('with two possible leaders, the first uses ballots 1, 3, 5 and the second uses ballots 2, 4, 6', () => {
     const two = config({ order: ['r2', 'r3'] });
     expect([1, 2, 3, 4, 5].map((b) => Owner(two, b))).toEqual(['r2', 'r3', 'r2', 'r3', 'r2']);
     const next = (i: string, maxBal: number) =>
@@ -152,7 +152,7 @@ describe('messages that no correct replica sends', () => {
     expect(protocol.step(cluster, 'r1', late, { type: 'Phase2b', m })?.state.votes).toHaveLength(1);
   });
 
-  it('a promise is refused if it covers different slots than the prepare request', () => {
+  it('a replica that asked for promises from slot 1 on ignores a promise that starts at slot 2', () => {
     const prepares = protocol.step(cluster, 'r1', s, { type: 'Phase1a' })?.state ?? s;
     const m = { type: '1b', to: 'r1', from: 'r2', bal: 1, first: 2, votes: [] } as const;
     expect(protocol.step(cluster, 'r1', prepares, { type: 'ReceivePromise', m })).toBeUndefined();

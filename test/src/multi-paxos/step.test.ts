@@ -71,7 +71,7 @@ describe('a cluster', () => {
     expect(two.commits()).toEqual([1, 1]);
   });
 
-  it('a partitioned replica catches up across a change of leader, and a restarted one keeps its commits', () => {
+  it('a replica that was partitioned during a change of leader catches up from the new leader', () => {
     const three = new Cluster({ ...cluster, maxEntries: 2 });
     three.on('r1', { type: 'ElectionTimeout' });
     three.cutOff.add('r3');

@@ -188,7 +188,7 @@ describe('the livelock of two duelling proposers (section 2.4)', () => {
   );
 
   it.each(turns)(
-    "the proposers' livelock is fair: in round %i every proposer and acceptor acts, and no earlier message stays pending",
+    'when proposers keep outbidding each other, every proposer and acceptor acts in round %i, so fairness does not end the livelock',
     (n) => {
       const { taken, state } = place(n);
       const acting = taken.map((action) => ('p' in action ? action.p : 'a' in action ? action.a : ''));

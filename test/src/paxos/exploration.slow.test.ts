@@ -20,7 +20,7 @@ function violated(c: ReturnType<typeof config>, s: PaxosSystem, t: PaxosSystem):
 }
 
 describe('the small model', () => {
-  it('exploring the Paxos code reaches as many states as the small TLA+ model, and violates no property', () => {
+  it('exploring the Paxos code with two ballots reaches as many states as the TLA+ specification, and violates no property', () => {
     const c = deepFreeze(config(2));
     const m = model(c);
     const seen = new Set(m.init().map((s) => JSON.stringify(s)));

@@ -42,7 +42,7 @@ const ROLE: Readonly<Record<PaxosInput['type'], PaxosState['role']>> = {
 };
 
 describe('the protocol', () => {
-  it('a step never changes a process’s role, and refuses the inputs of other roles', () => {
+  it('a proposer, acceptor or learner refuses every action that belongs to one of the other two roles', () => {
     fc.assert(
       fc.property(state, input, (s, i) => {
         const outcome = protocol.step(c, 'p1', deepFreeze(s), deepFreeze(i));

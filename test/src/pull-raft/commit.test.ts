@@ -52,17 +52,17 @@ describe('AdvanceCommitPoint (the paper, commit)', () => {
     expect(committed(primary(3, rest))).toEqual(position(3, 1));
   });
 
-  it('a reported position counts toward a commit only if it has the same term as the entry', () => {
+  it('a secondary counts toward committing an entry only if the last entry that it reported has the same term as that entry', () => {
     expect(committed(knowing(position(2, 4)))).toBeUndefined();
     expect(committed(knowing(position(4, 4), position(2, 9)))).toBeUndefined();
     expect(committed(knowing(position(2, 4), position(3, 4)))).toEqual(position(3, 4));
   });
 
-  it('a position reported beyond the primary’s log commits only up to the end of that log', () => {
+  it('a primary with 4 entries commits only up to index 4, even if a secondary reports having index 9', () => {
     expect(committed(knowing(position(3, 9)))).toEqual(position(3, 4));
   });
 
-  it('the positions of non-voters do not count toward a commit', () => {
+  it("a non-voter's copy of an entry does not count toward committing that entry", () => {
     const two = { ...c, voters: ['s1', 's2'] };
     expect(committed(knowing(position(0, 0), position(3, 4)), two)).toBeUndefined();
     expect(committed(knowing(position(3, 3), position(3, 4)), two)).toEqual(position(3, 3));
@@ -79,7 +79,7 @@ describe('entries of older terms (Raft section 5.4.2, and the paper, commit)', (
     expect(committed(s)).toBeUndefined();
   });
 
-  it('reported positions of the current term do not commit an entry of an older term', () => {
+  it('a primary whose log ends in an older term commits nothing, even if all secondaries report entries of the current term', () => {
     const s = primary(3, { log: entries(1, 2), lastPosition: positions({ s2: position(3, 2), s3: position(3, 2) }) });
     expect(committed(s)).toBeUndefined();
   });

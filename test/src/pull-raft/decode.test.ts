@@ -36,7 +36,7 @@ describe('decode', () => {
     );
   });
 
-  it('if one field of a message is replaced with junk, the decoder either rejects the message or returns it unaltered', () => {
+  it('the decoder never silently repairs a message in which one field was replaced with junk', () => {
     const wrong = fc.constantFrom(undefined, null, -1, 0.5, Number.NaN, Infinity, 2 ** 53, [], {}, () => 1, Symbol('x'), [undefined]);
     fc.assert(
       fc.property(anyMessage, fc.nat(), wrong, (m, n, value) => {
@@ -87,7 +87,7 @@ describe('decode', () => {
     expect(decode(Object.assign([], m))).toBeUndefined();
   });
 
-  it('the decoder accepts a position only if its term and index are both 0 or both positive integers', () => {
+  it('the decoder accepts a log position (term, index) only if both numbers are 0 or both are positive integers', () => {
     const at = (term: unknown, index: unknown): unknown => decode({ ...requestVote(1), position: { term, index } });
     expect(at(0, 0)).toBeDefined();
     expect(at(1, 1)).toBeDefined();

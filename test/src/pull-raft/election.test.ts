@@ -60,7 +60,7 @@ describe('Timeout (the paper, dry run, and thesis 9.6)', () => {
     expect(Timeout({ ...twoVote, dryRun: false }, 's3', secondary())).toBeUndefined();
   });
 
-  it('a member can start an election only for a term in which the model’s `electable` setting allows it', () => {
+  it('a member starts no election for a term in which the model-checking bounds exclude it as a candidate', () => {
     const electable = [['s1'], ['s2']];
     expect(Timeout(bounded({ electable }), 's1', secondary())).toBeDefined();
     expect(Timeout(bounded({ electable }), 's1', secondary({ currentTerm: 1 }))).toBeUndefined();
@@ -110,19 +110,19 @@ describe('BecomeCandidate (the paper, dry run, and thesis 9.6)', () => {
       expect(BecomeCandidate(c, 's1', s)).toBeUndefined();
   });
 
-  it('a member may become a candidate if the model’s `electable` setting allows it for the next term', () => {
+  it('a member that won the pre-vote becomes a candidate if the model-checking bounds let it run in the next term', () => {
     const one = bounded({ electable: [['s1'], []] });
     expect(BecomeCandidate(one, 's1', dryRunCandidate(0, { votesGranted: ['s1', 's2'] }))).toBeDefined();
   });
 });
 
 describe('UpdateTerm (Raft section 5.1)', () => {
-  it('a message with a higher term makes a member a secondary with no vote, and stays in the network to be handled next', () => {
+  it('a member that sees a higher term adopts that term, clears its vote and becomes a secondary', () => {
     for (const s of [secondary({ currentTerm: 2, votedFor: 's2' }), dryRunCandidate(2), candidate(2)])
       expect(UpdateTerm(s, 4)).toEqual({ state: secondary({ currentTerm: 4 }), send: [], keep: true });
   });
 
-  it('a primary that sees a higher term steps down and drops its reads, but keeps its log and positions', () => {
+  it('a primary that sees a higher term steps down and drops its pending reads, but keeps its log', () => {
     const known = { log: entries(1, 2), commitPoint: position(1, 1), lastPosition: positions({ s2: position(2, 2) }), rollbackId: 3 };
     const s = primary(2, {
       ...known,

@@ -47,7 +47,7 @@ describe('StepDown (the paper, handover, and thesis 3.10)', () => {
     expect(StepDown(c, 's1', primary(1), 's2')).toBeUndefined();
   });
 
-  it('a primary hands over leadership only to a member that the model’s `successor` setting allows', () => {
+  it('a primary does not hand over leadership to a member that the model-checking bounds exclude as a successor', () => {
     expect(StepDown(bounded({ successor: ['s3'] }), 's1', s, 's2')).toBeUndefined();
     expect(StepDown(bounded({ successor: ['s2'] }), 's1', s, 's2')).toBeDefined();
   });
@@ -75,7 +75,7 @@ describe('HandleStepUpRequest (the paper, handover, and thesis 3.10)', () => {
     for (const t of [dryRunCandidate(2), candidate(2), primary(2)]) expect(HandleStepUpRequest(c, 's1', t, stepUp(2))).toBeUndefined();
   });
 
-  it('a member ignores a request to take over as primary if it is a non-voter or the model does not let it be elected', () => {
+  it('a member that is not eligible for election, such as a non-voter, ignores a request to take over as primary', () => {
     expect(HandleStepUpRequest({ ...c, voters: ['s2', 's3'] }, 's1', s, stepUp(2))).toBeUndefined();
     expect(HandleStepUpRequest(bounded({ electable: [['s1'], ['s1'], ['s2']] }), 's1', s, stepUp(2))).toBeUndefined();
     expect(HandleStepUpRequest(bounded({ electable: [[], [], ['s1']] }), 's1', s, stepUp(2))).toBeDefined();

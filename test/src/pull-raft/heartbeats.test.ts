@@ -23,7 +23,7 @@ const log = entries(1, 2);
 describe('Heartbeat (the paper, heartbeats)', () => {
   const s = primary(2, { log, commitPoint: position(2, 2), reading: reading({ round: 3 }) });
 
-  it("a heartbeat carries the sender's term, last log position, commit point and read-confirmation round", () => {
+  it("a heartbeat carries the sender's term, its commit point, and the term and index of its last log entry", () => {
     const result = Heartbeat(c, 's1', s, 's2');
     const fields = { term: 2, position: position(2, 2), commitPoint: position(2, 2), round: 3 };
     expect(result?.send).toEqual([{ type: 'HeartbeatRequest', to: 's2', from: 's1', ...fields }]);
@@ -35,7 +35,7 @@ describe('Heartbeat (the paper, heartbeats)', () => {
       expect(['s1', 's2', 's3'].filter((j) => Heartbeat(c, 's1', t, j) !== undefined)).toEqual(['s2', 's3']);
   });
 
-  it('only the members that the model’s `heartbeating` setting allows can send heartbeats', () => {
+  it('a member sends no heartbeat if the model-checking bounds exclude it from sending heartbeats', () => {
     expect(Heartbeat(bounded({ heartbeating: ['s2'] }), 's1', s, 's2')).toBeUndefined();
     expect(Heartbeat(bounded({ heartbeating: ['s1'] }), 's1', s, 's2')).toBeDefined();
   });
@@ -44,7 +44,7 @@ describe('Heartbeat (the paper, heartbeats)', () => {
 describe('HandleHeartbeatRequest (the paper, heartbeats)', () => {
   const s = secondary({ currentTerm: 2, log, commitPoint: position(1, 1) });
 
-  it('a member that gets a heartbeat records the sender’s log position, and replies with its state from before the heartbeat', () => {
+  it("a member that receives a heartbeat records how far the sender's log reaches, and replies with how far its own log reaches", () => {
     const result = HandleHeartbeatRequest('s1', s, heartbeat(2, position(2, 3), { commitPoint: position(2, 2), round: 5 }));
     const fields = { term: 2, position: position(2, 2), commitPoint: position(1, 1), round: 5 };
     expect(result).toEqual({
@@ -53,13 +53,13 @@ describe('HandleHeartbeatRequest (the paper, heartbeats)', () => {
     });
   });
 
-  it('a heartbeat with an older or equal position leaves the recorded position unchanged', () => {
+  it("an outdated heartbeat does not lower the receiver's record of how far the sender's log reaches", () => {
     const t = { ...s, lastPosition: positions({ s2: position(2, 1) }) };
     expect(HandleHeartbeatRequest('s1', t, heartbeat(2, position(1, 4)))?.state).toBe(t);
     expect(HandleHeartbeatRequest('s1', t, heartbeat(2, position(2, 1)))?.state.lastPosition).toEqual(t.lastPosition);
   });
 
-  it('a heartbeat of an older term is answered with the current term, and one of a newer term only after that term is adopted', () => {
+  it('a member answers a heartbeat of an older term with its own current term', () => {
     expect(HandleHeartbeatRequest('s1', s, heartbeat(1, position(1, 1)))?.send).toMatchObject([{ term: 2 }]);
     expect(HandleHeartbeatRequest('s1', s, heartbeat(3, position(1, 1)))).toBeUndefined();
   });
@@ -77,7 +77,7 @@ describe('HandleHeartbeatResponse (the paper, heartbeats, and thesis 6.4)', () =
   const waiting = reading({ queue: ['r2'], batch: ['r1'], round: 4, acks: ['s1'] });
   const s = primary(2, { log, commitPoint: position(2, 2), reading: waiting });
 
-  it('a heartbeat response records the sender’s log position, and counts toward confirming the pending reads', () => {
+  it('a primary counts a response to its latest heartbeat toward the majority that it needs to answer pending reads', () => {
     expect(HandleHeartbeatResponse(s, heartbeatAnswer(2, position(2, 2), { round: 4, from: 's3' }))).toEqual({
       state: { ...s, lastPosition: positions({ s3: position(2, 2) }), reading: { ...waiting, acks: ['s1', 's3'] } },
       send: [],
@@ -93,7 +93,7 @@ describe('HandleHeartbeatResponse (the paper, heartbeats, and thesis 6.4)', () =
       primary(2, { log, reading: reading({ queue: ['r1'], round: 4 }) }),
       heartbeatAnswer(2, position(0, 0), { round: 4 }),
     ],
-  ])('a heartbeat response that does not match the pending reads confirms none, but updates the position (a response %s)', (_, t, m) => {
+  ])('a heartbeat response %s does not count toward the majority that a primary needs to answer reads', (_, t, m) => {
     expect(HandleHeartbeatResponse(t, m)?.state.reading).toBe(t.reading);
     const news = { ...m, position: position(2, 1) };
     expect(HandleHeartbeatResponse(t, news)?.state.lastPosition).toEqual(positions({ s2: position(2, 1) }));

@@ -23,11 +23,11 @@ function committed(): Play {
 }
 
 describe('the history', () => {
-  it('the initial history has no elections, entries or reads', () => {
+  it("the model's history variables start with no recorded elections, entries or reads", () => {
     expect(initHistory(c)).toEqual({ elections: [], written: [[], [], []], committed: [], asked: { r1: -1, r2: -1 } });
   });
 
-  it('the history records elections, written and committed entries, and the commit index at each read', () => {
+  it("the model's history variables record each election, each written or committed entry, and the commit index at each read", () => {
     const p = committed();
     p.act({ type: 'ClientRequest', i: 's1', v: 'v1' });
     p.act({ type: 'ClientRead', i: 's1', r: 'r1' });
@@ -53,7 +53,7 @@ describe('the history', () => {
     expect(p.may({ type: 'ClientRead', i: 's1', r: 'r2' })).toBe(true);
   });
 
-  it('a step that leaves the history or the state unchanged returns the same object', () => {
+  it('a model step that changes nothing, such as repeating a pull request, returns the same state object instead of a copy', () => {
     const p = committed();
     const s = deepFreeze(p.state);
     const m = model(c);

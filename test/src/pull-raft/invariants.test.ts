@@ -194,7 +194,7 @@ describe('the step properties (Raft Figures 2 and 3)', () => {
     expect(stepProperties.TermNeedsMajority?.({ ...c, dryRun: false }, one, changed({ members: { s3: { currentTerm: 5 } } }))).toBe(true);
   });
 
-  it('the property TermNeedsMajority allows a term increase after a message with that term, a handover or a won pre-vote', () => {
+  it('the property TermNeedsMajority lets a member raise its term after it sees a higher term, is handed leadership or wins a pre-vote', () => {
     const raised = { members: { s3: { currentTerm: 3 } } };
     const holds = (s: ObservedPullRaft, t: ObservedPullRaft): boolean => stepProperties.TermNeedsMajority?.(c, s, t) === true;
     const after = (before: Changes): ObservedPullRaft => changed({ ...before, ...raised });
@@ -208,7 +208,7 @@ describe('the step properties (Raft Figures 2 and 3)', () => {
     expect(holds(asking(['s3']), changed(raised))).toBe(false);
   });
 
-  it('the property MonotonicCommitPoint allows a commit point to reset to 0 only on a member that the model lets crash', () => {
+  it('the property MonotonicCommitPoint lets a restart reset a commit point to 0 only if the model allows that member to crash', () => {
     const p = story();
     const before = p.state;
     p.act({ type: 'Restart', i: 's2' });
@@ -246,7 +246,7 @@ describe('the step properties (Raft Figures 2 and 3)', () => {
   });
 });
 
-it('all invariants hold for a log long enough to be stored in chunks (the paper, commit)', () => {
+it('all invariants hold after a primary commits 67 entries, enough to split its in-memory log into chunks (the paper, commit)', () => {
   const base = cast(['s1']);
   const p = new Play({ ...base, bounds: { ...base.bounds, maxIndex: 100 } });
   p.lead('s1');

@@ -208,7 +208,7 @@ describe('membership changes', () => {
     expect(step(five, 's1', heard, change).state.config).toMatchObject({ voters: ['s1', 's2', 's3'], version: 4 });
   });
 
-  it('Reconfigure waits until a majority has the committed entries and the current configuration', () => {
+  it('a primary cannot change the membership until a majority has both the committed entries and the current configuration', () => {
     const s = primary(2, { log: entries(2, 2), commitPoint: position(2, 1), config, heldBy: ['s1', 's2'] });
     const wanted: Members = { voters: ['s1', 's2'], learners: [] };
     expect(actions.Reconfigure(five, 's1', s, wanted)).toBeUndefined();

@@ -9,7 +9,7 @@ const { HandleUpdatePositionRequest, UpdatePosition, UpdateTerm } = actions;
 const anyPosition = fc.record({ term: fc.nat(3), index: fc.nat(3) });
 
 describe('comparing positions (the paper, positions)', () => {
-  it('positions are compared by term first, then by index', () => {
+  it('log positions (term, index) are compared by term first, then by index', () => {
     expect(Newer(position(2, 1), position(1, 9))).toBe(true);
     expect(Newer(position(1, 9), position(2, 1))).toBe(false);
     expect(Newer(position(2, 3), position(2, 2))).toBe(true);
@@ -17,7 +17,7 @@ describe('comparing positions (the paper, positions)', () => {
     expect(Newer(position(1, 1), position(0, 0))).toBe(true);
   });
 
-  it('positions are totally ordered, and MaxPosition and MinPosition follow that order', () => {
+  it('of any two log positions (term, index), MaxPosition returns the newer and MinPosition the older', () => {
     fc.assert(
       fc.property(anyPosition, anyPosition, (p, q) => {
         const isEqual = p.term === q.term && p.index === q.index;
@@ -29,7 +29,7 @@ describe('comparing positions (the paper, positions)', () => {
     );
   });
 
-  it('MaxPosition gives the same result for three positions in any order', () => {
+  it('the maximum of three log positions (term, index) does not depend on the order in which they are compared', () => {
     fc.assert(
       fc.property(anyPosition, anyPosition, anyPosition, (p, q, r) => {
         expect(MaxPosition(p, MaxPosition(q, r))).toEqual(MaxPosition(MaxPosition(r, p), q));
@@ -37,7 +37,7 @@ describe('comparing positions (the paper, positions)', () => {
     );
   });
 
-  it('LastOf returns the position of the last entry, or position 0 for an empty log', () => {
+  it('LastOf(log) returns the term and index of the last entry, or (0, 0) for an empty log', () => {
     expect(LastOf(entries(1, 3))).toEqual(position(3, 2));
     expect(LastOf([])).toEqual(position(0, 0));
     expect(NoPositions(c)).toEqual(positions());
@@ -53,24 +53,24 @@ describe('UpdatePosition (the paper, positions, and SERVER-22136)', () => {
     commitPoint: position(1, 1),
   });
 
-  it('a member reports its term and all known positions, including its own, to its sync source', () => {
+  it("a member reports its own replication progress, and what it knows of the others' progress, to the member that it pulls from", () => {
     const result = UpdatePosition(c, 's1', s);
     const known = positions({ s1: position(2, 2), s3: position(1, 1) });
     expect(result?.send).toEqual([{ type: 'UpdatePositionRequest', to: 's2', from: 's1', term: 3, positions: known }]);
     expect(result?.state).toBe(s);
   });
 
-  it("with the option positionTerm off, a position report carries term 0 instead of the sender's term (SERVER-22136)", () => {
+  it('a member that is configured to omit its term from replication progress reports sends term 0 in them (SERVER-22136)', () => {
     expect(UpdatePosition({ ...c, positionTerm: false }, 's1', s)?.send).toMatchObject([{ term: 0 }]);
   });
 
-  it('a member in any role can report positions, but only if it has a sync source', () => {
+  it('a member reports its replication progress only while it has another member to pull from', () => {
     expect(UpdatePosition(c, 's1', secondary({ log: entries(1) }))).toBeUndefined();
     for (const t of [dryRunCandidate(2, { syncSource: 's2' }), candidate(2, { syncSource: 's2' }), primary(2, { syncSource: 's2' })])
       expect(UpdatePosition(c, 's1', t)).toBeDefined();
   });
 
-  it('a member takes its own position from its log, not from the reports of others', () => {
+  it('a member computes its own replication progress from its log, not from what other members reported about it', () => {
     expect(Positions('s1', { ...s, lastPosition: positions({ s1: position(9, 9) }) }).s1).toEqual(position(2, 2));
   });
 });
@@ -78,27 +78,27 @@ describe('UpdatePosition (the paper, positions, and SERVER-22136)', () => {
 describe('HandleUpdatePositionRequest (the paper, positions)', () => {
   const s = primary(2, { log: entries(1, 2), lastPosition: positions({ s2: position(1, 1), s3: position(2, 1) }) });
 
-  it('a member that receives a position report keeps the newest known log position of each member', () => {
+  it('a member that receives a replication progress report keeps, for each peer, the newer of the known and the reported progress', () => {
     const result = HandleUpdatePositionRequest(c, 's1', s, report(2, { s2: position(2, 2), s3: position(1, 5) }));
     expect(result).toEqual({ state: { ...s, lastPosition: positions({ s2: position(2, 2), s3: position(2, 1) }) }, send: [] });
   });
 
-  it('a member that receives a position report ignores what it says about the member itself', () => {
+  it("a member ignores what a peer's replication progress report says about the member's own log", () => {
     const result = HandleUpdatePositionRequest(c, 's1', s, report(2, { s1: position(9, 9) }));
     expect(result?.state).toBe(s);
   });
 
-  it("a stale or duplicate position report leaves the receiver's state unchanged", () => {
+  it("an outdated or duplicate replication progress report leaves the receiver's state unchanged", () => {
     for (const m of [report(2, {}), report(1, { s2: position(1, 1) }), report(2, s.lastPosition)])
       expect(HandleUpdatePositionRequest(c, 's1', s, m)?.state).toBe(s);
   });
 
-  it('a position report adds no unknown server, and leaves the positions of members that it omits unchanged', () => {
+  it('a member ignores what a replication progress report says about a server outside the replica set', () => {
     const m = { ...report(2, {}), positions: { s2: position(2, 1), s9: position(9, 9) } };
     expect(HandleUpdatePositionRequest(c, 's1', s, m)?.state.lastPosition).toEqual(positions({ s2: position(2, 1), s3: position(2, 1) }));
   });
 
-  it('a member in any role records reported positions', () => {
+  it('secondaries, candidates and primaries all record the replication progress that other members report', () => {
     for (const t of [secondary({ currentTerm: 2 }), dryRunCandidate(2), candidate(2), primary(2)])
       expect(HandleUpdatePositionRequest(c, 's1', t, report(2, { s3: position(1, 1) }))?.state).toEqual({
         ...t,
@@ -106,7 +106,7 @@ describe('HandleUpdatePositionRequest (the paper, positions)', () => {
       });
   });
 
-  it('reordering or duplicating reports does not change the merged positions', () => {
+  it('a primary records the same replication progress for its peers even if their reports are reordered or duplicated', () => {
     const anyReport = fc.record({ s1: anyPosition, s2: anyPosition, s3: anyPosition }).map((known) => report(2, known));
     fc.assert(
       fc.property(fc.array(anyReport, { maxLength: 6 }), fc.nat(), (reports, n) => {
@@ -123,11 +123,11 @@ describe('reports with a newer term (SERVER-22136)', () => {
   const s = primary(2, { log: entries(2) });
   const m = report(3, { s2: position(2, 1) });
 
-  it('a member merges a position report of a newer term only after it has adopted that term', () => {
+  it("a member does not process a replication progress report while the report's term is newer than its own", () => {
     expect(HandleUpdatePositionRequest(c, 's1', s, m)).toBeUndefined();
   });
 
-  it('a position report of a newer term deposes the primary, so the reported positions commit nothing', () => {
+  it('a primary that receives a replication progress report of a newer term steps down instead of committing the reported entries', () => {
     const deposed = UpdateTerm(s, 3)?.state ?? s;
     expect(deposed).toMatchObject({ state: 'Secondary', currentTerm: 3 });
     const merged = HandleUpdatePositionRequest(c, 's1', deposed, m)?.state ?? deposed;
@@ -135,7 +135,7 @@ describe('reports with a newer term (SERVER-22136)', () => {
     expect(actions.AdvanceCommitPoint(c, 's1', merged)).toBeUndefined();
   });
 
-  it('a member adopts a report’s term before it forwards the positions', () => {
+  it('a secondary that receives a replication progress report of a newer term forwards it with that newer term', () => {
     const chain = secondary({ currentTerm: 2, syncSource: 's3' });
     expect(HandleUpdatePositionRequest(c, 's1', chain, m)).toBeUndefined();
     const merged = HandleUpdatePositionRequest(c, 's1', UpdateTerm(chain, 3)?.state ?? chain, m)?.state ?? chain;

@@ -23,7 +23,7 @@ const log = entries(1, 2);
 const s1 = secondary({ currentTerm: 2, log, syncSource: 's2' });
 
 describe('ChooseSyncSource (the paper, sync source)', () => {
-  it('a member can choose any other member as its sync source, which resets its cursor', () => {
+  it('a secondary can choose another member to pull entries from, even while it is already pulling from a third', () => {
     expect(ChooseSyncSource(c, 's1', secondary(), 's2')).toEqual({ state: secondary({ syncSource: 's2' }), send: [] });
     const s = secondary({ syncSource: 's3', cursor: 4 });
     expect(ChooseSyncSource(c, 's1', s, 's2')?.state).toEqual(secondary({ syncSource: 's2' }));
@@ -40,7 +40,7 @@ describe('ChooseSyncSource (the paper, sync source)', () => {
     expect(ChooseSyncSource(c, 's1', primary(2, { log }), 's2')).toBeUndefined();
   });
 
-  it('a member can choose only a sync source that the model’s `syncFrom` setting allows', () => {
+  it('a member cannot choose to pull from a peer that the model-checking bounds exclude as its source', () => {
     const some = bounded({ syncFrom: { s1: ['s1', 's3'], s2: [], s3: [] } });
     expect(['s1', 's2', 's3'].filter((j) => ChooseSyncSource(some, 's1', secondary(), j) !== undefined)).toEqual(['s3']);
   });
@@ -70,12 +70,12 @@ describe('GetMore (the paper, pulling)', () => {
     expect(result?.state).toBe(s);
   });
 
-  it('a member can send a follow-up pull (GetMore) only if it has a sync source and an open cursor', () => {
+  it('a member cannot send a follow-up pull request (GetMore) before its first pull request has been answered', () => {
     expect(GetMore(c, 's1', s1)).toBeUndefined();
     expect(GetMore(c, 's1', secondary({ cursor: 0 }))).toBeUndefined();
   });
 
-  it('a member cannot send a follow-up pull (GetMore) when the cursor option is off', () => {
+  it('a member never sends a follow-up pull request (GetMore) if MongoDB-style query cursors are turned off', () => {
     expect(GetMore({ ...c, cursor: false }, 's1', { ...s1, cursor: 0 })).toBeUndefined();
   });
 });
@@ -119,15 +119,15 @@ describe('HandlePullEntriesRequest (the paper, pulling)', () => {
     expect(result?.state).toBe(source);
   });
 
-  it('a pull request marked inclusive gets the entries from its index on, and none if the index is past the end of the log', () => {
+  it('a first pull request for index n is answered with the log entries from n on, including entry n', () => {
     expect([0, 1, 2, 4, 5, 9].map((index) => found(source, index))).toEqual([[1, 2, 2, 3], [1, 2, 2, 3], [2, 2, 3], [3], [], []]);
   });
 
-  it('a pull request that is not marked inclusive gets only the entries after its index', () => {
+  it('a follow-up pull request for index n is answered with only the log entries after n', () => {
     expect([0, 1, 3, 4, 9].map((index) => found(source, index, true))).toEqual([[1, 2, 2, 3], [2, 2, 3], [3], [], []]);
   });
 
-  it('a pull response has at most maxEntries new entries, plus the entry used to compare logs', () => {
+  it('with a batch limit of two entries, a pull response carries at most two entries that the requester lacks', () => {
     const two = { ...c, maxEntries: 2 };
     expect([0, 1, 2, 3].map((index) => found(source, index, false, two))).toEqual([
       [1, 2],
@@ -157,7 +157,7 @@ describe('HandlePullEntriesResponse (the paper, pulling)', () => {
     expect(HandlePullEntriesResponse(c, s, pulled(2, [], 0, { primary: true }))?.state).toEqual({ ...s, cursor: 0 });
   });
 
-  it('a response without new entries leaves the log as the same object', () => {
+  it('a member does not copy or change its log when a pull response brings no new entries', () => {
     const m = pulled(2, log, 2, { primary: true });
     const once = HandlePullEntriesResponse(c, s1, m)?.state;
     expect(once?.log).toBe(s1.log);
@@ -186,7 +186,7 @@ describe('HandlePullEntriesResponse (the paper, pulling)', () => {
     expect(learned(position(1, 1), { ...s1, commitPoint: position(2, 2) })).toEqual(position(2, 2));
   });
 
-  it('a member appends nothing if the response lacks its last entry or has a different term there', () => {
+  it("a member appends no pulled entries if the sender's log does not contain the member's own last entry", () => {
     expect(HandlePullEntriesResponse(c, s1, pulled(2, entries(1, 1, 2), 2))).toBeUndefined();
     expect(HandlePullEntriesResponse(c, s1, pulled(2, entries(1), 2))).toBeUndefined();
   });
@@ -211,7 +211,7 @@ describe('late responses (the paper, pulling)', () => {
     expect(uses(c, { ...s1, currentTerm: 3 }, m)).toEqual(['HandlePullEntriesResponse']);
   });
 
-  it('with the option sourceTermChecked, a member ignores a pull response of an older term', () => {
+  it('a member that is configured to check the term of pull responses ignores a response of an older term', () => {
     const checked = { ...c, sourceTermChecked: true };
     expect(uses(checked, { ...s1, currentTerm: 3 }, m)).toEqual([]);
     expect(uses(checked, s1, m)).toEqual(['HandlePullEntriesResponse']);
@@ -229,7 +229,7 @@ describe('the cursor (the paper, pulling)', () => {
   const more = (changes: Partial<PullEntriesResponse> = {}) =>
     pulled(2, entries(1, 2, 2, 2), 2, { exclusive: true, rollbackId: 4, ...changes });
 
-  it('on the first pull response, a member stores the source’s rollback counter as its cursor', () => {
+  it('on the first pull response, a member remembers how many times the sender has rolled back its log', () => {
     expect(HandlePullEntriesResponse(c, s1, pulled(2, log, 2, { rollbackId: 7 }))?.state.cursor).toBe(7);
   });
 
@@ -245,7 +245,7 @@ describe('the cursor (the paper, pulling)', () => {
     }
   });
 
-  it('a member stores no cursor when cursors are turned off', () => {
+  it('with MongoDB-style query cursors turned off, a member does not remember the rollback count in a pull response', () => {
     expect(HandlePullEntriesResponse({ ...c, cursor: false }, s1, pulled(2, log, 2, { rollbackId: 7 }))?.state.cursor).toBe(-1);
   });
 });
@@ -267,7 +267,7 @@ describe('chained replication (the paper, chaining)', () => {
 });
 
 describe('LeaveSyncSource (the paper, sync source, and SERVER-27403)', () => {
-  it('LeaveSyncSource clears only the sync source and the cursor', () => {
+  it('a member that stops pulling from a peer keeps its log and its commit point', () => {
     const s = { ...s1, cursor: 3, commitPoint: position(1, 1) };
     expect(LeaveSyncSource(c, 's1', s, pulled(2, entries(1), 2))).toEqual({ state: { ...s, syncSource: undefined, cursor: -1 }, send: [] });
   });
@@ -286,7 +286,7 @@ describe('LeaveSyncSource (the paper, sync source, and SERVER-27403)', () => {
     ['keeps a source that is not ahead but is primary', { primary: true }, false],
     ['keeps a source that is ahead', { position: position(2, 3) }, false],
     ['keeps a source that is ahead, even if it pulls from this member', { position: position(2, 3), syncSource: 's1' }, false],
-  ])('a member drops a sync source only if that source cannot bring it new entries (it %s)', (_, changes, isLeft) => {
+  ])('after a pull response, a member decides whether to keep pulling from that source: it %s', (_, changes, isLeft) => {
     expect(LeaveSyncSource(c, 's1', s1, pulled(2, log, 2, changes)) !== undefined).toBe(isLeft);
   });
 
@@ -297,7 +297,7 @@ describe('LeaveSyncSource (the paper, sync source, and SERVER-27403)', () => {
 });
 
 describe('the three actions that handle a response (the paper, pulling)', () => {
-  it('a response to the latest pull can always be handled, and one that calls for a rollback allows no other action', () => {
+  it("a pull response that lets a member roll back its log never also lets it append the response's entries", () => {
     const seen = new Map<string, number>();
     fc.assert(
       fc.property(anyMeeting, fc.boolean(), fc.boolean(), ([s, messages], chaining, sourceTermChecked) => {

@@ -32,7 +32,7 @@ describe('ClientRead (Raft section 8, and thesis 6.4, step 1)', () => {
 });
 
 describe('StartReadRound (thesis 6.4, step 2)', () => {
-  it('starting a round of read confirmation batches all queued reads, counts the primary’s own ack and sends nothing', () => {
+  it('a primary that starts to confirm its leadership for reads moves all queued reads into one batch', () => {
     const s = primary(2, { ...rest, reading: reading({ queue: ['r1', 'r2'], round: 3 }) });
     expect(StartReadRound('s1', s)).toEqual({
       state: { ...s, reading: { queue: [], batch: ['r1', 'r2'], round: 4, acks: ['s1'] } },

@@ -27,7 +27,7 @@ describe('the durable state (Raft Figure 2, persistent state)', () => {
     expect(protocol.restart(c, 's2', protocol.durable(s))).toEqual(after);
   });
 
-  it('a member that may have been primary before a crash increments its rollback counter on restart', () => {
+  it('a member that may have crashed as primary counts its restart as a log rollback, because it may have lost entries', () => {
     const idAfter = (change: Partial<PullRaftState>, config = c): number =>
       protocol.restart(config, 's1', protocol.durable({ ...s, ...change })).rollbackId;
     expect(idAfter({})).toBe(3);

@@ -46,7 +46,7 @@ describe('Rollback (the paper, rollback)', () => {
     expect(LeaveSyncSource(c, 's1', s, forked)).toBeDefined();
   });
 
-  it("a member does not roll back if its log matches the source's, or on the response to a follow-up pull (GetMore)", () => {
+  it('a member does not roll back its log if the member that it pulls from has its last entry', () => {
     expect(Rollback(c, s1, pulled(3, entries(1, 2, 2, 3), 3))).toBeUndefined();
     expect(Rollback(c, s1, { ...forked, exclusive: true })).toBeUndefined();
   });
@@ -55,7 +55,7 @@ describe('Rollback (the paper, rollback)', () => {
     expect(Rollback(c, secondary({ currentTerm: 3, syncSource: 's2' }), pulled(3, entries(3), 0))).toBeUndefined();
   });
 
-  it('a rollback keeps the member’s vote and the recorded positions', () => {
+  it("a member that rolls back its log keeps its vote and what it knows of the other members' replication progress", () => {
     const known = { lastPosition: positions({ s3: position(2, 3) }), votedFor: 's3', reading: reading() };
     expect(Rollback(c, { ...s1, ...known }, forked)?.state).toMatchObject(known);
   });

@@ -129,7 +129,7 @@ describe('commit points in heartbeats (the paper, commit, and SERVER-39831)', ()
     expect(p.at('s4').commitPoint).toEqual({ term: 1, index: 1 });
   });
 
-  it('a primary can commit using only the positions in heartbeats (the paper, positions)', () => {
+  it('a primary can commit an entry when it learns only from heartbeat responses that a majority has it (the paper, positions)', () => {
     const p = new Play(cast(four));
     p.lead('s1', 's2', 's3');
     p.pull('s1', 's2', 's3');
@@ -140,7 +140,7 @@ describe('commit points in heartbeats (the paper, commit, and SERVER-39831)', ()
 });
 
 describe('the paper, commit: a commit point of a later term than the log', () => {
-  it('a member ignores a commit point of a later term than its log, because it may still roll back', () => {
+  it('a member whose log ends in term 1 does not adopt a commit point of term 3, because its entry may still be rolled back', () => {
     const p = new Play(cast(four, { voters: four.slice(0, 3), maxEntries: 1, dryRun: false }));
     // s1 and s2 wrote an entry each, in terms 1 and 2, that nobody else has; s1 leads again, and commits its own with one of term 3.
     p.lead('s1', 's3');
@@ -267,7 +267,7 @@ describe('a new primary before its first entry (the paper, catch-up)', () => {
     expect(p.committed()).toEqual([1, 1, 2]);
   });
 
-  it('if a new primary stops catching up early, it ignores a late pull response, and the member that was ahead rolls back', () => {
+  it('a new primary ignores a pull response that arrives after it has written the first entry of its term', () => {
     const p = elected();
     const late = p.ask('s2');
     expect(p.uses(late)).toEqual(['HandlePullEntriesResponse']);

@@ -30,7 +30,7 @@ describe('the term in position reports (SERVER-22136, and the paper, why a query
     return p;
   }
 
-  it('if position reports carry no term, a stale primary commits an entry that the new primary lacks', () => {
+  it('if replication progress reports carry no term, a stale primary commits an entry that the new primary lacks', () => {
     const p = upToTheReport({ positionTerm: false }, LOST);
     p.report('s3');
     expect(p.at('s1')).toMatchObject({ state: 'Primary', currentTerm: 1, lastPosition: { s3: { term: 1, index: 1 } } });
@@ -40,7 +40,7 @@ describe('the term in position reports (SERVER-22136, and the paper, why a query
     expect(p.committed()).toEqual([1]);
   });
 
-  it('if position reports carry no term, a committed entry can be rolled back and replaced', () => {
+  it('if replication progress reports carry no term, a committed entry can be rolled back and replaced', () => {
     const p = upToTheReport({ positionTerm: false }, LOST);
     p.report('s3');
     p.act({ type: 'AdvanceCommitPoint', i: 's1' });
@@ -56,7 +56,7 @@ describe('the term in position reports (SERVER-22136, and the paper, why a query
     expect(p.at('s1').commitPoint).toEqual({ term: 1, index: 1 });
   });
 
-  it('if position reports carry the term, a stale primary is deposed before it can commit', () => {
+  it("if replication progress reports carry the sender's term, a stale primary steps down before it can commit", () => {
     const p = upToTheReport({});
     const m = p.send({ type: 'UpdatePosition', i: 's3' });
     expect(m).toMatchObject({ to: 's1', term: 2, positions: { s3: { term: 1, index: 1 } } });
@@ -87,7 +87,7 @@ describe('the term in position reports (SERVER-22136, and the paper, why a query
     expect(p.committed()).toEqual([1]);
   });
 
-  it('if position reports carry no term, LeaderCompleteness is violated even if members ignore sync sources of older terms', () => {
+  it('rejecting pull responses of older terms does not restore LeaderCompleteness if replication progress reports carry no term', () => {
     const p = new Play(cast(four, { voters: three, dryRun: false, positionTerm: false, sourceTermChecked: true }), LOST);
     p.elect('s1', 's2');
     p.act({ type: 'WriteFirstEntry', i: 's1' });
@@ -117,7 +117,7 @@ describe('the paper, chaining, and the paper, positions: a chain of three', () =
     return p;
   }
 
-  it("in a replication chain, the last member's position counts at the primary once the middle member forwards it", () => {
+  it("if C pulls from B and B from the primary, C's copy of an entry counts toward a commit only once B forwards C's report", () => {
     const p = chain();
     p.report('s2');
     expect(p.may({ type: 'AdvanceCommitPoint', i: 's1' })).toBe(false);
@@ -130,7 +130,7 @@ describe('the paper, chaining, and the paper, positions: a chain of three', () =
     expect(p.committed()).toEqual([1]);
   });
 
-  it("position reports that arrive out of order never move a member's recorded position back", () => {
+  it("a delayed replication progress report does not lower the primary's record of how far each member's log reaches", () => {
     const p = chain();
     p.report('s3');
     const early = p.send({ type: 'UpdatePosition', i: 's2' });
@@ -168,7 +168,7 @@ describe('the paper, chaining, and the paper, positions: a chain of three', () =
     expect([p.at('s2').commitPoint, p.at('s3').commitPoint].map(({ index }) => index)).toEqual([2, 2]);
   });
 
-  it('a newer term travels up a replication chain in position reports and deposes the primary (SERVER-22136)', () => {
+  it('a primary steps down when a secondary forwards it a replication progress report of a newer term (SERVER-22136)', () => {
     const p = chain();
     p.elect('s3', 's4', 's5');
     expect(p.at('s2')).toMatchObject({ currentTerm: 1, syncSource: 's1' });
@@ -225,7 +225,7 @@ describe('the paper, sync source: cycles', () => {
     expect(p.logs()).toEqual(['1 1', '1 1', '1 1', '1']);
   });
 
-  it('position reports that circulate among secondaries that pull from each other commit nothing', () => {
+  it('two secondaries that pull from each other report their progress only to each other, so the primary commits nothing', () => {
     const p = cycle('s2', 's3');
     for (let n = 0; n < 3; n++) p.report('s2', 's3');
     expect(p.at('s2').lastPosition).toEqual({ ...p.at('s2').lastPosition, s2: { term: 0, index: 0 }, s3: { term: 1, index: 1 } });

@@ -19,7 +19,7 @@ function answerTo(index: number, exclusive = false): ReturnType<typeof pulled> {
 const empty: PullRaftState = secondary({ currentTerm: 2, votedFor: 's1', syncSource: 's1' });
 
 describe('a source with a compacted log (the paper, sync source)', () => {
-  it('a snapshot replaces the entries up to the commit point, and the last position stays the same', () => {
+  it('taking a snapshot removes the committed entries from the log without changing the index of the last entry', () => {
     expect([source.snapshot, source.log]).toEqual([{ position: position(2, 2), machine: ['made'] }, entries(1, 2, 2, 2).slice(2)]);
     expect([Base(source), LastPosition(source)]).toEqual([2, position(2, 4)]);
   });
@@ -29,7 +29,7 @@ describe('a source with a compacted log (the paper, sync source)', () => {
     expect(TakeSnapshot(c, 's1', secondary())).toBeUndefined();
   });
 
-  it('a source answers with entries if the pull starts at or after the end of its snapshot', () => {
+  it('a member answers a pull request with log entries, not its snapshot, if none of the requested entries was compacted', () => {
     expect(answerTo(2).entries).toEqual([{ term: 2 }, ...items(source.log)]);
     expect(answerTo(2, true).entries).toEqual(source.log);
     expect(answerTo(3)).not.toHaveProperty('snapshot');
@@ -53,7 +53,7 @@ describe('initial sync (the paper, sync source)', () => {
     expect(actions.PullEntries('s2', state)?.send).toMatchObject([{ index: 2, exclusive: false }]);
   });
 
-  it('a snapshot is not installed from a stale response, and never causes a rollback', () => {
+  it('a member does not install a pulled snapshot if its log has grown or it has switched sources since it sent the request', () => {
     const m = { ...answerTo(0), to: 's2', from: 's1' };
     expect(InitialSync(c, { ...empty, log: entries(1) }, m)).toBeUndefined();
     expect(InitialSync(c, { ...empty, syncSource: 's3' }, m)).toBeUndefined();
@@ -62,7 +62,7 @@ describe('initial sync (the paper, sync source)', () => {
     expect(actions.Rollback(c, { ...empty, log: entries(1) }, { ...answerTo(1), to: 's2', from: 's1' })).toBeUndefined();
   });
 
-  it('after installing a snapshot, a member reports its position and pulls again', () => {
+  it('a member that installs a snapshot reports its progress to the sender and asks for the entries after the snapshot', () => {
     const running = { ...empty, primary: 's1', waiting: [] };
     const m = { ...answerTo(0), to: 's2', from: 's1' };
     const { taken, send } = step(c, 's2', running, { type: 'Receive', m });
@@ -103,7 +103,7 @@ describe('the paper, sync source: entries that are retained behind a snapshot', 
   const twice = upTo(upTo(primary(2, { log }), 1, 2), 2, 3);
   const answer = (index: number): unknown => actions.HandlePullEntriesRequest(retaining, 's1', twice, pull(index))?.send[0];
 
-  it('the entries that a second snapshot keeps for lagging members come from both the first snapshot and the log', () => {
+  it('compacted entries that a member keeps for lagging peers can remain available after it takes a second snapshot', () => {
     expect(twice.snapshot?.retained).toEqual({ after: position(1, 1), entries: log.slice(1, 3) });
   });
 
@@ -112,7 +112,7 @@ describe('the paper, sync source: entries that are retained behind a snapshot', 
     expect(answer(0)).toMatchObject({ entries: [], snapshot: twice.snapshot });
   });
 
-  it('the decoder accepts the entries kept with a snapshot only if they end at the snapshot’s position', () => {
+  it('the decoder rejects a stored snapshot if the log entries that it keeps for lagging peers do not end at its last index', () => {
     const durable = protocol.durable(twice);
     expect(decodeDurable(JSON.parse(JSON.stringify(durable)))).toEqual(durable);
     expect(decode(JSON.parse(JSON.stringify(answer(0))))).toEqual(answer(0));

@@ -75,7 +75,7 @@ describe('a replica set', () => {
     expect([two.state('s1').primary, two.state('s2').primary]).toEqual([undefined, 's1']);
   });
 
-  it('if a pull request is already waiting, a new entry commits after one pull response and one position report (the paper, pulling)', () => {
+  it('in a two-member replica set, a write commits as soon as the secondary has pulled and acknowledged it (the paper, pulling)', () => {
     const two = led(pair);
     two.on('s1', { type: 'ClientRequest', v: 'x' });
     expect(two.take()).toEqual([
@@ -196,7 +196,7 @@ describe('random walks (Raft, Figure 3)', () => {
 });
 
 describe('a member with an entry that its primary has lost', () => {
-  it('a member compares logs again if a heartbeat shows another entry at its last index (the paper, rollback)', () => {
+  it("a secondary rechecks its log if a heartbeat shows that the primary's log ends at the same index in another term (the paper, rollback)", () => {
     const state = { ...secondary({ currentTerm: 5, log: entries(1, 4), syncSource: 's2', cursor: 0 }), primary: 's2', waiting: [] };
     const asks = (last: Parameters<typeof heartbeat>[1]): boolean =>
       step(replicaSet, 's1', state, { type: 'Receive', m: heartbeat(5, last) }).send.some(

@@ -60,7 +60,7 @@ describe('the tests of the core', () => {
     expect(named.filter((ticket) => !known.includes(ticket))).toEqual([]);
   });
 
-  it("every topic of the MongoDB replication paper in this file's list is cited by some test title", () => {
+  it('each main topic of the MongoDB replication paper, such as elections or rollback, is cited by at least one test title', () => {
     const all = [...texts.values()].flatMap((text) => titles(text)).join('\n');
     expect(SUBJECTS.filter((subject) => !all.includes(`the paper, ${subject}`))).toEqual([]);
   });
@@ -71,7 +71,7 @@ describe('the tests of the core', () => {
     expect(uncalled(others, texts)).toEqual([]);
   });
 
-  it('the check that test titles cite a paper finds the test files, and every file exempt from it exists', () => {
+  it('every test file that is exempt from citing a paper in its titles exists', () => {
     expect(files.length).toBeGreaterThan(10);
     expect(readdirSync(folder)).toEqual(expect.arrayContaining(Object.keys(BESIDE)));
   });

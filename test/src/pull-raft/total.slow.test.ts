@@ -130,7 +130,7 @@ describe('the paper, pulling, positions and heartbeats, and Raft Figure 2: handl
     for (const count of [...counts.accepted.values(), ...counts.refused.values()]) expect(count).toBeGreaterThan(numRuns / 200);
   });
 
-  it('an action that needs no message is either refused or gives a well-formed result, in any random state', () => {
+  it('in a random state, an action that receives no message, such as a timeout, is either disabled or gives a well-formed state', () => {
     const counts: Counts = { accepted: new Map(), refused: new Map() };
     fc.assert(
       fc.property(anyState, fc.boolean(), (s, flag) => {
@@ -171,7 +171,7 @@ describe('the paper, pulling, positions and heartbeats, and Raft Figure 2: handl
     );
   });
 
-  it('a restart keeps the durable state, except that a member that may have been primary increments its rollback counter', () => {
+  it('a member that restarts in a random state keeps its term, vote and log', () => {
     fc.assert(
       fc.property(anyState, (s) => {
         const once = protocol.restart(c, 's1', protocol.durable(deepFreeze(s)));

@@ -105,7 +105,7 @@ describe('Apply (Figure 2, all servers, section 5.3)', () => {
     expect(Apply(c, 's1', t)?.state).toMatchObject({ lastApplied: 4, machine: ['x1', 'x2', 'x3', 'x1'] });
   });
 
-  it('a server in any role applies committed entries, unless the model’s `applying` setting excludes that server', () => {
+  it('leaders, candidates and followers all apply committed entries, unless the model-checking bounds exclude that server', () => {
     const rest = { log: entries(1), commitIndex: 1 };
     for (const t of [leader(1, rest), candidate(1, rest), preCandidate(1, rest)]) expect(Apply(c, 's1', t)).toBeDefined();
     expect(Apply(bounded({ applying: ['s2'] }), 's1', s)).toBeUndefined();

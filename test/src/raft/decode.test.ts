@@ -78,7 +78,7 @@ describe('decode', () => {
     );
   });
 
-  it('if one field of a message is replaced with junk, the decoder either rejects the message or returns it unaltered', () => {
+  it('the decoder never silently repairs a message in which one field was replaced with junk', () => {
     const wrong = fc.constantFrom(undefined, null, -1, 0.5, Number.NaN, Infinity, 2 ** 53, [], {}, () => 1, Symbol('x'), [undefined]);
     fc.assert(
       fc.property(message, fc.nat(), wrong, (m, n, value) => {

@@ -73,7 +73,7 @@ describe('Timeout (section 5.2, leader election)', () => {
     expect(Timeout(c, 's1', follower({ log }))?.send.map((m) => m.to)).toEqual(['s3']);
   });
 
-  it('a server can start an election only for a term in which the model’s `electable` setting allows it', () => {
+  it('a server starts no election for a term in which the model-checking bounds exclude it as a candidate', () => {
     const electable = [['s1'], ['s2']];
     expect(Timeout(bounded({ electable }), 's1', follower())).toBeDefined();
     expect(Timeout(bounded({ electable }), 's1', follower({ currentTerm: 1 }))).toBeUndefined();
@@ -161,7 +161,7 @@ describe('thesis 9.6, PreVote', () => {
     expect(voted(result?.state ?? learning)).toEqual(vote);
   });
 
-  it('a server can forget its leader (ForgetLeader) only if it is a non-voter that follows one and PreVote is on', () => {
+  it('the action ForgetLeader, which lets a non-voter grant pre-votes again, is disabled for voters and leaders', () => {
     const learning = follower({ currentTerm: 2, leaderId: 's2', log: [members(1, ['s2'], ['s1'])], commitIndex: 1 });
     expect(ForgetLeader(asking, 's1', follower({ currentTerm: 2, leaderId: 's2' }))).toBeUndefined();
     expect(ForgetLeader(asking, 's1', leader(2, { log: learning.log }))).toBeUndefined();
@@ -193,7 +193,7 @@ describe('thesis 9.6, PreVote', () => {
 });
 
 describe('UpdateTerm (Figure 2, all servers, section 5.1)', () => {
-  it('a message with a higher term makes a server a follower with no vote, and stays in the network to be handled next', () => {
+  it('a server that sees a higher term adopts that term, clears its vote and becomes a follower', () => {
     for (const s of [follower({ currentTerm: 2, votedFor: 's2', leaderId: 's2' }), preCandidate(2), candidate(2)]) {
       expect(UpdateTerm(c, s, 4)).toEqual({ state: follower({ currentTerm: 4 }), send: [], keep: true });
     }
@@ -298,7 +298,7 @@ describe('BecomeLeader (Figure 2, candidates, section 5.2)', () => {
     });
   });
 
-  it('a new leader’s nextIndex points at its no-op, and `noOp: false` omits that entry (section 8)', () => {
+  it('a new leader appends a no-op entry, unless no-op entries are turned off (section 8)', () => {
     const s = candidate(2, { votesGranted, log: entries(5, 5).slice(0, 1), snapshot: snapshot(4, 1) });
     expect(BecomeLeader(c, 's1', s)?.state).toMatchObject({ log: [...s.log.slice(), noop(2)], nextIndex: { s2: 6 } });
     expect(BecomeLeader({ ...c, noOp: false }, 's1', s)?.state.log).toBe(s.log);

@@ -169,17 +169,14 @@ describe('section 7: retained entries', () => {
   it.each([
     [3, 0],
     [2, 1],
-  ])(
-    "if the leader's compacted log retains %i of the 3 entries that a follower lacks, catching up takes %i snapshots",
-    (maxRetained, snapshots) => {
-      const cluster = new Cluster({ maxRetained });
-      cluster.compactWithoutThird('a');
-      cluster.compactWithoutThird('b', 'c');
-      cluster.beat();
-      expect(cluster.ofType('InstallSnapshotRequest')).toHaveLength(snapshots);
-      expect(cluster.machine('s3')).toEqual(['a', 'b', 'c']);
-    },
-  );
+  ])('a leader that still has %i of the 3 entries that a follower lacks sends %i snapshots to catch it up', (maxRetained, snapshots) => {
+    const cluster = new Cluster({ maxRetained });
+    cluster.compactWithoutThird('a');
+    cluster.compactWithoutThird('b', 'c');
+    cluster.beat();
+    expect(cluster.ofType('InstallSnapshotRequest')).toHaveLength(snapshots);
+    expect(cluster.machine('s3')).toEqual(['a', 'b', 'c']);
+  });
 
   it('compacted entries that are kept for lagging followers are not part of the durable state', () => {
     const [retaining, plain] = [{ maxRetained: 3 }, {}].map((options) => {

@@ -25,7 +25,7 @@ const committed: readonly Scripted[] = [
 ];
 
 describe('the history', () => {
-  it('the history records elections, committed entries and the commit index at each read', () => {
+  it("the model's history variables record each election, each committed entry and the commit index at each read", () => {
     const s = run(c, ...committed, ['ClientRead', 's1', 'r1']);
     expect(s.history).toEqual({
       elections: [{ term: 1, leader: 's1' }],
@@ -42,7 +42,7 @@ describe('the history', () => {
     expect(m.next(s, { type: 'ClientRead', i: 's1', r: 'r2' })?.history.asked).toEqual({ r1: 1, r2: 1 });
   });
 
-  it('a step that leaves the history or the state unchanged returns the same object', () => {
+  it('a model step that changes nothing, such as resending AppendEntries, returns the same state object instead of a copy', () => {
     const s = deepFreeze(run(c, ...elected, ['AppendEntries', 's1', 's2']));
     const m = model(c);
     expect(m.next(s, { type: 'AppendEntries', i: 's1', j: 's2' })).toBe(s);

@@ -210,7 +210,7 @@ describe('Figures 2 and 3, thesis 9.6: the properties of steps', () => {
     expect(from({ servers: { s2: { log: [noop(1)], currentTerm: 3 } } })).toBe(true);
   });
 
-  it('the property NextIndexBackOnRefusal lets nextIndex decrease only after a matching rejection', () => {
+  it("the property NextIndexBackOnRefusal lets a follower's nextIndex decrease only if it rejected the latest AppendEntries", () => {
     const refusal = { type: 'AppendEntriesResponse', to: 's1', term: 2, from: 's3', success: false, matchIndex: 0, round: 0 } as const;
     const next = one.processes.s1?.nextIndex.s3 ?? 0;
     const back = { servers: { s1: { nextIndex: { ...one.processes.s1?.nextIndex, s3: 1 } } } };

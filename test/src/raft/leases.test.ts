@@ -29,7 +29,7 @@ describe('thesis 6.4.1: leases', () => {
     expect(timedStep(s, { type: 'Elapse', d: 1 })?.state.lease?.left).toBe(0);
   });
 
-  it('a heartbeat reply in which the follower does not promise to honour a lease confirms waiting reads, but gives no lease', () => {
+  it('a leader gets no read lease from a heartbeat reply in which the follower does not promise to honour a lease', () => {
     const { state, send } = step(timed, 's1', asking, { type: 'Receive', m: reply });
     expect(send).toContainEqual({ type: 'ReadResponse', term: 0, read: 'r1', index: 1 });
     expect(step(timed, 's1', state, read).taken).toEqual([]);
@@ -46,7 +46,7 @@ describe('thesis 6.4.1: leases', () => {
     expect(s.lease).toEqual({ left: 0, claim: 0, yielded: false });
   });
 
-  it('the passing of time triggers no action on a server that neither holds a lease nor has promised to honour one', () => {
+  it('with leases enabled, a clock tick triggers no action on a newly created server', () => {
     expect(step(timed, 's1', protocol.init(timed, 's1'), { type: 'Elapse', d: 1 }).taken).toEqual([]);
   });
 });

@@ -98,7 +98,7 @@ describe('the current configuration (thesis 4.1)', () => {
     expect(Voters(HandleAppendEntriesRequest('s1', s, m)?.state ?? s)).toEqual(['s1', 's2', 's3']);
   });
 
-  it('overwriting a configuration entry restores the previous one, or applies its replacement', () => {
+  it('a follower whose latest configuration entry is overwritten uses the latest configuration that its log then contains', () => {
     const s = follower({ currentTerm: 2, log: [members(1, ['s1', 's2']), members(1, ['s1'])], commitIndex: 1 });
     const undone = append(2, { prevLogIndex: 1, prevLogTerm: 1, entries: [noop(2)] });
     expect(Voters(HandleAppendEntriesRequest('s1', s, undone)?.state ?? s)).toEqual(['s1', 's2']);
@@ -220,7 +220,7 @@ describe('RemoveServer (thesis 4.1)', () => {
     expect(Config(RemoveServer(c, one, 's3')?.state ?? one)).toEqual({ voters: ['s1'], learners: [] });
   });
 
-  it('a leader can remove only the servers that the model’s `removable` setting allows', () => {
+  it('a leader cannot remove a server that the model-checking bounds exclude from removal', () => {
     expect(RemoveServer(bounded({ removable: ['s3'] }), three, 's2')).toBeUndefined();
     expect(RemoveServer(bounded({ removable: ['s3'] }), three, 's3')).toBeDefined();
   });

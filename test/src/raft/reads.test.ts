@@ -50,7 +50,7 @@ describe('HasCommittedInTerm (section 8)', () => {
 });
 
 describe('StartReadRound (thesis 6.4, step 2)', () => {
-  it('starting a round of read confirmation batches all queued reads and counts the leader’s own ack', () => {
+  it('a leader that starts to confirm its leadership for reads moves all queued reads into one batch', () => {
     const s = leader(2, { log, commitIndex: 2, reading: reading({ queue: [r1, r2], round: 3 }) });
     expect(StartReadRound('s1', s)).toEqual({
       state: { ...s, reading: { queue: [], batch: [r1, r2], round: 4, acks: ['s1'] } },

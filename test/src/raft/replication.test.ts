@@ -159,7 +159,7 @@ describe('HandleAppendEntriesRequest (Figure 2, AppendEntries, receiver)', () =>
     expect(sent(result)).toEqual({ ...reply, matchIndex: 5 });
   });
 
-  it('a delayed request or heartbeat removes no entries, and is acknowledged only up to its last index', () => {
+  it("a delayed AppendEntries that covers only the start of a follower's log does not remove the later entries", () => {
     const old = HandleAppendEntriesRequest('s1', s, append(3, { entries: entries(1, 1) }));
     expect(sent(old)).toEqual({ ...reply, matchIndex: 2 });
     expect(old?.state).toBe(s);
@@ -226,7 +226,7 @@ describe('LogOk (section 5.3, the consistency check)', () => {
     expect([ok(5, 2), ok(4, 2), ok(4, 1), ok(5, 3), ok(6, 2), ok(6, 0)]).toEqual([true, true, false, false, false, false]);
   });
 
-  it('the AppendEntries consistency check uses the snapshot’s last term at its last index, and passes for earlier indexes', () => {
+  it("the AppendEntries consistency check passes if prevLogIndex lies before the last index of the follower's snapshot", () => {
     expect([ok(3, 1), ok(3, 2), ok(2, 1), ok(0, 0)]).toEqual([true, false, true, true]);
   });
 
@@ -240,7 +240,7 @@ describe('Conflict and Merged (Figure 2, AppendEntries, receiver, rules 3 and 4)
   const s = follower({ snapshot: snapshot(3, 1), log: entries(2, 2, 3) });
   const at = (prevLogIndex: number, ...terms: readonly number[]) => append(4, { prevLogIndex, entries: entries(...terms) });
 
-  it('an entry conflicts only if the log after the snapshot has a different term at its index', () => {
+  it('an entry in AppendEntries conflicts only if the follower has an uncompacted entry of a different term at the same index', () => {
     expect(Conflict(s, at(3, 2, 2, 3))).toBe(false);
     expect(Conflict(s, at(3, 2, 4))).toBe(true);
     expect(Conflict(s, at(6, 4))).toBe(false);
@@ -249,17 +249,17 @@ describe('Conflict and Merged (Figure 2, AppendEntries, receiver, rules 3 and 4)
     expect(Conflict(s, at(4))).toBe(false);
   });
 
-  it('merging entries that the log already has returns the same log object', () => {
+  it('a follower does not copy or change its log if it already has every entry in an AppendEntries request', () => {
     for (const m of [at(3, 2), at(3, 2, 2, 3), at(6), at(0), at(1, 1, 1, 2), at(0, 1)]) expect(Merged(s, m)).toBe(s.log);
   });
 
-  it('merging replaces the log from the first conflict on, and appends new entries', () => {
+  it('a follower replaces its log from the first conflicting entry on with the entries of the AppendEntries request', () => {
     expect(Merged(s, at(4, 4))).toEqual([...entries(2), ...entries(4)]);
     expect(Merged(s, at(6, 4, 4))).toEqual([...s.log.slice(), ...entries(4, 4)]);
     expect(Merged(s, at(5, 3, 4))).toEqual([...entries(2, 2), ...entries(3, 4)]);
   });
 
-  it('merging skips the entries that the snapshot covers (section 7)', () => {
+  it('a follower skips the entries of an AppendEntries request that its snapshot already covers (section 7)', () => {
     expect(Merged(s, at(1, 1, 1, 4))).toEqual(entries(1, 1, 4).slice(2));
     expect(Merged(s, at(2, 1, 2, 2, 3, 4))).toEqual(entries(1, 2, 2, 3, 4).slice(1));
     expect(Merged(follower({ snapshot: snapshot(3, 1) }), at(0, 1, 1, 1, 2))).toEqual(entries(1, 1, 1, 2).slice(3));
@@ -302,7 +302,7 @@ describe('HandleAppendEntriesResponse (Figure 2, leaders, section 5.3)', () => {
     for (const prevLogIndex of [2, 4, 5]) expect(HandleAppendEntriesResponse(s, rejected(3, prevLogIndex, 0))?.state).toBe(s);
   });
 
-  it('with pipelining, only the rejection of a request in flight lowers nextIndex (thesis 10.2.2)', () => {
+  it('a leader that pipelines AppendEntries lowers nextIndex only if the rejected request was still unacknowledged (thesis 10.2.2)', () => {
     const t = leader(3, { log: s.log, nextIndex: { s1: 6, s2: 6, s3: 6 }, matchIndex: { s1: 0, s2: 2, s3: 0 } });
     const pipelining = { pipelining: true };
     for (const prevLogIndex of [3, 4, 5])

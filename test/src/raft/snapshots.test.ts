@@ -33,7 +33,7 @@ describe('TakeSnapshot (section 7, log compaction)', () => {
     expect(TakeSnapshot(c, 's1', t)?.state).toMatchObject({ snapshot: snapshot(4, 2, { config, machine: ['y'] }), log: [] });
   });
 
-  it('TakeSnapshot stores the state machine given in its input instead of the applied values', () => {
+  it('if the application passes its own state to TakeSnapshot, the snapshot stores that state instead of the list of applied commands', () => {
     const state = { ...s, snapshot: snapshot(2, 1, { machine: ['all'] }), machine: ['all'], log: s.log.slice(2) };
     expect(protocol.step(c, 's1', s, { type: 'TakeSnapshot', machine: ['all'] })).toEqual({ state, send: [] });
     const condense = (): readonly string[] => ['others'];
@@ -46,7 +46,7 @@ describe('TakeSnapshot (section 7, log compaction)', () => {
     expect(TakeSnapshot(c, 's1', done)).toBeUndefined();
   });
 
-  it('both leaders and followers can take snapshots, unless the model’s `compacting` setting excludes them', () => {
+  it('both leaders and followers can take snapshots, unless the model-checking bounds exclude that server', () => {
     const rest = { log: entries(1), commitIndex: 1, lastApplied: 1, machine: ['x1'] };
     expect(TakeSnapshot(c, 's1', leader(1, rest))?.state).toMatchObject({ state: 'Leader', snapshot: snapshot(1, 1), log: [] });
     expect(TakeSnapshot(bounded({ compacting: ['s2'] }), 's1', s)).toBeUndefined();

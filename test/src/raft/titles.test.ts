@@ -31,7 +31,7 @@ describe('the tests of the core', () => {
     expect(uncalled(Object.keys(actions), texts)).toEqual([]);
   });
 
-  it('the check that test titles cite the Raft paper finds the test files, and every file exempt from it exists', () => {
+  it('every test file that is exempt from citing the Raft paper in its titles exists', () => {
     expect(files.length).toBeGreaterThan(10);
     expect(readdirSync(folder)).toEqual(expect.arrayContaining(Object.keys(BESIDE)));
   });

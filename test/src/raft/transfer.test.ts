@@ -28,7 +28,7 @@ describe('TransferLeadership (thesis 3.10, step 1)', () => {
     for (const j of ['s2', 's3']) expect(TransferLeadership(c, 's1', { ...s, transferee: 's2' }, j)).toBeUndefined();
   });
 
-  it('a leader transfers leadership only to a server that the model’s `transferable` setting allows', () => {
+  it('a leader does not transfer leadership to a server that the model-checking bounds exclude as a successor', () => {
     expect(TransferLeadership(bounded({ transferable: ['s3'] }), 's1', s, 's2')).toBeUndefined();
     expect(TransferLeadership(bounded({ transferable: ['s3'] }), 's1', s, 's3')).toBeDefined();
   });
@@ -91,7 +91,7 @@ describe('HandleTimeoutNowRequest (thesis 3.10, step 4)', () => {
     for (const t of [preCandidate(2), candidate(2), leader(2)]) expect(HandleTimeoutNowRequest(c, 's1', t, timeoutNow(2))).toBeUndefined();
   });
 
-  it('a server ignores TimeoutNow if the model’s `electable` setting excludes it from the next term', () => {
+  it('a server ignores TimeoutNow if the model-checking bounds exclude it as a candidate for the next term', () => {
     const electable = [['s1'], ['s1'], ['s2']];
     expect(HandleTimeoutNowRequest(bounded({ electable }), 's1', s, timeoutNow(2))).toBeUndefined();
     expect(HandleTimeoutNowRequest(bounded({ electable: [[], [], ['s1']] }), 's1', s, timeoutNow(2))).toBeDefined();

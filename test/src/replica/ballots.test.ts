@@ -6,7 +6,7 @@ it.each([
   ['Aa', ['Aa']],
   ['BB', []],
 ])(
-  'if a known and an unknown server name hash to the same ballots, only the known one gets a promise (from %s, sent to %j)',
+  "an unknown server gets no promise even if its name hashes to a known server's ballots (prepare from %s, promise to %j)",
   (from, receivers) => {
     const members = ['a', 'b'];
     const node = createRawNode({ name: 'a', members, others: ['Aa'], protocol: 'multi-paxos' });

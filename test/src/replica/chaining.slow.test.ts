@@ -43,7 +43,7 @@ function start(preferred: Readonly<Record<string, readonly string[]>> = {}) {
   };
 }
 
-it('members form their preferred chain under load, and then only one of them queries the primary', () => {
+it('when four secondaries are configured to replicate in a chain, the primary sends entries only to the first of them', () => {
   const { cluster, write, sources, lengths } = start(CHAIN);
   write(40);
   expect(sources()).toBe('abcd');
@@ -58,7 +58,7 @@ it('members form their preferred chain under load, and then only one of them que
   expect(lengths()).toEqual([60, 60, 60, 60, 60]);
 });
 
-it('members bypass a silent source and return to it later, and their logs validate', () => {
+it('a secondary in a replication chain pulls from another member while its preferred source is unreachable, then switches back', () => {
   const { cluster, write, sources, lengths, cut } = start(CHAIN);
   cluster.run(1500);
   expect(sources()).toBe('abcd');
@@ -76,27 +76,30 @@ it('members bypass a silent source and return to it later, and their logs valida
 it.each([
   ['two pairs', { b: ['c'], c: ['b'], d: ['e'], e: ['d'] }, 2],
   ['a ring of four', { b: ['c'], c: ['d'], d: ['e'], e: ['b'] }, 1],
-])('preferences that form %s settle into chains that start at the primary', (_, preferred, chains) => {
-  const { cluster, write, sources } = start(preferred);
-  cluster.run(3000);
-  expect(sources()).toContain('a');
-  write(30);
-  const settled = sources();
-  expect(settled.match(/a/g)).toHaveLength(chains);
-  for (let n = 0; n < 30; n++) {
-    write(1);
-    expect(sources()).toBe(settled);
-  }
-});
+])(
+  'secondaries that are configured to pull from each other in cycles (%s) end up in stable chains that start at the primary',
+  (_, preferred, chains) => {
+    const { cluster, write, sources } = start(preferred);
+    cluster.run(3000);
+    expect(sources()).toContain('a');
+    write(30);
+    const settled = sources();
+    expect(settled.match(/a/g)).toHaveLength(chains);
+    for (let n = 0; n < 30; n++) {
+      write(1);
+      expect(sources()).toBe(settled);
+    }
+  },
+);
 
-it('members that share one list pull from its first name, which pulls from the primary', () => {
+it('if members c, d and e all list "c, d, e" as their preferred sources, c pulls from the primary, and d and e pull from c', () => {
   const region = ['c', 'd', 'e'];
   const { write, sources } = start(mapOf(region, () => region));
   write(20);
   expect(sources()).toBe('aacc');
 });
 
-it('members that cannot reach the primary apply every write, change a failed source, and return to the primary', () => {
+it('secondaries that cannot reach the primary still get every write by pulling from other secondaries', () => {
   const { cluster, machine, write, sources, lengths, cut } = start();
   const { term } = machine('a').node.status();
   cut('da', 'dc', 'ea', 'eb', 'ec');
@@ -129,6 +132,6 @@ it.each([
   ['raft', ['b'], 'raft has no sync sources'],
   ['pull-raft', 'b', 'must be a list'],
   ['pull-raft', ['b,c'], 'cannot be the name of a member'],
-] as const)('%s with syncFrom %j is refused', (protocol, names, message) => {
+] as const)('creating a %s replica throws if its list of members to pull from (syncFrom) is %j', (protocol, names, message) => {
   expect(() => createRawNode({ name: 'a', members: NAMES, protocol, syncFrom: Object(names) })).toThrow(message);
 });

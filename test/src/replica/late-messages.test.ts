@@ -98,7 +98,7 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
   });
 
   it.each(protocol === 'pull-raft' ? ['this', 'an earlier'] : ['this'])(
-    'a late reply to a heartbeat of an old term confirms no new read (the follower runs %s release)',
+    'a re-elected leader does not answer a read based on a late reply to a heartbeat of its earlier term (follower on %s release)',
     (release) => {
       const cluster = new Cluster(protocol);
       const { leader, followers } = cluster.roles();

@@ -53,7 +53,7 @@ describe('filtering outgoing messages', () => {
     expect(sent(mail.sorted([outgoing('c', 'from 1', 'question'), outgoing('c', 'alive', 'light')], 2000))).toEqual(['from 1', 'alive']);
   });
 
-  it('the outbox sends each entry that a follower lacks once, within a size limit, and again only after a timeout', () => {
+  it("a leader's outbox does not resend an entry to a lagging follower until a timeout has passed or the ballot has changed", () => {
     const mail = new Mail(100);
     const entry = (index: number, length: number): Outgoing => ({ ...outgoing('b', 'x'.repeat(length), undefined), missed: index });
     const indices = (messages: readonly Outgoing[], now: number): readonly unknown[] => mail.sorted(messages, now).map((m) => m.missed);

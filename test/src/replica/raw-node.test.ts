@@ -17,7 +17,7 @@ describe.each(PROTOCOLS)('replicas of %s', (protocol) => {
     expect(validated(protocol, cluster)).toMatchObject({ verdict: 'explained' });
   });
 
-  it('a replica writes only new log entries, and gives a reason when it refuses a request', () => {
+  it('a leader writes only the one new log entry to disk for each proposal, not its whole log', () => {
     const cluster = new Cluster(protocol);
     expect(cluster.machines.get('a')?.node.propose('x')).toEqual({ accepted: false, reason: 'no leader is known', leader: undefined });
     cluster.run(3000);
@@ -37,7 +37,7 @@ describe.each(PROTOCOLS)('replicas of %s', (protocol) => {
     expect(cluster.answers.get('r')).toBe(`${name} leads`);
   });
 
-  it('a server that was not in the initial list can join and become leader, and all four trace logs pass validation', () => {
+  it('a server that was not among the initial members can join the cluster, become leader and commit a write', () => {
     const cluster = new Cluster(protocol);
     cluster.run(3000);
     cluster.leader()?.node.propose('x');

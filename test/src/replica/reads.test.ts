@@ -61,7 +61,7 @@ it('pull-based Raft rejects the option followerReads', () => {
 });
 
 it.each(PROTOCOLS)(
-  'a %s leader batches 20,000 client reads that arrive during a network stall into five protocol-level reads',
+  'a %s leader answers 20,000 reads that arrive during a network stall by combining them into five batches',
   (protocol) => {
     const { cluster, leader } = started(protocol, false);
     cluster.passes = () => false;

@@ -108,6 +108,6 @@ const binding: Binding<State, Action, keyof State> = {
   source: (name) => ({ file: 'src/replica/records.ts', name: name === 'Restart' ? 'storedOf' : 'difference' }),
 };
 
-it('a replica writes and restores the same records as Records.tla in every state of the model', async () => {
+it('a replica writes to disk, and restores after a restart, exactly what Records.tla specifies in every state of the model', async () => {
   expect((await expectLockstep(binding)).proved).not.toBe(false);
 });

@@ -23,9 +23,12 @@ describe('a crash', () => {
     [[2], [], { 1: 'a', 2: 'B', 3: 'c' }],
     [[1], [2], { 1: 'A', 2: '?', 3: 'c' }],
     [[1, 2], [], { 1: 'A', 2: 'B', 3: 'c' }],
-  ])('after a power failure that saves the dirty blocks %j and tears the blocks %j, the page cache equals the disk', (kept, torn, left) => {
-    expect(powerFails(written, { kept, torn }, '?')).toEqual({ cache: left, disk: left, dirty: [] });
-  });
+  ])(
+    'after a power failure that saves the unsynced blocks %j and tears the blocks %j, reads return only what is on the disk',
+    (kept, torn, left) => {
+      expect(powerFails(written, { kept, torn }, '?')).toEqual({ cache: left, disk: left, dirty: [] });
+    },
+  );
 
   it.each([
     ['a clean block kept', { kept: [3], torn: [] }],
@@ -53,7 +56,7 @@ describe('the kernel', () => {
 });
 
 describe('damaged and missing blocks', () => {
-  it('bit rot corrupts a block both on disk and in the cache', () => {
+  it("in the disk model, bit rot corrupts a block both on disk and in the operating system's page cache", () => {
     expect(rots(fresh, 2, '?')).toEqual(clean({ 1: 'a', 2: '?', 3: 'c' }));
   });
 

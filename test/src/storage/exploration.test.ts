@@ -62,24 +62,21 @@ describe('the page store', () => {
     ['MCPageStore.cfg', {}, [], []],
     ['models/MCPageStore_checksum.cfg', { dataSync: false, checksummed: true }, ['SyncData'], []],
     ['models/MCPageStore_nometasync.cfg', { metaSync: false, mapped: false, ...three }, ['SyncMeta', 'WriteBack'], ['AckedSurvivesCrash']],
-  ])(
-    'exploring the page store code reaches as many states as the TLA+ model %s, and violates only what its settings give up',
-    (config, changes, never, broken) => {
-      const c = pageConfig(changes);
-      const found = pages(c);
-      expect(found).toMatchObject({ ...counts(config), broken });
-      expect(found.fired).toEqual(typesOf(pageStore.pageStore.actions(c), never));
-    },
-  );
+  ])('exploring the page store code reaches as many states as the TLA+ model %s', (config, changes, never, broken) => {
+    const c = pageConfig(changes);
+    const found = pages(c);
+    expect(found).toMatchObject({ ...counts(config), broken });
+    expect(found.fired).toEqual(typesOf(pageStore.pageStore.actions(c), never));
+  });
 
-  it('if the page store skips the fsync of its data or of its meta page, a meta page can point to data that is not on disk', () => {
+  it('if a page store skips either fsync of a commit, its root (meta) page can point to data that is not on disk', () => {
     expect(pages(pageConfig({ dataSync: false })).broken).toEqual(['MetaImpliesData', 'RecoveredIsPrefix']);
     expect(pages(pageConfig({ metaSync: false })).broken).toContain('MetaImpliesData');
   });
 });
 
 describe('Raft on its disks', () => {
-  it('exploring the Raft-on-disk code reaches as many states as its small TLA+ model, and violates no property', () => {
+  it('exploring the code for Raft with a modelled disk reaches as many states as its TLA+ specification, and violates no property', () => {
     const found = explore(raftOnDisk.raftOnDisk, raftConfig, violations(raftOnDisk, raftConfig));
     expect(found).toEqual({
       ...counts('models/MCRaftOnDisk_small.cfg'),

@@ -19,7 +19,7 @@ function verdicts<C, S>(
 }
 
 describe('the properties of the storage models', () => {
-  it('each log file property accepts a valid case and rejects its violations', () => {
+  it('each safety property of the write-ahead log model is true for a correct example and false for deliberately broken examples', () => {
     const record = (value: logFile.Content, mark = 0): logFile.LogRecord => ({ value, mark });
     const blocks = { 1: record('v1'), 2: record('v2', 1) };
     const machine = { state: ['v1'], index: 1 };
@@ -66,7 +66,7 @@ describe('the properties of the storage models', () => {
     expect(holds(FailsOnlyWriting, failed, failed)).toBe(true);
   });
 
-  it('each page store property accepts a valid case and rejects its violations', () => {
+  it('each safety property of the page store model is true for a correct example and false for deliberately broken examples', () => {
     const blocks = { 0: 0, 1: 1, 2: 0, 3: 1 };
     const history = { acked: 1, rotten: false };
     const good: pageStore.PageStoreState = { file: clean(blocks), status: 'up', phase: 'idle', txn: 1, history };

@@ -18,7 +18,7 @@ describe('an observed system', () => {
   const ping: ToyAction = { type: 'Ping', from: 'a', to: 'b' };
   const [first] = model.init();
 
-  it('an observer attached to a model updates a history value at each step, and can forbid a step', () => {
+  it("a history variable that is added to a model can count an action's steps and disable the action after two", () => {
     if (first === undefined) throw new Error('no initial state');
     const one = model.next(deepFreeze(first), ping);
     const two = one && model.next(deepFreeze(one), ping);
@@ -27,7 +27,7 @@ describe('an observed system', () => {
     expect(two && model.next(two, { type: 'Receive', message: 'ping', to: 'b' })?.history).toBe(2);
   });
 
-  it('a step that changes neither the system nor the history returns the same object', () => {
+  it('in a model with a history variable, a step that changes nothing returns the same state object instead of a copy', () => {
     if (first === undefined) throw new Error('no initial state');
     expect(model.next(first, { type: 'Restart', at: 'a' })).toBe(first);
     expect(model.next(first, { type: 'Receive', message: 'ping', to: 'b' })).toBeUndefined();

@@ -114,7 +114,7 @@ describe('processes', () => {
     expect(s.network).toHaveLength(1);
   });
 
-  it('an action that reads the whole network (kind "gather") is given all messages in flight', () => {
+  it('an action that is declared to read the whole network is given all messages in flight', () => {
     expect(reach(model, ping, ping, { type: 'Peek', at: 'a' }).processes.a).toEqual({ pings: 0, recent: 2 });
     expect(model.next(reach(model), { type: 'Peek', at: 'a' })).toBeUndefined();
   });

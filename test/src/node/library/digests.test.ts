@@ -21,7 +21,7 @@ describe('after a restart', () => {
     ['gives an invalid state', (total, n) => ({ ...original(total, n), state: Number.NaN })],
     ['gives a different state', (total, n) => original(total + 1, n)],
     ['gives a different result', (total, n) => ({ ...original(total, n), result: -n })],
-  ])('a restarted member stops, and keeps its data, if a changed apply() replays the log differently (it now %s)', async (_, apply) => {
+  ])('a member stops if it is restarted with an apply() that replays its log differently (the new apply() %s)', async (_, apply) => {
     const cluster = createTestCluster({ initial: 0, apply: original, members: ['a'] });
     for (const n of [1, 0, 7, 2]) await Promise.allSettled([cluster.member('a').submit(n)]);
     for (const [code, answer] of [
@@ -34,7 +34,7 @@ describe('after a restart', () => {
     }
   });
 
-  it('restarting once with `digests: false` lets a member adopt a changed apply(), even after state checksums are back on', async () => {
+  it('a member accepts an apply() that replays its log differently if it is restarted once with state checksums turned off', async () => {
     const cluster = createTestCluster({ ...sum, members: ['a'] });
     for (const n of [7, 2]) await cluster.member('a').submit(n);
     for (const digests of [false, true]) {
@@ -55,7 +55,7 @@ describe('after a restart', () => {
 });
 
 it.each(PROTOCOLS)(
-  "if a %s leader's state differs from the other members', only it stops, and it recovers once its code is fixed",
+  'a %s leader whose apply() computes a different state than both followers stops, while the followers keep serving',
   async (protocol) => {
     const cluster = createTestCluster({ ...deviant, protocol });
     restart(cluster.deploy(sum), 'b', 'c');
@@ -114,7 +114,7 @@ it('members whose states differ only in key order, or whose rejection messages d
   expect(await answersOf(cluster)).toEqual(NAMES.map(() => ({ x: 3, y: 2 })));
 });
 
-it('similar JSON values get different checksums, and the checksums of a fixed sample never change', () => {
+it('similar JSON values, such as 0 and "0" or [1, 2] and [2, 1], get different checksums', () => {
   const long = 'x'.repeat(300);
   const values = [0, 1, 0.1, '0', '', null, false, [], {}, [[]], [1, 2], [2, 1], { a: 1, b: 2 }, { a: 2, b: 1 }, `${long}a`, `${long}b`];
   expect(new Set(values.map((x) => runAll(digestOf(x, 'plain')).digest)).size).toBe(values.length);
@@ -126,15 +126,18 @@ it('similar JSON values get different checksums, and the checksums of a fixed sa
   `);
 });
 
-it.each(['state', 'result'])('if apply() returns a revoked immer draft in its %s, only that submit() call fails', async (part) => {
-  const apply = (state: object, _: null) => {
-    let draft: unknown;
-    produce({}, (x) => {
-      draft = x;
-    });
-    return { state, [part]: { items: [draft] } };
-  };
-  const a = createTestCluster({ initial: {}, apply, members: ['a'] }).member('a');
-  await expect(a.submit(null)).rejects.toMatchObject({ path: `${part}.items[0]`, mayHaveApplied: part === 'result' });
-  expect(await a.read()).toEqual({});
-});
+it.each(['state', 'result'])(
+  'if apply() leaks a revoked proxy of the immer library into its %s, submit() fails but the member keeps running',
+  async (part) => {
+    const apply = (state: object, _: null) => {
+      let draft: unknown;
+      produce({}, (x) => {
+        draft = x;
+      });
+      return { state, [part]: { items: [draft] } };
+    };
+    const a = createTestCluster({ initial: {}, apply, members: ['a'] }).member('a');
+    await expect(a.submit(null)).rejects.toMatchObject({ path: `${part}.items[0]`, mayHaveApplied: part === 'result' });
+    expect(await a.read()).toEqual({});
+  },
+);

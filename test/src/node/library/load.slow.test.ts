@@ -6,7 +6,7 @@ import { answersOf, NAMES, restart, sum } from './changes.ts';
 const range = (length: number): number[] => Array.from({ length }, (_, n) => n);
 
 it.each(PROTOCOLS)(
-  '%s members yield to the event loop while applying a large batch, and snapshots of a mutable state stay correct',
+  '%s members apply a burst of 6,000 commands in small batches, so that the event loop is not blocked',
   async (protocol) => {
     const perMoment = new Map<number, number>();
     const clock = { now: (): number => 0 };
@@ -52,7 +52,7 @@ it('a changed apply() function is detected after all members restart, even with 
 });
 
 it.each([10_000, 100_000])(
-  'with a state of %i values, checksums and snapshots encode fewer than 2,000 values per command on average',
+  'a member whose state is an array of %i numbers serialises fewer than 2,000 of them per command on average',
   async (size) => {
     let values = 0;
     const encode = (items: number[]) => {
@@ -103,7 +103,7 @@ it.each(PROTOCOLS.flatMap((protocol) => [[protocol, 'running'] as const, [protoc
 );
 
 it.each(PROTOCOLS)(
-  'a %s leader with a buggy apply() saves no snapshot of its wrong state, so restarting with fixed code repairs it',
+  'a %s leader that stopped because a bug in apply() corrupted its state recovers when it restarts with the bug fixed',
   async (protocol) => {
     const machine = (step: number) => ({
       initial: 0,

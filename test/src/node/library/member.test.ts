@@ -107,7 +107,7 @@ describe('values that JSON cannot represent', () => {
     },
   );
 
-  it('if apply() returns a non-JSON state the command is not applied; if only its result is non-JSON, it applies but submit() fails', async () => {
+  it("submit() fails and names the offending value's path if apply() returns a state or result that is not JSON", async () => {
     const cluster = createTestCluster({
       initial: { n: 0 } as object,
       apply: (_, bad: string) => ({ state: bad === 'state' ? { seen: [new Set()] } : { n: 1 }, result: bad === 'result' ? 1n : 1 }),
@@ -179,7 +179,7 @@ describe('codecs', () => {
     await a.submit({ optional: undefined });
   });
 
-  it("the test cluster's settle() throws if the codec loses part of the state", async () => {
+  it("waiting for a test cluster to settle throws if the user's encode() and decode() lose part of the state", async () => {
     const cluster = createTestCluster({ ...options, codec: { ...options.codec, state: { ...entries, decode: () => new Map() } } });
     await cluster.member('a').submit(1n);
     await expect(cluster.settle()).rejects.toThrow('state is different after encode and decode');
@@ -225,13 +225,10 @@ describe('an application that throws', () => {
     [(items: number[]) => ({ state: items, result: items.push(1) }), 'the state is frozen: return a changed copy'],
     [new Function('items', 'items[0] = 1; return { state: items }'), 'the state is frozen: return a changed copy'],
     [(items: number[]) => [...items, 1], 'apply must return { state }'],
-  ])(
-    'an apply() that mutates the state or returns the wrong shape gets an error that names the mistake (case %#)',
-    async (apply, words) => {
-      const cluster = createTestCluster({ members: ['a'], initial: [] as number[], apply: apply as never });
-      expect((await failure(cluster.member('a').submit(1))).message).toContain(words);
-    },
-  );
+  ])('submit() fails with an explanation if apply() mutates the state or does not return { state } (case %#)', async (apply, words) => {
+    const cluster = createTestCluster({ members: ['a'], initial: [] as number[], apply: apply as never });
+    expect((await failure(cluster.member('a').submit(1))).message).toContain(words);
+  });
 });
 
 it("the test cluster's settle() throws if apply() is nondeterministic", async () => {
@@ -242,7 +239,7 @@ it("the test cluster's settle() throws if apply() is nondeterministic", async ()
 });
 
 describe('timeouts and aborted calls', () => {
-  it('a command that times out or is aborted before it is sent is never applied, while commands queued with it are', async () => {
+  it('a command that times out or is aborted before it is sent to the leader is never applied', async () => {
     const cluster = createTestCluster(list);
     const a = cluster.member('a');
     const controller = new AbortController();

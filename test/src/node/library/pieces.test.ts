@@ -59,7 +59,7 @@ describe('pieces', () => {
     fc.assert(fc.property(json, size, refuses));
   });
 
-  it('reassembling a snapshot from random tokens returns either frozen JSON data or undefined', () => {
+  it('loading a snapshot with random contents either fails cleanly or returns valid, frozen JSON data', () => {
     const token = fc.constantFrom<unknown>([0], [1], [2], [], [], [], [3], 'a', '__proto__', 1, Infinity, {}, undefined);
     const isSafe = (tokens: readonly unknown[]): boolean => {
       const data = joined([[[0], ...tokens, []]]);
@@ -82,7 +82,7 @@ describe('pieces', () => {
     expect(JSON.stringify([...split({ a: [1, 'long'] }, 'state', 22)])).toBe('[[[1],"a",[0],1,[2],"lo"],["ng",[],[]]]');
   });
 
-  it('a state loaded from a snapshot keeps its nesting depth, so all members hit the depth limit at the same command', () => {
+  it('the limit on how deeply a state may nest also counts the levels that were loaded from a snapshot', () => {
     const state = joined(split(nested(MAX_DEPTH - 1), 'state'));
     expect(frozen([state])).toEqual([state]);
     expect(frozen([[state]])).toContain('levels deep');
@@ -105,14 +105,14 @@ describe('a state without a codec', () => {
     expect(Array.from(app.save(box), (piece) => JSON.stringify(piece)).join() === texts.join()).toBe(true);
   });
 
-  it('saving a state traverses it lazily, as the pieces are consumed', () => {
+  it('saving a large state yields the first piece of the snapshot before the rest of the state has been read', () => {
     const state = ['x'.repeat(500_000), new Map()];
     const pieces = appOf<unknown>(0).save({ state })[Symbol.iterator]();
     expect(pieces.next().done).toBe(false);
     expect(() => range(5, () => pieces.next())).toThrow('state[1] is an instance of Map');
   });
 
-  it('a state loads from the older snapshot format, but not from a mix of both formats', () => {
+  it('a snapshot in the older format, which is JSON text split into strings, still loads', () => {
     const app = appOf<unknown>(0);
     expect(app.load(['{"a":', '[1]}'])).toEqual({ state: { a: [1] } });
     expect([app.load(['1', [1]]), app.load([[1], '1'])]).toEqual([undefined, undefined]);
@@ -124,7 +124,7 @@ describe('a state with a codec', () => {
   type Counters = Map<number, { count: number }>;
   const codec: Codec<Counters> = { encode: (map) => [...map], decode: (pairs: [number, { count: number }][]) => new Map(pairs) };
 
-  it('a state with a codec is saved consistently, even if it is mutated during the save', () => {
+  it('a snapshot of a mutable Map holds the values from when saving began, even if the Map changes during the save', () => {
     const [app, state] = [appOf(new Map(), codec), new Map(range(20_000, (n) => [n, { count: 0 }]))];
     const pieces: unknown[] = [];
     for (const piece of app.save({ state })) {

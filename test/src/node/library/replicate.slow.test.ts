@@ -79,26 +79,29 @@ it('a member that was added with a wrong address can have it corrected as long a
   await expect(a.addMember('d', at.f ?? '')).rejects.toThrow(`d is a member already, at ${at.d}`);
 });
 
-it.each(PROTOCOLS)('in a two-member %s cluster, a member can move to a new address although the majority needs it', async (protocol) => {
-  const options = { protocol, members: first('ab') };
-  const [a, b] = await Promise.all([start('a', options), start('b', options)]);
-  await expect(a.changeAddress('z', at.e ?? '')).rejects.toThrow('z is not a member');
-  await expect(a.changeAddress('b', 'nowhere')).rejects.toThrow('not HOST:PORT');
-  await b.stop();
-  const moved = await start('b', { ...options, address: at.e });
-  await expect(a.changeAddress('b', at.f ?? '', { timeout: 100 })).rejects.toMatchObject({ name: 'TimeoutError', mayHaveApplied: true });
-  await a.changeAddress('b', at.e ?? '');
-  await a.stop();
-  const again = await start('a', { ...options, address: at.c });
-  await again.changeAddress('a', at.c ?? '');
-  expect(await moved.submit('x')).toBe(0);
-  await Promise.all([again.stop(), moved.stop()]);
-  const members = { ...first('a'), b: at.d ?? '' };
-  const [last] = await Promise.all([start('a', { members, address: at.c }), start('b', { members, address: at.d })]);
-  expect([await last.read(), last.clusterId]).toEqual([['x'], moved.clusterId ?? 'an id']);
-});
+it.each(PROTOCOLS)(
+  'in a two-member %s cluster, writes resume after a member restarts at a new address and changeAddress() announces it',
+  async (protocol) => {
+    const options = { protocol, members: first('ab') };
+    const [a, b] = await Promise.all([start('a', options), start('b', options)]);
+    await expect(a.changeAddress('z', at.e ?? '')).rejects.toThrow('z is not a member');
+    await expect(a.changeAddress('b', 'nowhere')).rejects.toThrow('not HOST:PORT');
+    await b.stop();
+    const moved = await start('b', { ...options, address: at.e });
+    await expect(a.changeAddress('b', at.f ?? '', { timeout: 100 })).rejects.toMatchObject({ name: 'TimeoutError', mayHaveApplied: true });
+    await a.changeAddress('b', at.e ?? '');
+    await a.stop();
+    const again = await start('a', { ...options, address: at.c });
+    await again.changeAddress('a', at.c ?? '');
+    expect(await moved.submit('x')).toBe(0);
+    await Promise.all([again.stop(), moved.stop()]);
+    const members = { ...first('a'), b: at.d ?? '' };
+    const [last] = await Promise.all([start('a', { members, address: at.c }), start('b', { members, address: at.d })]);
+    expect([await last.read(), last.clusterId]).toEqual([['x'], moved.clusterId ?? 'an id']);
+  },
+);
 
-it('a member with a stalled disk reports it and can stop, but holds its folder lock until the write ends', async () => {
+it('a member that is stopped while a disk write hangs keeps its data folder locked until that write ends', async () => {
   const members = first('a');
   const a = await start('a', { members });
   // A fast disk must not make the member switch to blocking writes.
@@ -208,7 +211,7 @@ it.each<[Record<string, unknown>, string]>([
   await expect(start('a', options)).rejects.toMatchObject({ name: 'OptionError', message: expect.stringContaining(message) });
 });
 
-it('a member of pull-raft with syncFrom pulls from that follower, and its status shows the source', async () => {
+it('when each pull-based Raft member is told to pull from its neighbour, a follower reports another follower as its sync source', async () => {
   const protocol = 'pull-raft';
   const all = await Promise.all([
     start('a', { protocol, syncFrom: ['b'] }),

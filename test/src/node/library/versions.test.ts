@@ -29,7 +29,7 @@ it.each(PROTOCOLS)(
   },
 );
 
-it('after a migration, a member needs the old state machine (`previous`) to restart until it has taken a snapshot', async () => {
+it("after a state migration, a member cannot restart without the old version's code until it has taken a snapshot", async () => {
   const cluster = createTestCluster({ ...sum, members: ['a'] });
   await cluster.member('a').submit(3);
   restart(cluster.deploy(second), 'a');

@@ -82,7 +82,7 @@ it('a query that throws fails without affecting other queries or the server', ()
   expect(cluster.failed).toEqual([]);
 });
 
-it('if executing a command throws, the server stops with an error that names the log entry, and answers each call once', () => {
+it('if executing a command throws, the server stops with an error that names the log entry', () => {
   const { cluster, leader, ask } = started();
   const stopped = { type: 'stopped', message: expect.stringMatching(/committed entry \d+/) };
   expect(ask(leader, { x: 'throw' }, { x: 1 })).toEqual([stopped, stopped]);
@@ -97,7 +97,7 @@ it('a snapshot that would lose data as JSON stops the server before the log is c
   expect(cluster.servers.get(leader)?.status().groups[0]?.first).toBe(1);
 });
 
-it('an application that extends keyValue with its own save and load recovers its state after a restart', () => {
+it('a key-value application with custom snapshot save() and load() functions recovers its state after all servers restart', () => {
   const own: typeof keyValue = {
     ...keyValue,
     save: (store) => [Object.fromEntries(store)],

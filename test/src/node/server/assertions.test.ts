@@ -59,7 +59,7 @@ describe('a Raft server’s runtime checks of the invariants', () => {
   const c = raft.config(['n1', 'n2', 'n3'], (machine) => machine, ['n1', 'n2', 'n3']);
   const start = raft.init(c, 'n1');
 
-  it("a Raft server's runtime assertions let it handle an election timeout in a valid state", () => {
+  it('a Raft server in a valid state handles an election timeout without failing a runtime assertion', () => {
     expect(raft.step(c, 'n1', start, { type: 'ElectionTimeout' }).taken).toHaveLength(1);
   });
 

@@ -22,7 +22,7 @@ it.each([
   expect([isSameCluster(a, b, first), isSameCluster(b, a, first)]).toEqual([expected, expected]);
 });
 
-it('a server believes a peer that says the server has lost its data folder only if it has never met a third server', () => {
+it('a server concludes that it lost its data if the only peer that it has met remembers it with a different data folder id', () => {
   expect(['b1', 'b1 c2', 'b1 a1', 'b2'].map((own) => hasLostFolder(roster(own), roster('c2 b2 a1')))).toEqual([true, true, false, false]);
 });
 

@@ -84,7 +84,7 @@ describe('clock drift', () => {
     return asked.result;
   };
 
-  it('with lease reads, a deposed leader serves no stale read while its clock runs, but can if its clock stops', () => {
+  it('a deposed leader that relies on its lease serves a stale read if its clock stops, but not if the clock keeps running', () => {
     expect(staleRead(raft)).toBeUndefined();
     expect(staleRead(leadersClockStands.protocol?.(raft) ?? raft)).toEqual({ type: 'done', response: 0 });
   });

@@ -27,7 +27,7 @@ it.each(PROTOCOLS)('in a %s cluster, a learner on a slow link is promoted while 
   expect(written).toBeGreaterThan(200);
 });
 
-it('when two callers remove the same one of two voters, the removal is on disk before either is told that it succeeded', () => {
+it('when two callers ask to remove the same voter, neither is told that it succeeded before the removal is on disk', () => {
   const members = ['n1', 'n2'];
   const cluster = withProtocol('raft', (runnable) => threeServers(runnable, { members, servers: members, acceptsUnlisted: true }));
   cluster.run(2000);

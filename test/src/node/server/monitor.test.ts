@@ -55,7 +55,7 @@ class Monitored extends Operated {
 }
 
 describe.each(PROTOCOLS)('the log of servers with %s', (protocol) => {
-  it('every server logs a leadership handover once, with the same cause', async () => {
+  it('after a leadership transfer, every server logs one event that names the new leader and the cause "handover"', async () => {
     const m = new Monitored(protocol);
     const [old, [next = '', third = '']] = [m.leader, m.followers];
     for (const name of NAMES) expect(await m.log(name, /leader/)).toMatchObject([{ leader: old, cause: 'timeout' }]);
@@ -98,7 +98,7 @@ it('the leader logs when a member falls behind and when it catches up', async ()
   expect(await m.log(leader, /caught-up/, 1000)).toMatchObject([{ member, entries: 0 }]);
 });
 
-it("the event log gets one line each time a resource limit, the disk's health or the snapshot status changes", async () => {
+it('a server logs one event when a resource reaches 80% of its limit, the disk gets slow or a snapshot starts to arrive', async () => {
   const m = new Monitored('raft');
   const names = async (milliseconds?: number): Promise<string> =>
     (await m.log(m.leader, /^(limit|disk|snapshot|rollback)/, milliseconds))
@@ -139,7 +139,7 @@ it("the event log gets one line each time a resource limit, the disk's health or
 });
 
 it.each(['is over at once', 'waits'])(
-  'a restart from an outdated copy of the data folder is logged as a rollback, and a normal restart is not (recovery %s)',
+  'a server logs a "rollback" event when it restarts from an outdated copy of its data folder (case: its recovery %s)',
   async (how) => {
     const m = new Monitored('raft');
     const { cluster, leader, followers } = m;
@@ -165,7 +165,7 @@ it.each(['is over at once', 'waits'])(
   },
 );
 
-it('a member that stays 100 entries behind has a constant reported lag', () => {
+it('the lag in seconds that is reported for a member does not grow while the member stays exactly 100 entries behind', () => {
   const meter = new LagMeter();
   const lags = Array.from({ length: 1000 }, (_, n) => meter.measure(n, new Map([['n2', Math.max(0, n - 100)]]), 200 * n)[0]);
   for (const lag of lags.slice(100)) expect(lag).toMatchObject({ entries: 100, seconds: 19.8 });

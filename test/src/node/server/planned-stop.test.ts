@@ -5,7 +5,7 @@ import { ask, NAMES } from '../cluster.ts';
 import { KEYS, Operated } from './operated.ts';
 
 describe.each(PROTOCOLS)('a planned stop with %s', (protocol) => {
-  it('a rolling restart finishes or refuses every command, and no client waits for a retry or an election', async () => {
+  it('during a rolling restart under load, every command is executed or refused within 300 simulated milliseconds', async () => {
     const operated = new Operated(protocol);
     const { cluster, answers } = operated;
     for (const from of NAMES) for (const to of NAMES) cluster.delays.set(`${from} ${to}`, from < to ? 4 : 9);
@@ -68,7 +68,7 @@ describe.each(PROTOCOLS)('a planned stop with %s', (protocol) => {
     },
   );
 
-  it('a graceful shutdown finishes even without a quorum, and reports an unknown outcome only for commands already sent', async () => {
+  it('a leader that is cut off from all followers still completes a graceful shutdown', async () => {
     const operated = new Operated(protocol);
     const { cluster, leader, followers } = operated;
     ask(cluster, leader, { key: 'a', n: 1 });

@@ -3,7 +3,7 @@ import { quietLog } from '../../../../src/node/server/start.ts';
 
 afterEach(() => void vi.useRealTimers());
 
-it('the log suppresses repeated messages for a while, and caps the number of distinct messages', () => {
+it('the logger prints a repeated message only once within the configured interval', () => {
   vi.useFakeTimers({ toFake: ['performance'] });
   const said: string[] = [];
   const log = quietLog((message) => said.push(message), 50);

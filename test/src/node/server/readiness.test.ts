@@ -56,7 +56,7 @@ it("the leader's readiness check fails while the other two voters cannot reach e
   expect(await reasonsAt(operated, operated.leader)).toContain(`${other} does not hear ${one}`);
 });
 
-it('the readiness check counts a voter on an earlier release, which cannot report its lag, as up', async () => {
+it('the readiness check passes even if a voter runs an earlier release that cannot report its replication lag', async () => {
   const operated = new Operated('raft', { boundaries: [] });
   const { leader, followers } = operated;
   const [asked = '', old = ''] = followers;

@@ -14,13 +14,13 @@ function limitsOf(own: Answer, ...answers: readonly Answer[]): Limits {
   return recoveryOf({ self: own.server, own, answers, commit: 0, floor: 0, witness: 'b', gone: [], acceptQuorum: undefined }).limits;
 }
 
-it('a server restored from a backup with an outdated voter set may not win an election, and votes only for an up-to-date server', () => {
+it('a server restored from a backup that predates a membership change may vote only for the server with the up-to-date log', () => {
   const outdated = [['a', 'c']];
   const limits = limitsOf(standing('a', 1, 5, outdated, true), standing('b', 1, 9, [['a', 'b']]), standing('c', 1, 4, outdated, true));
   expect(limits).toMatchObject({ mayWin: false, candidates: ['b'] });
 });
 
-it('a server restored from a backup votes only for the one server with intact data, even if its removal is pending', () => {
+it('a server restored from a backup may vote only for the server that lost no data, even if that server is being removed', () => {
   const [all, rest] = [
     ['a', 'b', 'c'],
     ['a', 'c'],
@@ -29,13 +29,13 @@ it('a server restored from a backup votes only for the one server with intact da
   expect(limitsOf(old('a', 4), standing('b', 1, 9, [rest, all]), old('c', 5))).toMatchObject({ mayWin: false, candidates: ['b'] });
 });
 
-it("a restored server whose term is above the only voter's may start an election, unless its own vote would elect it", () => {
+it('a server restored from a backup may not start an election if its outdated configuration makes it the only voter', () => {
   const leader = standing('b', 3, 9, [['b']]);
   expect(limitsOf(standing('a', 7, 5, [['b'], ['a', 'b']], true), leader)).toMatchObject({ mayWin: false, mayCampaign: true });
   expect(limitsOf(standing('a', 7, 5, [['a', 'b'], ['a']], true), leader)).toMatchObject({ mayWin: false, mayCampaign: false });
 });
 
-it('a server whose votes are restricted during recovery grants a pre-vote only to a candidate that it may vote for', () => {
+it('a server that is recovering from data loss grants no pre-vote to a candidate that it would refuse a real vote', () => {
   const servers = ['a', 'b', 'c', 'removed'];
   const config = () => multiPaxos.config(['a', 'b', 'c'], (machine) => machine, servers);
   const replica = openReplica({

@@ -99,7 +99,7 @@ describe.each(PROTOCOLS)('old copies of folders, with %s', (protocol) => {
     },
   );
 
-  it('a server that learns that its data was rolled back waits to hear from every voter, even across restarts', () => {
+  it('a server restored from an outdated backup keeps waiting for a voter that is down, even after it restarts again', () => {
     const scene = new Scene(protocol);
     const [leader, second, third] = scene.names;
     // Only the leader and the second server have the fourth write.
@@ -142,7 +142,7 @@ describe.each(PROTOCOLS)('old copies of folders, with %s', (protocol) => {
   });
 
   it.each(['paused', 'down'])(
-    'a server that was %s while the others were restored from backups and took new writes stops, and keeps its log',
+    'a leader that was %s stops with its log intact on finding that its peers were restored from backups and took new writes',
     (what) => {
       const scene = new Scene(protocol);
       const { cluster } = scene;
@@ -163,7 +163,7 @@ describe.each(PROTOCOLS)('old copies of folders, with %s', (protocol) => {
     },
   );
 
-  it('after a server stops because restored peers took conflicting writes, restoring those peers again brings back its data', () => {
+  it('writes that were lost by restoring two of three servers from backups return if both are restored again while the third runs', () => {
     const scene = new Scene(protocol);
     const [leader, second, third] = scene.names;
     scene.cluster.crash(leader);
@@ -178,7 +178,7 @@ describe.each(PROTOCOLS)('old copies of folders, with %s', (protocol) => {
     scene.expectTotal(3);
   });
 
-  it("after a normal restart, a server's check that its data was not rolled back ends within a fifth of an election timeout", () => {
+  it('a normally restarted server confirms with its peers that it lost no data within a fifth of an election timeout', () => {
     const scene = new Scene(protocol);
     scene.restart('n1');
     expect(scene.recoveryOf('n1')).toEqual({ state: 'checking', waitingFor: ['n2', 'n3'] });
@@ -226,7 +226,7 @@ describe.each(PROTOCOLS)('a copy from the time when n1 was the only voter, with 
   });
 
   it.each([0, 5])(
-    'a restored server that wrongly led as the only voter stops when it meets the other voters (value written meanwhile: %i)',
+    'a server that leads alone after a restore from a single-voter backup stops when it meets the voters added since (case %i)',
     (n) => {
       const cluster = restored(VOTERS);
       cluster.cut.add('n1');
@@ -272,13 +272,13 @@ describe('comparing a folder’s history with a peer’s memory of it', () => {
     { id: 2, time: 2, from: 10, outcome: 'committed' },
   ] as const;
 
-  it('a data folder counts as rolled back if it lacks a write or a server start that a peer remembers', () => {
+  it('a data folder is recognised as an outdated copy if a peer remembers a write or a server start that the folder lacks', () => {
     expect(examine([...start, { id: 3, time: 3, from: 20 }], memory)).toBe('intact');
     expect(examine([...start, { id: 3, time: 3, from: 19 }], memory)).toBe('old');
     expect(examine([start[0], { id: 3, time: 3, from: 30 }], memory)).toBe('old');
   });
 
-  it('a rolled-back data folder counts as diverged if its server committed before it recovered, and otherwise as recovered', () => {
+  it('a data folder restored from a backup is classed as "diverged" if its server committed entries before it had caught up', () => {
     const finding = (outcome: 'committed' | 'recovered'): string =>
       examine(
         [...start, { id: 3, time: 3, from: 15 }, { id: 4, time: 4, from: 16, outcome }, { id: 5, time: 5, from: 90, outcome: 'committed' }],
@@ -287,12 +287,12 @@ describe('comparing a folder’s history with a peer’s memory of it', () => {
     expect([finding('committed'), finding('recovered')]).toEqual(['diverged', 'recovered']);
   });
 
-  it('a rolled-back data folder does not count as diverged because of commits made before the backup was taken', () => {
+  it('a data folder restored from a backup is classed as outdated, not as conflicting, if all its commits predate the backup', () => {
     const unknown = { id: 7, time: 1, from: 5, outcome: 'committed' } as const;
     expect(examine([start[0], unknown, { id: 3, time: 3, from: 30 }], memory)).toBe('old');
   });
 
-  it('if a peer remembers a server start too old for the folder’s history, the number of writes decides if it was rolled back', () => {
+  it('a data folder that no longer lists the server start that a peer last saw is classed as outdated only if it has fewer writes', () => {
     const runs = (from: number): Run[] => Array.from({ length: MAX_RUNS }, (_, n) => ({ id: 9 + n, time: 9 + n, from: from + n }));
     expect([examine(runs(20), memory), examine(runs(1), memory)]).toEqual(['intact', 'old']);
   });

@@ -250,7 +250,7 @@ describe('a follower that loads its snapshot', () => {
 });
 
 describe('a snapshot transfer', () => {
-  it('if the sender takes a newer snapshot during a transfer, the follower promptly switches to fetching that one', () => {
+  it("a follower that is downloading a snapshot switches to the leader's newer snapshot without waiting for a timeout", () => {
     const { c, away } = withFollowerAway('raft');
     c.hooks.send = (_, __, envelope) => (envelope.kind === 'fetch' ? undefined : envelope);
     c.machines.boot(away);
@@ -263,7 +263,7 @@ describe('a snapshot transfer', () => {
     expect(c.machines.now - began).toBeLessThan(3000);
   });
 
-  it('received chunks are kept while the disk write that installs them is stalled', () => {
+  it('a follower still installs the snapshots that it is downloading if its disk stalls for three seconds', () => {
     const c = clusterOf('raft', ['2']);
     const away = c.start();
     c.machines.crash(away);
@@ -297,7 +297,7 @@ describe('a snapshot transfer', () => {
   });
 
   it.each(PROTOCOLS)(
-    'with %s, the snapshot transfers of all replication groups share one limit on chunk requests in flight',
+    'a %s follower that downloads four snapshots at once has at most four chunk requests in flight to each server',
     (protocol) => {
       const c = clusterOf(protocol, ['2', '4', '6']);
       const away = c.start();
@@ -325,7 +325,7 @@ describe('a snapshot transfer', () => {
     },
   );
 
-  it('the message that announces a snapshot to a follower stays small, even after the leader rewrites the snapshot', () => {
+  it('the message that offers a snapshot to a follower stays small while the leader keeps writing and taking snapshots', () => {
     const c = clusterOf('raft');
     const away = c.start();
     c.machines.crash(away);
@@ -343,7 +343,7 @@ describe('a snapshot transfer', () => {
 });
 
 describe('the chunks on the disk', () => {
-  it('a server allows uncompressed snapshot chunks only for snapshots that it writes while idle', () => {
+  it('a server favours speed over size when it compresses a snapshot while idle, but not while clients are writing', () => {
     const c = clusterOf('raft');
     const asked = new Set<boolean | undefined>();
     c.hooks.store = (_, store) => ({

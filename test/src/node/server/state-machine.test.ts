@@ -105,7 +105,7 @@ describe('a replicated state machine', () => {
     );
   });
 
-  it('snapshots rewrite the whole state so rarely that their total cost grows linearly with the number of commands', () => {
+  it('40 successive snapshots of a growing state write less than five times the final state in total', () => {
     const m = withTexts();
     const add = (serial: number, key: string): string =>
       encodeBatch([encodeEntry({ type: 'command', client: 'x', time: 1, session: 1, serial, lowest: serial, op: { key, n: 1 } })]);
@@ -149,7 +149,7 @@ describe('a replicated state machine', () => {
     expect(applied()).toBeGreaterThan(20 * sizes.leastSnapshotSize);
   });
 
-  it('an entry without commands counts as applied, and an undecodable entry throws', () => {
+  it("applying a committed entry that cannot be decoded throws an error that names the entry's index", () => {
     const m = replicated(counters, TIMEOUT);
     expect([m.apply(undefined), m.applied(), m.commands()]).toEqual([[], 1, 0]);
     expect(() => m.apply('garbage')).toThrow('committed entry 2 has a command that this version cannot decode');

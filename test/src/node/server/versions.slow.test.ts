@@ -116,7 +116,7 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
     },
   );
 
-  it('Redis list commands keep working during a rolling upgrade from a release that has them but reports no log format version', () => {
+  it('Redis list commands keep working during a rolling upgrade from a release that does not announce its log format version', () => {
     const mixed = new Mixed(protocol, ['second', 'second', 'second']);
     for (const name of NAMES) {
       expect(mixed.upgraded.size).toBe(0);
@@ -127,14 +127,14 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
     expect([...mixed.upgraded].toSorted()).toEqual(NAMES);
   });
 
-  it('commands that need a newer log format still work after all servers restart, even if one stays down', () => {
+  it('Redis list commands, which need every member to support them, still work if only two of three servers come back from a crash', () => {
     const mixed = new Mixed(protocol, ['today', 'today', 'today']);
     for (const name of NAMES) mixed.cluster.crash(name);
     for (const name of ['n1', 'n2']) mixed.restart(name, 'today');
     expect([mixed.submit('n1', PUSH), mixed.submit('n2', PUSH)]).toEqual(['done', 'done']);
   });
 
-  it('after an upgrade, commands of a newer log format work with one member down if the stored log already uses that format', () => {
+  it('a cluster that already used Redis list commands still accepts them if only two of three servers return after an upgrade', () => {
     const mixed = new Mixed(protocol, ['second', 'second', 'second']);
     expect(mixed.submit('n1', PUSH)).toBe('done');
     for (const name of NAMES) mixed.cluster.crash(name);
@@ -157,7 +157,7 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
     expect([mixed.submit('n3', SET), mixed.cluster.failed]).toEqual(['done', []]);
   });
 
-  it('a server on the first release that joins a cluster with a newer log format gets no entries until it is upgraded', () => {
+  it("a joining server whose release is too old to read the cluster's log gets no entries until it is upgraded", () => {
     const mixed = new Mixed(protocol, ['today', 'today', 'today', 'first']);
     expect([mixed.submit('n1', PUSH), mixed.change({ type: 'AddLearner', j: 'n4' })]).toEqual(['done', undefined]);
     expect(mixed.submit('n2', PUSH)).toBe('done');
@@ -189,7 +189,7 @@ it('a server stops, or refuses to start, if the cluster uses a newer log format 
   expect(() => mixed.restart('n1', 'today')).toThrow(message);
 });
 
-it("if the leader's release is too old for a read or backup, the request fails with an error that names the needed log format", () => {
+it("a list read or backup that the leader's older release does not support fails with an error that names that leader", () => {
   const mixed = new Mixed('raft', ['today', 'first', 'first']);
   mixed.lead('n2');
   const results: unknown[] = [mixed.submit('n1', LENGTH)];
@@ -200,7 +200,7 @@ it("if the leader's release is too old for a read or backup, the request fails w
   expect(mixed.submit('n1', LENGTH)).toBe('done');
 });
 
-it('while a pull-based Raft member runs a release without membership changes, it can be removed but other members cannot', () => {
+it('pull-based Raft refuses to remove a member while a different member runs a release that lacks membership changes', () => {
   const mixed = new Mixed('pull-raft', ['today', 'today', 'first']);
   mixed.lead('n1');
   expect(mixed.change({ type: 'RemoveServer', j: 'n2' })).toBe('n3 is not known to support this change: upgrade it first');
@@ -217,7 +217,7 @@ it('an operation that the log cannot represent, such as an increment by NaN, is 
   expect(mixed.cluster.failed).toEqual([]);
 });
 
-it('every command added after release 13ecaca0 requires a newer log format', () => {
+it('no Redis command added since release 13ecaca0 is marked as readable by that release', () => {
   const released = new Set(COMMANDS.map(([command]) => command.split(' ')[0]?.toLowerCase()));
   const added = [...calls.keys()].filter((name) => !released.has(name));
   expect(added.filter((name) => formats.of({ type: 'call', key: '', words: [name] }) <= 2)).toEqual([]);

@@ -19,7 +19,7 @@ afterEach(() => {
 const opened = () => openDataFolder(folder, { name: 'n1', asked: {}, defaults: {} });
 const chunkFiles = (): string[] => readdirSync(folder).filter((file) => file.startsWith('chunk-'));
 
-it("writing a snapshot chunk completes only after the folder's format version is raised and file and folder are synced", async () => {
+it('writing a snapshot chunk reports success only after both the file and its folder are fsynced', async () => {
   const data = await opened();
   const steps: string[] = [];
   for (const call of ['fdatasync', 'fsync'] as const)

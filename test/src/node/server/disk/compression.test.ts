@@ -15,7 +15,7 @@ it.each([
   expect(text.equals(await expand(bytes))).toBe(true);
 });
 
-it('in fast mode, Base64 data is stored uncompressed behind a marker byte that is not valid Brotli', async () => {
+it('when compress() is asked to favour speed, it stores random Base64 text uncompressed, with one extra marker byte', async () => {
   const original = noise(750_000).toString('base64');
   const text = Buffer.from(original);
   const bytes = await compress(text, true);
@@ -26,7 +26,7 @@ it('in fast mode, Base64 data is stored uncompressed behind a marker byte that i
   expect(() => brotliDecompressSync(bytes)).toThrow('Decompression failed');
 });
 
-it('outside fast mode, Base64 data is compressed', async () => {
+it('when compress() is not asked to favour speed, it shrinks random Base64 text by more than 20%', async () => {
   const text = Buffer.from(noise(750_000).toString('base64'));
   expect((await compress(text, false)).length).toBeLessThan(0.8 * text.length);
 });

@@ -43,7 +43,7 @@ it.for([
   [200, 'a file'],
   [200, 'a socket'],
 ] as const)(
-  'another container cannot lock a data folder until the holder dies (name of %i characters, lock held through %s)',
+  'a second container cannot lock a data folder until the lock holder dies (folder name of %i characters, lock is %s)',
   async ([length, token], ctx) => {
     const [folder, prefix] = [newFolder('x'.repeat(length)), realContainer(ctx)];
     const holder = await run((token === 'a socket' ? WITHOUT_FLOCK : '') + locking(folder), prefix);
@@ -53,7 +53,7 @@ it.for([
   },
 );
 
-it('without flock, a paused process keeps its lock however many servers try to start', async () => {
+it('on a system without flock, a paused process keeps its data folder locked through 600 attempts to take the lock', async () => {
   const folder = newFolder();
   (await run(WITHOUT_FLOCK + locking(folder))).child.kill('SIGSTOP');
   const before = readdirSync(join(folder, 'lock'));
@@ -62,7 +62,7 @@ it('without flock, a paused process keeps its lock however many servers try to s
   expect(readdirSync(join(folder, 'lock'))).toEqual(before);
 });
 
-it('a copy of a locked data folder can be locked if flock is available, and otherwise gives an explanatory error', async (ctx) => {
+it('a copy of a locked data folder can be locked, provided that the flock program is installed', async (ctx) => {
   const [folder, copy] = [newFolder(), newFolder()];
   await run(locking(folder), realContainer(ctx));
   cpSync(folder, copy, { recursive: true });

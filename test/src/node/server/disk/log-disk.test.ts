@@ -238,7 +238,7 @@ describe('the disk of a server', () => {
     expect([last, last + 1]).toContain(written);
   });
 
-  it('an unfinished last record is dropped, but a lost earlier record is reported as damage', async () => {
+  it('opening the log drops an unreadable last record, but reports damage if an earlier record is unreadable', async () => {
     const put = (index: number): Change => ({ key: { group: 0, part: 'log', index }, value: `${index}` });
     const file = (name: string, records: readonly (readonly [Kind, readonly Change[]])[]): Buffer => {
       const bytes = records.map(([kind, changes], n) => encodeRecord(seedOf(STORE, name), n, kind, changes));

@@ -39,23 +39,26 @@ Show ==
   return [...printed].map((line) => JSON.parse(JSON.parse(line), (_, x) => (x === 'Nil' ? undefined : x)));
 }
 
-it.each(CASES)('$protocol classifies messages, ranks logs and forgets entries as specified', ({ protocol, module, types, fields }) => {
-  const samples = samplesOf(module, fields.split(' '));
-  expect(new Set(samples.flatMap((sample) => ('m' in sample ? [sample.m.type] : []))).size).toBe(types);
-  withProtocol(protocol, (runnable) => {
-    const recovery = runnable.recovery ?? expect.fail('the protocol cannot recover');
-    const c = runnable.config(SERVERS, (machine) => machine, SERVERS);
-    for (const sample of samples) {
-      if ('m' in sample) {
-        const { term, election = ABSENT, isGrant } = recovery.terms(sample.m);
-        expect(sample).toMatchObject({ header: { term, election, isGrant } });
-        continue;
+it.each(CASES)(
+  'the $protocol functions that recovery from a backup relies on give the same results as their TLA+ definitions',
+  ({ protocol, module, types, fields }) => {
+    const samples = samplesOf(module, fields.split(' '));
+    expect(new Set(samples.flatMap((sample) => ('m' in sample ? [sample.m.type] : []))).size).toBe(types);
+    withProtocol(protocol, (runnable) => {
+      const recovery = runnable.recovery ?? expect.fail('the protocol cannot recover');
+      const c = runnable.config(SERVERS, (machine) => machine, SERVERS);
+      for (const sample of samples) {
+        if ('m' in sample) {
+          const { term, election = ABSENT, isGrant } = recovery.terms(sample.m);
+          expect(sample).toMatchObject({ header: { term, election, isGrant } });
+          continue;
+        }
+        const state = { ...runnable.init(c, sample.i), ...sample.state };
+        const { term, commit, role, last } = runnable.view(c, sample.i, state);
+        const leads = role === 'leader' && runnable.whyUnsettled?.(c, sample.i, state) === undefined;
+        expect(sample).toMatchObject({ view: { term, commit, rank: recovery.rank(state), last: leads ? last : ABSENT } });
+        for (const j of SERVERS) expect(recovery.forget(state, j)).toEqual({ ...state, ...sample.forgotten[j] });
       }
-      const state = { ...runnable.init(c, sample.i), ...sample.state };
-      const { term, commit, role, last } = runnable.view(c, sample.i, state);
-      const leads = role === 'leader' && runnable.whyUnsettled?.(c, sample.i, state) === undefined;
-      expect(sample).toMatchObject({ view: { term, commit, rank: recovery.rank(state), last: leads ? last : ABSENT } });
-      for (const j of SERVERS) expect(recovery.forget(state, j)).toEqual({ ...state, ...sample.forgotten[j] });
-    }
-  });
-});
+    });
+  },
+);

@@ -74,7 +74,7 @@ function admissions(limits: Limits): Line {
   return { action: 'Admit', limits: loggedLimits(limits), term: view.term, headers, seen: { result: messages.map((m) => handled.has(m)) } };
 }
 
-it('a recovering server computes its limits, and drops messages, exactly as RecoveryRules.tla does', () => {
+it('a server restored from a backup restricts its votes and drops messages exactly as RecoveryRules.tla specifies', () => {
   const random = randomOf(SEED, 'surveys');
   const recovering = [true, false].flatMap((mayWin) => [['n2'], ['n3']].map((candidates) => ({ mayWin, candidates })));
   const limits = [...recovering, { mayWin: true, candidates: 'all' as const }].flatMap((votes) =>
@@ -83,7 +83,7 @@ it('a recovering server computes its limits, and drops messages, exactly as Reco
   expectSpecified(FIVE, [...Array.from({ length: 1000 }, () => decision(random)), ...limits.map(admissions)]);
 });
 
-it('three servers that restart, lose writes and greet each other take the steps of Recovery.tla', () => {
+it('a random run in which three servers restart, lose writes and reconnect takes only steps that Recovery.tla allows', () => {
   const cluster = new RecoveryCluster(randomOf(SEED, 'greetings'));
   for (let n = 0; n < 1000; n++) cluster.step();
   expectSpecified(NAMES, cluster.lines);
@@ -138,7 +138,7 @@ class Ledgers {
   }
 }
 
-it('a witness judges a folder as FolderHistory.tla does, in every state of the model', async () => {
+it('the code that detects a data folder restored from an outdated copy agrees with FolderHistory.tla in every model state', async () => {
   type Action = { readonly type: 'Write' | 'Copy' | 'Restart' | 'Restore' | 'Examine' };
   const binding = liveBinding<Ledgers, Action, { readonly MaxStarts: number; readonly MaxWrites: number }>({
     spec: 'spec/recovery/FolderHistory.tla',

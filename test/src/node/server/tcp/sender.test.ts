@@ -5,7 +5,7 @@ import { isLong } from '../../../../../src/replica/length.ts';
 
 const data = fc.jsonValue({ maxDepth: 4, stringUnit: 'binary' });
 
-it('a value serialised in pieces gives the same JSON, and the pieces respect the size limit', () => {
+it('serialising a value in small pieces and joining them gives the same JSON value as JSON.stringify', () => {
   fc.assert(
     fc.property(data, fc.integer({ min: 1, max: 50 }), (x, limit) => {
       expect(JSON.parse([...piecesOf(x, limit)].join(''))).toEqual(JSON.parse(JSON.stringify(x)));

@@ -29,7 +29,7 @@ describe('a file of users', () => {
     expect(access.enter('ops', 'o1')?.mayRun('info')).toBe(true);
   });
 
-  it('later ACL rules override earlier ones, and flags without effect are accepted', () => {
+  it('in an ACL users file, a later rule overrides an earlier rule, so "+@string -set" allows GET but not SET', () => {
     const access = accessOf('user a on >old +@all reset on sanitize-payload >one >two <one %RW~k* resetchannels &* alldbs +@string -set');
     expect(['old', 'one'].map((password) => access.enter('a', password))).toEqual([undefined, undefined]);
     const user = access.enter('a', 'two');

@@ -201,7 +201,7 @@ describe('backups over HTTP', () => {
     expect(await json('GET', '/health')).toEqual([200, { ready: true }]);
   });
 
-  it('POST /restore writes rows in one batch per group, and rejects invalid rows', async () => {
+  it('POST /restore writes the posted keys with one batch for each replication group', async () => {
     server.boundary = 'm';
     const rows = [
       { key: 'z', valueBase64: 'AP8=' },

@@ -82,7 +82,7 @@ class Model {
 }
 
 describe('the store of a node', () => {
-  it('key expiry matches a simple model that deletes each key on time', () => {
+  it('random commands on expiring keys get the same replies as from a reference store that deletes each key the moment it expires', () => {
     fc.assert(
       fc.property(steps, (all) => {
         const expected = new Model();
@@ -126,7 +126,7 @@ describe('the store of a node', () => {
     );
   });
 
-  it('isEarly is true for a read of a key that has expired by the wall clock but not yet by the log’s latest timestamp', () => {
+  it("the store detects a read of a key that has expired by the wall clock but not yet by the last log entry's timestamp", () => {
     const set: StoreOp = { type: 'put', key: 'a', value: '1', due: { at: 5000 } };
     const { value: store } = machine.execute(machine.init, set, 4000);
     const get = (k: string): StoreOp => ({ type: 'get', key: k });
@@ -150,7 +150,7 @@ describe('the store of a node', () => {
     ).toBe(true);
   });
 
-  it('the store runs the operations of version 0.1.0 as that version did, and each reads the other’s snapshots', () => {
+  it("random operations of version 0.1.0 get the same responses from today's store as from that version's key-value store", () => {
     fc.assert(
       fc.property(fc.array(knownOp), (ops) => {
         let [store, known] = [machine.init, keyValue.machine.init];

@@ -107,7 +107,7 @@ describe('the key-value store', () => {
     });
   });
 
-  it('at the reply size limit, a pipeline stops early and a transaction fails as a whole', () => {
+  it('when replies exceed the size limit, a pipeline skips its remaining operations and a transaction changes nothing', () => {
     const store = filled([{ type: 'set', key: 'big', value: 'v'.repeat(MAX_VALUE) }]);
     const get = { type: 'get', key: 'big' } as const;
     const fitting = MAX_ANSWER / MAX_VALUE;

@@ -132,7 +132,7 @@ describe('comparison with a real Redis server', () => {
     expect((await differences(ctx, scripts.flatMap(scriptWays))).join('\n')).toBe('');
   });
 
-  it('each script in the list of intended differences really differs from Redis', async (ctx) => {
+  it('each Lua script that is listed as deliberately incompatible gets a different reply from this store than from real Redis', async (ctx) => {
     const found = await differences(
       ctx,
       OTHERWISE.map(([script]) => ['', ['eval', script, '0']]),
@@ -140,7 +140,7 @@ describe('comparison with a real Redis server', () => {
     expect(found.map((text) => text.split('\n', 1)[0])).toEqual(OTHERWISE.map(([script]) => `eval,${script},0`));
   });
 
-  it('each command in the list of intended differences really differs from Redis', async (ctx) => {
+  it('each command that is listed as deliberately incompatible gets a different reply from this store than from real Redis', async (ctx) => {
     const found = await differences(
       ctx,
       INTENDED.map(([line]) => ['', line]),

@@ -79,7 +79,7 @@ describe('a blocked client', () => {
     },
   );
 
-  it("a real Redis server gives the replies that this file's tests of blocking commands expect", async (ctx) => {
+  it('the replies that these tests expect from blocking commands are the replies that a real Redis server gives', async (ctx) => {
     realRedis(ctx);
     redis = await startRedis();
     for (const scenario of SCENARIOS) {

@@ -68,7 +68,7 @@ it('COMMAND gives the arities, flags, keys and categories that Redis gives', asy
   expect(shared.map(essence)).toEqual(list(theirs).map(list).map(essence));
 });
 
-it('random ACL rules allow the same commands as in Redis, also after Redis has rewritten them for its ACL file', async (ctx) => {
+it('random ACL rules allow a user the same commands in this store as in a real Redis server', async (ctx) => {
   const port = await redisPort(ctx);
   // AUTH, HELLO and QUIT are always allowed, and a command with subcommands never runs alone.
   const runnable = shared.filter((fields) => list(fields[9]).length === 0 && !/^(auth|hello|quit)$/.test(String(fields[0])));

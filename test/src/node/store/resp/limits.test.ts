@@ -42,13 +42,13 @@ it('a transaction whose combined replies are too long changes nothing', async ()
   expect(said.slice(4)).toEqual(['*3', TOO_LONG, TOO_LONG, TOO_LONG, ':0']);
 });
 
-it('WATCH returns an error if there are too many keys to watch', async () => {
+it('a WATCH of 55,000 keys returns an error because it exceeds a size limit', async () => {
   const keys = Array.from({ length: 55_000 }, (_, n) => `k${n}`);
   server.store = keys.reduce((store, key) => store.set(key, 'v'.repeat(64), server.time + 1000), server.store);
   expect(await answers([['watch', ...keys]])).toEqual([TOO_LONG]);
 });
 
-it('a transaction with too many commands fails with an error that names the limit', async () => {
+it('a transaction with 10,001 commands is discarded with an error that names the limit of 10,000', async () => {
   const said = await answers([['multi'], ...Array.from({ length: 10_001 }, () => ['incr', 'n']), ['exec'], ['exists', 'n']]);
   const why = 'a transaction has at most 10000 commands';
   expect(said.slice(-4)).toEqual(['+QUEUED', `-ERR ${why}`, `-EXECABORT Transaction discarded because of: ${why}`, ':0']);

@@ -90,7 +90,7 @@ describe('the requests of a connection', () => {
     expect(reader.held).toBe(0);
   });
 
-  it('the parser buffers only the incomplete request', () => {
+  it('after parsing 1,000 complete requests and part of another, the parser buffers only the unfinished request', () => {
     const reader = new RequestReader({ words: 1000, request: 10_000_000 });
     expect(reader.push(`${encoded(['ping']).repeat(1000)}*3\r\n$3\r\nset\r\n$1\r\na\r\n$1`)).toHaveLength(1000);
     expect(reader.held).toBe(6);

@@ -81,7 +81,7 @@ const pairsOf = (members: readonly (readonly [string, number])[]): unknown => ({
 });
 
 describe('a sorted set', () => {
-  it('ranges, ranks and scores match a simple sorted model after random commands', () => {
+  it('after random changes to a sorted set, ZRANGE, ZRANK, ZSCORE and ZCOUNT agree with a plain sorted array', () => {
     fc.assert(
       fc.property(fc.array(steps, { maxLength: 40 }), score, score, (all, min, max) => {
         const [store, scores] = run(all);

@@ -175,7 +175,7 @@ describe('streams', () => {
     expect(told.say('xpending', 'x', 'g', '-', '+', 9)).toEqual([['1-0', 'd', told.now - 3000, 8]]);
   });
 
-  it('a stream with maximal counters can be saved and loaded, and IDs beyond 2^53 are refused', () => {
+  it('XADD, XSETID, XGROUP and XCLAIM return an error for a stream ID that contains a number of 2^53 or more', () => {
     const told = new Told();
     const most = Number.MAX_SAFE_INTEGER;
     told.say('xadd', 'x', 1, 'a', 'b');
@@ -197,7 +197,7 @@ describe('streams', () => {
         expect(told.say(...words)).toEqual(expect.objectContaining({ type: 'error' }));
     told.reload();
   });
-  it('the keys after STREAMS are found even if a group, consumer or key is named "streams"', () => {
+  it('the keys of an XREADGROUP command are identified correctly even if a group, consumer or key is named "streams"', () => {
     const keys = (line: string): readonly string[] => keysIn(line.split(' '), STREAMS);
     expect(keys('xread count 5 streams x y 0 0')).toEqual(['x', 'y']);
     expect(keys('xreadgroup COUNT 1 GROUP streams streams noack STREAMS x y > >')).toEqual(['x', 'y']);
