@@ -22,7 +22,7 @@ function readFor(folder: string): readonly string[] {
 }
 
 /** The page is built separately, and the templates are shipped as source. */
-const APART: readonly string[] = [join('explorer', 'page'), join('init', 'templates')];
+const APART: readonly string[] = [join('explorer', 'page'), join('workflows', 'init', 'templates')];
 
 it.each([
   ['src', ['src', 'src/node']],

@@ -8,4 +8,4 @@ require (
 	lockstep v0.0.0
 )
 
-replace lockstep => ../../adapters/go
+replace lockstep => ../../runner/adapters/go

@@ -96,7 +96,7 @@ export const memberMutants: readonly Mutant[] = [
     file: ACTIONS,
     in: 'Timeout',
     guard: '!MayBeNeeded(i, s)',
-    condition: '!Voters(s).includes(i)',
+    condition: '!Config(s).voters.includes(i)',
     model: 'removal',
   },
   {

@@ -42,7 +42,9 @@ const coreMutants: readonly Mutant[] = [
     in: 'HandleRequestVoteResponse',
     find: 'update(s, { votesGranted: insert(s.votesGranted, m.from) })',
     replace: '{ ...s, votesGranted: [...s.votesGranted, m.from] }',
-    also: [{ file: ACTIONS, in: 'BecomeLeader', guard: 's.votesGranted', condition: '2 * s.votesGranted.length <= Voters(s).length' }],
+    also: [
+      { file: ACTIONS, in: 'BecomeLeader', guard: 's.votesGranted', condition: '2 * s.votesGranted.length <= Config(s).voters.length' },
+    ],
     story: modelStory('four'),
     model: 'four',
   },

@@ -48,7 +48,9 @@ it('/metrics exports every metric that the alert rules or the manual mention', a
   const names = [...inRules, ...inManual.map((name) => `lockstep_${name}`)];
   const missing = async (): Promise<readonly string[]> => {
     const metrics = await (await fetchAt(node, '/metrics')).text();
-    return names.filter((name) => !new RegExp(`^${name}(_count)?[ {]`, 'm').test(metrics));
+    // Only pull-based Raft has sync sources, so this cluster declares that metric without a sample.
+    const lineOf = (name: string): string => (name === 'lockstep_group_sync_source' ? `^# TYPE ${name} ` : `^${name}(_count)?[ {]`);
+    return names.filter((name) => !new RegExp(lineOf(name), 'm').test(metrics));
   };
   await expect.poll(missing).toEqual([]);
   expect(rules.filter(({ alert }) => !readDoc('deploy/alerts.test.yaml').includes(`"${alert}"`))).toEqual([]);
