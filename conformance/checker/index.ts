@@ -95,6 +95,7 @@ export { Canonical, permutationsOf, symmetricLayout } from './explore/symmetry.t
 export { vacuityWarnings } from './explore/vacuity.ts';
 export { Frontier, Visited } from './explore/visited.ts';
 export { type End, isLast, type Run, Transcript, Walker, type WalkOptions } from './explore/walker.ts';
+export { STANDARD_SOURCES } from './modules/index.ts';
 // PlusCal.
 export { algorithmPlaces } from './pluscal/places.ts';
 export { configurationOf, type Translation, translatePlusCal, translationState } from './pluscal/translate.ts';

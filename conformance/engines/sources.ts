@@ -1,16 +1,34 @@
 /** Reads the files of a question for TLC or Apalache, so that our own parser can inspect them. */
 import { dirname, join } from 'node:path';
-import type { ModuleReader, Source } from '../checker/index.ts';
+import { loadModule, type ModuleReader, orUndefined, type Source } from '../checker/index.ts';
 import { isRegularFile, readTextFile } from '../support/index-node.ts';
 import type { Question } from './engine.ts';
+import { orShipped } from './shipped.ts';
+
+type Paths = Pick<Question, 'spec' | 'libraries'>;
 
 /** Reads a source file. Returns `undefined` if the path is not a file. */
 export function sourceOf(path: string): Source | undefined {
   return isRegularFile(path) ? { path, text: readTextFile(path) } : undefined;
 }
 
-/** Looks for modules as both engines do: beside the specification, and then in the libraries. */
-export function moduleReader({ spec, libraries }: Question): ModuleReader {
-  return (name) =>
-    [dirname(spec), ...libraries].map((folder) => sourceOf(join(folder, `${name}.tla`))).find((found) => found !== undefined);
+/** Looks for modules as both engines do: beside the specification, in the libraries, and among the shipped modules. */
+export function moduleReader({ spec, libraries }: Paths): ModuleReader {
+  return orShipped((name) =>
+    [dirname(spec), ...libraries].map((folder) => sourceOf(join(folder, `${name}.tla`))).find((found) => found !== undefined),
+  );
+}
+
+/** The paths of the shipped modules that a specification imports, directly or not. */
+export function shippedImports(paths: Paths): readonly string[] {
+  const find = moduleReader(paths);
+  const imported: string[] = [];
+  const read: ModuleReader = (name, from) => {
+    const found = find(name, from);
+    if (found?.isShipped === true) imported.push(found.path);
+    return found;
+  };
+  const root = sourceOf(paths.spec);
+  if (root !== undefined) orUndefined(() => loadModule(root, read));
+  return imported;
 }

@@ -7,6 +7,8 @@
 export interface Source {
   readonly path: string;
   readonly text: string;
+  /** True for a module that was taken from Lockstep's own specifications, because the user has none of that name. */
+  readonly isShipped?: boolean;
 }
 
 /** A half-open region of a source; lines and columns count from 1, columns in UTF-16 units. */

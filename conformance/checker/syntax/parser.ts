@@ -13,7 +13,7 @@ const MAX_PARSED = 64;
 
 /** Parses the first module of a file, and ignores the text around it, as TLA+ requires. @throws TlaError if the text is not a valid module */
 export function parseModule(source: Source): Module {
-  const key = `${source.path}\n${source.text}`;
+  const key = `${source.path}\n${source.isShipped}\n${source.text}`;
   const known = parsed.get(key);
   if (known !== undefined) return known;
   const { module } = parseAt(source, nextModule(source.text, 0) ?? noModule(source));

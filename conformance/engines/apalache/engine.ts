@@ -7,6 +7,7 @@ import { orUsageError, readTextFile } from '../../support/index-node.ts';
 import { type ItfTrace, type Json, readItfTrace, writeItfTrace } from '../../traces/index.ts';
 import { type Answer, type ByName, checksNamed, type Engine, EngineFailure, type Question } from '../engine.ts';
 import { withScratch } from '../process/guarded.ts';
+import { shippedFolders } from '../shipped.ts';
 import { type Apalache, apalache, type LaunchOptions, type Result, type RunOptions } from './index.ts';
 import { type CheckOptions, DEFAULT_LENGTH } from './options.ts';
 import type { ApalacheTrace, CheckOutcome, Complaint, Refusal } from './outcome.ts';
@@ -220,7 +221,7 @@ export function refusalError(
     return new TlaError(CLASSES[refusal], message, undefined, feature);
   const { line, col, endLine = line, endCol = col } = first;
   const name = basename(first.file);
-  for (const folder of [dirname(spec), ...libraries]) {
+  for (const folder of [dirname(spec), ...libraries, ...shippedFolders()]) {
     try {
       const path = join(folder, name);
       const source = { path, text: readTextFile(path) };

@@ -5,6 +5,7 @@ import { basename, delimiter, dirname, join, resolve } from 'node:path';
 import { TlaError } from '../../checker/index.ts';
 import { isFolder, isRegularFile } from '../../support/index-node.ts';
 import { type Limits, ofEngine, withScratch } from '../process/guarded.ts';
+import { shippedImports } from '../sources.ts';
 import type { Evidence } from './outcome.ts';
 
 /** Options for starting Apalache. */
@@ -59,10 +60,11 @@ export function contained(folder: string, settings: object = {}): readonly strin
  */
 export function specFile(folder: string, spec: string, libraries: readonly string[]): string {
   if (!isRegularFile(spec)) throw new TlaError('usage', `The specification ${spec} cannot be read: there is no such file`);
-  if (libraries.length === 0) return resolve(spec);
+  const shipped = shippedImports({ spec, libraries });
+  if (libraries.length + shipped.length === 0) return resolve(spec);
   const together = join(folder, 'spec');
   mkdirSync(together);
-  copyFileSync(spec, join(together, basename(spec)));
+  for (const path of [spec, ...shipped]) copyFileSync(path, join(together, basename(path)));
   for (const library of [dirname(spec), ...libraries]) {
     if (!existsSync(library)) throw new TlaError('usage', `The library folder ${library} cannot be read: there is no such folder`);
     for (const name of readdirSync(library)) {

@@ -18,17 +18,18 @@ import {
 } from '../../checker/index.ts';
 import { isFile, isPipe, lockstepCommand, readBytes, readDataFile, readText, reason, shellLine } from '../../support/index-node.ts';
 import type { ModelSources } from '../engine.ts';
+import { orShipped } from '../shipped.ts';
 import { withAlgorithmPlaces } from './algorithm-errors.ts';
 
-/** Looks for a module beside the module that imports it, and then in `folders`. Paths are relative to `cwd`, and are shown as given. */
+/** Looks for a module beside the module that imports it, in `folders`, and among the shipped modules. Paths are relative to `cwd`, and are shown as given. */
 export function moduleReader(cwd: string, folders: readonly string[]): ModuleReader {
-  return (name, from) => {
+  return orShipped((name, from) => {
     for (const folder of new Set([dirname(from.path), ...folders])) {
       const path = join(folder, `${name}.tla`);
       if (isFile(cwd, path)) return { path, text: readText(cwd, path, 'The module') };
     }
     return undefined;
-  };
+  });
 }
 
 /** Resolves a specification and applies a configuration to it. @throws TlaError */

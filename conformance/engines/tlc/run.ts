@@ -4,6 +4,8 @@ import { realpathSync } from 'node:fs';
 import { basename, delimiter, dirname, join, relative } from 'node:path';
 import type { Question } from '../engine.ts';
 import type { Scratch } from '../process/guarded.ts';
+import { shippedFolders } from '../shipped.ts';
+import { shippedImports } from '../sources.ts';
 import type { Run } from './answer.ts';
 import { isRelease174, MessageReader, Transcript } from './transcript.ts';
 
@@ -67,6 +69,11 @@ export async function runTlc(
   return { transcript, garbled: reader.close(), ended, tail: tail.text() };
 }
 
+/** Adds the shipped folders only if they are needed, because they would hide modules on TLC's class path. */
+export function librariesOf(question: Question): readonly string[] {
+  return [...question.libraries, ...(shippedImports(question).length > 0 ? shippedFolders() : [])];
+}
+
 /** The options of the Java virtual machine. */
 export function javaOptions(tlc: TlcOptions, scratch: string, libraries: readonly string[]): readonly string[] {
   return [
@@ -84,7 +91,7 @@ export function javaOptions(tlc: TlcOptions, scratch: string, libraries: readonl
 
 /** The command line. Whatever Java and TLC write goes to the scratch folder. */
 function argumentsOf(tlc: Installed, question: Question, scratch: string): readonly string[] {
-  const { spec, libraries, checkDeadlock, workers = 1, simulate, seed = 0, coverage = false, graph = false } = question;
+  const { spec, checkDeadlock, workers = 1, simulate, seed = 0, coverage = false, graph = false } = question;
   const behaviours =
     simulate === undefined
       ? []
@@ -96,7 +103,7 @@ function argumentsOf(tlc: Installed, question: Question, scratch: string): reado
           String(simulate.depth + (simulate.folder !== undefined && isRelease174(tlc) ? 1 : 0)),
         ];
   return [
-    ...javaOptions(tlc, scratch, libraries),
+    ...javaOptions(tlc, scratch, librariesOf(question)),
     MAIN,
     '-tool',
     ...(tlc.explains ? ['-noGenerateSpecTE'] : []),

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { EngineFailure, type Question, type ServerAddress } from '../engine.ts';
 import { type Scratch, withScratch } from '../process/guarded.ts';
 import type { Run } from './answer.ts';
-import { type Installed, javaOptions, Tail } from './run.ts';
+import { type Installed, javaOptions, librariesOf, Tail } from './run.ts';
 import { CODE, type Message, MessageReader, Transcript } from './transcript.ts';
 
 const SERVER = 'tlc2.tool.distributed.TLCServer';
@@ -71,10 +71,10 @@ export function runServer(tlc: Installed, question: Question, address: ServerAdd
 }
 
 function serverArguments(tlc: Installed, question: Question, { host, port }: ServerAddress, scratch: string): readonly string[] {
-  const { spec, libraries, checkDeadlock } = question;
+  const { spec, checkDeadlock } = question;
   return [
     // The server looks for the workers' modules only in its own folder and in the libraries.
-    ...javaOptions(tlc, scratch, [dirname(spec), ...libraries]),
+    ...javaOptions(tlc, scratch, [dirname(spec), ...librariesOf(question)]),
     `-Djava.rmi.server.hostname=${host}`,
     // The number of blocks, which is needed to count generated states, appears only in this log.
     '-Djava.rmi.server.logCalls=true',
