@@ -65,17 +65,20 @@ describe('the summary of a run', () => {
   ];
 
   it.each(cases)(
-    'the CI summary totals passes and failures, and exits with 1 if anything failed (case: %s)',
+    'the CI summary ends with a line that totals the passed and failed tests and steps (case: %s)',
     (_, steps, files, last, status) => {
       expect(summary(steps, files)).toEqual([last, status]);
     },
   );
 
-  it.each([lacking, test('failed')])('the CI summary counts a test of the fast suite as a failure if its status is "$status"', (one) => {
-    expect(summary(twoSteps, passing, [file('passed', test('passed'), one)])).toEqual(['5 passed, 1 failed', 1]);
-  });
+  it.each([lacking, test('failed')])(
+    'the CI summary counts a skipped or failed test of `npm test` as a failure (status: $status)',
+    (one) => {
+      expect(summary(twoSteps, passing, [file('passed', test('passed'), one)])).toEqual(['5 passed, 1 failed', 1]);
+    },
+  );
 
-  it('the CI summary counts a failure for each failed TLA+ model check, and one if no model was checked', () => {
+  it('the CI summary counts each failed TLA+ model check as one failure', () => {
     const problem = { rule: 'unexpected', message: 'a > b' } as const;
     writeModels(...(['failed', 'error', 'noted'] as const).map((verdict) => problemFinding(model, verdict, problem)));
     expect(output(twoSteps, passing)).toMatch(/^FAILED model spec\/raft\/A.cfg\n4 passed, 2 failed$/m);

@@ -34,7 +34,7 @@ describe.each(RELEASES)('%s', (release) => {
   );
 });
 
-it('the CLI compatibility check detects removed commands and incompatible arguments and options', () => {
+it('comparing two versions of the CLI reports a removed command or option as a breaking change', () => {
   const old: CommandLine = {
     run: {
       arguments: [{ takes: 'maybe', several: true }],

@@ -31,22 +31,19 @@ function apply({ count, hash, notes }: typeof initial, { n, note, padding = '' }
   return { state, result: state.count };
 }
 
-it.each(PROTOCOLS)(
-  '%s members start from data that release 8a0980c2 stored after a membership change, and accept new commands',
-  async (protocol) => {
-    const [data, ports] = [unpacked(`replicate-${protocol}`), await freePorts(4)];
-    const members = Object.fromEntries([...'abcd'].map((name, n) => [name, `127.0.0.1:${ports[n]}`]));
-    const options = { initial, apply, members, timeout: Number.POSITIVE_INFINITY, log: () => {} };
-    const all = await Promise.all([...'abd'].map((name) => replicate({ ...options, name, data: join(data, name) })));
-    try {
-      const state = { count: 30, hash: 967_166, notes: { n0: 'before the snapshot: é€😀', n23: 'four voters', n29: 'last' } };
-      for (const member of all) expect([await member.read(), member.status.voters]).toEqual([state, [...'abd']]);
-      expect(await all[2]?.submit({ n: 1 })).toBe(31);
-    } finally {
-      await Promise.all(all.map((member) => member.stop()));
-    }
-  },
-);
+it.each(PROTOCOLS)('a %s cluster recovers its state from data folders that release 8a0980c2 wrote', async (protocol) => {
+  const [data, ports] = [unpacked(`replicate-${protocol}`), await freePorts(4)];
+  const members = Object.fromEntries([...'abcd'].map((name, n) => [name, `127.0.0.1:${ports[n]}`]));
+  const options = { initial, apply, members, timeout: Number.POSITIVE_INFINITY, log: () => {} };
+  const all = await Promise.all([...'abd'].map((name) => replicate({ ...options, name, data: join(data, name) })));
+  try {
+    const state = { count: 30, hash: 967_166, notes: { n0: 'before the snapshot: é€😀', n23: 'four voters', n29: 'last' } };
+    for (const member of all) expect([await member.read(), member.status.voters]).toEqual([state, [...'abd']]);
+    expect(await all[2]?.submit({ n: 1 })).toBe(31);
+  } finally {
+    await Promise.all(all.map((member) => member.stop()));
+  }
+});
 
 const STRINGS = { 'GET Apple': 'red', 'STRLEN bytes': 2, 'PEXPIRETIME later': 4_102_444_800_000 };
 const STRUCTURES = {

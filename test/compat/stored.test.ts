@@ -55,7 +55,7 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
       expect([status?.protocol, status?.members, status?.groups.map(({ from }) => from)]).toEqual([protocol, NAMES, ['', 'm']]);
     }));
 
-  it('servers recover all keys that release 13ecaca0 stored, after a snapshot, a membership change and a kill', async () => {
+  it('servers recover all keys from data folders that release 13ecaca0 wrote', async () => {
     const data = join(scratch, '13ecaca0', protocol);
     const { keys } = JSON.parse(readFileSync(join(data, 'expected.json'), 'utf8'));
     await withServers(data, ['n1', 'n3', 'n4'], async (nodes) => {

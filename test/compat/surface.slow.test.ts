@@ -65,7 +65,7 @@ const changes: readonly (readonly [old: string, now: string, problem?: string])[
   ['type T = 1; const T: 1;', 'type T = 1;', 'm.T is no value any more'],
 ];
 
-it('the API comparison reports breaking changes and accepts compatible changes', () => {
+it('comparing an old and a new .d.ts file reports only the changes that would break existing callers', () => {
   const declared = (text: string): string => text.replaceAll(/(^|; )(?=(const|function|class|interface|type) )/g, '$1export declare ');
   const file = (n: number, which: 'old' | 'now'): string => `${released}${n}/${which}.d.ts`;
   const files = changes.flatMap(([old, now], n) => [[file(n, 'old'), declared(old)] as const, [file(n, 'now'), declared(now)] as const]);

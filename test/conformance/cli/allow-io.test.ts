@@ -21,7 +21,7 @@ async function assume(lines: readonly string[], command: readonly string[] = ['c
 const WRITES = 'CSVWrite("%1$s#%2$s", <<42, [a |-> "b"]>>, "out.csv")';
 
 describe('files that a specification writes', () => {
-  it('check writes files only with --allow-io, while the tlc command needs no flag', async () => {
+  it('`check` lets a specification write files with CSVWrite only if --allow-io is given', async () => {
     const { code, err } = await assume([WRITES], ['check']);
     expect(code).toBe(150);
     expect(err).toContain('CSVWrite');

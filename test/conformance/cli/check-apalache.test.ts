@@ -54,11 +54,14 @@ it.for([
   ['', ['deadlock']],
   ['CHECK_DEADLOCK FALSE', undefined],
   ['PROPERTY P POSTCONDITION Q _POSSIBLE R CHECK_DEADLOCK FALSE', ['property P', 'postcondition Q', '_POSSIBLE R']],
-] as const)('--json lists the checks that Apalache skipped, given the configuration lines "%s"', async ([more, expected]) => {
-  folder.write({ 'Lift.cfg': `INIT A NEXT B INVARIANT I ${more}` });
-  const { complete, unchecked } = JSON.parse((await check('--json')).out);
-  expect([complete, unchecked]).toEqual([expected === undefined, expected]);
-});
+] as const)(
+  '`check --json` lists what Apalache did not check, such as deadlock or a PROPERTY (.cfg lines: "%s")',
+  async ([more, expected]) => {
+    folder.write({ 'Lift.cfg': `INIT A NEXT B INVARIANT I ${more}` });
+    const { complete, unchecked } = JSON.parse((await check('--json')).out);
+    expect([complete, unchecked]).toEqual([expected === undefined, expected]);
+  },
+);
 
 it('with Apalache, `check` prints "Not checked: assertions" for a specification that calls Assert', async () => {
   folder.write({ 'Lift.tla': '---- MODULE Lift ----\nEXTENDS TLC\nNext == Assert(FALSE, "stuck")\n====\n' });
@@ -73,7 +76,7 @@ describe('model options on the command line', () => {
     expect(ran.out).toMatch(/\nNo violation for Lift within 4 steps, by Apalache: invariants TypeOK, V!Safe\. Not checked: deadlock\.\n$/);
   });
 
-  it('--init and --inv override the configuration file', async () => {
+  it('with Apalache, `check --init` and `--inv` override INIT and INVARIANTS in the .cfg file', async () => {
     folder.write({ 'Lift.cfg': 'INIT A NEXT B CONSTANT Top = 3 INVARIANTS I J' });
     const ran = await check('--init', 'Start', '--inv', 'K');
     expect([ran.code, ran.err]).toEqual([0, '']);
@@ -128,7 +131,7 @@ describe('random behaviours', () => {
     expect([complete, unchecked]).toEqual([false, undefined]);
   });
 
-  it('--trace-out writes one ITF file per simulated behaviour', async () => {
+  it('an Apalache simulation with --trace-out writes one JSON trace file for each random run', async () => {
     const ran = await simulate('--trace-out', 'traces');
     expect([ran.code, ran.err]).toEqual([0, '']);
     expect(calls().at(-1)?.args).toEqual(expect.arrayContaining(['--max-run=2', '--output-traces=true']));

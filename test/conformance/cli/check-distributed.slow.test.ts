@@ -94,7 +94,7 @@ function check(script: Script, ...flags: readonly string[]): Promise<Ran> {
 }
 
 describe('a distributed search', () => {
-  it('a distributed run reports the same counts as a local run, and the command to start more workers', async () => {
+  it('a distributed TLC run prints the command that starts an additional worker', async () => {
     const ran = await check({ end: SUCCESS }, '--workers', '3', '--json');
     const document = JSON.parse(ran.out);
     expect(document).toMatchObject({ verdict: 'ok', complete: true, generated: 137, distinct: 79, depth: null });

@@ -70,15 +70,12 @@ describe('a verdict of TLC', () => {
       /\nNo violation for MCSmall in 5 random behaviours of up to 6 steps \(seed 1\), by TLC\. States that they did not reach were not checked\.$/,
     ],
   ];
-  it.each(cases)(
-    'check --engine tlc turns saved TLC output into the matching verdict and exit code (case: %s)',
-    async (name, code, out) => {
-      const flags = name === 'simulate' ? ['--simulate', '5', '--depth', '6', '--seed', '1'] : name === 'coverage' ? ['--coverage'] : [];
-      const ran = await check(name, ...flags);
-      expect(ran.out.trimEnd()).toMatch(out);
-      expect(ran.code).toBe(code);
-    },
-  );
+  it.each(cases)("`check --engine tlc` derives its verdict and exit code from TLC's output (case: %s)", async (name, code, out) => {
+    const flags = name === 'simulate' ? ['--simulate', '5', '--depth', '6', '--seed', '1'] : name === 'coverage' ? ['--coverage'] : [];
+    const ran = await check(name, ...flags);
+    expect(ran.out.trimEnd()).toMatch(out);
+    expect(ran.code).toBe(code);
+  });
 
   it("--json reports TLC's violations and evaluation errors", async () => {
     const violated = await check('action', '--json');
@@ -107,7 +104,7 @@ describe('a verdict of TLC', () => {
     });
   });
 
-  it('--quiet with --trace-out writes the trace to the file without printing it', async () => {
+  it('`check --quiet --trace-out FILE` writes the counterexample to FILE without printing it', async () => {
     const ran = await check('lasso', '--quiet', '--trace-out', 'lasso.itf.json');
     expect(ran.out).toMatch(
       /^VIOLATED Temporal property Settles was violated\n\nThe trace of 2 states was written to lasso.itf.json\nViolated for/,

@@ -50,7 +50,7 @@ describe('a report of TLC', () => {
     ['Syntax', [`${states}: parse`, 'no deadlock: undecided']],
     ['simulate', ['random behaviours: passed', 'invariant Short: passed']],
     ['simulate-deadlock', ['no deadlock: deadlock', 'random behaviours: undecided']],
-  ])('the report of a TLC run has one result for each check that the configuration asks for (case: %s)', async (name, found) => {
+  ])('the report of a TLC run has a separate result for each invariant and property in the .cfg file (case: %s)', async (name, found) => {
     expect(cases(await reportOf(name))).toEqual(found);
   });
 
@@ -63,7 +63,7 @@ describe('a report of TLC', () => {
     expect(claim).toBe('Proved for MCSmall by TLC, in all 79 reachable states, to depth 7: property Empties.');
   });
 
-  it('for a model without Init and Next, the report claims only that its assumptions hold', async () => {
+  it('for a model without Init and Next, the report says only that its ASSUME statements hold', async () => {
     expect((await reportOf('Constant')).claim).toBe('Proved for Constant by TLC: its assumptions hold; there is no behaviour to explore.');
   });
 

@@ -151,7 +151,7 @@ describe('lockstep check FOLDER', () => {
     expect([code, lastLine(out)]).toEqual([21, matching(/^Interrupted: 0 of 2 .*; 2 incomplete/)]);
   });
 
-  it('`lockstep merge` combines the results of `check --shard` runs only if all shards ran, and on the same .cfg files', async () => {
+  it('`lockstep merge` refuses to combine the results of `check --shard` runs if one shard is missing', async () => {
     folder.write({ 'M_bug.cfg': config('holds') });
     const shard = async (i: number): Promise<number> => (await folder.run(['check', '.', '--shard', `${i}/3`])).code;
     expect([await shard(1), await shard(3)]).toEqual([0, 0]);
@@ -190,7 +190,7 @@ describe('lockstep check SPEC.tla', () => {
     ['violates Small', true, /^As the configuration expects: violates Small$/m],
     ['holds', false, /^Not as the configuration expects: expected "holds", but found "violates Small"$/m],
     ['violate Small', null, /^Warning: M.cfg:1:4: .*did you mean violates/m],
-  ])('`check` says whether its result matches the comment "expect: %s" in the .cfg file', async (comment, met, line) => {
+  ])('`check` says whether its verdict is the one that a comment in the .cfg file predicts ("expect: %s")', async (comment, met, line) => {
     folder.write({ 'M.cfg': config(comment) });
     expect(await folder.run(['check', 'M'])).toMatchObject({ code: 12, out: matching(line) });
     expect(JSON.parse((await folder.run(['check', 'M', '--json'])).out).expected).toMatchObject({ met });

@@ -34,7 +34,7 @@ describe('text output', () => {
     expect(github.out).toContain('::Invariant Few is violated: x < 2 * n is false for n = 1%0A');
   });
 
-  it("a printed trace shows messages as arrows, and wraps its text at the terminal's width", async () => {
+  it('a printed counterexample shows a sent message as an arrow from sender to receiver', async () => {
     const body = [
       'Init == x = [p \\in {"a", "b"} |-> 0] /\\ net = {}',
       'Send(p) == x\' = [x EXCEPT ![p] = 1] /\\ net\' = net \\cup {[type |-> "Vote", to |-> "b", term |-> 1]}',

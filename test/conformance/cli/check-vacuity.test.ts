@@ -75,7 +75,7 @@ describe('check', () => {
     },
   );
 
-  it('a random simulation warns of an invariant that is constant, but gives no vacuity warning that needs an exhaustive search', async () => {
+  it('`check --simulate` warns about a trivially true invariant such as x = x', async () => {
     const { out } = await check('--simulate', '2', '--inv', 'Never,Same', '--json');
     expect(JSON.parse(out).vacuity).toMatchObject([{ kind: 'constant', property: 'Same' }]);
     const refused = await check('--simulate', '2', '--fail-on-vacuity');

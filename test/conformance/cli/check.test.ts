@@ -248,7 +248,7 @@ describe('models that need a single thread', () => {
     ['TLCGet("distinct")', ['--simulate', '3'], 'one thread runs the behaviours, because the specification uses registers'],
     ['TLCGet("level")', ['--simulate', '3'], undefined],
   ])(
-    '`check` warns that --workers has no effect only if an expression needs a single thread (expression %s, options %j)',
+    '`check` warns that it ignores --workers only if the specification cannot run in parallel (it uses %s, options %j)',
     async (value, argv, why) => {
       folder.write(spec('M', `Init == x = 0\nNext == x' = x % 2 \\/ x' = ${value} % 2`));
       const { err } = await folder.run(['check', 'M.tla', '--workers', '2', ...argv]);
@@ -274,7 +274,7 @@ describe('module lookup', () => {
     expect((await folder.run(['check', 'a/User.tla', '--library', 'b', '--library', 'c'])).code).toBe(0);
   });
 
-  it('check resolves the library folders of manifest.json relative to the manifest', async () => {
+  it('`check` finds an extended module in a folder that manifest.json lists by a relative path', async () => {
     folder.write({ 'a/User.tla': user, 'a/User.cfg': cfg, 'c/Lib.tla': lib, 'a/manifest.json': '{"library": ["../c"]}' });
     expect((await folder.run(['check', 'a/User.tla'])).code).toBe(0);
   });
@@ -381,7 +381,7 @@ describe('Ctrl-C', () => {
     expect(JSON.parse(ran.out).distinct).toBeGreaterThan(0);
   });
 
-  it('`check` keeps an "interrupted" message ready, to be printed if the search hangs after Ctrl-C', async () => {
+  it('`check` registers a fallback "interrupted" message for the case that Ctrl-C cannot stop the search', async () => {
     folder.write(endless);
     const json = await folder.run(['check', 'M.tla', '--json'], { interrupted: () => true });
     expect(json.lastWords?.exitCode).toBe(21);

@@ -91,7 +91,7 @@ Next == Len(log) < 3 /\\ \\E e \\in {[seen |-> {1}], [left |-> 1]} : log' = Appe
     expect(folder.list()).toEqual(['Net.cfg', 'Net.tla']);
   });
 
-  it('--check without --out is a usage error', async () => {
+  it('`codegen --check` is a usage error unless --out names the file to check', async () => {
     const ran = await folder.run(['codegen', 'Net.tla', '--check']);
     expect([ran.code, ran.err]).toEqual([1, 'error: --check needs --out FILE, the file to be checked\n']);
   });
@@ -144,7 +144,7 @@ describe('lockstep codegen --engine apalache', () => {
     expect(stale.err).toContain('readonly pair: number;');
   });
 
-  it("codegen reports Apalache's type errors, and a missing output file as an engine failure", async () => {
+  it("`codegen --engine apalache` exits with an error if Apalache cannot infer the specification's types", async () => {
     playApalache(folder.path, { typecheck: { recorded: 'types' } });
     const argv = ['codegen', 'Net.tla', '--engine', 'apalache'];
     const refused = await folder.run(argv);

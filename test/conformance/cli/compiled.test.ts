@@ -27,7 +27,7 @@ function write(value: 1 | 2 | 3): void {
   );
 }
 
-it("a script's V8 code cache is reused until the script changes, and is then replaced", () => {
+it('editing a script replaces its cached V8 bytecode', () => {
   write(1);
   expect(answer()).toEqual({ n: 1, sep: expect.any(String), dist: expect.stringMatching(/^file:.*\/$/) });
   const [kept = ''] = readdirSync(folder);

@@ -38,7 +38,7 @@ describe('without a configuration', () => {
     );
   });
 
-  it("--spec adds the specification's fairness, so a liveness property holds", async () => {
+  it('a liveness property that needs fairness holds once `check --spec` names the formula with that fairness', async () => {
     expect(await claim(...constants, '--property', 'Live')).toMatch(/^Violated for M: Live does not hold in an infinite behaviour/);
     expect(await claim(...constants, '--property', 'Live', '--spec', 'Spec')).toMatch(/^Proved for M.*: property Live; no deadlock/);
   });
@@ -47,7 +47,7 @@ describe('without a configuration', () => {
     expect(await claim('--constant', 'N=-3', '--constant', 'S=s', '--init', 'Other')).toMatch(/Bounds: N = -3/);
   });
 
-  it('worker threads use the constants and invariants from the command line', async () => {
+  it('`check --workers 2` finds a violation of an invariant that is named on the command line', async () => {
     expect(await claim(...constants, '--workers', '2', '--inv', 'TypeOK,Small')).toMatch(
       /^Violated for M: Small does not hold after 2 steps/,
     );
@@ -119,7 +119,7 @@ INVARIANT TypeOK
     expect([ran.code, ran.err]).toEqual([1, expect.stringMatching(message)]);
   });
 
-  it('--init needs --next if the configuration has a SPECIFICATION', async () => {
+  it('`check` rejects --init without --next if the .cfg file has a SPECIFICATION', async () => {
     folder.write({ 'M.cfg': 'SPECIFICATION Spec CONSTANTS N = 3 S = 1' });
     expect((await folder.run(['check', 'M.tla', '--init', 'Other'])).err).toMatch(/^error: --init and --next are needed together here/);
     expect(await claim('--init', 'Other', '--next', 'Next')).toMatch(/in all 4 reachable states/);

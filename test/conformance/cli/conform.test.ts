@@ -99,7 +99,7 @@ function forget(trace: string | null | undefined): void {
 }
 
 describe('conforming code', () => {
-  test('--json reports the verdict "identical" with state, transition and action counts', async () => {
+  test('`conform --json` reports the verdict "identical" if the code matches the specification', async () => {
     const { code, document } = await json([write()]);
     expect(code).toBe(0);
     const seconds = expect.any(Number);
@@ -229,7 +229,7 @@ describe('incomplete runs', () => {
 });
 
 describe('simulate', () => {
-  test('--mode simulate prints its seed, and the same seed gives the same result', async () => {
+  test('`conform --mode simulate` gives the same result when it is rerun with the seed that it printed', async () => {
     const file = write();
     const argv = [file, '--model', 'large', '--mode', 'simulate', '--walks', '5', '--depth', '8'];
     const first = await json(argv);
@@ -257,7 +257,7 @@ describe('replay', () => {
     );
   };
 
-  test('conform replays the traces that check --simulate wrote', async () => {
+  test('`conform --traces` replays the trace files that `check --simulate` wrote', async () => {
     const file = write();
     await check();
     expect(folder.list().filter((f) => f.endsWith('.itf.json'))).toHaveLength(4);

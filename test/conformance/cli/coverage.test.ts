@@ -45,7 +45,7 @@ Next == Up \\/ Back \\/ Lost`;
       "Next == (Flip \\/ x' = 2 - Cardinality(Open)) /\\ \\E r \\in {x} : x' < 2 /\\ x' # r",
       "x' = 2 - Cardinality(Open)",
     ],
-  ])('--require-coverage fails if one branch of an action is never taken (branch: %s)', async (_, next, dead) => {
+  ])('`check --require-coverage` fails if one branch of an action is never taken (branch: %s)', async (_, next, dead) => {
     const run = (open: string) => {
       folder.write(spec('M', `Init == x = 0\nOpen == ${open}\nFlip == x' = 1 - x\nPick == \\E r \\in Open : x' = r\n${next}`, CONFIG));
       return folder.run(['check', 'M.tla', '--require-coverage']);
@@ -150,7 +150,7 @@ describe('conform', () => {
     decides,
   });
 
-  test.each([['1'], ['2']])('conform adds up coverage over all models, with --workers %s', async (workers) => {
+  test.each([['1'], ['2']])('`conform --coverage` sums over all models how often each action was taken (--workers %s)', async (workers) => {
     const { code, out } = await run('--coverage', '--require-coverage', '--json', '--workers', workers);
     expect(code).toBe(0);
     expect(JSON.parse(out).coverage).toEqual([
@@ -198,7 +198,7 @@ describe('the coverage of a protocol', () => {
   const action = (fired: number): ActionCoverage => ({ name: 'Crash', fired, guards: [] });
   const model = (binding: string, spec: string, fired: number) => ({ binding, spec, result: { coverage: [action(fired)] } });
 
-  it('the coverage counts of two models are merged only if the models share a specification', () => {
+  it('coverage adds up the action counts of two models only if both use the same .tla file', () => {
     const parts = [model('disk/log', 'Log.tla', 1), model('disk/log', 'Log.tla', 2), model('disk/pages', 'Pages.tla', 0)];
     const steps = [model('raft', 'Raft.tla', 0), model('raft/step', 'Raft.tla', 4)];
     const found = protocolCoverage([...parts, ...steps]).map((c) => [c.protocol, c.full, c.actions.map((a) => a.fired)]);
@@ -214,7 +214,7 @@ describe('the coverage of a protocol', () => {
 test.each([
   ['Base.tla:2:1', true],
   ['Other.tla:2:1', false],
-])('an action taken in one model counts as covered in another model only if both share its definition (defined at %s)', (at, full) => {
+])('two models share coverage of an action only if it is defined at the same source location in both (%s)', (at, full) => {
   const guard = { at: 'Base.tla:2:1', text: 'x > 0', kind: 'guard', true: 1, false: 1 } as const;
   const call = { at: 'More.tla:5:1', text: 'Down(i)', fired: 0 };
   const caller = { name: 'Rest', fired: 1, guards: [{ ...guard, via: [call.at] }], alternatives: [call] };

@@ -101,7 +101,7 @@ describe('lockstep crosscheck', () => {
     expect(await folder.run(['crosscheck', 'S.tla'])).toMatchObject({ code: 70, err: expect.stringContaining('it holds no TLC') });
   });
 
-  it('crosscheck prints how many steps Apalache checked, and why it skipped a model or a property', async () => {
+  it('`crosscheck` prints the number of steps up to which Apalache checked a model', async () => {
     there({ embedded: {}, tlc: {}, apalache: { bound: 4, generated: undefined, distinct: undefined } });
     const { out } = await folder.run(['crosscheck', 'S.tla', '--bound', '4']);
     expect(out).toContain('<= 4');
@@ -161,7 +161,7 @@ describe('lockstep crosscheck', () => {
     expect(out).toContain('the number of distinct states differs: embedded says 40, tlc says 40, the record says 39');
   });
 
-  it('crosscheck passes the Apalache feature flags from manifest.json even if the specification is given by path', async () => {
+  it("`crosscheck S.tla` passes Apalache the feature flags that the folder's manifest.json lists", async () => {
     const run = { name: 'a', module: 'AP', args: { features: ['no-rows'] } };
     folder.write({ 'manifest.json': JSON.stringify({ models: [], apalache: [run] }) });
     const asked: (readonly string[] | undefined)[] = [];

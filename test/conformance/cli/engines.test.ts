@@ -22,7 +22,7 @@ describe('lockstep engines', () => {
     expect(out).toMatch(/install .*\n.*doctor/);
   });
 
-  it('install rejects a file that differs from the pinned release, and installs nothing', async () => {
+  it('`lockstep engines install --from FILE` installs nothing if FILE is not the official release', async () => {
     folder.write({ 'tla2tools.jar': 'something else' });
     const { code, out, err } = await folder.run(['engines', 'install', 'tlc', '--from', 'tla2tools.jar']);
     expect(code).toBe(1);
@@ -51,7 +51,7 @@ describe('lockstep engines', () => {
     expect(JSON.parse(json.out)).toMatchObject({ verdict: 'ok', engines: [{ name: 'embedded', state: 'works' }, {}, {}, {}] });
   });
 
-  it('doctor fails if TLA2TOOLS_JAR points to a missing file', async () => {
+  it('`lockstep engines doctor` reports TLC as broken if TLA2TOOLS_JAR points to a missing file', async () => {
     vi.stubEnv('TLA2TOOLS_JAR', 'gone.jar');
     const { code, out } = await folder.run(['engines', 'doctor']);
     expect(code).toBe(1);

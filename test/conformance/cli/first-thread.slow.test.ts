@@ -47,9 +47,12 @@ describe('choice of thread', () => {
     ['check A.tla --engine tlc', 'thread'],
     ['conform paxos', 'thread'],
     ['cluster', 'thread'],
-  ] as const)('the CLI picks the main thread or a worker thread from the arguments alone (arguments %j, choice "%s")', (line, expected) => {
-    expect(placeFor(line === '' ? [] : line.split(' '), ROOM)).toBe(expected);
-  });
+  ] as const)(
+    'the CLI starts quick commands in the main thread and long ones in a worker thread (arguments %j, choice "%s")',
+    (line, expected) => {
+      expect(placeFor(line === '' ? [] : line.split(' '), ROOM)).toBe(expected);
+    },
+  );
 
   it("`check` starts in a worker thread instead of the main thread if Node's memory limit is only 256 MB", () => {
     expect(placeFor(['check', 'A.tla'], 2 ** 28)).toBe('thread');
@@ -64,7 +67,7 @@ async function tried(argv: readonly string[], moment = 600_000): Promise<{ reado
 }
 
 describe('a command in the main thread', () => {
-  it('check prints verdicts and errors with their exit codes when it runs in the main thread', async () => {
+  it('`check` returns its usual exit codes when it runs in the main thread instead of a worker thread', async () => {
     expect(await tried(['check', 'One.tla', '--quiet'])).toEqual({ ended: 0, said: [expect.stringMatching(/^stdout: OK/)] });
     expect((await tried(['check', 'Wrong'])).ended).toBe(12);
     expect(await tried(['check', 'Unknown'])).toEqual({ ended: 150, said: [expect.stringMatching(/^stderr: .*\n.*y/)] });
@@ -72,7 +75,7 @@ describe('a command in the main thread', () => {
   });
 
   it.each(['Endless', 'Deep'])(
-    'a model check that is too slow or recurses too deeply for the main thread gives up silently, so a worker can rerun it (model %s)',
+    'the main thread abandons a slow or deeply recursive model check without printing anything (model %s)',
     async (name) => {
       expect(await tried(['check', name], 100)).toEqual({ ended: { written: 0 }, said: [] });
     },
@@ -87,7 +90,7 @@ describe('a command in the main thread', () => {
   });
 });
 
-it("within(ms, f) throws a timeout error if f loops forever, and otherwise passes on f's result or error", () => {
+it('`within(20, f)` throws a timeout error if the function f loops forever', () => {
   const endless = (): never => {
     for (;;);
   };
@@ -100,7 +103,7 @@ it("within(ms, f) throws a timeout error if f loops forever, and otherwise passe
   ).toThrow(new RangeError('its own'));
 });
 
-it('checking a module with 20,000 nested parentheses gives up silently in the main thread, so a worker thread can rerun it', async () => {
+it('the main thread abandons a check of 20,000 nested parentheses without printing an error', async () => {
   writeFileSync(join(place, 'Nested.tla'), `---- MODULE Nested ----\nASSUME ${'('.repeat(20_000)}TRUE${')'.repeat(20_000)}\n====\n`);
   writeFileSync(join(place, 'Nested.cfg'), '');
   const said: string[] = [];

@@ -40,7 +40,7 @@ async function documentsOf(argv: readonly string[]): Promise<Readonly<Record<str
 }
 
 it.for([['check', 'M.tla'], ['conform'], ['review', 'HEAD', '--workers', '1', '--exit-code']])(
-  'reports of `lockstep %s` link to a hosted state explorer only if the project configures its URL',
+  'the reports of `lockstep %s` link to the explorer web page only if the project has configured its URL',
   async (argv) => {
     set('');
     for (const [name, text] of Object.entries(await documentsOf(argv))) {
@@ -66,7 +66,7 @@ it('the report of lockstep mutate links to the state explorer URL that the proje
   expect(JSON.parse(out).mutants).toMatchObject([{ explorer: expect.stringContaining(`${HOSTED}#paxos/small/X5?path=`) }]);
 });
 
-it('the explorer URL setting applies in subfolders, unless LOCKSTEP_EXPLORER overrides it', () => {
+it("the environment variable LOCKSTEP_EXPLORER overrides the project's URL for the explorer web page", () => {
   set(HOSTED);
   const below = join(project.path, 'src');
   expect(hostedExplorer(below)).toBe(HOSTED);

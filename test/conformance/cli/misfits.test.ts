@@ -196,11 +196,11 @@ describe('a choice from a state-dependent set inside an action', () => {
     folder.write({ 'Choice.tla': spec });
   });
 
-  test('conform passes if the code covers every choice of a nondeterministic action', async () => {
+  test('`conform` passes if code and specification can both grant a lock to any waiting client', async () => {
     expect(await told(...changes)).toEqual({ code: 0, err: '' });
   });
 
-  test('conform fails if the code omits one choice of a nondeterministic action', async () => {
+  test('`conform` fails if the specification grants a lock to any waiting client, but the code only to the first', async () => {
     const firstOnly = "a.type === 'Take' && a.c !== s.waiting[0] ? undefined : code[a.type](s, a.c)";
     expect(await told(...changes, ['code[a.type](s, a.c)', firstOnly])).toEqual({ code: EXIT.divergence, err: '' });
   });

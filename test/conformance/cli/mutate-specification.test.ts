@@ -45,7 +45,7 @@ const verdicts = (document: { mutants: { id: string; verdict: string }[] }) =>
   document.mutants.map(({ id, verdict }) => `${id} ${verdict}`);
 
 describe('lockstep mutate SPEC.tla', () => {
-  it('mutate reports a deleted guard that no property detects, with a trace that only the mutant can take', async () => {
+  it('if deleting a guard violates no property, `mutate` prints a trace that the deletion makes possible', async () => {
     const { out, code } = await mutate('--reporter', 'sarif=out.sarif');
     expect(out).toContain(
       [
@@ -63,7 +63,7 @@ describe('lockstep mutate SPEC.tla', () => {
     expect(code).toBe(22);
   });
 
-  it('`mutate` passes despite undetected mutants if --min-score is reached or a .survivors.json file lists them all', async () => {
+  it('`mutate` passes despite undetected mutants if the percentage of detected mutants reaches --min-score', async () => {
     const { score, mutants } = await json('--kinds', 'assignment');
     expect(score).toBe(40);
     expect((await mutate('--kinds', 'assignment', '--min-score', '40')).code).toBe(0);
@@ -83,7 +83,7 @@ describe('lockstep mutate SPEC.tla', () => {
     expect([verdicts(JSON.parse(merged.out)), merged.code]).toEqual([verdicts(whole), 22]);
   });
 
-  it('with --since, mutate changes only the lines that differ from that revision', async () => {
+  it('`mutate --since HEAD` mutates only the lines that changed since the last commit', async () => {
     const git = (...args: string[]) =>
       execFileSync('git', ['-c', 'user.name=test', '-c', 'user.email=test@example.com', ...args], { cwd: folder.path });
     git('init', '-q');
@@ -93,7 +93,7 @@ describe('lockstep mutate SPEC.tla', () => {
     expect((await json('--since', 'HEAD')).mutants).toMatchObject([{ title: 'Acquire leaves expires unchanged' }]);
   });
 
-  it('mutate stops at the time limit even inside one evaluation, and reports the undecided mutants', async () => {
+  it('`mutate --time-limit` stops the run even in the middle of evaluating a very slow expression', async () => {
     folder.write(
       spec(
         'Slow',
@@ -125,7 +125,7 @@ describe('lockstep mutate SPEC.tla', () => {
 });
 
 describe('lockstep mutate PROTOCOL --specification', () => {
-  it('mutate paxos --specification reports each deleted guard of the built-in specification as killed or equivalent', async () => {
+  it('`mutate paxos --specification` reports which property is violated when a guard of Phase1b is deleted', async () => {
     const { out } = await folder.run([
       'mutate',
       'paxos',

@@ -101,7 +101,7 @@ describe('lockstep check', () => {
 });
 
 describe('an algorithm with a misleading translation', () => {
-  it('a PlusCal step that assigns x and then uses a `define` operator that reads x gets a warning that it sees the old value', async () => {
+  it('`pcal` warns that an operator from the `define` block reads the old value of x after `x := 1` in the same step', async () => {
     folder.write({ 'Count.tla': count('x := 1; await Now = 0;').replace('begin', 'define Now == x end define; begin') });
     folder.write({ 'Root.tla': '---- MODULE Root ----\nVARIABLES pc, x\nINSTANCE Count\n====\n', 'Root.cfg': 'SPECIFICATION Spec\n' });
     const warning = 'Count.tla:6:17: Now reads the old value of x';

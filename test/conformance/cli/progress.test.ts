@@ -19,7 +19,7 @@ const io = (live: boolean): Io => ({
 });
 
 describe('without a terminal', () => {
-  it('without a terminal, progress starts after 3 s and repeats at least every 5 s', () => {
+  it('if the output is not a terminal, a progress line is printed at least every 5 seconds', () => {
     const line = steadyLine(io(false), () => `at ${performance.now()}`);
     vi.advanceTimersByTime(2900);
     expect(said).toEqual([]);

@@ -63,7 +63,7 @@ test.each(['test/replay.test.ts', 'test/counterexample.test.ts'])(
 );
 
 describe('replayTests', () => {
-  test('replayTests defines one test per trace file', async () => {
+  test('the Vitest helper `replayTests` defines one test for each trace file in a folder', async () => {
     expect(await outcomes('traces/good')).toEqual(Object.fromEntries([0, 1, 2].map((i) => [`traces/good/walk_0_${i}`, 'passed'])));
   });
 
@@ -75,7 +75,7 @@ describe('replayTests', () => {
     expect(message).toContain('code: src/election.ts:8\n');
   });
 
-  test("a failed replay names the lines in specification and code, even if the code's faulty state cannot be converted to TLA+ values", async () => {
+  test("a failed replay still gives source lines if the code's state cannot be converted to TLA+ values", async () => {
     change('src/election.ts', GUARD, "if (e.votedFor[server] !== undefined) return { ...e, leaders: ['x'] };");
     change('binding.ts', 'e.leaders.map(t.model)', "e.leaders.map((s) => (s === 'x' ? t.int(Number(s)) : t.model(s)))");
     expect((await outcomes('traces/good'))['traces/good/walk_0_0']).toMatch(/Election\.tla:23: votedFor[\s\S]*code: src\/election\.ts:8\n/);
@@ -103,13 +103,13 @@ describe('replayTests', () => {
 });
 
 describe('a counterexample', () => {
-  test('given a trace in which a server votes twice, expectRefusal returns the step that the correct code rejects', async () => {
+  test('`expectRefusal` returns the step at which the code rejects a trace in which a server votes twice', async () => {
     expect(await expectRefusal(await binding(), TWICE, { config: BUG })).toMatchObject({ ...REFUSAL, line: 23 });
     expect(folder.read('test/counterexample.test.ts')).toContain(`stateNumber: 6,\n    step: '${REFUSAL.step}'`);
   });
 
   test.each([{}, { model: 'default' }])(
-    "expectRefusal finds the step of a trace that the code rejects, without being told the trace's .cfg file (options %j)",
+    '`expectRefusal` needs no .cfg file argument to find where the code rejects an invalid trace (options %j)',
     async (options) => {
       expect(await expectRefusal(await binding(), TWICE, options)).toMatchObject(REFUSAL);
     },
@@ -118,12 +118,15 @@ describe('a counterexample', () => {
   test.each([
     ['no action', /<\w+\(.*>/g, '<Action line 1, col 1 to line 1, col 2 of module M>'],
     ['no parameter', /\(s\d(,s\d)?\) line/g, ' line'],
-  ])("expectRefusal finds the step of a trace that the code rejects, even if the trace's step labels name %s", async (_, before, after) => {
-    change(TWICE, before, after);
-    expect(await expectRefusal(await binding(), TWICE)).toMatchObject(REFUSAL);
-  });
+  ])(
+    '`expectRefusal` finds where the code rejects an invalid trace with incomplete step labels (they name %s)',
+    async (_, before, after) => {
+      change(TWICE, before, after);
+      expect(await expectRefusal(await binding(), TWICE)).toMatchObject(REFUSAL);
+    },
+  );
 
-  test('expectRefusal finds the step of a trace that the code rejects, even if the trace came from a module with an extra action in Next', async () => {
+  test('`expectRefusal` finds where the code rejects a trace from a specification that has an extra, buggy action', async () => {
     change('spec/ElectionBug.tla', /^====/m, 'Loose == Next \\/ \\E s, c \\in Server : VoteAgain(s, c)\n====');
     change(BUG, /NEXT Next([\s\S]*) {4}Vote <- VoteAgain\n/, 'NEXT Loose$1');
     expect(await expectRefusal(await binding(), TWICE, { config: BUG })).toMatchObject(REFUSAL);
@@ -137,18 +140,18 @@ describe('a counterexample', () => {
     expect(codeGuard).toMatchObject({ line: 11, text: 'if ( e.votedFor[server] !== undefined && word ) { return undefined; }' });
   });
 
-  test("expectRefusal quotes no guard from the implementation if a step is rejected by the test's glue code instead", async () => {
+  test("`expectRefusal` blames no line of the implementation if it is the binding that rejects a trace's step", async () => {
     change('src/election.ts', GUARD, '');
     change('binding.ts', 'Vote(e, a.s, a.c)', '[Vote(e, a.s, a.c)].find(() => e.votedFor[a.s] === undefined)');
     expect(await expectRefusal(await binding(), TWICE)).toMatchObject({ ...REFUSAL, codeGuard: undefined });
   });
 
-  test('when a condition in a TLA+ helper operator rejects a step, expectRefusal gives the lines of both the condition and the call', async () => {
+  test('if a TLA+ helper operator rejects a step of a trace, `expectRefusal` gives the line that calls the helper', async () => {
     change('spec/Election.tla', /Vote\(s, c\) ==\n.*/, 'Free(s) == s \\in Server /\\ votedFor[s] = Nobody\nVote(s, c) ==\n    /\\ Free(s)');
     expect((await expectRefusal(await binding(), TWICE)).specGuard).toMatchObject({ line: 22, usedAt: 'spec/Election.tla:24' });
   });
 
-  test('expectRefusal throws if the code does not reject the trace, because the trace is valid or the code is buggy', async () => {
+  test('the assertion `expectRefusal` throws if the code accepts every step of the trace', async () => {
     const right = await binding();
     await expect(expectRefusal(right, 'traces/good/walk_0_0')).rejects.toThrow('was not refused: the code takes all its 4 steps');
     await expect(expectReplay(right, TWICE)).rejects.toThrow('Specification and code both reject Vote(s1, s2) in state 5');
@@ -161,7 +164,7 @@ describe('a counterexample', () => {
   });
 
   test.each([[['replay', TWICE]], [['conform', '--mode', 'replay', '--traces', TWICE]]])(
-    'replaying a trace with a forbidden second vote prints the guards that reject it in specification and code (command %j)',
+    'replaying a trace in which a server votes twice prints the guard that forbids the second vote (command %j)',
     async (argv) => {
       const { code, out } = await folder.run([...argv, '--config', BUG]);
       expect(code).toBe(20);
@@ -180,7 +183,7 @@ describe('the model of a trace', () => {
     expect(traces.map(({ model }) => model)).toEqual(['election/Two.cfg', 'election/default']);
   });
 
-  test('a trace from a configuration in another folder fails with a hint to use --config', async () => {
+  test('`replay` suggests --config if a trace was generated with constants that no known .cfg file has', async () => {
     const made = await behaviourWith('{s1, s2}', 'elsewhere/Two.cfg');
     const { code, out } = await folder.run(['replay', made]);
     expect(code).toBe(20);
@@ -195,12 +198,12 @@ describe('the model of a trace', () => {
     expect(err).toMatch(/s7 is not a model value of this model: election\/default has Server = \{s1, s2, s3\}\. .*--config/);
   });
 
-  test('if a trace matches only the constants of a *_bug.cfg file, `replay` fails and suggests passing that file with --config', async () => {
+  test('`replay` suggests `--config Two_bug.cfg` if only that file has the constants that the trace uses', async () => {
     const made = await behaviourWith('{s1, s2}', 'spec/Two_bug.cfg');
     expect(await folder.run(['replay', made])).toMatchObject({ code: 20, out: expect.stringContaining('add --config spec/Two_bug.cfg') });
   });
 
-  test('if a trace fits two configurations, replay fails when the code diverges from the specification under either', async () => {
+  test('if two .cfg files have the constants that a trace uses, `replay` checks the code under both', async () => {
     // The code ignores the new constant, which only matters in the second model.
     change('spec/Election.tla', /CONSTANTS([\s\S]*)Win\(c\) ==/, 'CONSTANTS Open,$1Win(c) ==\n    /\\ Open');
     change('spec/Election.cfg', 'CONSTANTS', 'CONSTANTS Open = FALSE', 'spec/Closed.cfg');

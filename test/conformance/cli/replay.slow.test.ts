@@ -87,7 +87,7 @@ describe("TLC's trace formats", () => {
     });
   });
 
-  test('replays a TLC simulation file, and rejects it once a step is removed', async () => {
+  test('a trace from a TLC simulation no longer replays once one of its states is removed', async () => {
     const text = recorded('simulation');
     const second = /^\\\* <[^\n]*\nSTATE_3[\s\S]*?(?=^\\\* <[^\n]*\nSTATE_4)/m;
     const renumbered = text.replace(second, '').replace(/STATE_(\d+)/g, (_, n: string) => `STATE_${Number(n) > 3 ? Number(n) - 1 : n}`);
@@ -194,7 +194,7 @@ describe('many traces', () => {
   test.each([
     [20, 20, 'divergent', expect.stringMatching(/behaviour-3\.itf\.json: /)],
     [2, 21, 'incomplete', 'paxos/small: interrupted'],
-  ])('a replay interrupted after %i traces reports those traces and does not pass', async (most, exitCode, verdict, message) => {
+  ])('an interrupted replay reports the %i traces that it had finished', async (most, exitCode, verdict, message) => {
     let asked = 0;
     const interrupted = (): boolean => ++asked > most;
     const argv = ['conform', 'paxos', '--model', 'small', '--traces', 'many', '--workers', '1', '--json'];

@@ -133,7 +133,7 @@ describe('the scoreboard', () => {
     exhibits: () => ({ ...NO_EXHIBITS, ...exhibits }),
   });
 
-  test('the mutation report counts caught bugs separately from deliberately harmless changes', () => {
+  test('the mutation report\'s total, "1 of 2 bugs caught", leaves out mutants that are meant to be harmless', () => {
     const mutants = [mutant('M1', 'killed'), mutant('M2', 'survived'), mutant('C1', 'equivalent', true)];
     const html = page(run({ mutants }));
     expect(html).toContain('<p class="bad">1 of 2 bugs caught; 1 of 1 control (harmless changes)');

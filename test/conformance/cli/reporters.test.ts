@@ -237,7 +237,7 @@ function bind(step: string, open = 'use(binding)'): string {
 }
 
 describe('a conformance run', () => {
-  it("conform's JUnit report has one case per model, plus one for action coverage", async () => {
+  it('the JUnit report of `conform` has a test case for the model and one named "every action is taken"', async () => {
     const file = bind('(s.x < 3 ? { x: s.x + 1 } : undefined)');
     const ran = await folder.run(['conform', file, '--reporter', 'junit']);
     expect(ran.code).toBe(0);
@@ -360,7 +360,7 @@ describe('mutants', () => {
     message: 'why',
   });
 
-  it('the report of a mutation run lists an undetected bug, and a false alarm on a harmless change, as failed test cases', () => {
+  it('the report of a mutation run lists an undetected bug as a failed test case', () => {
     const reports = [
       report('X1', 'killed'),
       report('X2', 'survived'),

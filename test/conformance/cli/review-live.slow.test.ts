@@ -130,7 +130,7 @@ describe('a child process', () => {
     ['adapter.cjs', 'x % 3', 'x > 1 ? 0 : x'],
   ];
 
-  test('if the implementation is an external program, `review` says that only its edited version was compared with the specification', async () => {
+  test('`review` says that it checked only the new version of an implementation that runs as a separate process', async () => {
     const out = await reviewed('child.json', ...earlier);
     expect(out).toMatch(/^Reset is possible where it was not before, in the specification/);
     expect(out).toMatch(/only its new version was compared with the specification, and no mutants were tried\n\nCHANGED/);

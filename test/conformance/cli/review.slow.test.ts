@@ -59,7 +59,7 @@ describe('a change of the code', () => {
   });
 
   test.each(['--mutant-seconds', '--slips'])(
-    'setting the review option %s to 0 turns off mutation testing of the changed code',
+    '`review` skips mutation testing if its time budget is 0 seconds (option %s)',
     async (option) => {
       const mutants = async (seconds: string): Promise<readonly unknown[]> =>
         JSON.parse((await reviewed('src/counter.ts', 's.count + k > limit', 'limit < k + s.count', '--json', option, seconds)).out).slips;
@@ -125,7 +125,7 @@ test('review rejects an unknown revision, binding or model, and a folder outside
   expect((await folder.run(['review'])).err).toContain('not a git repository');
 });
 
-test('review links each behaviour change to the state in the web explorer where the step differs', async () => {
+test('when an edit changes a guard, `review` links to the explorer web page at a state where the change matters', async () => {
   const { out } = await reviewed('src/counter.ts', '> limit', '>= limit', '--json', '--explorer', 'https://example.org/explorer/');
   const [{ explorer }] = JSON.parse(out).changes;
   const link = parseLink(new URL(explorer).hash);
@@ -163,13 +163,13 @@ export function step(limit, s, action) {
     git('commit', '--message', 'Use match');
   });
 
-  test('if an edit changes the Add branch of a match() over all actions, `review` lists only Add as affected', async () => {
+  test('if one function handles all actions and only its Add branch is edited, `review` lists only Add as affected', async () => {
     const { out } = await reviewed('src/step.ts', 'Add(limit, s, k)', 'Add(+limit, s, k)');
     expect(out).toMatch(/^ {2}step .*: used by Add$/m);
     expect(out).toMatch(/2 of 2 mutants killed/);
   });
 
-  test('if an edit changes the Immer callback of the Remove action, `review` lists Remove as affected, but not Add', async () => {
+  test('if a callback inside the Remove action is edited, `review` lists Remove as affected, but not Add', async () => {
     const { out } = await reviewed('src/step.ts', 's.count - 1', '-1 + s.count');
     expect(out).toMatch(/^ {2}Remove /m);
     expect(out).not.toMatch(/^ {2}(Add|step) /m);

@@ -114,7 +114,7 @@ describe('bytes that are not UTF-8', () => {
   });
 
   it.each(['{"x":1}\n{"x":"\udce9"}', 'State 1: <Initial predicate>\nx = "\udce9"\n'])(
-    'invalid UTF-8 is rejected in the trace %j',
+    'reading a trace that contains invalid UTF-8 fails with the line number: %j',
     (text) => {
       expect(() => openTraces(text, 't')).toThrow(/^t:2:\d+: .*not UTF-8/);
     },

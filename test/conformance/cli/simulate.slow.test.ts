@@ -18,7 +18,7 @@ it('simulate rejects an unknown protocol or fault kind', async () => {
 
 const SHORT = ['simulate', 'raft', '--seed', '1', '--steps', '100', '--workers', '1'];
 
-it('`simulate --require-coverage` fails if no run reaches a situation that it should test, such as a read at a deposed leader', async () => {
+it('`simulate --require-coverage` fails if a scenario such as a read at a deposed leader never occurs', async () => {
   const alone = [...SHORT, '--nodes', '1'];
   const { code, out } = await folder.run([...alone, '--json']);
   expect([code, JSON.parse(out).protocols[0].situations['read-at-deposed-leader']]).toEqual([0, 0]);

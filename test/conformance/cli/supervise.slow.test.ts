@@ -31,7 +31,7 @@ describe.each(['SIGTERM', 'SIGINT'] as const)('a command that gets %s', (signal)
     expect(await ended).toEqual({ out: 'what there is\n', code: 21, signal: null });
   });
 
-  it("if a running command ignores a termination signal, the CLI still prints the command's fallback message and exits with code 21", async () => {
+  it('the CLI still exits, with code 21, if the running command ignores a termination signal', async () => {
     const { child, ended } = await start('deaf');
     child.kill(signal);
     expect(await ended).toEqual({ out: 'last words\n', code: 21, signal: null });
@@ -51,7 +51,7 @@ describe('a second signal during shutdown', () => {
     ['SIGTERM', 'what there is\n'],
     ['SIGINT', 'last words\n'],
   ] as const)(
-    'during shutdown, a second SIGINT forces an exit but a second SIGTERM does not (signal %s, output %j)',
+    'a second SIGINT forces the CLI to exit at once, but a second SIGTERM does not (signal %s, output %j)',
     async (signal, said) => {
       const { child, ended } = await start('waits');
       child.kill(signal);

@@ -131,10 +131,13 @@ describe('several models', () => {
       70,
       /a\/m was not compared, because the thread exited with code 0/,
     ],
-  ])('when `conform` runs several models in parallel, it fails with the error message of the model %s', async (_, list, code, message) => {
-    const ran = await conform(list, ['--workers', '3']);
-    expect(ran).toMatchObject({ code, out: '', err: expect.stringMatching(message) });
-  });
+  ])(
+    "if one of several parallel models cannot be run, `conform` prints that model's error (a model %s)",
+    async (_, list, code, message) => {
+      const ran = await conform(list, ['--workers', '3']);
+      expect(ran).toMatchObject({ code, out: '', err: expect.stringMatching(message) });
+    },
+  );
 
   test('an interrupt stops all running models and reports them as incomplete', async () => {
     let asked = 0;
@@ -222,7 +225,7 @@ describe('a binding that maps one code step to several specification steps', () 
     expect(again).toMatchObject({ code: 20, out: expect.stringContaining("The code's Jump(2) is bound to Up") });
   });
 
-  test('a trace that jumps from 0 to 2 passes replay only if --model selects the implementation that takes two increments in one step', async () => {
+  test('a trace that jumps from 0 to 2 replays only against the implementation that adds 2 in one step', async () => {
     const trace = (...states: readonly number[]): string => JSON.stringify({ vars: ['n'], states: states.map((n) => ({ n })) });
     await conform(`short('a'), ${twice('[up, up]')}`, ['--workers', '1']);
     folder.write({ 'one.itf.json': trace(0, 1, 2), 'two.itf.json': trace(0, 2) });

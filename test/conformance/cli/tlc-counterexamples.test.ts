@@ -56,7 +56,7 @@ it.each([
   },
 );
 
-it('a trace step that calls an operator declared as a CONSTANT is labelled without its arguments, as in TLC', async () => {
+it('`lockstep tlc` labels a step "Put" instead of "Put(p1)" if Put calls a CONSTANT operator, as TLC does', async () => {
   folder.write({
     'Memory.tla': `---- MODULE Memory ----
 CONSTANTS Proc, Send(_, _)
@@ -75,7 +75,7 @@ Empty == mem = {}
 });
 
 /** TLC does not expand `Always` inside an instance, so it checks the property only after generating a state's successors. */
-it('lockstep tlc checks a parameterized property from an instance as TLC does', async () => {
+it('`lockstep tlc` finds a violation of a temporal property that an instantiated module defines with parameters', async () => {
   folder.write({
     'Clock.tla': `---- MODULE Clock ----
 EXTENDS Naturals

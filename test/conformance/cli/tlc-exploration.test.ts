@@ -47,7 +47,7 @@ describe('trace exploration specifications', () => {
     expect(behaviour(out).length).toBeGreaterThan(2);
   });
 
-  it('-teSpecOutDir sets the output path, and -noGenerateSpecTEBin omits the binary trace', async () => {
+  it('`lockstep tlc -teSpecOutDir PATH` writes the TLA+ module that reproduces the counterexample to PATH', async () => {
     const config = 'SPECIFICATION Spec INVARIANT Low';
     expect((await violate(config, '-teSpecOutDir', 'seen/Mine.tla')).path).toBe('seen/Mine.tla');
     expect((await violate(config, '-teSpecOutDir', 'seen/Other.tla', '-noGenerateSpecTEBin')).path).toBe('seen/Other.tla');
@@ -55,14 +55,14 @@ describe('trace exploration specifications', () => {
     expect(readFileSync(join(folder.path, 'seen/Mine.tla'), 'utf8')).toMatch(/^---- MODULE Mine ----$/m);
   });
 
-  it('`lockstep tlc` writes a TLA+ module that reproduces a counterexample only after a violation, and not with -noGenerateSpecTE', async () => {
+  it('`lockstep tlc -noGenerateSpecTE` does not save the counterexample as a TLA+ module', async () => {
     expect((await violate('SPECIFICATION Spec')).path).toBe('');
     expect((await violate('SPECIFICATION Spec INVARIANT Low', '-noGenerateSpecTE')).path).toBe('');
     expect((await violate('SPECIFICATION Spec INVARIANT Low', '-tool')).out).not.toContain('Trace exploration');
     expect((await violate('SPECIFICATION Spec INVARIANT Low', '-tool', '-generateSpecTE')).out).toContain('Trace exploration');
   });
 
-  it('if the trace-exploration module cannot be written, lockstep tlc says so and keeps its exit code', async () => {
+  it('`lockstep tlc` still exits with the code for a violation if it cannot save the counterexample as a TLA+ module', async () => {
     folder.write({ taken: '' });
     folder.write({ 'Gate.cfg': 'CONSTANTS P = {p1}\nMost = 2\nSPECIFICATION Spec INVARIANT Low' });
     const { code, out } = await folder.run(['tlc', '-teSpecOutDir', 'taken', 'Gate.tla']);

@@ -90,7 +90,7 @@ describe('Print and PrintT in lockstep tlc', () => {
     },
   );
 
-  it('a constant definition that calls PrintT prints once at startup, but on every use if the .cfg file substitutes it for a CONSTANT', async () => {
+  it('a PrintT in a constant definition prints once at startup, unless the definition replaces a CONSTANT', async () => {
     const { out } = await folder.run(['tlc', 'Constants.tla']);
     expect(lines(out).join()).toBe('forC,two,one,1,2,before,assume,forC,|,op,forC,op,forC');
   });
@@ -101,7 +101,7 @@ describe('Print and PrintT in lockstep tlc', () => {
     expect(lines(out).join()).toBe('|,0,0,0,0,1,1,1,1,2,2');
   });
 
-  it("to test for fairness whether an action is enabled, `lockstep tlc` evaluates only the action's first successor state", async () => {
+  it('when checking fairness, `lockstep tlc` stops evaluating ENABLED A at the first successor state of A', async () => {
     const { out } = await folder.run(['tlc', 'Many.tla']);
     // TLC evaluates the steps in a different order.
     expect([...lines(out)].sort().join('')).toBe('1111111122233|');

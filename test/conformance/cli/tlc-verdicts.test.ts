@@ -45,7 +45,7 @@ describe('-continue', () => {
     ['PROPERTY Late', '', 13],
     ['INVARIANT NotFour PROPERTY Settles', '', 13],
   ])(
-    'with -continue, a violation is never reported as a success (violated: %s, options "%s", exit code %i)',
+    '`lockstep tlc -continue` prints no success message after a violation (violated: %s, options "%s", exit code %i)',
     async (wanted, more, exit) => {
       const { code, out } = await tlc(`SPECIFICATION Spec ${wanted}`, `-continue ${more}`);
       expect([code, out.includes(SUCCESS)]).toEqual([exit, false]);
@@ -82,7 +82,7 @@ describe('tlc2.TLC.stopAfter', () => {
 });
 
 describe('checks in the configuration', () => {
-  it('`lockstep tlc` still checks a POSTCONDITION if the specification ends the search early, or if the search is depth-first', async () => {
+  it('`lockstep tlc` still checks the POSTCONDITION after TLCSet("exit", TRUE) ends the search early', async () => {
     expect((await tlc('INIT Init NEXT Quit POSTCONDITION Never', '')).code).toBe(10);
     expect((await tlc('SPECIFICATION Spec POSTCONDITION Never', '-dfid 9')).code).toBe(10);
     expect((await tlc('SPECIFICATION Spec POSTCONDITION Deep', '-workers 2')).code).toBe(0);
@@ -198,7 +198,7 @@ INIT Init NEXT Next VIEW View PROPERTY Stops
 \\* The end.`;
 
   it.each(['tlc Loop', 'tlc -config Loop.tla Loop.tla', 'check Loop.tla', 'check Loop.tla --config Loop.tla'])(
-    'the command "%s" finds the violation in a file that holds several modules and their configuration',
+    'a violation is found even if the modules and their configuration are all in one .tla file (command: %s)',
     async (line) => {
       folder.write({ 'Loop.tla': TRACE });
       expect((await folder.run(line.split(' '))).code).toBe(13);

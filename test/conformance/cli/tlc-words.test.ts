@@ -71,7 +71,7 @@ POSTCONDITION Many
   expect(plain).toBe(SAID);
 });
 
-it('lockstep tlc supports -postCondition, -suppressMessages and -messagesAsErrors', async () => {
+it("`lockstep tlc` obeys TLC's options for adding a postcondition, hiding a warning and making a warning an error", async () => {
   folder.write({ 'Words.tla': MODULE, 'Words.cfg': 'SPECIFICATION Spec\nINVARIANTS Const Small\n' });
   folder.write({ 'Post.tla': '---- MODULE Post ----\nEXTENDS TLC\nSeen == PrintT(TLCGet("distinct"))\nNever == FALSE\n====\n' });
   const both = await folder.run(['tlc', '-postCondition', 'Post!Seen', '-postCondition', 'Post!Never', 'Words.tla']);
@@ -98,7 +98,7 @@ it('an initial state that violates an invariant is printed as its ALIAS record, 
   expect(out).toContain('violated by the initial state:\n/\\ z = 1\n/\\ x = 1\n/\\ a = 1\n');
 });
 
-it('-dfid reports the same state counts per level as TLC', async () => {
+it('a depth-first search with `lockstep tlc -dfid` reports the same state counts at each depth as TLC', async () => {
   const steps = "Up == x < 4 /\\ x' = x + 1 /\\ y' = y\nRight == y < 3 /\\ y' = y + 1 /\\ x' = x\nBack == x = 4 /\\ x' = 0 /\\ y' = y\n";
   const text = `EXTENDS Naturals\nVARIABLES x, y\nInit == x \\in 0..1 /\\ y = 0\n${steps}Next == Up \\/ Right \\/ Back\nInv == x + y < 6\n`;
   folder.write({
@@ -141,7 +141,7 @@ it('lockstep tlc labels the steps of an instantiated module as TLC does', async 
   expect(await steps('-config', 'Spec.cfg')).toEqual(['Action line 4, col 1 to line 4, col 37']);
 });
 
-it("a step's label includes parameters bound by a tuple pattern", async () => {
+it('a trace labels a step with its arguments, as in Do(1,2,1), even if they come from \\E <<a, b>> \\in S', async () => {
   const next =
     "Do(a, b, c) == x = a /\\ x' = b + c\nNext == \\E <<a, b>> \\in {<<1, 2>>, <<2, 3>>}, c \\in 0..1 : Do(a, b, c) \\/ Do(c, a, b)\n";
   folder.write({

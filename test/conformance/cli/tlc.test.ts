@@ -172,7 +172,7 @@ describe('lockstep tlc', () => {
     expect(out).toContain('[mode |-> "simulate", depth |-> -1, traces |-> 2]');
   });
 
-  it('-fp selects the fingerprint polynomial that TLCFP uses', async () => {
+  it('`lockstep tlc -fp 1` changes the hash value that the operator TLCFP returns', async () => {
     folder.write({ 'Shown.tla': '---- MODULE Shown ----\nEXTENDS TLC, TLCExt\nASSUME PrintT(TLCFP(1))\n====\n', 'Shown.cfg': '' });
     expect((await tlc('-fp', '1', 'Shown.tla')).out).toContain('with fp 1 ');
     expect((await tlc('-fp', '1', 'Shown.tla')).out).toContain('\n1690612248\n');
@@ -222,11 +222,14 @@ describe('lockstep tlc', () => {
     ['x = 0', 'TRUE', '1 \\div x > 3', 255],
     ['x = 0', 'TRUE', '1 \\div (2 - x) < 5', 76],
     ['x = 0', 'x < 2', 'TRUE', 11],
-  ])("a failed simulation has TLC's exit code (Init %s, guard %s, invariant %s)", async (init, step, invariant, exit) => {
-    const text = `EXTENDS Naturals, TLC\nVARIABLE x\nInit == ${init}\nNext == ${step} /\\ x' = x + 1\nInv == ${invariant}\n`;
-    folder.write({ 'Ends.tla': `---- MODULE Ends ----\n${text}====\n`, 'Ends.cfg': 'INIT Init NEXT Next INVARIANT Inv' });
-    expect((await tlc('-simulate', 'num=2', '-depth', '4', 'Ends.tla')).code).toBe(exit);
-  });
+  ])(
+    '`lockstep tlc -simulate` exits with the same code as TLC on an error or deadlock (Init %s, guard %s, invariant %s)',
+    async (init, step, invariant, exit) => {
+      const text = `EXTENDS Naturals, TLC\nVARIABLE x\nInit == ${init}\nNext == ${step} /\\ x' = x + 1\nInv == ${invariant}\n`;
+      folder.write({ 'Ends.tla': `---- MODULE Ends ----\n${text}====\n`, 'Ends.cfg': 'INIT Init NEXT Next INVARIANT Inv' });
+      expect((await tlc('-simulate', 'num=2', '-depth', '4', 'Ends.tla')).code).toBe(exit);
+    },
+  );
 
   it("-dumpTrace writes TLC's json and tlcaction formats", async () => {
     const { out } = await tlc('-config', 'Grows.cfg', '-dumpTrace', 'json', 'grows.json', '-dumpTrace', 'tlcaction', 'Steps', 'Gate.tla');

@@ -93,7 +93,7 @@ describe('lockstep validate', () => {
     expect(await folder.run(['validate', '--from', 'TraceTalk.tla', 'talk/torn.ndjson'])).toMatchObject({ code: 0 });
   });
 
-  it('--from reports the line that receives a message that was never sent', async () => {
+  it('in a custom-format log, `validate` reports the line where a server receives a message that nobody sent', async () => {
     const { code, out } = await folder.run(['validate', '--from', 'TraceTalk.tla', 'talk/bad.ndjson']);
     expect(code).toBe(20);
     expect(out).toContain(
@@ -107,7 +107,7 @@ describe('lockstep validate', () => {
     expect(out).toContain('talk/odd.ndjson:5 has the event {"who":3}, which TraceTalk.tla does not understand');
   });
 
-  it('validate prints a note about log lines that the format module given with --from skips', async () => {
+  it("`validate` prints a note if the user's parser for a custom log format skips a line", async () => {
     const { out } = await folder.run(['validate', '--from', 'TraceTalk.tla', 'talk/good.ndjson', '--json']);
     expect(JSON.parse(out).notes).toEqual(['talk/good.ndjson:1: TraceTalk.tla skips this line']);
   });
@@ -134,10 +134,13 @@ describe('lockstep validate', () => {
   it.each([
     ['is missing', 'good/a.ndjson', /a\.ndjson:4 handles a message that no server sent in these logs, but there is no log of b/],
     ['ends early', 'cut', /a\.ndjson:4 handles .* but cut\/b\.ndjson ends before b could have sent it/],
-  ])("`validate` neither accepts nor rejects the logs if a server received a message and the sender's log %s", async (_, name, message) => {
-    const { code, out } = await validate(name);
-    expect({ code, out }).toMatchObject({ code: 21, out: expect.stringMatching(message) });
-  });
+  ])(
+    "`validate` is inconclusive if it lacks the sender's log entry for a received message (the sender's log %s)",
+    async (_, name, message) => {
+      const { code, out } = await validate(name);
+      expect({ code, out }).toMatchObject({ code: 21, out: expect.stringMatching(message) });
+    },
+  );
 
   it.each([
     ['two logs of one process', ['other'], /are both from a/],

@@ -35,7 +35,7 @@ test('the search for trace files finds traces in hidden files, long logs, UTF-16
   expect(readTraces([pathToFileURL(join(cwd, 't'))]).traces).toHaveLength(8);
 });
 
-test('searching a folder for traces lists each skipped file, why it was skipped, and whether it may contain a trace', () => {
+test('searching a folder for traces lists each skipped file with the reason for skipping it', () => {
   const cwd = folderWith({
     '.gitkeep': '',
     'a.out': TRACE,

@@ -9,7 +9,7 @@ function values(): readonly unknown[] {
   return [...fields, ...collections, { a: 0, b: 0 }, { b: 0, a: 0 }].map((field) => ({ field }));
 }
 
-it('the interning table gives equal values the same id, and different values different ids', () => {
+it('a table that numbers distinct values returns the same number when it sees an equal value again', () => {
   const distinct = new Distinct<unknown, number>((_, id) => id);
   const ids = [...values().keys()];
   expect(values().map((value) => distinct.of(value))).toEqual(ids);

@@ -40,19 +40,19 @@ describe('the audit of a faulty compiler', () => {
     ['invents a step to a violation', { next: "x' = 1 * 0", P: 'x = 0', config: 'INVARIANT P' }],
     ['invents a deadlock', { next: "1 * 0 = x /\\ x' = x" }],
     ['invents a violated temporal property', { P: '[]<>(x = 9 * 0)', config: 'PROPERTY P' }],
-  ])('a model check fails its cross-check against the reference interpreter if a planted compiler bug %s', (_, parts) => {
+  ])('the reference interpreter catches a bug planted in the TLA+ compiler (the bug %s)', (_, parts) => {
     expect(checkModel(model(parts)).audit).toBeDefined();
     breakMultiplication();
     expect(() => checkModel(model(parts))).toThrow(AuditFailure);
     expect(checkModel(model(parts), { audit: 'off' }).audit).toBeUndefined();
   });
 
-  it('cross-checking all states against the reference interpreter catches an evaluation error that only the compiled code raises', () => {
+  it('the reference interpreter catches a compiler bug that makes a valid expression fail to evaluate', () => {
     breakMultiplication();
     expect(() => checkModel(model({ next: "x' = <<0>>[(0 - 1) * (0 - 1)]" }), { audit: 'all' })).toThrow(/interpreter: no error/);
   });
 
-  it('cross-checking all states against the reference interpreter names the state in which a compiler bug hides an invariant violation', () => {
+  it('if a compiler bug hides an invariant violation, the reference interpreter reports the violating state', () => {
     breakMultiplication();
     const parts = { next: "x' \\in 1 .. 5", P: 'x * 2 < 5', config: 'INVARIANT P' };
     expect(() => checkModel(model(parts), { audit: 'all' })).toThrow(/x = 3/);
@@ -67,26 +67,23 @@ describe('the audit of a faulty compiler', () => {
     ['makes the specification match wrong code', '1 * 2', 'TRUE'],
     ['makes the specification differ from correct code', '(2 * 0) + 1', 'TRUE'],
     ['hides a violated invariant from the runner', '1', 'x * 2 < 2'],
-  ])(
-    'testing code against a specification fails with "reference interpreter disagree" if a planted bug in the TLA+ compiler %s',
-    async (_, next, invariant) => {
-      const folder = new Folder();
-      onTestFinished(() => folder.remove());
-      folder.write(
-        spec('M', `Init == x = 0\nSet == x' = ${next}\nNext == Set\nInv == ${invariant}`, 'INIT Init\nNEXT Next\nINVARIANT Inv\n'),
-      );
-      const actions = () => [{ type: 'Set' }];
-      const binding = liveBinding({
-        spec: 'M.tla',
-        create: () => ({ x: 0 }),
-        actions,
-        act: (s) => Object.assign(s, { x: 1 }),
-        read: (s) => s,
-      });
-      breakMultiplication();
-      await expect(expectLockstep(binding, { root: folder.path })).rejects.toThrow('reference interpreter disagree');
-    },
-  );
+  ])('comparing code with a specification throws if a bug is planted in the TLA+ compiler (the bug %s)', async (_, next, invariant) => {
+    const folder = new Folder();
+    onTestFinished(() => folder.remove());
+    folder.write(
+      spec('M', `Init == x = 0\nSet == x' = ${next}\nNext == Set\nInv == ${invariant}`, 'INIT Init\nNEXT Next\nINVARIANT Inv\n'),
+    );
+    const actions = () => [{ type: 'Set' }];
+    const binding = liveBinding({
+      spec: 'M.tla',
+      create: () => ({ x: 0 }),
+      actions,
+      act: (s) => Object.assign(s, { x: 1 }),
+      read: (s) => s,
+    });
+    breakMultiplication();
+    await expect(expectLockstep(binding, { root: folder.path })).rejects.toThrow('reference interpreter disagree');
+  });
 
   it('when compiled code and interpreter disagree, the error shows the formula, both values and the state', () => {
     breakMultiplication();
@@ -105,7 +102,7 @@ describe('the audit of a model with 8,191 states', () => {
   it.each([
     ['an action that fires in one state', `(${tree}) \\/ (x = 7001 /\\ x' = 1 * 2)`],
     ['a level of one state', `IF x = 8190 THEN x' = -1 ELSE IF x = -1 THEN x' = 1 * 2 ELSE ${tree}`],
-  ])('rechecking only a sample of states with the reference interpreter still catches a compiler bug that affects only %s', (_, next) => {
+  ])('the reference interpreter catches a compiler bug that affects one state among thousands (case: %s)', (_, next) => {
     breakMultiplication();
     expect(() => checkModel(model({ next }))).toThrow(AuditFailure);
   });
@@ -119,7 +116,7 @@ it.each([
   expect(checkModel(model(parts))).toMatchObject({ verdict: 'ok', audit: { states: 4, unevaluated: [{ name: 'P', reason }] } });
 });
 
-it("the cross-check by the reference interpreter reports skipped states if a variable's value doubles in size at each of 60 steps", () => {
+it('a model check reports that some states were too large for the reference interpreter to recheck', () => {
   const { verdict, audit } = checkModel(model({ init: 'x = <<0>>', next: "x' = IF x[1] < 60 THEN <<x[1] + 1, x, x>> ELSE x" }));
   expect([verdict, audit?.unevaluated]).toEqual(['ok', expect.arrayContaining([{ name: 'some states', reason: 'too large a value' }])]);
 });
@@ -139,7 +136,7 @@ it("cross-checking with the reference interpreter does not change a model check'
   expect(observed('all')).toEqual({ ...observed('off'), printed: ['0', '1', '2'] });
 });
 
-it('with a VIEW configured, a counterexample contains no step that the ACTION_CONSTRAINT forbids', () => {
+it('a counterexample has no step that the ACTION_CONSTRAINT forbids, even if a VIEW merges states', () => {
   const more = "View == (x + 1) \\div 2\nKept == x' % 2 = 0";
   const viewed = model({ next: "x' \\in {x + 1, x + 2}", P: 'x # 4', more, config: 'INVARIANT P VIEW View ACTION_CONSTRAINT Kept' });
   expect(checkModel(viewed).trace?.states.map(({ values: [x = 0] }) => viewed.heap.toText(x))).toEqual(['0', '2', '4']);

@@ -24,15 +24,12 @@ describe('our models with every disjunct outlined', () => {
     ['pull-raft', 'behind'],
     ['pull-raft', 'RefinesPullLog_bug'],
     ['pull-raft', 'RefinesReplicatedLog_bug'],
-  ])(
-    'the model %s/%s gives its known verdict and state counts when each disjunct is compiled as a separate function',
-    async (protocol, name) => {
-      const { module, config, result, violates, generated, distinct, depth } = recorded(protocol, name);
-      const { model } = await loadSpec(root, `spec/${protocol}/${module}.tla`, { config: `spec/${protocol}/${config}` });
-      const found = checkModel(model, { heavy: 1 });
-      expect(found).toMatchObject({ verdict: result, property: violates, generated, distinct, depth });
-    },
-  );
+  ])('compiling each disjunct into its own JavaScript function does not change the state counts (model %s/%s)', async (protocol, name) => {
+    const { module, config, result, violates, generated, distinct, depth } = recorded(protocol, name);
+    const { model } = await loadSpec(root, `spec/${protocol}/${module}.tla`, { config: `spec/${protocol}/${config}` });
+    const found = checkModel(model, { heavy: 1 });
+    expect(found).toMatchObject({ verdict: result, property: violates, generated, distinct, depth });
+  });
 });
 
 /** The disjuncts use outer names of every kind: a bound variable, an element of a set variable, a definition, an operator and a constant. */
@@ -67,7 +64,7 @@ describe('disjuncts that use outer names', () => {
     );
 
   it.each([1, 5, 20, 1e9])(
-    'compiling each disjunct of size %i or more as a separate function does not change whether an invariant is found to hold',
+    'compiling large disjuncts into their own JavaScript functions does not change the verdict (minimum size %i)',
     (heavy) => {
       expect(check('Known', heavy)).toMatchObject({ verdict: 'ok', generated: 61, distinct: 16 });
       expect(check('Wrong', heavy)).toMatchObject({ verdict: 'safety', property: 'Wrong', trace: { states: { length: 2 } } });

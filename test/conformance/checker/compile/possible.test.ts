@@ -56,7 +56,7 @@ describe('the variables that decide whether an action is enabled', () => {
     ['one of several values', "x' \\in msgs /\\ UNCHANGED others"],
     ['registers', 'TLCGet(1) = 0 /\\ UNCHANGED vars'],
     ['a condition on what is sent', "Send(x) /\\ (\\A m \\in msgs' : m < 3) /\\ UNCHANGED <<x, y>>"],
-  ])('the analysis of which variables enable an action returns undefined for an action with %s', (_, action) => {
+  ])('static analysis gives up on finding which variables enable an action that is too complex (it has %s)', (_, action) => {
     expect(deciding(action)).toBeUndefined();
   });
 });
@@ -105,7 +105,7 @@ describe('the models of running servers', () => {
     ['pull-raft', anyBinding(pullRaftStepBinding()), 'MCPullRaft_step'],
     ['multi-paxos', anyBinding(multiPaxosStepBinding()), 'MCMultiPaxos_step'],
   ])(
-    "in the %s model, two states that agree on the variables in an action's guards also agree on whether the action is enabled",
+    'whether an action is enabled depends only on the variables that static analysis finds in its guards (%s)',
     async (protocol, binding, config) => {
       const { model } = await loadSpec(root, binding.spec, { config: `spec/${protocol}/models/${config}.cfg` });
       const found = binding.open((typed) => withProgram(withoutProperties(model), (program) => answersOf(program, typed)));

@@ -34,7 +34,7 @@ it.each([
   "LET RECURSIVE R(_) R(n) == IF n = 0 THEN x ELSE R(n - 1) IN R(1) + R(1)' - x",
   "LET f[n \\in 0 .. 1] == IF n = 0 THEN x ELSE f[n - 1] IN f[1] + f[1]' - x",
   "LET RECURSIVE R(_) first == R(1) R(n) == IF n = 0 THEN x' ELSE R(n - 1) IN first",
-])("the expression %s, which primes x through a recursive definition, evaluates to x' in actions and properties", (e) => {
+])('priming a variable through a recursive definition gives its value in the next state: %s', (e) => {
   expect(check(`x' \\in 0 .. 2 /\\ y' = (${e})`, `x' = (${e})`)).toMatchObject({ verdict: 'ok', distinct: 3, generated: 10 });
   expect(check(`x' \\in 0 .. 2 /\\ y' = x'`, `(${e}) < 2`)).toMatchObject({ verdict: 'safety', property: 'Rule' });
 });
@@ -44,7 +44,7 @@ it.each([
   "Later(1, x' = 1 - x) /\\ Later(1, Later(1, y' = x'))",
   "With(LAMBDA v : x' = v /\\ y' = v, 1, 1 - x)",
   "LET f[n \\in 0 .. 1] == IF n = 0 THEN x' ELSE f[0] IN x' \\in {0, 1} /\\ y' = f[1]",
-])('an action can assign its variables through recursive definitions: %s', (next) => {
+])("an action can give x' and y' their values by calling a recursive operator or function: %s", (next) => {
   expect(check(next)).toMatchObject({ verdict: 'ok', distinct: 2 });
 });
 

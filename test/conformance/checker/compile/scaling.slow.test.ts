@@ -73,10 +73,13 @@ describe('a chain of definitions that each use the previous definition several t
     ['guards with branches', chain(COUNT, '(IF x = 1 THEN x > 0 ELSE x # 1) /\\ $'), (w) => ({ next: w('top') })],
   ];
 
-  it.each(uses)('48 definitions that each reuse the previous one are checked without exponential work: %s', (_, defs, parts) => {
-    for (const model of [modelOf({ defs, ...parts((x) => x) }), modelOf(parts((x) => `LET ${defs}\nIN ${x}`))])
-      expect(checkModel(model)).toMatchObject({ verdict: 'ok', generated: 4, distinct: 3 });
-  });
+  it.each(uses)(
+    'the checker avoids exponential work on a chain of 48 definitions that each use the one before (case: %s)',
+    (_, defs, parts) => {
+      for (const model of [modelOf({ defs, ...parts((x) => x) }), modelOf(parts((x) => `LET ${defs}\nIN ${x}`))])
+        expect(checkModel(model)).toMatchObject({ verdict: 'ok', generated: 4, distinct: 3 });
+    },
+  );
 
   it('48 definitions that each use the previous definition three times are checked without exponential work inside an INSTANCE', () => {
     const defs = `---- MODULE N ----\nVARIABLE y\n${chain('y', '$ + $ - $ + 1')}\n====\nI(k) == INSTANCE N WITH y <- x + k`;
@@ -93,7 +96,7 @@ describe('a LET inside a recursion', () => {
   it.each([
     ['under a quantifier', 'IF \\A k \\in 1..3 : k \\in rest THEN {1, 2, 3} ELSE {}'],
     ['in several branches', 'IF n > 0 /\\ 0 \\in rest THEN {} ELSE {k \\in 0..3 : k \\in rest}'],
-  ])('a recursion of depth 60 avoids exponential work when its LET-bound recursive call is used %s', (_, use) => {
+  ])('the checker avoids exponential work when `LET rest == F(n - 1)` is used repeatedly inside F (used %s)', (_, use) => {
     const defs = `Op(m) == LET RECURSIVE F(_)  F(n) == IF n = 0 THEN {1, 2, 3} ELSE LET rest == F(n - 1) \\cup {1} IN ${use} IN F(m)`;
     const all = 'Op(60 + x) = 1..3';
     expect(checkModel(modelOf({ defs, init: `x = 0 /\\ ${all}`, inv: `Op(60) = 1..3 /\\ ${all}` })).verdict).toBe('ok');

@@ -28,7 +28,7 @@ it.each([
   ['numbers # words', 'error'],
   ['IsABag(SetToBag(sent) (-) SetToBag({Note("1")}))', 'error'],
   ['[<<a, b>> \\in {<<1, 2, 3>>} |-> a] # <<>>', 'error'],
-])('in a model that keeps a set of sent messages, checking the invariant %s gives the verdict "%s"', (formula, verdict) => {
+])('the checker tells a false invariant from one that cannot be evaluated (invariant %s, verdict "%s")', (formula, verdict) => {
   expect(verdictOf(formula)).toBe(verdict);
 });
 

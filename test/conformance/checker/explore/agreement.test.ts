@@ -21,7 +21,7 @@ Back == x' < x
 Jump == x' = x + 2
 Shown == PrintT(TLCGet("all:named"))`;
 
-  it('the checker counts in how many generated states or steps each predicate listed under _POSSIBLE in the .cfg file is true', () => {
+  it("the checker counts how often each predicate in the .cfg file's _POSSIBLE section is true", () => {
     const { result, printed } = check(CYCLE, 'INIT Init\nNEXT Next\n_POSSIBLE Low High Back\nPOSTCONDITION Shown\n');
     expect(result).toMatchObject({ verdict: 'ok', generated: 6, distinct: 3, depth: 3 });
     expect(printed).toEqual(['("s:_possible" :> <<[Low |-> 4, High |-> 1, Back |-> 2]>>)']);
@@ -62,9 +62,12 @@ Stays == Both(Id(TRUE), Call(LAMBDA a: <>[](x = a), 3))
     ['Lower', { verdict: 'safety', property: 'Low', generated: 4, distinct: 4 }],
     ['Returns', { verdict: 'ok', generated: 5, distinct: 4 }],
     ['Stays', { verdict: 'liveness', generated: 5, distinct: 4 }],
-  ])('a temporal property built by passing formulas to operators gets the same verdict as in TLC (property %s)', (property, expected) => {
-    expect(check(COUNTER, `SPECIFICATION Spec\nPROPERTY ${property}\n`).result).toMatchObject(expected);
-  });
+  ])(
+    'a temporal property gets the same verdict as in TLC if its subformulas are operator arguments (property %s)',
+    (property, expected) => {
+      expect(check(COUNTER, `SPECIFICATION Spec\nPROPERTY ${property}\n`).result).toMatchObject(expected);
+    },
+  );
 
   it('SPECIFICATION and PROPERTY accept a formula from a parameterized instance', () => {
     const body = `EXTENDS Naturals
@@ -130,7 +133,7 @@ describe('level checking', () => {
     expect(() => load(definition)).toThrow(message);
   });
 
-  it('the checker accepts valid combinations of state, action and temporal formulas', () => {
+  it('well-formed formulas such as [][A]_x and [](ENABLED A) load without an error', () => {
     const good = [
       '[][A]_x',
       '<><<A>>_x',

@@ -14,9 +14,12 @@ it.each([
   ['a primed variable that is assigned and read', 'Pick(next) == \\E k \\in 0..3 : next = k /\\ next # n', "Pick(n')", ['ok', 13, 4, 2]],
   ['a forwarded primed variable', 'Other(next) == next # n\nPick(next) == next \\in 0..3 /\\ Other(next)', "Pick(n')", ['ok', 13, 4, 2]],
   ['two actions', 'Either(A, B) == A \\/ B', "Either(n' = 1 - n, n' = n)", ['ok', 5, 2, 2]],
-] as const)("the state counts match TLC's if Next calls an operator and passes it %s", (_, definitions, next, expected) => {
-  expect(check(`${definitions}\nNext == ${next}`, behaviour)).toEqual(expected);
-});
+] as const)(
+  'passing a primed variable or an action to an operator gives the same state counts as in TLC (case: %s)',
+  (_, definitions, next, expected) => {
+    expect(check(`${definitions}\nNext == ${next}`, behaviour)).toEqual(expected);
+  },
+);
 
 it('the checker finds the next-state relation when a specification passes it as an argument', () => {
   const always = "Next == n' = 1 - n\nAlways(F) == F\n";

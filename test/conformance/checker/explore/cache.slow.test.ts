@@ -244,13 +244,13 @@ describe('the cache settings of these tests', () => {
     expect(emit.mock.calls.length).toBeLessThan(Number(generated) / 4);
   });
 
-  it("the cache of successor states stores an action's disjuncts separately if one disjunct reads a whole bag of messages", () => {
+  it('if an action reads too much state for its successors to be cached, its disjuncts are cached one by one', () => {
     const alternative = vi.spyOn(StepCache.prototype, 'alternative');
     outcome(SPLIT, EAGER);
     expect(alternative.mock.results.some(({ value }) => value !== RUN_ALL)).toBe(true);
   });
 
-  it('the cache of successor states is switched off temporarily once it has used up its allowance of cache misses', () => {
+  it('the cache of successor states is switched off for a while after too many cache misses', () => {
     const isPaused = vi.spyOn(Credit.prototype, 'isPaused');
     outcome(SPLIT, SETTINGS['little credit'] ?? {});
     expect(isPaused).toHaveReturnedWith(true);

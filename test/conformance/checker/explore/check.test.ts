@@ -96,7 +96,7 @@ describe('verdicts', () => {
 });
 
 describe('state counts that match TLC', () => {
-  it('an action guarded by an \\E with two witnesses and by a disjunction with two true sides counts as four generated states', () => {
+  it("a successor state is counted as generated four times if the action's guards can be satisfied in four ways", () => {
     // Two of three values satisfy the guard, and both disjuncts hold for each of them.
     const spec =
       "EXTENDS Naturals\nVARIABLE x\nInit == x = 0\nNext == /\\ \\E y \\in 1..3 : y > 1\n        /\\ (x >= 0 \\/ x < 5)\n        /\\ x' = 0\n";
@@ -108,7 +108,7 @@ describe('state counts that match TLC', () => {
     expect(check(spec, 'INIT Init\nNEXT Next\n')).toMatchObject({ generated: 2, distinct: 1 });
   });
 
-  it('the guard w = 0 \\/ w = 0 counts as two generated states even if it is inside a function or a recursive operator', () => {
+  it('the guard w = 0 \\/ w = 0 generates the successor state twice, even from inside a recursive operator', () => {
     const spec = `EXTENDS Integers
 VARIABLE w
 Init == w = 0
@@ -128,7 +128,7 @@ Outside == G[4] /\\ w' = w
     expect(check(spec, 'INIT Init\nNEXT Outside\n')).toMatchObject({ verdict: 'error' });
   });
 
-  it("in an action with \\A x \\in s : v' = e, the first element of s assigns v' and later elements only test it", () => {
+  it("an action can assign a primed variable inside a universal quantifier, as in \\A x \\in s : v' = e", () => {
     const spec = `EXTENDS Naturals
 VARIABLES s, f, g
 Init == s \\in SUBSET {1, 2} /\\ f = [i \\in {1, 2} |-> 0] /\\ g = 0
@@ -172,7 +172,7 @@ Stay == UNCHANGED <<s, f, g>>
     ['[key : 0..1] \\cup {0 - 1}', 'ok'],
     ['[key : 0..k] \\cup [z : 0..k] \\cup {0 - 1}', 'ok'],
     ['[key : 0..k] \\cup ({0 - 1} \\cup [z : 0..k])', 'error'],
-  ])('testing -1 \\in %s, a union of record sets and {-1}, succeeds unless {-1} is inside a parenthesized inner union', (set, verdict) => {
+  ])('testing whether -1 is in a set that mixes records and integers is an error only for a nested union: %s', (set, verdict) => {
     const spec = `EXTENDS Integers\nVARIABLES c, S, k\nInit == c = 0 - 1 /\\ S = {0 - 1} /\\ k = 1\nNext == UNCHANGED <<c, S, k>>\nInv == c \\in ${set}\n`;
     expect(check(spec, 'INIT Init\nNEXT Next\nINVARIANT Inv\n')).toMatchObject({ verdict });
   });
@@ -211,7 +211,7 @@ Next == /\\ n < 4000
     expect(check(spec, cfg)).toMatchObject({ verdict: 'ok', distinct: 4001 });
   });
 
-  it('checking Paxos gives the same state counts whether variables are stored whole or split into their fields', () => {
+  it('optimizing the memory layout of states does not change the state counts of Paxos', () => {
     const read = (path: string): Source => ({ path, text: readFileSync(path, 'utf8') });
     const folders = ['spec/paxos', 'spec/consensus'].map((f) => join(ROOT, f));
     const find = (name: string): Source | undefined => {
@@ -235,7 +235,7 @@ Next == /\\ n < 4000
 });
 
 it.each(['learned', 'plain'] as const)(
-  "an EXCEPT on a key outside the function's domain is warned about once, however often it is evaluated (state encoding: %s)",
+  "an EXCEPT on a key outside the function's domain gives one warning for the whole search (memory layout: %s)",
   (layout) => {
     const spec = `EXTENDS Naturals, Sequences
 VARIABLES r, f, q
@@ -270,12 +270,12 @@ Wrong == {{1}, {4}} \\in Parts => n # 3
     expect(check(body, cfg)).toMatchObject({ verdict: 'ok', generated: 5, distinct: 5, depth: 5 });
   });
 
-  it('the checker re-evaluates membership in a state-dependent set in each state', () => {
+  it('an invariant that tests e \\in S uses the current value of S if S depends on a variable', () => {
     expect(check(body, 'INIT Init\nNEXT Next\nINVARIANT Wrong\n')).toMatchObject({ verdict: 'safety', depth: 3 });
   });
 });
 
-it('a model with 40 variables and memoized recursive operators is checked without an error', () => {
+it('a model with 40 variables and three recursive operators is checked without an error', () => {
   const names = Array.from({ length: 40 }, (_, i) => `v${i}`);
   const body = `EXTENDS Naturals
 VARIABLES ${names.join(', ')}
@@ -349,7 +349,7 @@ describe('modules and the configuration', () => {
     // These are ignored with a warning.
     ['Nat = [Naturals]{1}', '<<TRUE, TRUE, 1, 1>>'],
     ['Nix = [Lib]7', '<<TRUE, TRUE, 1, 1>>'],
-  ])('the configuration line "%s", which names a module in brackets, has the same effect as in TLC', (line, expected) => {
+  ])('a .cfg override that is scoped to a module, as in Nat <- [Naturals]Few, works as in TLC: %s', (line, expected) => {
     const read = (name: string): Source | undefined =>
       name === 'Lib'
         ? { path: 'Lib.tla', text: '---- MODULE Lib ----\nEXTENDS Naturals\nOwn == 1\nSmall(x) == x \\in Nat\n====\n' }
@@ -436,7 +436,7 @@ describe('semantic checks that match SANY', () => {
     ['an operator of operators for an argument', 'D(Op(_)) == Op(42)\nFoo == D(D)', /An operator of 1 argument is expected/],
     ['an expression in HIDE', 'THEOREM T == TRUE\nHIDE T, TRUE', /HIDE takes names only/],
     ['modules that need each other', '---- MODULE A ----\nB == INSTANCE A\n====\nI == INSTANCE A', /Cannot find module A|Circular/],
-  ])('loading a TLA+ module fails with an error that names the mistake if the module has %s', (_, body, message) => {
+  ])('loading an invalid TLA+ module fails with an error that names the mistake (case: %s)', (_, body, message) => {
     expect(read(body)).toThrow(message);
   });
 

@@ -47,7 +47,7 @@ describe('A \\cdot B', () => {
     expect(check('Next', 'PROPERTY Wrong\n')).toMatchObject({ verdict: 'safety', property: 'Wrong', generated: 16, distinct: 8, depth: 3 });
   });
 
-  it('variables that an action assigns before a conjunct A \\cdot B keep their assigned values', () => {
+  it('a variable that is assigned before the action composition A \\cdot B keeps its assigned value', () => {
     expect(check('NextAfter')).toMatchObject({ verdict: 'ok', generated: 27, distinct: 10, depth: 6 });
     expect(check('NextFixed')).toMatchObject({ verdict: 'ok', generated: 23, distinct: 10, depth: 7 });
   });

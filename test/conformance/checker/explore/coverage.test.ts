@@ -102,7 +102,7 @@ Next == A \/ B \/ C`),
     });
   });
 
-  it('coverage treats each conjunct of an action as one guard, and does not split a disjunction or quantifier', () => {
+  it('the coverage report lists a condition such as x >= 0 \\/ x < 5 as one guard instead of two', () => {
     expect(
       seen(String.raw`VARIABLES x, y
 Init == x = 0 /\ y = 0
@@ -158,7 +158,7 @@ B(i) == /\ Idle(i)
 C == Leader(1) /\ Leader(2) /\ UNCHANGED <<up, t>>
 Next == (\E i \in 1..2 : A(i) \/ B(i)) \/ C`;
 
-  it('the guards of a shared definition are counted separately for each action and call site', () => {
+  it('if several actions call the same operator, coverage counts its guards separately for each call', () => {
     const at = (line: number, col: number): string => `M.tla:${line}:${col}`;
     const never = { decides: 'never' };
     const up = { at: at(5, 17), text: 'up[i]', kind: 'guard', decides: 'alone' };
@@ -241,7 +241,7 @@ Next == (\E i \in S : A(i) \/ \E j \in 1..2 : B(j)) \/ C`,
     expect(summarizeCoverage(both).full).toBe(true);
   });
 
-  it('coverage counts how often a guard is true and false even if it is passed as an argument, calls a recursive operator or follows an IF', () => {
+  it('coverage counts how often a guard is true and false even if the guard is an argument of an operator', () => {
     expect(
       seen(String.raw`VARIABLES x, y
 RECURSIVE Below(_)
@@ -289,7 +289,7 @@ Next == Up \/ Pick \/ Back`),
     ).toEqual(['x < 4: never', 'x < 3: alone', 'x \\in 1..2: error', '<<2, 3>>[x] = 3: alone', 'x = 4: alone']);
   });
 
-  it('coverage reports whether a guard is ever the only false guard of its action, even if the guard is primed or inside an \\E', () => {
+  it('coverage reports for each guard whether it was ever the only reason why its action was disabled', () => {
     expect(
       deciding(String.raw`VARIABLE x
 Init == x = 0

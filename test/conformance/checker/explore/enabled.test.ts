@@ -30,7 +30,7 @@ function check(cfg: string): CheckResult {
 }
 
 describe('ENABLED', () => {
-  it('ENABLED works in guards and invariants, with parameters, action arguments and partial assignments', () => {
+  it('invariants that use ENABLED to state when an action can be taken are found to hold', () => {
     expect(check('SPECIFICATION Spec\nINVARIANTS Guard Parameters Always Changes SomeVariables Passed\n')).toMatchObject({
       verdict: 'ok',
       generated: 10,
@@ -109,7 +109,7 @@ Each == \\A n \\in 1..3 : LET Z == y + n IN ENABLED (y' = n /\\ x' = x /\\ Z' = 
 ====
 `;
 
-  it("inside ENABLED or A \\cdot B, priming an operator's parameter primes the expression that was passed for it", () => {
+  it("with Op(v) == ENABLED (v' = e), the call Op(y) treats v' as y'", () => {
     const cfg = 'INIT Init\nNEXT Next\nINVARIANTS Inv Local Each\n';
     const result = checkModel(loadModel({ path: 'M.tla', text: body }, { path: 'M.cfg', text: cfg }, () => undefined));
     expect(result).toMatchObject({ verdict: 'ok', generated: 4, distinct: 2, depth: 2 });
@@ -123,7 +123,7 @@ describe('ENABLED in an instance that replaces a variable by an expression', () 
     return checkModel(loadModel({ path: 'M.tla', text: OUTER }, { path: 'M.cfg', text: cfg }, read));
   };
 
-  it("ENABLED in an instantiated module is decided on that module's variables, not on the expressions substituted for them", () => {
+  it('ENABLED inside an instantiated module is evaluated before the WITH substitutions are applied', () => {
     expect(refine('SPECIFICATION Fair\nINVARIANTS Inc Add Far Change Mod Given\nCHECK_DEADLOCK FALSE\n')).toMatchObject({
       verdict: 'ok',
       generated: 13,
@@ -139,7 +139,7 @@ describe('ENABLED in an instance that replaces a variable by an expression', () 
     );
   });
 
-  it("a refinement check against a specification with fairness reports a liveness violation once the implementation's fairness is removed", () => {
+  it('a specification without fairness fails a check that it refines a specification with fairness', () => {
     expect(refine('SPECIFICATION Fair\nPROPERTY ISpec\nCHECK_DEADLOCK FALSE\n')).toMatchObject({ verdict: 'ok', distinct: 10 });
     const result = refine('SPECIFICATION Spec\nPROPERTY ISpec\nCHECK_DEADLOCK FALSE\n');
     expect(result).toMatchObject({ verdict: 'liveness', property: 'ISpec', distinct: 10 });

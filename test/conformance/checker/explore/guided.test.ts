@@ -26,7 +26,7 @@ it('unguided random simulation misses a violation that takes 24 specific steps t
 });
 
 it.each(['{a, b, c}', '{"a", "b", "c"}', '{1, 2, 3}'])(
-  'guided simulation finds a violation 24 steps deep and reports a shortest trace (process ids %s)',
+  'a simulation steered towards rare states finds a violation 24 steps deep (processes: %s)',
   (processes) => {
     const { verdict, trace, audit } = simulate('Inv == ~Done', 'INVARIANT Inv', {}, processes);
     expect([verdict, trace?.states.length, audit?.confirmed]).toEqual(['safety', 25, true]);
@@ -38,11 +38,14 @@ it.each([
   ['a deadlock', '', '', 'deadlock'],
   ['an error in an invariant', 'Inv == Done => 1 \\div 0 = noise', 'INVARIANT Inv', 'error'],
   ['an error in an action', "Next == Step \\/ (Done /\\ noise' = <<>>[noise] /\\ UNCHANGED rung)", 'NEXT Next', 'error'],
-])('guided simulation finds %s that lies many steps from the initial state', (_, definitions, config, verdict) => {
-  expect(simulate(definitions, config).verdict).toBe(verdict);
-});
+])(
+  'a simulation steered towards rare states finds a problem far from the initial state (problem: %s)',
+  (_, definitions, config, verdict) => {
+    expect(simulate(definitions, config).verdict).toBe(verdict);
+  },
+);
 
-it('guided simulation respects constraints and the depth limit', () => {
+it('a simulation steered towards rare states does not go beyond the CONSTRAINT or the depth limit', () => {
   const low = 'Low == \\A p \\in P : rung[p] # "r3"\nInv == \\A p \\in P : rung[p] # "r4"';
   expect(simulate(low, 'INVARIANT Inv', { runs: 10 }).verdict).toBe('safety');
   expect(simulate(low, 'INVARIANT Inv CONSTRAINT Low', { runs: 10 }).verdict).toBe('ok');
@@ -55,6 +58,6 @@ it('guided simulation is repeatable for one seed, and differs between seeds', ()
   expect(generated(2)).not.toBe(generated(1));
 });
 
-it('guided simulation rejects a specification with random operators', () => {
+it('a simulation steered towards rare states rejects a specification that calls RandomElement', () => {
   expect(() => simulate('Inv == RandomElement(0 .. noise) >= 0', 'INVARIANT Inv')).toThrow('random operators');
 });

@@ -61,7 +61,7 @@ it('the checker can filter a set of more than a million elements within its defa
   expect(withValue(diagonal, 'Cardinality(x) = 1001', THRESHOLDS)).toMatchObject({ verdict: 'ok', distinct: 1 });
 });
 
-it('function sets over different domains are equal if both are empty', () => {
+it('[{1} -> S] equals [{2} -> S] if S is the empty set', () => {
   const none = String.raw`(SUBSET {1}) \ (SUBSET {1})`;
   expect(withValue(`[{1} -> ${none}] = [{2} -> ${none}]`, 'x', THRESHOLDS).verdict).toBe('ok');
 });

@@ -42,7 +42,7 @@ describe('values that cannot be listed', () => {
     ["y' = [a |-> Nat, b |-> 1]", 'A state cannot contain Nat'],
     ["y' = {<<Int, 1>>}", 'A state cannot contain Int'],
     ["y' = SUBSET SUBSET (1..40)", 'has too many elements to count'],
-  ])('the assignment %s of an infinite or huge set is an error, unless a later conjunct disables the action', (action, message) => {
+  ])('assigning an infinite or huge set to a variable is an evaluation error: %s', (action, message) => {
     const states = `VARIABLES x, y\nInit == x = 0 /\\ y = {}\nNext == x' = x + 1 /\\ ${action}`;
     const r = check(states);
     expect(r).toMatchObject({ verdict: 'error', generated: 2, distinct: 1, depth: 1 });

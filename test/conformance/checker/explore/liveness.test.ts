@@ -72,7 +72,7 @@ describe("TLC's verdicts", () => {
     ['Fair', 'Within', 'ok'],
     ['Spec', 'Implied', 'ok'],
   ])(
-    'liveness checking of a bounded counter with SPECIFICATION %s and PROPERTY %s gives the verdict "%s"',
+    'the checker decides a counter\'s liveness properties with and without fairness (%s, property %s, verdict "%s")',
     (specification, property, verdict) => {
       const { result } = check(COUNTER, `SPECIFICATION ${specification}\nPROPERTY ${property}\nCHECK_DEADLOCK FALSE\n`);
       expect(result).toMatchObject({ verdict, distinct: 8, generated: 15, depth: 5, complete: true });
@@ -91,10 +91,13 @@ describe("TLC's verdicts", () => {
     ['Weak', 'FairLock', 'ok'],
     ['Weak', 'StrongLock', 'liveness'],
     ['Strong', 'StrongLock', 'ok'],
-  ])('liveness checking of a lock with SPECIFICATION %s and PROPERTY %s gives the verdict "%s"', (specification, property, verdict) => {
-    const { result } = check(LOCK, `SPECIFICATION ${specification}\nPROPERTY ${property}\nCHECK_DEADLOCK FALSE\n`);
-    expect(result).toMatchObject({ verdict, distinct: 8, generated: 15, depth: 4 });
-  });
+  ])(
+    'the checker decides a lock\'s liveness properties under weak and strong fairness (%s, property %s, verdict "%s")',
+    (specification, property, verdict) => {
+      const { result } = check(LOCK, `SPECIFICATION ${specification}\nPROPERTY ${property}\nCHECK_DEADLOCK FALSE\n`);
+      expect(result).toMatchObject({ verdict, distinct: 8, generated: 15, depth: 4 });
+    },
+  );
 
   it.each(['\\A n \\in {x} : <>(x = n)', 'All({y})', 'LET S == {x} IN All(S)', 'All(Nat)'])(
     'the checker rejects a temporal formula quantified over a variable or infinite set: %s',
@@ -144,7 +147,7 @@ Back == [](x = 2 => [](x = 2))
 Low == [](x = 2 => [](x < 4 \\/ <>(y = 1)))
 `;
 
-  it('without fairness, a temporal property that a finite trace already refutes is reported as a safety violation, with no cycle', () => {
+  it('without fairness, a temporal property that fails after three steps gets a counterexample with no cycle', () => {
     const { result, states } = check(body, 'SPECIFICATION Spec\nPROPERTY Once\nCHECK_DEADLOCK FALSE\n');
     expect(result).toMatchObject({ verdict: 'safety', property: 'Once', generated: 7, distinct: 5, depth: 3 });
     expect(result.trace?.loop).toBeUndefined();
@@ -163,7 +166,7 @@ Low == [](x = 2 => [](x < 4 \\/ <>(y = 1)))
     expect(result.besides?.trace?.states).toHaveLength(4);
   });
 
-  it('with fairness, a finite trace that violates a temporal property is reported as a liveness violation with a cycle', () => {
+  it('with fairness, a counterexample ends in a cycle even if its first steps already violate the temporal property', () => {
     const { result } = check(body, 'SPECIFICATION FairFlip\nPROPERTY Once\nCHECK_DEADLOCK FALSE\n');
     expect(result).toMatchObject({ verdict: 'liveness', property: 'Once', distinct: 8 });
     expect(result.trace?.loop).toBeDefined();
@@ -175,7 +178,7 @@ Low == [](x = 2 => [](x < 4 \\/ <>(y = 1)))
     expect(states.at(-1)).toBe('4 0');
   });
 
-  it('a property of the form \\A n \\in S : Init /\\ [][A(n)]_v /\\ []P(n) that fails is reported as a safety violation, as in TLC', () => {
+  it('a violated property of the form \\A n \\in S : Init /\\ [][A(n)]_v /\\ []P(n) counts as a safety violation', () => {
     const copies = (next: string): string => `EXTENDS Naturals
 VARIABLE count
 Up(limit) == [][count' = count + 1 /\\ count' <= limit]_count
@@ -216,7 +219,7 @@ Low == n < 5
     ['VIEW Turn', 'Up', 'ok', 2],
     ['VIEW Turn', 'Back', 'liveness', 2],
   ])(
-    'with the line "%s" in the .cfg file, checking the temporal property %s gives the verdict "%s"',
+    'liveness verdicts stay correct when SYMMETRY or VIEW merges states (%s, property %s, verdict "%s")',
     (joined, property, verdict, distinct) => {
       const { result, states } = check(TURNS, cfg(`${joined}\nPROPERTY ${property}`));
       // The counts come from the reduced search.
@@ -243,7 +246,7 @@ Stays == <>[](light = 0)
     // The light goes on and off twice, and not for ever.
     ['Worn', 'Stays', 'incomplete'],
   ])(
-    'a liveness check warns if a VIEW hides an unbounded counter (specification %s, property %s, verdict %s)',
+    'a liveness check prints a warning if the VIEW omits a variable that grows forever (%s, property %s, verdict %s)',
     (spec, property, verdict) => {
       const text = { path: 'M.tla', text: `---- MODULE M ----\n${TALLY}\n====\n` };
       const model = loadModel(text, { path: 'M.cfg', text: `SPECIFICATION ${spec}\nVIEW Light\nPROPERTY ${property}\n` }, () => undefined);
@@ -252,7 +255,7 @@ Stays == <>[](light = 0)
     },
   );
 
-  it('the liveness check also finds an invariant violation in a state that the VIEW hides', () => {
+  it('when checking liveness, the checker finds an invariant violation even in a state that VIEW merges with another', () => {
     const { result } = check(TURNS, cfg('VIEW Turn\nPROPERTY Up\nINVARIANT Low'));
     expect(result).toMatchObject({ verdict: 'safety', property: 'Low' });
   });
@@ -270,7 +273,7 @@ Wide == Init /\\ [][Next]_n /\\ WF_n(Next)
 Again == []<>(n = 0)
 `;
 
-  it('the checker reports a property as vacuous if the constraint leaves no fair behaviour', () => {
+  it('a liveness property is reported as vacuously true if the CONSTRAINT excludes every fair behaviour', () => {
     const cfg = 'PROPERTY Again\nCONSTRAINT Few\n';
     expect(check(COUNT, `SPECIFICATION Spec\n${cfg}`).result).toMatchObject({ verdict: 'ok', distinct: 4, vacuous: ['Again'] });
     const { result } = check(COUNT, `SPECIFICATION Wide\n${cfg}`);
@@ -303,7 +306,7 @@ describe('liveness in a simulation', () => {
     expect(often.trace?.back).toMatchObject({ name: 'Flip' });
   });
 
-  it('a simulation reports no liveness violation just because its depth limit ends a random walk before the goal is reached', () => {
+  it('a random walk that the depth limit cuts off before P holds does not count as a violation of <>P', () => {
     expect(simulate('Fair', 'Done', 2)).toMatchObject({ verdict: 'ok' });
     expect(simulate('Fair', 'Done')).toMatchObject({ verdict: 'ok' });
   });

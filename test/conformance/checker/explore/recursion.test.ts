@@ -93,7 +93,7 @@ Next == x < 5 /\ x' = x + 1 /\ UNCHANGED <<y, z>>`,
   ],
 ];
 
-it.each(cases)("the state counts match TLC's for a recursive action that %s", (_, body, generated, distinct) => {
+it.each(cases)('a RECURSIVE action gives the same state counts as in TLC (the action %s)', (_, body, generated, distinct) => {
   const text = `---- MODULE M ----\nEXTENDS Naturals\nVARIABLES x, y, z\n${body}\n====\n`;
   const cfg = 'INIT Init\nNEXT Next\nCHECK_DEADLOCK FALSE\n';
   const model = loadModel({ path: 'M.tla', text }, { path: 'M.cfg', text: cfg }, () => undefined);

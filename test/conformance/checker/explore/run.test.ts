@@ -92,7 +92,7 @@ describe('TLCGet and TLCSet in a search', () => {
     expect(check(body, 'INIT Init\nNEXT Next\nPOSTCONDITION Post\nCHECK_DEADLOCK FALSE\n').result.verdict).toBe('ok');
   });
 
-  it('a trace-validation property written with TLCGet("queue") is violated only if the recorded log contains an impossible step', () => {
+  it('a property can use TLCGet("queue") to detect that the search got stuck before the end of a recorded log', () => {
     const trace = `EXTENDS Naturals, Sequences, TLC
 VARIABLES x, l
 CONSTANT Log
@@ -159,7 +159,7 @@ describe('POSTCONDITION', () => {
     expect(result.message).toContain('TLCGet(7) has no value');
   });
 
-  it('a false or failing postcondition does not hide an invariant violation', () => {
+  it('an invariant violation is still the verdict if the POSTCONDITION is false too', () => {
     const body =
       'EXTENDS TLC, Naturals\nVARIABLE x\nInit == x = 0\nNext == x\' = x + 1\nInv == x < 3\nPost == FALSE\nSpec == TLCGet("spec") = 1\n';
     for (const name of ['Post', 'Spec'])
@@ -237,7 +237,7 @@ describe('random operators', () => {
     expect(values(5)).not.toEqual(values(5_000_000));
   });
 
-  it('the checker reconstructs a counterexample whose initial state is random', () => {
+  it('the checker returns a complete counterexample even if Init calls RandomElement', () => {
     const body =
       "EXTENDS TLC, Naturals\nVARIABLES x, n\nInit == x = RandomElement(1..100000000) /\\ n = 0\nNext == n' = n + 1 /\\ x' \\in {x, RandomElement(1..9)}\nInv == n < 3\n";
     const { result } = check(body, 'INIT Init\nNEXT Next\nINVARIANT Inv\n', 7);
@@ -256,15 +256,12 @@ describe('random operators', () => {
     ['LET n == TLCEval(RandomElement(1..99999)) IN {n}', 'ok'],
     // A constant that the configuration replaces is evaluated at each use.
     ['{RandomElement(1..99999)}', 'safety'],
-  ])(
-    'with the random definition Drawn == %s and C <- Drawn in the .cfg file, the invariant C = Drawn gives the verdict "%s"',
-    (drawn, verdict) => {
-      const body = `EXTENDS TLC, Naturals\nCONSTANT C\nVARIABLE x\nDrawn == ${drawn}\nInit == x \\in C\nNext == x' \\in C\nSame == C = Drawn\n`;
-      const { result } = check(body, 'INIT Init\nNEXT Next\nINVARIANT Same\nCONSTANT C <- Drawn\n');
-      expect(result).toMatchObject({ verdict });
-      if (verdict === 'ok') expect(result.distinct).toBe(1);
-    },
-  );
+  ])('a random value substituted for a CONSTANT is redrawn at each use unless TLCEval wraps it (%s, verdict "%s")', (drawn, verdict) => {
+    const body = `EXTENDS TLC, Naturals\nCONSTANT C\nVARIABLE x\nDrawn == ${drawn}\nInit == x \\in C\nNext == x' \\in C\nSame == C = Drawn\n`;
+    const { result } = check(body, 'INIT Init\nNEXT Next\nINVARIANT Same\nCONSTANT C <- Drawn\n');
+    expect(result).toMatchObject({ verdict });
+    if (verdict === 'ok') expect(result.distinct).toBe(1);
+  });
 
   it('in LET r == RandomElement(S) IN A \\/ B, both disjuncts see the same value of r', () => {
     const body =
@@ -367,7 +364,7 @@ describe('files and environment variables', () => {
     ['JsonDeserialize("broken.json") = 1', 'This is no JSON'],
     ['JsonDeserialize("none.json") = 1', 'none.json cannot be read'],
     ['JsonDeserialize(1) = 1', 'needs a string'],
-  ])('operators that read files or environment variables return the contents, or an error for bad input: %s', (formula, expected) => {
+  ])('input operators such as CSVRead and JsonDeserialize return the parsed data, or an error for bad input: %s', (formula, expected) => {
     const { verdict, message = '' } = judge(formula);
     expect(verdict === 'ok' ? verdict : `${verdict}: ${message}`).toContain(expected);
   });
@@ -387,7 +384,10 @@ describe('usesRegisters and usesChance', () => {
     ['TLCSet(1, x)', true, false],
     ['RandomElement({n}) = 1', false, true],
     ['n = 1', false, false],
-  ])('the checker detects whether the expression %s depends on TLCGet/TLCSet state or on randomness', (conjunct, registers, chance) => {
-    expect(uses(conjunct)).toEqual([registers, chance]);
-  });
+  ])(
+    'static analysis tells whether an expression has side effects or hidden inputs, like TLCSet or RandomElement: %s',
+    (conjunct, registers, chance) => {
+      expect(uses(conjunct)).toEqual([registers, chance]);
+    },
+  );
 });

@@ -25,17 +25,17 @@ function outcome(m: Model, layout: 'plain' | 'learned'): unknown {
   return { verdict, message, generated, distinct, states, warnings: [...m.run.warnings.values()] };
 }
 
-it('the checker does not store a tuple variable in a fixed number of fields if its length first changes after 29 steps', () => {
+it('the checker stores a tuple variable element by element only if its length stays the same in a trial run', () => {
   expect(learnLayout(model('<<0, 0>>', '<<n, n>>')).shapes[0]?.k).toBe('fn');
   expect(learnLayout(model('<<0, 0>>', 'IF n < 29 THEN <<n, n>> ELSE <<n>>')).shapes[0]?.k).toBe('atom');
 });
 
-it('only for a large specification does the checker choose the memory layout of states before it compiles the properties', () => {
+it('for a small specification, the checker skips the early trial run that optimizes the memory layout of states', () => {
   expect(layoutWithoutProperties(model('<<0, 0>>', 'x', 'n < 40'))).toBeUndefined();
   expect(layoutWithoutProperties(model('<<0, 0>>', 'x', 'n < 40', 0))?.slots).toBe(4);
 });
 
-it('the trial run that picks the memory layout of states stores under 64 MiB of values even if a sequence doubles in length at each step', () => {
+it('checking a model whose sequence doubles in length for eight steps stores under 64 MiB of values', () => {
   const m = model('<<0>>', '[i \\in 1..2 * Len(x) |-> i]', 'n < 8');
   expect(checkModel(m).verdict).toBe('safety');
   expect(m.heap.bytes()).toBeLessThan(2 ** 26);
@@ -47,17 +47,14 @@ describe.each([0, THRESHOLDS.smallSpecification])('with smallSpecification = %i'
     ['a warning beyond the violation', '<<0>>', '[x EXCEPT ![IF n < 20 THEN 1 ELSE 2] = n]', 'n < 12'],
     // The search creates "s0" before "s40". The walk, which prefers the last successor, would create "s40" first.
     ['the order of new strings', '{}', 'IF n < 10 THEN x ELSE {"s" \\o ToString(y), "s" \\o ToString(40 - y)}', 'n < 11 \\/ y < 40'],
-  ])(
-    'the trial run that picks the memory layout of states does not affect the result of the model check (case: %s)',
-    (_, init, step, invariant) => {
-      const expected = outcome(model(init, step, invariant), 'plain');
-      expect(expected).toMatchObject({ verdict: 'safety' });
-      expect(outcome(model(init, step, invariant, limit), 'learned')).toEqual(expected);
-    },
-  );
+  ])('optimizing the memory layout of states does not change the result of a model check (case: %s)', (_, init, step, invariant) => {
+    const expected = outcome(model(init, step, invariant), 'plain');
+    expect(expected).toMatchObject({ verdict: 'safety' });
+    expect(outcome(model(init, step, invariant, limit), 'learned')).toEqual(expected);
+  });
 });
 
-it('checking a loaded model again with another seed draws its random constants again', () => {
+it('a constant defined with RandomElement gets a new value when the same model is checked with another seed', () => {
   const text =
     '---- MODULE M ----\nEXTENDS Naturals, TLC\nVARIABLE x\nDrawn == RandomElement(1..9999)\nInit == x = Drawn + 1\nNext == FALSE\n====';
   const load = (): Model => loadModel({ path: 'M.tla', text }, { path: 'M.cfg', text: 'INIT Init\nNEXT Next' }, () => undefined);

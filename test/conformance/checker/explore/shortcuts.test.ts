@@ -71,9 +71,8 @@ describe('invariants', () => {
     ['an operator of constants', 'safety', '\\A m \\in msgs : Bits(m.bal, 1) + Bits(m.bal, 2) < 6'],
     ['a quantifier for each message', 'safety', '\\A m \\in msgs : \\E b \\in Ballot : m.bal = b /\\ (m.type = Ask \\/ b < 3)'],
     ['a missing field', 'error', '\\A m \\in msgs : m.was >= 0'],
-  ])(
-    'checking an invariant about %s gives the same result whether variables are stored whole or split into their fields',
-    (_, verdict, definition) => same(definition, 'INVARIANT', verdict),
+  ])('optimizing the memory layout of states does not change whether an invariant holds (invariant about %s)', (_, verdict, definition) =>
+    same(definition, 'INVARIANT', verdict),
   );
 });
 
@@ -84,9 +83,8 @@ describe('action properties', () => {
     ['that fail when their variable is unchanged', 'safety', "[][high' > high]_vars"],
     ['that fail only in some states', 'safety', "[][high' > high \\/ high < 3]_vars"],
     ['of two variables', 'safety', "[][high' = high => \\A a \\in A : bal'[a] # 2]_vars"],
-  ])(
-    'checking action properties %s gives the same result whether variables are stored whole or split into their fields',
-    (_, verdict, definition) => same(definition, 'PROPERTY', verdict),
+  ])('optimizing the memory layout of states does not change whether action properties hold (properties %s)', (_, verdict, definition) =>
+    same(definition, 'PROPERTY', verdict),
   );
 });
 
@@ -106,7 +104,7 @@ Next == Put \\/ Odd \\/ \\E i \\in 0..6 : Get(i)
     ['cannot be compared, but are of another type', 'ok', '[type |-> "n", to |-> "x", n |-> 1]'],
     ['contain model values', 'ok', '[type |-> "m", to |-> a1, n |-> 1]'],
   ])(
-    'a model check gives the same result whether variables are stored whole or split into their fields, if some messages %s',
+    'optimizing the memory layout of states does not change the verdict for irregular message records (they %s)',
     (_, verdict, message) => {
       const learned = run('TRUE', 'INVARIANT', 'learned', odd(message));
       expect(learned.verdict).toBe(verdict);

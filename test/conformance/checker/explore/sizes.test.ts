@@ -49,7 +49,7 @@ it.each([
   ['a branch of IF', String.raw`x' = IF x = {} THEN {} ELSE 1..1025`, '1..1025'],
   ['the parameter of an action', 'Set(1..1025)', '1..1025'],
   ['the parameter of an action, with few elements', 'Set(SUBSET {1})', '{{}, {1}}'],
-])('equal sets count as one state, whether the set is written directly or comes from %s', (_, next, set) => {
+])('assigning a variable the same set again, computed in another way, creates no new state (the set comes from %s)', (_, next, set) => {
   const body = `${HEAD}\nVARIABLE x\nSet(S) == x' = S\nInit == x = ${set}\nNext == ${next}`;
   expect(checkModel(loaded(body, CFG).model)).toMatchObject({ verdict: 'ok', distinct: 1 });
 });
@@ -81,7 +81,7 @@ Inv == \A i \in DOMAIN f : f[i] \subseteq {<<0 - i>>} /\ i \in Range30`;
   });
 });
 
-it('a search that keeps states on disk returns all 3,001 states of a counterexample in which a tuple changes length near the end', () => {
+it('a search that keeps its states on disk returns all 3,001 states of a long counterexample', () => {
   const body = String.raw`${HEAD}
 VARIABLES n, pair
 Init == n = 0 /\ pair = <<0, 0>>

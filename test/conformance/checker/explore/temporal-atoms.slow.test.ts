@@ -91,22 +91,19 @@ const PROPERTIES = [
 const BOUNDS = ['', 'CONSTRAINT Small', 'CONSTRAINT Level', 'ACTION_CONSTRAINT Still', 'ACTION_CONSTRAINT Moves'];
 
 describe('the atoms of temporal formulas', () => {
-  it.each(FAIRNESS)(
-    'the subformulas of the fairness condition %s evaluate the same whether compiled for model checking or for simulation',
-    (fairness, isDerived) => {
-      const model = modelOf(fairness, '<>(y = 1)');
-      const tests = compileProgram(model, plainLayout(model.module), { temporal: true }).temporal?.atoms.tests ?? [];
-      expect(new Set(tests.filter(({ kind }) => kind === 'step').map(({ instances }) => instances !== undefined))).toEqual(
-        new Set([isDerived]),
-      );
-      for (const bound of BOUNDS) {
-        const bounded = modelOf(fairness, '<>(y = 1)', bound);
-        expect(recorded(bounded, true, true), bound).toEqual(recorded(bounded, 'walks', false));
-      }
-    },
-  );
+  it.each(FAIRNESS)('a fairness condition evaluates the same in an exhaustive search as in a simulation: %s', (fairness, isDerived) => {
+    const model = modelOf(fairness, '<>(y = 1)');
+    const tests = compileProgram(model, plainLayout(model.module), { temporal: true }).temporal?.atoms.tests ?? [];
+    expect(new Set(tests.filter(({ kind }) => kind === 'step').map(({ instances }) => instances !== undefined))).toEqual(
+      new Set([isDerived]),
+    );
+    for (const bound of BOUNDS) {
+      const bounded = modelOf(fairness, '<>(y = 1)', bound);
+      expect(recorded(bounded, true, true), bound).toEqual(recorded(bounded, 'walks', false));
+    }
+  });
 
-  it('the subformulas of random temporal properties evaluate the same whether compiled for model checking or for simulation', () => {
+  it('randomly chosen temporal properties evaluate the same in an exhaustive search as in a simulation', () => {
     const fairness = fc.subarray(
       FAIRNESS.map(([text]) => `(${text})`),
       { minLength: 1 },
@@ -132,7 +129,7 @@ describe('the atoms of temporal formulas', () => {
     expect([atoms?.testOf.length, atoms?.tests.length]).toEqual([8, 4]);
   });
 
-  it("a model check that cannot evaluate a temporal property in a state still counts that state's successors as generated", () => {
+  it('a temporal property that cannot be evaluated ends the search with an error and the state counts so far', () => {
     const result = checkModel(modelOf('WF_vars(Next)', '<>(x[y] = 1)'));
     expect(result).toMatchObject({ verdict: 'error', generated: 10, distinct: 6 });
   });

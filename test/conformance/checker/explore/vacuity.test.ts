@@ -96,7 +96,7 @@ describe('vacuity', () => {
       TLCGet("level") = 99 => y = 5
       Assert(x < 9, "too large") \/ TRUE
     `),
-  )('the checker warns about exactly those parts of the invariant %s that are vacuously true, if there are any', (formula, expected) =>
+  )('an invariant gets a warning only for its vacuously true parts, such as P => Q where P never holds: %s', (formula, expected) =>
     expectWarnings('INVARIANT', formula, expected),
   );
 
@@ -140,9 +140,8 @@ describe('vacuity', () => {
       []<><<Flip>>_vars -- fairness
       <><<Inc>>_vars
     `),
-  )(
-    'the checker warns about exactly those parts of the temporal property %s that are vacuously true, if there are any',
-    (formula, expected) => expectWarnings('PROPERTY', formula, expected),
+  )('a temporal property gets a warning only for its vacuously true parts, such as P ~> Q where P never holds: %s', (formula, expected) =>
+    expectWarnings('PROPERTY', formula, expected),
   );
 
   it('P ~> Q is reported as vacuously true if P holds only in states that the CONSTRAINT excludes', () => {
@@ -151,7 +150,7 @@ describe('vacuity', () => {
     expect(vacuity?.map(({ property }) => property)).toEqual(['L']);
   });
 
-  it('an action property gets no vacuity warning if its premise is true only on steps to already visited states', () => {
+  it('[][P => Q]_v is not reported as vacuously true if P holds on a step to an already visited state', () => {
     const body = `${BASE}Either == x = 0 /\\ y \\in {0, 1} /\\ seen = {} /\\ lost = {}\nP == [][x = 0 => x' = 0]_vars`;
     expect(summary(check(body, 'INIT Either\nNEXT Flip\nPROPERTY P'))).toEqual([]);
   });
@@ -167,7 +166,7 @@ describe('vacuity', () => {
     expect(summary(checkModel(model, { vacuity: true }))).toEqual(['premise I(6)!Safe v = Top', 'premise I(n)!Live v = Top']);
   });
 
-  it('the checker gives no vacuity warnings if the search stops early, at a violation or a depth limit, or if they are turned off', () => {
+  it('a search that stops early does not report any invariant as vacuously true', () => {
     const body = `${BASE}P == x = 3 => y < 2`;
     expect(check(body, 'SPECIFICATION Spec\nINVARIANT P Low').vacuity).toBeUndefined();
     expect(check(body, 'SPECIFICATION Spec\nINVARIANT P', { maxDepth: 2 }).vacuity).toBeUndefined();
@@ -185,7 +184,7 @@ describe('vacuity', () => {
     expect(lines[1]).toEqual(lines[0]);
   });
 
-  it('an invariant P => Q is not reported as vacuously true if P holds only in a state that SYMMETRY merges with another state', () => {
+  it('an invariant P => Q is not reported as vacuously true just because SYMMETRY skips the state where P holds', () => {
     const body = String.raw`EXTENDS TLC
 CONSTANTS a, b
 VARIABLE owner

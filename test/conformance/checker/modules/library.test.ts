@@ -59,7 +59,7 @@ describe('operators that the engine computes or refuses', () => {
     ['CSVRecords("f")', 'CSV'],
     ['JsonDeserialize("f")', 'Json'],
     ['Infinity', 'Reals'],
-  ])('evaluating %s from module %s outside a model check fails as unsupported', (expression, module) => {
+  ])('evaluating a standalone expression that needs I/O or real numbers fails as unsupported (%s, module %s)', (expression, module) => {
     const e = failure(expression, [module]);
     expect(e.errorClass).toBe('unsupported');
     expect(e.message).toContain(`of module ${module}`);
@@ -102,7 +102,7 @@ describe('duplicate definitions', () => {
     [[], 'same == 3\nother(x) == x\nINSTANCE One', '3'],
     [[], 'other == 3\nINSTANCE One', 'parse'],
   ])(
-    'with EXTENDS %j and the definitions "%s", which define a name twice, the result is %s (a value, or a parse error)',
+    'a name that is defined twice keeps its first value or is rejected (EXTENDS %j, definitions "%s", result %s)',
     (names, definitions, expected) => {
       let answer: string;
       try {
@@ -116,7 +116,7 @@ describe('duplicate definitions', () => {
 });
 
 describe('the order of strings', () => {
-  it('strings are ordered by their first occurrence in the source', () => {
+  it('a set of strings is printed in the order in which the strings first occur in the TLA+ source', () => {
     expect(evaluateExpression('{"zeta", "alpha"}').text).toBe('{"zeta", "alpha"}');
     expect(evaluateExpression('{"zeta", "alpha"}', { definitions: 'alpha == 1' }).text).toBe('{"alpha", "zeta"}');
     expect(evaluateExpression('{"b", "a"}', { extends: ['Naturals'] }).text).toBe('{"a", "b"}');

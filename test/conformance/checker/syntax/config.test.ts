@@ -76,7 +76,7 @@ describe('constants', () => {
     expect(assignment).toMatchObject({ name: 'N', module: undefined, value });
   });
 
-  it('the .cfg parser reads several assignments and replacements on one line, with module qualifiers', () => {
+  it('the .cfg parser reads several constants on one line, as in `CONSTANT A = [Mod] 1 B <- Op`', () => {
     const c = config('CONSTANT A = [Mod] 1 B <- Op C <-[Mod2] Op2 D = 2', 'CONSTANTS I!J!E <- F', '+ <- Plus', 'Plus <- +');
     expect(c.assignments.map((a) => [a.name, a.module])).toEqual([
       ['A', 'Mod'],

@@ -158,7 +158,7 @@ describe('junction lists', () => {
 });
 
 describe('source locations', () => {
-  it("an expression's location includes the parentheses of its operands", () => {
+  it('the source location of (a + b) * c starts at the opening parenthesis', () => {
     const e = exprOf('(a + b) * c');
     expect(e.loc).toMatchObject({ line: 2, col: 6, endLine: 2, endCol: 17 });
     if (e.k !== 'apply') throw new Error(e.k);

@@ -85,7 +85,7 @@ describe('the source map of a PlusCal translation', () => {
     ['lines added above', (text) => text.replace('EXTENDS', '\n\nEXTENDS')],
     ['the translation above the algorithm', (text) => text.replace(/(\(\* --.*?\*\)\n)(\\\* BEGIN.*END TRANSLATION \n)/s, '$2$1')],
     ['other parentheses and unchanged variables', (text) => text.replace('/\\ a = 0\n', '/\\ a = (0)\n').replaceAll('<< a, b,', '<<b, a,')],
-  ])('translated TLA+ still maps to the same PlusCal source text after a harmless edit to the file (%s)', (_, change) => {
+  ])('the source map from generated TLA+ back to PlusCal stays correct after the file is reformatted (%s)', (_, change) => {
     const text = change(BRACES);
     expect(text).not.toBe(BRACES);
     expect(CASES.map(([part]) => [part, traced(text, part)])).toEqual(CASES);
@@ -110,7 +110,7 @@ describe('the source map of a PlusCal translation', () => {
     expect(traced(BRACES.replace('mine[self] # 4', 'mine[self] /= 4'), 'mine[self] /= 4')).toBe('mine # 4');
   });
 
-  it('if PlusCal code is edited but not translated again, only the edited expressions can no longer be traced from TLA+ back to PlusCal', () => {
+  it('a PlusCal expression that was edited after translation drops out of the source map from TLA+ to PlusCal', () => {
     const text = BRACES.replace('mine # 4', 'mine # 5').replace('v >= n', 'v + 1 >= n');
     expect(['mine[self] # 4', 'a >= (j + 1)', "b' = 6"].map((part) => traced(text, part))).toEqual([undefined, undefined, 'b := 6']);
   });

@@ -90,7 +90,7 @@ describe('PlusCal warnings', () => {
     },
   );
 
-  it("the warning that a PlusCal procedure's steps are not fair also appears if fairness comes from the translator's -wf option", () => {
+  it('the PlusCal translator warns that -wf gives no fairness to a procedure that is called from a macro', () => {
     const lines = (fair: string): readonly string[] => ['macro m() { call set() }', SET, `${fair} process (p = 1) { l: m() }`];
     expect(warnings(lines(''), ['-wf'])).toContain('not fair');
     expect([warnings(lines('')), warnings(lines('fair'), ['-nof'])]).toEqual(['', '']);

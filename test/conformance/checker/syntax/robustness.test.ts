@@ -40,7 +40,7 @@ function checkConfig(text: string): void {
 }
 
 describe('random input', () => {
-  it('the parsers throw only TlaError on random text', () => {
+  it('random text never crashes the TLA+ parser or the .cfg parser', () => {
     fc.assert(
       fc.property(fc.string({ unit: 'binary', maxLength: 200 }), (text) => {
         check(text);
@@ -53,7 +53,7 @@ describe('random input', () => {
     );
   });
 
-  it('the parsers throw only TlaError on random sequences of TLA+ tokens', () => {
+  it('random sequences of TLA+ tokens never crash the TLA+ parser or the .cfg parser', () => {
     fc.assert(
       fc.property(fc.array(fc.constantFrom(...tokens), { maxLength: 30 }), (list) => {
         const text = list.join(' ');
@@ -65,7 +65,7 @@ describe('random input', () => {
     );
   });
 
-  it('the parser throws only TlaError on short random expressions', () => {
+  it('a definition made of up to six random tokens never crashes the TLA+ parser', () => {
     fc.assert(
       fc.property(fc.array(fc.constantFrom(...tokens), { maxLength: 6 }), (list) =>
         check(`---- MODULE M ----\nd == ${list.join(' ')}\n====`),

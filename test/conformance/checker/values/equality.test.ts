@@ -124,7 +124,7 @@ describe('TLC order', () => {
     expect(h.toText(build(h, { t: 'set', v: ['c', 'z'].map((v) => ({ t: 'model', v })) }))).toBe('{z, c}');
   });
 
-  test('once the order of existing strings is frozen, new strings sort after them, alphabetically', () => {
+  test('strings that are created after the sort order is frozen sort alphabetically, after all older strings', () => {
     const h = new Heap();
     h.str('z');
     h.sealNames();

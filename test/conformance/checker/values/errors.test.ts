@@ -82,7 +82,7 @@ describe('errors', () => {
     }
   });
 
-  test('mixed-type comparisons that TLC allows raise no error', () => {
+  test('comparisons across types that TLC allows, such as an integer with a model value, give FALSE instead of an error', () => {
     const h = new Heap();
     const m = h.model('m');
     const mixed = setOf(h, h.int(1), m);

@@ -138,7 +138,7 @@ it('`lockstep backup` and `lockstep restore` log in to a password-protected serv
   await guarded.close();
 });
 
-it('a failed backup explains what was wrong with the node or its address, and writes no file', async () => {
+it('`lockstep backup` explains the failure if the server is unreachable or does not send a valid backup', async () => {
   const failure = async (to: string): Promise<string> => {
     const { code, err } = await folder.run(['backup', to, '--output', 'b']);
     expect(code).toBe(1);

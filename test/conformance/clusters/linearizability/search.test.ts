@@ -77,7 +77,7 @@ const soundHistory = (maxLength: number): fc.Arbitrary<History> =>
   fc.array(fc.record({ op, at: fc.nat(3 * maxLength), before: fc.nat(4), after: fc.nat(4), fate: fc.nat(12) }), { maxLength }).map(history);
 
 describe('the search', () => {
-  it('the search agrees with a brute-force check, and returns a valid order for linearizable histories', () => {
+  it('the linearizability check gives the same verdict as a brute-force search on random histories', () => {
     const seen = { linearizable: 0, violation: 0, incomplete: 0 };
     fc.assert(
       fc.property(fc.oneof(anyHistory, soundHistory(7)), fc.constantFrom(register, plain), (h, model) => {
@@ -92,7 +92,7 @@ describe('the search', () => {
     expect(Math.min(seen.linearizable, seen.violation)).toBeGreaterThan(200);
   });
 
-  it('the search accepts every generated history of a correct register', () => {
+  it('the linearizability check accepts random histories of a correct read/write register', () => {
     fc.assert(
       fc.property(soundHistory(60), (h) => {
         const found = search(register, h, 1e6);

@@ -152,7 +152,7 @@ describe('a cluster', () => {
   });
 
   it.each(['raft', 'pull-raft'])(
-    'a %s cluster keeps serving after a node loses its data folder, and --replace puts a new node in its place',
+    '`lockstep cluster --replace n2` brings in a new voting node after n2 loses its data folder (%s)',
     async (protocol) => {
       const folder = new Folder();
       const first = new Running('--data', folder.path, '--protocol', protocol);
@@ -191,7 +191,7 @@ describe('a cluster', () => {
     },
   );
 
-  it('invalid options or data folders are usage errors, and create no files', async () => {
+  it('`lockstep cluster` exits with a usage error if an option or the --data folder is invalid', async () => {
     const folder = new Folder();
     vi.stubEnv('TMPDIR', folder.path);
     const usage = async (...argv: readonly string[]): Promise<string> => {

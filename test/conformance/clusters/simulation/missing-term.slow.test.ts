@@ -23,7 +23,7 @@ async function seedThatLosesAnEntry(): Promise<number> {
   throw new Error('no seed has lost a committed entry');
 }
 
-it('a simulated run that loses a committed entry when followers omit the term from progress reports is safe once they send it', async () => {
+it('pull-raft survives a simulated run that would lose a committed entry if acknowledgements carried no term', async () => {
   const { violation, situations } = await simulate({ ...options, seed: await seedThatLosesAnEntry() });
   expect(violation).toBeUndefined();
   expect(situations.get('entries-from-follower')).toBeGreaterThan(0);

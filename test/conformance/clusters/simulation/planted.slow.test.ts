@@ -10,6 +10,6 @@ const PLANTED: readonly Planted[] = [
   ['a server with an old folder votes at once', /^(LogsAgree|Agreement|CommittedIsDurable)/, oldFoldersVote, 'multi-paxos', OLD_FOLDERS],
 ];
 
-it.each(PLANTED)('the simulator catches the planted bug "%s" with a failure that matches %s', async (...planted) => {
+it.each(PLANTED)('the fault simulator finds a bug that was planted in the server (bug: "%s", expected failure: %s)', async (...planted) => {
   expect(await search(...planted)).toContainEqual(expect.stringMatching(planted[1]));
 });

@@ -29,6 +29,6 @@ const PLANTED: readonly Planted[] = [
   ['an old acknowledgement is counted', /^CountedWasGiven/, countsOld('AppendEntriesResponse', 'term'), 'raft', ELECTIONS],
 ];
 
-it.each(PLANTED)('the simulator catches the planted bug "%s" with a failure that matches %s', async (...planted) => {
+it.each(PLANTED)('the fault simulator finds a bug that was planted in the server (bug: "%s", expected failure: %s)', async (...planted) => {
   expect(await search(...planted)).toContainEqual(expect.stringMatching(planted[1]));
 });

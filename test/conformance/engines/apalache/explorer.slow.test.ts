@@ -121,7 +121,7 @@ describe('a trace', () => {
     expect(await validate([{ x: 2 }, { x: 5 }, { x: 10 }])).toEqual({ kind: 'explained', transitions: [0, 1, 0] });
   });
 
-  it('trace validation backtracks to find matching transitions when only the last state of the trace is given', async () => {
+  it('validating a trace with Apalache finds the steps that lead to its last state if all earlier states are blank', async () => {
     expect(await validate([{}, {}, {}, { x: 23 }])).toEqual({ kind: 'explained', transitions: [0, 1, 1, 1] });
   });
 
@@ -130,7 +130,7 @@ describe('a trace', () => {
     expect(await validate([{ x: 3 }])).toEqual({ kind: 'unexplained', step: 0 });
   });
 
-  it('trace validation returns "unknown" if the SMT solver gives up or the limit on attempts is reached', async () => {
+  it('validating a trace with Apalache returns "unknown" if the SMT solver gives up', async () => {
     expect(await validate([{ x: 2 }, { x: 5 }, { x: 11 }, { x: 23 }, { x: 47 }, { x: 94 }])).toEqual({ kind: 'unknown', step: 5 });
     expect(await validate([{}, {}, {}, { x: 23 }], { attempts: 6 })).toMatchObject({ kind: 'unknown' });
   });

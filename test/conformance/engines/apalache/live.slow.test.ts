@@ -192,7 +192,7 @@ Next == UNCHANGED <<who, held, pair, seat, log>>
 `;
 
 describe('compacting', () => {
-  it("compacting a session on Apalache's server keeps the current state and drops the path to it", async (ctx) => {
+  it("the `compact` call of Apalache's server shortens a four-state trace to just its last state", async (ctx) => {
     await withExplorer(realApalache(ctx), {}, async (explorer) => {
       const session = await explorer.loadSpec({ sources: [TICK] });
       for (let i = 0; i < 4; i++) {

@@ -97,7 +97,7 @@ describe('a reported pass', () => {
     ],
     ['followed by an exception', { ...good.run, stdout: [...good.run.stdout, 'Exception in thread "main"'] }],
     ['twice', { ...good.run, stdout: [...good.run.stdout, ...good.run.stdout] }],
-  ])('Apalache output counts as an engine failure if it claims success %s', (_, run) => {
+  ])('Apalache output that claims success is rejected if it is inconsistent (it claims success %s)', (_, run) => {
     expect(kindOf(good.asked, run)).toBe('failure');
   });
 
@@ -125,7 +125,7 @@ describe('a violation', () => {
     ['with a trace of no state', withFile('{"vars":["floor"],"states":[]}')],
     ['with a trace that is not ITF', withFile('[1, 2, 3]')],
     ['with a wrong error count', replaced(bad.run, /^Found 1 error/, 'Found 2 error')],
-  ])('Apalache output counts as an engine failure if it reports a violation %s', (_, run) => {
+  ])('a violation that Apalache reports is rejected if its trace is missing or inconsistent (a violation %s)', (_, run) => {
     expect(kindOf(bad.asked, run)).toBe('failure');
   });
 

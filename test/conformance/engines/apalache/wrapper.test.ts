@@ -99,7 +99,7 @@ describe('running Apalache', () => {
     ['that ends in the middle', 'run.stdout.length = 40; run.exit = 0'],
     ['that is killed', 'process.kill(process.pid, "SIGKILL")'],
     ['that loses the trace', 'run.files = []'],
-  ])('a model check throws EngineFailure instead of giving a verdict for an Apalache process %s', async (_, change) => {
+  ])('a model check throws instead of giving a verdict if the Apalache process misbehaves (a process %s)', async (_, change) => {
     await expect(replaying('violation', change).check(LIFT, CASES.violation?.options)).rejects.toThrow(EngineFailure);
   });
 
@@ -125,7 +125,7 @@ describe('running Apalache', () => {
     await expect(replaying('ok').check(LIFT, { libraries: ['/no/such/folder'] })).rejects.toThrow('The library folder /no/such/folder');
   });
 
-  it('the Apalache driver runs Apalache with isolated settings in a scratch folder, then deletes the folder', async () => {
+  it('Apalache runs in a temporary folder that is deleted afterwards', async () => {
     const folder = temporaryFolder();
     const told = join(folder, 'told.json');
     const text = `require('node:fs').writeFileSync(${JSON.stringify(told)}, JSON.stringify({ args, cwd: process.cwd(), env: process.env,

@@ -47,7 +47,7 @@ Forward == \\A p \\in P : at'[p] >= at[p]`;
 
   const broken = (line: string): string => CFG.replace('INVARIANT Short', `INVARIANT ${line}`);
 
-  it.each(WAYS)('the built-in checker finds a violation at the same depth as a single-threaded search: %o', (way) => {
+  it.each(WAYS)('a parallel or disk-backed search finds a violation at the same depth as a single-threaded one (options %o)', (way) => {
     const m = loaded(VALUES, broken('Few'));
     const alone = checkModel(m.model);
     const result = m.run(way);
@@ -102,24 +102,21 @@ Forward == \\A p \\in P : at'[p] >= at[p]`;
     { verdict: 'deadlock', next: "x = 1 /\\ x' = 2", depth: 1 },
     { verdict: 'error', next: "x' = 3 + 1 \\div (2 - x)", depth: 2 },
     { verdict: 'safety', next: "x' = 3", depth: 2 },
-  ])(
-    'state counts and depth equal those of a single thread even if a worker thread does all the work (Next == $next)',
-    ({ verdict, next, depth }) => {
-      const body = `EXTENDS Naturals\nVARIABLE x\nInit == x \\in 1..2\nNext == ${next}\nStep == [][x = 2 => x' # 3]_x`;
-      const cfg = 'INIT Init\nNEXT Next\nPROPERTY Step';
-      const alone = checkModel(loaded(body, cfg).model);
-      expect([alone.verdict, alone.depth]).toEqual([verdict, depth]);
-      // Helpers load their own copy of the class, so only the first thread is held up.
-      vi.spyOn(WorkQueue.prototype, 'take').mockImplementation(function (this: WorkQueue) {
-        const never = new Int32Array(new SharedArrayBuffer(4));
-        for (let i = 0; i < 10_000 && !this.ended; i++) Atomics.wait(never, 0, 0, 1);
-        return undefined;
-      });
-      expect(counts(loaded(body, cfg).run({ workers: 2 }))).toEqual(counts(alone));
-    },
-  );
+  ])('a two-thread search still gives the right state counts if the main thread is stalled (Next == $next)', ({ verdict, next, depth }) => {
+    const body = `EXTENDS Naturals\nVARIABLE x\nInit == x \\in 1..2\nNext == ${next}\nStep == [][x = 2 => x' # 3]_x`;
+    const cfg = 'INIT Init\nNEXT Next\nPROPERTY Step';
+    const alone = checkModel(loaded(body, cfg).model);
+    expect([alone.verdict, alone.depth]).toEqual([verdict, depth]);
+    // Helpers load their own copy of the class, so only the first thread is held up.
+    vi.spyOn(WorkQueue.prototype, 'take').mockImplementation(function (this: WorkQueue) {
+      const never = new Int32Array(new SharedArrayBuffer(4));
+      for (let i = 0; i < 10_000 && !this.ended; i++) Atomics.wait(never, 0, 0, 1);
+      return undefined;
+    });
+    expect(counts(loaded(body, cfg).run({ workers: 2 }))).toEqual(counts(alone));
+  });
 
-  it('the main thread keeps waiting for a busy worker thread even if a second worker starts and finishes meanwhile', () => {
+  it('the main thread waits for all worker threads to finish, even if one joins and leaves during the wait', () => {
     const control = new Int32Array(new SharedArrayBuffer(CONTROL_BYTES));
     control[JOINED] = 1;
     vi.spyOn(Atomics, 'load').mockImplementationOnce((_, index) => {
@@ -142,7 +139,7 @@ Forward == \\A p \\in P : at'[p] >= at[p]`;
     expect(loaded(VALUES, CFG).run({ workers: 2, coverage: true }).coverage).toEqual(alone.coverage);
   });
 
-  it('two threads count as many states as one thread if a record variable gets different fields after 4,000 steps', () => {
+  it("a two-thread search gives the right state counts if a record's field names change after 4,000 steps", () => {
     const body = `EXTENDS Naturals
 VARIABLES n, f
 Init == n = 0 /\\ f = [a |-> 0, b |-> 0]

@@ -124,7 +124,7 @@ describe('a parallel simulation', () => {
     expect(simulate(body, CFG, { workers: 3 })).toEqual(one);
   });
 
-  it.each([41, 77, 60, 88])('a liveness counterexample is the same with one thread or five (target state %i)', (rare) => {
+  it.each([41, 77, 60, 88])('a simulation finds the same counterexample to <>[](n # %i) with one thread or five', (rare) => {
     const body = `EXTENDS Naturals, Sequences, TLC
 VARIABLES n, text
 vars == <<n, text>>
@@ -146,7 +146,7 @@ Slow == \\A i \\in 1..2000 : i % 7 # n + 10`;
     expect(simulate(body, cfg, { ...options, workers: 5 })).toEqual(one);
   });
 
-  it('a simulation does not repeat earlier PrintT output if a record variable gets different fields late in a random walk', () => {
+  it('a simulation that restarts internally to change its memory layout does not repeat its PrintT output', () => {
     const body = `EXTENDS Naturals, TLC
 VARIABLES n, f
 Init == n = 0 /\\ f = [a |-> 0, b |-> 0]
@@ -220,7 +220,7 @@ it('an exception thrown by the onProgress callback stops a simulation that runs 
   expect(distinct.at(-1)).toBeGreaterThan(100);
 });
 
-it('the memory layout of states describes the same function keys after it is serialized for another thread and read back', () => {
+it('the description of how states are laid out in memory survives being serialized for another thread', () => {
   const here = new Heap();
   const there = new Heap();
   there.str('first');

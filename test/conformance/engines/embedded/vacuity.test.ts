@@ -38,11 +38,11 @@ describe('vacuity warnings', () => {
     expect(warnings({ workers: 2, memory: 1 })).toEqual(['Never premise']);
   });
 
-  it('a premise that was true before a checkpoint gets no vacuity warning after resuming', () => {
+  it('a resumed search does not report P => Q as vacuously true if P held only before the checkpoint', () => {
     expect(warnings({ workers: 1, checkpoint: interrupted(), resume: true })).toEqual(['Never premise']);
   });
 
-  it('the vacuity check reports "undecided" after resuming from a checkpoint that holds no vacuity data', () => {
+  it('if a checkpoint does not record whether P ever held, the resumed search cannot say if P => Q is vacuously true', () => {
     const checkpoint = interrupted();
     const file = join(checkpoint, 'checkpoint.json');
     writeFileSync(file, JSON.stringify({ ...JSON.parse(readFileSync(file, 'utf8')), witnesses: undefined }));

@@ -14,7 +14,7 @@ describe('Apalache', () => {
     expect(await openEngine('apalache', nowhere())).toEqual({ why: expect.stringContaining('lockstep engines install apalache') });
   });
 
-  it('openEngine opens Apalache from PATH only if Java is available', async () => {
+  it('an Apalache in PATH is reported as unusable, with "it needs Java", if Java is missing', async () => {
     const folder = temporaryFolder();
     launcherThat(folder, "console.log('0.62.1')");
     expect(await openEngine('apalache', { ...nowhere(), PATH: folder })).toEqual({ why: expect.stringContaining('it needs Java') });

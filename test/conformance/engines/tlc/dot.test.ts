@@ -31,7 +31,7 @@ describe('a state graph', () => {
     expect(edges[0]).toEqual({ from: '4345235186478296148', to: '-1445478012547589398', action: 'Step(p1,1)' });
   });
 
-  it('the node labels of a state graph that TLC wrote as a dot file parse into 79 distinct states', async () => {
+  it('every node label in a Graphviz state graph written by TLC parses into a different TLA+ state', async () => {
     const { nodes } = await readDot(GRAPH);
     const heap = new Heap();
     const values = new Set([...nodes.values()].map(({ state }) => [...readState(heap, state, 'label').values()].join()));

@@ -249,7 +249,7 @@ describe('a simulation by release 1.7.4, which prints no statistics', () => {
       .replace(/@!@!@STARTMSG 2210[\s\S]*?ENDMSG 2210 @!@!@\n/, '')
       .split('\n');
 
-  it('a TLC 1.7.4 simulation passes and reports the requested number of behaviours', async () => {
+  it('the output of a successful TLC 1.7.4 simulation is parsed as a pass with its number of runs', async () => {
     expect(await answer('simulate', pinned)).toMatchObject({ verdict: 'ok', complete: false, runs: 5 });
   });
 

@@ -31,7 +31,7 @@ describe('an action', () => {
   });
 
   it.each(['', `<Action ${place}`, `<Step(LAMBDA x : x) ${place}`, `<Step({1, "a"}) ${place}`])(
-    "a state heading in TLC's trace gives no action if it has no name or unreadable parameters: %j",
+    'parsing a step label in a TLC trace returns undefined if the action is unnamed or its arguments are unreadable: %j',
     (heading) => {
       expect(readAction(new Heap(), heading)).toBeUndefined();
     },

@@ -25,7 +25,7 @@ it.for([
   ['a search with a constraint and fairness', 'CONSTRAINT Held', false, ['property Returns']],
   ['a simulation', '', true, ['property Held', 'property Returns']],
 ] as const)(
-  'a TLC result lists liveness properties as unchecked only under SYMMETRY, VIEW, CONSTRAINT or simulation (case: %s)',
+  'a liveness property is listed as unchecked only where TLC could miss a violation, as with SYMMETRY (case: %s)',
   ([, more, random, expected]) => {
     const config = { path: 'Token.cfg', text: `CONSTANT S = {a, b} ${ALL} ${more}` };
     const model = loadModel({ path: 'Token.tla', text }, config, () => undefined);
@@ -37,7 +37,7 @@ it.for([
   [ALL, undefined],
   [`${ALL} VIEW Held`, ['property Held', 'property Moves', 'property Returns']],
 ] as const)(
-  'if only the .cfg file can be read, a VIEW in it makes a TLC result list every PROPERTY as unchecked (configuration: %s)',
+  'if Lockstep cannot load the module, it lists every PROPERTY as unchecked after a TLC run with a VIEW (.cfg: %s)',
   ([config, expected]) => {
     expect(uncheckedByTlc(parseConfig({ path: 'Token.cfg', text: config }), undefined, false)?.unchecked).toEqual(expected);
   },

@@ -189,7 +189,7 @@ describe('an interrupted download', () => {
   }
   const ended = (): number => spawnSync(process.execPath, ['-e', '']).pid;
 
-  it('the installer resumes a partial download left by an exited process, not a download that another installer is still writing', async () => {
+  it('the installer does not take over a partial download that another running installer is still writing', async () => {
     serve(ranged(jar));
     partial(jar.subarray(0, 100), ended());
     partial(jar.subarray(0, 5000), ended());
@@ -255,7 +255,7 @@ describe('an installed tool', () => {
     expect(leftovers()).toEqual([]);
   });
 
-  it('concurrent installs leave one intact copy, even over a corrupt installation', async () => {
+  it('six concurrent installs of the same tool leave one intact copy', async () => {
     serve(ranged(jar));
     for (const damaged of [false, true]) {
       if (damaged) writeFileSync(join(target(), 'tool.jar'), 'damaged');
