@@ -58,7 +58,7 @@ const FEATURES = {
 };
 
 it.each(Object.entries(FEATURES))(
-  'each feature of protocol %s has a specification page, source file, binding and test under the same name',
+  'each feature of protocol %s has a FEATURE.md in spec/ and matching source, binding and test files',
   (protocol, features) => {
     const paths = features
       .map((feature) => `${protocol}/${feature}`)

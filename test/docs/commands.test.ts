@@ -56,7 +56,7 @@ describe('the commands of the documents', () => {
     expect(pageCommands(page).wrong).toEqual(['3: lockstep check A.tla: is in no block of its own']);
   });
 
-  it('the manual check reports a command that cannot be run and has no skip marker, and a marker that matches no command', () => {
+  it('a shell command in the manual is flagged if the tests cannot run it and the page gives no reason', () => {
     const page = '<!-- not run "java": needs Java -->\n```sh\nredis-cli get a\nlockstep check A.tla | tee log\n```\n';
     expect(pageCommands(page).wrong).toEqual([
       '3: no command has "java"',

@@ -39,7 +39,7 @@ it("the health checks in the deployment files use the server's HTTP port", () =>
   expect(readdirSync(folder)).toContain('lockstep-health@.timer');
 });
 
-it('the Kubernetes manifest for distributed TLC uses valid `check` options and the worker command that `check` prints', async () => {
+it('the Kubernetes manifest for distributed TLC passes only options that `lockstep check` accepts', async () => {
   const commandOf = (kind: string): readonly string[] =>
     parseAllDocuments(read('tlc.yaml'))
       .map((document) => document.toJS())

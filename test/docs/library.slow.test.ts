@@ -74,7 +74,7 @@ test('the three main code examples in docs/library.md stay within 15, 30 and 100
   expect(lines('raw-todo.ts')).toBeLessThan(100);
 });
 
-test('docs/library.md marks exactly four shell commands as tested by this file: three server starts and one log validation', () => {
+test('the shell commands that docs/library.md marks as tested here are three server starts and one log validation', () => {
   expect(page.commands.filter((command) => command.test === 'test/docs/library.slow.test.ts').map(({ line }) => line)).toEqual([
     'node --import tsx todo.ts a',
     'node --import tsx todo.ts d 127.0.0.1:7004',

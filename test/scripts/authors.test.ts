@@ -31,7 +31,7 @@ it('the script that compares our Paxos specification with the published original
 });
 
 it.each(Object.values(mappings))(
-  'the script that compares our specifications with the published originals writes one .cfg file per check of $module',
+  'preparing to compare a specification with its published original writes one .cfg file per check ($module)',
   (mapping) => {
     const out = folderWith({});
     prepare(mapping, join(folderWith({ [mapping.theirs]: '' }), `${mapping.theirs}.tla`), out);

@@ -38,7 +38,7 @@ it.each([
   expect(files.filter((file) => !read.includes(file))).toEqual([]);
 });
 
-it('if main.ts imports a name that is only re-exported, the build counts the defining module as loaded, not the re-exporting module', () => {
+it("the build's list of modules that a file loads skips modules that only re-export names", () => {
   const modules = new Map([
     ['a/main.ts', "import { type All, one as first } from './door.ts';\nimport type { Two } from './two.ts';\n"],
     ['a/door.ts', "export { one } from './deep/one.ts';\nexport { two } from './two.ts';\n"],
@@ -89,7 +89,7 @@ describe('a small package', () => {
     ['conformance/cli/run.ts', "export { Shared } from '../../src/deep/shared.ts';\n"],
   ]);
 
-  it('the bundle contains each module once, and preserves its import.meta.url', async () => {
+  it('three bundled entry points that import the same class share a single copy of it', async () => {
     const files = await bundle(place, readSources(place));
     write(join(place, 'dist'), files);
     const load = (name: string): Promise<Readonly<Record<string, unknown>>> => import(pathToFileURL(join(place, 'dist', name)).href);

@@ -15,11 +15,11 @@ it.each([
   `if (s.log.length > 20) return { state: s, send: [] }; ${ORIGINAL}`,
   ORIGINAL.replace('s.isFollower', 's.isFollower || s.log.length > 20'),
   ORIGINAL.replace('next(s)', 's.log.length > 20 ? undefined : next(s)'),
-])("`npm run guards` generates a new mutant for a condition that is added to an action's code: %s", (body) => {
+])("adding a guard to an action's code gives the mutation check one or more new mutants to try (code: %s)", (body) => {
   expect(idsIn(body).filter((id) => !idsIn(ORIGINAL).includes(id))).not.toEqual([]);
 });
 
-it('`npm run guards` does not mutate conditions in invariants.ts, or conditions that are listed as known exceptions', () => {
+it('the mutation check of guards skips mutants that are already listed as equivalent or surviving', () => {
   expect(idsIn(ORIGINAL, 'src/p/invariants.ts')).toEqual([]);
   const mutants = mutantsOf(ts, 'src/p/actions.ts', `function Append(s) { ${ORIGINAL} }`);
   const listed = guardsOf(mutants, {}).map((id) => ({ id, reason: 'Only a faulty server triggers it.' }));

@@ -49,7 +49,7 @@ describe('the list of checks', () => {
     expect(shards).toEqual(['--shard 1/4', '--shard 2/4', '--shard 3/4', '--shard 4/4']);
   });
 
-  it('nightly checks have unique names, each under a protocol that --protocol accepts', () => {
+  it('the nightly run lists no check twice', () => {
     expect(new Set(checks.map(({ part, name }) => `${part} ${name}`)).size).toBe(checks.length);
     expect(checks.filter((check) => !folders.includes(protocolOf(check)))).toEqual([]);
   });

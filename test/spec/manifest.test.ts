@@ -50,7 +50,7 @@ describe.each(folders)('spec/%s', (folder) => {
     expect([found.unusable, found.foreign, found.models.filter(({ isStated }) => !isStated)]).toEqual([[], [], []]);
   });
 
-  it('every .cfg file is in a models/ or bugs/ folder, unless it is named after its module', () => {
+  it('a .cfg file that is not named after its module is in models/ if it should pass, and in bugs/ otherwise', () => {
     for (const { module, config, result } of models) {
       if (config !== `${module}.cfg`) expect(config).toMatch(result === 'ok' ? /^models\// : /^bugs\//);
     }

@@ -11,7 +11,7 @@ describe('the proofs', () => {
     for (const [name, text] of modules) expect(/\b(OMITTED|AXIOM)\b/.test(text), name).toBe(false);
   });
 
-  it('every TLA+ lemma that the proofs can use is in a module that the TLAPS prover checks, except those in SetFacts.tla', () => {
+  it('every proof module that states a lemma is on the list that TLAPS checks, except SetFacts.tla', () => {
     const withLemmas = [...modules].filter(([, text]) => /\b(LEMMA|THEOREM|COROLLARY|PROPOSITION)\b/.test(text)).map(([name]) => name);
     expect(withLemmas.toSorted()).toEqual([...proofs.keys(), 'SetFacts'].toSorted());
   });
@@ -46,7 +46,10 @@ describe('the verdict on a run of tlapm', () => {
     ['a removed guard passes if a step is unproved', 'unproved', 10, FAILED, true],
     ['a removed guard fails if the lemma is still proved', 'unproved', 0, PROVED, false],
     ['a removed guard fails if it causes a syntax error', 'unproved', 3, 'tlapm ending abnormally', false],
-  ] as const)('when `npm run proofs` judges the exit code and output of the TLAPS prover, %s', (_, expected, exitCode, output, passes) => {
-    expect(summaryIfExpected(expected, exitCode, output) !== undefined).toBe(passes);
-  });
+  ] as const)(
+    'a TLAPS run passes only if it proves every step, or fails a step after a guard is deliberately removed (%s)',
+    (_, expected, exitCode, output, passes) => {
+      expect(summaryIfExpected(expected, exitCode, output) !== undefined).toBe(passes);
+    },
+  );
 });

@@ -87,7 +87,7 @@ describe('links to lines', () => {
   const files: Readonly<Record<string, string>> = { 'A.tla': tla, '../a.ts': ts };
   const broken = (readme: string): readonly string[] => relink(readme, (path) => files[path]).broken;
 
-  it('the README link checker finds the line number of a quoted piece of code within the definition that the link names', () => {
+  it("given a definition's name and a code snippet, the link checker returns the snippet's line in that definition", () => {
     expect(lineOf('A.tla', tla, 'Vote', 'a[i] = 1')).toBe(4);
     expect(lineOf('A.tla', tla, 'Vote', 'c')).toBe(5);
     expect(lineOf('A.tla', tla, 'Next', 'c')).toBe(8);

@@ -76,7 +76,7 @@ describe('a preview image', () => {
     expect(png.length).toBeLessThan(30_000);
   });
 
-  it("a page's og:image URL is relative unless the explorer's public URL is configured", async () => {
+  it("a bug page links to its preview image by a relative URL if the site's public URL is not configured", async () => {
     vi.stubEnv('LOCKSTEP_EXPLORER', '');
     await folder.run(['explore', '--out', 'plain']);
     expect(folder.read(`plain/${pageFileOf(xraft33)}`)).toContain(`"og:image" content="./${previewFileOf(xraft33)}"`);

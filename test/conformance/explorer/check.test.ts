@@ -95,14 +95,11 @@ describe('the playground', () => {
     ['with checksums', STALE],
     ['without checksums', STALE.replace(/ \(chksum.*/, '')],
     ['of a fair algorithm', translated(algorithm(2, 'fair ')).replace('while x < 2', 'while x < 4')],
-  ])(
-    'if a PlusCal algorithm was edited after its translation, the playground can check the edited algorithm (a translation %s)',
-    (_, module) => {
-      const { verdict, withoutTranslation = '' } = checked(module, FULL);
-      const again = checked(withoutTranslation, FULL);
-      expect([verdict, again.verdict, again.withoutTranslation]).toEqual(['ok', 'safety', undefined]);
-    },
-  );
+  ])('the playground offers to recheck a PlusCal module without its outdated TLA+ translation (a translation %s)', (_, module) => {
+    const { verdict, withoutTranslation = '' } = checked(module, FULL);
+    const again = checked(withoutTranslation, FULL);
+    expect([verdict, again.verdict, again.withoutTranslation]).toEqual(['ok', 'safety', undefined]);
+  });
 
   it('an up-to-date PlusCal translation is not reported as stale', () => {
     expect(checked(windows(translated(algorithm(2))), FULL)).toMatchObject({ translated: undefined, withoutTranslation: undefined });
@@ -114,7 +111,7 @@ describe('the playground', () => {
     expect(checked(older, FULL).withoutTranslation).toBeUndefined();
   });
 
-  it("if a PlusCal algorithm's configuration already has INIT and NEXT, the playground adds only the constant defaultInitValue", () => {
+  it('the playground adds no SPECIFICATION to a PlusCal configuration that already has INIT and NEXT', () => {
     const { verdict, translated } = checked(algorithm(2), 'INIT Init\nNEXT Next');
     expect([verdict, translated?.settings]).toEqual(['ok', ['CONSTANT defaultInitValue = defaultInitValue']]);
   });
@@ -126,7 +123,7 @@ describe('the playground', () => {
   it.each([
     ['x := x + 1', 'x := x + z'],
     ['end while', 'end if'],
-  ])('the playground reports a PlusCal error at its line in the algorithm: %s changed to %s', (right, wrong) => {
+  ])('if "%s" in a PlusCal algorithm is mistyped as "%s", the playground\'s error points at that line', (right, wrong) => {
     expect(checked(algorithm(2).replace(right, wrong), '').error).toMatch(/^T\.tla:6:\d+: .*\n6 \| {3}a: while/);
   });
 

@@ -85,7 +85,7 @@ describe('the guards of the code', () => {
 });
 
 describe('the binding of each protocol', () => {
-  it('every protocol whose code matches its specification step for step has a list of mutants for the explorer to offer', () => {
+  it('the explorer has a list of mutants for every binding, except bindings that only check refinement', () => {
     const names = bindings.filter((b) => b.relation !== 'refines').map(titleOf);
     expect(catalogues.map((c) => c.protocol)).toEqual(names);
   });

@@ -140,7 +140,7 @@ it('a log of over 1,000 lines can be navigated to its last line', async (ctx) =>
 describe('Share', () => {
   const clipboard = (page: Page): Promise<string> => page.evaluate('navigator.clipboard.readText()');
 
-  it('Share copies a self-contained link to the hosted explorer, and never a localhost link', async (ctx) => {
+  it('the Share button copies a link only if the explorer has a public URL that is not localhost', async (ctx) => {
     const page = await explorer.open(ctx, undefined, { permissions: ['clipboard-read', 'clipboard-write'] });
     await page.locator('.step').click();
     await position(page).toBe('1 of 1');

@@ -84,7 +84,7 @@ it.each(['CHECK_DEADLOCK FALSE', 'CONSTRAINT Small'])(
   },
 );
 
-it('the explorer marks what failed at the end of a counterexample: the liveness property, or the variable behind a deadlock', async () => {
+it('at the end of a liveness counterexample, the explorer marks the liveness property as violated', async () => {
   const live = await counterexample('SPECIFICATION Spec PROPERTY Back');
   expect((await live.session.view(live.path)).kept).toEqual([{ name: 'Back', holds: false }]);
   const stuck = await counterexample('INIT Init NEXT Up');
@@ -100,7 +100,7 @@ it('the explorer shows no loop for a counterexample whose states repeat only und
   expect((await session.view(path)).failure).toBeUndefined();
 });
 
-it('the explorer shows no liveness failure if a URL claims a loop but its path repeats no state', async () => {
+it('the explorer shows no liveness violation for a link whose supposed loop does not return to an earlier state', async () => {
   const { subject, path } = await counterexample('SPECIFICATION Spec PROPERTY Back');
   if (subject.kind !== 'spec') throw new Error('The link has no specification');
   const session = await (await library).open({ ...subject, cycle: { property: 'Back', path, steps: 2 } });

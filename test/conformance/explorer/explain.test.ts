@@ -65,13 +65,13 @@ describe('the explanation of a violation', () => {
     expect(failure.variables).toEqual(['pc']);
   });
 
-  it('if a \\A invariant fails for a long record, the explanation shows the record in its caption and keeps its headline short', () => {
+  it("a long record that violates an invariant is left out of the explorer's headline and shown in a caption", () => {
     const { sentence, excerpt } = explained('P == \\A m \\in {[to |-> 1, text |-> "too long for a headline by far"]} : x < m.to');
     expect(sentence).toBe('P is violated: x is 1, so x < m.to is false');
     expect(excerpt?.caption).toContain('too long for a headline by far');
   });
 
-  it('the explanation uses the replacement of a definition that the configuration overrides', () => {
+  it('if the .cfg file overrides a definition with Old <- New, the explanation of a violation quotes the body of New', () => {
     const failure = explained('Old == Len(log) < 1\nNew == x < 1\nP == Old', 'INVARIANT P CONSTANT Old <- New');
     expect(failure.sentence).toBe('P is violated: x is 1, so x < 1 is false');
   });

@@ -198,7 +198,7 @@ describe('a failure of a built-in protocol', () => {
     ]);
   });
 
-  it("the diagram of a violation shows the state that the property is about, such as each server's lease for a lease invariant", async () => {
+  it("when a lease invariant is violated, the explorer's diagram shows each server's lease", async () => {
     expect((await lastOf('raft/lease lease_LeaseIsAlone_bug'))?.scene?.servers.map(({ lease }) => lease)).toEqual([1, 0, 0]);
     expect((await lastOf('pull-raft CutCommitPoint_bug'))?.scene?.servers.at(-1)).toMatchObject({ name: 's4', voters: ['s1', 's2', 's3'] });
     expect((await lastOf('raft NextIndexAboveMatchIndex_bug'))?.failure?.pointers).toEqual([
@@ -218,7 +218,7 @@ describe('a failure of a built-in protocol', () => {
     expect((await lastOf('paxos LearnedIsChosen_bug'))?.scene?.decided?.entries).toEqual([]);
   });
 
-  it('a violated property without a custom explanation is described by its TLA+ comment and source', async () => {
+  it('by default, the explorer describes a violated property with the words of its TLA+ comment', async () => {
     const { failure } = (await follow('paxos SameChoice_bug', '1.0.0.1.0.1.0.0.0.2.0')).at(-1) ?? {};
     expect(failure?.sentence).toMatch(/^p1 broke the rule that the discarded messages do not change which values are chosen/);
     expect(failure?.excerpt?.path).toMatch(/UnrolledDuel.tla$/);

@@ -28,7 +28,7 @@ async function opened(address: string): Promise<View> {
 const HOSTED = 'https://example.org/explorer/';
 const CHECK = ['check', 'spec/Counter.tla', '--constant', 'Limit=12', '--invariant', 'Small', '--json'];
 
-it("a counterexample's link includes the command-line overrides and opens the violating state", async () => {
+it('the explorer command that `lockstep check` prints for a violation repeats the --invariant and --constant options', async () => {
   const spec = project.read('spec/Counter.tla').replace(/\n=+\s*$/, '\nSmall == count < 8\n====\n');
   project.write({ 'spec/Counter.tla': spec });
   const command = JSON.parse((await project.run(CHECK)).out).explorer;

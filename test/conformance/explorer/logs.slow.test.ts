@@ -90,7 +90,7 @@ describe('logs with more lines than the page keeps', async () => {
   const limited = (files: readonly TextFile[]) =>
     behaviourOf(files, { spec, config, read: readerOf(texts, librariesOf(texts, path)) }, () => {}, 10);
 
-  it('a long log cut at the display limit says that more lines follow', async () => {
+  it('if the explorer shows only the first 10 lines of a log, it says how many more lines follow', async () => {
     const { events, summary, end } = limited(await logsOf('raft'));
     expect(events).toHaveLength(10);
     expect(summary).toMatch(/explains all [\d,]+ lines.* shows only the first 10 lines/);

@@ -111,7 +111,7 @@ describe('the logs', () => {
       logs.map((log) => [...log.children].map((entry) => `${entry.style.gridColumnStart}: ${entry.textContent}`)),
     );
 
-  it('log entries with the same index line up, even after a snapshot', async (ctx) => {
+  it('the diagram shows log entry 2 in the same column for two servers, even if one has compacted entry 1', async (ctx) => {
     const page = await explorer.open(ctx, '#raft/snapshots');
     await page.keyboard.press('/');
     await page.getByRole('textbox').fill('snapshot[s1].lastIncludedIndex = 1 /\\ Len(log[s1]) = 1 /\\ Len(log[s2]) = 2');
@@ -123,7 +123,7 @@ describe('the logs', () => {
     expect(first?.[1]?.replace(/^2: .*term /, '')).toBe(second?.[1]?.replace(/^2: .*term /, ''));
   });
 
-  it('no guard is marked as failing for a step that was taken', async (ctx) => {
+  it("after an enabled step is taken, the explorer's source listing marks none of its guards as false", async (ctx) => {
     const taken = await explorer.open(ctx, `#raft/replication?path=${ELECTION}`);
     await taken.locator('.listing [data-guard=holds]').first().waitFor();
     expect(await taken.locator('.listing [data-guard=fails]').count()).toBe(0);
@@ -157,7 +157,7 @@ describe('a failure', () => {
     expect(await page.locator('.server[data-role=rival] h3').allTextContents()).toEqual(['s1 ★ Leader', 's2 ★ Leader']);
   });
 
-  it("a link to an earlier version of the Figure 8 guided tour still opens its violation, without the tour's captions", async (ctx) => {
+  it("an outdated link to the guided tour of Raft's Figure 8 still opens the violating state", async (ctx) => {
     const steps = '0.0.0.0.0.3.1.3.4.5.6.5.4.0.0.1.3.6.7.6.0.0.9.10.11.9.11.1.7.8.9.14.16';
     const page = await explorer.open(ctx, `#raft/Figure8_bug/R16?path=${steps}&story=figure-8`);
     expect(await page.locator('.failure h2').textContent()).toBe(
@@ -188,7 +188,7 @@ describe('a message in flight', () => {
 });
 
 describe('a search', () => {
-  it('search finds a violated invariant, and reports an invalid expression', async (ctx) => {
+  it("the explorer's search dialog finds a path to a state that violates an invariant", async (ctx) => {
     const page = await explorer.open(ctx);
     await page.keyboard.press('/');
     await page.getByRole('textbox').fill('x = unknown');
@@ -272,7 +272,7 @@ describe('dropped files', () => {
     await expect.poll(() => page.getByRole('alert').textContent()).toMatch(/broken\.itf\.json.*ends/);
   });
 
-  it('the "See it" command printed by check opens the counterexample', async (ctx) => {
+  it('the `lockstep explore` command that a failed check prints opens the counterexample in the browser', async (ctx) => {
     const { out } = await folder.run(['check', 'Tick.tla']);
     const [, words = ''] = /^See it: lockstep explore (.*) --open$/m.exec(out) ?? [];
     const shown = new Explorer(folder.path, ...words.split(' '));

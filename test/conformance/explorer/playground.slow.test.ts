@@ -100,7 +100,7 @@ it('the playground warns if localStorage is full or blocked, and still keeps the
   }
 });
 
-it("the playground's Share button rejects an oversized module, and its Stop button ends a stuck check", async (ctx) => {
+it("the playground's Share button says that a module is too large for a link if it exceeds the size limit", async (ctx) => {
   const page = await explorer.open(ctx, '#check');
   const noise = Array.from({ length: 1000 }, (_, n) => createHash('sha512').update(String(n)).digest('base64')).join('');
   const module = `---- MODULE Slow ----\nEXTENDS Naturals\nASSUME \\A a, b, c \\in 1..100000 : a + b # c - 200000\n====\n${noise}`;

@@ -39,7 +39,7 @@ async function shows(page: Page, headline: RegExp): Promise<void> {
   await expect.poll(() => page.locator('.failure').allTextContents()).toEqual([expect.stringMatching(headline)]);
 }
 
-it('a link printed by review opens the explorer with a headline that describes the difference', async (ctx) => {
+it('a link printed by `lockstep review` opens a page that names the step on which code and specification disagree', async (ctx) => {
   const [command = ''] = await linksAfter([['src/counter.ts', '> limit', '>= limit']]);
   // A shell splits the command, so that its quotes are tested too.
   const words = execFileSync('sh', ['-c', `printf '%s\\n' ${command}`], { encoding: 'utf8' }).split('\n');

@@ -40,7 +40,7 @@ describe('stories', () => {
   });
 
   it.each(library.stories.map((s) => [s.id, s] as const))(
-    'the guided tour "%s" ends in the failure that it illustrates, and its captions match its states',
+    'the last step of the guided tour "%s" shows the failure that the tour is about',
     async (id, { subject, path, texts }) => {
       const session = await library.open(subject);
       const views = await Promise.all([...path.steps, 0].map((_, n) => session.view({ ...path, steps: path.steps.slice(0, n) })));
@@ -91,7 +91,7 @@ describe('stories', () => {
     },
   );
 
-  it('the running-cluster demo ends with two entries committed on all three servers', async () => {
+  it("the explorer's demo of a working cluster ends with two entries committed on all three servers", async () => {
     const { subject, path } = library.running;
     const last = await (await library.open(subject)).view(path);
     expect(last.scene?.servers.map(({ log, commitIndex }) => [log.map(({ term }) => term), commitIndex])).toEqual(
@@ -119,7 +119,7 @@ describe('stories', () => {
     ]);
   });
 
-  it("the guided tour of Raft's Figure 8 explains the commit that the buggy code makes and the specification forbids", async () => {
+  it("the guided tour of Raft's Figure 8 points out the step where the buggy code commits an entry of an old term", async () => {
     const story = library.stories.find((s) => s.id === 'figure-8');
     if (story === undefined) return expect.unreachable();
     const session = await library.open(story.subject);

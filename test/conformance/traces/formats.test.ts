@@ -18,7 +18,7 @@ const LASSO = [
 
 describe('TLC, as TLA+ text', () => {
   test.each(['lasso.txt', 'lasso-tool.txt', 'lasso.tla'])(
-    'the looping counterexample in the file %s is read with an extra step that closes the loop',
+    'parsing the liveness counterexample in %s includes the final step back to the start of its loop',
     (name) => {
       expect(text(name)).toEqual(LASSO);
     },
@@ -82,7 +82,7 @@ describe('TLC, as TLA+ text', () => {
     return `TLC2 Version ${banner}\n${printed.join('')}Finished in 1s\n`;
   };
 
-  test("the trace parser recovers the second-to-last state when TLC's -difftrace prints it as changes from two states earlier", () => {
+  test("the trace parser reads TLC's -difftrace output correctly even if a state is printed as a diff from two states earlier", () => {
     const states = statesOf(changes('2026.04', 'x=0 y=0 z=0', 'x=1 z=1', 'x=1 y=1', 'x=2 y=1 z=0'));
     expect(states[2]).toBe('Step() x = 1 y = 1 z = 0');
   });
@@ -165,7 +165,7 @@ describe('TLC, as JSON', () => {
     ['[[1],[2],[2]]', ['<<{1}, {2}, {2}>>'], ['{{1}, {2}}']],
     ['["a","b"]', ['{a, b}', '{a, "b"}', '<<"a", b>>'], ['{a, "a"}', '<<b, a>>']],
     ['true', ['TRUE'], ['FALSE', '"true"']],
-  ])('in a JSON trace, the value %s can stand for the TLA+ values %j, but not for %j', (json, could, couldNot) => {
+  ])('the JSON value %s in a trace matches each of the TLA+ values %j and none of %j', (json, could, couldNot) => {
     const heap = new Heap();
     const { states, notation } = only(`{"x":${json}}\n{"x":0}\n`, heap);
     const fits = (x: string): boolean => {

@@ -77,12 +77,12 @@ describe.each(Object.entries(PROTOCOLS))('%s', (protocol, { module, model, decid
     expect(decisions).toEqual(Array(3).fill(expect.stringMatching(/\bv\d|term \|-> \d/)));
   });
 
-  test('every saved counterexample of a deliberately buggy specification is listed as a case of this test file', () => {
+  test("every saved counterexample in a protocol's broken/ folder has a replay test", () => {
     expect(readdirSync(`${TRACES}/${protocol}/broken`).sort()).toEqual(broken.map(([file]) => file));
   });
 
   test.each(broken)(
-    'replaying %s, a counterexample of a deliberately buggy specification, on the real implementation is refused at state %i, step %s',
+    'the correct code refuses to follow the counterexample %s of a buggy specification (at state %i, step %s)',
     async (file, stateNumber, step, specGuard, codeGuard) => {
       const config = `spec/${protocol}/${module}_${/-(\w+)/.exec(file)?.[1]}_bug.cfg`;
       const refusal = await expectRefusal(protocol, `${TRACES}/${protocol}/broken/${file}`, { config });

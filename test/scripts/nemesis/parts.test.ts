@@ -36,7 +36,7 @@ describe('responseOf', () => {
     expect(responseOf(set, error('ERR'))).toEqual({ type: 'error', message: 'why' });
   });
 
-  it('the fault tester reads a Redis reply by its command: nil means "not set" after SET NX and "no value" after GET', () => {
+  it('the fault tester interprets a nil Redis reply as "not written" after SET NX and as "no value" after GET', () => {
     const nothing = { type: 'nothing' } as const;
     expect(responseOf(set, nothing)).toEqual({ type: 'done', changed: false });
     expect(responseOf({ type: 'get', key: 'k' }, nothing)).toEqual({ type: 'value', value: null });
@@ -87,7 +87,7 @@ describe('a link between two servers', () => {
     expect(await answer).toMatchObject({ text: 'OK' });
   });
 
-  it('a request held up by a simulated partition gets no reply if the fault tester drops the buffered data when it heals the partition', async () => {
+  it('a request sent over a blocked proxy link gets no reply if the link discards its buffered data on reopening', async () => {
     const { links, ask } = await connected();
     links.set(() => 'shut');
     const answer = ask();

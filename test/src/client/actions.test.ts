@@ -39,7 +39,7 @@ describe('a client', () => {
     expect(Register(c, 'c1', { ...fresh, next: 3 })).toBeUndefined();
   });
 
-  it('a command carries the session, a new serial number and the lowest unanswered serial number', () => {
+  it('a client sends each command with its session id, a new serial number and its oldest unanswered serial number', () => {
     expect(SendCommand(c, 'c1', fresh, op(1))).toBeUndefined();
     expect(SendCommand(c, 'c1', waiting(), op(1))).toEqual({ state: waiting(1), send: [commandRequest('c1', 1, 1, 1, op(1))] });
     expect(SendCommand(c, 'c1', waiting(1), op(2))).toEqual({ state: waiting(1, 2), send: [commandRequest('c1', 1, 2, 1, op(2))] });
@@ -136,7 +136,7 @@ describe('a leader', () => {
     ['committed but not applied', cluster(log, { s1: 1 })],
     ['in its session table', cluster(log, { s1: 2 })],
     ['executed and forgotten', cluster([...log, entry(2, 2)], { s1: 3 })],
-  ])('a leader that filters duplicates does not append a retried command that is already %s', (_, s) => {
+  ])('a leader does not append a retried command a second time if the command is already %s', (_, s) => {
     expect(AppendEntry(c, s, request(1), 0)).toBeUndefined();
     const notToRefuse = { ...c, refuses: false, bounds: { ...c.bounds, maxLog: 9 } };
     expect(AppendEntry(notToRefuse, s, request(1), 0)).toBeDefined();
@@ -212,7 +212,7 @@ describe('the log and its servers', () => {
     expect(RestartServer(config({ crashable: ['s1', 's2'] }), s, 's1')).toBeUndefined();
   });
 
-  it('the client-session model treats the cluster as one process, which loses no state when it restarts', () => {
+  it('in the client-session model, restarting the whole cluster leaves its state unchanged', () => {
     const s = cluster([registered], { s1: 1 });
     expect(protocol.restart(c, 'cluster', protocol.durable(s))).toEqual(s);
   });

@@ -17,7 +17,7 @@ describe('ClientSessions.tla and src/client', () => {
     expect([...next].sort((a, b) => position(a) - position(b))).toEqual(next);
   });
 
-  it('each action in the code takes the same parameters as in the TLA+ specification, plus the message that it receives', () => {
+  it('each client-session action has the same parameter names in code and TLA+, apart from the received message', () => {
     const c = config({ clients: ['c1'], reads: { c1: [2] }, forgetful: ['c1'] });
     const sent = run(c, { type: 'Register' }, { type: 'AppendEntry' }, { type: 'Commit' }, { type: 'Apply', s: 's1' }).network;
     const messages: typeof sent = [

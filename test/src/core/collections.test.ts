@@ -59,7 +59,7 @@ describe('functions as records', () => {
     expect(() => at({ a: 1 }, 'b')).toThrow('no entry for b');
   });
 
-  it('same(before, after) returns `before` if all fields are identical, and `after` otherwise', () => {
+  it('same(before, after) returns the object `before` if the two are shallowly equal, and `after` otherwise', () => {
     const before: Readonly<Record<string, unknown>> = deepFreeze({ a: 1, b: none() });
     expect(same(before, { a: 1, b: none() })).toBe(before);
     for (const after of [{ a: 2, b: none() }, { a: 1 }, { a: 1, b: none(), c: 1 }, { a: 1, b: [] }])

@@ -32,7 +32,7 @@ describe('an object', () => {
     expect(omittable('votedFor', vote)(Object.defineProperty({}, 'term', { get: run, enumerable: true }))).toBeUndefined();
   });
 
-  it('the object validator accepts a missing field only if it is declared `omittable`', () => {
+  it('the object validator accepts an object without an optional field, but not without a required field', () => {
     const stored = omittable('votedFor', vote);
     expect(stored({ term: 1 })).toStrictEqual({ term: 1, votedFor: undefined });
     expect(stored({ term: 1, votedFor: 's1' })).toStrictEqual({ term: 1, votedFor: 's1' });
@@ -40,7 +40,7 @@ describe('an object', () => {
       expect(stored(x)).toBeUndefined();
   });
 
-  it('a plain object from another realm is accepted, but a class instance is rejected', () => {
+  it('the object validator accepts a plain object that was created in another Node vm context', () => {
     expect(vote(runInNewContext('({ term: 1, votedFor: "s1" })'))).toStrictEqual({ term: 1, votedFor: 's1' });
     expect(vote(Object.assign(new Date(0), { term: 1, votedFor: 's1' }))).toBeUndefined();
   });

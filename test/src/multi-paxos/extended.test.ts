@@ -101,13 +101,16 @@ describe('retained slots', () => {
   it.each([
     [3, 0],
     [2, 1],
-  ])('a leader that still has %i of the 3 slots that a follower lacks sends %i snapshots to catch it up', (maxRetained, snapshots) => {
-    const cluster = new Cluster({ maxRetained });
-    cluster.commitWithoutC('x', 'y', 'z');
-    cluster.handle('a', { type: 'TakeSnapshot' });
-    cluster.beat();
-    cluster.beat();
-    expect(cluster.state('c').commit).toBe(3);
-    expect(cluster.sent('Snapshot')).toHaveLength(snapshots);
-  });
+  ])(
+    'a leader sends a snapshot only if it has discarded a slot that a follower lacks (%i of 3 slots kept, %i sent)',
+    (maxRetained, snapshots) => {
+      const cluster = new Cluster({ maxRetained });
+      cluster.commitWithoutC('x', 'y', 'z');
+      cluster.handle('a', { type: 'TakeSnapshot' });
+      cluster.beat();
+      cluster.beat();
+      expect(cluster.state('c').commit).toBe(3);
+      expect(cluster.sent('Snapshot')).toHaveLength(snapshots);
+    },
+  );
 });

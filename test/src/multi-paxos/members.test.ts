@@ -58,7 +58,7 @@ describe('ballots', () => {
     expect(owners.size).toBe(30);
   });
 
-  it("a leader refuses to add a server whose name hashes to the same ballot numbers as another server's name", () => {
+  it('a leader refuses to add a server that would use the same ballot numbers as another server', () => {
     const place = PlaceOf(config, 'n4');
     const double = Array.from({ length: 1000 }, (_, n) => `m${n}`).find((name) => PlaceOf(config, name) === place) ?? '';
     const c = { ...config, replicas: [double, ...NAMES] };
@@ -107,7 +107,7 @@ describe('a server', () => {
     expect([promises(learning.commit + 1), promises(learning.commit + 2)]).toEqual([false, true]);
   });
 
-  it('a non-voting replica raises its own ballot when a voter sends it a prepare request with an outdated ballot', () => {
+  it('a learner that receives a prepare request with an outdated ballot moves to a higher ballot', () => {
     const learning = { ...changedBy(leader(), { type: 'AddLearner', j: 'n4' }), phase: 'idle', maxBal: 100 } as const;
     const told = (i: string, from: string): number | undefined => {
       const bal = Array.from({ length: 99 }, (_, n) => n + 1).findLast((b) => Owner(config, b) === from) ?? 0;

@@ -75,7 +75,7 @@ describe('learning (section 2.3)', () => {
     expect(replies.map((m) => ('missing' in m ? m.missing : -1))).toEqual([0, 2]);
   });
 
-  it('a leader resends a follower’s missing slots in batches, with its own ballot', () => {
+  it("a follower that missed three slots receives them from the new leader, under the new leader's ballot", () => {
     const play = new Play();
     play.elect('r1', 'r2');
     for (const v of ['x', 'y', 'z']) play.propose('r1', v, 'r2');
@@ -140,19 +140,19 @@ describe('ballots (section 2.5)', () => {
 describe('messages that no correct replica sends', () => {
   const s = protocol.init(cluster, 'r1');
 
-  it('an accept request is refused if its slot would leave a gap large enough to exhaust memory', () => {
+  it('a replica refuses an accept request for a slot that is too far beyond the end of its log', () => {
     const m = { type: '2a', to: 'r1', bal: 2, slot: MAX_GAP + 1, val: { type: 'noop' } } as const;
     expect(protocol.step(cluster, 'r1', s, { type: 'Phase2b', m })).toBeUndefined();
     expect(protocol.step(cluster, 'r1', s, { type: 'Phase2b', m: { ...m, slot: 3 } })?.state.votes).toHaveLength(3);
   });
 
-  it("a proposal for a very high slot number is accepted if the slot directly follows the replica's snapshot", () => {
+  it('a replica whose snapshot ends at a very high slot accepts a proposal for the next slot', () => {
     const late = { ...s, commit: 2 * MAX_GAP, snapshot: { slot: 2 * MAX_GAP, machine: [] } };
     const m = { type: '2a', to: 'r1', bal: 2, slot: 2 * MAX_GAP + 1, val: { type: 'noop' } } as const;
     expect(protocol.step(cluster, 'r1', late, { type: 'Phase2b', m })?.state.votes).toHaveLength(1);
   });
 
-  it('a replica that asked for promises from slot 1 on ignores a promise that starts at slot 2', () => {
+  it('a replica whose prepare request covers all slots ignores a promise that leaves out slot 1', () => {
     const prepares = protocol.step(cluster, 'r1', s, { type: 'Phase1a' })?.state ?? s;
     const m = { type: '1b', to: 'r1', from: 'r2', bal: 1, first: 2, votes: [] } as const;
     expect(protocol.step(cluster, 'r1', prepares, { type: 'ReceivePromise', m })).toBeUndefined();

@@ -47,7 +47,7 @@ describe.each(catalogues.map((c) => [c.protocol, c] as const))('the mutants of %
     expect(catalogue.mutants.some((m) => m.control === true)).toBe(true);
   });
 
-  it("each protocol's mutant catalogue defines every model on which its mutants are to be checked", () => {
+  it("every model that a mutant refers to by name is in its protocol's list of models", () => {
     // The small model of Paxos is itself a default.
     expect(catalogue.models.map((m) => m.size)).toContain('default');
     expect(catalogue.models.filter((m) => m.size === 'small' || (m.name === 'small' && m.size === 'default'))).not.toEqual([]);
@@ -142,7 +142,7 @@ describe('the models of a mutant', () => {
     ['its own model first, even if that model is large', { model: 'large' }, ['large', 'small', 'default']],
     ['only its own model if it is a control', { model: 'large', control: true } as const, ['large']],
     ['the standard models if it is a control without a model', { control: true } as const, usual],
-  ])("a mutant's own settings decide on which models it is checked, and in which order (%s)", (_, changes, models) => {
+  ])('a mutant is checked first on the model that it names, or else on the standard models (%s)', (_, changes, models) => {
     expect(modelsFor({ ...planted, ...changes }, usual)).toEqual(models);
   });
 });

@@ -40,7 +40,7 @@ describe('an edit', () => {
     ['replaces a condition', { file, in: 'Vote', guard: 'has(', condition: 'x' }, "m.granted &&\n    has(s.votes, ')')", 'x'],
     ['ignores formatting', { file, in: 'Vote', find: '{ votes: 1 }', replace: '$&' }, '{\n    votes: 1,\n  }', '$&'],
     ['finds a function declared with const', { file, in: 'Other', find: '1', replace: '2' }, '{ votes: 1 }', '{ votes: 2 }'],
-  ])('applying a mutant changes only the targeted source text (the edit %s)', (_, edit, before, after) => {
+  ])("a mutant's edit of one function leaves the rest of the source file unchanged (the edit %s)", (_, edit, before, after) => {
     expect(apply(edit)).toBe(SOURCE.replace(before, () => after));
   });
 
@@ -49,7 +49,7 @@ describe('an edit', () => {
     expect(text.match(/^import.*/gm)).toEqual(["import { insert } from './core.ts';", "import { update } from './core.ts';"]);
   });
 
-  it("mutation testing applies all of a mutant's edits to the file, and ignores edits to other files", () => {
+  it('applying a mutant that deletes two guards from one file removes both guards', () => {
     const text = apply(
       { file, in: 'Vote', guard: 'm.term' },
       { file, in: 'Other', guard: 'm.term' },

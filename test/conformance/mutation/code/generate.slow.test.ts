@@ -52,7 +52,7 @@ describe('the mutants of a file', () => {
     expect(changesOf('const some = quorums.some(holds);')).toEqual(['1 some: quorums.some(holds) becomes quorums.every(holds)']);
   });
 
-  it('generated mutants drop each assignment in an immer update, and make numbers and indexes off by one', () => {
+  it('for each assignment in an immer produce() callback, a mutant is generated that deletes the assignment', () => {
     const recipe = `function Step(s, m) {
       log(s);
       return produce(s, (next) => {
@@ -75,7 +75,7 @@ describe('the mutants of a file', () => {
     ]);
   });
 
-  it('generated mutants delete any early return in an action, but only `return false` in a helper function', () => {
+  it('in a helper function, a mutant is generated that deletes an early `return false`, but no other early return', () => {
     const code = `function Step(s) { if (s.stale) return { s }; return s.big ? undefined : next(s); }
       function helper(s) { if (s.cached) return s.cached; if (s.big) return false; return s.small ? undefined : s; }`;
     expect(changesOf(code)).toEqual([
@@ -85,7 +85,7 @@ describe('the mutants of a file', () => {
     ]);
   });
 
-  it('generated mutants disable each match() branch that calls an action, and drop extra conditions from its pattern', () => {
+  it('for a pattern-matching branch that returns Timeout(s), a mutant is generated that returns undefined instead', () => {
     const dispatch = `const step = (s, input) => match(input)
       .with({ type: 'Timeout' }, () => Timeout(s))
       .with({ type: 'Reply', ok: true }, () => s)
@@ -112,7 +112,7 @@ describe('changedLines', () => {
   const git = (...args: readonly string[]): void =>
     void execFileSync('git', ['-c', 'user.name=t', '-c', 'user.email=t@localhost', ...args], { cwd: folder.path, stdio: 'ignore' });
 
-  it('the lines counted as changed since a git commit are edited lines, lines next to a deletion, and all lines of new files', () => {
+  it('when only code changed since a git commit is mutated, the lines next to a deleted line count as changed', () => {
     folder.write({ 'a b.ts': '1\n2\n3\n4\n5\n6\n', 'same.ts': '1\n' });
     git('init');
     git('add', '.');

@@ -107,7 +107,7 @@ describe('a mutant', () => {
     });
   });
 
-  it('a mutant with the same behaviour is reported as identical', () => {
+  it('a mutant that only makes a needless copy of the state still conforms to the specification', () => {
     expect(find((s, a) => right({ ...s }, a))).toMatchObject({ verdict: 'identical', by: undefined, states: 5 });
   });
 
@@ -144,12 +144,12 @@ describe('the search for a property that a mutant violates', () => {
     expect(consequence(code(up), start, far, 'Under30', { limits: { ...limits, walks: 0 } })).toBeUndefined();
   });
 
-  it('if a mutant satisfies the property that it should violate, another property that it violates is reported', () => {
+  it('if a mutant is expected to violate one property but violates another, the other property is reported', () => {
     const stuck: Next = (s, a) => (a.type === 'Up' && s.x < 4 ? { x: s.x } : undefined);
     expect(consequence(code(stuck), start, properties, 'AtMostFour')).toEqual({ property: 'Moves', depth: 11 });
   });
 
-  it("with the state constraint x <= 2, a mutant's invariants are checked in the first state with x > 2, but not in its successors", () => {
+  it("the search for a mutant's invariant violations does not continue past a state outside the state constraint", () => {
     const within = (s: Counter): boolean => s.x <= 2;
     expect(consequence(code(up), start, properties, 'AtMostFour', { within })).toBeUndefined();
     expect(consequence(code(up), start, { states: { AtMostTwo: (s: Counter) => s.x <= 2 }, steps: {} }, 'AtMostTwo', { within })).toEqual({
@@ -165,7 +165,7 @@ describe('the search for a property that a mutant violates', () => {
     expect(consequence(code(stuck), start, { ...properties, enabled }, 'Resets')).toEqual({ property: 'Resets', depth: 12 });
   });
 
-  it('a mutant is reported as never reaching the goal x = 4 only if all of its reachable states were searched', () => {
+  it('a mutant that stops counting at 2 is reported as unable to reach x = 4, unless the search was cut short', () => {
     const short: Next = (s, a) => (a.type === 'Up' && s.x < 2 ? right(s, a) : undefined);
     const reachable = { Four: (s: Counter) => s.x === 4 };
     const beginning = [{ state: { x: 0 }, depth: 0 }];

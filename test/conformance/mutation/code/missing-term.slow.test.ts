@@ -108,7 +108,7 @@ function labelsTo(way: Way): readonly string[] {
 }
 
 describe('the mutant P1', () => {
-  it('code that omits the term from UpdatePosition violates LeaderCompleteness in the same 18 steps as the buggy specification', () => {
+  it('code whose followers report their log position without their term violates LeaderCompleteness in 18 steps', () => {
     const { property, trace } = counterexample(noTerm);
     expect(property).toBe('LeaderCompleteness');
     const steps = shortest(mutant.code(constantsOf(report)), report, 'LeaderCompleteness');
@@ -116,7 +116,7 @@ describe('the mutant P1', () => {
     expect(steps).toEqual(labelsOf(noTerm, trace));
   });
 
-  it("only code that omits the term from followers' progress reports can replay the counterexample that loses a committed entry", () => {
+  it('a counterexample that loses a committed entry replays on the buggy pull-based Raft code, but not on the fixed code', () => {
     const verdict = (binding: PullRaftBinding): string => {
       const named = { name: 'golden', trace: goldenTrace(noTerm) };
       return withProgram(noTerm, (program) => replay(program, withTerm(binding), [named])).verdict;

@@ -43,7 +43,7 @@ describe('order', () => {
     return next;
   }`;
 
-  it('a mutant swaps two assignments only if one depends on the other', () => {
+  it('a mutant that reorders two assignments is generated only if one reads what the other writes', () => {
     expect(changes('swap-writes', WRITES)).toEqual([
       'next.match = index; if (index) next.next = next.match + 2; becomes if (index) next.next = next.match + 2; next.match = index;',
     ]);
@@ -75,7 +75,7 @@ describe('indexes', () => {
     ]);
   });
 
-  it('a mutant adds 1 to a call that returns an index, unless the code already adds 1 to it', () => {
+  it('an off-by-one mutant turns a call that returns an index, such as a.indexOf(n), into a.indexOf(n) + 1', () => {
     const code = `${DECLARED} const f = (a: number[], n: number) => [Last(), Term(), n - Last(), Last() + 1, 2 * Last(), a.indexOf(n)];`;
     expect(changes('off-by-one', code)).toEqual([
       'Last() becomes Last() + 1',
@@ -141,7 +141,7 @@ describe('quorums', () => {
   const DECLARED = `interface Config { voters: string[]; learners: string[]; outgoing?: string[] }
     declare function IsQuorum(S: string[], voters: string[]): boolean;`;
 
-  it('a mutant makes a quorum count learners or outgoing voters, or ignore half of a joint configuration', () => {
+  it('for a quorum check over the voters, a mutant is generated that also counts the learners', () => {
     const code = `${DECLARED} function Decides(S: string[], c: Config): boolean { return IsQuorum(S, c.voters); }
       const Elect = (S: string[], c: Config) => [Decides(S, c), { copy: c.voters }];`;
     expect(changes('wrong-set', code)).toEqual([

@@ -127,7 +127,7 @@ test('an interrupted mutation run fails even if the required mutation score is 0
   expect(code).toBe(21);
 });
 
-test('mutation testing suggests another mutation tool for a binding in another language', async () => {
+test('`lockstep mutate` refuses code that is not JavaScript or TypeScript, and advises using another mutation tool', async () => {
   expect(await folder.run(['mutate', 'other.json'])).toMatchObject({ code: 1, err: expect.stringContaining('Use a mutation tool for') });
 });
 

@@ -57,7 +57,7 @@ async function load(): Promise<{ readonly code: Code; readonly shadows: Shadows;
   return { code, shadows, titled: (numbers) => [...numbers].map((n) => mutants[n]?.title.replace(/^\w+: /, '') ?? '') };
 }
 
-it('when a function is called, its mutants run on the same arguments and are flagged if they return another result or never end', async () => {
+it('a mutant is flagged if its function returns a different result than the original for the same arguments', async () => {
   const { code, shadows, titled } = await load();
   expect(titled(shadows.fixed)).toEqual([
     'if ((memory.get(s) ?? 0) > 2) return false; becomes nothing',
@@ -77,7 +77,7 @@ it('when a function is called, its mutants run on the same arguments and are fla
   expect(other.titled(other.shadows.suspects.keys())).toContain('s.term > 0 becomes s.term >= 0');
 });
 
-it('a mutant in a statement that writes to a module-level WeakMap is marked to run apart from the original code', () => {
+it('a mutant of a statement that writes to a global WeakMap is classified as a mutant of caching code', () => {
   const text = `const least = new WeakMap();
     function note(s, times) { least.set(s, times.reduce((a, b) => Math.min(...[a, b]))); return s.size > 0; }`;
   const mutants = mutantsOf(ts, FILE, text);
@@ -100,7 +100,7 @@ it('mutation testing stops a mutant with infinite recursion before it exhausts m
   expect(terms).toEqual([1500, 1501, 1502]);
 });
 
-it("a mutant that changed a function's result for one server's state is rechecked in the global states that contain that state", async () => {
+it('a mutant that misbehaves on one server state is marked for checking in cluster states that include that state', async () => {
   const { code, shadows } = await load();
   const s = { term: 1, log: 0 };
   code.Step(s, 2);
@@ -121,7 +121,7 @@ it("a mutant inside a returned closure is flagged when it changes the closure's 
   expect(shadows.suspects.size).toBe(0);
 });
 
-it('running a mutant leaves no cached results that affect the original code', async () => {
+it('after a mutant of a caching function has run, the original function still returns the correct result', async () => {
   const catalogue = catalogues.find((c) => c.protocol === 'multi-paxos') ?? expect.unreachable();
   const { sources, compiler, mutants } = await generateAll(projectOf(process.cwd(), catalogue));
   const { copy, sites, ofMemory } = schemataOf(compiler, sources, mutants);

@@ -95,7 +95,7 @@ describe.each([
   const key = (values: string[]) => (extra.startsWith('VIEW') ? values.join().replace(/had \|-> \d+/g, '') : values.join());
   const check = (modules: Modules, some: string[]) => checkModel(loadSetup(setupOf(modules, config(some))), { maxStates: MAX_STATES });
 
-  it("each mutant's verdict matches a normal check of the specification edited the same way", () => {
+  it('a specification mutant is killed exactly if model checking a copy of the source with that edit fails', () => {
     const reports = judged([setupOf(QUEUE, config(properties))], { maxStates: MAX_STATES, only: /^(?!Init|Spec)/ });
     expect(new Set(reports.map(({ verdict }) => verdict))).toEqual(new Set(['killed', 'survived', 'equivalent']));
     const original = graphOf(QUEUE, config([]), key);
@@ -154,7 +154,7 @@ Done == <>(x = 1)`;
     expect(survivor).toMatchObject({ verdict: 'survived', path: { shows: 'behaviour', loop: 1, steps: [{}, { action: 'A' }] } });
   });
 
-  it('mutation testing kills a dropped fairness condition whose action is an operator parameter', () => {
+  it('a mutant that deletes WF_x(B) from the helper Fair(B) == WF_x(B) is killed by a liveness property', () => {
     const body = "VARIABLE x\nA == x' = 1\nFair(B) == WF_x(B)\nSpec == x = 0 /\\ [][A]_x /\\ Fair(A)\nDone == <>(x = 1)";
     const reports = judged([setupOf(tla('M', body), 'SPECIFICATION Spec\nPROPERTY Done')], { only: /WF_/ });
     expect(said(reports)).toEqual(['Fair without WF_x(B): killed, Done']);
@@ -162,7 +162,7 @@ Done == <>(x = 1)`;
 });
 
 describe('a dropped conjunct of Init', () => {
-  it('if a module is instantiated for both a and b, a mutant of its Init never starts b with a value that only a reaches', () => {
+  it("when two variables share one Init operator, its mutant does not start one variable with the other's values", () => {
     const modules = {
       ...tla(
         'M',
@@ -174,7 +174,7 @@ describe('a dropped conjunct of Init', () => {
     expect(reports).toMatchObject([{ verdict: 'survived' }]);
   });
 
-  it('mutating Init lets a variable start with any value that it reaches later', () => {
+  it('a mutant of Init starts a variable with a value that the original specification reaches only later', () => {
     const body =
       "VARIABLES x, y, z\nInit == x = 0 /\\ y = 0 /\\ z = 0\nNext == x < 2 /\\ x' = x + 1 /\\ y' = y + 1 /\\ z' = z\nInv == y <= x";
     const reports = small(body, 'INVARIANT Inv', { only: /^Init/ });
@@ -187,12 +187,12 @@ describe('a dropped conjunct of Init', () => {
 });
 
 describe('a property', () => {
-  it('if a guard and an invariant share a definition, mutating it changes the guard but not the invariant', () => {
+  it('if a guard and an invariant use the same definition, the invariant keeps the original when the guard is mutated', () => {
     const body = "VARIABLE x\nLow == x < 2\nInit == x = 0\nNext == Low /\\ x' = x + 1\nInv == ~Low => x = 2";
     expect(said(small(body, 'INVARIANT Inv', { only: /^Low/ }))).toEqual(['Low with x <= 2 for x < 2: killed, Inv']);
   });
 
-  it('ENABLED in an invariant uses the mutated action, even if the state graph is unchanged', () => {
+  it('deleting the guard x = 0 from action A is detected by the invariant ENABLED A => x = 0', () => {
     const body = "VARIABLE x\nA == x = 0 /\\ x' = 1\nB == x' = 1\nInit == x = 0\nNext == A \\/ B\nInv == ENABLED A => x = 0";
     expect(said(small(body, 'INVARIANT Inv', { only: /^A without/, maxStates: 10 }))).toEqual(['A without x = 0: killed, Inv']);
   });
@@ -216,7 +216,7 @@ describe('a property', () => {
 });
 
 describe('a mutant', () => {
-  it('with Next == A \\/ B, a mutant of A counts as equivalent if B already allows every step that the mutation adds or removes', () => {
+  it('a mutant of one action is reported as equivalent if Next as a whole still allows exactly the same steps', () => {
     const body = "VARIABLE x\nA == x = 0 /\\ x' = 1\nB == x' = 1\nInit == x \\in {0, 2}\nNext == A \\/ B";
     expect(small(body, '', { only: /^A / })).toMatchObject([{ verdict: 'equivalent' }, { verdict: 'equivalent' }]);
   });
@@ -227,14 +227,14 @@ describe('a mutant', () => {
     expect(said(reports)).toEqual(['Next with x <= 0 for x < 0: killed, deadlock']);
   });
 
-  it('an ACTION_CONSTRAINT that refers to a mutated action uses the mutated version, so it may allow new steps', () => {
+  it('deleting a guard from an action also loosens an ACTION_CONSTRAINT that is defined as that action', () => {
     const body = "VARIABLE x\nA == x = 0 /\\ x' = 1\nB == x' = 1\nInit == x \\in {0, 2}\nNext == A \\/ B\nOnlyA == A";
     expect(small(body, 'ACTION_CONSTRAINT OnlyA', { only: /^A without/ })).toMatchObject([
       { verdict: 'survived', path: { shows: 'step' } },
     ]);
   });
 
-  it('a mutant of an INSTANCE substitution also applies inside ENABLED', () => {
+  it('mutating the expression in INSTANCE ... WITH also affects an ENABLED formula in the instantiated module', () => {
     const modules = {
       ...tla('M', "VARIABLES n, m\nI == INSTANCE C WITH on <- m > 0\nInit == n = 0 /\\ m = 0\nNext == I!Go /\\ m' = m\nInv == n = 0"),
       ...tla('C', "VARIABLES n, on\nUp == on /\\ n' = 1\nGo == ENABLED Up /\\ Up"),
@@ -243,7 +243,7 @@ describe('a mutant', () => {
     expect(reports).toMatchObject([{ verdict: 'killed', by: 'Inv' }]);
   });
 
-  it("a mutant that deletes the guard `on` from an instantiated module's action leaves that action's `IF on THEN` unchanged", () => {
+  it('deleting a guard that is just a Boolean variable does not affect other uses of that variable in the action', () => {
     const modules = {
       ...tla('M', 'VARIABLES n, on\nI == INSTANCE C\nInit == n = 0 /\\ on \\in BOOLEAN\nNext == I!Up\nInv == n # 7'),
       ...tla('C', "VARIABLES n, on\nUp == on /\\ n' = (IF on THEN 1 ELSE 7) /\\ on' = on"),
@@ -261,7 +261,7 @@ describe('a mutant', () => {
     expect(deep).toMatchObject({ verdict: 'survived', isExhaustive: false, states: 1000, path: { shows: 'state', steps: { length: 4 } } });
   });
 
-  it('a mutant that reaches a record with an extra field and violates nothing is reported as a survivor, with the path to that record', () => {
+  it('an undetected mutant that adds a field to a record is reported with a trace that ends in the new record', () => {
     const body =
       "VARIABLE f\nInit == f = [a |-> 0]\nNext == \\/ f.a # 3 /\\ f' = [f EXCEPT !.a = @ + 1]\n        \\/ f.a = 9 /\\ f' = [a |-> 0, b |-> 0]";
     expect(small(body, '', { only: /= 9/ })).toMatchObject([

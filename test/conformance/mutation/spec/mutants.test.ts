@@ -47,7 +47,7 @@ Spec == Init /\ [][Next]_<<n, r>> /\ WF_n(Add) /\ \A k \in 1..2 : SF_n(Rest) /\ 
     ]);
   });
 
-  it("no mutant deletes the conjunct `new = old + 1` from an operator that is called with x' as `new`", () => {
+  it("a conjunct that assigns x' through an operator parameter is not mistaken for a guard to delete", () => {
     const body = String.raw`VARIABLE x
 Put(old, new) == old # 2 /\ new = old + 1
 Both(g, A) == g /\ A
@@ -76,7 +76,7 @@ Next == Put(x, x') \/ Both(x = 2, x' = 0)`;
     ]);
   });
 
-  it("no mutant deletes a conjunct that can act as an assignment, such as `a = b` in an operator called with both x and y' as `a`", () => {
+  it('no mutant deletes a conjunct that is a guard in one call of its operator and an assignment in another', () => {
     const body = String.raw`VARIABLES x, y
 Eq(a, b) == a = b /\ b # 3
 Pick == x' \in 0..1 /\ y # 4
@@ -129,7 +129,7 @@ Whole == Start /\ [][Next]_x /\ Fairness /\ SF_y(Next)`;
     ]);
   });
 
-  it('mutants have the text and location of the source, even under an INSTANCE substitution', () => {
+  it("a mutant in an instantiated module is described with that module's own file, line and variable names", () => {
     const modules = {
       ...tla('M', 'VARIABLES n, b\nI == INSTANCE C WITH on <- b\nInit == I!Init\nNext == I!Up'),
       ...tla(
@@ -151,7 +151,7 @@ Whole == Start /\ [][Next]_x /\ Fairness /\ SF_y(Next)`;
     ['x <= 2 + IF x = 0 THEN 1 ELSE 0', 'x <= (2 + IF x = 0 THEN 1 ELSE 0) + 1'],
     ['x ≤ (* a (* b *) c *) Len(<<x % 2>>) - 1', 'x <= Len(<<x % 2>>) - 1 + 1'],
     [String.raw`x < Len("\\* (* *)")`, String.raw`x <= Len("\\* (* *)")`],
-  ])('the description of a mutant of the comparison %s adds parentheses where needed and omits comments', (before, after) => {
+  ])('the off-by-one mutant of the comparison `%s` is printed as correctly parenthesised TLA+ without comments', (before, after) => {
     const [, title] = listed(tla('M', `VARIABLE x\nInit == x = 0\nNext == IF ${before} THEN x' = x ELSE FALSE`));
     expect(title?.split(' for ')[0]).toBe(`comparison: Next with ${after}`);
   });

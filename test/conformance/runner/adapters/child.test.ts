@@ -37,13 +37,13 @@ async function expectEnded(mode: string) {
   await expect.poll(() => isAlive(Number(folder.read(`${mode}.pid`)))).toBe(false);
 }
 
-test('conformance of code in a child process counts as proved only if the process reports a fingerprint of its whole state', async () => {
+test('a correct child process that reports no fingerprint of its state gets the verdict "tested", not "proved"', async () => {
   expect((await run('noisy')).claim).toMatch(/^TESTED Tested, not proved, .* the binding has no `key`/);
   expect((await run('keyed')).claim).toMatch(/^IDENTICAL Proved/);
   await expectEnded('keyed');
 });
 
-test('an adapter crash is reported as a divergence with its path and stderr', async () => {
+test('if the process under test crashes, the report shows its stderr and the steps that led to the crash', async () => {
   const { divergence, details } = await run('crash');
   expect(divergence).toMatchObject({ path: ['Add', 'Add'], message: 'the code raised an error in Reset: the adapter exited with code 3' });
   expect(details).toContain('\n  index out of range\n    at counter.go:7\n');
@@ -69,7 +69,7 @@ test.each([
   ['newer', 'it speaks version 2 of the protocol'],
   ['garbled', 'wrote a reply that is not JSON'],
   ['short', 'answered 1 of the 2 actions'],
-])('a bad reply from the adapter is an error and ends its process: %s', async (mode, message) => {
+])('if the process under test sends an invalid reply, the check throws and ends the process (reply: %s)', async (mode, message) => {
   await expect(run(mode)).rejects.toThrow(message);
   await expectEnded(mode);
 });
@@ -93,7 +93,7 @@ const lines = (file: string) =>
     .split('\n')
     .map((line) => JSON.parse(line));
 
-test('conform --export writes test paths that try every action in every state, including actions that must be refused', async () => {
+test('`conform --export` writes test cases that together try every action in every state of a counter', async () => {
   bind('keyed');
   const { code, out, err } = await folder.run(['conform', '--export', 'paths.jsonl', '--json']);
   expect([code, JSON.parse(out).models[0].live.compared]).toEqual([0, ['x']]);

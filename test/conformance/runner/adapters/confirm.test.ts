@@ -22,7 +22,7 @@ function quota(limit: number) {
 }
 
 test.each([undefined, { mode: 'simulate', walks: 2, depth: 6, seed: 1 } as const])(
-  "code that hides a counter in a closure passes only if its limit equals the specification's limit (options %o)",
+  'a quota counter hidden in a closure fails the check if it allows one use too many or too few (options %o)',
   async (task) => {
     expect((await check(folder, quota(3), task)).claim).toMatch(/^TESTED .* the key does not identify the whole state/);
     expect((await check(folder, quota(4), task)).divergence?.path).toEqual(['Use', 'Use']);

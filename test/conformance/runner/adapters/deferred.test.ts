@@ -54,7 +54,7 @@ test.each<[string, () => unknown]>([
   ['a cleared timer', () => clearTimeout(globalThis.setTimeout(() => {}, 1e6))],
   ['synchronous work', () => [readFileSync(file), randomBytes(4), gzipSync('a')]],
   ['awaited work', () => Promise.all([read(file), setTimeout(2), promisify(gzip)('a')])],
-])('conformance still counts as proved if an action leaves nothing running in the background (the action has %s)', async (_, work) => {
+])('an action that leaves no background work running still gets the verdict "proved" (it uses %s)', async (_, work) => {
   expect((await checked((add) => () => [add(), work()][1])).claim).toMatch(/^IDENTICAL Proved/);
 });
 
@@ -83,7 +83,7 @@ test('an unhandled promise rejection is reported as a divergence', async () => {
   expect(divergence?.message).toBe('the code raised an error in Set: disk full');
 });
 
-test('code that updates its state 50 ms after an action returns is reported neither as buggy nor as proved correct', async () => {
+test('code that changes its state 50 ms after an action returns gets the verdict "incomplete" or only "tested"', async () => {
   const { claim } = await checked((add) => () => void setTimeout(50).then(add));
   expect(claim).toMatch(/^(INCOMPLETE|TESTED) /);
 });

@@ -30,7 +30,7 @@ it('the specification, the binding and the manual list the same ways in which et
   expect(specified.filter((name) => !new RegExp(`^\\| [^|]*\`${name}\``, 'm').test(page))).toEqual([]);
 });
 
-it("etcd's Raft library conforms to its specification, and each documented deviation from Raft occurs in some model", async (ctx) => {
+it("etcd's Raft library passes the conformance check on every model in its binding", async (ctx) => {
   realToolchain(ctx, 'go');
   const { code, out, err } = await new Folder(root).run(['conform', join(adapter, 'binding.json'), '--workers', '1', '--json']);
   expect(code, err).toBe(0);

@@ -80,11 +80,11 @@ test.each<[unknown, string]>([
   [new Proxy({}, {}), 'the system is a proxy'],
   [Object.defineProperty({}, 'n', { get: () => 1 }), 'the field n is a function'],
   [Object.create({ inherited: 1 }), 'the system is an object that inherits from another object'],
-])("computing a state's key names any field that cannot be inspected, such as a function or Promise (case %#)", (state, gap) => {
+])('fingerprinting a state reports any part that cannot be inspected, such as a function or Promise (case %#)', (state, gap) => {
   expect(keyOf(state).gap).toContain(gap);
 });
 
-test('firstDifference returns the path of the first differing field', () => {
+test("comparing two states that differ in one nested field gives that field's path, such as stats.lock.#value", () => {
   const state = (calls: number) => ({ name: 'a', stats: new Map([['lock', new Box(calls)]]) });
   expect([firstDifference(state(1), state(2), same), firstDifference(state(1), state(1), same)]).toEqual([
     'the field stats.lock.#value',

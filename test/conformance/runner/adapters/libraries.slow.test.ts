@@ -119,7 +119,7 @@ describe.each(LANGUAGES)('%s', (language) => {
     expect(ask([{ ...HELLO, lockstep: 2 }])).toEqual([{ lockstep: 1, error: 'this library supports version 1, not version 2' }]);
   });
 
-  it('Go, Python and Rust programs give the same passes and errors when they replay the same files of test cases', (ctx) => {
+  it('the Go, Python and Rust libraries each pass the valid files of exported test cases and fail the faulty ones', (ctx) => {
     realToolchain(ctx, language);
     const named = Object.fromEntries(REPLAY_CASES.map(({ file }, n) => [`${n}.jsonl`, file]));
     folder.write(named);

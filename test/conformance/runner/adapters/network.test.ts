@@ -63,7 +63,7 @@ test.each<[Bug, string]>([
   expect(paths?.[0].steps.at(-1)).toMatchObject({ action: { type: 'Receive' }, wrong: true });
 });
 
-test('exported test paths are split by node, and include the messages that each step sends', async () => {
+test('test cases exported from a simulated network list the messages that a node must send in each step', async () => {
   const { paths = [] } = await check(folder, ballot());
   expect(new Set(paths.map(({ node }) => node))).toEqual(new Set(['n1', 'n2', 'n3']));
   expect(paths.flatMap(({ steps }) => steps)).toContainEqual({
@@ -73,7 +73,7 @@ test('exported test paths are split by node, and include the messages that each 
   });
 });
 
-test('a node that votes twice is caught even if the nodes do not report which specification steps they take', async () => {
+test('a node that votes twice fails the check even if its code never says which TLA+ action it performs', async () => {
   const silent = (bug: Bug) => {
     const binding = ballot(bug);
     return check(folder, {

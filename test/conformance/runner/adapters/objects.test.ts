@@ -122,16 +122,13 @@ describe('hidden state', () => {
   test.each([
     ['the default key', {}],
     ['a key that omits that state', { key: () => 'same' }],
-  ])(
-    'a bug that depends on a variable hidden in a closure is found, even though visited states are deduplicated by %s',
-    async (_, more) => {
-      const { divergence, details } = await check(folder, { ...closure, ...more });
-      expect(divergence).toMatchObject({ path: ['Reset', 'Reset'], message: 'the specification takes Add here, the code does not' });
-      expect(details).toContain('The path there');
-    },
-  );
+  ])("a bug caused by state hidden in a closure is found although the state's fingerprint misses it (using %s)", async (_, more) => {
+    const { divergence, details } = await check(folder, { ...closure, ...more });
+    expect(divergence).toMatchObject({ path: ['Reset', 'Reset'], message: 'the specification takes Add here, the code does not' });
+    expect(details).toContain('The path there');
+  });
 
-  test('conformance of an object with a function-valued field counts as proved only if the user supplies a state fingerprint', async () => {
+  test('an object that stores a function in a field is "tested", not "proved", unless the user fingerprints its state', async () => {
     const create = () => Object.assign(new Counter(), { log: () => {} });
     const { claim, result } = await check(folder, { ...counter, create });
     expect(claim).toMatch(/^TESTED Tested, not proved, .* the field log is a function/);
@@ -220,18 +217,18 @@ describe("the specification's choices", () => {
     expect(claim).toContain('never takes: 1 result of Init, such as Init with x = 9; 4 results of Pick, such as Pick with x = 2.');
   });
 
-  test('when the code calls world.choose(options), the comparison explores every option', async () => {
+  test('if the code asks the checker to choose among several values, a bug that only one choice triggers is found', async () => {
     expect((await picker((options, choose) => choose(options))).result.choices?.map(({ action }) => action)).toEqual(['Init']);
     const { divergence } = await picker((options, choose) => choose(options) + choose([0, 1]));
     expect(divergence?.differences).toMatchObject([{ path: 'x', code: '4' }]);
   });
 
-  test("code that ignores the specification's guard `picks < 2` is caught even though it does not expose the variable picks", async () => {
+  test("code that ignores a guard fails the check even if the guard's variable exists only in the specification", async () => {
     const { divergence } = await picker(() => 1, 3);
     expect(divergence).toMatchObject({ path: ['Pick', 'Drop', 'Pick'], guards: ['Pick.tla:6: picks < 2'] });
   });
 
-  test('the check throws if the code does not expose a variable for which Init allows several values', async () => {
+  test('the check throws if Init allows several values of x and the binding does not read x from the code', async () => {
     await expect(check(folder, { ...counter, spec: 'Pick.tla', read: () => ({ picks: 0 }) })).rejects.toThrow(
       'After Init, the specification allows several values of x',
     );

@@ -81,7 +81,7 @@ const CORRECT: Record<string, Parameters<typeof bank>[0]> = {
 };
 
 test.each(Object.entries(CORRECT))(
-  'race-free async code passes, with the caveat that at most two concurrent calls were tried (case: %s)',
+  'race-free async code passes with a note that at most two overlapping calls were tried (code: %s)',
   async (_, make) => {
     const { claim, result } = await bank(make);
     expect(claim).toMatch(/^TESTED Tested, not proved, .* only groups of up to 2 overlapping calls were tried/);
@@ -150,7 +150,7 @@ test('timers fire in the order of their times, and a cleared timer does not', as
   expect((await timed(101)).divergence?.path).toEqual(['Add starts', 'Add: a timer of 100 ms fires']);
 });
 
-test('a state change made later by a timer is a divergence unless the specification allows that step', async () => {
+test('the check fails if a timer callback resets a counter to 1 where the specification resets it to 0', async () => {
   const resetting = (to: number) =>
     check(folder, {
       spec: 'Counter.tla',
@@ -189,7 +189,7 @@ test('unawaited background work is a divergence if it changes the state, but not
   expect((await background((db) => db.get())).verdict).toBe('identical');
 });
 
-test('a lost update through nested methods such as db.account.set() is found, even if the database client is a frozen object', async () => {
+test('a lost-update race is found when the database calls are nested methods, such as db.account.set()', async () => {
   const nested = (isWrapped: boolean) =>
     check(folder, {
       spec: 'Bank.tla',

@@ -58,14 +58,11 @@ test.each([{ relation: 'refines' }, { concurrency: 2 }])(
 test.each([
   [{ field: 'id' }, 'id of Drop'],
   [{ type: 'drop' }, 't of drop'],
-])(
-  'conformance counts as tested, not proved, if the code names an action or its parameter differently from the specification (%o)',
-  async (more, field) => {
-    expect((await checked(PLAIN, neighbour, more)).claim).toMatch(new RegExp(`^TESTED .* the field ${field} was not compared`));
-  },
-);
+])('the verdict is "tested", not "proved", if the code renames the TLA+ action Drop or its parameter (%o)', async (more, field) => {
+  expect((await checked(PLAIN, neighbour, more)).claim).toMatch(new RegExp(`^TESTED .* the field ${field} was not compared`));
+});
 
-test('if the code reports that it took the step Drop(t) but leaves out the value of t, conformance counts as tested, not proved', async () => {
+test('the verdict is "tested", not "proved", if the code reports a TLA+ step without the step\'s parameter', async () => {
   const reporting = (drop: Drop, isNamed: boolean) =>
     checked(PLAIN, (open, t, world) => drop(open, t, world) && world.took({ type: 'Drop', ...(isNamed && { t }) }), {
       relation: 'refines',

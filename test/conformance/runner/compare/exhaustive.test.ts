@@ -47,7 +47,7 @@ describe('divergent code', () => {
     expect(d.source).toEqual({ spec: 'spec/Toy.tla:16:1', action: 'Reset' });
   });
 
-  test('the conformance check catches code that increments n2 when asked for n1 and vice versa, although it reaches the same states', () => {
+  test('code that swaps the effects of Increment(n1) and Increment(n2) fails the check', () => {
     const d = divergenceIn({ next: (s, a) => next(s, a.type === 'Increment' ? { ...a, n: a.n === 'n1' ? 'n2' : 'n1' } : a) });
     expect(d).toMatchObject({ step: { label: 'Increment(n1)' }, path: [{ label: undefined }] });
   });
@@ -214,7 +214,7 @@ test('onProgress is called repeatedly during a comparison', () => {
   expect(seen.length).toBeGreaterThan(1);
 });
 
-test('if a variable of the code turns from a function into a set, the check reports a mismatch with the specification, not a crash', () => {
+test('if the code has a set where the specification has a function, the check reports a mismatch instead of crashing', () => {
   const variables: Plant['variables'] = (all) => ({ ...all, count: (s) => (s.count.n1 === 2 ? all.msgs(s) : all.count(s)) });
   const learned = divergenceIn({ variables });
   const plain = KeptProgram.ofValues(toySpec()).run((program) => lockstep(program, toyBinding({ variables })));

@@ -20,7 +20,7 @@ describe('owed steps', () => {
     expect(checkBallot({ owed: votes })).not.toHaveProperty('oneWay');
   });
 
-  test('if the binding declares a step as required (`owed`), code that skips it diverges and the report names the step', () => {
+  test('a node that never votes fails the check if the binding says that it must vote after a request', () => {
     expect(checkBallot({ owed: votes })).toMatchObject({ verdict: 'identical', complete: true, states: checkBallot().states });
     expect(ballotDivergence({ ...mute, owed: votes })).toMatchObject({
       message: 'the code owes Vote(n1) after Request(n1, 1), but skips it: the specification can still take it',
@@ -29,14 +29,14 @@ describe('owed steps', () => {
     });
   });
 
-  test('a node that ignores every request fails the check once raising its term on a request is declared mandatory', () => {
+  test('a node that ignores requests fails the check if the binding says that a request must raise its term', () => {
     const deaf: Plant = { next: (s, a) => (a.n === 'n1' && a.type === 'Request' ? undefined : next(s, a)) };
     const raises: Plant['owed'] = (steps, a, to) => (a.type === 'Request' && nodeOf(to, a.n).term === 0 ? [steps.raise(a.n, a.t)] : []);
     expect(checkBallot(deaf)).toMatchObject({ verdict: 'identical' });
     expect(ballotDivergence({ ...deaf, owed: raises }).omitted).toMatchObject({ step: 'Raise(n1, 1)', taken: [] });
   });
 
-  test('a mandatory step that is always enabled is not reported as skipped if the code took a step declared to satisfy it', () => {
+  test('a required step that stays enabled is not reported as skipped if the binding says that taking it once is enough', () => {
     const paints = (paid: boolean): Plant => ({
       owed: (steps, a) => (a.type === 'Repaint' ? [{ ...steps.paint(a.n), ...(paid ? { unless: [steps.paint(a.n)] } : {}) }] : []),
     });
@@ -45,7 +45,7 @@ describe('owed steps', () => {
     expect(ballotDivergence(paints(false)).omitted).toMatchObject({ step: 'Paint(n1)', taken: ['Paint(n1)', 'Paint(n1)'] });
   });
 
-  test('a mandatory step is not reported as skipped if it is disabled in the state that its declaration says to evaluate it in', () => {
+  test('code may skip a required step if the binding supplies a state in which that step is disabled', () => {
     const blank = (s: Ballot, n: string): Ballot => ({ ...s, [n]: { ...nodeOf(s, n), colour: 0 } });
     const washes = (before: boolean): Plant => ({
       owed: (steps, a, to) => [{ ...steps.wash(a.n), ...(before ? { in: blank(to, a.n) } : {}) }],
@@ -60,7 +60,7 @@ describe('owed steps', () => {
     );
   });
 
-  test('when the code skips a required step, the report shows that step and the steps that the code took', () => {
+  test('if a node raises its term but omits a required vote, the report says that it takes Raise and skips Vote', () => {
     const model = ballotSpec();
     const { divergence } = checkBallot({ ...mute, owed: votes }, model);
     if (divergence === undefined) throw new Error('no divergence was found');

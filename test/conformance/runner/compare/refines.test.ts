@@ -62,7 +62,7 @@ describe('code that refines the specification', () => {
   test.each([
     ['CONSTRAINT Low\n', (_: Ballot, t: Ballot) => Object.values(t).every((n) => n.term < 2)],
     ['ACTION_CONSTRAINT Slow\n', (s: Ballot, t: Ballot) => Object.keys(t).every((n) => nodeOf(t, n).term <= nodeOf(s, n).term + 1)],
-  ])('a step of the code that contradicts the specification is caught even if it leaves the bounds set by %s', (constraint, within) => {
+  ])('a wrong step of the code fails the refinement check even if the .cfg file excludes the step with %s', (constraint, within) => {
     const model = (): ReturnType<typeof ballotSpec> => ballotSpec(`${BALLOT_CONFIG}${constraint}`);
     expect(checkBallot({}, model())).toMatchObject({ verdict: 'identical', complete: true, ...counted(next, within) });
     const wrong: Plant = {
@@ -71,14 +71,14 @@ describe('code that refines the specification', () => {
     expect(checkBallot(wrong, model()).verdict).toBe('divergent');
   });
 
-  test('extra initial states are allowed in the specification, but not in the code', () => {
+  test('the refinement check fails on an initial state that only the code has, but not on one that only the specification has', () => {
     const other: Ballot = { n1: { term: 0, voted: true, colour: 0 }, n2: { term: 0, voted: false, colour: 0 } };
     expect(checkBallot({ init: [other] }).divergence).toMatchObject({ kind: 'initial' });
     const more = checkBallot({}, ballotSpec(BALLOT_CONFIG.replace('INIT Init', 'INIT Either')));
     expect(more).toMatchObject({ verdict: 'identical', complete: true, states: counted(next).states });
   });
 
-  test('a mapping from code actions to specification steps that is declared stateless is called once per action, not once per state', () => {
+  test('a refinement mapping that is declared independent of the state is called only once for each action', () => {
     let asked = 0;
     const result = checkBallot({
       stateless: true,
@@ -97,13 +97,13 @@ describe('code that refines the specification', () => {
     expect(result).toMatchObject({ verdict: 'incomplete', message: 'no step was compared' });
   });
 
-  test("random walks detect a refinement mapping that lists only the first of an action's two specification steps", () => {
+  test('random walks fail if a code action does two specification steps but its binding lists only the first', () => {
     const run = (plant: Plant) => withProgram(ballotSpec(), (p) => walks(p, ballotBinding(plant), { walks: 20, depth: 10, seed: 1 }));
     expect(run({})).toMatchObject({ verdict: 'identical', complete: false, message: undefined });
     expect(run({ claims: (s, a, from) => claims(s, a, from).slice(0, 1) })).toMatchObject({ verdict: 'divergent' });
   });
 
-  test('a refinement binding keeps its name and its kind when it is wrapped to erase its type parameters', () => {
+  test('converting a refinement binding to the general binding type keeps its name and its relation "refines"', () => {
     const binding = anyBinding(ballotBinding());
     expect([titleOf(binding), binding.relation]).toEqual(['ballot/step', 'refines']);
   });
@@ -164,7 +164,7 @@ describe('code that does not refine the specification', () => {
       },
       'the code raised an error in',
     ],
-  ])('the refinement check explains why a code step does not match its specification steps (case: %s)', (_, plant, message) => {
+  ])('a failed refinement check names the cause in its message (planted fault: %s)', (_, plant, message) => {
     expect(ballotDivergence(plant).message).toContain(message);
   });
 
@@ -199,7 +199,7 @@ describe('code that does not refine the specification', () => {
     expect(painted).toContain('(the closest pair of next states; the specification has 2 and the code has 1):\n  colour[n1]: spec ');
   });
 
-  test('replaying the trace of a refinement failure gives the same failure until the refinement mapping is fixed', () => {
+  test('replaying the trace of a failed refinement check reproduces the same error message', () => {
     const model = ballotSpec();
     const late: Plant = { claims: (s, a, from) => (a.type === 'Repaint' ? [s.wash(a.n)] : claims(s, a, from)) };
     const { divergence } = checkBallot(late, model);

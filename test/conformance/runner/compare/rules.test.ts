@@ -18,7 +18,7 @@ describe("properties of the code's own state", () => {
     });
   });
 
-  test("a binding's custom properties are also evaluated when the code refuses an action", () => {
+  test('a property written in TypeScript is evaluated even after an action that the code refuses to take', () => {
     const seen = new Set<string>();
     const properties: Plant['properties'] = {
       Listens: (a, to, from) => {
@@ -43,7 +43,7 @@ describe("properties of the code's own state", () => {
 describe('strangers', () => {
   const stranger: Plant['strangers'] = (s) => [{ in: s, action: { type: 'Request', n: 'n1', t: 9 } }];
 
-  test('code diverges if it reacts to a request that the binding says must be ignored (`strangers`)', () => {
+  test('the check fails if the code changes state on a request that the binding says it must ignore', () => {
     const deaf: Plant = { next: (s, a) => (a.type === 'Request' && a.t > 2 ? undefined : next(s, a)), claims };
     expect(checkBallot({ ...deaf, strangers: stranger })).toMatchObject({ verdict: 'identical', complete: true });
     // Without `strangers`, the bug goes unnoticed, because no model contains such a request.

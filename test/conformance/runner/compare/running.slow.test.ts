@@ -76,12 +76,9 @@ describe.each(Object.entries(running))('a running server of %s', (_, { catalogue
   const variants = new Variants(catalogue, bind, changed);
   // Only modified models run here, because CI checks the originals.
   const models = changed === undefined ? [] : [...new Set(bugs.map(([, , , , model]) => model))];
-  test.each(models)(
-    'the unmodified server code conforms to its specification and skips no mandatory step in the model %s',
-    async (model) => {
-      expect(await variants.intact(model)).toMatchObject({ verdict: 'identical', complete: true });
-    },
-  );
+  test.each(models)('the server code without planted bugs passes the conformance check on the model %s', async (model) => {
+    expect(await variants.intact(model)).toMatchObject({ verdict: 'identical', complete: true });
+  });
 
   test.each(bugs)(
     'if a server is altered so that it never %s, the comparison names the specification step that it skips',

@@ -4,7 +4,7 @@ import { Heap } from '../../../../conformance/checker/published.ts';
 import { setBuilder } from '../../../../conformance/runner/compare/set-builder.ts';
 import { sequenceOf, setOf } from '../../../../conformance/traces/index.ts';
 
-it.each([0, 2, 3, 40, 256, 257])('setBuilder builds the same set as the general set constructor from %i random elements', (size) => {
+it.each([0, 2, 3, 40, 256, 257])('building a TLA+ set from %i random elements gives the same set with and without a cache', (size) => {
   const heap = new Heap();
   const random = new Random(size + 1);
   const build = setBuilder(heap);

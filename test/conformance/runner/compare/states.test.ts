@@ -93,7 +93,7 @@ describe('similar values', () => {
   );
 });
 
-test("a state's key ignores the order of fields, map entries and set elements, but not of arrays", () => {
+test("a state's hash ignores the order of fields, map entries and set elements, but not of arrays", () => {
   const hash = new CodeHash();
   const [ab, ba] = [
     {

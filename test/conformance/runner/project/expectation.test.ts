@@ -26,7 +26,7 @@ describe('an expect comment', () => {
     ['CONSTANT S = "\\\\* expect: deadlock" T = "(*"\nexpect: deadlock', undefined],
     ['\\* \\* expect: deadlock', undefined],
     ['\\* Expect deadlock if there are two servers.\n\\* Expected: 12 states', undefined],
-  ])('the verdict in an "expect:" comment, if there is one, is read from the .cfg text %j', (text, expected) => {
+  ])('parsing the .cfg text %j returns the verdict that its "expect:" comment declares, or none', (text, expected) => {
     expect(said(text)).toBe(expected);
   });
 
@@ -61,7 +61,7 @@ describe('the module of a configuration', () => {
     ['small.cfg', '\\* Module: the lock service', ['../A.tla', '../A_TTrace_1.tla'], '../A.tla'],
     ['A.cfg', '(* Module: B.tla *)', ['./A.tla', '../../B.tla'], '../../B.tla'],
     ['A.cfg', '\\* module: ../x/B', ['../x/B.tla'], '../x/B.tla'],
-  ])("the TLA+ module for the configuration file %s is found from the file's name or contents (%j)", (name, text, paths, found) => {
+  ])('the file %s is matched to its TLA+ module by file name or by a "Module:" comment (contents: %j)', (name, text, paths, found) => {
     expect(find(name, text, paths)).toBe(found);
   });
 

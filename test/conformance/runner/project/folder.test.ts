@@ -23,7 +23,7 @@ describe('without an argument', () => {
   });
 
   test.for([['conform'], ['conform', '--model', 'small'], ['mutate'], ['mutate', '--specification'], ['crosscheck']])(
-    'case %$: in a project without a binding file, lockstep %s fails instead of checking the built-in protocols',
+    "case %$: `lockstep %s` exits with an error in a user's project that has no binding file",
     async (argv) => {
       const folder = doorProject();
       rmSync(join(folder.path, 'binding.mjs'));
@@ -38,7 +38,7 @@ describe('without an argument', () => {
     expect((await folder.run(['conform', '--model', 'paxos/small', '--max-states', '5'])).out).toContain('paxos/small  incomplete');
   });
 
-  test("spec/raft counts as part of Lockstep's own repository, but an example project nested in that repository does not", () => {
+  test("an example project nested in Lockstep's repository is treated as a user's project, not as Lockstep itself", () => {
     const folders = ['', 'spec/raft', 'conformance/workflows/init/templates/counter', '..'];
     const inside = folders.map((path) => isInLockstep(fileURLToPath(new URL(`../../../../${path}`, import.meta.url))));
     expect(inside).toEqual([true, true, false, false]);
@@ -86,7 +86,7 @@ describe('a name that does not exist', () => {
 });
 
 describe('a named model', () => {
-  test('`lockstep conform` on a single model that never enables the action Lock passes, and lists Lock as never taken', async () => {
+  test('`lockstep conform --model` passes but lists an action as never taken if the model never enables it', async () => {
     const folder = doorProject();
     const { code, out } = await folder.run(['conform', '--model', 'no_key', '--reporter', 'junit=out.xml']);
     expect(code).toBe(0);
@@ -99,7 +99,7 @@ describe('a named model', () => {
   });
 
   test.for(['--require-coverage', '--require-decisive'])(
-    "`lockstep conform %s` is inconclusive on a model that never enables one of the specification's actions",
+    'with the strict coverage flag %s, `lockstep conform` is inconclusive if an action is never enabled',
     async (flag) => {
       const { code, out } = await doorProject().run(['conform', '--model', 'no_key', flag]);
       expect([code, out]).toEqual([21, expect.stringContaining('INCOMPLETE')]);

@@ -70,7 +70,7 @@ test("loading a user's TypeScript keeps #private fields native, and keeps line n
   expect(stack).toContain('main.ts:9:');
 });
 
-test('imports resolve tsconfig.json paths, and exported variables stay live bindings', async () => {
+test("a user's TypeScript file can import through a tsconfig.json path alias such as @/count", async () => {
   const { seen } = await load({
     'tsconfig.json': '{ "compilerOptions": { "paths": { "@/*": ["./src/*"] } } }',
     'src/count.ts': 'export let n = 0;\nexport default function add() { n += 1; }',
@@ -80,7 +80,7 @@ test('imports resolve tsconfig.json paths, and exported variables stay live bind
   expect(seen).toEqual([0, undefined, 1, 7]);
 });
 
-test('with the tsconfig target ES2020, class fields can read constructor parameter properties and keep inherited values', async () => {
+test("in a user's TypeScript with target ES2020, a field initialiser can read a `constructor(private ttl)` property", async () => {
   const { seen, stack } = await load({
     'tsconfig.json': '{ "compilerOptions": { "target": "ES2020" } }',
     'main.ts': `class Base { name = 'base'; }

@@ -113,7 +113,7 @@ test('fixed code passes the trace that exposed its race', async () => {
   expect(await modelOf('replay', 'atomic.mjs', 'lost.itf.json')).toMatchObject({ code: 0 });
 });
 
-test('replaying a trace of two consecutive deposits also overlaps the calls, and so finds a lost update in racy code', async () => {
+test('replaying a trace of two deposits finds a lost update by also running the deposits concurrently', async () => {
   const file = trace('deposits.json', [{ balance: 0 }, { balance: 1 }, { balance: 2 }]);
   expect(await modelOf('replay', 'atomic.mjs', file)).toMatchObject({ code: 0, transitions: 2 });
   expect((await modelOf('replay', 'race.mjs', file)).divergence.step).toContain('db.set(1)');
@@ -131,7 +131,7 @@ describe('an async object', () => {
   const binding = liveBinding({ ...counter, act: async (c, a) => counter.act(await Promise.resolve(c), { type: a.type }) });
   replayTests(test.concurrent, binding, [counts('round.json', 0, 1, 2, 3, 0, 1), counts('short.json', 0, 1)], { root });
 
-  test('if async code refuses a step of a TLC counterexample, expectRefusal returns that step and its false guard', async () => {
+  test('when async code refuses a step of a TLC counterexample, replay returns the step and the TLA+ guard that forbids it', async () => {
     folder.write({
       'early.out':
         'Error: The behavior up to this point is:\nState 1: <Initial predicate>\nx = 0\n\nState 2: <Reset line 6, col 10 to line 6, col 24 of module Counter>\nx = 0\n',
@@ -141,7 +141,7 @@ describe('an async object', () => {
   });
 });
 
-test('replay runs a whole trace on one object, so it catches a counter that stops working after its first reset', async () => {
+test('replaying a trace catches a counter object that stops working after its first reset', async () => {
   const binding = liveBinding({
     spec: 'Counter.tla',
     create: () => Object.assign(counter.create(), { isWorn: false }),
@@ -173,7 +173,7 @@ describe('a choice that the code never takes', () => {
     { x: 2, picks: 1 },
   ]);
 
-  test('if the code resolves a nondeterministic choice differently from the trace, replay throws an error that does not blame the code', async () => {
+  test('if the code makes a legal choice other than the trace\'s, replay stops with "This is not a divergence"', async () => {
     const message = /allows Pick, the step to state 2 of the trace .*, but the code chooses another result.*This is not a divergence/s;
     await expect(expectReplay(binding, other, { root })).rejects.toThrow(message);
     await expect(expectRefusal(binding, other, { root })).rejects.toThrow(message);

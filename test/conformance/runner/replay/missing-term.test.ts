@@ -64,7 +64,7 @@ describe('the counterexample of the specification without the term', () => {
 });
 
 describe('in the code without the term', () => {
-  it('if UpdatePosition carries no term, the primary of term 1 counts a member that has voted in term 2', () => {
+  it('if progress reports carry no term, the leader of term 1 accepts one from a follower that has voted in term 2', () => {
     const states = play(pullRaftBinding(), labels.slice(0, labels.indexOf(COUNTED) + 1));
     const { processes } = last(states);
     expect(processes.s1).toMatchObject({ state: 'Primary', currentTerm: 1 });
@@ -80,7 +80,7 @@ describe('in the code without the term', () => {
     expect(processes.s2).toMatchObject({ state: 'Primary', currentTerm: 2, log: [] });
   });
 
-  it('in the missing-term counterexample, only the last state violates an invariant, namely LeaderCompleteness', () => {
+  it('running the saved pull-based Raft counterexample on the code violates LeaderCompleteness only in the last state', () => {
     const c = configOf(model);
     const violated = (s: ObservedPullRaft): readonly string[] =>
       Object.keys(invariants).filter((name) => invariants[name]?.(c, s) === false);
@@ -91,7 +91,7 @@ describe('in the code without the term', () => {
 });
 
 describe('in the code with the term', () => {
-  it("code that sends the term in followers' progress reports stops matching the buggy specification at such a report", () => {
+  it('the counterexample for progress reports without a term does not replay on code whose reports include the term', () => {
     const result = replayed(withTerm(pullRaftBinding()));
     // Replay compares all enabled steps, and s3 can report as soon as it has a sync source.
     expect(result).toMatchObject({ verdict: 'divergent', steps: labels.indexOf('ChooseSyncSource(s3, s1)') + 1 });

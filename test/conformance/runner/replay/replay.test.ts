@@ -93,7 +93,7 @@ describe('a good trace', () => {
     expect(mixed.traces.map((t) => t.verdict)).toEqual(['identical', 'divergent', 'identical']);
   });
 
-  test("replay accepts a trace's variables in any order, and checks the step that closes a looping trace", () => {
+  test('replaying a looping trace fails if no step leads from its last state back to the start of the loop', () => {
     const trace = good('none');
     expect(one({ ...trace, vars: ['msgs', 'count'], loop: 0 }).verdict).toBe('identical');
     expect(one({ ...trace, loop: 2 })).toMatchObject({ verdict: 'divergent', message: expect.stringMatching(/^no step leads to state 7/) });
@@ -235,7 +235,7 @@ describe('a bug in the code', () => {
     expect(result.divergence?.path).toHaveLength(4);
   });
 
-  test('if several code states match one trace state, replay finds a bug that occurs in only one of them', () => {
+  test('replay finds a bug that appears only after an internal step of the code that the trace does not show', () => {
     const plant: Plant = {
       actions: WITH_TICK,
       next: (s: Toy, a) => {

@@ -108,7 +108,7 @@ describe.each(['lock.ts', 'lock.go', 'lock.rs', 'lock.py'])('%s', (file) => {
   const marked = (read(file) ?? '')
     .split('\n')
     .flatMap((line, i) => (/ <- (.*)/.exec(line)?.[1]?.split(', ') ?? []).map((name) => [name, i + 1] as const));
-  test.each(marked)('codePlace finds the definition of the name %s at line %i of its source file', (name, line) => {
+  test.each(marked)('searching a source file for the definition of %s returns line %i', (name, line) => {
     expect(codePlace({ file, name }, read)).toBe(`${file}:${line}`);
   });
 });
@@ -118,7 +118,7 @@ test.each([
   ['lock.ts', 'Store.acquire'],
   ['lock.py', 'Store.release'],
   ['missing.ts', 'acquire'],
-])('codePlace returns just the file name %s, without a line, if the file does not define %s', (file, name) => {
+])('a report cites the file %s without a line number if the definition of %s is not found in it', (file, name) => {
   expect(codePlace({ file, name }, read)).toBe(file);
 });
 
@@ -134,6 +134,6 @@ test.each([
   ['lock.ts', 'acquire', undefined],
   ['lock.ts', 'Crash', undefined],
   ['', 'acquire', undefined],
-])("a binding's source reference (%s#%s) gets a warning only if the name is misspelled or the file is missing", (file, name, expected) => {
+])('a binding that points to the file "%s" and function %s gets a warning only for a missing file or a typo', (file, name, expected) => {
   expect(sourceProblem({ file, name }, read, 'Crash')).toBe(expected);
 });

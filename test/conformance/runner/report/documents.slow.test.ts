@@ -65,20 +65,23 @@ describe('review', () => {
     [CODE_ONLY, 'on Close: only the code takes it', { next: { spec: null }, path: ['Open'] }],
     [ELSEWHERE, 'on Close: Close leads to different states', { differences: [{ spec: locked, code: shut }] }],
     [INITIAL, 'on the initial states', { kind: 'initial' }],
-  ] as const)('review says how code and specification disagree after a specification edit: %j', async ([change, said, difference]) => {
-    const { code, text, document } = await reviewed(change);
-    expect([code, text]).toEqual([20, expect.stringContaining(`Code and specification disagree ${said}`)]);
-    expect(document).toMatchObject({ verdict: 'refuted', models: [{ difference }] });
-  });
+  ] as const)(
+    'if only the specification is edited, `lockstep review` names the step on which the code now disagrees (edit %j)',
+    async ([change, said, difference]) => {
+      const { code, text, document } = await reviewed(change);
+      expect([code, text]).toEqual([20, expect.stringContaining(`Code and specification disagree ${said}`)]);
+      expect(document).toMatchObject({ verdict: 'refuted', models: [{ difference }] });
+    },
+  );
 
-  test('`lockstep review` fails if an edit takes a project\'s only routinely checked model out of the checks by labelling it "large"', async () => {
+  test('`lockstep review` fails if an edit relabels the only model as "large", so that it is no longer checked by default', async () => {
     const { code, text } = await reviewed(SPEC_ONLY, ['binding.mjs', "size: 'default'", "size: 'large'"]);
     expect(code).toBe(20);
     expect(text).toContain('size was changed (default -> large)');
     expect(text).toContain('Not compared: door: the change may affect it, but not in a default model');
   });
 
-  test('review reports an initial state that changed in both code and specification', async () => {
+  test('if an edit changes the initial state in both code and specification, `lockstep review` shows the old and new state', async () => {
     const { document } = await reviewed(INITIAL, ['binding.mjs', "[{ door: 'shut' }]", "[{ door: 'open' }]"]);
     expect(document).toMatchObject({
       verdict: 'changed',

@@ -185,7 +185,7 @@ describe('the commands', () => {
     );
   const SET = "x' = [x EXCEPT ![K] = 1]";
 
-  it('check escapes control characters in record keys, Print, Assert, ALIAS and file names', () =>
+  it("`lockstep check` escapes terminal control characters when it prints a specification's strings or file name", () =>
     property(async (text, folder) => {
       folder.write(keyed(text, `PrintT(K) /\\ ${SET}`, 'INVARIANT Inv'));
       expect(await expectQuiet(folder, ['check', 'M.tla'], 12)).toContain(`* x[${terminalText(literal(text))}] =`);
@@ -196,7 +196,7 @@ describe('the commands', () => {
       await expectQuiet(folder, ['check', 'M.tla'], 12);
     }));
 
-  it('validate escapes control characters in process, action and variable names', () =>
+  it('`lockstep validate` escapes terminal control characters when it prints names from a log', () =>
     property(async (text, folder) => {
       const lines = [
         { trace: 1, protocol: text, process: text, groups: [{}] },
@@ -224,7 +224,7 @@ export const m = anyBinding({
 });`;
 
   it.each(['return { n: 2 }', 'throw new Error(text)'])(
-    'conform and review escape control characters in action names and keys (code under test: `%s`)',
+    '`lockstep conform` and `lockstep review` escape terminal control characters in their reports (buggy code: `%s`)',
     (wrong) =>
       property(async (text, folder) => {
         const code = (body: string): string => `export function step(text) { ${body}; }\n`;

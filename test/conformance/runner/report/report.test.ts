@@ -118,10 +118,13 @@ replay: lockstep conform
     ],
     ['no initial state', { init: [] }, /The state of the specification:\n {2}count = \(n1 :> 0 @@ n2 :> 0\)\n/],
   ];
-  test.each(cases)('the divergence report shows the values that explain each kind of divergence (%s)', (_, plant, expected) => {
-    const model = toySpec();
-    expect(textOf(model, divergenceIn(plant, model))).toMatch(expected);
-  });
+  test.each(cases)(
+    'when code and specification disagree, the text report shows the values involved (planted bug: %s)',
+    (_, plant, expected) => {
+      const model = toySpec();
+      expect(textOf(model, divergenceIn(plant, model))).toMatch(expected);
+    },
+  );
 });
 
 describe('the trace of a divergence', () => {
@@ -153,14 +156,14 @@ describe('the trace of a divergence', () => {
       },
     ],
   ];
-  test.each(plants)("replaying a divergence's trace reproduces it: %s", (_, plant) => {
+  test.each(plants)('replaying the trace of a failed conformance check fails with the same message (planted bug: %s)', (_, plant) => {
     const { divergence, result } = again(plant);
     expect(result.verdict).toBe('divergent');
     expect(result.divergence).toMatchObject({ kind: divergence.kind, message: divergence.message });
   });
 });
 
-test("if a trace's Increment step leaves the counter at 1, the report shows that the specification's Increment would give 2", () => {
+test('if a trace has a wrong value after a step, the replay report shows it next to the value that the step should give', () => {
   const model = toySpec();
   const { heap } = model;
   const state = (n: number, index: number): unknown => ({

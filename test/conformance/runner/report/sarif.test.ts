@@ -122,7 +122,7 @@ describe('a SARIF document', () => {
   });
 
   it.each(['incomplete', 'parse', 'config', 'evaluation', 'unsupported', 'usage', 'engine', 'internal'] as const)(
-    'the SARIF report marks the run as unsuccessful after a problem of kind "%s"',
+    'the SARIF report sets executionSuccessful to false if a check could not reach a verdict (reason: %s)',
     (rule) => {
       const of = (places: readonly { readonly file: string }[]): Document['runs'][number] =>
         read(sarif(run([passed('A', 'one'), open('A', 'two', { rule, places })])));

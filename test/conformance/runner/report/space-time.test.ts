@@ -53,7 +53,7 @@ test('the space-time diagram draws no arrow for a message that is removed by a p
   expect(way.messages).toEqual([]);
 });
 
-test("if a specification never removes messages, the diagram draws a delivery only when the step's arguments identify one message", () => {
+test('the space-time diagram draws no arrow if a step could have received either of two messages', () => {
   const [ping, other] = [message('Ping', b), recOf(h, { type: h.str('Ping'), to: b, n: h.int(2) })];
   const path = (kept: readonly number[], ...handle: readonly number[]) =>
     spaceTime(

@@ -49,7 +49,7 @@ describe('a log of etcd-io/raft, with a lost entry, a snapshot, and a transfer i
     expect(found).toBe(changed);
   });
 
-  it('log validation detects a wrong snapshot index when the follower installs the snapshot', () => {
+  it('an etcd log with an altered index in a received snapshot is rejected at the following line', () => {
     const [changed, found] = foundAfter(one, ['"ReceiveAppendEntriesRequest"', '"MsgSnap"'], '"entries":5', '"entries":4');
     expect(found).toBe(changed + 1);
   });

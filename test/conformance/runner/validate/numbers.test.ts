@@ -34,13 +34,13 @@ test.each([
   [TIMES, 1.5, /log\.ndjson:1 cannot be checked: .* number 1\.5 is not a whole number/],
   [TIMES, START * 1e6, /number 1766472000000000000 does not fit in 32 bits; 0 actions/],
 ])(
-  'validating a log is inconclusive if a timestamp is not a 32-bit integer (extra definitions "%s", timestamp %d)',
+  'log validation is inconclusive if a timestamp is too large or fractional (TLA+ added: "%s", timestamp: %d)',
   async (more, ts, message) => {
     expect(await validate(more, [ts, ts + 20])).toMatchObject({ code: 21, out: expect.stringMatching(message) });
   },
 );
 
-test('log fields that the specification names in TraceTimes are read as times relative to the start of the log', async () => {
+test("log fields that the specification declares as timestamps are read relative to the log's first timestamp", async () => {
   const first = [START, START + 20] as const;
   expect(await validate(TIMES, first, [START + 20, START + 40])).toMatchObject({ code: 0 });
   const early = await validate(TIMES, first, [START + 19, START + 39]);

@@ -124,7 +124,7 @@ describe.each([
     expect(at?.guards.map(({ text }) => text)).toEqual(['Committable(i) # {}']);
   });
 
-  it('log validation rejects a server that ignores a message, a timeout or a committable entry', () => {
+  it('log validation fails if a server logs that it declined an action, such as Timeout, that the specification enables', () => {
     const ignored = (action: string, variable: string): readonly [Logs, string] =>
       planted(
         (line) => line.action === action && variable in line.seen,
@@ -140,7 +140,7 @@ describe.each([
     }
   });
 
-  it("validation rejects a server's log in which the line that advances the commit index is moved one line earlier", () => {
+  it("log validation fails if a server's commit is swapped with the log line before it", () => {
     const isCommit = (text: string): boolean => text.includes('"AdvanceCommitIndex","seen":{"commitIndex"');
     const [name, lines] = [...logs].find(([, texts]) => texts.some(isCommit)) ?? ['', []];
     const n = lines.findIndex(isCommit);
@@ -189,7 +189,7 @@ describe('memory limits', () => {
   it.each([
     [{ values: 1 }, /has more than 1 values/],
     [{ messages: 0 }, /^n\d:\d+ handles a message that may have been sent too long ago/],
-  ])('log validation is inconclusive if it needs to keep more values or messages in memory than the limit %j allows', (limit, message) => {
+  ])('log validation is inconclusive if it exceeds its memory limit (%j)', (limit, message) => {
     const result = validated(logs, { ...LITTLE, ...limit });
     expect(result).toMatchObject({ verdict: 'incomplete', message: expect.stringMatching(message), at: undefined });
   });

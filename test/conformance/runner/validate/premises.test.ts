@@ -55,7 +55,7 @@ function definition(path: string, name: string, change: (text: string) => string
 
 describe('the premises of validation', () => {
   it.each(['spec/raft/Raft.tla', 'spec/pull-raft/PullRaft.tla', 'spec/multi-paxos/MultiPaxos.tla'])(
-    'the actions in the specification %s use the set of messages only to add one or to test that one exists',
+    'no action in %s removes messages, counts them or tests that one is absent',
     (path) => {
       expect(misuses(definition(path, 'Next'), true)).toEqual([]);
     },
@@ -65,7 +65,7 @@ describe('the premises of validation', () => {
     ['asks whether a message is missing', '/\\ transferee[i] = Nil\n    /\\ LastIndex(i) < MaxIndex', '/\\ ~ \\E m \\in msgs : m.to = i'],
     ['counts messages', '/\\ transferee[i] = Nil\n    /\\ LastIndex(i) < MaxIndex', '/\\ Cardinality(msgs) < 3'],
     ['removes a message', "Send(m) == msgs' = msgs \\cup {m}", "Send(m) == msgs' = msgs \\ {m}"],
-  ])('the check that actions only add or look up messages flags an action that %s', (_, find, replace) => {
+  ])('a specification is flagged as unsuitable for log validation if an action %s', (_, find, replace) => {
     const change = (text: string): string => {
       expect(text).toContain(find);
       return text.replace(find, () => replace);

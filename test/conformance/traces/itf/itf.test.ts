@@ -67,7 +67,7 @@ describe('values', () => {
     [' { "#map" : [ [ "k" , -2147483648 ] ] } ', (h) => recOf(h, { k: h.int(-(2 ** 31)) })],
     ['"\\u0041\\n\\/"', (h) => h.str('A\n/')],
   ];
-  test.each(alternatives)('the ITF codec decodes the non-canonical ITF value %s', (text, make) => {
+  test.each(alternatives)("the reader of Apalache's JSON traces accepts %s as an alternative way to write a value", (text, make) => {
     const h = new Heap();
     expect(decode(h, text)).toBe(make(h));
   });
@@ -225,7 +225,7 @@ describe('traces', () => {
     ['{ tag: Str, value: Int }', '{"tag":"Some","value":1}', '[tag |-> "Some", value |-> 1]'],
     ['what is this?', '{"tag":"Some","value":1}', '[tag |-> "Some", value |-> 1]'],
   ])(
-    'the ITF reader uses a variable\'s declared type (%s) to decide whether a {"tag", "value"} object is a variant or a record',
+    'a {"tag", "value"} object in an Apalache trace is read as a variant only if its declared type says so (%s)',
     (type, written, value) => {
       const h = new Heap();
       const meta = JSON.stringify({ varTypes: { x: type } });

@@ -70,7 +70,7 @@ describe('a deep model', () => {
       coverage: 'none',
     });
 
-  test('a model with scripted setup steps is explored from the state that those steps reach', async () => {
+  test('if a model lists setup actions, the conformance check starts from the state after those actions', async () => {
     expect((await check([[{ type: 'Increment', n: 'n1' }]])).states).toBe(144);
   });
 

@@ -77,7 +77,7 @@ test('an invariant violation does not hide a later divergence', async () => {
   ).rejects.toThrow('Add leads to different states');
 });
 
-test("if the code adds 2 for Add(1) and 1 for Add(2), and the specification's Add allows either, conformance is not called proved", async () => {
+test('code that adds 2 when asked for 1 and vice versa is not "proved", even if the TLA+ action may add either', async () => {
   write('');
   const { claim } = await expectLockstep(
     pure((x, n) => x + 3 - n),

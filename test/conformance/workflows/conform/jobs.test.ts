@@ -60,7 +60,7 @@ test('after an interrupt, a model that never started is reported as incomplete, 
   expect(reports.map(({ result }) => result.verdict)).toEqual(['identical', 'identical', 'incomplete']);
 });
 
-test('merging two partial reports on one model keeps the list of outcomes that the specification allows but the code never produces', () => {
+test('merging two reports on one model keeps the note that the code never makes one of the allowed choices', () => {
   const plain = emptyReport('lock', '');
   const choices = [{ action: 'Grant', count: 1, example: 'holder = c2' }];
   expect(byModel([plain, { ...plain, result: { ...plain.result, choices } }])).toMatchObject([{ result: { choices } }]);

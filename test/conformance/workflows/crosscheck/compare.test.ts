@@ -36,14 +36,14 @@ const error = (errorClass: 'parse' | 'evaluation' | 'unsupported'): Words => ({
 });
 
 describe('two exhaustive engines', () => {
-  it('engines agree if they report the same success, violation or parse error', () => {
+  it('a cross-check passes if TLC and the built-in checker report the same success, violation or parse error', () => {
     for (const words of [{}, violation, error('parse')]) {
       expect(comparison({ embedded: words, tlc: words })).toEqual({ verdict: 'agree', differences: [], compared: ['embedded', 'tlc'] });
     }
   });
 
   it.each(['generated', 'distinct', 'depth'] as const)(
-    'crosscheck reports a disagreement if two model checkers differ in the count "%s", with or without a violation',
+    'a cross-check fails if TLC and the built-in checker report different values for the statistic "%s"',
     (field) => {
       for (const words of [{}, violation]) {
         const values = { embedded: answer('embedded', words)[field], tlc: 3 };
@@ -83,7 +83,7 @@ describe('two exhaustive engines', () => {
     expect(differences({ embedded: lasso, tlc: { ...lasso, property: 'Other' } })).toHaveLength(1);
   });
 
-  it('with several threads, crosscheck ignores results that depend on scheduling, such as the depth', () => {
+  it('a multi-threaded cross-check does not fail when the two model checkers report different search depths', () => {
     const workers = 2;
     const other: Words = { ...violation, verdict: 'deadlock', property: 'Other', generated: 1, distinct: 2, depth: 3, states: 9 };
     expect(comparison({ embedded: violation, tlc: other, workers })).toMatchObject({ verdict: 'agree', compared: ['embedded', 'tlc'] });
@@ -159,7 +159,7 @@ describe('a bounded engine', () => {
     expect(comparison({ embedded: { ...violation, trace: undefined }, apalache: within(9) }).verdict).toBe('incomplete');
   });
 
-  it('a depth-limited checker that finds a violation disagrees with each checker that found none', () => {
+  it('if only Apalache finds a violation, a cross-check reports a disagreement with both TLC and the built-in checker', () => {
     expect(differences({ embedded: {}, tlc: {}, apalache: violation })).toEqual([
       ['verdict', { apalache: 'safety after 3 steps', embedded: 'ok' }],
       ['verdict', { apalache: 'safety after 3 steps', tlc: 'ok' }],
@@ -184,7 +184,7 @@ describe('a bounded engine', () => {
     expect(comparison({ embedded: violation, apalache: partial })).toMatchObject({ verdict: 'incomplete', differences: [], compared: [] });
   });
 
-  it('a depth-limited checker that skips only the deadlock check still disagrees if it misses an invariant violation', () => {
+  it('a cross-check fails if Apalache misses an invariant violation, even if it ran without deadlock checking', () => {
     const apalache: Words = { ...within(9), complete: false, unchecked: ['deadlock'] };
     expect(comparison({ embedded: { ...violation, verdict: 'deadlock' }, apalache })).toMatchObject({ differences: [], compared: [] });
     expect(comparison({ embedded: violation, apalache }).verdict).toBe('disagree');

@@ -37,7 +37,7 @@ describe('a recorded Apalache-only run', () => {
     expect(overall([report], 1)).toBe('agree');
   });
 
-  it('a recorded safety violation is confirmed if rerunning Apalache finds one of the recorded invariants violated', async () => {
+  it("a cross-check passes if Apalache finds the invariant violation that the model's saved result expects", async () => {
     expect(await ask('safety', found)).toMatchObject({ verdict: 'agree' });
   });
 

@@ -74,7 +74,7 @@ describe('with --live', () => {
     ['both methods', [acquire, release], /take the same steps in all 16 reachable states/],
     ['a missing guard', [acquire.replace('this.holder.includes(c) || ', ''), release], /FairLock\.tla:7: c \\notin holder/],
   ])(
-    'a project from init --live passes only once its class implements every action correctly (class with %s)',
+    'a class skeleton generated from a specification passes only once all methods are correct (class with %s)',
     async (_, bodies, report) => {
       folder.write({ 'FairLock.tla': SPEC, 'FairLock.cfg': CONFIG });
       expect(await folder.run(['init', 'p', '--from', 'FairLock.tla', '--live'])).toMatchObject({ code: 0, err: '' });
@@ -84,7 +84,7 @@ describe('with --live', () => {
     },
   );
 
-  test('in a project generated to test a class, TLA+ constants get plain JSON types, so a set of sets becomes an array of arrays', async () => {
+  test('for a class generated from a specification, a constant that is a set of sets is typed as an array of arrays', async () => {
     const text = SPEC.replace('\nCONSTANT Client', ', Naturals\nCONSTANTS Client, Groups, Mode, Any, Rank(_)\nOne(c) == 1');
     const config = `${CONFIG}CONSTANTS Groups = {{c1}, {c2}} Mode = "fair" Any <- Nat Rank <- One\n`;
     folder.write({ 'FairLock.tla': text, 'FairLock.cfg': config });
@@ -117,14 +117,14 @@ describe('input files', () => {
       'FairLock',
     ],
     ['without a configuration', { 'FairLock.tla': SPEC }, 'FairLock.tla'],
-  ])('init --from generates a project that runs, given a specification %s', async (_, files, from) => {
+  ])('`lockstep init --from` generates a runnable project from a specification %s', async (_, files, from) => {
     folder.write(files);
     expect(await folder.run(['init', 'p', '--from', from])).toMatchObject({ code: 0, err: '' });
     expect(await compare('p')).toMatch(FIRST);
   });
 });
 
-test('init --from uses the .cfg file named after the module by default, and reports it if it is invalid', async () => {
+test('`lockstep init --from FairLock.tla` picks FairLock.cfg as the default model among several .cfg files', async () => {
   folder.write({ 'FairLock.tla': SPEC, 'FairLock.cfg': CONFIG, 'FairLock_a.cfg': CONFIG, 'FairLock_b.cfg': 'INIT Init\nNEXT Next\n' });
   const { out } = await folder.run(['init', 'p', '--from', 'FairLock.tla']);
   expect(out).toContain('FairLock_b.cfg was left out: The configuration gives no value to the constant Client');
@@ -243,8 +243,10 @@ test.each([
   ['\\E t \\in tx : Close(t)', 'Close is chosen from tx, which changes: choose from TxId, and keep t \\in tx as a guard.'],
   ['\\E t \\in tx \\cap TxId : Close(t)', 'choose from a constant set, and keep t \\in tx \\cap TxId as a guard.'],
   ["tx' = {}", 'Some steps of Next have no name.'],
-])('generating a project prints a hint on how to rewrite the specification if Next has the disjunct %s', async (alternative, hint) => {
-  const text = `---- MODULE Tx ----
+])(
+  '`lockstep init --from` prints a hint if a disjunct of Next has no name or picks from a changing set (%s)',
+  async (alternative, hint) => {
+    const text = `---- MODULE Tx ----
 CONSTANTS Other, TxId
 VARIABLE tx
 Init == tx = {}
@@ -253,12 +255,13 @@ Close(t) == tx' = tx \\ {t}
 Next == (\\E t \\in TxId : Open(t)) \\/ (${alternative})
 ====
 `;
-  folder.write({ 'Tx.tla': text, 'Tx.cfg': 'CONSTANTS Other = {o} TxId = {t1, t2}\nINIT Init\nNEXT Next\n' });
-  const { out } = await folder.run(['init', 'p', '--from', 'Tx.tla']);
-  expect(out).toContain(hint);
-  expect(folder.read('p/src/tx.ts')).toContain(hint);
-  expect(out.includes('have no name')).toBe(hint.includes('have no name'));
-});
+    folder.write({ 'Tx.tla': text, 'Tx.cfg': 'CONSTANTS Other = {o} TxId = {t1, t2}\nINIT Init\nNEXT Next\n' });
+    const { out } = await folder.run(['init', 'p', '--from', 'Tx.tla']);
+    expect(out).toContain(hint);
+    expect(folder.read('p/src/tx.ts')).toContain(hint);
+    expect(out.includes('have no name')).toBe(hint.includes('have no name'));
+  },
+);
 
 describe('existing files', () => {
   test('init --from in an existing project keeps its package.json and does not copy the specification', async () => {

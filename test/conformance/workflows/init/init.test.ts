@@ -52,7 +52,7 @@ test('every example project that init offers is covered by a test', () => {
 });
 
 describe.each(examples)('%s', (example) => {
-  test('a freshly generated example project passes its conformance check, with every guard of the specification exercised', async () => {
+  test('an example project that `lockstep init` has just created passes its conformance check', async () => {
     expect(await folder.run(['init', 'project', '--example', example])).toMatchObject({ code: 0, err: '' });
     const test = folder.list().find((path) => path.endsWith('.test.ts'));
     expect(folder.read(test ?? '')).toContain("{ coverage: 'guards' }");
@@ -84,7 +84,7 @@ describe.each(examples)('%s', (example) => {
   });
 });
 
-test("a new project uses this repository's dependency versions and this copy of Lockstep", async () => {
+test("a project created by `lockstep init` gets the same devDependency versions as Lockstep's own package.json", async () => {
   await folder.run(['init', 'My Project!']);
   const written = JSON.parse(folder.read('My Project!/package.json'));
   const root = dirname(fileURLToPath(new URL('../../../../package.json', import.meta.url)));
@@ -118,9 +118,12 @@ test.for([
   ['https://example.org/lockstep-consensus-0.2.0.tgz', ['allow-remote=root']],
   ['file:../lockstep', []],
   ['0.2.0', []],
-] as const)('a new project that installs Lockstep from %s gets the npm settings %j', ([origin, settings]) => {
-  expect(npmSettings(origin)).toEqual(settings);
-});
+] as const)(
+  'a new project allows npm to install from git or a URL only if Lockstep comes from there (source %s, settings %j)',
+  ([origin, settings]) => {
+    expect(npmSettings(origin)).toEqual(settings);
+  },
+);
 
 test('folder names are converted to valid npm package names', () => {
   expect(['/a/Queue', '/a/.hidden', '/', '/a/Größe 2', '/a/_x_'].map(packageName)).toEqual(['queue', 'hidden', 'example', 'gr-e-2', 'x_']);

@@ -39,7 +39,7 @@ test.each([
   [{}, { relation: 'refines' }, 'relation changed'],
   [{}, { protocol: 'other' }, 'model removed'],
   [{}, { models: [{ name: 'default', config: 'Dial.cfg', size: 'large' }] }, 'size changed'],
-])('changing a binding from %j to %j is reported as a weakened check: %s', (before, after, expected) => {
+])('`lockstep review` warns of weaker checking if a binding\'s options change from %j to %j ("%s")', (before, after, expected) => {
   const dial = new Dial();
   expect(weakened(checksIn(dial, before), checksIn(dial, after))).toEqual([expected]);
 });

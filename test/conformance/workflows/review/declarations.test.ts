@@ -30,7 +30,7 @@ const modules = {
     export function decode() { return 'nobody asks'; }`,
 };
 
-test('the code under review includes only declarations that its entry point references, directly or through re-exports', () => {
+test('`lockstep review` considers only the declarations that a binding uses, directly or indirectly', () => {
   const declarations = declarationsOf(modules);
   const neededBy = (element: number): readonly string[] =>
     [...declarations.neededBy(declarations.rootsOf('binding.ts', 'all', element)).keys()].sort();
@@ -66,7 +66,7 @@ const PROTOCOL = `
 const protocolOf = (text: string, name: string) =>
   declarationsOf({ 'code.ts': text, 'other.ts': 'export const next = 1, reading = 2;' }).neededBy([{ file: 'code.ts', name }]);
 
-test('a function whose callback parameter or field shares a name with an import does not count as depending on that import', () => {
+test('a local parameter with the same name as an import is not counted as a use of that import', () => {
   expect([...protocolOf(PROTOCOL, 'Timeout').keys()]).toEqual(['code.ts Timeout']);
   expect([...protocolOf(PROTOCOL, 'Read').keys()]).toEqual(['code.ts Read', 'other.ts next']);
 });
@@ -76,19 +76,22 @@ test.each([
   ['an arm for two types', 'Read(s, r)', 'Read(s, 0)', ['Read', 'Write']],
   ['a new arm', '.exhaustive', ".with({ type: 'Stop' }, () => s).exhaustive", ['Stop']],
   ['the code around the arms', 'match(input)', 'match(s)', []],
-])('an edit to a match() over input types is attributed to just the types whose arms changed (edited: %s)', (_, before, after, types) => {
-  const stepOf = (text: string) => protocolOf(text, 'step').get('code.ts step') ?? expect.unreachable();
-  const [old, now] = [stepOf(PROTOCOL), stepOf(PROTOCOL.replace(before, after))];
-  expect(changedArms(old, now)).toEqual(types);
-  expect(old.meaning).not.toBe(now.meaning);
-});
+])(
+  "for an edited function that branches on its input's type, `lockstep review` lists the changed branches (edit: %s)",
+  (_, before, after, types) => {
+    const stepOf = (text: string) => protocolOf(text, 'step').get('code.ts step') ?? expect.unreachable();
+    const [old, now] = [stepOf(PROTOCOL), stepOf(PROTOCOL.replace(before, after))];
+    expect(changedArms(old, now)).toEqual(types);
+    expect(old.meaning).not.toBe(now.meaning);
+  },
+);
 
 test.each([
   ['a default class', "import Lock from './lock.ts';", 'export default class Lock { held = 1; }'],
   ['a default value', "import Lock from './lock.ts';", 'export default { held: 1 };'],
   ['an import that is exported again', "import { Lock } from './index.ts';", 'export class Lock { held = 1; }'],
   ['a statement that runs at load time', "import { Lock } from './lock.ts';", 'export class Lock {}\nLock.prototype.held = 1;'],
-])('review detects an edit to code that the binding reaches through %s', (_, imported, code) => {
+])('`lockstep review` notices a changed value in a module that the binding imports (the value is in %s)', (_, imported, code) => {
   const meanings = (text: string): readonly string[] => {
     const index = "import { Lock } from './lock.ts';\nexport { Lock };";
     const declarations = declarationsOf({ 'binding.ts': `${imported}\nexport const b = [Lock];`, 'index.ts': index, 'lock.ts': text });

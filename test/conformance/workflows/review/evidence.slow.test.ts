@@ -58,7 +58,7 @@ test.each([
     'n.txt',
     '2',
   ],
-])('review reports INCOMPLETE when it cannot compare the two versions reliably (case: %s)', (reason, code, file, text) => {
+])('`lockstep review` is inconclusive if it cannot run the old code in isolation from the new (reason: %s)', (reason, code, file, text) => {
   const dial = new Dial({ 'stride.js': code, [file]: text }).commit();
   expect(review(dial.edit([file, '2', '1']))).toMatch(new RegExp(`${reason}.*\nINCOMPLETE.*exit 21`, 's'));
   expect(review(dial.edit([file, '1', '3']))).toMatch(/^REFUTED/m);
@@ -95,7 +95,7 @@ test('reviewing the difference between two commits ignores edits in the working 
   expect(review(dial, 'HEAD~..HEAD')).toMatch(REPAIRED);
 });
 
-test('review does not report an edit as unchanged when the old and new code share a global variable', () => {
+test('`lockstep review` does not pass an edit whose effect is hidden by a global variable that old and new code share', () => {
   const first = new Dial({ 'stride.js': 'export const stride = (Math.stride ??= 1);' });
   expect(review(first.commit().edit(['stride.js', '1', '2']))).toMatch(/^REFUTED/m);
   const last = new Dial({ 'stride.js': 'globalThis.n = 2; export const stride = { valueOf: () => n };' });
@@ -107,7 +107,7 @@ test('code that calls process.exit makes the review fail with an error', () => {
   expect(review(dial)).toMatch(/Dial\/one was not compared, because the thread exited with code 0.*exit 1$/s);
 });
 
-test('if an edit deletes the `export` that makes a model available for checking, `lockstep review` reports the model as removed', () => {
+test('`lockstep review` reports a model as removed if an edit stops exporting its binding', () => {
   expect(review(new Dial().commit().edit(['binding.js', 'export ', '']))).toMatch(/A model was removed: Dial\/one\n.*\nCHANGED.*exit 20/s);
 });
 

@@ -25,7 +25,7 @@ describe('action names', () => {
     // The generated file's model has no reads, so it lacks the parameters of ClientRead.
     ['raft/MCRaft', { ...RAFT, ClientRead: ['i', 'r'] }],
     ['pull-raft/MCPullRaft', PULL_RAFT],
-  ])('parsing the specification %s finds the same actions and parameters as exploring its states', (name, generated) => {
+  ])('the actions and parameters parsed from the specification %s match those in its generated TypeScript file', (name, generated) => {
     const path = join(SPEC, `${name}.tla`);
     const module = loadModule({ path, text: readFileSync(path, 'utf8') }, moduleReader(SPEC, [join(SPEC, 'consensus')]));
     expect(named(module)).toEqual(Object.entries(generated));

@@ -69,7 +69,7 @@ test('a failure shows the shortest path, the differing values and both source lo
   expect(message).toMatch(/spec: .*Counter\.tla:23:1\ncode: .*counter\.ts:10\nSee it: lockstep explore .*Counter\.tla .* --open$/);
 });
 
-test("an expectLockstep failure points out a misspelled function name in the binding's `source`", async () => {
+test('if a binding misspells the function Add as Addd, a failing conformance test asks "did you mean Add?"', async () => {
   const wrong: typeof Add = (limit, s, k) => (s.count === 4 ? undefined : Add(limit, s, k));
   const misspelled = binding({ source: () => ({ file: 'src/counter.ts', name: 'Addd' }) }, wrong);
   expect(await messageOf(expectLockstep(misspelled, { root }))).toContain('Addd, which was not found in src/counter.ts; did you mean Add?');
@@ -86,7 +86,7 @@ describe('incomplete comparisons', () => {
     expect(await fails({ maxStates: 5 })).toContain('the limit of 5 states was reached');
   });
 
-  test('expectLockstep fails if an action is never taken, unless coverage is "none"', async () => {
+  test("by default, a conformance test fails if one of the specification's actions is never taken", async () => {
     const folder = brought((spec) => spec.replace('count > 0', 'count > 10'));
     const code = binding({}, Add).code(() => 0);
     const stays = binding({ code: () => ({ ...code, next: (s, a) => (a.type === 'Add' ? Add(10, s, a.k) : undefined) }) });
@@ -99,7 +99,7 @@ describe('incomplete comparisons', () => {
     }
   });
 
-  test('a refinement test that requires every guard to be false in some state fails, and suggests `lockstep check --require-coverage`', async () => {
+  test('a refinement test that demands guard coverage fails with the advice to use `lockstep check --require-coverage`', async () => {
     const refines = binding({ relation: 'refines' });
     expect(await fails({ coverage: 'guards' }, refines)).toMatch(/never false.*With the relation refines.*check --require-coverage/s);
   });

@@ -34,7 +34,7 @@ describe('after a restart', () => {
     }
   });
 
-  it('a member accepts an apply() that replays its log differently if it is restarted once with state checksums turned off', async () => {
+  it('restarting once with state checksums off lets a member switch to an apply() that computes a different state', async () => {
     const cluster = createTestCluster({ ...sum, members: ['a'] });
     for (const n of [7, 2]) await cluster.member('a').submit(n);
     for (const digests of [false, true]) {
@@ -54,18 +54,15 @@ describe('after a restart', () => {
   });
 });
 
-it.each(PROTOCOLS)(
-  'a %s leader whose apply() computes a different state than both followers stops, while the followers keep serving',
-  async (protocol) => {
-    const cluster = createTestCluster({ ...deviant, protocol });
-    restart(cluster.deploy(sum), 'b', 'c');
-    await cluster.member('a').transferLeadership('a');
-    await cluster.member('b').submit(7);
-    await cluster.advance(500);
-    expect(await answersOf(cluster)).toEqual([STOPPED, 7, 7]);
-    expect(await cluster.start('a').read()).toBe(7);
-  },
-);
+it.each(PROTOCOLS)('a %s leader stops itself if its apply() computes a different state than both followers', async (protocol) => {
+  const cluster = createTestCluster({ ...deviant, protocol });
+  restart(cluster.deploy(sum), 'b', 'c');
+  await cluster.member('a').transferLeadership('a');
+  await cluster.member('b').submit(7);
+  await cluster.advance(500);
+  expect(await answersOf(cluster)).toEqual([STOPPED, 7, 7]);
+  expect(await cluster.start('a').read()).toBe(7);
+});
 
 it("a member whose state turns out to differ from the others' while it catches up answers no read", async () => {
   const cluster = createTestCluster(sum);
@@ -127,7 +124,7 @@ it('similar JSON values, such as 0 and "0" or [1, 2] and [2, 1], get different c
 });
 
 it.each(['state', 'result'])(
-  'if apply() leaks a revoked proxy of the immer library into its %s, submit() fails but the member keeps running',
+  'submit() fails without stopping the member if the %s that apply() returns contains a revoked Proxy',
   async (part) => {
     const apply = (state: object, _: null) => {
       let draft: unknown;

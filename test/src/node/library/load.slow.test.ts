@@ -52,7 +52,7 @@ it('a changed apply() function is detected after all members restart, even with 
 });
 
 it.each([10_000, 100_000])(
-  'a member whose state is an array of %i numbers serialises fewer than 2,000 of them per command on average',
+  'a member with a state of %i numbers encodes, on average, fewer than 2,000 numbers per command',
   async (size) => {
     let values = 0;
     const encode = (items: number[]) => {
@@ -82,7 +82,7 @@ it('members are not reported as diverged if their codec changes the order of a s
 });
 
 it.each(PROTOCOLS.flatMap((protocol) => [[protocol, 'running'] as const, [protocol, 'down'] as const]))(
-  'a %s member that restarts right after snapshot() replays no command (the third member is %s)',
+  'a %s member that restarts right after a snapshot does not call apply() again (while another member is %s)',
   async (protocol, third) => {
     let calls = 0;
     const apply: typeof sum.apply = (total, n) => {

@@ -49,7 +49,7 @@ describe.each(PROTOCOLS)('with %s', (protocol) => {
     expect(await cluster.start('c').read()).toEqual([1, 2, 3]);
   });
 
-  it('a learner receives the state without becoming a voter, and invalid membership changes fail', async () => {
+  it('a member that is added as a learner can read the replicated state but is not listed as a voter', async () => {
     const cluster = createTestCluster({ ...list, protocol, members: ['a'] });
     const a = cluster.member('a');
     await a.submit(1);
@@ -131,7 +131,7 @@ describe('values that JSON cannot represent', () => {
   });
 });
 
-it('the state is normalised as JSON would store it, so it equals a state loaded from a snapshot', async () => {
+it('the state that apply() returns is normalised like JSON: -0 becomes 0 and undefined fields are dropped', async () => {
   const cluster = createTestCluster({
     initial: {} as object,
     apply: (_, command: object) => ({ state: { ...command, zero: -0, none: undefined, match: /a/.exec('a') } }),
@@ -179,7 +179,7 @@ describe('codecs', () => {
     await a.submit({ optional: undefined });
   });
 
-  it("waiting for a test cluster to settle throws if the user's encode() and decode() lose part of the state", async () => {
+  it("a test cluster reports an error if the user's encode() and decode() lose part of the state", async () => {
     const cluster = createTestCluster({ ...options, codec: { ...options.codec, state: { ...entries, decode: () => new Map() } } });
     await cluster.member('a').submit(1n);
     await expect(cluster.settle()).rejects.toThrow('state is different after encode and decode');
@@ -286,7 +286,7 @@ describe('timeouts and aborted calls', () => {
   });
 });
 
-it('listeners receive role and state events until they are removed', async () => {
+it("a listener for a member's state changes is called after a command, but not once it has unsubscribed", async () => {
   const cluster = createTestCluster(list);
   await cluster.member('b').transferLeadership('b');
   await cluster.settle();
@@ -319,7 +319,7 @@ it('two test clusters with the same seed behave identically', async () => {
   expect(await run(5)).not.toEqual(await run(6));
 });
 
-it('large results are split across several responses, and a result over the size limit is an error', async () => {
+it('submit() returns results of 1.5 MB, but fails if apply() returns a result of 4 MiB', async () => {
   const cluster = createTestCluster({ initial: 0, apply: (n, length: number) => ({ state: n + 1, result: `${n}`.padEnd(length) }) });
   const a = cluster.member('a');
   const results = await Promise.all(Array.from({ length: 12 }, () => a.submit(1_500_000)));

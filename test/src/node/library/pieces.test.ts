@@ -39,7 +39,7 @@ const { json } = fc.letrec((tie) => ({
 const size = fc.integer({ min: 1, max: 100 });
 
 describe('pieces', () => {
-  it('any JSON value is restored from its snapshot pieces, whatever the piece size', () => {
+  it('a random JSON state is unchanged after it is split into snapshot pieces of any size and joined again', () => {
     const restores = (data: unknown, length: number, freezes: boolean): void => {
       const restored = joined([...split(data, 'state', length)].map(again), freezes);
       expect(JSON.stringify(restored)).toBe(JSON.stringify(data));
@@ -82,7 +82,7 @@ describe('pieces', () => {
     expect(JSON.stringify([...split({ a: [1, 'long'] }, 'state', 22)])).toBe('[[[1],"a",[0],1,[2],"lo"],["ng",[],[]]]');
   });
 
-  it('the limit on how deeply a state may nest also counts the levels that were loaded from a snapshot', () => {
+  it('a deeply nested state loaded from a snapshot is rejected once it is wrapped beyond the nesting limit', () => {
     const state = joined(split(nested(MAX_DEPTH - 1), 'state'));
     expect(frozen([state])).toEqual([state]);
     expect(frozen([[state]])).toContain('levels deep');

@@ -134,7 +134,7 @@ it.each(['a', 'd'])('a member that restarts after its data folder was deleted st
   expect([error.name, error.message]).toEqual(['StoreError', expect.stringContaining(`${name} has taken part before`)]);
 });
 
-it('a leftover member of an earlier cluster causes a warning, and does not stop the new cluster', async () => {
+it('a recreated cluster logs a warning and keeps working when a member of the old cluster connects to it', async () => {
   const members = first('ab');
   const [a] = await Promise.all([start('a', { members }), start('b', { members }), start('d', { members })]);
   await a.addMember('d', at.d ?? '');
@@ -211,7 +211,7 @@ it.each<[Record<string, unknown>, string]>([
   await expect(start('a', options)).rejects.toMatchObject({ name: 'OptionError', message: expect.stringContaining(message) });
 });
 
-it('when each pull-based Raft member is told to pull from its neighbour, a follower reports another follower as its sync source', async () => {
+it('a pull-based Raft follower can be configured to pull entries from another follower instead of the leader', async () => {
   const protocol = 'pull-raft';
   const all = await Promise.all([
     start('a', { protocol, syncFrom: ['b'] }),

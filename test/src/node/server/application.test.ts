@@ -54,7 +54,7 @@ it('a command whose response is undefined completes on leader and follower, and 
   expect(ask(follower, { read: 'all' })).toMatchObject([{ response: { length: 30 } }]);
 });
 
-it('an operation that is not JSON or that the application cannot decode is refused, and the rest of its batch runs', () => {
+it('if some operations in a batch are not valid JSON data, the server refuses those and executes the valid ones', () => {
   const { follower, ask } = started();
   expect(ask(follower, { x: 1 }, { x: [new Map([[1, 2]])] }, { x: 1n }, { x: 'bad' }, { x: 1n, read: 'all' }, { x: 2 })).toEqual([
     DONE,

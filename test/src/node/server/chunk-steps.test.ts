@@ -19,36 +19,33 @@ function slowMachine() {
 it.each([
   ['from its base', undefined, [30, 30, 30, 30, 30, 0]],
   ['to catch up', 0, [...Array(10).fill(15), 0]],
-])(
-  'a server yields to the event loop while it replays slow commands that are stored in a snapshot (case: loading %s)',
-  (_, known, expected) => {
-    const { machine, parts } = slowMachine();
-    const manifest = { index: 9, base: { count: 0, chunks: [] }, commands: [], tail: [{ value: 'ten commands', from: 0 }] };
-    const events: string[] = [];
-    const restorer = {
-      addBase: () => {},
-      *addCommands() {
-        for (let n = 0; n < 10; n++) {
-          machine.time += 15;
-          yield undefined;
-        }
-        return 10;
-      },
-      finish: (index: number) => events.push(`finished at ${index}`),
-    };
-    load(parts, manifest as unknown as Manifest, known, restorer, () => events.push('done'));
-    const steps: number[] = [];
-    for (const { run } of machine.waiting) {
-      const began = machine.time;
-      run();
-      steps.push(machine.time - began);
-    }
-    expect(steps).toEqual(expected);
-    expect(events).toEqual(['finished at 9', 'done']);
-  },
-);
+])('a server pauses for other work between slow commands while it loads a snapshot (loading %s)', (_, known, expected) => {
+  const { machine, parts } = slowMachine();
+  const manifest = { index: 9, base: { count: 0, chunks: [] }, commands: [], tail: [{ value: 'ten commands', from: 0 }] };
+  const events: string[] = [];
+  const restorer = {
+    addBase: () => {},
+    *addCommands() {
+      for (let n = 0; n < 10; n++) {
+        machine.time += 15;
+        yield undefined;
+      }
+      return 10;
+    },
+    finish: (index: number) => events.push(`finished at ${index}`),
+  };
+  load(parts, manifest as unknown as Manifest, known, restorer, () => events.push('done'));
+  const steps: number[] = [];
+  for (const { run } of machine.waiting) {
+    const began = machine.time;
+    run();
+    steps.push(machine.time - began);
+  }
+  expect(steps).toEqual(expected);
+  expect(events).toEqual(['finished at 9', 'done']);
+});
 
-it('a background snapshot writer stops pausing between its steps once it is told to hurry', () => {
+it('a throttled snapshot writer schedules its next piece of work without delay after hurry() is called', () => {
   const { machine, parts } = slowMachine();
   function* lines() {
     for (;;) {

@@ -22,11 +22,11 @@ it.each([
   expect([isSameCluster(a, b, first), isSameCluster(b, a, first)]).toEqual([expected, expected]);
 });
 
-it('a server concludes that it lost its data if the only peer that it has met remembers it with a different data folder id', () => {
+it('a server detects that its data folder was replaced when a peer remembers a different folder id for it', () => {
   expect(['b1', 'b1 c2', 'b1 a1', 'b2'].map((own) => hasLostFolder(roster(own), roster('c2 b2 a1')))).toEqual([true, true, false, false]);
 });
 
-it('a cluster id created in a later term sorts after earlier ids', () => {
+it('cluster ids generated in increasing terms sort in the order of those terms', () => {
   const ids = [9, 16, 2 ** 30, Number.MAX_SAFE_INTEGER].map(newClusterId);
   expect(ids.toSorted()).toEqual(ids);
 });

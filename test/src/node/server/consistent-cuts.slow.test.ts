@@ -42,7 +42,7 @@ function countersIn({ result }: Taken): readonly number[] {
 describe.each(PROTOCOLS)('a consistent cut across the groups of %s', (protocol) => {
   const start = (settings: Partial<Settings>): TestCluster => withProtocol(protocol, (runnable) => threeServers(runnable, settings));
 
-  it('a read across all replication groups shows them at one instant, and includes every write acknowledged before it', () => {
+  it('a read that spans all replication groups (shards) returns a consistent snapshot while a client keeps writing', () => {
     const cluster = start(SETTINGS);
     cluster.run(3000);
     // The requests of `asks` reach the last group's leader late, when the other groups have moved on.
@@ -83,7 +83,7 @@ describe.each(PROTOCOLS)('a consistent cut across the groups of %s', (protocol) 
     );
   });
 
-  it("reading one replication group's whole state sees every acknowledged write, and does not block new writes", () => {
+  it('reading a replication group (shard) on a lagging follower sees the writes acknowledged before the read', () => {
     const cluster = start(SETTINGS);
     cluster.run(3000);
     const written = writeForEver(cluster, 'n1');

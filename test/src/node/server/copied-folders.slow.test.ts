@@ -8,7 +8,7 @@ import { Ports } from '../../../../conformance/clusters/local/nodes.ts';
 import { LOCKSTEP } from '../../../processes.ts';
 import { NAMES } from '../cluster.ts';
 
-it('two real servers whose folders are replaced with old copies catch up from the third', async () => {
+it('if two of three servers restart from old copies of their data folders, they recover the latest writes from the third', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'lockstep-copies-'));
   const ports = await new Ports().any(6);
   const peers = NAMES.map((name, n) => `${name}=127.0.0.1:${ports[n]}`).join(',');

@@ -43,7 +43,7 @@ it.for([
   [200, 'a file'],
   [200, 'a socket'],
 ] as const)(
-  'a second container cannot lock a data folder until the lock holder dies (folder name of %i characters, lock is %s)',
+  'a second container cannot lock a data folder until the first dies (%i-character folder name, locked with %s)',
   async ([length, token], ctx) => {
     const [folder, prefix] = [newFolder('x'.repeat(length)), realContainer(ctx)];
     const holder = await run((token === 'a socket' ? WITHOUT_FLOCK : '') + locking(folder), prefix);

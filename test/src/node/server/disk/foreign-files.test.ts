@@ -12,7 +12,7 @@ function folderWith(files: Readonly<Record<string, string>>): Folder {
   return folder;
 }
 
-it('a new server accepts a data folder that contains a text log and a pid file, but not one with leftover replication log files', async () => {
+it('a new server refuses a data folder that has a leftover write-ahead log file but no server.json', async () => {
   const open = (files: Readonly<Record<string, string>>): ReturnType<typeof openDataFolder> =>
     openDataFolder(folderWith(files).path, { name: 'n1', asked: {}, defaults: {} });
   const store = await open({ log: 'starting', 'n1.pid': '1' });

@@ -322,7 +322,7 @@ describe('the disk of a server', () => {
     expect(readdirSync(folder)).not.toContain('base-1');
   });
 
-  it('a second concurrent write throws and stores nothing', async () => {
+  it('starting a disk write while another is in progress throws, and only the first write is stored', async () => {
     const folder = mkdtempSync(join(scratch, 'd'));
     const disk = new LogDisk(folder, STORE, SIZE);
     await disk.begin();
@@ -336,7 +336,7 @@ describe('the disk of a server', () => {
     expect(await contentOf(folder)).toEqual({ '0 meta 0': 'first' });
   });
 
-  it('log files written by a different store are refused', async () => {
+  it('a log file is reported as damaged if it is opened with a different store id than it was written with', async () => {
     const folder = await writtenTo([[{ key: { group: 0, part: 'meta', index: 0 }, value: '1' }]]);
     expect(() => new LogDisk(folder, 'another store', SIZE).read()).toThrow('damaged: log-1 cannot be read');
   });
