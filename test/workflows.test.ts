@@ -239,7 +239,7 @@ describe('the nightly workflow', () => {
 describe('a release', () => {
   const release = workflows.find(([name]) => name === 'release.yml')?.[1];
 
-  it('each privileged job of the release workflow runs only one shell step, on a package that an earlier job built', () => {
+  it('each release job with extra permissions downloads the built package and runs only one shell step', () => {
     for (const [id, job] of Object.entries(release?.jobs ?? {}).filter(([, { permissions }]) => permissions !== undefined)) {
       expect(
         job.steps.flatMap(({ run }) => run ?? []),

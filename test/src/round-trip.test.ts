@@ -205,7 +205,7 @@ it.each([
   ['Raft', raft],
   ['pull-based Raft', pullRaft],
   ['MultiPaxos', multiPaxos],
-])('all exported variants of the protocol %s share one function for extracting the durable state', (_, exported) => {
+])('every protocol object that the %s module exports uses the same function to select the state to persist', (_, exported) => {
   expect(durables(exported).length).toBeGreaterThan(3);
   expect(new Set(durables(exported))).toEqual(new Set([exported.protocol.durable]));
 });

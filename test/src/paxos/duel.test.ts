@@ -163,44 +163,35 @@ describe('the livelock of two duelling proposers (section 2.4)', () => {
   /** The amount by which the ballots grow in one iteration. */
   const round = (): number => place(1).base - place(0).base;
 
-  it('when proposers keep outbidding each other, each round raises the ballots by a multiple of the number of proposers', () => {
+  it('in a livelock of duelling proposers, one round raises the ballots by a multiple of the number of proposers', () => {
     expect(places).toHaveLength(TURNS + 1);
     expect(round()).toBeGreaterThan(0);
     expect(round() % c.proposers.length).toBe(0);
   });
 
-  it.each(turns)(
-    'when proposers keep outbidding each other, round %i ends in the state in which it began, except for higher ballots',
-    (n) => {
-      const [before, after] = [place(n - 1).state, place(n).state];
-      expect(Object.keys(after.processes)).toEqual(Object.keys(before.processes));
-      for (const [name, process] of Object.entries(before.processes)) expect(after.processes[name]).toEqual(shifted(process, round()));
-    },
-  );
+  it.each(turns)('in a livelock of duelling proposers, round %i changes nothing in any process except ballot numbers', (n) => {
+    const [before, after] = [place(n - 1).state, place(n).state];
+    expect(Object.keys(after.processes)).toEqual(Object.keys(before.processes));
+    for (const [name, process] of Object.entries(before.processes)) expect(after.processes[name]).toEqual(shifted(process, round()));
+  });
 
-  it.each(turns)(
-    'when proposers keep outbidding each other, round %i ends with the same messages in flight, except for higher ballots',
-    (n) => {
-      const [before, after] = [place(n - 1).state, place(n).state];
-      expect(after.network).toEqual(expect.arrayContaining(before.network.filter((m) => m.bal > 2).map((m) => shiftedMessage(m, round()))));
-      expect([...receivable(after)].sort()).toEqual([...receivableLater(before, round())].sort());
-    },
-  );
+  it.each(turns)('in a livelock of duelling proposers, round %i leaves the same messages in flight, with higher ballots', (n) => {
+    const [before, after] = [place(n - 1).state, place(n).state];
+    expect(after.network).toEqual(expect.arrayContaining(before.network.filter((m) => m.bal > 2).map((m) => shiftedMessage(m, round()))));
+    expect([...receivable(after)].sort()).toEqual([...receivableLater(before, round())].sort());
+  });
 
-  it.each(turns)(
-    'when proposers keep outbidding each other, every proposer and acceptor acts in round %i, so fairness does not end the livelock',
-    (n) => {
-      const { taken, state } = place(n);
-      const acting = taken.map((action) => ('p' in action ? action.p : 'a' in action ? action.a : ''));
-      expect([...new Set(acting)].sort()).toEqual([...c.acceptors, ...c.proposers]);
-      for (const p of c.proposers)
-        expect(taken.filter((action) => 'p' in action && action.p === p).map(({ type }) => type)).toEqual(
-          expect.arrayContaining(['Phase1a', 'ReceivePromise', 'Phase2a']),
-        );
-      const still = new Set(receivable(state));
-      expect(receivable(place(n - 1).state).filter((text) => still.has(text))).toEqual([]);
-    },
-  );
+  it.each(turns)('in a livelock of duelling proposers, every proposer and acceptor takes a step in round %i', (n) => {
+    const { taken, state } = place(n);
+    const acting = taken.map((action) => ('p' in action ? action.p : 'a' in action ? action.a : ''));
+    expect([...new Set(acting)].sort()).toEqual([...c.acceptors, ...c.proposers]);
+    for (const p of c.proposers)
+      expect(taken.filter((action) => 'p' in action && action.p === p).map(({ type }) => type)).toEqual(
+        expect.arrayContaining(['Phase1a', 'ReceivePromise', 'Phase2a']),
+      );
+    const still = new Set(receivable(state));
+    expect(receivable(place(n - 1).state).filter((text) => still.has(text))).toEqual([]);
+  });
 
   it('the livelock ends with a chosen value once only one proposer continues', () => {
     let { state } = place(TURNS);

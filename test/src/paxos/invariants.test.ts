@@ -132,7 +132,7 @@ describe('properties of steps', () => {
     expect(Object.keys(backwards)).toEqual(Object.keys(stepProperties));
   });
 
-  it('the property LearnedStable is not violated when a learner forgets its learned value', () => {
+  it('the property that a learned value never changes (LearnedStable) allows a learner to forget the value', () => {
     expect(stepProperties.LearnedStable?.(c, state('l1', learner('v1')), first)).toBe(true);
   });
 });

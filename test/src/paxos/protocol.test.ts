@@ -60,7 +60,7 @@ describe('the protocol', () => {
     );
   });
 
-  it('a restart keeps the durable state, and a second restart changes nothing', () => {
+  it('restarting a Paxos process in a random state leaves its durable state unchanged', () => {
     fc.assert(
       fc.property(state, (s) => {
         const once = protocol.restart(c, 'p1', protocol.durable(deepFreeze(s)));
@@ -81,7 +81,7 @@ describe('the protocol', () => {
 });
 
 describe('the domains of Next', () => {
-  it('the Paxos model lists each action exactly once for each combination of its arguments', () => {
+  it("the Paxos model's list of possible actions is complete and has no duplicates", () => {
     const all = [...model(c).actions(start(c))];
     const count = new Map<string, number>();
     for (const { type } of all) count.set(type, (count.get(type) ?? 0) + 1);
@@ -99,7 +99,7 @@ describe('the domains of Next', () => {
     expect(new Set(all.map((action) => JSON.stringify(action))).size).toBe(all.length);
   });
 
-  it('a cloned action object leads to the same next state as the original object', () => {
+  it('the Paxos model computes the same next state for an action and for a deep copy of that action', () => {
     const m = model(c);
     for (const action of m.actions(start(c))) expect(m.next(start(c), structuredClone(action))).toEqual(m.next(start(c), action));
   });

@@ -52,7 +52,7 @@ describe('AdvanceCommitPoint (the paper, commit)', () => {
     expect(committed(primary(3, rest))).toEqual(position(3, 1));
   });
 
-  it('a secondary counts toward committing an entry only if the last entry that it reported has the same term as that entry', () => {
+  it('a secondary whose log ends in term 2 or 4 does not count toward committing an entry of term 3', () => {
     expect(committed(knowing(position(2, 4)))).toBeUndefined();
     expect(committed(knowing(position(4, 4), position(2, 9)))).toBeUndefined();
     expect(committed(knowing(position(2, 4), position(3, 4)))).toEqual(position(3, 4));
@@ -79,7 +79,7 @@ describe('entries of older terms (Raft section 5.4.2, and the paper, commit)', (
     expect(committed(s)).toBeUndefined();
   });
 
-  it('a primary whose log ends in an older term commits nothing, even if all secondaries report entries of the current term', () => {
+  it('a primary commits nothing while its own log has no entry of its current term', () => {
     const s = primary(3, { log: entries(1, 2), lastPosition: positions({ s2: position(3, 2), s3: position(3, 2) }) });
     expect(committed(s)).toBeUndefined();
   });
@@ -101,7 +101,7 @@ describe('learning the commit point from a heartbeat (SERVER-27123)', () => {
   };
   const both = (p: Position): readonly Position[] => [p, p];
 
-  it('a member adopts a heartbeat’s commit point if its own last entry has the same term', () => {
+  it('a member whose log ends in term 2 adopts a commit point of term 2 from a heartbeat', () => {
     expect(learned(position(2, 2))).toEqual(both(position(2, 2)));
     expect(learned(position(2, 3))).toEqual(both(position(2, 3)));
   });
@@ -110,7 +110,7 @@ describe('learning the commit point from a heartbeat (SERVER-27123)', () => {
     expect(learned(position(2, 7))).toEqual(both(position(2, 3)));
   });
 
-  it('a member ignores a heartbeat’s commit point if its own last entry has a different term', () => {
+  it('a member whose log ends in term 2 ignores a commit point of any other term in a heartbeat', () => {
     for (const p of [position(1, 1), position(3, 4), position(3, 1), position(0, 0)]) expect(learned(p)).toEqual(both(position(0, 0)));
   });
 
@@ -127,19 +127,19 @@ describe('learning the commit point from a heartbeat (SERVER-27123)', () => {
 describe('learning the commit point from the sync source (SERVER-39831, SERVER-39367)', () => {
   const s = secondary({ currentTerm: 3, log: entries(1), syncSource: 's2' });
 
-  it('a member adopts its sync source’s commit point, even one of an older term', () => {
+  it('a member adopts the commit point in a pull response, even if it points to an entry of an older term', () => {
     const m = pulled(3, entries(1, 2, 3), 1, { commitPoint: position(3, 3) });
     expect(HandlePullEntriesResponse(c, s, m)?.state.commitPoint).toEqual(position(3, 3));
     const older = pulled(3, entries(1, 2, 3), 1, { commitPoint: position(1, 1) });
     expect(HandlePullEntriesResponse(c, s, older)?.state.commitPoint).toEqual(position(1, 1));
   });
 
-  it('a member caps its sync source’s commit point at the last entry that it received', () => {
+  it('a member that has pulled entries up to index 2 commits only up to 2, even if the sender has committed 3', () => {
     const m = { ...pulled(3, entries(1, 2), 1, { commitPoint: position(2, 3) }), position: position(3, 4) };
     expect(HandlePullEntriesResponse(c, s, m)?.state.commitPoint).toEqual(position(2, 2));
   });
 
-  it('a member ignores its sync source’s commit point while its own log ends in an older term', () => {
+  it('a member whose log ends in term 2 ignores a commit point of term 3 in a pull response', () => {
     const m = { ...pulled(3, entries(1, 2), 1, { commitPoint: position(3, 3) }), position: position(3, 3) };
     expect(HandlePullEntriesResponse(c, s, m)?.state.commitPoint).toEqual(position(0, 0));
     const known = { ...s, commitPoint: position(1, 1) };

@@ -12,7 +12,7 @@ import { isMessage, isState } from './shapes.ts';
 describe('decoding corrupted messages', () => {
   testDecoding({ decode, isMessage, anyMessage });
 
-  it('a corrupted message that the decoder accepts leaves the member’s state well-formed', () => {
+  it("handling a randomly corrupted message that still decodes never makes a member's state malformed", () => {
     let reached = 0;
     fc.assert(
       fc.property(anyState, anyMessage, anyChange, (s, sent, change) => {

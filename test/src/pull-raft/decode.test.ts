@@ -36,7 +36,7 @@ describe('decode', () => {
     );
   });
 
-  it('the decoder never silently repairs a message in which one field was replaced with junk', () => {
+  it('a message with one field replaced by junk is either rejected or decoded exactly as it is', () => {
     const wrong = fc.constantFrom(undefined, null, -1, 0.5, Number.NaN, Infinity, 2 ** 53, [], {}, () => 1, Symbol('x'), [undefined]);
     fc.assert(
       fc.property(anyMessage, fc.nat(), wrong, (m, n, value) => {
@@ -103,7 +103,7 @@ describe('decode', () => {
     expect(decode({ ...requestVote(1), position: { term: 1, index: 1, more: 1 } })).toBeUndefined();
   });
 
-  it('the decoder rejects a pull request or read response with a nonzero term, because these messages carry no term', () => {
+  it('the decoder rejects a pull request or read response whose term is not 0', () => {
     expect(decode(pull(1))).toBeDefined();
     expect(decode({ ...pull(1), term: 1 })).toBeUndefined();
     expect(decode({ ...read, term: 1 })).toBeUndefined();
@@ -126,7 +126,7 @@ describe('decode', () => {
     expect(of({ 0: noop(1), length: 1 })).toBeUndefined();
   });
 
-  it("the decoder accepts a report's log positions only as a plain object keyed by non-empty member names", () => {
+  it('the decoder rejects a malformed replication progress report, such as one with an empty member name', () => {
     const of = (found: unknown): unknown => decode({ ...report(1, {}), positions: found });
     expect(of({})).toBeDefined();
     expect(of({ s9: position(1, 1) })).toBeDefined();

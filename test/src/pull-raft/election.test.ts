@@ -60,7 +60,7 @@ describe('Timeout (the paper, dry run, and thesis 9.6)', () => {
     expect(Timeout({ ...twoVote, dryRun: false }, 's3', secondary())).toBeUndefined();
   });
 
-  it('a member starts no election for a term in which the model-checking bounds exclude it as a candidate', () => {
+  it('in a model that lists the allowed candidates for each term, an unlisted member starts no election', () => {
     const electable = [['s1'], ['s2']];
     expect(Timeout(bounded({ electable }), 's1', secondary())).toBeDefined();
     expect(Timeout(bounded({ electable }), 's1', secondary({ currentTerm: 1 }))).toBeUndefined();
@@ -98,7 +98,7 @@ describe('BecomeCandidate (the paper, dry run, and thesis 9.6)', () => {
     ]);
   });
 
-  it('BecomeCandidate requires dry-run votes from a majority of the voters', () => {
+  it('a member becomes a candidate only with pre-votes from a majority of the voters', () => {
     expect(BecomeCandidate(c, 's1', dryRunCandidate(2))).toBeUndefined();
     expect(BecomeCandidate(twoVote, 's1', dryRunCandidate(2, { votesGranted: ['s1', 's3'] }))).toBeUndefined();
     expect(BecomeCandidate(twoVote, 's1', dryRunCandidate(2, { votesGranted: ['s1', 's2'] }))).toBeDefined();
@@ -110,7 +110,7 @@ describe('BecomeCandidate (the paper, dry run, and thesis 9.6)', () => {
       expect(BecomeCandidate(c, 's1', s)).toBeUndefined();
   });
 
-  it('a member that won the pre-vote becomes a candidate if the model-checking bounds let it run in the next term', () => {
+  it('in a model that lists the allowed candidates, a listed member becomes a candidate after winning the pre-vote', () => {
     const one = bounded({ electable: [['s1'], []] });
     expect(BecomeCandidate(one, 's1', dryRunCandidate(0, { votesGranted: ['s1', 's2'] }))).toBeDefined();
   });
@@ -237,7 +237,7 @@ describe('HandleRequestVoteResponse (Raft section 5.2, and the paper, dry run)',
     ['a vote that reaches a primary', primary(2), vote(2, true)],
     ['a vote that reaches a secondary', secondary({ currentTerm: 2 }), vote(2, true)],
     ['a dry-run vote that reaches a secondary', secondary({ currentTerm: 2 }), vote(2, true, dry)],
-  ])('a member counts no vote from a response that is a refusal or does not match its term and role (%s)', (_, s, m) => {
+  ])('a member does not count an unusable vote response, such as %s', (_, s, m) => {
     expect(HandleRequestVoteResponse(s, m)).toBeUndefined();
   });
 });
@@ -245,7 +245,7 @@ describe('HandleRequestVoteResponse (Raft section 5.2, and the paper, dry run)',
 describe('BecomePrimary (Raft section 5.2, and the paper, elections)', () => {
   const votesGranted = ['s1', 's2'];
 
-  it('a candidate with a majority becomes primary, writes nothing yet and keeps its sync source', () => {
+  it('a candidate with a majority of votes becomes primary without changing its log', () => {
     const s = candidate(2, {
       votesGranted,
       log: entries(1, 1),

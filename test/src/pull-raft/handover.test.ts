@@ -34,7 +34,7 @@ describe('StepDown (the paper, handover, and thesis 3.10)', () => {
     expect(['s1', 's2', 's3', 's4'].filter((j) => StepDown(two, 's1', known, j) !== undefined)).toEqual(['s2']);
   });
 
-  it('only a primary that has written an entry in its term can hand over', () => {
+  it('only a primary that has written an entry in its current term can transfer leadership', () => {
     for (const t of [
       secondary({ currentTerm: 2, log, lastPosition }),
       dryRunCandidate(2, { log, lastPosition }),
@@ -47,7 +47,7 @@ describe('StepDown (the paper, handover, and thesis 3.10)', () => {
     expect(StepDown(c, 's1', primary(1), 's2')).toBeUndefined();
   });
 
-  it('a primary does not hand over leadership to a member that the model-checking bounds exclude as a successor', () => {
+  it('in a model that lists the allowed successors, a primary cannot transfer leadership to an unlisted member', () => {
     expect(StepDown(bounded({ successor: ['s3'] }), 's1', s, 's2')).toBeUndefined();
     expect(StepDown(bounded({ successor: ['s2'] }), 's1', s, 's2')).toBeDefined();
   });
@@ -90,13 +90,13 @@ describe('LoseQuorum (thesis 6.2)', () => {
     expect(LoseQuorum(checking, 's1', s, [])).toEqual({ state: { ...s, state: 'Secondary', reading: reading() }, send: [] });
   });
 
-  it('the quorum check counts the primary itself once, and does not count non-voters', () => {
+  it('a primary steps down if it has heard only from itself or from a non-voter', () => {
     expect(LoseQuorum(checking, 's1', s, ['s3'])).toBeUndefined();
     expect(LoseQuorum(checking, 's1', s, ['s1'])?.state.state).toBe('Secondary');
     expect(LoseQuorum({ ...checking, voters: ['s1', 's2'] }, 's1', s, ['s3'])?.state.state).toBe('Secondary');
   });
 
-  it('stepping down for lack of a quorum (LoseQuorum) is off by default, and applies only to primaries', () => {
+  it('by default, a primary does not step down when it loses contact with all other members', () => {
     expect(LoseQuorum(c, 's1', s, [])).toBeUndefined();
     expect(LoseQuorum(checking, 's1', candidate(2), [])).toBeUndefined();
   });

@@ -35,7 +35,7 @@ describe('Heartbeat (the paper, heartbeats)', () => {
       expect(['s1', 's2', 's3'].filter((j) => Heartbeat(c, 's1', t, j) !== undefined)).toEqual(['s2', 's3']);
   });
 
-  it('a member sends no heartbeat if the model-checking bounds exclude it from sending heartbeats', () => {
+  it('in a model that lists which members may send heartbeats, an unlisted member sends none', () => {
     expect(Heartbeat(bounded({ heartbeating: ['s2'] }), 's1', s, 's2')).toBeUndefined();
     expect(Heartbeat(bounded({ heartbeating: ['s1'] }), 's1', s, 's2')).toBeDefined();
   });
@@ -93,7 +93,7 @@ describe('HandleHeartbeatResponse (the paper, heartbeats, and thesis 6.4)', () =
       primary(2, { log, reading: reading({ queue: ['r1'], round: 4 }) }),
       heartbeatAnswer(2, position(0, 0), { round: 4 }),
     ],
-  ])('a heartbeat response %s does not count toward the majority that a primary needs to answer reads', (_, t, m) => {
+  ])('a primary that confirms its leadership for reads does not count a heartbeat response %s', (_, t, m) => {
     expect(HandleHeartbeatResponse(t, m)?.state.reading).toBe(t.reading);
     const news = { ...m, position: position(2, 1) };
     expect(HandleHeartbeatResponse(t, news)?.state.lastPosition).toEqual(positions({ s2: position(2, 1) }));

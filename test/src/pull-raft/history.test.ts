@@ -27,7 +27,7 @@ describe('the history', () => {
     expect(initHistory(c)).toEqual({ elections: [], written: [[], [], []], committed: [], asked: { r1: -1, r2: -1 } });
   });
 
-  it("the model's history variables record each election, each written or committed entry, and the commit index at each read", () => {
+  it("after an election, a commit, a write and a read, the model's history variables record all four", () => {
     const p = committed();
     p.act({ type: 'ClientRequest', i: 's1', v: 'v1' });
     p.act({ type: 'ClientRead', i: 's1', r: 'r1' });
@@ -40,7 +40,7 @@ describe('the history', () => {
     });
   });
 
-  it("the history variable that records each term's log includes the primary’s entries of earlier terms", () => {
+  it("the model's history variable records a new primary's whole log, including entries of earlier terms", () => {
     const p = committed();
     p.lead('s2', 's3');
     expect(p.state.history.written).toEqual([[{ term: 1 }], [{ term: 1 }, { term: 2 }], []]);
@@ -63,7 +63,7 @@ describe('the history', () => {
     expect(m.next(s, { type: 'Restart', i: 's3' })).toBe(s);
   });
 
-  it('if a faulty primary commits a different entry at a committed index, the history variable records the new entry', () => {
+  it("if a faulty primary overwrites a committed entry, the model's history of commits shows the new entry", () => {
     const { state: s } = committed();
     const other = { term: 2 };
     const before = member(s, 's1');
@@ -79,7 +79,7 @@ describe('the history', () => {
     ]);
   });
 
-  it('the history variable keeps the term in which an entry was first committed when a later primary commits it again', () => {
+  it("the model's history still shows an entry as committed in term 1 after the primary of term 2 commits", () => {
     const p = committed();
     p.lead('s2', 's3');
     p.pull('s2', 's3');

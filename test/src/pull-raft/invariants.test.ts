@@ -159,14 +159,14 @@ describe('the invariants (the paper, and Raft Figure 3)', () => {
     expect(Object.keys(wrong)).toEqual(Object.keys(invariants));
   });
 
-  it('the property LeaderCompleteness applies only to primaries, and to entries committed in older terms', () => {
+  it('the invariant LeaderCompleteness does not require a candidate to have the committed entries', () => {
     const holds = (changes: Changes): boolean => invariants.LeaderCompleteness?.(c, changed(changes)) === true;
     expect(holds({ members: { s1: { log: [noop(1)] } } })).toBe(true);
     expect(holds({ members: { s3: { state: 'Candidate', currentTerm: 3 } } })).toBe(true);
     expect(holds({ members: { s3: { state: 'Primary', currentTerm: 3, log } } })).toBe(true);
   });
 
-  it("the invariant CommittedIsDurable counts only voters' copies of a committed entry (the paper, commit)", () => {
+  it('the invariant CommittedIsDurable ignores non-voters when it counts the copies of a committed entry (the paper, commit)', () => {
     const lost = changed({ members: { s2: { log: [] } } });
     expect(invariants.CommittedIsDurable?.(c, lost)).toBe(false);
     expect(invariants.CommittedIsDurable?.({ ...c, voters: ['s1', 's2'] }, lost)).toBe(true);
@@ -190,11 +190,11 @@ describe('the step properties (Raft Figures 2 and 3)', () => {
     expect(Object.keys(wrongSteps)).toEqual(Object.keys(stepProperties));
   });
 
-  it('with dry runs (pre-votes) off, a member that raises its term alone does not violate the property TermNeedsMajority', () => {
+  it('with pre-votes off, the property TermNeedsMajority allows a member to raise its term without any votes', () => {
     expect(stepProperties.TermNeedsMajority?.({ ...c, dryRun: false }, one, changed({ members: { s3: { currentTerm: 5 } } }))).toBe(true);
   });
 
-  it('the property TermNeedsMajority lets a member raise its term after it sees a higher term, is handed leadership or wins a pre-vote', () => {
+  it('the property TermNeedsMajority allows a member to raise its term with two of three pre-votes, but not with one', () => {
     const raised = { members: { s3: { currentTerm: 3 } } };
     const holds = (s: ObservedPullRaft, t: ObservedPullRaft): boolean => stepProperties.TermNeedsMajority?.(c, s, t) === true;
     const after = (before: Changes): ObservedPullRaft => changed({ ...before, ...raised });
@@ -208,7 +208,7 @@ describe('the step properties (Raft Figures 2 and 3)', () => {
     expect(holds(asking(['s3']), changed(raised))).toBe(false);
   });
 
-  it('the property MonotonicCommitPoint lets a restart reset a commit point to 0 only if the model allows that member to crash', () => {
+  it('a restart that resets the commit point violates MonotonicCommitPoint only in a model that forbids crashes', () => {
     const p = story();
     const before = p.state;
     p.act({ type: 'Restart', i: 's2' });
@@ -224,7 +224,7 @@ describe('the step properties (Raft Figures 2 and 3)', () => {
     expect(stepProperties.PrimaryAppendOnly?.(c, elected, caughtUp)).toBe(true);
   });
 
-  it('PrimaryAppendOnly and MonotonicLastPosition do not apply to secondaries', () => {
+  it('a secondary that empties its log does not violate the property PrimaryAppendOnly', () => {
     const s2 = { lastPosition: positions(), log: [] };
     expect(stepProperties.PrimaryAppendOnly?.(c, one, changed({ members: { s2 } }))).toBe(true);
     expect(stepProperties.MonotonicLastPosition?.(c, one, changed({ members: { s1: { state: 'Secondary', ...s2 } } }))).toBe(true);
@@ -246,7 +246,7 @@ describe('the step properties (Raft Figures 2 and 3)', () => {
   });
 });
 
-it('all invariants hold after a primary commits 67 entries, enough to split its in-memory log into chunks (the paper, commit)', () => {
+it('all invariants hold after a primary commits a long log of 67 entries (the paper, commit)', () => {
   const base = cast(['s1']);
   const p = new Play({ ...base, bounds: { ...base.bounds, maxIndex: 100 } });
   p.lead('s1');

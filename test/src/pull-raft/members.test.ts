@@ -75,7 +75,7 @@ describe('decoding configurations', () => {
 });
 
 describe('before the first change', () => {
-  it('before the first membership change, no configuration is sent or stored, so that older releases can read the data', () => {
+  it('members neither send nor store a membership configuration as long as the membership has never changed', () => {
     const cluster = started();
     cluster.on('s1', { type: 'ClientRequest', v: 'x' });
     cluster.crash('s1');
@@ -114,7 +114,7 @@ describe('membership changes', () => {
     expect(cluster.state('s4').config).toMatchObject({ version: 3 });
   });
 
-  it('a learner is promoted only if it has responded and lags by at most 64 entries', () => {
+  it('a primary refuses to promote a learner that has never responded or is more than 64 entries behind', () => {
     const few = { ...five, maxEntries: 1 };
     const begins = (writes: number, after: string): boolean => {
       const cluster = started(few);
@@ -149,7 +149,7 @@ describe('membership changes', () => {
     expect(cluster.state('s1')).not.toHaveProperty('wanted');
   });
 
-  it('a new primary cancels a change that the old primary began while it was partitioned', () => {
+  it("a partitioned primary's attempt to add a learner has no effect once another primary is elected", () => {
     const cluster = started();
     for (const i of ['s2', 's3']) cluster.cutOff.add(i);
     cluster.on('s1', { type: 'AddLearner', j: 's4' });
@@ -196,7 +196,7 @@ describe('membership changes', () => {
     expect(cluster.state(leader ?? '').config).toMatchObject({ voters: ['s2', 's3'], term: 2 });
   });
 
-  it('a membership change is refused until a majority of the current voters has reported having the committed entries', () => {
+  it('a primary refuses to remove a voter until it knows that a majority has the committed entries', () => {
     const known = { s1: position(0, 0), s2: position(2, 1), s3: position(0, 0) };
     const wide = { voters: ['s1', 's2', 's3', 's4'], learners: [], version: 3, term: 2 };
     const s = primary(2, { log: entries(2), commitPoint: position(2, 1), config: wide, heldBy: wide.voters, lastPosition: known });
@@ -229,7 +229,7 @@ function majorities(all: readonly string[]): readonly (readonly string[])[] {
 describe('changing several voters', () => {
   const some = fc.subarray(['s1', 's2', 's3', 's4', 's5', 's6'], { minLength: 1 });
 
-  it('a change of several voters finishes in steps whose old and new majorities always overlap', () => {
+  it('a change of several voters is split into steps so that the majorities before and after each step overlap', () => {
     fc.assert(
       fc.property(some, some, (before, after) => {
         const wanted: Members = { voters: after, learners: [] };

@@ -44,7 +44,7 @@ describe('PullRaft.tla and src/pull-raft', () => {
     for (const action of domain) expect(Object.keys(action)).toEqual(['type', ...parameters(action.type)]);
   });
 
-  it('the message handlers have the specification’s names, order and parameters', () => {
+  it("the code's message handlers have the same names, order and parameters as in the TLA+ specification", () => {
     const names = delivered.flatMap((all) => all.map(({ type }) => type)).filter((name) => name !== 'UpdateTerm');
     expect(names).toEqual(forMessages);
     for (const action of delivered.flat()) {
@@ -54,7 +54,7 @@ describe('PullRaft.tla and src/pull-raft', () => {
     }
   });
 
-  it('every message except PullEntriesRequest can update the receiver’s term', () => {
+  it('the model offers an UpdateTerm action for every message type except PullEntriesRequest', () => {
     const bring = delivered.map((all) => all.some(({ type }) => type === 'UpdateTerm'));
     expect(messages.filter((_, n) => bring[n] === false).map(({ type }) => type)).toEqual(['PullEntriesRequest']);
   });

@@ -60,7 +60,7 @@ describe('UpdatePosition (the paper, positions, and SERVER-22136)', () => {
     expect(result?.state).toBe(s);
   });
 
-  it('a member that is configured to omit its term from replication progress reports sends term 0 in them (SERVER-22136)', () => {
+  it('a member that is configured to leave its term out of progress reports sends them with term 0 (SERVER-22136)', () => {
     expect(UpdatePosition({ ...c, positionTerm: false }, 's1', s)?.send).toMatchObject([{ term: 0 }]);
   });
 
@@ -70,7 +70,7 @@ describe('UpdatePosition (the paper, positions, and SERVER-22136)', () => {
       expect(UpdatePosition(c, 's1', t)).toBeDefined();
   });
 
-  it('a member computes its own replication progress from its log, not from what other members reported about it', () => {
+  it('a member takes its own last log position from its log, not from its table of reported positions', () => {
     expect(Positions('s1', { ...s, lastPosition: positions({ s1: position(9, 9) }) }).s1).toEqual(position(2, 2));
   });
 });
@@ -78,7 +78,7 @@ describe('UpdatePosition (the paper, positions, and SERVER-22136)', () => {
 describe('HandleUpdatePositionRequest (the paper, positions)', () => {
   const s = primary(2, { log: entries(1, 2), lastPosition: positions({ s2: position(1, 1), s3: position(2, 1) }) });
 
-  it('a member that receives a replication progress report keeps, for each peer, the newer of the known and the reported progress', () => {
+  it("a replication progress report updates a peer's recorded log position only if the reported position is newer", () => {
     const result = HandleUpdatePositionRequest(c, 's1', s, report(2, { s2: position(2, 2), s3: position(1, 5) }));
     expect(result).toEqual({ state: { ...s, lastPosition: positions({ s2: position(2, 2), s3: position(2, 1) }) }, send: [] });
   });
@@ -135,7 +135,7 @@ describe('reports with a newer term (SERVER-22136)', () => {
     expect(actions.AdvanceCommitPoint(c, 's1', merged)).toBeUndefined();
   });
 
-  it('a secondary that receives a replication progress report of a newer term forwards it with that newer term', () => {
+  it('a secondary in term 2 that receives a replication progress report of term 3 forwards it with term 3', () => {
     const chain = secondary({ currentTerm: 2, syncSource: 's3' });
     expect(HandleUpdatePositionRequest(c, 's1', chain, m)).toBeUndefined();
     const merged = HandleUpdatePositionRequest(c, 's1', UpdateTerm(chain, 3)?.state ?? chain, m)?.state ?? chain;

@@ -29,25 +29,25 @@ describe('ChooseSyncSource (the paper, sync source)', () => {
     expect(ChooseSyncSource(c, 's1', s, 's2')?.state).toEqual(secondary({ syncSource: 's2' }));
   });
 
-  it('a member cannot choose itself or its current sync source', () => {
+  it('a member that picks a new peer to pull from cannot pick itself or the peer that it already pulls from', () => {
     expect(ChooseSyncSource(c, 's1', secondary(), 's1')).toBeUndefined();
     expect(ChooseSyncSource(c, 's1', s1, 's2')).toBeUndefined();
   });
 
-  it('every member can choose a sync source, except a primary that has written in its term', () => {
+  it('a primary can pick a peer to pull from only until it has written an entry in its term', () => {
     for (const s of [dryRunCandidate(2), candidate(2), primary(2), primary(2, { log: entries(1) })])
       expect(ChooseSyncSource(c, 's1', s, 's2')).toBeDefined();
     expect(ChooseSyncSource(c, 's1', primary(2, { log }), 's2')).toBeUndefined();
   });
 
-  it('a member cannot choose to pull from a peer that the model-checking bounds exclude as its source', () => {
+  it('in a model that lists the peers that a member may pull from, the member cannot pick an unlisted peer', () => {
     const some = bounded({ syncFrom: { s1: ['s1', 's3'], s2: [], s3: [] } });
     expect(['s1', 's2', 's3'].filter((j) => ChooseSyncSource(some, 's1', secondary(), j) !== undefined)).toEqual(['s3']);
   });
 });
 
 describe('PullEntries (the paper, pulling)', () => {
-  it('a pull request starts at the member’s last entry and carries no term (SERVER-22136)', () => {
+  it("a member's pull request asks for entries starting at the index of its own last entry (SERVER-22136)", () => {
     const result = PullEntries('s1', s1);
     expect(result?.send).toEqual([{ type: 'PullEntriesRequest', to: 's2', from: 's1', term: 0, index: 2, exclusive: false }]);
     expect(result?.state).toBe(s1);
@@ -75,7 +75,7 @@ describe('GetMore (the paper, pulling)', () => {
     expect(GetMore(c, 's1', secondary({ cursor: 0 }))).toBeUndefined();
   });
 
-  it('a member never sends a follow-up pull request (GetMore) if MongoDB-style query cursors are turned off', () => {
+  it('with the option `cursor` off, a member cannot send a follow-up pull request (GetMore)', () => {
     expect(GetMore({ ...c, cursor: false }, 's1', { ...s1, cursor: 0 })).toBeUndefined();
   });
 });
@@ -95,7 +95,7 @@ describe('HandlePullEntriesRequest (the paper, pulling)', () => {
     return m?.type === 'PullEntriesResponse' ? m.entries.map(({ term }) => term) : undefined;
   };
 
-  it('a pull response contains the requested entries and the source’s current status', () => {
+  it("a pull response carries the requested entries with the sender's term, last log position and commit point", () => {
     const result = HandlePullEntriesRequest(c, 's1', source, pull(3));
     expect(result).toEqual({
       state: source,
@@ -146,7 +146,7 @@ describe('HandlePullEntriesRequest (the paper, pulling)', () => {
 });
 
 describe('HandlePullEntriesResponse (the paper, pulling)', () => {
-  it('a member appends the pulled entries if the first one matches its last entry', () => {
+  it("a member appends the new entries of a pull response that begins with the member's own last entry", () => {
     const m = pulled(2, entries(1, 2, 2, 2), 2);
     expect(HandlePullEntriesResponse(c, s1, m)).toEqual({ state: { ...s1, log: entries(1, 2, 2, 2), cursor: 0 }, send: [] });
   });
@@ -174,7 +174,7 @@ describe('HandlePullEntriesResponse (the paper, pulling)', () => {
       });
   });
 
-  it('a member adopts the source’s commit point, capped at the end of its own log (SERVER-39831)', () => {
+  it('a member adopts the commit point in a pull response only up to the end of its own log (SERVER-39831)', () => {
     const learned = (commitPoint: { readonly term: number; readonly index: number }, s = s1, m = entries(1, 2, 2)) =>
       HandlePullEntriesResponse(c, s, pulled(2, m, 2, { commitPoint, position: position(3, 9) }))?.state.commitPoint;
     expect(learned(position(2, 2))).toEqual(position(2, 2));
@@ -195,7 +195,7 @@ describe('HandlePullEntriesResponse (the paper, pulling)', () => {
 describe('late responses (the paper, pulling)', () => {
   const m = pulled(2, entries(1, 2, 2), 2);
 
-  it('a pull response is ignored if the member’s log length or sync source has changed since the request', () => {
+  it('a member ignores a pull response if it has changed its log or switched peers since it sent the request', () => {
     expect(uses(c, s1, m)).toEqual(['HandlePullEntriesResponse']);
     expect(uses(c, { ...s1, log: entries(1) }, m)).toEqual([]);
     expect(uses(c, { ...s1, log: entries(1, 2, 2) }, m)).toEqual([]);
@@ -233,7 +233,7 @@ describe('the cursor (the paper, pulling)', () => {
     expect(HandlePullEntriesResponse(c, s1, pulled(2, log, 2, { rollbackId: 7 }))?.state.cursor).toBe(7);
   });
 
-  it('entries from a follow-up pull (GetMore) are appended only if the source has not rolled back since the first pull', () => {
+  it('a member appends the entries of a follow-up pull (GetMore) only after a successful first pull', () => {
     expect(HandlePullEntriesResponse(c, s, more())?.state).toEqual({ ...s, log: entries(1, 2, 2, 2) });
     expect(uses(c, s1, more())).toEqual(['LeaveSyncSource']);
   });
@@ -245,7 +245,7 @@ describe('the cursor (the paper, pulling)', () => {
     }
   });
 
-  it('with MongoDB-style query cursors turned off, a member does not remember the rollback count in a pull response', () => {
+  it('with follow-up pulls (GetMore) turned off, a member stores no cursor when it handles a pull response', () => {
     expect(HandlePullEntriesResponse({ ...c, cursor: false }, s1, pulled(2, log, 2, { rollbackId: 7 }))?.state.cursor).toBe(-1);
   });
 });
@@ -272,7 +272,7 @@ describe('LeaveSyncSource (the paper, sync source, and SERVER-27403)', () => {
     expect(LeaveSyncSource(c, 's1', s, pulled(2, entries(1), 2))).toEqual({ state: { ...s, syncSource: undefined, cursor: -1 }, send: [] });
   });
 
-  it('a member drops a sync source whose log has diverged from its own and is not newer (SERVER-27403)', () => {
+  it('a member stops pulling from a peer whose log is less up to date than its own (SERVER-27403)', () => {
     for (const log of [entries(), entries(1), entries(1, 1), entries(1, 1, 1)])
       expect(uses(c, s1, pulled(2, log, 2))).toEqual(['LeaveSyncSource']);
     // The source reports the same position, but sends a different entry for it.
@@ -286,18 +286,18 @@ describe('LeaveSyncSource (the paper, sync source, and SERVER-27403)', () => {
     ['keeps a source that is not ahead but is primary', { primary: true }, false],
     ['keeps a source that is ahead', { position: position(2, 3) }, false],
     ['keeps a source that is ahead, even if it pulls from this member', { position: position(2, 3), syncSource: 's1' }, false],
-  ])('after a pull response, a member decides whether to keep pulling from that source: it %s', (_, changes, isLeft) => {
+  ])('after pulling entries from a peer (its source), a member %s', (_, changes, isLeft) => {
     expect(LeaveSyncSource(c, 's1', s1, pulled(2, log, 2, changes)) !== undefined).toBe(isLeft);
   });
 
-  it('a member keeps a source that has a newer log, even if the logs have diverged', () => {
+  it('a member keeps pulling from a peer whose log is more up to date, even if the two logs conflict', () => {
     expect(LeaveSyncSource(c, 's1', s1, pulled(2, entries(1, 2, 2), 2))).toBeUndefined();
     expect(LeaveSyncSource(c, 's1', s1, pulled(2, entries(1, 1, 3), 2))).toBeUndefined();
   });
 });
 
 describe('the three actions that handle a response (the paper, pulling)', () => {
-  it("a pull response that lets a member roll back its log never also lets it append the response's entries", () => {
+  it('a pull response never lets a member both roll back its log and append entries', () => {
     const seen = new Map<string, number>();
     fc.assert(
       fc.property(anyMeeting, fc.boolean(), fc.boolean(), ([s, messages], chaining, sourceTermChecked) => {

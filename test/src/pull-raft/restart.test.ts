@@ -17,7 +17,7 @@ describe('the durable state (Raft Figure 2, persistent state)', () => {
     reading: reading({ queue: ['r1'], round: 2 }),
   });
 
-  it('only the term, vote, log and rollback id are durable', () => {
+  it("a member's durable state consists of its term, vote, log and count of log rollbacks", () => {
     expect(protocol.durable(s)).toEqual({ currentTerm: 4, votedFor: 's1', log: entries(3, 4), rollbackId: 2 });
   });
 
@@ -27,7 +27,7 @@ describe('the durable state (Raft Figure 2, persistent state)', () => {
     expect(protocol.restart(c, 's2', protocol.durable(s))).toEqual(after);
   });
 
-  it('a member that may have crashed as primary counts its restart as a log rollback, because it may have lost entries', () => {
+  it('a member that crashed as primary increments its count of log rollbacks when it restarts', () => {
     const idAfter = (change: Partial<PullRaftState>, config = c): number =>
       protocol.restart(config, 's1', protocol.durable({ ...s, ...change })).rollbackId;
     expect(idAfter({})).toBe(3);
@@ -96,7 +96,7 @@ describe('changes that survive a crash (Raft Figure 2, persistent state)', () =>
     expect(crashed(s, { type: 'HandlePullEntriesResponse', m })).toEqual(secondary({ currentTerm: 2, log: entries(1, 2) }));
   });
 
-  it('a rollback and the new rollback id survive a crash', () => {
+  it('an entry that a member has rolled back stays removed after a crash', () => {
     const s = secondary({ currentTerm: 3, log: entries(1, 2), syncSource: 's2' });
     const m = pulled(3, entries(1, 3), 2);
     expect(crashed(s, { type: 'Rollback', m })).toEqual(secondary({ currentTerm: 3, log: entries(1), rollbackId: 1 }));

@@ -11,14 +11,14 @@ const s1 = secondary({ currentTerm: 3, log, syncSource: 's2', cursor: 4, rollbac
 const forked = pulled(3, entries(1, 3, 3), 3, { commitPoint: position(3, 3) });
 
 describe('Rollback (the paper, rollback)', () => {
-  it('a rollback removes the last entry, clears the sync source and increments the rollback id', () => {
+  it("one rollback step removes only the last entry of a member's log", () => {
     expect(Rollback(c, s1, forked)).toEqual({
       state: { ...s1, log: entries(1, 2), rollbackId: 3, syncSource: undefined, cursor: -1 },
       send: [],
     });
   });
 
-  it('a rollback does not adopt the source’s commit point (SERVER-54374)', () => {
+  it('a member that rolls back its log keeps its own commit point (SERVER-54374)', () => {
     const s = { ...s1, commitPoint: position(1, 1) };
     expect(Rollback(c, s, forked)?.state.commitPoint).toBe(s.commitPoint);
   });
@@ -28,7 +28,7 @@ describe('Rollback (the paper, rollback)', () => {
     expect(Rollback(c, s1, pulled(3, entries(3), 3))?.state.log).toEqual(entries(1, 2));
   });
 
-  it('a member rolls back only if the source’s last position is newer (SERVER-27403)', () => {
+  it('a member rolls back only if the peer that it pulls from has a more up-to-date log (SERVER-27403)', () => {
     const may = (last: ReturnType<typeof position>): boolean => Rollback(c, s1, { ...forked, position: last }) !== undefined;
     expect([position(3, 1), position(2, 4)].map(may)).toEqual([true, true]);
     expect([position(2, 3), position(2, 2), position(1, 9), position(0, 0)].map(may)).toEqual([false, false, false, false]);
@@ -60,7 +60,7 @@ describe('Rollback (the paper, rollback)', () => {
     expect(Rollback(c, { ...s1, ...known }, forked)?.state).toMatchObject(known);
   });
 
-  it('a member rolls back to the last common entry one entry at a time, choosing a sync source again after each', () => {
+  it('a member with three conflicting entries removes them in three separate rollback steps', () => {
     let s: PullRaftState = secondary({ currentTerm: 4, log: entries(1, 2, 2, 2), syncSource: 's2' });
     const source = entries(1, 3, 3, 3);
     const lengths: number[] = [];

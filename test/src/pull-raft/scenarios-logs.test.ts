@@ -30,7 +30,7 @@ describe('rolling back several entries (the paper, rollback)', () => {
     return p;
   }
 
-  it('a deposed primary rolls back one entry per response until its log matches the source’s', () => {
+  it('a deposed primary rolls back one conflicting entry for each pull response until the logs match', () => {
     const p = deposed();
     for (const left of [2, 1]) {
       p.follow('s1', 's3');
@@ -68,7 +68,7 @@ describe('rolling back several entries (the paper, rollback)', () => {
     expect(p.terms('s1')).toEqual([1, 2, 2]);
   });
 
-  it('a member does not roll back for a source with an equally long but older log (SERVER-27403)', () => {
+  it('a member does not roll back after pulling from a peer whose equally long log ends in an older term (SERVER-27403)', () => {
     const p = apart();
     p.follow('s3', 's1');
     const m = p.ask('s3');
@@ -140,7 +140,7 @@ describe('commit points in heartbeats (the paper, commit, and SERVER-39831)', ()
 });
 
 describe('the paper, commit: a commit point of a later term than the log', () => {
-  it('a member whose log ends in term 1 does not adopt a commit point of term 3, because its entry may still be rolled back', () => {
+  it('a member does not adopt a commit point of term 3 until it has pulled an entry of term 3', () => {
     const p = new Play(cast(four, { voters: four.slice(0, 3), maxEntries: 1, dryRun: false }));
     // s1 and s2 wrote an entry each, in terms 1 and 2, that nobody else has; s1 leads again, and commits its own with one of term 3.
     p.lead('s1', 's3');
@@ -188,13 +188,13 @@ describe('a source that rolls back during a query (the paper, pulling)', () => {
     return p;
   }
 
-  it('follow-up pulls (GetMore) append entries without comparing logs again, as long as the source has not rolled back', () => {
+  it('a member accepts an empty response to a follow-up pull (GetMore) from a peer that has not rolled back', () => {
     const p = pulledTooLate();
     const m = p.ask('s3', 'GetMore');
     expect([m.entries, p.uses(m)]).toEqual([[], ['HandlePullEntriesResponse']]);
   });
 
-  it('a member that learns that its sync source has rolled back starts a new pull and compares logs again', () => {
+  it('a member refuses the entries of a follow-up pull (GetMore) if the sender has rolled back since the first pull', () => {
     const p = pulledTooLate();
     p.follow('s4', 's2');
     p.use('Rollback', p.ask('s4'));
@@ -214,7 +214,7 @@ describe('a source that rolls back during a query (the paper, pulling)', () => {
     expect(p.committed()).toEqual([1, 2, 2]);
   });
 
-  it('a member detects its source’s rollback even after the source restarts', () => {
+  it('a member stops pulling from a peer that has rolled back its log, even if that peer has since restarted', () => {
     const p = pulledTooLate();
     p.follow('s4', 's2');
     p.use('Rollback', p.ask('s4'));

@@ -87,7 +87,7 @@ describe('the term in position reports (SERVER-22136, and the paper, why a query
     expect(p.committed()).toEqual([1]);
   });
 
-  it('rejecting pull responses of older terms does not restore LeaderCompleteness if replication progress reports carry no term', () => {
+  it('progress reports without a term break LeaderCompleteness even if members reject pull responses of older terms', () => {
     const p = new Play(cast(four, { voters: three, dryRun: false, positionTerm: false, sourceTermChecked: true }), LOST);
     p.elect('s1', 's2');
     p.act({ type: 'WriteFirstEntry', i: 's1' });
@@ -147,7 +147,7 @@ describe('the paper, chaining, and the paper, positions: a chain of three', () =
     expect(p.committed()).toEqual([1, 1]);
   });
 
-  it('the commit point travels down the chain in pull responses, with or without entries', () => {
+  it("if C pulls from B and B from the primary, pull responses carry the primary's commit point to C", () => {
     const p = chain();
     p.report('s3', 's2');
     p.act({ type: 'AdvanceCommitPoint', i: 's1' });
@@ -185,7 +185,7 @@ describe('the paper, chaining, and the paper, positions: a chain of three', () =
     expect(p.committed()).toEqual([1, 2]);
   });
 
-  it('with chaining off, a member leaves a secondary source and pulls from the primary', () => {
+  it('with chained replication off, a member refuses entries from a secondary but accepts them from the primary', () => {
     const p = new Play(cast(three, { chaining: false }));
     p.lead('s1', 's2');
     p.pull('s1', 's2');
@@ -233,7 +233,7 @@ describe('the paper, sync source: cycles', () => {
     expect(p.may({ type: 'AdvanceCommitPoint', i: 's1' })).toBe(false);
   });
 
-  it('three members that pull from each other in a cycle cannot detect it, but catch up once one pulls from the primary', () => {
+  it('three members that pull from each other in a cycle all catch up once one of them pulls from the primary', () => {
     const p = cycle('s2', 's3', 's4');
     for (const i of ['s2', 's3', 's4']) expect(p.uses(p.ask(i))).toEqual(['HandlePullEntriesResponse']);
     p.follow('s4', 's1');

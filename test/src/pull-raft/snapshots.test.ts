@@ -35,7 +35,7 @@ describe('a source with a compacted log (the paper, sync source)', () => {
     expect(answerTo(3)).not.toHaveProperty('snapshot');
   });
 
-  it('a source answers with its snapshot if the requested entries were compacted', () => {
+  it('a member answers a pull request with its snapshot if the requested entries were compacted', () => {
     expect(answerTo(0)).toMatchObject({ entries: [], snapshot: source.snapshot });
     expect(answerTo(1)).toMatchObject({ entries: [], snapshot: source.snapshot });
   });
@@ -46,7 +46,7 @@ describe('a source with a compacted log (the paper, sync source)', () => {
 });
 
 describe('initial sync (the paper, sync source)', () => {
-  it('a member that installs a snapshot keeps its term and vote, and pulls from the snapshot’s end', () => {
+  it("after a member installs a snapshot, its next pull request starts at the snapshot's last index", () => {
     const m = { ...answerTo(0), to: 's2', from: 's1' };
     const { state } = InitialSync(c, empty, m) ?? expect.unreachable();
     expect(state).toEqual({ ...empty, snapshot: source.snapshot, commitPoint: position(2, 2) });
@@ -103,7 +103,7 @@ describe('the paper, sync source: entries that are retained behind a snapshot', 
   const twice = upTo(upTo(primary(2, { log }), 1, 2), 2, 3);
   const answer = (index: number): unknown => actions.HandlePullEntriesRequest(retaining, 's1', twice, pull(index))?.send[0];
 
-  it('compacted entries that a member keeps for lagging peers can remain available after it takes a second snapshot', () => {
+  it('after two snapshots in a row, a member still keeps the last two compacted entries for lagging peers', () => {
     expect(twice.snapshot?.retained).toEqual({ after: position(1, 1), entries: log.slice(1, 3) });
   });
 
@@ -112,7 +112,7 @@ describe('the paper, sync source: entries that are retained behind a snapshot', 
     expect(answer(0)).toMatchObject({ entries: [], snapshot: twice.snapshot });
   });
 
-  it('the decoder rejects a stored snapshot if the log entries that it keeps for lagging peers do not end at its last index', () => {
+  it("the decoder rejects a snapshot whose attached log entries do not end at the snapshot's last index", () => {
     const durable = protocol.durable(twice);
     expect(decodeDurable(JSON.parse(JSON.stringify(durable)))).toEqual(durable);
     expect(decode(JSON.parse(JSON.stringify(answer(0))))).toEqual(answer(0));

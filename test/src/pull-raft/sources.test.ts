@@ -49,10 +49,13 @@ it.each<[string, string, Partial<RunningMember>, PullRaftConfig]>([
   ['hears no primary and gets no entries', 'bdea', cutOff, config],
   ['hears no primary but gets entries', 'a', reviewing({ contact: 0, own: at(1) }), config],
   ['hears no primary after its removal', 'a', cutOff, { ...config, members: ['a', 'b'] }],
-])('at a heartbeat timeout, a secondary that %s sends pull requests to the members "%s" (the paper, sync source)', (_, queried, s, c) => {
-  const { send } = step(c, 'c', { ...member, ...s }, { type: 'HeartbeatTimeout' });
-  expect(send.map(({ to }) => to).join('')).toBe(queried);
-});
+])(
+  'on a heartbeat timeout, a secondary chooses which peers get a pull request (case: it %s; peers: %s) (the paper, sync source)',
+  (_, queried, s, c) => {
+    const { send } = step(c, 'c', { ...member, ...s }, { type: 'HeartbeatTimeout' });
+    expect(send.map(({ to }) => to).join('')).toBe(queried);
+  },
+);
 
 const head = { to: 'c', term: 2, position: at(2), commitPoint: at(2) };
 const idle: PullEntriesResponse = {
@@ -81,9 +84,12 @@ it.each<[string, string | undefined, PullEntriesResponse, Partial<RunningMember>
   ['a member that answers late, while the primary is silent', 'a', { ...pulling, index: 1, position: at(3) }, cutOff],
   ['a source that has rolled back and is ahead', 'b', { ...rolledBack, position: at(3) }, { syncSource: 'b' }],
   ['a source that has rolled back and is level', undefined, rolledBack, { syncSource: 'b' }],
-])('after a pull response from %s, the member that a secondary pulls from is %s (the paper, sync source)', (_, source, m, s) => {
-  expect(receive(s, m).state.syncSource).toBe(source);
-});
+])(
+  'after a pull response from %s, a secondary switches or keeps the peer that it pulls from (result: %s) (the paper, sync source)',
+  (_, source, m, s) => {
+    expect(receive(s, m).state.syncSource).toBe(source);
+  },
+);
 
 it.each<[string, string, Partial<RunningMember>]>([
   ['a working preferred source', 'd', { syncSource: 'd' }],
@@ -92,14 +98,11 @@ it.each<[string, string, Partial<RunningMember>]>([
   ['a source from before this primary', 'a', { syncSource: 'd', primary: undefined }],
   ['a cycle through a later name', 'a', { syncSource: 'd', lastPosition: { d: at(2) } }],
   ['a cycle through an earlier name', 'b', { syncSource: 'b', lastPosition: { b: at(2) } }],
-])(
-  'after a heartbeat from the primary "a", a secondary with %s pulls its entries from member "%s" (the paper, sync source)',
-  (_, source, s) => {
-    expect(receive(s, { type: 'HeartbeatRequest', ...head, from: 'a', round: 0 }).state.syncSource).toBe(source);
-  },
-);
+])('after a heartbeat from the primary, a secondary with %s pulls from member "%s" (the paper, sync source)', (_, source, s) => {
+  expect(receive(s, { type: 'HeartbeatRequest', ...head, from: 'a', round: 0 }).state.syncSource).toBe(source);
+});
 
-it('a secondary that gets a first pull request for an index beyond its log delays its answer until the next heartbeat timeout (the paper, chaining)', () => {
+it('a secondary delays its answer to a first pull request for entries that it does not have yet (the paper, chaining)', () => {
   const query = { type: 'PullEntriesRequest', to: 'c', from: 'e', term: 0, index: 3, exclusive: false } as const;
   const answer = expect.objectContaining({ type: 'PullEntriesResponse', to: 'e' });
   const { state, send } = receive({}, query);

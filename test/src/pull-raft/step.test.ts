@@ -50,7 +50,7 @@ function led(c: PullRaftConfig): Cluster {
 }
 
 describe('a replica set', () => {
-  it('a timeout elects a primary, and the secondary pulls its first entry (the paper, elections)', () => {
+  it('after an election timeout in a two-member cluster, one member becomes primary and commits its first entry (the paper, elections)', () => {
     const two = new Cluster({ ...pair, dryRun: false });
     two.on('s1', { type: 'ElectionTimeout' });
     expect(two.take()).toEqual([
@@ -196,7 +196,7 @@ describe('random walks (Raft, Figure 3)', () => {
 });
 
 describe('a member with an entry that its primary has lost', () => {
-  it("a secondary rechecks its log if a heartbeat shows that the primary's log ends at the same index in another term (the paper, rollback)", () => {
+  it("a secondary sends a new pull request if a heartbeat shows that its last entry conflicts with the primary's (the paper, rollback)", () => {
     const state = { ...secondary({ currentTerm: 5, log: entries(1, 4), syncSource: 's2', cursor: 0 }), primary: 's2', waiting: [] };
     const asks = (last: Parameters<typeof heartbeat>[1]): boolean =>
       step(replicaSet, 's1', state, { type: 'Receive', m: heartbeat(5, last) }).send.some(

@@ -65,7 +65,7 @@ describe('the tests of the core', () => {
     expect(SUBJECTS.filter((subject) => !all.includes(`the paper, ${subject}`))).toEqual([]);
   });
 
-  it('the tests call every action except the membership changes, which members.test.ts covers', () => {
+  it('every pull-based Raft action, apart from membership changes, is called by at least one test', () => {
     const members = exported(read('src/pull-raft/members.ts'));
     const others = Object.keys(actions).filter((name) => !members.includes(name));
     expect(uncalled(others, texts)).toEqual([]);
@@ -78,7 +78,7 @@ describe('the tests of the core', () => {
 });
 
 describe('the citation check', () => {
-  it('the citation check reports titles without a valid citation', () => {
+  it('the check of test titles reports each title that cites no paper topic, ticket or Raft section', () => {
     const text =
       "describe('a', () => { it('b', f); }); it('section 5.2', f); it('the paper', f); it('the paper, weather', f); it(`SERVER`, f);";
     expect(unnamed(text, NAMED)).toEqual(['a: b', 'section 5.2', 'the paper', 'the paper, weather', 'SERVER']);

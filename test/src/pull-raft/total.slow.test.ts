@@ -130,7 +130,7 @@ describe('the paper, pulling, positions and heartbeats, and Raft Figure 2: handl
     for (const count of [...counts.accepted.values(), ...counts.refused.values()]) expect(count).toBeGreaterThan(numRuns / 200);
   });
 
-  it('in a random state, an action that receives no message, such as a timeout, is either disabled or gives a well-formed state', () => {
+  it('running a local action, such as a timeout, in a random state never gives a malformed state', () => {
     const counts: Counts = { accepted: new Map(), refused: new Map() };
     fc.assert(
       fc.property(anyState, fc.boolean(), (s, flag) => {

@@ -80,7 +80,7 @@ describe('TypeOK', () => {
     expect(holds({ ...first, processes })).toBe(false);
   });
 
-  it("the type invariant TypeOK fails if a member's table of its peers' replication progress records progress for the member itself", () => {
+  it("the invariant TypeOK fails if a member records its own log position in its table of peers' positions", () => {
     expect(ofMember({ lastPosition: positions({ s1: far }) }, 's2')).toBe(true);
     expect(ofMember({ lastPosition: positions({ s2: far }) }, 's2')).toBe(false);
   });

@@ -41,7 +41,7 @@ describe('ClientRequest (the paper, writing, and Raft section 5.3)', () => {
       expect(ClientRequest(c, s, 'x')).toBeUndefined();
   });
 
-  it('a primary refuses commands once its log has reached the model’s `maxIndex` limit', () => {
+  it("in a model that limits logs to two entries, a primary with two entries refuses a client's command", () => {
     expect(ClientRequest(bounded({ maxIndex: 2 }), primary(2, { log: entries(2) }), 'x')).toBeDefined();
     expect(ClientRequest(bounded({ maxIndex: 2 }), primary(2, { log: entries(2, 2) }), 'x')).toBeUndefined();
   });
@@ -67,13 +67,13 @@ describe('a primary that has not written yet (the paper, catch-up)', () => {
     expect(LeaveSyncSource(c, 's1', elected, pulled(2, entries(1), 1))?.state).toEqual({ ...elected, syncSource: undefined });
   });
 
-  it('a new primary that is still catching up drops a diverged sync source instead of rolling back', () => {
+  it('a newly elected primary stops pulling from a peer with a conflicting log instead of rolling back', () => {
     const forked = pulled(2, entries(2, 2), 1);
     expect(Rollback(c, elected, forked)).toBeUndefined();
     expect(LeaveSyncSource(c, 's1', elected, forked)?.state).toEqual({ ...elected, syncSource: undefined });
   });
 
-  it('a new primary that is still catching up keeps the log positions that other members reported', () => {
+  it("a newly elected primary still knows its peers' replication progress after it pulls or writes an entry", () => {
     const s = { ...elected, lastPosition: positions({ s3: position(1, 1) }) };
     expect(HandlePullEntriesResponse(c, s, pulled(2, entries(1, 2), 1))?.state.lastPosition).toBe(s.lastPosition);
     expect(WriteFirstEntry(s)?.state.lastPosition).toBe(s.lastPosition);

@@ -17,7 +17,7 @@ describe('thesis 6.2: CheckQuorum', () => {
     });
   });
 
-  it('the quorum check ignores learners, and counts the leader only while it is a voter', () => {
+  it('a leader that checks whether a majority still responds does not count non-voters', () => {
     expect(afterTimeout(leader(2), ['s3']).state).toBe('Leader');
     expect(afterTimeout(leader(2, { log: [members(2, ['s1', 's2'], ['s3'])] }), ['s3']).state).toBe('Follower');
     expect(afterTimeout(leader(2, { log: [members(2, ['s2', 's3'])] }), ['s3']).state).toBe('Follower');

@@ -33,7 +33,7 @@ describe('AdvanceCommitIndex (Figure 2, leaders, last rule)', () => {
     expect(committed(knowing(3, 3, { commitIndex: 4 }))).toBeUndefined();
   });
 
-  it('only a leader commits an entry based on match indexes', () => {
+  it('a follower or candidate does not commit an entry, even if its matchIndex shows that a majority has it', () => {
     const rest = { log: entries(3), matchIndex: { s1: 0, s2: 1, s3: 1 } };
     for (const s of [follower({ currentTerm: 3, ...rest }), preCandidate(3, rest), candidate(3, rest)])
       expect(committed(s)).toBeUndefined();
@@ -69,7 +69,7 @@ describe('thesis 4.1: a majority of the latest configuration, committed or not',
     expect(committed(knowing(2, 2, { log }))).toBe(2);
   });
 
-  it('a majority of the new configuration is enough to commit the configuration entry and all earlier entries', () => {
+  it('a leader that appends a configuration with itself as the only voter commits it without any follower', () => {
     const log = [noop(3), members(3, ['s1'])];
     expect(committed(knowing(0, 0, { log }))).toBe(2);
   });
@@ -105,7 +105,7 @@ describe('Apply (Figure 2, all servers, section 5.3)', () => {
     expect(Apply(c, 's1', t)?.state).toMatchObject({ lastApplied: 4, machine: ['x1', 'x2', 'x3', 'x1'] });
   });
 
-  it('leaders, candidates and followers all apply committed entries, unless the model-checking bounds exclude that server', () => {
+  it('leaders, candidates and followers can all apply a committed entry', () => {
     const rest = { log: entries(1), commitIndex: 1 };
     for (const t of [leader(1, rest), candidate(1, rest), preCandidate(1, rest)]) expect(Apply(c, 's1', t)).toBeDefined();
     expect(Apply(bounded({ applying: ['s2'] }), 's1', s)).toBeUndefined();

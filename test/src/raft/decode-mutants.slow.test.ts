@@ -13,7 +13,7 @@ import { isMessage, isState } from './shapes.ts';
 describe('decoding corrupted messages (Figures 2 and 13)', () => {
   testDecoding({ decode, isMessage, anyMessage });
 
-  it('a corrupted message that the decoder accepts leaves the server’s state well-formed', () => {
+  it("handling a randomly corrupted message that still decodes never makes a server's state malformed", () => {
     fc.assert(
       fc.property(anyState, anyMessage, anyChange, (s, sent, change) => {
         const m = decode(mutated(sent, change));

@@ -78,7 +78,7 @@ describe('decode', () => {
     );
   });
 
-  it('the decoder never silently repairs a message in which one field was replaced with junk', () => {
+  it('a message with one field replaced by junk is either rejected or decoded exactly as it is', () => {
     const wrong = fc.constantFrom(undefined, null, -1, 0.5, Number.NaN, Infinity, 2 ** 53, [], {}, () => 1, Symbol('x'), [undefined]);
     fc.assert(
       fc.property(message, fc.nat(), wrong, (m, n, value) => {

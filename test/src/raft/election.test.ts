@@ -73,7 +73,7 @@ describe('Timeout (section 5.2, leader election)', () => {
     expect(Timeout(c, 's1', follower({ log }))?.send.map((m) => m.to)).toEqual(['s3']);
   });
 
-  it('a server starts no election for a term in which the model-checking bounds exclude it as a candidate', () => {
+  it('in a model that lists the allowed candidates for each term, an unlisted server starts no election', () => {
     const electable = [['s1'], ['s2']];
     expect(Timeout(bounded({ electable }), 's1', follower())).toBeDefined();
     expect(Timeout(bounded({ electable }), 's1', follower({ currentTerm: 1 }))).toBeUndefined();
@@ -147,11 +147,11 @@ describe('thesis 9.6, PreVote', () => {
     ['a response that reaches a candidate', candidate(2), preVote(2, true)],
     ['a response that reaches a follower', follower({ currentTerm: 2 }), preVote(2, true)],
     ['a response that reaches a leader', leader(2), preVote(2, true)],
-  ])('a server counts no pre-vote from a response that is a refusal or does not match its term and role (%s)', (_, s, m) => {
+  ])('a server does not count an unusable pre-vote response, such as %s', (_, s, m) => {
     expect(HandleRequestPreVoteResponse(s, m)).toBeUndefined();
   });
 
-  it('ForgetLeader lets a learner drop its leader, so that it grants pre-votes again (thesis 4.2.2)', () => {
+  it('a learner grants a pre-vote only after it has forgotten its current leader (thesis 4.2.2)', () => {
     const learning = follower({ currentTerm: 2, leaderId: 's2', log: [members(1, ['s2'], ['s1'])], commitIndex: 1 });
     const voted = (s: typeof learning): unknown => HandleRequestPreVoteRequest('s1', s, requestPreVote(2, 2, 2))?.send;
     const [refusal, vote] = [voted(learning), voted({ ...learning, leaderId: undefined })];
@@ -161,7 +161,7 @@ describe('thesis 9.6, PreVote', () => {
     expect(voted(result?.state ?? learning)).toEqual(vote);
   });
 
-  it('the action ForgetLeader, which lets a non-voter grant pre-votes again, is disabled for voters and leaders', () => {
+  it("a voter or a leader cannot take the action `ForgetLeader`, which clears a server's known leader", () => {
     const learning = follower({ currentTerm: 2, leaderId: 's2', log: [members(1, ['s2'], ['s1'])], commitIndex: 1 });
     expect(ForgetLeader(asking, 's1', follower({ currentTerm: 2, leaderId: 's2' }))).toBeUndefined();
     expect(ForgetLeader(asking, 's1', leader(2, { log: learning.log }))).toBeUndefined();
@@ -275,7 +275,7 @@ describe('HandleRequestVoteResponse (section 5.2, leader election)', () => {
     ['a vote that reaches a leader', leader(2), vote(2, true)],
     ['a vote that reaches a follower', follower({ currentTerm: 2 }), vote(2, true)],
     ['a vote that reaches a pre-candidate', preCandidate(2), vote(2, true)],
-  ])('a server counts no vote from a response that is a refusal or does not match its term and role (%s)', (_, s, m) => {
+  ])('a server does not count an unusable vote response, such as %s', (_, s, m) => {
     expect(HandleRequestVoteResponse(s, m)).toBeUndefined();
   });
 });

@@ -147,7 +147,7 @@ describe('Figure 13: a snapshot in chunks', () => {
     expect(cluster.machine('s3')).toEqual(['u', 'v', 'w', 'x', 'y', 'z']);
   });
 
-  it('a snapshot transfer starts over when a new leader has encoded the same state differently', () => {
+  it("if the leader changes during a snapshot transfer, the follower ends up with the new leader's snapshot", () => {
     const cluster = interrupted();
     cluster.run('s2', { type: 'TakeSnapshot', machine: VALUES.toReversed() });
     expect(cluster.states.s2?.snapshot.lastIncludedIndex).toBe(cluster.states.s1?.snapshot.lastIncludedIndex);
@@ -155,7 +155,7 @@ describe('Figure 13: a snapshot in chunks', () => {
     expect(cluster.machine('s3')).toEqual(VALUES.toReversed());
   });
 
-  it('a follower that has not enabled chunks still installs a chunked snapshot', () => {
+  it('a follower installs a snapshot that arrives in chunks, even if it has not enabled chunking itself', () => {
     const cluster = new Cluster({ chunkSize: 2 });
     cluster.compactWithoutThird(...VALUES);
     const { extended: _, ...plain } = at(cluster.states, 's3');
@@ -169,14 +169,17 @@ describe('section 7: retained entries', () => {
   it.each([
     [3, 0],
     [2, 1],
-  ])('a leader that still has %i of the 3 entries that a follower lacks sends %i snapshots to catch it up', (maxRetained, snapshots) => {
-    const cluster = new Cluster({ maxRetained });
-    cluster.compactWithoutThird('a');
-    cluster.compactWithoutThird('b', 'c');
-    cluster.beat();
-    expect(cluster.ofType('InstallSnapshotRequest')).toHaveLength(snapshots);
-    expect(cluster.machine('s3')).toEqual(['a', 'b', 'c']);
-  });
+  ])(
+    'if a follower lacks 3 compacted entries and the leader has kept %i of them, the leader sends %i snapshots',
+    (maxRetained, snapshots) => {
+      const cluster = new Cluster({ maxRetained });
+      cluster.compactWithoutThird('a');
+      cluster.compactWithoutThird('b', 'c');
+      cluster.beat();
+      expect(cluster.ofType('InstallSnapshotRequest')).toHaveLength(snapshots);
+      expect(cluster.machine('s3')).toEqual(['a', 'b', 'c']);
+    },
+  );
 
   it('compacted entries that are kept for lagging followers are not part of the durable state', () => {
     const [retaining, plain] = [{ maxRetained: 3 }, {}].map((options) => {

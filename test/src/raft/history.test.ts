@@ -25,7 +25,7 @@ const committed: readonly Scripted[] = [
 ];
 
 describe('the history', () => {
-  it("the model's history variables record each election, each committed entry and the commit index at each read", () => {
+  it("after an election, a commit and a read, the model's history variables record all three", () => {
     const s = run(c, ...committed, ['ClientRead', 's1', 'r1']);
     expect(s.history).toEqual({
       elections: [{ term: 1, leader: 's1' }],
@@ -50,7 +50,7 @@ describe('the history', () => {
     expect(m.next(s, { type: 'Restart', i: 's3' })).toBe(s);
   });
 
-  it('if a faulty leader commits a different entry at a committed index, the history variable records the new entry', () => {
+  it("if a faulty leader overwrites a committed entry, the model's history of commits shows the new entry", () => {
     const s = run(c, ...committed);
     const other = { term: 2, type: 'noop' } as const;
     const leader = { ...server(s, 's1'), currentTerm: 2, commitIndex: 0, log: [other, other] };

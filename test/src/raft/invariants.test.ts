@@ -189,7 +189,7 @@ describe('Figures 2 and 3, thesis 9.6: the properties of steps', () => {
     },
   );
 
-  it('without PreVote, a server that raises its term alone does not violate the property TermNeedsMajority (section 5.2)', () => {
+  it('with PreVote off, the property TermNeedsMajority allows a server to raise its term without any votes (section 5.2)', () => {
     expect(stepProperties.TermNeedsMajority?.(c, one, changed({ servers: { s3: { currentTerm: 5 } } }))).toBe(true);
   });
 
@@ -210,7 +210,7 @@ describe('Figures 2 and 3, thesis 9.6: the properties of steps', () => {
     expect(from({ servers: { s2: { log: [noop(1)], currentTerm: 3 } } })).toBe(true);
   });
 
-  it("the property NextIndexBackOnRefusal lets a follower's nextIndex decrease only if it rejected the latest AppendEntries", () => {
+  it('the property NextIndexBackOnRefusal fails if a leader lowers nextIndex without a matching rejection', () => {
     const refusal = { type: 'AppendEntriesResponse', to: 's1', term: 2, from: 's3', success: false, matchIndex: 0, round: 0 } as const;
     const next = one.processes.s1?.nextIndex.s3 ?? 0;
     const back = { servers: { s1: { nextIndex: { ...one.processes.s1?.nextIndex, s3: 1 } } } };
@@ -224,7 +224,7 @@ describe('Figures 2 and 3, thesis 9.6: the properties of steps', () => {
     expect(holds({ ...refusal, prevLogIndex: next - 1, term: 1 })).toBe(false);
   });
 
-  it('the property StatesInOrder, which restricts role changes, lets a leader step down after its removal or in a crash', () => {
+  it('the property that restricts role changes allows a removed or restarted leader to become a follower', () => {
     const left = { entry: members(2, ['s2', 's3']), term: 2 };
     const history = { committed: [...known, left] };
     const down = { servers: { s1: { state: 'Follower' } }, history } as const;
@@ -261,7 +261,7 @@ describe('Figures 2 and 3, thesis 9.6: the properties of steps', () => {
   });
 });
 
-it('all invariants hold when the log and state machine are long enough to be chunked (Figure 3)', () => {
+it('all invariants hold after a leader commits and applies a long log of 67 entries (Figure 3)', () => {
   const base = cast(['s1']);
   const p = new Play({ ...base, bounds: { ...base.bounds, maxIndex: 100 } });
   p.elect('s1');

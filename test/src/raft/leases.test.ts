@@ -46,7 +46,7 @@ describe('thesis 6.4.1: leases', () => {
     expect(s.lease).toEqual({ left: 0, claim: 0, yielded: false });
   });
 
-  it('with leases enabled, a clock tick triggers no action on a newly created server', () => {
+  it('with leases on, a newly started server takes no action when its clock advances by one tick', () => {
     expect(step(timed, 's1', protocol.init(timed, 's1'), { type: 'Elapse', d: 1 }).taken).toEqual([]);
   });
 });

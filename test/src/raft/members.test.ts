@@ -98,7 +98,7 @@ describe('the current configuration (thesis 4.1)', () => {
     expect(Voters(HandleAppendEntriesRequest('s1', s, m)?.state ?? s)).toEqual(['s1', 's2', 's3']);
   });
 
-  it('a follower whose latest configuration entry is overwritten uses the latest configuration that its log then contains', () => {
+  it('a follower reverts to the previous voters when a no-op overwrites its latest configuration entry', () => {
     const s = follower({ currentTerm: 2, log: [members(1, ['s1', 's2']), members(1, ['s1'])], commitIndex: 1 });
     const undone = append(2, { prevLogIndex: 1, prevLogTerm: 1, entries: [noop(2)] });
     expect(Voters(HandleAppendEntriesRequest('s1', s, undone)?.state ?? s)).toEqual(['s1', 's2']);
@@ -106,7 +106,7 @@ describe('the current configuration (thesis 4.1)', () => {
     expect(Voters(HandleAppendEntriesRequest('s1', s, replaced)?.state ?? s)).toEqual(['s2']);
   });
 
-  it('an installed snapshot sets the configuration, unless a later configuration entry stays in the log', () => {
+  it('a follower adopts the membership in an installed snapshot unless its log has a later configuration entry', () => {
     const s = follower({ currentTerm: 2, log: [noop(1), noop(1), members(1, ['s1'])] });
     const config = { voters: ['s2', 's3'], learners: ['s1'] };
     const kept = HandleInstallSnapshotRequest('s1', s, install(2, snapshot(2, 1, { config })))?.state ?? s;
@@ -153,7 +153,7 @@ describe('thesis 4.1: when a leader may change the configuration', () => {
     for (const result of changes({ ...three, transferee: 's2' })) expect(result).toBeUndefined();
   });
 
-  it('a membership change is refused once the log has as many configuration entries as the model’s `maxConfigs` allows', () => {
+  it('in a model that allows one configuration entry in the log, a leader refuses a second membership change', () => {
     const log = [members(2, ['s1', 's2', 's3'])];
     const s = leader(2, { log, commitIndex: 1 });
     expect(RemoveServer(bounded({ maxConfigs: 1 }), s, 's2')).toBeUndefined();
@@ -220,7 +220,7 @@ describe('RemoveServer (thesis 4.1)', () => {
     expect(Config(RemoveServer(c, one, 's3')?.state ?? one)).toEqual({ voters: ['s1'], learners: [] });
   });
 
-  it('a leader cannot remove a server that the model-checking bounds exclude from removal', () => {
+  it('in a model that lists the removable servers, a leader cannot remove an unlisted server', () => {
     expect(RemoveServer(bounded({ removable: ['s3'] }), three, 's2')).toBeUndefined();
     expect(RemoveServer(bounded({ removable: ['s3'] }), three, 's3')).toBeDefined();
   });
@@ -247,7 +247,7 @@ describe('Retire (thesis 4.2.2, removing the current leader)', () => {
     expect(Retire(c, 's1', { ...removed, commitIndex: 1 })).toBeUndefined();
   });
 
-  it('a leader that is still a voter cannot take the Retire action, which steps down a removed leader', () => {
+  it('a leader that is still a voter cannot step down through the action `Retire`', () => {
     expect(Retire(c, 's1', three)).toBeUndefined();
   });
 
@@ -255,7 +255,7 @@ describe('Retire (thesis 4.2.2, removing the current leader)', () => {
     expect(Retire(c, 's1', { ...removed, log: [noop(2), members(2, ['s2', 's3'], ['s1'])] })?.state.state).toBe('Follower');
   });
 
-  it('a server that is not the leader cannot take the Retire action, which steps down a removed leader', () => {
+  it('a removed follower or candidate cannot take the action `Retire`, which is only for leaders', () => {
     const rest = { log: removed.log, commitIndex: 2 };
     for (const s of [follower(rest), preCandidate(2, rest), candidate(2, rest)]) expect(Retire(c, 's1', s)).toBeUndefined();
   });
@@ -292,7 +292,7 @@ describe('ChangeVoters (thesis 4.3)', () => {
     expect(BecomeLeader(c, 's1', { ...elected, votesGranted: ['s1', 's2', 's3'] })).toBeDefined();
   });
 
-  it('ChangeVoters refuses new voters that are not caught-up learners, and an empty or unchanged set', () => {
+  it('`ChangeVoters` refuses an invalid set of voters, such as an empty set or one with a lagging learner', () => {
     const without = { ...withLearner, log: [members(1, ['s1', 's2']), noop(2)], matchIndex: { s1: 0, s2: 2, s3: 0 } };
     expect(ChangeVoters(c, without, ['s1', 's3'])).toBeUndefined();
     expect(ChangeVoters(c, withLearner, ['s1', 'constructor'])).toBeUndefined();

@@ -52,7 +52,7 @@ describe('reachability', () => {
     ['EveryTermCanHaveALeader', 'pair'],
     ['NewLeaderCommits', 'pair'],
     ['NewLeaderCommits', 'membership'],
-  ])('the Raft code can reach a state that satisfies the predicate %s within the bounds of the TLA+ model "%s"', (name, config) => {
+  ])('the Raft code can reach the goal state %s when it is explored with the constants of the model "%s"', (name, config) => {
     expect(Object.keys(progress.reachable)).toContain(name);
     expect(within(config)(name)).toBeUndefined();
   });

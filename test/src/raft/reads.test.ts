@@ -37,14 +37,14 @@ describe('ClientRead (section 8, thesis 6.4, step 1)', () => {
 });
 
 describe('HasCommittedInTerm (section 8)', () => {
-  it('HasCommittedInTerm checks the term at the commit index, even if that entry is in the snapshot', () => {
+  it("`HasCommittedInTerm` is true only if the leader's last committed entry is of its current term", () => {
     expect(HasCommittedInTerm(leader(2, { log, commitIndex: 2 }))).toBe(true);
     expect(HasCommittedInTerm(leader(2, { log, commitIndex: 1 }))).toBe(false);
     expect(HasCommittedInTerm(leader(2, { snapshot: snapshot(3, 2), commitIndex: 3 }))).toBe(true);
     expect(HasCommittedInTerm(leader(3, { snapshot: snapshot(3, 2), commitIndex: 3 }))).toBe(false);
   });
 
-  it('HasCommittedInTerm is false for a leader with an empty log', () => {
+  it('a leader with an empty log does not count as having committed an entry in its term', () => {
     expect(HasCommittedInTerm(leader(1))).toBe(false);
   });
 });

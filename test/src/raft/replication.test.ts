@@ -61,7 +61,7 @@ describe('AppendEntries (Figure 2, leaders, section 5.3)', () => {
     expect(result?.state).toBe(s);
   });
 
-  it('with pipelining, sending advances nextIndex once the follower has acknowledged an entry', () => {
+  it('with pipelining on, a leader advances nextIndex when it sends entries, without waiting for the reply', () => {
     const pipelining = { ...c, pipelining: true };
     const known = leader(2, { log, nextIndex: { s1: 4, s2: 2, s3: 4 }, matchIndex: { s1: 0, s2: 1, s3: 0 } });
     expect(AppendEntries(pipelining, 's1', known, 's2')?.state.nextIndex).toEqual({ s1: 4, s2: 4, s3: 4 });
@@ -78,7 +78,7 @@ describe('AppendEntries (Figure 2, leaders, section 5.3)', () => {
     expect(sent(AppendEntries(c, 's1', first, 's2'))).toMatchObject({ prevLogIndex: 0, prevLogTerm: 0, entries: log });
   });
 
-  it('AppendEntries can start right after the snapshot, but not inside it (section 7)', () => {
+  it("a leader sends AppendEntries only if the follower's nextIndex is past the leader's snapshot (section 7)", () => {
     const compacted = { snapshot: snapshot(3, 1), log: entries(2, 2) };
     const after = leader(2, { ...compacted, nextIndex: { s1: 6, s2: 4, s3: 3 } });
     expect(sent(AppendEntries(c, 's1', after, 's2'))).toMatchObject({ prevLogIndex: 3, prevLogTerm: 1, entries: entries(2, 2) });
@@ -118,7 +118,7 @@ describe('HandleAppendEntriesRequest (Figure 2, AppendEntries, receiver)', () =>
   const s = follower({ currentTerm: 3, log: entries(1, 1, 2), commitIndex: 1, leaderId: 's2' });
   const reply = { type: 'AppendEntriesResponse', to: 's2', term: 3, from: 's1', success: true, prevLogIndex: 0, round: 0 };
 
-  it('AppendEntries of an older term is rejected with the current term, and the reply confirms no read (rule 1)', () => {
+  it('a follower rejects AppendEntries of an older term without changing its state (rule 1)', () => {
     const result = HandleAppendEntriesRequest('s1', s, append(2, { prevLogIndex: 1, prevLogTerm: 1, round: 5, leaderCommit: 9 }));
     expect(sent(result)).toEqual({ ...reply, success: false, prevLogIndex: 1, matchIndex: 0 });
     expect(result?.state).toBe(s);
@@ -133,7 +133,7 @@ describe('HandleAppendEntriesRequest (Figure 2, AppendEntries, receiver)', () =>
     expect(HandleAppendEntriesRequest('s1', s, append(4))).toBeUndefined();
   });
 
-  it('a follower that lacks the previous entry rejects the request, with its last index as hint (rule 2)', () => {
+  it('a follower whose log ends before prevLogIndex rejects AppendEntries and reports its last index (rule 2)', () => {
     const result = HandleAppendEntriesRequest('s1', s, append(3, { prevLogIndex: 7, prevLogTerm: 2, entries: entries(3), round: 5 }));
     expect(sent(result)).toEqual({ ...reply, success: false, prevLogIndex: 7, matchIndex: 3, round: 5 });
     expect(result?.state).toBe(s);
@@ -210,7 +210,7 @@ describe('HandleAppendEntriesRequest (Figure 2, AppendEntries, receiver)', () =>
     });
   });
 
-  it('a candidate becomes a follower even if the request fails the consistency check (section 5.2)', () => {
+  it('AppendEntries of the current term makes a candidate a follower, even if their logs do not match (section 5.2)', () => {
     const m = append(3, { prevLogIndex: 5, prevLogTerm: 2 });
     const result = HandleAppendEntriesRequest('s1', candidate(3, { votesGranted: ['s1', 's3'] }), m);
     expect(result?.state).toMatchObject({ state: 'Follower', leaderId: 's2', votesGranted: [] });
@@ -240,7 +240,7 @@ describe('Conflict and Merged (Figure 2, AppendEntries, receiver, rules 3 and 4)
   const s = follower({ snapshot: snapshot(3, 1), log: entries(2, 2, 3) });
   const at = (prevLogIndex: number, ...terms: readonly number[]) => append(4, { prevLogIndex, entries: entries(...terms) });
 
-  it('an entry in AppendEntries conflicts only if the follower has an uncompacted entry of a different term at the same index', () => {
+  it("an entry in AppendEntries counts as a conflict only if the follower's log has another term at that index", () => {
     expect(Conflict(s, at(3, 2, 2, 3))).toBe(false);
     expect(Conflict(s, at(3, 2, 4))).toBe(true);
     expect(Conflict(s, at(6, 4))).toBe(false);
@@ -269,7 +269,7 @@ describe('Conflict and Merged (Figure 2, AppendEntries, receiver, rules 3 and 4)
 describe('HandleAppendEntriesResponse (Figure 2, leaders, section 5.3)', () => {
   const s = leader(3, { log: entries(1, 2, 3, 3, 3), nextIndex: { s1: 6, s2: 4, s3: 6 }, matchIndex: { s1: 0, s2: 2, s3: 0 } });
 
-  it('a successful response advances matchIndex and nextIndex', () => {
+  it("a successful AppendEntries response advances the leader's matchIndex and nextIndex for that follower", () => {
     expect(HandleAppendEntriesResponse(s, appended(3, 5))).toEqual({
       state: { ...s, nextIndex: { s1: 6, s2: 6, s3: 6 }, matchIndex: { s1: 0, s2: 5, s3: 0 } },
       send: [],
@@ -282,7 +282,7 @@ describe('HandleAppendEntriesResponse (Figure 2, leaders, section 5.3)', () => {
     expect(HandleAppendEntriesResponse(s, appended(3, 3))?.state).toMatchObject({ nextIndex: { s2: 4 }, matchIndex: { s2: 3 } });
   });
 
-  it('when a follower rejects the latest AppendEntries, the leader lowers nextIndex to its hint and keeps matchIndex', () => {
+  it('if a follower rejects AppendEntries and reports that its log ends at index 1, the leader sets nextIndex to 2', () => {
     const t = leader(3, { log: s.log });
     const result = HandleAppendEntriesResponse(t, rejected(3, 5, 1));
     expect(result).toEqual({ state: { ...t, nextIndex: { s1: 6, s2: 2, s3: 6 } }, send: [] });
@@ -294,7 +294,7 @@ describe('HandleAppendEntriesResponse (Figure 2, leaders, section 5.3)', () => {
     expect(HandleAppendEntriesResponse(t, rejected(3, 5, 0))?.state.nextIndex).toEqual({ s1: 6, s2: 1, s3: 6 });
   });
 
-  it('a rejection never lowers nextIndex to matchIndex or below', () => {
+  it("a rejected AppendEntries never lowers a follower's nextIndex to its matchIndex or below", () => {
     expect(HandleAppendEntriesResponse(s, rejected(3, 3, 0))?.state.nextIndex).toEqual({ s1: 6, s2: 3, s3: 6 });
   });
 
@@ -302,7 +302,7 @@ describe('HandleAppendEntriesResponse (Figure 2, leaders, section 5.3)', () => {
     for (const prevLogIndex of [2, 4, 5]) expect(HandleAppendEntriesResponse(s, rejected(3, prevLogIndex, 0))?.state).toBe(s);
   });
 
-  it('a leader that pipelines AppendEntries lowers nextIndex only if the rejected request was still unacknowledged (thesis 10.2.2)', () => {
+  it('with pipelining on, a leader lowers nextIndex when any AppendEntries still in flight is rejected (thesis 10.2.2)', () => {
     const t = leader(3, { log: s.log, nextIndex: { s1: 6, s2: 6, s3: 6 }, matchIndex: { s1: 0, s2: 2, s3: 0 } });
     const pipelining = { pipelining: true };
     for (const prevLogIndex of [3, 4, 5])
@@ -324,7 +324,7 @@ describe('HandleAppendEntriesResponse (Figure 2, leaders, section 5.3)', () => {
       expect(HandleAppendEntriesResponse(t, m)?.state.reading).toEqual({ ...waiting, acks: ['s1', 's2'] });
   });
 
-  it('an AppendEntries response confirms no read if it is from another heartbeat round or no read is waiting (thesis 6.4)', () => {
+  it('a leader that confirms its leadership for reads ignores responses from other heartbeat rounds (thesis 6.4)', () => {
     const batch = [{ read: 'r1', index: 0 }];
     const t = leader(3, { log: s.log, reading: reading({ batch, round: 2, acks: ['s1'] }) });
     for (const round of [0, 1, 3]) expect(HandleAppendEntriesResponse(t, appended(3, 0, { round }))?.state).toBe(t);

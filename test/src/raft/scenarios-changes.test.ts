@@ -29,7 +29,7 @@ function twoLeaders(noOp: boolean): Play {
 }
 
 describe('thesis 4.1: two leaders that do not know each other’s configuration', () => {
-  it('of two rival leaders, only the one that commits an entry of its term can change the membership', () => {
+  it('of two leaders in different terms, only the one that has committed an entry in its term can remove a server', () => {
     const p = twoLeaders(true);
     expect(p.may({ type: 'RemoveServer', i: 's1', j: 's2' })).toBe(false);
     expect(p.may({ type: 'RemoveServer', i: 's2', j: 's1' })).toBe(false);
@@ -85,7 +85,7 @@ describe('thesis 4.1: one change at a time', () => {
     expect(Config(p.at('s1')).voters).toEqual(['s1', 's2']);
   });
 
-  it('if two servers commit an entry while the cluster shrinks from four to three, a candidate that lacks it cannot win', () => {
+  it('a candidate cannot win if it lacks an entry that was committed while a server was being removed', () => {
     const p = leading(new Play(cast(four)), 's2', 's3');
     p.request('s1', 'v1', 's2');
     expect(p.may({ type: 'AdvanceCommitIndex', i: 's1' })).toBe(false);
@@ -190,7 +190,7 @@ describe('thesis 3.10: leadership transfer, with PreVote (thesis 9.6)', () => {
     return p;
   }
 
-  it('during a transfer, the leader refuses commands and updates its successor, which is then elected', () => {
+  it('a leadership transfer to a lagging follower succeeds once the leader has sent it the missing entries', () => {
     const p = led();
     p.act({ type: 'TransferLeadership', i: 's1', j: 's2' });
     expect(p.may({ type: 'ClientRequest', i: 's1', v: 'v2' })).toBe(false);

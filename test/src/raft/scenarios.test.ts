@@ -216,7 +216,7 @@ describe('section 5.3, Figure 7: a follower is repaired', () => {
     expect(p.at('s3').commitIndex).toBe(0);
   });
 
-  it('a duplicate or late rejection does not lower nextIndex again', () => {
+  it('a duplicate or late rejection of AppendEntries does not lower nextIndex a second time', () => {
     const p = diverged();
     const first = p.answer(p.send({ type: 'AppendEntries', i: 's1', j: 's3' }));
     p.deliver(first);

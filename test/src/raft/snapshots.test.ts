@@ -33,7 +33,7 @@ describe('TakeSnapshot (section 7, log compaction)', () => {
     expect(TakeSnapshot(c, 's1', t)?.state).toMatchObject({ snapshot: snapshot(4, 2, { config, machine: ['y'] }), log: [] });
   });
 
-  it('if the application passes its own state to TakeSnapshot, the snapshot stores that state instead of the list of applied commands', () => {
+  it('`TakeSnapshot` stores the application state that the caller passes to it in the snapshot', () => {
     const state = { ...s, snapshot: snapshot(2, 1, { machine: ['all'] }), machine: ['all'], log: s.log.slice(2) };
     expect(protocol.step(c, 's1', s, { type: 'TakeSnapshot', machine: ['all'] })).toEqual({ state, send: [] });
     const condense = (): readonly string[] => ['others'];
@@ -46,7 +46,7 @@ describe('TakeSnapshot (section 7, log compaction)', () => {
     expect(TakeSnapshot(c, 's1', done)).toBeUndefined();
   });
 
-  it('both leaders and followers can take snapshots, unless the model-checking bounds exclude that server', () => {
+  it('both a leader and a follower can take a snapshot', () => {
     const rest = { log: entries(1), commitIndex: 1, lastApplied: 1, machine: ['x1'] };
     expect(TakeSnapshot(c, 's1', leader(1, rest))?.state).toMatchObject({ state: 'Leader', snapshot: snapshot(1, 1), log: [] });
     expect(TakeSnapshot(bounded({ compacting: ['s2'] }), 's1', s)).toBeUndefined();
@@ -61,7 +61,7 @@ describe('TakeSnapshot (section 7, log compaction)', () => {
 describe('section 7: indexes and terms after a snapshot', () => {
   const s = follower({ snapshot: snapshot(3, 1), log: entries(2, 3) });
 
-  it('log indexes continue from the snapshot’s last index', () => {
+  it('after a snapshot up to index 3, the two remaining log entries have the indexes 4 and 5', () => {
     expect([Base(s), LastIndex(s)]).toEqual([3, 5]);
     expect([4, 5].map((k) => EntryAt(s, k))).toEqual(entries(2, 3));
     expect([3, 4, 5].map((k) => TermAt(s, k))).toEqual([1, 2, 3]);
@@ -166,7 +166,7 @@ describe('HandleInstallSnapshotRequest (Figure 13, InstallSnapshot, receiver)', 
     }
   });
 
-  it('a duplicate or older snapshot changes nothing', () => {
+  it('a follower that has installed a snapshot is unchanged by receiving the same or an older snapshot', () => {
     const after = HandleInstallSnapshotRequest('s1', s, install(3, snapshot(4, 2)))?.state ?? s;
     expect(HandleInstallSnapshotRequest('s1', after, install(3, snapshot(4, 2)))?.state).toBe(after);
     expect(HandleInstallSnapshotRequest('s1', after, install(3, snapshot(2, 1)))?.state).toBe(after);
@@ -191,14 +191,14 @@ describe('HandleInstallSnapshotRequest (Figure 13, InstallSnapshot, receiver)', 
 describe('HandleInstallSnapshotResponse (section 7)', () => {
   const s = leader(3, { snapshot: snapshot(3, 1), log: entries(3), nextIndex: { s1: 5, s2: 1, s3: 5 } });
 
-  it('a snapshot response advances matchIndex and nextIndex', () => {
+  it("an InstallSnapshot response advances the leader's matchIndex and nextIndex for that follower", () => {
     expect(HandleInstallSnapshotResponse(s, installed(3, 3))).toEqual({
       state: { ...s, nextIndex: { s1: 5, s2: 4, s3: 5 }, matchIndex: { s1: 0, s2: 3, s3: 0 } },
       send: [],
     });
   });
 
-  it('a late or duplicate snapshot response changes nothing', () => {
+  it("a late or duplicate InstallSnapshot response leaves the leader's state unchanged", () => {
     const t = leader(3, { log: entries(1, 2, 3, 3), matchIndex: { s1: 0, s2: 4, s3: 0 } });
     for (const n of [0, 3, 4]) expect(HandleInstallSnapshotResponse(t, installed(3, n))?.state).toBe(t);
   });

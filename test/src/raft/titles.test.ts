@@ -38,7 +38,7 @@ describe('the tests of the core', () => {
 });
 
 describe('the citation check', () => {
-  it('the citation check reports titles without a valid citation', () => {
+  it('the check of test titles reports each title that cites no existing section or figure of the Raft paper', () => {
     const text = "describe('a', () => { it('b', f); it.each(x)('c %s', g); }); it('section 13', f); it(`Figure`, f);";
     expect(unnamed(text, NAMED)).toEqual(['a: b', 'a: c %s', 'section 13', 'Figure']);
   });

@@ -8,7 +8,7 @@ const { AbortTransfer, HandleTimeoutNowRequest, SendTimeoutNow, TransferLeadersh
 describe('TransferLeadership (thesis 3.10, step 1)', () => {
   const s = leader(2, { log: entries(1, 2) });
 
-  it('starting a transfer records the target and changes nothing else', () => {
+  it('a leader that starts a leadership transfer records the chosen successor and sends nothing yet', () => {
     expect(TransferLeadership(c, 's1', s, 's2')).toEqual({ state: { ...s, transferee: 's2' }, send: [] });
   });
 
@@ -28,7 +28,7 @@ describe('TransferLeadership (thesis 3.10, step 1)', () => {
     for (const j of ['s2', 's3']) expect(TransferLeadership(c, 's1', { ...s, transferee: 's2' }, j)).toBeUndefined();
   });
 
-  it('a leader does not transfer leadership to a server that the model-checking bounds exclude as a successor', () => {
+  it('in a model that lists the allowed successors, a leader cannot transfer leadership to an unlisted server', () => {
     expect(TransferLeadership(bounded({ transferable: ['s3'] }), 's1', s, 's2')).toBeUndefined();
     expect(TransferLeadership(bounded({ transferable: ['s3'] }), 's1', s, 's3')).toBeDefined();
   });
@@ -52,7 +52,7 @@ describe('SendTimeoutNow (thesis 3.10, steps 2 and 3)', () => {
     expect(SendTimeoutNow('s1', { ...s, transferee: undefined }, 's2')).toBeUndefined();
   });
 
-  it('the target must have both the snapshot and the later entries before TimeoutNow (section 7)', () => {
+  it('a leader with a compacted log sends TimeoutNow only if its successor has every entry (section 7)', () => {
     const t = leader(2, { snapshot: snapshot(2, 2), transferee: 's2', matchIndex: { s1: 0, s2: 2, s3: 0 } });
     expect(SendTimeoutNow('s1', t, 's2')).toBeDefined();
     expect(SendTimeoutNow('s1', { ...t, log: entries(2) }, 's2')).toBeUndefined();
@@ -91,7 +91,7 @@ describe('HandleTimeoutNowRequest (thesis 3.10, step 4)', () => {
     for (const t of [preCandidate(2), candidate(2), leader(2)]) expect(HandleTimeoutNowRequest(c, 's1', t, timeoutNow(2))).toBeUndefined();
   });
 
-  it('a server ignores TimeoutNow if the model-checking bounds exclude it as a candidate for the next term', () => {
+  it('in a model that lists the allowed candidates for each term, an unlisted server ignores TimeoutNow', () => {
     const electable = [['s1'], ['s1'], ['s2']];
     expect(HandleTimeoutNowRequest(bounded({ electable }), 's1', s, timeoutNow(2))).toBeUndefined();
     expect(HandleTimeoutNowRequest(bounded({ electable: [[], [], ['s1']] }), 's1', s, timeoutNow(2))).toBeDefined();

@@ -75,7 +75,7 @@ describe('random walks (Figure 3, and thesis 3.10, 4, 6.4 and 9.6)', () => {
     expectOften(walkUntil({ ...walks, steps: 400, numRuns: 12 }, types, OFTEN), types);
   });
 
-  it('the specification’s properties hold after every event in random walks of running servers', () => {
+  it("the specification's properties hold while servers handle random messages, timeouts, requests and restarts", () => {
     const types = ['Receive', 'ElectionTimeout', 'HeartbeatTimeout', 'ClientRequest', 'ClientRead', 'TakeSnapshot', 'Restart'];
     const ofEvent = (s: ObservedRaft, t: ObservedRaft): readonly string[] => violated(c, s, t).filter((name) => !OF_AN_ACTION.has(name));
     const walks = { model: observed(systemModel(raftStep, c), raftStepObserver(c)), weights: EVENTS, violated: ofEvent };

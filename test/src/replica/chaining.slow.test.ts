@@ -77,7 +77,7 @@ it.each([
   ['two pairs', { b: ['c'], c: ['b'], d: ['e'], e: ['d'] }, 2],
   ['a ring of four', { b: ['c'], c: ['d'], d: ['e'], e: ['b'] }, 1],
 ])(
-  'secondaries that are configured to pull from each other in cycles (%s) end up in stable chains that start at the primary',
+  'if secondaries are configured to pull from each other in cycles (%s), one in each cycle switches to the primary',
   (_, preferred, chains) => {
     const { cluster, write, sources } = start(preferred);
     cluster.run(3000);
@@ -115,7 +115,7 @@ it('secondaries that cannot reach the primary still get every write by pulling f
   expect([sources(), machine('a').node.status().term]).toEqual(['aaaa', term]);
 });
 
-it('a deposed primary that reaches only a secondary rolls back its own entries through that secondary', () => {
+it('a deposed primary discards its uncommitted entries even if it can reach only a secondary', () => {
   const { cluster, machine, write, cut } = start();
   const links = ['ab', 'ac', 'ad', 'ae'];
   cut(...links);
@@ -132,6 +132,6 @@ it.each([
   ['raft', ['b'], 'raft has no sync sources'],
   ['pull-raft', 'b', 'must be a list'],
   ['pull-raft', ['b,c'], 'cannot be the name of a member'],
-] as const)('creating a %s replica throws if its list of members to pull from (syncFrom) is %j', (protocol, names, message) => {
+] as const)('creating a %s replica throws for the unsupported or malformed option `syncFrom: %j`', (protocol, names, message) => {
   expect(() => createRawNode({ name: 'a', members: NAMES, protocol, syncFrom: Object(names) })).toThrow(message);
 });

@@ -59,7 +59,7 @@ it.each(clusters)('within two election timeouts, a %s cluster replaces a leader 
   }
 });
 
-it.each(clusters)('a %s leader steps down, keeping its term, when it loses contact with a majority, but not with a minority', (_, make) => {
+it.each(clusters)('a %s leader of three servers steps down only after it loses contact with both followers', (_, make) => {
   const cluster = make();
   cluster.run(2000);
   const leader = cluster.leader() ?? '';
@@ -88,7 +88,7 @@ it('a former MultiPaxos leader that receives no messages never raises its ballot
   expect(cluster.failed).toEqual([]);
 });
 
-it('a new leader, or a leader resuming from a pause, waits one election timeout before checking quorum', () => {
+it('a new leader waits one election timeout before it checks whether a majority is still responding', () => {
   let now = 1000;
   const view: View = {
     role: 'leader',

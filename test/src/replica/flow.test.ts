@@ -8,7 +8,7 @@ describe('flow control of unacknowledged requests', () => {
   const log = (last: number, length = 10, first = 1) => [{ first, last }, () => length] as const;
   const to = (next: number, match: number): readonly Follower[] => [{ server: 'b', next, match }];
 
-  it('a leader sends one request at a time until the follower acknowledges one, and then pipelines', () => {
+  it("a leader starts pipelining entries to a follower only after that follower's first acknowledgement", () => {
     const flow = new Flow(100);
     const turns = [
       flow.entries(to(5, 0), ...log(5), false, 0),
@@ -43,7 +43,7 @@ describe('flow control of unacknowledged requests', () => {
     expect(flow.entries(to(6, 5), ...log(1000, 2 ** 19), false, 0)).toEqual({ b: 2 });
   });
 
-  it('a follower that needs compacted entries gets only the snapshot, which is resent after a delay', () => {
+  it('a leader waits two seconds before it resends the same snapshot to a follower', () => {
     const flow = new Flow(100);
     const at = (now: number, first: number): unknown => flow.entries(to(3, 0), ...log(20, 10, first), true, now);
     expect([at(0, 10), at(100, 10), at(1999, 10), at(2000, 10), at(2100, 15), at(2200, 15)]).toEqual([

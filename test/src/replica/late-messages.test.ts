@@ -82,7 +82,7 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
     for (const name of away) cluster.handOver(name);
   });
 
-  it('a follower that raised its term just before a partition catches up once the partition heals', () => {
+  it('a follower whose vote requests were lost in a partition applies new writes once the partition heals', () => {
     const cluster = new Cluster(protocol);
     const { leader, term, followers } = cluster.roles();
     const [j = ''] = followers;
@@ -98,7 +98,7 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
   });
 
   it.each(protocol === 'pull-raft' ? ['this', 'an earlier'] : ['this'])(
-    'a re-elected leader does not answer a read based on a late reply to a heartbeat of its earlier term (follower on %s release)',
+    'a late heartbeat reply from an earlier term does not let a re-elected leader answer a read (follower on %s release)',
     (release) => {
       const cluster = new Cluster(protocol);
       const { leader, followers } = cluster.roles();

@@ -6,7 +6,7 @@ const outgoing = (to: string, m: string, replaceable: Outgoing['replaceable']): 
 const sent = (messages: readonly Outgoing[]): readonly unknown[] => messages.map(({ m }) => m);
 
 describe('filtering outgoing messages', () => {
-  it('the outbox sends only the newest of several heartbeats to a server, but every vote message', () => {
+  it('of several heartbeats that are queued for the same server, only the newest is sent', () => {
     const mail = new Mail(100);
     const messages = [
       outgoing('b', 'one', 'heavy'),
@@ -43,7 +43,7 @@ describe('filtering outgoing messages', () => {
     expect(mail.sorted([outgoing('b', 'x', 'heavy')], 2002)).toHaveLength(1);
   });
 
-  it('the outbox drops a repeated request until a timeout has passed, but sends a different request immediately', () => {
+  it('a replica does not send an identical request to the same server again until a timeout has passed', () => {
     const mail = new Mail(100);
     const turn = (m: string, now: number): number => mail.sorted([outgoing('b', m, 'question')], now).length;
     expect([turn('from 7', 0), turn('from 7', 999), turn('from 9', 999), turn('from 9', 1000), turn('from 9', 1999)]).toEqual([
@@ -53,7 +53,7 @@ describe('filtering outgoing messages', () => {
     expect(sent(mail.sorted([outgoing('c', 'from 1', 'question'), outgoing('c', 'alive', 'light')], 2000))).toEqual(['from 1', 'alive']);
   });
 
-  it("a leader's outbox does not resend an entry to a lagging follower until a timeout has passed or the ballot has changed", () => {
+  it('a leader does not resend an in-flight entry to a lagging follower until a timeout or a new ballot', () => {
     const mail = new Mail(100);
     const entry = (index: number, length: number): Outgoing => ({ ...outgoing('b', 'x'.repeat(length), undefined), missed: index });
     const indices = (messages: readonly Outgoing[], now: number): readonly unknown[] => mail.sorted(messages, now).map((m) => m.missed);

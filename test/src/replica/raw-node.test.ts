@@ -4,7 +4,7 @@ import { createRawNode, PROTOCOLS } from '../../../src/replica/index.ts';
 import { Cluster, type Machine, storm, validated } from './cluster.ts';
 
 describe.each(PROTOCOLS)('replicas of %s', (protocol) => {
-  it('replicas agree on their values and serve no stale read, despite crashes and message loss', () => {
+  it('under random crashes and message loss, replicas apply the same values and serve no stale read', () => {
     fc.assert(
       fc.property(fc.nat(), (seed) => void storm(protocol, seed, 600)),
       { numRuns: Number(process.env.RUNS ?? 5), endOnFailure: true },
@@ -65,7 +65,7 @@ describe.each(PROTOCOLS)('replicas of %s', (protocol) => {
   });
 });
 
-it('each misuse of the RawNode API throws an error that explains the mistake', () => {
+it('misusing the RawNode API, such as proposing a non-string value, throws an error that explains the mistake', () => {
   const options = { name: 'a', members: ['a'] };
   expect(() => createRawNode({ ...options, stored: [['mine', '1']] })).toThrow('no replica wrote the record "mine"');
   expect(() => createRawNode({ ...options, protocol: 'paxos' as never })).toThrow('choose one of raft, pull-raft, multi-paxos');

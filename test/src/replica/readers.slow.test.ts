@@ -104,6 +104,6 @@ const binding: Binding<State, Action, keyof State> = {
   source: () => ({ file: 'src/replica/readers.ts', name: 'Readers' }),
 };
 
-it('the code that batches client reads answers the same reads as SharedReads.tla in every state of the model', async () => {
+it('the code that batches client reads conforms to its specification, SharedReads.tla', async () => {
   expect((await expectLockstep(binding)).proved).not.toBe(false);
 });

@@ -23,12 +23,9 @@ describe('a crash', () => {
     [[2], [], { 1: 'a', 2: 'B', 3: 'c' }],
     [[1], [2], { 1: 'A', 2: '?', 3: 'c' }],
     [[1, 2], [], { 1: 'A', 2: 'B', 3: 'c' }],
-  ])(
-    'after a power failure that saves the unsynced blocks %j and tears the blocks %j, reads return only what is on the disk',
-    (kept, torn, left) => {
-      expect(powerFails(written, { kept, torn }, '?')).toEqual({ cache: left, disk: left, dirty: [] });
-    },
-  );
+  ])('after a power failure, the page cache holds only what reached the disk (blocks saved: %j, blocks torn: %j)', (kept, torn, left) => {
+    expect(powerFails(written, { kept, torn }, '?')).toEqual({ cache: left, disk: left, dirty: [] });
+  });
 
   it.each([
     ['a clean block kept', { kept: [3], torn: [] }],

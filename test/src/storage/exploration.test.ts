@@ -62,14 +62,14 @@ describe('the page store', () => {
     ['MCPageStore.cfg', {}, [], []],
     ['models/MCPageStore_checksum.cfg', { dataSync: false, checksummed: true }, ['SyncData'], []],
     ['models/MCPageStore_nometasync.cfg', { metaSync: false, mapped: false, ...three }, ['SyncMeta', 'WriteBack'], ['AckedSurvivesCrash']],
-  ])('exploring the page store code reaches as many states as the TLA+ model %s', (config, changes, never, broken) => {
+  ])('the code for page-based storage has as many reachable states as the TLA+ model %s', (config, changes, never, broken) => {
     const c = pageConfig(changes);
     const found = pages(c);
     expect(found).toMatchObject({ ...counts(config), broken });
     expect(found.fired).toEqual(typesOf(pageStore.pageStore.actions(c), never));
   });
 
-  it('if a page store skips either fsync of a commit, its root (meta) page can point to data that is not on disk', () => {
+  it('if page-based storage skips an fsync during a commit, its root page can point to data that is not on disk', () => {
     expect(pages(pageConfig({ dataSync: false })).broken).toEqual(['MetaImpliesData', 'RecoveredIsPrefix']);
     expect(pages(pageConfig({ metaSync: false })).broken).toContain('MetaImpliesData');
   });

@@ -66,7 +66,7 @@ describe('the properties of the storage models', () => {
     expect(holds(FailsOnlyWriting, failed, failed)).toBe(true);
   });
 
-  it('each safety property of the page store model is true for a correct example and false for deliberately broken examples', () => {
+  it('each safety property of the page-based storage model accepts a valid example and rejects broken ones', () => {
     const blocks = { 0: 0, 1: 1, 2: 0, 3: 1 };
     const history = { acked: 1, rotten: false };
     const good: pageStore.PageStoreState = { file: clean(blocks), status: 'up', phase: 'idle', txn: 1, history };
@@ -96,7 +96,7 @@ describe('the properties of the storage models', () => {
     expect(holds(FailsOnlyWriting, good, { ...good, status: 'failed' })).toBe(false);
   });
 
-  it('each RaftOnDisk invariant accepts a valid state and rejects its violations', () => {
+  it('each invariant of RaftOnDisk.tla, as written in the code, accepts a valid state and rejects broken states', () => {
     const content = { term: 1, vote: 's1', entry: 1 };
     const server: raftOnDisk.Server = { memory: content, disk: content, dirty: [], role: 'Leader' };
     const other: raftOnDisk.Server = { ...server, role: 'Follower' };
@@ -132,7 +132,7 @@ describe('the properties of the storage models', () => {
     ).toEqual([]);
   });
 
-  it('each RaftOnDisk step property accepts valid steps and rejects its violations', () => {
+  it('each action property of RaftOnDisk.tla, as written in the code, accepts valid steps and rejects invalid steps', () => {
     const none: raftOnDisk.Content = { term: 1, vote: undefined, entry: 0 };
     const candidate: raftOnDisk.Server = { memory: none, disk: none, dirty: [], role: 'Candidate' };
     const leader: raftOnDisk.Server = { ...candidate, role: 'Leader' };

@@ -27,7 +27,7 @@ describe('a log after a crash', () => {
     expect(found(write('v1'), sync, write('v2'), crash([], [2]), recover, sync)).toEqual(['up', 'v1']);
   });
 
-  it('log recovery discards unsynced records that follow a gap', () => {
+  it('if a crash loses the first of two unsynced log records, recovery discards the second too', () => {
     expect(found(write('v1'), write('v2'), crash([2]), recover)).toEqual(['repair']);
   });
 
@@ -43,7 +43,7 @@ describe('a page store after a crash', () => {
   const txn = (...actions: readonly pageStore.PageStoreAction[]): number =>
     play(pageStore.pageStore, pageConfig(), ...actions, { type: 'Recover' }).txn;
 
-  it('a page store recovers the last transaction whose meta page reached the disk intact', () => {
+  it('after a crash, page-based storage recovers the last transaction whose root page was fully written', () => {
     expect(txn(...commit, { type: 'Crash', kept: [], torn: [] })).toBe(1);
     expect(txn(...commit, ...commit.slice(0, 3), { type: 'Crash', kept: [], torn: [] })).toBe(1);
     expect(txn(...commit, ...commit.slice(0, 3), { type: 'Crash', kept: [], torn: [0] })).toBe(1);
@@ -67,7 +67,7 @@ describe('a server after a crash', () => {
     expect([s.votes, s.servers.s2?.memory.vote]).toEqual([[{ voter: 's2', term: 1, candidate: 's1' }], 's1']);
   });
 
-  it('after a crash, a vote is never on disk without its term, whether the two are written in one record or in two', () => {
+  it("a crash cannot leave a server's vote on disk without the term of that vote", () => {
     const half = { type: 'Crash', i: 's2', kept: ['vote'] } as const;
     expect(() => play(servers, raftConfig, ...asked, half)).toThrow('not enabled');
     const two = { ...raftConfig, oneRecord: false };

@@ -18,7 +18,7 @@ describe('an observed system', () => {
   const ping: ToyAction = { type: 'Ping', from: 'a', to: 'b' };
   const [first] = model.init();
 
-  it("a history variable that is added to a model can count an action's steps and disable the action after two", () => {
+  it('a history variable that counts Ping actions can stop the model from taking a third Ping', () => {
     if (first === undefined) throw new Error('no initial state');
     const one = model.next(deepFreeze(first), ping);
     const two = one && model.next(deepFreeze(one), ping);

@@ -41,7 +41,7 @@ describe('the network', () => {
 });
 
 describe('a network in which each message is there once', () => {
-  it('a deliver-once network ignores duplicate messages, and removes a message on delivery', () => {
+  it('in the network mode "once", a message that is sent twice can be delivered only once', () => {
     const one = deepFreeze(send('once', emptyNetwork<number>(), [2, 1, 2]));
     expect(one).toEqual([1, 2]);
     expect(send('once', one, [1])).toBe(one);
@@ -73,7 +73,7 @@ describe('a system over a set', () => {
     expect(model.next(s, { type: 'Restart', at: 'a' })).toBe(s);
   });
 
-  it('a step shares unchanged processes and messages with the previous state', () => {
+  it('a model step reuses the objects of unchanged processes and messages instead of copying them', () => {
     const s = reach(model, ping);
     const t = model.next(s, receive);
     expect(t?.processes.a).toBe(s.processes.a);
@@ -90,7 +90,7 @@ describe('a system over a bag', () => {
     expect(model.next(s, receive)).toBeUndefined();
   });
 
-  it('a message stays in flight if its handler returns `keep`', () => {
+  it('a delivered message stays in the network if its handler asks to keep it', () => {
     expect(reach(model, ping, receive, receivePong).network).toEqual([{ type: 'pong', to: 'b' }]);
   });
 
@@ -114,12 +114,12 @@ describe('processes', () => {
     expect(s.network).toHaveLength(1);
   });
 
-  it('an action that is declared to read the whole network is given all messages in flight', () => {
+  it('an action that inspects the whole network sees both messages that are in flight', () => {
     expect(reach(model, ping, ping, { type: 'Peek', at: 'a' }).processes.a).toEqual({ pings: 0, recent: 2 });
     expect(model.next(reach(model), { type: 'Peek', at: 'a' })).toBeUndefined();
   });
 
-  it('an action is disabled if the process’s guard refuses it', () => {
+  it('the model has no next state for an action that the process refuses, such as pinging itself', () => {
     expect(model.next(reach(model), { type: 'Ping', from: 'a', to: 'a' })).toBeUndefined();
   });
 

@@ -84,7 +84,7 @@ describe('clock drift', () => {
     return asked.result;
   };
 
-  it('a deposed leader that relies on its lease serves a stale read if its clock stops, but not if the clock keeps running', () => {
+  it('with lease reads on, a deposed leader serves a stale read only if its clock has stopped', () => {
     expect(staleRead(raft)).toBeUndefined();
     expect(staleRead(leadersClockStands.protocol?.(raft) ?? raft)).toEqual({ type: 'done', response: 0 });
   });
@@ -144,7 +144,7 @@ describe('the duration of a lease', () => {
     },
   );
 
-  it('no lease duration is computed when lease reads are off', () => {
+  it('`leaseTimesFor` returns undefined if lease reads are turned off', () => {
     expect(leaseTimesFor({ ...settings, leaseReads: false })).toBeUndefined();
   });
 });

@@ -49,13 +49,13 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
   });
 });
 
-it('pull-based Raft refuses a multi-step membership change whose first step would leave no live majority', () => {
+it('pull-based Raft refuses to shrink from five voters to one while two of them are down', () => {
   const { cluster, leader, followers, change } = started('pull-raft', 5);
   for (const name of followers.slice(2)) cluster.crash(name);
   expect(change({ type: 'ChangeVoters', voters: [leader] })).toContain(REFUSAL);
 });
 
-it('MultiPaxos refuses a removal after which the live voters could commit, but not elect a leader', () => {
+it('MultiPaxos refuses to remove a voter if too few running voters would remain to elect a leader', () => {
   const { cluster, followers, change } = started('multi-paxos', 4, { acceptQuorum: 1 });
   cluster.crash(followers[0] ?? '');
   expect(change({ type: 'RemoveServer', j: followers[1] ?? '' })).toContain(REFUSAL);

@@ -7,7 +7,7 @@ import { raft } from '../../../../src/replica/protocols/raft.ts';
 import { ask, NAMES, type TestCluster, threeServers, total } from '../cluster.ts';
 
 describe.each(PROTOCOLS)('membership changes with %s', (protocol) => {
-  it('a cluster adds a server, removes its leader, transfers leadership and refuses invalid changes', () => {
+  it('a write survives adding a server, removing the leader and then transferring leadership', () => {
     const cluster = withProtocol(protocol, (runnable) => threeServers(runnable, { servers: ['n1', 'n2', 'n3', 'n4'] }));
     cluster.run(3000);
     const change = (type: Change['type'], j: string): string | undefined => {
@@ -143,7 +143,7 @@ describe('a server that is removed', () => {
   };
   const follower = (cluster: TestCluster): string => NAMES.find((name) => name !== cluster.leader()) ?? '';
 
-  it.each(PROTOCOLS)('a removed server learns of its removal, even after a restart, and can be added again (case: %s)', (protocol) => {
+  it.each(PROTOCOLS)('a server that was removed from a %s cluster and then restarted can rejoin as a voter', (protocol) => {
     const cluster = withProtocol(protocol, (runnable) => threeServers(runnable));
     cluster.run(3000);
     const out = follower(cluster);

@@ -98,7 +98,7 @@ it('the leader logs when a member falls behind and when it catches up', async ()
   expect(await m.log(leader, /caught-up/, 1000)).toMatchObject([{ member, entries: 0 }]);
 });
 
-it('a server logs one event when a resource reaches 80% of its limit, the disk gets slow or a snapshot starts to arrive', async () => {
+it('a server logs a single "limit-near" event while its use of a resource hovers around 80% of the limit', async () => {
   const m = new Monitored('raft');
   const names = async (milliseconds?: number): Promise<string> =>
     (await m.log(m.leader, /^(limit|disk|snapshot|rollback)/, milliseconds))
@@ -139,7 +139,7 @@ it('a server logs one event when a resource reaches 80% of its limit, the disk g
 });
 
 it.each(['is over at once', 'waits'])(
-  'a server logs a "rollback" event when it restarts from an outdated copy of its data folder (case: its recovery %s)',
+  'a server that is restored from an outdated backup logs a "rollback" event (case: its recovery %s)',
   async (how) => {
     const m = new Monitored('raft');
     const { cluster, leader, followers } = m;

@@ -38,11 +38,11 @@ function expectNoSecondLeader(cluster: TestCluster): void {
 }
 
 describe.each(PROTOCOLS)('a server of %s whose old folder makes it the only voter', (protocol) => {
-  it('a server restored from a backup made when it was the only voter does not elect itself when the leader falls silent', () => {
+  it('a partitioned server does not elect itself after a restore from an old backup that lists it as the only voter', () => {
     expectNoSecondLeader(cutOffDuringRecovery(protocol, true));
   });
 
-  it('a server restored from a backup made when it was the only voter does not elect itself on a delayed leadership transfer', () => {
+  it('a delayed leadership transfer to a server just restored from a backup does not create a second leader', () => {
     const cluster = cutOffDuringRecovery(protocol, false);
     const { term, leader = '' } = cluster.servers.get('n2')?.status().groups[0] ?? {};
     const handover = {

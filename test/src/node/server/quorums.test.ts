@@ -14,7 +14,7 @@ function add(cluster: TestCluster, server: string | undefined, n: number): Resul
   return said;
 }
 
-it('with an accept quorum of 1, a leader commits alone, but an election needs all three servers', () => {
+it('a MultiPaxos leader with a phase 2 quorum of 1 commits a write while both other servers are down', () => {
   const cluster = threeServers(multiPaxos, { acceptQuorum: 1 });
   cluster.run(3000);
   const leader = cluster.leader() ?? '';

@@ -12,7 +12,7 @@ async function verdictAt(operated: Operated, name: string): Promise<Verdict> {
 const reasonsAt = async (operated: Operated, name: string): Promise<readonly string[]> => (await verdictAt(operated, name)).reasons;
 
 describe.each(PROTOCOLS)('the readiness of voters with %s', (protocol) => {
-  it('the readiness check passes under load, and fails as soon as a voter begins to stop or crashes', async () => {
+  it("a server's readiness check fails while another voter is shutting down or has crashed", async () => {
     const operated = new Operated(protocol, { boundaries: [] });
     const [asked = '', other = ''] = operated.followers;
     operated.load([asked]);
@@ -29,7 +29,7 @@ describe.each(PROTOCOLS)('the readiness of voters with %s', (protocol) => {
     expect(await reasonsAt(operated, asked)).toEqual([]);
   });
 
-  it('the readiness check fails while a reachable voter is missing entries in one replication group', async () => {
+  it("a follower's readiness check fails while it has not applied all committed entries", async () => {
     const operated = new Operated(protocol);
     const slow = ['n1', 'n2', 'n3'].find((name) => name !== operated.cluster.leader(1)) ?? '';
     const server = operated.server(slow);

@@ -14,13 +14,13 @@ function limitsOf(own: Answer, ...answers: readonly Answer[]): Limits {
   return recoveryOf({ self: own.server, own, answers, commit: 0, floor: 0, witness: 'b', gone: [], acceptQuorum: undefined }).limits;
 }
 
-it('a server restored from a backup that predates a membership change may vote only for the server with the up-to-date log', () => {
+it('if two of three servers are restored from backups with an outdated membership, only the third may get a vote', () => {
   const outdated = [['a', 'c']];
   const limits = limitsOf(standing('a', 1, 5, outdated, true), standing('b', 1, 9, [['a', 'b']]), standing('c', 1, 4, outdated, true));
   expect(limits).toMatchObject({ mayWin: false, candidates: ['b'] });
 });
 
-it('a server restored from a backup may vote only for the server that lost no data, even if that server is being removed', () => {
+it('a server restored from a backup may vote for an up-to-date server that is being removed from the cluster', () => {
   const [all, rest] = [
     ['a', 'b', 'c'],
     ['a', 'c'],

@@ -88,7 +88,7 @@ describe.each(PROTOCOLS)('old copies of folders, with %s', (protocol) => {
   });
 
   it.each(['runs', 'restarts', 'pauses'])(
-    'two servers restored from outdated backups catch up from the third server (which meanwhile %s)',
+    'no write is lost if two servers are restored from outdated backups while the third server %s',
     (what) => {
       const scene = new Scene(protocol);
       const [leader, second, third] = scene.names;
@@ -99,7 +99,7 @@ describe.each(PROTOCOLS)('old copies of folders, with %s', (protocol) => {
     },
   );
 
-  it('a server restored from an outdated backup keeps waiting for a voter that is down, even after it restarts again', () => {
+  it('with one of three servers down and another restored from an outdated backup, no leader is elected', () => {
     const scene = new Scene(protocol);
     const [leader, second, third] = scene.names;
     // Only the leader and the second server have the fourth write.
@@ -142,7 +142,7 @@ describe.each(PROTOCOLS)('old copies of folders, with %s', (protocol) => {
   });
 
   it.each(['paused', 'down'])(
-    'a leader that was %s stops with its log intact on finding that its peers were restored from backups and took new writes',
+    'a leader that was %s shuts down if its peers were meanwhile restored from backups and took new writes',
     (what) => {
       const scene = new Scene(protocol);
       const { cluster } = scene;
@@ -163,7 +163,7 @@ describe.each(PROTOCOLS)('old copies of folders, with %s', (protocol) => {
     },
   );
 
-  it('writes that were lost by restoring two of three servers from backups return if both are restored again while the third runs', () => {
+  it("if two of three servers have diverged, restoring both from backups makes them adopt the third server's data", () => {
     const scene = new Scene(protocol);
     const [leader, second, third] = scene.names;
     scene.cluster.crash(leader);
@@ -178,7 +178,7 @@ describe.each(PROTOCOLS)('old copies of folders, with %s', (protocol) => {
     scene.expectTotal(3);
   });
 
-  it('a normally restarted server confirms with its peers that it lost no data within a fifth of an election timeout', () => {
+  it('after a normal restart, a server finishes checking for data loss within a fifth of an election timeout', () => {
     const scene = new Scene(protocol);
     scene.restart('n1');
     expect(scene.recoveryOf('n1')).toEqual({ state: 'checking', waitingFor: ['n2', 'n3'] });
@@ -225,23 +225,20 @@ describe.each(PROTOCOLS)('a copy from the time when n1 was the only voter, with 
     expect([totals(cluster), cluster.failed]).toEqual([[1, 1, 1], []]);
   });
 
-  it.each([0, 5])(
-    'a server that leads alone after a restore from a single-voter backup stops when it meets the voters added since (case %i)',
-    (n) => {
-      const cluster = restored(VOTERS);
-      cluster.cut.add('n1');
-      // After the pause, these servers still consider n1 their leader.
-      for (const name of ['n2', 'n3']) cluster.stall(name, 3 * ELECTION);
-      const own = ask(cluster, 'n1', { key: 'a', n });
-      cluster.run(3 * ELECTION);
-      expect(own.result).toEqual({ type: 'done', response: n });
-      cluster.cut.clear();
-      expect(totals(cluster, ['n2', 'n3'])).toEqual([1, 1]);
-      expect(cluster.failed.map(({ message }) => message)).toEqual([expect.stringContaining('it has led as the only voter')]);
-    },
-  );
+  it.each([0, 5])('a server that wrongly led alone after a restore from backup shuts down once it reaches its peers (case %i)', (n) => {
+    const cluster = restored(VOTERS);
+    cluster.cut.add('n1');
+    // After the pause, these servers still consider n1 their leader.
+    for (const name of ['n2', 'n3']) cluster.stall(name, 3 * ELECTION);
+    const own = ask(cluster, 'n1', { key: 'a', n });
+    cluster.run(3 * ELECTION);
+    expect(own.result).toEqual({ type: 'done', response: n });
+    cluster.cut.clear();
+    expect(totals(cluster, ['n2', 'n3'])).toEqual([1, 1]);
+    expect(cluster.failed.map(({ message }) => message)).toEqual([expect.stringContaining('it has led as the only voter')]);
+  });
 
-  it('restoring the only voter from an outdated backup does not stop a server that was removed from the cluster', () => {
+  it("a former member keeps running when the cluster's only voter is restored from an outdated backup", () => {
     const cluster = withProtocol(protocol, (runnable) => threeServers(runnable, { members: ['n1'], election: ELECTION }));
     cluster.run(2 * ELECTION);
     const copy = new Map(cluster.disks.get('n1'));
@@ -272,13 +269,13 @@ describe('comparing a folder’s history with a peer’s memory of it', () => {
     { id: 2, time: 2, from: 10, outcome: 'committed' },
   ] as const;
 
-  it('a data folder is recognised as an outdated copy if a peer remembers a write or a server start that the folder lacks', () => {
+  it("a server's data folder counts as outdated if a peer remembers more of its writes than the folder contains", () => {
     expect(examine([...start, { id: 3, time: 3, from: 20 }], memory)).toBe('intact');
     expect(examine([...start, { id: 3, time: 3, from: 19 }], memory)).toBe('old');
     expect(examine([start[0], { id: 3, time: 3, from: 30 }], memory)).toBe('old');
   });
 
-  it('a data folder restored from a backup is classed as "diverged" if its server committed entries before it had caught up', () => {
+  it('a server restored from a backup counts as diverged if it committed entries before catching up', () => {
     const finding = (outcome: 'committed' | 'recovered'): string =>
       examine(
         [...start, { id: 3, time: 3, from: 15 }, { id: 4, time: 4, from: 16, outcome }, { id: 5, time: 5, from: 90, outcome: 'committed' }],
@@ -287,12 +284,12 @@ describe('comparing a folder’s history with a peer’s memory of it', () => {
     expect([finding('committed'), finding('recovered')]).toEqual(['diverged', 'recovered']);
   });
 
-  it('a data folder restored from a backup is classed as outdated, not as conflicting, if all its commits predate the backup', () => {
+  it('a server restored from a backup counts as outdated, not diverged, if it has committed nothing since', () => {
     const unknown = { id: 7, time: 1, from: 5, outcome: 'committed' } as const;
     expect(examine([start[0], unknown, { id: 3, time: 3, from: 30 }], memory)).toBe('old');
   });
 
-  it('a data folder that no longer lists the server start that a peer last saw is classed as outdated only if it has fewer writes', () => {
+  it('an outdated data folder is still detected after so many restarts that its restart history was truncated', () => {
     const runs = (from: number): Run[] => Array.from({ length: MAX_RUNS }, (_, n) => ({ id: 9 + n, time: 9 + n, from: from + n }));
     expect([examine(runs(20), memory), examine(runs(1), memory)]).toEqual(['intact', 'old']);
   });

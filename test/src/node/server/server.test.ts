@@ -181,7 +181,7 @@ describe.each(PROTOCOLS)('three servers of %s', (protocol) => {
     ).toEqual([2, 3, 3]);
   });
 
-  it('a server keeps its idle session alive, and opens a new session after a partition expires it', () => {
+  it('a server can submit writes again after a long partition has made its client session expire', () => {
     const cluster = start({ sessionTimeout: 10_000 });
     cluster.run(3000);
     ask(cluster, 'n1', { key: 'a', n: 1 });

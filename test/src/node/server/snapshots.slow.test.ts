@@ -165,7 +165,7 @@ describe.each(PROTOCOLS)('snapshots of %s', (protocol) => {
     c.catchUp(away);
   });
 
-  it('a follower that is slightly behind fetches only a small part of the snapshot', () => {
+  it('a follower that missed only a few writes downloads less than a quarter of the data to install a snapshot', () => {
     const c = clusterOf(protocol);
     const away = c.start();
     c.write(KEYS + 100);
@@ -185,7 +185,7 @@ describe.each(PROTOCOLS)('snapshots of %s', (protocol) => {
     c.catchUp(away);
   });
 
-  it('snapshots are not chunked until every member is known to support chunks', () => {
+  it('a server does not split its snapshots into chunks until all members have announced support for chunks', () => {
     const c = clusterOf(protocol);
     c.hooks.send = (from, _, envelope) => (from === 'n3' && 'report' in envelope ? undefined : envelope);
     c.start();
@@ -217,7 +217,7 @@ describe('a follower that loads its snapshot', () => {
     c.write(1);
   });
 
-  it('a follower keeps the chunks that it is loading when a newer snapshot arrives', () => {
+  it('a restarted follower catches up even if a newer snapshot arrives while it is still loading its own', () => {
     const { c, away } = withFollowerAway('raft');
     const loading = gate();
     loading.close();
@@ -296,34 +296,31 @@ describe('a snapshot transfer', () => {
     expect(c.sent.filter(({ from, envelope }) => from === old && envelope.kind === 'chunk').length).toBeLessThan(30);
   });
 
-  it.each(PROTOCOLS)(
-    'a %s follower that downloads four snapshots at once has at most four chunk requests in flight to each server',
-    (protocol) => {
-      const c = clusterOf(protocol, ['2', '4', '6']);
-      const away = c.start();
-      c.machines.crash(away);
-      c.write(KEYS);
-      const requested = new Map(NAMES.map((name) => [name, new Set<string>()]));
-      let most = 0;
-      c.hooks.send = (from, to, envelope) => {
-        if (envelope.kind === 'fetch') for (const name of envelope.names) requested.get(to)?.add(name);
-        if (envelope.kind === 'chunk') requested.get(from)?.delete(envelope.name);
-        most = Math.max(most, requested.get(to)?.size ?? 0);
-        return envelope;
-      };
-      const commands = (name: string) =>
-        c.machines
-          .process(name)
-          ?.status()
-          .groups.map((group) => group.commands) ?? [];
-      const goals = commands(c.leader());
-      c.machines.network.conditions = { ...CALM, least: 120, most: 120 };
-      c.machines.boot(away);
-      c.until(() => commands(away).every((count, group) => count >= (goals[group] ?? 0)));
-      expect(new Set(c.chunksTo(away).map(({ group }) => group)).size).toBe(4);
-      expect(most).toBe(4);
-    },
-  );
+  it.each(PROTOCOLS)('a %s follower requests at most four snapshot chunks at a time from each server', (protocol) => {
+    const c = clusterOf(protocol, ['2', '4', '6']);
+    const away = c.start();
+    c.machines.crash(away);
+    c.write(KEYS);
+    const requested = new Map(NAMES.map((name) => [name, new Set<string>()]));
+    let most = 0;
+    c.hooks.send = (from, to, envelope) => {
+      if (envelope.kind === 'fetch') for (const name of envelope.names) requested.get(to)?.add(name);
+      if (envelope.kind === 'chunk') requested.get(from)?.delete(envelope.name);
+      most = Math.max(most, requested.get(to)?.size ?? 0);
+      return envelope;
+    };
+    const commands = (name: string) =>
+      c.machines
+        .process(name)
+        ?.status()
+        .groups.map((group) => group.commands) ?? [];
+    const goals = commands(c.leader());
+    c.machines.network.conditions = { ...CALM, least: 120, most: 120 };
+    c.machines.boot(away);
+    c.until(() => commands(away).every((count, group) => count >= (goals[group] ?? 0)));
+    expect(new Set(c.chunksTo(away).map(({ group }) => group)).size).toBe(4);
+    expect(most).toBe(4);
+  });
 
   it('the message that offers a snapshot to a follower stays small while the leader keeps writing and taking snapshots', () => {
     const c = clusterOf('raft');
@@ -343,7 +340,7 @@ describe('a snapshot transfer', () => {
 });
 
 describe('the chunks on the disk', () => {
-  it('a server favours speed over size when it compresses a snapshot while idle, but not while clients are writing', () => {
+  it('a server writes snapshots for fast loading rather than small size only while no client is writing', () => {
     const c = clusterOf('raft');
     const asked = new Set<boolean | undefined>();
     c.hooks.store = (_, store) => ({
@@ -360,7 +357,7 @@ describe('the chunks on the disk', () => {
     expect([...asked]).toEqual([false, true]);
   });
 
-  it('chunks orphaned by a crash are deleted once no transfer can need them', () => {
+  it('a restarted follower deletes a chunk file that belongs to no snapshot', () => {
     const c = clusterOf('raft');
     const follower = c.start();
     c.write(60);
@@ -374,7 +371,7 @@ describe('the chunks on the disk', () => {
     expect([...c.machines.folder(follower).chunks.keys()]).toEqual([...chunks.keys()]);
   });
 
-  it('a chunk that two writers produce at the same time is written only once', () => {
+  it('two concurrent requests to store the same snapshot chunk cause only one disk write', () => {
     const writes: (() => void)[] = [];
     const store = {
       names: () => [],

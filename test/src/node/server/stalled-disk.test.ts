@@ -27,7 +27,7 @@ it.each(PROTOCOLS)('a %s leader whose disk stalls steps down, reports the stall,
   expect([total(cluster, leader), roles, cluster.failed]).toEqual([11, ['leader', 'follower'], []]);
 });
 
-it('a planned stop finishes even if a disk write never completes', async () => {
+it("a leader's graceful shutdown finishes even if a disk write never completes", async () => {
   const operated = new Operated('raft', FAST);
   operated.cluster.latencies.set(operated.leader, Number.POSITIVE_INFINITY);
   operated.server(operated.leader).enqueue({ key: 'a', n: 1 }, () => {});

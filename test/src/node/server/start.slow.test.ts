@@ -73,7 +73,7 @@ async function newLeader(): Promise<Name> {
 describe('a cluster of servers', () => {
   useLoopClock();
 
-  it('a cluster keeps its data across a restart, and refuses a server that has lost its folder', async () => {
+  it('a member whose data folder was deleted cannot rejoin its cluster until the folder is put back', async () => {
     const cluster = 'one';
     // A small snapshotSize forces snapshots.
     await startAll(cluster, { groups: 2, protocol: 'raft', tuning: { heartbeat: 50, election: 500, snapshotSize: 1000 } });
@@ -129,7 +129,7 @@ describe('a cluster of servers', () => {
 });
 
 describe('starting a server', () => {
-  it('startup waits for the local snapshot to load, but not for a newer one that arrives meanwhile', async () => {
+  it('a restarting server finishes startup without waiting to load a newer snapshot that the leader sends', async () => {
     let [loads, isSlow] = [0, () => false];
     const loader = () => {
       const pieces: unknown[] = [];
@@ -169,7 +169,7 @@ describe('starting a server', () => {
     }
   });
 
-  it('a first start waits for the other servers, and can be aborted', async () => {
+  it('aborting a new server while it waits for its peers releases its data folder and port', async () => {
     const stopping = new AbortController();
     const said: string[] = [];
     const starting = startNode(optionsFor('n1', 'alone', { signal: stopping.signal, log: (message) => said.push(message) }));
@@ -243,7 +243,7 @@ describe('starting a server', () => {
   });
 });
 
-it('the default key ranges of the replication groups are distinct, ascending, and split the letters and digits', () => {
+it('the default keys that divide the key space among replication groups are distinct and sorted', () => {
   expect(boundariesFor(1)).toEqual([]);
   expect(boundariesFor(3).map((key) => key[0])).toEqual(['I', 'b']);
   const many = boundariesFor(1000);

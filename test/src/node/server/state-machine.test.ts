@@ -35,7 +35,7 @@ function state(m: Replicated<Add, number>): unknown {
 }
 
 describe('a batch', () => {
-  it('a batch decodes to the entries that were encoded', () => {
+  it('a batch of log entries is unchanged by encoding and decoding', () => {
     fc.assert(
       fc.property(fc.array(entry), (entries) => {
         expect(decodeBatch(encodeBatch(entries.map(encodeEntry)), counters.decode)).toEqual(entries);
@@ -79,7 +79,7 @@ function loaded(index: number, machine: readonly string[]) {
 }
 
 describe('a replicated state machine', () => {
-  it('a state machine restored from any snapshot matches one that applied every entry', () => {
+  it('after random snapshots and restarts, a state machine has the same state as a copy that never restarted', () => {
     // Each group of values is followed by nothing, writing one or all pieces, a snapshot or a restart.
     const deeds = fc.array(fc.tuple(values, fc.constantFrom('none', 'piece', 'pieces', 'snapshot', 'restart')), { maxLength: 12 });
     fc.assert(
@@ -105,7 +105,7 @@ describe('a replicated state machine', () => {
     );
   });
 
-  it('40 successive snapshots of a growing state write less than five times the final state in total', () => {
+  it('taking 40 snapshots of a growing store writes each key fewer than five times on average', () => {
     const m = withTexts();
     const add = (serial: number, key: string): string =>
       encodeBatch([encodeEntry({ type: 'command', client: 'x', time: 1, session: 1, serial, lowest: serial, op: { key, n: 1 } })]);

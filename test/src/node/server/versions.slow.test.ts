@@ -116,7 +116,7 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
     },
   );
 
-  it('Redis list commands keep working during a rolling upgrade from a release that does not announce its log format version', () => {
+  it('Redis list commands work on every server at each stage of a rolling upgrade', () => {
     const mixed = new Mixed(protocol, ['second', 'second', 'second']);
     for (const name of NAMES) {
       expect(mixed.upgraded.size).toBe(0);
@@ -127,14 +127,14 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
     expect([...mixed.upgraded].toSorted()).toEqual(NAMES);
   });
 
-  it('Redis list commands, which need every member to support them, still work if only two of three servers come back from a crash', () => {
+  it('Redis list commands still work if all three servers crash and only two restart', () => {
     const mixed = new Mixed(protocol, ['today', 'today', 'today']);
     for (const name of NAMES) mixed.cluster.crash(name);
     for (const name of ['n1', 'n2']) mixed.restart(name, 'today');
     expect([mixed.submit('n1', PUSH), mixed.submit('n2', PUSH)]).toEqual(['done', 'done']);
   });
 
-  it('a cluster that already used Redis list commands still accepts them if only two of three servers return after an upgrade', () => {
+  it('a cluster that holds a Redis list still accepts list writes if one server stays down after an upgrade', () => {
     const mixed = new Mixed(protocol, ['second', 'second', 'second']);
     expect(mixed.submit('n1', PUSH)).toBe('done');
     for (const name of NAMES) mixed.cluster.crash(name);
@@ -142,7 +142,7 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
     expect(mixed.submit('n1', PUSH)).toBe('done');
   });
 
-  it('with one of three servers down, a leader on an earlier release and a freshly restarted upgraded server still accept writes', () => {
+  it('a leader on an older release and an upgraded follower accept writes while the third server is down', () => {
     const mixed = new Mixed(protocol, ['second', 'today', 'today']);
     mixed.lead('n1');
     mixed.cluster.crash('n3');
@@ -150,7 +150,7 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
     expect([mixed.submit('n1', PUSH), mixed.submit('n2', PUSH)]).toEqual(['done', 'done']);
   });
 
-  it('a leader does not append a command forwarded by an older server if a member cannot decode it', () => {
+  it('a forwarded write times out instead of crashing a member whose release is too old to decode it', () => {
     const mixed = new Mixed(protocol, ['today', 'second', 'first']);
     mixed.lead('n1');
     expect(mixed.submit('n2', PUSH)).toContain('no answer came in time');
@@ -189,7 +189,7 @@ it('a server stops, or refuses to start, if the cluster uses a newer log format 
   expect(() => mixed.restart('n1', 'today')).toThrow(message);
 });
 
-it("a list read or backup that the leader's older release does not support fails with an error that names that leader", () => {
+it("if the leader's release is too old for lists and backups, both fail with an error that names the leader", () => {
   const mixed = new Mixed('raft', ['today', 'first', 'first']);
   mixed.lead('n2');
   const results: unknown[] = [mixed.submit('n1', LENGTH)];
@@ -217,7 +217,7 @@ it('an operation that the log cannot represent, such as an increment by NaN, is 
   expect(mixed.cluster.failed).toEqual([]);
 });
 
-it('no Redis command added since release 13ecaca0 is marked as readable by that release', () => {
+it('no Redis command added after release 13ecaca0 is logged in a format version that this old release accepts', () => {
   const released = new Set(COMMANDS.map(([command]) => command.split(' ')[0]?.toLowerCase()));
   const added = [...calls.keys()].filter((name) => !released.has(name));
   expect(added.filter((name) => formats.of({ type: 'call', key: '', words: [name] }) <= 2)).toEqual([]);

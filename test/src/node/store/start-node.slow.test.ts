@@ -63,7 +63,7 @@ it('/ready needs no password', async () => {
   await expect.poll(async () => (await fetchAt(node, '/ready', { headers })).status).toBe(200);
 });
 
-it('a stopping leader finishes accepted commands and refuses new ones, and /ready then returns 503', async () => {
+it('a leader that is shutting down finishes the commands in progress but refuses new ones', async () => {
   const [leader, other] = await leaderAndFollower();
   const connect = (): Promise<RawClient> => RawClient.to(leader.respPort);
   const [pipeline, script, blocked, multi] = await Promise.all([connect(), connect(), connect(), connect()]);

@@ -40,7 +40,7 @@ Show ==
 }
 
 it.each(CASES)(
-  'the $protocol functions that recovery from a backup relies on give the same results as their TLA+ definitions',
+  'the $protocol code for recovering from a backup gives the same results as its TLA+ definitions',
   ({ protocol, module, types, fields }) => {
     const samples = samplesOf(module, fields.split(' '));
     expect(new Set(samples.flatMap((sample) => ('m' in sample ? [sample.m.type] : []))).size).toBe(types);

@@ -137,7 +137,7 @@ describe('a server', () => {
     expect(b.received).toEqual([]);
   });
 
-  it('a 600 MB burst is delivered in order, up to the limit of the send queue', async () => {
+  it('if 600 MB of messages are sent to a peer at once, the first ones arrive in order and the rest are dropped', async () => {
     const { a, b } = await pair();
     await until(() => a.peers.isThere('b'));
     const long = 'x'.repeat(2 ** 20);
@@ -293,7 +293,7 @@ describe('invalid incoming connections', () => {
     expect(b.received).toEqual([]);
   });
 
-  it('idle connections are limited in number, time out, and do not block real peers', async () => {
+  it('a flood of connections that never send a handshake does not prevent a real peer from connecting', async () => {
     vi.useFakeTimers({ toFake: ['performance'] });
     const b = await side('b', {});
     const silent = Array.from({ length: MAX_STRANGERS + 100 }, () => strange(b.port, ''));

@@ -9,7 +9,7 @@ beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] 
 afterEach(() => void vi.useRealTimers());
 
 describe.each(PROTOCOLS)('the health of servers with %s', (protocol) => {
-  it.each(NAMES)('the health check of server %s returns 503 while the server is partitioned, and 200 before and after', async (lonely) => {
+  it.each(NAMES)('the health check of server %s returns 503 while that server is cut off from its peers', async (lonely) => {
     const cluster = withProtocol(protocol, (runnable) => threeServersOf(keyStore, runnable, { boundaries: ['m'] }));
     const healths = [...cluster.servers.values()].map((server) => new Health(server));
     const statuses = async (): Promise<readonly number[]> => {
@@ -30,7 +30,7 @@ describe.each(PROTOCOLS)('the health of servers with %s', (protocol) => {
   });
 });
 
-it('concurrent health checks are answered by a single read of the cluster', async () => {
+it('100 concurrent health checks cause only one read request to the cluster', async () => {
   const server = new StubServer();
   const health = new Health(server);
   const answers = await Promise.all(Array.from({ length: 100 }, () => health.check()));

@@ -97,7 +97,7 @@ describe('keys over HTTP', () => {
     expect(server.asked).toEqual([]);
   });
 
-  it('a request that was not executed returns 503, and one with an unknown outcome returns 504', async () => {
+  it('an HTTP request gets 503 if it was certainly not executed, and 504 if it may have been', async () => {
     server.failure = { type: 'timeout', message: 'no' };
     expect(await json('GET', '/kv/a')).toEqual([503, { error: 'cluster-down', message: 'no' }]);
     server.failure = { type: 'unknown', message: 'perhaps' };
@@ -106,14 +106,14 @@ describe('keys over HTTP', () => {
 });
 
 describe('the administration endpoints', () => {
-  it('/status reports the server’s state, and /health returns 503 without a leader', async () => {
+  it('`GET /health` changes from 200 to 503 when the server no longer knows a leader', async () => {
     expect(await json('GET', '/status')).toMatchObject([200, { self: 'n1', groups: [{ role: 'leader', term: 2 }], latencies: { sum: 0 } }]);
     expect(await json('GET', '/health')).toEqual([200, { ready: true }]);
     server.current = { ...server.current, groups: server.current.groups.map((g) => ({ ...g, leader: undefined })) };
     expect(await json('GET', '/health')).toEqual([503, { ready: false, groupsWithoutLeader: [0] }]);
   });
 
-  it('POST /members and /leader pass valid changes to the server, and reject invalid bodies', async () => {
+  it('`POST /members` and `POST /leader` pass only valid membership and leadership changes to the server', async () => {
     expect(await json('POST', '/members', { change: 'add-learner', server: 'n3' })).toEqual([202, { taken: true }]);
     expect(await json('POST', '/leader', { server: 'n2', group: 0 })).toEqual([202, { taken: true }]);
     expect(server.changes).toEqual([
@@ -180,7 +180,7 @@ describe('backups over HTTP', () => {
     expect(await json('GET', '/backup')).toEqual([503, { error: 'cluster-down', message: 'no' }]);
   });
 
-  it('a large backup does not block the event loop, and the server survives a client that disconnects', async () => {
+  it('serving a 10 MB backup over HTTP does not block the event loop', async () => {
     for (let n = 0; n < 1000; n++) server.store = server.store.set(`key${n}`, 'v'.repeat(10_000));
     let [turns, isOver] = [0, false];
     const count = (): void => {

@@ -126,7 +126,7 @@ describe('the store of a node', () => {
     );
   });
 
-  it("the store detects a read of a key that has expired by the wall clock but not yet by the last log entry's timestamp", () => {
+  it('the store detects that a key being read has expired since the last log entry was written', () => {
     const set: StoreOp = { type: 'put', key: 'a', value: '1', due: { at: 5000 } };
     const { value: store } = machine.execute(machine.init, set, 4000);
     const get = (k: string): StoreOp => ({ type: 'get', key: k });
@@ -150,7 +150,7 @@ describe('the store of a node', () => {
     ).toBe(true);
   });
 
-  it("random operations of version 0.1.0 get the same responses from today's store as from that version's key-value store", () => {
+  it('the store gives the same responses to random operations as the store of version 0.1.0', () => {
     fc.assert(
       fc.property(fc.array(knownOp), (ops) => {
         let [store, known] = [machine.init, keyValue.machine.init];
@@ -174,7 +174,7 @@ describe('the store of a node', () => {
     expect([...store].map(([k]) => k)).toEqual(['one']);
   });
 
-  it('malformed operations and snapshot pieces are rejected', () => {
+  it("the store's decoders reject malformed input, such as a write with a fractional expiry time", () => {
     for (const x of [{}, { value: 1 }, { value: '', at: -1 }, { value: '', at: 2 ** 40 }])
       expect(decode({ type: 'write', key: 'a', ...x })).toBeUndefined();
     const put = { type: 'put', key: 'a', value: 'b' };

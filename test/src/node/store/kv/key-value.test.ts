@@ -84,7 +84,7 @@ describe('the key-value store', () => {
     );
   });
 
-  it('malformed operations, responses and snapshot pieces are rejected', () => {
+  it("the store's decoders reject malformed input, such as a `set` operation without a value", () => {
     for (const x of [null, 1, 'get', [], {}, { type: 'get' }, { type: 'set', key: 'a' }, { type: 'transaction', ops: [] }])
       expect([decode(x), decodeResponse(x)]).toEqual([undefined, undefined]);
     expect(decode({ type: 'set', key: 'a', value: 'b', when: 'later' })).toBeUndefined();
@@ -107,7 +107,7 @@ describe('the key-value store', () => {
     });
   });
 
-  it('when replies exceed the size limit, a pipeline skips its remaining operations and a transaction changes nothing', () => {
+  it('a pipeline skips its remaining operations once its replies reach the size limit', () => {
     const store = filled([{ type: 'set', key: 'big', value: 'v'.repeat(MAX_VALUE) }]);
     const get = { type: 'get', key: 'big' } as const;
     const fitting = MAX_ANSWER / MAX_VALUE;

@@ -153,7 +153,7 @@ describe('the size of a store', () => {
       ['msetnx', 'k', long, 'short', 'a'],
       ['rename', 'short', 'k'],
     ],
-  ])('the store’s reported size tracks a value that grows and shrinks (case %#)', (grow, shrink) => {
+  ])("the store's reported size rises when a long value is added and falls when it is removed (case %#)", (grow, shrink) => {
     const told = new Told();
     told.say(...grow);
     expect(size(told.store)).toBeGreaterThan(long.length);

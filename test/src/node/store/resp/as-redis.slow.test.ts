@@ -206,7 +206,7 @@ describe('comparison with a real Redis server', () => {
     );
   });
 
-  it('every command is documented in the manual, and all but CAS are compared with Redis', () => {
+  it('every supported command is in docs/running.md and, except CAS, has a test against real Redis', () => {
     const names = ['multi', 'exec', 'discard', 'watch', 'unwatch', ...keyCommands.keys(), ...clientCommands.keys()].map((name) =>
       name.toUpperCase(),
     );

@@ -192,7 +192,7 @@ describe('commands about keys', () => {
     expect(server.asked).toEqual([]);
   });
 
-  it('a command that was not executed gets CLUSTERDOWN, and one with an unknown outcome gets UNKNOWN', async () => {
+  it('a command gets a CLUSTERDOWN error if it certainly did not run, and an UNKNOWN error if it may have', async () => {
     server.failure = { type: 'timeout', message: 'it was not executed' };
     await check('INCR a -> -CLUSTERDOWN it was not executed');
     server.failure = { type: 'unknown', message: 'nobody\r\nknows' };

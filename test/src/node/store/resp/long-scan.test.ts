@@ -36,7 +36,7 @@ it.each([
   'scan 123456789 count 8192 match *1',
   'scan 0 count 99999 type hash',
   'scan 4294967296 count 5000',
-])('on a large store, the command "%s" gives the same reply inside and outside a transaction', async (request) => {
+])('on a store with thousands of keys, `%s` gives the same reply inside and outside a transaction', async (request) => {
   // A transaction cannot cover two groups.
   if (request.startsWith('scan')) [server.boundary, server.stores[1]] = ['z', filled('z', 20)];
   const said = await ask(request);
@@ -44,13 +44,13 @@ it.each([
   expect(said).toBe(await atOnce(request));
 });
 
-it('at the reply size limit, KEYS fails and SCAN stops early', async () => {
+it('`KEYS *` returns an error that recommends SCAN if its reply would exceed 2 MiB', async () => {
   server.store = filled('k'.repeat(400), 6000);
   expect(await ask('keys *')).toBe('-ERR there are too many keys for one answer (at most 2097152 bytes): use SCAN\r\n');
   expect((await ask('scan 0 count 9000')) === (await atOnce('scan 0 count 9000'))).toBe(true);
 });
 
-it('KEYS yields to the event loop, and does not see writes made while it runs', async () => {
+it('`KEYS *` returns all 10,000 keys even if the store is emptied while the command runs', async () => {
   const { scan } = Store.prototype;
   let turns = 0;
   const steps: (readonly [turn: number, count: number])[] = [];
@@ -66,7 +66,7 @@ it('KEYS yields to the event loop, and does not see writes made while it runs', 
   expect(steps).toEqual([0, 1, 2].map((turn) => [turn, SCAN_STEP]));
 });
 
-it('KEYS leaves out expired keys, and reports a cluster that is down', async () => {
+it('`KEYS *` does not list expired keys', async () => {
   server.store = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h'].reduce(
     (store, key) => store.set(key, '', server.time),
     Store.EMPTY.set('live', ''),

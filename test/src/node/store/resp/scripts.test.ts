@@ -58,7 +58,7 @@ describe('scripts', () => {
     expect(server.asked.length).toBeLessThan(30);
   });
 
-  it('a Lua script may use keys that it did not declare, but only within one replication group', async () => {
+  it('a Lua script fails with CROSSSLOT if it reads keys from two replication groups', async () => {
     const script = "return redis.call('get', redis.call('get', KEYS[1]) .. ARGV[1])";
     const [client] = clients;
     expect(await say(client, 'mset a b b1 x z1 y', ['eval', script, '1', 'a', '1'])).toBe('+OK $1 x');
@@ -90,7 +90,7 @@ describe('scripts', () => {
     for (let n = 0; n < 4; n++) expect(await say(client, ['eval', 'return 1 + ARGV[1]', '0', String(n)])).toBe(`:${n + 1}`);
   });
 
-  it('a cached script still works after another script has used a lot of memory', async () => {
+  it('a Lua script can be run again after another script has built an 8 MiB string', async () => {
     const [client] = clients;
     const slow = (word: string) => say(client, ['eval', 'for _ = 1, 1e6 do end return ARGV[1]', '0', word]);
     for (const word of ['a', 'b', 'c']) expect(await slow(word)).toBe(`$1 ${word}`);
@@ -121,7 +121,7 @@ describe('scripts', () => {
   it.each([
     ['a loop', ENDLESS],
     ['a single pattern match', ['eval', "return ('a'):rep(40):find(('a?'):rep(40) .. ('a'):rep(40))", '0']],
-  ])('a Lua script that is stuck in %s is stopped at the time limit, and meanwhile blocks only other scripts', async (_, script) => {
+  ])('a Lua script that is stuck in %s is stopped at the time limit', async (_, script) => {
     const [client, other] = clients;
     const timers = vi.spyOn(globalThis, 'setTimeout');
     onTestFinished(() => timers.mockRestore());
@@ -142,7 +142,7 @@ describe('scripts', () => {
     expect(await endless).toBe('-ERR Script killed by user with SCRIPT KILL...');
   });
 
-  it('a script has limits on memory and writes, and leaves no global state behind', async () => {
+  it('a Lua script gets an error if it allocates too much memory or writes more than 8 MiB', async () => {
     const [client] = clients;
     const long = "local s = ('x'):rep(1024) for _ = 1, 10 do s = s .. s end";
     const hoard = ['eval', `${long} redis.call('set', 'a', 1) local t = {} while true do t[#t + 1] = s .. #t end`, '0'];

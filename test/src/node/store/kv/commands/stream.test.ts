@@ -83,7 +83,7 @@ const texts = (ids: readonly number[]): readonly string[] => ids.map((n) => `${n
 const idsIn = (said: unknown): unknown => (Array.isArray(said) ? said.map(([first]) => first) : said);
 
 describe('streams', () => {
-  it('a stream and its consumer group match a simple list model, even across save and load', () => {
+  it('random stream commands such as XADD and XCLAIM give the same replies as a simple array-based implementation', () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
         const [told, model] = [new Told(), new Model()];
@@ -197,7 +197,7 @@ describe('streams', () => {
         expect(told.say(...words)).toEqual(expect.objectContaining({ type: 'error' }));
     told.reload();
   });
-  it('the keys of an XREADGROUP command are identified correctly even if a group, consumer or key is named "streams"', () => {
+  it('parsing XREADGROUP finds the right keys even if a group, consumer or key is named "streams"', () => {
     const keys = (line: string): readonly string[] => keysIn(line.split(' '), STREAMS);
     expect(keys('xread count 5 streams x y 0 0')).toEqual(['x', 'y']);
     expect(keys('xreadgroup COUNT 1 GROUP streams streams noack STREAMS x y > >')).toEqual(['x', 'y']);

@@ -106,7 +106,7 @@ describe('structures', () => {
     expect(machine.execute(store, { type: 'call', key: 'l', words: ['lrange', 'l', '0', '3'] }, 0).response.type).toBe('value');
   });
 
-  it('every data type is restored from a backup, however it is split into parts', async () => {
+  it('a store filled by random commands has the same contents after a backup and restore', async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(op, { maxLength: 40, size: 'max' }), fc.integer({ min: 1, max: 20 }), async (ops, length) => {
         const [store] = run(machine.init, ops, 1000);

@@ -17,7 +17,7 @@ it.each([
   [1e9, 2 ** 32],
   [3, 2 ** 32],
   [5, 4],
-])('the expiry index agrees with a sorted list after random changes (%i possible times, %i possible hashes)', (times, hashes) => {
+])('the index of key expiry times agrees with a sorted list after random changes (%i distinct times, %i key hashes)', (times, hashes) => {
   const check = (seed: number): void => {
     const below = seeded(seed);
     const pairs: Pair[] = [];

@@ -62,7 +62,7 @@ const steps = fc.oneof(
 );
 
 describe('a sequence', () => {
-  it('a sequence matches an array after random changes, and its tree stays balanced', () => {
+  it('the tree-based list holds the same items as a plain array after the same random edits', () => {
     fc.assert(
       fc.property(fc.array(steps, { maxLength: 60, size: 'max' }), place, (all, n) => {
         let [s, a]: readonly [Sequence<number>, readonly number[]] = [undefined, []];
