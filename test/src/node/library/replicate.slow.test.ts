@@ -145,7 +145,8 @@ it('a recreated cluster logs a warning and keeps working when a member of the ol
   const [fresh] = await Promise.all([start('a', { members, log }), start('b', { members, log })]);
   await fresh.submit('x');
   await start('d', { members });
-  await expect.poll(() => warnings.filter((text) => text.includes('another cluster')).length).toBe(2);
+  // Each member warns again when d reconnects, so a poll could miss any exact number of warnings.
+  for (const name of 'ab') await expect.poll(() => warnings.join()).toContain(`another cluster than the folder of ${name}`);
   expect(await fresh.submit('y')).toBe(1);
 });
 
