@@ -128,7 +128,8 @@ const OF_COMMAND: Readonly<Record<string, Rule>> = {
 };
 const OF_ADAPTER: Readonly<Record<string, Rule>> = {
   ...COMMON,
-  ...Object.fromEntries(['create', 'act', 'read', 'key', 'copy', 'actions'].map((name) => [name, FUNCTION])),
+  ...Object.fromEntries(['create', 'act', 'read', 'key', 'copy', 'actions', 'teardown'].map((name) => [name, FUNCTION])),
+  clock: ["'virtual'", (x) => x === 'virtual'],
   concurrency: ['a whole number from 1 to 6', (x) => Number.isInteger(x) && Number(x) >= 1 && Number(x) <= 6],
 };
 
@@ -144,10 +145,11 @@ function misfitsOf(options: object): readonly Misfit[] {
     if (rule === undefined) return [say(name, `is not a field of this binding${suggestion(name, Object.keys(rules))}`)];
     return rule[1](value) ? [] : [say(name, `must be ${rule[0]}`)];
   });
-  const conflicts = given.has('concurrency') ? ['copy', 'network'].filter((name) => given.has(name)) : [];
+  const conflicts = given.has('concurrency') ? ['copy', 'network', 'clock'].filter((name) => given.has(name)) : [];
   return [
     ...wrong,
     ...missing.map((name) => say(name, `is missing: it must be ${rules[name]?.[0]}`)),
     ...conflicts.map((name) => say(name, 'cannot be combined with concurrency')),
+    ...(given.has('clock') && given.has('copy') ? [say('copy', 'cannot be combined with clock, because timers cannot be copied')] : []),
   ];
 }

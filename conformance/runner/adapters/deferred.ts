@@ -5,6 +5,8 @@
 import { type AsyncHook, AsyncLocalStorage, AsyncResource, createHook, executionAsyncResource } from 'node:async_hooks';
 import { setImmediate, setTimeout } from 'node:timers/promises';
 import { awaited, type Waiting } from '../compare/waiting.ts';
+import type { Clock } from './clock.ts';
+import { releaseGlobals, withClock } from './clock-globals.ts';
 
 /** Something that will call the code back. `type` is Node's name for it. */
 interface Resource {
@@ -40,8 +42,10 @@ export class Work {
   late: Resource[] | undefined;
   /** True if the runner also waits a while for timers, sockets and processes. */
   readonly isPatient: boolean;
+  readonly clock: Clock | undefined;
 
-  constructor(isPatient: boolean) {
+  constructor(isPatient: boolean, clock?: Clock) {
+    this.clock = clock;
     this.isPatient = isPatient;
   }
 }
@@ -98,7 +102,28 @@ export class Tracker {
       process.on('unhandledRejection', this.onRejection);
     }
     this.running = work;
-    return this.current.run(work, code);
+    const { clock } = work;
+    return this.current.run(work, clock === undefined ? code : () => withClock(this, clock, code));
+  }
+
+  /**
+   * Runs the virtual timers that are due, and all callbacks between them, until the code is idle.
+   * @param waits says whether to go on waiting, given whether real I/O is open @returns false if `seconds` did not suffice
+   */
+  *drain(work: Work, seconds: number, waits: (hasOpen: boolean) => boolean): Waiting<boolean> {
+    const deadline = performance.now() + seconds * 1000;
+    for (let turn = 0; ; turn++) {
+      yield* awaited(turn < BUSY_TURNS ? setImmediate() : setTimeout(1));
+      const open = [...work.open.values()].filter(isOpen);
+      if (this.hasGivenUp || !open.some(endsSoon)) {
+        if (this.run(work, () => work.clock?.step())) turn = 0;
+        else if (!waits(open.length > 0)) {
+          work.hasTasks = open.length > 0 || work.failure !== undefined;
+          return true;
+        }
+      }
+      if (performance.now() > deadline) return false;
+    }
   }
 
   /** Waits for the work that ends by itself, for up to `seconds`. @throws the error of a promise that nothing handles */
@@ -117,7 +142,7 @@ export class Tracker {
     } while (!this.hasGivenUp && open.some((resource) => turn < turns || endsSoon(resource)));
     // Even I/O that has ended by now prevents a proof, because the next action could have started before it.
     const outlived = open[0] ?? late.find(({ type }) => type !== 'Immediate');
-    this.pending ??= outlived && describe(outlived);
+    this.pending ??= outlived && describe(outlived, work);
     // What is left must not keep the process alive.
     for (const { object } of open) Reflect.get(object, 'unref')?.call(object);
     const { failure } = work;
@@ -129,6 +154,7 @@ export class Tracker {
   /** Tracking slows down every promise of the thread, so it must end with the check. */
   stop(): void {
     this.running = undefined;
+    releaseGlobals(this);
     this.hook.disable();
     this.current.disable();
     process.off('unhandledRejection', this.onRejection);
@@ -160,8 +186,11 @@ function endsSoon({ type, object }: Resource): boolean {
   return type === 'Immediate' || OPERATION.test(type);
 }
 
-function describe(resource: Resource): string {
-  if (isTimer(resource)) return 'the code leaves a real timer running after an action; give it `world.setTimeout`';
+function describe(resource: Resource, { clock }: Work): string {
+  if (isTimer(resource))
+    return clock === undefined
+      ? "the code leaves a real timer running after an action; set `clock: 'virtual'`, or with `concurrency` give it `world.setTimeout`"
+      : 'the code starts a real timer despite the virtual clock; if a module keeps `setTimeout` when it loads, import it inside `create`';
   const what = /^(FSREQ|FILE)/.test(resource.type) ? 'a file operation' : `I/O or other work (${resource.type})`;
   return `the code leaves ${what} pending after an action; await it, or replace it with \`world.wrap\``;
 }

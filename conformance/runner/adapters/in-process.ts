@@ -4,6 +4,7 @@ import { TlaError, usageError } from '../../checker/index.ts';
 import { messageOf } from '../../support/index.ts';
 import { typedAs } from '../compare/cast.ts';
 import { awaited, type Waiting } from '../compare/waiting.ts';
+import { Clock } from './clock.ts';
 import {
   type Action,
   CHOICES,
@@ -19,7 +20,7 @@ import {
   type Tried,
 } from './contract.ts';
 import { Tracker, Work } from './deferred.ts';
-import { digest, firstDifference, structuralKey } from './key.ts';
+import { digest, firstDifference, type Snapshot, snapshot, structuralKey } from './key.ts';
 import { Scheduler, type Task } from './scheduler.ts';
 import { requireActions, requireFields, toJson } from './to-json.ts';
 import { Surroundings, type World } from './world.ts';
@@ -38,6 +39,10 @@ export interface Adapter<S, A, C> {
   copy?(system: S): S;
   /** Lists the actions to try. The default is every step of the specification. */
   actions?(system: S, constants: C): readonly A[];
+  /** Releases what a system holds. It is called once for each system that `create` or `copy` has returned. */
+  teardown?(system: S): unknown;
+  /** Gives the code virtual timers and clocks, which only `world.advance` moves. The promise of `act` may then wait for a later action. */
+  readonly clock?: 'virtual' | undefined;
   /** The number of calls of `act` that may overlap. It enables `world.wrap` and timers. */
   readonly concurrency?: number | undefined;
 }
@@ -54,7 +59,16 @@ interface Instance<S> {
 }
 
 /** What the runner waits for. */
-type Caller = 'create' | 'act' | 'read' | 'A wrapped function';
+type Caller = 'create' | 'act' | 'read' | 'teardown' | 'A wrapped function';
+
+const NO_LOCK = 'It must not wait for a lock or another call';
+const IF_LATE: Readonly<Record<Caller, string>> = {
+  create: 'If it waits for a virtual timer, call `world.advance` before it waits',
+  act: "If it should wait for a later action or a timer, set `clock: 'virtual'`, or do not return its promise",
+  read: NO_LOCK,
+  teardown: NO_LOCK,
+  'A wrapped function': NO_LOCK,
+};
 
 export class InProcess<S, A, C> implements Driver {
   gap: string | undefined;
@@ -64,11 +78,14 @@ export class InProcess<S, A, C> implements Driver {
   private readonly setting: Setting;
   /** The objects of the runner that a system may hold. They are not part of its state. */
   private readonly worlds: WeakSet<object> = new WeakSet();
+  /** The systems that have not been torn down, oldest first. */
+  private readonly alive: Instance<S>[] = [];
 
   constructor(adapter: Adapter<S, A, C>, setting: Setting) {
     this.adapter = adapter;
     this.setting = setting;
     if (adapter.concurrency !== undefined) this.gap = `only groups of up to ${adapter.concurrency} overlapping calls were tried`;
+    if (adapter.clock !== undefined) this.gap = 'the clock is virtual, and no key can see into timers and waiting calls';
   }
 
   get pending(): string | undefined {
@@ -78,7 +95,7 @@ export class InProcess<S, A, C> implements Driver {
   *run(requests: readonly Request[]): Waiting<readonly Reply[]> {
     const replies: Reply[] = [];
     for (const request of requests) {
-      const reply = yield* this.answer(request);
+      const reply = yield* this.withTeardown(this.answer(request), ({ state }) => isFailure(state));
       replies.push(reply);
       if (reply.next.some(isStuck)) break;
     }
@@ -87,13 +104,44 @@ export class InProcess<S, A, C> implements Driver {
 
   *difference(node: string | undefined, a: readonly Action[], b: readonly Action[]): Waiting<string | undefined> {
     if (this.adapter.key !== undefined) return undefined;
-    const [left, right] = [yield* this.replay(node, a), yield* this.replay(node, b)];
-    return firstDifference(left.system, right.system, (x) => this.unwrap(right, this.unwrap(left, x)));
+    return firstDifference(yield* this.withTeardown(this.snapshotAfter(node, a)), yield* this.withTeardown(this.snapshotAfter(node, b)));
   }
 
   close(): void {
     this.tracker.stop();
     this.currentTask.disable();
+  }
+
+  /** Tears down the systems that a computation creates. */
+  private *withTeardown<T>(computation: Waiting<T>, isFailed?: (result: T) => boolean): Waiting<T> {
+    const kept = this.alive.length;
+    let hasFailed = true;
+    try {
+      const result = yield* computation;
+      hasFailed = isFailed?.(result) === true;
+      return result;
+    } finally {
+      yield* this.tearDown(kept, hasFailed);
+    }
+  }
+
+  /** @param hasFailed true if there is an earlier error, which an error of `teardown` must not hide */
+  private *tearDown(kept: number, hasFailed: boolean): Waiting<void> {
+    for (const { system, work } of this.alive.splice(kept)) {
+      try {
+        if (this.adapter.teardown !== undefined) yield* this.perform(work, () => this.adapter.teardown?.(system), 'teardown');
+      } catch (error) {
+        if (!hasFailed) throw new TlaError('config', `\`teardown\` must work in every state, but it failed: ${messageOf(error)}`);
+      }
+    }
+  }
+
+  private *snapshotAfter(node: string | undefined, path: readonly Action[]): Waiting<Snapshot> {
+    return this.snapshotOf(yield* this.replay(node, path));
+  }
+
+  private snapshotOf(instance: Instance<S>): Snapshot {
+    return snapshot(instance.system, (x) => this.unwrap(instance, x));
   }
 
   private *answer(request: Request): Waiting<Reply> {
@@ -107,11 +155,13 @@ export class InProcess<S, A, C> implements Driver {
     }
     const key = base.scheduler === undefined ? this.keyOf(base) : state.key;
     if (key !== state.key) this.gap ??= '`read` changes the system, and the actions were tried only on systems that had not been read';
+    // The next system may need the same port or file.
+    if (this.adapter.copy === undefined) yield* this.tearDown(0, false);
     const next: Tried[] = [];
     for (const action of request.next) {
       const waiting = [action];
       for (const variant of waiting) {
-        const tried = yield* this.attempt(request, base, variant, waiting);
+        const tried = yield* this.withTeardown(this.attempt(request, base, variant, waiting), ({ seen }) => isFailure(seen));
         next.push(tried);
         if (isStuck(tried)) return { state, next };
       }
@@ -139,20 +189,23 @@ export class InProcess<S, A, C> implements Driver {
 
   private *copied(base: Instance<S>): Waiting<Instance<S>> {
     const copy = { ...base, system: yield* this.perform(base.work, () => this.adapter.copy?.(base.system) ?? base.system, 'create') };
+    this.alive.push(copy);
     if (this.keyOf(copy) === this.keyOf(base)) return copy;
-    const where = firstDifference(base.system, copy.system, (x) => this.unwrap(base, x)) ?? 'its key';
+    const where = firstDifference(this.snapshotOf(base), this.snapshotOf(copy)) ?? 'its key';
     throw new TlaError('config', `\`copy\` is not faithful: the copy differs in ${where}. It must also keep the objects that fields share`);
   }
 
   private *replay(node: string | undefined, path: readonly Action[], isPatient: boolean = false): Waiting<Instance<S>> {
     const { concurrency } = this.adapter;
     const scheduler = concurrency === undefined ? undefined : new Scheduler(concurrency, this.currentTask);
-    const around = new Surroundings(node ?? '', scheduler);
+    const clock = this.adapter.clock && new Clock();
+    const around = new Surroundings(node ?? '', scheduler, clock);
     this.worlds.add(around.world);
-    const work = new Work(isPatient);
+    const work = new Work(isPatient, clock);
     // The code gets copies, because it may keep and change them.
     const create = (): S | Promise<S> => this.adapter.create(typedAs(toJson(this.setting.constants, 'constants')), around.world);
     const instance = { system: yield* this.perform(work, create, 'create'), around, scheduler, work };
+    this.alive.push(instance);
     for (const action of path) yield* this.step(instance, action);
     return instance;
   }
@@ -174,20 +227,51 @@ export class InProcess<S, A, C> implements Driver {
   /** Calls the code, and waits for its result and for the work that it has started. */
   private *perform<T>(work: Work, code: () => T | PromiseLike<T>, what: Caller): Waiting<T> {
     const made = this.tracker.run(work, code);
-    const result = isPromise(made) ? yield* this.inTime(made, what) : made;
-    yield* this.tracker.settle(work, this.setting.timeout);
+    let result: T;
+    if (work.clock !== undefined) result = yield* this.untilIdle(work, made, what);
+    else result = isPromise(made) ? yield* this.inTime(made, what) : made;
+    // Closing often rejects the calls that still wait. That is no finding, so only the callbacks run.
+    if (what !== 'teardown') yield* this.tracker.settle(work, this.setting.timeout);
+    else if (work.hasTasks) yield* this.tracker.drain(work, this.setting.timeout, () => false);
+    if (what === 'teardown') work.failure = undefined;
     return result;
+  }
+
+  /** With a virtual clock, a call that only a later action can end stays pending. If it fails then, that action fails. */
+  private *untilIdle<T>(work: Work, made: T | PromiseLike<T>, what: Caller): Waiting<T> {
+    const call: { isOver?: true; value?: T; failure?: Work['failure'] } = {};
+    Promise.resolve(made).then(
+      (value) => Object.assign(call, { isOver: true, value }),
+      (error: unknown) => {
+        work.failure ??= { error };
+        Object.assign(call, { isOver: true, failure: { error } });
+      },
+    );
+    const needsResult = what === 'create' || what === 'read';
+    if (!(yield* this.tracker.drain(work, this.setting.timeout, (hasOpen) => !call.isOver && (hasOpen || needsResult))))
+      throw this.late(what, needsResult ? IF_LATE[what] : 'It waits for real I/O, or its callbacks never end. Replace the I/O with a fake');
+    if (call.failure !== undefined) throw call.failure.error;
+    return typedAs(call.value);
+  }
+
+  /** Calls a function of the binding that only looks at the system, so that it sees the system's time. */
+  private looking<T>({ work }: Instance<S>, code: () => T): T {
+    return work.clock === undefined ? code() : this.tracker.run(work, code);
   }
 
   private *observe(instance: Instance<S>, effects: Effects): Waiting<Observation> {
     const { adapter, setting } = this;
-    const { system, around, scheduler } = instance;
+    const { system, around, scheduler, work } = instance;
     // The key comes first, because a replay does not call `read`.
     const key = this.keyOf(instance);
-    const read = adapter.read(system);
+    let read = this.looking(instance, () => adapter.read(system));
+    if (isPromise(read)) read = yield* work.clock === undefined ? this.inTime(read, 'read') : this.untilIdle(work, read, 'read');
     const result = 'The result of `read`';
-    const variables = requireFields(toJson(isPromise(read) ? yield* this.inTime(read, 'read') : read, result), result);
-    const listed = adapter.actions?.(system, typedAs(setting.constants));
+    const variables = requireFields(
+      this.looking(instance, () => toJson(read, result)),
+      result,
+    );
+    const listed = this.looking(instance, () => adapter.actions?.(system, typedAs(setting.constants)));
     const actions = listed && requireActions(toJson(listed, 'The result of `actions`'), 'The result of `actions`');
     this.gap ??= around.gap;
     if (scheduler === undefined) return { ...effects, variables, key, actions };
@@ -202,30 +286,34 @@ export class InProcess<S, A, C> implements Driver {
 
   private keyOf(instance: Instance<S>): string {
     const isOwn = this.adapter.key !== undefined;
-    const state = isOwn ? this.adapter.key?.(instance.system) : instance.system;
+    const state = isOwn ? this.looking(instance, () => this.adapter.key?.(instance.system)) : instance.system;
     if (isOwn && state === undefined) throw new TlaError('config', '`key` returns nothing');
-    if (typeof state === 'string') return digest(state);
+    const { clock } = instance.work;
+    const timers =
+      clock
+        ?.pending()
+        .map(({ due }) => due - clock.now)
+        .join() ?? '';
+    if (typeof state === 'string') return digest(state) + timers;
     const { key, gap } = structuralKey(state, (x) => this.unwrap(instance, x));
     this.gap ??= gap && `${isOwn ? 'the result of `key` is not plain data' : 'the default key cannot see all of the state'}: ${gap}`;
-    return key;
+    return key + timers;
   }
 
-  private unwrap({ scheduler }: Instance<S>, x: unknown): unknown {
+  private unwrap({ scheduler, work }: Instance<S>, x: unknown): unknown {
     const object = Object(x);
-    return this.worlds.has(object) ? 'world' : (scheduler?.targets.get(object) ?? x);
+    return this.worlds.has(object) ? 'world' : (scheduler?.targets.get(object) ?? work.clock?.relative(x) ?? x);
+  }
+
+  private late(what: Caller, advice: string): Error {
+    const text = `${what} did not return within the binding's \`timeout\` of ${this.setting.timeout} s. ${advice}`;
+    return what === 'act' || what === 'create' ? new Stuck(text) : new TlaError('config', text);
   }
 
   private *inTime<T>(promise: PromiseLike<T>, what: Caller): Waiting<T> {
-    const { timeout } = this.setting;
-    const late = (): Error => {
-      const text = `${what} did not return within the binding's \`timeout\` of ${timeout} s`;
-      return what === 'act' || what === 'create'
-        ? new Stuck(text)
-        : new TlaError('config', `${text}. It must not wait for a lock or another call`);
-    };
     let timer: NodeJS.Timeout | undefined;
     const limit = new Promise<never>((_, reject) => {
-      timer = setTimeout(() => reject(late()), timeout * 1000);
+      timer = setTimeout(() => reject(this.late(what, IF_LATE[what])), this.setting.timeout * 1000);
     });
     try {
       return yield* awaited(Promise.race([promise, limit]));

@@ -12,8 +12,8 @@ export interface Key {
   readonly gap: string | undefined;
 }
 
-/** Returns what an object stands for, if it belongs to the runner. */
-export type Unwrap = (x: object) => unknown;
+/** Returns what a value stands for, if it comes from the runner. */
+export type Unwrap = (x: unknown) => unknown;
 
 export function structuralKey(system: unknown, unwrap: Unwrap): Key {
   const fast = new Outline(unwrap, false).of(system);
@@ -24,9 +24,15 @@ export function digest(text: string): string {
   return hash('sha1', text, 'base64');
 }
 
+/** The parts of a system at one moment, and the path of each. */
+export type Snapshot = Readonly<Record<'parts' | 'paths', readonly string[]>>;
+
+export function snapshot(system: unknown, unwrap: Unwrap): Snapshot {
+  return new Outline(unwrap, true).of(system);
+}
+
 /** Names the first field in which two systems differ. */
-export function firstDifference(a: unknown, b: unknown, unwrap: Unwrap): string | undefined {
-  const [left, right] = [new Outline(unwrap, true).of(a), new Outline(unwrap, true).of(b)];
+export function firstDifference(left: Snapshot, right: Snapshot): string | undefined {
   const at = left.parts.findIndex((part, i) => part !== right.parts[i]);
   return at < 0 ? undefined : left.paths[at];
 }
@@ -68,11 +74,11 @@ class Outline {
 
   private describe(x: unknown, place: Place): string {
     if (typeof x === 'string') return JSON.stringify(x);
+    const own = this.unwrap(x);
+    if (!Object.is(own, x)) return this.describe(own, place);
     if (typeof x === 'bigint') return `${x}n`;
     if (Object.is(x, -0)) return '-0';
     if (x === null || (typeof x !== 'object' && typeof x !== 'function')) return String(x);
-    const own = this.unwrap(x);
-    if (own !== x) return this.describe(own, place);
     const known = this.numbers.get(x);
     if (known !== undefined) return `@${known}`;
     this.numbers.set(x, this.numbers.size);

@@ -1,5 +1,6 @@
 /** What a JavaScript system gets from outside: the completion of the calls that it awaits, time, random numbers, and a network. */
 import { TlaError } from '../../checker/index.ts';
+import type { Clock } from './clock.ts';
 import type { Action, Effects, Sent } from './contract.ts';
 import type { Awaitable, Scheduler } from './scheduler.ts';
 import { requireActions, toJson } from './to-json.ts';
@@ -19,6 +20,8 @@ export interface World {
   readonly clearTimeout: (timer: number | undefined) => void;
   /** The time in milliseconds. It starts at 0, and advances when a timer fires. */
   readonly now: () => number;
+  /** Moves the time forward, and fires the timers that become due. It needs `clock: 'virtual'`. */
+  readonly advance: (milliseconds: number) => Promise<void>;
   /** The runner tries each option. */
   readonly choose: <T>(options: readonly T[]) => T;
   /** Like `Math.random`. The runner tries a low, a middle and a high value. */
@@ -44,9 +47,14 @@ export class Surroundings {
   private script: readonly number[] | undefined;
   private effects: Effects = {};
 
-  constructor(node: string, scheduler: Scheduler | undefined) {
+  constructor(node: string, scheduler: Scheduler | undefined, clock?: Clock) {
     const races = (name: string): Scheduler => {
       if (scheduler !== undefined) return scheduler;
+      if (clock !== undefined)
+        throw new TlaError(
+          'config',
+          `world.${name} cannot be combined with \`clock\`. Use the global setTimeout, or a promise that a later action resolves`,
+        );
       throw new TlaError('config', `world.${name} needs \`concurrency\` in the binding: the number of calls that may overlap, such as 2`);
     };
     const steps = (name: string, given: unknown): readonly Action[] => requireActions(toJson(given, name), `The arguments of ${name}`);
@@ -59,7 +67,11 @@ export class Surroundings {
       },
       setTimeout: (callback, milliseconds) => races('setTimeout').setTimeout(callback, milliseconds),
       clearTimeout: (timer) => scheduler?.clearTimeout(timer),
-      now: () => scheduler?.now() ?? 0,
+      now: () => scheduler?.now() ?? clock?.now ?? 0,
+      advance: (milliseconds) => {
+        if (clock === undefined) throw new TlaError('config', "world.advance needs `clock: 'virtual'` in the binding");
+        return clock.advance(milliseconds);
+      },
       choose: (options) => this.choose(options),
       random: () => {
         this.gap ??= `world.random takes only ${RANDOM_VALUES.length} values`;

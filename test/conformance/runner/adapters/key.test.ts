@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { firstDifference, structuralKey } from '../../../../conformance/runner/adapters/key.ts';
+import { firstDifference, snapshot, structuralKey } from '../../../../conformance/runner/adapters/key.ts';
 
-const same = (x: object) => x;
+const same = (x: unknown) => x;
 const keyOf = (x: unknown) => structuralKey(x, same);
 
 class Box {
@@ -85,9 +85,6 @@ test.each<[unknown, string]>([
 });
 
 test("comparing two states that differ in one nested field gives that field's path, such as stats.lock.#value", () => {
-  const state = (calls: number) => ({ name: 'a', stats: new Map([['lock', new Box(calls)]]) });
-  expect([firstDifference(state(1), state(2), same), firstDifference(state(1), state(1), same)]).toEqual([
-    'the field stats.lock.#value',
-    undefined,
-  ]);
+  const state = (calls: number) => snapshot({ name: 'a', stats: new Map([['lock', new Box(calls)]]) }, same);
+  expect([firstDifference(state(1), state(2)), firstDifference(state(1), state(1))]).toEqual(['the field stats.lock.#value', undefined]);
 });

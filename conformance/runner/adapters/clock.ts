@@ -1,0 +1,132 @@
+/** A virtual clock, whose timers fire only when the runner says so. `clock-globals.ts` gives it to unchanged code. */
+import { AsyncResource } from 'node:async_hooks';
+import { Random, TlaError } from '../../checker/index.ts';
+
+/** The first values of `Date.now()` and `performance.now()`. Neither is 0, which code often takes for "never". */
+export const ORIGINS = { date: 1_735_689_600_000, performance: 3_600_000_000 } as const;
+
+/** Node runs a timer with a longer delay as if it had none. */
+const MAX_DELAY = 2 ** 31 - 1;
+/** After this many timers without delay in one action, each takes 1 ms, because a loop of them would stop the clock. */
+const MAX_INSTANT = 200;
+/** A key tells timestamps apart for this many calls of `advance`. Without a limit, each call would lead to a new state. */
+const REMEMBERED = 3;
+
+/** Has the methods of Node's `Timeout`. */
+export class Timer {
+  readonly id: number;
+  readonly callback: () => void;
+  readonly delay: number;
+  readonly repeats: boolean;
+  due = 0;
+  private readonly clock: Clock;
+  private isClosed = false;
+  private isReferenced = true;
+
+  constructor(clock: Clock, id: number, callback: () => void, delay: number, repeats: boolean) {
+    this.clock = clock;
+    this.id = id;
+    this.callback = AsyncResource.bind(callback);
+    this.delay = delay;
+    this.repeats = repeats;
+  }
+
+  refresh(): this {
+    this.due = this.clock.now + this.delay;
+    this.clock.timers.delete(this.id);
+    if (!this.isClosed) this.clock.timers.set(this.id, this);
+    return this;
+  }
+
+  close(): this {
+    this.isClosed = true;
+    return this.refresh();
+  }
+
+  ref(): this {
+    this.isReferenced = true;
+    return this;
+  }
+
+  unref(): this {
+    this.isReferenced = false;
+    return this;
+  }
+
+  hasRef(): boolean {
+    return this.isReferenced;
+  }
+
+  [Symbol.toPrimitive](): number {
+    return this.id;
+  }
+}
+
+export class Clock {
+  /** The milliseconds since the start. */
+  now = 0;
+  /** The timers that have yet to fire, by their ids. */
+  readonly timers: Map<number, Timer> = new Map();
+  /** Supplies `Math.random`, because delays often have jitter. */
+  readonly random: Random;
+  private made = 0;
+  private instant = 0;
+  /** The calls of `advance` that have not returned. */
+  private readonly goals: { readonly time: number; readonly resolve: () => void }[] = [];
+  /** The time at each call of `advance`. */
+  private readonly starts: number[] = [];
+
+  constructor(random: Random = Random.forRun(1, 0)) {
+    this.random = random;
+  }
+
+  set(callback: () => void, milliseconds: number, repeats: boolean = false): Timer {
+    const delay = milliseconds >= 1 && milliseconds <= MAX_DELAY ? Math.trunc(milliseconds) : 0;
+    return new Timer(this, ++this.made, callback, delay || (repeats || ++this.instant > MAX_INSTANT ? 1 : 0), repeats).refresh();
+  }
+
+  /** The timers in the order in which they are due. */
+  pending(): readonly Timer[] {
+    return [...this.timers.values()].sort((a, b) => a.due - b.due);
+  }
+
+  /** Moves the time forward to a timer, and calls it. */
+  fire(timer: Timer): void {
+    this.now = Math.max(this.now, timer.due);
+    if (timer.repeats) timer.refresh();
+    else this.timers.delete(timer.id);
+    timer.callback();
+  }
+
+  /** Lets `step` move the time forward. The promise resolves when it has. */
+  advance(milliseconds: number): Promise<void> {
+    if (!Number.isFinite(milliseconds) || milliseconds < 0)
+      throw new TlaError('config', `world.advance needs a number of milliseconds that is 0 or more, not ${milliseconds}`);
+    this.starts.push(this.now);
+    return new Promise((resolve) => this.goals.push({ time: (this.goals.at(-1)?.time ?? this.now) + milliseconds, resolve }));
+  }
+
+  /** Fires one timer that is due, or ends a call of `advance`. @returns false if there is nothing to do */
+  step(): boolean {
+    const [[timer], [goal]] = [this.pending(), this.goals];
+    if (timer !== undefined && timer.due <= (goal?.time ?? this.now)) this.fire(timer);
+    else if (goal !== undefined) {
+      this.now = goal.time;
+      this.goals.shift()?.resolve();
+    } else {
+      this.instant = 0;
+      return false;
+    }
+    return true;
+  }
+
+  /** Describes a timer or a timestamp by its distance from now, so that equal states at different times get one key. */
+  relative(x: unknown): unknown {
+    if (x instanceof Timer) return this.timers.has(x.id) ? `timer in ${x.due - this.now}` : 'timer';
+    const time = x instanceof Date ? x.getTime() : x;
+    if (typeof time !== 'number' || time < ORIGINS.performance) return x;
+    const elapsed = time - (time < ORIGINS.date ? ORIGINS.performance : ORIGINS.date);
+    if (!(elapsed <= this.now + MAX_DELAY)) return x;
+    return elapsed < (this.starts.at(-REMEMBERED) ?? 0) ? 'long ago' : `now + ${elapsed - this.now}`;
+  }
+}
