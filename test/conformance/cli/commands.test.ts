@@ -28,7 +28,7 @@ describe('lockstep --help', () => {
     expect(out.split('\n').filter((line) => line.length > 80)).toEqual([]);
   });
 
-  it("`help check` prints the command's usage, and a missing argument points to its --help", async () => {
+  it("the CLI helps with a command's usage: `help check` prints it, and `check` without a file suggests `check --help`", async () => {
     expect((await folder.run(['help', 'check'])).out).toMatch(/^Usage: lockstep check /);
     expect((await folder.run(['check'])).err).toMatch(/missing required argument 'spec'\n\(lockstep check --help /);
   });

@@ -27,7 +27,7 @@ function write(value: 1 | 2 | 3): void {
   );
 }
 
-it('editing a script replaces its cached V8 bytecode', () => {
+it("if the CLI's JavaScript bundle changes, the new code runs instead of the cached V8 bytecode of the old bundle", () => {
   write(1);
   expect(answer()).toEqual({ n: 1, sep: expect.any(String), dist: expect.stringMatching(/^file:.*\/$/) });
   const [kept = ''] = readdirSync(folder);
@@ -42,7 +42,7 @@ it('editing a script replaces its cached V8 bytecode', () => {
   expect(readdirSync(folder)).toHaveLength(1);
 });
 
-it('a script still runs if its code cache is corrupt or cannot be written', () => {
+it("the CLI's JavaScript bundle still loads if its V8 bytecode cache is corrupt or cannot be written", () => {
   write(1);
   answer();
   const [kept = ''] = readdirSync(folder);

@@ -100,7 +100,7 @@ INVARIANT TypeOK
     expect(await claim('--constant', 'S <- Three', '--inv', 'TypeOK')).toMatch(/Bounds: N <- Three, S <- Three\. Audited/);
   });
 
-  it('a configuration error shows its line, whether it comes from the file or from an option', async () => {
+  it('`check` quotes an invalid configuration entry, whether the entry is in the .cfg file or on the command line', async () => {
     const ran = await folder.run(['check', 'M.tla', '--invariant', 'Nope']);
     expect([ran.code, ran.err]).toEqual([151, expect.stringMatching(/^M\.cfg:6:11: .*\n6 \| INVARIANT Nope \\\* on the command line\n/)]);
     folder.write({ 'M.cfg': `${config}VIEW Nope\n` });

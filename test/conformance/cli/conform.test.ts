@@ -290,7 +290,7 @@ describe('replay', () => {
     ['empty', () => '', /the file is empty/],
     ['missing its states', () => '{"vars":["n"],"states":[]}', /the trace has no state/],
     ['from another specification', () => '{"vars":["m"],"states":[{"m":1}]}', /lacks the variables n/],
-  ])('replay fails with a message and no stack trace if the trace file is %s', async (_, change, message) => {
+  ])('replaying an unusable trace file fails with an explanation and no stack trace (the file is %s)', async (_, change, message) => {
     const file = write();
     await check();
     const name = 'traces/behaviour-1.itf.json';
@@ -335,7 +335,7 @@ describe('wrong usage', () => {
     expect(out).toBe('');
   });
 
-  test('conform reports a binding file that exports no binding, fails to load or mismatches the specification', async () => {
+  test('`conform` explains the error if the binding file is unusable, for example if it throws on import or exports no binding', async () => {
     folder.write({ 'none.mjs': 'export const x = 1;', 'broken.mjs': "throw new Error('no luck');" });
     expect((await folder.run(['conform', 'none.mjs'])).err).toContain('none.mjs exports no binding');
     expect((await folder.run(['conform', './broken.mjs'])).err).toContain('The binding ./broken.mjs cannot be loaded: no luck');

@@ -214,13 +214,16 @@ describe('the coverage of a protocol', () => {
 test.each([
   ['Base.tla:2:1', true],
   ['Other.tla:2:1', false],
-])('two models share coverage of an action only if it is defined at the same source location in both (%s)', (at, full) => {
-  const guard = { at: 'Base.tla:2:1', text: 'x > 0', kind: 'guard', true: 1, false: 1 } as const;
-  const call = { at: 'More.tla:5:1', text: 'Down(i)', fired: 0 };
-  const caller = { name: 'Rest', fired: 1, guards: [{ ...guard, via: [call.at] }], alternatives: [call] };
-  const [more] = protocolCoverage([
-    { binding: 'p/more', spec: 'More.tla', result: { coverage: [caller] } },
-    { binding: 'p', spec: 'Base.tla', result: { coverage: [{ name: 'Down', fired: 1, guards: [{ ...guard, at }] }] } },
-  ]);
-  expect(more?.full).toBe(full);
-});
+])(
+  'an action taken in one model counts as covered in another only if both use the same definition, not just the same name (%s)',
+  (at, full) => {
+    const guard = { at: 'Base.tla:2:1', text: 'x > 0', kind: 'guard', true: 1, false: 1 } as const;
+    const call = { at: 'More.tla:5:1', text: 'Down(i)', fired: 0 };
+    const caller = { name: 'Rest', fired: 1, guards: [{ ...guard, via: [call.at] }], alternatives: [call] };
+    const [more] = protocolCoverage([
+      { binding: 'p/more', spec: 'More.tla', result: { coverage: [caller] } },
+      { binding: 'p', spec: 'Base.tla', result: { coverage: [{ name: 'Down', fired: 1, guards: [{ ...guard, at }] }] } },
+    ]);
+    expect(more?.full).toBe(full);
+  },
+);

@@ -48,7 +48,7 @@ describe('choice of thread', () => {
     ['conform paxos', 'thread'],
     ['cluster', 'thread'],
   ] as const)(
-    'the CLI starts quick commands in the main thread and long ones in a worker thread (arguments %j, choice "%s")',
+    'the CLI runs quick commands such as --help in the main thread, and long ones such as `cluster` in a worker (%j: %s)',
     (line, expected) => {
       expect(placeFor(line === '' ? [] : line.split(' '), ROOM)).toBe(expected);
     },
@@ -75,13 +75,13 @@ describe('a command in the main thread', () => {
   });
 
   it.each(['Endless', 'Deep'])(
-    'the main thread abandons a slow or deeply recursive model check without printing anything (model %s)',
+    'a model check that is too slow or recursive for the main thread stops silently, so that a worker thread can redo it (%s)',
     async (name) => {
       expect(await tried(['check', name], 100)).toEqual({ ended: { written: 0 }, said: [] });
     },
   );
 
-  it('a search in the main thread can be interrupted', async () => {
+  it('interrupting `check` while it runs in the main thread makes it print "interrupted" and exit with code 21', async () => {
     const said: string[] = [];
     const thread = new FirstThread((_, text) => void said.push(text), 600_000);
     setTimeout(() => thread.stop(), 300);
@@ -90,7 +90,7 @@ describe('a command in the main thread', () => {
   });
 });
 
-it('`within(20, f)` throws a timeout error if the function f loops forever', () => {
+it('a function that is called with a time limit is stopped with a timeout error if it loops forever', () => {
   const endless = (): never => {
     for (;;);
   };
@@ -103,7 +103,7 @@ it('`within(20, f)` throws a timeout error if the function f loops forever', () 
   ).toThrow(new RangeError('its own'));
 });
 
-it('the main thread abandons a check of 20,000 nested parentheses without printing an error', async () => {
+it("if a formula is nested too deeply for the main thread's stack, `check` stops silently, so that a worker thread can redo it", async () => {
   writeFileSync(join(place, 'Nested.tla'), `---- MODULE Nested ----\nASSUME ${'('.repeat(20_000)}TRUE${')'.repeat(20_000)}\n====\n`);
   writeFileSync(join(place, 'Nested.cfg'), '');
   const said: string[] = [];

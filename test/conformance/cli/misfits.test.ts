@@ -125,7 +125,7 @@ describe('one mistake', () => {
       'nxt: (s, a)',
       'binding.mjs:13: what code returns has no next: the state after an action; did you mean nxt?',
     ],
-  ])('conform exits with 151 and names the mistake if a binding has %s', async (_, right, wrong, says) => {
+  ])('`conform` rejects a malformed binding with exit code 151 and explains the mistake (mistake: %s)', async (_, right, wrong, says) => {
     const { code, err } = await told([right, wrong]);
     expect(err).toContain(says);
     expect(err).toMatch(/^error: The binding of lock does not fit its specification:\n {2}/);
@@ -154,7 +154,7 @@ test('`conform` reports that code and specification disagree if the code takes a
   expect([code, err]).toEqual([EXIT.divergence, '']);
 });
 
-test("`conform` reports an error if Next takes an action's parameter from a variable, as in `\\E w \\in waiting : Take(w)`", async () => {
+test('`conform` explains that it does not support an action whose parameter ranges over a set that depends on the state', async () => {
   const spec = files['Lock.tla']
     .replace('MODULE Lock', 'MODULE Inner')
     .replace('\\/ Take(c)', '')

@@ -74,7 +74,7 @@ describe('remaining time', () => {
     [0.1, 60, 'about 9 min left'],
     [0.05, 3600, 'about 19 h left'],
   ])(
-    'with the fraction %d of the work done after %d seconds, the progress line estimates the remaining time as "%s"',
+    'the remaining time is estimated from the work done so far, in rounded seconds, minutes or hours (%d done in %d s: "%s")',
     (done, seconds, text) => expect(timeLeft()(done, seconds)).toEqual([text]),
   );
 

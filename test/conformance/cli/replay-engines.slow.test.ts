@@ -10,7 +10,7 @@ beforeEach(() => {
 afterEach(() => folder.remove());
 
 it.for(['paxos', 'multi-paxos', 'raft', 'pull-raft'])(
-  'the %s implementation takes every step of traces that TLC generated',
+  "random traces that TLC generates from a protocol's specification replay successfully against its implementation (%s)",
   async (protocol, ctx) => {
     await realTlc(ctx);
     const { code, out } = await folder.run(['replay', protocol, '--engine', 'tlc', '--walks', '3', '--seed', '1']);
@@ -20,7 +20,7 @@ it.for(['paxos', 'multi-paxos', 'raft', 'pull-raft'])(
 );
 
 it.for(['paxos', 'multi-paxos', 'raft', 'pull-raft'])(
-  'the %s implementation takes every step of a trace that Apalache generated',
+  "a trace that Apalache generates from a protocol's specification replays successfully against its implementation (%s)",
   async (protocol, ctx) => {
     realApalache(ctx);
     const { code, out } = await folder.run(['replay', protocol, '--engine', 'apalache', '--walks', '1', '--depth', '4']);

@@ -65,7 +65,7 @@ test('the report of a violation shows its trace', async () => {
   expect(shown(html)).toMatch(/1 Step\(.*2 Step\(/);
 });
 
-test('the HTML report of `conform` says "the run did not end" until the final result replaces it', async () => {
+test('while `conform` is still running, its HTML report marks the run as unfinished', async () => {
   folder.write({
     ...COUNTER,
     'binding.mjs': `import { readFileSync, writeFileSync } from 'node:fs';
@@ -133,7 +133,7 @@ describe('the scoreboard', () => {
     exhibits: () => ({ ...NO_EXHIBITS, ...exhibits }),
   });
 
-  test('the mutation report\'s total, "1 of 2 bugs caught", leaves out mutants that are meant to be harmless', () => {
+  test('the mutation report does not count deliberately harmless mutants in its total number of bugs', () => {
     const mutants = [mutant('M1', 'killed'), mutant('M2', 'survived'), mutant('C1', 'equivalent', true)];
     const html = page(run({ mutants }));
     expect(html).toContain('<p class="bad">1 of 2 bugs caught; 1 of 1 control (harmless changes)');

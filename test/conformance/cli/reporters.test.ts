@@ -111,7 +111,7 @@ describe('a check', () => {
     }
   });
 
-  it('SARIF locates a step that is defined in an instantiated module', async () => {
+  it("the SARIF report gives the file and line of a counterexample's action even if an instantiated module defines the action", async () => {
     folder.write({
       'Lamp.tla':
         "---- MODULE Lamp ----\nVARIABLE on\nInit == on = FALSE\nSwitch == on' = ~on\nNext == Switch\nSpec == Init /\\ [][Next]_on\n====\n",
@@ -237,7 +237,7 @@ function bind(step: string, open = 'use(binding)'): string {
 }
 
 describe('a conformance run', () => {
-  it('the JUnit report of `conform` has a test case for the model and one named "every action is taken"', async () => {
+  it('a successful `conform` run reports two passing JUnit test cases: one for its only model and one for action coverage', async () => {
     const file = bind('(s.x < 3 ? { x: s.x + 1 } : undefined)');
     const ran = await folder.run(['conform', file, '--reporter', 'junit']);
     expect(ran.code).toBe(0);

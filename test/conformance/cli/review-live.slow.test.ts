@@ -102,7 +102,7 @@ describe('a class', () => {
     expect(out).toContain('\nUNCHANGED');
   });
 
-  test('`review` says that the code seems to have infinitely many states if an edit adds an unbounded call counter to a class', async () => {
+  test('if an edit adds an unbounded counter to the code, `review` reports an incomplete check because the state space seems infinite', async () => {
     const out = await reviewed('binding.ts --mutant-seconds 0', ['counter.ts', 'await null;', 'this.calls = (this.calls ?? 0) + 1;']);
     expect(out).toMatch(/Partly compared: Counter\/default: the code seems to have infinitely many states.*\nINCOMPLETE/s);
   });
@@ -130,7 +130,7 @@ describe('a child process', () => {
     ['adapter.cjs', 'x % 3', 'x > 1 ? 0 : x'],
   ];
 
-  test('`review` says that it checked only the new version of an implementation that runs as a separate process', async () => {
+  test('if the implementation is an external program, `review` notes that it checked the edited version but not the previous version', async () => {
     const out = await reviewed('child.json', ...earlier);
     expect(out).toMatch(/^Reset is possible where it was not before, in the specification/);
     expect(out).toMatch(/only its new version was compared with the specification, and no mutants were tried\n\nCHANGED/);

@@ -163,13 +163,13 @@ export function step(limit, s, action) {
     git('commit', '--message', 'Use match');
   });
 
-  test('if one function handles all actions and only its Add branch is edited, `review` lists only Add as affected', async () => {
+  test("if an edit changes one action's branch in a function that dispatches all actions, `review` lists only that action as affected", async () => {
     const { out } = await reviewed('src/step.ts', 'Add(limit, s, k)', 'Add(+limit, s, k)');
     expect(out).toMatch(/^ {2}step .*: used by Add$/m);
     expect(out).toMatch(/2 of 2 mutants killed/);
   });
 
-  test('if a callback inside the Remove action is edited, `review` lists Remove as affected, but not Add', async () => {
+  test('if an edit changes a callback inside the code of one action, `review` lists that action as affected, and not the other action', async () => {
     const { out } = await reviewed('src/step.ts', 's.count - 1', '-1 + s.count');
     expect(out).toMatch(/^ {2}Remove /m);
     expect(out).not.toMatch(/^ {2}(Add|step) /m);

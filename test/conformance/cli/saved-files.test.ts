@@ -60,7 +60,7 @@ describe('a log', () => {
     ['the log of another process', LOG + header('q'), 'p.ndjson:4: a log of q begins'],
     ['Windows-1252 encoding', latin(LOG), 'p.ndjson:3: this line contains bytes that are not UTF-8'],
     ['gzip compression', gzipSync(LOG), 'p.ndjson is compressed'],
-  ])('validate exits with 1 and names the problem if a trace log has %s', async (_, log, message) => {
+  ])('`validate` rejects a malformed trace log with exit code 1 and names the problem (a log with %s)', async (_, log, message) => {
     expect(await validated(log)).toMatchObject({ code: 1, error: { message: expect.stringContaining(message) } });
   });
 
@@ -106,12 +106,15 @@ describe('bytes that are not UTF-8', () => {
     ['a module', 'Init ==\u00a0x = 1', undefined, /Old\.tla:4:8: .*not UTF-8/],
     ['a configuration', 'CONSTANT C\nInit == x = C', 'INIT Init NEXT Next\nCONSTANT C = "é"', /Old\.cfg:2:14: .*not UTF-8/],
     ['JSON', 'J == INSTANCE Json\nInit == x = J!JsonDeserialize("old.json")', undefined, /old\.json cannot be read: line 2 .*not UTF-8/],
-  ])('check fails with a "not UTF-8" error and its location for invalid bytes in %s', async (_, body, config, message) => {
-    save('old.json', latin('[\n"é"]'));
-    const { code, out, err } = await checked(body, config);
-    expect(code).not.toBe(0);
-    expect(out + err).toMatch(message);
-  });
+  ])(
+    '`check` rejects an input file with invalid UTF-8 and gives the location of the bad bytes (bytes in %s)',
+    async (_, body, config, message) => {
+      save('old.json', latin('[\n"é"]'));
+      const { code, out, err } = await checked(body, config);
+      expect(code).not.toBe(0);
+      expect(out + err).toMatch(message);
+    },
+  );
 
   it.each(['{"x":1}\n{"x":"\udce9"}', 'State 1: <Initial predicate>\nx = "\udce9"\n'])(
     'reading a trace that contains invalid UTF-8 fails with the line number: %j',

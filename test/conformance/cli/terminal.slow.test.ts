@@ -84,7 +84,7 @@ describe('printed commands', () => {
     { start: 'lockstep', cwd, first: {}, PATH: pathWith(global) },
     { start: shellWords(['node', program]), cwd, first: {}, PATH: pathWith(join(cwd, 'other')) },
   ])(
-    'the "Repeat:" command that `check` prints can be pasted into a shell (it starts with $start)',
+    'the command that `check` prints for repeating a run works in a shell, however Lockstep was started (started as $start)',
     async ({ start, cwd: place, first, PATH }, ctx) => {
       const env = { LOCKSTEP_COMMAND: '', npm_config_user_agent: undefined, npm_config_yes: 'false', PATH };
       const before = new Terminal(ctx, `${COMMAND} check M.tla`, { cwd: place, columns: 300, env: { ...env, ...first } });

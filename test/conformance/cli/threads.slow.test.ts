@@ -225,7 +225,7 @@ describe('a binding that maps one code step to several specification steps', () 
     expect(again).toMatchObject({ code: 20, out: expect.stringContaining("The code's Jump(2) is bound to Up") });
   });
 
-  test('a trace that jumps from 0 to 2 replays only against the implementation that adds 2 in one step', async () => {
+  test('a trace that merges two specification steps into one replays only against an implementation that also merges those steps', async () => {
     const trace = (...states: readonly number[]): string => JSON.stringify({ vars: ['n'], states: states.map((n) => ({ n })) });
     await conform(`short('a'), ${twice('[up, up]')}`, ['--workers', '1']);
     folder.write({ 'one.itf.json': trace(0, 1, 2), 'two.itf.json': trace(0, 2) });

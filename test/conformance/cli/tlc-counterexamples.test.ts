@@ -56,7 +56,7 @@ it.each([
   },
 );
 
-it('`lockstep tlc` labels a step "Put" instead of "Put(p1)" if Put calls a CONSTANT operator, as TLC does', async () => {
+it("like TLC, `lockstep tlc` omits an action's arguments in a counterexample if the action calls an operator declared as a CONSTANT", async () => {
   folder.write({
     'Memory.tla': `---- MODULE Memory ----
 CONSTANTS Proc, Send(_, _)

@@ -284,7 +284,7 @@ const moduleOf = (name: string, body: string): string => `---- MODULE ${name} --
 
 describe('an evaluation error', () => {
   it.each(FAILING)(
-    "when the formula %s fails to evaluate, lockstep tlc exits with %i and prints TLC's message code %i",
+    '`lockstep tlc` reports an evaluation error with the same exit code and message code as TLC (formula %s, exit %i, message %i)',
     async (formula, exit, code, part) => {
       const text = moduleOf('M', `Next == Step \\/ (x = 1 /\\ (${formula}) /\\ UNCHANGED <<x, y>>)\n`);
       folder.write({ 'M.tla': text, 'M.cfg': 'INIT Init NEXT Next' });
@@ -297,7 +297,7 @@ describe('an evaluation error', () => {
   );
 
   it.each(ELSEWHERE)(
-    "lockstep tlc prints an error message and exits with TLC's code when evaluation fails in %s",
+    'wherever in a model an evaluation error occurs, `lockstep tlc` prints it and exits with the same code as TLC (error in %s)',
     async (_, body, config, exit, says) => {
       folder.write({ 'M.tla': moduleOf('M', body), 'M.cfg': `INIT Init NEXT Next ${config}` });
       const { code, out } = await folder.run(['tlc', 'M.tla']);

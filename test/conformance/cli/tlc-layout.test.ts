@@ -6,14 +6,14 @@ const others = 'desert |-> 1000000, ocean |-> 1000000, other |-> 1000000, more |
 const broken = (first: string): string => `[ ${first},\n  desert |-> 1000000,\n  ocean |-> 1000000,\n  other |-> 1000000,\n  more |-> 0 ]`;
 
 it.each(['saffron |-> 1000000', 'saffron |-> "a_b"', 'saffron |-> "a\\\\b"', 'saffron |-> "a b c\\\\"'])(
-  'lockstep tlc breaks a long record into lines like TLC if it contains %s',
+  'like TLC, `lockstep tlc` prints a long record with one field per line (first field: %s)',
   (first) => {
     expect(layout(`[${first}, ${others}`)).toBe(broken(first));
   },
 );
 
 it.each(['saf_fron |-> 1000000', 'saffron |-> a_b', 'saffron |-> "a\\"b"', 'saffron |-> "\\\\", s_ |-> 1'])(
-  'lockstep tlc keeps a long record on one line like TLC if it contains %s',
+  'like TLC, `lockstep tlc` does not wrap a long record that has an underscore in a name or a quote inside a string (%s)',
   (first) => {
     const value = `[${first}, ${others}`;
     expect(layout(value)).toBe(value);

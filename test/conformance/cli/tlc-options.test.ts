@@ -92,7 +92,7 @@ describe('an option of TLC', () => {
     expect(commandIn((await folder.run(['check', 'M.tla', '-depth', '5'])).err)).toEqual(['check', 'M.tla']);
   });
 
-  it("`check sub/N -config Other`, written in TLC's style, gets the suggestion `--config sub/Other`", async () => {
+  it("when `check` suggests --config in place of TLC's -config, it prefixes the file name with the specification's folder", async () => {
     const ran = await folder.run(['check', 'sub/N', '-config', 'Other']);
     expect(commandIn(ran.err)).toEqual('check sub/N --config sub/Other'.split(' '));
     expect((await folder.run(commandIn(ran.err))).code).toBe(0);

@@ -90,7 +90,7 @@ describe('Print and PrintT in lockstep tlc', () => {
     },
   );
 
-  it('a PrintT in a constant definition prints once at startup, unless the definition replaces a CONSTANT', async () => {
+  it('a PrintT in a constant definition prints only once, but prints on every use if the .cfg substitutes the definition for a CONSTANT', async () => {
     const { out } = await folder.run(['tlc', 'Constants.tla']);
     expect(lines(out).join()).toBe('forC,two,one,1,2,before,assume,forC,|,op,forC,op,forC');
   });

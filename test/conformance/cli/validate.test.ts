@@ -116,11 +116,14 @@ describe('lockstep validate', () => {
     ['an unknown format', ['--from', 'nix', 'talk/good.ndjson'], /nix\.tla cannot be read/],
     ['a module without TraceNames', ['--from', 'TraceRing.tla', 'talk/good.ndjson'], /does not define TraceNames/],
     ['several logs', ['--from', 'etcd', 'talk'], /one log, to which all servers write/],
-  ])('validate --from exits with 1 and an explanation when given %s', async (_, args, message) => {
-    const { code, out, err } = await folder.run(['validate', ...args]);
-    expect(code).toBe(1);
-    expect(out + err).toMatch(message);
-  });
+  ])(
+    '`validate` exits with code 1 and an explanation if --from, the option for custom log formats, is misused (given %s)',
+    async (_, args, message) => {
+      const { code, out, err } = await folder.run(['validate', ...args]);
+      expect(code).toBe(1);
+      expect(out + err).toMatch(message);
+    },
+  );
 
   it.each(['empty', 'silent'])(
     '`validate` exits with code 21 instead of passing if the logs contain no events (case: %s)',
@@ -150,7 +153,7 @@ describe('lockstep validate', () => {
     ['a file with nothing but the beginning of a line', ['line'], /line\/b\.ndjson is not a trace log/],
     ['a missing file', ['none.ndjson'], /none\.ndjson cannot be read/],
     ['a folder without logs', ['.'], /has no files/],
-  ])('validate exits with a usage error for %s', async (_, args, message) => {
+  ])('`validate` exits with code 1 and an explanation if the trace logs are missing or malformed (case: %s)', async (_, args, message) => {
     const { code, err } = await validate(...args);
     expect(code).toBe(1);
     expect(err).toMatch(message);

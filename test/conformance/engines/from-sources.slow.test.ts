@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { expect, it, vi } from 'vitest';
 import { nodeArgs } from '../../../conformance/support/threads.ts';
 
-it('the CLI runs a Raft simulation directly from its TypeScript sources if the environment variable LOCKSTEP_BUILT is not set', () => {
+it('the CLI can run a Raft simulation directly from its TypeScript sources, without a build', () => {
   vi.stubEnv('LOCKSTEP_BUILT', undefined);
   const program = nodeArgs(new URL('../../../conformance/cli/main.ts', import.meta.url));
   expect(program.at(-1)).toMatch(/main\.ts$/);

@@ -148,7 +148,7 @@ it('values so large that they span several lines of the backup file are restored
   expect([...later.store].map(([key]) => key)).toEqual(['stays']);
 });
 
-it('a stream entry that grows sixfold when escaped as JSON is restored', async () => {
+it('a Redis stream entry with 3 MB of control characters survives backup and restore unchanged', async () => {
   const value = '\x01'.repeat(1_000_000);
   const [from, to] = [nodeWith([['xadd', 'x', '1', value, value, value, '']]), nodeWith([])];
   expect(await copy(from, to)).toMatchObject({ code: 0, err: '' });

@@ -54,7 +54,7 @@ describe('histories that are not linearizable', () => {
         from(4, 5, { type: 'compareAndSet', key: 'x', expected: 'a', value: 'c' }, done()),
       ],
     ],
-  ])('a history with %s is reported as not linearizable', (_, h) => {
+  ])('the checker reports a key-value history with a consistency anomaly as not linearizable (anomaly: %s)', (_, h) => {
     expect(verdict(...h)).toBe('violation');
   });
 });

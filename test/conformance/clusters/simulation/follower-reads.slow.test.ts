@@ -11,7 +11,7 @@ const ignoresReadIndex: Plant = {
 };
 
 it.each(['raft', 'multi-paxos'] as const)(
-  'the simulator finds a stale read if a %s follower is altered to answer before it has applied up to its read index',
+  'the simulator detects a stale read if a planted bug lets followers answer reads without waiting for the read index (%s)',
   async (protocol) => {
     const mix = { ...CRASHES, machine: SAMPLE_MACHINES[0], pause: 30, messages: { hold: 0.3, replay: 0 } };
     expect(await search('', /^ReadIsFresh/, ignoresReadIndex, protocol, mix)).toContainEqual(expect.stringMatching(/^ReadIsFresh/));

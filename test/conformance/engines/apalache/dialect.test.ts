@@ -35,9 +35,12 @@ describe('a value', () => {
     ['Some(Int) | None(Str)', { tag: 'Some', value: 1 }, { tag: 'Some', value: int(1) }],
     // Our checker writes variants in this form.
     ['Some(Int) | None(Str)', { Some: 1 }, { tag: 'Some', value: int(1) }],
-  ])('a JSON value of type %s is converted to the encoding that Apalache reads (value %j)', (type, written, read) => {
-    expect(inDialect({ x: written }, new Map([['x', readType(type)]]))).toEqual({ x: read });
-  });
+  ])(
+    "a JSON value is converted to the encoding that Apalache expects for the variable's declared type (type %s, value %j)",
+    (type, written, read) => {
+      expect(inDialect({ x: written }, new Map([['x', readType(type)]]))).toEqual({ x: read });
+    },
+  );
 
   it.each<readonly [type: string, value: Json]>([
     ['Int', 'one'],

@@ -121,7 +121,7 @@ describe('a trace', () => {
     expect(await validate([{ x: 2 }, { x: 5 }, { x: 10 }])).toEqual({ kind: 'explained', transitions: [0, 1, 0] });
   });
 
-  it('validating a trace with Apalache finds the steps that lead to its last state if all earlier states are blank', async () => {
+  it('given a trace that records variable values only for its last state, validation with Apalache infers the steps that lead there', async () => {
     expect(await validate([{}, {}, {}, { x: 23 }])).toEqual({ kind: 'explained', transitions: [0, 1, 1, 1] });
   });
 

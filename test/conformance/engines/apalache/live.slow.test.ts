@@ -17,7 +17,7 @@ const LIFT = join(FIXTURES, 'Lift.tla');
 
 describe('a real Apalache', () => {
   it.for(Object.entries(CASES))(
-    'an installed Apalache gives the outcome that the test fixtures expect (case: %s)',
+    'running the real Apalache on a sample specification gives the known verdict for that specification (sample: %s)',
     async ([, asked], ctx) => {
       expect(await outcomeOf(apalache(realApalache(ctx)), asked)).toMatchObject(asked.outcome);
     },
@@ -71,7 +71,7 @@ describe('the engine', () => {
     expect(answer.message).toBe('a violation of NeverFirst was found, but perhaps outside the model: not checked: CONSTRAINT Small');
   });
 
-  it('an Apalache simulation that finds no violation passes, without claiming that all behaviours up to some length were checked', async (ctx) => {
+  it('a random simulation with Apalache that finds no violation is reported as passing, but not as exhaustive', async (ctx) => {
     const simulate = { runs: 2, depth: 2, seed: 1 };
     const answer = await lock(realApalache(ctx), 'CONSTANT Careless = FALSE INVARIANT AtMostOne', { simulate });
     expect(answer).toMatchObject({ verdict: 'ok', complete: false });

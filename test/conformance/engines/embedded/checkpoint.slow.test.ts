@@ -83,7 +83,7 @@ describe('checkpoints', () => {
     expect(m.model.heap.toText(result.trace?.states[0]?.values[0] ?? -1)).toBe('<<>>');
   });
 
-  it('the checker refuses to resume from a checkpoint in which long sequences were saved incompletely', () => {
+  it('the checker refuses to resume from a faulty checkpoint that stores only two elements of a 1,500-element sequence', () => {
     const checkpoint = join(folder, 'saved');
     const spec = `EXTENDS Naturals\nVARIABLES row, n\nInit == row = [i \\in 1..1500 |-> 0] /\\ n = 0\nNext == n' = (n + 1) % 9 /\\ UNCHANGED row`;
     const cfg = 'INIT Init\nNEXT Next';

@@ -64,7 +64,7 @@ describe('the embedded engine', () => {
     expect(await ask("Init == FALSE /\\ x = 0\nNext == x' = x\n")).toMatchObject({ verdict: 'incomplete' });
   });
 
-  it('a model with a true ASSUME passes with 0 states if its Init and Next are deliberately FALSE', async () => {
+  it('a module that only evaluates an ASSUME, with Init and Next deliberately FALSE, passes with 0 states', async () => {
     const body = "ASSUME PrintT(1 + 1)\nNone == FALSE /\\ x = 0\nInit == None\nNext == FALSE /\\ x' = x\n";
     expect(await ask(body)).toMatchObject({ verdict: 'ok', distinct: 0 });
   });

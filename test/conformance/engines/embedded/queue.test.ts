@@ -46,7 +46,7 @@ function whileWaiting(...steps: (() => void)[]): void {
 afterEach(() => vi.restoreAllMocks());
 
 describe('a pause for a checkpoint', () => {
-  it('a pending checkpoint is not saved if another thread ends the search first', () => {
+  it('a thread that is waiting to save a checkpoint saves nothing if another thread ends the search in the meantime', () => {
     const [saver, other] = twoThreads();
     other.take(() => {});
     whileWaiting(() => other.end());
@@ -82,18 +82,21 @@ describe('a thread that has run out of blocks', () => {
   it.each([
     { least: 4, kept: [1, 2], given: [3, 4, 5] },
     { least: 6, kept: [1, 2, 3, 4, 5], given: undefined },
-  ])('a busy thread hands states to an idle thread only if it has at least $least states queued', ({ least, kept, given }) => {
-    const [busy, idle] = twoThreads();
-    const block = busy.take(() => {});
-    if (block === undefined) throw new Error('the queue is empty');
-    busy.expanded(block, 2);
-    expect(busy.isWanted).toBe(false);
-    const half = idle.take(() => {
-      expect(busy.isWanted).toBe(true);
-      busy.split(block, LAYOUT, least);
-      if (busy.isWanted) busy.end();
-    });
-    expect(drain(busy, block)).toEqual(kept);
-    expect(half && drain(idle, half)).toEqual(given);
-  });
+  ])(
+    'a busy search thread shares its unexplored states with an idle thread only if their number reaches a minimum (minimum: $least)',
+    ({ least, kept, given }) => {
+      const [busy, idle] = twoThreads();
+      const block = busy.take(() => {});
+      if (block === undefined) throw new Error('the queue is empty');
+      busy.expanded(block, 2);
+      expect(busy.isWanted).toBe(false);
+      const half = idle.take(() => {
+        expect(busy.isWanted).toBe(true);
+        busy.split(block, LAYOUT, least);
+        if (busy.isWanted) busy.end();
+      });
+      expect(drain(busy, block)).toEqual(kept);
+      expect(half && drain(idle, half)).toEqual(given);
+    },
+  );
 });

@@ -27,7 +27,7 @@ describe('a search by several threads', () => {
     ['CONSTRAINT Bounded'],
     ['ACTION_CONSTRAINT Forward\nCONSTRAINT Bounded'],
     ['CONSTRAINT Bounded\nSYMMETRY Permuted\nVIEW Half'],
-  ])('two threads count as many states as one thread when the configuration has %s', (line) => {
+  ])('a search with SYMMETRY, a VIEW or constraints counts the same number of states with two threads as with one (%s)', (line) => {
     const body = `EXTENDS Naturals, FiniteSets, TLC
 CONSTANT P
 VARIABLES at, votes
@@ -116,7 +116,7 @@ Forward == \\A p \\in P : at'[p] >= at[p]`;
     expect(counts(loaded(body, cfg).run({ workers: 2 }))).toEqual(counts(alone));
   });
 
-  it('the main thread waits for all worker threads to finish, even if one joins and leaves during the wait', () => {
+  it('the main thread keeps waiting for a busy worker thread even if a second worker starts and finishes in the meantime', () => {
     const control = new Int32Array(new SharedArrayBuffer(CONTROL_BYTES));
     control[JOINED] = 1;
     vi.spyOn(Atomics, 'load').mockImplementationOnce((_, index) => {
@@ -139,7 +139,7 @@ Forward == \\A p \\in P : at'[p] >= at[p]`;
     expect(loaded(VALUES, CFG).run({ workers: 2, coverage: true }).coverage).toEqual(alone.coverage);
   });
 
-  it("a two-thread search gives the right state counts if a record's field names change after 4,000 steps", () => {
+  it('two threads count as many states as one thread even if a record variable gets a new set of fields late in the search', () => {
     const body = `EXTENDS Naturals
 VARIABLES n, f
 Init == n = 0 /\\ f = [a |-> 0, b |-> 0]

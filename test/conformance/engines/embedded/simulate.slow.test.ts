@@ -146,7 +146,7 @@ Slow == \\A i \\in 1..2000 : i % 7 # n + 10`;
     expect(simulate(body, cfg, { ...options, workers: 5 })).toEqual(one);
   });
 
-  it('a simulation that restarts internally to change its memory layout does not repeat its PrintT output', () => {
+  it('a simulation prints no duplicate PrintT output if it has to restart because a record variable gets a new set of fields', () => {
     const body = `EXTENDS Naturals, TLC
 VARIABLES n, f
 Init == n = 0 /\\ f = [a |-> 0, b |-> 0]
@@ -192,15 +192,18 @@ Lucky == RandomElement(1..(n + 300)) # 7`;
     ['TLCGet("action")', 'INVARIANT Count\nACTION_CONSTRAINT Led', 'ok', 40],
     ['a postcondition that is false', 'INVARIANT Count\nPOSTCONDITION Never', 'assumption', 40],
     ['RandomElement', 'INVARIANT Lucky', 'safety', expect.any(Number)],
-  ])('a simulation gives the same result with one worker or three if the specification uses %s', (_, cfg, verdict, runs) => {
-    const one = simulated(cfg, 1);
-    expect(one).toMatchObject({ verdict, simulation: { runs } });
-    if (cfg.includes('Told')) expect(one.prints).toEqual([`<<${runs}, ${runs}, ${cfg.includes('Count') ? one.generated : 0}>>`]);
-    // An early exit also truncates the current behaviour.
-    const whole = one.behaviours.filter((b) => b.length === 13);
-    expect(whole.length).toBe(one.behaviours.length - (runs === 40 ? 0 : 1));
-    expect(simulated(cfg, 3)).toEqual(one);
-  });
+  ])(
+    'a simulation that uses TLC features such as TLCSet or RandomElement gives the same result with one thread or three (%s)',
+    (_, cfg, verdict, runs) => {
+      const one = simulated(cfg, 1);
+      expect(one).toMatchObject({ verdict, simulation: { runs } });
+      if (cfg.includes('Told')) expect(one.prints).toEqual([`<<${runs}, ${runs}, ${cfg.includes('Count') ? one.generated : 0}>>`]);
+      // An early exit also truncates the current behaviour.
+      const whole = one.behaviours.filter((b) => b.length === 13);
+      expect(whole.length).toBe(one.behaviours.length - (runs === 40 ? 0 : 1));
+      expect(simulated(cfg, 3)).toEqual(one);
+    },
+  );
 });
 
 it('a longer simulation starts with the same behaviours as a shorter run with the same seed', () => {
@@ -220,7 +223,7 @@ it('an exception thrown by the onProgress callback stops a simulation that runs 
   expect(distinct.at(-1)).toBeGreaterThan(100);
 });
 
-it('the description of how states are laid out in memory survives being serialized for another thread', () => {
+it('when the memory layout of states is sent to another thread, it matches the layout that the receiver would compute itself', () => {
   const here = new Heap();
   const there = new Heap();
   there.str('first');

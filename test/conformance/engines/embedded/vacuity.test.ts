@@ -34,7 +34,7 @@ function interrupted(): string {
 }
 
 describe('vacuity warnings', () => {
-  it('a search with two threads does not report P => Q as vacuously true if P holds in just one state, whichever thread finds it', () => {
+  it('a parallel search does not warn that P => Q is vacuously true if any of its threads finds a state where P holds', () => {
     expect(warnings({ workers: 2, memory: 1 })).toEqual(['Never premise']);
   });
 

@@ -47,7 +47,7 @@ describe('TLC', () => {
   const works = `console.error('openjdk version "21.0.1"')`;
   const fails = 'process.exit(1)';
 
-  it('opening TLC starts Java only once', async () => {
+  it('checking that TLC is usable and reading its version launches only one Java process', async () => {
     const { env, starts } = machine(works, "console.log('TLC2 Version 2.19 of 08 August 2024')");
     expect(await openEngine('tlc', env)).toMatchObject({ engine: { name: 'tlc', version: '2.19 of 08 August 2024' } });
     expect(starts()).toBe(1);

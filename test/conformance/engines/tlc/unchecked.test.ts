@@ -25,7 +25,7 @@ it.for([
   ['a search with a constraint and fairness', 'CONSTRAINT Held', false, ['property Returns']],
   ['a simulation', '', true, ['property Held', 'property Returns']],
 ] as const)(
-  'a liveness property is listed as unchecked only where TLC could miss a violation, as with SYMMETRY (case: %s)',
+  'the result of a TLC run marks a property as unchecked if TLC could have missed a violation, as for liveness with SYMMETRY (%s)',
   ([, more, random, expected]) => {
     const config = { path: 'Token.cfg', text: `CONSTANT S = {a, b} ${ALL} ${more}` };
     const model = loadModel({ path: 'Token.tla', text }, config, () => undefined);
@@ -37,7 +37,7 @@ it.for([
   [ALL, undefined],
   [`${ALL} VIEW Held`, ['property Held', 'property Moves', 'property Returns']],
 ] as const)(
-  'if Lockstep cannot load the module, it lists every PROPERTY as unchecked after a TLC run with a VIEW (.cfg: %s)',
+  'TLC can miss liveness violations under a VIEW, so all properties count as unchecked if Lockstep cannot tell which are liveness (%s)',
   ([config, expected]) => {
     expect(uncheckedByTlc(parseConfig({ path: 'Token.cfg', text: config }), undefined, false)?.unchecked).toEqual(expected);
   },

@@ -64,7 +64,7 @@ describe('locating TLC', () => {
     expect(locateTlc(env({ PATH }))).toEqual({ path: jar, origin: 'installed' });
   });
 
-  it('the search for TLC ignores a program in PATH that is merely named tlc', () => {
+  it('an executable named `tlc` in PATH is not assumed to be the TLC model checker', () => {
     files('bin/tlc');
     expect(locateTlc(env({ PATH: join(folder, 'bin'), TLA2TOOLS_JAR: '' }))).toBeUndefined();
   });
