@@ -95,11 +95,14 @@ describe('the playground', () => {
     ['with checksums', STALE],
     ['without checksums', STALE.replace(/ \(chksum.*/, '')],
     ['of a fair algorithm', translated(algorithm(2, 'fair ')).replace('while x < 2', 'while x < 4')],
-  ])('the playground offers to recheck a PlusCal module without its outdated TLA+ translation (a translation %s)', (_, module) => {
-    const { verdict, withoutTranslation = '' } = checked(module, FULL);
-    const again = checked(withoutTranslation, FULL);
-    expect([verdict, again.verdict, again.withoutTranslation]).toEqual(['ok', 'safety', undefined]);
-  });
+  ])(
+    'if a PlusCal algorithm changed after it was translated, the playground offers to check it without the old translation (case: %s)',
+    (_, module) => {
+      const { verdict, withoutTranslation = '' } = checked(module, FULL);
+      const again = checked(withoutTranslation, FULL);
+      expect([verdict, again.verdict, again.withoutTranslation]).toEqual(['ok', 'safety', undefined]);
+    },
+  );
 
   it('an up-to-date PlusCal translation is not reported as stale', () => {
     expect(checked(windows(translated(algorithm(2))), FULL)).toMatchObject({ translated: undefined, withoutTranslation: undefined });
@@ -123,7 +126,7 @@ describe('the playground', () => {
   it.each([
     ['x := x + 1', 'x := x + z'],
     ['end while', 'end if'],
-  ])('if "%s" in a PlusCal algorithm is mistyped as "%s", the playground\'s error points at that line', (right, wrong) => {
+  ])('the playground reports a typo in a PlusCal algorithm at the line of the typo ("%s" mistyped as "%s")', (right, wrong) => {
     expect(checked(algorithm(2).replace(right, wrong), '').error).toMatch(/^T\.tla:6:\d+: .*\n6 \| {3}a: while/);
   });
 

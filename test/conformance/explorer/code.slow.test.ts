@@ -63,7 +63,7 @@ function walked<S, A extends Tagged>(
 
 describe('the guards of the code', () => {
   it.each(catalogues.map((c) => [c.protocol, c] as const))(
-    'for protocol %s, the explorer shows a false guard in the code exactly when the action is disabled',
+    "in the explorer's view of the code, a disabled action has a guard marked as false and an enabled action has none (protocol %s)",
     async (protocol, catalogue) => {
       const variant = new Variant(code, protocol, undefined);
       const subject = await catalogue.subject(async () => variant.load(catalogue.entry));

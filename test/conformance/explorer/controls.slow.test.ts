@@ -109,7 +109,7 @@ it("the explorer's keyboard shortcuts still work after a mouse click on a slider
   expect(await button(page, 'Pause').count()).toBe(0);
 });
 
-it('a log of over 1,000 lines can be navigated to its last line', async (ctx) => {
+it("the explorer can step through a cluster's trace logs to the last line, even if they have over 1,000 lines", async (ctx) => {
   // A snapshot could replace the last entry, which the picture must show.
   const mix = { ...EVENTFUL, server: { ...mixOf(1, []).server, snapshotSize: 2 ** 30 } };
   const logs = [...(await tracedRun({ protocol: 'raft', seed: 1, steps: 900, mix }))];

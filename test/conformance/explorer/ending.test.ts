@@ -74,7 +74,7 @@ it.each([
 );
 
 it.each(['CHECK_DEADLOCK FALSE', 'CONSTRAINT Small'])(
-  'the explorer does not call a state without steps a deadlock if the configuration has %s',
+  'the explorer reports no deadlock if deadlock checking is off, or if only a CONSTRAINT prevents further steps (%s)',
   async (setting) => {
     const { subject, path } = await counterexample('INIT Init NEXT Stuck');
     if (subject.kind !== 'spec') throw new Error('The link has no specification');
@@ -100,7 +100,7 @@ it('the explorer shows no loop for a counterexample whose states repeat only und
   expect((await session.view(path)).failure).toBeUndefined();
 });
 
-it('the explorer shows no liveness violation for a link whose supposed loop does not return to an earlier state', async () => {
+it('the explorer shows no liveness violation if its URL describes a counterexample whose loop does not close', async () => {
   const { subject, path } = await counterexample('SPECIFICATION Spec PROPERTY Back');
   if (subject.kind !== 'spec') throw new Error('The link has no specification');
   const session = await (await library).open({ ...subject, cycle: { property: 'Back', path, steps: 2 } });

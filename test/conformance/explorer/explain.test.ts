@@ -65,7 +65,7 @@ describe('the explanation of a violation', () => {
     expect(failure.variables).toEqual(['pc']);
   });
 
-  it("a long record that violates an invariant is left out of the explorer's headline and shown in a caption", () => {
+  it('the one-sentence summary of a violated invariant omits a long record, which is shown with the source excerpt instead', () => {
     const { sentence, excerpt } = explained('P == \\A m \\in {[to |-> 1, text |-> "too long for a headline by far"]} : x < m.to');
     expect(sentence).toBe('P is violated: x is 1, so x < m.to is false');
     expect(excerpt?.caption).toContain('too long for a headline by far');

@@ -207,7 +207,7 @@ describe('a failure of a built-in protocol', () => {
     ]);
   });
 
-  it("the explorer shows the votes of Paxos in their ballots' columns, including votes that an acceptor has replaced", async () => {
+  it("the explorer's Paxos diagram shows each acceptor's vote in every ballot, not only its latest vote", async () => {
     const scene = (await lastOf('paxos Agreement_bug'))?.scene;
     const votes = scene?.servers.map(({ name, log }) => [name, ...log.map(({ index, text }) => `${index}: ${text}`).sort()].join(' '));
     expect(votes).toEqual(['p1 1: v1', 'p2 2: v2', 'a1 1: v1 2: v2', 'a2 1: v1 2: v2', 'a3', 'l1']);

@@ -74,7 +74,7 @@ it('the text, HTML, Markdown, SARIF and JUnit reports link to the explorer at th
   expect(folder.read('out.xml').split(address.replaceAll('&', '&amp;'))).toHaveLength(2);
 });
 
-it('options such as { init: "I", inv: ["P", "Q"] } are turned back into the arguments --init I --inv P,Q', () => {
+it("a printed `lockstep explore` command keeps the user's --config, --library, --init, --next and --inv options", () => {
   const spec = { path: 'A.tla', text: '' };
   expect(wordsFor({ spec }, { config: 'B.cfg', library: ['lib'], init: 'I', next: 'N', inv: ['P', 'Q'] })).toEqual(
     'A.tla --config B.cfg --library lib --init I --next N --inv P,Q'.split(' '),

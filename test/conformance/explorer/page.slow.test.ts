@@ -123,7 +123,7 @@ describe('the logs', () => {
     expect(first?.[1]?.replace(/^2: .*term /, '')).toBe(second?.[1]?.replace(/^2: .*term /, ''));
   });
 
-  it("after an enabled step is taken, the explorer's source listing marks none of its guards as false", async (ctx) => {
+  it("when the explorer shows the source of the action that was just taken, none of the action's guards is marked as false", async (ctx) => {
     const taken = await explorer.open(ctx, `#raft/replication?path=${ELECTION}`);
     await taken.locator('.listing [data-guard=holds]').first().waitFor();
     expect(await taken.locator('.listing [data-guard=fails]').count()).toBe(0);
@@ -157,7 +157,7 @@ describe('a failure', () => {
     expect(await page.locator('.server[data-role=rival] h3').allTextContents()).toEqual(['s1 ★ Leader', 's2 ★ Leader']);
   });
 
-  it("an outdated link to the guided tour of Raft's Figure 8 still opens the violating state", async (ctx) => {
+  it("a link to an older version of the guided tour of Raft's Figure 8 still shows the violation, without the tour's captions", async (ctx) => {
     const steps = '0.0.0.0.0.3.1.3.4.5.6.5.4.0.0.1.3.6.7.6.0.0.9.10.11.9.11.1.7.8.9.14.16';
     const page = await explorer.open(ctx, `#raft/Figure8_bug/R16?path=${steps}&story=figure-8`);
     expect(await page.locator('.failure h2').textContent()).toBe(

@@ -177,7 +177,7 @@ describe('a headline', () => {
     },
   );
 
-  it("if a pull-based Raft leader commits by counting a confirmation that has no term, the explorer's headline says so", async () => {
+  it('the explorer explains that a pull-based Raft leader wrongly committed an entry by counting an acknowledgement that carries no term', async () => {
     const session = await (await createLibrary(nodeHost)).open({ kind: 'model', protocol: 'pull-raft', model: 'RefinesPullLog_bug' });
     const { failure } = await session.view({ initial: 0, steps: [0, 1, 1, 2, 3, 2, 2, 2, 3, 4, 4, 5, 6] });
     expect(failure?.sentence).toBe('s1 committed an entry by counting a confirmation from s3 that names no term');
@@ -197,7 +197,7 @@ describe('a headline', () => {
     expect(failure?.entries).toContainEqual(expect.objectContaining({ server: 'r2', index: 2, text: 'v1', absent: 'replaced' }));
   });
 
-  it('the explorer\'s headline for a violated Paxos invariant begins "This state breaks the rule that"', async () => {
+  it('the explorer describes a violated Paxos invariant in plain words, as "This state breaks the rule that ..."', async () => {
     const { failure } = await viewOf('paxos SameChoice_bug', '1.0.0.1.0.1.0.0.0.2.0.0');
     expect(failure?.sentence).toMatch(/^This state breaks the rule that the discarded messages/);
   });

@@ -61,7 +61,7 @@ describe('a model with its code', async () => {
     expect(guards.map((g) => [g.text, g.result])).toContainEqual(['i \\in Electable[currentTerm[i] + 1]', 'fails']);
   });
 
-  it('after s1 is elected, searching for a state in which another server is a candidate finds one a single step away', async () => {
+  it("the explorer's search finds a path from the current state to a state that satisfies the user's TLA+ expression", async () => {
     const { path } = await session.view(elected);
     const found = await session.search(path, 'state["s1"] = 1 \\/ \\E i \\in Server : commitIndex[i] > 0', () => true).catch(String);
     expect(found).toMatch(/line 1, column/);

@@ -165,7 +165,7 @@ describe('TLC, as JSON', () => {
     ['[[1],[2],[2]]', ['<<{1}, {2}, {2}>>'], ['{{1}, {2}}']],
     ['["a","b"]', ['{a, b}', '{a, "b"}', '<<"a", b>>'], ['{a, "a"}', '<<b, a>>']],
     ['true', ['TRUE'], ['FALSE', '"true"']],
-  ])('the JSON value %s in a trace matches each of the TLA+ values %j and none of %j', (json, could, couldNot) => {
+  ])('a JSON value in a trace matches only the TLA+ values that it could encode (%s matches %j, but not %j)', (json, could, couldNot) => {
     const heap = new Heap();
     const { states, notation } = only(`{"x":${json}}\n{"x":0}\n`, heap);
     const fits = (x: string): boolean => {
@@ -242,7 +242,7 @@ describe('unsupported formats', () => {
   });
 
   test.each(['{"name":"ApalacheIR"}', '---- MODULE M ----\nTrace == <<[x |-> 1]>>\n====\n', 'SPECIFICATION Spec\n', '# Title\n'])(
-    'the text %j is recognised as not being a trace',
+    'text that is not a trace, such as a .cfg file or Markdown, is reported as "not a trace" (%j)',
     (other) => {
       expect(whyNoTrace(other)).toEqual({ reason: expect.stringMatching(/^this is not a trace/), holdsTrace: false });
     },

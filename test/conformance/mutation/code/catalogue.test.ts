@@ -142,7 +142,7 @@ describe('the models of a mutant', () => {
     ['its own model first, even if that model is large', { model: 'large' }, ['large', 'small', 'default']],
     ['only its own model if it is a control', { model: 'large', control: true } as const, ['large']],
     ['the standard models if it is a control without a model', { control: true } as const, usual],
-  ])('a mutant is checked first on the model that it names, or else on the standard models (%s)', (_, changes, models) => {
+  ])('a mutant is checked first on the model assigned to it, or on the default models if it has none (case: %s)', (_, changes, models) => {
     expect(modelsFor({ ...planted, ...changes }, usual)).toEqual(models);
   });
 });

@@ -75,7 +75,7 @@ describe('the mutants of a file', () => {
     ]);
   });
 
-  it('in a helper function, a mutant is generated that deletes an early `return false`, but no other early return', () => {
+  it('in a helper function, mutation testing deletes a guard like `if (c) return false`, but not a shortcut like `if (c) return cached`', () => {
     const code = `function Step(s) { if (s.stale) return { s }; return s.big ? undefined : next(s); }
       function helper(s) { if (s.cached) return s.cached; if (s.big) return false; return s.small ? undefined : s; }`;
     expect(changesOf(code)).toEqual([
@@ -85,7 +85,7 @@ describe('the mutants of a file', () => {
     ]);
   });
 
-  it('for a pattern-matching branch that returns Timeout(s), a mutant is generated that returns undefined instead', () => {
+  it('in code that dispatches inputs by pattern matching, mutation testing generates a mutant that skips the call to a handler', () => {
     const dispatch = `const step = (s, input) => match(input)
       .with({ type: 'Timeout' }, () => Timeout(s))
       .with({ type: 'Reply', ok: true }, () => s)

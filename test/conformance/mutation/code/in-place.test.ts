@@ -60,7 +60,7 @@ it('mutation testing generates mutants in constructors, accessors, arrow fields 
   ]);
 });
 
-it("in a class compiled with all of its mutants, switching on any one mutant changes the class's behaviour", async () => {
+it('when all mutants of a class are compiled into one copy behind a runtime switch, each mutant takes effect once it is switched on', async () => {
   const { copy, sites, ofMemory } = schemataOf(ts, { texts: new Map([['queue.ts', QUEUE]]) }, mutants, false);
   const { switch: state } = new Shadows({ sites, ofMemory, alive: [] });
   const use = `return async () => {
@@ -87,7 +87,7 @@ it('mutation testing generates mutants in a JavaScript file', () => {
   expect(mutantsOf(ts, 'ask.mjs', code, false).map(({ after }) => after)).toEqual(['undefined']);
 });
 
-it('code with destructuring and optional chains still gives the right result with inactive mutants compiled into it', () => {
+it('instrumenting code for mutation testing does not break its destructuring assignments or optional chains', () => {
   const code = `function f(o: number[], list?: number[]) {
     let x = 0;
     [x = 1] = [];

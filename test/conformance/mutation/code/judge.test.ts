@@ -131,7 +131,7 @@ describe('the search for a property that a mutant violates', () => {
   const up: Next = (s, a) => (a.type === 'Up' ? { x: s.x + a.n } : undefined);
   const start = [{ state: { x: 0 }, depth: 10 }];
 
-  it('if a mutant lets a counter exceed 4, the invariant AtMostFour is reported with the depth of its earliest violation', () => {
+  it('if a mutant violates an invariant, the invariant is reported with the depth of its earliest violation', () => {
     expect(consequence(code(up), start, properties, 'AtMostFour')).toEqual({ property: 'AtMostFour', depth: 13 });
   });
 
@@ -158,14 +158,14 @@ describe('the search for a property that a mutant violates', () => {
     });
   });
 
-  it('a mutant that disables an action violates a property that requires the action to be enabled', () => {
+  it('if a mutant gets stuck in a state where a property says that some action must be enabled, that property is reported as violated', () => {
     const stuck: Next = (s, a) => (s.x === 4 ? undefined : right(s, a));
     const enabled = { Resets: (s: Counter, can: readonly Action[]) => s.x < 4 || can.some((a) => a.type === 'Reset') };
     expect(consequence(code(right), start, { ...properties, enabled }, 'Resets')).toBeUndefined();
     expect(consequence(code(stuck), start, { ...properties, enabled }, 'Resets')).toEqual({ property: 'Resets', depth: 12 });
   });
 
-  it('a mutant that stops counting at 2 is reported as unable to reach x = 4, unless the search was cut short', () => {
+  it('a mutant is reported as unable to reach a required state only if the search has covered all of its states', () => {
     const short: Next = (s, a) => (a.type === 'Up' && s.x < 2 ? right(s, a) : undefined);
     const reachable = { Four: (s: Counter) => s.x === 4 };
     const beginning = [{ state: { x: 0 }, depth: 0 }];
@@ -218,7 +218,7 @@ describe('the verdict', () => {
     ['a limit', of(control, ['identical', 'incomplete'])],
     ['a divergence in the original code', of(bug, ['blind'])],
     ['no finding at all', of(bug, [])],
-  ])('a mutant is reported as inconclusive, neither killed nor survived, if its check ends with %s', (_, report) => {
+  ])('a mutant counts as neither killed nor survived if its check gives no usable result (cause: %s)', (_, report) => {
     expect(report.verdict).toBe('incomplete');
   });
 

@@ -9,7 +9,7 @@ const root = fileURLToPath(new URL('../../../..', import.meta.url));
 const own = catalogues.filter(({ beside }) => beside === undefined);
 
 it.each(own.map((catalogue) => [catalogue.protocol, catalogue] as const))(
-  'every mutant that protocol %s declares as equivalent or surviving is still produced by the generator',
+  'the list of known surviving and equivalent mutants names no mutant that has ceased to exist (protocol %s)',
   async (protocol, catalogue) => {
     const { mutants } = await generateAll(projectOf(root, catalogue));
     expect(withReasons(mutants, known[protocol] ?? {})).toHaveLength(mutants.length);

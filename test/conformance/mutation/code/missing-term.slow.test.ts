@@ -108,7 +108,7 @@ function labelsTo(way: Way): readonly string[] {
 }
 
 describe('the mutant P1', () => {
-  it('code whose followers report their log position without their term violates LeaderCompleteness in 18 steps', () => {
+  it('pull-based Raft code violates LeaderCompleteness in 18 steps if followers report their log position without their term', () => {
     const { property, trace } = counterexample(noTerm);
     expect(property).toBe('LeaderCompleteness');
     const steps = shortest(mutant.code(constantsOf(report)), report, 'LeaderCompleteness');
@@ -125,7 +125,7 @@ describe('the mutant P1', () => {
     expect(verdict(pullRaftBinding())).toBe('divergent');
   });
 
-  it("if followers' progress reports carry the term, a search of up to 20,000 states finds no violation of LeaderCompleteness", () => {
+  it('if pull-based Raft followers report their term with their log position, LeaderCompleteness holds in a search of up to 20,000 states', () => {
     const { story } = pullRaftMutants.mutants.find((m) => m.id === 'P1') ?? expect.unreachable('no P1');
     const bounds = (file: string): readonly string[] => {
       const text = readFileSync(join(root, file), 'utf8');

@@ -117,7 +117,7 @@ describe('old values', () => {
     expect(changes('old-value', code)).toEqual(['send(state.term) becomes send(s.term)', 'send(See(s, 3)) becomes send(s)']);
   });
 
-  it("a mutant makes code that reads a field after an assignment see the field's old value", () => {
+  it("if code stores a new value in a field and also sends that value, a mutant is generated that sends the field's old value", () => {
     const code = `${DECLARED} function Learn(s: State, commit: number) {
       send(commit, 'before');
       return [update(s, { commit }), send(commit)];
@@ -151,7 +151,7 @@ describe('quorums', () => {
     ]);
   });
 
-  it('a mutant replaces the set of members by the set of voters', () => {
+  it('where code uses the set of all cluster members, a mutant is generated that uses only the voters', () => {
     const code = `${DECLARED} declare function Members(c: Config): string[]; declare function Voters(c: Config): string[];
       const isKnown = (c: Config, j: string) => Members(c).includes(j);`;
     expect(changes('wrong-set', code)).toEqual(['Members(c) becomes Voters(c)', 'Members(c).includes(j) becomes c.voters.includes(j)']);

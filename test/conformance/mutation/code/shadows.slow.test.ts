@@ -57,7 +57,7 @@ async function load(): Promise<{ readonly code: Code; readonly shadows: Shadows;
   return { code, shadows, titled: (numbers) => [...numbers].map((n) => mutants[n]?.title.replace(/^\w+: /, '') ?? '') };
 }
 
-it('a mutant is flagged if its function returns a different result than the original for the same arguments', async () => {
+it('a mutant is selected for a conformance check if the mutated function and the original return different results for the same call', async () => {
   const { code, shadows, titled } = await load();
   expect(titled(shadows.fixed)).toEqual([
     'if ((memory.get(s) ?? 0) > 2) return false; becomes nothing',
@@ -77,7 +77,7 @@ it('a mutant is flagged if its function returns a different result than the orig
   expect(other.titled(other.shadows.suspects.keys())).toContain('s.term > 0 becomes s.term >= 0');
 });
 
-it('a mutant of a statement that writes to a global WeakMap is classified as a mutant of caching code', () => {
+it('mutation testing recognises mutants of code that writes to a cache (a global WeakMap), because they must be checked separately', () => {
   const text = `const least = new WeakMap();
     function note(s, times) { least.set(s, times.reduce((a, b) => Math.min(...[a, b]))); return s.size > 0; }`;
   const mutants = mutantsOf(ts, FILE, text);
@@ -100,7 +100,7 @@ it('mutation testing stops a mutant with infinite recursion before it exhausts m
   expect(terms).toEqual([1500, 1501, 1502]);
 });
 
-it('a mutant that misbehaves on one server state is marked for checking in cluster states that include that state', async () => {
+it("if a mutant gives a wrong result for one server's state, it is selected for checking in cluster states where a server has that state", async () => {
   const { code, shadows } = await load();
   const s = { term: 1, log: 0 };
   code.Step(s, 2);
@@ -111,7 +111,7 @@ it('a mutant that misbehaves on one server state is marked for checking in clust
   expect(suspicion?.concerns(partsOf({ processes: {} }))).toBe(true);
 });
 
-it("a mutant inside a returned closure is flagged when it changes the closure's result", async () => {
+it("a mutant inside a closure is selected for a conformance check if it changes the closure's result", async () => {
   const { code, shadows, titled } = await load();
   expect(code.moves.of(2).input(2)).toBe(true);
   expect(titled(shadows.suspects.keys())).toEqual(['m >= t becomes m > t']);

@@ -68,7 +68,10 @@ it.each([
   ['a syntax error', { replace: 'return (;' }, 'Expression expected'],
   ['an import that does not exist', { replace: 'return Nothing;', imports: { './catalogue.ts': ['Nothing'] } }, 'does not export Nothing'],
   ['code that is gone', { find: 'gone', replace: '' }, 'occurs 0 times'],
-])('the check for outdated mutants reports a mutant with %s', (_, change, problem) => {
-  const edit = { file: 'conformance/mutation/edit.ts', in: 'editsOf', find: 'return [mutant, ...(mutant.also ?? [])];' };
-  expect(problemsOf({ id: 'T1', title: '', ...edit, ...change }).join()).toContain(problem);
-});
+])(
+  'a predefined mutant is reported as outdated if its edit no longer applies or gives invalid code (a mutant with %s)',
+  (_, change, problem) => {
+    const edit = { file: 'conformance/mutation/edit.ts', in: 'editsOf', find: 'return [mutant, ...(mutant.also ?? [])];' };
+    expect(problemsOf({ id: 'T1', title: '', ...edit, ...change }).join()).toContain(problem);
+  },
+);

@@ -162,7 +162,7 @@ Done == <>(x = 1)`;
 });
 
 describe('a dropped conjunct of Init', () => {
-  it("when two variables share one Init operator, its mutant does not start one variable with the other's values", () => {
+  it('if one definition initialises two variables, mutating it does not start either variable with a value that only the other can have', () => {
     const modules = {
       ...tla(
         'M',
@@ -187,7 +187,7 @@ describe('a dropped conjunct of Init', () => {
 });
 
 describe('a property', () => {
-  it('if a guard and an invariant use the same definition, the invariant keeps the original when the guard is mutated', () => {
+  it('mutating a definition that both an action and an invariant use changes only the action, so the invariant can kill the mutant', () => {
     const body = "VARIABLE x\nLow == x < 2\nInit == x = 0\nNext == Low /\\ x' = x + 1\nInv == ~Low => x = 2";
     expect(said(small(body, 'INVARIANT Inv', { only: /^Low/ }))).toEqual(['Low with x <= 2 for x < 2: killed, Inv']);
   });
@@ -227,14 +227,14 @@ describe('a mutant', () => {
     expect(said(reports)).toEqual(['Next with x <= 0 for x < 0: killed, deadlock']);
   });
 
-  it('deleting a guard from an action also loosens an ACTION_CONSTRAINT that is defined as that action', () => {
+  it('if an ACTION_CONSTRAINT refers to a mutated action, the constraint allows the new steps that the mutation adds', () => {
     const body = "VARIABLE x\nA == x = 0 /\\ x' = 1\nB == x' = 1\nInit == x \\in {0, 2}\nNext == A \\/ B\nOnlyA == A";
     expect(small(body, 'ACTION_CONSTRAINT OnlyA', { only: /^A without/ })).toMatchObject([
       { verdict: 'survived', path: { shows: 'step' } },
     ]);
   });
 
-  it('mutating the expression in INSTANCE ... WITH also affects an ENABLED formula in the instantiated module', () => {
+  it('a mutation of `e` in `INSTANCE M WITH v <- e` takes effect even where module M uses `v` under ENABLED', () => {
     const modules = {
       ...tla('M', "VARIABLES n, m\nI == INSTANCE C WITH on <- m > 0\nInit == n = 0 /\\ m = 0\nNext == I!Go /\\ m' = m\nInv == n = 0"),
       ...tla('C', "VARIABLES n, on\nUp == on /\\ n' = 1\nGo == ENABLED Up /\\ Up"),
@@ -261,7 +261,7 @@ describe('a mutant', () => {
     expect(deep).toMatchObject({ verdict: 'survived', isExhaustive: false, states: 1000, path: { shows: 'state', steps: { length: 4 } } });
   });
 
-  it('an undetected mutant that adds a field to a record is reported with a trace that ends in the new record', () => {
+  it('the report of a surviving mutant shows a new state that it reaches, even if that state has a record with an extra field', () => {
     const body =
       "VARIABLE f\nInit == f = [a |-> 0]\nNext == \\/ f.a # 3 /\\ f' = [f EXCEPT !.a = @ + 1]\n        \\/ f.a = 9 /\\ f' = [a |-> 0, b |-> 0]";
     expect(small(body, '', { only: /= 9/ })).toMatchObject([

@@ -76,7 +76,7 @@ Next == Put(x, x') \/ Both(x = 2, x' = 0)`;
     ]);
   });
 
-  it('no mutant deletes a conjunct that is a guard in one call of its operator and an assignment in another', () => {
+  it('mutation testing does not treat `a = b` in an operator as a deletable guard if some caller passes a primed variable for `a`', () => {
     const body = String.raw`VARIABLES x, y
 Eq(a, b) == a = b /\ b # 3
 Pick == x' \in 0..1 /\ y # 4

@@ -37,7 +37,7 @@ async function expectEnded(mode: string) {
   await expect.poll(() => isAlive(Number(folder.read(`${mode}.pid`)))).toBe(false);
 }
 
-test('a correct child process that reports no fingerprint of its state gets the verdict "tested", not "proved"', async () => {
+test('a correct external program gets the verdict "tested", not "proved", if it gives the checker no fingerprint of its state', async () => {
   expect((await run('noisy')).claim).toMatch(/^TESTED Tested, not proved, .* the binding has no `key`/);
   expect((await run('keyed')).claim).toMatch(/^IDENTICAL Proved/);
   await expectEnded('keyed');
@@ -110,7 +110,7 @@ test('`conform --export` writes test cases that together try every action in eve
   expect([...covered].sort()).toEqual(['0 Add 1', '0 Reset 0', '1 Add 2', '1 Reset 1', '2 Add 3', '2 Reset 2', '3 Add 3', '3 Reset 0']);
 });
 
-test("for buggy code, `conform --export` writes a test case whose last step expects the specification's result, not the code's", async () => {
+test("if `conform --export` finds a bug, it exports the failing steps as a test case that expects the specification's result", async () => {
   bind('eager');
   expect((await folder.run(['conform', '--export', 'bug.jsonl'])).code).toBe(20);
   expect(lines('bug.jsonl')[1].steps).toEqual([

@@ -22,7 +22,7 @@ function quota(limit: number) {
 }
 
 test.each([undefined, { mode: 'simulate', walks: 2, depth: 6, seed: 1 } as const])(
-  'a quota counter hidden in a closure fails the check if it allows one use too many or too few (options %o)',
+  'the conformance check finds an off-by-one bug in a counter that is hidden in a closure (options %o)',
   async (task) => {
     expect((await check(folder, quota(3), task)).claim).toMatch(/^TESTED .* the key does not identify the whole state/);
     expect((await check(folder, quota(4), task)).divergence?.path).toEqual(['Use', 'Use']);

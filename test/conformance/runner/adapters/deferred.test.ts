@@ -65,7 +65,7 @@ test.each<[string, () => unknown]>([
   expect((await checked((add) => () => void [add(), work()])).claim).toMatch(new RegExp(`^TESTED .*${name}`));
 });
 
-test('conformance counts as tested, not proved, if an action hands a file read to a background job queue', async () => {
+test('the verdict is "tested", not "proved", if an action returns while a file read that it queued in the background is still pending', async () => {
   let submit = (_: () => void) => {};
   void (async () => {
     for (;;) {
@@ -83,7 +83,7 @@ test('an unhandled promise rejection is reported as a divergence', async () => {
   expect(divergence?.message).toBe('the code raised an error in Set: disk full');
 });
 
-test('code that changes its state 50 ms after an action returns gets the verdict "incomplete" or only "tested"', async () => {
+test('code is not reported as proved if a timer changes its state 50 ms after an action has returned', async () => {
   const { claim } = await checked((add) => () => void setTimeout(50).then(add));
   expect(claim).toMatch(/^(INCOMPLETE|TESTED) /);
 });

@@ -119,7 +119,7 @@ describe.each(LANGUAGES)('%s', (language) => {
     expect(ask([{ ...HELLO, lockstep: 2 }])).toEqual([{ lockstep: 1, error: 'this library supports version 1, not version 2' }]);
   });
 
-  it('the Go, Python and Rust libraries each pass the valid files of exported test cases and fail the faulty ones', (ctx) => {
+  it('the Go, Python and Rust libraries run exported test cases, and report a failure only for a mismatch or an unusable file', (ctx) => {
     realToolchain(ctx, language);
     const named = Object.fromEntries(REPLAY_CASES.map(({ file }, n) => [`${n}.jsonl`, file]));
     folder.write(named);

@@ -38,7 +38,7 @@ function ballot(bug?: Bug) {
   };
 }
 
-test('nodes on a simulated network reach as many states as the specification', async () => {
+test('checking correct voting code over a simulated network visits as many states as model checking its specification does', async () => {
   const { claim, result } = await check(folder, ballot());
   const { distinct } = JSON.parse((await folder.run(['check', 'Ballot.tla', '--json', '--no-deadlock'])).out);
   expect(result).toMatchObject({ complete: true, states: distinct });

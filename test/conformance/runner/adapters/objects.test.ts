@@ -28,7 +28,7 @@ describe('a class with state', () => {
     expect(divergence).toMatchObject({ message: 'the specification takes Add here, the code does not', path: ['Add', 'Add'] });
   });
 
-  test("the check fails if the specification can take Reset but the code's list of available actions contains only Add", async () => {
+  test("the conformance check fails if the code's list of available actions omits one that the specification enables", async () => {
     const { divergence } = await check(folder, { ...counter, actions: () => [{ type: 'Add' }] });
     expect(divergence?.message).toBe('the specification takes Reset here, the code does not');
   });
@@ -122,11 +122,14 @@ describe('hidden state', () => {
   test.each([
     ['the default key', {}],
     ['a key that omits that state', { key: () => 'same' }],
-  ])("a bug caused by state hidden in a closure is found although the state's fingerprint misses it (using %s)", async (_, more) => {
-    const { divergence, details } = await check(folder, { ...closure, ...more });
-    expect(divergence).toMatchObject({ path: ['Reset', 'Reset'], message: 'the specification takes Add here, the code does not' });
-    expect(details).toContain('The path there');
-  });
+  ])(
+    "the conformance check finds a bug that depends on a closure variable, which the state's fingerprint does not cover (using %s)",
+    async (_, more) => {
+      const { divergence, details } = await check(folder, { ...closure, ...more });
+      expect(divergence).toMatchObject({ path: ['Reset', 'Reset'], message: 'the specification takes Add here, the code does not' });
+      expect(details).toContain('The path there');
+    },
+  );
 
   test('an object that stores a function in a field is "tested", not "proved", unless the user fingerprints its state', async () => {
     const create = () => Object.assign(new Counter(), { log: () => {} });
@@ -176,7 +179,7 @@ describe('hidden state', () => {
     expect(claim).toContain('the system is not deterministic: create gave two different keys. They differ in the field id.');
   });
 
-  test('a user-supplied function that clones the object under test is accepted only if its clones are deep and exact', async () => {
+  test("the check throws if the user's function for cloning the object under test makes a shallow copy, or one that differs from the original", async () => {
     const created = async (more: object) => {
       let count = 0;
       const create = () => {
@@ -255,7 +258,7 @@ test('conformance counts as tested, not proved, if reading the variables of the 
   expect(claim).toMatch(/^TESTED .* `read` changes the system/);
 });
 
-test('the check fails if the code nondeterministically either performs or ignores an action that the specification enables', async () => {
+test('the conformance check fails if the code sometimes ignores an action that the specification enables', async () => {
   const { divergence } = await check(folder, { ...counter, act: (c, a, world) => world.choose([true, false]) && counter.act(c, a) });
   expect(divergence).toMatchObject({ path: [], step: 'Add', differences: [{ path: 'x', spec: '1', code: '0' }] });
 });

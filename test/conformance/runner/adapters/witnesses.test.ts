@@ -33,7 +33,7 @@ describe.each([
   'Drop(t) == Remove(t)\nNext == \\E u \\in open : Drop(u)',
   'Drop(t) == Remove(t)\nStep == \\E u \\in open : Drop(<<u>>[1])\nNext == Step',
 ])('%s', (next) => {
-  test('for an action that removes any one element of a set, code that removes the requested element is reported as proved', async () => {
+  test('if a TLA+ action removes some element t from a set, code that is given t and removes it is proved to conform', async () => {
     expect((await checked(next, right)).claim).toMatch(/^IDENTICAL Proved/);
   });
 
@@ -41,10 +41,13 @@ describe.each([
     ['removes the wrong element', neighbour, 'Drop(a) leads to different states'],
     ['refuses to remove one element', (open, t) => (t !== 'b' || open.size === 1) && open.delete(t), 'Drop(b) leads to different states'],
     ['removes another element if the requested one is absent', (open, t) => open.delete(t) || open.delete([...open][0] ?? ''), 'Drop('],
-  ])('for an action that removes a requested element from a set, a divergence is reported if the code %s', async (_, drop, message) => {
-    const { divergence } = await checked(next, drop);
-    expect(divergence?.message).toContain(next.includes('\\in All') ? 'Drop' : message);
-  });
+  ])(
+    'a divergence is reported if code that is asked to remove an element from a set does anything else (the code %s)',
+    async (_, drop, message) => {
+      const { divergence } = await checked(next, drop);
+      expect(divergence?.message).toContain(next.includes('\\in All') ? 'Drop' : message);
+    },
+  );
 });
 
 test.each([{ relation: 'refines' }, { concurrency: 2 }])(
@@ -58,11 +61,14 @@ test.each([{ relation: 'refines' }, { concurrency: 2 }])(
 test.each([
   [{ field: 'id' }, 'id of Drop'],
   [{ type: 'drop' }, 't of drop'],
-])('the verdict is "tested", not "proved", if the code renames the TLA+ action Drop or its parameter (%o)', async (more, field) => {
-  expect((await checked(PLAIN, neighbour, more)).claim).toMatch(new RegExp(`^TESTED .* the field ${field} was not compared`));
-});
+])(
+  'the verdict is only "tested" if an action\'s argument cannot be compared because code and specification use different names (%o)',
+  async (more, field) => {
+    expect((await checked(PLAIN, neighbour, more)).claim).toMatch(new RegExp(`^TESTED .* the field ${field} was not compared`));
+  },
+);
 
-test('the verdict is "tested", not "proved", if the code reports a TLA+ step without the step\'s parameter', async () => {
+test('the verdict is only "tested" if the code says which TLA+ action it took but omits the argument, which then cannot be compared', async () => {
   const reporting = (drop: Drop, isNamed: boolean) =>
     checked(PLAIN, (open, t, world) => drop(open, t, world) && world.took({ type: 'Drop', ...(isNamed && { t }) }), {
       relation: 'refines',

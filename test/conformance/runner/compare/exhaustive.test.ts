@@ -72,7 +72,7 @@ describe('divergent code', () => {
   test.each<[string, (s: Toy) => Toy]>([
     ['adds a message instead of counting', (s) => ({ ...s, msgs: [{ from: 'n1', value: 2 }] })],
     ['leaves the state unchanged', (s) => s],
-  ])('a divergence is reported if an action that should increment a counter %s', (_, wrong) => {
+  ])('a divergence is reported if the specification increments a counter and the code does not (the code %s)', (_, wrong) => {
     const d = divergenceIn({ next: (s, a) => (a.type === 'Increment' && s.count[a.n] === 0 ? wrong(s) : next(s, a)) });
     expect(d.message).toBe('Increment(n1) leads to different states');
     expect(d.path).toHaveLength(1);

@@ -36,7 +36,7 @@ describe('owed steps', () => {
     expect(ballotDivergence({ ...deaf, owed: raises }).omitted).toMatchObject({ step: 'Raise(n1, 1)', taken: [] });
   });
 
-  test('a required step that stays enabled is not reported as skipped if the binding says that taking it once is enough', () => {
+  test('if a binding requires the code to take a step only once, the check passes even though the step is still enabled afterwards', () => {
     const paints = (paid: boolean): Plant => ({
       owed: (steps, a) => (a.type === 'Repaint' ? [{ ...steps.paint(a.n), ...(paid ? { unless: [steps.paint(a.n)] } : {}) }] : []),
     });
@@ -45,7 +45,7 @@ describe('owed steps', () => {
     expect(ballotDivergence(paints(false)).omitted).toMatchObject({ step: 'Paint(n1)', taken: ['Paint(n1)', 'Paint(n1)'] });
   });
 
-  test('code may skip a required step if the binding supplies a state in which that step is disabled', () => {
+  test('a binding can choose the state in which the check tests whether the code has skipped an enabled, mandatory step', () => {
     const blank = (s: Ballot, n: string): Ballot => ({ ...s, [n]: { ...nodeOf(s, n), colour: 0 } });
     const washes = (before: boolean): Plant => ({
       owed: (steps, a, to) => [{ ...steps.wash(a.n), ...(before ? { in: blank(to, a.n) } : {}) }],
@@ -60,7 +60,7 @@ describe('owed steps', () => {
     );
   });
 
-  test('if a node raises its term but omits a required vote, the report says that it takes Raise and skips Vote', () => {
+  test('if the code skips a mandatory step, the report shows both the step that it took and the step that it skipped', () => {
     const model = ballotSpec();
     const { divergence } = checkBallot({ ...mute, owed: votes }, model);
     if (divergence === undefined) throw new Error('no divergence was found');

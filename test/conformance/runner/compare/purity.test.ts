@@ -46,7 +46,7 @@ function verdictOf(next: Next): string {
   return binding.open((typed) => withProgram(model, (program) => lockstep(program, typed, { maxStates: 2 * LAST })).verdict);
 }
 
-test('a side-effect-free counter passes the check, and fails it when changed to refuse every action at x = 3', () => {
+test('code without side effects gets an ordinary verdict: it passes if it is correct, and diverges if it refuses an enabled action', () => {
   expect(verdictOf(pure)).toBe('identical');
   expect(verdictOf((s, a) => (s.x === 3 ? undefined : pure(s, a)))).toBe('divergent');
 });
@@ -76,13 +76,13 @@ test.each<[string, string, (s: State, a: Action) => unknown]>([
 test.each([
   ['resolves', () => Promise.resolve()],
   ['rejects', () => Promise.reject(new Error('no'))],
-])('if a next-state function returns a promise that %s, the error points to the API for async code', (_, promise) => {
+])('a next-state function that returns a promise is rejected with advice to use the API for async code (the promise %s)', (_, promise) => {
   // JavaScript has no compiler to reject this result.
   const next: Next = (s, a) => (a.type === 'Reset' && s.x === 50 ? Object.assign(promise(), s) : pure(s, a));
   expect(() => verdictOf(next)).toThrow(/next returned a promise for Reset.*liveBinding.*docs\/bindings\.md/);
 });
 
-test("TypeScript infers the argument type of a binding's action callback even if two actions share one type", () => {
+test('a binding\'s callback for an action gets the right argument type even if the action is declared as `{ type: "A" | "B" }`', () => {
   type Order = { readonly type: 'Place' | 'Ship'; readonly o: string };
   type Table = Refinement<State, Order | { readonly type: 'Start' }, 'x'>['actions'];
   expectTypeOf<Parameters<Table['Place']>[0]>().toEqualTypeOf<Order>();

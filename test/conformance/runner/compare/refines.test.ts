@@ -62,14 +62,17 @@ describe('code that refines the specification', () => {
   test.each([
     ['CONSTRAINT Low\n', (_: Ballot, t: Ballot) => Object.values(t).every((n) => n.term < 2)],
     ['ACTION_CONSTRAINT Slow\n', (s: Ballot, t: Ballot) => Object.keys(t).every((n) => nodeOf(t, n).term <= nodeOf(s, n).term + 1)],
-  ])('a wrong step of the code fails the refinement check even if the .cfg file excludes the step with %s', (constraint, within) => {
-    const model = (): ReturnType<typeof ballotSpec> => ballotSpec(`${BALLOT_CONFIG}${constraint}`);
-    expect(checkBallot({}, model())).toMatchObject({ verdict: 'identical', complete: true, ...counted(next, within) });
-    const wrong: Plant = {
-      next: (s, a) => (a.type === 'Request' && a.t === 2 ? { ...s, [a.n]: { term: 2, voted: false, colour: 0 } } : next(s, a)),
-    };
-    expect(checkBallot(wrong, model()).verdict).toBe('divergent');
-  });
+  ])(
+    'a wrong step of the code fails the refinement check even if a constraint excludes that step from the search (%s)',
+    (constraint, within) => {
+      const model = (): ReturnType<typeof ballotSpec> => ballotSpec(`${BALLOT_CONFIG}${constraint}`);
+      expect(checkBallot({}, model())).toMatchObject({ verdict: 'identical', complete: true, ...counted(next, within) });
+      const wrong: Plant = {
+        next: (s, a) => (a.type === 'Request' && a.t === 2 ? { ...s, [a.n]: { term: 2, voted: false, colour: 0 } } : next(s, a)),
+      };
+      expect(checkBallot(wrong, model()).verdict).toBe('divergent');
+    },
+  );
 
   test('the refinement check fails on an initial state that only the code has, but not on one that only the specification has', () => {
     const other: Ballot = { n1: { term: 0, voted: true, colour: 0 }, n2: { term: 0, voted: false, colour: 0 } };
@@ -78,7 +81,7 @@ describe('code that refines the specification', () => {
     expect(more).toMatchObject({ verdict: 'identical', complete: true, states: counted(next).states });
   });
 
-  test('a refinement mapping that is declared independent of the state is called only once for each action', () => {
+  test('if a binding declares that its mapping from code actions to TLA+ steps ignores the state, each action is mapped only once', () => {
     let asked = 0;
     const result = checkBallot({
       stateless: true,
@@ -103,7 +106,7 @@ describe('code that refines the specification', () => {
     expect(run({ claims: (s, a, from) => claims(s, a, from).slice(0, 1) })).toMatchObject({ verdict: 'divergent' });
   });
 
-  test('converting a refinement binding to the general binding type keeps its name and its relation "refines"', () => {
+  test('a binding that checks refinement keeps its name and is still marked "refines" after its type parameters are erased', () => {
     const binding = anyBinding(ballotBinding());
     expect([titleOf(binding), binding.relation]).toEqual(['ballot/step', 'refines']);
   });
@@ -175,7 +178,7 @@ describe('code that does not refine the specification', () => {
     expect(labels(late)).toEqual([undefined, 'Request(n1, 1) = Raise(n1, 1); Vote(n1)']);
   });
 
-  test('if a code action is mapped to Raise, Vote, Vote, the failure report shows that the specification cannot take the second Vote', () => {
+  test('if a code action maps to several TLA+ steps, the failure report shows which of them the specification can and cannot take', () => {
     const model = ballotSpec();
     const reported = (plant: Plant): string => {
       const { divergence } = checkBallot(plant, model);

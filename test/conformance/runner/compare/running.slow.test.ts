@@ -81,7 +81,7 @@ describe.each(Object.entries(running))('a running server of %s', (_, { catalogue
   });
 
   test.each(bugs)(
-    'if a server is altered so that it never %s, the comparison names the specification step that it skips',
+    'if a planted bug makes a server skip a mandatory step, the conformance check names that step (the server never %s)',
     async (_name, within, find, owed, model) => {
       const file = catalogue.entry.replace('index', 'step');
       const { divergence } = await variants.with({ file, in: within, find, replace: '(run) => run' }, model);

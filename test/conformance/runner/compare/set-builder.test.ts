@@ -16,7 +16,7 @@ it.each([0, 2, 3, 40, 256, 257])('building a TLA+ set from %i random elements gi
   }
 });
 
-it('setBuilder throws on a mix of numbers and strings, also when called again with the same elements', () => {
+it('building a TLA+ set that mixes numbers and strings throws every time, not only on the first attempt', () => {
   const heap = new Heap();
   const build = setBuilder(heap);
   const elements = [heap.int(1), heap.str('a'), heap.int(2)];

@@ -26,9 +26,12 @@ describe('an expect comment', () => {
     ['CONSTANT S = "\\\\* expect: deadlock" T = "(*"\nexpect: deadlock', undefined],
     ['\\* \\* expect: deadlock', undefined],
     ['\\* Expect deadlock if there are two servers.\n\\* Expected: 12 states', undefined],
-  ])('parsing the .cfg text %j returns the verdict that its "expect:" comment declares, or none', (text, expected) => {
-    expect(said(text)).toBe(expected);
-  });
+  ])(
+    'a .cfg file\'s expected verdict is read from its "expect:" comment, and text that only resembles one is ignored (%j)',
+    (text, expected) => {
+      expect(said(text)).toBe(expected);
+    },
+  );
 
   it.each([
     ['\\* expect: voilates Safe', /did you mean violates\?/],
@@ -61,9 +64,12 @@ describe('the module of a configuration', () => {
     ['small.cfg', '\\* Module: the lock service', ['../A.tla', '../A_TTrace_1.tla'], '../A.tla'],
     ['A.cfg', '(* Module: B.tla *)', ['./A.tla', '../../B.tla'], '../../B.tla'],
     ['A.cfg', '\\* module: ../x/B', ['../x/B.tla'], '../x/B.tla'],
-  ])('the file %s is matched to its TLA+ module by file name or by a "Module:" comment (contents: %j)', (name, text, paths, found) => {
-    expect(find(name, text, paths)).toBe(found);
-  });
+  ])(
+    'the TLA+ module for a .cfg file is found from the file\'s name, its location or its "Module:" comment (file %s, contents %j)',
+    (name, text, paths, found) => {
+      expect(find(name, text, paths)).toBe(found);
+    },
+  );
 
   it('the module lookup reports a configuration whose module is ambiguous or missing', () => {
     expect(() => find('Locks.cfg', '', ['./Lock.tla', './B.tla'])).toThrow(/could be any of B, Lock\. Name its module/);

@@ -23,7 +23,7 @@ describe('without an argument', () => {
   });
 
   test.for([['conform'], ['conform', '--model', 'small'], ['mutate'], ['mutate', '--specification'], ['crosscheck']])(
-    "case %$: `lockstep %s` exits with an error in a user's project that has no binding file",
+    "a command that needs a binding exits with an error in a user's project that has none (case %$: `lockstep %s`)",
     async (argv) => {
       const folder = doorProject();
       rmSync(join(folder.path, 'binding.mjs'));
@@ -56,7 +56,7 @@ describe('a name that does not exist', () => {
     [['explore', 'Door.tla', '--model', 'key', '--port', '0'], '--model needs a protocol'],
     [['explore', 'paxos', '--invariant', 'Nope', '--port', '0'], '--invariant needs a specification'],
   ] as const)(
-    'the command line %j exits with 1 because it has an unknown name or an option that does not apply',
+    'a command exits with 1 if it is given an unknown constant or an option that does not apply (%j)',
     async ([argv, message]) => {
       expect(await doorProject().run(argv, { interrupted: () => true })).toMatchObject({ code: 1, err: expect.stringContaining(message) });
     },

@@ -131,7 +131,7 @@ describe('an async object', () => {
   const binding = liveBinding({ ...counter, act: async (c, a) => counter.act(await Promise.resolve(c), { type: a.type }) });
   replayTests(test.concurrent, binding, [counts('round.json', 0, 1, 2, 3, 0, 1), counts('short.json', 0, 1)], { root });
 
-  test('when async code refuses a step of a TLC counterexample, replay returns the step and the TLA+ guard that forbids it', async () => {
+  test('if async code correctly refuses an illegal step in a TLC trace, replay reports that step and the TLA+ guard that forbids it', async () => {
     folder.write({
       'early.out':
         'Error: The behavior up to this point is:\nState 1: <Initial predicate>\nx = 0\n\nState 2: <Reset line 6, col 10 to line 6, col 24 of module Counter>\nx = 0\n',
@@ -179,7 +179,7 @@ describe('a choice that the code never takes', () => {
     await expect(expectRefusal(binding, other, { root })).rejects.toThrow(message);
   });
 
-  test('replay reports a trace that starts in a valid initial state that the code never uses', async () => {
+  test('replay fails with an explanation if a trace starts in an initial state that the specification allows but the code does not start in', async () => {
     const nine = trace('nine.json', [
       { x: 9, picks: 0 },
       { x: 0, picks: 0 },

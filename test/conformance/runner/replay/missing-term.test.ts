@@ -50,21 +50,21 @@ function last(states: readonly ObservedPullRaft[]): ObservedPullRaft {
 }
 
 describe('the counterexample of the specification without the term', () => {
-  it('checking pull-based Raft without the term in UpdatePosition gives exactly the counterexample saved in the repository', () => {
+  it("model checking pull-based Raft with no term in followers' progress reports gives the counterexample saved in the repository", () => {
     const { property, trace } = counterexample(model);
     expect(property).toBe('LeaderCompleteness');
     // Compares parsed values, because the order of record fields in the file does not matter.
     expect(trace).toEqual(goldenTrace(model));
   });
 
-  it('code without the term in UpdatePosition replays all 18 steps of the counterexample', () => {
+  it("pull-based Raft code with no term in followers' progress reports reproduces all 18 steps of the saved counterexample", () => {
     expect(labels).toHaveLength(18);
     expect(replayed(pullRaftBinding())).toMatchObject({ verdict: 'identical', steps: 18, divergence: undefined });
   });
 });
 
 describe('in the code without the term', () => {
-  it('if progress reports carry no term, the leader of term 1 accepts one from a follower that has voted in term 2', () => {
+  it("if followers' progress reports carry no term, the leader of term 1 accepts a report from a follower that has voted in term 2", () => {
     const states = play(pullRaftBinding(), labels.slice(0, labels.indexOf(COUNTED) + 1));
     const { processes } = last(states);
     expect(processes.s1).toMatchObject({ state: 'Primary', currentTerm: 1 });
@@ -72,7 +72,7 @@ describe('in the code without the term', () => {
     expect(processes.s1?.lastPosition.s3).toEqual({ term: 1, index: 1 });
   });
 
-  it('if UpdatePosition carries no term, an entry is committed that the new primary lacks', () => {
+  it("if followers' progress reports carry no term, an old leader commits an entry that the new leader lacks", () => {
     const states = play(pullRaftBinding(), labels);
     const { processes, history } = last(states);
     expect(history.committed).toEqual([{ entry: { term: 1 }, term: 1 }]);
@@ -91,14 +91,14 @@ describe('in the code without the term', () => {
 });
 
 describe('in the code with the term', () => {
-  it('the counterexample for progress reports without a term does not replay on code whose reports include the term', () => {
+  it("once pull-based Raft code includes the term in followers' progress reports, it no longer reproduces the saved counterexample", () => {
     const result = replayed(withTerm(pullRaftBinding()));
     // Replay compares all enabled steps, and s3 can report as soon as it has a sync source.
     expect(result).toMatchObject({ verdict: 'divergent', steps: labels.indexOf('ChooseSyncSource(s3, s1)') + 1 });
     expect(result.message).toContain(REPORT);
   });
 
-  it('if UpdatePosition carries the term, the old primary steps down before it can commit', () => {
+  it("if followers' progress reports carry the term, a report from a newer term makes the old leader step down before it can commit", () => {
     const binding = withTerm(pullRaftBinding());
     const before = labels.slice(0, labels.indexOf(COUNTED));
     const enabled = enabledIn(binding, last(play(binding, before)));

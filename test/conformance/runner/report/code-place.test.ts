@@ -108,7 +108,7 @@ describe.each(['lock.ts', 'lock.go', 'lock.rs', 'lock.py'])('%s', (file) => {
   const marked = (read(file) ?? '')
     .split('\n')
     .flatMap((line, i) => (/ <- (.*)/.exec(line)?.[1]?.split(', ') ?? []).map((name) => [name, i + 1] as const));
-  test.each(marked)('searching a source file for the definition of %s returns line %i', (name, line) => {
+  test.each(marked)('a report finds the line on which a function or action is defined in a source file (%s, line %i)', (name, line) => {
     expect(codePlace({ file, name }, read)).toBe(`${file}:${line}`);
   });
 });
@@ -118,9 +118,12 @@ test.each([
   ['lock.ts', 'Store.acquire'],
   ['lock.py', 'Store.release'],
   ['missing.ts', 'acquire'],
-])('a report cites the file %s without a line number if the definition of %s is not found in it', (file, name) => {
-  expect(codePlace({ file, name }, read)).toBe(file);
-});
+])(
+  'a report cites a source file without a line number if it cannot find the function in that file (file %s, function %s)',
+  (file, name) => {
+    expect(codePlace({ file, name }, read)).toBe(file);
+  },
+);
 
 test("if a class and its method both have an action's name, the report points at the method", () => {
   expect(codePlace({ file: 'mutex.ts', name: 'Lock' }, read, 'Lock')).toBe('mutex.ts:2');
@@ -134,6 +137,9 @@ test.each([
   ['lock.ts', 'acquire', undefined],
   ['lock.ts', 'Crash', undefined],
   ['', 'acquire', undefined],
-])('a binding that points to the file "%s" and function %s gets a warning only for a missing file or a typo', (file, name, expected) => {
-  expect(sourceProblem({ file, name }, read, 'Crash')).toBe(expected);
-});
+])(
+  'a binding\'s reference to source code causes a warning only if the file is missing or the function is misspelled ("%s", %s)',
+  (file, name, expected) => {
+    expect(sourceProblem({ file, name }, read, 'Crash')).toBe(expected);
+  },
+);

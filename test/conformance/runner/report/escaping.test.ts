@@ -145,7 +145,7 @@ it('JSON output still parses to the same value after terminal control characters
   fc.assert(fc.property(hostile, (text) => JSON.parse(terminalText(JSON.stringify(text))) === text));
 });
 
-it('a printed command with special characters passes the same arguments in bash', () => {
+it('a command that Lockstep prints is quoted so that bash passes on arguments with special characters unchanged', () => {
   const words = [...ATTACKS, "it's é\n"];
   const line = shellLine(words);
   expect(terminalText(line)).toBe(line);

@@ -65,7 +65,7 @@ it.each([
   ['etcd', 'Tick', () => '{"event":{"name":"Tick"}}'],
   ['ccf', 'bootstrap', (line: string) => line.replace(/"function":"\w+"/, '"function":"bootstrap"')],
   ['ccf', 'step_down', () => '{"msg":{"function":"step_down"}}'],
-])('validating a log in the %s format is inconclusive if the log has the unknown event "%s"', (format, event, changed) => {
+])('validation is inconclusive if a trace log contains an unknown kind of event (format %s, event "%s")', (format, event, changed) => {
   const { lines, validated } = caseOf(format);
   expect(validated(lines.map((line, n) => (n === 2 ? changed(line) : line)))).toMatchObject({
     verdict: 'incomplete',

@@ -33,12 +33,9 @@ test.each([
   ['', START, /log\.ndjson:1 cannot be checked: .* number 1766472000000 does not fit in 32 bits; .*TraceTimes/],
   [TIMES, 1.5, /log\.ndjson:1 cannot be checked: .* number 1\.5 is not a whole number/],
   [TIMES, START * 1e6, /number 1766472000000000000 does not fit in 32 bits; 0 actions/],
-])(
-  'log validation is inconclusive if a timestamp is too large or fractional (TLA+ added: "%s", timestamp: %d)',
-  async (more, ts, message) => {
-    expect(await validate(more, [ts, ts + 20])).toMatchObject({ code: 21, out: expect.stringMatching(message) });
-  },
-);
+])('log validation is inconclusive if a timestamp cannot be represented as a 32-bit integer (case %#)', async (more, ts, message) => {
+  expect(await validate(more, [ts, ts + 20])).toMatchObject({ code: 21, out: expect.stringMatching(message) });
+});
 
 test("log fields that the specification declares as timestamps are read relative to the log's first timestamp", async () => {
   const first = [START, START + 20] as const;
@@ -49,6 +46,6 @@ test("log fields that the specification declares as timestamps are read relative
   expect(await validate(TIMES, first, [START + 2 ** 31, START])).toMatchObject({ code: 21 });
 });
 
-test('validation rejects a specification whose TraceTimes definition is not a set of field names', async () => {
+test('log validation exits with an error if the specification declares its timestamp fields as a string instead of a set of names', async () => {
   expect(await validate('TraceTimes == "ts"', [1, 21])).toMatchObject({ code: 1, err: expect.stringContaining('a set of field names') });
 });

@@ -91,7 +91,7 @@ describe.each([
     );
   });
 
-  it('log validation rejects a log with a missing AppendEntries line', () => {
+  it("validation rejects a follower's trace log if a line that records an accepted AppendEntries request is deleted", () => {
     const isLost = ({ action, seen }: Line): boolean => action === 'HandleAppendEntriesRequest' && 'lastIndex' in seen;
     expectUnexplained(
       planted(isLost, () => []),
@@ -140,7 +140,7 @@ describe.each([
     }
   });
 
-  it("log validation fails if a server's commit is swapped with the log line before it", () => {
+  it("validation rejects a leader's trace log if the line that advances the commit index is moved one line too early", () => {
     const isCommit = (text: string): boolean => text.includes('"AdvanceCommitIndex","seen":{"commitIndex"');
     const [name, lines] = [...logs].find(([, texts]) => texts.some(isCommit)) ?? ['', []];
     const n = lines.findIndex(isCommit);
@@ -150,7 +150,7 @@ describe.each([
 
   // The sender may be waiting for the reply, but the receiver's line must get the blame.
   it.each(['leaderCommit', 'round', 'prevLogTerm'])(
-    'validation rejects a log in which a received message differs from the sent one in its %s',
+    'validation rejects trace logs in which a received message differs from the sent message in one field (%s)',
     (field) => {
       const other = (line: Line): readonly Line[] => [{ ...line, m: { ...Object(line.m), [field]: 9999 } }];
       expectUnexplained(

@@ -55,7 +55,7 @@ function definition(path: string, name: string, change: (text: string) => string
 
 describe('the premises of validation', () => {
   it.each(['spec/raft/Raft.tla', 'spec/pull-raft/PullRaft.tla', 'spec/multi-paxos/MultiPaxos.tla'])(
-    'no action in %s removes messages, counts them or tests that one is absent',
+    'no protocol action removes messages, counts them or tests for their absence, as log validation assumes (%s)',
     (path) => {
       expect(misuses(definition(path, 'Next'), true)).toEqual([]);
     },
@@ -65,11 +65,14 @@ describe('the premises of validation', () => {
     ['asks whether a message is missing', '/\\ transferee[i] = Nil\n    /\\ LastIndex(i) < MaxIndex', '/\\ ~ \\E m \\in msgs : m.to = i'],
     ['counts messages', '/\\ transferee[i] = Nil\n    /\\ LastIndex(i) < MaxIndex', '/\\ Cardinality(msgs) < 3'],
     ['removes a message', "Send(m) == msgs' = msgs \\cup {m}", "Send(m) == msgs' = msgs \\ {m}"],
-  ])('a specification is flagged as unsuitable for log validation if an action %s', (_, find, replace) => {
-    const change = (text: string): string => {
-      expect(text).toContain(find);
-      return text.replace(find, () => replace);
-    };
-    expect(misuses(definition('spec/raft/Raft.tla', 'Next', change), true)).not.toEqual([]);
-  });
+  ])(
+    'a specification is flagged as unsuitable for log validation if it does more than add messages and look for them (an action %s)',
+    (_, find, replace) => {
+      const change = (text: string): string => {
+        expect(text).toContain(find);
+        return text.replace(find, () => replace);
+      };
+      expect(misuses(definition('spec/raft/Raft.tla', 'Next', change), true)).not.toEqual([]);
+    },
+  );
 });
