@@ -19,6 +19,9 @@ it.each([
   [0, 'check spec/raft/MCRaft.tla --config spec/raft/MCRaft_joint_transfer'],
   [0, 'tlc -config MCRaft_joint_transfer.cfg spec/raft/MCRaft.tla'],
   [1, 'check spec/raft/MCRaft.tla --config spec/raft/MCRaft_missing.cfg'],
-])('a command line that uses the .cfg paths of an earlier release still exits with code %i: lockstep %s', async (code, command) => {
-  expect(await new Folder(root).run(command.split(' '))).toMatchObject({ code });
-});
+])(
+  'a command that names a .cfg file by its path in an earlier release keeps its exit code (code %i: lockstep %s)',
+  async (code, command) => {
+    expect(await new Folder(root).run(command.split(' '))).toMatchObject({ code });
+  },
+);

@@ -70,7 +70,7 @@ async function expectReplies(node: RunningNode | undefined, replies: object): Pr
   }
 }
 
-it('store servers started on data from release 8a0980c2 serve its keys of every type', () =>
+it('store servers can read Redis keys of every data type from data folders that release 8a0980c2 wrote', () =>
   withServers(unpacked('store'), NAMES, async (nodes) => {
     for (const node of nodes) await expectReplies(node, STRUCTURES);
     await expect.poll(() => [...new Set(nodes.map(({ server }) => server.status().clusterId))]).toEqual([expect.any(String)]);

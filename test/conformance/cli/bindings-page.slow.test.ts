@@ -80,7 +80,7 @@ test("the manual's buggy example lock fails with the report that the manual show
   await expect(compare(project(live, FIX))).resolves.toMatchObject({ states: 16, claim: expect.stringContaining('IDENTICAL Proved') });
 });
 
-test("the manual's example lock passes when one method call stands for two TLA+ steps, Release and then Acquire", async () => {
+test("the manual's example lock conforms to its specification when the binding maps one method call to two TLA+ steps", async () => {
   const reports: Edit = ['binding.ts', /^ {2}act: .*\n/m, live.block('// binding.ts, with several steps')];
   const requeues: Edit = [
     'lock.ts',
@@ -115,7 +115,7 @@ test('misspelled action and variable names in a binding produce the error report
   expect((await failure(compare(folder))).trim()).toBe(pure.block('The binding of lock does not fit its specification:').trim());
 });
 
-test('a lock that ignores requests fails the refinement check only if Acquire is declared a mandatory action', async () => {
+test('a lock that ignores Acquire requests still refines its specification, unless the binding says that the code must take that step', async () => {
   const requeues: readonly Edit[] = [
     ['binding.ts', /^ {4}actions: \{\n.*?^ {4}\},\n/ms, pure.block('// binding.ts, in refinement')],
     ['binding.ts', "protocol: 'lock',", "protocol: 'lock', relation: 'refines',"],

@@ -40,7 +40,7 @@ it.for([
   },
 );
 
-it("environment variables such as SMT_SOLVER and the user's home folder are not passed on to Apalache", async () => {
+it("Apalache is started without the user's own settings, such as the environment variable SMT_SOLVER", async () => {
   const settings = ['SMT_ENCODING', 'SMT_SOLVER', 'APALACHE_JAR'];
   for (const name of settings) vi.stubEnv(name, 'other');
   vi.stubEnv('JVM_ARGS', '-Duser.home=elsewhere');
@@ -85,7 +85,7 @@ describe('model options on the command line', () => {
     expect(ran.out).toContain('by Apalache: invariant K. Not checked: deadlock.');
   });
 
-  it('check --engine apalache passes --constant in a generated configuration, because Apalache has no such option', async () => {
+  it("with Apalache, `check --constant` writes the constant's value into a generated .cfg file", async () => {
     const ran = await check('--constant', 'Top=3', '--invariant', 'K', '--inv', 'L');
     expect([ran.code, ran.err]).toEqual([0, '']);
     expect(calls().map(({ config }) => config)).toEqual(['INIT Init\nNEXT Next\nCONSTANT Top = 3\n']);
@@ -145,7 +145,7 @@ describe('random behaviours', () => {
     }
   });
 
-  it('a simulation writes no traces without --trace-out', async () => {
+  it('an Apalache simulation writes no trace files without --trace-out', async () => {
     await simulate();
     expect(calls().at(-1)?.args).toContain('--output-traces=false');
     expect(folder.list()).not.toContain('traces');
@@ -168,7 +168,7 @@ describe('usage errors', () => {
     expect(folder.list()).not.toContain('traces');
   });
 
-  it.each(['embedded', 'tlc'])('--engine %s rejects the Apalache-only options --cinit and --features', async (engine) => {
+  it.each(['embedded', 'tlc'])('`check` rejects --cinit and --features unless the engine is Apalache (engine: %s)', async (engine) => {
     folder.write({ 'Lift.cfg': 'INIT Init NEXT Next' });
     for (const option of ['cinit', 'features']) {
       const ran = await folder.run(['check', 'Lift', '--engine', engine, `--${option}`, 'A']);

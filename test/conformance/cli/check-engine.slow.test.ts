@@ -154,7 +154,7 @@ describe('a report', () => {
     });
   });
 
-  it('a violation found by TLC is annotated at line 1 if Lockstep cannot load the module to locate the invariant', async () => {
+  it('the GitHub annotation for a violation that TLC found points to line 1 if Lockstep itself cannot load the module', async () => {
     const found = RECORDED.find((r) => r.name === 'safety');
     folder.write({
       'MCSmall.tla': '---- MODULE MCSmall ----\nEXTENDS NobodyHasThis\n====\n',
@@ -225,7 +225,7 @@ describe('runs that end without a verdict', () => {
     expect([ran.code, ran.err]).toEqual([1, expect.stringMatching(/--length is for --engine apalache/)]);
   });
 
-  it('check rejects --time-limit when the built-in checker runs a single model', async () => {
+  it('`check --time-limit` on a single model is a usage error unless the engine is TLC or Apalache', async () => {
     const ran = await folder.run(['check', join(SPECS, 'MCSmall'), '--config', join(SPECS, 'ok.cfg'), '--time-limit', '5']);
     expect([ran.code, ran.err]).toEqual([1, expect.stringMatching(/--time-limit needs another engine \(--engine tlc, apalache\)/)]);
   });

@@ -67,7 +67,7 @@ describe('a report of TLC', () => {
     expect((await reportOf('Constant')).claim).toBe('Proved for Constant by TLC: its assumptions hold; there is no behaviour to explore.');
   });
 
-  it('the report does not say "Proved" if the configuration cannot be parsed', async () => {
+  it('the report of a successful TLC run does not say "Proved" if Lockstep cannot read which properties the .cfg file lists', async () => {
     expect((await reportOf('ok', { wanted: undefined, deadlock: true })).claim).not.toMatch(/Proved|no deadlock/);
   });
 

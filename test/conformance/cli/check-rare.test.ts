@@ -15,14 +15,14 @@ folder.write(spec('Climb', CLIMB));
 
 const simulate = (...more: readonly string[]) => folder.run(['check', 'Climb.tla', '--simulate', '5', '--seed', '1', ...more]);
 
-it('a simulation that makes crashes rare with --rare finds a violation that frequent crashes would hide', async () => {
+it('`--rare Crash` makes a simulation take the Crash action less often, so it finds a violation that it otherwise misses', async () => {
   expect((await simulate('--invariant', 'Low')).code).toBe(0);
   const { code, out } = await simulate('--invariant', 'Low', '--rare', 'Crash');
   expect(code).toBe(12);
   expect(out).toContain('--rare Crash');
 });
 
-it('a --rare action is still taken sometimes while other actions are enabled', async () => {
+it('a simulation still sometimes takes an action whose probability is lowered with --rare', async () => {
   await simulate('--rare', 'Crash', '--depth', '29', '--trace-out', 'walks');
   const walks = folder.list().filter((name) => name.endsWith('.json'));
   expect(walks.some((name) => folder.read(name).includes('Crash'))).toBe(true);

@@ -248,7 +248,7 @@ describe('models that need a single thread', () => {
     ['TLCGet("distinct")', ['--simulate', '3'], 'one thread runs the behaviours, because the specification uses registers'],
     ['TLCGet("level")', ['--simulate', '3'], undefined],
   ])(
-    '`check` warns that it ignores --workers only if the specification cannot run in parallel (it uses %s, options %j)',
+    '`check` warns that --workers has no effect exactly when the specification needs a single thread (it uses %s, options %j)',
     async (value, argv, why) => {
       folder.write(spec('M', `Init == x = 0\nNext == x' = x % 2 \\/ x' = ${value} % 2`));
       const { err } = await folder.run(['check', 'M.tla', '--workers', '2', ...argv]);
@@ -381,7 +381,7 @@ describe('Ctrl-C', () => {
     expect(JSON.parse(ran.out).distinct).toBeGreaterThan(0);
   });
 
-  it('`check` registers a fallback "interrupted" message for the case that Ctrl-C cannot stop the search', async () => {
+  it('`check` prepares an "interrupted" result to print in case Ctrl-C has to end the process by force', async () => {
     folder.write(endless);
     const json = await folder.run(['check', 'M.tla', '--json'], { interrupted: () => true });
     expect(json.lastWords?.exitCode).toBe(21);

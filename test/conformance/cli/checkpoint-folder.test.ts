@@ -17,12 +17,12 @@ test('a finished check leaves no checkpoint folder behind', async () => {
   expect(folder.list()).toEqual(before);
 });
 
-test('check rejects a checkpoint path below a regular file', async () => {
+test('`check` rejects a checkpoint folder whose parent is a file instead of a folder', async () => {
   const err = expect.stringContaining('The folder Ring.cfg/saved cannot be made: a part of the path is not a folder');
   expect(await check('Ring.cfg/saved')).toMatchObject({ code: 1, out: '', err });
 });
 
-test('the tlc command rejects a -metadir path below a regular file', async () => {
+test('`lockstep tlc` rejects a -metadir folder whose parent is a file instead of a folder', async () => {
   const { code, out, err } = await folder.run(['tlc', '-checkpoint', '1', '-metadir', 'Ring.cfg/saved', 'Ring.tla']);
   expect(code).not.toBe(0);
   expect(out + err).toContain('The folder Ring.cfg/saved cannot be made');

@@ -117,7 +117,7 @@ describe('lockstep codegen --engine apalache', () => {
   };
   const typecheck = { recorded: 'typecheck', json };
 
-  it("codegen generates types from Apalache's type checker in declaration order, without a configuration", async () => {
+  it('`codegen --engine apalache` generates TypeScript types from the types that Apalache infers', async () => {
     const calls = playApalache(folder.path, { typecheck });
     folder.write({ 'Net.cfg': 'not read' });
     const { code, out, err } = await folder.run(['codegen', 'Net.tla', '--engine', 'apalache', '--features', 'no-rows']);

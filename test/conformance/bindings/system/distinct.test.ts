@@ -9,7 +9,7 @@ function values(): readonly unknown[] {
   return [...fields, ...collections, { a: 0, b: 0 }, { b: 0, a: 0 }].map((field) => ({ field }));
 }
 
-it('a table that numbers distinct values returns the same number when it sees an equal value again', () => {
+it('an interning table gives the same id to equal values, and different ids to different values', () => {
   const distinct = new Distinct<unknown, number>((_, id) => id);
   const ids = [...values().keys()];
   expect(values().map((value) => distinct.of(value))).toEqual(ids);

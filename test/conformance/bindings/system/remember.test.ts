@@ -46,21 +46,21 @@ function compare<C, S extends object, I extends Tagged, M extends object, D, A e
 }
 
 describe('the memoised model of a system', () => {
-  it.each([1, 2, 3])('caching the results of Paxos actions does not change the successors of a state (seed %i)', (seed) => {
+  it.each([1, 2, 3])('the Paxos code reaches the same next states with and without memoization (seed %i)', (seed) => {
     expect(compare(paxos, paxosConfig(2), seed)).toBeGreaterThan(100);
   });
 
-  it.each([1, 2, 3])('caching the results of client-session actions does not change the successors of a state (seed %i)', (seed) => {
+  it.each([1, 2, 3])('the client-session code reaches the same next states with and without memoization (seed %i)', (seed) => {
     expect(compare(client, clientConfig({ refuses: seed === 3, time: [0, 1], forgetful: ['c1'] }), seed)).toBeGreaterThan(100);
   });
 
-  it.each([1, 2, 3])('caching the results of Raft actions does not change the successors of a state (seed %i)', (seed) => {
+  it.each([1, 2, 3])('the Raft code reaches the same next states with and without memoization (seed %i)', (seed) => {
     expect(compare(raft, raftConfig({ preVote: seed === 3 }), seed)).toBeGreaterThan(100);
   });
 });
 
 describe('sharing between equal states', () => {
-  it('sending two messages in either order yields the same cached object for the set of sent messages', () => {
+  it('two states share one network object in memory if the same messages were sent in a different order', () => {
     const model = rememberingModel(toy('set'), { names: ['a', 'b'] });
     const pings: readonly ToyAction[] = [
       { type: 'Ping', from: 'a', to: 'b' },

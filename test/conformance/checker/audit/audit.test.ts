@@ -58,7 +58,7 @@ describe('the audit of a faulty compiler', () => {
     expect(() => checkModel(model(parts), { audit: 'all' })).toThrow(/x = 3/);
   });
 
-  it('a simulation fails its cross-check against the reference interpreter if a planted compiler bug hides an invariant violation', () => {
+  it('during a simulation, the reference interpreter catches a compiler bug that hides an invariant violation', () => {
     breakMultiplication();
     expect(() => simulateModel(model({ P: 'x * 2 < 5', config: 'INVARIANT P' }), { runs: 1, depth: 5, seed: 0 })).toThrow(AuditFailure);
   });
@@ -67,23 +67,26 @@ describe('the audit of a faulty compiler', () => {
     ['makes the specification match wrong code', '1 * 2', 'TRUE'],
     ['makes the specification differ from correct code', '(2 * 0) + 1', 'TRUE'],
     ['hides a violated invariant from the runner', '1', 'x * 2 < 2'],
-  ])('comparing code with a specification throws if a bug is planted in the TLA+ compiler (the bug %s)', async (_, next, invariant) => {
-    const folder = new Folder();
-    onTestFinished(() => folder.remove());
-    folder.write(
-      spec('M', `Init == x = 0\nSet == x' = ${next}\nNext == Set\nInv == ${invariant}`, 'INIT Init\nNEXT Next\nINVARIANT Inv\n'),
-    );
-    const actions = () => [{ type: 'Set' }];
-    const binding = liveBinding({
-      spec: 'M.tla',
-      create: () => ({ x: 0 }),
-      actions,
-      act: (s) => Object.assign(s, { x: 1 }),
-      read: (s) => s,
-    });
-    breakMultiplication();
-    await expect(expectLockstep(binding, { root: folder.path })).rejects.toThrow('reference interpreter disagree');
-  });
+  ])(
+    'during a conformance check, the reference interpreter catches a bug planted in the TLA+ compiler (the bug %s)',
+    async (_, next, invariant) => {
+      const folder = new Folder();
+      onTestFinished(() => folder.remove());
+      folder.write(
+        spec('M', `Init == x = 0\nSet == x' = ${next}\nNext == Set\nInv == ${invariant}`, 'INIT Init\nNEXT Next\nINVARIANT Inv\n'),
+      );
+      const actions = () => [{ type: 'Set' }];
+      const binding = liveBinding({
+        spec: 'M.tla',
+        create: () => ({ x: 0 }),
+        actions,
+        act: (s) => Object.assign(s, { x: 1 }),
+        read: (s) => s,
+      });
+      breakMultiplication();
+      await expect(expectLockstep(binding, { root: folder.path })).rejects.toThrow('reference interpreter disagree');
+    },
+  );
 
   it('when compiled code and interpreter disagree, the error shows the formula, both values and the state', () => {
     breakMultiplication();
@@ -94,7 +97,7 @@ describe('the audit of a faulty compiler', () => {
 describe('the audit of a model with 8,191 states', () => {
   const tree = "IF x < 4095 THEN x' \\in {x + x + 1, x + x + 2} ELSE x' = x";
 
-  it("by default, the reference interpreter rechecks fewer than 300 of a model's 8,191 states", () => {
+  it('by default, the reference interpreter rechecks only a small sample of the states that the checker finds', () => {
     expect(checkModel(model({ next: tree })).audit?.states).toBeLessThan(300);
     expect(checkModel(model({ next: tree }), { audit: 'all' }).audit).toEqual({ states: 8191, unevaluated: [] });
   });

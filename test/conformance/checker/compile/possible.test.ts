@@ -45,7 +45,7 @@ describe('the variables that decide whether an action is enabled', () => {
     ["(IF y = 0 THEN x' = 1 ELSE x > 3 /\\ x' = 2) /\\ UNCHANGED others", ['x', 'y']],
     ["(x' = 1 \\/ (y = 1 /\\ x' = 2)) /\\ UNCHANGED others", ['y']],
     ['LET few == x < 3 IN few /\\ Send(y) /\\ UNCHANGED <<x, y>>', ['x', 'y']],
-  ])('static analysis finds the variables that decide whether the action %s is enabled', (action, variables) => {
+  ])('static analysis lists the variables that can affect whether an action is enabled: %s', (action, variables) => {
     expect(deciding(action)).toEqual(variables);
   });
 
@@ -105,7 +105,7 @@ describe('the models of running servers', () => {
     ['pull-raft', anyBinding(pullRaftStepBinding()), 'MCPullRaft_step'],
     ['multi-paxos', anyBinding(multiPaxosStepBinding()), 'MCMultiPaxos_step'],
   ])(
-    'whether an action is enabled depends only on the variables that static analysis finds in its guards (%s)',
+    'an action is enabled in both of two states or in neither, if the variables that its guards read are equal in both (protocol %s)',
     async (protocol, binding, config) => {
       const { model } = await loadSpec(root, binding.spec, { config: `spec/${protocol}/models/${config}.cfg` });
       const found = binding.open((typed) => withProgram(withoutProperties(model), (program) => answersOf(program, typed)));

@@ -81,7 +81,7 @@ describe('a chain of definitions that each use the previous definition several t
     },
   );
 
-  it('48 definitions that each use the previous definition three times are checked without exponential work inside an INSTANCE', () => {
+  it('the checker avoids exponential work on a chain of 48 definitions in an instantiated module', () => {
     const defs = `---- MODULE N ----\nVARIABLE y\n${chain('y', '$ + $ - $ + 1')}\n====\nI(k) == INSTANCE N WITH y <- x + k`;
     expect(checkModel(modelOf({ defs, inv: `\\A k \\in 1..2 : I(k)!top = x + k + ${LENGTH}` })).verdict).toBe('ok');
   });
@@ -158,12 +158,12 @@ describe('large specifications', () => {
 });
 
 describe('long chains of one infix operator', () => {
-  it('with Long == {0} \\cup {1} \\cup ... \\cup {39}, the subexpression Long!1 is 0..38 and Long!2 is {39}', () => {
+  it('the subexpression selectors !1 and !2 return the left and right operands of the last \\cup in a union of 40 sets', () => {
     const defs = `Long == ${join(40, ' \\cup ', (i) => `{${i}}`)}`;
     expect(checkModel(modelOf({ defs, inv: 'Long!1 = 0..38 /\\ Long!2 = {39} /\\ Long!1!2 = {38}' })).verdict).toBe('ok');
   });
 
-  it('if the configuration replaces \\o with subtraction, 1 \\o 1 \\o ... \\o 1 with 40 operands evaluates from the left, to -38', () => {
+  it('a long chain a \\o b \\o c ... is still evaluated from left to right if the .cfg file overrides the \\o operator', () => {
     const parts = { defs: 'Minus(a, b) == a - b', inv: `(${join(40, ' \\o ', () => '1')}) = -38`, config: 'CONSTANT \\o <- Minus' };
     expect(checkModel(modelOf(parts)).verdict).toBe('ok');
   });

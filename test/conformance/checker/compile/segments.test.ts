@@ -28,11 +28,11 @@ it.each([
   ['numbers # words', 'error'],
   ['IsABag(SetToBag(sent) (-) SetToBag({Note("1")}))', 'error'],
   ['[<<a, b>> \\in {<<1, 2, 3>>} |-> a] # <<>>', 'error'],
-])('the checker tells a false invariant from one that cannot be evaluated (invariant %s, verdict "%s")', (formula, verdict) => {
+])('an ill-typed invariant gives an evaluation error, while a well-typed one holds or is violated (%s gives "%s")', (formula, verdict) => {
   expect(verdictOf(formula)).toBe(verdict);
 });
 
-it('removing [from |-> "1"] from a set of records whose `from` fields are numbers is an evaluation error', () => {
+it('a set difference is an evaluation error if it has to compare a string with a number in a record field', () => {
   expect(verdictOf('TRUE', `sent' = sent \\ {Note("1")}`)).toBe('error');
 });
 
@@ -40,7 +40,7 @@ it("the built-in operator BagIn gives the same answer in an action's guard as in
   expect(verdictOf('~BagIn(1, numbers)', "BagIn(1, numbers) /\\ sent' = 0")).toBe('ok');
 });
 
-it('applying a record to a set, as in f[{}], raises no error if an earlier guard of the action is false', () => {
+it('an ill-typed expression in an action raises no error if a guard before it is always false', () => {
   const text = String.raw`---- MODULE M ----
 EXTENDS Integers
 VARIABLE f

@@ -63,7 +63,7 @@ Stays == Both(Id(TRUE), Call(LAMBDA a: <>[](x = a), 3))
     ['Returns', { verdict: 'ok', generated: 5, distinct: 4 }],
     ['Stays', { verdict: 'liveness', generated: 5, distinct: 4 }],
   ])(
-    'a temporal property gets the same verdict as in TLC if its subformulas are operator arguments (property %s)',
+    'a temporal property that is built by passing formulas to helper operators gets the same verdict as in TLC (property %s)',
     (property, expected) => {
       expect(check(COUNTER, `SPECIFICATION Spec\nPROPERTY ${property}\n`).result).toMatchObject(expected);
     },

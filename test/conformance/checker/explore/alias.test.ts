@@ -37,7 +37,7 @@ it.each([
   ['Prime', ['n=0 next=1', 'n=1 next=2', 'n=2 next=2']],
   ['Names', ['a=0 b=0', 'a=1 b=1', 'a=2 b=2']],
   ['Number', ['n=0 big=7', 'n=1 big=7', 'n=2 big=7']],
-])('with ALIAS %s, the trace shows the same values as in TLC', (alias, expected) => {
+])('with an ALIAS in the .cfg file, a counterexample shows the same values as in TLC (alias %s)', (alias, expected) => {
   expect(shown(alias)).toEqual(expected);
 });
 

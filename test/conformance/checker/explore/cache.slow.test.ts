@@ -238,13 +238,13 @@ describe('cached searches', () => {
 describe('the cache settings of these tests', () => {
   afterEach(() => void vi.restoreAllMocks());
 
-  it('a model check with default settings reuses cached results for more than three quarters of the successor states that it generates', () => {
+  it('with default settings, a model check takes more than 75% of its successor states from the cache instead of computing them', () => {
     const emit = vi.spyOn(StepCache.prototype, 'emit');
     const { generated } = outcome({}, {});
     expect(emit.mock.calls.length).toBeLessThan(Number(generated) / 4);
   });
 
-  it('if an action reads too much state for its successors to be cached, its disjuncts are cached one by one', () => {
+  it('if an action A \\/ B is unsuitable for caching as a whole, the checker caches the successor states of A and B separately', () => {
     const alternative = vi.spyOn(StepCache.prototype, 'alternative');
     outcome(SPLIT, EAGER);
     expect(alternative.mock.results.some(({ value }) => value !== RUN_ALL)).toBe(true);

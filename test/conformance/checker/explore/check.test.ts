@@ -108,7 +108,7 @@ describe('state counts that match TLC', () => {
     expect(check(spec, 'INIT Init\nNEXT Next\n')).toMatchObject({ generated: 2, distinct: 1 });
   });
 
-  it('the guard w = 0 \\/ w = 0 generates the successor state twice, even from inside a recursive operator', () => {
+  it('if both sides of a guard P \\/ Q are true, the successor counts as two generated states, even if the guard is in a recursive definition', () => {
     const spec = `EXTENDS Integers
 VARIABLE w
 Init == w = 0
@@ -172,10 +172,13 @@ Stay == UNCHANGED <<s, f, g>>
     ['[key : 0..1] \\cup {0 - 1}', 'ok'],
     ['[key : 0..k] \\cup [z : 0..k] \\cup {0 - 1}', 'ok'],
     ['[key : 0..k] \\cup ({0 - 1} \\cup [z : 0..k])', 'error'],
-  ])('testing whether -1 is in a set that mixes records and integers is an error only for a nested union: %s', (set, verdict) => {
-    const spec = `EXTENDS Integers\nVARIABLES c, S, k\nInit == c = 0 - 1 /\\ S = {0 - 1} /\\ k = 1\nNext == UNCHANGED <<c, S, k>>\nInv == c \\in ${set}\n`;
-    expect(check(spec, 'INIT Init\nNEXT Next\nINVARIANT Inv\n')).toMatchObject({ verdict });
-  });
+  ])(
+    'testing whether an integer is in a union of records and integers works for A \\cup B, but can be an error for A \\cup (B \\cup C): %s',
+    (set, verdict) => {
+      const spec = `EXTENDS Integers\nVARIABLES c, S, k\nInit == c = 0 - 1 /\\ S = {0 - 1} /\\ k = 1\nNext == UNCHANGED <<c, S, k>>\nInv == c \\in ${set}\n`;
+      expect(check(spec, 'INIT Init\nNEXT Next\nINVARIANT Inv\n')).toMatchObject({ verdict });
+    },
+  );
 
   it('the checker does not explore states outside of a constraint, but checks invariants on them', () => {
     const spec = "EXTENDS Naturals\nVARIABLE x\nInit == x = 0\nNext == x' = x + 1\nBound == x < 3\nInv == x < 3\n";
@@ -198,7 +201,7 @@ Stay == UNCHANGED <<s, f, g>>
 });
 
 describe('state layouts', () => {
-  it("the search finds all states even if a function's domain first changes after thousands of states", () => {
+  it('the checker misses no state if a function-valued variable keeps one domain for thousands of states and then gains a key', () => {
     // The domain of f is constant for more states than the engine looks at before it fixes the layout.
     const spec = `EXTENDS Naturals
 VARIABLES n, f
@@ -235,7 +238,7 @@ Next == /\\ n < 4000
 });
 
 it.each(['learned', 'plain'] as const)(
-  "an EXCEPT on a key outside the function's domain gives one warning for the whole search (memory layout: %s)",
+  "an EXCEPT on a key outside the function's domain is warned about once, not once per state (%s state encoding)",
   (layout) => {
     const spec = `EXTENDS Naturals, Sequences
 VARIABLES r, f, q
@@ -301,7 +304,7 @@ describe('modules and the configuration', () => {
     expect(() => loadModel(other, { path: 'M.cfg', text: '' }, () => undefined)).toThrow(/Cannot find module Fourth/);
   });
 
-  it('with I == INSTANCE Lib, the configuration line Start <- Two does not change the meaning of I!Start', () => {
+  it('overriding a definition with `Op <- Other` in the .cfg file does not affect I!Op, its copy in a named INSTANCE', () => {
     const lib = "---- MODULE Lib ----\nEXTENDS Naturals\nVARIABLE x\nStart == x = 0\nInit == Start\nNext == x < 3 /\\ x' = x + 1\n====\n";
     const run = (body: string, cfg: string): CheckResult => {
       const read = (name: string): Source | undefined => (name === 'Lib' ? { path: 'Lib.tla', text: lib } : undefined);
@@ -324,7 +327,7 @@ describe('modules and the configuration', () => {
     expect(checkModel(model)).toMatchObject({ verdict: 'ok', distinct: 3 });
   });
 
-  it('with I == INSTANCE Lib, the configuration line Low = 9 changes the value of Low but not of I!Low', () => {
+  it('overriding a definition with `Op = value` in the .cfg file does not affect I!Op, its copy in a named INSTANCE', () => {
     const lib = '---- MODULE Lib ----\nEXTENDS Naturals\nCONSTANT K\nLow == K + 1\nUses == Low * 10\n====\n';
     const run = (body: string, cfg: string): readonly string[] => {
       const printed: string[] = [];

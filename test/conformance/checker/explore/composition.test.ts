@@ -43,11 +43,11 @@ describe('A \\cdot B', () => {
     expect(result).toMatchObject({ verdict: 'ok', generated: 389, distinct: 126, depth: 10 });
   });
 
-  it('a property with a composed action is violated by a step that does not match it', () => {
+  it('the checker finds a violation of an action property that uses action composition (A \\cdot B)', () => {
     expect(check('Next', 'PROPERTY Wrong\n')).toMatchObject({ verdict: 'safety', property: 'Wrong', generated: 16, distinct: 8, depth: 3 });
   });
 
-  it('a variable that is assigned before the action composition A \\cdot B keeps its assigned value', () => {
+  it('an action may assign a primed variable in one conjunct and use action composition (A \\cdot B) in the next', () => {
     expect(check('NextAfter')).toMatchObject({ verdict: 'ok', generated: 27, distinct: 10, depth: 6 });
     expect(check('NextFixed')).toMatchObject({ verdict: 'ok', generated: 23, distinct: 10, depth: 7 });
   });

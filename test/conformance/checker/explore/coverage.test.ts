@@ -274,7 +274,7 @@ describe('decisive guards', () => {
   const deciding = (body: string): readonly string[] =>
     covered(() => model(body)).flatMap((a) => a.guards.map((g) => `${g.text}: ${g.decides}`));
 
-  it('in an action with the guards x < 4 and x < 3, coverage reports that x < 4 is never the only reason why a step is disabled', () => {
+  it('coverage marks the guard x < 4 as redundant if the same action also has the stronger guard x < 3', () => {
     expect(
       deciding(String.raw`VARIABLE x
 Init == x = 0
@@ -302,7 +302,7 @@ Next == A \/ (x > 1 /\ x' = 1)`),
     ).toEqual(['x = 0 \\/ x = 1: never', 'd > 1: alone', "x' < 4: never", "x' < 9: never", 'x > 1: alone']);
   });
 
-  it('searching for redundant guards does not run a PrintT that follows a false guard', () => {
+  it('the coverage analysis that looks for redundant guards causes no extra PrintT output', () => {
     const printed: string[] = [];
     const noisy = model(String.raw`LOCAL INSTANCE TLC
 VARIABLE x

@@ -30,7 +30,7 @@ function check(cfg: string): CheckResult {
 }
 
 describe('ENABLED', () => {
-  it('invariants that use ENABLED to state when an action can be taken are found to hold', () => {
+  it('in an invariant, ENABLED A is true exactly in the states where the action A can be taken', () => {
     expect(check('SPECIFICATION Spec\nINVARIANTS Guard Parameters Always Changes SomeVariables Passed\n')).toMatchObject({
       verdict: 'ok',
       generated: 10,
@@ -109,7 +109,7 @@ Each == \\A n \\in 1..3 : LET Z == y + n IN ENABLED (y' = n /\\ x' = x /\\ Z' = 
 ====
 `;
 
-  it("with Op(v) == ENABLED (v' = e), the call Op(y) treats v' as y'", () => {
+  it("ENABLED works on an action that primes an operator's parameter, as in Op(v) == ENABLED (v' = 1)", () => {
     const cfg = 'INIT Init\nNEXT Next\nINVARIANTS Inv Local Each\n';
     const result = checkModel(loadModel({ path: 'M.tla', text: body }, { path: 'M.cfg', text: cfg }, () => undefined));
     expect(result).toMatchObject({ verdict: 'ok', generated: 4, distinct: 2, depth: 2 });
@@ -123,7 +123,7 @@ describe('ENABLED in an instance that replaces a variable by an expression', () 
     return checkModel(loadModel({ path: 'M.tla', text: OUTER }, { path: 'M.cfg', text: cfg }, read));
   };
 
-  it('ENABLED inside an instantiated module is evaluated before the WITH substitutions are applied', () => {
+  it('ENABLED works inside an instantiated module whose variable is replaced by an expression, as in WITH v <- x + y', () => {
     expect(refine('SPECIFICATION Fair\nINVARIANTS Inc Add Far Change Mod Given\nCHECK_DEADLOCK FALSE\n')).toMatchObject({
       verdict: 'ok',
       generated: 13,
@@ -139,7 +139,7 @@ describe('ENABLED in an instance that replaces a variable by an expression', () 
     );
   });
 
-  it('a specification without fairness fails a check that it refines a specification with fairness', () => {
+  it('a refinement check fails if the abstract specification requires fairness and the concrete one has none', () => {
     expect(refine('SPECIFICATION Fair\nPROPERTY ISpec\nCHECK_DEADLOCK FALSE\n')).toMatchObject({ verdict: 'ok', distinct: 10 });
     const result = refine('SPECIFICATION Spec\nPROPERTY ISpec\nCHECK_DEADLOCK FALSE\n');
     expect(result).toMatchObject({ verdict: 'liveness', property: 'ISpec', distinct: 10 });

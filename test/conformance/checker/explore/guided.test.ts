@@ -26,7 +26,7 @@ it('unguided random simulation misses a violation that takes 24 specific steps t
 });
 
 it.each(['{a, b, c}', '{"a", "b", "c"}', '{1, 2, 3}'])(
-  'a simulation steered towards rare states finds a violation 24 steps deep (processes: %s)',
+  'a simulation steered towards rare states finds a violation that takes 24 specific steps to reach (process ids %s)',
   (processes) => {
     const { verdict, trace, audit } = simulate('Inv == ~Done', 'INVARIANT Inv', {}, processes);
     expect([verdict, trace?.states.length, audit?.confirmed]).toEqual(['safety', 25, true]);

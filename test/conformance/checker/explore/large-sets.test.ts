@@ -93,7 +93,7 @@ Next == Len(x) < 6 /\ x' = <<1, ${item}>> \o x`,
       'INIT Init\nNEXT Next\nPROPERTY Wide',
     );
 
-  it('a property with \\E over a huge set of sequences holds if a short sequence is a witness', () => {
+  it('the checker can evaluate \\E over a set of sequences that is too large to enumerate, if a short sequence satisfies the formula', () => {
     expect(refine(0)).toMatchObject({ verdict: 'ok', distinct: 4 });
   });
 

@@ -72,7 +72,7 @@ describe("TLC's verdicts", () => {
     ['Fair', 'Within', 'ok'],
     ['Spec', 'Implied', 'ok'],
   ])(
-    'the checker decides a counter\'s liveness properties with and without fairness (%s, property %s, verdict "%s")',
+    'a counter\'s liveness property passes only if every behaviour that fairness allows satisfies it (spec %s, property %s: "%s")',
     (specification, property, verdict) => {
       const { result } = check(COUNTER, `SPECIFICATION ${specification}\nPROPERTY ${property}\nCHECK_DEADLOCK FALSE\n`);
       expect(result).toMatchObject({ verdict, distinct: 8, generated: 15, depth: 5, complete: true });
@@ -92,7 +92,7 @@ describe("TLC's verdicts", () => {
     ['Weak', 'StrongLock', 'liveness'],
     ['Strong', 'StrongLock', 'ok'],
   ])(
-    'the checker decides a lock\'s liveness properties under weak and strong fairness (%s, property %s, verdict "%s")',
+    'liveness verdicts for a lock respect the difference between weak and strong fairness (fairness %s, property %s: "%s")',
     (specification, property, verdict) => {
       const { result } = check(LOCK, `SPECIFICATION ${specification}\nPROPERTY ${property}\nCHECK_DEADLOCK FALSE\n`);
       expect(result).toMatchObject({ verdict, distinct: 8, generated: 15, depth: 4 });
@@ -100,7 +100,7 @@ describe("TLC's verdicts", () => {
   );
 
   it.each(['\\A n \\in {x} : <>(x = n)', 'All({y})', 'LET S == {x} IN All(S)', 'All(Nat)'])(
-    'the checker rejects a temporal formula quantified over a variable or infinite set: %s',
+    'the checker rejects a temporal formula that quantifies over a set that is infinite or depends on the state: %s',
     (formula) => {
       const run = (): unknown => check(`${COUNTER}Wide == ${formula}`, 'SPECIFICATION Spec\nPROPERTY Wide\nCHECK_DEADLOCK FALSE\n');
       expect(run).toThrow('A temporal formula can be quantified over constant, finite sets only');
@@ -246,7 +246,7 @@ Stays == <>[](light = 0)
     // The light goes on and off twice, and not for ever.
     ['Worn', 'Stays', 'incomplete'],
   ])(
-    'a liveness check prints a warning if the VIEW omits a variable that grows forever (%s, property %s, verdict %s)',
+    'a liveness check prints a warning if the VIEW omits a variable that grows forever (spec %s, property %s: "%s")',
     (spec, property, verdict) => {
       const text = { path: 'M.tla', text: `---- MODULE M ----\n${TALLY}\n====\n` };
       const model = loadModel(text, { path: 'M.cfg', text: `SPECIFICATION ${spec}\nVIEW Light\nPROPERTY ${property}\n` }, () => undefined);

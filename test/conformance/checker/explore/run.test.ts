@@ -44,7 +44,7 @@ ASSUME TLCGet("-Dtlc2.tool.impl.Tool.cdot") = "true"
 const SEARCH_CFG = 'INIT Init\nNEXT Next\nCONSTRAINT Con\nACTION_CONSTRAINT ACon\nINVARIANT Inv\nPROPERTY Prop\n';
 
 describe('TLCGet and TLCSet in a search', () => {
-  it('during a search, TLCGet returns the same depth, state counts and values stored by TLCSet as in TLC', () => {
+  it('during a search, TLCGet returns the same values as in TLC, such as the current depth and the state counts', () => {
     const { result, printed } = check(SEARCH, `${SEARCH_CFG}POSTCONDITION Post\n`);
     expect(result).toMatchObject({ verdict: 'ok', generated: 4, distinct: 3, depth: 3, complete: true });
     expect(printed).toEqual([
@@ -92,7 +92,7 @@ describe('TLCGet and TLCSet in a search', () => {
     expect(check(body, 'INIT Init\nNEXT Next\nPOSTCONDITION Post\nCHECK_DEADLOCK FALSE\n').result.verdict).toBe('ok');
   });
 
-  it('a property can use TLCGet("queue") to detect that the search got stuck before the end of a recorded log', () => {
+  it('a trace-validation specification can use TLCGet("queue") to fail when no step matches the next event of the trace', () => {
     const trace = `EXTENDS Naturals, Sequences, TLC
 VARIABLES x, l
 CONSTANT Log
@@ -256,12 +256,15 @@ describe('random operators', () => {
     ['LET n == TLCEval(RandomElement(1..99999)) IN {n}', 'ok'],
     // A constant that the configuration replaces is evaluated at each use.
     ['{RandomElement(1..99999)}', 'safety'],
-  ])('a random value substituted for a CONSTANT is redrawn at each use unless TLCEval wraps it (%s, verdict "%s")', (drawn, verdict) => {
-    const body = `EXTENDS TLC, Naturals\nCONSTANT C\nVARIABLE x\nDrawn == ${drawn}\nInit == x \\in C\nNext == x' \\in C\nSame == C = Drawn\n`;
-    const { result } = check(body, 'INIT Init\nNEXT Next\nINVARIANT Same\nCONSTANT C <- Drawn\n');
-    expect(result).toMatchObject({ verdict });
-    if (verdict === 'ok') expect(result.distinct).toBe(1);
-  });
+  ])(
+    'a CONSTANT defined with RandomElement gets a new value at each use, unless TLCEval wraps the call (%s gives "%s")',
+    (drawn, verdict) => {
+      const body = `EXTENDS TLC, Naturals\nCONSTANT C\nVARIABLE x\nDrawn == ${drawn}\nInit == x \\in C\nNext == x' \\in C\nSame == C = Drawn\n`;
+      const { result } = check(body, 'INIT Init\nNEXT Next\nINVARIANT Same\nCONSTANT C <- Drawn\n');
+      expect(result).toMatchObject({ verdict });
+      if (verdict === 'ok') expect(result.distinct).toBe(1);
+    },
+  );
 
   it('in LET r == RandomElement(S) IN A \\/ B, both disjuncts see the same value of r', () => {
     const body =

@@ -25,17 +25,17 @@ function outcome(m: Model, layout: 'plain' | 'learned'): unknown {
   return { verdict, message, generated, distinct, states, warnings: [...m.run.warnings.values()] };
 }
 
-it('the checker stores a tuple variable element by element only if its length stays the same in a trial run', () => {
+it('the checker picks a fixed-size encoding for a tuple variable only if the tuple has the same length in all sampled states', () => {
   expect(learnLayout(model('<<0, 0>>', '<<n, n>>')).shapes[0]?.k).toBe('fn');
   expect(learnLayout(model('<<0, 0>>', 'IF n < 29 THEN <<n, n>> ELSE <<n>>')).shapes[0]?.k).toBe('atom');
 });
 
-it('for a small specification, the checker skips the early trial run that optimizes the memory layout of states', () => {
+it('for a small specification, the checker does not sample states in advance to choose a compact state encoding', () => {
   expect(layoutWithoutProperties(model('<<0, 0>>', 'x', 'n < 40'))).toBeUndefined();
   expect(layoutWithoutProperties(model('<<0, 0>>', 'x', 'n < 40', 0))?.slots).toBe(4);
 });
 
-it('checking a model whose sequence doubles in length for eight steps stores under 64 MiB of values', () => {
+it('the checker finds a violation using under 64 MiB for values, although a sequence variable doubles in length at every step', () => {
   const m = model('<<0>>', '[i \\in 1..2 * Len(x) |-> i]', 'n < 8');
   expect(checkModel(m).verdict).toBe('safety');
   expect(m.heap.bytes()).toBeLessThan(2 ** 26);

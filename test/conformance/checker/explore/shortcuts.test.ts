@@ -104,7 +104,7 @@ Next == Put \\/ Odd \\/ \\E i \\in 0..6 : Get(i)
     ['cannot be compared, but are of another type', 'ok', '[type |-> "n", to |-> "x", n |-> 1]'],
     ['contain model values', 'ok', '[type |-> "m", to |-> a1, n |-> 1]'],
   ])(
-    'optimizing the memory layout of states does not change the verdict for irregular message records (they %s)',
+    'optimizing how states are stored does not change the verdict if messages differ in their fields or types (some %s)',
     (_, verdict, message) => {
       const learned = run('TRUE', 'INVARIANT', 'learned', odd(message));
       expect(learned.verdict).toBe(verdict);

@@ -75,7 +75,7 @@ describe('a run without violation', () => {
     for (const action of result.actions) expect(action.generated).toBeGreaterThan(0);
   });
 
-  test('under a CONSTRAINT, 200 random walks reach as many distinct states as an exhaustive search', () => {
+  test('a long simulation of a small model with a CONSTRAINT counts the same number of distinct states as an exhaustive search', () => {
     const model = toySpec((t) => t, `${TOY_CONFIG}CONSTRAINT Few\n`);
     const within = checkModel(toySpec((t) => t, `${TOY_CONFIG}CONSTRAINT Few\n`)).distinct;
     expect(simulate({ runs: 200 }, model).distinct).toBe(within);

@@ -40,7 +40,7 @@ describe.each([64, 65, 1024, 1025, 4097])('a sequence of %i elements', (n) => {
   });
 });
 
-it('a search with two threads finds the violation in a sequence of 2,000 elements', () => {
+it('a search with two threads finds an invariant violation in a model whose states hold sequences of 2,000 elements', () => {
   expect(loaded(marking(2000), `${CFG}INVARIANTS Whole Unmarked`).run({ workers: 2 })).toMatchObject({ property: 'Unmarked', depth: 4 });
 });
 
@@ -49,7 +49,7 @@ it.each([
   ['a branch of IF', String.raw`x' = IF x = {} THEN {} ELSE 1..1025`, '1..1025'],
   ['the parameter of an action', 'Set(1..1025)', '1..1025'],
   ['the parameter of an action, with few elements', 'Set(SUBSET {1})', '{{}, {1}}'],
-])('assigning a variable the same set again, computed in another way, creates no new state (the set comes from %s)', (_, next, set) => {
+])('two states that hold equal sets count as one state, however each set was computed (the set comes from %s)', (_, next, set) => {
   const body = `${HEAD}\nVARIABLE x\nSet(S) == x' = S\nInit == x = ${set}\nNext == ${next}`;
   expect(checkModel(loaded(body, CFG).model)).toMatchObject({ verdict: 'ok', distinct: 1 });
 });

@@ -92,7 +92,7 @@ const PLAIN = ['SYMMETRY Ring', 'SYMMETRY Part VIEW NoVotes'];
 
 describe.each(CASES)('%s', (lines) => {
   it.each(PLAIN.includes(lines) ? ['flat', 'plain'] : ['flat'])(
-    'under SYMMETRY, two states get the same hash exactly if TLC treats them as one state (memory layout: %s)',
+    'under SYMMETRY, states have equal fingerprints if and only if TLC would merge them (%s state encoding)',
     (kind) => {
       const model = modelOf(lines);
       const permutations = permutationsOf(model);
@@ -118,7 +118,7 @@ describe.each(CASES)('%s', (lines) => {
     },
   );
 
-  it('under SYMMETRY, the optimization that skips exact repeats of a state does not change the state counts', () => {
+  it('under SYMMETRY, the state counts are the same whether or not duplicate states are dropped before symmetry reduction', () => {
     const [always, never] = [0, Infinity].map((repeatedStates) => {
       const { verdict, generated, distinct } = checkModel(modelOf(lines, { repeatedStates }));
       return { verdict, generated, distinct };

@@ -91,17 +91,20 @@ const PROPERTIES = [
 const BOUNDS = ['', 'CONSTRAINT Small', 'CONSTRAINT Level', 'ACTION_CONSTRAINT Still', 'ACTION_CONSTRAINT Moves'];
 
 describe('the atoms of temporal formulas', () => {
-  it.each(FAIRNESS)('a fairness condition evaluates the same in an exhaustive search as in a simulation: %s', (fairness, isDerived) => {
-    const model = modelOf(fairness, '<>(y = 1)');
-    const tests = compileProgram(model, plainLayout(model.module), { temporal: true }).temporal?.atoms.tests ?? [];
-    expect(new Set(tests.filter(({ kind }) => kind === 'step').map(({ instances }) => instances !== undefined))).toEqual(
-      new Set([isDerived]),
-    );
-    for (const bound of BOUNDS) {
-      const bounded = modelOf(fairness, '<>(y = 1)', bound);
-      expect(recorded(bounded, true, true), bound).toEqual(recorded(bounded, 'walks', false));
-    }
-  });
+  it.each(FAIRNESS)(
+    'an exhaustive search and a simulation agree on where the action of a fairness condition is enabled and taken: %s',
+    (fairness, isDerived) => {
+      const model = modelOf(fairness, '<>(y = 1)');
+      const tests = compileProgram(model, plainLayout(model.module), { temporal: true }).temporal?.atoms.tests ?? [];
+      expect(new Set(tests.filter(({ kind }) => kind === 'step').map(({ instances }) => instances !== undefined))).toEqual(
+        new Set([isDerived]),
+      );
+      for (const bound of BOUNDS) {
+        const bounded = modelOf(fairness, '<>(y = 1)', bound);
+        expect(recorded(bounded, true, true), bound).toEqual(recorded(bounded, 'walks', false));
+      }
+    },
+  );
 
   it('randomly chosen temporal properties evaluate the same in an exhaustive search as in a simulation', () => {
     const fairness = fc.subarray(

@@ -96,8 +96,9 @@ describe('vacuity', () => {
       TLCGet("level") = 99 => y = 5
       Assert(x < 9, "too large") \/ TRUE
     `),
-  )('an invariant gets a warning only for its vacuously true parts, such as P => Q where P never holds: %s', (formula, expected) =>
-    expectWarnings('INVARIANT', formula, expected),
+  )(
+    'the checker warns about vacuously true invariants, such as P => Q where P never holds, without false alarms: %s',
+    (formula, expected) => expectWarnings('INVARIANT', formula, expected),
   );
 
   it.each(
@@ -140,8 +141,9 @@ describe('vacuity', () => {
       []<><<Flip>>_vars -- fairness
       <><<Inc>>_vars
     `),
-  )('a temporal property gets a warning only for its vacuously true parts, such as P ~> Q where P never holds: %s', (formula, expected) =>
-    expectWarnings('PROPERTY', formula, expected),
+  )(
+    'the checker warns about vacuously true temporal properties, such as P ~> Q where P never holds, without false alarms: %s',
+    (formula, expected) => expectWarnings('PROPERTY', formula, expected),
   );
 
   it('P ~> Q is reported as vacuously true if P holds only in states that the CONSTRAINT excludes', () => {
@@ -198,7 +200,7 @@ Nobody == \A p \in Both : {owner} = {p} \ {p} => FALSE`;
     expect(result.vacuity?.map(({ property }) => property)).toEqual(['Nobody']);
   });
 
-  it('the checker says that it cannot decide whether an invariant is vacuously true if the invariant expands to 1,024 implications', () => {
+  it('the check for vacuously true invariants reports "undecided" for an invariant that is too large to analyse', () => {
     const levels = Array.from({ length: 10 }, (_, i) => `D${i + 1}(n) == D${i}(n) /\\ D${i}(n + 0)`);
     const body = `${BASE}D0(n) == x = n => y < 2\n${levels.join('\n')}\nP == D10(0)`;
     expect(summary(check(body, 'SPECIFICATION Spec\nINVARIANT P'))).toEqual(['undecided']);

@@ -102,7 +102,7 @@ describe('duplicate definitions', () => {
     [[], 'same == 3\nother(x) == x\nINSTANCE One', '3'],
     [[], 'other == 3\nINSTANCE One', 'parse'],
   ])(
-    'a name that is defined twice keeps its first value or is rejected (EXTENDS %j, definitions "%s", result %s)',
+    'a second definition of a name never replaces the first: it is ignored or is an error (EXTENDS %j, definitions "%s", result %s)',
     (names, definitions, expected) => {
       let answer: string;
       try {

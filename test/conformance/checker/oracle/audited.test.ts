@@ -19,7 +19,7 @@ it.each([
   expect(searched.length).toBeGreaterThanOrEqual(outcomes.length / 2);
 });
 
-it('the manual lists every TLA+ construct that the fuzz tests allow the checker to reject as unsupported', () => {
+it('every "unsupported construct" error that the fuzz tests tolerate is documented in the manual', () => {
   const manual = readFileSync(new URL('../../../../docs/model-checker.md', import.meta.url), 'utf8');
   const [section = ''] = /## What is refused[^#]*/.exec(manual) ?? [];
   for (const [, words] of REFUSALS) expect(section.replace(/\s+/g, ' ')).toContain(words);

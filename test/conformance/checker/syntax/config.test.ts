@@ -91,7 +91,7 @@ describe('constants', () => {
     ]);
   });
 
-  it('the .cfg parser treats a number or symbol as a name where a name is expected, as in N <- 3', () => {
+  it('the .cfg parser accepts a number or a symbol in place of an operator name, as in N <- 3', () => {
     expect(config('CONSTANT N <- 3 M <- []').replacements.map(({ by }) => by)).toEqual(['3', '[]']);
     expect(config('INVARIANTS A, B').invariants.map(({ name }) => name)).toEqual(['A', ',', 'B']);
   });

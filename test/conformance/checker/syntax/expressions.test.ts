@@ -145,7 +145,7 @@ describe('junction lists', () => {
     expect(show(exprOf('(/\\ a', '      /\\ b) = c'))).toBe('(= [/\\ a b] c)');
   });
 
-  it('a tab advances to the next multiple of eight when bullets are aligned', () => {
+  it('the parser uses tab stops of eight columns to decide which /\\ and \\/ bullets line up', () => {
     expect(show(exprOf('', '\t/\\ a', '        /\\ \\/ b', '\t   \\/ c'))).toBe('[/\\ a [\\/ b c]]');
   });
 
@@ -165,7 +165,7 @@ describe('source locations', () => {
     expect(e.args[0]?.loc).toMatchObject({ col: 7, endCol: 12 });
   });
 
-  it('in the syntax tree of \\E x, y \\in S : P, the bounds of x and y refer to the same node for S', () => {
+  it('parsing \\E x, y \\in S : P creates one syntax node for S, which x and y share', () => {
     const e = exprOf('\\E x, y \\in S : x = y');
     if (e.k !== 'quant') throw new Error(e.k);
     expect(e.bounds[0]?.set).toBe(e.bounds[1]?.set);

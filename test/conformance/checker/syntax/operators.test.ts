@@ -126,9 +126,12 @@ describe('symbols', () => {
     '\\oslash': '(/)',
     '\\otimes': '(\\X)',
   };
-  it.each([...Object.entries(unicode), ...Object.entries(ascii)])('the infix symbol %s is parsed as the operator %s', (text, symbol) => {
-    expect(show(exprOf(`a ${text} b`))).toBe(`(${symbol} a b)`);
-  });
+  it.each([...Object.entries(unicode), ...Object.entries(ascii)])(
+    'a Unicode or ASCII synonym of an infix operator is parsed as that operator (%s as %s)',
+    (text, symbol) => {
+      expect(show(exprOf(`a ${text} b`))).toBe(`(${symbol} a b)`);
+    },
+  );
 
   it.each([
     ['¬a', '(~ a)'],
@@ -161,7 +164,10 @@ describe('symbols', () => {
     ['x<-1', 'parse 2:7 <- is one symbol'],
     ['S \\E', 'parse 2:8 \\E is one symbol'],
     ['x->(y, z)', 'parse 2:7 -> is'],
-  ])('the expression %s is a syntax error, because the lexer reads adjacent characters as one longer symbol', (text, error) => {
-    expect(errorOf(() => exprOf(text))).toContain(error);
-  });
+  ])(
+    'if a missing space joins two symbols into one, such as < and - into <-, the syntax error names the joined symbol: %s',
+    (text, error) => {
+      expect(errorOf(() => exprOf(text))).toContain(error);
+    },
+  );
 });

@@ -75,7 +75,7 @@ const CASES: readonly (readonly [string, string])[] = [
 ];
 
 describe('the source map of a PlusCal translation', () => {
-  it.each(CASES)('the generated TLA+ text %s maps back to the PlusCal source text %s', (part, expected) => {
+  it.each(CASES)('an expression in the generated TLA+ maps back to the PlusCal text that it came from (%s to %s)', (part, expected) => {
     expect(traced(BRACES, part)).toBe(expected);
   });
 
@@ -110,7 +110,7 @@ describe('the source map of a PlusCal translation', () => {
     expect(traced(BRACES.replace('mine[self] # 4', 'mine[self] /= 4'), 'mine[self] /= 4')).toBe('mine # 4');
   });
 
-  it('a PlusCal expression that was edited after translation drops out of the source map from TLA+ to PlusCal', () => {
+  it('generated TLA+ is not mapped back to a PlusCal expression that the user has edited since the translation', () => {
     const text = BRACES.replace('mine # 4', 'mine # 5').replace('v >= n', 'v + 1 >= n');
     expect(['mine[self] # 4', 'a >= (j + 1)', "b' = 6"].map((part) => traced(text, part))).toEqual([undefined, undefined, 'b := 6']);
   });
@@ -123,7 +123,10 @@ describe('the source map of a PlusCal translation', () => {
     ['an algorithm', '---- MODULE Test ----\n===='],
     ['a translation', `---- MODULE Test ----\n(* ${LOOP} *)\n====`],
     ['a valid algorithm', BRACES.replace('await c', 'await')],
-  ])('a module that lacks %s has no map from TLA+ back to PlusCal', (_, text) => {
-    expect(algorithmPlaces({ path, text })).toBeUndefined();
-  });
+  ])(
+    'no source map is built for a module unless it has both a valid PlusCal algorithm and its TLA+ translation (missing: %s)',
+    (_, text) => {
+      expect(algorithmPlaces({ path, text })).toBeUndefined();
+    },
+  );
 });

@@ -111,7 +111,7 @@ describe('PlusCal warnings', () => {
     expect(warnings(lines)).toBe('');
   });
 
-  it('an unknown name in PlusCal gets no warning if an extended module that cannot be found might define it', () => {
+  it('the PlusCal translator does not warn about undefined names if it cannot find one of the modules in EXTENDS', () => {
     expect(warnings(['{ l: a := Elsewhere }'], [], 'Library')).toBe('');
   });
 });

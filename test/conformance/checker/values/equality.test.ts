@@ -37,7 +37,7 @@ describe('equality, order and hashes', () => {
     );
   });
 
-  test('function sets and products over an empty set compare by their elements, so [{} -> {1}] equals [{} -> Nat]', () => {
+  test('equality is correct for function sets and Cartesian products that involve the empty set, as in [{} -> {1}] = [{} -> Nat]', () => {
     const h = new Heap();
     const set = (...values: readonly number[]): number => {
       const base = h.begin();
@@ -124,7 +124,7 @@ describe('TLC order', () => {
     expect(h.toText(build(h, { t: 'set', v: ['c', 'z'].map((v) => ({ t: 'model', v })) }))).toBe('{z, c}');
   });
 
-  test('strings that are created after the sort order is frozen sort alphabetically, after all older strings', () => {
+  test('after sealNames() fixes the sort order of the existing strings, new strings sort after them, alphabetically', () => {
     const h = new Heap();
     h.str('z');
     h.sealNames();

@@ -156,7 +156,7 @@ describe('lazy sets', () => {
     );
   });
 
-  test('a value that contains a symbolically stored set is identical to the value that contains the same set listed element by element', () => {
+  test('a set nested in another value gives the same value whether the set is stored symbolically or element by element', () => {
     fc.assert(
       fc.property(lazySet, (lazy) => {
         const h = new Heap();
