@@ -11,6 +11,7 @@ export {
   linkText,
   linkToTrace,
   machineFor,
+  onlyWay,
   type StateLink,
   SUBJECT_FILE,
   subjectOf,

@@ -1,6 +1,20 @@
 /** The exports of this folder that need Node. */
-export { isChild, isLive, type LiveBinding, startedBinding } from './adapters/binding.ts';
+export {
+  COMMAND,
+  type Command,
+  type FieldRule,
+  FUNCTION,
+  fieldMisfits,
+  isChild,
+  isLive,
+  type LiveBinding,
+  startedBinding,
+  TIMEOUT,
+} from './adapters/binding.ts';
 export { checkLive, type LiveCheck, type LiveResult } from './adapters/check.ts';
+export { ChildDriver } from './adapters/child.ts';
+export { Clock } from './adapters/clock.ts';
+export { Tracker, Work } from './adapters/deferred.ts';
 export { importBindings } from './loader/import-bindings.ts';
 export { importFile } from './loader/import-file.ts';
 export { type Resolve, resolverFor } from './loader/resolve.ts';

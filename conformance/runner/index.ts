@@ -1,8 +1,9 @@
 /** Compares code, traces and logs with a specification. These exports also run in a browser. */
-export type { Action, Fields, Json } from './adapters/contract.ts';
+export { type Action, type Failure, type Fields, isFields, isList, type Json } from './adapters/contract.ts';
 export { pathsFile } from './adapters/export.ts';
 export { Unfinished } from './adapters/graph.ts';
 export { LiveModel } from './adapters/model.ts';
+export { requireFields, toJson } from './adapters/to-json.ts';
 export { Values } from './adapters/values.ts';
 export { fieldName, Witnesses } from './adapters/witnesses.ts';
 export {
@@ -33,6 +34,7 @@ export { divergenceOf, pathStep } from './compare/divergence.ts';
 export { type Around, type LockstepOptions, lockstep, lockstepWaiting, type OnPair } from './compare/exhaustive.ts';
 export { requireParts, unreadParts } from './compare/fit.ts';
 export { initialPairs, NOTHING } from './compare/initial.ts';
+export { BindingError, suggestion } from './compare/misfit.ts';
 export { type PairCheck, pairCheck } from './compare/pair.ts';
 export type {
   ClaimedSequence,

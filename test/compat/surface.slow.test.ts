@@ -12,6 +12,8 @@ const released = `${root}test/compat/surface/released/`;
 
 /** The entry points that came with 8a0980c2. */
 const ADDED_LATER = ['.', './replica', './live'];
+/** The entry points that no release has yet. */
+const UNRELEASED = ['./raft-kit'];
 
 /** Each row lists the old declaration, the new declaration and the expected error. Compatible changes have no error. */
 const changes: readonly (readonly [old: string, now: string, problem?: string])[] = [
@@ -89,7 +91,7 @@ it.each(RELEASES)('the exported types are compatible with release %s', (release)
     const path = types.replace(/\/(traces|runner|workflows)\//, '/').replace('/published.', '/index.');
     return (isEarly ? path.replace('/checker/', '/tla-to-ts/').replace('/vitest/index', '/cli/vitest') : path).replace('./dist/', released);
   };
-  const parts = new Map([...partsOf(root)].filter(([path]) => !(isEarly && ADDED_LATER.includes(path))));
+  const parts = new Map([...partsOf(root)].filter(([path]) => !UNRELEASED.includes(path) && !(isEarly && ADDED_LATER.includes(path))));
   const program = programOf(
     [...parts.values()].flatMap((types) => [builtOf(types), recordOf(types)]),
     old,

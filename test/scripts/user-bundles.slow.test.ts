@@ -57,7 +57,7 @@ it.each([
   },
 );
 
-const NEED_NODE = ['.', './node', './live', './vitest', './apalache', './package.json'];
+const NEED_NODE = ['.', './node', './live', './raft-kit', './vitest', './apalache', './package.json'];
 const PORTABLE = Object.keys(manifest.exports).filter((path) => !NEED_NODE.includes(path));
 
 const PAGE = `

@@ -20,7 +20,7 @@ export function conformDocument(report: ConformReport): unknown {
   const { verdict, message, models, task, command } = report;
   return {
     verdict,
-    models: models.map(({ name, relation, result, bounds, traces, divergence, walked }) => ({
+    models: models.map(({ name, relation, result, bounds, traces, divergence, walked, kit }) => ({
       name,
       bounds,
       ...(relation === 'identical' ? {} : { relation }),
@@ -34,6 +34,7 @@ export function conformDocument(report: ConformReport): unknown {
       sequences: result.sequences,
       ...(result.oneWay === undefined ? {} : { oneWay: true }),
       live: result.live,
+      kit,
       choices: result.choices,
       unproved: result.unproved,
       sharedSteps: result.sharedSteps,

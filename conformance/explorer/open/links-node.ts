@@ -78,6 +78,16 @@ export function linkToTrace(
   }
 }
 
+/** The state after some steps of a specification that has a single behaviour. */
+export function onlyWay({ spec, config, read }: SpecFiles, steps: number): At {
+  const model = loadModel(spec, config, read);
+  const machine = new SpecMachine(compileProgram(model, plainLayout(model.module)));
+  let [state] = machine.initial();
+  for (let n = 0; n < steps; n++) state = state && machine.moves(state)[0]?.to;
+  if (state === undefined) throw new Error(`internal: ${spec.path} has fewer than ${steps} steps`);
+  return atOf({ state, path: { initial: 0, steps: Array(steps).fill(0) } });
+}
+
 /** The machine that the explorer would use. It includes the code only for Lockstep's own protocols. */
 export function machineFor<S, A extends Tagged>(program: Program, binding: Binding<S, A>, isOwn: boolean): Machine<State> {
   return isOwn && binding.start === undefined

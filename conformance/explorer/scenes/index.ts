@@ -311,7 +311,9 @@ export function genericScene(variables: readonly { readonly name: string; readon
   const names = fields?.[0] === undefined ? [] : keysOf(fields[0].value);
   if (fields === undefined || names.length < 2 || names.length > MAX_PROCESSES) return undefined;
   const parts = partsOf(fields, names);
+  const history = variables.find(({ name, value }) => name === 'committed' && isNumber(at(at(itemsOf(value)[0], 'entry'), 'term')));
   return {
+    ...(history && committedLog(history.value)),
     era: /bal/i.test(parts.term?.name ?? '') ? 'ballot' : 'term',
     servers: names.map((name) => processOf(fields, parts, name)),
     messages: variables.flatMap(({ value }) => itemsOf(value).flatMap((item) => messageOf(item, names))),

@@ -101,14 +101,20 @@ function sourceOf(source: LiveOptions['source'], action: string): { readonly fil
   return { file, name };
 }
 
-type Rule = readonly [expected: string, test: (x: unknown) => boolean];
+export type FieldRule = readonly [expected: string, test: (x: unknown) => boolean];
 
 const isText = (x: unknown): boolean => typeof x === 'string' && x !== '';
 const isTexts = (x: unknown): boolean => Array.isArray(x) && x.every((item) => typeof item === 'string');
 const hasTexts = (x: unknown, ...names: readonly string[]): boolean => names.every((name) => isText(Object(x)[name]));
-const FUNCTION: Rule = ['a function', (x) => typeof x === 'function'];
+export const FUNCTION: FieldRule = ['a function', (x) => typeof x === 'function'];
+/** Timers cannot wait longer than about 24 days. */
+export const TIMEOUT: FieldRule = ['a number of seconds, at most 1,000,000', (x) => typeof x === 'number' && x > 0 && x <= 1e6];
+export const COMMAND: FieldRule = [
+  'a list with the program and its arguments, such as ["go", "run", "./adapter"]',
+  (x) => isTexts(x) && hasTexts(x, '0'),
+];
 
-const COMMON: Readonly<Record<string, Rule>> = {
+const COMMON: Readonly<Record<string, FieldRule>> = {
   spec: ['the path of the specification', isText],
   protocol: ['a name', isText],
   models: ['a list of objects with a name and a config', (x) => Array.isArray(x) && x.every((model) => hasTexts(model, 'name', 'config'))],
@@ -119,14 +125,10 @@ const COMMON: Readonly<Record<string, Rule>> = {
   ],
   network: ['an object with the names `nodes` and `variable`', (x) => hasTexts(x, 'nodes', 'variable')],
   deviations: ['a list of names', isTexts],
-  // Timers cannot wait longer than about 24 days.
-  timeout: ['a number of seconds, at most 1,000,000', (x) => typeof x === 'number' && x > 0 && x <= 1e6],
+  timeout: TIMEOUT,
 };
-const OF_COMMAND: Readonly<Record<string, Rule>> = {
-  ...COMMON,
-  command: ['a list with the program and its arguments, such as ["go", "run", "./adapter"]', (x) => isTexts(x) && hasTexts(x, '0')],
-};
-const OF_ADAPTER: Readonly<Record<string, Rule>> = {
+const OF_COMMAND: Readonly<Record<string, FieldRule>> = { ...COMMON, command: COMMAND };
+const OF_ADAPTER: Readonly<Record<string, FieldRule>> = {
   ...COMMON,
   ...Object.fromEntries(['create', 'act', 'read', 'key', 'copy', 'actions', 'teardown'].map((name) => [name, FUNCTION])),
   clock: ["'virtual'", (x) => x === 'virtual'],
@@ -137,19 +139,24 @@ const OF_ADAPTER: Readonly<Record<string, Rule>> = {
 function misfitsOf(options: object): readonly Misfit[] {
   const given = new Map(Object.entries(options).filter(([, value]) => value !== undefined));
   const isCommand = given.has('command') || ![...given.values()].some((value) => typeof value === 'function');
-  const rules = isCommand ? OF_COMMAND : OF_ADAPTER;
-  const say = (name: string, text: string): Misfit => ({ at: [name], text: `${name} ${text}` });
-  const missing = ['spec', ...(isCommand ? ['command'] : ['create', 'act', 'read'])].filter((name) => !given.has(name));
+  const required = ['spec', ...(isCommand ? ['command'] : ['create', 'act', 'read'])];
+  const conflicts = given.has('concurrency') ? ['copy', 'network', 'clock'].filter((name) => given.has(name)) : [];
+  return [
+    ...fieldMisfits(options, isCommand ? OF_COMMAND : OF_ADAPTER, required),
+    ...conflicts.map((name) => say(name, 'cannot be combined with concurrency')),
+    ...(given.has('clock') && given.has('copy') ? [say('copy', 'cannot be combined with clock, because timers cannot be copied')] : []),
+  ];
+}
+
+const say = (name: string, text: string): Misfit => ({ at: [name], text: `${name} ${text}` });
+
+/** The fields that are unknown, wrong or missing. */
+export function fieldMisfits(options: object, rules: Readonly<Record<string, FieldRule>>, required: readonly string[]): readonly Misfit[] {
+  const given = new Map(Object.entries(options).filter(([, value]) => value !== undefined));
   const wrong = [...given].flatMap(([name, value]) => {
     const rule = Object.hasOwn(rules, name) ? rules[name] : undefined;
     if (rule === undefined) return [say(name, `is not a field of this binding${suggestion(name, Object.keys(rules))}`)];
     return rule[1](value) ? [] : [say(name, `must be ${rule[0]}`)];
   });
-  const conflicts = given.has('concurrency') ? ['copy', 'network', 'clock'].filter((name) => given.has(name)) : [];
-  return [
-    ...wrong,
-    ...missing.map((name) => say(name, `is missing: it must be ${rules[name]?.[0]}`)),
-    ...conflicts.map((name) => say(name, 'cannot be combined with concurrency')),
-    ...(given.has('clock') && given.has('copy') ? [say('copy', 'cannot be combined with clock, because timers cannot be copied')] : []),
-  ];
+  return [...wrong, ...required.filter((name) => !given.has(name)).map((name) => say(name, `is missing: it must be ${rules[name]?.[0]}`))];
 }

@@ -51,6 +51,23 @@ export class ChildDriver implements Driver {
     return yield* awaited(this.answer(requests));
   }
 
+  /** Creates a system that the child keeps, or takes one step on it. A long run then needs no replays. */
+  *keep(request: { readonly node: string; readonly create?: Fields; readonly step?: object }): Waiting<Observation | Failure> {
+    const child = this.child ?? (yield* awaited(this.start()));
+    // The empty lists let an older library answer, so that it can be named as the cause.
+    const { lines, failure } = yield* awaited(child.exchange([JSON.stringify({ ...request, path: [], next: [] })], this.setting.timeout));
+    if (failure !== undefined) {
+      this.stop();
+      return failure;
+    }
+    const { kept } = this.reply(lines[0] ?? '');
+    if (kept !== undefined) return observationOf(kept);
+    throw new TlaError(
+      'config',
+      `The adapter \`${this.name}\` does not answer with "kept". Update its library with \`lockstep init --language\``,
+    );
+  }
+
   close(): void {
     this.isClosed = true;
     this.stop();
@@ -89,12 +106,13 @@ export class ChildDriver implements Driver {
       this.setting.timeout,
     );
     if (failure !== undefined) this.stop();
-    const replies = requests.slice(0, lines.length).map((request, i) => {
-      const reply = this.parse(lines[i] ?? '');
-      if (reply.pending) this.pending ??= `the code leaves ${oneLine(truncate(String(reply.pending), 200))} running after an action`;
-      return replyOf(reply, request);
-    });
-    return { replies, failure };
+    return { replies: requests.slice(0, lines.length).map((request, i) => replyOf(this.reply(lines[i] ?? ''), request)), failure };
+  }
+
+  private reply(line: string): Fields {
+    const reply = this.parse(line);
+    if (reply.pending) this.pending ??= `the code leaves ${oneLine(truncate(String(reply.pending), 200))} running after an action`;
+    return reply;
   }
 
   /** @throws TlaError if the command does not start or does not speak the protocol */

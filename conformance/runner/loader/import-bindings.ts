@@ -2,14 +2,22 @@ import { resolve } from 'node:path';
 import { usageError } from '../../checker/index.ts';
 import { readText } from '../../support/index-node.ts';
 import { parseJson } from '../../traces/index.ts';
-import { liveBinding } from '../adapters/binding.ts';
+import { type Command, liveBinding } from '../adapters/binding.ts';
+import type { AnyBinding } from '../compare/binding.ts';
 import { importFile } from './import-file.ts';
 
-/** Returns the exports of a binding's file. A binding.json exports one live binding. */
-export async function importBindings(cwd: string, path: string): Promise<Readonly<Record<string, unknown>>> {
+/** Returns the exports of a binding's file. A binding.json exports one binding. @param kit makes the binding if the JSON names a kit */
+export async function importBindings(
+  cwd: string,
+  path: string,
+  kit?: (options: Command) => AnyBinding,
+): Promise<Readonly<Record<string, unknown>>> {
   if (!path.endsWith('.json')) return importFile(resolve(cwd, path));
   const text = readText(cwd, path, 'binding');
   // This parser names the line of a syntax error.
   if (parseJson(text, path).kind !== 'object') throw usageError(`The binding ${path} must be a JSON object with "spec" and "command"`);
-  return { binding: liveBinding(JSON.parse(text)) };
+  const options = JSON.parse(text);
+  if (!('kit' in options)) return { binding: liveBinding(options) };
+  if (kit === undefined) throw usageError(`${path} is a binding of the Raft kit, which only \`lockstep conform\` can run`);
+  return { binding: kit(options) };
 }

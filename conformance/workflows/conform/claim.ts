@@ -4,7 +4,7 @@ import { auditText, type Relation } from '../../runner/index.ts';
 import type { Colors } from '../../runner/index-node.ts';
 import { counted, groupBy, grouped, sumOf } from '../../support/index.ts';
 import { limitClaims } from './limits.ts';
-import { type ConformReport, type ModelReport, type Task, violationOf } from './model-report.ts';
+import { type ConformReport, type KitReport, type ModelReport, type Task, violationOf } from './model-report.ts';
 
 /** The word for a successful check of each relation. */
 const WORDS: Readonly<Record<Relation, string>> = { identical: 'identical', refines: 'refines' };
@@ -25,10 +25,16 @@ export function claim(report: ConformReport, colors: Colors): string {
     const what = models.some((m) => m.divergence !== undefined) ? sides : 'A trace was rejected';
     return `${colors.red(colors.bold('DIVERGENT'))} ${what}: ${message}.`;
   }
-  if (violationOf(report) !== undefined)
-    return `${colors.red(colors.bold('VIOLATED'))} ${message} in the specification, on a path that the code takes too. ${bounds}`;
+  if (violationOf(report) !== undefined) {
+    const isOfKit = models.find((m) => m.result.violation !== undefined)?.kit !== undefined;
+    const where = isOfKit ? '' : ' in the specification, on a path that the code takes too';
+    return `${colors.red(colors.bold('VIOLATED'))} ${message}${where}. ${bounds}`;
+  }
   if (verdict === 'incomplete')
     return `${colors.yellow(colors.bold('INCOMPLETE'))} Not proved: ${message}; ${states} states and ${transitions} transitions compared without a difference. ${bounds}`;
+  const kits = models.flatMap((m) => (m.kit === undefined ? [] : [`${colors.green(colors.bold('TESTED'))} ${kitText(m, m.kit)}`]));
+  const others = models.filter((m) => m.kit === undefined);
+  if (kits.length > 0) return [...kits, ...(others.length === 0 ? [] : [claim({ ...report, models: others }, colors)])].join(' ');
   const all = models.filter((m) => m.walked === undefined);
   const searched = all.filter((m) => wordOf(m) !== 'tested');
   const groups = [
@@ -45,6 +51,20 @@ export function claim(report: ConformReport, colors: Colors): string {
   const walked = models.filter((m) => m.walked !== undefined);
   const audited = auditText(...models.map(({ result }) => result.audit));
   return [...shown, ...(walked.length === 0 ? [] : [walkedText(walked)]), ...limitClaims(report), audited, bounds].join(' ');
+}
+
+function kitText({ name, bounds, result: { actions, transitions } }: ModelReport, { level, limits }: KitReport): string {
+  const count = (action: string, noun: string): string => counted(actions.get(action) ?? 0, noun);
+  const accepted = [...actions.keys()].filter((action) => action.startsWith('accepted '));
+  const exceptions = accepted.map((action) => `${action} in ${count(action, 'schedule')}`).join(', ');
+  return [
+    `Tested, not proved, for ${name}: no violation of Figure 3${level === 'steps' ? ' or of the rules for steps' : ''}`,
+    `in ${count('schedules', 'schedule')} with ${counted(transitions, 'step')}, ${count('elections won', 'elected leader')}`,
+    `and ${count('commands committed', 'committed command')}${exceptions && `, except: ${exceptions}`}.`,
+    `Progress after the faults was seen in ${count('recoveries', 'schedule')}.`,
+    ...(limits.length === 0 ? [] : [`Limits: ${limits.join('; ')}.`]),
+    bounds,
+  ].join(' ');
 }
 
 /** The claim for the models that are too large to search. */

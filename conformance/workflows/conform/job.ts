@@ -1,6 +1,8 @@
 /** Runs one job of `lockstep conform`, which compares a model or replays traces. Jobs and outcomes are plain data, so that they can pass between threads. */
 
 import { join, resolve, sep } from 'node:path';
+import { usageError } from '../../checker/index.ts';
+import { isRaftBinding } from '../../clusters/index.ts';
 import {
   type BoundModel,
   DEFAULT_SEED,
@@ -27,6 +29,7 @@ import { Interrupted, type JobContext } from '../../support/index-node.ts';
 import { catalogueFor } from './load.ts';
 import type { Job, ModelReport, Search, Walking } from './model-report.ts';
 import { loadSharedModel } from './modules.ts';
+import { runKit } from './raft-kit.ts';
 import { replayFiles } from './replay-job.ts';
 import { emptyReport, explain, OUT_OF_MEMORY, reportOf, runLive, runModel, type TraceDraft, type Watcher } from './run.ts';
 
@@ -85,6 +88,12 @@ export async function compare(
   const { argument, cwd, colors, coverage, exports, task: asked } = job;
   const walked = asked.mode === 'exhaustive' ? defaultWalks(selected.model) : undefined;
   const task = walked ?? asked;
+  if (isRaftBinding(selected.binding) && task.mode === 'simulate') {
+    if (coverage || (asked.mode === 'exhaustive' && asked.maxStates !== undefined))
+      throw usageError('The Raft kit has no coverage of guards and no limit on states. To limit it, use --mode simulate --walks N');
+    const report = await runKit(selected.binding.kit, selected, { ...task, audit: asked.audit }, { root: catalogue.root, cwd }, watcher);
+    return { reports: [report], trace: undefined, cut: report.result.message === INTERRUPTED };
+  }
   const paths = pathsOf(catalogue, selected, cwd);
   const { model, files } = await loadSpec(cwd, paths.spec, { config: paths.config }, loadSharedModel);
   // Coverage is judged by specification, so a model's own module counts as the one that it extends.

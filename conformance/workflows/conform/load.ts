@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs';
 import { dirname, resolve, sep } from 'node:path';
 import { bindings } from '../../bindings/index.ts';
 import { usageError } from '../../checker/index.ts';
+import { raftBinding } from '../../clusters/index.ts';
 import { requireParts, titleOf } from '../../runner/index.ts';
 import { bindingsIn, type Catalogue, importBindings, modelsOf, packageRoot } from '../../runner/index-node.ts';
 import { messageOf } from '../../support/index.ts';
@@ -30,7 +31,7 @@ export async function catalogueFor(argument: string, cwd: string): Promise<Catal
 async function fileCatalogue(path: string, cwd: string): Promise<Catalogue> {
   const file = resolve(cwd, path);
   if (!existsSync(file)) throw usageError(`The binding ${path} cannot be read: there is no such file or folder`);
-  const exported = await importBindings(cwd, path).catch((error: unknown) => {
+  const exported = await importBindings(cwd, path, raftBinding).catch((error: unknown) => {
     if (file.endsWith('.json')) throw error;
     throw usageError(`The binding ${path} cannot be loaded: ${messageOf(error).replaceAll(`${cwd}${sep}`, '')}`);
   });

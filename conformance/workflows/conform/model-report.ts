@@ -1,6 +1,7 @@
 /** The tasks and results of `lockstep conform`. All of them are plain data, because they pass between threads. */
 
 import { type AuditMode, type Counted, mergeAudits, mergeCoverage } from '../../checker/index.ts';
+import type { Kit, RaftFinding } from '../../clusters/index.ts';
 import type { LeftOut } from '../../engines/index-node.ts';
 import type { Changes, DivergenceDocument, Guard, LockstepResult, Relation, SpaceTime, TraceResult } from '../../runner/index.ts';
 import type { ProtocolCoverage, TraceOrigin } from '../../runner/index-node.ts';
@@ -99,6 +100,15 @@ export interface ModelReport {
   readonly details: string;
   /** A diagram of the path to the divergence, including the step on which the sides differ. */
   readonly way?: SpaceTime | undefined;
+  readonly kit?: KitReport;
+}
+
+/** What a binding of the Raft kit adds to its report. */
+export interface KitReport {
+  readonly level: Kit['level'];
+  readonly seed: number;
+  readonly findings: readonly RaftFinding[];
+  readonly limits: readonly string[];
 }
 
 /** The result for one trace. */

@@ -5,6 +5,7 @@
 
 import type { Tagged } from '../../../src/core/index.ts';
 import { TlaError } from '../../checker/index.ts';
+import { withSchedule } from '../../clusters/index.ts';
 import type { AnyBinding, Binding } from '../../runner/index.ts';
 import { colorsFor, problemsOf, protocolCoverage, selectModels } from '../../runner/index-node.ts';
 import { anySeed, DEPTH, sumOf } from '../../support/index.ts';
@@ -37,6 +38,8 @@ export interface ExpectOptions {
   readonly depth?: number;
   /** The seed of the walks. The default is a random seed, which a failure prints. */
   readonly seed?: number;
+  /** For a binding of the Raft kit: runs only this schedule from a report. */
+  readonly schedule?: string;
 }
 
 /** The totals of a successful check, over all models. */
@@ -58,7 +61,8 @@ export async function expectLockstep<S, A extends Tagged, V extends string>(
   options: ExpectOptions = {},
 ): Promise<Compared> {
   const { coverage = 'actions' } = options;
-  const catalogue = catalogueOf(binding, options.root);
+  const { bindings, root } = catalogueOf(binding, options.root);
+  const catalogue = { root, bindings: bindings.map((one) => (options.schedule === undefined ? one : withSchedule(one, options.schedule))) };
   const task = taskOf(options);
   const models: ModelReport[] = [];
   const warnings = new Set<string>();

@@ -1,0 +1,136 @@
+/** `raftBinding`, which binds one node of any Raft. */
+import { usageError } from '../../checker/index.ts';
+import { type AnyBinding, anyBinding, BindingError, suggestion } from '../../runner/index.ts';
+import { ChildDriver, COMMAND, type Command, type FieldRule, FUNCTION, fieldMisfits, TIMEOUT } from '../../runner/index-node.ts';
+import type { Faults } from './cluster.ts';
+import { InProcessNodes, type RaftAdapter } from './in-process.ts';
+import { specPath } from './judge.ts';
+import type { Nodes } from './nodes.ts';
+import { type RaftRule, RULES } from './rules.ts';
+import { MAX_NODES, parseSchedule, type Schedule } from './schedule.ts';
+
+/** The options for a node in any language. */
+export interface RaftOptions {
+  /** The name in reports. The default is `my-raft`. */
+  readonly protocol?: string | undefined;
+  /** `safety` (the default) checks Figure 3 and progress. `steps` also checks each step against the log-level specification. */
+  readonly level?: 'safety' | 'steps' | undefined;
+  /** Rules that are counted but do not fail the check. */
+  readonly accept?: readonly RaftRule[] | undefined;
+  /** `lossy` (the default) loses, delays, reorders and duplicates messages. `ordered` only loses and delays them, as reconnecting TCP does. */
+  readonly network?: 'lossy' | 'ordered' | undefined;
+  /** Set it to false if a lossy network never duplicates a message. */
+  readonly duplicates?: boolean | undefined;
+  /** Set it to false if the node stores nothing. In JavaScript, restarts also need `restart`. */
+  readonly restarts?: boolean | undefined;
+  /** The sizes of the clusters. The default is 3, 4 and 5. */
+  readonly nodes?: readonly number[] | undefined;
+  /** The number of schedules to generate. */
+  readonly runs?: number | undefined;
+  /** Schedules from earlier reports, which run first. */
+  readonly schedules?: readonly string[] | undefined;
+  /** The number of seconds after which a step counts as stuck. The default is 10. */
+  readonly timeout?: number | undefined;
+}
+
+/** The options, with their defaults filled in. */
+export interface Kit {
+  readonly level: 'safety' | 'steps';
+  readonly accept: readonly RaftRule[];
+  readonly faults: Faults;
+  readonly sizes: readonly number[];
+  readonly schedules: readonly Schedule[];
+  readonly isChild: boolean;
+  start(root: string): Nodes;
+}
+
+export interface RaftBinding extends AnyBinding {
+  readonly kit: Kit;
+}
+
+const RUNS = 2000;
+const STEPS = 100;
+/** Most bugs need only three nodes, and show sooner with them. */
+const SIZES: readonly number[] = [3, 3, 5, 3, 4, 5];
+
+/** Binds a node `N` with messages `M`. @throws BindingError if a field is missing or misspelled */
+export function raftBinding<N, M = unknown>(options: RaftOptions & (RaftAdapter<N, M> | Command)): RaftBinding {
+  const { protocol = 'my-raft', level = 'safety', accept = [], network, timeout = 10 } = options;
+  const isChild = 'command' in options;
+  const misfits = fieldMisfits(options, isChild ? OF_COMMAND : OF_ADAPTER, isChild ? ['command'] : ['create', 'deliver', 'submit', 'read']);
+  if (misfits.length > 0) throw new BindingError(String(protocol), misfits);
+  for (const name of accept)
+    if (!RULES.includes(name))
+      throw usageError(`accept names ${name}, which is not a rule of the Raft kit${suggestion(String(name), RULES)}`);
+  const canRestart = isChild || options.restart !== undefined;
+  if (options.restarts === true && !canRestart) throw usageError('restarts needs the function `restart` in the binding');
+  if (options.duplicates === true && network === 'ordered') throw usageError("duplicates needs network: 'lossy'");
+  const kit: Kit = {
+    level,
+    accept,
+    faults: {
+      isOrdered: network === 'ordered',
+      duplicates: options.duplicates ?? network !== 'ordered',
+      restarts: options.restarts ?? canRestart,
+    },
+    sizes: options.nodes ?? SIZES,
+    schedules: (options.schedules ?? []).map(parseSchedule),
+    isChild,
+    start: (root) =>
+      isChild
+        ? childNodes(new ChildDriver(options.command, { constants: { peers: [] }, actions: [], root, timeout }))
+        : new InProcessNodes(options, timeout),
+  };
+  const refuse = (): never => {
+    throw usageError(`${protocol} is a binding of the Raft kit, which only \`lockstep conform\` and \`expectLockstep\` can run`);
+  };
+  const model = { name: level, config: '', size: 'walks', walks: { count: options.runs ?? RUNS, depth: STEPS } } as const;
+  return { ...anyBinding({ protocol, spec: specPath(), models: [model], code: refuse, refinement: refuse, source: refuse }), kit };
+}
+
+export function isRaftBinding(binding: AnyBinding): binding is RaftBinding {
+  return 'kit' in binding;
+}
+
+/** A binding that runs only this schedule. */
+export function withSchedule(binding: AnyBinding, schedule: string): RaftBinding {
+  if (!isRaftBinding(binding)) throw usageError('`schedule` needs a binding from raftBinding');
+  const models = binding.models.map((model) => ({ ...model, walks: { count: 0, depth: STEPS } }));
+  return { ...binding, models, kit: { ...binding.kit, schedules: [parseSchedule(schedule)] } };
+}
+
+function childNodes(driver: ChildDriver): Nodes {
+  return {
+    get pending() {
+      return driver.pending;
+    },
+    create: (node, names) => driver.keep({ node, create: { peers: names.filter((name) => name !== node) } }),
+    step: (node, step) => driver.keep({ node, step }),
+    isDue: () => false,
+    content: (message) => message,
+    // biome-ignore lint/correctness/useYield: only nodes in this thread must wait for their teardown
+    *close() {
+      driver.close();
+    },
+  };
+}
+
+const oneOf = (...values: readonly unknown[]): FieldRule => [values.join(' or '), (x) => values.includes(x)];
+const isSize = (x: unknown): boolean => Number.isInteger(x) && Number(x) >= 2 && Number(x) <= MAX_NODES;
+const STRINGS: FieldRule = ['a list of strings', (x) => Array.isArray(x) && x.every((item) => typeof item === 'string')];
+
+const COMMON: Readonly<Record<keyof RaftOptions, FieldRule>> = {
+  protocol: ['a name', (x) => typeof x === 'string' && x !== ''],
+  level: oneOf('safety', 'steps'),
+  accept: STRINGS,
+  network: oneOf('lossy', 'ordered'),
+  duplicates: oneOf(true, false),
+  restarts: oneOf(true, false),
+  nodes: [`a list of numbers from 2 to ${MAX_NODES}`, (x) => Array.isArray(x) && x.length > 0 && x.every(isSize)],
+  runs: ['a whole number', (x) => Number.isSafeInteger(x) && Number(x) >= 0],
+  schedules: STRINGS,
+  timeout: TIMEOUT,
+};
+const OF_COMMAND = { ...COMMON, kit: oneOf('raft'), command: COMMAND };
+const FUNCTIONS = ['create', 'deliver', 'submit', 'read', 'tick', 'restart', 'teardown'];
+const OF_ADAPTER = { ...COMMON, ...Object.fromEntries(FUNCTIONS.map((name) => [name, FUNCTION])) };

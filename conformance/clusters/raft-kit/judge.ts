@@ -1,0 +1,129 @@
+/** Evaluates RaftObserved.tla on what the nodes show. */
+import { join } from 'node:path';
+import {
+  type Audit,
+  type AuditMode,
+  actionProperties,
+  auditOf,
+  buildModel,
+  compileProgram,
+  formatLoc,
+  Heap,
+  loadModule,
+  loadValues,
+  type Predicate,
+  type Program,
+  parseConfig,
+  plainLayout,
+  type ResolvedModule,
+  recordOf,
+  sequenceOf,
+  setOf,
+  withoutProperties,
+} from '../../checker/index.ts';
+import { findModule, packageRoot } from '../../runner/index-node.ts';
+import { getOrCompute } from '../../support/index.ts';
+import type { View } from './nodes.ts';
+import { type RaftRule, SAFETY_RULES, STEP_RULES } from './rules.ts';
+
+export const specPath = (): string => join(packageRoot(), 'spec/raft-kit/RaftObserved.tla');
+
+let loaded: ResolvedModule | undefined;
+
+function specification(): ResolvedModule {
+  if (loaded === undefined) {
+    const { spec, read } = findModule('', specPath(), {});
+    loaded = loadModule(spec, read);
+  }
+  return loaded;
+}
+
+/** The place of a definition, and the comment above it. */
+export function definitionOf(name: string): { readonly place: string; readonly comment: string } {
+  const loc = specification().lookup(name)?.loc;
+  if (loc === undefined) throw new Error(`internal: RaftObserved has no definition ${name}`);
+  return { place: formatLoc(loc), comment: (loc.source.text.split('\n')[loc.line - 2] ?? '').replace('\\*', '').trim() };
+}
+
+const INVARIANT = /Safety$|^(LogMatching|LeaderCompleteness|CommitIndexWithinLog|OnlyCompleteLogsCanWin)$/;
+
+export function configText(names: readonly string[], rules: readonly RaftRule[], next: string): string {
+  const checks = rules.map((rule) => `${INVARIANT.test(rule) ? 'INVARIANT' : 'PROPERTY'} ${rule}`);
+  const constants = names.map((name) => `${name} = ${name}`);
+  return [next, `CONSTANT Server = {${names.join(', ')}} ${constants.join(' ')}`, ...checks, 'CHECK_DEADLOCK FALSE', ''].join('\n');
+}
+
+/** Follows one cluster at a time. */
+export class Judge {
+  /** The number of changes so far. Their values are never freed, so a long search replaces its judge. */
+  observed = 0;
+  private readonly program: Program;
+  private readonly heap: Heap = new Heap();
+  private readonly rules: readonly (Predicate & { readonly name: RaftRule; readonly isOfStep: boolean })[];
+  private readonly audit: Audit | undefined;
+  private readonly entries: Map<string, number> = new Map();
+  private state: readonly number[] = [];
+
+  constructor(names: readonly string[], audit: AuditMode | undefined) {
+    const all = [...SAFETY_RULES, ...STEP_RULES];
+    const config = parseConfig({ path: 'RaftObserved.cfg', text: configText(names, all, 'INIT Init NEXT Idle') });
+    const model = buildModel(specification(), config, this.heap);
+    const calls = { actions: ['Observe'], values: ['AllHaveCommitted', 'AllHaveApplied'], next: [] };
+    const program = compileProgram(withoutProperties(model), plainLayout(model.module), { calls, cached: false });
+    const steps = actionProperties(model);
+    this.rules = all.map((name) => {
+      const found = [...model.invariants, ...steps].find((one) => one.name === name);
+      if (found === undefined) throw new Error(`internal: the rule ${name} is not checked`);
+      const isOfStep = steps.includes(found);
+      return { ...found, name, isOfStep, holds: program.predicate(found.x, isOfStep ? 'S' : 'T', false) };
+    });
+    const take = (): void => {
+      this.state = program.readT();
+    };
+    program.setSink({ action: -1, steps: true, offer: () => true, take });
+    this.program = program;
+    this.audit = auditOf(program, audit, false);
+  }
+
+  reset(): void {
+    this.program.init();
+  }
+
+  /** Returns the rules that a change of one node breaks. @param isAudited whether the reference interpreter evaluates the rules too */
+  observe(name: string, event: 'start' | 'restart' | 'step', view: View, isAudited: boolean): readonly RaftRule[] {
+    const { program, heap, audit, state: before } = this;
+    this.observed += 1;
+    loadValues(program, before);
+    program.perform('Observe', heap.model(name), heap.str(event), this.valueOf(view));
+    if (this.state === before) throw new Error('internal: Observe is not enabled');
+    program.assign(this.state);
+    const broken = this.rules.filter(({ holds }) => !holds());
+    if (isAudited || audit?.mode === 'all')
+      for (const rule of this.rules) audit?.formula(rule, !broken.includes(rule), rule.isOfStep ? before : this.state, this.state);
+    return broken.map((rule) => rule.name);
+  }
+
+  holds(goal: 'AllHaveCommitted' | 'AllHaveApplied', commands: readonly string[]): boolean {
+    const { program, heap } = this;
+    const values = commands.map((command) => heap.str(command));
+    loadValues(program, this.state);
+    return heap.toText(program.value(goal, setOf(heap, values))) === 'TRUE';
+  }
+
+  private valueOf({ term, state, log, commitIndex, applied = [] }: View): number {
+    const { heap } = this;
+    const entries = log.map((entry) =>
+      getOrCompute(this.entries, `${entry.term} ${entry.value}`, () =>
+        recordOf(heap, { term: heap.int(entry.term), value: heap.str(entry.value) }),
+      ),
+    );
+    const commands = applied.map((command) => heap.str(command));
+    return recordOf(heap, {
+      term: heap.int(term),
+      state: heap.str(state),
+      log: sequenceOf(heap, entries),
+      commitIndex: heap.int(commitIndex),
+      applied: sequenceOf(heap, commands),
+    });
+  }
+}

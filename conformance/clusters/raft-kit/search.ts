@@ -1,0 +1,155 @@
+/**
+ * Runs schedules, and keeps one short run for each broken rule. Like the checker's guided search, it returns to the rarest facts that it has seen.
+ * A broken rule of the second level is the best lead, even if that level is not reported, because the harm is then only a few moves away.
+ */
+import { type AuditMode, Random } from '../../checker/index.ts';
+import type { Waiting } from '../../runner/index.ts';
+import { getOrCompute } from '../../support/index.ts';
+import { Adversary } from './adversary.ts';
+import type { Kit } from './binding.ts';
+import { Cluster, type Event } from './cluster.ts';
+import { heal } from './heal.ts';
+import { Judge } from './judge.ts';
+import { Leads } from './leads.ts';
+import type { Nodes } from './nodes.ts';
+import { isStepRule, type RaftRule } from './rules.ts';
+import { namesOf, type Schedule } from './schedule.ts';
+import { eventsUpTo, shrink } from './shrink.ts';
+
+export interface Budget {
+  readonly walks: number;
+  readonly depth: number;
+  readonly seed: number;
+  readonly audit?: AuditMode | undefined;
+}
+
+export interface Found {
+  readonly run: Cluster;
+  /** False if the same steps did not break the rule again. */
+  readonly isRepeatable: boolean;
+}
+
+/** After a finding, the search looks for other rules in this many more runs. */
+const RUNS_AFTER_FINDING = 300;
+/** One run in this many ends with the check of progress. */
+const HEAL_EVERY = 5;
+const SHRINK_STEPS = 40_000;
+const OBSERVATIONS_PER_JUDGE = 200_000;
+
+export function scheduleOf(run: Cluster, rule: RaftRule): Schedule {
+  return { size: run.setup.names.length, steps: eventsUpTo(run, rule).map(({ step }) => step), heals: rule === 'Progress' };
+}
+
+export class Search {
+  readonly found: Map<RaftRule, Found> = new Map();
+  /** How often each kind of step and each milestone occurred. */
+  readonly counts: Map<string, number> = new Map();
+  runs = 0;
+  steps = 0;
+  changes = 0;
+  depth = 0;
+  /** The steps of saved schedules that were not possible. */
+  skipped = 0;
+  isDeterministic = true;
+  /** Whether any log has shown a submitted command. */
+  showsCommands = false;
+  private readonly kit: Kit;
+  private readonly nodes: Nodes;
+  private readonly budget: Budget;
+  private readonly onStep: () => void;
+  private readonly judges: Map<number, Judge> = new Map();
+  private lastFinding = Number.POSITIVE_INFINITY;
+
+  /** @param onStep may throw to interrupt the search */
+  constructor(kit: Kit, nodes: Nodes, budget: Budget, onStep: () => void) {
+    this.kit = kit;
+    this.nodes = nodes;
+    this.budget = budget;
+    this.onStep = onStep;
+  }
+
+  *run(): Waiting<void> {
+    const { kit, budget } = this;
+    for (const schedule of kit.schedules) {
+      const run = yield* this.replay(schedule, true);
+      if (!run.isOver) this.skipped += schedule.steps.length - (run.healedAt ?? run.events.length);
+      yield* this.record(run);
+    }
+    const leads = new Leads(2 * budget.depth);
+    for (let n = 0; n < budget.walks && this.runs < this.lastFinding + RUNS_AFTER_FINDING; n++) {
+      const random = Random.forRun(budget.seed, n);
+      const lead = leads.choose(random);
+      const size = (n < kit.sizes.length ? kit.sizes[n] : random.pick(kit.sizes)) ?? 3;
+      const run = yield* this.replay(lead ?? { size, steps: [], heals: false }, n === 0);
+      yield* new Adversary(run, random).play(Math.ceil(lead === undefined ? budget.depth : budget.depth / 2));
+      leads.learn(run);
+      if (n % HEAL_EVERY === 0 && !this.found.has('Progress')) yield* heal(run);
+      if (n === 0) this.isDeterministic = yield* this.repeats(run);
+      yield* this.record(run);
+    }
+  }
+
+  private isReported(rule: RaftRule): boolean {
+    return !this.kit.accept.includes(rule) && (this.kit.level === 'steps' || !isStepRule(rule));
+  }
+
+  /** @param goal the rule at which the run ends. By default, it ends at any rule that is reported */
+  private *replay({ size, steps, heals }: Schedule, isAudited: boolean, goal?: RaftRule): Waiting<Cluster> {
+    const { nodes, onStep, judges } = this;
+    const names = namesOf(size);
+    if ((judges.get(size)?.observed ?? 0) > OBSERVATIONS_PER_JUDGE) judges.delete(size);
+    const judge = getOrCompute(judges, size, () => new Judge(names, this.budget.audit));
+    const endsAt = (rule: RaftRule): boolean => (goal === undefined ? this.isReported(rule) : rule === goal);
+    const run = new Cluster({ names, nodes, judge, faults: this.kit.faults, isAudited, endsAt, onStep });
+    yield* run.start();
+    for (const step of steps) yield* run.take(step);
+    if (heals) yield* heal(run);
+    return run;
+  }
+
+  private *repeats({ events, setup }: Cluster): Waiting<boolean> {
+    const again = yield* this.replay({ size: setup.names.length, steps: events.map(({ step }) => step), heals: false }, false);
+    const text = (all: readonly Event[]): string => JSON.stringify(all.map(({ after, sent }) => [after, sent.length]));
+    return text(again.events) === text(events);
+  }
+
+  private *record(run: Cluster): Waiting<void> {
+    this.tally(run);
+    for (const rule of run.broken.keys()) {
+      if (this.kit.accept.includes(rule)) this.count(`accepted ${rule}`);
+      if (!this.isReported(rule) || this.found.has(rule)) continue;
+      // An interruption while shrinking must not lose the finding.
+      this.found.set(rule, { run, isRepeatable: true });
+      this.lastFinding = this.runs;
+      // Each repetition of a stuck step would take another time limit.
+      if (run.failure !== undefined && / within [\d.]+ s/.test(run.failure.error)) this.lastFinding = Number.NEGATIVE_INFINITY;
+      else this.found.set(rule, yield* this.shortened(run, rule));
+    }
+  }
+
+  private *shortened(failed: Cluster, rule: RaftRule): Waiting<Found> {
+    const empty = { size: failed.setup.names.length, steps: [], heals: false };
+    const run = yield* shrink(failed, rule, () => this.replay(empty, false, rule), SHRINK_STEPS);
+    const again = yield* this.replay(scheduleOf(run, rule), rule !== 'Progress', rule);
+    return { run, isRepeatable: again.broken.has(rule) };
+  }
+
+  private tally({ events, committed, commands, healedAt, broken, isOver }: Cluster): void {
+    this.runs += 1;
+    this.steps += events.length;
+    this.depth = Math.max(this.depth, events.length);
+    this.count('schedules');
+    for (const { step, before, after } of events) {
+      this.count(step.type);
+      if (after !== before) this.changes += 1;
+      if (after.state === 'Leader' && before.state !== 'Leader') this.count('elections won');
+      this.showsCommands ||= after.log.some(({ value }) => commands.includes(value));
+    }
+    for (const { value } of committed) if (commands.includes(value)) this.count('commands committed');
+    if (healedAt !== undefined && !isOver && !broken.has('Progress')) this.count('recoveries');
+  }
+
+  private count(name: string): void {
+    this.counts.set(name, (this.counts.get(name) ?? 0) + 1);
+  }
+}

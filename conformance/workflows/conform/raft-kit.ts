@@ -1,0 +1,92 @@
+/** Runs a binding of the Raft kit as a job of `lockstep conform`. */
+import { explorerLink, findingOf, findingText, isStepRule, type Kit, type RaftNodes, RaftSearch } from '../../clusters/index.ts';
+import { finished, type LockstepProgress, stoppedResult } from '../../runner/index.ts';
+import type { Selected } from '../../runner/index-node.ts';
+import { counted, INTERRUPTED, oneLine, stopwatch } from '../../support/index.ts';
+import type { ModelReport, Walking } from './model-report.ts';
+import { emptyReport, limitOf, type Watcher } from './run.ts';
+
+const STEPS_PER_PROGRESS = 64;
+
+interface Place {
+  readonly root: string;
+  readonly cwd: string;
+}
+
+/** @throws TlaError */
+export async function runKit(
+  kit: Kit,
+  { name, binding }: Selected,
+  task: Walking,
+  { root, cwd }: Place,
+  watcher: Watcher,
+): Promise<ModelReport> {
+  const seconds = stopwatch();
+  const base = { ...emptyReport(name, INTERRUPTED), binding: binding.protocol, spec: binding.spec, bounds: boundsOf(kit) };
+  const progress = (): LockstepProgress => ({
+    states: search.changes,
+    transitions: search.steps,
+    depth: search.depth,
+    queue: 0,
+    seconds: seconds(),
+  });
+  const nodes = kit.start(root);
+  let steps = 0;
+  const search: RaftSearch = new RaftSearch(kit, nodes, task, () => {
+    if (steps++ % STEPS_PER_PROGRESS === 0)
+      watcher.progress(progress(), () => ({ ...base, result: stoppedResult(INTERRUPTED, progress()) }));
+  });
+  const stopped = await finished(search.run())
+    .then(() => undefined, limitOf)
+    .finally(() => finished(nodes.close()));
+  const gap = stopped ?? gapOf(search, nodes, task);
+  // A cluster that shows no command cannot show progress, and the likely cause is the binding.
+  const shown = [...search.found].filter(([rule]) => rule !== 'Progress' || search.showsCommands || !search.counts.has('submit'));
+  const reports = shown.map(([rule, found]) => ({ ...found, finding: findingOf(rule, found, explorerLink(found.run, rule, cwd)) }));
+  const findings = reports.map(({ finding }) => finding);
+  const [first] = findings;
+  const message = first === undefined ? gap : `the code violates ${findings.map(({ rule }) => rule).join(', ')}`;
+  const limits = limitsOf(search, nodes);
+  const advice = findings.some(({ rule }) => isStepRule(rule))
+    ? ["If a difference is harmless in your design, add its name to the binding's `accept`."]
+    : [];
+  const notes = first === undefined ? [] : limits.map((limit) => `note: ${limit}`);
+  return {
+    ...base,
+    kit: { level: kit.level, seed: task.seed, findings, limits },
+    details: [...reports.map(({ finding, run }) => findingText(finding, run, kit.isChild)), ...advice, ...notes].join('\n\n'),
+    result: {
+      ...stoppedResult('', progress()),
+      verdict: message === undefined ? 'identical' : 'incomplete',
+      message,
+      actions: new Map([...search.counts].sort()),
+      unproved: 'only some schedules were tried',
+      ...(first && { violation: { kind: 'property', name: first.rule, source: first.source, path: [] } }),
+    },
+  };
+}
+
+/** The reason why a run without a finding shows nothing. */
+function gapOf({ counts, steps, showsCommands, found }: RaftSearch, { refusal }: RaftNodes, { walks }: Walking): string | undefined {
+  if (steps === 0) return 'no step was taken';
+  if ((walks === 0 && found.size === 0) || counts.has('commands committed')) return undefined;
+  if (showsCommands || !counts.has('submit')) return 'no command was ever committed';
+  const cause = refusal === undefined ? '' : ` (the last one was rejected: ${oneLine(refusal)})`;
+  return `no log showed a submitted command${cause}. In \`read\`, an entry's \`command\` must be the string that was submitted`;
+}
+
+function limitsOf({ skipped, isDeterministic }: RaftSearch, { pending }: RaftNodes): readonly string[] {
+  return [
+    ...(skipped === 0
+      ? []
+      : [`${counted(skipped, 'step')} of the given schedules could not be taken, because the code or the options have changed`]),
+    ...(isDeterministic ? [] : ['the same schedule gave different results, so runs cannot be repeated exactly']),
+    ...(pending === undefined ? [] : [pending]),
+  ];
+}
+
+function boundsOf({ sizes, faults: { isOrdered, duplicates, restarts } }: Kit): string {
+  const faults = ['lost', 'delayed', ...(isOrdered ? [] : ['reordered']), ...(duplicates ? ['duplicated'] : [])];
+  const nodes = [...new Set(sizes)].sort().join(', ');
+  return `Bounds: ${nodes} nodes; ${faults.join(', ')} messages; ${restarts ? 'restarts between steps' : 'no restarts'}.`;
+}

@@ -1,0 +1,46 @@
+---------------------------- MODULE MCRaftObserved ----------------------------
+(***************************************************************************)
+(* Observes RaftLog itself, to show that the rules raise no false alarm.   *)
+(* RaftLog has no commit index for each server, so this module adds one.   *)
+(***************************************************************************)
+EXTENDS RaftObserved
+
+CONSTANTS MaxTerm, MaxIndex
+
+VARIABLES voted, votes, written, held, chosen  \* the rest of RaftLog's state
+
+Entries == [term : 1 .. MaxTerm, value : {"c"}]
+
+Real == INSTANCE RaftLog WITH Entry <- Entries, committed <- chosen
+
+\* Server i shows its next state, with commit index n.
+Shows(i, event, n) ==
+    Observe(i, event, [term |-> currentTerm'[i], state |-> state'[i], log |-> log'[i], commitIndex |-> n,
+                       applied |-> [k \in 1 .. n |-> "c"]])
+
+Act(i) ==
+    /\ \/ \E j \in Server : Real!UpdateTerm(i, currentTerm[j]) \/ (state[j] = "Candidate" /\ Real!Vote(i, j))
+       \/ Real!StartElection(i)
+       \/ Real!BecomeLeader(i, <<>>)
+       \/ \E e \in Entries : Real!BecomeLeader(i, <<e>>) \/ Real!ClientRequest(i, e)
+       \/ \E m, n \in 0 .. MaxIndex : Real!AppendEntries(i, m, n)
+    /\ Shows(i, "step", commitIndex[i])
+
+Commit(i, n) == n > commitIndex[i] /\ Real!Commit(i, n) /\ Shows(i, "step", n)
+
+MayLearn(i, n) == Real!IsPrefix(Real!First(log[i], n), chosen)
+
+Learn(i, n) ==
+    /\ n \in commitIndex[i] + 1 .. Len(log[i])
+    /\ MayLearn(i, n)
+    /\ UNCHANGED <<currentTerm, state, log, voted, votes, written, held, chosen>>
+    /\ Shows(i, "step", n)
+
+Restart(i) == Real!StepDown(i) /\ Shows(i, "restart", 0)
+
+MCInit == Init /\ Real!Init
+MCNext == \E i \in Server : Act(i) \/ Restart(i) \/ \E n \in 1 .. MaxIndex : Commit(i, n) \/ Learn(i, n)
+
+\* A bug: a server takes its whole log for committed.
+LearnsAnything(i, n) == TRUE
+=============================================================================
