@@ -99,11 +99,11 @@ describe('the import rules', () => {
     expect([...new Set(planted.map(([rule]) => rule))].sort()).toEqual([...names].sort());
   });
 
-  it.each(planted)('the import rule "%s" reports a violation when the file %s imports %s', (rule, from) => {
+  it.each(planted)('the layering check reports a forbidden import and names the broken rule (rule "%s": %s imports %s)', (rule, from) => {
     expect(found.filter((violation) => violation.from === from).map((violation) => violation.rule.name)).toContain(rule);
   });
 
-  it.each(allowed)('the import rules allow the file %s to import %s', (from) => {
+  it.each(allowed)('the layering check accepts an import that the architecture allows (for example, %s imports %s)', (from) => {
     expect(found.filter((violation) => violation.from === from)).toEqual([]);
   });
 });

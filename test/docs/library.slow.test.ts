@@ -74,7 +74,7 @@ test('the three main code examples in docs/library.md stay within 15, 30 and 100
   expect(lines('raw-todo.ts')).toBeLessThan(100);
 });
 
-test('the shell commands that docs/library.md marks as tested here are three server starts and one log validation', () => {
+test('the shell commands that docs/library.md says this test file covers match the list in this file', () => {
   expect(page.commands.filter((command) => command.test === 'test/docs/library.slow.test.ts').map(({ line }) => line)).toEqual([
     'node --import tsx todo.ts a',
     'node --import tsx todo.ts d 127.0.0.1:7004',
@@ -83,7 +83,7 @@ test('the shell commands that docs/library.md marks as tested here are three ser
   ]);
 });
 
-test("the library page's example tests and the generated project's tests pass", () => {
+test('the example tests in docs/library.md pass, as do the tests of a project created by `lockstep init`', () => {
   const vitest = join(project.path, 'node_modules/vitest/vitest.mjs');
   const { stdout, stderr } = spawnSync(process.execPath, [vitest, 'run', '--reporter=json', 'stock', 'upgrade', 'my-list'], {
     cwd: project.path,

@@ -20,7 +20,7 @@ const LANGUAGES = [
 ] as const;
 
 it.for(LANGUAGES)(
-  "following the manual's tutorial for the language $title finds the bug planted in its example",
+  "following the manual's tutorial for a language other than TypeScript finds the bug in the tutorial's example code ($title)",
   async ({ title, language, tool, source, second }, ctx) => {
     realToolchain(ctx, language);
     for (const [name, value] of Object.entries(TOOLCHAIN_ENV)) vi.stubEnv(name, value);

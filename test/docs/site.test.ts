@@ -23,9 +23,12 @@ describe('siteLink', () => {
     ['README.md', 'src/raft', '/source/src/raft/index.html'],
     ['docs/cli.md', '#exit-codes', '#exit-codes'],
     ['docs/cli.md', 'https://example.org/a.md', 'https://example.org/a.md'],
-  ])('when the docs site is built from the page %s, the link %s becomes %s', (document, href, expected) => {
-    expect(siteLink(root, document, href).href).toBe(expected);
-  });
+  ])(
+    'the docs site turns links to repository files into links to its own pages, and keeps other links (in %s, %s gives %s)',
+    (document, href, expected) => {
+      expect(siteLink(root, document, href).href).toBe(expected);
+    },
+  );
 
   it('building the docs site fails on a link to a missing file', () => {
     expect(() => siteLink(root, 'README.md', 'docs/no.md')).toThrow('README.md: docs/no.md is not there');

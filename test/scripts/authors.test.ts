@@ -31,7 +31,7 @@ it('the script that compares our Paxos specification with the published original
 });
 
 it.each(Object.values(mappings))(
-  'preparing to compare a specification with its published original writes one .cfg file per check ($module)',
+  'the script that compares our specification with the published original writes a .cfg file for each of its checks ($module)',
   (mapping) => {
     const out = folderWith({});
     prepare(mapping, join(folderWith({ [mapping.theirs]: '' }), `${mapping.theirs}.tla`), out);

@@ -139,7 +139,7 @@ describe('measuring', () => {
     expect(runs.map((r) => r.task).join('')).toBe('ABBBB');
   });
 
-  it('the benchmark derives its .cfg files from those of the raft-tlaplus repository, and throws if those have changed', () => {
+  it('the benchmark adjusts the settings in third-party Raft .cfg files, and throws if a setting that it expects is missing', () => {
     const write = (module: string, text: string): void => {
       const path = join(folder, 'specifications', `${module}.cfg`);
       mkdirSync(dirname(path), { recursive: true });

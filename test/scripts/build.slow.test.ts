@@ -38,7 +38,7 @@ it.each([
   expect(files.filter((file) => !read.includes(file))).toEqual([]);
 });
 
-it("the build's list of modules that a file loads skips modules that only re-export names", () => {
+it("when the build traces a file's imports, it follows a re-exported name to its defining module and skips the re-exporting one", () => {
   const modules = new Map([
     ['a/main.ts', "import { type All, one as first } from './door.ts';\nimport type { Two } from './two.ts';\n"],
     ['a/door.ts', "export { one } from './deep/one.ts';\nexport { two } from './two.ts';\n"],

@@ -15,11 +15,11 @@ it.each([
   `if (s.log.length > 20) return { state: s, send: [] }; ${ORIGINAL}`,
   ORIGINAL.replace('s.isFollower', 's.isFollower || s.log.length > 20'),
   ORIGINAL.replace('next(s)', 's.log.length > 20 ? undefined : next(s)'),
-])("adding a guard to an action's code gives the mutation check one or more new mutants to try (code: %s)", (body) => {
+])("when a guard is added to an action's code, mutation testing generates at least one new mutant (for example, in %s)", (body) => {
   expect(idsIn(body).filter((id) => !idsIn(ORIGINAL).includes(id))).not.toEqual([]);
 });
 
-it('the mutation check of guards skips mutants that are already listed as equivalent or surviving', () => {
+it("mutation testing of the code's guards skips mutants that are already recorded as harmless or as undetected", () => {
   expect(idsIn(ORIGINAL, 'src/p/invariants.ts')).toEqual([]);
   const mutants = mutantsOf(ts, 'src/p/actions.ts', `function Append(s) { ${ORIGINAL} }`);
   const listed = guardsOf(mutants, {}).map((id) => ({ id, reason: 'Only a faulty server triggers it.' }));

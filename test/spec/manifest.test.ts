@@ -50,7 +50,7 @@ describe.each(folders)('spec/%s', (folder) => {
     expect([found.unusable, found.foreign, found.models.filter(({ isStated }) => !isStated)]).toEqual([[], [], []]);
   });
 
-  it('a .cfg file that is not named after its module is in models/ if it should pass, and in bugs/ otherwise', () => {
+  it("a module's additional .cfg files are in models/ if they are expected to pass, and in bugs/ if they are expected to fail", () => {
     for (const { module, config, result } of models) {
       if (config !== `${module}.cfg`) expect(config).toMatch(result === 'ok' ? /^models\// : /^bugs\//);
     }

@@ -11,7 +11,7 @@ describe('the proofs', () => {
     for (const [name, text] of modules) expect(/\b(OMITTED|AXIOM)\b/.test(text), name).toBe(false);
   });
 
-  it('every proof module that states a lemma is on the list that TLAPS checks, except SetFacts.tla', () => {
+  it('TLAPS is set to check every proof module that states a lemma, except SetFacts.tla, whose proofs are in another module', () => {
     const withLemmas = [...modules].filter(([, text]) => /\b(LEMMA|THEOREM|COROLLARY|PROPOSITION)\b/.test(text)).map(([name]) => name);
     expect(withLemmas.toSorted()).toEqual([...proofs.keys(), 'SetFacts'].toSorted());
   });
@@ -47,7 +47,7 @@ describe('the verdict on a run of tlapm', () => {
     ['a removed guard fails if the lemma is still proved', 'unproved', 0, PROVED, false],
     ['a removed guard fails if it causes a syntax error', 'unproved', 3, 'tlapm ending abnormally', false],
   ] as const)(
-    'a TLAPS run passes only if it proves every step, or fails a step after a guard is deliberately removed (%s)',
+    'the proof runner requires TLAPS to prove every step for a correct specification, and to fail a step for a broken one (%s)',
     (_, expected, exitCode, output, passes) => {
       expect(summaryIfExpected(expected, exitCode, output) !== undefined).toBe(passes);
     },

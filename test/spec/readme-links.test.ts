@@ -40,7 +40,7 @@ describe('docs/raft-and-pull-raft.md', () => {
   ];
 
   it.each(rows)(
-    'the row "%s" of the table comparing Raft with pull-based Raft names only definitions that exist in specification and code',
+    'every definition cited in the docs\' comparison of Raft and pull-based Raft exists in both TLA+ and code (row "%s")',
     (_, ...cells) => {
       expect(cells).toHaveLength(sides.length);
       for (const [n, { spec, code }] of sides.entries()) {
@@ -87,7 +87,7 @@ describe('links to lines', () => {
   const files: Readonly<Record<string, string>> = { 'A.tla': tla, '../a.ts': ts };
   const broken = (readme: string): readonly string[] => relink(readme, (path) => files[path]).broken;
 
-  it("given a definition's name and a code snippet, the link checker returns the snippet's line in that definition", () => {
+  it('the README link checker finds the line number of a quoted snippet inside the named TLA+ operator or TypeScript function', () => {
     expect(lineOf('A.tla', tla, 'Vote', 'a[i] = 1')).toBe(4);
     expect(lineOf('A.tla', tla, 'Vote', 'c')).toBe(5);
     expect(lineOf('A.tla', tla, 'Next', 'c')).toBe(8);

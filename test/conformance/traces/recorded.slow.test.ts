@@ -67,7 +67,7 @@ const PROTOCOLS: Readonly<Record<string, Protocol>> = {
 describe.each(Object.entries(PROTOCOLS))('%s', (protocol, { module, model, decided, broken }) => {
   replayTests(test, protocol, `${TRACES}/${protocol}/good`, { model: `${protocol}/${model}` });
 
-  test('each valid example trace in the repository ends in a state where a value is decided', async () => {
+  test('each saved trace of a correct protocol run ends with a value chosen or committed', async () => {
     const spec = `spec/${protocol}/MC${module}`;
     const loaded = (await loadSpec('.', spec, { config: `${spec}_${model}` })).model;
     const decisions = readTraces(`${TRACES}/${protocol}/good`).traces.map(({ trace }) => {
@@ -82,7 +82,7 @@ describe.each(Object.entries(PROTOCOLS))('%s', (protocol, { module, model, decid
   });
 
   test.each(broken)(
-    'the correct code refuses to follow the counterexample %s of a buggy specification (at state %i, step %s)',
+    "replaying a buggy specification's counterexample on the correct code fails at the expected step (%s, state %i, %s)",
     async (file, stateNumber, step, specGuard, codeGuard) => {
       const config = `spec/${protocol}/${module}_${/-(\w+)/.exec(file)?.[1]}_bug.cfg`;
       const refusal = await expectRefusal(protocol, `${TRACES}/${protocol}/broken/${file}`, { config });

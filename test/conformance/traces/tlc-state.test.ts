@@ -32,7 +32,7 @@ describe('an action', () => {
   });
 
   it.each(['', `<Action ${place}`, '<Initial predicate>', `<I(1)!Step ${place}`, `Step ${place}`])(
-    'the TLC state heading %j is parsed as naming no action',
+    'the parser returns no action name if the heading of a state in a TLC trace has no plain action label (such as %j)',
     (heading) => {
       expect(printedAction(reader(heading))).toBeUndefined();
     },

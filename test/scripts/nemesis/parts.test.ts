@@ -28,7 +28,7 @@ describe('Redis replies', () => {
 describe('responseOf', () => {
   const set = { type: 'set', key: 'k', value: 'v', when: 'absent' } as const;
 
-  it('the fault tester tells a write with an unknown outcome (no reply) from a write that was not executed (CLUSTERDOWN)', () => {
+  it('the fault tester records a write as "unknown" if it gets no reply, and as "not done" if it gets a CLUSTERDOWN error', () => {
     const error = (code: string) => ({ type: 'error', code, message: 'why' }) as const;
     expect(responseOf(set, undefined)).toBe('unknown');
     expect(responseOf(set, error('UNKNOWN'))).toBe('unknown');
@@ -87,7 +87,7 @@ describe('a link between two servers', () => {
     expect(await answer).toMatchObject({ text: 'OK' });
   });
 
-  it('a request sent over a blocked proxy link gets no reply if the link discards its buffered data on reopening', async () => {
+  it("the fault tester's proxy can drop a request that it held back during a partition, so that the request is never answered", async () => {
     const { links, ask } = await connected();
     links.set(() => 'shut');
     const answer = ask();

@@ -136,7 +136,7 @@ describe('a leader', () => {
     ['committed but not applied', cluster(log, { s1: 1 })],
     ['in its session table', cluster(log, { s1: 2 })],
     ['executed and forgotten', cluster([...log, entry(2, 2)], { s1: 3 })],
-  ])('a leader does not append a retried command a second time if the command is already %s', (_, s) => {
+  ])("a leader does not append a client's command again when the client retries it (for example, when the command is %s)", (_, s) => {
     expect(AppendEntry(c, s, request(1), 0)).toBeUndefined();
     const notToRefuse = { ...c, refuses: false, bounds: { ...c.bounds, maxLog: 9 } };
     expect(AppendEntry(notToRefuse, s, request(1), 0)).toBeDefined();
@@ -154,7 +154,7 @@ describe('a leader', () => {
     expect(DropDuplicate({ ...c, refuses: false }, cluster(log, { s1: 1 }), request(1))).toBeUndefined();
   });
 
-  it('a command of another session or client is not treated as a duplicate', () => {
+  it('a command is not treated as a duplicate just because another session or client used the same serial number', () => {
     const other = commandRequest('c1', 2, 1, 1, op(1));
     expect(AppendEntry(c, cluster(log, { s1: 2 }), other, 0)).toBeDefined();
     expect(AppendEntry(c, cluster(log, { s1: 1 }), { ...request(1), client: 'c2' }, 0)).toBeDefined();
@@ -205,7 +205,7 @@ describe('the log and its servers', () => {
     expect(InstallSnapshot(s, 's1', 's1')).toBeUndefined();
   });
 
-  it("in the client-session model, a restart clears a follower's state machine and is not enabled for the leader", () => {
+  it('in the client-session model, only a follower can restart, which clears its state machine', () => {
     const s = cluster([registered], { s1: 1, s2: 1 });
     expect(RestartServer(c, s, 's2')?.state).toEqual(cluster([registered], { s1: 1 }));
     expect(RestartServer(c, s, 's1')).toBeUndefined();

@@ -67,7 +67,7 @@ describe('random walks', () => {
   it.each([
     ['the state machine', { filters: true, refuses: false }],
     ['the leader and the state machine', { filters: true, refuses: true }],
-  ])('the client-session properties hold in random walks when duplicate commands are filtered by %s', (_, layers) => {
+  ])('the client-session properties hold in random walks as long as duplicate commands are filtered out (filtered by %s)', (_, layers) => {
     const c = deepFreeze({ ...wide, ...layers });
     let executed = 0;
     walk({

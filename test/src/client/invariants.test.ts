@@ -110,9 +110,12 @@ describe('invariants', () => {
       for (const [name, holds] of Object.entries(invariants)) expect([name, holds(c, s)]).toEqual([name, true]);
   });
 
-  it.each(Object.entries(wrong))('the invariant %s is false in states that violate it', (name, states) => {
-    expect(states.map((s) => invariants[name]?.(c, s))).toEqual(states.map(() => false));
-  });
+  it.each(Object.entries(wrong))(
+    'each client-session invariant rejects example states that were built to violate it (%s)',
+    (name, states) => {
+      expect(states.map((s) => invariants[name]?.(c, s))).toEqual(states.map(() => false));
+    },
+  );
 
   it('every invariant has a test with a violating state', () => {
     expect(Object.keys(wrong)).toEqual(Object.keys(invariants));

@@ -93,7 +93,7 @@ describe('a command', () => {
     expect(machine.sessions.a?.responses).toEqual([{ serial: 2, response: 2 }]);
   });
 
-  it('a delayed older acknowledgement does not reopen a serial number that the client has already acknowledged', () => {
+  it('once a client has declared a command finished, a late copy is not executed, even if an older acknowledgement arrives in between', () => {
     const { machine } = applyAll(register('a'), command('a', 1, 2, { lowest: 2 }), command('a', 1, 3, { lowest: 1 }), command('a', 1, 1));
     expect(machine.sessions.a?.lowest).toBe(2);
     expect(machine.value).toEqual({ x: 2 });

@@ -102,7 +102,7 @@ describe('retained slots', () => {
     [3, 0],
     [2, 1],
   ])(
-    'a leader sends a snapshot only if it has discarded a slot that a follower lacks (%i of 3 slots kept, %i sent)',
+    'a leader sends a snapshot only if it has discarded a slot that a follower lacks (slots kept: %i of 3, snapshots sent: %i)',
     (maxRetained, snapshots) => {
       const cluster = new Cluster({ maxRetained });
       cluster.commitWithoutC('x', 'y', 'z');

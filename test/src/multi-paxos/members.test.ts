@@ -107,7 +107,7 @@ describe('a server', () => {
     expect([promises(learning.commit + 1), promises(learning.commit + 2)]).toEqual([false, true]);
   });
 
-  it('a learner that receives a prepare request with an outdated ballot moves to a higher ballot', () => {
+  it('a non-voting replica raises its own ballot when it receives a prepare request for a lower ballot, whereas a voter does not', () => {
     const learning = { ...changedBy(leader(), { type: 'AddLearner', j: 'n4' }), phase: 'idle', maxBal: 100 } as const;
     const told = (i: string, from: string): number | undefined => {
       const bal = Array.from({ length: 99 }, (_, n) => n + 1).findLast((b) => Owner(config, b) === from) ?? 0;
@@ -133,7 +133,7 @@ describe('a server', () => {
   });
 });
 
-it('a replica that has not started phase 1 does not become leader, even if the phase 1 quorum size is zero', () => {
+it('an idle replica does not become leader without running phase 1, even if misconfigured quorum sizes would require no promises', () => {
   const c: MultiPaxosConfig = { ...config, acceptSize: FIRST.length + 1 };
   expect(step(c, 'n4', protocol.init(c, 'n4'), { type: 'HeartbeatTimeout' }).state.phase).toBe('idle');
 });

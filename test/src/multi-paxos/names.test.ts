@@ -28,7 +28,7 @@ describe('MultiPaxos.tla and src/multi-paxos', () => {
     for (const action of domain) expect(Object.keys(action)).toEqual(['type', ...parameters(action.type)]);
   });
 
-  it('after r1 sends a prepare request, the possible next actions include Phase1b for both r2 and r3', () => {
+  it('after one of three replicas sends a prepare request, the model offers a Phase1b action for each of the other two', () => {
     const c = config({ order: ['r1'] });
     const m = model(c);
     const [asked] = [...m.actions(start(c))].flatMap((a) => (a.type === 'Phase1a' ? (m.next(start(c), a) ?? []) : []));

@@ -45,16 +45,19 @@ describe('values', () => {
     ['{"__proto__":true}', (h) => fnOf(h, [[h.str('__proto__'), 2]])],
     ['{"tag":"Some","value":{"#bigint":"1"}}', (h) => recOf(h, { tag: h.str('Some'), value: h.int(1) })],
   ];
-  test.each(forms)('the ITF codec encodes and decodes the ITF value %s', (text, make) => {
-    const h = new Heap();
-    const mark = h.begin();
-    h.model('n1');
-    h.model('n2');
-    h.str('a');
-    expect(JSON.stringify(encodeValue(h, make(h)))).toBe(text);
-    expect(decode(h, text)).toBe(make(h));
-    expect(h.sp).toBe(mark);
-  });
+  test.each(forms)(
+    "a TLA+ value is encoded as the JSON that Apalache's trace format prescribes, and decodes to the same value (%s)",
+    (text, make) => {
+      const h = new Heap();
+      const mark = h.begin();
+      h.model('n1');
+      h.model('n2');
+      h.str('a');
+      expect(JSON.stringify(encodeValue(h, make(h)))).toBe(text);
+      expect(decode(h, text)).toBe(make(h));
+      expect(h.sp).toBe(mark);
+    },
+  );
 
   const alternatives: readonly [string, (h: Heap) => number][] = [
     ['5', (h) => h.int(5)],
@@ -67,10 +70,13 @@ describe('values', () => {
     [' { "#map" : [ [ "k" , -2147483648 ] ] } ', (h) => recOf(h, { k: h.int(-(2 ** 31)) })],
     ['"\\u0041\\n\\/"', (h) => h.str('A\n/')],
   ];
-  test.each(alternatives)("the reader of Apalache's JSON traces accepts %s as an alternative way to write a value", (text, make) => {
-    const h = new Heap();
-    expect(decode(h, text)).toBe(make(h));
-  });
+  test.each(alternatives)(
+    "the reader of Apalache's JSON traces also accepts value notations that Lockstep itself does not write (such as %s)",
+    (text, make) => {
+      const h = new Heap();
+      expect(decode(h, text)).toBe(make(h));
+    },
+  );
 
   test('the infinite set Nat is written to an ITF trace as {"#unserializable": "Nat"}', () => {
     const h = new Heap();
@@ -225,7 +231,7 @@ describe('traces', () => {
     ['{ tag: Str, value: Int }', '{"tag":"Some","value":1}', '[tag |-> "Some", value |-> 1]'],
     ['what is this?', '{"tag":"Some","value":1}', '[tag |-> "Some", value |-> 1]'],
   ])(
-    'a {"tag", "value"} object in an Apalache trace is read as a variant only if its declared type says so (%s)',
+    'a {"tag", "value"} object in an Apalache trace is read as a plain record unless the trace declares a variant type for it (%s)',
     (type, written, value) => {
       const h = new Heap();
       const meta = JSON.stringify({ varTypes: { x: type } });

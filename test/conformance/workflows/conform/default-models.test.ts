@@ -30,7 +30,7 @@ describe('default walks', () => {
   const check = (models: readonly BoundModel[], plant?: Plant) =>
     expectLockstep({ ...toyBinding(plant), models }, { root, coverage: 'none' });
 
-  test('conform reports a model that is checked by random walks as "tested", and an exhaustively checked one as "proved"', async () => {
+  test('`lockstep conform` says "proved" after an exhaustive search, but only "tested" after random walks', async () => {
     const { claim } = await check([...toyBinding().models, walked()]);
     expect(claim).toMatch(
       /^IDENTICAL Proved for toy\/default: .* in all 144 reachable states, 768 transitions\. Tested, not proved, for toy\/w: .* 5 random walks/,
@@ -42,7 +42,7 @@ describe('default walks', () => {
     expect(await check([walked()])).toEqual(await check([walked()]));
   });
 
-  test('conform finds a bug planted in the code with a model that it checks by random walks', async () => {
+  test('the random walks of `lockstep conform` find a bug that was planted in the code', async () => {
     const plant: Plant = { next: (s, a) => (a.type === 'Lose' && s.msgs.length === 2 ? undefined : next(s, a)) };
     await expect(check([walked()], plant)).rejects.toThrow(/The specification takes Lose/);
   });
@@ -70,11 +70,11 @@ describe('a deep model', () => {
       coverage: 'none',
     });
 
-  test('if a model lists setup actions, the conformance check starts from the state after those actions', async () => {
+  test("a conformance check can first run a list of actions on the code to bring it to the specification's initial state", async () => {
     expect((await check([[{ type: 'Increment', n: 'n1' }]])).states).toBe(144);
   });
 
-  test("a model fails if its scripted setup steps end in a state other than the specification's initial state", async () => {
+  test("a conformance check fails if the actions listed to set up the code do not bring it to the specification's initial state", async () => {
     await expect(check([{ type: 'Increment', n: 'n1' }])).rejects.toThrow(/initial state that the specification lacks/);
   });
 

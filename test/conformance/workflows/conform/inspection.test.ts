@@ -54,10 +54,13 @@ describe.each([
     ['PROPERTY Always', /Always does not hold/],
     ['PROPERTY Slow', /Property Slow does not hold.*1 step.*x = 2/s],
     ['INVARIANT Broken', /invariant Broken could not be evaluated/],
-  ])('expectLockstep fails if the specification violates a check in its configuration (%s)', async (config, message) => {
-    write(config);
-    await expect(expectLockstep(binding, { root, ...options })).rejects.toThrow(message);
-  });
+  ])(
+    'a conformance test fails if an invariant or property in the .cfg file is violated or cannot be evaluated (%s)',
+    async (config, message) => {
+      write(config);
+      await expect(expectLockstep(binding, { root, ...options })).rejects.toThrow(message);
+    },
+  );
 
   test("conform's result says which of the configured properties it checked and which it did not", async () => {
     write('INVARIANT Natural PROPERTY Rising Ends');
@@ -67,7 +70,7 @@ describe.each([
   });
 });
 
-test('an invariant violation does not hide a later divergence', async () => {
+test('a conformance test reports that code and specification differ, even if an invariant is violated in an earlier state', async () => {
   write('INVARIANT Positive');
   await expect(
     expectLockstep(
@@ -77,7 +80,7 @@ test('an invariant violation does not hide a later divergence', async () => {
   ).rejects.toThrow('Add leads to different states');
 });
 
-test('code that adds 2 when asked for 1 and vice versa is not "proved", even if the TLA+ action may add either', async () => {
+test('the verdict is "tested", not "proved", if the code reaches the right next states but swaps the effects of Add(1) and Add(2)', async () => {
   write('');
   const { claim } = await expectLockstep(
     pure((x, n) => x + 3 - n),

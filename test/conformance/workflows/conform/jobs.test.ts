@@ -23,7 +23,7 @@ const observer = { soFar() {}, warn() {}, outOfMemory() {}, interrupted: () => f
 const told = (reports: readonly ModelReport[] = []): unknown =>
   reports.map(({ traces, result }) => [traces.length, result.verdict, result.message]);
 
-test('the interim report after replaying 50 of 101 traces is marked as inconclusive', async () => {
+test('while traces are still being replayed on the code, the report of the results so far is marked as incomplete', async () => {
   const heard: (readonly ModelReport[])[] = [];
   const found = await replayAll(job, 1, { ...observer, soFar: (reports) => heard.push(reports) });
   expect(told(heard[0])).toEqual([[50, 'incomplete', 'interrupted']]);
@@ -60,7 +60,7 @@ test('after an interrupt, a model that never started is reported as incomplete, 
   expect(reports.map(({ result }) => result.verdict)).toEqual(['identical', 'identical', 'incomplete']);
 });
 
-test('merging two reports on one model keeps the note that the code never makes one of the allowed choices', () => {
+test('when two conformance reports are merged, a warning that the code omits a choice that the specification allows is kept', () => {
   const plain = emptyReport('lock', '');
   const choices = [{ action: 'Grant', count: 1, example: 'holder = c2' }];
   expect(byModel([plain, { ...plain, result: { ...plain.result, choices } }])).toMatchObject([{ result: { choices } }]);

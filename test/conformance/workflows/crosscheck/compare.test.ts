@@ -69,7 +69,7 @@ describe('two exhaustive engines', () => {
     expect(differences({ embedded: { ...violation, verdict: 'assumption' }, tlc: {} })).toHaveLength(1);
   });
 
-  it("engines disagree if the violated property or the counterexample's length differs", () => {
+  it('a cross-check reports a difference if two model checkers name different violated invariants or counterexample lengths', () => {
     expect(differences({ embedded: violation, tlc: { ...violation, property: 'Other' } })).toEqual([
       ['property', { embedded: 'Inv', tlc: 'Other' }],
     ]);
@@ -178,13 +178,13 @@ describe('a bounded engine', () => {
     });
   });
 
-  it('a depth-limited checker that skipped some properties may miss a violation without counting as a disagreement', () => {
+  it('a cross-check is inconclusive, not failed, if Apalache misses a violation but did not check every property', () => {
     const partial: Words = { ...within(9), complete: false };
     expect(comparison({ embedded: {}, apalache: partial })).toMatchObject({ verdict: 'agree', compared: ['embedded', 'apalache'] });
     expect(comparison({ embedded: violation, apalache: partial })).toMatchObject({ verdict: 'incomplete', differences: [], compared: [] });
   });
 
-  it('a cross-check fails if Apalache misses an invariant violation, even if it ran without deadlock checking', () => {
+  it('if Apalache ran without deadlock checking, a cross-check excuses it for missing a deadlock, but not an invariant violation', () => {
     const apalache: Words = { ...within(9), complete: false, unchecked: ['deadlock'] };
     expect(comparison({ embedded: { ...violation, verdict: 'deadlock' }, apalache })).toMatchObject({ differences: [], compared: [] });
     expect(comparison({ embedded: violation, apalache }).verdict).toBe('disagree');

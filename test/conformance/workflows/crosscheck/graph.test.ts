@@ -44,9 +44,12 @@ describe('the graph of a model', () => {
       /^1 initial states, 0 of them the same$/,
     ],
   ];
-  it.each(wrong)("crosscheck reports a difference between the two state graphs if TLC's graph %s", async (_, changed, tlc) => {
-    expect(compareGraph(await modelOf(), changed).difference?.tlc).toMatch(tlc);
-  });
+  it.each(wrong)(
+    "a cross-check reports how TLC's state graph differs from the built-in checker's (for example, TLC's graph %s)",
+    async (_, changed, tlc) => {
+      expect(compareGraph(await modelOf(), changed).difference?.tlc).toMatch(tlc);
+    },
+  );
 
   it('graphs are not compared for a model with action constraints or no initial predicate', async () => {
     const model = await modelOf();

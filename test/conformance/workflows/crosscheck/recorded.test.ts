@@ -49,17 +49,23 @@ describe('a recorded Apalache-only run', () => {
     ['a violation of something else', 'safety', { ...found, property: 'Nontriviality' }, 'property'],
     ['a violation after more steps than it was asked for', 'safety', { ...found, states: 5 }, 'trace'],
     ['a deadlock', 'ok', { ...found, verdict: 'deadlock' }, 'verdict'],
-  ])('cross-checking a recorded Apalache result fails if the new run finds %s', async (_, result, says, field) => {
-    const report = await ask(result, says);
-    expect(report).toMatchObject({ verdict: 'disagree', differences: [{ field }] });
-    expect(overall([report], 1)).toBe('disagree');
-  });
+  ])(
+    'a cross-check fails if rerunning Apalache does not reproduce its saved result (for example, the rerun finds %s)',
+    async (_, result, says, field) => {
+      const report = await ask(result, says);
+      expect(report).toMatchObject({ verdict: 'disagree', differences: [{ field }] });
+      expect(overall([report], 1)).toBe('disagree');
+    },
+  );
 
   it.each<[string, Words]>([
     ['does not finish', { verdict: 'incomplete', complete: false }],
     ['skips some properties', { ...clean, complete: false }],
     ['rejects the model', { verdict: 'error', complete: false, message: 'no type of x' }],
-  ])('cross-checking a recorded Apalache result is inconclusive if the new run %s', async (_, says) => {
-    expect(await ask('ok', says)).toMatchObject({ verdict: 'incomplete', compared: [] });
-  });
+  ])(
+    'a cross-check of a saved Apalache result is inconclusive if the rerun does not check the whole model (for example, it %s)',
+    async (_, says) => {
+      expect(await ask('ok', says)).toMatchObject({ verdict: 'incomplete', compared: [] });
+    },
+  );
 });

@@ -74,7 +74,7 @@ describe('with --live', () => {
     ['both methods', [acquire, release], /take the same steps in all 16 reachable states/],
     ['a missing guard', [acquire.replace('this.holder.includes(c) || ', ''), release], /FairLock\.tla:7: c \\notin holder/],
   ])(
-    'a class skeleton generated from a specification passes only once all methods are correct (class with %s)',
+    'a class generated from a specification passes its conformance check only once all method stubs are filled in correctly (%s)',
     async (_, bodies, report) => {
       folder.write({ 'FairLock.tla': SPEC, 'FairLock.cfg': CONFIG });
       expect(await folder.run(['init', 'p', '--from', 'FairLock.tla', '--live'])).toMatchObject({ code: 0, err: '' });
@@ -117,11 +117,14 @@ describe('input files', () => {
       'FairLock',
     ],
     ['without a configuration', { 'FairLock.tla': SPEC }, 'FairLock.tla'],
-  ])('`lockstep init --from` generates a runnable project from a specification %s', async (_, files, from) => {
-    folder.write(files);
-    expect(await folder.run(['init', 'p', '--from', from])).toMatchObject({ code: 0, err: '' });
-    expect(await compare('p')).toMatch(FIRST);
-  });
+  ])(
+    '`lockstep init --from` generates a runnable project despite unusual input files (for example, a specification %s)',
+    async (_, files, from) => {
+      folder.write(files);
+      expect(await folder.run(['init', 'p', '--from', from])).toMatchObject({ code: 0, err: '' });
+      expect(await compare('p')).toMatch(FIRST);
+    },
+  );
 });
 
 test('`lockstep init --from FairLock.tla` picks FairLock.cfg as the default model among several .cfg files', async () => {
@@ -244,7 +247,7 @@ test.each([
   ['\\E t \\in tx \\cap TxId : Close(t)', 'choose from a constant set, and keep t \\in tx \\cap TxId as a guard.'],
   ["tx' = {}", 'Some steps of Next have no name.'],
 ])(
-  '`lockstep init --from` prints a hint if a disjunct of Next has no name or picks from a changing set (%s)',
+  '`lockstep init --from` prints a hint if an action in Next is unnamed or its parameter ranges over a non-constant set (%s)',
   async (alternative, hint) => {
     const text = `---- MODULE Tx ----
 CONSTANTS Other, TxId

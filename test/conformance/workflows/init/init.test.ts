@@ -74,7 +74,7 @@ describe.each(examples)('%s', (example) => {
     }
   });
 
-  test('an example project fails its check once the bug that its README suggests trying is planted', async () => {
+  test("planting the bug suggested in an example project's README makes the project's conformance check fail", async () => {
     await folder.run(['init', 'project', '--example', example]);
     const { file, right, wrong, says } = BROKEN[example];
     const code = folder.read(`project/${file}`);
@@ -103,12 +103,15 @@ test.each([
   ['github:someone/lockstep', 'github:someone/lockstep'],
   ['https://example.org/lockstep-consensus-0.1.0.tgz', 'https://example.org/lockstep-consensus-0.1.0.tgz'],
   [undefined, 'file:../node_modules/lockstep-consensus'],
-])("if Lockstep was installed with the specifier %s, a new project's package.json depends on %s", (wanted, origin) => {
-  folder.write({ 'user/package.json': JSON.stringify({ devDependencies: { 'lockstep-consensus': wanted } }) });
-  const user = join(realpathSync(folder.path), 'user');
-  const own = { name: 'lockstep-consensus', version: '0.1.0' };
-  expect(originFor(join(user, 'node_modules/lockstep-consensus'), own, join(user, 'project'))).toBe(origin);
-});
+])(
+  'a new project depends on Lockstep from the same source that the user installed it from (for example, %s gives %s)',
+  (wanted, origin) => {
+    folder.write({ 'user/package.json': JSON.stringify({ devDependencies: { 'lockstep-consensus': wanted } }) });
+    const user = join(realpathSync(folder.path), 'user');
+    const own = { name: 'lockstep-consensus', version: '0.1.0' };
+    expect(originFor(join(user, 'node_modules/lockstep-consensus'), own, join(user, 'project'))).toBe(origin);
+  },
+);
 
 test.for([
   ['github:owner/repo#v0.2.0', ['allow-git=root']],
@@ -119,7 +122,7 @@ test.for([
   ['file:../lockstep', []],
   ['0.2.0', []],
 ] as const)(
-  'a new project allows npm to install from git or a URL only if Lockstep comes from there (source %s, settings %j)',
+  "a new project's npm settings permit git or URL dependencies only if Lockstep itself is such a dependency (%s gives %j)",
   ([origin, settings]) => {
     expect(npmSettings(origin)).toEqual(settings);
   },

@@ -29,20 +29,26 @@ test.each<[Edit, readonly string[]]>([
   [['Dial.tla', 'Top == 5', '\n\nTop == (* five *) 5'], []],
   [['Dial.tla', 'x + 1', '1 + x'], []],
   [['Dial.cfg', 'Safe Nested', 'Nested Init Safe'], []],
-])('review lists the checks that an edit may weaken, such as a removed invariant (edit %j, listed: %j)', (edit, expected) => {
-  const dial = new Dial();
-  expect(weakened(checksIn(dial), checksIn(dial.edit(edit)))).toEqual(expected);
-});
+])(
+  '`lockstep review` flags only those TLA+ or .cfg edits that may weaken checking, such as removing an invariant (%j gives %j)',
+  (edit, expected) => {
+    const dial = new Dial();
+    expect(weakened(checksIn(dial), checksIn(dial.edit(edit)))).toEqual(expected);
+  },
+);
 
 test.each([
   [{ concurrency: 3 }, { concurrency: 2 }, 'concurrency changed'],
   [{}, { relation: 'refines' }, 'relation changed'],
   [{}, { protocol: 'other' }, 'model removed'],
   [{}, { models: [{ name: 'default', config: 'Dial.cfg', size: 'large' }] }, 'size changed'],
-])('`lockstep review` warns of weaker checking if a binding\'s options change from %j to %j ("%s")', (before, after, expected) => {
-  const dial = new Dial();
-  expect(weakened(checksIn(dial, before), checksIn(dial, after))).toEqual([expected]);
-});
+])(
+  '`lockstep review` flags a change to a binding\'s options that may weaken checking (for example, %j to %j: "%s")',
+  (before, after, expected) => {
+    const dial = new Dial();
+    expect(weakened(checksIn(dial, before), checksIn(dial, after))).toEqual([expected]);
+  },
+);
 
 test('review reports a lowered CONSTANT in a .cfg file under "Changed checks" in text, JSON, Markdown and JUnit', async () => {
   const dial = new Dial().commit().edit(['Dial.cfg', '4', '2']);

@@ -30,7 +30,7 @@ const modules = {
     export function decode() { return 'nobody asks'; }`,
 };
 
-test('`lockstep review` considers only the declarations that a binding uses, directly or indirectly', () => {
+test('`lockstep review` considers only the functions, classes and constants that a binding uses, directly or indirectly', () => {
   const declarations = declarationsOf(modules);
   const neededBy = (element: number): readonly string[] =>
     [...declarations.neededBy(declarations.rootsOf('binding.ts', 'all', element)).keys()].sort();
@@ -76,15 +76,12 @@ test.each([
   ['an arm for two types', 'Read(s, r)', 'Read(s, 0)', ['Read', 'Write']],
   ['a new arm', '.exhaustive', ".with({ type: 'Stop' }, () => s).exhaustive", ['Stop']],
   ['the code around the arms', 'match(input)', 'match(s)', []],
-])(
-  "for an edited function that branches on its input's type, `lockstep review` lists the changed branches (edit: %s)",
-  (_, before, after, types) => {
-    const stepOf = (text: string) => protocolOf(text, 'step').get('code.ts step') ?? expect.unreachable();
-    const [old, now] = [stepOf(PROTOCOL), stepOf(PROTOCOL.replace(before, after))];
-    expect(changedArms(old, now)).toEqual(types);
-    expect(old.meaning).not.toBe(now.meaning);
-  },
-);
+])('`lockstep review` identifies which arms of a pattern match an edit has changed (edited: %s)', (_, before, after, types) => {
+  const stepOf = (text: string) => protocolOf(text, 'step').get('code.ts step') ?? expect.unreachable();
+  const [old, now] = [stepOf(PROTOCOL), stepOf(PROTOCOL.replace(before, after))];
+  expect(changedArms(old, now)).toEqual(types);
+  expect(old.meaning).not.toBe(now.meaning);
+});
 
 test.each([
   ['a default class', "import Lock from './lock.ts';", 'export default class Lock { held = 1; }'],

@@ -38,14 +38,17 @@ test.each<[string, string, string, string, Files?]>([
   ['a JSON import', "import n from './n.json' with { type: 'json' }; export const stride = n;", 'n.json', '2'],
   ['a data file', reading("new URL('./n.md', import.meta.url)"), 'n.md', '2'],
   ['an unused declaration', from('./own.js'), 'own.js', 'export let stride; const unused = (stride = 2);'],
-])('review runs the old and the new version of edited code, even if the code is loaded through %s', (_, code, file, text, more = {}) => {
-  const dial = new Dial(
-    { 'stride.js': code, 'gear/package.json': GEAR, [file]: text, ...more },
-    { 'node_modules/@own/gear': '../../gear' },
-  );
-  expect(review(dial.commit().edit([file, '2', '1']))).toMatch(REPAIRED);
-  expect(review(dial.commit().edit([file, '1', '5']))).toMatch(/^UNCHANGED No reachable transition changed/m);
-});
+])(
+  '`lockstep review` notices that an edit fixes a bug, even if the edited value reaches the code indirectly (such as through %s)',
+  (_, code, file, text, more = {}) => {
+    const dial = new Dial(
+      { 'stride.js': code, 'gear/package.json': GEAR, [file]: text, ...more },
+      { 'node_modules/@own/gear': '../../gear' },
+    );
+    expect(review(dial.commit().edit([file, '2', '1']))).toMatch(REPAIRED);
+    expect(review(dial.commit().edit([file, '1', '5']))).toMatch(/^UNCHANGED No reachable transition changed/m);
+  },
+);
 
 test.each([
   ['n.txt has changed, but both versions read it', reading("'n.txt'"), 'n.txt', '2'],
@@ -95,7 +98,7 @@ test('reviewing the difference between two commits ignores edits in the working 
   expect(review(dial, 'HEAD~..HEAD')).toMatch(REPAIRED);
 });
 
-test('`lockstep review` does not pass an edit whose effect is hidden by a global variable that old and new code share', () => {
+test('`lockstep review` gives no false pass when the old and the new version of the code write to the same global variable', () => {
   const first = new Dial({ 'stride.js': 'export const stride = (Math.stride ??= 1);' });
   expect(review(first.commit().edit(['stride.js', '1', '2']))).toMatch(/^REFUTED/m);
   const last = new Dial({ 'stride.js': 'globalThis.n = 2; export const stride = { valueOf: () => n };' });
@@ -111,7 +114,7 @@ test('`lockstep review` reports a model as removed if an edit stops exporting it
   expect(review(new Dial().commit().edit(['binding.js', 'export ', '']))).toMatch(/A model was removed: Dial\/one\n.*\nCHANGED.*exit 20/s);
 });
 
-test('a newly added invariant is checked even if no step changed', () => {
+test('`lockstep review` reports the violation of an invariant newly added to the .cfg file, even if no action was edited', () => {
   const dial = new Dial().commit().edit(['Dial.cfg', 'Safe', 'Safe Init']);
   expect(review(dial, 'HEAD', '--reporter', 'junit=out.xml')).toMatch(/^VIOLATED No step changed. The specification violates Init/m);
   expect(dial.read('out.xml')).toMatch(/<failure.*violates Init/);

@@ -60,7 +60,7 @@ test('a passing expectLockstep returns the numbers of states and transitions, an
   await expect(expectLockstep(binding(), { root, model: 'default' })).resolves.toMatchObject({ states: 11 });
 });
 
-test('a failure shows the shortest path, the differing values and both source locations', async () => {
+test('when code and specification differ, the test failure shows the shortest trace, both values and both source locations', async () => {
   const wrong = binding({}, (limit, s, k) => (s.count === 4 && k === 3 ? { count: 8 } : Add(limit, s, k)));
   const message = await messageOf(expectLockstep(wrong, { root }));
   expect(message).toMatch(/^counter\/default: Add\(3\) leads to different states\.\n\n/);
@@ -99,7 +99,7 @@ describe('incomplete comparisons', () => {
     }
   });
 
-  test('a refinement test that demands guard coverage fails with the advice to use `lockstep check --require-coverage`', async () => {
+  test('a refinement test cannot verify that every guard is sometimes false, so asking for that fails and names the command that can', async () => {
     const refines = binding({ relation: 'refines' });
     expect(await fails({ coverage: 'guards' }, refines)).toMatch(/never false.*With the relation refines.*check --require-coverage/s);
   });

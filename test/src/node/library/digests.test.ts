@@ -34,7 +34,7 @@ describe('after a restart', () => {
     }
   });
 
-  it('restarting once with state checksums off lets a member switch to an apply() that computes a different state', async () => {
+  it('a member accepts a new apply() that replays its log to a different state, if it is restarted once with state checksums off', async () => {
     const cluster = createTestCluster({ ...sum, members: ['a'] });
     for (const n of [7, 2]) await cluster.member('a').submit(n);
     for (const digests of [false, true]) {
@@ -64,7 +64,7 @@ it.each(PROTOCOLS)('a %s leader stops itself if its apply() computes a different
   expect(await cluster.start('a').read()).toBe(7);
 });
 
-it("a member whose state turns out to differ from the others' while it catches up answers no read", async () => {
+it('a restarted member stops instead of answering a read if catching up gives it a different state than the other members', async () => {
   const cluster = createTestCluster(sum);
   await cluster.member('a').submit(1);
   cluster.crash('c');
@@ -124,7 +124,7 @@ it('similar JSON values, such as 0 and "0" or [1, 2] and [2, 1], get different c
 });
 
 it.each(['state', 'result'])(
-  'submit() fails without stopping the member if the %s that apply() returns contains a revoked Proxy',
+  'if apply() returns an unreadable object (a revoked Proxy), submit() fails but the member keeps running (in the %s)',
   async (part) => {
     const apply = (state: object, _: null) => {
       let draft: unknown;

@@ -52,7 +52,7 @@ it('a changed apply() function is detected after all members restart, even with 
 });
 
 it.each([10_000, 100_000])(
-  'a member with a state of %i numbers encodes, on average, fewer than 2,000 numbers per command',
+  'a member serializes a large state so rarely that the average cost per command stays under a fixed limit (%i items)',
   async (size) => {
     let values = 0;
     const encode = (items: number[]) => {
@@ -68,7 +68,7 @@ it.each([10_000, 100_000])(
   },
 );
 
-it('members are not reported as diverged if their codec changes the order of a set when a snapshot is loaded', async () => {
+it('a member is not reported as diverged just because loading a snapshot reordered the elements of a Set in its state', async () => {
   const cluster = createTestCluster({
     initial: new Set<number>(),
     apply: (items, n: number) => ({ state: items.add(n) }),
@@ -82,7 +82,7 @@ it('members are not reported as diverged if their codec changes the order of a s
 });
 
 it.each(PROTOCOLS.flatMap((protocol) => [[protocol, 'running'] as const, [protocol, 'down'] as const]))(
-  'a %s member that restarts right after a snapshot does not call apply() again (while another member is %s)',
+  'a member that restarts right after taking a snapshot replays no commands (%s, with another member %s)',
   async (protocol, third) => {
     let calls = 0;
     const apply: typeof sum.apply = (total, n) => {

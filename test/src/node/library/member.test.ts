@@ -231,7 +231,7 @@ describe('an application that throws', () => {
   });
 });
 
-it("the test cluster's settle() throws if apply() is nondeterministic", async () => {
+it("waiting for a test cluster's members to agree throws an error if apply() is nondeterministic", async () => {
   let calls = 0;
   const cluster = createTestCluster({ initial: { id: 0 }, apply: (_, __: null) => ({ state: { id: ++calls } }) });
   await cluster.member('a').submit(null);

@@ -82,7 +82,7 @@ describe('pieces', () => {
     expect(JSON.stringify([...split({ a: [1, 'long'] }, 'state', 22)])).toBe('[[[1],"a",[0],1,[2],"lo"],["ng",[],[]]]');
   });
 
-  it('a deeply nested state loaded from a snapshot is rejected once it is wrapped beyond the nesting limit', () => {
+  it('the limit on how deeply a state may be nested also counts the levels of data that was loaded from a snapshot', () => {
     const state = joined(split(nested(MAX_DEPTH - 1), 'state'));
     expect(frozen([state])).toEqual([state]);
     expect(frozen([[state]])).toContain('levels deep');
@@ -136,7 +136,7 @@ describe('a state with a codec', () => {
     expect(counters.filter((counter) => counter.count === 0 && !Object.isFrozen(counter))).toHaveLength(20_000);
   });
 
-  it('saving throws if the encoded state could not be loaded again', () => {
+  it('saving a snapshot throws if the state could not be loaded back from it, for example because it contains NaN or a cycle', () => {
     const app = appOf<unknown>(0, { encode: (x) => x, decode: (x) => (x === 1 ? expect.unreachable('decode refuses') : x) });
     const cycle: unknown[] = [];
     cycle.push(cycle);

@@ -29,7 +29,7 @@ it.each(PROTOCOLS)(
   },
 );
 
-it("a member upgraded to version 2 of its state machine needs version 1's code to restart until it takes a snapshot", async () => {
+it("after a state machine upgrade, a member can restart without the old version's code only once it has taken a new snapshot", async () => {
   const cluster = createTestCluster({ ...sum, members: ['a'] });
   await cluster.member('a').submit(3);
   restart(cluster.deploy(second), 'a');

@@ -19,7 +19,7 @@ function slowMachine() {
 it.each([
   ['from its base', undefined, [30, 30, 30, 30, 30, 0]],
   ['to catch up', 0, [...Array(10).fill(15), 0]],
-])('a server pauses for other work between slow commands while it loads a snapshot (loading %s)', (_, known, expected) => {
+])('a server yields to the event loop while it replays slow commands that are stored in a snapshot (loading %s)', (_, known, expected) => {
   const { machine, parts } = slowMachine();
   const manifest = { index: 9, base: { count: 0, chunks: [] }, commands: [], tail: [{ value: 'ten commands', from: 0 }] };
   const events: string[] = [];
@@ -45,7 +45,7 @@ it.each([
   expect(events).toEqual(['finished at 9', 'done']);
 });
 
-it('a throttled snapshot writer schedules its next piece of work without delay after hurry() is called', () => {
+it('a rate-limited snapshot writer skips its next pause when it is told to speed up', () => {
   const { machine, parts } = slowMachine();
   function* lines() {
     for (;;) {
@@ -59,22 +59,25 @@ it('a throttled snapshot writer schedules its next piece of work without delay a
   expect(machine.waiting.map(({ delay }) => delay)).toEqual([36, 0]);
 });
 
-it.each([[['']], [['a', '', 'b', '']], [['é€', '😀']]])('the lines %j are read back unchanged from a snapshot chunk', (lines) => {
-  const files = new Map();
-  const store: ChunkStore = {
-    names: () => [],
-    write: (name, bytes, done) => done(void files.set(name, bytes)),
-    read: (name, done) => done(files.get(name)),
-    remove: () => {},
-    // The text does not begin at the start of its buffer.
-    compress: (text, done) => done(Buffer.concat([Buffer.from('\n'), text])),
-    expand: (bytes, done) => done(bytes.subarray(1)),
-  };
-  const chunks = new Chunks(store, 0, (run) => run());
-  const found: string[] = [];
-  chunks.write(Buffer.from(lines.join('\n')), 0, ({ name }) => chunks.lines(name, (all) => found.push(...all)));
-  expect(found).toEqual(lines);
-});
+it.each([[['']], [['a', '', 'b', '']], [['é€', '😀']]])(
+  'lines of text, including empty and non-ASCII lines, are read back unchanged from a snapshot chunk (%j)',
+  (lines) => {
+    const files = new Map();
+    const store: ChunkStore = {
+      names: () => [],
+      write: (name, bytes, done) => done(void files.set(name, bytes)),
+      read: (name, done) => done(files.get(name)),
+      remove: () => {},
+      // The text does not begin at the start of its buffer.
+      compress: (text, done) => done(Buffer.concat([Buffer.from('\n'), text])),
+      expand: (bytes, done) => done(bytes.subarray(1)),
+    };
+    const chunks = new Chunks(store, 0, (run) => run());
+    const found: string[] = [];
+    chunks.write(Buffer.from(lines.join('\n')), 0, ({ name }) => chunks.lines(name, (all) => found.push(...all)));
+    expect(found).toEqual(lines);
+  },
+);
 
 // The CRC-32 check value, and the start of what `printf 123456789 | sha256sum` prints.
 const [DIGITS, HASH, CRC] = [Buffer.from('123456789'), '0-15e2b0d3c33891ebb0f1ef609ec41942', '-cbf43926'];

@@ -28,7 +28,7 @@ it.each([
   { protocol: 'pull-raft', host: 'replicate', hasId: true },
   { protocol: 'multi-paxos', host: 'startServer', hasId: false },
 ] as const)(
-  'a server started on another cluster’s data folder gets no messages (via $host, $protocol, cluster id on disk: $hasId)',
+  'peers send no protocol messages to a server started on another cluster’s data folder ($host, $protocol, id stored: $hasId)',
   async ({ protocol, host, hasId }) => {
     scratch = mkdtempSync(join(tmpdir(), 'lockstep-identity-'));
     const [names, ports] = [[...'xyz'], await new Ports().any(3)];

@@ -53,7 +53,7 @@ it.for([
   },
 );
 
-it('on a system without flock, a paused process keeps its data folder locked through 600 attempts to take the lock', async () => {
+it('on a system without flock, a paused process keeps its data folder locked, even if another process tries hundreds of times', async () => {
   const folder = newFolder();
   (await run(WITHOUT_FLOCK + locking(folder))).child.kill('SIGSTOP');
   const before = readdirSync(join(folder, 'lock'));
@@ -62,7 +62,7 @@ it('on a system without flock, a paused process keeps its data folder locked thr
   expect(readdirSync(join(folder, 'lock'))).toEqual(before);
 });
 
-it('a copy of a locked data folder can be locked, provided that the flock program is installed', async (ctx) => {
+it('copying a locked data folder does not leave the copy locked, provided that the flock program is installed', async (ctx) => {
   const [folder, copy] = [newFolder(), newFolder()];
   await run(locking(folder), realContainer(ctx));
   cpSync(folder, copy, { recursive: true });
@@ -70,7 +70,7 @@ it('a copy of a locked data folder can be locked, provided that the flock progra
   expect((await run(locking(copy))).said).toBe('held');
 });
 
-it('exactly one of 20 concurrent starts locks a killed server’s folder, and leaves no lock files behind', async () => {
+it('of 20 concurrent attempts to lock a killed server’s data folder, exactly one succeeds', async () => {
   const folder = newFolder('ü'.repeat(100));
   await (await run(locking(folder))).kill();
   mkdirSync(join(folder, 'lock-0123456789abcdef'));
@@ -96,7 +96,7 @@ it('the folder locks of an earlier release and of this release exclude each othe
   }
 });
 
-it('locking a data folder reports a user\'s file in its "lock" subfolder instead of deleting it', async () => {
+it('if a data folder\'s "lock" subfolder contains an unknown file, locking fails with the file\'s name and does not delete it', async () => {
   const folder = newFolder();
   mkdirSync(join(folder, 'lock'));
   writeFileSync(join(folder, 'lock', 'notes'), '');

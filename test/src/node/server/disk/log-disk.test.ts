@@ -336,7 +336,7 @@ describe('the disk of a server', () => {
     expect(await contentOf(folder)).toEqual({ '0 meta 0': 'first' });
   });
 
-  it('a log file is reported as damaged if it is opened with a different store id than it was written with', async () => {
+  it('a write-ahead log file is reported as damaged if it was written under the id of another data folder', async () => {
     const folder = await writtenTo([[{ key: { group: 0, part: 'meta', index: 0 }, value: '1' }]]);
     expect(() => new LogDisk(folder, 'another store', SIZE).read()).toThrow('damaged: log-1 cannot be read');
   });
