@@ -163,25 +163,31 @@ describe('the livelock of two duelling proposers (section 2.4)', () => {
   /** The amount by which the ballots grow in one iteration. */
   const round = (): number => place(1).base - place(0).base;
 
-  it('in a livelock of duelling proposers, one round raises the ballots by a multiple of the number of proposers', () => {
+  it('one cycle of the duelling-proposers livelock raises ballots by a multiple of the proposer count, so each ballot keeps its owner', () => {
     expect(places).toHaveLength(TURNS + 1);
     expect(round()).toBeGreaterThan(0);
     expect(round() % c.proposers.length).toBe(0);
   });
 
-  it.each(turns)('in a livelock of duelling proposers, round %i changes nothing in any process except ballot numbers', (n) => {
-    const [before, after] = [place(n - 1).state, place(n).state];
-    expect(Object.keys(after.processes)).toEqual(Object.keys(before.processes));
-    for (const [name, process] of Object.entries(before.processes)) expect(after.processes[name]).toEqual(shifted(process, round()));
-  });
+  it.each(turns)(
+    'each cycle of the duelling-proposers livelock returns every process to the same state, but with higher ballots (cycle %i)',
+    (n) => {
+      const [before, after] = [place(n - 1).state, place(n).state];
+      expect(Object.keys(after.processes)).toEqual(Object.keys(before.processes));
+      for (const [name, process] of Object.entries(before.processes)) expect(after.processes[name]).toEqual(shifted(process, round()));
+    },
+  );
 
-  it.each(turns)('in a livelock of duelling proposers, round %i leaves the same messages in flight, with higher ballots', (n) => {
-    const [before, after] = [place(n - 1).state, place(n).state];
-    expect(after.network).toEqual(expect.arrayContaining(before.network.filter((m) => m.bal > 2).map((m) => shiftedMessage(m, round()))));
-    expect([...receivable(after)].sort()).toEqual([...receivableLater(before, round())].sort());
-  });
+  it.each(turns)(
+    'each cycle of the duelling-proposers livelock leaves the same messages in flight, but with higher ballots (cycle %i)',
+    (n) => {
+      const [before, after] = [place(n - 1).state, place(n).state];
+      expect(after.network).toEqual(expect.arrayContaining(before.network.filter((m) => m.bal > 2).map((m) => shiftedMessage(m, round()))));
+      expect([...receivable(after)].sort()).toEqual([...receivableLater(before, round())].sort());
+    },
+  );
 
-  it.each(turns)('in a livelock of duelling proposers, every proposer and acceptor takes a step in round %i', (n) => {
+  it.each(turns)('every proposer and acceptor takes a step in each cycle of the duelling-proposers livelock (cycle %i)', (n) => {
     const { taken, state } = place(n);
     const acting = taken.map((action) => ('p' in action ? action.p : 'a' in action ? action.a : ''));
     expect([...new Set(acting)].sort()).toEqual([...c.acceptors, ...c.proposers]);

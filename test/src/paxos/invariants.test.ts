@@ -89,7 +89,7 @@ describe('invariants', () => {
   });
 
   it.each(Object.entries(wrong).filter(([, states]) => states.length > 0))(
-    'the invariant %s is false in states that violate it',
+    'a Paxos invariant rejects the example states that were built to violate it (%s)',
     (name, states) => {
       for (const s of states) expect(invariants[name]?.(c, s)).toBe(false);
     },
@@ -122,17 +122,20 @@ const backwards: Readonly<Record<string, readonly [PaxosSystem, PaxosSystem]>> =
 };
 
 describe('properties of steps', () => {
-  it.each(Object.entries(backwards))('the property %s rejects a violating step and accepts valid steps', (name, [s, t]) => {
-    expect(stepProperties[name]?.(c, s, t)).toBe(false);
-    expect(stepProperties[name]?.(c, s, s)).toBe(true);
-    expect(stepProperties[name]?.(c, first, s)).toBe(true);
-  });
+  it.each(Object.entries(backwards))(
+    'each Paxos step property accepts valid steps and rejects an example step that was built to violate it (%s)',
+    (name, [s, t]) => {
+      expect(stepProperties[name]?.(c, s, t)).toBe(false);
+      expect(stepProperties[name]?.(c, s, s)).toBe(true);
+      expect(stepProperties[name]?.(c, first, s)).toBe(true);
+    },
+  );
 
   it('every step property has a test with a violating step', () => {
     expect(Object.keys(backwards)).toEqual(Object.keys(stepProperties));
   });
 
-  it('the property that a learned value never changes (LearnedStable) allows a learner to forget the value', () => {
+  it('a learner that forgets its learned value, as in a restart, does not violate the property LearnedStable', () => {
     expect(stepProperties.LearnedStable?.(c, state('l1', learner('v1')), first)).toBe(true);
   });
 });

@@ -103,7 +103,7 @@ describe('decode', () => {
     expect(decode({ ...requestVote(1), position: { term: 1, index: 1, more: 1 } })).toBeUndefined();
   });
 
-  it('the decoder rejects a pull request or read response whose term is not 0', () => {
+  it('pull requests and read responses always carry term 0, so the decoder rejects them if they carry another term', () => {
     expect(decode(pull(1))).toBeDefined();
     expect(decode({ ...pull(1), term: 1 })).toBeUndefined();
     expect(decode({ ...read, term: 1 })).toBeUndefined();

@@ -110,7 +110,7 @@ describe('BecomeCandidate (the paper, dry run, and thesis 9.6)', () => {
       expect(BecomeCandidate(c, 's1', s)).toBeUndefined();
   });
 
-  it('in a model that lists the allowed candidates, a listed member becomes a candidate after winning the pre-vote', () => {
+  it('in a model that restricts who may run for election, a permitted member becomes a candidate after winning the pre-vote', () => {
     const one = bounded({ electable: [['s1'], []] });
     expect(BecomeCandidate(one, 's1', dryRunCandidate(0, { votesGranted: ['s1', 's2'] }))).toBeDefined();
   });

@@ -93,11 +93,14 @@ describe('HandleHeartbeatResponse (the paper, heartbeats, and thesis 6.4)', () =
       primary(2, { log, reading: reading({ queue: ['r1'], round: 4 }) }),
       heartbeatAnswer(2, position(0, 0), { round: 4 }),
     ],
-  ])('a primary that confirms its leadership for reads does not count a heartbeat response %s', (_, t, m) => {
-    expect(HandleHeartbeatResponse(t, m)?.state.reading).toBe(t.reading);
-    const news = { ...m, position: position(2, 1) };
-    expect(HandleHeartbeatResponse(t, news)?.state.lastPosition).toEqual(positions({ s2: position(2, 1) }));
-  });
+  ])(
+    'a heartbeat response confirms leadership only for waiting reads of the same term and heartbeat round (ignored: a response %s)',
+    (_, t, m) => {
+      expect(HandleHeartbeatResponse(t, m)?.state.reading).toBe(t.reading);
+      const news = { ...m, position: position(2, 1) };
+      expect(HandleHeartbeatResponse(t, news)?.state.lastPosition).toEqual(positions({ s2: position(2, 1) }));
+    },
+  );
 
   it('a duplicate heartbeat response is not counted twice for a read', () => {
     const t = { ...s, lastPosition: positions({ s2: position(2, 2) }), reading: { ...waiting, acks: ['s1', 's2'] } };

@@ -40,7 +40,7 @@ describe('the history', () => {
     });
   });
 
-  it("the model's history variable records a new primary's whole log, including entries of earlier terms", () => {
+  it("the history variable `written` records a new primary's whole log, including entries of earlier terms", () => {
     const p = committed();
     p.lead('s2', 's3');
     expect(p.state.history.written).toEqual([[{ term: 1 }], [{ term: 1 }, { term: 2 }], []]);
@@ -63,7 +63,7 @@ describe('the history', () => {
     expect(m.next(s, { type: 'Restart', i: 's3' })).toBe(s);
   });
 
-  it("if a faulty primary overwrites a committed entry, the model's history of commits shows the new entry", () => {
+  it('if a faulty primary commits a different entry at an already committed index, the history variable `committed` records the new entry', () => {
     const { state: s } = committed();
     const other = { term: 2 };
     const before = member(s, 's1');
@@ -79,7 +79,7 @@ describe('the history', () => {
     ]);
   });
 
-  it("the model's history still shows an entry as committed in term 1 after the primary of term 2 commits", () => {
+  it('the history variable `committed` keeps the term in which each entry was first committed, even after a later primary commits more', () => {
     const p = committed();
     p.lead('s2', 's3');
     p.pull('s2', 's3');

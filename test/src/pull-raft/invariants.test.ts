@@ -151,9 +151,12 @@ describe('the invariants (the paper, and Raft Figure 3)', () => {
     for (const [name, holds] of Object.entries(invariants)) expect([name, holds(c, changed({}))]).toEqual([name, true]);
   });
 
-  it.each(Object.entries(wrong))('the invariant %s is false in states that violate it', (name, states) => {
-    for (const changes of states) expect([changes, invariants[name]?.(c, changed(changes))]).toEqual([changes, false]);
-  });
+  it.each(Object.entries(wrong))(
+    'each pull-based Raft invariant rejects the example states that were built to violate it (%s)',
+    (name, states) => {
+      for (const changes of states) expect([changes, invariants[name]?.(c, changed(changes))]).toEqual([changes, false]);
+    },
+  );
 
   it('every invariant has a test with a violating state', () => {
     expect(Object.keys(wrong)).toEqual(Object.keys(invariants));
@@ -180,7 +183,7 @@ describe('the step properties (Raft Figures 2 and 3)', () => {
   });
 
   it.each(Object.entries(wrongSteps).filter(([, steps]) => steps.length > 0))(
-    'the property %s is false for steps that violate it',
+    'a pull-based Raft step property rejects the example steps that were built to violate it (%s)',
     (name, steps) => {
       for (const changes of steps) expect([changes, stepProperties[name]?.(c, one, changed(changes))]).toEqual([changes, false]);
     },

@@ -89,7 +89,7 @@ describe('before the first change', () => {
 });
 
 describe('membership changes', () => {
-  it('removing a voter immediately commits the entries that the remaining voters have', () => {
+  it('an entry that is waiting for an unreachable voter is committed as soon as that voter is removed', () => {
     const cluster = started({ ...five, voters: ['s1', 's2'], members: ['s1', 's2'] });
     cluster.on('s1', { type: 'AddLearner', j: 's3' });
     for (const j of ['s2', 's3']) cluster.cutOff.add(j);

@@ -54,7 +54,7 @@ describe('PullRaft.tla and src/pull-raft', () => {
     }
   });
 
-  it('the model offers an UpdateTerm action for every message type except PullEntriesRequest', () => {
+  it('the model lists UpdateTerm as a possible action on receiving any type of message except a pull request', () => {
     const bring = delivered.map((all) => all.some(({ type }) => type === 'UpdateTerm'));
     expect(messages.filter((_, n) => bring[n] === false).map(({ type }) => type)).toEqual(['PullEntriesRequest']);
   });

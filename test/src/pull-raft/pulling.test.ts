@@ -23,7 +23,7 @@ const log = entries(1, 2);
 const s1 = secondary({ currentTerm: 2, log, syncSource: 's2' });
 
 describe('ChooseSyncSource (the paper, sync source)', () => {
-  it('a secondary can choose another member to pull entries from, even while it is already pulling from a third', () => {
+  it('a secondary can choose a peer to pull entries from, whether or not it is already pulling from another peer', () => {
     expect(ChooseSyncSource(c, 's1', secondary(), 's2')).toEqual({ state: secondary({ syncSource: 's2' }), send: [] });
     const s = secondary({ syncSource: 's3', cursor: 4 });
     expect(ChooseSyncSource(c, 's1', s, 's2')?.state).toEqual(secondary({ syncSource: 's2' }));
@@ -286,9 +286,12 @@ describe('LeaveSyncSource (the paper, sync source, and SERVER-27403)', () => {
     ['keeps a source that is not ahead but is primary', { primary: true }, false],
     ['keeps a source that is ahead', { position: position(2, 3) }, false],
     ['keeps a source that is ahead, even if it pulls from this member', { position: position(2, 3), syncSource: 's1' }, false],
-  ])('after pulling entries from a peer (its source), a member %s', (_, changes, isLeft) => {
-    expect(LeaveSyncSource(c, 's1', s1, pulled(2, log, 2, changes)) !== undefined).toBe(isLeft);
-  });
+  ])(
+    'a member stops pulling from a secondary once it has caught up, unless that secondary pulls from a third member (case: it %s)',
+    (_, changes, isLeft) => {
+      expect(LeaveSyncSource(c, 's1', s1, pulled(2, log, 2, changes)) !== undefined).toBe(isLeft);
+    },
+  );
 
   it('a member keeps pulling from a peer whose log is more up to date, even if the two logs conflict', () => {
     expect(LeaveSyncSource(c, 's1', s1, pulled(2, entries(1, 2, 2), 2))).toBeUndefined();

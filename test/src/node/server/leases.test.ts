@@ -134,7 +134,7 @@ describe('the duration of a lease', () => {
   const settings = { election: 1000, leaseReads: true } as Settings;
 
   it.each([0, 1, 20, 50, 99])(
-    "with %s percent clock drift, a slow leader's lease expires before a fast follower can start an election",
+    "a lease expires before any election can start, even if the leader's clock is slow and a follower's is fast (drift %s percent)",
     (clockDrift) => {
       const { electionTimeout = 0, leaseTime = 0 } = leaseTimesFor({ ...settings, clockDrift }) ?? {};
       // Clocks show whole milliseconds, so each may be off by one more.

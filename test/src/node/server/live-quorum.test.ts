@@ -49,7 +49,7 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
   });
 });
 
-it('pull-based Raft refuses to shrink from five voters to one while two of them are down', () => {
+it('with two of five voters down, pull-based Raft refuses a membership change that would make the leader the only voter', () => {
   const { cluster, leader, followers, change } = started('pull-raft', 5);
   for (const name of followers.slice(2)) cluster.crash(name);
   expect(change({ type: 'ChangeVoters', voters: [leader] })).toContain(REFUSAL);

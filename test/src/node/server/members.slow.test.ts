@@ -143,7 +143,7 @@ describe('a server that is removed', () => {
   };
   const follower = (cluster: TestCluster): string => NAMES.find((name) => name !== cluster.leader()) ?? '';
 
-  it.each(PROTOCOLS)('a server that was removed from a %s cluster and then restarted can rejoin as a voter', (protocol) => {
+  it.each(PROTOCOLS)('a server that was removed from the cluster and then restarted can rejoin as a voter (protocol %s)', (protocol) => {
     const cluster = withProtocol(protocol, (runnable) => threeServers(runnable));
     cluster.run(3000);
     const out = follower(cluster);

@@ -3,7 +3,7 @@ import type { Embedded } from '../../../../src/node/server/create-server.ts';
 import { PROTOCOLS, withProtocol } from '../../../../src/replica/protocols/index.ts';
 import { type Add, type Counters, threeServers } from '../cluster.ts';
 
-it.each(PROTOCOLS)('in a %s cluster, a learner on a slow link is promoted while clients keep writing', (protocol) => {
+it.each(PROTOCOLS)('a learner on a slow link is promoted to voter while clients keep writing (protocol %s)', (protocol) => {
   const servers = ['n1', 'n2', 'n3', 'n4'];
   const cluster = withProtocol(protocol, (runnable) => threeServers(runnable, { servers, acceptsUnlisted: true, snapshotSize: 1e6 }));
   for (const name of servers) cluster.delays.set(`${name} n4`, 15).set(`n4 ${name}`, 15);

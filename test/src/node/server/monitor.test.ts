@@ -139,7 +139,7 @@ it('a server logs a single "limit-near" event while its use of a resource hovers
 });
 
 it.each(['is over at once', 'waits'])(
-  'a server that is restored from an outdated backup logs a "rollback" event (case: its recovery %s)',
+  'a server that is restored from an outdated backup logs a "rollback" event, whether or not it can reach all its peers (case %#)',
   async (how) => {
     const m = new Monitored('raft');
     const { cluster, leader, followers } = m;

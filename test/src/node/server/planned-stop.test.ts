@@ -47,7 +47,7 @@ describe.each(PROTOCOLS)('a planned stop with %s', (protocol) => {
   });
 
   it.each([0, 1])(
-    'a leader that shuts down transfers leadership to the other follower if follower %i is lagging or stopping',
+    'a leader that shuts down transfers leadership to a healthy follower, not to one that is lagging or stopping (case %i)',
     async (n) => {
       for (const trouble of ['behind', 'stopping']) {
         const operated = new Operated(protocol, { boundaries: [] });

@@ -12,7 +12,7 @@ async function verdictAt(operated: Operated, name: string): Promise<Verdict> {
 const reasonsAt = async (operated: Operated, name: string): Promise<readonly string[]> => (await verdictAt(operated, name)).reasons;
 
 describe.each(PROTOCOLS)('the readiness of voters with %s', (protocol) => {
-  it("a server's readiness check fails while another voter is shutting down or has crashed", async () => {
+  it('a healthy server reports "not ready" while another voter is shutting down or has crashed', async () => {
     const operated = new Operated(protocol, { boundaries: [] });
     const [asked = '', other = ''] = operated.followers;
     operated.load([asked]);

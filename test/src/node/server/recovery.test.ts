@@ -14,7 +14,7 @@ function limitsOf(own: Answer, ...answers: readonly Answer[]): Limits {
   return recoveryOf({ self: own.server, own, answers, commit: 0, floor: 0, witness: 'b', gone: [], acceptQuorum: undefined }).limits;
 }
 
-it('if two of three servers are restored from backups with an outdated membership, only the third may get a vote', () => {
+it('a server restored from a backup may vote for the peer with the newest log, even if the backup does not list that peer as a voter', () => {
   const outdated = [['a', 'c']];
   const limits = limitsOf(standing('a', 1, 5, outdated, true), standing('b', 1, 9, [['a', 'b']]), standing('c', 1, 4, outdated, true));
   expect(limits).toMatchObject({ mayWin: false, candidates: ['b'] });
@@ -29,13 +29,13 @@ it('a server restored from a backup may vote for an up-to-date server that is be
   expect(limitsOf(old('a', 4), standing('b', 1, 9, [rest, all]), old('c', 5))).toMatchObject({ mayWin: false, candidates: ['b'] });
 });
 
-it('a server restored from a backup may not start an election if its outdated configuration makes it the only voter', () => {
+it('a server may not start an election while it recovers from an outdated backup that lists it as the only voter', () => {
   const leader = standing('b', 3, 9, [['b']]);
   expect(limitsOf(standing('a', 7, 5, [['b'], ['a', 'b']], true), leader)).toMatchObject({ mayWin: false, mayCampaign: true });
   expect(limitsOf(standing('a', 7, 5, [['a', 'b'], ['a']], true), leader)).toMatchObject({ mayWin: false, mayCampaign: false });
 });
 
-it('a server that is recovering from data loss grants no pre-vote to a candidate that it would refuse a real vote', () => {
+it('a server that is recovering from data loss grants pre-votes only to the members that it is allowed to vote for', () => {
   const servers = ['a', 'b', 'c', 'removed'];
   const config = () => multiPaxos.config(['a', 'b', 'c'], (machine) => machine, servers);
   const replica = openReplica({

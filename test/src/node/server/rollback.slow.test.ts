@@ -88,7 +88,7 @@ describe.each(PROTOCOLS)('old copies of folders, with %s', (protocol) => {
   });
 
   it.each(['runs', 'restarts', 'pauses'])(
-    'no write is lost if two servers are restored from outdated backups while the third server %s',
+    'no write is lost if two of three servers are restored from outdated backups (case: the third server %s)',
     (what) => {
       const scene = new Scene(protocol);
       const [leader, second, third] = scene.names;
@@ -142,7 +142,7 @@ describe.each(PROTOCOLS)('old copies of folders, with %s', (protocol) => {
   });
 
   it.each(['paused', 'down'])(
-    'a leader that was %s shuts down if its peers were meanwhile restored from backups and took new writes',
+    'a returning leader shuts down if its peers were restored from backups and accepted new writes in its absence (it was %s)',
     (what) => {
       const scene = new Scene(protocol);
       const { cluster } = scene;
@@ -163,7 +163,7 @@ describe.each(PROTOCOLS)('old copies of folders, with %s', (protocol) => {
     },
   );
 
-  it("if two of three servers have diverged, restoring both from backups makes them adopt the third server's data", () => {
+  it('writes that two of three servers lost in a restore from backup come back if both are restored again while the third is running', () => {
     const scene = new Scene(protocol);
     const [leader, second, third] = scene.names;
     scene.cluster.crash(leader);
@@ -225,20 +225,23 @@ describe.each(PROTOCOLS)('a copy from the time when n1 was the only voter, with 
     expect([totals(cluster), cluster.failed]).toEqual([[1, 1, 1], []]);
   });
 
-  it.each([0, 5])('a server that wrongly led alone after a restore from backup shuts down once it reaches its peers (case %i)', (n) => {
-    const cluster = restored(VOTERS);
-    cluster.cut.add('n1');
-    // After the pause, these servers still consider n1 their leader.
-    for (const name of ['n2', 'n3']) cluster.stall(name, 3 * ELECTION);
-    const own = ask(cluster, 'n1', { key: 'a', n });
-    cluster.run(3 * ELECTION);
-    expect(own.result).toEqual({ type: 'done', response: n });
-    cluster.cut.clear();
-    expect(totals(cluster, ['n2', 'n3'])).toEqual([1, 1]);
-    expect(cluster.failed.map(({ message }) => message)).toEqual([expect.stringContaining('it has led as the only voter')]);
-  });
+  it.each([0, 5])(
+    'a server that acted as the only voter after a restore from an old backup shuts down when it meets the voters added since (case %i)',
+    (n) => {
+      const cluster = restored(VOTERS);
+      cluster.cut.add('n1');
+      // After the pause, these servers still consider n1 their leader.
+      for (const name of ['n2', 'n3']) cluster.stall(name, 3 * ELECTION);
+      const own = ask(cluster, 'n1', { key: 'a', n });
+      cluster.run(3 * ELECTION);
+      expect(own.result).toEqual({ type: 'done', response: n });
+      cluster.cut.clear();
+      expect(totals(cluster, ['n2', 'n3'])).toEqual([1, 1]);
+      expect(cluster.failed.map(({ message }) => message)).toEqual([expect.stringContaining('it has led as the only voter')]);
+    },
+  );
 
-  it("a former member keeps running when the cluster's only voter is restored from an outdated backup", () => {
+  it('a removed member does not shut down with a data-loss error when the remaining server is restored from an outdated backup', () => {
     const cluster = withProtocol(protocol, (runnable) => threeServers(runnable, { members: ['n1'], election: ELECTION }));
     cluster.run(2 * ELECTION);
     const copy = new Map(cluster.disks.get('n1'));
@@ -275,7 +278,7 @@ describe('comparing a folder’s history with a peer’s memory of it', () => {
     expect(examine([start[0], { id: 3, time: 3, from: 30 }], memory)).toBe('old');
   });
 
-  it('a server restored from a backup counts as diverged if it committed entries before catching up', () => {
+  it('the data-loss check reports "diverged" for a server that was restored from a backup and committed entries before catching up', () => {
     const finding = (outcome: 'committed' | 'recovered'): string =>
       examine(
         [...start, { id: 3, time: 3, from: 15 }, { id: 4, time: 4, from: 16, outcome }, { id: 5, time: 5, from: 90, outcome: 'committed' }],
@@ -284,12 +287,12 @@ describe('comparing a folder’s history with a peer’s memory of it', () => {
     expect([finding('committed'), finding('recovered')]).toEqual(['diverged', 'recovered']);
   });
 
-  it('a server restored from a backup counts as outdated, not diverged, if it has committed nothing since', () => {
+  it('the data-loss check reports "old", not "diverged", for a server that was restored from a backup and has committed nothing since', () => {
     const unknown = { id: 7, time: 1, from: 5, outcome: 'committed' } as const;
     expect(examine([start[0], unknown, { id: 3, time: 3, from: 30 }], memory)).toBe('old');
   });
 
-  it('an outdated data folder is still detected after so many restarts that its restart history was truncated', () => {
+  it('a data folder restored from an outdated backup is detected even if the server has restarted more often than the folder can record', () => {
     const runs = (from: number): Run[] => Array.from({ length: MAX_RUNS }, (_, n) => ({ id: 9 + n, time: 9 + n, from: from + n }));
     expect([examine(runs(20), memory), examine(runs(1), memory)]).toEqual(['intact', 'old']);
   });

@@ -181,7 +181,7 @@ describe.each(PROTOCOLS)('three servers of %s', (protocol) => {
     ).toEqual([2, 3, 3]);
   });
 
-  it('a server can submit writes again after a long partition has made its client session expire', () => {
+  it('a follower can forward writes again after a partition that lasted longer than the session timeout', () => {
     const cluster = start({ sessionTimeout: 10_000 });
     cluster.run(3000);
     ask(cluster, 'n1', { key: 'a', n: 1 });
@@ -288,7 +288,7 @@ describe('three servers of pull-based Raft', () => {
 describe('a leader', () => {
   // The leader and its followers write to their disks in parallel.
   it.each(['raft', 'pull-raft', 'multi-paxos'] as const)(
-    'a %s leader replicates in parallel with its own disk write, so a command waits for only one disk write',
+    'a leader replicates in parallel with its own disk write, so a command waits for only one disk write (protocol %s)',
     (protocol) => {
       const cluster = withProtocol(protocol, (runnable) => threeServers(runnable, {}));
       cluster.run(3000);

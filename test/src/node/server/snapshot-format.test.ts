@@ -13,7 +13,7 @@ function startSaving() {
   return { pages, lines: linesOf(keyStore, { count: 1, machine: { time: 0, sessions: {}, value } }) };
 }
 
-it("halfway through writing a snapshot, about half of the snapshot's data has been freed from memory", async () => {
+it('writing a snapshot releases memory as it goes: halfway through, about half of the data can be garbage-collected', async () => {
   const { pages, lines } = startSaving();
   // A line has about 2,000 keys.
   for (let n = 0; n < 10; n++) lines.next();

@@ -139,7 +139,7 @@ function withFollowerAway(protocol: ProtocolName) {
 }
 
 describe.each(PROTOCOLS)('snapshots of %s', (protocol) => {
-  it('a snapshot reaches a follower in small messages, and the transfer resumes after its restart', () => {
+  it('a follower that restarts halfway through downloading a snapshot resumes the download instead of starting over', () => {
     const { c, away } = withFollowerAway(protocol);
     c.machines.boot(away);
     c.until(() => (c.status(away)?.snapshot?.receiving?.bytes ?? 0) > DATA / 2);
@@ -202,20 +202,23 @@ describe.each(PROTOCOLS)('snapshots of %s', (protocol) => {
 });
 
 describe('a follower that loads its snapshot', () => {
-  it.each(PROTOCOLS)('with %s, a follower that is still loading a snapshot votes in an election but does not become leader', (protocol) => {
-    const c = clusterOf(protocol);
-    const slow = c.start();
-    c.write(60);
-    c.machines.crash(slow);
-    c.hooks.store = (_, store) => ({ ...store, expand: () => {} });
-    c.machines.boot(slow);
-    c.machines.run(1000);
-    c.machines.crash(c.leader());
-    c.until(() => c.leader() !== '');
-    expect(c.leader()).not.toBe(slow);
-    expect(c.status(slow)?.snapshot?.isLoading).toBe(true);
-    c.write(1);
-  });
+  it.each(PROTOCOLS)(
+    'a follower that is still loading a snapshot votes in an election but does not become leader (protocol %s)',
+    (protocol) => {
+      const c = clusterOf(protocol);
+      const slow = c.start();
+      c.write(60);
+      c.machines.crash(slow);
+      c.hooks.store = (_, store) => ({ ...store, expand: () => {} });
+      c.machines.boot(slow);
+      c.machines.run(1000);
+      c.machines.crash(c.leader());
+      c.until(() => c.leader() !== '');
+      expect(c.leader()).not.toBe(slow);
+      expect(c.status(slow)?.snapshot?.isLoading).toBe(true);
+      c.write(1);
+    },
+  );
 
   it('a restarted follower catches up even if a newer snapshot arrives while it is still loading its own', () => {
     const { c, away } = withFollowerAway('raft');
@@ -296,7 +299,7 @@ describe('a snapshot transfer', () => {
     expect(c.sent.filter(({ from, envelope }) => from === old && envelope.kind === 'chunk').length).toBeLessThan(30);
   });
 
-  it.each(PROTOCOLS)('a %s follower requests at most four snapshot chunks at a time from each server', (protocol) => {
+  it.each(PROTOCOLS)('a follower requests at most four snapshot chunks at a time from each server (protocol %s)', (protocol) => {
     const c = clusterOf(protocol, ['2', '4', '6']);
     const away = c.start();
     c.machines.crash(away);
@@ -340,7 +343,7 @@ describe('a snapshot transfer', () => {
 });
 
 describe('the chunks on the disk', () => {
-  it('a server writes snapshots for fast loading rather than small size only while no client is writing', () => {
+  it('a busy server optimizes its snapshots for small size, and an idle server optimizes them for fast loading', () => {
     const c = clusterOf('raft');
     const asked = new Set<boolean | undefined>();
     c.hooks.store = (_, store) => ({

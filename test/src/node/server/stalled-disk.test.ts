@@ -5,7 +5,7 @@ import { Operated } from './operated.ts';
 
 const FAST = { boundaries: [], heartbeat: 50, election: 300 };
 
-it.each(PROTOCOLS)('a %s leader whose disk stalls steps down, reports the stall, and later recovers as a follower', (protocol) => {
+it.each(PROTOCOLS)('a leader whose disk stalls steps down, and works as a follower once the disk recovers (protocol %s)', (protocol) => {
   const operated = new Operated(protocol, FAST);
   const { cluster, leader, followers } = operated;
   ask(cluster, leader, { key: 'a', n: 1 });
@@ -34,7 +34,7 @@ it("a leader's graceful shutdown finishes even if a disk write never completes",
   expect(await operated.stop(operated.leader)).toBeLessThan(3500);
 });
 
-it.each(PROTOCOLS)('the only voter of a %s cluster becomes leader again after a disk stall ends', (protocol) => {
+it.each(PROTOCOLS)('the only voter of a cluster becomes leader again after its disk recovers from a stall (protocol %s)', (protocol) => {
   const cluster = withProtocol(protocol, (runnable) => threeServers(runnable, { members: ['n1'], servers: ['n1'] }));
   cluster.run(500);
   cluster.latencies.set('n1', 1000);

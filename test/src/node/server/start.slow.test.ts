@@ -180,7 +180,7 @@ describe('starting a server', () => {
     expect(again.server.status().groups[0]?.role).toBe('follower');
   });
 
-  it('a start fails immediately if its signal is already aborted', async () => {
+  it('starting a server fails if the AbortSignal in its options is already aborted', async () => {
     await expect(startNode(optionsFor('n1', 'early', { signal: AbortSignal.abort() }))).rejects.toThrow('stopped before it took part');
   });
 
@@ -228,7 +228,7 @@ describe('starting a server', () => {
     ['too many groups', { groups: 1001 }, 'a server has at most 1000 groups'],
     ['a short key', { key: 'secret' }, 'a key needs 16 characters or more'],
     ['a public address and no authentication', { listen: '0.0.0.0:1' }, 'servers would connect on 0.0.0.0 without authentication'],
-  ])('a server refuses to start and names the problem if its options have %s', (_, more, why) => {
+  ])('invalid server options are rejected with an error that names the problem (for example, %s)', (_, more, why) => {
     expect(() => checkOptions(optionsFor('n1', 'x', { peers: { n1: 'localhost:1', n2: '[::1]:2', n3: '127.0.0.3:3' }, ...more }))).toThrow(
       why,
     );

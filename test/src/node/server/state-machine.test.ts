@@ -44,7 +44,7 @@ describe('a batch', () => {
   });
 
   it.each(['', '{}', '[1]', '[["x"]]', '[["",1]]', '[["x",-1]]', '[["x",1,2]]', '[["x",1,2,3,4,{},5]]', '[["x",1,2,3,4]]'])(
-    'decoding rejects the malformed batch of log entries %s',
+    'the decoder rejects a malformed batch of log entries (input: %s)',
     (text) => {
       expect(decodeBatch(text, counters.decode)).toBeUndefined();
     },

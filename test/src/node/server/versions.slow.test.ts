@@ -95,7 +95,7 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
     ['today', 'later', LATER, 3],
     ['second', 'later', LATER, 3],
   ] as const)(
-    'in a rolling upgrade from release "%s" to "%s", a newly added command is refused until all members are upgraded',
+    'during a rolling upgrade, a command that only the new release supports is refused until all members are upgraded (%s to %s)',
     (from, to, op, format) => {
       const mixed = new Mixed(protocol, [from, from, from]);
       for (const [name, lacking] of [
@@ -134,7 +134,7 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
     expect([mixed.submit('n1', PUSH), mixed.submit('n2', PUSH)]).toEqual(['done', 'done']);
   });
 
-  it('a cluster that holds a Redis list still accepts list writes if one server stays down after an upgrade', () => {
+  it('a command that the cluster accepted before an upgrade (a list push) still works if only two of three servers come back upgraded', () => {
     const mixed = new Mixed(protocol, ['second', 'second', 'second']);
     expect(mixed.submit('n1', PUSH)).toBe('done');
     for (const name of NAMES) mixed.cluster.crash(name);
@@ -189,7 +189,7 @@ it('a server stops, or refuses to start, if the cluster uses a newer log format 
   expect(() => mixed.restart('n1', 'today')).toThrow(message);
 });
 
-it("if the leader's release is too old for lists and backups, both fail with an error that names the leader", () => {
+it("if the leader's release is too old to support a request, such as a backup, the request fails with an error that names the leader", () => {
   const mixed = new Mixed('raft', ['today', 'first', 'first']);
   mixed.lead('n2');
   const results: unknown[] = [mixed.submit('n1', LENGTH)];
@@ -200,7 +200,7 @@ it("if the leader's release is too old for lists and backups, both fail with an 
   expect(mixed.submit('n1', LENGTH)).toBe('done');
 });
 
-it('pull-based Raft refuses to remove a member while a different member runs a release that lacks membership changes', () => {
+it('if a pull-based Raft member runs a release too old for membership changes, it can be removed but another member cannot', () => {
   const mixed = new Mixed('pull-raft', ['today', 'today', 'first']);
   mixed.lead('n1');
   expect(mixed.change({ type: 'RemoveServer', j: 'n2' })).toBe('n3 is not known to support this change: upgrade it first');
@@ -217,7 +217,7 @@ it('an operation that the log cannot represent, such as an increment by NaN, is 
   expect(mixed.cluster.failed).toEqual([]);
 });
 
-it('no Redis command added after release 13ecaca0 is logged in a format version that this old release accepts', () => {
+it('every Redis command added since release 13ecaca0 requires a newer log format than that release supports', () => {
   const released = new Set(COMMANDS.map(([command]) => command.split(' ')[0]?.toLowerCase()));
   const added = [...calls.keys()].filter((name) => !released.has(name));
   expect(added.filter((name) => formats.of({ type: 'call', key: '', words: [name] }) <= 2)).toEqual([]);

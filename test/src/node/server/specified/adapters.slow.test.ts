@@ -40,7 +40,7 @@ Show ==
 }
 
 it.each(CASES)(
-  'the $protocol code for recovering from a backup gives the same results as its TLA+ definitions',
+  "each protocol's functions for recovering from a backup give the same results as their TLA+ definitions ($protocol)",
   ({ protocol, module, types, fields }) => {
     const samples = samplesOf(module, fields.split(' '));
     expect(new Set(samples.flatMap((sample) => ('m' in sample ? [sample.m.type] : []))).size).toBe(types);

@@ -54,7 +54,7 @@ describe('a file of users', () => {
     ['user a on >one <two', /removes a password that the user does not have$/],
     ['user a on constructor', /"constructor" is not a rule/],
     ['user a on nopass\nuser a on nopass', /line 2 of the users: a already has a line/],
-  ])('the invalid ACL users file %j is rejected with a message that names the mistake', (text, why) => {
+  ])('an invalid ACL users file is rejected with a message that names the mistake (file: %j)', (text, why) => {
     expect(() => accessOf(text)).toThrow(why);
   });
 });

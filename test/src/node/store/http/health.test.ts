@@ -9,7 +9,7 @@ beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] 
 afterEach(() => void vi.useRealTimers());
 
 describe.each(PROTOCOLS)('the health of servers with %s', (protocol) => {
-  it.each(NAMES)('the health check of server %s returns 503 while that server is cut off from its peers', async (lonely) => {
+  it.each(NAMES)("a server's health check returns 503 while the server is cut off from its peers (server %s)", async (lonely) => {
     const cluster = withProtocol(protocol, (runnable) => threeServersOf(keyStore, runnable, { boundaries: ['m'] }));
     const healths = [...cluster.servers.values()].map((server) => new Health(server));
     const statuses = async (): Promise<readonly number[]> => {

@@ -92,7 +92,7 @@ describe('keys over HTTP', () => {
     [{ value: 'a', seconds: '5' }],
     [{ value: 'a', seconds: 5, expected: null }],
     [null],
-  ])('a PUT with the invalid body %j returns 400', async (body) => {
+  ])('a PUT with an invalid body returns 400 (body: %j)', async (body) => {
     expect(await json('PUT', '/kv/a', body)).toMatchObject([400, { error: 'bad-body' }]);
     expect(server.asked).toEqual([]);
   });
@@ -271,7 +271,7 @@ describe('HTTP', () => {
   });
 
   it.each(['content-length', 'chunked'])(
-    'a client can finish sending an oversized body (%s), and gets a 413 that names the limit',
+    'a client that sends an oversized body is not cut off while sending, and gets a 413 that names the limit (%s)',
     async (kind) => {
       const body = JSON.stringify({ value: 'v'.repeat(20_000_000) });
       const rest =

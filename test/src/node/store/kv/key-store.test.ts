@@ -126,7 +126,7 @@ describe('the store of a node', () => {
     );
   });
 
-  it('the store detects that a key being read has expired since the last log entry was written', () => {
+  it("the store detects when a read touches a key that has expired by the current time, but not by the last log entry's timestamp", () => {
     const set: StoreOp = { type: 'put', key: 'a', value: '1', due: { at: 5000 } };
     const { value: store } = machine.execute(machine.init, set, 4000);
     const get = (k: string): StoreOp => ({ type: 'get', key: k });

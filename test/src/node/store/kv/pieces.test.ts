@@ -64,7 +64,7 @@ describe('pages in a snapshot', () => {
     ['only short strings', 0],
     ['a few long strings and structures', 1],
     ['many long strings and structures', 15],
-  ])('a store that holds %s has the same contents after it is saved to a snapshot and loaded again', (_, others) => {
+  ])('a store has the same contents after it is saved to a snapshot and loaded again (contents: %s)', (_, others) => {
     const check = (seed: number): void => {
       const below = seeded(seed);
       const changed = (before: Store, count: number, pick: typeof below): Store => {

@@ -47,7 +47,7 @@ describe('doubles', () => {
     ['nan', undefined],
     ['', undefined],
     [' 1', undefined],
-  ])('the text "%s" parses to the nearest double, or is refused if it is invalid or out of range', (text, n) => {
+  ])('a number is parsed to the nearest double, or refused if it is invalid or out of range (input "%s")', (text, n) => {
     expect(doubleOf(text)).toBe(n);
   });
 
@@ -71,7 +71,7 @@ describe('doubles', () => {
     // A tie rounds to the even digit.
     [1 + 2 ** -17, '1.0000076293945312'],
     [1 + 3 * 2 ** -17, '1.0000228881835938'],
-  ])('the double %d is formatted as C’s printf formats it', (n, text) => {
+  ])('a double is formatted with up to 17 significant digits, as C’s printf formats it (value %d)', (n, text) => {
     expect(doubleText(n)).toBe(text);
   });
 });

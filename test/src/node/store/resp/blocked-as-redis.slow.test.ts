@@ -90,7 +90,7 @@ describe('a blocked client', () => {
     }
   });
 
-  it('a client blocked in `BLPOP a b` pops from b if list a is replaced by a string just as the client wakes up', async () => {
+  it('a BLPOP that waits on two lists pops from the second if the first is overwritten with a string just before the pop', async () => {
     let retries = 0;
     const answer = await playOnNode(['ping', 'blpop a b 0', 'rpush a x; rpush b y', ''], (server, op) => {
       if (op.type === 'pipeline' && retries++ === 0) server.store = server.store.set('a', 'text');

@@ -36,7 +36,7 @@ it.each([
   'scan 123456789 count 8192 match *1',
   'scan 0 count 99999 type hash',
   'scan 4294967296 count 5000',
-])('on a store with thousands of keys, `%s` gives the same reply inside and outside a transaction', async (request) => {
+])('on a store with thousands of keys, KEYS and SCAN give the same reply inside and outside a transaction (`%s`)', async (request) => {
   // A transaction cannot cover two groups.
   if (request.startsWith('scan')) [server.boundary, server.stores[1]] = ['z', filled('z', 20)];
   const said = await ask(request);

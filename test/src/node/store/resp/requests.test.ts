@@ -58,7 +58,7 @@ describe('the requests of a connection', () => {
     ["set a 'b\\' \\n'", ['set', 'a', "b' \\n"]],
     ['set a\xa0b ""', ['set', 'a\xa0b', '']],
     ['set a b"c d"', ['set', 'a', 'bc d']],
-  ])('the inline command `%s` is split into the right arguments', (line, words) => {
+  ])('an inline command is split into arguments at spaces and tabs, respecting quotes and escapes (`%s`)', (line, words) => {
     expect(read([`\r\n${line}\r\n`])).toEqual({ requests: [words], error: undefined });
   });
 
@@ -72,7 +72,7 @@ describe('the requests of a connection', () => {
     ['set "a\r\n', 'unbalanced quotes in request'],
     ['set "a"b\r\n', 'unbalanced quotes in request'],
     ['x'.repeat(65_537), 'too big inline request'],
-  ])('the malformed request %j is a protocol error', (text, error) => {
+  ])('a malformed request causes a protocol error, and nothing after it is parsed (input: %j)', (text, error) => {
     const ping = encoded(['ping']);
     // Requests before the error are returned, and later requests are not.
     expect(read([ping + text, ping])).toEqual({ requests: [['ping']], error: `Protocol error: ${error}` });
@@ -102,7 +102,7 @@ describe('the requests of a connection', () => {
     ['many words', encoded(Array.from({ length: 1000 }, () => 'word'))],
     ['a long word', encoded(['x'.repeat(10_000)])],
     ['a long line', `set ${' '.repeat(10_000)}a\r\n`],
-  ])('a request with %s that arrives byte by byte is parsed in linear time', (_, text) => {
+  ])('a large request that arrives byte by byte is parsed in linear time (a request with %s)', (_, text) => {
     const reader = new RequestReader({ words: 100_000, request: 10_000_000 });
     const inner = reader as unknown as { text: string; keep(known: number): void };
     const keep = inner.keep.bind(reader);

@@ -90,7 +90,7 @@ describe('scripts', () => {
     for (let n = 0; n < 4; n++) expect(await say(client, ['eval', 'return 1 + ARGV[1]', '0', String(n)])).toBe(`:${n + 1}`);
   });
 
-  it('a Lua script can be run again after another script has built an 8 MiB string', async () => {
+  it('a Lua script that uses a lot of memory (an 8 MiB string) does not break a script that runs after it', async () => {
     const [client] = clients;
     const slow = (word: string) => say(client, ['eval', 'for _ = 1, 1e6 do end return ARGV[1]', '0', word]);
     for (const word of ['a', 'b', 'c']) expect(await slow(word)).toBe(`$1 ${word}`);
@@ -121,7 +121,7 @@ describe('scripts', () => {
   it.each([
     ['a loop', ENDLESS],
     ['a single pattern match', ['eval', "return ('a'):rep(40):find(('a?'):rep(40) .. ('a'):rep(40))", '0']],
-  ])('a Lua script that is stuck in %s is stopped at the time limit', async (_, script) => {
+  ])('a Lua script that runs too long is stopped at the time limit (stuck in %s)', async (_, script) => {
     const [client, other] = clients;
     const timers = vi.spyOn(globalThis, 'setTimeout');
     onTestFinished(() => timers.mockRestore());

@@ -77,7 +77,7 @@ describe('a pattern', () => {
     ['[ab', ['a', 'b'], ['[ab', 'ab']],
     ['a\\', ['a\\'], ['a']],
     ['', [''], ['a']],
-  ])('the key pattern "%s" matches and rejects keys according to Redis glob rules', (pattern, matching, others) => {
+  ])('key patterns follow Redis\'s glob rules (pattern "%s")', (pattern, matching, others) => {
     const matches = matcher(pattern);
     expect([matching.filter((name) => !matches(name)), others.filter(matches)]).toEqual([[], []]);
   });
