@@ -251,7 +251,7 @@ describe('a release', () => {
     }
   });
 
-  it('the repository URL that the release workflow writes into package.json yields the correct link to the GitHub issues page', () => {
+  it('the link for reporting bugs is derived correctly from the repository URL in a released package.json', () => {
     const [, url = ''] = /"repository\.url=([^"]+)"/.exec(read('.github/workflows/release.yml')) ?? [];
     const address = url.replace('$GITHUB_SERVER_URL', 'https://github.com').replace('$GITHUB_REPOSITORY', 'someone/lockstep');
     expect(issuesOf({ type: 'git', url: address })).toBe('https://github.com/someone/lockstep/issues');

@@ -102,14 +102,17 @@ function features(value: unknown, found: Set<string>): void {
 
 /** @param expected the features that the tour must reach, so that the test cannot pass by doing nothing */
 function testRoundTrips<C, S, M extends Message, D>(subject: Subject<C, S, M, D>, expected: readonly string[]): void {
-  it.each(LENGTHS)('messages and durable state survive encoding with a log of %i entries, under random faults', (length) => {
-    const operations = fc.array(anyOperation, { minLength: 1, maxLength: length > 100 ? 2 : 12, size: 'max' });
-    const scenarios = fc.record({ servers: anyServers, value: anyValue, length: fc.constant(length), operations });
-    fc.assert(
-      fc.property(scenarios, (scenario) => play(subject, scenario, () => undefined)),
-      { numRuns: length > 100 ? 1 : 3 },
-    );
-  });
+  it.each(LENGTHS)(
+    'in a run with random faults, messages and durable state are unchanged by encoding and decoding (log length: %i)',
+    (length) => {
+      const operations = fc.array(anyOperation, { minLength: 1, maxLength: length > 100 ? 2 : 12, size: 'max' });
+      const scenarios = fc.record({ servers: anyServers, value: anyValue, length: fc.constant(length), operations });
+      fc.assert(
+        fc.property(scenarios, (scenario) => play(subject, scenario, () => undefined)),
+        { numRuns: length > 100 ? 1 : 3 },
+      );
+    },
+  );
 
   it('every message type is unchanged by encoding and decoding, even with empty commands and server names such as "__proto__"', () => {
     const found = new Set<string>();
@@ -205,7 +208,7 @@ it.each([
   ['Raft', raft],
   ['pull-based Raft', pullRaft],
   ['MultiPaxos', multiPaxos],
-])('every protocol object that the %s module exports uses the same function to select the state to persist', (_, exported) => {
+])('all exported variants of a protocol share one function that selects the state to store on disk (protocol: %s)', (_, exported) => {
   expect(durables(exported).length).toBeGreaterThan(3);
   expect(new Set(durables(exported))).toEqual(new Set([exported.protocol.durable]));
 });

@@ -71,7 +71,7 @@ describe('AnswerReads (thesis 6.4, steps 3 and 4)', () => {
     expect(AnswerReads(two, 's1', { ...s, reading: { ...confirmed, acks: ['s1', 's2', 's3'] } })).toBeDefined();
   });
 
-  it('a queued read is not answered before a confirmation round starts, even with a single voter', () => {
+  it('even a primary that is the only voter does not answer a queued read before it starts to confirm its leadership', () => {
     expect(AnswerReads({ ...c, voters: ['s1'] }, 's1', primary(2, { reading: reading({ queue: ['r1'] }) }))).toBeUndefined();
   });
 });

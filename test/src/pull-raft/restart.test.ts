@@ -21,13 +21,13 @@ describe('the durable state (Raft Figure 2, persistent state)', () => {
     expect(protocol.durable(s)).toEqual({ currentTerm: 4, votedFor: 's1', log: entries(3, 4), rollbackId: 2 });
   });
 
-  it('a restarted member is a secondary with no sync source and no commit point', () => {
+  it('a member restarts as a secondary that pulls from no peer and knows of no committed entry', () => {
     const after = secondary({ currentTerm: 4, votedFor: 's1', log: entries(3, 4), rollbackId: 2 });
     expect(Restart(c, protocol.durable(s))).toEqual(after);
     expect(protocol.restart(c, 's2', protocol.durable(s))).toEqual(after);
   });
 
-  it('a member that crashed as primary increments its count of log rollbacks when it restarts', () => {
+  it('a member that crashed as primary counts its restart as a log rollback, because it may have lost entries that it had sent', () => {
     const idAfter = (change: Partial<PullRaftState>, config = c): number =>
       protocol.restart(config, 's1', protocol.durable({ ...s, ...change })).rollbackId;
     expect(idAfter({})).toBe(3);
@@ -48,7 +48,7 @@ describe('the durable state (Raft Figure 2, persistent state)', () => {
 });
 
 describe('the initial state (Raft section 5.2, and the paper, elections)', () => {
-  it('a new member is a secondary in term 0, with an empty log and no sync source', () => {
+  it('a new member is a secondary in term 0 that has an empty log and pulls from no peer', () => {
     const nowhere = { term: 0, index: 0 };
     expect(protocol.init(c, 's1')).toEqual({
       currentTerm: 0,
@@ -86,7 +86,7 @@ describe('changes that survive a crash (Raft Figure 2, persistent state)', () =>
     expect(crashed(secondary(), { type: 'Timeout' })).toEqual(secondary());
   });
 
-  it('an adopted term survives a crash (Raft section 5.1)', () => {
+  it('a member that learns of a higher term still has that term after a crash (Raft section 5.1)', () => {
     expect(crashed(candidate(2), { type: 'UpdateTerm', t: 5 })).toEqual(secondary({ currentTerm: 5 }));
   });
 

@@ -23,7 +23,7 @@ describe('Rollback (the paper, rollback)', () => {
     expect(Rollback(c, s, forked)?.state.commitPoint).toBe(s.commitPoint);
   });
 
-  it('a member rolls back if the source’s log is shorter but ends in a newer term', () => {
+  it('a member rolls back its last entry if the peer that it pulls from has a shorter log that ends in a newer term', () => {
     expect(Rollback(c, s1, pulled(3, entries(1, 3), 3))?.state.log).toEqual(entries(1, 2));
     expect(Rollback(c, s1, pulled(3, entries(3), 3))?.state.log).toEqual(entries(1, 2));
   });
@@ -46,7 +46,7 @@ describe('Rollback (the paper, rollback)', () => {
     expect(LeaveSyncSource(c, 's1', s, forked)).toBeDefined();
   });
 
-  it('a member does not roll back its log if the member that it pulls from has its last entry', () => {
+  it('a secondary does not roll back its last entry if the peer that it pulls from has that entry too', () => {
     expect(Rollback(c, s1, pulled(3, entries(1, 2, 2, 3), 3))).toBeUndefined();
     expect(Rollback(c, s1, { ...forked, exclusive: true })).toBeUndefined();
   });

@@ -78,7 +78,7 @@ describe('leadership handover (the paper, handover, and thesis 3.10)', () => {
     expect(p.drops(m)).toBe(true);
   });
 
-  it('a primary cannot hand over until the successor has reported the last entry', () => {
+  it("a primary cannot transfer leadership until the successor has acknowledged the primary's whole log", () => {
     const p = led();
     p.act({ type: 'ClientRequest', i: 's1', v: 'v1' });
     expect(p.may({ type: 'StepDown', i: 's1', j: 's2' })).toBe(false);
@@ -143,7 +143,7 @@ describe('thesis 6.4: linearizable reads', () => {
     ]);
   });
 
-  it('a stale primary serves no read, because the heartbeat response deposes it', () => {
+  it('a stale primary that sends heartbeats to confirm a read learns of the newer term, and steps down without answering the read', () => {
     const p = stale();
     p.act({ type: 'ClientRead', i: 's1', r: 'r1' });
     expect(p.state.history.asked.r1).toBe(3);

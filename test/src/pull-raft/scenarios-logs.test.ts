@@ -95,7 +95,7 @@ describe('rolling back several entries (the paper, rollback)', () => {
     expect(p.at('s1').commitPoint).toEqual({ term: 2, index: 3 });
   });
 
-  it('a member does not adopt the source’s commit point while it rolls back (SERVER-54374)', () => {
+  it('a member ignores the commit point in a pull response that makes it roll back its log (SERVER-54374)', () => {
     const p = deposed();
     p.follow('s1', 's2');
     const m = p.ask('s1');
@@ -129,7 +129,7 @@ describe('commit points in heartbeats (the paper, commit, and SERVER-39831)', ()
     expect(p.at('s4').commitPoint).toEqual({ term: 1, index: 1 });
   });
 
-  it('a primary can commit an entry when it learns only from heartbeat responses that a majority has it (the paper, positions)', () => {
+  it('heartbeat responses that show an entry on a majority are enough for the primary to commit it (the paper, positions)', () => {
     const p = new Play(cast(four));
     p.lead('s1', 's2', 's3');
     p.pull('s1', 's2', 's3');
@@ -188,7 +188,7 @@ describe('a source that rolls back during a query (the paper, pulling)', () => {
     return p;
   }
 
-  it('a member accepts an empty response to a follow-up pull (GetMore) from a peer that has not rolled back', () => {
+  it('a member that asks its peer for more entries and gets none keeps pulling from that peer, if the peer has not rolled back its log', () => {
     const p = pulledTooLate();
     const m = p.ask('s3', 'GetMore');
     expect([m.entries, p.uses(m)]).toEqual([[], ['HandlePullEntriesResponse']]);

@@ -74,7 +74,7 @@ describe('the term in position reports (SERVER-22136, and the paper, why a query
     expect(p.committed()).toEqual([2]);
   });
 
-  it('an entry that a majority reports before the next election is committed, and the next primary has it', () => {
+  it('once a majority has acknowledged an entry, a member that lacks the entry loses the next election, and a member that has it wins', () => {
     const p = new Play(cast(three, { dryRun: false }));
     p.lead('s1', 's2');
     p.replicate('s1', 's3');
@@ -87,7 +87,7 @@ describe('the term in position reports (SERVER-22136, and the paper, why a query
     expect(p.committed()).toEqual([1]);
   });
 
-  it('progress reports without a term break LeaderCompleteness even if members reject pull responses of older terms', () => {
+  it('if acknowledgements carry no term, a stale primary can commit an entry that the new primary lacks, even if members reject stale senders', () => {
     const p = new Play(cast(four, { voters: three, dryRun: false, positionTerm: false, sourceTermChecked: true }), LOST);
     p.elect('s1', 's2');
     p.act({ type: 'WriteFirstEntry', i: 's1' });
@@ -209,7 +209,7 @@ describe('the paper, sync source: cycles', () => {
     return p;
   }
 
-  it('when two members pull from each other, the first to get a response detects the cycle and can drop its sync source', () => {
+  it('if two secondaries pull from each other, the first to get a response can break the cycle and pull from the primary', () => {
     const p = cycle('s2', 's3');
     const m = p.ask('s2');
     expect(m).toMatchObject({ from: 's3', syncSource: 's2', primary: false });

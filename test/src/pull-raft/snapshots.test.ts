@@ -24,7 +24,7 @@ describe('a source with a compacted log (the paper, sync source)', () => {
     expect([Base(source), LastPosition(source)]).toEqual([2, position(2, 4)]);
   });
 
-  it('a member takes no snapshot unless more entries have been committed', () => {
+  it('a member takes no snapshot if no entry has been committed since its last snapshot', () => {
     expect(TakeSnapshot(c, 's1', source, ['again'])).toBeUndefined();
     expect(TakeSnapshot(c, 's1', secondary())).toBeUndefined();
   });
@@ -53,7 +53,7 @@ describe('initial sync (the paper, sync source)', () => {
     expect(actions.PullEntries('s2', state)?.send).toMatchObject([{ index: 2, exclusive: false }]);
   });
 
-  it('a member does not install a pulled snapshot if its log has grown or it has switched sources since it sent the request', () => {
+  it('a member does not install a snapshot if, since requesting it, the member has appended entries or begun to pull from another peer', () => {
     const m = { ...answerTo(0), to: 's2', from: 's1' };
     expect(InitialSync(c, { ...empty, log: entries(1) }, m)).toBeUndefined();
     expect(InitialSync(c, { ...empty, syncSource: 's3' }, m)).toBeUndefined();
@@ -103,16 +103,16 @@ describe('the paper, sync source: entries that are retained behind a snapshot', 
   const twice = upTo(upTo(primary(2, { log }), 1, 2), 2, 3);
   const answer = (index: number): unknown => actions.HandlePullEntriesRequest(retaining, 's1', twice, pull(index))?.send[0];
 
-  it('after two snapshots in a row, a member still keeps the last two compacted entries for lagging peers', () => {
+  it('a member that is configured to keep two compacted entries for lagging peers still has the latest two after a second snapshot', () => {
     expect(twice.snapshot?.retained).toEqual({ after: position(1, 1), entries: log.slice(1, 3) });
   });
 
-  it('a lagging member gets entries instead of the snapshot if its source kept those entries after compaction', () => {
+  it('a primary that has kept a copy of the compacted entries that a lagging member needs sends those entries instead of its snapshot', () => {
     expect(answer(1)).toMatchObject({ entries: [{ term: 1 }, ...log.slice(1)] });
     expect(answer(0)).toMatchObject({ entries: [], snapshot: twice.snapshot });
   });
 
-  it("the decoder rejects a snapshot whose attached log entries do not end at the snapshot's last index", () => {
+  it("decoding a stored snapshot fails if the compacted entries kept for lagging peers do not end at the snapshot's last index", () => {
     const durable = protocol.durable(twice);
     expect(decodeDurable(JSON.parse(JSON.stringify(durable)))).toEqual(durable);
     expect(decode(JSON.parse(JSON.stringify(answer(0))))).toEqual(answer(0));

@@ -35,22 +35,31 @@ const cutOff = reviewing({ contact: 0 });
 const receive = (s: Partial<RunningMember>, m: PullRaftMessage) => step(config, 'c', { ...member, ...s }, { type: 'Receive', m });
 
 it.each<[string, string, Partial<RunningMember>, PullRaftConfig]>([
-  ['prefers b and d', 'ba', {}, config],
-  ['prefers b and d, and has its turn', 'bda', reviewing({ beats: 3 }), config],
-  ['has no review due', 'a', reviewing({ beats: 0 }), config],
-  ['lists itself before b', 'a', {}, preferring('cb')],
-  ['lists the primary before b', 'e', { syncSource: 'e' }, preferring('ab')],
-  ['lists its source before b', 'd', { syncSource: 'd' }, preferring('db')],
-  ['prefers a server that is no member', 'a', {}, { ...config, members: ['a', 'c'] }],
-  ['is far behind', 'a', reviewing({ announced: at(9) }), config],
-  ['has a recent report of b', 'a', { lastPosition: { b: at(2) } }, config],
-  ['has an old report of b', 'ba', { lastPosition: { b: at(1) } }, config],
-  ['has only just heard of the primary', 'ba', reviewing({ announced: at(0, 0) }), config],
-  ['hears no primary and gets no entries', 'bdea', cutOff, config],
-  ['hears no primary but gets entries', 'a', reviewing({ contact: 0, own: at(1) }), config],
-  ['hears no primary after its removal', 'a', cutOff, { ...config, members: ['a', 'b'] }],
+  ['it prefers b and d', 'ba', {}, config],
+  ['it is its turn to probe d', 'bda', reviewing({ beats: 3 }), config],
+  ['b no longer pulls from it', 'ba', { lastPosition: { b: at(1) } }, config],
+  ['the primary is new to it', 'ba', reviewing({ announced: at(0, 0) }), config],
+  ['it hears no primary and gets no entries', 'bdea', cutOff, config],
 ])(
-  'on a heartbeat timeout, a secondary chooses which peers get a pull request (case: it %s; peers: %s) (the paper, sync source)',
+  'a secondary that could have a better peer to pull from periodically probes other peers (case: %s) (the paper, sync source)',
+  (_, queried, s, c) => {
+    const { send } = step(c, 'c', { ...member, ...s }, { type: 'HeartbeatTimeout' });
+    expect(send.map(({ to }) => to).join('')).toBe(queried);
+  },
+);
+
+it.each<[string, string, Partial<RunningMember>, PullRaftConfig]>([
+  ['no probe is due', 'a', reviewing({ beats: 0 }), config],
+  ['it lists itself before b', 'a', {}, preferring('cb')],
+  ['it lists the primary before b', 'e', { syncSource: 'e' }, preferring('ab')],
+  ['it lists its current peer before b', 'd', { syncSource: 'd' }, preferring('db')],
+  ['its preferred peers are not members', 'a', {}, { ...config, members: ['a', 'c'] }],
+  ['it is far behind', 'a', reviewing({ announced: at(9) }), config],
+  ['b pulls from it', 'a', { lastPosition: { b: at(2) } }, config],
+  ['it hears no primary but gets entries', 'a', reviewing({ contact: 0, own: at(1) }), config],
+  ['it hears no primary after its removal', 'a', cutOff, { ...config, members: ['a', 'b'] }],
+])(
+  'a secondary with no reason to switch peers sends pull requests only to its current peer (case: %s) (the paper, sync source)',
   (_, queried, s, c) => {
     const { send } = step(c, 'c', { ...member, ...s }, { type: 'HeartbeatTimeout' });
     expect(send.map(({ to }) => to).join('')).toBe(queried);
@@ -73,36 +82,58 @@ const rolledBack = { ...pulling, exclusive: true, rollbackId: 1 };
 
 it.each<[string, string | undefined, PullEntriesResponse, Partial<RunningMember>]>([
   ['a preferred member that keeps up', 'b', pulling, {}],
+  ['a member that is ahead, while the primary is silent', 'e', { ...idle, from: 'e', position: at(3) }, cutOff],
+  ['a source that has rolled back and is ahead', 'b', { ...rolledBack, position: at(3) }, { syncSource: 'b' }],
+])(
+  'a secondary pulls from a peer whose response shows that it is ahead, or preferred and up to date (case: %s) (the paper, sync source)',
+  (_, source, m, s) => {
+    expect(receive(s, m).state.syncSource).toBe(source);
+  },
+);
+
+it.each<[string, string | undefined, PullEntriesResponse, Partial<RunningMember>]>([
   ['a preferred member that is behind', 'a', { ...pulling, position: at(1) }, {}],
   ['a preferred member with an older log', 'a', { ...pulling, position: at(2, 1) }, {}],
   ['a preferred member without a source', 'a', idle, {}],
   ['a preferred member that pulls from the receiver', 'a', { ...idle, syncSource: 'c' }, {}],
   ['a former source', 'a', { ...pulling, exclusive: true }, {}],
   ['a member that is not preferred', 'a', { ...pulling, from: 'e' }, {}],
-  ['a member that is ahead, while the primary is silent', 'e', { ...idle, from: 'e', position: at(3) }, cutOff],
   ['a member that is level, while the primary is silent', 'a', pulling, cutOff],
   ['a member that answers late, while the primary is silent', 'a', { ...pulling, index: 1, position: at(3) }, cutOff],
-  ['a source that has rolled back and is ahead', 'b', { ...rolledBack, position: at(3) }, { syncSource: 'b' }],
-  ['a source that has rolled back and is level', undefined, rolledBack, { syncSource: 'b' }],
 ])(
-  'after a pull response from %s, a secondary switches or keeps the peer that it pulls from (result: %s) (the paper, sync source)',
+  'a secondary keeps pulling from the primary if a response from another peer shows no advantage (case: %s) (the paper, sync source)',
   (_, source, m, s) => {
     expect(receive(s, m).state.syncSource).toBe(source);
   },
 );
 
-it.each<[string, string, Partial<RunningMember>]>([
-  ['a working preferred source', 'd', { syncSource: 'd' }],
-  ['a source that it does not prefer', 'a', { syncSource: 'e' }],
-  ['a stale source', 'a', { syncSource: 'd', ...reviewing({ due: at(3) }) }],
-  ['a source from before this primary', 'a', { syncSource: 'd', primary: undefined }],
-  ['a cycle through a later name', 'a', { syncSource: 'd', lastPosition: { d: at(2) } }],
-  ['a cycle through an earlier name', 'b', { syncSource: 'b', lastPosition: { b: at(2) } }],
-])('after a heartbeat from the primary, a secondary with %s pulls from member "%s" (the paper, sync source)', (_, source, s) => {
-  expect(receive(s, { type: 'HeartbeatRequest', ...head, from: 'a', round: 0 }).state.syncSource).toBe(source);
+it('a secondary stops pulling from a peer that has rolled back its log and has no newer entries (the paper, sync source)', () => {
+  expect(receive({ syncSource: 'b' }, rolledBack).state.syncSource).toBeUndefined();
 });
 
-it('a secondary delays its answer to a first pull request for entries that it does not have yet (the paper, chaining)', () => {
+it.each<[string, string, Partial<RunningMember>]>([
+  ['the peer delivers entries', 'd', { syncSource: 'd' }],
+  ['it is up to the peer to break their cycle', 'b', { syncSource: 'b', lastPosition: { b: at(2) } }],
+])(
+  'a secondary keeps pulling from its preferred peer after a heartbeat from the primary (case: %s) (the paper, sync source)',
+  (_, source, s) => {
+    expect(receive(s, { type: 'HeartbeatRequest', ...head, from: 'a', round: 0 }).state.syncSource).toBe(source);
+  },
+);
+
+it.each<[string, string, Partial<RunningMember>]>([
+  ['the peer is not preferred', 'a', { syncSource: 'e' }],
+  ['the peer lags', 'a', { syncSource: 'd', ...reviewing({ due: at(3) }) }],
+  ['the peer was chosen before this primary was known', 'a', { syncSource: 'd', primary: undefined }],
+  ['the two form a cycle', 'a', { syncSource: 'd', lastPosition: { d: at(2) } }],
+])(
+  'a secondary that pulls from an unsuitable peer switches to the primary on its next heartbeat (case: %s) (the paper, sync source)',
+  (_, source, s) => {
+    expect(receive(s, { type: 'HeartbeatRequest', ...head, from: 'a', round: 0 }).state.syncSource).toBe(source);
+  },
+);
+
+it('if a peer starts pulling at an index that a secondary lacks, the secondary delays its reply until a heartbeat timeout (the paper, chaining)', () => {
   const query = { type: 'PullEntriesRequest', to: 'c', from: 'e', term: 0, index: 3, exclusive: false } as const;
   const answer = expect.objectContaining({ type: 'PullEntriesResponse', to: 'e' });
   const { state, send } = receive({}, query);

@@ -71,7 +71,7 @@ describe('the tests of the core', () => {
     expect(uncalled(others, texts)).toEqual([]);
   });
 
-  it('every test file that is exempt from citing a paper in its titles exists', () => {
+  it('the list of test files whose titles need not cite a paper names only files that exist', () => {
     expect(files.length).toBeGreaterThan(10);
     expect(readdirSync(folder)).toEqual(expect.arrayContaining(Object.keys(BESIDE)));
   });
@@ -84,7 +84,7 @@ describe('the citation check', () => {
     expect(unnamed(text, NAMED)).toEqual(['a: b', 'section 5.2', 'the paper', 'the paper, weather', 'SERVER']);
   });
 
-  it('the citation check accepts a citation in the title of the test or of its suite', () => {
+  it('a test counts as citing a paper or ticket if the citation is in its own title or in the title of its `describe` block', () => {
     const text =
       "describe('the paper, commit', () => { it('b', f); }); it('c (thesis 4.1)', f); it('Raft Figure 2', f); it('SERVER-22136', f);";
     expect(titles(text)).toHaveLength(4);

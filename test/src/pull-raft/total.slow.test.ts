@@ -142,7 +142,7 @@ describe('the paper, pulling, positions and heartbeats, and Raft Figure 2: handl
     for (const count of counts.accepted.values()) expect(count).toBeGreaterThan(10);
   });
 
-  it('a message from or to a non-member enables no action', () => {
+  it('the model never delivers a message whose sender or receiver is not a member of the cluster', () => {
     const stranger = fc.constantFrom('s4', '', 'constructor', '__proto__');
     const model = config();
     fc.assert(

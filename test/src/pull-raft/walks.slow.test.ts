@@ -92,7 +92,7 @@ describe('random walks (Raft Figure 3)', () => {
     expect(seldom(next, walks)).toEqual([]);
   });
 
-  it('random walks violate no property of the specification when pre-votes, query cursors and chained replication are turned off', () => {
+  it('random runs violate no property of the specification with optional features, such as pre-votes and chained replication, turned off', () => {
     const fired = walked({ sourceTermChecked: true, chaining: false, cursor: false, dryRun: false }, 6, led);
     expect([fired.has('GetMore'), fired.has('BecomeCandidate')]).toEqual([false, false]);
     expect(seldom(['Timeout', 'HandlePullEntriesResponse', 'HandleUpdatePositionRequest', 'AdvanceCommitPoint'], [fired])).toEqual([]);

@@ -6,7 +6,7 @@ import { bounded, c, candidate, dryRunCandidate, entries, noop, position, positi
 const { ChooseSyncSource, ClientRequest, HandlePullEntriesResponse, LeaveSyncSource, Rollback, WriteFirstEntry } = actions;
 
 describe('WriteFirstEntry (the paper, catch-up, and Raft section 8)', () => {
-  it('a new primary writes a no-op as its first entry and drops its sync source', () => {
+  it('a new primary writes a no-op as the first entry of its term, and stops pulling entries from other members', () => {
     const s = primary(2, { log: entries(1), syncSource: 's2', cursor: 0, commitPoint: position(1, 1) });
     expect(WriteFirstEntry(s)).toEqual({ state: { ...s, log: [...s.log.slice(), noop(2)], syncSource: undefined, cursor: -1 }, send: [] });
   });
@@ -57,12 +57,12 @@ describe('a primary that has not written yet (the paper, catch-up)', () => {
     expect(Writable(primary(1))).toBe(false);
   });
 
-  it('a new primary that is still catching up appends entries of older terms from its sync source', () => {
+  it('a new primary that is still catching up appends the entries of older terms that it pulls from a peer', () => {
     const result = HandlePullEntriesResponse(c, elected, pulled(2, entries(1, 2, 2), 1));
     expect(result?.state).toEqual({ ...elected, log: entries(1, 2, 2), cursor: 0 });
   });
 
-  it('a new primary that is still catching up can change or drop its sync source', () => {
+  it('a new primary that is still catching up can switch to pulling from another peer, or stop pulling', () => {
     expect(ChooseSyncSource(c, 's1', elected, 's3')?.state).toEqual({ ...elected, syncSource: 's3' });
     expect(LeaveSyncSource(c, 's1', elected, pulled(2, entries(1), 1))?.state).toEqual({ ...elected, syncSource: undefined });
   });

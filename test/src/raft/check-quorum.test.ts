@@ -23,7 +23,7 @@ describe('thesis 6.2: CheckQuorum', () => {
     expect(afterTimeout(leader(2, { log: [members(2, ['s2', 's3'])] }), ['s3']).state).toBe('Follower');
   });
 
-  it('a joint configuration needs a majority of the old voters and a majority of the new voters', () => {
+  it('during joint consensus, a leader steps down unless it hears from a majority of both the old and the new voters', () => {
     const joint = leader(2, { log: [{ term: 2, type: 'config', config: { voters: ['s3'], learners: [], outgoing: ['s1', 's2'] } }] });
     expect([['s2'], ['s3'], ['s2', 's3']].map((heard) => afterTimeout(joint, heard).state)).toEqual(['Follower', 'Follower', 'Leader']);
   });

@@ -78,7 +78,7 @@ describe('decode', () => {
     );
   });
 
-  it('a message with one field replaced by junk is either rejected or decoded exactly as it is', () => {
+  it('given a message with one corrupted field, the decoder either rejects the message or returns it unchanged, and never repairs it', () => {
     const wrong = fc.constantFrom(undefined, null, -1, 0.5, Number.NaN, Infinity, 2 ** 53, [], {}, () => 1, Symbol('x'), [undefined]);
     fc.assert(
       fc.property(message, fc.nat(), wrong, (m, n, value) => {

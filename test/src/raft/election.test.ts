@@ -121,7 +121,7 @@ describe('thesis 9.6, PreVote', () => {
     ['it leads', leader(2), requestPreVote(2)],
     ['the request has an old term', follower({ currentTerm: 2 }), requestPreVote(1, 9, 1)],
     ['the candidate’s log is behind', follower({ currentTerm: 2, log: entries(1) }), requestPreVote(2)],
-  ])('a server refuses to grant a pre-vote (reason: %s)', (_, s, m) => {
+  ])("a server refuses a pre-vote if it knows a leader, or if the candidate's term or log is out of date (case: %s)", (_, s, m) => {
     expect(HandleRequestPreVoteRequest('s1', s, m)).toEqual({
       state: s,
       send: [{ type: 'RequestPreVoteResponse', to: 's2', term: 2, from: 's1', voteGranted: false }],
@@ -147,11 +147,11 @@ describe('thesis 9.6, PreVote', () => {
     ['a response that reaches a candidate', candidate(2), preVote(2, true)],
     ['a response that reaches a follower', follower({ currentTerm: 2 }), preVote(2, true)],
     ['a response that reaches a leader', leader(2), preVote(2, true)],
-  ])('a server does not count an unusable pre-vote response, such as %s', (_, s, m) => {
+  ])('a pre-vote counts only if it is granted and reaches a pre-candidate of the same term (not counted: %s)', (_, s, m) => {
     expect(HandleRequestPreVoteResponse(s, m)).toBeUndefined();
   });
 
-  it('a learner grants a pre-vote only after it has forgotten its current leader (thesis 4.2.2)', () => {
+  it('a learner refuses pre-votes while it knows a leader, and grants them once it has cleared its leaderId (thesis 4.2.2)', () => {
     const learning = follower({ currentTerm: 2, leaderId: 's2', log: [members(1, ['s2'], ['s1'])], commitIndex: 1 });
     const voted = (s: typeof learning): unknown => HandleRequestPreVoteRequest('s1', s, requestPreVote(2, 2, 2))?.send;
     const [refusal, vote] = [voted(learning), voted({ ...learning, leaderId: undefined })];
@@ -161,7 +161,7 @@ describe('thesis 9.6, PreVote', () => {
     expect(voted(result?.state ?? learning)).toEqual(vote);
   });
 
-  it("a voter or a leader cannot take the action `ForgetLeader`, which clears a server's known leader", () => {
+  it('a voter or a leader cannot take the action that lets a learner forget who the leader is', () => {
     const learning = follower({ currentTerm: 2, leaderId: 's2', log: [members(1, ['s2'], ['s1'])], commitIndex: 1 });
     expect(ForgetLeader(asking, 's1', follower({ currentTerm: 2, leaderId: 's2' }))).toBeUndefined();
     expect(ForgetLeader(asking, 's1', leader(2, { log: learning.log }))).toBeUndefined();
@@ -217,28 +217,28 @@ describe('HandleRequestVoteRequest (Figure 2, RequestVote, receiver)', () => {
   const yes = { type: 'RequestVoteResponse', to: 's2', term: 2, from: 's1', voteGranted: true };
   const no = { ...yes, voteGranted: false };
 
-  it('a vote request of an older term is refused with the current term (rule 1)', () => {
+  it('a server refuses a vote request of an older term, and replies with its current term (Figure 2, rule 1)', () => {
     const s = follower({ currentTerm: 2 });
     const result = HandleRequestVoteRequest('s1', s, requestVote(1, 9, 1));
     expect(result).toEqual({ state: s, send: [no] });
     expect(result?.state).toBe(s);
   });
 
-  it('the first candidate to ask gets the vote (rule 2)', () => {
+  it('a server grants its vote to the first candidate that asks in a term (Figure 2, rule 2)', () => {
     expect(HandleRequestVoteRequest('s1', follower({ currentTerm: 2 }), requestVote(2))).toEqual({
       state: follower({ currentTerm: 2, votedFor: 's2' }),
       send: [yes],
     });
   });
 
-  it('a candidate that repeats its request gets the same vote again (rule 2)', () => {
+  it('a server grants its vote again if the candidate that it voted for repeats the request (Figure 2, rule 2)', () => {
     const s = follower({ currentTerm: 2, votedFor: 's2' });
     const result = HandleRequestVoteRequest('s1', s, requestVote(2));
     expect(result?.send).toEqual([yes]);
     expect(result?.state).toBe(s);
   });
 
-  it('a server that has voted refuses other candidates in the same term (rule 2)', () => {
+  it('a server that has voted refuses other candidates in the same term (Figure 2, rule 2)', () => {
     for (const s of [follower({ currentTerm: 2, votedFor: 's3' }), candidate(2), leader(2)])
       expect(HandleRequestVoteRequest('s1', s, requestVote(2, 9, 9))).toEqual({ state: s, send: [no] });
   });
@@ -275,7 +275,7 @@ describe('HandleRequestVoteResponse (section 5.2, leader election)', () => {
     ['a vote that reaches a leader', leader(2), vote(2, true)],
     ['a vote that reaches a follower', follower({ currentTerm: 2 }), vote(2, true)],
     ['a vote that reaches a pre-candidate', preCandidate(2), vote(2, true)],
-  ])('a server does not count an unusable vote response, such as %s', (_, s, m) => {
+  ])('a vote counts only if it is granted and reaches a candidate of the same term (not counted: %s)', (_, s, m) => {
     expect(HandleRequestVoteResponse(s, m)).toBeUndefined();
   });
 });

@@ -170,7 +170,7 @@ describe('section 7: retained entries', () => {
     [3, 0],
     [2, 1],
   ])(
-    'if a follower lacks 3 compacted entries and the leader has kept %i of them, the leader sends %i snapshots',
+    'a leader sends a snapshot only if it has not kept all the compacted entries that a follower lacks (kept: %i of 3, snapshots: %i)',
     (maxRetained, snapshots) => {
       const cluster = new Cluster({ maxRetained });
       cluster.compactWithoutThird('a');

@@ -50,7 +50,7 @@ describe('the history', () => {
     expect(m.next(s, { type: 'Restart', i: 's3' })).toBe(s);
   });
 
-  it("if a faulty leader overwrites a committed entry, the model's history of commits shows the new entry", () => {
+  it("if a faulty leader commits a different entry at an already committed index, the model's history variable records the new entry", () => {
     const s = run(c, ...committed);
     const other = { term: 2, type: 'noop' } as const;
     const leader = { ...server(s, 's1'), currentTerm: 2, commitIndex: 0, log: [other, other] };

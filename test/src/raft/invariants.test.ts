@@ -166,7 +166,7 @@ describe('the invariants (Figure 3, thesis 6.4 and 9.6)', () => {
     for (const [name, holds] of Object.entries(invariants)) expect([name, holds(c, changed({}))]).toEqual([name, true]);
   });
 
-  it.each(Object.entries(wrong))('the invariant %s is false in states that violate it', (name, states) => {
+  it.each(Object.entries(wrong))('each Raft invariant detects example states that were deliberately broken (%s)', (name, states) => {
     for (const changes of states) expect([changes, invariants[name]?.(c, changed(changes))]).toEqual([changes, false]);
   });
 
@@ -183,13 +183,13 @@ describe('Figures 2 and 3, thesis 9.6: the properties of steps', () => {
   });
 
   it.each(Object.entries(wrongSteps).filter(([, steps]) => steps.length > 0))(
-    'the property %s is false for steps that violate it',
+    'each Raft action property detects example steps that were deliberately broken (%s)',
     (name, steps) => {
       for (const changes of steps) expect([changes, stepProperties[name]?.(asking, one, changed(changes))]).toEqual([changes, false]);
     },
   );
 
-  it('with PreVote off, the property TermNeedsMajority allows a server to raise its term without any votes (section 5.2)', () => {
+  it('the property that a server needs a majority of pre-votes to raise its term is not enforced when PreVote is off (section 5.2)', () => {
     expect(stepProperties.TermNeedsMajority?.(c, one, changed({ servers: { s3: { currentTerm: 5 } } }))).toBe(true);
   });
 
@@ -210,7 +210,7 @@ describe('Figures 2 and 3, thesis 9.6: the properties of steps', () => {
     expect(from({ servers: { s2: { log: [noop(1)], currentTerm: 3 } } })).toBe(true);
   });
 
-  it('the property NextIndexBackOnRefusal fails if a leader lowers nextIndex without a matching rejection', () => {
+  it("an action property fails if a leader lowers a follower's nextIndex although that follower has not rejected the current AppendEntries", () => {
     const refusal = { type: 'AppendEntriesResponse', to: 's1', term: 2, from: 's3', success: false, matchIndex: 0, round: 0 } as const;
     const next = one.processes.s1?.nextIndex.s3 ?? 0;
     const back = { servers: { s1: { nextIndex: { ...one.processes.s1?.nextIndex, s3: 1 } } } };

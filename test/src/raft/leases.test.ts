@@ -46,7 +46,7 @@ describe('thesis 6.4.1: leases', () => {
     expect(s.lease).toEqual({ left: 0, claim: 0, yielded: false });
   });
 
-  it('with leases on, a newly started server takes no action when its clock advances by one tick', () => {
+  it('with leader leases on, a clock tick triggers no action of the specification on a newly started server', () => {
     expect(step(timed, 's1', protocol.init(timed, 's1'), { type: 'Elapse', d: 1 }).taken).toEqual([]);
   });
 });

@@ -247,7 +247,7 @@ describe('Retire (thesis 4.2.2, removing the current leader)', () => {
     expect(Retire(c, 's1', { ...removed, commitIndex: 1 })).toBeUndefined();
   });
 
-  it('a leader that is still a voter cannot step down through the action `Retire`', () => {
+  it('a leader that is still a voter cannot take the action that makes a removed leader step down', () => {
     expect(Retire(c, 's1', three)).toBeUndefined();
   });
 
@@ -255,7 +255,7 @@ describe('Retire (thesis 4.2.2, removing the current leader)', () => {
     expect(Retire(c, 's1', { ...removed, log: [noop(2), members(2, ['s2', 's3'], ['s1'])] })?.state.state).toBe('Follower');
   });
 
-  it('a removed follower or candidate cannot take the action `Retire`, which is only for leaders', () => {
+  it('a removed follower or candidate cannot take the action that makes a removed leader step down', () => {
     const rest = { log: removed.log, commitIndex: 2 };
     for (const s of [follower(rest), preCandidate(2, rest), candidate(2, rest)]) expect(Retire(c, 's1', s)).toBeUndefined();
   });
@@ -279,7 +279,7 @@ describe('ChangeVoters (thesis 4.3)', () => {
     expect(Members(changing)).toEqual(['s1', 's2', 's3']);
   });
 
-  it('a joint configuration needs separate majorities of the old voters and the new voters', () => {
+  it('during joint consensus, a candidate needs votes from a majority of both the old and the new voters', () => {
     const some = [
       ['s1', 's2'],
       ['s1', 's3'],

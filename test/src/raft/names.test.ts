@@ -33,7 +33,7 @@ describe('Raft.tla and src/raft', () => {
     for (const action of domain) expect(Object.keys(action)).toEqual(['type', ...parameters(action.type)]);
   });
 
-  it('after s1 starts an election, the model lists one action for each peer to handle its vote request', () => {
+  it('after a server starts an election, the model offers one HandleRequestVoteRequest action for each of the other servers', () => {
     const c = config({ bounds: { ...config().bounds, electable: [['s1']] } });
     const m = model(c);
     const [asked] = [...m.actions(start(c))].flatMap((a) => (a.type === 'Timeout' ? (m.next(start(c), a) ?? []) : []));

@@ -41,10 +41,13 @@ function within(config: string) {
 }
 
 describe('safety and progress properties', () => {
-  it.each(['rivals', 'pair', 'small', 'membership'])('all properties hold in every state of the model %s', (config) => {
-    // With no property named, the search reports the first violation of any property.
-    expect(within(config)('')).toBeUndefined();
-  });
+  it.each(['rivals', 'pair', 'small', 'membership'])(
+    "the Raft code violates no safety or progress property when its states are explored within a small model's bounds (model: %s)",
+    (config) => {
+      // With no property named, the search reports the first violation of any property.
+      expect(within(config)('')).toBeUndefined();
+    },
+  );
 });
 
 describe('reachability', () => {
@@ -52,8 +55,11 @@ describe('reachability', () => {
     ['EveryTermCanHaveALeader', 'pair'],
     ['NewLeaderCommits', 'pair'],
     ['NewLeaderCommits', 'membership'],
-  ])('the Raft code can reach the goal state %s when it is explored with the constants of the model "%s"', (name, config) => {
-    expect(Object.keys(progress.reachable)).toContain(name);
-    expect(within(config)(name)).toBeUndefined();
-  });
+  ])(
+    'exploring the Raft code reaches states that show progress, such as a new leader committing an entry (goal: %s, model: %s)',
+    (name, config) => {
+      expect(Object.keys(progress.reachable)).toContain(name);
+      expect(within(config)(name)).toBeUndefined();
+    },
+  );
 });

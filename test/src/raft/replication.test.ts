@@ -73,7 +73,7 @@ describe('AppendEntries (Figure 2, leaders, section 5.3)', () => {
     expect(sent(AppendEntries(c, 's1', s, 's3'))).toMatchObject({ prevLogIndex: 3, prevLogTerm: 2, entries: [] });
   });
 
-  it('AppendEntries from the first entry has prevLogIndex and prevLogTerm 0', () => {
+  it('an AppendEntries request that starts at log index 1 has 0 as both prevLogIndex and prevLogTerm', () => {
     const first = leader(2, { log, nextIndex: { s1: 4, s2: 1, s3: 1 } });
     expect(sent(AppendEntries(c, 's1', first, 's2'))).toMatchObject({ prevLogIndex: 0, prevLogTerm: 0, entries: log });
   });
@@ -109,7 +109,7 @@ describe('AppendEntries (Figure 2, leaders, section 5.3)', () => {
     });
   });
 
-  it('AppendEntries is disabled if nextIndex is beyond the end of the leader’s log', () => {
+  it("a leader sends no AppendEntries to a follower whose nextIndex is far beyond the end of the leader's log", () => {
     expect(AppendEntries(c, 's1', leader(2, { log, nextIndex: { s1: 4, s2: 9, s3: 4 } }), 's2')).toBeUndefined();
   });
 });
@@ -145,14 +145,14 @@ describe('HandleAppendEntriesRequest (Figure 2, AppendEntries, receiver)', () =>
     expect(result?.state.commitIndex).toBe(1);
   });
 
-  it('a follower removes a conflicting entry and all later entries (rule 3)', () => {
+  it("if a follower's entry conflicts with AppendEntries, the follower removes that entry and all later ones (Figure 2, rule 3)", () => {
     const m = append(3, { prevLogIndex: 1, prevLogTerm: 1, entries: entries(3) });
     const result = HandleAppendEntriesRequest('s1', s, m);
     expect(result?.state.log).toEqual([...entries(1), ...entries(3)]);
     expect(sent(result)).toEqual({ ...reply, matchIndex: 2 });
   });
 
-  it('a follower appends the entries that it lacks (rule 4)', () => {
+  it('a follower appends the entries of an AppendEntries request that are not yet in its log (Figure 2, rule 4)', () => {
     const m = append(3, { prevLogIndex: 3, prevLogTerm: 2, entries: entries(3, 3) });
     const result = HandleAppendEntriesRequest('s1', s, m);
     expect(result?.state.log).toEqual([...s.log.slice(), ...entries(3, 3)]);
@@ -185,7 +185,7 @@ describe('HandleAppendEntriesRequest (Figure 2, AppendEntries, receiver)', () =>
     expect(both.log).toHaveLength(5);
   });
 
-  it('a follower adopts the leader’s commit index, up to the last entry of the request (rule 5)', () => {
+  it('a follower adopts the commit index in AppendEntries, but only up to the last entry of that request (Figure 2, rule 5)', () => {
     const at = (leaderCommit: number, terms: readonly number[]): number | undefined => {
       const m = append(3, { prevLogIndex: 3, prevLogTerm: 2, entries: entries(...terms), leaderCommit });
       return HandleAppendEntriesRequest('s1', s, m)?.state.commitIndex;
@@ -195,7 +195,7 @@ describe('HandleAppendEntriesRequest (Figure 2, AppendEntries, receiver)', () =>
     expect(HandleAppendEntriesRequest('s1', { ...s, commitIndex: 0 }, short)?.state.commitIndex).toBe(1);
   });
 
-  it('a delayed request does not lower the follower’s commit index (rule 5)', () => {
+  it("a delayed AppendEntries request does not lower the follower's commit index (Figure 2, rule 5)", () => {
     const t = follower({ ...s, commitIndex: 3 });
     expect(HandleAppendEntriesRequest('s1', t, append(3, { prevLogIndex: 1, prevLogTerm: 1, leaderCommit: 1 }))?.state).toBe(t);
   });
@@ -222,7 +222,7 @@ describe('LogOk (section 5.3, the consistency check)', () => {
   const s = follower({ snapshot: snapshot(3, 1), log: entries(2, 2) });
   const ok = (prevLogIndex: number, prevLogTerm: number): boolean => LogOk(s, append(2, { prevLogIndex, prevLogTerm }));
 
-  it('the consistency check passes if the log has prevLogTerm at prevLogIndex', () => {
+  it("the AppendEntries consistency check passes if the follower's entry at prevLogIndex has the term prevLogTerm", () => {
     expect([ok(5, 2), ok(4, 2), ok(4, 1), ok(5, 3), ok(6, 2), ok(6, 0)]).toEqual([true, true, false, false, false, false]);
   });
 
@@ -230,7 +230,7 @@ describe('LogOk (section 5.3, the consistency check)', () => {
     expect([ok(3, 1), ok(3, 2), ok(2, 1), ok(0, 0)]).toEqual([true, false, true, true]);
   });
 
-  it('the consistency check passes when prevLogIndex is 0', () => {
+  it('the AppendEntries consistency check passes if prevLogIndex is 0', () => {
     expect(LogOk(follower(), append(1))).toBe(true);
     expect(LogOk(follower({ log: entries(1) }), append(2))).toBe(true);
   });
@@ -276,7 +276,7 @@ describe('HandleAppendEntriesResponse (Figure 2, leaders, section 5.3)', () => {
     });
   });
 
-  it('a late or duplicate successful response does not lower matchIndex or nextIndex', () => {
+  it("a late or duplicate acknowledgement of AppendEntries does not lower the leader's matchIndex or nextIndex", () => {
     expect(HandleAppendEntriesResponse(s, appended(3, 1))?.state).toBe(s);
     expect(HandleAppendEntriesResponse(s, appended(3, 2))?.state).toBe(s);
     expect(HandleAppendEntriesResponse(s, appended(3, 3))?.state).toMatchObject({ nextIndex: { s2: 4 }, matchIndex: { s2: 3 } });

@@ -82,7 +82,7 @@ describe('changes that survive a crash (Figure 2, persistent state)', () => {
     expect(crashed(follower(), { type: 'Timeout' })).toEqual(follower({ currentTerm: 1, votedFor: 's1' }));
   });
 
-  it('an adopted term survives a crash (section 5.1)', () => {
+  it('a server that learns of a higher term still has that term after a crash (section 5.1)', () => {
     expect(crashed(candidate(2), { type: 'UpdateTerm', t: 5 })).toEqual(follower({ currentTerm: 5 }));
   });
 

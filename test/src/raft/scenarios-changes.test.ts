@@ -85,7 +85,7 @@ describe('thesis 4.1: one change at a time', () => {
     expect(Config(p.at('s1')).voters).toEqual(['s1', 's2']);
   });
 
-  it('a candidate cannot win if it lacks an entry that was committed while a server was being removed', () => {
+  it('while a cluster shrinks from four voters to three, a candidate that lacks an entry committed by two of the three cannot win', () => {
     const p = leading(new Play(cast(four)), 's2', 's3');
     p.request('s1', 'v1', 's2');
     expect(p.may({ type: 'AdvanceCommitIndex', i: 's1' })).toBe(false);
@@ -105,7 +105,7 @@ describe('thesis 4.1: one change at a time', () => {
     expect(p.may({ type: 'BecomeLeader', i: 's3' })).toBe(false);
   });
 
-  it('a new leader overwrites a membership change that it never received', () => {
+  it('a membership change that only the old leader has is undone when the new leader overwrites that log entry', () => {
     const p = leading(new Play(cast(four)), 's2', 's3');
     p.act({ type: 'RemoveServer', i: 's1', j: 's4' });
     p.act({ type: 'Restart', i: 's1' });
@@ -156,7 +156,7 @@ describe('adding and removing servers (thesis 4.2)', () => {
 });
 
 describe('thesis 9.6: a server that was cut off does not depose a leader on its return', () => {
-  it('with PreVote, a server that returns from a partition is refused and does not depose the leader', () => {
+  it('with PreVote, a server that returns from a partition gets no pre-votes from its peers, so it does not depose the leader', () => {
     const p = new Play(cast(three, { preVote: true }));
     for (const m of p.act({ type: 'Timeout', i: 's1' })) p.deliver(p.answer(m));
     for (const m of p.act({ type: 'BecomeCandidate', i: 's1' })) p.deliver(p.answer(m));

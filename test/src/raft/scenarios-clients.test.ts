@@ -127,7 +127,7 @@ describe('section 7, Figure 13: snapshots', () => {
     expect(p.at('s3')).toEqual(before);
   });
 
-  it('a follower that installs a snapshot keeps the matching entries after it', () => {
+  it('a follower that installs a snapshot of a prefix of its log keeps the entries after that prefix', () => {
     const p = leading(new Play(cast(three)), 'v1');
     p.act({ type: 'ClientRequest', i: 's1', v: 'v2' });
     // s3 gets all three entries, but its response is lost, and it forgets the commit index in a restart.

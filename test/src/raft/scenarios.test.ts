@@ -90,7 +90,7 @@ describe('section 5.2: split votes', () => {
     expect(p.at('s2')).toMatchObject({ state: 'Leader', currentTerm: 2 });
   });
 
-  it('two votes of four elect no leader, even if a vote is delivered twice', () => {
+  it('in a cluster of four, a candidate with two votes is not elected, even if one vote is delivered twice', () => {
     const p = new Play(cast(['s1', 's2', 's3', 's4']));
     const [, s3] = p.act({ type: 'Timeout', i: 's1' });
     const [, , s4] = p.act({ type: 'Timeout', i: 's2' });
@@ -198,7 +198,7 @@ describe('section 5.3, Figure 7: a follower is repaired', () => {
     return p;
   }
 
-  it('the leader backs up one entry per rejection until the logs match, then overwrites the rest', () => {
+  it('a leader lowers nextIndex by one for each rejected AppendEntries until the logs match, then overwrites the conflicting entries', () => {
     const p = diverged();
     const back: number[] = [];
     for (const prevLogIndex of [4, 3, 2]) {
@@ -239,7 +239,7 @@ describe('section 5.3, Figure 7: a follower is repaired', () => {
     expect(p.at('s1')).toMatchObject({ matchIndex: { s3: 4 }, nextIndex: { s3: 5 } });
   });
 
-  it('a leader skips back to the end of a shorter follower log after a single rejection', () => {
+  it("if a follower's log is too short, one rejected AppendEntries is enough for the leader to resend from the end of that log", () => {
     const p = new Play(cast(three));
     p.elect('s1', 's2');
     for (let n = 0; n < 4; n++) p.request('s1', 'v1', 's2');

@@ -33,7 +33,7 @@ describe('TakeSnapshot (section 7, log compaction)', () => {
     expect(TakeSnapshot(c, 's1', t)?.state).toMatchObject({ snapshot: snapshot(4, 2, { config, machine: ['y'] }), log: [] });
   });
 
-  it('`TakeSnapshot` stores the application state that the caller passes to it in the snapshot', () => {
+  it('if the application supplies its own state when it requests a snapshot, the snapshot contains that state', () => {
     const state = { ...s, snapshot: snapshot(2, 1, { machine: ['all'] }), machine: ['all'], log: s.log.slice(2) };
     expect(protocol.step(c, 's1', s, { type: 'TakeSnapshot', machine: ['all'] })).toEqual({ state, send: [] });
     const condense = (): readonly string[] => ['others'];
@@ -61,7 +61,7 @@ describe('TakeSnapshot (section 7, log compaction)', () => {
 describe('section 7: indexes and terms after a snapshot', () => {
   const s = follower({ snapshot: snapshot(3, 1), log: entries(2, 3) });
 
-  it('after a snapshot up to index 3, the two remaining log entries have the indexes 4 and 5', () => {
+  it('the log entries that remain after a snapshot keep their original indexes', () => {
     expect([Base(s), LastIndex(s)]).toEqual([3, 5]);
     expect([4, 5].map((k) => EntryAt(s, k))).toEqual(entries(2, 3));
     expect([3, 4, 5].map((k) => TermAt(s, k))).toEqual([1, 2, 3]);
@@ -113,7 +113,7 @@ describe('HandleInstallSnapshotRequest (Figure 13, InstallSnapshot, receiver)', 
   const s = follower({ currentTerm: 3, votedFor: 's3', log: entries(1, 1, 2, 2), commitIndex: 1, lastApplied: 1, machine: ['x1'] });
   const reply = { type: 'InstallSnapshotResponse', to: 's2', term: 3, from: 's1' };
 
-  it('a snapshot of an older term is not installed, and the reply carries the current term (rule 1)', () => {
+  it('a server refuses InstallSnapshot from a leader of an older term, and replies with its current term (Figure 13, rule 1)', () => {
     const result = HandleInstallSnapshotRequest('s1', s, install(2, snapshot(9, 2)));
     expect(result).toEqual({ state: s, send: [{ ...reply, matchIndex: 0 }] });
     expect(result?.state).toBe(s);
@@ -180,7 +180,7 @@ describe('HandleInstallSnapshotRequest (Figure 13, InstallSnapshot, receiver)', 
     });
   });
 
-  it('a snapshot of the current term makes a candidate a follower that keeps its vote (section 5.2)', () => {
+  it('a candidate that receives InstallSnapshot from the leader of its term becomes a follower and keeps its vote (section 5.2)', () => {
     for (const t of [candidate(3, { votesGranted: ['s1', 's3'] }), preCandidate(3, { votedFor: 's1' })]) {
       const after = HandleInstallSnapshotRequest('s1', t, install(3, snapshot(2, 1)))?.state;
       expect(after).toMatchObject({ state: 'Follower', leaderId: 's2', votesGranted: [], currentTerm: 3, votedFor: 's1' });

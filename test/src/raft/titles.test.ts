@@ -31,7 +31,7 @@ describe('the tests of the core', () => {
     expect(uncalled(Object.keys(actions), texts)).toEqual([]);
   });
 
-  it('every test file that is exempt from citing the Raft paper in its titles exists', () => {
+  it('the list of test files whose titles need not cite the Raft paper names only files that exist', () => {
     expect(files.length).toBeGreaterThan(10);
     expect(readdirSync(folder)).toEqual(expect.arrayContaining(Object.keys(BESIDE)));
   });
@@ -43,7 +43,7 @@ describe('the citation check', () => {
     expect(unnamed(text, NAMED)).toEqual(['a: b', 'a: c %s', 'section 13', 'Figure']);
   });
 
-  it('the citation check accepts a citation in the title of the test or of its suite', () => {
+  it('a test counts as citing the Raft paper or thesis if the citation is in its own title or in the title of its `describe` block', () => {
     const text =
       "describe('section 5.2', () => { it('b', f); }); it('c (thesis 4.1)', f); describe('d', () => { it.each(x)('Figure 13, %s', f); });";
     expect(titles(text)).toHaveLength(3);

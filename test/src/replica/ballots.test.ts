@@ -5,10 +5,13 @@ import { createRawNode } from '../../../src/replica/index.ts';
 it.each([
   ['Aa', ['Aa']],
   ['BB', []],
-])('a MultiPaxos replica answers a prepare request only from a server that it knows (sender %s, replies to %j)', (from, receivers) => {
-  const members = ['a', 'b'];
-  const node = createRawNode({ name: 'a', members, others: ['Aa'], protocol: 'multi-paxos' });
-  const m = { type: '1a', to: 'a', bal: 2 ** 30 + PlaceOf({ order: members }, from), first: 2 };
-  node.receive({ from, to: 'a', body: { kind: 'protocol', m } });
-  expect(node.ready()?.sendAfterWrite.map(({ to }) => to)).toEqual(receivers);
-});
+])(
+  'a MultiPaxos replica answers a prepare request from a configured server, but not from an unknown one (sender: %s)',
+  (from, receivers) => {
+    const members = ['a', 'b'];
+    const node = createRawNode({ name: 'a', members, others: ['Aa'], protocol: 'multi-paxos' });
+    const m = { type: '1a', to: 'a', bal: 2 ** 30 + PlaceOf({ order: members }, from), first: 2 };
+    node.receive({ from, to: 'a', body: { kind: 'protocol', m } });
+    expect(node.ready()?.sendAfterWrite.map(({ to }) => to)).toEqual(receivers);
+  },
+);

@@ -77,7 +77,7 @@ it.each([
   ['two pairs', { b: ['c'], c: ['b'], d: ['e'], e: ['d'] }, 2],
   ['a ring of four', { b: ['c'], c: ['d'], d: ['e'], e: ['b'] }, 1],
 ])(
-  'if secondaries are configured to pull from each other in cycles (%s), one in each cycle switches to the primary',
+  'if secondaries are configured to pull from each other in a cycle, one of them pulls from the primary instead (case: %s)',
   (_, preferred, chains) => {
     const { cluster, write, sources } = start(preferred);
     cluster.run(3000);
@@ -92,7 +92,7 @@ it.each([
   },
 );
 
-it('if members c, d and e all list "c, d, e" as their preferred sources, c pulls from the primary, and d and e pull from c', () => {
+it('if three secondaries share one list of preferred peers that names all three, the first pulls from the primary and serves the other two', () => {
   const region = ['c', 'd', 'e'];
   const { write, sources } = start(mapOf(region, () => region));
   write(20);
@@ -132,6 +132,9 @@ it.each([
   ['raft', ['b'], 'raft has no sync sources'],
   ['pull-raft', 'b', 'must be a list'],
   ['pull-raft', ['b,c'], 'cannot be the name of a member'],
-] as const)('creating a %s replica throws for the unsupported or malformed option `syncFrom: %j`', (protocol, names, message) => {
-  expect(() => createRawNode({ name: 'a', members: NAMES, protocol, syncFrom: Object(names) })).toThrow(message);
-});
+] as const)(
+  'creating a replica throws if its list of peers to pull from is malformed, or its protocol does not pull (%s, `syncFrom: %j`)',
+  (protocol, names, message) => {
+    expect(() => createRawNode({ name: 'a', members: NAMES, protocol, syncFrom: Object(names) })).toThrow(message);
+  },
+);

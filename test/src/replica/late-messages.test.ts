@@ -82,7 +82,7 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
     for (const name of away) cluster.handOver(name);
   });
 
-  it('a follower whose vote requests were lost in a partition applies new writes once the partition heals', () => {
+  it('a follower that raised its term in a failed election during a partition rejoins and applies new writes once the partition heals', () => {
     const cluster = new Cluster(protocol);
     const { leader, term, followers } = cluster.roles();
     const [j = ''] = followers;
@@ -98,7 +98,7 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
   });
 
   it.each(protocol === 'pull-raft' ? ['this', 'an earlier'] : ['this'])(
-    'a late heartbeat reply from an earlier term does not let a re-elected leader answer a read (follower on %s release)',
+    'a re-elected leader does not confirm a read with replies to heartbeats of its earlier term (the follower runs %s version of Lockstep)',
     (release) => {
       const cluster = new Cluster(protocol);
       const { leader, followers } = cluster.roles();

@@ -60,16 +60,19 @@ it('pull-based Raft rejects the option followerReads', () => {
   expect(() => createRawNode(options)).toThrow('pull-raft has no follower reads: omit followerReads');
 });
 
-it.each(PROTOCOLS)('a %s leader answers 20,000 reads that piled up during a network outage in only five batches', (protocol) => {
-  const { cluster, leader } = started(protocol, false);
-  cluster.passes = () => false;
-  for (let turn = 0; turn < 20; turn++) {
-    for (let n = 0; n < 1000; n++) leader.node.read(`${turn} ${n}`);
-    cluster.run(20);
-  }
-  expect(cluster.answers.size).toBe(0);
-  cluster.passes = () => true;
-  cluster.run(500);
-  expect([...cluster.answers.values()].filter((answer) => answer === 0)).toHaveLength(20_000);
-  expect(leader.trace.match(/"ClientRead"/g)).toHaveLength(5);
-});
+it.each(PROTOCOLS)(
+  'a leader answers 20,000 reads that piled up during a network outage in a few batches, not one by one (protocol: %s)',
+  (protocol) => {
+    const { cluster, leader } = started(protocol, false);
+    cluster.passes = () => false;
+    for (let turn = 0; turn < 20; turn++) {
+      for (let n = 0; n < 1000; n++) leader.node.read(`${turn} ${n}`);
+      cluster.run(20);
+    }
+    expect(cluster.answers.size).toBe(0);
+    cluster.passes = () => true;
+    cluster.run(500);
+    expect([...cluster.answers.values()].filter((answer) => answer === 0)).toHaveLength(20_000);
+    expect(leader.trace.match(/"ClientRead"/g)).toHaveLength(5);
+  },
+);

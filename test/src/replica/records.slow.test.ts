@@ -108,6 +108,6 @@ const binding: Binding<State, Action, keyof State> = {
   source: (name) => ({ file: 'src/replica/records.ts', name: name === 'Restart' ? 'storedOf' : 'difference' }),
 };
 
-it('a replica writes to disk, and restores after a restart, exactly what Records.tla specifies in every state of the model', async () => {
+it("the code that saves a replica's state to disk and restores it after a restart conforms to its specification, Records.tla", async () => {
   expect((await expectLockstep(binding)).proved).not.toBe(false);
 });

@@ -50,7 +50,7 @@ describe.each(parts)('%s.tla and src/storage/%s', (module, folder, actions, prop
     }
   });
 
-  it('the storage code defines the same properties as its TLC configuration file, apart from listed exceptions', () => {
+  it('the storage code defines every property that its TLC configuration checks, except those meant only for the specification', () => {
     const names = [...read(`spec/storage/MC${module}.cfg`).matchAll(/^ {4}(\w+)$/gm)].map((match) => match[1] ?? '');
     expect(properties).toEqual(names.filter((name) => onlyInSpecification[module]?.includes(name) !== true));
   });

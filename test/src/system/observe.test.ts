@@ -18,7 +18,7 @@ describe('an observed system', () => {
   const ping: ToyAction = { type: 'Ping', from: 'a', to: 'b' };
   const [first] = model.init();
 
-  it('a history variable that counts Ping actions can stop the model from taking a third Ping', () => {
+  it('a model can use a history variable to limit how many times an action is taken', () => {
     if (first === undefined) throw new Error('no initial state');
     const one = model.next(deepFreeze(first), ping);
     const two = one && model.next(deepFreeze(one), ping);

@@ -114,12 +114,12 @@ describe('processes', () => {
     expect(s.network).toHaveLength(1);
   });
 
-  it('an action that inspects the whole network sees both messages that are in flight', () => {
+  it('an action that reads the whole network sees every message that is in flight', () => {
     expect(reach(model, ping, ping, { type: 'Peek', at: 'a' }).processes.a).toEqual({ pings: 0, recent: 2 });
     expect(model.next(reach(model), { type: 'Peek', at: 'a' })).toBeUndefined();
   });
 
-  it('the model has no next state for an action that the process refuses, such as pinging itself', () => {
+  it('the model has no next state for an action whose precondition is false', () => {
     expect(model.next(reach(model), { type: 'Ping', from: 'a', to: 'a' })).toBeUndefined();
   });
 
