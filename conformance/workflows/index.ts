@@ -38,4 +38,4 @@ export {
   verdictOf,
 } from './review/run-node.ts';
 export { askApalache } from './tla-to-ts/apalache-node.ts';
-export { generateTypes } from './tla-to-ts/emit.ts';
+export { CHOICES_COMMENT, generateTypes } from './tla-to-ts/emit.ts';

@@ -8,7 +8,7 @@ import { EngineFailure } from '../../engines/index.ts';
 import { loadSpec, type SpecOptions } from '../../runner/index-node.ts';
 import { shellWords } from '../../support/index.ts';
 import { checkOutput, Interrupted, readTextFile, shellLine, writeWhole } from '../../support/index-node.ts';
-import { askApalache, generateTypes } from '../../workflows/index.ts';
+import { askApalache, CHOICES_COMMENT, generateTypes } from '../../workflows/index.ts';
 import { engineFailed } from '../print/check.ts';
 import { progressLine } from '../print/progress.ts';
 import { EXIT, type Host } from '../shared/host.ts';
@@ -132,7 +132,10 @@ function compare(host: Host, path: string, expected: string, command: string): n
   const { io } = host;
   const absolute = resolve(io.cwd, path);
   const actual = existsSync(absolute) ? readTextFile(absolute).replaceAll('\r\n', '\n') : undefined;
-  if (actual === expected) {
+  // Earlier releases did not write the last section, and their files must still pass.
+  const isOlder = expected.startsWith(`${actual}\n${CHOICES_COMMENT}`);
+  if (isOlder) io.err(`Warning: ${path} lacks the type ActionWithChoices. To add it: ${command}\n`);
+  if (actual === expected || isOlder) {
     io.out(`${path} is up to date\n`);
     return EXIT.ok;
   }

@@ -1,9 +1,8 @@
 /** Advice for the author of a binding about how the specification's actions are written. */
 import { forEachChild, levelOf, type Model, type OpSym, withoutProperties, withProgram, writtenText, type X } from '../../checker/index.ts';
+import { alternatives } from '../tla-to-ts/choices.ts';
 import type { Learned } from '../tla-to-ts/learn.ts';
 import { type ConstantSet, smallestWith } from './constant-sets.ts';
-
-type Binder = Extract<X, { readonly k: 'quant' }>['bounds'][number];
 
 /** Explains why some steps are named after the next-state relation itself, and how to give them their own names. */
 export function unnamedSteps(model: Model, learned: Learned, sets: readonly ConstantSet[]): readonly string[] {
@@ -23,13 +22,6 @@ export function unnamedSteps(model: Model, learned: Learned, sets: readonly Cons
   });
   // A relation that is a single formula is one action, and its own name is enough.
   return parts.length === 1 && instances.length === 1 && parts[0]?.x.k !== 'call' ? [] : [...new Set(hints)];
-}
-
-/** Splits a formula at disjunctions, and collects the existential quantifiers around each part. */
-function alternatives(x: X, binders: readonly Binder[]): readonly { readonly x: X; readonly binders: readonly Binder[] }[] {
-  if (x.k === 'prim' && x.op === '\\/') return x.args.flatMap((part) => alternatives(part, binders));
-  if (x.k === 'quant' && x.q === 'E') return alternatives(x.body, [...binders, ...x.bounds]);
-  return [{ x, binders }];
 }
 
 /** The variables that an action binds with an existential quantifier around a primed expression. */

@@ -7,6 +7,7 @@ import {
   type FunctionShape,
   type Learned,
   type LearnedAction,
+  type LearnedChoice,
   type LearnOptions,
   learn,
   learnFromTypes,
@@ -21,10 +22,14 @@ const LINE = 140;
 const MAX_LITERALS = 8;
 /** Names that the generated file uses for itself, or that mean something else in TypeScript. */
 const RESERVED: ReadonlySet<string> = new Set(
-  'Variable State Message Action VARIABLES ACTIONS Array Map Set Record Extract Partial Readonly ReadonlyMap ReadonlySet String Number Boolean Object Function Symbol Promise Date Error'.split(
+  'Variable State Message Action ActionWithChoices VARIABLES ACTIONS Array Map Set Record Extract Partial Readonly ReadonlyMap ReadonlySet String Number Boolean Object Function Symbol Promise Date Error'.split(
     ' ',
   ),
 );
+
+/** The comment that begins the last section. */
+export const CHOICES_COMMENT =
+  '/** The actions with the values that they choose from the state. A binding that uses this type must list its `actions`. */';
 
 /** How values appear in the code. `collections` uses Set and Map. `json` uses only arrays and objects, as a live binding does. */
 export type Form = 'collections' | 'json';
@@ -76,6 +81,7 @@ export class Emitter {
       )}`,
       ...this.messageSections(),
       ...this.actionSections(),
+      ...this.choiceSections(),
     ];
   }
 
@@ -120,9 +126,28 @@ export class Emitter {
     ];
   }
 
-  private action(action: LearnedAction): string {
+  private choiceSections(): readonly string[] {
+    const { actions, choices } = this.learned;
+    if ([...choices.values()].flat().length === 0) return [];
+    const members = [...choices].flatMap(([name, own]) => {
+      const labels = actions.filter((action) => action.name === name);
+      return (labels.length > 0 ? labels : [{ name, parameters: [] }]).map((action) => this.action(action, own));
+    });
+    return [`${CHOICES_COMMENT}\n${unionAlias('ActionWithChoices', members)}`];
+  }
+
+  private action(action: LearnedAction, choices: readonly LearnedChoice[] = []): string {
     const fields = action.parameters.map((p): [string, string] => [fieldName(p.name), this.type(p.shape)]);
-    return objectType([['type', quoted(action.name)], ...fields]);
+    const chosen = choices
+      .filter(({ name }) => action.parameters.every((p) => p.name !== name))
+      .map(
+        ({ name, shapes, isOptional }): Field => [
+          fieldName(name),
+          [...new Set(shapes.flatMap((shape) => this.union(shape)))].join(' | ') || 'unknown',
+          isOptional,
+        ],
+      );
+    return objectType([['type', quoted(action.name)], ...fields, ...chosen]);
   }
 
   /** Returns the type name for the elements of a constant. */
@@ -228,10 +253,10 @@ export class Emitter {
   }
 }
 
-type Field = readonly [name: string, type: string];
+type Field = readonly [name: string, type: string, isOptional?: boolean];
 
 function objectType(fields: readonly Field[], partial = false): string {
-  return `{ ${fields.map(([name, type]) => `readonly ${propertyName(name)}${partial ? '?' : ''}: ${type}`).join('; ')} }`;
+  return `{ ${fields.map(([name, type, isOptional = partial]) => `readonly ${propertyName(name)}${isOptional ? '?' : ''}: ${type}`).join('; ')} }`;
 }
 
 function interfaceText(name: string, fields: readonly Field[]): string {

@@ -4,6 +4,7 @@
  */
 
 import {
+  Analysis,
   bodyOf,
   compileProgram,
   constantValue,
@@ -28,14 +29,20 @@ import {
   usageError,
   type X,
 } from '../../checker/index.ts';
-import { elementsOf } from '../../runner/index.ts';
+import { elementsOf, fieldName, Witnesses } from '../../runner/index.ts';
 import { getOrCompute, groupBy } from '../../support/index.ts';
 import { type ApalacheType, readType, scalarOf } from '../../traces/index.ts';
+import { type Choice, choicesByAction, type Part, variablesIn } from './choices.ts';
 
 export interface LearnedAction {
   readonly name: string;
   /** The parameters, in the order of the definition. If a model was explored, `values` has the values that each one takes. */
   readonly parameters: readonly { readonly name: string; readonly shape: Shape; readonly values?: ReadonlySet<number> }[];
+}
+
+export interface LearnedChoice extends Choice {
+  /** The value has one of these shapes. There are none if its type is unknown. */
+  readonly shapes: readonly Shape[];
 }
 
 /** A constant that is a set of names. */
@@ -58,6 +65,8 @@ export interface Learned {
   readonly constants?: readonly { readonly name: string; readonly shape: Shape }[] | undefined;
   readonly messages: readonly Variant[];
   readonly actions: readonly LearnedAction[];
+  /** The choices that depend on the state, by action. */
+  readonly choices: ReadonlyMap<string, readonly LearnedChoice[]>;
   readonly nameSets: readonly NameSet[];
 }
 
@@ -91,17 +100,26 @@ export function learn(model: Model, options: LearnOptions): Learned {
   const program = compileProgram(bare, plainLayout(model.module));
   const shapes = new Shapes(model.heap);
   const variables = model.module.variables.map((v) => ({ name: v.name, shape: emptyShape() }));
+  const analysis = new Analysis(model);
+  const choices = choicesByAction(program.instances, model.next?.name, (x) => {
+    const op = x.k === 'call' ? analysis.target(x.op) : undefined;
+    return op?.k === 'op' ? op : undefined;
+  });
+  const hasChoices = [...choices.values()].flat().length > 0;
+  const states: (readonly number[])[] = [];
   const search = new Search(program, {
     maxStates: options.maxStates,
     maxDepth: Infinity,
     checkDeadlock: false,
     permutations: [],
     onProgress: options.onProgress,
-    onState: (values) =>
+    onState: (values) => {
+      if (hasChoices) states.push([...values]);
       variables.forEach((v, i) => {
         const value = values[i];
         if (value !== undefined) shapes.add(v.shape, value);
-      }),
+      });
+    },
   });
   search.run();
   if (search.stop?.error !== undefined) throw search.stop.error;
@@ -110,6 +128,7 @@ export function learn(model: Model, options: LearnOptions): Learned {
       `The types would be incomplete: ${search.stop?.message ?? 'the search was not complete'}; use a smaller model or a higher --max-states`,
     );
   if (search.visited.count === 0) throw usageError('The types would be empty: the model has no initial state');
+  const witnesses = new Witnesses(model);
   // Both can add kinds of message.
   const actions = learnedActions(program.instances, shapes);
   const constants = options.constants === true ? learnedConstants(model, shapes) : undefined;
@@ -124,8 +143,47 @@ export function learn(model: Model, options: LearnOptions): Learned {
     constants,
     messages: [...shapes.messages.entries()].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, variant]) => variant),
     actions,
+    choices: withShapes(choices, variables, (action, { name, sets }) => {
+      const chosen = states.flatMap((state) => witnesses.of(state, action, [fieldName(name)]) ?? []);
+      const values = [...new Set(chosen.flatMap((one) => one.values[0] ?? []))];
+      if (values.length === 0) return [];
+      // The code must also be offered the elements for which the action is disabled.
+      const sources = variables.filter((v) => sets.flatMap(variablesIn).includes(v.name)).flatMap(({ shape }) => elementShapes(shape));
+      const source = sources.find(({ known }) => values.every((value) => known.has(value)));
+      return [source ?? shapeOf(model.heap, values)];
+    }),
     nameSets: nameSets(model),
   };
+}
+
+/** The shape of values that may be in no state, and so must not widen the types of the messages. */
+function shapeOf(heap: Heap, values: readonly number[]): Shape {
+  const shape = emptyShape();
+  const shapes = new Shapes(heap);
+  for (const value of values) shapes.add(shape, value);
+  return shape;
+}
+
+/** A choice from a variable gets the shape of the variable's elements, and `infer` finds the other shapes. */
+function withShapes(
+  choices: ReadonlyMap<string, readonly Choice[]>,
+  variables: Learned['variables'],
+  infer: (action: string, choice: Choice) => readonly Shape[],
+): Learned['choices'] {
+  const shaped = (action: string, choice: Choice): LearnedChoice => {
+    const known = choice.sets.flatMap(
+      (set) => variables.find(({ name }) => set?.k === 'ref' && variablesIn(set)[0] === name)?.shape.set ?? [],
+    );
+    return { ...choice, shapes: known.length === choice.sets.length ? known : (orUndefined(() => infer(action, choice)) ?? []) };
+  };
+  return new Map([...choices].map(([action, own]) => [action, own.map((choice) => shaped(action, choice))]));
+}
+
+/** The shapes of the elements and keys of the collections in a value. */
+function elementShapes({ set, fn, sequence, records }: Shape): readonly Shape[] {
+  const fields = [...records.values()].filter(({ tag }) => tag === undefined).flatMap((variant) => [...variant.fields.values()]);
+  const inner = [fn?.value, sequence?.item, ...fields].flatMap((part) => (part === undefined ? [] : elementShapes(part)));
+  return [set, fn?.key, sequence?.item, ...inner].filter((shape) => shape !== undefined);
 }
 
 /** Leaves out operators and infinite sets, because a live binding does not receive them. */
@@ -361,7 +419,8 @@ export function learnFromTypes(module: ResolvedModule, next: string, types: Type
     throw usageError(`Module ${module.name} does not define a next-state relation ${next}`);
   const sorts = new Sorts(module, types.constants);
   const variables = module.variables.map(({ name }) => ({ name, shape: sorts.shape(typeFor(types.variables, name), name) }));
-  const actions = actionsOf(relation).map((action): LearnedAction => {
+  const parts: Part[] = [];
+  const actions = actionsOf(relation, (part) => parts.push(part)).map((action): LearnedAction => {
     const { name } = action;
     const parameters = parametersOf(action);
     if (parameters.length === 0) return { name, parameters: [] };
@@ -374,6 +433,7 @@ export function learnFromTypes(module: ResolvedModule, next: string, types: Type
       parameters: parameters.map((p, i) => ({ name: p.name, shape: sorts.shape(given[i], `the parameter ${p.name} of ${name}`) })),
     };
   });
+  const choices = choicesByAction(parts, next, (x) => (x.k === 'call' && x.op.k === 'op' ? x.op : undefined));
   return {
     module: module.name,
     about: [
@@ -383,6 +443,11 @@ export function learnFromTypes(module: ResolvedModule, next: string, types: Type
     variables,
     messages: [],
     actions,
+    choices: withShapes(choices, variables, (action, { name }) => {
+      const [op, type] = [module.lookup(action), typeFor(types.operators, action)];
+      if (op?.k !== 'op' || type?.k !== 'operator') return [];
+      return [sorts.shape(type.parameters[op.params.findIndex((p) => p.name === name)], name)];
+    }),
     nameSets: sorts.nameSets,
   };
 }
@@ -478,7 +543,7 @@ interface NamedAction {
  * over constant sets, and calls with constant arguments. The engine's result differs if such a set is empty or infinite, which cannot
  * be known without a model.
  */
-export function actionsOf(next: OpSym): readonly NamedAction[] {
+export function actionsOf(next: OpSym, onPart?: (part: Part) => void): readonly NamedAction[] {
   const found = new Map<string, NamedAction>();
   const visit = (x: X, at: NamedAction): void => {
     if (x.k === 'prim' && x.op === '\\/') return x.args.forEach((a) => visit(a, at));
@@ -486,11 +551,12 @@ export function actionsOf(next: OpSym): readonly NamedAction[] {
     if (x.k === 'call' && x.op.k === 'op' && x.op.body !== undefined && !x.op.recursive && !x.op.captures) {
       const { op } = x;
       if (x.args.every((a) => a.k !== 'opArg' && levelOf(a) === 0)) return visit(bodyOf(op), { name: op.name, definition: op });
-      return leaf({ name: op.name, definition: undefined });
+      return leaf(x, { name: op.name, definition: undefined });
     }
-    leaf(at);
+    leaf(x, at);
   };
-  const leaf = (action: NamedAction): void => {
+  const leaf = (x: X, action: NamedAction): void => {
+    onPart?.({ name: action.name, x });
     const parameters = parametersOf(action).map((p) => p.name);
     const key = JSON.stringify([action.name, ...parameters]);
     if (!found.has(key)) found.set(key, action);

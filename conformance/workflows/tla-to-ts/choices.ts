@@ -1,0 +1,87 @@
+/** Finds the parameters that a step's label lacks, because they are chosen from a set that depends on the state, as in `\E m \in msgs`. */
+import { forEachChild, levelOf, type OpSym, type X } from '../../checker/index.ts';
+import { groupBy } from '../../support/index.ts';
+
+type Binder = Extract<X, { readonly k: 'quant' }>['bounds'][number];
+
+export interface Choice {
+  readonly name: string;
+  /** The set that the value comes from, once for each place that binds it. Undefined if the value is not a whole element of a set. */
+  readonly sets: readonly (X | undefined)[];
+  /** True if some branch of the action does not make this choice. */
+  readonly isOptional: boolean;
+}
+
+/** A part of the next-state relation, with the name of its steps. */
+export interface Part {
+  readonly name: string;
+  readonly x: X;
+}
+
+/** Returns the definition that an expression calls, after the replacements of the model. */
+type Callee = (x: X) => OpSym | undefined;
+
+/** The choices of each action. An action that the relation `next` calls under such an \E is listed by its own name. */
+export function choicesByAction(parts: readonly Part[], next: string | undefined, callee: Callee): ReadonlyMap<string, readonly Choice[]> {
+  const branches = [...new Map(parts.map(({ name, x }) => [x, name]))].flatMap(([whole, name]) =>
+    alternatives(whole, []).map(({ x, binders }) => {
+      const op = callee(x);
+      const inner = choicesIn(x, callee);
+      if (name !== next || op === undefined || x.k !== 'call') return { name, choices: together([...boundBy(binders), ...inner]) };
+      const parameters = op.params.map(({ name }, i) => ({ name, sets: [setOf(x.args[i], binders)], isOptional: false }));
+      const values = parameters.filter((_, i) => i >= op.instanceParams && x.args[i]?.k !== 'opArg');
+      return { name: op.name, choices: together([...values, ...inner]) };
+    }),
+  );
+  return new Map([...groupBy(branches, ({ name }) => name)].map(([name, own]) => [name, either(own.map(({ choices }) => choices))]));
+}
+
+/** Splits a formula at disjunctions, and collects the existential quantifiers around each part. */
+export function alternatives(x: X, binders: readonly Binder[]): readonly { readonly x: X; readonly binders: readonly Binder[] }[] {
+  if (x.k === 'prim' && x.op === '\\/') return x.args.flatMap((part) => alternatives(part, binders));
+  if (x.k === 'quant' && x.q === 'E') return alternatives(x.body, [...binders, ...x.bounds]);
+  return [{ x, binders }];
+}
+
+/** Looks only where the check of a live binding looks, so that every field can be compared. */
+function choicesIn(x: X | undefined, callee: Callee): readonly Choice[] {
+  if (x === undefined || levelOf(x) < 2) return [];
+  const within = (part: X | undefined): readonly Choice[] => choicesIn(part, callee);
+  if (x.k === 'quant' && x.q === 'E') return together([...boundBy(x.bounds), ...within(x.body)]);
+  if (x.k === 'prim' && x.op === '/\\') return together(x.args.flatMap(within));
+  if (x.k === 'prim' && x.op === '\\/') return either(x.args.map(within));
+  if (x.k === 'if') return either([x.then, x.else].map(within));
+  if (x.k === 'case') return either([...x.arms.map(({ value }) => value), ...(x.other === undefined ? [] : [x.other])].map(within));
+  const op = callee(x);
+  return within(x.k === 'let' ? x.body : op?.recursive ? undefined : op?.body);
+}
+
+/** A constant set beside one that depends on the state counts too, because the label then lacks both values. */
+function boundBy(binders: readonly Binder[]): readonly Choice[] {
+  if (binders.every(({ set }) => levelOf(set) === 0)) return [];
+  return binders.flatMap(({ syms, set, tuple }) => syms.map(({ name }) => ({ name, sets: [tuple ? undefined : set], isOptional: false })));
+}
+
+function setOf(argument: X | { readonly k: 'opArg' } | undefined, binders: readonly Binder[]): X | undefined {
+  return binders.find(({ syms, tuple }) => !tuple && syms.some((sym) => argument?.k === 'ref' && argument.sym === sym))?.set;
+}
+
+/** The outermost choice of a name hides the others. */
+function together(choices: readonly Choice[]): readonly Choice[] {
+  return [...groupBy(choices, ({ name }) => name).values()].map(([first]) => first);
+}
+
+function either(branches: readonly (readonly Choice[])[]): readonly Choice[] {
+  return [...groupBy(branches.flat(), ({ name }) => name)].map(([name, own]) => ({
+    name,
+    sets: own.flatMap(({ sets }) => sets),
+    isOptional: own.length < branches.length || own.some(({ isOptional }) => isOptional),
+  }));
+}
+
+/** The names of the variables that an expression mentions itself. */
+export function variablesIn(x: X | undefined): readonly string[] {
+  const names = x?.k === 'ref' && x.sym.k === 'var' ? [x.sym.name] : [];
+  if (x !== undefined) forEachChild(x, (child) => names.push(...variablesIn(child)));
+  return names;
+}
