@@ -17,6 +17,7 @@ export {
 export { simulateInParallel } from './embedded/simulate.ts';
 export { generateBehaviours } from './launch/behaviours.ts';
 export { openApalache, openEngine } from './launch/open.ts';
+export { orShipped, shippedModules } from './shipped.ts';
 export { ownModel } from './tlc/answer.ts';
 export { readState } from './tlc/trace.ts';
 export { examine, type Finding, type Installed, installTool } from './tools/doctor.ts';

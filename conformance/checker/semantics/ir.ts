@@ -154,6 +154,8 @@ export interface ResolvedModule {
   readonly allDefinitions: readonly OpSym[];
   /** Names of all modules that were read, the root first. */
   readonly modules: readonly string[];
+  /** The modules that came from Lockstep's own specifications. */
+  readonly shipped?: readonly string[];
   /** Whether a module, possibly a built-in one, is part of the specification. */
   has(module: string): boolean;
   /** The definition of a name in one of the specification's modules, if it has one. */

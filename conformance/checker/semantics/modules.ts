@@ -141,6 +141,7 @@ class Loader {
       definitions: resolved.definitions,
       allDefinitions: this.all,
       modules: this.used,
+      shipped: this.used.filter((name) => this.parsed.get(name)?.source.isShipped),
       duplicates: [...this.duplicates.values()],
       has: (name) => this.scopes.has(name) || this.natives.has(name),
       definitionIn: (name, of) => {

@@ -37,7 +37,12 @@ export function registerInit(program: Command, host: Host): void {
     )
     .argument('[dir]', 'the project folder; existing files are never overwritten', '.')
     .addOption(new Option('--example <name>', 'the example to create').choices(Object.keys(EXAMPLES)).default('counter'))
-    .addOption(new Option('--from <spec>', 'start from your own SPEC.tla and the configurations beside it').conflicts('example'))
+    .addOption(
+      new Option(
+        '--from <spec>',
+        'start from your own SPEC.tla and the configurations beside it, or from a shipped specification such as Raft',
+      ).conflicts('example'),
+    )
     .addOption(new Option('--live', 'with --from: write a class and a live binding, for code that is an object with state'))
     .addOption(
       new Option('--language <name>', 'copy the adapter library for this language').choices(LANGUAGES).conflicts(['example', 'from']),

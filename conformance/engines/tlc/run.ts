@@ -70,7 +70,7 @@ export async function runTlc(
 }
 
 /** Adds the shipped folders only if they are needed, because they would hide modules on TLC's class path. */
-export function librariesOf(question: Question): readonly string[] {
+export function librariesOf(question: Pick<Question, 'spec' | 'libraries'>): readonly string[] {
   return [...question.libraries, ...(shippedImports(question).length > 0 ? shippedFolders() : [])];
 }
 

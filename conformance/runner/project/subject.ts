@@ -10,7 +10,7 @@ import {
   type ResolvedModule,
   type Source,
 } from '../../checker/index.ts';
-import { once, truncate } from '../../support/index.ts';
+import { truncate } from '../../support/index.ts';
 
 interface SpecFiles {
   readonly spec: Source;
@@ -79,8 +79,8 @@ export function subjectOf(model: Model, files: Pick<SpecFiles, 'spec' | 'config'
 
 /** The subject of a check by TLC or Apalache. @param config undefined if Lockstep cannot parse it, although the other engine may */
 export function namedSubject(module: string, files: SpecFiles, config: Config | undefined, { steps, deadlock }: Asked): Subject {
-  // The module is only loaded when a location is needed.
-  const definitions = once(() => orUndefined(() => loadModule(files.spec, files.read)));
+  const resolved = orUndefined(() => loadModule(files.spec, files.read));
+  const shipped = resolved === undefined ? '' : shippedText(resolved);
   const limits = config === undefined ? [] : limitsOf(config);
   return {
     module,
@@ -97,8 +97,8 @@ export function namedSubject(module: string, files: SpecFiles, config: Config | 
     },
     deadlock: deadlock && config?.checkDeadlock !== false,
     steps,
-    bounds: limits.length === 0 ? undefined : `Bounds: the configured constants, ${limits.join(', ')}.`,
-    definitionOf: (name) => definitionIn(definitions(), name),
+    bounds: limits.length === 0 && shipped === '' ? undefined : `Bounds: ${['the configured constants', ...limits].join(', ')}.${shipped}`,
+    definitionOf: (name) => definitionIn(resolved, name),
     formulaOf: () => undefined,
   };
 }
@@ -128,7 +128,12 @@ export function boundsText(model: Model): string {
     ...replaced,
     ...limitsOf(model),
   ];
-  return bounds.length === 0 ? 'Bounds: none.' : `Bounds: ${bounds.join(', ')}.`;
+  return `Bounds: ${bounds.join(', ') || 'none'}.${shippedText(model.module)}`;
+}
+
+/** A user who forgets `--library` must not take the check of a shipped module for that of their own. */
+function shippedText({ shipped = [] }: ResolvedModule): string {
+  return shipped.length === 0 ? '' : ` Shipped modules: ${shipped.join(', ')}.`;
 }
 
 /** The constraints and reductions that keep a search from some reachable states. */

@@ -15,7 +15,7 @@ import {
   withoutProperties,
   withProgram,
 } from '../../checker/index.ts';
-import { configsIn, makeModel } from '../../engines/index-node.ts';
+import { configsIn, makeModel, orShipped } from '../../engines/index-node.ts';
 import { findModule } from '../../runner/index-node.ts';
 import { shellWords } from '../../support/index.ts';
 import { readText } from '../../support/index-node.ts';
@@ -27,6 +27,7 @@ import type { SkeletonInput } from '../tla-to-ts/stubs.ts';
 import { constantSetsOf, smallestWith } from './constant-sets.ts';
 import { choicesOf, unnamedSteps } from './hints.ts';
 import { commonFiles, npmSettings, ownOrigin, type ProjectFile } from './project.ts';
+import { shippedModel, shippedPath } from './shipped-model.ts';
 
 interface FromProject {
   readonly files: readonly ProjectFile[];
@@ -39,6 +40,9 @@ interface FromProject {
 }
 
 const USE_LIVE = 'The stubs are pure functions. If your code is a class or another object with state, run init with --live instead.';
+
+const USE_CHOICES =
+  'Some actions choose a value from the state. To pass it to your code, use the type ActionWithChoices, and list the `actions` in binding.ts.';
 
 /** The skeleton lists the initial states only if there are at most this many. */
 const MAX_INITIAL = 4;
@@ -69,7 +73,12 @@ export async function projectFrom(cwd: string, path: string, folder: string, liv
       { path: `test/${input.name}.test.ts`, text: test },
     ],
     kept: kept.map((f) => f.path),
-    notes: [...brought.notes, ...hints, ...(live ? [] : [USE_LIVE])],
+    notes: [
+      ...brought.notes,
+      ...hints,
+      ...([...brought.learned.choices.values()].flat().length > 0 ? [USE_CHOICES] : []),
+      ...(live ? [] : [USE_LIVE]),
+    ],
     install: installing(kept, folder),
     title: `a project for ${brought.name}, with stubs for the code`,
   };
@@ -94,7 +103,8 @@ function placed(
   const own = modules.get(name);
   const from = resolve(cwd, dirname(own?.path ?? ''));
   const inside = relative(folder, from);
-  const isHere = !inside.startsWith('..') && resolve(folder, inside) === from && basename(own?.path ?? '') === `${name}.tla`;
+  const isHere =
+    own?.isShipped !== true && !inside.startsWith('..') && resolve(folder, inside) === from && basename(own?.path ?? '') === `${name}.tla`;
   const specFolder = isHere ? inside.split(sep).join('/') : 'spec';
   const all = [
     ...[...modules].map(([module, { text }]) => ({ path: `${module}.tla`, text })),
@@ -152,7 +162,7 @@ function initialOf(model: Model): Pick<SkeletonInput, 'initial' | 'start'> {
 /** The comment for an action in the skeleton: its location, and hints for implementing it. @param unnamed the hints for the next-state relation */
 function aboutAction(model: Model, action: string, spec: string, unnamed: readonly string[], live: boolean): readonly string[] {
   const defined = model.module.lookup(action);
-  const place = defined?.k === 'op' ? `${spec.replace(/[^/]*$/, '')}${basename(defined.loc.source.path)}:${defined.loc.line}.` : `${spec}.`;
+  const place = defined?.k === 'op' ? `${projectPath(defined.loc.source, spec)}:${defined.loc.line}.` : `${spec}.`;
   if (action === model.next?.name && unnamed.length > 0) return [place, ...unnamed];
   const chosen = defined?.k === 'op' ? choicesOf(defined) : [];
   if (chosen.length === 0) return [place];
@@ -160,6 +170,11 @@ function aboutAction(model: Model, action: string, spec: string, unnamed: readon
     ? 'The method may take any one of the possible values.'
     : "If several values are possible, add a field to the code's action, and list each value in binding.ts.";
   return [place, `The action chooses ${chosen.join(', ')} itself. ${advice}`];
+}
+
+function projectPath({ path, isShipped }: Source, spec: string): string {
+  const folder = isShipped === true ? `node_modules/lockstep-consensus/spec/${basename(dirname(path))}/` : spec.replace(/[^/]*$/, '');
+  return folder + basename(path);
 }
 
 /** A configuration that fits the specification. */
@@ -201,7 +216,9 @@ const GUESSED = '\\* The values of the constants are a guess. Choose your own, s
 
 /** Loads the user's specification and its configurations. @throws TlaError if the specification has an error, or if no configuration can be found or guessed */
 async function loadUserSpec(cwd: string, path: string, live: boolean): Promise<Specification> {
-  const { spec, read } = findModule(cwd, path, {});
+  const shipped = shippedPath(cwd, path);
+  const made = shipped === undefined ? undefined : shippedModel(shipped);
+  const { spec, read } = made === undefined ? findModule(cwd, shipped ?? path, {}) : { ...made, read: orShipped(() => undefined) };
   const name = /^\s*-{4,}\s*MODULE\s+(\w+)/m.exec(spec.text)?.[1] ?? basename(spec.path, '.tla');
   const modules = new Map([[name, spec]]);
   // In the project the file is named after its module, whatever its name is now.
@@ -209,13 +226,16 @@ async function loadUserSpec(cwd: string, path: string, live: boolean): Promise<S
   const load = async (config: Source): Promise<Model> => {
     const { model } = await makeModel(cwd, root, config, (module, from) => {
       const found = read(module, from);
-      if (found !== undefined) modules.set(module, found);
+      if (found !== undefined && found.isShipped !== true) modules.set(module, found);
       return found;
     });
     return model;
   };
   const notes: string[] = [];
-  const configs = await configsOf(cwd, spec, name, load, notes);
+  const configs =
+    made === undefined
+      ? await configsOf(cwd, spec, name, load, notes)
+      : [{ file: made.config.path, text: made.config.text, model: await load(made.config) }];
   if (configs.length === 0) {
     // The guess needs another name than an unusable configuration, which stays in place if the project is in the same folder.
     const isTaken = existsSync(resolve(cwd, dirname(spec.path), `${name}.cfg`));
