@@ -68,6 +68,7 @@ export { briefText, countsOf, refuseImpossible, verdictOf, wrongCounts, wrongVer
 export { guardAt, returnTaken } from './replay/code-guard-node.ts';
 export { type Generating, generateTraces, RUNS, STEPS, type TraceOrigin } from './replay/generate-node.ts';
 export { ReplayModel } from './replay/model.ts';
+export type { PlainReplayed } from './replay/plain-node.ts';
 export { type Replayed, Session } from './replay/session-node.ts';
 export { type Colors, colorsFor } from './report/colors.ts';
 export { coverageLine, coverageTable, type ProtocolCoverage, protocolCoverage, protocolTable } from './report/coverage.ts';

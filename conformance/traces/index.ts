@@ -1,6 +1,7 @@
 /** Reads and writes the traces of model checkers. */
 export { functionOf, pushed, sequenceOf, setOf } from '../checker/index.ts';
 export { type JsonNode, jsonError, parseJson } from './itf/json.ts';
+export { exactInteger, type ItfRecord, type ItfValue, type PlainState, type PlainTrace } from './itf/plain.ts';
 export { type ItfAction, type ItfState, type ItfTrace, KnownTexts, readItfTrace, writeItfTrace } from './itf/trace.ts';
 export { type ApalacheType, readType } from './itf/types.ts';
 export { type Json, recordOf, scalarOf } from './itf/values.ts';

@@ -127,12 +127,13 @@ function jsonReader(text: string): Reader | undefined {
 }
 
 function openItf({ text, path }: TraceText): OpenTrace {
-  const { vars, lines, decode } = openItfTrace(text, path);
+  const { vars, lines, decode, plain } = openItfTrace(text, path);
   return {
     vars,
     extras: vars.filter(isAuxiliary),
     lines,
     isItf: true,
+    plain,
     decode: ({ heap, ...options }) => ({ ...decode(heap, options), lines }),
   };
 }

@@ -2,6 +2,7 @@
 
 import type { Heap, Id } from '../checker/index.ts';
 import { jsonError, lineAt, refuse } from './itf/json.ts';
+import type { PlainTrace } from './itf/plain.ts';
 import type { ItfState, ItfTrace, KnownTexts } from './itf/trace.ts';
 
 /** The parts of a model that are needed to decode a trace's values. */
@@ -44,6 +45,8 @@ export interface OpenTrace {
   readonly lines: readonly number[];
   /** The trace is in ITF, which numbers its states from 0. */
   readonly isItf?: true;
+  /** Reads an ITF trace as JavaScript values. @throws TlaError `usage` for an invalid value */
+  readonly plain?: () => PlainTrace;
   /** @throws TlaError `usage`, with path, line and column, for an invalid value */
   decode(model: TraceModel): RecordedTrace;
 }

@@ -38,7 +38,7 @@ export function registerReplay(program: Command, host: Host): void {
   program
     .command('replay')
     .description(
-      'Replays traces from TLC, Apalache or Lockstep against a specification and its code. In every state of a trace, the specification and the code must allow exactly the same steps. If you give no traces, a model checker first generates random ones.',
+      'Replays traces from TLC, Apalache, Quint or Lockstep against a specification and its code. In every state of a trace, the specification and the code must allow exactly the same steps. If you give no traces, a model checker first generates random ones. A trace binding needs no specification, and compares the code with the states of ITF traces.',
     )
     .argument('[binding]', "a file that exports your bindings, one of Lockstep's protocols, or all (default: the same as for conform)")
     .argument('[files...]', 'traces, or folders of traces')
@@ -123,7 +123,7 @@ function isJsonBinding(file: string): boolean {
   if (basename(file) === 'binding.json') return true;
   try {
     const fields = file.endsWith('.json') && statSync(file).size < MAX_BINDING_BYTES ? JSON.parse(readFileSync(file, 'utf8')) : {};
-    return typeof fields.spec === 'string' && Array.isArray(fields.command);
+    return (typeof fields.spec === 'string' || fields.spec === null) && Array.isArray(fields.command);
   } catch {
     // The reader of traces reports the error.
     return false;

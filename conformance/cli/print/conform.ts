@@ -20,9 +20,10 @@ export function conformDocument(report: ConformReport): unknown {
   const { verdict, message, models, task, command } = report;
   return {
     verdict,
-    models: models.map(({ name, relation, result, bounds, traces, divergence, walked, kit }) => ({
+    models: models.map(({ name, relation, result, bounds, traces, divergence, walked, kit, tracesOnly }) => ({
       name,
       bounds,
+      tracesOnly,
       ...(relation === 'identical' ? {} : { relation }),
       verdict: result.verdict,
       complete: result.complete,

@@ -22,7 +22,7 @@ import {
 import { Tracker, Work } from './deferred.ts';
 import { digest, firstDifference, type Snapshot, snapshot, structuralKey } from './key.ts';
 import { Scheduler, type Task } from './scheduler.ts';
-import { requireActions, requireFields, toJson } from './to-json.ts';
+import { fromJson, requireActions, requireFields, toJson } from './to-json.ts';
 import { Surroundings, type World } from './world.ts';
 
 /** The functions that bind a system `S` with actions `A` and constants `C`. */
@@ -203,7 +203,7 @@ export class InProcess<S, A, C> implements Driver {
     this.worlds.add(around.world);
     const work = new Work(isPatient, clock);
     // The code gets copies, because it may keep and change them.
-    const create = (): S | Promise<S> => this.adapter.create(typedAs(toJson(this.setting.constants, 'constants')), around.world);
+    const create = (): S | Promise<S> => this.adapter.create(fromJson(this.setting.constants), around.world);
     const instance = { system: yield* this.perform(work, create, 'create'), around, scheduler, work };
     this.alive.push(instance);
     for (const action of path) yield* this.step(instance, action);
@@ -212,7 +212,7 @@ export class InProcess<S, A, C> implements Driver {
 
   private *step(instance: Instance<S>, action: Action): Waiting<{ readonly effects: Effects; readonly text: string | undefined }> {
     const { system, around, scheduler, work } = instance;
-    const act = (): unknown => this.adapter.act(system, typedAs(toJson(action, 'An action')), around.world);
+    const act = (): unknown => this.adapter.act(system, fromJson(action), around.world);
     around.begin(choicesOf(action));
     if (scheduler === undefined) {
       yield* this.perform(work, act, 'act');
@@ -271,7 +271,7 @@ export class InProcess<S, A, C> implements Driver {
       this.looking(instance, () => toJson(read, result)),
       result,
     );
-    const listed = this.looking(instance, () => adapter.actions?.(system, typedAs(setting.constants)));
+    const listed = this.looking(instance, () => adapter.actions?.(system, fromJson(setting.constants)));
     const actions = listed && requireActions(toJson(listed, 'The result of `actions`'), 'The result of `actions`');
     this.gap ??= around.gap;
     if (scheduler === undefined) return { ...effects, variables, key, actions };

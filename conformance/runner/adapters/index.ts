@@ -3,5 +3,6 @@ export { type Command, type LiveBinding, type LiveOptions, liveBinding } from '.
 export type { Action, Json } from './contract.ts';
 export type { Adapter } from './in-process.ts';
 export type { Awaitable } from './scheduler.ts';
+export { type TraceBinding, type TraceOptions, traceBinding } from './trace-binding.ts';
 export type { Network } from './variables.ts';
 export type { ReportedStep, World } from './world.ts';

@@ -1,5 +1,7 @@
 /** Converts the values of JavaScript code to JSON. The result is a copy, so later steps of the system cannot change it. */
 import { TlaError } from '../../checker/index.ts';
+import { exactInteger } from '../../traces/index.ts';
+import { typedAs } from '../compare/cast.ts';
 import { type Action, type Fields, isFields, isList, type Json } from './contract.ts';
 
 /** Deeper values are almost certainly cyclic. */
@@ -16,7 +18,7 @@ export function toJson(x: unknown, where: string, depth = 0): Json {
     case 'number':
       return Number.isFinite(x) ? x : String(x);
     case 'bigint':
-      return Number(x);
+      return Number.isSafeInteger(Number(x)) ? Number(x) : { '#bigint': String(x) };
     case 'object':
       return x === null ? null : objectToJson(x, where, depth + 1);
     default:
@@ -36,6 +38,19 @@ function objectToJson(x: object, where: string, depth: number): Json {
   if ('toJSON' in x && typeof x.toJSON === 'function') return part(x.toJSON());
   if (isIterable(x)) return Array.from(x, part);
   return Object.fromEntries(Object.entries(x).map(([name, value]) => [name, part(value)]));
+}
+
+/** The integer that `{"#bigint": "123"}` stands for, as in ITF. It is a number if that is exact. */
+export function bigintOf(json: Json): number | bigint | undefined {
+  const digits = isFields(json) ? json['#bigint'] : undefined;
+  return typeof digits === 'string' && /^-?\d+$/.test(digits) ? exactInteger(digits) : undefined;
+}
+
+/** Copies JSON for the code, and restores its large integers. */
+export function fromJson<T>(json: Json): T {
+  if (isList(json)) return typedAs(json.map(fromJson));
+  if (!isFields(json)) return typedAs(json);
+  return typedAs(bigintOf(json) ?? Object.fromEntries(Object.entries(json).map(([name, part]) => [name, fromJson(part)])));
 }
 
 function isIterable(x: object): x is Iterable<unknown> {

@@ -3,6 +3,7 @@ import { usageError } from '../../checker/index.ts';
 import { readText } from '../../support/index-node.ts';
 import { parseJson } from '../../traces/index.ts';
 import { type Command, liveBinding } from '../adapters/binding.ts';
+import { traceBinding } from '../adapters/trace-binding.ts';
 import type { AnyBinding } from '../compare/binding.ts';
 import { importFile } from './import-file.ts';
 
@@ -17,6 +18,8 @@ export async function importBindings(
   // This parser names the line of a syntax error.
   if (parseJson(text, path).kind !== 'object') throw usageError(`The binding ${path} must be a JSON object with "spec" and "command"`);
   const options = JSON.parse(text);
+  const { spec, ...adapter } = options;
+  if (spec === null) return { binding: traceBinding(adapter) };
   if (!('kit' in options)) return { binding: liveBinding(options) };
   if (kit === undefined) throw usageError(`${path} is a binding of the Raft kit, which only \`lockstep conform\` can run`);
   return { binding: kit(options) };

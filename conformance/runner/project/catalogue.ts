@@ -3,6 +3,7 @@
 import { dirname, join, resolve } from 'node:path';
 import { usageError } from '../../checker/index.ts';
 import { isRegularFile, readTextFile } from '../../support/index-node.ts';
+import { isTraceBinding } from '../adapters/trace-binding.ts';
 import { type AnyBinding, type BoundModel, isDefault, titleOf } from '../compare/binding.ts';
 import { typedPath } from './folder.ts';
 import { recordOf } from './manifest.ts';
@@ -31,6 +32,8 @@ export function selectModels(catalogue: Catalogue, name: string | undefined, wal
     return large.length > 0 ? large : own.filter((s) => isDefault(s.model));
   });
   if (selected.length > 0) return selected;
+  if (all.length === 0 && catalogue.bindings.some(isTraceBinding))
+    throw usageError('A trace binding has no specification and no models. It can only replay ITF files: lockstep replay BINDING TRACES');
   const known = all.map((s) => s.name);
   throw usageError(`There is no ${name === undefined ? 'default model' : `model ${name}`}; there are: ${known.join(', ')}`);
 }

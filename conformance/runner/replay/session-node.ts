@@ -5,6 +5,10 @@ import { type ActionLabel, type AuditMode, type Counted, type Model, orUndefined
 import type { TraceInFile } from '../../engines/index-node.ts';
 import { getOrCompute, once } from '../../support/index.ts';
 import type { OpenTrace, RecordedTrace } from '../../traces/index.ts';
+import { isLive } from '../adapters/binding.ts';
+import { Steps } from '../adapters/steps.ts';
+import { isTraceBinding } from '../adapters/trace-binding.ts';
+import { Values } from '../adapters/values.ts';
 import { type AnyBinding, titleOf } from '../compare/binding.ts';
 import { withPlaces } from '../project/binding-errors.ts';
 import { type Catalogue, modelsOf, type Selected, selectModels } from '../project/catalogue.ts';
@@ -13,6 +17,8 @@ import type { Fit } from './follow.ts';
 import { settingOf } from './guards.ts';
 import type { NamedTrace, ReplayResult } from './index.ts';
 import { type Configured, ReplayModel } from './model.ts';
+import { PlainReplay, type PlainReplayed } from './plain-node.ts';
+import { exceeds32Bits } from './plain-values.ts';
 
 /** The options that select the models. */
 export interface Wanted {
@@ -56,6 +62,8 @@ export class Session {
   static async open(wanted: Wanted, warn: (text: string) => void): Promise<Session> {
     const { catalogue, model, config, cwd } = wanted;
     if (model !== undefined && config !== undefined) throw usageError('--model and --config both name the model; use one of them');
+    if (catalogue.bindings.some(isTraceBinding) && (config !== undefined || wanted.coverage !== false))
+      throw usageError('--config and --coverage need a specification, but a trace binding has none; leave them out');
     const session = new Session(wanted, warn);
     // A model with its own module is tried only by name, because the models of a binding share one parsed specification.
     const usual = modelsOf(catalogue).filter((selected) => selected.model.spec === undefined);
@@ -78,13 +86,19 @@ export class Session {
   }
 
   /** Replays a trace with each binding that has its variables. @throws TlaError */
-  async replay(file: TraceInFile): Promise<readonly Replayed[]> {
+  async replay(file: TraceInFile): Promise<readonly (Replayed | PlainReplayed)[]> {
     const { bindings } = this;
+    const { catalogue, model } = this.wanted;
+    const plain = model === undefined ? catalogue.bindings.filter(isTraceBinding) : [];
     // A single binding is always tried, so that the replay can report which variables differ.
-    const fitting = bindings.length === 1 ? bindings : bindings.filter(({ configs }) => hasVariables(configs.base, file.trace));
-    if (fitting.length === 0)
+    const fitting =
+      bindings.length + plain.length === 1 ? bindings : bindings.filter(({ configs }) => hasVariables(configs.base, file.trace));
+    if (fitting.length + plain.length === 0)
       throw usageError(`No specification here has the variables of the trace ${file.name}: ${file.trace.vars.join(', ')}`);
-    return inTurn(fitting, (candidates) => this.replayWith(candidates, file));
+    return [
+      ...(await inTurn(fitting, (candidates) => this.replayWith(candidates, file))),
+      ...(await inTurn(plain, (binding) => new PlainReplay(binding, file, catalogue.root).run())),
+    ];
   }
 
   /** Ends the child processes of live bindings. A later replay starts them again. */
@@ -107,9 +121,10 @@ export class Session {
     this.bindings.push({ configs, listed, others: once(() => ((model ?? config) === undefined ? configs.others().map(load) : [])) });
   }
 
-  private async replayWith({ configs, listed, others }: Candidates, file: TraceInFile): Promise<Replayed> {
+  private async replayWith({ configs, listed, others }: Candidates, file: TraceInFile): Promise<Replayed | PlainReplayed> {
     const run = (one: Decoded): Promise<Replayed> => this.run(configs, one, file);
     const own = decodedFor(listed(), file);
+    if (own.length === 0 && hasVariables(configs.base, file.trace) && hasLargeInteger(file.trace)) return this.runPlain(listed(), file);
     const isOnlyChoice = (this.wanted.model ?? this.wanted.config) !== undefined || !hasVariables(configs.base, file.trace);
     const fitting = isOnlyChoice ? own.slice(0, 1) : fittingOf(own);
     const rest = fitting.length > 0 ? [] : decodedFor(others(), file);
@@ -128,6 +143,20 @@ export class Session {
     const fitsBug = fittingOf(bugs)[0]?.on.about.config;
     if (nearest === undefined) throw unreadable(listed(), file, fitsBug);
     return { ...(await run(nearest)), tried: tried.length, fitsBug };
+  }
+
+  /** Replays a trace that the evaluator cannot hold. The model supplies only the constants and the actions. */
+  private runPlain([on, other]: readonly ReplayModel[], file: TraceInFile): Promise<PlainReplayed> {
+    const cause = `${file.name} has an integer that does not fit into 32 bits, TLC's range`;
+    const binding = on?.about.selected.binding;
+    if (on === undefined || binding === undefined || !isLive(binding) || binding.relation === 'refines')
+      throw usageError(`${cause}. To replay it without the specification, use traceBinding from lockstep-consensus/live`);
+    if (other !== undefined) throw usageError(`${cause}, so its model cannot be inferred; name it with --model or --config`);
+    if (this.wanted.coverage !== false) throw usageError(`${cause}, so guards cannot be counted; leave out --coverage`);
+    this.warn(`${cause}, so the code is compared with the trace alone, and not with ${on.about.spec}`);
+    const values = new Values(on.about.model);
+    const actions = new Steps(on.program(), values).all.map(({ action }) => action);
+    return new PlainReplay(binding, file, this.wanted.catalogue.root, { constants: values.constants(), actions }).run();
   }
 
   private async run(configs: Configs, { on, trace }: Decoded, file: TraceInFile): Promise<Replayed> {
@@ -174,6 +203,10 @@ export function isReplayed({ protocol, relation }: AnyBinding, selected: readonl
 function hasVariables({ module }: Model, { vars, extras }: OpenTrace): boolean {
   const names = module.variables.map((v) => v.name);
   return names.every((name) => vars.includes(name)) && vars.every((name) => names.includes(name) || extras.includes(name));
+}
+
+function hasLargeInteger({ plain }: OpenTrace): boolean {
+  return plain?.().states.some(({ variables }) => exceeds32Bits(variables)) === true;
 }
 
 /** Decodes the trace for each model that can read its values. */

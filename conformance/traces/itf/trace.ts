@@ -8,6 +8,7 @@
 
 import { type Heap, type Id, orUndefined, type Source, TlaError } from '../../checker/index.ts';
 import { type JsonExtent, type JsonNode, JsonParser, lineAt, parseExtent, refuse } from './json.ts';
+import { type ItfRecord, type PlainState, type PlainTrace, picksOf, plainValue } from './plain.ts';
 import { type ApalacheType, readType } from './types.ts';
 import type { DecodeContext, Json } from './values.ts';
 import { decodeValue, encodeValue } from './values.ts';
@@ -57,6 +58,7 @@ export interface OpenItf {
 const NO_NAMES: ReadonlySet<string> = new Set();
 /** The variable in which Quint names the action that led to a state. */
 const ACTION_TAKEN = 'mbt::actionTaken';
+const PICKS = 'mbt::nondetPicks';
 const FORMAT_URL = 'https://apalache-mc.org/docs/adr/015adr-trace.html';
 
 /**
@@ -71,7 +73,7 @@ export function readItfTrace(text: string, heap: Heap, options: ReadOptions = {}
  * Parses a trace's structure and skips its values. Most values occur in several states, so `decode` parses each distinct text once.
  * @throws TlaError `usage` if the text is not a trace, or a state has missing or unknown variables
  */
-export function openItfTrace(text: string, path: string): OpenItf & { readonly lines: readonly number[] } {
+export function openItfTrace(text: string, path: string): OpenItf & { readonly lines: readonly number[]; plain(): PlainTrace } {
   const source: Source = { path, text };
   const parser = new JsonParser(text, path);
   const begin = parser.begin();
@@ -114,7 +116,37 @@ export function openItfTrace(text: string, path: string): OpenItf & { readonly l
       throw error;
     }
   };
-  return { vars, lines: found.map(({ at }) => lineAt(source, at)), decode };
+  const plain = (): PlainTrace => ({
+    constants: plainFields(source, found[0], constants),
+    states: found.map((state, i) => plainState(source, state, i, vars)),
+    loop,
+  });
+  return { vars, lines: found.map(({ at }) => lineAt(source, at)), decode, plain };
+}
+
+/** Quint prefixes the variables of an instance, as in `main::bank::total`. The prefix is dropped if the rest is unique. */
+function plainFields(source: Source, state: StateText | undefined, names: readonly string[]): ItfRecord {
+  const short = (name: string): string => name.replace(/.*::/, '');
+  const fields = [...(state?.values ?? [])].filter(([name]) => names.includes(name));
+  return Object.fromEntries(
+    fields.map(([name, extent]) => [
+      names.some((other) => other !== name && short(other) === short(name)) ? name : short(name),
+      plainValue(source, parseExtent(source.text, source.path, extent)),
+    ]),
+  );
+}
+
+function plainState(source: Source, state: StateText, position: number, vars: readonly string[]): PlainState {
+  const { index, action } = metaOf(source, state, position);
+  if (index !== position) refuse(source, state, `state ${position + 1} has the index ${index}, not ${position}: states are missing`);
+  const own = vars.filter((name) => !name.startsWith('mbt::'));
+  const picks = state.values.get(PICKS);
+  const parameters = action?.parameters.map((node) => plainValue(source, node)) ?? [];
+  return {
+    variables: plainFields(source, state, own),
+    action: (action ?? actionTaken(source, state, position, own))?.name,
+    picks: { ...(picks && picksOf(source, parseExtent(source.text, source.path, picks))), ...(parameters.length > 0 && { parameters }) },
+  };
 }
 
 const FORM = 'a trace is a JSON object with "vars" and "states"';
@@ -205,7 +237,8 @@ function names(context: Source, node: JsonNode, key: string): string[] {
   const result = new Set<string>();
   for (const item of node.items) {
     if (item.kind !== 'string') return refuse(context, item, `"${key}" must be an array of names`);
-    if (result.has(item.value)) return refuse(context, item, `"${key}" names ${item.value} twice`);
+    // Quint appends its own variables without looking whether they are listed already.
+    if (result.has(item.value) && !item.value.startsWith('mbt::')) return refuse(context, item, `"${key}" names ${item.value} twice`);
     result.add(item.value);
   }
   return [...result];
@@ -230,14 +263,24 @@ function checkState(source: Source, state: StateText, position: number, vars: re
 
 function decodeState(context: StateContext, state: StateText, position: number, vars: readonly string[]): ItfState {
   const values = vars.map((name) => decodeText(context, state, position, name));
-  const { meta } = state;
+  const { index, action } = metaOf(context, state, position);
+  if (action === undefined) return { index, action: actionTaken(context, state, position, vars), values };
+  const what = `state ${position + 1}, parameters of ${action.name}`;
+  return { index, action: { ...action, parameters: action.parameters.map((item) => decodeAt(context, item, what)) }, values };
+}
+
+interface Meta {
+  readonly index: number;
+  readonly action: { readonly name: string; readonly parameters: readonly JsonNode[] } | undefined;
+}
+
+function metaOf(context: Source, { meta }: StateText, position: number): Meta {
   if (meta !== undefined && meta.kind !== 'object') return refuse(context, meta, `"#meta" of state ${position + 1} must be an object`);
   const index = meta?.entries.get('index');
   if (index !== undefined && index.kind !== 'number') return refuse(context, index, '"index" must be a number');
   return {
     index: index === undefined ? position : Number(index.text),
-    action: decodeAction(context, meta?.entries.get('action'), position) ?? actionTaken(context, state, position, vars),
-    values,
+    action: writtenAction(context, meta?.entries.get('action'), position),
   };
 }
 
@@ -259,7 +302,7 @@ function decodeText(context: StateContext, state: StateText, position: number, n
 }
 
 /** Reads the action from Quint's `mbt::actionTaken`, unless that variable is kept as part of the state. The initial state has no action. */
-function actionTaken(context: StateContext, state: StateText, position: number, vars: readonly string[]): ItfAction | undefined {
+function actionTaken(context: Source, state: StateText, position: number, vars: readonly string[]): ItfAction | undefined {
   const extent = state.values.get(ACTION_TAKEN);
   if (position === 0 || extent === undefined || vars.includes(ACTION_TAKEN)) return undefined;
   const taken = parseExtent(context.text, context.path, extent);
@@ -276,7 +319,7 @@ function decodeAt(context: DecodeContext, node: JsonNode, what: string, type?: A
   }
 }
 
-function decodeAction(context: DecodeContext, node: JsonNode | undefined, position: number): ItfAction | undefined {
+function writtenAction(context: Source, node: JsonNode | undefined, position: number): Meta['action'] {
   if (node === undefined || node.kind === 'null') return undefined;
   const form = `"action" of state ${position + 1} must be {"name": string, "parameters": array}`;
   if (node.kind !== 'object') return refuse(context, node, form);
@@ -285,8 +328,7 @@ function decodeAction(context: DecodeContext, node: JsonNode | undefined, positi
   if (name.kind !== 'string') return refuse(context, name, form);
   if (parameters === undefined) return { name: name.value, parameters: [] };
   if (parameters.kind !== 'array') return refuse(context, parameters, form);
-  const what = `state ${position + 1}, parameters of ${name.value}`;
-  return { name: name.value, parameters: parameters.items.map((item) => decodeAt(context, item, what)) };
+  return { name: name.value, parameters: parameters.items };
 }
 
 /** Serializes a trace, with one line per state and a final line feed. Every state must have a value for every variable. */

@@ -25,6 +25,7 @@ import {
   K_SET,
   K_STR,
   pushed,
+  type Source,
   sequenceOf,
   setOf,
 } from '../../checker/index.ts';
@@ -112,7 +113,7 @@ export function decodeValue(context: DecodeContext, node: JsonNode, type?: Apala
     case 'boolean':
       return node.value ? 2 : 0;
     case 'number':
-      return decodeInteger(context, node, node.text);
+      return decodeInteger(context, node);
     case 'string':
       return decodeName(context.heap, context.modelValues, node.value);
     case 'array':
@@ -129,8 +130,14 @@ export function decodeName(heap: Heap, modelValues: ReadonlySet<string> | undefi
   return modelValues?.has(name) === true ? heap.model(name) : heap.str(text);
 }
 
-function decodeInteger(context: DecodeContext, node: JsonNode, text: string): Id {
-  if (!/^-?\d+$/.test(text)) return refuse(context, node, `${text} is not an integer`);
+export function digitsOf(source: Source, node: JsonNode): string {
+  if (node.kind !== 'string' && node.kind !== 'number') return refuse(source, node, '"#bigint" needs a string of digits');
+  const text = node.kind === 'string' ? node.value : node.text;
+  return /^-?\d+$/.test(text) ? text : refuse(source, node, `${text} is not an integer`);
+}
+
+function decodeInteger(context: DecodeContext, node: JsonNode): Id {
+  const text = digitsOf(context, node);
   const n = Number(text);
   if ((n | 0) !== n) return refuse(context, node, `the integer ${text} does not fit into 32 bits, TLC's range`);
   return context.heap.int(n);
@@ -147,46 +154,55 @@ function itemType(type: MaybeType, index: number): MaybeType {
 
 type ObjectNode = Extract<JsonNode, { kind: 'object' }>;
 
+/** The key and the value of a form such as `{"#set": [...]}`. Undefined for a record. */
+export function specialOf(source: Source, node: ObjectNode): readonly [string, JsonNode] | undefined {
+  const special = [...node.entries].find(([key]) => key.startsWith('#'));
+  return special && node.entries.size > 1 ? refuse(source, node, `"${special[0]}" must be the only key of its object`) : special;
+}
+
 function decodeObject(context: DecodeContext, node: ObjectNode, type: MaybeType): Id {
-  for (const [key, value] of node.entries) {
-    if (!key.startsWith('#')) continue;
-    if (node.entries.size > 1) return refuse(context, node, `"${key}" must be the only key of its object`);
-    return decodeSpecial(context, key, value, type);
-  }
+  const special = specialOf(context, node);
+  if (special !== undefined) return decodeSpecial(context, ...special, type);
   return decodeVariant(context, node, type) ?? decodeRecord(context, node, type);
 }
 
 function decodeSpecial(context: DecodeContext, key: string, value: JsonNode, type: MaybeType): Id {
   switch (key) {
     case '#bigint':
-      if (value.kind !== 'string' && value.kind !== 'number') return refuse(context, value, '"#bigint" needs a string of digits');
-      return decodeInteger(context, value, value.kind === 'string' ? value.value : value.text);
+      return decodeInteger(context, value);
     case '#tup':
       return sequenceOf(context.heap, decodeItems(context, listOf(context, key, value), type));
     case '#set':
       return setOf(context.heap, decodeItems(context, listOf(context, key, value), type));
     case '#map':
-      return decodeMap(context, listOf(context, key, value), type);
-    case '#unserializable':
-      return refuse(context, value, 'a value that the writer of the trace could not serialize ("#unserializable")');
+      return decodeMap(context, value, type);
     default:
-      return refuse(context, value, `"${key}" is not a form of the Informal Trace Format`);
+      return refuseForm(context, key, value);
   }
 }
 
-function listOf(context: DecodeContext, key: string, node: JsonNode): readonly JsonNode[] {
+export function refuseForm(source: Source, key: string, value: JsonNode): never {
+  if (key === '#unserializable')
+    return refuse(source, value, 'a value that the writer of the trace could not serialize ("#unserializable")');
+  return refuse(source, value, `"${key}" is not a form of the Informal Trace Format`);
+}
+
+export function listOf(context: Source, key: string, node: JsonNode): readonly JsonNode[] {
   return node.kind === 'array' ? node.items : refuse(context, node, `"${key}" needs an array`);
 }
 
-function decodeMap(context: DecodeContext, pairs: readonly JsonNode[], type: MaybeType): Id {
+export function pairsOf(source: Source, node: JsonNode): readonly (readonly [JsonNode, JsonNode])[] {
+  return listOf(source, '#map', node).map((pair) => {
+    const [key, value, more] = pair.kind === 'array' ? pair.items : [];
+    return key && value && !more ? [key, value] : refuse(source, pair, '"#map" needs an array of pairs [key, value]');
+  });
+}
+
+function decodeMap(context: DecodeContext, node: JsonNode, type: MaybeType): Id {
   const { heap } = context;
   const fn = type?.k === 'fn' ? type : undefined;
   const values = new Map<Id, Id>();
-  for (const pair of pairs) {
-    const [key, value, more] = pair.kind === 'array' ? pair.items : [];
-    if (key === undefined || value === undefined || more !== undefined) {
-      return refuse(context, pair, '"#map" needs an array of pairs [key, value]');
-    }
+  for (const [key, value] of pairsOf(context, node)) {
     const x = decodeValue(context, key, fn?.key);
     if (values.has(x)) return refuse(context, key, `the key ${heap.toText(x)} occurs twice in this "#map"`);
     values.set(x, decodeValue(context, value, fn?.value));

@@ -10,9 +10,9 @@ import { type ConformReport, type KitReport, type ModelReport, type Task, violat
 const WORDS: Readonly<Record<Relation, string>> = { identical: 'identical', refines: 'refines' };
 
 /** The word for a model's verdict. A live system that leaves out choices of the specification only refines it. */
-export function wordOf({ relation, result }: ModelReport): string {
+export function wordOf({ relation, result, tracesOnly }: ModelReport): string {
   if (result.verdict !== 'identical') return result.violation === undefined ? result.verdict : 'violated';
-  return result.unproved !== undefined ? 'tested' : WORDS[result.choices === undefined ? relation : 'refines'];
+  return result.unproved !== undefined || tracesOnly === true ? 'tested' : WORDS[result.choices === undefined ? relation : 'refines'];
 }
 
 export function claim(report: ConformReport, colors: Colors): string {
@@ -22,7 +22,8 @@ export function claim(report: ConformReport, colors: Colors): string {
   if (verdict === 'divergent') {
     const oneWay = models.find((m) => m.result.verdict === 'divergent')?.relation === 'refines';
     const sides = oneWay ? 'The code does not refine the specification' : 'Specification and code differ';
-    const what = models.some((m) => m.divergence !== undefined) ? sides : 'A trace was rejected';
+    const rejected = models.every((m) => m.tracesOnly) ? 'The code differs from a trace' : 'A trace was rejected';
+    const what = models.some((m) => m.divergence !== undefined) ? sides : rejected;
     return `${colors.red(colors.bold('DIVERGENT'))} ${what}: ${message}.`;
   }
   if (violationOf(report) !== undefined) {
@@ -42,7 +43,8 @@ export function claim(report: ConformReport, colors: Colors): string {
     searched.filter((m) => m.relation === 'identical' && wordOf(m) === 'refines'),
     searched.filter((m) => m.relation === 'refines' && m.result.oneWay === undefined),
     searched.filter((m) => m.relation === 'refines' && m.result.oneWay === true),
-    all.filter((m) => wordOf(m) === 'tested'),
+    all.filter((m) => wordOf(m) === 'tested' && m.tracesOnly !== true),
+    all.filter((m) => m.tracesOnly === true),
   ];
   const shown = groups.flatMap((own) => {
     const [first] = own;
@@ -104,7 +106,7 @@ export function total(models: readonly ModelReport[], f: (r: ModelReport['result
 }
 
 /** The claim for a group of models that are all compared in the same way. */
-function shownText({ relation, result: { oneWay, choices } }: ModelReport, models: readonly ModelReport[], task: Task): string {
+function shownText({ relation, tracesOnly, result: { oneWay, choices } }: ModelReport, models: readonly ModelReport[], task: Task): string {
   const names = namesOf(models);
   const [states, steps] = [total(models, (r) => r.states), total(models, (r) => r.transitions)];
   const composite = relation === 'refines';
@@ -133,6 +135,8 @@ function shownText({ relation, result: { oneWay, choices } }: ModelReport, model
       const left = leftOut.length === 0 ? '' : ` (${counted(leftOut.length, 'other file')} left out)`;
       const count = sumOf(models, (m) => m.traces.length);
       const traces = `${counted(count, 'trace')}${from}, ${steps} step${steps === '1' ? '' : 's'}${left}`;
+      if (tracesOnly === true)
+        return `${traces}: the code reaches every recorded state, for ${names}. Not checked: other behaviours, and whether the code refuses the steps that the model forbids.`;
       return composite
         ? `${traces}: every step of the code is a sequence of steps of the specification${owed}, for ${names}. Other behaviours were not checked.${limit}`
         : `${traces}: allowed by both specification and code, for ${names}. Other behaviours were not checked.`;

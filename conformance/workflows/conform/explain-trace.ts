@@ -23,6 +23,7 @@ import {
 import {
   guardAt,
   isLive,
+  type PlainReplayed,
   type Replayed,
   type ReplayModel,
   returnTaken,
@@ -30,11 +31,13 @@ import {
   shownPath,
   sourceReader,
 } from '../../runner/index-node.ts';
+import { groupBy } from '../../support/index.ts';
 import type { ModelReport, TraceFailureDocument, TraceReport } from './model-report.ts';
-import { type Context, explain, explorerOf, reportOf, styleFor } from './run.ts';
+import { type Context, emptyReport, explain, explorerOf, reportOf, styleFor } from './run.ts';
 
 /** The report of one trace on one model. @param inFull whether to explain a failure, which takes time */
-export function traceReport(run: Omit<Context, 'selected' | 'model'>, replayed: Replayed, inFull: boolean): ModelReport {
+export function traceReport(run: Omit<Context, 'selected' | 'model'>, replayed: Replayed | PlainReplayed, inFull: boolean): ModelReport {
+  if (!('on' in replayed)) return plainReport(replayed);
   const { on } = replayed;
   const { selected, spec, model } = on.about;
   const context = { ...run, selected, model };
@@ -46,6 +49,33 @@ export function traceReport(run: Omit<Context, 'selected' | 'model'>, replayed: 
   const refusal = kind === 'spec-only' && code.length === 0 && step !== undefined ? inCode(context, on, codeState, step.label) : undefined;
   const { trace: _, ...explanation } = explain(context, result, refusal?.guard && guardText(refusal.guard));
   return { ...report, ...explanation };
+}
+
+const MAX_DIFFERENCES = 20;
+
+function plainReport({ binding, taken, live, seconds, nearest, ...outcome }: PlainReplayed): ModelReport {
+  const { name, verdict, stateNumber = 0 } = outcome;
+  const { step, differences = [] } = nearest ?? {};
+  const message = outcome.message && `${name}: ${outcome.message}`;
+  const lines = [
+    message,
+    ...(nearest === undefined ? [] : [`Differences after ${step ?? 'create'}:`]),
+    ...differences
+      .slice(0, MAX_DIFFERENCES)
+      .map((d) => `  ${d.path}: the trace has ${d.trace ?? 'nothing'}, the code has ${d.nearest ?? 'nothing'}`),
+    ...(differences.length > MAX_DIFFERENCES ? [`  and ${differences.length - MAX_DIFFERENCES} more`] : []),
+  ];
+  const changes = { trace: null, nearest: null };
+  const failure = nearest && { state: stateNumber - 1, action: null, nearest: step ?? null, differences, changes, ...(step && { step }) };
+  const actions = new Map([...groupBy(taken, (type) => type)].map(([type, own]) => [type, own.length]));
+  const steps = taken.length;
+  return {
+    ...emptyReport(`${binding.protocol} (traces only)`, ''),
+    tracesOnly: true,
+    bounds: 'No specification was evaluated.',
+    result: { verdict, message, complete: false, states: steps + 1, transitions: steps, depth: steps + 1, actions, seconds, live },
+    traces: [{ ...outcome, steps, failure, details: message === undefined ? '' : `${lines.join('\n')}\n` }],
+  };
 }
 
 function oneTrace(context: Context, replayed: Replayed, result: TraceResult, inFull: boolean): TraceReport {

@@ -91,6 +91,8 @@ export interface ModelReport {
   readonly result: Omit<LockstepResult, 'divergence'>;
   /** Set if this model was checked along its default walks, in a run that searches the other models exhaustively. */
   readonly walked?: Walking | undefined;
+  /** Set if the code was compared with the states of traces, and no specification was evaluated. */
+  readonly tracesOnly?: true;
   /** A sentence that lists the bounds of the model. */
   readonly bounds: string;
   readonly traces: readonly TraceReport[];
@@ -210,6 +212,8 @@ function mergeReports(reports: readonly [ModelReport, ...ModelReport[]]): ModelR
   const unproved = results.find((r) => r.unproved !== undefined)?.unproved;
   const choices = results.flatMap((r) => r.choices ?? []);
   const limits = [...new Set(results.flatMap((r) => r.live?.limits ?? []))];
+  // Without a specification, traces may differ in their variables.
+  const notCompared = [...new Set(results.flatMap((r) => r.live?.notCompared ?? []))];
   const sharedSteps = [...new Set(results.flatMap((r) => r.sharedSteps ?? []))];
   const result: ModelReport['result'] = {
     verdict: worst.result.verdict,
@@ -221,7 +225,7 @@ function mergeReports(reports: readonly [ModelReport, ...ModelReport[]]): ModelR
     seconds: sumOf(results, (r) => r.seconds),
     actions,
     ...(first.result.oneWay === undefined ? {} : { oneWay: true }),
-    ...(live && { live: { ...live, limits } }),
+    ...(live && { live: { ...live, limits, notCompared } }),
     ...(properties && { properties }),
     ...(audits.length === 0 ? {} : { audit: mergeAudits(audits) }),
     ...(violation && { violation }),

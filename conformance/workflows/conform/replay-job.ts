@@ -37,6 +37,10 @@ export async function replayFiles(
       for (const trace of readTraceFile(cwd, file)) {
         watcher.progress(NO_PROGRESS, () => emptyReport(job.name, INTERRUPTED));
         for (const replayed of await session.replay(trace)) {
+          if (!('on' in replayed)) {
+            reports.push(traceReport({ cwd, colors, catalogue, argument, task }, replayed, true));
+            continue;
+          }
           const { name } = replayed.on.about.selected;
           const failed = reports.filter((r) => r.name === name && r.result.verdict !== 'identical');
           const isFirstDivergence = replayed.result.divergence !== undefined && failed.every((r) => r.divergence === undefined);

@@ -7,11 +7,12 @@ import type { Tagged } from '../../../src/core/index.ts';
 import { TlaError } from '../../checker/index.ts';
 import { findTraces, type LeftOut, readTraceFile, readTraces, type TraceInFile } from '../../engines/index-node.ts';
 import { type AnyBinding, anyBinding, type Binding, type Guard, requireParts } from '../../runner/index.ts';
-import { type Catalogue, packageRoot, Session } from '../../runner/index-node.ts';
+import { type Catalogue, colorsFor, packageRoot, Session } from '../../runner/index-node.ts';
 import { once } from '../../support/index.ts';
+import { claim } from '../conform/claim.ts';
 import { traceReport } from '../conform/explain-trace.ts';
 import { catalogueFor } from '../conform/load.ts';
-import { detailsOf, type ModelReport } from '../conform/model-report.ts';
+import { byModel, detailsOf, type ModelReport, overallVerdict } from '../conform/model-report.ts';
 
 /** A binding, or the name of one of Lockstep's protocols, such as `raft`. */
 type Subject<S, A extends Tagged, V extends string> = AnyBinding | Binding<S, A, V> | string;
@@ -33,6 +34,8 @@ export interface TracesReplayed {
   readonly traces: readonly { readonly name: string; readonly model: string; readonly steps: number }[];
   /** The entries of folders that contain no trace. */
   readonly leftOut: readonly LeftOut[];
+  /** Set if a trace was replayed without a specification. It states what was compared, and what was not. */
+  readonly claim?: string;
 }
 
 /** The step of a trace that neither the specification nor the code takes. */
@@ -64,7 +67,13 @@ export function expectReplay<S, A extends Tagged, V extends string>(
     const { traces, leftOut } = readTraces(paths);
     const reports = await (await replayerFor(binding, options))(traces);
     fail([...reports.map(detailsOf), ...leftOut.filter(({ holdsTrace }) => holdsTrace).map(leftOutText)]);
-    return { traces: reports.flatMap((report) => report.traces.map(({ name, steps }) => ({ name, model: report.name, steps }))), leftOut };
+    const task = { mode: 'replay', files: [], leftOut, config: undefined } as const;
+    const whole = { ...overallVerdict(reports, []), models: byModel(reports), task, never: [], coverage: undefined, command: '' };
+    return {
+      traces: reports.flatMap((report) => report.traces.map(({ name, steps }) => ({ name, model: report.name, steps }))),
+      leftOut,
+      ...(reports.some(({ tracesOnly }) => tracesOnly) && { claim: claim(whole, colorsFor(false)) }),
+    };
   });
 }
 
@@ -90,6 +99,10 @@ export function expectRefusal<S, A extends Tagged, V extends string>(
 
 function refusalOf(report: ModelReport): Refusal {
   const [trace] = report.traces;
+  if (report.tracesOnly === true)
+    throw new Error(
+      `${trace?.name} was replayed without a specification, which expectRefusal needs to tell a refusal from a bug in the code`,
+    );
   if (trace?.verdict === 'identical')
     throw new Error(`${trace.name} was not refused: the code takes all its ${trace.steps} steps in ${report.name}`);
   if (trace?.failure === undefined || trace.verdict === 'incomplete') throw new Error(detailsOf(report));
