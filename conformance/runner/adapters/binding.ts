@@ -115,7 +115,7 @@ export const COMMAND: FieldRule = [
 ];
 
 const COMMON: Readonly<Record<string, FieldRule>> = {
-  spec: ['the path of the specification', isText],
+  spec: ['the path of the specification. To replay ITF traces without one, use traceBinding, or "spec": null in JSON', isText],
   protocol: ['a name', isText],
   models: ['a list of objects with a name and a config', (x) => Array.isArray(x) && x.every((model) => hasTexts(model, 'name', 'config'))],
   relation: ['identical or refines', (x) => x === 'identical' || x === 'refines'],
