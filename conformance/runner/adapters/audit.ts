@@ -13,17 +13,17 @@ const PATHS = { withoutKey: 3000, withKey: 300 } as const;
 const LENGTHS: readonly number[] = [1, 2, 4, 8, 32];
 const BATCH = 50;
 
-/** Returns a short path on which the system does not behave as recorded, if it finds one. */
-export function* audit(graph: Graph, onProgress: () => void): Waiting<Route | undefined> {
+/** Returns a short path on which the system does not behave as recorded, if it finds one. @param isKeyless true to ignore the keys */
+export function* audit(graph: Graph, isKeyless: boolean, onProgress: () => void): Waiting<Route | undefined> {
   const random = Random.forRun(1, 0);
   const others = graph.expanded.flatMap(edgesFrom).filter((edge) => edge.to !== undefined && merged(edge.to).via !== edge);
-  const count = Math.min(graph.roots[0]?.seen.key === undefined ? PATHS.withoutKey : PATHS.withKey, 50 * others.length);
+  const count = Math.min(isKeyless || graph.roots[0]?.seen.key === undefined ? PATHS.withoutKey : PATHS.withKey, 50 * others.length);
   for (let done = 0; done < count; done += BATCH) {
     const paths = Array.from({ length: BATCH }, () => randomPath(random, others));
-    const found = yield* firstSurprise(graph, paths);
+    const found = yield* firstSurprise(graph, paths, isKeyless);
     onProgress();
     if (found !== undefined) {
-      const path = yield* shrink(graph, found);
+      const path = yield* shrink(graph, found, isKeyless);
       return { node: path[0]?.from.node ?? 0, path: path.map((edge) => edge.action) };
     }
   }
@@ -42,20 +42,26 @@ function randomPath(random: Random, starts: readonly Edge[]): Path {
   return path;
 }
 
-function* firstSurprise(graph: Graph, paths: readonly Path[]): Waiting<Path | undefined> {
+function* firstSurprise(graph: Graph, paths: readonly Path[], isKeyless: boolean): Waiting<Path | undefined> {
   const { driver, nodes } = graph.options;
   const requests = paths.map((path) => {
     const actions = path.map((edge) => edge.action);
-    return { node: nodes[path[0]?.from.node ?? 0], path: actions.slice(0, -1), next: actions.slice(-1) };
+    return { node: nodes[path[0]?.from.node ?? 0], path: actions.slice(0, -1), next: actions.slice(-1), isKeyless };
   });
   // The driver answers fewer requests only after a failure, which is a surprise too.
   const replies = yield* driver.run(requests);
-  return paths[replies.findIndex((reply, i) => !isAsRecorded(graph, reply, paths[i]?.at(-1)))];
+  return paths[replies.findIndex((reply, i) => !isAsRecorded(graph, reply, paths[i]?.at(-1), isKeyless))];
 }
 
-function isAsRecorded(graph: Graph, { state, next: [tried] }: Reply, edge: Edge | undefined): boolean {
+function isAsRecorded(graph: Graph, { state, next: [tried] }: Reply, edge: Edge | undefined, isKeyless: boolean): boolean {
   if (edge?.to === undefined) return true;
-  if (tried === undefined || isFailure(tried.seen) || !graph.matches(state, edge.from) || !graph.matches(tried.seen, edge.to)) return false;
+  if (
+    tried === undefined ||
+    isFailure(tried.seen) ||
+    !graph.matches(state, edge.from, isKeyless) ||
+    !graph.matches(tried.seen, edge.to, isKeyless)
+  )
+    return false;
   return reportsSame(graph, tried.seen, edge) && listsSameActions(tried.seen, merged(edge.to));
 }
 
@@ -79,12 +85,12 @@ function unordered(json: Json | undefined): string {
 }
 
 /** Cuts the path after its first surprise, and then drops steps for as long as a surprise remains. */
-function* shrink(graph: Graph, found: Path): Waiting<Path> {
+function* shrink(graph: Graph, found: Path, isKeyless: boolean): Waiting<Path> {
   for (let path = found; ; ) {
     const prefixes = path.slice(1).map((_, i) => path.slice(0, i + 1));
     const without = [8, 4, 2, 1].flatMap((n) => path.map((_, i) => rerouted(path[0], path.toSpliced(i, n))));
     const shorter = [...prefixes, ...without].filter((one) => one.length > 0);
-    const next = shorter.length === 0 ? undefined : yield* firstSurprise(graph, shorter);
+    const next = shorter.length === 0 ? undefined : yield* firstSurprise(graph, shorter, isKeyless);
     if (next === undefined) return path;
     path = next;
   }

@@ -7,6 +7,7 @@ import { ChildDriver } from './child.ts';
 import type { Action, Fields } from './contract.ts';
 import type { Edge } from './graph.ts';
 import { type Adapter, InProcess } from './in-process.ts';
+import { VARIANTS } from './merge.ts';
 import { type Description, LiveModel } from './model.ts';
 import type { Network } from './variables.ts';
 
@@ -26,6 +27,11 @@ export interface LiveOptions {
   readonly network?: Network | undefined;
   /** Actions of the specification that the report counts, because they are known departures from the protocol. */
   readonly deviations?: readonly string[] | undefined;
+  /**
+   * The most states of the code to explore for each state of the specification. It makes the verdict "tested", and lets keys contain
+   * counters and ids. The default is 8 with a `clock` and no `key`, and otherwise all.
+   */
+  readonly variants?: number | undefined;
   /** The number of seconds after which an action counts as stuck. The default is 10. */
   readonly timeout?: number | undefined;
 }
@@ -52,12 +58,14 @@ export function liveBinding<S, A extends { readonly type: string } = Action, C =
   const misfits = misfitsOf(options);
   if (misfits.length > 0) throw new BindingError(typeof options.spec === 'string' ? protocol : 'the system', misfits);
   const hasRaces = !('command' in options) && options.concurrency !== undefined;
+  const isSampled = !('command' in options) && options.clock !== undefined && (options.key ?? options.network) === undefined;
   const live: Description = {
     relation: hasRaces || options.network !== undefined ? 'refines' : (options.relation ?? 'identical'),
     network: options.network,
     timeout: options.timeout ?? TIMEOUT_SECONDS,
     deviations: options.deviations ?? [],
     hasRaces,
+    variants: options.variants ?? (isSampled ? VARIANTS : undefined),
     command: 'command' in options ? options.command : undefined,
     driver: (setting) => ('command' in options ? new ChildDriver(options.command, setting) : new InProcess(options, setting)),
   };
@@ -126,6 +134,7 @@ const COMMON: Readonly<Record<string, FieldRule>> = {
   network: ['an object with the names `nodes` and `variable`', (x) => hasTexts(x, 'nodes', 'variable')],
   deviations: ['a list of names', isTexts],
   timeout: TIMEOUT,
+  variants: ['a whole number, at least 1', (x) => Number.isInteger(x) && Number(x) >= 1],
 };
 const OF_COMMAND: Readonly<Record<string, FieldRule>> = { ...COMMON, command: COMMAND };
 const OF_ADAPTER: Readonly<Record<string, FieldRule>> = {
@@ -135,16 +144,21 @@ const OF_ADAPTER: Readonly<Record<string, FieldRule>> = {
   concurrency: ['a whole number from 1 to 6', (x) => Number.isInteger(x) && Number(x) >= 1 && Number(x) <= 6],
 };
 
+const CONFLICTS: readonly (readonly [string, string])[] = [
+  ...['copy', 'network', 'clock', 'variants'].map((name) => [name, 'concurrency'] as const),
+  ['copy', 'clock'],
+  ['variants', 'network'],
+];
+
 /** Validates the options, because a binding may be JSON or JavaScript. */
 function misfitsOf(options: object): readonly Misfit[] {
   const given = new Map(Object.entries(options).filter(([, value]) => value !== undefined));
   const isCommand = given.has('command') || ![...given.values()].some((value) => typeof value === 'function');
   const required = ['spec', ...(isCommand ? ['command'] : ['create', 'act', 'read'])];
-  const conflicts = given.has('concurrency') ? ['copy', 'network', 'clock'].filter((name) => given.has(name)) : [];
+  const conflicts = CONFLICTS.filter((pair) => pair.every((name) => given.has(name)));
   return [
     ...fieldMisfits(options, isCommand ? OF_COMMAND : OF_ADAPTER, required),
-    ...conflicts.map((name) => say(name, 'cannot be combined with concurrency')),
-    ...(given.has('clock') && given.has('copy') ? [say('copy', 'cannot be combined with clock, because timers cannot be copied')] : []),
+    ...conflicts.map(([name, other]) => say(name, `cannot be combined with ${other}`)),
   ];
 }
 

@@ -9,8 +9,10 @@ import { type LiveBinding, startedBinding } from './binding.ts';
 import { confirm, unconfirmed } from './confirm.ts';
 import { BACKGROUND } from './contract.ts';
 import { Export } from './export.ts';
-import { type Edge, type Route, Unfinished } from './graph.ts';
+import { type Edge, type Route, Unfinished, UnusableKey } from './graph.ts';
+import { VARIANTS } from './merge.ts';
 import { LiveModel, type ModelOptions } from './model.ts';
+import { sampleRoutes } from './outside.ts';
 import { firstStuck, NEVER_RETURNS } from './stuck.ts';
 
 export interface LiveCheck extends Omit<ModelOptions, 'apart'> {
@@ -34,11 +36,13 @@ export interface LiveResult {
 export function checkLive(program: Program, binding: LiveBinding, options: LiveCheck): Promise<LiveResult> {
   if (options.exportAs !== undefined && binding.live.hasRaces)
     throw usageError('--export cannot be combined with `concurrency`, because only Lockstep can replay the order of the awaits');
-  return finished(checked(program, binding, options, [], false));
+  return finished(checked(program, binding, options, [], 0));
 }
 
 /** The check ends as incomplete if its differences are still false after this many searches. */
 const MAX_SEARCHES = 8;
+/** An audit ends at its first surprise, which may be harmless. If the key is known to miss state, it runs up to this often. */
+const MAX_AUDITS = 3;
 
 /** @param apart the paths on which earlier searches of this model had merged states that differ */
 function* checked(
@@ -46,9 +50,12 @@ function* checked(
   binding: LiveBinding,
   options: LiveCheck,
   apart: readonly Route[],
-  isAudited: boolean,
+  audits: number,
 ): Waiting<LiveResult> {
   const live = new LiveModel(program, binding.live, { ...options, apart });
+  const { driver } = live.graph.options;
+  // Races and networks rely on the key alone.
+  const isPlain = !binding.live.hasRaces && binding.live.network === undefined;
   let surprise: Route | undefined;
   try {
     requireDeviations(live);
@@ -58,19 +65,27 @@ function* checked(
     if (result.divergence !== undefined) {
       surprise = yield* confirm(live, result.divergence);
       if (surprise !== undefined && apart.length + 1 >= MAX_SEARCHES) throw unconfirmed(result.divergence);
-    } else if (result.verdict === 'identical' && !isAudited) {
-      surprise = yield* audit(live.graph, options.onProgress);
-      isAudited = true;
+      options = { ...options, isSplit: isPlain };
+    } else if (result.verdict === 'identical') {
+      const isSampled = binding.live.variants !== undefined;
+      if (!isSampled && driver.watchOutside !== undefined) yield* driver.watchOutside(sampleRoutes(live.graph));
+      if (!isSampled && audits === 0) surprise = yield* audit(live.graph, false, options.onProgress);
+      if (isPlain && (isSampled || driver.isKeyPartial) && audits < MAX_AUDITS)
+        surprise ??= yield* audit(live.graph, true, options.onProgress);
+      audits += 1;
     }
     if (surprise === undefined)
       return { result: summarized(live, result, apart.length > 0), paths: pathsOf(live, result, options.exportAs) };
   } catch (error) {
     if (!(error instanceof Unfinished)) throw error;
-    return { result: options.stopped(yield* reasonOf(live, error)), paths: undefined };
+    // If the key could not have given a proof anyway, a limit on the variants does not weaken the verdict.
+    if (error instanceof UnusableKey && isPlain && driver.isKeyPartial)
+      binding = { ...binding, live: { ...binding.live, variants: VARIANTS } };
+    else return { result: options.stopped(yield* reasonOf(live, error)), paths: undefined };
   } finally {
     live.close();
   }
-  return yield* checked(program, binding, options, [...apart, surprise], isAudited);
+  return yield* checked(program, binding, options, apart.concat(surprise ?? []), audits);
 }
 
 function* withRacesJudged({ graph }: LiveModel, result: LockstepResult, search: () => Waiting<LockstepResult>): Waiting<LockstepResult> {
@@ -122,12 +137,17 @@ function summarized(live: LiveModel, result: LockstepResult, isKeyWrong: boolean
   const taken = new Map(steps.names.map((name) => [name, description.relation === 'identical' ? (result.actions.get(name) ?? 0) : 0]));
   for (const { steps: names, count } of result.sequences ?? []) for (const name of names) taken.set(name, (taken.get(name) ?? 0) + count);
   const { pending, gap } = live.graph.options.driver;
-  const reasons = [pending, live.uncompared, isKeyWrong ? KEY_IS_WRONG : undefined, variables.hasKeys ? gap : NO_KEY];
+  const { variants } = description;
+  const sampled =
+    variants === undefined
+      ? undefined
+      : `a search keeps at most ${variants} of the code's \`variants\` for each state of the specification`;
+  const reasons = [pending, live.uncompared, sampled ?? (isKeyWrong ? KEY_IS_WRONG : undefined), variables.hasKeys ? gap : NO_KEY];
   const unproved = reasons.filter((reason) => reason !== undefined).join(', and ') || undefined;
   const summary: LiveSummary = {
     ...variables.summary(),
     ...(unproved === undefined ? {} : { unproved }),
-    ...(isKeyWrong ? { isPathLonger: true } : {}),
+    ...(isKeyWrong || sampled ? { isPathLonger: true } : {}),
     ...(pending === undefined ? {} : { pending }),
     limits: live.limits(),
     neverTaken: steps.names.filter((name) => taken.get(name) === 0),

@@ -7,7 +7,10 @@ import { syncBuiltinESMExports } from 'node:module';
 import timers from 'node:timers';
 import promises from 'node:timers/promises';
 import { typedAs } from '../compare/cast.ts';
-import { type Clock, ORIGINS, Timer } from './clock.ts';
+import { type Clock, Timer } from './clock.ts';
+
+/** The first values of `Date.now()` and `performance.now()`. Neither is 0, which code often takes for "never". */
+const ORIGINS = { date: Date.UTC(2025, 0, 1), performance: 1_000_000 } as const;
 
 const current: AsyncLocalStorage<Clock> = new AsyncLocalStorage();
 /** The checks that need the replacements. Tests may run several at once. */
@@ -53,6 +56,10 @@ function replaceGlobals(): void {
   replace(globalThis, 'Date', () => String(new Date()), {
     construct: (real, args, made) => Reflect.construct(real, args.length === 0 ? [Date.now()] : args, made),
   });
+  const { prototype } = Date;
+  const real = prototype.constructor;
+  prototype.constructor = Date;
+  restorers.push(() => Reflect.set(prototype, 'constructor', real));
   replace(process.hrtime, 'bigint', () => BigInt(Math.round(performance.now() * 1e6)));
   replace(process, 'hrtime', (_, [seconds, nanoseconds]: readonly [number, number] = [0, 0]) => {
     const elapsed = Math.round((performance.now() - seconds * 1e3) * 1e6) - nanoseconds;

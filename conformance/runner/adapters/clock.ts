@@ -2,15 +2,10 @@
 import { AsyncResource } from 'node:async_hooks';
 import { Random, TlaError } from '../../checker/index.ts';
 
-/** The first values of `Date.now()` and `performance.now()`. Neither is 0, which code often takes for "never". */
-export const ORIGINS = { date: 1_735_689_600_000, performance: 3_600_000_000 } as const;
-
 /** Node runs a timer with a longer delay as if it had none. */
 const MAX_DELAY = 2 ** 31 - 1;
 /** After this many timers without delay in one action, each takes 1 ms, because a loop of them would stop the clock. */
 const MAX_INSTANT = 200;
-/** A key tells timestamps apart for this many calls of `advance`. Without a limit, each call would lead to a new state. */
-const REMEMBERED = 3;
 
 /** Has the methods of Node's `Timeout`. */
 export class Timer {
@@ -73,8 +68,6 @@ export class Clock {
   private instant = 0;
   /** The calls of `advance` that have not returned. */
   private readonly goals: { readonly time: number; readonly resolve: () => void }[] = [];
-  /** The time at each call of `advance`. */
-  private readonly starts: number[] = [];
 
   constructor(random: Random = Random.forRun(1, 0)) {
     this.random = random;
@@ -102,7 +95,6 @@ export class Clock {
   advance(milliseconds: number): Promise<void> {
     if (!Number.isFinite(milliseconds) || milliseconds < 0)
       throw new TlaError('config', `world.advance needs a number of milliseconds that is 0 or more, not ${milliseconds}`);
-    this.starts.push(this.now);
     return new Promise((resolve) => this.goals.push({ time: (this.goals.at(-1)?.time ?? this.now) + milliseconds, resolve }));
   }
 
@@ -118,15 +110,5 @@ export class Clock {
       return false;
     }
     return true;
-  }
-
-  /** Describes a timer or a timestamp by its distance from now, so that equal states at different times get one key. */
-  relative(x: unknown): unknown {
-    if (x instanceof Timer) return this.timers.has(x.id) ? `timer in ${x.due - this.now}` : 'timer';
-    const time = x instanceof Date ? x.getTime() : x;
-    if (typeof time !== 'number' || time < ORIGINS.performance) return x;
-    const elapsed = time - (time < ORIGINS.date ? ORIGINS.performance : ORIGINS.date);
-    if (!(elapsed <= this.now + MAX_DELAY)) return x;
-    return elapsed < (this.starts.at(-REMEMBERED) ?? 0) ? 'long ago' : `now + ${elapsed - this.now}`;
   }
 }

@@ -33,7 +33,7 @@ export function* confirm(live: LiveModel, divergence: Divergence): Waiting<Route
 
 export function unconfirmed(
   { message }: Divergence,
-  cause: string = 'the key misses some state, such as a variable of a closure; give the binding a `key` that includes it',
+  cause: string = 'the key misses some state, such as a variable of a closure; make all state anew in `create`, and include it in `read` or a `key`',
 ): Unfinished {
   return new Unfinished(`a difference (${message}) did not recur on a new system`, `The likely cause is that ${cause}`);
 }

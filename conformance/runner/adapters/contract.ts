@@ -69,6 +69,8 @@ export interface Request {
   readonly next: readonly Action[];
   /** Asks a driver that can see pending work to wait longer for it. */
   readonly isPatient?: boolean;
+  /** Lets the driver leave out the keys, which may be slow to compute. */
+  readonly isKeyless?: boolean;
 }
 
 /** The result of one action. */
@@ -89,12 +91,16 @@ export interface Reply {
 export interface Driver {
   /** The reason why the system may have states or steps that the runner has not seen. */
   readonly gap?: string | undefined;
+  /** True if the system has parts that its default key cannot see. */
+  readonly isKeyPartial?: boolean;
   /** Describes work that was still running when an action returned. */
   readonly pending?: string | undefined;
   /** Answers the requests in order. After a crash it answers fewer, but always the first. */
   run(requests: readonly Request[]): Waiting<readonly Reply[]>;
   /** Names a field in which the systems differ after the two paths, if the driver can look inside them. */
   difference?(node: string | undefined, a: readonly Action[], b: readonly Action[]): Waiting<string | undefined>;
+  /** Sets `gap` if one of these paths changes state outside the system. */
+  watchOutside?(routes: readonly Pick<Request, 'node' | 'path'>[]): Waiting<void>;
   close(): void;
 }
 

@@ -85,6 +85,9 @@ export class Unfinished extends TlaError {
   }
 }
 
+/** The keys grow without bound, or differ between replays. */
+export class UnusableKey extends Unfinished {}
+
 export interface GraphOptions {
   readonly driver: Driver;
   /** The names of the nodes. A system without a network is a single node without a name. */
@@ -97,6 +100,10 @@ export interface GraphOptions {
   fits(variables: Fields, local: Local): boolean;
   /** The paths whose states must not be merged with others, because a test has shown that they differ. */
   readonly apart: readonly Route[];
+  /** True if only the merger can tell whether two states are the same. */
+  readonly isSplit: boolean;
+  /** False if a replay may reach another key. */
+  readonly keysRepeat: boolean;
 }
 
 const NO_MESSAGES: readonly Message[] = [];
@@ -169,8 +176,9 @@ export class Graph {
   }
 
   /** True if an observation is that of a recorded state. */
-  matches(seen: Reply['state'], local: Local): boolean {
-    return !isFailure(seen) && seen.key === local.seen.key && this.options.fits(seen.variables, local);
+  matches(seen: Reply['state'], local: Local, isKeyless: boolean = false): boolean {
+    const { keysRepeat, fits } = this.options;
+    return !isFailure(seen) && (isKeyless || !keysRepeat || seen.key === local.seen.key) && fits(seen.variables, local);
   }
 
   private requireSame(local: Local, seen: Reply['state']): void {
@@ -178,14 +186,16 @@ export class Graph {
     const route = routeTo(local);
     const path = ['create', ...edgesTo(local).map((edge) => this.text(edge))].join(', ');
     const [before, now] = [local.seen.variables, isFailure(seen) ? {} : seen.variables].map((x) => truncate(JSON.stringify(x), 200));
-    const what = isFailure(seen)
-      ? `failed the second time (${seen.error})`
-      : this.options.fits(seen.variables, local)
-        ? 'gave two different keys'
-        : `gave ${before} the first time and ${now} the second time`;
+    if (this.matches(seen, local, true))
+      throw new UnusableKey(
+        `the system is not deterministic: ${path} gave two different keys`,
+        "Set `clock: 'virtual'` if JavaScript code reads the time or random numbers. Otherwise leave the field out of the `key`, or set `variants: 8`",
+        [route, route],
+      );
+    const what = isFailure(seen) ? `failed the second time (${seen.error})` : `gave ${before} the first time and ${now} the second time`;
     throw new Unfinished(
       `the system is not deterministic: ${path} ${what}`,
-      'Let the binding supply time and random numbers, and keep no state outside the system',
+      "Let the binding supply time and random numbers (in JavaScript, with `clock: 'virtual'`), and make all state anew in `create`",
       [route, route],
     );
   }
@@ -211,7 +221,9 @@ export class Graph {
   }
 
   private localFor(node: number, seen: Observation, via: Edge | undefined, apart: number): Local {
-    const identity = `${node} ${apart} ${JSON.stringify(seen.variables)}${seen.key ?? ''}`;
+    const identity = this.options.isSplit
+      ? String(this.locals.size)
+      : `${node} ${apart} ${JSON.stringify(seen.variables)}${seen.key ?? ''}`;
     return getOrCompute(this.locals, identity, () => {
       this.options.validate(seen);
       const depth = via === undefined ? 0 : via.from.depth + 1;

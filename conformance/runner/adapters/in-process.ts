@@ -4,7 +4,7 @@ import { TlaError, usageError } from '../../checker/index.ts';
 import { messageOf } from '../../support/index.ts';
 import { typedAs } from '../compare/cast.ts';
 import { awaited, type Waiting } from '../compare/waiting.ts';
-import { Clock } from './clock.ts';
+import { Clock, Timer } from './clock.ts';
 import {
   type Action,
   CHOICES,
@@ -21,6 +21,7 @@ import {
 } from './contract.ts';
 import { Tracker, Work } from './deferred.ts';
 import { digest, firstDifference, type Snapshot, snapshot, structuralKey } from './key.ts';
+import { Outside } from './outside.ts';
 import { Scheduler, type Task } from './scheduler.ts';
 import { fromJson, requireActions, requireFields, toJson } from './to-json.ts';
 import { Surroundings, type World } from './world.ts';
@@ -61,6 +62,7 @@ interface Instance<S> {
 /** What the runner waits for. */
 type Caller = 'create' | 'act' | 'read' | 'teardown' | 'A wrapped function';
 
+const STILL_WAITS = 'some calls of `act` were left waiting for a later action or for `world.advance`';
 const NO_LOCK = 'It must not wait for a lock or another call';
 const IF_LATE: Readonly<Record<Caller, string>> = {
   create: 'If it waits for a virtual timer, call `world.advance` before it waits',
@@ -72,6 +74,8 @@ const IF_LATE: Readonly<Record<Caller, string>> = {
 
 export class InProcess<S, A, C> implements Driver {
   gap: string | undefined;
+  isKeyPartial = false;
+  private hasWaitingCall = false;
   private readonly tracker: Tracker = new Tracker();
   private readonly currentTask: AsyncLocalStorage<Task> = new AsyncLocalStorage();
   private readonly adapter: Adapter<S, A, C>;
@@ -85,11 +89,11 @@ export class InProcess<S, A, C> implements Driver {
     this.adapter = adapter;
     this.setting = setting;
     if (adapter.concurrency !== undefined) this.gap = `only groups of up to ${adapter.concurrency} overlapping calls were tried`;
-    if (adapter.clock !== undefined) this.gap = 'the clock is virtual, and no key can see into timers and waiting calls';
+    if (adapter.clock !== undefined) this.gap = 'the clock was virtual';
   }
 
   get pending(): string | undefined {
-    return this.tracker.pending;
+    return this.tracker.pending ?? (this.hasWaitingCall ? STILL_WAITS : undefined);
   }
 
   *run(requests: readonly Request[]): Waiting<readonly Reply[]> {
@@ -105,6 +109,28 @@ export class InProcess<S, A, C> implements Driver {
   *difference(node: string | undefined, a: readonly Action[], b: readonly Action[]): Waiting<string | undefined> {
     if (this.adapter.key !== undefined) return undefined;
     return firstDifference(yield* this.withTeardown(this.snapshotAfter(node, a)), yield* this.withTeardown(this.snapshotAfter(node, b)));
+  }
+
+  *watchOutside(routes: readonly Pick<Request, 'node' | 'path'>[]): Waiting<void> {
+    if (this.adapter.key !== undefined || this.gap !== undefined) return;
+    const outside = new Outside();
+    try {
+      for (const { node, path } of routes)
+        if (this.gap === undefined && !outside.isExhausted) yield* this.withTeardown(this.watch(outside, node, path));
+    } catch (error) {
+      this.gap = `the search for state outside the system failed: ${failure(error).error}`;
+    }
+  }
+
+  private *watch(outside: Outside, node: string | undefined, path: readonly Action[]): Waiting<void> {
+    const instance = yield* this.replay(node, []);
+    const look = outside.around(instance.system, this.adapter.act, (x) => this.unwrap(instance, x));
+    const before = look();
+    for (const action of path) yield* this.step(instance, action);
+    const name = firstDifference(before, look())?.replace('the field ', '');
+    if (name === undefined) return;
+    this.isKeyPartial = true;
+    this.gap = `the actions change ${name}, which is outside the system; keep it in what \`create\` returns, or write a \`key\``;
   }
 
   close(): void {
@@ -149,11 +175,11 @@ export class InProcess<S, A, C> implements Driver {
     let state: Observation;
     try {
       base = yield* this.replay(request.node, request.path, request.isPatient);
-      state = yield* this.observe(base, {});
+      state = yield* this.observe(base, {}, request.isKeyless);
     } catch (error) {
       return { state: failure(error), next: [] };
     }
-    const key = base.scheduler === undefined ? this.keyOf(base) : state.key;
+    const key = base.scheduler === undefined && state.key !== undefined ? this.keyOf(base) : state.key;
     if (key !== state.key) this.gap ??= '`read` changes the system, and the actions were tried only on systems that had not been read';
     // The next system may need the same port or file.
     if (this.adapter.copy === undefined) yield* this.tearDown(0, false);
@@ -166,13 +192,13 @@ export class InProcess<S, A, C> implements Driver {
         if (isStuck(tried)) return { state, next };
       }
     }
-    if (this.adapter.copy !== undefined && this.keyOf(base) !== key)
+    if (this.adapter.copy !== undefined && key !== undefined && this.keyOf(base) !== key)
       throw new TlaError('config', '`copy` is too shallow: an action on the copy changed the original');
     return { state, next };
   }
 
   /** Runs one action on a new system. It appends the action's other combinations of choices to `variants`. */
-  private *attempt({ node, path }: Request, base: Instance<S>, action: Action, variants: Action[]): Waiting<Tried> {
+  private *attempt({ node, path, isKeyless }: Request, base: Instance<S>, action: Action, variants: Action[]): Waiting<Tried> {
     try {
       const instance = this.adapter.copy === undefined ? yield* this.replay(node, path) : yield* this.copied(base);
       const { effects, text } = yield* this.step(instance, action);
@@ -181,7 +207,11 @@ export class InProcess<S, A, C> implements Driver {
       for (let i = given.length; i < options.length; i++)
         for (let option = 1; option < (options[i] ?? 0); option++) variants.push({ ...action, [CHOICES]: [...made.slice(0, i), option] });
       if (variants.length > MAX_CHOICES) throw usageError(`${action.type} has more than ${MAX_CHOICES} combinations of choices`);
-      return { action: made.length === 0 ? action : { ...action, [CHOICES]: made }, seen: yield* this.observe(instance, effects), text };
+      return {
+        action: made.length === 0 ? action : { ...action, [CHOICES]: made },
+        seen: yield* this.observe(instance, effects, isKeyless),
+        text,
+      };
     } catch (error) {
       return { action, seen: failure(error) };
     }
@@ -249,8 +279,12 @@ export class InProcess<S, A, C> implements Driver {
     );
     const needsResult = what === 'create' || what === 'read';
     if (!(yield* this.tracker.drain(work, this.setting.timeout, (hasOpen) => !call.isOver && (hasOpen || needsResult))))
-      throw this.late(what, needsResult ? IF_LATE[what] : 'It waits for real I/O, or its callbacks never end. Replace the I/O with a fake');
+      throw this.late(
+        what,
+        needsResult ? IF_LATE[what] : 'It waits for real I/O or a real timer, or its callbacks never end. Replace that part with a fake',
+      );
     if (call.failure !== undefined) throw call.failure.error;
+    this.hasWaitingCall ||= what === 'act' && !call.isOver;
     return typedAs(call.value);
   }
 
@@ -259,11 +293,11 @@ export class InProcess<S, A, C> implements Driver {
     return work.clock === undefined ? code() : this.tracker.run(work, code);
   }
 
-  private *observe(instance: Instance<S>, effects: Effects): Waiting<Observation> {
+  private *observe(instance: Instance<S>, effects: Effects, isKeyless: boolean = false): Waiting<Observation> {
     const { adapter, setting } = this;
     const { system, around, scheduler, work } = instance;
     // The key comes first, because a replay does not call `read`.
-    const key = this.keyOf(instance);
+    const key = isKeyless ? undefined : this.keyOf(instance);
     let read = this.looking(instance, () => adapter.read(system));
     if (isPromise(read)) read = yield* work.clock === undefined ? this.inTime(read, 'read') : this.untilIdle(work, read, 'read');
     const result = 'The result of `read`';
@@ -297,12 +331,13 @@ export class InProcess<S, A, C> implements Driver {
     if (typeof state === 'string') return digest(state) + timers;
     const { key, gap } = structuralKey(state, (x) => this.unwrap(instance, x));
     this.gap ??= gap && `${isOwn ? 'the result of `key` is not plain data' : 'the default key cannot see all of the state'}: ${gap}`;
+    this.isKeyPartial ||= !isOwn && gap !== undefined;
     return key + timers;
   }
 
-  private unwrap({ scheduler, work }: Instance<S>, x: unknown): unknown {
-    const object = Object(x);
-    return this.worlds.has(object) ? 'world' : (scheduler?.targets.get(object) ?? work.clock?.relative(x) ?? x);
+  private unwrap({ scheduler }: Instance<S>, x: object): unknown {
+    if (x instanceof Timer) return 'timer';
+    return this.worlds.has(x) ? 'world' : (scheduler?.targets.get(x) ?? x);
   }
 
   private late(what: Caller, advice: string): Error {

@@ -4,7 +4,7 @@
  */
 import { hash } from 'node:crypto';
 import { types } from 'node:util';
-import { hasFieldsElsewhere, hasPrivateFields, privateFields } from './private-fields.ts';
+import { hasFieldsElsewhere, hasPrivateFields, type Parts, privateFields } from './debugger.ts';
 
 export interface Key {
   readonly key: string;
@@ -12,11 +12,11 @@ export interface Key {
   readonly gap: string | undefined;
 }
 
-/** Returns what a value stands for, if it comes from the runner. */
-export type Unwrap = (x: unknown) => unknown;
+/** Returns what an object stands for, if it belongs to the runner. */
+export type Unwrap = (x: object) => unknown;
 
 export function structuralKey(system: unknown, unwrap: Unwrap): Key {
-  const fast = new Outline(unwrap, false).of(system);
+  const fast = new Outline(unwrap).of(system);
   return { key: digest(fast.parts.join()), gap: fast.gap };
 }
 
@@ -24,17 +24,24 @@ export function digest(text: string): string {
   return hash('sha1', text, 'base64');
 }
 
-/** The parts of a system at one moment, and the path of each. */
-export type Snapshot = Readonly<Record<'parts' | 'paths', readonly string[]>>;
+/** The parts of a system at one moment, and the place of each. */
+export type Snapshot = Pick<Outline, 'parts' | 'queue'>;
 
-export function snapshot(system: unknown, unwrap: Unwrap): Snapshot {
-  return new Outline(unwrap, true).of(system);
+/** Lists parts of an object or function that are not its fields. */
+type Hidden = (x: object) => Parts;
+
+export function snapshot(system: unknown, unwrap: Unwrap, hidden?: Hidden): Snapshot {
+  return new Outline(unwrap, hidden).of(system);
+}
+
+export function objectsIn(system: unknown, unwrap: Unwrap): readonly object[] {
+  return [...new Outline(unwrap).of(system).numbers.keys()];
 }
 
 /** Names the first field in which two systems differ. */
 export function firstDifference(left: Snapshot, right: Snapshot): string | undefined {
-  const at = left.parts.findIndex((part, i) => part !== right.parts[i]);
-  return at < 0 ? undefined : left.paths[at];
+  const place = left.queue.find((_, i) => left.parts[i] !== right.parts[i]);
+  return place && pathOf(place);
 }
 
 /** The built-in objects whose contents can be listed, besides typed arrays. */
@@ -49,39 +56,35 @@ interface Place {
 
 class Outline {
   readonly parts: string[] = [];
-  /** The path of each part, if `withPaths` is set. */
-  readonly paths: string[] = [];
   gap: string | undefined;
   private readonly unwrap: Unwrap;
-  private readonly withPaths: boolean;
-  private readonly numbers: Map<object, number> = new Map();
+  private readonly hidden: Hidden | undefined;
+  readonly numbers: Map<object, number> = new Map();
   /** A queue instead of recursion, because a linked list may be long. */
-  private readonly queue: Place[] = [];
+  readonly queue: Place[] = [];
 
-  constructor(unwrap: Unwrap, withPaths: boolean) {
+  constructor(unwrap: Unwrap, hidden?: Hidden) {
     this.unwrap = unwrap;
-    this.withPaths = withPaths;
+    this.hidden = hidden;
   }
 
   of(system: unknown): this {
     this.queue.push({ value: system, parent: undefined, name: '' });
-    for (const place of this.queue) {
-      this.parts.push(this.describe(place.value, place));
-      if (this.withPaths) this.paths.push(pathOf(place));
-    }
+    for (const place of this.queue) this.parts.push(this.describe(place.value, place));
     return this;
   }
 
   private describe(x: unknown, place: Place): string {
     if (typeof x === 'string') return JSON.stringify(x);
-    const own = this.unwrap(x);
-    if (!Object.is(own, x)) return this.describe(own, place);
     if (typeof x === 'bigint') return `${x}n`;
     if (Object.is(x, -0)) return '-0';
     if (x === null || (typeof x !== 'object' && typeof x !== 'function')) return String(x);
+    const own = this.unwrap(x);
+    if (own !== x) return this.describe(own, place);
     const known = this.numbers.get(x);
     if (known !== undefined) return `@${known}`;
     this.numbers.set(x, this.numbers.size);
+    if (this.hidden !== undefined) for (const [name, value] of this.hidden(x)) this.queue.push({ value, parent: place, name });
     if (typeof x === 'function') return this.unseen(place, `a function, which may hold state of its own`, `function ${x.name}`);
     if (types.isProxy(x)) return this.unseen(place, 'a proxy', 'Proxy');
     const kind = Object.prototype.toString.call(x).slice(8, -1);
@@ -135,7 +138,11 @@ class Outline {
 function isOpaque(x: object, kind: string): boolean {
   if (READABLE.has(kind) || types.isTypedArray(x)) return false;
   const maker: unknown = Object.getPrototypeOf(x)?.constructor;
-  return types.isPromise(x) || typeof maker !== 'function' || Function.prototype.toString.call(maker).endsWith('{ [native code] }');
+  return types.isPromise(x) || typeof maker !== 'function' || isNative(maker);
+}
+
+export function isNative(f: object): boolean {
+  return Function.prototype.toString.call(f).endsWith('{ [native code] }');
 }
 
 function pathOf(place: Place): string {

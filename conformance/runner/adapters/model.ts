@@ -24,6 +24,8 @@ export interface Description {
   readonly deviations: readonly string[];
   /** True if the runner chooses the order in which awaited calls complete. */
   readonly hasRaces: boolean;
+  /** The most keys to explore for each state of the specification. Keys then need not repeat in a replay. */
+  readonly variants?: number | undefined;
   /** The program that serves the adapter, if the system is a child process. */
   readonly command: readonly string[] | undefined;
   driver(setting: Setting): Driver;
@@ -34,6 +36,10 @@ export interface ModelOptions {
   /** Stops the check if the system seems to have infinitely many states. */
   readonly detectsGrowth?: boolean;
   readonly apart?: readonly Route[];
+  /** Also tells states apart by the variables that `read` leaves out, which often stand for what the key cannot see. */
+  readonly isSplit?: boolean;
+  /** Lifts the limit on variants, for walks and traces, which end without it. */
+  readonly keepsAllKeys?: boolean;
 }
 
 /** A state of the whole system. */
@@ -89,14 +95,17 @@ export class LiveModel implements Running<number, Edge> {
   private readonly table: Record<string, (edge: Edge, from: number) => readonly SpecStep[]> = Object.create(null);
 
   /** @throws TlaError */
-  constructor(program: Program, description: Description, { root, detectsGrowth = false, apart = [] }: ModelOptions) {
+  constructor(program: Program, description: Description, options: ModelOptions) {
+    const { root, detectsGrowth = false, apart = [] } = options;
+    const { variants } = description;
+    const isSplit = options.isSplit === true || variants !== undefined;
     const { model } = program;
     this.description = description;
     this.values = new Values(model);
     this.variables = new Variables(model, this.values, description.network);
     // The search for an explanation must not count towards the coverage of guards.
     this.steps = new Steps(program.guardCounts === undefined ? program : compileProgram(model, plainLayout(model.module)), this.values);
-    this.merger = new Merger(this.variables, detectsGrowth);
+    this.merger = new Merger(this.variables, { detectsGrowth, isSplit, variants: options.keepsAllKeys ? undefined : variants });
     this.constants = this.values.constants();
     const actions = this.steps.all.map((step) => step.action);
     const { nodes } = this.variables;
@@ -111,6 +120,8 @@ export class LiveModel implements Running<number, Edge> {
           ? JSON.stringify(variables) === JSON.stringify(seen.variables)
           : this.variables.fit(variables, values, undefined),
       apart,
+      isSplit,
+      keysRepeat: variants === undefined,
     });
     if (description.relation === 'identical') for (const name of this.steps.names) this.register(name);
     this.code = { init: () => this.init(), actions: (s) => this.actions(s), next: (s, edge) => this.next(s, edge) };

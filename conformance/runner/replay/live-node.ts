@@ -88,7 +88,7 @@ export class LiveReplayer {
         close: () => shared.close(),
       };
     };
-    const model = new LiveModel(program, { ...binding.live, driver }, { root, detectsGrowth: isMerged });
+    const model = new LiveModel(program, { ...binding.live, driver }, { root, detectsGrowth: isMerged, keepsAllKeys: !isMerged });
     return { model, replayer: new Replayer(program, startedBinding(binding, model)), hasKey: () => hasKey };
   }
 }

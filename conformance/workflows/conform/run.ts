@@ -200,6 +200,7 @@ export async function runLive(
         root,
         exportAs,
         detectsGrowth: task.mode === 'exhaustive' && task.maxStates === undefined,
+        keepsAllKeys: task.mode !== 'exhaustive',
         search: (started) => run.search(program, started),
         stopped: (why) => run.stopped(why),
         onProgress: () => run.repeatProgress(),

@@ -1,0 +1,107 @@
+/** Reads `#private` fields and the variables of closures through V8's debugger, which is the only way to see them from outside. */
+import { type Runtime, Session } from 'node:inspector';
+
+/** Tests the source of an object's class, and of the classes above it. */
+function classTest(pattern: RegExp): (x: object) => boolean {
+  const known = new WeakMap<object, boolean>();
+  const test = (x: object): boolean => {
+    const prototype: object | null = Object.getPrototypeOf(x);
+    if (prototype === null) return false;
+    const maker: unknown = prototype.constructor;
+    const found =
+      known.get(prototype) ?? ((typeof maker === 'function' && pattern.test(Function.prototype.toString.call(maker))) || test(prototype));
+    known.set(prototype, found);
+    return found;
+  };
+  return test;
+}
+
+/** True if an object's class seems to declare a private name. */
+export const hasPrivateFields: (x: object) => boolean = classTest(/#[\p{ID_Start}_$]/u);
+
+/** True if an object's class seems to keep fields in weak maps, as compilers do with `#private` fields for targets before ES2022. */
+export const hasFieldsElsewhere: (x: object) => boolean = classTest(/\.set\(this,|(privateAdd|classPrivateField\w*)\(this,/);
+
+/** Passes values to and from the debugger. */
+const box: { target: object | undefined; values: unknown[] } = { target: undefined, values: [] };
+
+/** The global through which the debugger finds the box, once. */
+const BOX = 'lockstepPrivateFields';
+const GROUP = 'lockstep';
+
+let debug: { readonly session: Session; readonly box: string | undefined } | undefined;
+
+function connect(): NonNullable<typeof debug> {
+  const session = new Session();
+  session.connect();
+  let id: string | undefined;
+  Object.defineProperty(globalThis, BOX, { value: box, configurable: true });
+  // A session of the same thread answers at once.
+  session.post('Runtime.evaluate', { expression: `globalThis.${BOX}` }, (error, answer) => {
+    id = error === null ? answer.result.objectId : undefined;
+  });
+  Reflect.deleteProperty(globalThis, BOX);
+  return { session, box: id };
+}
+
+export type Parts = readonly (readonly [name: string, value: unknown])[];
+
+type Property = Pick<Runtime.PropertyDescriptor, 'name' | 'value'>;
+type Properties = Runtime.GetPropertiesReturnType & { readonly privateProperties?: readonly Property[] };
+
+/** An object's private fields, or undefined if the debugger cannot reach the object. */
+export function privateFields(x: object): Parts | undefined {
+  return inspected(x, ({ privateProperties = [] }) => privateProperties);
+}
+
+/** The functions for which `outerVariables` has found nothing. */
+const closed: WeakSet<object> = new WeakSet();
+
+/** The variables around a function or class whose names occur in its source, and its static private fields. Globals are left out. */
+export function outerVariables(x: object): Parts {
+  if (closed.has(x)) return [];
+  const names = new Set(Function.prototype.toString.call(x).match(/(?<![^.]\.|[\p{ID_Continue}$])[\p{ID_Continue}$]+/gu));
+  const found = inspected(x, ({ internalProperties, privateProperties = [] }) => {
+    const scopes = propertiesOf(internalProperties?.find(({ name }) => name === '[[Scopes]]')?.value)?.result ?? [];
+    const variables = scopes.flatMap(({ value }) => (value?.description === 'Global' ? [] : (propertiesOf(value)?.result ?? [])));
+    // Each name counts once, because an inner variable hides an outer one.
+    return [...variables.filter(({ name }) => names.delete(name)), ...privateProperties];
+  });
+  const others = found?.filter(([, value]) => value !== x) ?? [];
+  if (others.length === 0) closed.add(x);
+  return others;
+}
+
+function inspected(x: object, select: (all: Properties) => readonly Property[]): Parts | undefined {
+  debug ??= connect();
+  box.target = x;
+  const all = propertiesOf(callOnBox('function () { return this.target; }', []));
+  // Accessors have no value of their own.
+  const fields = all && select(all).filter(({ value }) => value !== undefined);
+  callOnBox('function (...values) { this.values = values; }', fields?.flatMap(({ value }) => value ?? []) ?? []);
+  debug.session.post('Runtime.releaseObjectGroup', { objectGroup: GROUP });
+  return fields?.map(({ name }, i) => [name, box.values[i]]);
+}
+
+function callOnBox(functionDeclaration: string, values: readonly Runtime.RemoteObject[]): Runtime.RemoteObject | undefined {
+  let result: Runtime.RemoteObject | undefined;
+  const call = { objectId: debug?.box ?? '', functionDeclaration, arguments: values.map(argumentFor), objectGroup: GROUP };
+  debug?.session.post('Runtime.callFunctionOn', call, (_, answer?: Partial<Runtime.CallFunctionOnReturnType>) => {
+    result = answer?.result;
+  });
+  return result;
+}
+
+function propertiesOf(object: Runtime.RemoteObject | undefined): Properties | undefined {
+  let all: Properties | undefined;
+  if (object?.objectId === undefined) return undefined;
+  debug?.session.post('Runtime.getProperties', { objectId: object.objectId, ownProperties: true }, (error, answer) => {
+    all = error === null ? answer : undefined;
+  });
+  return all;
+}
+
+function argumentFor({ objectId, unserializableValue, value }: Runtime.RemoteObject): Runtime.CallArgument {
+  if (objectId !== undefined) return { objectId };
+  return unserializableValue === undefined ? { value } : { unserializableValue };
+}
