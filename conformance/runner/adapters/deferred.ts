@@ -4,6 +4,8 @@
  */
 import { type AsyncHook, AsyncLocalStorage, AsyncResource, createHook, executionAsyncResource } from 'node:async_hooks';
 import { setImmediate, setTimeout } from 'node:timers/promises';
+import { TlaError } from '../../checker/index.ts';
+import { messageOf } from '../../support/index.ts';
 import { awaited, type Waiting } from '../compare/waiting.ts';
 import type { Clock } from './clock.ts';
 import { releaseGlobals, withClock } from './clock-globals.ts';
@@ -34,7 +36,7 @@ const PATIENT_MS = 200;
 export class Work {
   /** Set when it creates or settles a promise, or creates another task for the event loop. */
   hasTasks = false;
-  /** Set if it has rejected a promise that nothing handles. */
+  /** Set if it has rejected a promise or thrown an error that nothing handles. */
   failure: { readonly error: unknown } | undefined;
   /** The resources that may still call back, by their async ids. */
   readonly open: Map<number, Resource> = new Map();
@@ -78,12 +80,27 @@ export class Tracker {
   private isWaking = false;
   /** Set once some work has not ended, because waiting for it in every replay would take too long. */
   private hasGivenUp = false;
+  /** An error that the code threw after its replay had ended. */
+  private stray: TlaError | undefined;
 
   private readonly onRejection = (error: unknown): void => {
     const work = this.current.getStore();
     if (work !== undefined) work.failure ??= { error };
     // Without this listener, Node would throw the error.
     else if (process.listenerCount('unhandledRejection') === 1) throw error;
+  };
+
+  private readonly onException = (error: unknown): void => {
+    const work = this.current.getStore();
+    if (work === undefined) {
+      if (process.listenerCount('uncaughtException') === 1) throw error;
+    } else if (work === this.running && work.hasTasks) work.failure ??= { error };
+    else
+      this.stray ??= new TlaError(
+        'config',
+        `The code threw an error after its action had ended: ${messageOf(error)}. ` +
+          "Set `clock: 'virtual'` to control its timers, or stop its work in `teardown`",
+      );
   };
 
   /** Work belongs to the system that runs now, because it may share a queue with a system of an earlier replay. */
@@ -99,6 +116,7 @@ export class Tracker {
       // Node opens these streams on their first use, which must not count as work of the code.
       void [process.stdout, process.stderr];
       this.hook.enable();
+      process.on('uncaughtException', this.onException);
       process.on('unhandledRejection', this.onRejection);
     }
     this.running = work;
@@ -128,6 +146,7 @@ export class Tracker {
 
   /** Waits for the work that ends by itself, for up to `seconds`. @throws the error of a promise that nothing handles */
   *settle(work: Work, seconds: number): Waiting<void> {
+    if (this.stray !== undefined) throw this.stray;
     if (!work.hasTasks) return;
     const late: Resource[] = [];
     work.late = late;
@@ -157,6 +176,7 @@ export class Tracker {
     releaseGlobals(this);
     this.hook.disable();
     this.current.disable();
+    process.off('uncaughtException', this.onException);
     process.off('unhandledRejection', this.onRejection);
   }
 }

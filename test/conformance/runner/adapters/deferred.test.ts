@@ -96,3 +96,11 @@ test('conformance counts as tested, not proved, if the child process under test 
   const { claim } = await check(folder, { spec: 'Once.tla', timeout: 1e5, command: [process.execPath, '-e', script] });
   expect(claim).toMatch(/^TESTED .* leaves a fiber running/);
 });
+
+test('an exception in a nextTick callback is reported as a divergence', async () => {
+  const fail = () => {
+    throw new Error('no listener');
+  };
+  const { divergence } = await checked(() => () => process.nextTick(fail));
+  expect(divergence?.message).toBe('the code raised an error in Set: no listener');
+});
