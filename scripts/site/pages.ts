@@ -131,6 +131,7 @@ const SECTIONS: Readonly<Record<string, readonly (readonly [path: string, title?
     ['docs/cli.md', 'Command reference'],
     ['docs/raft-kit.md'],
     ['docs/bindings.md'],
+    ['docs/races.md'],
     ['docs/pure-bindings.md'],
     ['docs/other-languages.md', 'Go, Rust and Python'],
     ['docs/replay.md'],

@@ -1,4 +1,4 @@
-/** Follows the two pages about bindings: writes their files into a folder, and checks that they fail and pass as described. */
+/** Follows the pages about bindings: writes their files into a folder, and checks that they fail and pass as described. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
@@ -20,6 +20,7 @@ function pageOf(name: string) {
 }
 
 const live = pageOf('bindings.md');
+const races = pageOf('races.md');
 const pure = pageOf('pure-bindings.md');
 
 type Edit = readonly [file: string, from: string | RegExp, to: string];
@@ -97,13 +98,26 @@ test("the manual's example lock conforms to its specification when the binding m
 test("checking the manual's buggy bank example prints the failure report that the manual shows", async () => {
   const folder = project(live);
   folder.write({
-    'Bank.tla': live.block('---- MODULE Bank ----'),
-    'Bank.cfg': live.block('\\* Bank.cfg'),
-    'bank.ts': live.block('// bank.ts'),
+    'Bank.tla': races.block('---- MODULE Bank ----'),
+    'Bank.cfg': races.block('\\* Bank.cfg'),
+    'bank.ts': races.block('// bank.ts'),
   });
   const report = await failure(compare(folder, 'none', 'bank.ts'));
   for (const first of ['A shortest path there, 5 steps:', 'Deposit(b): db.set(1) runs and returns:'])
-    expect(report).toContain(live.block(first));
+    expect(report).toContain(races.block(first));
+});
+
+test("the manual's call with a timeout passes on the virtual clock, and fails if the timeout is 1 ms longer", async () => {
+  const folder = project(live);
+  const code = live.block('// call.ts');
+  folder.write({
+    'Call.tla': live.block('---- MODULE Call ----'),
+    'Call.cfg': live.block('INIT Init NEXT Next \\* Call.cfg'),
+    'call.ts': code,
+    'late.ts': code.replace('2000', '2001'),
+  });
+  await expect(compare(folder, 'guards', 'call.ts')).resolves.toMatchObject({ proved: false });
+  await expect(compare(folder, 'none', 'late.ts')).rejects.toThrow('takes Tick here');
 });
 
 test("the manual's example lock, written as pure functions, conforms to its specification", async () => {
