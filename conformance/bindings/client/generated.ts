@@ -163,3 +163,24 @@ export type Action =
   | { readonly type: 'ReceiveExpired'; readonly c: Client }
   | { readonly type: 'RestartClient'; readonly c: Client }
   | { readonly type: 'Lose' };
+
+/** The actions with the values that they choose from the state. A binding that uses this type must list its `actions`. */
+export type ActionWithChoices =
+  | { readonly type: 'Register'; readonly c: Client }
+  | { readonly type: 'SendCommand'; readonly c: Client }
+  | { readonly type: 'SendRead'; readonly c: Client }
+  | { readonly type: 'Retry'; readonly c: Client; readonly n: number }
+  | { readonly type: 'AppendEntry'; readonly c: Client; readonly t: number; readonly m: MessageAnswer | MessageCommandRequest | MessageReadRequest | MessageRegisterReply | MessageRegisterRequest | MessageSessionExpired }
+  | { readonly type: 'AnswerDuplicate'; readonly c: Client; readonly m: MessageAnswer | MessageCommandRequest | MessageReadRequest | MessageRegisterReply | MessageRegisterRequest | MessageSessionExpired }
+  | { readonly type: 'DropDuplicate'; readonly c: Client; readonly m: MessageAnswer | MessageCommandRequest | MessageReadRequest | MessageRegisterReply | MessageRegisterRequest | MessageSessionExpired }
+  | { readonly type: 'AnswerRead'; readonly s: Server; readonly c: Client; readonly m: MessageAnswer | MessageCommandRequest | MessageReadRequest | MessageRegisterReply | MessageRegisterRequest | MessageSessionExpired }
+  | { readonly type: 'Commit' }
+  | { readonly type: 'Apply'; readonly s: Server }
+  | { readonly type: 'InstallSnapshot'; readonly s: Server; readonly r: Server }
+  | { readonly type: 'Elect'; readonly s: Server; readonly k: number }
+  | { readonly type: 'RestartServer'; readonly s: Server }
+  | { readonly type: 'ReceiveSession'; readonly c: Client; readonly m: MessageAnswer | MessageCommandRequest | MessageReadRequest | MessageRegisterReply | MessageRegisterRequest | MessageSessionExpired }
+  | { readonly type: 'ReceiveAnswer'; readonly c: Client; readonly m: MessageAnswer | MessageCommandRequest | MessageReadRequest | MessageRegisterReply | MessageRegisterRequest | MessageSessionExpired }
+  | { readonly type: 'ReceiveExpired'; readonly c: Client; readonly m: MessageAnswer | MessageCommandRequest | MessageReadRequest | MessageRegisterReply | MessageRegisterRequest | MessageSessionExpired }
+  | { readonly type: 'RestartClient'; readonly c: Client }
+  | { readonly type: 'Lose'; readonly m: MessageAnswer | MessageCommandRequest | MessageReadRequest | MessageRegisterReply | MessageRegisterRequest | MessageSessionExpired };

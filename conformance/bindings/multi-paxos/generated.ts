@@ -153,3 +153,23 @@ export type Action =
   | { readonly type: 'AnswerReads'; readonly i: Replica }
   | { readonly type: 'Restart'; readonly i: Replica }
   | { readonly type: 'LoseQuorum'; readonly i: Replica; readonly heard: ReadonlySet<Replica> };
+
+/** The actions with the values that they choose from the state. A binding that uses this type must list its `actions`. */
+export type ActionWithChoices =
+  | { readonly type: 'Phase1a'; readonly i: Replica }
+  | { readonly type: 'Phase1b'; readonly i: Replica; readonly b: number; readonly m: Message }
+  | { readonly type: 'ReceivePromise'; readonly i: Replica; readonly j: Replica; readonly m: Message }
+  | { readonly type: 'BecomeLeader'; readonly i: Replica }
+  | { readonly type: 'Propose'; readonly i: Replica; readonly v: Value }
+  | { readonly type: 'Resend'; readonly i: Replica }
+  | { readonly type: 'Phase2b'; readonly i: Replica; readonly b: number; readonly s: number; readonly m: Message }
+  | { readonly type: 'ReceiveAccepted'; readonly i: Replica; readonly j: Replica; readonly s: number }
+  | { readonly type: 'Commit'; readonly i: Replica }
+  | { readonly type: 'Heartbeat'; readonly i: Replica }
+  | { readonly type: 'HandleHeartbeat'; readonly i: Replica; readonly b: number; readonly m: Message }
+  | { readonly type: 'HandleHeartbeatReply'; readonly i: Replica; readonly j: Replica; readonly m: Message }
+  | { readonly type: 'ClientRead'; readonly i: Replica; readonly r: Read }
+  | { readonly type: 'StartReadRound'; readonly i: Replica }
+  | { readonly type: 'AnswerReads'; readonly i: Replica }
+  | { readonly type: 'Restart'; readonly i: Replica }
+  | { readonly type: 'LoseQuorum'; readonly i: Replica; readonly heard: ReadonlySet<Replica> };

@@ -89,3 +89,15 @@ export type Action =
   | { readonly type: 'RestartProposer'; readonly p: Proposer }
   | { readonly type: 'RestartAcceptor'; readonly a: Acceptor }
   | { readonly type: 'RestartLearner'; readonly l: Learner };
+
+/** The actions with the values that they choose from the state. A binding that uses this type must list its `actions`. */
+export type ActionWithChoices =
+  | { readonly type: 'Phase1a'; readonly p: Proposer; readonly b: number }
+  | { readonly type: 'Phase1b'; readonly a: Acceptor; readonly b: number }
+  | { readonly type: 'ReceivePromise'; readonly p: Proposer; readonly a: Acceptor; readonly b: number; readonly m: Message }
+  | { readonly type: 'Phase2a'; readonly p: Proposer; readonly v: Value }
+  | { readonly type: 'Phase2b'; readonly a: Acceptor; readonly b: number; readonly v: Value }
+  | { readonly type: 'Learn'; readonly l: Learner; readonly b: number; readonly v: Value }
+  | { readonly type: 'RestartProposer'; readonly p: Proposer }
+  | { readonly type: 'RestartAcceptor'; readonly a: Acceptor }
+  | { readonly type: 'RestartLearner'; readonly l: Learner };

@@ -230,3 +230,34 @@ export type Action =
   | { readonly type: 'HandleStepUpRequest'; readonly i: Server; readonly j: Server }
   | { readonly type: 'Restart'; readonly i: Server }
   | { readonly type: 'LoseQuorum'; readonly i: Server; readonly heard: ReadonlySet<Server> };
+
+/** The actions with the values that they choose from the state. A binding that uses this type must list its `actions`. */
+export type ActionWithChoices =
+  | { readonly type: 'Timeout'; readonly i: Server }
+  | { readonly type: 'BecomeCandidate'; readonly i: Server }
+  | { readonly type: 'UpdateTerm'; readonly i: Server; readonly t: number }
+  | { readonly type: 'HandleRequestVoteRequest'; readonly i: Server; readonly j: Server; readonly m: Message }
+  | { readonly type: 'HandleRequestVoteResponse'; readonly i: Server; readonly j: Server; readonly m: Message }
+  | { readonly type: 'BecomePrimary'; readonly i: Server }
+  | { readonly type: 'WriteFirstEntry'; readonly i: Server }
+  | { readonly type: 'ClientRequest'; readonly i: Server; readonly v: Value }
+  | { readonly type: 'ChooseSyncSource'; readonly i: Server; readonly j: Server }
+  | { readonly type: 'PullEntries'; readonly i: Server }
+  | { readonly type: 'GetMore'; readonly i: Server }
+  | { readonly type: 'HandlePullEntriesRequest'; readonly i: Server; readonly j: Server; readonly m: Message }
+  | { readonly type: 'HandlePullEntriesResponse'; readonly i: Server; readonly j: Server; readonly m: Message }
+  | { readonly type: 'Rollback'; readonly i: Server; readonly j: Server; readonly m: Message }
+  | { readonly type: 'LeaveSyncSource'; readonly i: Server; readonly j: Server }
+  | { readonly type: 'UpdatePosition'; readonly i: Server }
+  | { readonly type: 'HandleUpdatePositionRequest'; readonly i: Server; readonly j: Server; readonly m: Message }
+  | { readonly type: 'AdvanceCommitPoint'; readonly i: Server }
+  | { readonly type: 'Heartbeat'; readonly i: Server; readonly j: Server }
+  | { readonly type: 'HandleHeartbeatRequest'; readonly i: Server; readonly j: Server; readonly m: Message }
+  | { readonly type: 'HandleHeartbeatResponse'; readonly i: Server; readonly j: Server; readonly m: Message }
+  | { readonly type: 'ClientRead'; readonly i: Server; readonly r: Read }
+  | { readonly type: 'StartReadRound'; readonly i: Server }
+  | { readonly type: 'AnswerReads'; readonly i: Server }
+  | { readonly type: 'StepDown'; readonly i: Server; readonly j: Server }
+  | { readonly type: 'HandleStepUpRequest'; readonly i: Server; readonly j: Server }
+  | { readonly type: 'Restart'; readonly i: Server }
+  | { readonly type: 'LoseQuorum'; readonly i: Server; readonly heard: ReadonlySet<Server> };

@@ -271,3 +271,40 @@ export type Action =
   | { readonly type: 'ChangeVoters'; readonly i: Server; readonly voters: ReadonlySet<Server> }
   | { readonly type: 'LeaveJoint'; readonly i: Server }
   | { readonly type: 'LoseQuorum'; readonly i: Server; readonly heard: ReadonlySet<Server> };
+
+/** The actions with the values that they choose from the state. A binding that uses this type must list its `actions`. */
+export type ActionWithChoices =
+  | { readonly type: 'Timeout'; readonly i: Server }
+  | { readonly type: 'ForgetLeader'; readonly i: Server }
+  | { readonly type: 'BecomeCandidate'; readonly i: Server }
+  | { readonly type: 'UpdateTerm'; readonly i: Server; readonly t: number }
+  | { readonly type: 'HandleRequestPreVoteRequest'; readonly i: Server; readonly j: Server; readonly m: MessageAppendEntriesRequest | MessageAppendEntriesResponse | MessageInstallSnapshotRequest | MessageInstallSnapshotResponse | MessageReadResponse | MessageRequestPreVoteRequest | MessageRequestPreVoteResponse | MessageRequestVoteRequest | MessageRequestVoteResponse | MessageTimeoutNowRequest }
+  | { readonly type: 'HandleRequestPreVoteResponse'; readonly i: Server; readonly j: Server; readonly m: MessageAppendEntriesRequest | MessageAppendEntriesResponse | MessageInstallSnapshotRequest | MessageInstallSnapshotResponse | MessageReadResponse | MessageRequestPreVoteRequest | MessageRequestPreVoteResponse | MessageRequestVoteRequest | MessageRequestVoteResponse | MessageTimeoutNowRequest }
+  | { readonly type: 'HandleRequestVoteRequest'; readonly i: Server; readonly j: Server; readonly m: MessageAppendEntriesRequest | MessageAppendEntriesResponse | MessageInstallSnapshotRequest | MessageInstallSnapshotResponse | MessageReadResponse | MessageRequestPreVoteRequest | MessageRequestPreVoteResponse | MessageRequestVoteRequest | MessageRequestVoteResponse | MessageTimeoutNowRequest }
+  | { readonly type: 'HandleRequestVoteResponse'; readonly i: Server; readonly j: Server; readonly m: MessageAppendEntriesRequest | MessageAppendEntriesResponse | MessageInstallSnapshotRequest | MessageInstallSnapshotResponse | MessageReadResponse | MessageRequestPreVoteRequest | MessageRequestPreVoteResponse | MessageRequestVoteRequest | MessageRequestVoteResponse | MessageTimeoutNowRequest }
+  | { readonly type: 'BecomeLeader'; readonly i: Server }
+  | { readonly type: 'ClientRequest'; readonly i: Server; readonly v: Value }
+  | { readonly type: 'AppendEntries'; readonly i: Server; readonly j: Server; readonly n: number }
+  | { readonly type: 'HandleAppendEntriesRequest'; readonly i: Server; readonly j: Server; readonly m: MessageAppendEntriesRequest | MessageAppendEntriesResponse | MessageInstallSnapshotRequest | MessageInstallSnapshotResponse | MessageReadResponse | MessageRequestPreVoteRequest | MessageRequestPreVoteResponse | MessageRequestVoteRequest | MessageRequestVoteResponse | MessageTimeoutNowRequest }
+  | { readonly type: 'HandleAppendEntriesResponse'; readonly i: Server; readonly j: Server; readonly m: MessageAppendEntriesRequest | MessageAppendEntriesResponse | MessageInstallSnapshotRequest | MessageInstallSnapshotResponse | MessageReadResponse | MessageRequestPreVoteRequest | MessageRequestPreVoteResponse | MessageRequestVoteRequest | MessageRequestVoteResponse | MessageTimeoutNowRequest }
+  | { readonly type: 'AdvanceCommitIndex'; readonly i: Server }
+  | { readonly type: 'Apply'; readonly i: Server }
+  | { readonly type: 'ClientRead'; readonly i: Server; readonly r: Read }
+  | { readonly type: 'StartReadRound'; readonly i: Server }
+  | { readonly type: 'AnswerReads'; readonly i: Server }
+  | { readonly type: 'TakeSnapshot'; readonly i: Server }
+  | { readonly type: 'InstallSnapshot'; readonly i: Server; readonly j: Server }
+  | { readonly type: 'HandleInstallSnapshotRequest'; readonly i: Server; readonly j: Server; readonly m: MessageAppendEntriesRequest | MessageAppendEntriesResponse | MessageInstallSnapshotRequest | MessageInstallSnapshotResponse | MessageReadResponse | MessageRequestPreVoteRequest | MessageRequestPreVoteResponse | MessageRequestVoteRequest | MessageRequestVoteResponse | MessageTimeoutNowRequest }
+  | { readonly type: 'HandleInstallSnapshotResponse'; readonly i: Server; readonly j: Server; readonly m: MessageAppendEntriesRequest | MessageAppendEntriesResponse | MessageInstallSnapshotRequest | MessageInstallSnapshotResponse | MessageReadResponse | MessageRequestPreVoteRequest | MessageRequestPreVoteResponse | MessageRequestVoteRequest | MessageRequestVoteResponse | MessageTimeoutNowRequest }
+  | { readonly type: 'AddLearner'; readonly i: Server; readonly j: Server }
+  | { readonly type: 'AddServer'; readonly i: Server; readonly j: Server }
+  | { readonly type: 'RemoveServer'; readonly i: Server; readonly j: Server }
+  | { readonly type: 'Retire'; readonly i: Server }
+  | { readonly type: 'TransferLeadership'; readonly i: Server; readonly j: Server }
+  | { readonly type: 'SendTimeoutNow'; readonly i: Server; readonly j: Server }
+  | { readonly type: 'AbortTransfer'; readonly i: Server }
+  | { readonly type: 'HandleTimeoutNowRequest'; readonly i: Server; readonly j: Server }
+  | { readonly type: 'Restart'; readonly i: Server }
+  | { readonly type: 'ChangeVoters'; readonly i: Server; readonly voters: ReadonlySet<Server> }
+  | { readonly type: 'LeaveJoint'; readonly i: Server }
+  | { readonly type: 'LoseQuorum'; readonly i: Server; readonly heard: ReadonlySet<Server> };
