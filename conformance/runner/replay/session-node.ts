@@ -62,8 +62,8 @@ export class Session {
   static async open(wanted: Wanted, warn: (text: string) => void): Promise<Session> {
     const { catalogue, model, config, cwd } = wanted;
     if (model !== undefined && config !== undefined) throw usageError('--model and --config both name the model; use one of them');
-    if (catalogue.bindings.some(isTraceBinding) && (config !== undefined || wanted.coverage !== false))
-      throw usageError('--config and --coverage need a specification, but a trace binding has none; leave them out');
+    if (catalogue.bindings.some(isTraceBinding) && config !== undefined)
+      throw usageError('--config needs a specification, but a trace binding has none; leave it out');
     const session = new Session(wanted, warn);
     // A model with its own module is tried only by name, because the models of a binding share one parsed specification.
     const usual = modelsOf(catalogue).filter((selected) => selected.model.spec === undefined);
@@ -152,7 +152,6 @@ export class Session {
     if (on === undefined || binding === undefined || !isLive(binding) || binding.relation === 'refines')
       throw usageError(`${cause}. To replay it without the specification, use traceBinding from lockstep-consensus/live`);
     if (other !== undefined) throw usageError(`${cause}, so its model cannot be inferred; name it with --model or --config`);
-    if (this.wanted.coverage !== false) throw usageError(`${cause}, so guards cannot be counted; leave out --coverage`);
     this.warn(`${cause}, so the code is compared with the trace alone, and not with ${on.about.spec}`);
     const values = new Values(on.about.model);
     const actions = new Steps(on.program(), values).all.map(({ action }) => action);

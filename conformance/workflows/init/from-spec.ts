@@ -44,6 +44,10 @@ const USE_LIVE = 'The stubs are pure functions. If your code is a class or anoth
 const USE_CHOICES =
   'Some actions choose a value from the state. To pass it to your code, use the type ActionWithChoices, and list the `actions` in binding.ts.';
 
+const ONE_MODEL =
+  'The configuration is one of the shipped models, and may leave actions out. If the test says that some are never taken, ' +
+  "add models from node_modules/lockstep-consensus/spec, or pass coverage: 'none' to expectLockstep.";
+
 /** The skeleton lists the initial states only if there are at most this many. */
 const MAX_INITIAL = 4;
 
@@ -231,7 +235,7 @@ async function loadUserSpec(cwd: string, path: string, live: boolean): Promise<S
     });
     return model;
   };
-  const notes: string[] = [];
+  const notes: string[] = made === undefined ? [] : [ONE_MODEL];
   const configs =
     made === undefined
       ? await configsOf(cwd, spec, name, load, notes)

@@ -17,8 +17,13 @@ export function shippedPath(cwd: string, given: string): string | undefined {
 /** A module `MyNAME` that extends `MCNAME`, with a copy of a small configuration. Undefined if the manifest has no such model. */
 export function shippedModel(path: string): { readonly spec: Source; readonly config: Source } | undefined {
   const [folder, name] = [dirname(path), basename(path, '.tla')];
+  if (!isFile(folder, 'manifest.json')) return undefined;
   const models = entriesOf(manifestOf(folder)).filter(({ module, expected }) => module === `MC${name}` && expected?.verdict === 'ok');
-  const model = models.find(({ config }) => config.endsWith('_small.cfg')) ?? models.find(({ size }) => size === 'small') ?? models[0];
+  const small = models.filter(({ size }) => size === 'small');
+  const named = (suffix: string): (typeof small)[number] | undefined =>
+    small.find(({ config }) => basename(config) === `MC${name}_${suffix}.cfg`);
+  // The model that combines the features shows the most kinds of message.
+  const model = named('together') ?? named('small') ?? small[0] ?? models[0];
   if (model === undefined) return undefined;
   const text = `---- MODULE My${name} ----
 \\* Lockstep ships ${name}, and ${model.module}, which adds the bounds of its models. Add your own definitions here.

@@ -150,8 +150,10 @@ require('readline').createInterface({ input: process.stdin }).on('line', (line) 
   console.log(JSON.stringify({ lockstep: 1, state: at(path.length), next: next.map(() => at(path.length + 1)) }));
 });`,
   });
-  const run = (x: bigint) => folder.run(['replay', counts([0, { '#bigint': String(x) }]), '--json', '--workers', '1']);
+  const run = (x: bigint, ...more: string[]) =>
+    folder.run(['replay', counts([0, { '#bigint': String(x) }]), '--json', '--workers', '1', ...more]);
   const { code, out } = await run(LARGE);
   expect([code, JSON.parse(out).models]).toMatchObject([0, [{ tracesOnly: true, transitions: 1 }]]);
-  expect((await run(LARGE + 1n)).code).toBe(20);
+  expect((await run(LARGE + 1n, '--report', 'page')).code).toBe(20);
+  expect((await run(LARGE, '--coverage')).code).toBe(1);
 });
