@@ -12,6 +12,7 @@ import {
   libraryFor,
   type ProjectFile,
   projectFrom,
+  raftProject,
   writeProject,
 } from '../../workflows/index.ts';
 import { EXIT, type Host } from '../shared/host.ts';
@@ -20,7 +21,8 @@ interface InitFlags {
   readonly example: Example;
   readonly from?: string;
   readonly live?: boolean;
-  readonly language?: Language;
+  readonly raft?: boolean;
+  readonly language?: Language | 'typescript';
 }
 
 export function registerInit(program: Command, host: Host): void {
@@ -32,7 +34,8 @@ export function registerInit(program: Command, host: Host): void {
         'Creates a small working project: a specification, its code, a binding between them, and a vitest test.',
         'The replicated-list example is different: it is an application built on the library.',
         'With --from, the project is a skeleton for your own specification, and you write the code.',
-        'With --language, it only copies the adapter library for Go, Rust or Python into your project.',
+        'With --raft, the project is a plain Raft under test, which you replace with your own. It needs no TLA+.',
+        'With --language alone, it only copies the adapter library for Go, Rust or Python into your project.',
       ].join(' '),
     )
     .argument('[dir]', 'the project folder; existing files are never overwritten', '.')
@@ -44,18 +47,28 @@ export function registerInit(program: Command, host: Host): void {
       ).conflicts('example'),
     )
     .addOption(new Option('--live', 'with --from: write a class and a live binding, for code that is an object with state'))
+    .addOption(new Option('--raft', 'start a project that tests your own Raft').conflicts(['example', 'from']))
     .addOption(
-      new Option('--language <name>', 'copy the adapter library for this language').choices(LANGUAGES).conflicts(['example', 'from']),
+      new Option('--language <name>', 'the language of --raft, or of the adapter library to copy')
+        .choices([...LANGUAGES, 'typescript'])
+        .conflicts(['example', 'from']),
     )
     .addHelpText('after', ['', 'Examples:', ...examples].join('\n'))
     .action(async (dir: string, flags: InitFlags) => host.exit(await init(host, dir, flags)));
 }
 
-async function init({ io }: Host, dir: string, { example, from, live, language }: InitFlags): Promise<number> {
+async function init({ io }: Host, dir: string, { example, from, live, raft, language }: InitFlags): Promise<number> {
   if (live === true && from === undefined) throw usageError('--live needs --from SPEC');
   const folder = resolve(io.cwd, dir);
   const shown = dir === '.' ? 'this folder' : dir;
   const enter = folder === io.cwd ? [] : [`cd ${/^[\w./-]+$/.test(dir) ? dir : JSON.stringify(dir)}`];
+  if (raft === true) {
+    const { title, files, steps } = raftProject(language ?? 'typescript', folder);
+    writeProject(folder, shown, files);
+    io.out(written(title, files, ['README.md suggests a bug to try. The manual has the rest: docs/raft-kit.md'], [...enter, ...steps]));
+    return EXIT.ok;
+  }
+  if (language === 'typescript') throw usageError('TypeScript needs no adapter library. Leave out --language, or add --raft');
   if (language !== undefined) {
     const { title, files, steps } = libraryFor(language, folder);
     writeProject(folder, shown, files);

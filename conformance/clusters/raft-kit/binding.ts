@@ -99,15 +99,20 @@ export function withSchedule(binding: AnyBinding, schedule: string): RaftBinding
   return { ...binding, models, kit: { ...binding.kit, schedules: [parseSchedule(schedule)] } };
 }
 
+/** The network carries a child's `message` and `payload` together, and reports show only the first. */
 function childNodes(driver: ChildDriver): Nodes {
+  function* ask(request: Parameters<ChildDriver['keep']>[0]): ReturnType<Nodes['step']> {
+    const seen = yield* driver.keep(request);
+    return 'error' in seen ? seen : { ...seen, sent: seen.sent?.map(({ to, ...parts }) => ({ to, message: parts })) };
+  }
   return {
     get pending() {
       return driver.pending;
     },
-    create: (node, names) => driver.keep({ node, create: { peers: names.filter((name) => name !== node) } }),
-    step: (node, step) => driver.keep({ node, step }),
+    create: (node, names) => ask({ node, create: { peers: names.filter((name) => name !== node) } }),
+    step: (node, step) => ask({ node, step: step.type === 'Deliver' ? { ...step, ...Object(step.message) } : step }),
     isDue: () => false,
-    content: (message) => message,
+    content: (parts) => Object(parts).message ?? Object(parts).payload,
     // biome-ignore lint/correctness/useYield: only nodes in this thread must wait for their teardown
     *close() {
       driver.close();

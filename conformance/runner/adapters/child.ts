@@ -55,12 +55,13 @@ export class ChildDriver implements Driver {
   *keep(request: { readonly node: string; readonly create?: Fields; readonly step?: object }): Waiting<Observation | Failure> {
     const child = this.child ?? (yield* awaited(this.start()));
     // The empty lists let an older library answer, so that it can be named as the cause.
-    const { lines, failure } = yield* awaited(child.exchange([JSON.stringify({ ...request, path: [], next: [] })], this.setting.timeout));
+    const line = unwrapIntegers(JSON.stringify({ ...request, path: [], next: [] }));
+    const { lines, failure } = yield* awaited(child.exchange([line], this.setting.timeout));
     if (failure !== undefined) {
       this.stop();
       return failure;
     }
-    const { kept } = this.reply(lines[0] ?? '');
+    const { kept } = this.reply(wrapIntegers(lines[0] ?? ''));
     if (kept !== undefined) return observationOf(kept);
     throw new TlaError(
       'config',
@@ -147,6 +148,17 @@ export class ChildDriver implements Driver {
       throw new TlaError('config', `The adapter \`${this.name}\` wrote a reply that is not JSON: ${oneLine(truncate(line, 200))}`);
     }
   }
+}
+
+/** `JSON.parse` would round a 64-bit integer in a message, so its digits are kept in a string until the message is delivered. */
+function wrapIntegers(json: string): string {
+  if (!/[\s:,[-]\d{16}/.test(json)) return json;
+  const stringsAndNumbers = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
+  return json.replace(stringsAndNumbers, (token) => (/^-?\d{16,}$/.test(token) ? `{"#integer":"${token}"}` : token));
+}
+
+function unwrapIntegers(json: string): string {
+  return json.replace(/\{"#integer":"(-?\d{16,})"\}/g, '$1');
 }
 
 const SLOW = 'the adapter did not answer';

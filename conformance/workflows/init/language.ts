@@ -58,25 +58,29 @@ function textOf(project: string, path: string): string {
   return existsSync(join(project, path)) ? readTextFile(join(project, path)) : '';
 }
 
-export interface LibraryCopy {
+export function libraryFiles(language: Language): readonly ProjectFile[] {
+  const originals = join(packageRoot(), 'conformance/runner/adapters', language);
+  return LIBRARIES[language].paths.map((path) => ({ path, text: readTextFile(join(originals, basename(path))) }));
+}
+
+export interface Scaffold {
   readonly title: string;
   readonly files: readonly ProjectFile[];
   readonly steps: readonly string[];
 }
 
 /** The files to write and the user's next steps. @throws TlaError `usage` if one of the files exists */
-export function libraryFor(language: Language, project: string): LibraryCopy {
+export function libraryFor(language: Language, project: string): Scaffold {
   const { name, paths, command, source, steps } = LIBRARIES[language];
   const existing = paths.filter((path) => existsSync(join(project, path)));
   if (existing.length > 0)
     throw usageError(
       `The project already contains ${existing.join(' and ')}. Nothing was written. To update the library, delete the old copy first`,
     );
-  const originals = join(packageRoot(), 'conformance/runner/adapters', language);
   const binding = `{ "spec": "Spec.tla", "command": ["${command.join('", "')}"], "source": "${source}" }`;
   return {
     title: `the ${name} library for adapters`,
-    files: paths.map((path) => ({ path, text: readTextFile(join(originals, basename(path))) })),
+    files: libraryFiles(language),
     steps: [...steps(project), `Write binding.json, with your own file names: ${binding}`, `Run: ${lockstepCommandIn(project)} conform`],
   };
 }

@@ -30,7 +30,7 @@ export interface ProjectFile {
 }
 
 /** The files of an example. @param project the folder of the project */
-export function filesOf(example: Example, project: string): readonly ProjectFile[] {
+export function filesOf(example: Example | 'raft', project: string): readonly ProjectFile[] {
   return partsOf(['common', example], project);
 }
 
@@ -39,17 +39,20 @@ export function commonFiles(project: string): readonly ProjectFile[] {
   return partsOf(['common'], project);
 }
 
+export function templateFiles(name: string): readonly ProjectFile[] {
+  const folder = join(packageRoot(), TEMPLATES, name);
+  const entries = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
+  return entries.map((entry) => {
+    const path = relative(folder, join(entry.parentPath, entry.name));
+    return { path, text: readTextFile(join(folder, path)) };
+  });
+}
+
 function partsOf(parts: readonly string[], project: string): readonly ProjectFile[] {
   const isApplication = parts.includes(APPLICATION);
-  const files = parts.flatMap((part) => {
-    const folder = join(packageRoot(), TEMPLATES, part);
-    const entries = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
-    return entries.map((entry) => {
-      const path = relative(folder, join(entry.parentPath, entry.name));
-      const text = readTextFile(join(folder, path));
-      return { path, text: path === 'package.json' ? manifestText(text, project, isApplication) : text };
-    });
-  });
+  const files = parts
+    .flatMap(templateFiles)
+    .map(({ path, text }) => ({ path, text: path === 'package.json' ? manifestText(text, project, isApplication) : text }));
   const allowed = npmSettings(ownOrigin(project)).map((setting): ProjectFile => {
     return { path: '.npmrc', text: `# From version 12 on, npm installs ${OWN} from a URL only with this setting.\n${setting}\n` };
   });

@@ -100,6 +100,7 @@ type session[C, S, A any] struct {
 	constants func() C
 	actions   map[string]func() A // decoders by JSON text, because the same actions recur in most requests
 	world     World
+	kept      S // the system of a node of the Raft kit
 }
 
 // hasPending is set once a goroutine has outlived the wait for it. Waiting again in every replay would take too long.
@@ -125,9 +126,9 @@ func (s *session[C, S, A]) act(system S, action A) {
 	s.Act(system, action, &s.world)
 }
 
-func (s *session[C, S, A]) create() S {
+func (s *session[C, S, A]) create(recording bool) S {
 	defer settle(runtime.NumGoroutine())
-	s.world = World{Node: s.world.Node}
+	s.world = World{Node: s.world.Node, recording: recording}
 	return s.Create(s.constants(), &s.world)
 }
 
@@ -165,6 +166,8 @@ type request struct {
 	Node      string
 	Path      []json.RawMessage
 	Next      []json.RawMessage
+	Create    json.RawMessage
+	Step      json.RawMessage
 }
 
 type reply struct {
@@ -172,6 +175,7 @@ type reply struct {
 	Error    string `json:"error,omitempty"`
 	State    *seen  `json:"state,omitempty"`
 	Next     any    `json:"next,omitempty"`
+	Kept     *seen  `json:"kept,omitempty"`
 	Pending  string `json:"pending,omitempty"`
 }
 
@@ -186,6 +190,7 @@ type seen struct {
 func (a Adapter[C, S, A]) serve(in io.Reader, out io.Writer) error {
 	requests := json.NewDecoder(bufio.NewReaderSize(in, 1<<16))
 	var s *session[C, S, A]
+	nodes := map[string]*session[C, S, A]{}
 	for {
 		var r request
 		if err := requests.Decode(&r); err == io.EOF {
@@ -195,16 +200,21 @@ func (a Adapter[C, S, A]) serve(in io.Reader, out io.Writer) error {
 		}
 		answer := reply{Lockstep: version}
 		switch {
+		case r.Create != nil:
+			nodes[r.Node] = &session[C, S, A]{Adapter: a, constants: decoder[C]("the constants", r.Create), world: World{Node: r.Node}}
+			fallthrough
+		case r.Step != nil:
+			answer.Kept = nodes[r.Node].keep(r.Step)
 		case s != nil:
 			answer.State, answer.Next = s.answer(r)
-			if hasPending.Load() {
-				answer.Pending = "a goroutine"
-			}
 		case r.Lockstep != version:
 			answer.Error = fmt.Sprintf("this library supports version %d, not version %d", version, r.Lockstep)
 		default:
 			s = &session[C, S, A]{Adapter: a, constants: decoder[C]("the constants", r.Constants)}
 			answer.Error = attempt(func() { s.constants() })
+		}
+		if hasPending.Load() {
+			answer.Pending = "a goroutine"
 		}
 		// The first newline ends any line that a logger left unfinished on the original stdout.
 		if _, err := fmt.Fprintf(out, "\n%s\n", encode(answer)); err != nil || answer.Error != "" {
@@ -220,7 +230,7 @@ func (s *session[C, S, A]) answer(r request) (*seen, []seen) {
 		path[i] = s.action(action)
 	}
 	reach := func() S {
-		system := s.create()
+		system := s.create(false)
 		for _, action := range path {
 			s.act(system, action())
 		}
@@ -245,6 +255,18 @@ func (s *session[C, S, A]) answer(r request) (*seen, []seen) {
 		})
 	}
 	return &state, next
+}
+
+// keep takes a step on the kept system. Without a step, it creates that system.
+func (s *session[C, S, A]) keep(step json.RawMessage) *seen {
+	result := s.observe(func() (S, report) {
+		if step != nil {
+			return s.kept, s.record(s.kept, decode[A]("the action", step))
+		}
+		s.kept = s.create(true)
+		return s.kept, s.world.report
+	})
+	return &result
 }
 
 func (s *session[C, S, A]) observe(run func() (S, report)) (result seen) {
@@ -314,7 +336,7 @@ func (a Adapter[C, S, A]) replayPath(line []byte) error {
 	s := session[C, S, A]{Adapter: a, constants: decoder[C]("the constants", path.Constants), world: World{Node: path.Node}}
 	expected, done, problem := path.Initial, 0, ""
 	failure := attempt(func() {
-		system := s.create()
+		system := s.create(false)
 		read := func() map[string]any { return decode[map[string]any]("the variables", encode(a.Read(system))) }
 		for problem = difference(expected, read()); problem == "" && done < len(path.Steps); {
 			step := path.Steps[done]

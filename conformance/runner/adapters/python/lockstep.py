@@ -12,6 +12,7 @@ import hashlib
 import json
 import marshal
 import os
+import pickle
 import sys
 import threading
 import traceback
@@ -99,9 +100,13 @@ class Adapter(Generic[System]):
             return
         reply("")
         session = _Session(self, hello["constants"])
+        nodes: dict[str, _Node[System]] = {}
         for request in requests:
-            fields = session.answer(request)
-            reply(f'{fields},"pending":"{session.pending}"' if session.pending else fields)
+            if "create" in request:
+                nodes[request["node"]] = _Node(self, request["create"])
+            target = nodes[request["node"]] if "create" in request or "step" in request else session
+            fields = target.answer(request)
+            reply(f'{fields},"pending":"{target.pending}"' if target.pending else fields)
 
     def replay(self, file: str | os.PathLike[str]) -> None:
         """Runs every path in a file from `lockstep conform --export`. Raises AssertionError at the first difference."""
@@ -134,8 +139,8 @@ class _Session(Generic[System]):
         self.pending = ""
         """Names work that outlived an action."""
 
-    def reach(self, path: Iterable[bytes]) -> System:
-        self.world._report = None
+    def reach(self, path: Iterable[bytes], report: dict[str, Any] | None = None) -> System:
+        self.world._report = report
         system = self.adapter.create(marshal.loads(self.constants), self.world)
         self.settle()
         for action in path:
@@ -211,6 +216,33 @@ class _Session(Generic[System]):
             problem = _describe(error)
         place = f"step {len(history)}" if history else "the initial state"
         return problem and f"({path.get('model', '')}) fails at {place}{''.join(history)}\n{problem}"
+
+
+class _PicklingWorld(World):
+    """Sends messages as pickles, because JSON would change bytes, tuples, integer keys and classes."""
+
+    def send(self, to: str, message: object = None, payload: object = None) -> None:
+        super().send(to, repr(message), pickle.dumps({"message": message, "payload": payload}).hex())
+
+
+class _Node(_Session[System]):
+    """Keeps the system of one node of the Raft kit between requests."""
+
+    def answer(self, request: dict[str, Any]) -> str:
+        report: dict[str, Any] = {}
+        try:
+            if "create" in request:
+                self.world = _PicklingWorld()
+                self.world.node = request["node"]
+                self.system = self.reach([], report)
+            else:
+                step = request["step"]
+                if "payload" in step:
+                    step.update(pickle.loads(bytes.fromhex(step["payload"])))
+                report = self.record(self.system, step)
+            return f',"kept":{self.observe(self.system, report)}'
+        except Exception as error:
+            return f',"kept":{_encode({"error": _describe(error)})}'
 
 
 def _parse(line: bytes) -> dict[str, Any]:

@@ -6,6 +6,7 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::{json, Map, Value};
 use std::cell::{Cell, RefCell};
+use std::collections::HashMap;
 use std::io::{self, BufRead, Write};
 use std::panic::{self, AssertUnwindSafe};
 use std::path::Path;
@@ -110,6 +111,8 @@ struct Request {
     node: String,
     path: Vec<Value>,
     next: Vec<Value>,
+    create: Option<Value>,
+    step: Option<Value>,
 }
 
 #[derive(Serialize)]
@@ -141,8 +144,14 @@ pub fn serve<S: Adapter>() -> io::Result<()> {
     };
     reply("")?;
     let threads = Threads { before: Threads::count(), seen: Cell::new(false), pending: Cell::new(false) };
+    let mut nodes = HashMap::new();
     for line in lines {
-        let fields = answer::<S>(&constants, &serde_json::from_str(&line?)?, &threads);
+        let request: Request = serde_json::from_str(&line?)?;
+        let fields = if request.create.is_some() || request.step.is_some() {
+            format!(",\"kept\":{}", attempt(|| keep::<S>(&mut nodes, &request, &threads)).unwrap_or_else(failed))
+        } else {
+            answer::<S>(&constants, &request, &threads)
+        };
         reply(&if threads.pending.get() { fields + ",\"pending\":\"a thread\"" } else { fields })?;
     }
     Ok(())
@@ -183,13 +192,31 @@ impl Threads {
     }
 }
 
+fn failed(error: String) -> String {
+    json!({ "error": error }).to_string()
+}
+
+fn observe<S: Adapter>(system: &S, constants: &S::Constants, report: World, threads: &Threads) -> Result<String, String> {
+    threads.settle();
+    let seen = Seen { variables: system.read(), key: system.key(), actions: system.actions(constants), report };
+    serde_json::to_string(&seen).map_err(|error| format!("cannot encode the variables or actions: {error}"))
+}
+
+/// Creates the system of a node of the Raft kit, or takes a step on it.
+fn keep<S: Adapter>(nodes: &mut HashMap<String, (S, S::Constants)>, request: &Request, threads: &Threads) -> Result<String, String> {
+    let mut world = World::new(&request.node, true);
+    if let Some(constants) = &request.create {
+        let constants = decode("the constants", constants)?;
+        nodes.insert(request.node.clone(), (S::create(&constants, &world), constants));
+    }
+    let (system, constants) = nodes.get_mut(&request.node).ok_or("the node has not been created")?;
+    if let Some(step) = &request.step {
+        system.act(&decode("the action", step)?, &mut world);
+    }
+    observe(system, constants, world, threads)
+}
+
 fn answer<S: Adapter>(constants: &S::Constants, request: &Request, threads: &Threads) -> String {
-    let failed = |error: String| json!({ "error": error }).to_string();
-    let observe = |system: &S, report: World| {
-        threads.settle();
-        let seen = Seen { variables: system.read(), key: system.key(), actions: system.actions(constants), report };
-        serde_json::to_string(&seen).map_err(|error| format!("cannot encode the variables or actions: {error}"))
-    };
     let reach = |path: &[S::Action]| {
         let mut world = World::new(&request.node, false);
         let mut system = S::create(constants, &world);
@@ -203,12 +230,12 @@ fn answer<S: Adapter>(constants: &S::Constants, request: &Request, threads: &Thr
     let fields = attempt(|| {
         let path = request.path.iter().map(|action| decode("the action", action)).collect::<Result<Vec<_>, _>>()?;
         let origin = reach(&path);
-        let state = observe(&origin, World::default())?;
+        let state = observe(&origin, constants, World::default(), threads)?;
         let step = |action| {
             let mut system = origin.copy().unwrap_or_else(|| reach(&path));
             let mut world = World::new(&request.node, true);
             system.act(&decode("the action", action)?, &mut world);
-            observe(&system, world)
+            observe(&system, constants, world, threads)
         };
         let next: Vec<_> = request.next.iter().map(|action| attempt(|| step(action)).unwrap_or_else(failed)).collect();
         Ok((state, next.join(",")))
