@@ -10,7 +10,7 @@ import { StoreError } from './identity.ts';
 import { BLOCK, changesIn, compareKeys, encodeRecord, type FileContents, readAt, readRecords, roundUp, seedOf } from './records.ts';
 
 /**
- * A server's disk as an append-only log of records (spec/storage/LogFile.tla), with one sync per write. When a log file is full, writing continues in
+ * A server's disk as an append-only log of records (spec/storage/LogFolder.tla), with one sync per write. When a log file is full, writing continues in
  * the next one, and the live values of all earlier files are compacted into a base that replaces them:
  *
  *     base-3   the live values at the end of log-3
@@ -95,7 +95,9 @@ export class LogDisk implements Disk {
     const logs = numbersOf(this.folder, 'log').filter((number) => number > base);
     let number = base + 1;
     let found = this.loadLog(number, logs);
+    let previous: FileContents | undefined;
     while (found.isEnded) {
+      previous = found;
       number += 1;
       found = this.loadLog(number, logs);
     }
@@ -109,6 +111,8 @@ export class LogDisk implements Disk {
     if (next !== undefined && (next.count > 1 || next.isCorrupt)) throw this.damaged(`log-${number} has lost its end`);
     // Writing starts only after all checks, because a damaged record may be the only copy of its data.
     this.current = this.resume(number, found);
+    // The end record of the previous log may also exist only in the page cache.
+    if (previous !== undefined && count === 1) closeSync(this.resume(number - 1, previous).fd);
     this.isNextReady = next?.count === 1;
     this.reached = { log: number, count };
     const { reached } = this;
@@ -241,7 +245,7 @@ export class LogDisk implements Disk {
   }
 
   /**
-   * Reopens the last log, and erases everything after its last valid record. That record is written again, because after a failed sync it may exist only
+   * Reopens a log, and erases everything after its last valid record. That record is written again, because after a failed sync it may exist only
    * in the page cache.
    */
   private resume(number: number, { count, last, end, behind }: FileContents): Current {
