@@ -10,6 +10,7 @@ import manifest from './package.json' with { type: 'json' };
 const REPLACING: readonly string[] = [
   ...['bindings-page', 'crosscheck', 'replay-project'].map((name) => `test/conformance/cli/${name}`),
   ...['init', 'init-from'].map((name) => `test/conformance/workflows/init/${name}`),
+  'test/src/node/server/specified/log-folder',
   // This file uses V8's debugger, and is much slower in a worker that it shares with other files.
   'test/conformance/traces/recorded',
 ];

@@ -64,7 +64,7 @@ export class Contents {
 }
 
 /** Calls `see` before or after each call of a method. */
-function observe<A extends unknown[]>(when: 'before' | 'after', target: object, method: string, see: (...args: A) => void): void {
+export function observe<A extends unknown[]>(when: 'before' | 'after', target: object, method: string, see: (...args: A) => void): void {
   const original = Reflect.get(target, method).bind(target);
   Reflect.set(target, method, (...args: A) => {
     if (when === 'before') see(...args);
