@@ -5,6 +5,7 @@
 import type { Random } from '../../checker/index.ts';
 import type { Waiting } from '../../runner/index.ts';
 import type { Cluster, Event, Message } from './cluster.ts';
+import { isFork } from './nodes.ts';
 
 /** Each run draws one of the weights of each move, as in swarm testing. */
 const MOVES = {
@@ -29,7 +30,7 @@ export class Adversary {
   private readonly names: readonly string[];
   private readonly moves: Move[] = [];
   /** The chances, in percent, of a fault after a delivery within a plan. */
-  private readonly odds: Readonly<Record<'restart' | 'late' | 'loss', number>>;
+  private readonly odds: Readonly<Record<'restart' | 'late' | 'loss' | 'duplicate', number>>;
 
   constructor(cluster: Cluster, random: Random) {
     this.cluster = cluster;
@@ -37,7 +38,12 @@ export class Adversary {
     this.names = cluster.setup.names;
     let move: Move;
     for (move in MOVES) this.moves.push(...Array<Move>(this.pick(MOVES[move])).fill(move));
-    this.odds = { restart: this.pick([0, 0, 0, 3, 15]), late: this.pick([0, 0, 5, 25]), loss: this.pick([0, 0, 5, 20]) };
+    this.odds = {
+      restart: this.pick([0, 0, 0, 3, 15]),
+      late: this.pick([0, 0, 5, 25]),
+      loss: this.pick([0, 0, 5, 20]),
+      duplicate: this.pick([0, 0, 0, 30]),
+    };
   }
 
   /** Takes about this many more steps. */
@@ -51,7 +57,10 @@ export class Adversary {
   private *elect(): Waiting<void> {
     const { cluster } = this;
     const [newest] = cluster.leaders();
-    const node = this.pick(this.names.filter((name) => name !== newest || this.chance(20)));
+    const others = this.names.filter((name) => name !== newest || this.chance(20));
+    // A former leader whose entries were overwritten may be misled by what it remembers, and by late replies.
+    const overwritten = others.filter((name) => cluster.view(name).log.length < cluster.replicated(name));
+    const node = this.pick(overwritten.length > 0 && this.chance(70) ? overwritten : others);
     const voters = this.group(node, this.chance(70) ? Math.floor(this.names.length / 2) : undefined);
     const hasWon = ({ before, after }: Event): boolean => after.state === 'Leader' && before.state !== 'Leader';
     for (let attempt = 0; attempt < 3; attempt++) {
@@ -63,7 +72,8 @@ export class Adversary {
       if (this.chance(this.odds.late)) yield* this.late(node);
       if (yield* this.exchange(voters, this.chance(90) ? own : since, hasWon)) break;
     }
-    if (this.chance(50)) yield* cluster.take({ type: 'submit', node });
+    if (this.chance(60)) yield* this.submit(node);
+    if (this.chance(overwritten.includes(node) ? 50 : this.odds.late)) yield* this.flood(node);
   }
 
   /** Two nodes time out together, and ask for votes one after the other. */
@@ -85,7 +95,9 @@ export class Adversary {
     const { cluster } = this;
     const node = this.leader();
     if (node === undefined) return yield* this.elect();
-    const group = this.group(node);
+    // Repairing a log that has diverged is the hardest part of replication.
+    const forked = this.names.filter((name) => isFork(cluster.view(name), cluster.view(node)));
+    const group = forked.length > 0 && this.chance(50) ? [node, this.pick(forked)] : this.group(node);
     const ending = this.pick(['quiet', 'quiet', 'commit', 'append']);
     const isEnd = ({ before, after }: Event): boolean =>
       ending === 'commit' ? after.commitIndex > before.commitIndex : ending === 'append' && after.log.length !== before.log.length;
@@ -98,9 +110,8 @@ export class Adversary {
     }
   }
 
-  private *submit(): Waiting<void> {
-    const node = this.leader();
-    if (node !== undefined) yield* this.cluster.take({ type: 'submit', node });
+  private *submit(node: string | undefined = this.leader()): Waiting<void> {
+    for (let left = this.pick([1, 1, 1, 2, 4]); node !== undefined && left > 0; left--) yield* this.cluster.take({ type: 'submit', node });
   }
 
   private *timer(): Waiting<void> {
@@ -119,6 +130,13 @@ export class Adversary {
     for (let left = Math.min(some.length, this.pick([1, 1, 3, 6])); left > 0; left--) yield* cluster.take(this.pick(some));
   }
 
+  /** Delivers the messages of earlier terms to one node. */
+  private *flood(node: string): Waiting<void> {
+    const { cluster } = this;
+    const old = cluster.messages.filter((m) => m.node === node && m.sender.term < cluster.view(node).term && cluster.canDeliver(m));
+    for (const message of old.slice(-EXCHANGE)) yield* cluster.take(message);
+  }
+
   /** Delivers recent messages in any order. */
   private *shuffle(): Waiting<void> {
     for (let left = 1 + this.random.below(8); left > 0; left--) {
@@ -135,6 +153,7 @@ export class Adversary {
       if (message?.status !== 'sent' || !group.includes(message.from) || !group.includes(message.node) || this.chance(odds.loss)) continue;
       left -= 1;
       const event = yield* this.chance(90) ? cluster.takeAndWait(message) : cluster.take(message);
+      if (this.chance(odds.duplicate)) yield* cluster.take(message);
       if (this.chance(odds.restart)) yield* cluster.take({ type: 'restart', node: message.node });
       if (this.chance(odds.late)) yield* this.late(message.node);
       if (event === undefined || isEnd(event)) return true;

@@ -34,6 +34,7 @@ export interface Event {
   readonly before: View;
   /** The same object as `before` if nothing has changed. */
   readonly after: View;
+  readonly replicated: number;
 }
 
 export interface Setup {
@@ -67,6 +68,7 @@ export class Cluster {
   failure: Failure | undefined;
   isOver = false;
   private readonly views: Map<string, View> = new Map();
+  private readonly peaks: Map<string, number> = new Map();
   private readonly texts: Map<string, string> = new Map();
   private readonly links: Map<string, Message[]> = new Map();
 
@@ -96,6 +98,11 @@ export class Cluster {
     return this.setup.names.filter((name) => this.view(name).state === 'Leader').sort((a, b) => this.view(b).term - this.view(a).term);
   }
 
+  /** The length of the longest log that a node, as a leader, has given to a follower. */
+  replicated(name: string): number {
+    return this.peaks.get(name) ?? 0;
+  }
+
   link(from: string, to: string): Message[] {
     return getOrCompute(this.links, `${from}>${to}`, () => []);
   }
@@ -119,7 +126,7 @@ export class Cluster {
       else this.absorb(node, output, this.events.length);
       if (this.failure !== undefined || this.view(node) !== before || this.messages.length > count) break;
     }
-    const event = { step, received, before, after: this.view(node), sent: this.messages.slice(count) };
+    const event = { step, received, before, after: this.view(node), sent: this.messages.slice(count), replicated: this.replicated(node) };
     this.events.push(event);
     if (this.failure !== undefined) this.breaks('NoExceptions');
     else if (type === 'restart' || event.after !== before) this.check(node, type === 'restart' ? type : 'step');
@@ -173,6 +180,8 @@ export class Cluster {
       const view = viewOf(variables, (position) => this.committed[position] ?? log[position] ?? { term: 0, value: 'snapshot' });
       this.committed.push(...view.log.slice(this.committed.length, view.commitIndex));
       this.views.set(name, view);
+      const leader = view.log.length > log.length ? this.leaders().find((one) => this.view(one).term === view.term) : undefined;
+      if (leader !== undefined && leader !== name) this.peaks.set(leader, Math.max(view.log.length, this.replicated(leader)));
       this.texts.set(name, text);
     }
     for (const { to, message: body } of sent) {

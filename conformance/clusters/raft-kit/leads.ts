@@ -1,7 +1,8 @@
 /** Remembers a short way to each fact that a run has shown, and proposes the least visited ones as the starts of new runs. */
 import type { Random } from '../../checker/index.ts';
+import { getOrCompute } from '../../support/index.ts';
 import type { Cluster, Event } from './cluster.ts';
-import type { View } from './nodes.ts';
+import { isFork, type View } from './nodes.ts';
 import { isStepRule } from './rules.ts';
 import { parseSchedule, type Schedule, scheduleText } from './schedule.ts';
 
@@ -21,6 +22,7 @@ export class Leads {
   private readonly situations: Lead[] = [];
   /** The leads that break a rule of the second level, for each rule. */
   private readonly warnings: Map<string, Lead[]> = new Map();
+  private readonly hazards: Map<string, Lead[]> = new Map();
 
   constructor(maxLength: number) {
     this.maxLength = maxLength;
@@ -30,7 +32,8 @@ export class Leads {
   choose(random: Random): Schedule | undefined {
     const kind = random.below(10);
     if (kind < 3) return undefined;
-    const leads = (kind < 6 ? random.pick([...this.warnings.values()]) : undefined) ?? this.situations;
+    const groups = kind < 6 && this.warnings.size > 0 ? this.warnings : this.hazards;
+    const leads = (kind < 8 ? random.pick([...groups.values()]) : undefined) ?? this.situations;
     const drawn = Array.from({ length: DRAWS }, () => random.pick(leads) ?? []).flat();
     const [rarest] = drawn.sort((a, b) => a.visits - b.visits);
     if (rarest === undefined) return undefined;
@@ -56,27 +59,39 @@ export class Leads {
       if (event.after === event.before) continue;
       const fact = factOf(event, [...views.values()]);
       note(fact, position + 1, this.situations);
-      for (const [rule, length] of broken) {
-        if (length !== position + 1 || !isStepRule(rule)) continue;
-        const list = this.warnings.get(rule) ?? [];
-        this.warnings.set(rule, list);
-        note(`${rule} ${fact}`, length, list);
-      }
+      const rules = [...broken].flatMap(([rule, length]) => (length === position + 1 && isStepRule(rule) ? [rule] : []));
+      for (const name of [...rules, ...hazardsOf(event, [...views.values()])])
+        note(
+          `${name} ${fact}`,
+          position + 1,
+          getOrCompute(rules.length > 0 ? this.warnings : this.hazards, name, () => []),
+        );
     }
   }
 }
 
+/** Legal situations in which implementations often go wrong. */
+function hazardsOf({ before, after, replicated }: Event, views: readonly View[]): readonly string[] {
+  const isElected = after.state === 'Leader' && before.state !== 'Leader';
+  const forks = isElected ? views.filter((view) => isFork(after, view)) : [];
+  const isOverwritten = after.log.length < replicated && (isElected || after.log.length < before.log.length);
+  return [...forks.map((view) => relation(after, view)), ...(isOverwritten ? [`overwritten ${after.state}`] : [])];
+}
+
 /** Describes a step without names and numbers, so that there are few facts. */
-function factOf({ before, after }: Event, views: readonly View[]): string {
+function factOf({ before, after, replicated }: Event, views: readonly View[]): string {
   const others = views.filter((view) => view !== after).map((view) => relation(after, view));
   const lastIsOwn = after.log.at(-1)?.term === after.term;
   const hasUncommitted = after.state === 'Leader' && after.commitIndex < after.log.length;
-  return [views.length, after.state, relation(after, before), lastIsOwn, hasUncommitted, ...new Set(others.sort())].join(' ');
+  const isOverwritten = after.log.length < replicated;
+  return [views.length, isOverwritten, after.state, relation(after, before), lastIsOwn, hasUncommitted, ...new Set(others.sort())].join(
+    ' ',
+  );
 }
 
 /** How one log relates to another. */
-function relation({ log: a }: View, { log: b }: View): string {
-  const shared = Math.min(a.length, b.length);
-  if (a[shared - 1]?.term === b[shared - 1]?.term) return a.length === b.length ? 'equal' : a.length > b.length ? 'ahead' : 'behind';
+function relation(one: View, other: View): string {
+  const [a, b] = [one.log, other.log];
+  if (!isFork(one, other)) return a.length === b.length ? 'equal' : a.length > b.length ? 'ahead' : 'behind';
   return (a.at(-1)?.term ?? 0) > (b.at(-1)?.term ?? 0) ? 'newer fork' : 'older fork';
 }

@@ -46,6 +46,12 @@ export interface View {
   readonly applied: readonly string[] | undefined;
 }
 
+/** Whether neither log is a prefix of the other. */
+export function isFork({ log: a }: View, { log: b }: View): boolean {
+  const last = Math.min(a.length, b.length) - 1;
+  return a[last]?.term !== b[last]?.term;
+}
+
 const FIELDS: readonly string[] = ['term', 'role', 'log', 'commitIndex', 'snapshotIndex', 'applied'];
 
 /** A pre-candidate has not started a term, so it is still a follower. */

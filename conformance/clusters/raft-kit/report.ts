@@ -83,7 +83,8 @@ function factsOf({ state, term, log, commitIndex, applied = [] }: View): readonl
 }
 
 export function messageText(content: unknown): string {
-  return oneLine(truncate(inspect(content, { depth: 4, breakLength: Number.POSITIVE_INFINITY, compact: true }), 240));
+  const text = typeof content === 'string' ? content : inspect(content, { depth: 4, breakLength: Number.POSITIVE_INFINITY, compact: true });
+  return oneLine(truncate(text, 240));
 }
 
 function logText(log: View['log']): string {

@@ -21,7 +21,9 @@ export class Timer {
   constructor(clock: Clock, id: number, callback: () => void, delay: number, repeats: boolean) {
     this.clock = clock;
     this.id = id;
-    this.callback = AsyncResource.bind(callback);
+    // `AsyncResource.bind` does the same, but is slow enough to show in a profile.
+    const context = new AsyncResource('VirtualTimer');
+    this.callback = () => context.runInAsyncScope(callback);
     this.delay = delay;
     this.repeats = repeats;
   }

@@ -34,7 +34,7 @@ export async function runKit(
   let steps = 0;
   const search: RaftSearch = new RaftSearch(kit, nodes, task, () => {
     if (steps++ % STEPS_PER_PROGRESS === 0)
-      watcher.progress(progress(), () => ({ ...base, result: stoppedResult(INTERRUPTED, progress()) }));
+      watcher.progress({ ...progress(), states: steps }, () => ({ ...base, result: stoppedResult(INTERRUPTED, progress()) }));
   });
   const stopped = await finished(search.run())
     .then(() => undefined, limitOf)

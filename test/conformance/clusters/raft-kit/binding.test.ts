@@ -1,0 +1,61 @@
+import { expect, it } from 'vitest';
+import { parseSchedule, scheduleText } from '../../../../conformance/clusters/raft-kit/schedule.ts';
+import { expectLockstep } from '../../../../conformance/workflows/vitest/index.ts';
+import { bindingOf, type Edits, type Options, stateOf } from './planted.ts';
+
+const ELECTION = 'nodes 3; timer n1; deliver n1>n2 1; deliver n2>n1 1';
+const FORGETS_LOG = { 'log: [] };': 'log: [] }; this.disk.log = [];' };
+
+const run = async (schedule: string, options: Options = {}, edits: Edits = {}) => expectLockstep(bindingOf(edits, options), { schedule });
+
+it('a passing schedule counts as tested, not proved', async () => {
+  expect(await run(`${ELECTION}; heal`)).toMatchObject({
+    proved: false,
+    claim: expect.stringContaining('Progress after the faults was seen in 1 schedule'),
+  });
+});
+
+it('a rule for steps fails the check only at the second level, and only if it is not accepted', async () => {
+  const schedule = `${ELECTION}; submit n1; restart n1`;
+  expect((await run(schedule, {}, FORGETS_LOG)).claim).not.toContain('RestartKeepsLog');
+  await expect(run(schedule, { level: 'steps' }, FORGETS_LOG)).rejects.toThrow(`{ schedule: '${schedule}' }`);
+  const { claim } = await run(schedule, { level: 'steps', accept: ['RestartKeepsLog'] }, FORGETS_LOG);
+  expect(claim).toContain('except: accepted RestartKeepsLog in 1 schedule');
+});
+
+it('an ordered network does not deliver a message after a later one, and the result counts the skipped step', async () => {
+  const schedule = 'nodes 3; timer n1; timer n1; deliver n1>n2 2; deliver n1>n2 1';
+  expect((await run(schedule)).claim).not.toContain('could not be taken');
+  expect((await run(schedule, { network: 'ordered' })).claim).toContain('1 step of the given schedules could not be taken');
+});
+
+it('every node is torn down once', async () => {
+  const ended: unknown[] = [];
+  await run(ELECTION, { teardown: (node) => ended.push(node) });
+  expect([ended.length, new Set(ended).size]).toEqual([3, 3]);
+});
+
+it.each<[string, Options]>([
+  ['role must be one of follower', { read: (node) => ({ ...stateOf(node), role: '2' }) }],
+  ['commitIndex must be a whole number', { read: (node) => ({ ...stateOf(node), commitIndex: -1 }) }],
+  ['each field must be one of', { read: (node) => ({ ...stateOf(node), aplied: [] }) }],
+  ['The node n1 cannot be created or read: no disk', { create: () => Promise.reject(new Error('no disk')) }],
+  ['the last one was rejected: busy', { submit: () => Promise.reject(new Error('busy')) }],
+  ['The step fails: broken', { deliver: () => Promise.reject(new Error('broken')) }],
+  ['nodes must be a list of numbers from 2 to 7', { nodes: [1] }],
+  ['accept names Logmatching, which is not a rule', JSON.parse('{ "accept": ["Logmatching"] }')],
+])('a faulty binding fails with a message that names the cause: %s', async (message, options) => {
+  await expect(run(`${ELECTION}; heal`, options)).rejects.toThrow(message);
+});
+
+it('a check without any schedule does not pass', async () => {
+  await expect(expectLockstep(bindingOf({}, { runs: 0 }))).rejects.toThrow('no step was taken');
+});
+
+it('a schedule may be typed on several lines, with extra spaces', () => {
+  expect(scheduleText(parseSchedule('\uFEFF nodes 3\r\n timer  n1;\r\n\tdeliver n1 > n2 1; deliver n2>n1 1;\r\n'))).toBe(ELECTION);
+});
+
+it.each(['timer n4', 'deliver n1>n2 0', 'heal'])('a schedule with a wrong step is refused, and the message quotes the step: %s', (step) => {
+  expect(() => parseSchedule(`nodes 3; ${step}; timer n1`)).toThrow(`"${step}" is not a step`);
+});
