@@ -10,7 +10,7 @@ FromNobody == [i \in Server |-> {}]
 
 \* s1 is primary in term 1, and has committed one entry that only `holders` have. The members in
 \* `later`, if any, have since elected s3 in term 2.
-Committed(holders, later) ==
+CommittedState(holders, later) ==
     LET entry == Entry(1, Nil)
     IN  /\ currentTerm = [i \in Server |-> IF i \in later THEN 2 ELSE 1]
         /\ votedFor = [i \in Server |-> IF i \in later THEN s3 ELSE s1]
@@ -29,7 +29,8 @@ Committed(holders, later) ==
         /\ written = [t \in DOMAIN Electable |-> IF t = 1 THEN <<entry>> ELSE <<>>]
         /\ committed = <<[entry |-> entry, term |-> 1]>>
         /\ asked = [r \in Read |-> -1]
-        /\ FoldersInit(NoData)
+
+Committed(holders, later) == CommittedState(holders, later) /\ FoldersInit(NoData)
 
 AllHaveIt == Committed(Everyone, {}) /\ [][RecoveryNext]_<<vars, folderVars>>
 ThirdLacksIt == Committed({s1, s2}, {}) /\ [][RecoveryNext]_<<vars, folderVars>>

@@ -6,7 +6,7 @@
 (*                                                                         *)
 (* A protocol passes its state as the parameter views. For each server, a  *)
 (* view has the fields term, commit, rank, voters, electorates and last,   *)
-(* which RecoveryRules.tla explains.                                       *)
+(* and may have a configId. RecoveryRules.tla explains them.               *)
 (***************************************************************************)
 EXTENDS RecoveryRules
 
@@ -30,6 +30,7 @@ NoRank == <<0, 0>>
 StandingOf(i, views) ==
     [server |-> i, isOld |-> mode[i] = "old", term |-> views[i].term, rank |-> views[i].rank,
      firstRank |-> IF mode[i] = "old" THEN firstRank[i] ELSE NoRank,
+     configId |-> IF "configId" \in DOMAIN views[i] THEN views[i].configId ELSE NoConfigId,
      voters |-> views[i].voters, electorates |-> views[i].electorates, last |-> views[i].last]
 
 SurveyOf(i, views) ==

@@ -16,6 +16,7 @@ Largest(S) == CHOOSE x \in S : \A y \in S : x >= y
 
 \* Stands for a term, an index or a size that is not given.
 Absent == -1
+NoConfigId == <<Absent, Absent>>
 
 (* A standing describes one server:
      server       its name
@@ -23,6 +24,8 @@ Absent == -1
      term, rank   its term, and a pair of numbers that grows with its log
      firstRank    the rank with which it started, because that cannot change unnoticed
      voters       a sequence with its set of voters, or with two sets during a change
+     configId     a pair that orders the lists of voters, or NoConfigId if the log contains the
+                  voters or the server runs release 0.2.0
      electorates  a sequence of the sets in which it counts votes
      last         its last index if it leads and has all committed entries, or Absent
 
@@ -48,14 +51,18 @@ ServersOf(standings) == {a.server : a \in standings}
 IsAbove(a, b) == a[1] > b[1] \/ (a[1] = b[1] /\ a[2] > b[2])
 ComesBefore(i, j) == \E m, n \in DOMAIN Names : m < n /\ Names[m] = i /\ Names[n] = j
 
+HaveConfigIds(standings) == \A a \in standings : a.configId # NoConfigId
+HasConfigOf(a, b) == IF HaveConfigIds({a, b}) THEN ~IsAbove(b.configId, a.configId) ELSE a.voters = b.voters
+
 -----------------------------------------------------------------------------
 \* Whom to wait for
 
-\* The server's own list of voters may be out of date, so it uses the list of the newest log. Of
-\* equal ranks, another server's comes first, and then the last name.
+\* The server's own list of voters may be out of date, so it uses the newest list. Of two equally new
+\* lists, another server's comes first, and then the last name.
 NewestStanding(s) ==
-    LET Beats(a, b) == IsAbove(a.rank, b.rank) \/ (a.rank = b.rank /\ ComesBefore(b.server, a.server))
-    IN  IF \A a \in s.answers : IsAbove(s.own.rank, a.rank)
+    LET Key(a) == IF HaveConfigIds(s.answers \cup {s.own}) THEN a.configId ELSE a.rank
+        Beats(a, b) == IsAbove(Key(a), Key(b)) \/ (Key(a) = Key(b) /\ ComesBefore(b.server, a.server))
+    IN  IF \A a \in s.answers : IsAbove(Key(s.own), Key(a))
         THEN s.own
         ELSE CHOOSE a \in s.answers : \A b \in s.answers : ~Beats(b, a)
 
@@ -96,7 +103,9 @@ IsNeededBy(s, candidate) ==
 \* A quorum of an outdated list of voters may leave out the intact servers.
 KnowsVoters(s, candidate) ==
     \/ candidate.voters = NewestStanding(s).voters
-    \/ ~IsAbove(NewestStanding(s).rank, candidate.rank)
+    \/ IF HaveConfigIds({s.own})
+       THEN HasConfigOf(candidate, NewestStanding(s))
+       ELSE ~IsAbove(NewestStanding(s).rank, candidate.rank)
 
 \* A removed server has no vote of its own, and may be the only one that knows the new voters.
 MayWin(s) ==
@@ -116,11 +125,14 @@ LimitsOf(s) ==
      mayWin |-> MayWin(s),
      mayCampaign |-> MayWin(s) \/ MustRevealTerm(s)]
 
+\* A configuration outside the log may arrive after the entries.
+HasVotersOf(s, leader) == HaveConfigIds({s.own}) => HasConfigOf(s.own, leader)
+
 \* The server has committed the whole log of a leader that is as new as any that it had followed.
 HasCaughtUp(s) ==
     LET HasLogOf(leader) == leader.term >= FloorOf(s) /\ leader.last \in 0 .. s.commit
     IN  /\ s.own.term >= FloorOf(s)
-        /\ HasLogOf(s.own) \/ \E a \in s.answers : HasLogOf(a)
+        /\ HasLogOf(s.own) \/ \E a \in s.answers : HasLogOf(a) /\ HasVotersOf(s, a)
 
 -----------------------------------------------------------------------------
 (* The server enforces its limits by dropping messages. It looks only at a message's header:

@@ -75,9 +75,10 @@ export interface Replica {
   awaitsRound(): boolean | undefined;
   /** See `Runnable.followers`. Returns `undefined` if the protocol sends entries by itself. */
   followers(): readonly Follower[] | undefined;
-  /** See `Recoverable` for these three. */
+  /** See `Recoverable` for these four. */
   terms(m: unknown): Terms;
   rank(): Rank;
+  configId(): Rank | undefined;
   forget(server: string): void;
   /** See `Runnable.electorates`. */
   electorates(): readonly (readonly string[])[] | undefined;
@@ -232,6 +233,10 @@ class ProtocolReplica<C, S, M, I extends Tagged, D> implements Replica {
 
   rank(): Rank {
     return this.p.runnable.recovery?.rank(this.state) ?? [0, this.view().last];
+  }
+
+  configId(): Rank | undefined {
+    return this.p.runnable.recovery?.configId?.(this.state);
   }
 
   electorates(): readonly (readonly string[])[] | undefined {

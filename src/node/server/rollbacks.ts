@@ -278,6 +278,7 @@ export class Rollbacks {
       rank,
       firstRank: this.first[n]?.rank ?? rank,
       voters: sets,
+      configId: replica.configId(),
       ...(leads && { last }),
       ...(electorates && { electorates }),
     };

@@ -109,6 +109,8 @@ export interface Recoverable<S> {
   terms(m: unknown): Terms;
   /** Of several old copies, those with the highest ranks are the first to vote. */
   rank(state: S): Rank;
+  /** Orders the lists of voters, if the protocol keeps them outside its log. */
+  configId?(state: S): Rank;
   /** Forgets what another server has confirmed, because that server has lost it. */
   forget(state: S, server: string): S;
 }

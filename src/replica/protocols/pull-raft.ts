@@ -19,7 +19,7 @@ import {
   whyNotNow,
   whyRefused,
 } from '../../pull-raft/index.ts';
-import { LastTerm, NoPosition } from '../../pull-raft/log.ts';
+import { Id, LastTerm, NoPosition } from '../../pull-raft/log.ts';
 import { sharedDurable } from '../../pull-raft/protocol.ts';
 import { nextMembers } from '../../pull-raft/step.ts';
 import type { Recoverable, Role, Runnable, View } from '../contract/runnable.ts';
@@ -91,6 +91,7 @@ const recovery: Recoverable<RunningMember> = {
     return { term, election: isVote && term !== undefined ? term + Number(isForNextTerm) : undefined, isGrant };
   },
   rank: (s) => [LastTerm(s), LastIndex(s)],
+  configId: ({ config }) => [Id(config).term, Id(config).version],
   forget: (s, j) => ({
     ...s,
     lastPosition: except(s.lastPosition, j, NoPosition),

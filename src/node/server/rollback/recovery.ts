@@ -14,6 +14,8 @@ export interface Standing {
   readonly firstRank: Rank;
   /** A decision needs a quorum of each set. There are two during a change of voters. */
   readonly voters: readonly (readonly string[])[];
+  /** See `Recoverable.configId`. Release 0.2.0 omits it. */
+  readonly configId?: Rank | undefined;
   /** See `Runnable.electorates`. Default: `voters`. */
   readonly electorates?: readonly (readonly string[])[];
   /** The last index of a leader whose log includes all committed entries. Other servers omit it. */
@@ -61,7 +63,8 @@ export function recoveryOf(survey: Survey): Recovery {
   const { self, own, commit, witness, gone, acceptQuorum } = survey;
   const answers = survey.answers.toSorted((a, b) => compare(a.server, b.server));
   // The server's own list of members may be out of date.
-  const newest = answers.reduce<Standing>((best, answer) => (compare(answer.rank, best.rank) >= 0 ? answer : best), own);
+  const order = [own, ...answers].every(({ configId }) => configId !== undefined) ? 'configId' : 'rank';
+  const newest = answers.reduce<Standing>((best, answer) => (compare(answer[order], best[order]) >= 0 ? answer : best), own);
   const voters = [...new Set(newest.voters.flat())];
   const heard = answers.filter(({ server }) => voters.includes(server));
   // The only voter has no other voter to ask, but its witness may know of voters that were added later.
@@ -77,7 +80,8 @@ export function recoveryOf(survey: Survey): Recovery {
     set.includes(self) && before.filter(({ server }) => set.includes(server)).length < quorum(set);
   // A candidate counts votes by its own list of voters. If that list is out of date, a quorum of it may leave out the intact servers.
   const isCurrent = (candidate: Standing): boolean =>
-    compare(candidate.voters, newest.voters) === 0 || compare(candidate.rank, newest.rank) >= 0;
+    compare(candidate.voters, newest.voters) === 0 ||
+    (own.configId === undefined ? compare(candidate.rank, newest.rank) >= 0 : hasConfigOf(candidate, newest));
   const candidates = answers.filter((answer) => isCurrent(answer) && electoratesOf(answer).some(isNeededIn)).map(({ server }) => server);
   // A removed server has no vote of its own, and may be the only one that knows the new voters.
   const mayWin = isCurrent(own) && (electoratesOf(own).some(isNeededIn) || !electoratesOf(own).flat().includes(self));
@@ -86,7 +90,8 @@ export function recoveryOf(survey: Survey): Recovery {
   const mustRevealTerm = isAhead && own.voters.every((set) => quorum(set) > 1 || !set.includes(self));
 
   const hasLeadersLog = (leader: Standing): boolean => leader.term >= floor && leader.last !== undefined && leader.last <= commit;
-  const isComplete = own.term >= floor && [own, ...answers].some(hasLeadersLog);
+  const hasLeadersVoters = (leader: Standing): boolean => own.configId === undefined || hasConfigOf(own, leader);
+  const isComplete = own.term >= floor && [own, ...answers].some((leader) => hasLeadersLog(leader) && hasLeadersVoters(leader));
   const takesPart = waitingFor.length === 0;
   return {
     waitingFor,
@@ -99,6 +104,11 @@ export function recoveryOf(survey: Survey): Recovery {
 /** A server is needed only in a set whose votes count. Otherwise old folders could elect a leader without the intact server. */
 function electoratesOf({ electorates, voters }: Standing): Standing['voters'] {
   return electorates ?? voters;
+}
+
+/** RecoveryRules!HasConfigOf. */
+function hasConfigOf(a: Standing, b: Standing): boolean {
+  return a.configId && b.configId ? compare(a.configId, b.configId) >= 0 : compare(a.voters, b.voters) === 0;
 }
 
 /** RecoveryRules!Outranks. */

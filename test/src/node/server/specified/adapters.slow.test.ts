@@ -13,7 +13,21 @@ const CASES = [
   { protocol: 'raft', module: 'Raft', types: 9, fields: 'currentTerm log snapshot state commitIndex matchIndex transferee' },
   { protocol: 'pull-raft', module: 'PullRaft', types: 8, fields: 'currentTerm log state commitPoint lastPosition syncSource cursor' },
   { protocol: 'multi-paxos', module: 'MultiPaxos', types: 6, fields: 'maxBal votes commit phase acks' },
+  {
+    protocol: 'pull-raft',
+    module: 'PullRaftReconfig',
+    types: 10,
+    fields: 'currentTerm log state commitPoint lastPosition syncSource cursor config heldBy',
+  },
 ] as const;
+
+const FIXED_VOTERS = { init: 'Committed({s1, s2}, {})', next: 'Next', prefix: '', constants: '' };
+const CHANGING_VOTERS = {
+  init: 'Grown({})',
+  next: 'ReconfigNext',
+  prefix: 'Config',
+  constants: 'CONSTANTS InitVoter = {s1} Wanted <- AnyVoters MaxVersion = 9 Compacting = {}',
+};
 
 type Sample =
   | { readonly m: { readonly type: string }; readonly header: object }
@@ -22,25 +36,26 @@ type Sample =
 /** The behaviours start with a leader, and use only the protocol's own actions. */
 function samplesOf(name: string, fields: readonly string[]): readonly Sample[] {
   const module = `MC${name}Recovery`;
+  const { init, next, prefix, constants } = fields.includes('config') ? CHANGING_VOTERS : FIXED_VOTERS;
   const text = String.raw`---- MODULE Samples ----
 EXTENDS ${module}, TLC, Json
-Behaviours == Committed({s1, s2}, {}) /\ [][Next /\ UNCHANGED folderVars]_vars
+Behaviours == ${init} /\ [][${next} /\ UNCHANGED folderVars]_<<vars, ${fields.join()}>>
 Show ==
     /\ \A m \in msgs : PrintT(ToJson([m |-> m, header |-> HeaderOf(m)]))
     /\ \A i \in Everyone : PrintT(ToJson([i |-> i, state |-> [${fields.map((field) => `${field} |-> ${field}[i]`).join()}],
-                                          view |-> ViewOf(i), forgotten |-> [j \in Everyone |-> Forgotten(i, j)]]))
+                                          view |-> ${prefix}ViewOf(i), forgotten |-> [j \in Everyone |-> ${prefix}Forgotten(i, j)]]))
 ====`;
-  const path = `spec/recovery/models/${module}_walks.cfg`;
+  const path = `spec/recovery/models/${module.replace('Reconfig', '')}_walks.cfg`;
   const config = readFileSync(path, 'utf8').replace('RecoverySpec', 'Behaviours').replace('INVARIANT Safety', 'INVARIANT Show');
   const { read } = findSpec('.', `spec/recovery/${module}.tla`, { config: path });
   const printed = new Set<string>();
-  const model = loadModel({ path: 'spec/recovery/Samples.tla', text }, { path, text: config }, read);
+  const model = loadModel({ path: 'spec/recovery/Samples.tla', text }, { path, text: config + constants }, read);
   simulateModel(model, { runs: 4, depth: 60, seed: 1, audit: 'off', onPrint: (line) => printed.add(line) });
   return [...printed].map((line) => JSON.parse(JSON.parse(line), (_, x) => (x === 'Nil' ? undefined : x)));
 }
 
 it.each(CASES)(
-  "each protocol's functions for recovering from a backup give the same results as their TLA+ definitions ($protocol)",
+  "each protocol's functions for recovering from a backup give the same results as their TLA+ definitions ($module)",
   ({ protocol, module, types, fields }) => {
     const samples = samplesOf(module, fields.split(' '));
     expect(new Set(samples.flatMap((sample) => ('m' in sample ? [sample.m.type] : []))).size).toBe(types);
@@ -57,6 +72,7 @@ it.each(CASES)(
         const { term, commit, role, last } = runnable.view(c, sample.i, state);
         const leads = role === 'leader' && runnable.whyUnsettled?.(c, sample.i, state) === undefined;
         expect(sample).toMatchObject({ view: { term, commit, rank: recovery.rank(state), last: leads ? last : ABSENT } });
+        if ('configId' in sample.view) expect(recovery.configId?.(state)).toEqual(sample.view.configId);
         for (const j of SERVERS) expect(recovery.forget(state, j)).toEqual({ ...state, ...sample.forgotten[j] });
       }
     });

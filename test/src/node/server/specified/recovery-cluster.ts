@@ -15,9 +15,9 @@ export function loggedLimits(limits: Limits): object {
   return { ...limits, candidates: limits.candidates === 'all' ? NAMES : limits.candidates };
 }
 
-class Member {
+export class Member {
   readonly name: string;
-  readonly view = { term: 0, commit: 0, last: 0, role: 'follower', voters: NAMES, learners: [] };
+  readonly view = { term: 0, commit: 0, last: 0, role: 'follower', voters: NAMES, learners: [] as string[] };
   isSettled = false;
   disk: Map<number, readonly [Key, string]> = new Map();
   outbox: (readonly [to: string, envelope: Envelope])[] = [];
@@ -72,7 +72,12 @@ class Member {
       limit: (limits: Limits) => Object.assign(this, { limits }),
       forget: (server: string) => this.forgotten.push(server),
     };
-    const replica = { rank: () => [0, view.last], electorates: () => undefined, whyUnsettled: () => (this.isSettled ? undefined : 'new') };
+    const replica = {
+      rank: () => [0, view.last],
+      configId: () => undefined,
+      electorates: () => undefined,
+      whyUnsettled: () => (this.isSettled ? undefined : 'new'),
+    };
     return new Rollbacks({
       // The check never times out, because the specification assumes that witnesses answer in time.
       settings: { self: name, heartbeat: 1, election: 1e9, gateway: { client: `${name}.${this.starts}` } } as never,
@@ -178,7 +183,7 @@ export class RecoveryCluster {
 }
 
 /** Lets two members exchange greetings until both are silent. */
-function exchange(a: Member, b: Member): void {
+export function exchange(a: Member, b: Member): void {
   const deliver = (from: Member, to: Member): void => {
     for (const [name, envelope] of from.outbox.splice(0))
       if (name === to.name) to.rollbacks.heard(from.name, { ...JSON.parse(JSON.stringify(envelope)), stamp: from.rollbacks.stamp });

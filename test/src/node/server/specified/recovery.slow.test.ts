@@ -28,6 +28,7 @@ function decision(random: Random): Line {
   const some = (chance: number): string[] => FIVE.filter(() => random.chance(chance));
   const sets = (): string[][] => (random.chance(0.7) ? [some(0.6)] : [some(0.6), some(0.4)]);
   const usual = sets();
+  const shareWithIds = random.pick([0, 0.7, 1]);
   const answer = (server: string): Answer => ({
     server,
     isOld: random.chance(0.6),
@@ -37,6 +38,7 @@ function decision(random: Random): Line {
     firstRank: [random.below(2), random.below(2)],
     voters: random.chance(0.7) ? usual : sets(),
     ...(random.chance(0.2) && { electorates: sets() }),
+    ...(random.chance(shareWithIds) && { configId: [random.below(2), random.below(2)] }),
     ...(random.chance(0.4) && { last: random.below(3) }),
   });
   const self = random.pick(FIVE);
@@ -45,7 +47,7 @@ function decision(random: Random): Line {
   const acceptQuorum = random.pick([undefined, undefined, 1, 2]);
   const rest = { commit: random.below(3), floor: random.below(3), witness: random.pick(FIVE), gone: some(0.2) };
   const { limits, hasCaughtUp } = recoveryOf({ self, own, answers, acceptQuorum, ...rest });
-  const logged = (one: Answer): object => ({ last: ABSENT, electorates: one.voters, ...one });
+  const logged = (one: Answer): object => ({ last: ABSENT, configId: [ABSENT, ABSENT], electorates: one.voters, ...one });
   const survey = { ...rest, own: logged(own), answers: answers.map(logged), acceptQuorum: acceptQuorum ?? ABSENT };
   return { action: 'Decide', survey, seen: { result: { limits, hasCaughtUp } } };
 }
