@@ -204,7 +204,19 @@ describe('lockstep crosscheck', () => {
     // The command writes its partial report again after each model, which is slow for hundreds of instant answers.
     const all = modelsNamed(folder.path, ['all'], { size: 'all' }).map(({ name }) => name);
     expect(new Set(all.map((name) => name.split('/')[0]))).toEqual(
-      new Set(['bridge', 'client', 'consensus', 'multi-paxos', 'paxos', 'progress', 'pull-raft', 'raft', 'recovery', 'storage']),
+      new Set([
+        'bridge',
+        'client',
+        'consensus',
+        'multi-paxos',
+        'paxos',
+        'progress',
+        'pull-raft',
+        'raft',
+        'recovery',
+        'safeguards',
+        'storage',
+      ]),
     );
     // Models for random walks are too large to search.
     expect(all.some((name) => /walks$/.test(name))).toBe(false);

@@ -1,0 +1,116 @@
+/** Connects real folders, handshakes and directories without sockets, and compares them with spec/safeguards/ClusterIdentity.tla. */
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, it } from 'vitest';
+import { Directory } from '../../../../../src/node/server/directory.ts';
+import { DataFolder, openDataFolder } from '../../../../../src/node/server/disk/data-folder.ts';
+import { type Identity, readIdentity, StoreError, writeIdentity } from '../../../../../src/node/server/disk/identity.ts';
+import { FrameError } from '../../../../../src/node/server/tcp/frames.ts';
+import { Acceptor, Dialer, type Party } from '../../../../../src/node/server/tcp/handshake.ts';
+import { type Random, randomOf } from '../../../../../src/replica/random.ts';
+import { SEED } from '../../../../seed.ts';
+import { expectValid, type Line } from './validate.ts';
+
+const NAMES = ['a', 'b', 'c', 'd'] as const;
+const FOLDERS = [1, 2, 3].flatMap((cluster) => NAMES.map((name) => ({ name, cluster, settings: cluster < 3 ? 'raft' : 'pull-raft' })));
+/** Nothing dials these addresses. */
+const ADDRESSES = Object.fromEntries(NAMES.map((name) => [name, '127.0.0.1:1']));
+
+const scratch = mkdtempSync(join(tmpdir(), 'lockstep-identity-'));
+afterAll(() => rmSync(scratch, { recursive: true }));
+
+/** A folder's id is its position in `FOLDERS`, from 1. Most folders belong to the first cluster, so that many visits succeed. */
+function someFolder(random: Random, name: string): number {
+  const cluster = random.chance(0.8) ? 1 : random.pick([2, 2, 2, 3]);
+  return FOLDERS.findIndex((one) => one.name === name && one.cluster === cluster) + 1;
+}
+
+/** A server whose folder starts with arbitrary knowledge. */
+class Host {
+  readonly f: number;
+  readonly directory: Directory;
+  readonly party: Party;
+  private readonly path: string;
+  private hasStopped = false;
+
+  constructor(random: Random, name: string, isOpen: boolean) {
+    [this.f, this.path] = [someFolder(random, name), join(scratch, name)];
+    const others = NAMES.filter((other) => other !== name && random.chance(0.55));
+    const identity: Identity = {
+      format: 1,
+      name,
+      store: String(this.f),
+      joined: true,
+      agreed: { members: 'a,b,c', protocol: FOLDERS[this.f - 1]?.settings ?? '' },
+      peers: Object.fromEntries(others.map((other) => [other, String(someFolder(random, other))])),
+      addresses: Object.fromEntries(Object.entries(ADDRESSES).map(([other, address]) => [other, { address, version: 0 }])),
+      ...(random.chance(0.7) && { clusterId: random.pick(['1', '2', '4']).padStart(14, '0') }),
+    };
+    mkdirSync(this.path, { recursive: true });
+    writeIdentity(this.path, identity);
+    const folder = new DataFolder(this.path, identity, undefined as never, async () => {});
+    this.party = { ...identity, self: name, clusterId: () => folder.identity.clusterId ?? '' };
+    this.directory = new Directory(folder, ADDRESSES, isOpen);
+    this.directory.serve({ add: () => {}, announce: () => {} }, { meet: () => {}, fail: () => Object.assign(this, { hasStopped: true }) });
+  }
+
+  stored(): object {
+    const { peers = {}, clusterId = '0' } = readIdentity(this.path) ?? {};
+    return { knows: [this.f, ...Object.values(peers).map(Number)], id: Number.parseInt(clusterId, 16) };
+  }
+
+  lead(term: number, voters: readonly string[]): Line {
+    this.directory.leads(term, voters);
+    return { action: 'Lead', f: this.f, term, voters, seen: { result: this.stored() } };
+  }
+
+  receive(visitor: Host): Line {
+    const welcomes = this.welcomes(visitor);
+    const result = { welcomes, admits: welcomes && this.admits(visitor), stops: this.hasStopped, stored: this.stored() };
+    return { action: 'Visit', f: this.f, visitor: visitor.f, isOpen: this.directory.isOpen, seen: { result } };
+  }
+
+  private welcomes({ party }: Host): boolean {
+    const acceptor = new Acceptor(this.party, (visitor) => this.directory.meet(visitor));
+    const dialer = new Dialer(party, this.party.self);
+    const say = (text: string) => dialer.take(Buffer.from(acceptor.take(Buffer.from(text)).text));
+    const next = say(dialer.hello);
+    return next.type === 'say' && say(next.text).type === 'met';
+  }
+
+  private admits({ party, directory }: Host): boolean {
+    expect(this.directory.admits(party.self), 'a message before the directory').toBe(false);
+    try {
+      this.directory.merge(party.self, JSON.parse(directory.text()));
+      return this.directory.admits(party.self);
+    } catch (error) {
+      if (error instanceof FrameError) return false;
+      throw error;
+    }
+  }
+}
+
+function meeting(random: Random): readonly Line[] {
+  const [first, second, isOpen] = [random.pick(NAMES), random.pick(NAMES), random.chance(0.5)];
+  if (first === second) return meeting(random);
+  const [a, b] = [new Host(random, first, isOpen), new Host(random, second, isOpen)];
+  const loads = [a, b].map((host) => ({ action: 'Load', f: host.f, ...host.stored() }));
+  return [...loads, a.lead(3, NAMES.slice(random.below(3))), b.receive(a), a.receive(b)];
+}
+
+/** The first call creates the folder. */
+async function opening(name: string, settings: string): Promise<Line> {
+  const opens = await openDataFolder(join(scratch, 'opened'), { name, asked: { protocol: settings }, defaults: {} }).then(
+    (folder) => folder.close().then(() => true),
+    (error) => (error instanceof StoreError ? false : Promise.reject(error)),
+  );
+  return { action: 'Open', f: 1, name, settings, seen: { result: { opens } } };
+}
+
+it('300 random pairs of servers admit or refuse each other, and store ids, as ClusterIdentity.tla specifies', async () => {
+  const random = randomOf(SEED, 'folders');
+  const lines = Array.from({ length: 300 }, () => meeting(random)).flat();
+  for (const name of 'aba') for (const settings of ['raft', 'pull-raft']) lines.push(await opening(name, settings));
+  expectValid('spec/safeguards/TraceClusterIdentity.tla', { Folders: FOLDERS }, [[{ action: 'Restart', seen: { result: [] } }, ...lines]]);
+});
