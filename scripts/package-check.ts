@@ -81,7 +81,7 @@ export async function useCommand({ folder, run }: User): Promise<void> {
     readFileSync(join(folder, 'report/index.html'), 'utf8').startsWith('<!doctype html>'),
     true,
   );
-  for (const language of LANGUAGES) run('npx', 'lockstep', 'init', '--language', language, 'adapters');
+  for (const language of LANGUAGES) run('npx', 'lockstep', 'init', '--raft', '--language', language, `raft-${language}`);
   await explore(folder);
 }
 

@@ -61,6 +61,7 @@ export function allChecks(settings: Settings): readonly Check[] {
     ...[...walkModels(), ...guidedModels()].map((model) => propertyWalks(model, settings)),
     ...conformChecks(settings),
     ...etcdWalks(settings),
+    ...otherRafts(settings),
     ...PROTOCOLS.map((protocol) => simulation(protocol, settings)),
     ...mutationChecks(),
     ...models.map((model) => modelCheck('tlc', model)),
@@ -103,6 +104,15 @@ function etcdWalks({ seed, walks }: Settings): readonly Check[] {
     const sizes = ['--walks', String(Math.ceil(walks / 10)), '--depth', String(own.depth), '--seed', String(seed)];
     const args = ['conform', binding, '--model', name, '--mode', 'simulate', ...sizes];
     return [{ part: 'conform', name: `raft/etcd/${name}`, seed, args, judge: byExitCode }];
+  });
+}
+
+/** These libraries have no known bug, so a report is probably a false alarm of the Raft kit. */
+function otherRafts({ seed, walks }: Settings): readonly Check[] {
+  return ['etcd/binding', 'etcd/features', 'raft-rs/binding', 'raft-rs/features'].map((name) => {
+    const binding = `conformance/bindings/other-rafts/${name}.json`;
+    const args = ['conform', binding, '--mode', 'simulate', '--walks', String(walks), '--seed', String(seed)];
+    return { part: 'conform', name: `raft/kit/${name}`, seed, args, judge: byExitCode };
   });
 }
 

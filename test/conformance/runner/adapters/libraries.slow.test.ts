@@ -99,6 +99,25 @@ describe.each(LANGUAGES)('%s', (language) => {
     ]);
   });
 
+  it('a program under test keeps a separate system for each node of the Raft kit, until that node is created again', (ctx) => {
+    realToolchain(ctx, language);
+    const create = { initial: { x: 1, y: 1 } };
+    const exchanges = [
+      [{ node: 'n1', create }, { variables: { x: 1, y: 1 } }],
+      [{ node: 'n2', create }, { variables: { x: 1, y: 1 } }],
+      [
+        { node: 'n1', step: { type: 'Set', set: { y: 2 }, send: [['n2', 0, null]] } },
+        { variables: { x: 1, y: 2 }, sent: [expect.objectContaining({ to: 'n2' })] },
+      ],
+      [{ node: 'n2', step: { type: 'Name' } }, { variables: { x: 'n2', y: 1 } }],
+      [{ node: 'n1', step: { type: 'Name' } }, { variables: { x: 'n1', y: 2 } }],
+      [{ node: 'n1', step: { type: 'Fail' } }, { error: expect.stringContaining('planted') }],
+      [{ node: 'n1', create }, { variables: { x: 1, y: 1 } }],
+    ];
+    const [, ...replies] = ask([HELLO, ...exchanges.map(([request]) => ({ ...request, path: [], next: [] }))]);
+    expect(replies).toEqual(exchanges.map(([, kept]) => ({ lockstep: 1, kept })));
+  });
+
   it('a program under test tells the checker if an action leaves a thread or goroutine running', (ctx) => {
     realToolchain(ctx, language);
     const isSeen = language !== 'rust' || process.platform === 'linux';

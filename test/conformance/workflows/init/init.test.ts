@@ -150,6 +150,11 @@ describe('a failed init', () => {
     expect(folder.list()).toEqual(['p', 'p/mine.txt', 'p/test']);
   });
 
+  test('init rejects --language typescript without --raft, because TypeScript has no adapter library', async () => {
+    expect(await folder.run(['init', '--language', 'typescript'])).toMatchObject({ code: 1, err: expect.stringContaining('add --raft') });
+    expect(folder.list()).toEqual([]);
+  });
+
   test('init rejects an unknown example and lists the available examples', async () => {
     const { code, err } = await folder.run(['init', 'p', '--example', 'raft']);
     expect(code).toBe(1);

@@ -1,6 +1,7 @@
 """Connects one node to Lockstep's Raft kit."""
 
 from lockstep import Action, Adapter, Constants, World
+
 from raft import Disk, Raft
 
 
