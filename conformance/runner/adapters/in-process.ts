@@ -127,7 +127,8 @@ export class InProcess<S, A, C> implements Driver {
     const look = outside.around(instance.system, this.adapter.act, (x) => this.unwrap(instance, x));
     const before = look();
     for (const action of path) yield* this.step(instance, action);
-    const name = firstDifference(before, look())?.replace('the field ', '');
+    // Vitest turns each imported module into a variable that the user has never seen.
+    const name = firstDifference(before, look())?.replace(/^the field |__vi\w+__\./g, '');
     if (name === undefined) return;
     this.isKeyPartial = true;
     this.gap = `the actions change ${name}, which is outside the system; keep it in what \`create\` returns, or write a \`key\``;
