@@ -104,11 +104,15 @@ export function viewOf(variables: Fields, compacted: (position: number) => Entry
   if (unknown !== undefined) wrong('each field', `one of ${FIELDS.join(', ')}`, unknown);
   const prefix = Array.from({ length: natural('snapshotIndex', snapshotIndex ?? 0) }, (_, position) => compacted(position));
   const roleName = String(role).replace(/^state|[-_ ]/gi, '');
+  const entries = [...prefix, ...list('log', log).map(entryOf)];
+  const commands = applied === undefined ? undefined : list('applied', applied).flatMap((command) => commandText(command) || []);
+  const foreign = commands?.find((command) => !/^c\d+$/.test(command) && entries.every(({ value }) => value !== command));
+  if (foreign !== undefined) wrong('each item of applied', 'a command as it was submitted', foreign);
   return {
     term: natural('term', term),
     state: ROLES.get(roleName.toLowerCase()) ?? wrong('role', `one of ${[...ROLES.keys()].join(', ')}`, role),
-    log: [...prefix, ...list('log', log).map(entryOf)],
+    log: entries,
     commitIndex: Math.max(prefix.length, natural('commitIndex', commitIndex)),
-    applied: applied === undefined ? undefined : list('applied', applied).flatMap((command) => commandText(command) || []),
+    applied: commands,
   };
 }

@@ -23,6 +23,8 @@ export interface RaftFinding {
 
 /** A log shows this many of its newest entries. */
 const SHOWN_ENTRIES = 12;
+/** A run that could not be shrunk shows this many of its last steps. */
+const SHOWN_STEPS = 80;
 /** The report of a cluster that makes no progress shows this many steps after the faults. */
 const SHOWN_AFTER_FAULTS = 16;
 
@@ -41,12 +43,16 @@ export function findingText({ rule, statement, schedule, isRepeatable, explorer 
     '     The faults end. Messages still in flight are lost, and all later ones arrive in order.',
     ...lines.slice(events.length),
     `     There is no progress after ${counted(healing.length, 'step')}.`,
+    ...(run.messages.length === 0
+      ? ['     No node sent a message. Check that the binding starts the node, drives its timers, and passes on what it sends.']
+      : []),
   ];
   return [
     `${rule} is violated after ${counted(events.length, 'step')}.`,
     statement,
     '',
-    ...lines.slice(0, events.length),
+    ...(events.length > SHOWN_STEPS ? ['     ...'] : []),
+    ...lines.slice(0, events.length).slice(-SHOWN_STEPS),
     ...(rule === 'Progress' ? stuck : rule === 'NoExceptions' ? ['', failureText(run)] : []),
     '',
     ...alignColumns(

@@ -83,9 +83,11 @@ export class Search {
       const run = yield* this.replay(lead ?? { size, steps: [], heals: false }, n === 0);
       yield* new Adversary(run, random).play(Math.ceil(lead === undefined ? budget.depth : budget.depth / 2));
       leads.learn(run);
-      if (n % HEAL_EVERY === 0 && !this.found.has('Progress')) yield* heal(run);
+      if (n % HEAL_EVERY === 0 && !this.found.has('Progress') && !this.counts.has('accepted Progress')) yield* heal(run);
       if (n === 0) this.isDeterministic = yield* this.repeats(run);
       yield* this.record(run);
+      // A cluster that has never taken a command cannot show more.
+      if (this.found.has('Progress') && !this.showsCommands) return;
     }
   }
 

@@ -36,11 +36,12 @@ export function sourceOf(texts: Texts, path: string): Source {
 
 /** Looks for a module beside the module that refers to it, and then in `folders`. */
 export function readerOf(texts: Texts, folders: readonly string[]): ModuleReader {
+  // A module outside the project, such as a shipped one, has an absolute path.
+  const sources = new Map([...texts].map(([path, text]) => [joined('', path), { path, text }]));
   return (name, from) => {
     for (const folder of [folderOf(from.path), ...folders]) {
-      const path = joined(folder, `${name}.tla`);
-      const text = texts.get(path);
-      if (text !== undefined) return { path, text };
+      const source = sources.get(joined(folder, `${name}.tla`));
+      if (source !== undefined) return source;
     }
     return undefined;
   };

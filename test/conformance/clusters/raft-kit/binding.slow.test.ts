@@ -1,7 +1,11 @@
 import { expect, it } from 'vitest';
+import { checkModel } from '../../../../conformance/checker/index.ts';
 import { parseSchedule, scheduleText } from '../../../../conformance/clusters/raft-kit/schedule.ts';
+import { subjectOf } from '../../../../conformance/explorer/index.ts';
+import { modelOf, specTexts } from '../../../../conformance/explorer/session/spec.ts';
+import { findSpec } from '../../../../conformance/runner/index-node.ts';
 import { expectLockstep } from '../../../../conformance/workflows/vitest/index.ts';
-import { bindingOf, type Edits, type Options, stateOf } from './planted.ts';
+import { bindingOf, type Edits, type Options, reportOf, stateOf } from './planted.ts';
 
 const ELECTION = 'nodes 3; timer n1; deliver n1>n2 1; deliver n2>n1 1';
 const FORGETS_LOG = { 'log: [] };': 'log: [] }; this.disk.log = [];' };
@@ -29,6 +33,16 @@ it('an ordered network does not deliver a message after a later one, and the res
   expect((await run(schedule, { network: 'ordered' })).claim).toContain('1 step of the given schedules could not be taken');
 });
 
+it('the explorer can load the run of a report, whose modules all have absolute paths', async () => {
+  const { findings } = await reportOf(
+    bindingOf(FORGETS_LOG, { level: 'steps', runs: 0, schedules: [`${ELECTION}; submit n1; restart n1`] }),
+  );
+  const [, path = '', steps = ''] = /explore (\S+) --at 0([.0]+):/.exec(findings[0]?.explorer ?? '') ?? [];
+  const { model } = modelOf(specTexts(subjectOf(findSpec('', path, {}))));
+  expect(steps).toBe('.0'.repeat(8));
+  expect(checkModel(model, {})).toMatchObject({ property: 'RestartKeepsLog' });
+});
+
 it('every node is torn down once', async () => {
   const ended: unknown[] = [];
   await run(ELECTION, { teardown: (node) => ended.push(node) });
@@ -39,6 +53,7 @@ it.each<[string, Options]>([
   ['role must be one of follower', { read: (node) => ({ ...stateOf(node), role: '2' }) }],
   ['commitIndex must be a whole number', { read: (node) => ({ ...stateOf(node), commitIndex: -1 }) }],
   ['each field must be one of', { read: (node) => ({ ...stateOf(node), aplied: [] }) }],
+  ['each item of applied must be a command', { read: (node) => ({ ...stateOf(node), applied: [{ key: 'c1' }] }) }],
   ['The node n1 cannot be created or read: no disk', { create: () => Promise.reject(new Error('no disk')) }],
   ['the last one was rejected: busy', { submit: () => Promise.reject(new Error('busy')) }],
   ['The step fails: broken', { deliver: () => Promise.reject(new Error('broken')) }],
