@@ -4,6 +4,7 @@ import type { EngineName, Question } from '../../../conformance/engines/engine.t
 import { EngineFailure } from '../../../conformance/engines/engine.ts';
 import type { Opened } from '../../../conformance/engines/launch/open.ts';
 import { modelsNamed } from '../../../conformance/workflows/crosscheck/models-node.ts';
+import { folders } from '../../../scripts/models/manifest.ts';
 import { fake, violation, type Words } from '../workflows/crosscheck/fakes.ts';
 import { Folder, spec } from './support.ts';
 
@@ -203,21 +204,7 @@ describe('lockstep crosscheck', () => {
     });
     // The command writes its partial report again after each model, which is slow for hundreds of instant answers.
     const all = modelsNamed(folder.path, ['all'], { size: 'all' }).map(({ name }) => name);
-    expect(new Set(all.map((name) => name.split('/')[0]))).toEqual(
-      new Set([
-        'bridge',
-        'client',
-        'consensus',
-        'multi-paxos',
-        'paxos',
-        'progress',
-        'pull-raft',
-        'raft',
-        'recovery',
-        'safeguards',
-        'storage',
-      ]),
-    );
+    expect(new Set(all.map((name) => name.split('/')[0]))).toEqual(new Set(folders));
     // Models for random walks are too large to search.
     expect(all.some((name) => /walks$/.test(name))).toBe(false);
     expect((await names('all', '--shard', '1/10')).length).toBeGreaterThan(10);
@@ -267,10 +254,7 @@ describe('lockstep crosscheck', () => {
     for (const [argv, words] of [
       [['paxos', '--config', 'S.cfg'], '--config and --library need a single specification'],
       [['S.tla', 'S.tla', '--config', 'S.cfg'], '--config and --library need a single specification'],
-      [
-        ['zab'],
-        'There is no protocol zab; there are: bridge, client, consensus, multi-paxos, paxos, progress, pull-raft, raft, recovery, storage, all',
-      ],
+      [['zab'], `There is no protocol zab; there are: ${folders.join(', ')}, all`],
       [['Gone.tla'], 'The specification Gone.tla cannot be read'],
       [['S.tla', '--time-limit', 'x'], '--time-limit needs a positive whole number'],
     ] as const)
