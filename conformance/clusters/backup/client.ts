@@ -163,7 +163,7 @@ export class Writer {
   async add(rows: readonly Row[]): Promise<void> {
     for (const row of rows) {
       // The parts of one structure must be written in order.
-      if (!isFirst(row)) await this.drain();
+      if (!isFirst(row)) await this.finish();
       this.next ??= { key: row.key, before: this.sent - (isFirst(row) ? 0 : 1), texts: [], keys: 0, length: 0 };
       const text = rowText(row);
       this.next.texts.push(text);
@@ -185,18 +185,14 @@ export class Writer {
     return `${parts.join('; ')}. To finish, run the command again with --overwrite`;
   }
 
-  /** Returns when all rows are written, and no request can still take effect. */
+  /** Returns when all rows so far are written, and requests that were in doubt have had time to take effect. */
   async finish(): Promise<void> {
-    await this.drain();
-    // A retried request may run twice, and its second run could overwrite a client's later write.
-    if (this.isUncertain) await sleep(SETTLE_MS);
-  }
-
-  /** Waits until all rows so far are written. */
-  private async drain(): Promise<void> {
     await this.flush();
     await Promise.all(this.underWay);
     if (this.failure !== undefined) throw this.failure;
+    // A retried request may run twice, and its second run could overwrite a later part, or a client's later write.
+    if (this.isUncertain) await sleep(SETTLE_MS);
+    this.isUncertain = false;
   }
 
   private async flush(): Promise<void> {

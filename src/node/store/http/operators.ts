@@ -7,7 +7,7 @@ import type { Result, Server, Change as Wanted } from '../../server/server.ts';
 import { backupOf, keyText, type Row, rowIn } from '../backup/backup.ts';
 import { rowsOf } from '../backup/rows.ts';
 import { NEVER, type Store } from '../kv/data/store.ts';
-import { type KvResponse, refusalOf, type StoreKeyOp, type StoreOp } from '../kv/operations.ts';
+import { type Expected, type KvResponse, refusalOf, type StoreKeyOp, type StoreOp } from '../kv/operations.ts';
 import { type Answer, HttpError } from './requests.ts';
 
 /** The HTTP endpoints for operators: membership, leadership, backup and restore. */
@@ -123,15 +123,29 @@ function opsIn(body: unknown): readonly StoreKeyOp[] {
 
 const refused = ({ key }: StoreKeyOp, why: string): HttpError => new HttpError(400, 'refused', `the key ${keyText(key)}: ${why}`);
 
+/** @throws HttpError */
+async function submit(server: Server<StoreOp, KvResponse>, op: StoreOp): Promise<KvResponse> {
+  const result = await new Promise<Result<KvResponse>>((resolve) => server.submit(op, resolve));
+  if (result.type === 'unknown') throw new HttpError(504, 'unknown-outcome', result.message);
+  if (result.type !== 'done') throw new HttpError(503, 'cluster-down', result.message);
+  return result.response;
+}
+
 /** Writes rows of one group. @throws HttpError */
 async function write(server: Server<StoreOp, KvResponse>, rows: readonly StoreKeyOp[]): Promise<void> {
   // An expired structure is not stored, so the store refuses its later parts. The group's time distinguishes that from a real failure.
   const expiring = rows.find((op) => op.type === 'fill' && op.due !== undefined);
   const ops: readonly StoreKeyOp[] = expiring === undefined ? rows : [...rows, { type: 'time', key: expiring.key }];
-  const result = await new Promise<Result<KvResponse>>((resolve) => server.submit({ type: 'pipeline', ops }, resolve));
-  if (result.type === 'unknown') throw new HttpError(504, 'unknown-outcome', result.message);
-  if (result.type !== 'done') throw new HttpError(503, 'cluster-down', result.message);
-  const { response } = result;
+  // A write that has timed out may be executed after later parts, and must not replace them (spec/store/Restore.tla).
+  // Only the first and the last key can have parts in other requests.
+  const expected: Expected[] = [];
+  for (const op of new Set([rows[0], rows.at(-1)])) {
+    if (op?.type !== 'fill') continue;
+    const mark = await submit(server, { type: 'mark', key: op.key });
+    expected.push({ key: op.key, mark: mark.type === 'value' ? mark.value : null });
+  }
+  const response = await submit(server, expected.length > 0 ? { type: 'conditional', expected, ops } : { type: 'pipeline', ops });
+  if (response.type === 'done') throw new HttpError(503, 'cluster-down', 'a key changed during the request: stop other writers, and retry');
   const responses = 'responses' in response ? response.responses : ops.map(() => response);
   const time = responses[rows.length];
   for (const [n, op] of rows.entries()) {
@@ -151,6 +165,9 @@ export async function restore(server: Server<StoreOp, KvResponse>, body: unknown
     if (known === undefined) byGroup.set(group, [op]);
     else known.push(op);
   }
-  await Promise.all([...byGroup.values()].map((own) => write(server, own)));
+  const writes = [...byGroup.values()].map((own) => write(server, own));
+  // A failure waits for the other groups, because they must not read their marks after the client has retried.
+  await Promise.allSettled(writes);
+  await Promise.all(writes);
   return { status: 200, body: { restored: ops.length } };
 }

@@ -130,7 +130,7 @@ export type StoreKeyOp =
   /** Returns a short string that identifies the key's value and expiry time, or `null` for a missing key. Equal marks mean equal states. */
   | { readonly type: 'mark'; readonly key: string }
   | CallOp
-  /** Restores one part of a structure, with the expiry time `due`. Repeating it is harmless. */
+  /** Restores one part of a structure, with the expiry time `due`. It may remove the parts that follow it. */
   | { readonly type: 'fill'; readonly key: string; readonly part: Part; readonly due?: number }
   | RangeOp;
 
