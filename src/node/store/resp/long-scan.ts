@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import type { Result } from '../../server/server.ts';
 import type { Store } from '../kv/data/store.ts';
-import { type KvResponse, MAX_SCAN, type ScanOp } from '../kv/operations.ts';
+import { type KvResponse, MAX_SCAN, type ScanOp, type StoreKeyOp } from '../kv/operations.ts';
 import { keyFilter } from '../parsing/pattern.ts';
 import * as reply from './replies.ts';
 import type { Serving } from './waits.ts';
@@ -16,19 +16,19 @@ export interface Listing {
   readonly next: number | null;
 }
 
-/** Returns a group's store with all acknowledged writes, at the leader's time, or an error reply. */
-async function latestStore(server: Serving, key: string): Promise<Store | string> {
-  // Counting the keys writes the time to the log if a key has just expired, so that no later leader brings that key back.
-  const ops = [
-    { type: 'size', key },
-    { type: 'time', key },
-  ] as const;
+/** Returns a group's store with all acknowledged writes, at the leader's time, or an error reply (spec/store/Keys.tla). */
+async function latestStore(server: Serving, key: string, writes: readonly StoreKeyOp[] = []): Promise<Store | string> {
+  const ops = [...writes, { type: 'time', key } as const];
   const read = await new Promise<Result<KvResponse>>((done) => server.submit({ type: 'pipeline', ops }, done));
   if (read.type !== 'done') return reply.failureOf(read);
-  const time = read.response.type === 'pipeline' ? read.response.responses[1] : read.response;
+  const time = read.response.type === 'pipeline' ? read.response.responses.at(-1) : read.response;
   if (time?.type !== 'integer') return reply.refused(time?.type === 'error' ? time.message : 'the time is unknown');
   const state = await new Promise<Result<Store>>((done) => server.look(server.groupOf(key), done));
-  return state.type === 'done' ? state.response.at(Math.max(state.response.now, time.value)) : reply.failureOf(state);
+  if (state.type !== 'done') return reply.failureOf(state);
+  const now = Math.max(state.response.now, time.value);
+  if (writes.length > 0 || !state.response.changes(now, (store) => store.size())) return state.response.at(now);
+  // A key has just expired. A write that changes nothing puts the time in the log, so that no later leader brings that key back.
+  return latestStore(server, key, [{ type: 'expire', key, due: null, when: ['never'] }]);
 }
 
 /**

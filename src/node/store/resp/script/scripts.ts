@@ -135,7 +135,7 @@ class Runner {
     const changes = dryRun.changes();
     const expected = dryRun.expected();
     // Even a read-only batch needs a write if it saw a key expire before the log did, or if it ran on a state that may be stale.
-    if (changes.length > 0 || isEarly() || (!isSure && expected.length > 0)) {
+    if (changes.length > 0 || (expected.length > 0 && (isEarly() || !isSure))) {
       const written = changes.reduce((sum, op) => sum + lengthOf(op), 0);
       if (written > MAX_WRITTEN) return this.apart(group, batch, `a script writes at most ${MAX_WRITTEN} bytes`);
       const ops: readonly StoreKeyOp[] = changes.length > 0 ? changes : [{ type: 'time', key: this.keyIn(group) }];
