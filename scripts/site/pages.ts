@@ -157,6 +157,7 @@ const SECTIONS: Readonly<Record<string, readonly (readonly [path: string, title?
     ['spec/bridge/README.md', 'Raft is Paxos'],
     ['spec/progress/README.md'],
     ['spec/recovery/README.md', 'Recovery'],
+    ['spec/store/README.md'],
     ['spec/safeguards/README.md', 'Identity and divergence'],
     ['spec/raft-kit/README.md', 'Any Raft, observed'],
     ['docs/authors.md'],

@@ -9,7 +9,8 @@ import type { World } from './world/world.ts';
  * Takes a consistent cut: the states of all groups at one moment, including every write acknowledged before the request.
  *
  * The server surveys each group's leader for its applied index, and repeats this until two rounds agree. The groups then had exactly these states when
- * the second round began. Leaders pause appends briefly, so that the rounds agree soon. A single group needs only one round.
+ * the second round began. Leaders pause appends briefly, so that the rounds agree soon. A single group needs only one round
+ * (spec/store/ConsistentCuts.tla).
  *
  * No state is transferred. The server applies every entry itself, and keeps its own recent states until it knows which ones it needs.
  */

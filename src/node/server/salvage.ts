@@ -39,8 +39,8 @@ async function loadSnapshot<V, O, R>(store: DataFolder, replica: Replica, machin
   });
 }
 
-/** Applies the whole log, because the lost servers may have committed and acknowledged any entry of it. */
-function* replay<V, O, R>(replica: Replica, machine: Replicated<O, R, V>, mayHaveGaps: boolean): Steps {
+/** Applies the whole log, because the lost servers may have committed and acknowledged any entry of it (spec/store/Salvage.tla). */
+export function* replay<V, O, R>(replica: Replica, machine: Replicated<O, R, V>, mayHaveGaps: boolean): Steps {
   const { commit, last } = replica.view();
   for (let index = machine.applied() + 1; index <= last; index++) {
     if (mayHaveGaps && index > commit) machine.acceptUnknownSessions();

@@ -1,0 +1,114 @@
+/** Runs the real client and endpoint of a restore on a store whose writes time out and are executed late. */
+import { Readable } from 'node:stream';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { beforeEach, expect, it, vi } from 'vitest';
+import { Writer } from '../../../../../conformance/clusters/backup/client.ts';
+import type { Result } from '../../../../../src/node/server/server.ts';
+import { restore } from '../../../../../src/node/store/http/operators.ts';
+import { itemsOf } from '../../../../../src/node/store/kv/data/sequence.ts';
+import { keyStore } from '../../../../../src/node/store/kv/key-store.ts';
+import { isRead, type KvResponse, type StoreOp } from '../../../../../src/node/store/kv/operations.ts';
+import { type Random, randomOf } from '../../../../../src/replica/random.ts';
+import { SEED } from '../../../../seed.ts';
+import { expectValid, type Line } from '../../server/specified/validate.ts';
+import { StubServer } from '../kv/stub.ts';
+
+const RUNS = 40;
+const MAX_FAILURES = 2;
+const ROWS = [0, 1, 2].map((from) => ({ key: 'list', part: { type: 'list', from, items: [`${from + 1}`] } }) as const);
+
+const listIn = ({ store }: StubServer): readonly number[] => [...itemsOf(Object(store.value('list')).items)].map(Number);
+
+class UnreliableServer extends StubServer {
+  readonly lines: Line[] = [];
+  private readonly doubtful: { readonly op: StoreOp; readonly part: number; readonly mark: number }[] = [];
+  private readonly random: Random;
+  private failures = 0;
+
+  constructor(random: Random) {
+    super();
+    this.random = random;
+    this.log({ action: 'Restart' });
+  }
+
+  override submit(op: StoreOp, done: (result: Result<KvResponse>) => void): void {
+    if (isRead(op)) return super.submit(op, done);
+    const write = { op, part: Object(op).ops[0].part.from + 1, mark: this.store.revision };
+    this.log({ action: 'Send', part: write.part });
+    setImmediate(() => {
+      this.executeLate(0.2);
+      if (this.failures < MAX_FAILURES && this.random.chance(0.4)) {
+        this.failures += 1;
+        this.doubtful.push(write);
+        this.log({ action: 'TimeOut' });
+        done({ type: 'unknown', message: 'no answer came in time' });
+      } else done({ type: 'done', response: this.execute(op, { action: 'Execute' }) });
+      this.executeLate(0.2);
+    });
+  }
+
+  executeLate(probability: number): void {
+    for (const { op, ...write } of this.doubtful.splice(0)) {
+      if (this.random.chance(probability)) this.execute(op, { action: 'ExecuteLate', ...write });
+      else this.doubtful.push({ op, ...write });
+    }
+  }
+
+  log(line: Line): void {
+    this.lines.push({ ...line, seen: { list: listIn(this) } });
+  }
+
+  private execute(op: StoreOp, line: Line): KvResponse {
+    const { value, response } = keyStore.machine.execute(this.store, op, this.time);
+    this.store = value;
+    this.log(line);
+    return response;
+  }
+}
+
+async function run(n: number): Promise<readonly Line[]> {
+  const server = new UnreliableServer(randomOf(SEED, `${n}`));
+  const ask = (_method: string, _path: string, body: string) => restore(server, JSON.parse(body)).then(() => Readable.from([]));
+  const writer = new Writer(Object({ ask }), () => {});
+  await writer.add(ROWS);
+  await writer.finish();
+  server.log({ action: 'Finish' });
+  server.executeLate(1);
+  return server.lines;
+}
+
+beforeEach(() => {
+  // The client must not give up on a slow host.
+  const clock = vi.spyOn(performance, 'now').mockReturnValue(0);
+  return () => clock.mockRestore();
+});
+
+it('a restore whose writes time out and are executed late keeps every part of a list, as in Restore.tla', async () => {
+  const logs = await Promise.all(Array.from({ length: RUNS }, (_, n) => run(n)));
+  expectValid('spec/store/TraceRestore.tla', { Parts: ROWS.length }, logs);
+  expect(logs.map((log) => log.at(-1)?.action)).toContain('ExecuteLate');
+});
+
+it('a request that reaches the node a second after its connection broke removes no later part', async () => {
+  const server = new StubServer();
+  let late: Promise<unknown> | undefined;
+  const ask = async (_method: string, _path: string, body: string): Promise<Readable> => {
+    if (late !== undefined) return restore(server, JSON.parse(body)).then(() => Readable.from([]));
+    late = Promise.allSettled([sleep(1000).then(() => restore(server, JSON.parse(body)))]);
+    throw new Error('the connection broke');
+  };
+  const writer = new Writer(Object({ ask }), () => {});
+  await writer.add(ROWS);
+  await Promise.all([writer.finish(), late]);
+  expect(listIn(server)).toEqual([1, 2, 3]);
+});
+
+it('a request that fails in one group is answered only after its write to the other group', async () => {
+  const server = new StubServer();
+  server.boundary = 'b';
+  const submit = server.submit.bind(server);
+  server.submit = (op, done) => (keyStore.key(op) === 'a' ? done({ type: 'timeout', message: 'no leader' }) : submit(op, done));
+  const rows = ['a', 'list'].map((key) => ({ key, type: 'list', from: 0, items: ['1'] }));
+  await expect(restore(server, rows)).rejects.toThrow('no leader');
+  expect(server.stores[1]?.has('list')).toBe(true);
+});
