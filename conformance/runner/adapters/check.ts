@@ -1,5 +1,6 @@
 /** Checks one model of a live system: it starts the system, runs the search, confirms a difference or tests the key, and says how much the result shows. */
 import { type Program, TlaError, usageError } from '../../checker/index.ts';
+import { stopwatch } from '../../support/index.ts';
 import type { Binding } from '../compare/binding.ts';
 import { suggestion } from '../compare/misfit.ts';
 import type { LiveSummary, LockstepResult } from '../compare/result.ts';
@@ -36,7 +37,12 @@ export interface LiveResult {
 export function checkLive(program: Program, binding: LiveBinding, options: LiveCheck): Promise<LiveResult> {
   if (options.exportAs !== undefined && binding.live.hasRaces)
     throw usageError('--export cannot be combined with `concurrency`, because only Lockstep can replay the order of the awaits');
-  return finished(checked(program, binding, options, [], 0));
+  // The test of the key may take longer than the search.
+  const seconds = stopwatch();
+  return finished(checked(program, binding, options, [], 0)).then(({ result, paths }) => ({
+    result: { ...result, seconds: seconds() },
+    paths,
+  }));
 }
 
 /** The check ends as incomplete if its differences are still false after this many searches. */

@@ -31,8 +31,11 @@ export function claim(report: ConformReport, colors: Colors): string {
     const where = isOfKit ? '' : ' in the specification, on a path that the code takes too';
     return `${colors.red(colors.bold('VIOLATED'))} ${message}${where}. ${bounds}`;
   }
-  if (verdict === 'incomplete')
-    return `${colors.yellow(colors.bold('INCOMPLETE'))} Not proved: ${message}; ${states} states and ${transitions} transitions compared without a difference. ${bounds}`;
+  if (verdict === 'incomplete') {
+    const hasKit = models.some((m) => m.kit !== undefined);
+    const compared = hasKit ? '' : `; ${states} states and ${transitions} transitions compared without a difference`;
+    return `${colors.yellow(colors.bold('INCOMPLETE'))} Not proved: ${message}${compared}. ${bounds}`;
+  }
   const kits = models.flatMap((m) => (m.kit === undefined ? [] : [`${colors.green(colors.bold('TESTED'))} ${kitText(m, m.kit)}`]));
   const others = models.filter((m) => m.kit === undefined);
   if (kits.length > 0) return [...kits, ...(others.length === 0 ? [] : [claim({ ...report, models: others }, colors)])].join(' ');

@@ -22,7 +22,13 @@ export async function runKit(
   watcher: Watcher,
 ): Promise<ModelReport> {
   const seconds = stopwatch();
-  const base = { ...emptyReport(name, INTERRUPTED), binding: binding.protocol, spec: binding.spec, bounds: boundsOf(kit) };
+  const base = {
+    ...emptyReport(name, INTERRUPTED),
+    binding: binding.protocol,
+    spec: binding.spec,
+    bounds: boundsOf(kit),
+    kit: { level: kit.level, seed: task.seed, findings: [], limits: [] },
+  };
   const progress = (): LockstepProgress => ({
     states: search.changes,
     transitions: search.steps,
@@ -34,7 +40,7 @@ export async function runKit(
   let steps = 0;
   const search: RaftSearch = new RaftSearch(kit, nodes, task, () => {
     if (steps++ % STEPS_PER_PROGRESS === 0)
-      watcher.progress({ ...progress(), states: steps }, () => ({ ...base, result: stoppedResult(INTERRUPTED, progress()) }));
+      watcher.progress({ ...progress(), states: steps }, () => ({ ...base, result: stoppedResult(cutShort(search), progress()) }));
   });
   const stopped = await finished(search.run())
     .then(() => undefined, limitOf)
@@ -53,7 +59,7 @@ export async function runKit(
   const notes = first === undefined ? [] : limits.map((limit) => `note: ${limit}`);
   return {
     ...base,
-    kit: { level: kit.level, seed: task.seed, findings, limits },
+    kit: { ...base.kit, findings, limits },
     details: [...reports.map(({ finding, run }) => findingText(finding, run, kit.isChild)), ...advice, ...notes].join('\n\n'),
     result: {
       ...stoppedResult('', progress()),
@@ -64,6 +70,11 @@ export async function runKit(
       ...(first && { violation: { kind: 'property', name: first.rule, source: first.source, path: [] } }),
     },
   };
+}
+
+/** The message for a process that is killed before it can write its report. */
+function cutShort({ found }: RaftSearch): string {
+  return found.size === 0 ? INTERRUPTED : `${INTERRUPTED} after the code had violated ${[...found.keys()].join(', ')}`;
 }
 
 /** The reason why a run without a finding shows nothing. */
