@@ -45,7 +45,15 @@ export class SkewedCluster {
   }
 
   elect(j: string): void {
-    this.server(this.leader).change(0, { type: 'TransferLeadership', j }, () => {});
+    let isAccepted = this.leader === j;
+    // The leader refuses until it knows that j has caught up.
+    this.until(() => {
+      if (isAccepted) return true;
+      this.server(this.leader).change(0, { type: 'TransferLeadership', j }, (refusal) => {
+        isAccepted ||= refusal === undefined;
+      });
+      return false;
+    });
     this.until(() => NAMES.every((name) => this.server(name).status().groups[0]?.leader === j));
   }
 
