@@ -150,6 +150,8 @@ module.exports = {
   forbidden: [...general, ...src, ...conformance],
   options: {
     doNotFollow: { path: 'node_modules' },
+    // These are users' projects, whose packages are not installed here.
+    exclude: '^conformance/bindings/other-rafts/',
     tsPreCompilationDeps: true,
     tsConfig: { fileName: 'tsconfig.json' },
     enhancedResolveOptions: {

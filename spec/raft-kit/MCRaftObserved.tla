@@ -43,4 +43,11 @@ MCNext == \E i \in Server : Act(i) \/ Restart(i) \/ \E n \in 1 .. MaxIndex : Com
 
 \* A bug: a server takes its whole log for committed.
 LearnsAnything(i, n) == TRUE
+
+\* Every bug at once: a server changes in any way. This shows that each rule can fail.
+AnyChange ==
+    /\ \E i \in Server, event \in {"step", "restart"}, t \in 1 .. 2, role \in {"Follower", "Candidate", "Leader"}, n \in 0 .. 1 :
+        \E entries \in {<<>>} \cup {<<[term |-> 1, value |-> v]>> : v \in {"c", "d"}} :
+            Observe(i, event, [term |-> t, state |-> role, log |-> entries, commitIndex |-> n, applied |-> <<>>])
+    /\ UNCHANGED <<voted, votes, written, held, chosen>>
 =============================================================================

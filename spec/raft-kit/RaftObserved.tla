@@ -101,7 +101,7 @@ LogMatching == Log!LogMatching
 \* Leader Completeness (section 5.4): a committed entry is in the log of every later leader.
 LeaderCompleteness ==
     \A i \in Server : state[i] = "Leader" =>
-        \A n \in DOMAIN committed : committed[n].term <= currentTerm[i] => n <= Len(log[i]) /\ log[i][n] = committed[n].entry
+        \A n \in DOMAIN committed : committed[n].term < currentTerm[i] => n <= Len(log[i]) /\ log[i][n] = committed[n].entry
 
 \* State Machine Safety (section 5.4.3): servers never commit or apply different entries at the same index, and apply only committed entries.
 StateMachineSafety ==
@@ -110,11 +110,11 @@ StateMachineSafety ==
         /\ \A j \in Server : Len(applied[i]) <= Len(applied[j]) => Log!IsPrefix(applied[i], applied[j])
         /\ \A k \in DOMAIN applied[i] : \E n \in DOMAIN committed : committed[n].entry.value = applied[i][k]
 
-\* Progress (section 2): once faults end, a leader is elected, and every server commits and applies a new command.
-AllHaveCommitted(commands) ==
-    \A i \in Server : \E n \in DOMAIN Covered(log[i], commitIndex[i]) : log[i][n].value \in commands
+\* Progress (section 2): once faults end and a majority is up, each of these servers commits and applies a new command.
+AllHaveCommitted(up, commands) ==
+    \A i \in up : \E n \in DOMAIN Covered(log[i], commitIndex[i]) : log[i][n].value \in commands
 
-AllHaveApplied(commands) == \A i \in Server : \E k \in DOMAIN applied[i] : applied[i][k] \in commands
+AllHaveApplied(up, commands) == \A i \in up : \E k \in DOMAIN applied[i] : applied[i][k] \in commands
 
 -----------------------------------------------------------------------------
 (* The second level holds each step to the guards and effects of RaftLog's *)
@@ -173,10 +173,10 @@ CommitIndexWithinLog == \A i \in Server : commitIndex[i] <= Len(log[i])
 \* Commit (Figure 2): the commit index decreases only in a restart.
 CommitIndexNeverDecreases == [][\A i \in Server : Steps(i) => commitIndex'[i] >= commitIndex[i]]_vars
 
-\* StepDown (Figure 2): the log is on stable storage, so a restart keeps it.
+\* Restart (Figure 2): the log is on stable storage, so a restart keeps it.
 RestartKeepsLog == [][\A i \in Server : Restarts(i) => log'[i] = log[i]]_vars
 
-\* StepDown (section 5.2): a server is not a leader after a restart.
+\* Restart (section 5.2): a server is not a leader after a restart.
 RestartEndsLeadership == [][\A i \in Server : Restarts(i) => state'[i] # "Leader"]_vars
 
 \* Election restriction (section 5.4.1): a server that lacks a committed entry cannot get a majority of votes.

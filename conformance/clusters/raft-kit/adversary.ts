@@ -13,6 +13,7 @@ const MOVES = {
   duel: [0, 0, 1, 4],
   replicate: [3, 6],
   submit: [2, 4],
+  steady: [0, 0, 0, 2],
   timer: [0, 0, 1],
   restart: [0, 1, 2],
   late: [0, 1, 4],
@@ -108,6 +109,18 @@ export class Adversary {
       yield* cluster.takeAndWait({ type: this.chance(20) ? 'submit' : 'timer', node });
       if (yield* this.exchange(group, since, isEnd)) return;
     }
+  }
+
+  /** Gives all nodes many entries, because batches and snapshots need long logs. */
+  private *steady(): Waiting<void> {
+    const { cluster } = this;
+    const [node] = cluster.leaders();
+    if (node === undefined) return;
+    for (let left = 2 + this.random.below(8); left > 0; left--) yield* cluster.take({ type: 'submit', node });
+    const since = cluster.messages.length;
+    yield* cluster.takeAndWait({ type: 'timer', node });
+    yield* this.exchange(this.names, since, () => false);
+    yield* this.submit(node);
   }
 
   private *submit(node: string | undefined = this.leader()): Waiting<void> {

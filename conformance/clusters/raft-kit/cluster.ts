@@ -65,6 +65,8 @@ export class Cluster {
   readonly broken: Map<RaftRule, number> = new Map();
   /** The number of steps after which the faults ended. */
   healedAt: number | undefined;
+  /** The nodes that stayed down after that. */
+  down: readonly string[] = [];
   failure: Failure | undefined;
   isOver = false;
   private readonly views: Map<string, View> = new Map();

@@ -1,6 +1,6 @@
 /**
- * Ends the faults, and checks that the cluster then commits a new command on every node. The kit does not know the nodes' timeouts, so it is
- * kinder than a real clock: only one timer fires at a time, and a leader has many rounds before another node may time out.
+ * Ends the faults, and checks that the cluster then commits a new command on every node that is up. The kit does not know the nodes' timeouts,
+ * so it is kinder than a real clock: only one timer fires at a time, and a leader has many rounds before another node may time out.
  */
 import { Random } from '../../checker/index.ts';
 import type { Waiting } from '../../runner/index.ts';
@@ -16,14 +16,16 @@ const HEARTBEATS_PER_COMMAND = 4;
 /** The deliveries for each node between two timers. Nodes may answer each other for ever. */
 const DELIVERIES = 20;
 
-export function* heal(cluster: Cluster): Waiting<void> {
+export function* heal(cluster: Cluster, down: readonly string[]): Waiting<void> {
   if (cluster.isOver) return;
-  const { names, judge } = cluster.setup;
+  const { judge } = cluster.setup;
+  const names = cluster.setup.names.filter((name) => !down.includes(name));
   const random = new Random(1);
   const oldCommands = cluster.commands.length;
   const heartbeats = HEARTBEATS + 2 * Math.max(...names.map((name) => cluster.view(name).log.length));
   let [next, leaders] = [cluster.messages.length, 0];
   cluster.healedAt = cluster.events.length;
+  cluster.down = down;
 
   function* round(type: 'timer' | 'submit', node: string): Waiting<void> {
     // Waiting helps code that batches its messages, and harms code with very short timeouts.
@@ -33,18 +35,18 @@ export function* heal(cluster: Cluster): Waiting<void> {
       const message = cluster.messages[next];
       if (message === undefined) return;
       next += 1;
-      yield* cluster[take](message);
+      if (names.includes(message.node)) yield* cluster[take](message);
     }
   }
 
   const isDone = (): boolean => {
     const commands = cluster.commands.slice(oldCommands);
     const applies = names.every((name) => cluster.view(name).applied !== undefined);
-    return cluster.isOver || judge.holds(applies ? 'AllHaveApplied' : 'AllHaveCommitted', commands);
+    return cluster.isOver || judge.holds(applies ? 'AllHaveApplied' : 'AllHaveCommitted', names, commands);
   };
 
   for (let timeouts = TIMEOUTS * names.length; timeouts > 0 && leaders < LEADERS; timeouts--) {
-    const [leader] = cluster.leaders();
+    const leader = cluster.leaders().find((name) => names.includes(name));
     let beat = 0;
     for (; leader !== undefined && beat < heartbeats && cluster.view(leader).state === 'Leader'; beat++) {
       if (beat % HEARTBEATS_PER_COMMAND === 0 && beat < HEARTBEATS) yield* round('submit', leader);

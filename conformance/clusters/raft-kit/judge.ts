@@ -103,11 +103,12 @@ export class Judge {
     return broken.map((rule) => rule.name);
   }
 
-  holds(goal: 'AllHaveCommitted' | 'AllHaveApplied', commands: readonly string[]): boolean {
+  holds(goal: 'AllHaveCommitted' | 'AllHaveApplied', names: readonly string[], commands: readonly string[]): boolean {
     const { program, heap } = this;
+    const servers = names.map((name) => heap.model(name));
     const values = commands.map((command) => heap.str(command));
     loadValues(program, this.state);
-    return heap.toText(program.value(goal, setOf(heap, values))) === 'TRUE';
+    return heap.toText(program.value(goal, setOf(heap, servers), setOf(heap, values))) === 'TRUE';
   }
 
   private valueOf({ term, state, log, commitIndex, applied = [] }: View): number {

@@ -52,7 +52,7 @@ export class Leads {
       seen.add(fact);
       if (length >= lead.length) return;
       lead.length = length;
-      lead.way = scheduleText({ size: views.size, steps: events.slice(0, length).map(({ step }) => step), heals: false });
+      lead.way = scheduleText({ size: views.size, steps: events.slice(0, length).map(({ step }) => step) });
     };
     for (const [position, event] of events.slice(0, Math.min(this.maxLength, events.length - Number(isOver))).entries()) {
       views.set(event.step.node, event.after);

@@ -37,18 +37,18 @@ export function findingOf(rule: RaftRule, { run, isRepeatable }: Found, explorer
 export function findingText({ rule, statement, schedule, isRepeatable, explorer }: RaftFinding, run: Cluster, isChild: boolean): string {
   const { names, nodes } = run.setup;
   const events = eventsUpTo(run, rule);
-  const healing = run.events.slice(events.length);
+  const healing = rule === 'Progress' ? run.events.slice(events.length) : [];
   const lines = [...events, ...healing.slice(0, SHOWN_AFTER_FAULTS)].map((event, i) => eventText(event, i + 1, nodes));
   const stuck = [
-    '     The faults end. Messages still in flight are lost, and all later ones arrive in order.',
+    `     The faults end${run.down.length === 0 ? '' : `, with ${run.down.join(' and ')} down`}. Messages still in flight are lost, and later ones arrive in order.`,
     ...lines.slice(events.length),
-    `     There is no progress after ${counted(healing.length, 'step')}.`,
+    `     There is no progress after ${counted(healing.length, 'such step')}.`,
     ...(run.messages.length === 0
       ? ['     No node sent a message. Check that the binding starts the node, drives its timers, and passes on what it sends.']
       : []),
   ];
   return [
-    `${rule} is violated after ${counted(events.length, 'step')}.`,
+    `${rule} is violated after ${counted(events.length, 'step')}${rule === 'Progress' ? ' with faults' : ''}.`,
     statement,
     '',
     ...(events.length > SHOWN_STEPS ? ['     ...'] : []),
@@ -77,9 +77,10 @@ function rowOf(name: string, { state, term, commitIndex, log }: View): readonly 
   return [name, state.toLowerCase(), String(term), String(commitIndex), logText(log)];
 }
 
-function eventText({ step, received, before, after }: Event, number: number, nodes: Nodes): string {
+function eventText({ step, received, sent, before, after }: Event, number: number, nodes: Nodes): string {
   const [was, is] = [factsOf(before), factsOf(after)];
   const changes = is.filter((fact, i) => fact !== was[i]);
+  if (step.type === 'timer' && sent.length > 0) changes.push(`sends to ${[...new Set(sent.map(({ node }) => node))].join(' ')}`);
   const head = `${String(number).padStart(3)}. ${stepText(step).padEnd(17)}${changes.length === 0 ? '' : `${step.node}: ${changes.join(', ')}`}`;
   return [head.trimEnd(), ...(received === undefined ? [] : [`       ${messageText(nodes.content(received.body))}`])].join('\n');
 }

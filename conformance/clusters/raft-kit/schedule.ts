@@ -9,8 +9,8 @@ export type Step =
 export interface Schedule {
   readonly size: number;
   readonly steps: readonly Step[];
-  /** Whether the faults then end, and the cluster must make progress. */
-  readonly heals: boolean;
+  /** Set if the faults then end, and the cluster must make progress. It lists the nodes that stay down. */
+  readonly down?: readonly string[] | undefined;
 }
 
 export const MAX_NODES = 7;
@@ -24,8 +24,9 @@ export function stepText(step: Step): string {
   return step.type === 'deliver' ? `deliver ${step.from}>${step.node} ${step.number}` : `${step.type} ${step.node}`;
 }
 
-export function scheduleText({ size, steps, heals }: Schedule): string {
-  return [`nodes ${size}`, ...steps.map(stepText), ...(heals ? ['heal'] : [])].join('; ');
+export function scheduleText({ size, steps, down }: Schedule): string {
+  const end = down === undefined ? [] : [down.length === 0 ? 'heal' : `heal without ${down.join(' ')}`];
+  return [`nodes ${size}`, ...steps.map(stepText), ...end].join('; ');
 }
 
 /** @throws TlaError `usage` */
@@ -34,8 +35,11 @@ export function parseSchedule(text: string): Schedule {
   const size = Number(/^nodes (\d)$/.exec(first)?.[1]);
   if (!(size >= 2 && size <= MAX_NODES))
     throw usageError(`A schedule starts with "nodes 2" to "nodes ${MAX_NODES}", not ${JSON.stringify(first)}`);
-  const heals = rest.at(-1) === 'heal';
-  return { size, heals, steps: (heals ? rest.slice(0, -1) : rest).map((part) => parseStep(part, namesOf(size))) };
+  const end = /^heal(?: without (.+))?$/.exec(rest.at(-1) ?? '');
+  const down = end === null ? undefined : (end[1]?.split(/[ ,]+/) ?? []);
+  if (down !== undefined && (2 * down.length >= size || !down.every((name) => namesOf(size).includes(name))))
+    throw usageError(`${JSON.stringify(rest.at(-1))} must name a minority of the ${size} nodes`);
+  return { size, down, steps: (down ? rest.slice(0, -1) : rest).map((part) => parseStep(part, namesOf(size))) };
 }
 
 function parseStep(text: string, names: readonly string[]): Step {

@@ -37,7 +37,17 @@ const SHRINK_STEPS = 40_000;
 const OBSERVATIONS_PER_JUDGE = 200_000;
 
 export function scheduleOf(run: Cluster, rule: RaftRule): Schedule {
-  return { size: run.setup.names.length, steps: eventsUpTo(run, rule).map(({ step }) => step), heals: rule === 'Progress' };
+  return {
+    size: run.setup.names.length,
+    steps: eventsUpTo(run, rule).map(({ step }) => step),
+    down: rule === 'Progress' ? run.down : undefined,
+  };
+}
+
+/** The most nodes that a cluster can do without. */
+function minority({ setup: { names } }: Cluster, random: Random): readonly string[] {
+  const first = random.below(names.length);
+  return [...names, ...names].slice(first, first + Math.floor((names.length - 1) / 2));
 }
 
 export class Search {
@@ -71,7 +81,8 @@ export class Search {
   *run(): Waiting<void> {
     const { kit, budget } = this;
     for (const schedule of kit.schedules) {
-      const run = yield* this.replay(schedule, true);
+      // A saved schedule runs to its end, because it may break another rule before the one that it was saved for.
+      const run = yield* this.replay(schedule, true, 'NoExceptions');
       if (!run.isOver) this.skipped += schedule.steps.length - (run.healedAt ?? run.events.length);
       yield* this.record(run);
     }
@@ -80,10 +91,11 @@ export class Search {
       const random = Random.forRun(budget.seed, n);
       const lead = leads.choose(random);
       const size = (n < kit.sizes.length ? kit.sizes[n] : random.pick(kit.sizes)) ?? 3;
-      const run = yield* this.replay(lead ?? { size, steps: [], heals: false }, n === 0);
+      const run = yield* this.replay(lead ?? { size, steps: [] }, n === 0);
       yield* new Adversary(run, random).play(Math.ceil(lead === undefined ? budget.depth : budget.depth / 2));
       leads.learn(run);
-      if (n % HEAL_EVERY === 0 && !this.found.has('Progress') && !this.counts.has('accepted Progress')) yield* heal(run);
+      if (n % HEAL_EVERY === 0 && !this.found.has('Progress') && !this.counts.has('accepted Progress'))
+        yield* heal(run, n % 2 === 0 ? [] : minority(run, random));
       if (n === 0) this.isDeterministic = yield* this.repeats(run);
       yield* this.record(run);
       // A cluster that has never taken a command cannot show more.
@@ -95,22 +107,22 @@ export class Search {
     return !this.kit.accept.includes(rule) && (this.kit.level === 'steps' || !isStepRule(rule));
   }
 
-  /** @param goal the rule at which the run ends. By default, it ends at any rule that is reported */
-  private *replay({ size, steps, heals }: Schedule, isAudited: boolean, goal?: RaftRule): Waiting<Cluster> {
+  /** @param goal the rule at which the run ends. By default, it ends at any reported rule of the first level */
+  private *replay({ size, steps, down }: Schedule, isAudited: boolean, goal?: RaftRule): Waiting<Cluster> {
     const { nodes, onStep, judges } = this;
     const names = namesOf(size);
     if ((judges.get(size)?.observed ?? 0) > OBSERVATIONS_PER_JUDGE) judges.delete(size);
     const judge = getOrCompute(judges, size, () => new Judge(names, this.budget.audit));
-    const endsAt = (rule: RaftRule): boolean => (goal === undefined ? this.isReported(rule) : rule === goal);
+    const endsAt = (rule: RaftRule): boolean => (goal === undefined ? this.isReported(rule) && !isStepRule(rule) : rule === goal);
     const run = new Cluster({ names, nodes, judge, faults: this.kit.faults, isAudited, endsAt, onStep });
     yield* run.start();
     for (const step of steps) yield* run.take(step);
-    if (heals) yield* heal(run);
+    if (down !== undefined) yield* heal(run, down);
     return run;
   }
 
   private *repeats({ events, setup }: Cluster): Waiting<boolean> {
-    const again = yield* this.replay({ size: setup.names.length, steps: events.map(({ step }) => step), heals: false }, false);
+    const again = yield* this.replay({ size: setup.names.length, steps: events.map(({ step }) => step) }, false);
     const text = (all: readonly Event[]): string => JSON.stringify(all.map(({ after, sent }) => [after, sent.length]));
     return text(again.events) === text(events);
   }
@@ -130,10 +142,10 @@ export class Search {
   }
 
   private *shortened(failed: Cluster, rule: RaftRule): Waiting<Found> {
-    const empty = { size: failed.setup.names.length, steps: [], heals: false };
+    const empty = { size: failed.setup.names.length, steps: [] };
     const run = yield* shrink(failed, rule, () => this.replay(empty, false, rule), SHRINK_STEPS);
     const again = yield* this.replay(scheduleOf(run, rule), rule !== 'Progress', rule);
-    return { run, isRepeatable: again.broken.has(rule) };
+    return again.broken.has(rule) ? { run: again, isRepeatable: true } : { run, isRepeatable: false };
   }
 
   private tally({ events, committed, commands, healedAt, broken, isOver }: Cluster): void {

@@ -21,7 +21,7 @@ export function* shrink(failed: Cluster, rule: RaftRule, fresh: () => Waiting<Cl
     if (left <= 0 || !events.some(isRemoved)) return;
     const run = yield* fresh();
     yield* repeat(run, events, isRemoved, isLoose);
-    if (rule === 'Progress') yield* heal(run);
+    if (rule === 'Progress') yield* heal(run, failed.down);
     left -= 1 + run.events.length;
     if (run.broken.has(rule)) best = run;
   }

@@ -37,10 +37,12 @@ export async function runKit(
     seconds: seconds(),
   });
   const nodes = kit.start(root);
-  let steps = 0;
+  let [steps, announced] = [0, 0];
   const search: RaftSearch = new RaftSearch(kit, nodes, task, () => {
+    for (; task.walks > 0 && announced < search.found.size; announced++)
+      watcher.warn(`schedule ${search.runs} violates ${[...search.found.keys()][announced]}`);
     if (steps++ % STEPS_PER_PROGRESS === 0)
-      watcher.progress({ ...progress(), states: steps }, () => ({ ...base, result: stoppedResult(cutShort(search), progress()) }));
+      watcher.progress(progress(), () => ({ ...base, result: stoppedResult(cutShort(search), progress()) }));
   });
   const stopped = await finished(search.run())
     .then(() => undefined, limitOf)
@@ -50,6 +52,12 @@ export async function runKit(
   const shown = [...search.found].filter(([rule]) => rule !== 'Progress' || search.showsCommands || !search.counts.has('submit'));
   const reports = shown.map(([rule, found]) => ({ ...found, finding: findingOf(rule, found, explorerLink(found.run, rule, cwd)) }));
   const findings = reports.map(({ finding }) => finding);
+  const texts = reports.map(({ finding, run }) => {
+    const twin = findings.find(({ schedule }) => schedule === finding.schedule) ?? finding;
+    return twin === finding
+      ? findingText(finding, run, kit.isChild)
+      : `${finding.rule} is violated by the same steps as ${twin.rule}.\n${finding.statement}`;
+  });
   const [first] = findings;
   const message = first === undefined ? gap : `the code violates ${findings.map(({ rule }) => rule).join(', ')}`;
   const limits = limitsOf(search, nodes);
@@ -60,7 +68,7 @@ export async function runKit(
   return {
     ...base,
     kit: { ...base.kit, findings, limits },
-    details: [...reports.map(({ finding, run }) => findingText(finding, run, kit.isChild)), ...advice, ...notes].join('\n\n'),
+    details: [...texts, ...advice, ...notes].join('\n\n'),
     result: {
       ...stoppedResult('', progress()),
       verdict: message === undefined ? 'identical' : 'incomplete',

@@ -87,6 +87,8 @@ export async function expectLockstep<S, A extends Tagged, V extends string>(
   };
   const problem = problemText(report);
   if (problem !== undefined) throw new Error([problem, ...[...warnings].map((text) => `Warning: ${text}`)].join('\n\n'));
+  // Few tests read the claim, and a saved schedule must not stop applying in silence.
+  for (const limit of models.flatMap(({ kit }) => kit?.limits ?? [])) process.emitWarning(limit, 'Lockstep');
   return {
     states: sumOf(models, (m) => m.result.states),
     transitions: sumOf(models, (m) => m.result.transitions),

@@ -43,6 +43,18 @@ it('the explorer can load the run of a report, whose modules all have absolute p
   expect(checkModel(model, {})).toMatchObject({ property: 'RestartKeepsLog' });
 });
 
+it('a Raft that needs all three nodes makes no progress with one node down', async () => {
+  const needsAll = { '2 * count > this.peers.length + 1': 'count > this.peers.length' };
+  await expect(run('nodes 3; heal', {}, needsAll)).resolves.toBeDefined();
+  await expect(run('nodes 3; heal without n2', {}, needsAll)).rejects.toThrow('Progress is violated');
+  await expect(run('nodes 3; heal without n1 n2')).rejects.toThrow('must name a minority');
+});
+
+it('a broken rule for steps does not hide the later violation of safety', async () => {
+  const { rules } = await reportOf(bindingOf(FORGETS_LOG, { level: 'steps', nodes: [3], runs: 15 }));
+  expect(rules).toEqual(expect.arrayContaining(['RestartKeepsLog', 'LeaderCompleteness']));
+});
+
 it('every node is torn down once', async () => {
   const ended: unknown[] = [];
   await run(ELECTION, { teardown: (node) => ended.push(node) });
