@@ -3,6 +3,7 @@
 import { realpathSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
 import { usageError } from '../../checker/index.ts';
+import { isRaftBinding } from '../../clusters/index.ts';
 import {
   type Asked,
   type MutationResult,
@@ -34,6 +35,8 @@ export function runCode(cwd: string, kind: 'known' | 'generated', request: Reque
 
 async function runBindingFile(cwd: string, path: string, request: Request, watcher: Watcher): Promise<MutationResult> {
   const { bindings } = await catalogueFor(path, cwd);
+  if (bindings.some(isRaftBinding))
+    throw usageError(`${path} uses the Raft kit, which has no model for this command. Run: lockstep conform`);
   const foreign = bindings.filter(isChild);
   const native = bindings.filter((binding) => !foreign.includes(binding));
   if (native.length === 0)

@@ -60,6 +60,8 @@ export function expectedStates(catalogue: Catalogue, { binding, model }: Selecte
 /** The paths of a model's specification and configuration, as the user would type them. */
 export function pathsOf(catalogue: Catalogue, selected: Selected, cwd: string): { readonly spec: string; readonly config: string } {
   const { binding, model } = selected;
+  if ('kit' in binding)
+    throw usageError(`${binding.protocol} uses the Raft kit, which has no model for this command. Run: lockstep conform`);
   const spec = shownPath(catalogue, model.spec ?? binding.spec, cwd);
   return { spec, config: join(dirname(spec), model.config) };
 }

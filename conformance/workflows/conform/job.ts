@@ -89,8 +89,8 @@ export async function compare(
   const walked = asked.mode === 'exhaustive' ? defaultWalks(selected.model) : undefined;
   const task = walked ?? asked;
   if (isRaftBinding(selected.binding) && task.mode === 'simulate') {
-    if (coverage || (asked.mode === 'exhaustive' && asked.maxStates !== undefined))
-      throw usageError('The Raft kit has no coverage of guards and no limit on states. To limit it, use --mode simulate --walks N');
+    if (asked.mode === 'exhaustive' && asked.maxStates !== undefined)
+      throw usageError('The Raft kit has no limit on states. Set `runs` in the binding, or use --mode simulate --walks N');
     const report = await runKit(selected.binding.kit, selected, { ...task, audit: asked.audit }, { root: catalogue.root, cwd }, watcher);
     return { reports: [report], trace: undefined, cut: report.result.message === INTERRUPTED };
   }

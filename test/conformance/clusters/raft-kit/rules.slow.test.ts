@@ -106,9 +106,7 @@ describe('legal variations', () => {
   };
 
   it.each(Object.entries(VARIATIONS))('neither level reports a correct Raft that %s', async (_, [edits, options]) => {
-    const { details, limits, result } = await reportOf(
-      bindingOf(edits, { level: 'steps', runs: Number(process.env.RUNS ?? 20), ...options }),
-    );
+    const { details, limits, result } = await reportOf(bindingOf(edits, { level: 'steps', runs: 20, ...options }));
     expect([details, limits, result.verdict]).toEqual(['', [], 'identical']);
     expect(result.actions.get('recoveries')).toBeGreaterThanOrEqual(4);
   });
