@@ -9,4 +9,7 @@ NoCommands == <<>>
 
 \* Replaces PreparedAfterLoad.
 StillPrepared == prepared
+
+\* Replaces ChunksAfterLoad.
+ChunksKept(n) == UNCHANGED <<snapshot, since, prepared>>
 =============================================================================

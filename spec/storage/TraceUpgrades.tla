@@ -3,7 +3,7 @@
 (* Explains the logs in which tests record a rolling upgrade. One log      *)
 (* describes all servers. The test is the network, so `msgs` stays empty.  *)
 (***************************************************************************)
-EXTENDS Upgrades
+EXTENDS OldMembers
 
 CONSTANT Header
 
@@ -15,16 +15,22 @@ TraceSend(m, isToLeader) ==
     /\ MaySend(m, isToLeader)
     /\ UNCHANGED vars
 
-TraceStep(process, line) ==
+TraceWork(line) ==
     CASE line.action = "Restart" -> UNCHANGED vars
-      [] line.action = "Start" -> Start(line.i, line.release)
       [] line.action = "Enable" -> Enable(line.i, ItemsOf(line.members), line.format)
       [] line.action = "Seal" -> Seal(line.i, ItemsOf(line.members))
       [] line.action = "UseChunks" -> UseChunks(line.i, ItemsOf(line.members))
       [] line.action = "AppendEntry" -> AppendEntry(line.i, line.format)
       [] line.action = "Persist" -> Persist(line.i)
       [] line.action = "Send" -> TraceSend(line.message, line.isToLeader)
-      [] line.action = "Receive" -> Handle(line.message) /\ UNCHANGED msgs
+      [] line.action = "Change" ->
+            line.isRefused = Refuses(line.i, ItemsOf(line.members), line.change) /\ UNCHANGED vars
+
+TraceStep(process, line) ==
+    CASE line.action = "Start" -> Start(line.i, line.release) /\ Forget(line.i)
+      [] line.action = "Receive" -> Handle(line.message) /\ Hear(line.message) /\ UNCHANGED msgs
+      [] line.action = "UseChunks" /\ line.length > MaxWhole -> MoveEarly(line.i, line.length)
+      [] OTHER -> TraceWork(line) /\ UNCHANGED <<heard, movedEarly>>
 
 TraceSeen(process) ==
     [i \in Server |->
@@ -33,5 +39,5 @@ TraceSeen(process) ==
 
 TraceProperties(process) ==
     [EntriesAreReadable |-> EntriesAreReadable', SnapshotsAreReadable |-> SnapshotsAreReadable',
-     NoFounderIsLeftBehind |-> NoFounderIsLeftBehind']
+     NoFounderIsLeftBehind |-> movedEarly' \/ NoFounderIsLeftBehind']
 =============================================================================

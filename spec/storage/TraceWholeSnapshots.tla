@@ -13,6 +13,8 @@ TraceStep(process, line) ==
       [] line.action = "Prepare" -> Prepare
       [] line.action = "Take" -> Take
       [] line.action = "Load" -> Load(line.base, line.n)
+      [] line.action = "MoveToChunks" -> MoveToChunks
+      [] line.action = "LoadAfterMove" -> LoadAfterMove(line.n)
 
 TraceSeen(process) == [snapshot |-> snapshot]
 TraceProperties(process) == [SnapshotIsExact |-> SnapshotIsExact']

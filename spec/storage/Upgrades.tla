@@ -163,14 +163,17 @@ Handle(m) ==
 Send(m) == MaySend(m, TRUE) /\ msgs' = {m} /\ UNCHANGED <<node, folder, newest>>
 Receive(m) == Handle(m) /\ msgs' = {}
 
+Work(i) ==
+    \/ \E members \in {Founders, Server} :
+        Seal(i, members) \/ UseChunks(i, members) \/ \E f \in Format : Enable(i, members, f)
+    \/ \E f \in Format : AppendEntry(i, f)
+    \/ Persist(i)
+    \/ \E j \in Server, kind \in Kind, f \in Format : Send(Message(i, j, kind, f))
+
 Next ==
     \/ \E i \in Server :
         \/ \E r \in Releases : Start(i, r)
-        \/ \E members \in {Founders, Server} :
-            Seal(i, members) \/ UseChunks(i, members) \/ \E f \in Format : Enable(i, members, f)
-        \/ \E f \in Format : AppendEntry(i, f)
-        \/ Persist(i)
-        \/ \E j \in Server, kind \in Kind, f \in Format : Send(Message(i, j, kind, f))
+        \/ Work(i)
     \/ \E m \in msgs : Receive(m)
 
 Spec == Init /\ [][Next]_vars

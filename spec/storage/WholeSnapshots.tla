@@ -49,7 +49,20 @@ Load(base, n) ==
     /\ snapshot' = Snapshot(base, Between(base, n))
     /\ applied' = n /\ since' = <<>> /\ prepared' = PreparedAfterLoad
 
-Next == Prepare \/ Take \/ \E n \in 0 .. MaxCommand : Apply(n) \/ \E base \in 0 .. n : Load(base, n)
+\* Chunks start from a base of the live state. From here on, `snapshot` stands for the chunks that the
+\* next snapshot will use, and ServerSnapshots has the details of Prepare and Take.
+StartChunks(n) == snapshot' = Snapshot(n, <<>>) /\ since' = <<>> /\ prepared' = None
+
+MoveToChunks == StartChunks(applied) /\ UNCHANGED applied
+
+ChunksAfterLoad(n) == StartChunks(n)
+
+\* A server that has moved to chunks loads a whole snapshot. Its chunks lack the commands that it skips.
+LoadAfterMove(n) == applied' = n /\ ChunksAfterLoad(n)
+
+Next ==
+    \/ Prepare \/ Take \/ MoveToChunks
+    \/ \E n \in 0 .. MaxCommand : Apply(n) \/ LoadAfterMove(n) \/ \E base \in 0 .. n : Load(base, n)
 
 Spec == Init /\ [][Next]_vars
 

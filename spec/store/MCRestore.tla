@@ -9,4 +9,10 @@ Unconditional(w) == TRUE
 
 \* Replaces NextAfterFailure.
 NoRetry == next + 1
+
+\* Replaces HasWaited.
+NoWait == TRUE
+
+\* Replaces DelayedAfterWait.
+StillDelayed == delayed
 =============================================================================

@@ -16,17 +16,25 @@ VARIABLES
     next,      \* the first part that is not acknowledged
     request,   \* the write that the server waits for: a set of at most one
     doubtful,  \* the writes that have timed out
-    failures
+    failures,
+    broken,    \* the parts whose connection broke in the last three seconds
+    delayed    \* the parts in `broken` whose request has not reached the server
 
-vars == <<list, mark, next, request, doubtful, failures>>
+network == <<broken, delayed>>
+vars == <<list, mark, next, request, doubtful, failures, network>>
 
-Init == list = <<>> /\ mark = 0 /\ next = 1 /\ request = {} /\ doubtful = {} /\ failures = 0
+Init ==
+    /\ list = <<>> /\ mark = 0 /\ next = 1 /\ request = {} /\ doubtful = {} /\ failures = 0
+    /\ broken = {} /\ delayed = {}
+
+\* A delayed request reads a fresh mark, so the client waits before it sends a later part or ends.
+HasWaited == broken \subseteq {next}
 
 \* The client sends a part, and the server reads the mark.
 Send(part) ==
-    /\ request = {} /\ part = next
+    /\ request = {} /\ part = next /\ HasWaited
     /\ request' = {[part |-> part, mark |-> mark]}
-    /\ UNCHANGED <<list, mark, next, doubtful, failures>>
+    /\ UNCHANGED <<list, mark, next, doubtful, failures, network>>
 
 IsUnchanged(w) == w.mark = mark
 
@@ -39,7 +47,7 @@ Write(w) ==
 Execute ==
     /\ \E w \in request : Write(w) /\ next' = IF IsUnchanged(w) THEN next + 1 ELSE next
     /\ request' = {}
-    /\ UNCHANGED <<doubtful, failures>>
+    /\ UNCHANGED <<doubtful, failures, network>>
 
 NextAfterFailure == next
 
@@ -47,16 +55,35 @@ TimeOut ==
     /\ request # {} /\ failures < MaxFailures
     /\ doubtful' = doubtful \cup request /\ request' = {}
     /\ next' = NextAfterFailure /\ failures' = failures + 1
-    /\ UNCHANGED <<list, mark>>
+    /\ UNCHANGED <<list, mark, network>>
 
 ExecuteLate(w) ==
     /\ w \in doubtful
     /\ Write(w)
-    /\ UNCHANGED <<next, request, doubtful, failures>>
+    /\ UNCHANGED <<next, request, doubtful, failures, network>>
+
+\* The connection breaks before the server has read the mark. A later break is like a timeout.
+Break(part) ==
+    /\ request = {} /\ part = next /\ HasWaited /\ failures < MaxFailures
+    /\ broken' = broken \cup {part} /\ delayed' = delayed \cup {part} /\ failures' = failures + 1
+    /\ UNCHANGED <<list, mark, next, request, doubtful>>
+
+ArriveLate(part) ==
+    /\ part \in delayed
+    /\ doubtful' = doubtful \cup {[part |-> part, mark |-> mark]} /\ delayed' = delayed \ {part}
+    /\ UNCHANGED <<list, mark, next, request, failures, broken>>
+
+\* The assumption about time: a request that has not read its mark after three seconds never will.
+DelayedAfterWait == {}
+
+Wait ==
+    /\ broken # {}
+    /\ broken' = {} /\ delayed' = DelayedAfterWait
+    /\ UNCHANGED <<list, mark, next, request, doubtful, failures>>
 
 Next ==
-    \/ \E part \in 1 .. Parts : Send(part)
-    \/ Execute \/ TimeOut
+    \/ \E part \in 1 .. Parts : Send(part) \/ Break(part) \/ ArriveLate(part)
+    \/ Execute \/ TimeOut \/ Wait
     \/ \E w \in doubtful : ExecuteLate(w)
 
 Spec == Init /\ [][Next]_vars

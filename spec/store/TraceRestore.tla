@@ -14,7 +14,10 @@ TraceStep(process, line) ==
       [] line.action = "Execute" -> Execute
       [] line.action = "TimeOut" -> TimeOut
       [] line.action = "ExecuteLate" -> ExecuteLate([part |-> line.part, mark |-> line.mark])
-      [] line.action = "Finish" -> next > Parts /\ UNCHANGED vars
+      [] line.action = "Break" -> Break(line.part)
+      [] line.action = "ArriveLate" -> ArriveLate(line.part)
+      [] line.action = "Wait" -> Wait
+      [] line.action = "Finish" -> next > Parts /\ HasWaited /\ UNCHANGED vars
 
 TraceSeen(process) == [list |-> list]
 

@@ -2,7 +2,7 @@
  * Runs real servers as the releases of spec/storage/Upgrades.tla, and records their steps. Releases 1 and 2 are imitated by
  * today's server without log formats, reports and chunks.
  */
-import { expect } from 'vitest';
+import { expect, vi } from 'vitest';
 import { UnreadableError } from '../../../../../src/node/server/application.ts';
 import { createServer } from '../../../../../src/node/server/create-server.ts';
 import { isFormatRecord, type Versions } from '../../../../../src/node/server/versions.ts';
@@ -13,7 +13,7 @@ import { type ProtocolName, withProtocol } from '../../../../../src/replica/prot
 import { type Add, type Counters, counters, NAMES, TestCluster } from '../../cluster.ts';
 import { type CounterGroup, observe } from './snapshot-log.ts';
 import type { Line } from './validate.ts';
-import { WholeSnapshotLog } from './whole-snapshot-log.ts';
+import { onMoveToChunks, WholeSnapshotLog } from './whole-snapshot-log.ts';
 
 export const SERVERS: readonly string[] = [...NAMES, 'n4'];
 
@@ -97,6 +97,25 @@ export class UpgradeCluster {
     }
   }
 
+  /** Makes a server's whole snapshot, if it still has one, report this length. */
+  inflate(name: string, length: number): void {
+    Object.defineProperty(this.host(name).group?.snapshots['texts'] ?? {}, 'length', { value: length, configurable: true });
+  }
+
+  /** Records which membership changes a server refuses. None of them reaches the protocol. */
+  tryChanges(name: string): void {
+    const host = this.host(name);
+    const passed = vi.spyOn(host.group ?? expect.fail(name), 'change').mockImplementation(() => {});
+    for (const type of ['AddLearner', 'AddServer', 'RemoveServer', 'ChangeVoters', 'TransferLeadership'] as const)
+      for (const j of SERVERS) {
+        passed.mockClear();
+        this.cluster.servers.get(name)?.change(0, type === 'ChangeVoters' ? { type, voters: [j] } : { type, j }, () => {});
+        const change = { type, j, isRaft: this.protocol === 'raft' };
+        this.log(host, { action: 'Change', members: this.members(host), change, isRefused: passed.mock.calls.length === 0 });
+      }
+    passed.mockRestore();
+  }
+
   private host(name: string): Host {
     return this.hosts.find((host) => host.name === name) ?? expect.fail(name);
   }
@@ -135,13 +154,7 @@ export class UpgradeCluster {
         this.received(host, envelope, seen);
       }
     };
-    let wasWhole = false;
-    observe('before', snapshots, 'shorten', () => {
-      wasWhole = snapshots['texts'] !== undefined;
-    });
-    observe('after', snapshots, 'shorten', () => {
-      if (wasWhole && snapshots['texts'] === undefined) this.log(host, { action: 'UseChunks', members: this.members(host) });
-    });
+    onMoveToChunks(snapshots, (length) => this.log(host, { action: 'UseChunks', members: this.members(host), length }));
   }
 
   private worldOf(host: Host, world: World): World {

@@ -8,7 +8,9 @@ import { ask, NAMES } from '../../cluster.ts';
 import { UpgradeCluster } from './upgrade-cluster.ts';
 import { expectValid } from './validate.ts';
 
-function upgrade(protocol: ProtocolName, from: number, to: number): UpgradeCluster {
+const FIRST = { action: 'Restart', seen: { snapshot: { base: 0, commands: [] } } };
+
+function operate(protocol: ProtocolName, from: number, to: number) {
   const random = randomOf(SEED, `${protocol} ${from} ${to}`);
   const servers = new UpgradeCluster(protocol, from);
   const { cluster } = servers;
@@ -24,15 +26,24 @@ function upgrade(protocol: ProtocolName, from: number, to: number): UpgradeClust
     cluster.cut.clear();
     cluster.run(700);
   };
+  const lead = (name: string): void => {
+    change({ type: 'TransferLeadership', j: name });
+    cluster.run(200);
+  };
   const restart = (name: string, release: number): void => {
     servers.start(name, release);
     work();
-    change({ type: 'TransferLeadership', j: name });
-    cluster.run(200);
+    lead(name);
     work(follower());
+    if (release >= 3) servers.tryChanges(name);
   };
   cluster.run(1000);
   work();
+  return { servers, change, work, lead, restart };
+}
+
+function upgrade(protocol: ProtocolName, from: number, to: number): UpgradeCluster {
+  const { servers, change, work, restart } = operate(protocol, from, to);
   restart('n1', to);
   restart('n2', to);
   restart('n1', from);
@@ -58,13 +69,42 @@ it.each([
   expectValid('spec/storage/TraceUpgrades.tla', { Releases: [from, to] }, [lines]);
   if (from < 3) {
     const whole = snapshots.lives.flat();
-    const first = { action: 'Restart', seen: { snapshot: { base: 0, commands: [] } } };
-    expectValid('spec/storage/TraceWholeSnapshots.tla', {}, [[first, ...whole]]);
-    expect(new Set(whole.map(({ action }) => action))).toEqual(new Set(['Load', 'Apply', 'Prepare', 'Take']));
+    expectValid('spec/storage/TraceWholeSnapshots.tla', {}, [[FIRST, ...whole]]);
+    expect(whole.map(({ action }) => action)).toEqual(expect.arrayContaining(['Load', 'Apply', 'Prepare', 'Take', 'MoveToChunks']));
   }
   const stops = from === 3 ? [expect.stringContaining('the cluster uses log format 3')] : [];
   expect(cluster.failed.map(({ message }) => message)).toEqual(stops);
   const text = JSON.stringify(lines);
   const parts = ['"Enable"', '"Seal"', '"UseChunks"', '"offer"', `"AppendEntry","format":${to - 1}`];
   expect(parts.filter((part) => !text.includes(part))).toEqual([]);
+});
+
+/** n1 moves to chunks beside old members, leads one that needs a snapshot, and then falls behind an old leader. */
+function moveEarly(protocol: ProtocolName): UpgradeCluster {
+  const { servers, work, lead, restart } = operate(protocol, 1, 3);
+  restart('n1', 3);
+  for (const length of [200_000_000, 200_000_001]) {
+    servers.inflate('n1', length);
+    work();
+  }
+  work('n3');
+  lead('n2');
+  for (let n = 0; n < 3; n++) work('n1');
+  servers.start('n1');
+  servers.tryChanges('n1');
+  restart('n2', 3);
+  return servers;
+}
+
+it('beside old members, a server that refuses changes, moves a long snapshot to chunks and loads a whole one takes only specified steps', () => {
+  const runs = PROTOCOLS.map(moveEarly);
+  const [steps, whole] = [runs.map(({ lines }) => lines), runs.map(({ snapshots }) => [FIRST, ...snapshots.lives.flat()])];
+  expectValid('spec/storage/TraceUpgrades.tla', { Releases: [1, 3] }, steps);
+  expectValid('spec/storage/TraceWholeSnapshots.tla', {}, whole);
+  expect(runs.flatMap(({ cluster }) => cluster.failed)).toEqual([]);
+  for (const [n, protocol] of PROTOCOLS.entries()) {
+    const text = JSON.stringify([steps[n], whole[n]]);
+    const missing = ['"isRefused":true', '"length":200000001', '"LoadAfterMove"'].filter((part) => !text.includes(part));
+    expect(missing, protocol).toEqual([]);
+  }
 });

@@ -7,14 +7,25 @@ import type { Line } from './validate.ts';
 
 const rowsOf = (batch: string): readonly string[] => JSON.parse(batch).map((row: unknown) => JSON.stringify(row));
 
+/** `see` gets the length of the last whole snapshot. */
+export function onMoveToChunks(snapshots: CounterGroup['snapshots'], see: (length: number) => void): void {
+  let length: number | undefined;
+  observe('before', snapshots, 'shorten', () => {
+    length = snapshots['texts']?.length;
+  });
+  observe('after', snapshots, 'shorten', () => {
+    if (length !== undefined && snapshots['texts'] === undefined) see(length);
+  });
+}
+
 export class WholeSnapshotLog {
-  /** One list for each start of a server. Each begins with `Load`, so they can be joined. */
+  /** One list for each start of a server. Each begins with a load, so they can be joined. */
   readonly lives: Line[][] = [];
   /** The cluster's commands, and its state at each position. */
   private readonly rows: string[] = [];
   private readonly states: Map<number, Counters> = new Map([[0, {}]]);
 
-  /** Follows a server from its start until it uses chunks. Its states are compared with the cluster's even after that. */
+  /** Follows a server from its start until it uses chunks. After that, only its states and its loads of whole snapshots are compared. */
   attach({ snapshots, machine, loop, replica }: CounterGroup): void {
     const lines: Line[] = [];
     this.lives.push(lines);
@@ -26,7 +37,15 @@ export class WholeSnapshotLog {
       const snapshot = action === 'Take' || action === 'Load' ? this.describe(replica.machineAt()?.machine ?? []) : undefined;
       lines.push({ action, n, ...(snapshot && { base: snapshot.base, seen: { snapshot } }) });
     };
+    const logChunks = (action: string): void => {
+      const { builder } = snapshots['disk'] ?? expect.fail('the server has no chunks');
+      const base = (builder['base'] ?? builder['rebuild'])?.count ?? -1;
+      const commands = [...builder['commands'], ...builder['pending']].map(({ to }) => to);
+      lines.push({ action, n: machine.commands(), seen: { snapshot: { base, commands } } });
+    };
     log('Load');
+    onMoveToChunks(snapshots, () => logChunks('MoveToChunks'));
+    observe('after', snapshots, 'installed', () => snapshots['texts'] ?? logChunks('LoadAfterMove'));
     observe('after', snapshots, 'installed', () => log('Load'));
     observe('after', snapshots, 'applied', (value: string, from: number) => {
       for (const [k, row] of rowsOf(value).entries()) this.rows[from + k] = row;

@@ -15,6 +15,7 @@ import { StubServer } from '../kv/stub.ts';
 
 const RUNS = 40;
 const MAX_FAILURES = 2;
+const WAIT_MS = 3000;
 const ROWS = [0, 1, 2].map((from) => ({ key: 'list', part: { type: 'list', from, items: [`${from + 1}`] } }) as const);
 
 const listIn = ({ store }: StubServer): readonly number[] => [...itemsOf(Object(store.value('list')).items)].map(Number);
@@ -24,6 +25,7 @@ class UnreliableServer extends StubServer {
   private readonly doubtful: { readonly op: StoreOp; readonly part: number; readonly mark: number }[] = [];
   private readonly random: Random;
   private failures = 0;
+  private hasBroken = false;
 
   constructor(random: Random) {
     super();
@@ -47,6 +49,26 @@ class UnreliableServer extends StubServer {
     });
   }
 
+  /** Breaks at most one connection, whose request arrives during the wait or never. */
+  async post(rows: readonly [{ readonly from: number }]): Promise<unknown> {
+    if (this.hasBroken || !this.random.chance(0.3)) return restore(this, rows);
+    this.hasBroken = true;
+    const part = rows[0].from + 1;
+    this.log({ action: 'Break', part });
+    const submit: StubServer['submit'] = (op, done) => {
+      if (isRead(op)) return done({ type: 'done', response: keyStore.machine.execute(this.store, op, this.time).response });
+      this.doubtful.push({ op, part, mark: this.store.revision });
+      this.log({ action: 'ArriveLate', part });
+    };
+    const arrival = setTimeout(() => restore(Object({ groupOf: () => 0, submit }), rows), this.random.pick([100, 1000, 2 * WAIT_MS]));
+    // Timers of equal length fire in order, so this one precedes the client's on any host.
+    setTimeout(() => {
+      clearTimeout(arrival);
+      this.log({ action: 'Wait' });
+    }, WAIT_MS);
+    throw new Error('the connection broke');
+  }
+
   executeLate(probability: number): void {
     for (const { op, ...write } of this.doubtful.splice(0)) {
       if (this.random.chance(probability)) this.execute(op, { action: 'ExecuteLate', ...write });
@@ -68,7 +90,7 @@ class UnreliableServer extends StubServer {
 
 async function run(n: number): Promise<readonly Line[]> {
   const server = new UnreliableServer(randomOf(SEED, `${n}`));
-  const ask = (_method: string, _path: string, body: string) => restore(server, JSON.parse(body)).then(() => Readable.from([]));
+  const ask = (_method: string, _path: string, body: string) => server.post(JSON.parse(body)).then(() => Readable.from([]));
   const writer = new Writer(Object({ ask }), () => {});
   await writer.add(ROWS);
   await writer.finish();
@@ -83,10 +105,11 @@ beforeEach(() => {
   return () => clock.mockRestore();
 });
 
-it('a restore whose writes time out and are executed late keeps every part of a list, as in Restore.tla', async () => {
+it('a restore with broken connections and late writes keeps every part of a list, as in Restore.tla', async () => {
   const logs = await Promise.all(Array.from({ length: RUNS }, (_, n) => run(n)));
   expectValid('spec/store/TraceRestore.tla', { Parts: ROWS.length }, logs);
   expect(logs.map((log) => log.at(-1)?.action)).toContain('ExecuteLate');
+  expect(logs.flat().map(({ action }) => action)).toContain('ArriveLate');
 });
 
 it('a request that reaches the node a second after its connection broke removes no later part', async () => {
