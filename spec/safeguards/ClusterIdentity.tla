@@ -50,12 +50,13 @@ HasLostFolder(host, visitor) ==
     /\ Welcomes(host, visitor) /\ IsReplacement(host, visitor)
     /\ NamesIn(knows[host]) \subseteq {host.name, visitor.name}
 
-\* The visitor connects and sends its directory. A host never changes the folder of a name.
-Visit(host, visitor) ==
-    IF Admits(host, visitor)
-    THEN /\ knows' = [knows EXCEPT ![host] = @ \cup {f \in knows[visitor] : f.name \notin NamesIn(@)}]
-         /\ id' = [id EXCEPT ![host] = IF id[visitor] > @ THEN id[visitor] ELSE @]
-    ELSE UNCHANGED <<knows, id>>
+\* A host never changes the folder of a name.
+Learn(host, folders, newId) ==
+    /\ knows' = [knows EXCEPT ![host] = @ \cup {f \in folders : f.name \notin NamesIn(@)}]
+    /\ id' = [id EXCEPT ![host] = IF newId > @ THEN newId ELSE @]
+
+\* The visitor connects and sends its directory.
+Visit(host, visitor) == IF Admits(host, visitor) THEN Learn(host, knows[visitor], id[visitor]) ELSE UNCHANGED <<knows, id>>
 
 \* Any two leaders that create an id then know a common folder.
 MayCreateId(f, voters) == KnowsMajority(f, voters)

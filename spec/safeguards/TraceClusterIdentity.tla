@@ -4,7 +4,7 @@
 (* loads arbitrary knowledge, such as an earlier release may have left. A  *)
 (* folder appears in the log as its position in the header.                *)
 (***************************************************************************)
-EXTENDS ClusterIdentity
+EXTENDS Visitors
 
 CONSTANT Header
 VARIABLE result
@@ -30,9 +30,10 @@ TraceStep(process, line) ==
                 result' = [opens |-> MayOpen(f, line.name, line.settings)] /\ UNCHANGED <<knows, id>>
           [] line.action = "Lead" -> Lead(f, line.term, ItemsOf(line.voters)) /\ result' = Stored(f)'
           [] line.action = "Visit" ->
-                /\ Visit(f, g)
-                /\ result' = [welcomes |-> Welcomes(f, g), admits |-> Admits(f, g),
-                              stops |-> line.isOpen /\ HasLostFolder(f, g), stored |-> Stored(f)']
+                /\ Connect(f, g, line.how)
+                /\ result' = [welcomes |-> ShakesHands(f, g, line.how), admits |-> Handles(f, g, line.how),
+                              stops |-> line.how.isOpen /\ KeysMatch(line.how.keys) /\ HasLostFolder(f, g),
+                              stored |-> Stored(f)']
 
 TraceSeen(process) == [result |-> result]
 =============================================================================

@@ -18,21 +18,28 @@ function divergenceIn(work: () => void): DivergedError | undefined {
 }
 
 interface HistoryAction {
-  readonly type: 'Start' | 'Restart' | 'Lead' | 'Commit' | 'Meet';
+  readonly type: 'Start' | 'Restart' | 'Lead' | 'Commit' | 'Meet' | 'CommitIn' | 'Recover' | 'MeetLater';
+  readonly group: number;
   readonly old: boolean;
   readonly alone: boolean;
   readonly isLearner: boolean;
 }
 
-/** The methods are the actions of DivergedHistory.tla. */
+/** The methods are the actions of DivergedHistory.tla and DivergedGroups.tla. */
 class Pair {
-  private readonly server: Member = new Member('n1');
-  private readonly witness: Member = new Member('n2');
+  private readonly server: Member;
+  private readonly witness: Member;
+  private readonly secondWitness: Member;
   private isOld = false;
   private result = 'unstarted';
 
+  constructor(groups: number) {
+    [this.server, this.witness, this.secondWitness] = [new Member('n1', groups), new Member('n2', groups), new Member('n3', groups)];
+  }
+
   allows({ type, isLearner }: HistoryAction): boolean {
     const { runs, isAlone, result } = this.variables();
+    if (type === 'Recover' && (!this.isOld || isAlone || runs.some((outcome) => outcome !== 'none'))) return false;
     return result === (type === 'Start' ? 'unstarted' : 'apart') && (type !== 'Restart' || runs.length < 2) && (!isLearner || isAlone);
   }
 
@@ -41,9 +48,11 @@ class Pair {
     // A commit from before the copy must not count as a fork.
     this.Commit();
     exchange(server, witness);
+    exchange(server, this.secondWitness);
     const copy = new Map(server.disk);
     server.write(true);
     witness.hears(server);
+    this.secondWitness.hears(server);
     if (old) server.disk = copy;
     if (alone) server.view.voters = ['n1'];
     server.restart();
@@ -59,8 +68,25 @@ class Pair {
   }
 
   Commit(): void {
-    this.server.view.commit = ++this.server.view.last;
+    this.CommitIn({ group: 1 });
+  }
+
+  CommitIn({ group }: Pick<HistoryAction, 'group'>): void {
+    const view = this.server.views[group - 1] ?? expect.fail('no such group');
+    view.commit = ++view.last;
     this.server.write(true);
+  }
+
+  Recover(): void {
+    const { server, secondWitness } = this;
+    for (const [n, view] of secondWitness.views.entries()) Object.assign(view, server.views[n], { role: 'leader', voters: ['n1', 'n3'] });
+    secondWitness.isSettled = true;
+    exchange(server, secondWitness);
+  }
+
+  MeetLater(action: HistoryAction): void {
+    this.Meet(action);
+    if (this.result === 'linked' && this.witness.forgotten.length === this.witness.views.length) this.result = 'witness forgets';
   }
 
   Meet({ isLearner }: HistoryAction): void {
@@ -85,10 +111,13 @@ class Pair {
   }
 }
 
-it('after commits on top of an old folder, the server or its witness stops, as DivergedHistory.tla specifies', async () => {
+it.each([
+  ['DivergedHistory.tla', 1],
+  ['DivergedGroups.tla', 2],
+])('after commits on top of an old folder, the server or its witness stops, as %s specifies', async (module, groups) => {
   const binding = liveBinding<Pair, HistoryAction>({
-    spec: 'spec/safeguards/DivergedHistory.tla',
-    create: () => new Pair(),
+    spec: `spec/safeguards/${module}`,
+    create: () => new Pair(groups),
     act: (pair, action) => pair.allows(action) && pair[action.type](action),
     key: (pair) => pair.variables(),
     read: (pair) => pair.variables(),

@@ -1,4 +1,4 @@
-/** Connects real folders, handshakes and directories without sockets, and compares them with spec/safeguards/ClusterIdentity.tla. */
+/** Connects real folders, handshakes and directories without sockets, and compares them with spec/safeguards/Visitors.tla. */
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -32,9 +32,13 @@ class Host {
   readonly directory: Directory;
   readonly party: Party;
   private readonly path: string;
+  /** 0 stands for none. */
+  private readonly key: number;
   private hasStopped = false;
 
-  constructor(random: Random, name: string, isOpen: boolean) {
+  constructor(random: Random, name: string, isOpen: boolean, usualKey: number) {
+    this.key = random.chance(0.95) ? usualKey : random.below(3);
+    const listed = Object.entries(ADDRESSES).filter(() => random.chance(0.8));
     [this.f, this.path] = [someFolder(random, name), join(scratch, name)];
     const others = NAMES.filter((other) => other !== name && random.chance(0.55));
     const identity: Identity = {
@@ -44,14 +48,22 @@ class Host {
       joined: true,
       agreed: { members: 'a,b,c', protocol: FOLDERS[this.f - 1]?.settings ?? '' },
       peers: Object.fromEntries(others.map((other) => [other, String(someFolder(random, other))])),
-      addresses: Object.fromEntries(Object.entries(ADDRESSES).map(([other, address]) => [other, { address, version: 0 }])),
+      addresses: Object.fromEntries(listed.map(([other, address]) => [other, { address, version: 0 }])),
       ...(random.chance(0.7) && { clusterId: random.pick(['1', '2', '4']).padStart(14, '0') }),
     };
     mkdirSync(this.path, { recursive: true });
     writeIdentity(this.path, identity);
     const folder = new DataFolder(this.path, identity, undefined as never, async () => {});
-    this.party = { ...identity, self: name, clusterId: () => folder.identity.clusterId ?? '' };
-    this.directory = new Directory(folder, ADDRESSES, isOpen);
+    this.party = {
+      self: name,
+      store: identity.store,
+      joined: true,
+      agreed: identity.agreed,
+      // An earlier release sends no cluster id in its handshake.
+      ...(random.chance(0.8) && { clusterId: () => folder.identity.clusterId ?? '' }),
+      ...(this.key > 0 && { key: Buffer.alloc(32, this.key) }),
+    };
+    this.directory = new Directory(folder, Object.fromEntries(listed), isOpen);
     this.directory.serve({ add: () => {}, announce: () => {} }, { meet: () => {}, fail: () => Object.assign(this, { hasStopped: true }) });
   }
 
@@ -66,9 +78,12 @@ class Host {
   }
 
   receive(visitor: Host): Line {
+    const { self, clusterId } = visitor.party;
+    const [isListed, isAdded] = [this, visitor].map(({ directory }) => directory.addressOf(self) !== undefined);
+    const how = { keys: [this.key, visitor.key], isOpen: this.directory.isOpen, isListed, isAdded, isEarlier: clusterId === undefined };
     const welcomes = this.welcomes(visitor);
     const result = { welcomes, admits: welcomes && this.admits(visitor), stops: this.hasStopped, stored: this.stored() };
-    return { action: 'Visit', f: this.f, visitor: visitor.f, isOpen: this.directory.isOpen, seen: { result } };
+    return { action: 'Visit', f: this.f, visitor: visitor.f, how, seen: { result } };
   }
 
   private welcomes({ party }: Host): boolean {
@@ -80,6 +95,7 @@ class Host {
   }
 
   private admits({ party, directory }: Host): boolean {
+    if (party.clusterId === undefined && !directory.isOpen) return this.directory.admits(party.self);
     expect(this.directory.admits(party.self), 'a message before the directory').toBe(false);
     try {
       this.directory.merge(party.self, JSON.parse(directory.text()));
@@ -94,7 +110,8 @@ class Host {
 function meeting(random: Random): readonly Line[] {
   const [first, second, isOpen] = [random.pick(NAMES), random.pick(NAMES), random.chance(0.5)];
   if (first === second) return meeting(random);
-  const [a, b] = [new Host(random, first, isOpen), new Host(random, second, isOpen)];
+  const key = random.below(2);
+  const [a, b] = [new Host(random, first, isOpen, key), new Host(random, second, isOpen, key)];
   const loads = [a, b].map((host) => ({ action: 'Load', f: host.f, ...host.stored() }));
   return [...loads, a.lead(3, NAMES.slice(random.below(3))), b.receive(a), a.receive(b)];
 }
@@ -108,7 +125,7 @@ async function opening(name: string, settings: string): Promise<Line> {
   return { action: 'Open', f: 1, name, settings, seen: { result: { opens } } };
 }
 
-it('300 random pairs of servers admit or refuse each other, and store ids, as ClusterIdentity.tla specifies', async () => {
+it('300 random pairs of servers admit or refuse each other, and store ids, as Visitors.tla specifies', async () => {
   const random = randomOf(SEED, 'folders');
   const lines = Array.from({ length: 300 }, () => meeting(random)).flat();
   for (const name of 'aba') for (const settings of ['raft', 'pull-raft']) lines.push(await opening(name, settings));

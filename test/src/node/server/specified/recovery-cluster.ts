@@ -18,6 +18,8 @@ export function loggedLimits(limits: Limits): object {
 export class Member {
   readonly name: string;
   readonly view = { term: 0, commit: 0, last: 0, role: 'follower', voters: NAMES, learners: [] as string[] };
+  /** One for each group, starting with `view`. */
+  readonly views: readonly Member['view'][];
   isSettled = false;
   disk: Map<number, readonly [Key, string]> = new Map();
   outbox: (readonly [to: string, envelope: Envelope])[] = [];
@@ -28,7 +30,8 @@ export class Member {
   rollbacks: Rollbacks;
   private starts = 0;
 
-  constructor(name: string) {
+  constructor(name: string, groups = 1) {
+    this.views = [this.view, ...Array.from({ length: groups - 1 }, () => ({ ...this.view }))];
     this.name = name;
     this.rollbacks = this.open();
     this.write(false);
@@ -62,9 +65,7 @@ export class Member {
     return { term, commit, rank: [0, last], voters: [NAMES], electorates: [NAMES], last: leads ? last : ABSENT };
   }
 
-  private open(): Rollbacks {
-    const { name, view } = this;
-    this.starts += 1;
+  private group(view: Member['view']): object {
     const loop = {
       view,
       status: () => view,
@@ -78,10 +79,16 @@ export class Member {
       electorates: () => undefined,
       whyUnsettled: () => (this.isSettled ? undefined : 'new'),
     };
+    return { loop, replica };
+  }
+
+  private open(): Rollbacks {
+    const { name, views } = this;
+    this.starts += 1;
     return new Rollbacks({
       // The check never times out, because the specification assumes that witnesses answer in time.
       settings: { self: name, heartbeat: 1, election: 1e9, gateway: { client: `${name}.${this.starts}` } } as never,
-      groups: [{ loop, replica }] as never,
+      groups: views.map((view) => this.group(view)) as never,
       world: { time: () => this.starts },
       records: [...this.disk.values()],
       others: () => NAMES.filter((other) => other !== name),

@@ -1,0 +1,29 @@
+------------------------------ MODULE Visitors ------------------------------
+(***************************************************************************)
+(* ClusterIdentity.tla for all kinds of connections. The record `how` has  *)
+(* these fields:                                                           *)
+(*   keys       the keys of the host and the visitor, with 0 for none      *)
+(*   isOpen     the host accepts members that join later, as the library   *)
+(*              does                                                       *)
+(*   isListed   the host has the visitor's address                         *)
+(*   isAdded    the visitor's directory has that address                   *)
+(*   isEarlier  the visitor runs a release before cluster ids              *)
+(***************************************************************************)
+EXTENDS ClusterIdentity
+
+KeysMatch(keys) == keys[1] = keys[2]
+ShakesHands(host, visitor, how) == KeysMatch(how.keys) /\ (how.isListed \/ how.isOpen) /\ Welcomes(host, visitor)
+
+\* An earlier store sends no directory, so only the handshake can refuse it.
+IsUnchecked(how) == how.isEarlier /\ ~how.isOpen
+IsMember(how) == how.isListed \/ how.isAdded
+
+Trusts(host, visitor, how) == ShakesHands(host, visitor, how) /\ (IsUnchecked(how) \/ Admits(host, visitor))
+Handles(host, visitor, how) == Trusts(host, visitor, how) /\ IsMember(how)
+
+\* A visitor that was never added may still start again with a new folder, so its folder is not stored.
+Connect(host, visitor, how) ==
+    IF ~Trusts(host, visitor, how) THEN UNCHANGED <<knows, id>>
+    ELSE IF IsUnchecked(how) THEN Learn(host, {visitor}, 0)
+    ELSE Learn(host, {f \in knows[visitor] : f = visitor => IsMember(how)}, id[visitor])
+=============================================================================
