@@ -11,10 +11,11 @@ ViewOf(i) ==
 
 Views == [i \in Replica |-> ViewOf(i)]
 
-\* A promise counts as a vote in an election.
+\* A promise counts as a vote in an election, and so does the handover of MultiPaxosMembers.tla.
 HeaderOf(m) ==
     [from |-> IF "from" \in DOMAIN m THEN m.from ELSE Owner(m.bal), term |-> m.bal,
-     isGrant |-> m.type = "1b", election |-> IF m.type \in {"1a", "1b"} THEN m.bal ELSE Absent]
+     isGrant |-> m.type \in {"1b", "HandOver"},
+     election |-> IF m.type \in {"1a", "1b"} THEN m.bal ELSE IF m.type = "HandOver" THEN m.bal + 1 ELSE Absent]
 
 Campaigning(i) == phase'[i] = "prepare" /\ maxBal'[i] > maxBal[i]
 

@@ -6,7 +6,7 @@
 (*                                                                         *)
 (* A protocol passes its state as the parameter views. For each server, a  *)
 (* view has the fields term, commit, rank, voters, electorates and last,   *)
-(* and may have a configId. RecoveryRules.tla explains them.               *)
+(* and may have configId and perSlot. RecoveryRules.tla explains them.     *)
 (***************************************************************************)
 EXTENDS RecoveryRules
 
@@ -35,6 +35,7 @@ StandingOf(i, views) ==
 
 SurveyOf(i, views) ==
     [own |-> StandingOf(i, views), commit |-> views[i].commit, floor |-> floor[i],
+     perSlot |-> "perSlot" \in DOMAIN views[i],
      answers |-> surveyed[i], witness |-> noticedBy[i], gone |-> Gone, acceptQuorum |-> AcceptQuorum]
 
 Limits(i, views) ==

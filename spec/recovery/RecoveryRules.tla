@@ -35,6 +35,7 @@ NoConfigId == <<Absent, Absent>>
      answers       the latest answer of each server that has answered
      witness       the server that found the folder to be old
      gone          the servers that the operator has declared gone
+     perSlot       each slot is chosen by one set of voters, even during a change, as in MultiPaxos
      acceptQuorum  the size of MultiPaxos's accept quorum, or Absent for a majority *)
 
 \* An answer is a standing with the term of the first answer. The set `before` contains the previous
@@ -95,10 +96,8 @@ Preferred(s) == {a \in s.answers : ~a.isOld \/ Outranks(a, s.own)}
 
 \* The server votes only if the preferred servers are too few. The servers that may vote are then
 \* exactly one quorum, so a candidate needs the vote of every intact server.
-IsNeededBy(s, candidate) ==
-    \E set \in ItemsOf(candidate.electorates) :
-        /\ s.own.server \in set
-        /\ Cardinality(ServersOf(Preferred(s)) \cap set) < VotesToWin(s, set)
+IsNeededIn(s, set) == s.own.server \in set /\ Cardinality(ServersOf(Preferred(s)) \cap set) < VotesToWin(s, set)
+IsNeededBy(s, candidate) == \E set \in ItemsOf(candidate.electorates) : IsNeededIn(s, set)
 
 \* A quorum of an outdated list of voters may leave out the intact servers.
 KnowsVoters(s, candidate) ==
@@ -107,9 +106,18 @@ KnowsVoters(s, candidate) ==
        THEN HasConfigOf(candidate, NewestStanding(s))
        ELSE ~IsAbove(NewestStanding(s).rank, candidate.rank)
 
+\* A promise that one set needs also counts in the other set, where it can replace that of an intact
+\* server. If such servers can run for election, the candidate must be the best of them. Its
+\* uncommitted voters count too, because its next ballot may arrive before its next answer.
+SkipsNobody(s, candidate) ==
+    LET sets == {set \in ItemsOf(candidate.electorates \o candidate.voters) : s.own.server \in set}
+        optional == (UNION sets) \ UNION {set \in sets : IsNeededIn(s, set)}
+        rivals == {a \in s.answers : ~a.isOld /\ KnowsVoters(s, a) /\ a.server \in optional \cap UNION ItemsOf(a.electorates)}
+    IN  s.perSlot => \A a \in rivals : candidate \in rivals /\ ~IsAbove(a.rank, candidate.rank)
+
 \* A removed server has no vote of its own, and may be the only one that knows the new voters.
 MayWin(s) ==
-    /\ KnowsVoters(s, s.own)
+    /\ KnowsVoters(s, s.own) /\ SkipsNobody(s, s.own)
     /\ IsNeededBy(s, s.own) \/ s.own.server \notin UNION ItemsOf(s.own.electorates)
 
 \* A replica of MultiPaxos ignores leaders below its own ballot. An election that it cannot win
@@ -121,7 +129,7 @@ MustRevealTerm(s) ==
 LimitsOf(s) ==
     [takesPart |-> HasSurveyed(s),
      floor |-> FloorOf(s),
-     candidates |-> ServersOf({a \in s.answers : KnowsVoters(s, a) /\ IsNeededBy(s, a)}),
+     candidates |-> ServersOf({a \in s.answers : KnowsVoters(s, a) /\ IsNeededBy(s, a) /\ SkipsNobody(s, a)}),
      mayWin |-> MayWin(s),
      mayCampaign |-> MayWin(s) \/ MustRevealTerm(s)]
 

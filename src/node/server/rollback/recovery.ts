@@ -82,9 +82,18 @@ export function recoveryOf(survey: Survey): Recovery {
   const isCurrent = (candidate: Standing): boolean =>
     compare(candidate.voters, newest.voters) === 0 ||
     (own.configId === undefined ? compare(candidate.rank, newest.rank) >= 0 : hasConfigOf(candidate, newest));
-  const candidates = answers.filter((answer) => isCurrent(answer) && electoratesOf(answer).some(isNeededIn)).map(({ server }) => server);
+  // RecoveryRules!SkipsNobody. In MultiPaxos, a promise that one set needs could replace that of an intact server in the other set.
+  const electable = answers.filter((answer) => !answer.isOld && isCurrent(answer) && electoratesOf(answer).flat().includes(answer.server));
+  const skipsNobody = (candidate: Standing): boolean => {
+    const sets = candidate.electorates?.concat(candidate.voters).filter((set) => set.includes(self)) ?? [];
+    const required = sets.filter(isNeededIn).flat();
+    const rivals: readonly Standing[] = electable.filter(({ server }) => sets.flat().includes(server) && !required.includes(server));
+    return rivals.every(({ rank }) => rivals.includes(candidate) && compare(candidate.rank, rank) >= 0);
+  };
+  const isEligible = (candidate: Standing): boolean => isCurrent(candidate) && skipsNobody(candidate);
+  const candidates = answers.filter((answer) => isEligible(answer) && electoratesOf(answer).some(isNeededIn)).map(({ server }) => server);
   // A removed server has no vote of its own, and may be the only one that knows the new voters.
-  const mayWin = isCurrent(own) && (electoratesOf(own).some(isNeededIn) || !electoratesOf(own).flat().includes(self));
+  const mayWin = isEligible(own) && (electoratesOf(own).some(isNeededIn) || !electoratesOf(own).flat().includes(self));
   // A replica of MultiPaxos ignores leaders below its own ballot. Running for election tells them about it, and it cannot win without votes.
   const isAhead = before.every(({ server, term }) => term < own.term || !voters.includes(server));
   const mustRevealTerm = isAhead && own.voters.every((set) => quorum(set) > 1 || !set.includes(self));

@@ -297,3 +297,49 @@ describe('comparing a folder’s history with a peer’s memory of it', () => {
     expect([examine(runs(20), memory), examine(runs(1), memory)]).toEqual(['intact', 'old']);
   });
 });
+
+it.each(['leader', 'follower'])(
+  'MultiPaxos keeps a write that only a departing voter still has, if the %s is restored from a backup during the removal',
+  (role) => {
+    const cluster = withProtocol('multi-paxos', (runnable) => threeServers(runnable, { election: ELECTION, pipeline: 4 }));
+    cluster.run(4 * ELECTION);
+    const leader = cluster.leader() ?? '';
+    const [follower = '', behind = ''] = NAMES.filter((name) => name !== leader);
+    const [restored, departing] = role === 'leader' ? [leader, follower] : [follower, leader];
+    const copy = new Map(cluster.disks.get(restored));
+    ask(cluster, leader, { key: 'a', n: 1 });
+    cluster.run(ELECTION);
+    // The last write is accepted before the change, so the leader commits both at once.
+    const never = Number.POSITIVE_INFINITY;
+    cluster.delays.set(`${follower} ${leader}`, never).set(`${behind} ${leader}`, 20);
+    // A leader appends behind an uncommitted change only while an earlier write is open.
+    ask(cluster, leader, { key: 'a', n: 1 });
+    cluster.run(2);
+    cluster.servers.get(leader)?.change(0, { type: 'RemoveServer', j: departing, force: true }, () => {});
+    cluster.run(5);
+    cluster.delays.set(`${follower} ${leader}`, 1).set(`${behind} ${leader}`, never);
+    cluster.cut.add(behind);
+    ask(cluster, leader, { key: 'a', n: 1 });
+    cluster.run(10);
+    cluster.cut.clear();
+    cluster.run(20);
+    const applied: unknown[] = [];
+    cluster.servers.get(departing)?.watch(0, (value) => applied.push(value))();
+    expect(applied).toEqual([{ a: 3 }]);
+
+    cluster.crash(restored);
+    cluster.disks.set(restored, copy);
+    cluster.boot(restored);
+    cluster.delays.clear();
+    cluster.delays.set(`${departing} ${behind}`, never);
+    // The departing voter answers the restored server, and is then cut off for a while.
+    cluster.run(ELECTION / 3);
+    cluster.cut.add(departing);
+    cluster.run(10 * ELECTION);
+    cluster.cut.clear();
+    cluster.delays.clear();
+    cluster.run(10 * ELECTION);
+    expect(total(cluster, behind)).toBe(3);
+    expect(cluster.failed).toEqual([]);
+  },
+);

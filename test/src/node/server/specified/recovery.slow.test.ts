@@ -27,7 +27,8 @@ function expectSpecified(Names: readonly string[], lines: readonly Line[]): void
 function decision(random: Random): Line {
   const some = (chance: number): string[] => FIVE.filter(() => random.chance(chance));
   const sets = (): string[][] => (random.chance(0.7) ? [some(0.6)] : [some(0.6), some(0.4)]);
-  const usual = sets();
+  const perSlot = random.chance(0.5);
+  const usual = perSlot && random.chance(0.7) ? [some(0.9), some(0.4)] : sets();
   const shareWithIds = random.pick([0, 0.7, 1]);
   const answer = (server: string): Answer => ({
     server,
@@ -37,7 +38,7 @@ function decision(random: Random): Line {
     rank: [random.below(2), random.below(2)],
     firstRank: [random.below(2), random.below(2)],
     voters: random.chance(0.7) ? usual : sets(),
-    ...(random.chance(0.2) && { electorates: sets() }),
+    ...(perSlot && { electorates: random.chance(0.6) ? usual : sets() }),
     ...(random.chance(shareWithIds) && { configId: [random.below(2), random.below(2)] }),
     ...(random.chance(0.4) && { last: random.below(3) }),
   });
@@ -48,7 +49,7 @@ function decision(random: Random): Line {
   const rest = { commit: random.below(3), floor: random.below(3), witness: random.pick(FIVE), gone: some(0.2) };
   const { limits, hasCaughtUp } = recoveryOf({ self, own, answers, acceptQuorum, ...rest });
   const logged = (one: Answer): object => ({ last: ABSENT, configId: [ABSENT, ABSENT], electorates: one.voters, ...one });
-  const survey = { ...rest, own: logged(own), answers: answers.map(logged), acceptQuorum: acceptQuorum ?? ABSENT };
+  const survey = { ...rest, perSlot, own: logged(own), answers: answers.map(logged), acceptQuorum: acceptQuorum ?? ABSENT };
   return { action: 'Decide', survey, seen: { result: { limits, hasCaughtUp } } };
 }
 
