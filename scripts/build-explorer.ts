@@ -66,7 +66,8 @@ async function buildPage(): Promise<void> {
       rolldownOptions: { checks: { eval: false, pluginTimings: false } },
     },
   });
-  emit('specifications.json', texts(filesBelow('spec', /\.(tla|cfg)$|^manifest\.json$/)));
+  // No model imports a proof.
+  emit('specifications.json', texts(filesBelow('spec', /(?<!_proofs)\.(tla|cfg)$|^manifest\.json$/)));
   emit('code.json', JSON.stringify(Object.fromEntries(await codeTexts(root, catalogues))));
   await writeBugPages(out);
 }

@@ -11,7 +11,7 @@ VARIABLES voted, votes, written, held, chosen  \* the rest of RaftLog's state
 
 Entries == [term : 1 .. MaxTerm, value : {"c"}]
 
-Real == INSTANCE RaftLog WITH Entry <- Entries, committed <- chosen
+Protocol == INSTANCE RaftLog WITH Entry <- Entries, committed <- chosen
 
 \* Server i shows its next state, with commit index n.
 Shows(i, event, n) ==
@@ -19,16 +19,16 @@ Shows(i, event, n) ==
                        applied |-> [k \in 1 .. n |-> "c"]])
 
 Act(i) ==
-    /\ \/ \E j \in Server : Real!UpdateTerm(i, currentTerm[j]) \/ (state[j] = "Candidate" /\ Real!Vote(i, j))
-       \/ Real!StartElection(i)
-       \/ Real!BecomeLeader(i, <<>>)
-       \/ \E e \in Entries : Real!BecomeLeader(i, <<e>>) \/ Real!ClientRequest(i, e)
-       \/ \E m, n \in 0 .. MaxIndex : Real!AppendEntries(i, m, n)
+    /\ \/ \E j \in Server : Protocol!UpdateTerm(i, currentTerm[j]) \/ (state[j] = "Candidate" /\ Protocol!Vote(i, j))
+       \/ Protocol!StartElection(i)
+       \/ Protocol!BecomeLeader(i, <<>>)
+       \/ \E e \in Entries : Protocol!BecomeLeader(i, <<e>>) \/ Protocol!ClientRequest(i, e)
+       \/ \E m, n \in 0 .. MaxIndex : Protocol!AppendEntries(i, m, n)
     /\ Shows(i, "step", commitIndex[i])
 
-Commit(i, n) == n > commitIndex[i] /\ Real!Commit(i, n) /\ Shows(i, "step", n)
+Commit(i, n) == n > commitIndex[i] /\ Protocol!Commit(i, n) /\ Shows(i, "step", n)
 
-MayLearn(i, n) == Real!IsPrefix(Real!First(log[i], n), chosen)
+MayLearn(i, n) == Protocol!IsPrefix(Protocol!First(log[i], n), chosen)
 
 Learn(i, n) ==
     /\ n \in commitIndex[i] + 1 .. Len(log[i])
@@ -36,9 +36,9 @@ Learn(i, n) ==
     /\ UNCHANGED <<currentTerm, state, log, voted, votes, written, held, chosen>>
     /\ Shows(i, "step", n)
 
-Restart(i) == Real!StepDown(i) /\ Shows(i, "restart", 0)
+Restart(i) == Protocol!StepDown(i) /\ Shows(i, "restart", 0)
 
-MCInit == Init /\ Real!Init
+MCInit == Init /\ Protocol!Init
 MCNext == \E i \in Server : Act(i) \/ Restart(i) \/ \E n \in 1 .. MaxIndex : Commit(i, n) \/ Learn(i, n)
 
 \* A bug: a server takes its whole log for committed.
