@@ -1,7 +1,7 @@
 /** Compares a live system with the states of an ITF trace, without evaluating a specification. */
 import { TlaError, usageError } from '../../checker/index.ts';
 import type { TraceInFile } from '../../engines/index-node.ts';
-import { groupBy, messageOf } from '../../support/index.ts';
+import { groupBy, messageOf, stopwatch } from '../../support/index.ts';
 import type { ItfRecord, PlainState, PlainTrace } from '../../traces/index.ts';
 import type { LiveBinding } from '../adapters/binding.ts';
 import { type Action, type Driver, type Fields, isFailure, isList, type Observation, type Reply } from '../adapters/contract.ts';
@@ -73,13 +73,13 @@ export class PlainReplay {
 
   /** @throws TlaError if the binding does not fit the trace */
   async run(): Promise<PlainReplayed> {
-    const started = performance.now();
+    const seconds = stopwatch();
     const ending = await this.follow().finally(() => this.driver.close());
     const { binding, file, taken, compared, driver } = this;
     const notCompared = this.variables.filter((name) => !compared.includes(name));
     const limits = [...this.limits, driver.pending].filter((limit) => limit !== undefined);
     const live = { compared, notCompared, limits, neverTaken: [], deviations: {} };
-    return { ...ending, binding, name: file.name, taken, live, seconds: (performance.now() - started) / 1000 };
+    return { ...ending, binding, name: file.name, taken, live, seconds: seconds() };
   }
 
   private async follow(): Promise<Ending> {
