@@ -236,6 +236,8 @@ export interface Scene {
   readonly era: 'term' | 'ballot';
   readonly servers: readonly ServerScene[];
   readonly messages: readonly MessageScene[];
+  /** Set if servers have sync sources, so that the picture leaves room for their arrows. */
+  readonly pulls?: true;
   /** The name of the columns, and the number of the first one. Default: `index`, from 1. */
   readonly axis?: { readonly name: string; readonly first: number };
   /** The voters of each column that has known ones, if they differ between columns. */
@@ -275,6 +277,8 @@ export interface ServerScene {
   readonly role: string;
   readonly term?: number | undefined;
   readonly votedFor?: string | undefined;
+  /** The server that it pulls entries from. */
+  readonly source?: string | undefined;
   /** In the order of their columns. */
   readonly log: readonly EntryScene[];
   /** The last index that the snapshot covers. The log begins after it. Default: 0. */

@@ -11,6 +11,7 @@ import { commonVoters, membersText } from '../api/voters.ts';
 import { DecidedRow, isLong, Legend, Log, type LogProps, termClass } from './entries.tsx';
 import { Loop } from './loop.tsx';
 import { Members, Notes } from './notes.tsx';
+import { SourceArrows } from './sources.tsx';
 import type { Carried } from './trail.ts';
 
 /** Fewer columns would make the first entry as wide as the page. */
@@ -173,7 +174,7 @@ function Handling({ view, carried, onTake, onMark }: HandlingProps): JSX.Element
 }
 
 function Who({ server, scene }: { readonly server: ServerScene; readonly scene: Scene }): JSX.Element {
-  const { name, role, term, votedFor, lease = 0 } = server;
+  const { name, role, term, votedFor, source, lease = 0 } = server;
   const standing = standingOf(server, scene);
   const hasNoVote = server.voters !== undefined && commonVoters(scene.servers)?.includes(name) === false;
   return (
@@ -196,6 +197,7 @@ function Who({ server, scene }: { readonly server: ServerScene; readonly scene: 
         )}{' '}
         {votedFor !== undefined && <span class="quiet">voted for {votedFor}</span>}
       </p>
+      {source !== undefined && <p class="pulls">pulls from {source}</p>}
       {standing === 'replaced' && <p class="aside">still believes that it leads</p>}
       {hasNoVote && <p class="aside">not a voting member</p>}
       {lease > 0 && <p class="lease">lease: {counted(lease, 'tick')} left</p>}
@@ -236,6 +238,7 @@ function Row({ server, scene, failure, columns, acted = false, children }: RowPr
       data-involved={failure?.servers.includes(name) === true}
       data-role={standingOf(server, scene)}
     >
+      <SourceArrows scene={scene} name={name} />
       <Who server={server} scene={scene} />
       {columns > 0 && <Log server={server} scene={scene} failure={failure} />}
       <div class="beside">
@@ -321,6 +324,7 @@ export function Stage({ view, scene, columns: ofPath, messages, actor, onTake, o
       class="stage"
       aria-label="Servers"
       data-logs={columns > 0}
+      data-pulls={scene.pulls}
       data-era={scene.era}
       data-wide={failure !== undefined && entriesOf(view).some((entry) => isLong(captionOf(scene, entry)))}
       style={{ '--columns': columns, '--servers': servers.length }}

@@ -123,7 +123,7 @@ function raftServer(s: Get<RaftVariable>, i: string, initial: Value): ServerScen
 /** PullRaft.tla as a picture. */
 const pullRaftScene: SceneTable<PullRaftVariable, 'Voter'> = {
   servers: (s, c) => keysOf(s('currentTerm')).map((i) => ({ ...pullRaftServer(s, i), voters: votersIn(c('Voter')) })),
-  overview: (s) => committedLog(s('committed')),
+  overview: (s) => ({ ...committedLog(s('committed')), pulls: true }),
   network: { variable: 'msgs', sent: (m) => ({ from: textOf(at(m, 'from')), to: [textOf(at(m, 'to'))] }) },
   keep: ['UpdateTerm'],
 };
@@ -139,8 +139,8 @@ function pullRaftServer(s: Get<PullRaftVariable>, i: string): ServerScene {
     votedFor: unless('Nil', at(s('votedFor'), i)),
     log: itemsOf(at(s('log'), i)).map((entry, n) => entryOf(entry, n + 1, n + 1 <= commitIndex)),
     commitIndex,
+    source: unless('Nil', at(s('syncSource'), i)),
     more: told(
-      ['syncSource', unless('Nil', at(s('syncSource'), i))],
       ['votesGranted', textOf(at(s('votesGranted'), i))],
       ['lastPosition', role === 'Primary' ? textOf(at(s('lastPosition'), i)) : undefined],
       ['rollbackId', rollbacks === '0' ? undefined : rollbacks],
@@ -314,6 +314,7 @@ export function genericScene(variables: readonly { readonly name: string; readon
   const history = variables.find(({ name, value }) => name === 'committed' && isNumber(at(at(itemsOf(value)[0], 'entry'), 'term')));
   return {
     ...(history && committedLog(history.value)),
+    ...(parts.source && { pulls: true }),
     era: /bal/i.test(parts.term?.name ?? '') ? 'ballot' : 'term',
     servers: names.map((name) => processOf(fields, parts, name)),
     messages: variables.flatMap(({ value }) => itemsOf(value).flatMap((item) => messageOf(item, names))),
@@ -327,6 +328,7 @@ const PARTS = {
   role: [/./, (value) => /^"/.test(atomOf(value))],
   term: [/^(current|max)?_?(term|bal|ballot|epoch|view)$/i, isNumber],
   votedFor: [/^voted_?for$/i, (value) => value?.kind === 'atom'],
+  source: [/^sync_?source$/i, (value) => value?.kind === 'atom'],
   log: [/log|entries/i, (value) => value?.kind === 'sequence'],
   commitIndex: [/^commit(_?(index|point|ted))?$/i, isNumber],
   snapshot: [/snapshot/i, (value) => lastOfSnapshot(value) !== undefined],
@@ -353,6 +355,7 @@ function processOf(fields: Variables, parts: Parts, name: string): ServerScene {
     role: textOf(of('role')),
     term: term && numberOf(term),
     votedFor: /^(Nil|None|Null|NoOne|0)?$/i.test(textOf(of('votedFor'))) ? undefined : textOf(of('votedFor')),
+    source: at(parts.source?.value, textOf(of('source'))) && textOf(of('source')),
     log: itemsOf(of('log')).map((entry, n) => ({ ...anyEntry(entry), index: base + n + 1, committed: base + n + 1 <= (commitIndex ?? 0) })),
     snapshot: base,
     commitIndex,

@@ -16,7 +16,7 @@ export interface SceneTable<V extends string, C extends string = never> {
   /** The variable that holds the messages in flight, and how each is addressed. */
   readonly network?: { readonly variable: V; sent(message: Value, c: Get<C>): Sent };
   /** The row of decided entries and the names of the columns, if the specification has them. */
-  overview?(s: Get<V>, c: Get<C>): Pick<Scene, 'axis' | 'decided' | 'quorum' | 'remark' | 'voters'>;
+  overview?(s: Get<V>, c: Get<C>): Pick<Scene, 'axis' | 'decided' | 'pulls' | 'quorum' | 'remark' | 'voters'>;
   /** Default: `term`. */
   readonly era?: Scene['era'];
   /** The actions that react to a message but leave it for another action to handle. */
