@@ -4,7 +4,7 @@
  */
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
+import { dirname, join, posix, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { setFlagsFromString } from 'node:v8';
 import { gzipSync } from 'node:zlib';
@@ -41,8 +41,20 @@ function emit(name: string, content: string | Uint8Array): void {
   writeFileSync(join(out, `${name}.gz`), gzipSync(content, { level: 9 }));
 }
 
-function texts(paths: readonly string[]): string {
-  return JSON.stringify(Object.fromEntries(paths.map((path) => [path, readFileSync(join(root, path), 'utf8')])));
+const read = (path: string): string => readFileSync(join(root, path), 'utf8');
+
+/** The fields of a manifest that the page reads, in session/catalogue.ts. */
+const MANIFEST_FIELDS: string[] = ['library', 'models', 'name', 'config', 'distinct'];
+
+/** The files in the protocols' folders and in their libraries. The page opens no other specification, and no model imports a proof. */
+function specifications(protocols: readonly string[]): string {
+  const manifest = (folder: string): { readonly library?: readonly string[] } => JSON.parse(read(`${folder}/manifest.json`));
+  const folders = protocols.flatMap((folder) => [folder, ...(manifest(folder).library ?? []).map((path) => posix.join(folder, path))]);
+  const files = [...new Set(folders)].flatMap((folder) => [
+    [`${folder}/manifest.json`, JSON.stringify(manifest(folder), MANIFEST_FIELDS)],
+    ...filesBelow(folder, /(?<!_proofs)\.(tla|cfg)$/).map((path) => [path, read(path)]),
+  ]);
+  return JSON.stringify(Object.fromEntries(files));
 }
 
 async function buildPage(): Promise<void> {
@@ -66,8 +78,7 @@ async function buildPage(): Promise<void> {
       rolldownOptions: { checks: { eval: false, pluginTimings: false } },
     },
   });
-  // No model imports a proof.
-  emit('specifications.json', texts(filesBelow('spec', /(?<!_proofs)\.(tla|cfg)$|^manifest\.json$/)));
+  emit('specifications.json', specifications(catalogues.map(({ spec }) => dirname(spec))));
   emit('code.json', JSON.stringify(Object.fromEntries(await codeTexts(root, catalogues))));
   await writeBugPages(out);
 }

@@ -124,6 +124,7 @@ const SECTIONS: Readonly<Record<string, readonly (readonly [path: string, title?
   Start: [
     ['README.md', 'Overview'],
     ['docs/getting-started.md'],
+    ['docs/stories.md'],
     ['docs/library.md'],
     ['docs/four-checks.md'],
     ['docs/proofs.md'],

@@ -259,7 +259,7 @@ export function Source({ session, explained, rule, onExplain }: Props): JSX.Elem
           Take a step, or choose an action, to see its specification and its code here, with the guards that hold and those that fail.
         </p>
       )}
-      <div class="sides">
+      <div class="listings">
         {listing('Specification', 'spec', [], rule?.text)}
         {listing('Code', 'code', about.changes, rule?.code)}
       </div>
