@@ -127,7 +127,7 @@ export async function findBrokenState(
   bug: ReportedBug,
   stored: BrokenState | undefined,
 ): Promise<BrokenState> {
-  const story = library.stories.find(({ subject: s }) => s.kind === 'model' && s.protocol === bug.protocol && s.mutant === bug.mutant.id);
+  const story = library.tours.find(({ subject: s }) => s.kind === 'model' && s.protocol === bug.protocol && s.mutant === bug.mutant.id);
   const goal = goalOf(library, bug);
   const model = story?.subject.kind === 'model' ? story.subject.model : goal.model;
   const { property, scenario } = goal;

@@ -349,7 +349,7 @@ export interface Library {
     readonly models: readonly { readonly name: string; readonly purpose: string; readonly states: number | undefined }[];
     readonly mutants: readonly AboutMutant[];
   }[];
-  readonly stories: readonly Story[];
+  readonly tours: readonly Tour[];
   /** The running cluster that is shown before the user chooses a subject. */
   readonly running: Pick<Chapter, 'subject' | 'path'>;
   /** Checks a specification in its own thread. @param progress receives the number of states found, and returns whether to continue */
@@ -379,7 +379,7 @@ export interface Chapter {
 }
 
 /** A guided counterexample, and the rule of the protocol that prevents it. */
-export interface Story extends Chapter {
+export interface Tour extends Chapter {
   readonly id: string;
   readonly title: string;
   readonly summary: string;

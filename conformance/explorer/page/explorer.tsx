@@ -4,7 +4,7 @@ import { useCallback, useMemo, useState } from 'preact/hooks';
 import type { BugPage } from '../api/bug-page.ts';
 import type { Link } from '../api/link.ts';
 import { pathTo } from '../api/path.ts';
-import type { About, Library, Path, Rule, Session, Step, Story as StoryData, View } from '../api/types.ts';
+import type { About, Library, Path, Rule, Session, Step, Tour, View } from '../api/types.ts';
 import { sharedFragment, useAddress } from './address.ts';
 import { BugBanner } from './bug.tsx';
 import { Headline } from './failure.tsx';
@@ -19,8 +19,8 @@ import { type Explained, Source } from './source.tsx';
 import { SpaceTime } from './space-time.tsx';
 import { columnsOf, Stage } from './stage.tsx';
 import { Steps } from './steps.tsx';
-import { isOnStory, Story } from './story.tsx';
 import { Toolbar } from './toolbar.tsx';
+import { isOnTour, TourBanner } from './tour.tsx';
 import { type Beginning, carried, START, type Travel, useTravel } from './trail.ts';
 import { Variables } from './variables.tsx';
 
@@ -30,7 +30,7 @@ export interface Opened extends Beginning {
   readonly session: Session;
   /** The subject as the address has it. */
   readonly subject: string;
-  readonly story: StoryData | undefined;
+  readonly story: Tour | undefined;
   /** Whether this is the story's second chapter, which shows the fix. */
   readonly isCure: boolean;
   /** Something to say about how it was opened. */
@@ -195,7 +195,7 @@ export function Explorer({ opened }: { readonly opened: Opened }): JSX.Element {
   useAddress(link, travel.go);
   const share = useShare(() => sharedFragment(link, about.subject));
   const chapter = isCure ? story?.cure : story;
-  const isTold = chapter === undefined ? bug !== undefined : isOnStory(chapter, trail);
+  const isTold = chapter === undefined ? bug !== undefined : isOnTour(chapter, trail);
   const playing = usePlaying(travel, isTold ? chapter : undefined);
   const control = useControl(session, travel, playing, share);
   useKeys(control.run);
@@ -217,7 +217,7 @@ export function Explorer({ opened }: { readonly opened: Opened }): JSX.Element {
           </p>
         )}
         {bug !== undefined && <BugBanner bug={bug} travel={travel} all={all} onAll={setAll} />}
-        {story !== undefined && <Story story={story} isCure={isCure} travel={travel} all={all} onAll={setAll} />}
+        {story !== undefined && <TourBanner tour={story} isCure={isCure} travel={travel} all={all} onAll={setAll} />}
         <Headline view={view} isBuiltIn={about.subject.kind === 'model'} />
         {view.scene !== undefined && (
           <Stage

@@ -3,7 +3,7 @@ import type { About, Checked, Library, Session, SpecSubject, Subject } from '../
 
 /** The methods of the worker itself. It appends a progress callback to the arguments of every call. */
 export interface WorkerMethods {
-  start(base: string): Promise<Pick<Library, 'protocols' | 'stories' | 'running'>>;
+  start(base: string): Promise<Pick<Library, 'protocols' | 'tours' | 'running'>>;
   open(subject: Subject, progress: Progress): Promise<{ readonly session: number; readonly about: About }>;
   check(subject: SpecSubject, progress: Progress): Checked;
 }

@@ -8,7 +8,7 @@ import type { Chapter, Counterexample, Library, Path, Recording, Session, SpecSu
 import type { Opened } from './explorer.tsx';
 import { localCommand } from './hosted.ts';
 import { reportedBy } from './reported.ts';
-import { firstCaptioned } from './story.tsx';
+import { firstCaptioned } from './tour.tsx';
 import { START } from './trail.ts';
 import { usualFirst } from './usual.ts';
 
@@ -16,7 +16,7 @@ import { usualFirst } from './usual.ts';
 export async function openLink(library: Library, link: Link, known: Opened | undefined): Promise<Opened> {
   // `story/ID` begins a story, `/end` is its last state, and `/cure` what saves the protocol.
   const [id, part] = (link.story ?? storyIn(link.subject))?.split('/') ?? [];
-  const named = library.stories.find((s) => s.id === id);
+  const named = library.tours.find((s) => s.id === id);
   // An old link may name a story that has moved to another model. Its path then opens without the story.
   const hasMoved =
     named !== undefined &&

@@ -7,7 +7,7 @@ import { termClass } from './entries.tsx';
 import type { Command } from './keys.tsx';
 import { Icon } from './parts.tsx';
 import { isLeader } from './stage.tsx';
-import { firstCaptioned } from './story.tsx';
+import { firstCaptioned } from './tour.tsx';
 import type { Travel } from './trail.ts';
 
 /** The speeds that the button cycles through. A story's speeds are multiples of reading speed. */

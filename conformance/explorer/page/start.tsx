@@ -167,11 +167,11 @@ export function Start({ library, problem, onFiles }: Props): JSX.Element {
           </span>
         </p>
       </section>
-      {library.stories.length > 0 && (
+      {library.tours.length > 0 && (
         <section aria-labelledby="stories-title">
           <h2 id="stories-title">Stories</h2>
           <ul class="stories">
-            {library.stories.map((story) => (
+            {library.tours.map((story) => (
               <li key={story.id}>
                 <a href={link('story', story.id)}>{story.title}</a>
                 <p>{story.summary}</p>

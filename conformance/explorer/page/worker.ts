@@ -25,8 +25,8 @@ const methods: WorkerMethods = {
       specifications: () => texts(base, 'specifications.json.gz'),
       code: () => texts(base, 'code.json.gz'),
     });
-    const { protocols, stories, running } = await library;
-    return { protocols, stories, running };
+    const { protocols, tours, running } = await library;
+    return { protocols, tours, running };
   },
   async open(subject, progress) {
     const session = await (await library)?.open(subject, progress);

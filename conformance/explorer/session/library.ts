@@ -17,8 +17,8 @@ import { definitionPlace, functionPlace, type Host, placeOf, readerOf, sourceOf,
 import type { About, AboutAction, Library, Place, Session, SpecSubject, Subject } from '../api/types.ts';
 import { Variant } from '../code/variant.ts';
 import { pictureOf } from '../scenes/index.ts';
-import { running, stories } from '../stories/index.ts';
 import { storyModel } from '../stories/models.ts';
+import { running, tours } from '../stories/tours.ts';
 import { filesOf, librariesOf, listed, mutantOf, protocolOf, purposeOf } from './catalogue.ts';
 import { check, errorText } from './check.ts';
 import { behaviourOf, LogSession, protocolOfLogs } from './log-session.ts';
@@ -34,7 +34,7 @@ export async function createLibrary(host: Host): Promise<Library> {
   const texts = await host.specifications();
   return {
     protocols: listed(texts),
-    stories,
+    tours,
     running,
     check: async (subject, progress) => check(subject, progress),
     open: async (subject, progress = () => {}) => {

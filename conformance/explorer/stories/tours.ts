@@ -1,15 +1,15 @@
 /** The guided counterexamples, and what saves a protocol from each. */
-import type { Cure, Story } from '../api/types.ts';
+import type { Cure, Tour } from '../api/types.ts';
 
-/** A story as it is written down: a text for the initial state, and then for each step which one it is and what is said after it. */
-interface Written extends Omit<Story, 'path' | 'texts' | 'cure'> {
+/** A tour as it is written down: a text for the initial state, and then for each step which one it is and what is said after it. */
+interface Written extends Omit<Tour, 'path' | 'texts' | 'cure'> {
   readonly begin: string;
-  /** The step is the number of one in the list of the state before it. What it leads to is computed when the story is told. */
+  /** The step is the number of one in the list of the state before it. What it leads to is computed when the tour is told. */
   readonly then: readonly (readonly [step: number, text: string])[];
   readonly cure: Omit<Cure, 'path'> & { readonly steps: readonly number[] };
 }
 
-function story({ begin, then, cure: { steps, ...cure }, ...rest }: Written): Story {
+function tour({ begin, then, cure: { steps, ...cure }, ...rest }: Written): Tour {
   return {
     ...rest,
     path: { initial: 0, steps: then.map(([step]) => step) },
@@ -19,7 +19,7 @@ function story({ begin, then, cure: { steps, ...cure }, ...rest }: Written): Sto
 }
 
 /** Two proposers that outbid each other without end. */
-const duel: Story = story({
+const duel: Tour = tour({
   id: 'duel',
   title: 'Duelling proposers',
   summary:
@@ -78,7 +78,7 @@ const duel: Story = story({
 });
 
 /** Figure 8 of the Raft paper, with three servers. */
-const figure8: Story = story({
+const figure8: Tour = tour({
   id: 'figure-8',
   title: 'Figure 8',
   summary:
@@ -146,7 +146,7 @@ const figure8: Story = story({
 });
 
 /** Why a transaction needs two syncs: one for the data, one for the page that points to them. */
-const missingSync: Story = story({
+const missingSync: Tour = tour({
   id: 'missing-sync',
   title: 'The missing sync',
   summary: 'A store writes data, syncs, writes a page that points to them, and syncs again. The code here skips the second sync.',
@@ -175,7 +175,7 @@ const missingSync: Story = story({
 });
 
 /** The bug that MongoDB's replication protocol had (SERVER-22136). */
-const missingTerm: Story = story({
+const missingTerm: Tour = tour({
   id: 'missing-term',
   title: 'The missing term',
   summary: 'Members of a replica set pull entries from one another, and report how far they have come. Their report once had no term.',
@@ -220,7 +220,7 @@ const missingTerm: Story = story({
 });
 
 /** Why a leader asks whether it still leads before it answers a read. */
-const staleRead: Story = story({
+const staleRead: Tour = tour({
   id: 'stale-read',
   title: 'The stale read',
   summary: 'A replaced leader may not know that it no longer leads. If it answers reads from its own memory, a client gets old data.',
@@ -265,13 +265,13 @@ const staleRead: Story = story({
   },
 });
 
-export const stories: readonly Story[] = [missingTerm, figure8, duel, missingSync, staleRead];
+export const tours: readonly Tour[] = [missingTerm, figure8, duel, missingSync, staleRead];
 
 /**
  * The animation on the start page: a leader replicates, is replaced, and has an entry that the next leader lacks. The numbers are step
- * indexes, as in the stories.
+ * indexes, as in the tours.
  */
-export const running: Pick<Story, 'subject' | 'path'> = {
+export const running: Pick<Tour, 'subject' | 'path'> = {
   subject: { kind: 'model', protocol: 'raft', model: 'replication' },
   path: {
     initial: 0,

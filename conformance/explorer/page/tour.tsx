@@ -1,13 +1,13 @@
-/** A story's caption for the current state, and its buttons. */
+/** A tour's caption for the current state, and its buttons. */
 import type { JSX } from 'preact';
 import type { Trail } from '../api/link.ts';
 import { keyOf, pathTo } from '../api/path.ts';
-import type { Chapter, Story as StoryData } from '../api/types.ts';
+import type { Chapter, Tour } from '../api/types.ts';
 import { Icon } from './parts.tsx';
 import { START, type Travel } from './trail.ts';
 
 /** Whether the current state is on the chapter's path, and the user has not branched off. */
-export function isOnStory({ path: told }: Chapter, { path, at }: Trail): boolean {
+export function isOnTour({ path: told }: Chapter, { path, at }: Trail): boolean {
   const last = told.steps.length;
   return at <= last && keyOf(pathTo(path, at)) === keyOf(pathTo(told, at)) && path.steps.length >= last;
 }
@@ -16,7 +16,7 @@ export function isOnStory({ path: told }: Chapter, { path, at }: Trail): boolean
 export const firstCaptioned = ({ path, texts }: Chapter): number => path.steps.length + 1 - texts.length;
 
 interface Props {
-  readonly story: StoryData;
+  readonly tour: Tour;
   readonly isCure: boolean;
   readonly travel: Travel;
   /** Whether all panels are shown. */
@@ -24,38 +24,38 @@ interface Props {
   onAll(all: boolean): void;
 }
 
-export function Story({ story, isCure, travel: { trail, seek, go }, all, onAll }: Props): JSX.Element {
-  const chapter = isCure ? story.cure : story;
+export function TourBanner({ tour, isCure, travel: { trail, seek, go }, all, onAll }: Props): JSX.Element {
+  const chapter = isCure ? tour.cure : tour;
   const { at } = trail;
   const last = chapter.path.steps.length;
-  const isOnIt = isOnStory(chapter, trail);
+  const isOnIt = isOnTour(chapter, trail);
   const first = firstCaptioned(chapter);
-  const number = isCure ? story.texts.length + at - first + 1 : at + 1;
+  const number = isCure ? tour.texts.length + at - first + 1 : at + 1;
   const isEnd = isCure && at === last;
-  const open = (part: 'cure' | 'end'): void => location.replace(`#story/${encodeURIComponent(story.id)}/${part}`);
+  const open = (part: 'cure' | 'end'): void => location.replace(`#story/${encodeURIComponent(tour.id)}/${part}`);
   const back = (): void => (isCure && at <= first ? open('end') : seek(at - 1));
   const next = (): void => (!isCure && at === last ? open('cure') : seek(at + 1));
   return (
-    <section class="story" data-cure={isCure} aria-label={`Story: ${story.title}`}>
+    <section class="story" data-cure={isCure} aria-label={`Guided tour: ${tour.title}`}>
       <h2>
-        {story.title}
+        {tour.title}
         {isCure && ': the fix'}{' '}
-        <span class="count">{isOnIt && at >= first && `${number} of ${story.texts.length + story.cure.texts.length}`}</span>
+        <span class="count">{isOnIt && at >= first && `${number} of ${tour.texts.length + tour.cure.texts.length}`}</span>
       </h2>
       <p aria-live="polite">
         {isOnIt
           ? (chapter.texts[at - first] ?? 'These steps are the same as before the fix.')
-          : 'You have left the story by taking a different step.'}
+          : 'You have left the tour by taking a different step.'}
       </p>
       {isOnIt && isEnd && (
         <p class="rule">
-          The rule that prevents the failure: <code class="decides">{story.cure.rule.text}</code>
+          The rule that prevents the failure: <code class="decides">{tour.cure.rule.text}</code>
         </p>
       )}
       <div class="buttons">
         {!isOnIt && (
           <button type="button" class="primary" onClick={() => go({ ...START, path: chapter.path })}>
-            Back to the story
+            Back to the tour
           </button>
         )}
         {isOnIt && (
