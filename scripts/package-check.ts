@@ -17,6 +17,7 @@ import { delimiter, dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { LANGUAGES } from '../conformance/workflows/init/language.ts';
+import { deadReferences } from './site/shipped.ts';
 
 /** A simulated user, with an empty folder outside this repository and a separate npm cache. */
 
@@ -191,6 +192,12 @@ function installedFiles({ folder }: User): string | undefined {
   return hash.digest('hex');
 }
 
+function checkManual({ folder }: User): void {
+  const dead = deadReferences(join(folder, 'node_modules', manifest.name));
+  if (dead.length > 0)
+    throw new Error(['The package lacks these targets (see "Writing the manual" in docs/development.md):', ...dead].join('\n'));
+}
+
 async function main(place: string): Promise<void> {
   const began = Date.now();
   const say = (text: string): void => console.log(`${((Date.now() - began) / 1000).toFixed(0).padStart(4)} s  ${text}`);
@@ -204,6 +211,8 @@ async function main(place: string): Promise<void> {
     // With npm 12, this first run builds a package that was installed from a folder.
     assertEqual('lockstep --version', user.run('npx', 'lockstep', '--version').trim(), manifest.version);
     say(`${way}: installed`);
+    // A folder is installed as a link to the whole clone.
+    if (way !== 'folder') checkManual(user);
     programs ??= compile(user);
     usePackage(user, programs);
     say(`${way}: every part used in a program`);

@@ -91,15 +91,7 @@ function main(command: string): void {
   install();
   rmSync(apart, { recursive: true, force: true });
   mkdirSync(apart, { recursive: true });
-  const files = writeSources(root, `${apart}/source`, base, [
-    'spec',
-    'src',
-    'conformance',
-    'test/src',
-    'test/spec',
-    'docs/deploy',
-    'docs/examples',
-  ]);
+  const files = writeSources(root, `${apart}/source`, base, ['spec', 'src', 'conformance', 'docs/deploy', 'docs/examples']);
   console.log(`${files} pages of sources`);
   run('node_modules/.bin/typedoc', '--logLevel', 'Warn', '--sourceLinkTemplate', `${base}source/{path}.html#L{line}`);
   const explorer = `${root}dist/explorer`;

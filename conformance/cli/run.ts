@@ -65,7 +65,9 @@ async function createProgram(host: Host, begin: () => void): Promise<Command> {
   const { io } = host;
   const program = new Command('lockstep');
   program
-    .description('Checks TLA+ specifications, compares code with them on every transition, and runs that code as a cluster.')
+    .description(
+      'Checks TLA+ specifications, compares code with them on every transition, and runs that code as a cluster. The manual is in the package lockstep-consensus, and begins with docs/getting-started.md.',
+    )
     .usage('COMMAND [options]')
     .version(packageOf().version)
     .configureOutput({
@@ -209,7 +211,7 @@ const GROUPS: readonly Group[] = [
       },
       {
         name: 'mutate',
-        summary: 'plant known bugs in the code, and check that each is caught',
+        summary: 'plant bugs in a specification or in code, and check that each is caught',
         example: 'mutate paxos',
         load: async () => (await import('./commands/mutate.ts')).registerMutate,
       },

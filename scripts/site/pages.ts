@@ -89,9 +89,12 @@ export function anchors(document: string): readonly string[] {
   });
 }
 
+/** The target of an inline link or picture, of a link definition, or of an HTML link or picture. */
+const TARGET = /(?<=\]\()[^()\s]+(?=(?: "[^"]*")?\))|(?<=^\[[^\]^\n]+\]: )\S+|(?<=<(?:a|img) [^>]*\b(?:href|src)=")[^"]+/gm;
+
 /** The broken links of a document. External links are not followed, and `relink` checks line numbers. */
 export function deadLinks(document: string, folder: string): readonly string[] {
-  return [...prose(document).matchAll(/\]\(([^()\s]+)\)/g)].flatMap(([, link = '']) => {
+  return [...prose(document).matchAll(TARGET)].flatMap(([link]) => {
     if (/^[a-z]+:/.test(link)) return [];
     const [path = '', anchor] = link.split('#');
     const file = join(folder, path);
@@ -121,31 +124,10 @@ export interface Section {
 
 /** Documents by their path in the repository, with a shorter title where the heading is long. */
 const SECTIONS: Readonly<Record<string, readonly (readonly [path: string, title?: string])[]>> = {
-  Start: [
-    ['README.md', 'Overview'],
-    ['docs/getting-started.md'],
+  Start: [['README.md', 'Overview'], ['docs/getting-started.md'], ['docs/glossary.md'], ['docs/cli.md', 'Command reference']],
+  'Learn the protocols': [
     ['docs/stories.md'],
-    ['docs/library.md'],
-    ['docs/four-checks.md'],
-    ['docs/proofs.md'],
-    ['docs/vacuity.md'],
-    ['docs/cli.md', 'Command reference'],
-    ['docs/raft-kit.md'],
-    ['docs/bindings.md'],
-    ['docs/races.md'],
-    ['docs/pure-bindings.md'],
-    ['docs/other-languages.md', 'Go, Rust and Python'],
-    ['docs/replay.md'],
     ['docs/explorer.md'],
-    ['docs/expected-verdicts.md'],
-    ['docs/ci.md'],
-    ['docs/mutation.md'],
-    ['docs/mutating-code.md'],
-    ['docs/review.md'],
-    ['docs/glossary.md'],
-    ['docs/related-tools.md'],
-  ],
-  Protocols: [
     ['docs/features.md', 'Features'],
     ['spec/paxos/README.md', 'Paxos'],
     ['spec/multi-paxos/README.md', 'MultiPaxos'],
@@ -161,14 +143,33 @@ const SECTIONS: Readonly<Record<string, readonly (readonly [path: string, title?
     ['spec/store/README.md'],
     ['spec/safeguards/README.md', 'Identity and divergence'],
     ['spec/raft-kit/README.md', 'Any Raft, observed'],
+    ['docs/proofs.md'],
     ['docs/authors.md'],
   ],
-  'Model checkers': [['docs/model-checker.md'], ['docs/tlc-and-apalache.md'], ['docs/benchmarks.md', 'Benchmarks']],
-  Servers: [
+  'Check my code': [
+    ['docs/bindings.md'],
+    ['docs/four-checks.md'],
+    ['docs/raft-kit.md'],
+    ['docs/pure-bindings.md'],
+    ['docs/races.md'],
+    ['docs/other-languages.md', 'Go, Rust and Python'],
+    ['docs/replay.md'],
+    ['docs/other-logs.md', 'Logs of other implementations'],
+    ['docs/model-checker.md'],
+    ['docs/tlc-and-apalache.md'],
+    ['docs/expected-verdicts.md'],
+    ['docs/vacuity.md'],
+    ['docs/mutation.md'],
+    ['docs/mutating-code.md'],
+    ['docs/ci.md'],
+    ['docs/review.md'],
+    ['docs/related-tools.md'],
+  ],
+  'Embed a protocol': [
+    ['docs/library.md'],
     ['docs/running.md'],
     ['docs/operating.md'],
     ['docs/trace-log.md', 'Trace logs'],
-    ['docs/other-logs.md', 'Logs of other implementations'],
     ['docs/simulation.md', 'Simulation'],
     ['docs/nemesis.md'],
   ],
@@ -201,6 +202,8 @@ function featurePages(root: string, readme: string): readonly string[] {
 export function contents(root: string): readonly Section[] {
   const named = Object.entries(SECTIONS).map(([text, items]) => ({
     text,
+    // All three paths then fit on the screen. The current page's section opens by itself.
+    collapsed: text !== 'Start',
     items: items.flatMap(([path, title]) => [entry(root, path, title), ...featurePages(root, path).map((page) => entry(root, page))]),
   }));
   const listed = Object.entries(LISTED).map(([text, folder]) => {
@@ -213,8 +216,9 @@ export function contents(root: string): readonly Section[] {
     ...listed,
     {
       text: 'The project',
-      items: ['docs/architecture.md', 'docs/development.md', 'CHANGELOG.md', 'CONTRIBUTING.md', 'SECURITY.md'].map((path) =>
-        entry(root, path),
+      collapsed: true,
+      items: ['docs/benchmarks.md', 'docs/architecture.md', 'docs/development.md', 'CHANGELOG.md', 'CONTRIBUTING.md', 'SECURITY.md'].map(
+        (path) => entry(root, path),
       ),
     },
   ];
