@@ -28,7 +28,8 @@ const MIN_HEAP = 2 ** 30;
 export function placeFor([name = '-', ...rest]: readonly string[], room: number): 'here' | 'tried' | 'thread' {
   // Help needs no worker, and `init` only writes a few files.
   if (name.startsWith('-') || name === 'init' || (rest.length === 1 && (rest[0] === '--help' || rest[0] === '-h'))) return 'here';
-  const reads = rest.every((word) => !word.startsWith('-') || RESTARTABLE_OPTIONS.has(word.replace(/=.*/s, '')));
+  const isOneWorker = (word: string, i: number): boolean => word === '--workers=1' || (word === '--workers' && rest[i + 1] === '1');
+  const reads = rest.every((word, i) => !word.startsWith('-') || isOneWorker(word, i) || RESTARTABLE_OPTIONS.has(word.replace(/=.*/s, '')));
   return name === 'check' && reads && room >= MIN_HEAP ? 'tried' : 'thread';
 }
 

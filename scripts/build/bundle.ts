@@ -299,11 +299,21 @@ export async function mainModule(root: string): Promise<string> {
 /** `check`, and the modules that it needs to report a violation. */
 const OF_CHECK: readonly string[] = ['./commands/check.ts', './check-links.ts'];
 
-/** Excludes all other dynamic imports. */
+/**
+ * Makes those imports static, and excludes all other dynamic imports. The bundler would turn the constants of a module that loads later into
+ * variables, which V8 reads from memory in the search's inner loops.
+ */
 const onlyCheck: Plugin = {
   name: 'only-check',
-  resolveId: (source, _, { kind }) =>
-    kind === 'dynamic-import' && !OF_CHECK.includes(source) ? { id: source, external: true } : undefined,
+  transform: {
+    filter: { code: "import('" },
+    handler: (code) =>
+      OF_CHECK.reduce((text, path, i) => {
+        const call = `import('${path}')`;
+        return text.includes(call) ? `import * as loaded${i} from '${path}';${text.replaceAll(call, `Promise.resolve(loaded${i})`)}` : text;
+      }, code),
+  },
+  resolveId: (source, _, { kind }) => (kind === 'dynamic-import' ? { id: source, external: true } : undefined),
 };
 
 /** Builds the script, which starts with a hash of its contents. */

@@ -3,7 +3,8 @@
 import type { Program } from '../compile/program/program.ts';
 import { doubled } from '../values/storage.ts';
 
-const MIN_CAPACITY = 1 << 12;
+/** Arrays start small, because V8 discards code that it optimized before they first grew. */
+const MIN_CAPACITY = 1 << 4;
 /** Small enough for the processor's cache. */
 const RECENT = 1 << 15;
 
@@ -117,7 +118,7 @@ export function collisionProbability(generated: number, distinct: number): numbe
 }
 
 export class Frontier {
-  rows: Int32Array = new Int32Array(1 << 16);
+  rows: Int32Array = new Int32Array(MIN_CAPACITY);
   /** End of the rows. */
   top = 0;
   /** Number of rows. */

@@ -194,18 +194,19 @@ export abstract class HeapFunctions extends HeapLazy {
 
   /** r.field. Throws when `r` is not a record, or has no such field. */
   field(r: Id, field: Id): Id {
-    if ((r & 1) === 0) {
-      const kind = this.kindOf(r);
-      if (kind === K_REC) {
-        const { arena } = this;
-        const o = this.offset(r);
-        const keys = this.offset(arena[o] as number);
-        const n = this.words(r);
-        for (let i = 1; i < n; i++) if (arena[keys + i - 1] === field) return arena[o + i] as number;
-        return fail(`The record ${this.toText(r)} has no field ${this.toText(field)}`);
-      }
-      if (kind === K_FN || kind === K_SEQ || kind === K_LONG) return this.apply(r, field);
+    const { arena } = this;
+    const at = r << 1;
+    const header = (r & 1) === 0 ? (arena[at] as number) : 0;
+    if ((header & KIND_MASK) === K_REC) {
+      const keys = ((arena[at + BLOCK] as number) << 1) + BLOCK - 1;
+      for (let i = 1; i < header >>> HEADER_BITS; i++) if (arena[keys + i] === field) return arena[at + BLOCK + i] as number;
     }
+    return this.fieldSlow(r, field);
+  }
+
+  private fieldSlow(r: Id, field: Id): Id {
+    if (this.kind(r) === K_REC) return fail(`The record ${this.toText(r)} has no field ${this.toText(field)}`);
+    if (this.isFn(r)) return this.apply(r, field);
     return fail(`${this.toText(r)} is not a record, so it has no field ${this.toText(field)}`);
   }
 

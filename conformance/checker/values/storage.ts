@@ -94,9 +94,9 @@ export abstract class HeapStorage {
 
   private top = 0;
   /** The intern table, with open addressing. Each entry is a slot hash and an id + 2. */
-  protected table: Int32Array = new Int32Array(1 << 12);
-  protected tableMask: number = (1 << 12) - 1;
-  protected tableShift: number = 32 - 11;
+  protected table: Int32Array = new Int32Array(1 << 6);
+  protected tableMask: number = (1 << 6) - 1;
+  protected tableShift: number = 32 - 5;
   private outA = 0;
   private outB = 0;
   /** Values that contain a set which cannot be enumerated, such as [a |-> Nat]. Nearly always empty. */

@@ -105,7 +105,7 @@ export const THRESHOLDS: Thresholds = {
   insertionSort: 24,
   flatSequence: 32,
   treeBits: 3,
-  initialWords: 2 ** 13,
+  initialWords: 2 ** 8,
   tabledPermutations: 720,
   maxSet: 1_000_000,
   maxPowerSet: 2 ** 22,

@@ -8,8 +8,8 @@ import { genStoreCode } from './store.ts';
 
 // These are `var`, because each use of a `const` from a function checks that it is initialized.
 const NAMES = `var S = Z.S, T = Z.T, C = Z.changed, L = Z.reads;
-function getS(k) { return L.isOn ? L.current(k) : S[k]; }
-function getT(k) { return L.isOn ? L.next(k) : T[k]; }
+function getS(k) { return L.isOn === true ? L.current(k) : S[k]; }
+function getT(k) { return L.isOn === true ? L.next(k) : T[k]; }
 function copySlots(a, o, q, n) { for (let k = 0; k < n; k++) T[q + k] = a[o + k]; }
 function sameSlots(a, o, b, q, n) { for (let k = 0; k < n; k++) if (!H.eq(a[o + k], b[q + k])) return false; return true; }`;
 

@@ -23,11 +23,25 @@ function written(g: Gen, set: X): string | undefined {
   return ids.length === set.items.length ? g.ref('K', Int32Array.from(ids)) : undefined;
 }
 
-/** A guard that skips the full comparison for a value of the same kind as the elements, because comparing ids is enough for it. */
-function unlike(heap: Heap, elements: readonly number[], id: string): string {
-  if (elements.every((v) => (v & 1) === 1)) return `(${id} & 1) === 0 && `;
-  if (elements.every((v) => (v & 1) === 0 && heap.kind(v) === K_STR)) return `((${id} & 1) === 1 || H.kind(${id}) !== ${K_STR}) && `;
-  return '';
+/**
+ * JavaScript for whether a value is one of some constants. Ids decide that, but comparing values of different types is an error.
+ * @param compare the full comparison, which runs only if the value may have another type
+ */
+export function isOneOf(heap: Heap, id: string, constants: readonly number[], compare: string): string {
+  // An untyped model value can be compared with everything.
+  const guards = new Set(constants.filter((k) => !heap.isUntypedModel(k)).map((k) => hasOtherType(heap, id, k)));
+  const tests = constants.map((k) => `${id} === ${k}`);
+  if (guards.size > 0 || constants.length === 0) tests.push(`(${guards.size === 1 ? [...guards].join('') : ''}${compare})`);
+  return `(${tests.join(' || ')})`;
+}
+
+/** The start of a conjunction, which is false if the value is a scalar of the constant's type. */
+function hasOtherType(heap: Heap, id: string, constant: number): string {
+  if ((constant & 1) === 1) return `(${id} & 1) === 0 && `;
+  const kind = heap.kind(constant);
+  if (kind > K_MODEL) return '';
+  const hasOtherKind = `(${id} & 1) === 1 || H.arena[${id} << 1] !== ${heap.arena[constant << 1]}`;
+  return `(${hasOtherKind}${kind === K_MODEL ? ` || H.modelType(${id}) !== ${heap.modelType(constant)}` : ''}) && `;
 }
 
 /** Compiles `e \in x` for a set whose value is known at compile time. */
@@ -47,7 +61,7 @@ export function memberOfKnown(g: Gen, e: Code, set: number, x: X, ctx: Ctx): Cod
     if (scalar && n <= g.thresholds.unrolled) {
       const listed = written(g, x);
       const has = listed === undefined ? `H.has(${set}, ${id})` : `among(${listed}, ${id})`;
-      return bool(`(${elements.map((v) => `${id} === ${v} || `).join('')}${unlike(heap, elements, id)}${g.at(loc, has)})`);
+      return bool(isOneOf(heap, id, elements, g.at(loc, has)));
     }
   }
   const structured = kind === L_SUBSET || kind === L_FCNSET || kind === L_RECSET || kind === L_PROD || kind === L_SEQ || kind >= L_SEQ;

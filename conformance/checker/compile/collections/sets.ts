@@ -225,12 +225,13 @@ function pathMember(g: Gen, p: Path, set: X, ctx: Ctx): Code | undefined {
       elementsOf(p.shape).map(({ elem, offset }) => ({ path: { ...p, offset: `${p.offset} + ${offset}`, shape: elem }, set: x.to })),
       inner,
     );
-  if (p.shape.k === 'rec' && x.k === 'recordSet') {
+  if ((p.shape.k === 'rec' || p.shape.k === 'fn') && x.k === 'recordSet') {
+    const fields = elementsOf(p.shape);
     const byName = new Map(x.fields.map((f) => [g.heap.str(f.name), f.value] as const));
-    if (byName.size !== p.shape.fields.length || p.shape.fields.some((f) => !byName.has(f))) return undefined;
+    if (byName.size !== fields.length || fields.some(({ key }) => !byName.has(key))) return undefined;
     return allOf(
       g,
-      elementsOf(p.shape).flatMap(({ key, elem, offset }) => {
+      fields.flatMap(({ key, elem, offset }) => {
         const set = byName.get(key);
         return set === undefined ? [] : [{ path: { ...p, offset: `${p.offset} + ${offset}`, shape: elem }, set }];
       }),

@@ -5,6 +5,7 @@ import { asWritten } from '../../semantics/chains.ts';
 import { type Arg, bodyOf, type Callee, type OpSym, type X, type XOf } from '../../semantics/ir.ts';
 import { NONE, TRUE } from '../../values/heap.ts';
 import { equalInPlace } from '../collections/compare.ts';
+import { isOneOf } from '../collections/membership.ts';
 import { anyChanged } from '../generator/arguments.ts';
 import { force } from '../generator/closures.ts';
 import { type Binding, bool, type Code, type Ctx, type Env, konst, lookup, type Placeholder } from '../generator/code.ts';
@@ -121,10 +122,9 @@ export function genEq(g: Gen, a: X, b: X, ctx: Ctx, loc: Loc = a.loc): Code {
   const operand = (c: Code): string => (c.lazy === true || (c.konst !== undefined && !g.heap.isSettled(c.konst)) ? c.js : g.toId(c));
   const ta = g.tmp(ctx, { js: operand(ca), rep: 'id' }).js;
   const tb = g.tmp(ctx, { js: operand(cb), rep: 'id' }).js;
-  const k = ca.konst ?? cb.konst;
-  // An untyped model value can be compared with everything.
-  if (k !== undefined && g.heap.isUntypedModel(k)) return bool(`(${ta} === ${tb})`);
-  return bool(`(${ta} === ${tb} || ${g.at(loc, `H.eq(${ta}, ${tb})`)})`);
+  const compare = g.at(loc, `H.eq(${ta}, ${tb})`);
+  const [k, other] = ca.konst === undefined ? [cb.konst, ta] : [ca.konst, tb];
+  return bool(k === undefined ? `(${ta} === ${tb} || ${compare})` : isOneOf(g.heap, other, [k], compare));
 }
 
 export function genNot(g: Gen, x: X, ctx: Ctx): Code {

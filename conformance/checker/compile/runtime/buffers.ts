@@ -62,11 +62,12 @@ class HashedSlots {
   /** Copies the slots from a row. @returns a bit for each slot that differed, modulo 32 */
   copy(row: Int32Array, offset: number): number {
     const { slots } = this;
+    const n = slots.length | 0;
     let differed = 0;
-    for (let first = 0; first < slots.length; first += 32) {
+    for (let first = 0; first < n; first += 32) {
       // This loop has no branch on the values, because the processor could not predict it.
       let bits = 0;
-      for (let k = first, end = Math.min(first + 32, slots.length); k < end; k++) {
+      for (let k = first, end = Math.min(first + 32, n); k < end; k++) {
         const x = (row[offset + k] as number) ^ (slots[k] as number);
         bits |= ((x | (~x + 1)) >>> 31) << k;
       }

@@ -78,32 +78,42 @@ export class DecisionTrees {
 
   /** Follows the edge `key` from a root, and then the answers of the state. @returns the leaf, or `MISS` */
   find(root: number, key: number): number {
-    const { reads } = this;
-    const { words } = reads;
-    const plain = reads.isOn ? 0 : words.length;
-    let { edges } = this;
-    let at = root;
-    let answer = key;
+    const { edges, reads } = this;
+    const { words, unlogged } = reads;
+    let at = follow(edges, root, key);
     let slotsRead = 0;
-    let keysRead = 0;
-    for (let depth = 0; ; depth++) {
-      at = follow(edges, at, answer);
-      const question = (edges[at + QUESTION] as number) - FIRST_QUESTION;
-      if (question < 0) {
-        this.slotsRead = slotsRead;
-        this.keysRead = keysRead;
-        this.depth = depth;
-        return question === LEAF - FIRST_QUESTION ? (edges[at + TABLE] as number) : MISS;
-      }
-      if (question < plain) {
-        answer = words[question] as number;
-        slotsRead |= 1 << question;
-      } else {
-        answer = reads.answer(question);
-        keysRead |= reads.bitsOf(question);
-        edges = this.edges;
-      }
+    let depth = 0;
+    let question = (edges[at + QUESTION] as number) - FIRST_QUESTION;
+    // V8 compiles this loop much better if it calls nothing, so other questions have their own.
+    for (; question >= 0 && question < unlogged; depth++) {
+      slotsRead |= 1 << question;
+      at = follow(edges, at, words[question] as number);
+      question = (edges[at + QUESTION] as number) - FIRST_QUESTION;
     }
+    this.slotsRead = slotsRead;
+    this.keysRead = 0;
+    this.depth = depth;
+    return question < 0 ? leafAt(edges, at) : this.findFrom(at);
+  }
+
+  /** Continues `find` from a node whose answer must be computed or logged. Computing it may use other trees. */
+  private findFrom(node: number): number {
+    const { reads } = this;
+    let { slotsRead, depth } = this;
+    let keysRead = 0;
+    let at = node;
+    for (; (this.edges[at + QUESTION] as number) >= FIRST_QUESTION; depth++) {
+      const question = (this.edges[at + QUESTION] as number) - FIRST_QUESTION;
+      const isSlot = question < reads.unlogged;
+      const answer = isSlot ? (reads.words[question] as number) : reads.answer(question);
+      if (isSlot) slotsRead |= 1 << question;
+      else keysRead |= reads.bitsOf(question);
+      at = follow(this.edges, at, answer);
+    }
+    this.slotsRead = slotsRead;
+    this.keysRead = keysRead;
+    this.depth = depth;
+    return leafAt(this.edges, at);
   }
 
   /** The root for one more key, such as an argument. It is made if there is none, or is 0 if the trees are full. */
@@ -174,6 +184,10 @@ export class DecisionTrees {
     this.edges = withRoom(this.edges, this.top);
     return at;
   }
+}
+
+function leafAt(edges: Int32Array, at: number): number {
+  return edges[at + QUESTION] === LEAF ? (edges[at + TABLE] as number) : MISS;
 }
 
 /** The edge of a node for an answer. If there is none, the result is an unused edge. */

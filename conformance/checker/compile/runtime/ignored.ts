@@ -6,7 +6,7 @@ import type { Segment } from './segment.ts';
 export const WORDS = 16;
 
 export class Ignored {
-  private readonly segment: Segment;
+  readonly segment: Segment;
   /** The row of `bits` for each message, by its id. Row 0 is for unknown messages, and stays empty. */
   private rowOf: Int32Array = new Int32Array(0);
   private bits: Int32Array = new Int32Array(WORDS);
@@ -37,20 +37,16 @@ export class Ignored {
     this.state = -1;
   }
 
-  /** The position of the first message that a loop does not ignore, or -1. @param state the number of the current state */
-  first(loop: number, state: number): number {
-    this.read(state);
-    return loop >= 0 && (((this.all[loop >> 5] as number) >> loop) & 1) !== 0 ? -1 : this.next(loop, 0);
-  }
-
-  next(loop: number, from: number): number {
+  /** After `read`: a bit for each of the 32 messages from position `first` on that a loop does not ignore. */
+  wanted(loop: number, first: number): number {
     const { bits, rows } = this;
-    const n = this.segment.sn;
+    const end = Math.min(first + 32, this.segment.sn);
+    if (loop < 0) return (-1 >>> (first - end)) | 0;
     const word = loop >> 5;
-    const bit = 1 << loop;
-    let i = from;
-    if (loop >= 0) while (i < n && ((bits[(rows[i] as number) + word] as number) & bit) !== 0) i++;
-    return i < n ? i : -1;
+    if ((((this.all[word] as number) >> loop) & 1) !== 0) return 0;
+    let wanted = 0;
+    for (let i = first; i < end; i++) wanted |= (~((bits[(rows[i] as number) + word] as number) >> loop) & 1) << i;
+    return wanted;
   }
 
   ignore(loop: number, position: number): void {
@@ -65,7 +61,10 @@ export class Ignored {
 
   /** Looks at the messages of the current state, which has this number. */
   read(state: number): void {
-    if (this.state === state) return;
+    if (this.state !== state) this.update(state);
+  }
+
+  private update(state: number): void {
     const { s, sn } = this.segment;
     this.state = state;
     this.rows = withRoom(this.rows, sn);

@@ -32,13 +32,14 @@ export function listing(heap: Heap, locs: readonly Loc[]): Listing {
     if (settled === id) places.set(id, locs[loc]);
     return settled;
   };
+  const listSet = (id: number, loc: number): number => {
+    const set = heap.kind(id) < K_LAZY ? id : list(id, loc);
+    if (heap.kind(set) === K_SET) return set;
+    throw new TlaError('evaluation', `A set that can be enumerated is expected here, but the value is ${heap.toText(id)}`, locs[loc]);
+  };
   return {
     NORM: (id, loc) => (heap.kind(id) < K_LAZY ? id : list(id, loc)),
-    SET: (id, loc) => {
-      const set = heap.kind(id) < K_LAZY ? id : list(id, loc);
-      if (heap.kind(set) === K_SET) return set;
-      throw new TlaError('evaluation', `A set that can be enumerated is expected here, but the value is ${heap.toText(id)}`, locs[loc]);
-    },
+    SET: (id, loc) => (heap.kind(id) === K_SET ? id : listSet(id, loc)),
     SETTLE: (id, loc) => (heap.kind(id) < K_LAZY ? id : settle(id, loc)),
     LISTED: (sink, slots, from, n) => {
       for (let i = from; i < from + n; i++) {

@@ -68,6 +68,11 @@ export class Reads {
     return this.everything + 1 + this.others.length;
   }
 
+  /** The questions below this number are slots that can be read without logging them. V8 tests `=== true` faster than truth. */
+  get unlogged(): number {
+    return this.isOn === true ? 0 : this.everything;
+  }
+
   /** Starts a recording, which may be nested in another. @returns the argument for `close` */
   open(): number {
     const outer = this.isOn ? this.start : ~this.start;

@@ -42,9 +42,8 @@ export class Segment {
   /** Whether `changes` describes the next state. */
   private isRelative = false;
   private isListed = true;
-  /** The position of each key in `s`, by the key's id. Stale entries are recognized by looking at `s`. */
-  private positions: Int32Array = new Int32Array(0);
-  private isIndexed = false;
+  /** The current element of each key that is not an integer, by the key's id. `NONE` is subtracted, so that new room needs no filling. */
+  private byKey: Int32Array = new Int32Array(0);
   private boxed: number = NONE;
   /** Recent comparisons: two keys, and their order. */
   private orders: Int32Array = new Int32Array(0);
@@ -68,7 +67,7 @@ export class Segment {
   /** Reads the current state from a row. @returns where the segment ends */
   load(rows: Int32Array, at: number): number {
     const n = rows[at] as number;
-    this.differed = this.differences(rows, at + 1, n);
+    this.differed = this.reindex(rows, at + 1, n);
     // The next state stays readable.
     if (this.t === this.s) {
       this.s = this.spare;
@@ -79,7 +78,6 @@ export class Segment {
     for (let i = 0; i < n; i++) s[i] = rows[at + 1 + i] as number;
     this.sn = n;
     this.isRelative = false;
-    this.isIndexed = false;
     this.hasSOrdinals = false;
     this.boxed = NONE;
     return at + 1 + n;
@@ -107,14 +105,14 @@ export class Segment {
 
   /** The current element with this key, or `NONE`. */
   element(key: number): number {
+    if ((key & 1) !== 0) return this.search(key);
+    return key >> 1 < this.byKey.length ? (this.byKey[key >> 1] as number) + NONE : NONE;
+  }
+
+  private search(key: number): number {
     const { s, sn } = this;
-    if ((key & 1) !== 0) {
-      for (let i = 0; i < sn; i++) if (this.keyOf(s[i] as number) === key) return s[i] as number;
-      return NONE;
-    }
-    if (!this.isIndexed) this.index();
-    const at = key >> 1 < this.positions.length ? (this.positions[key >> 1] as number) : sn;
-    return at < sn && this.keyOf(s[at] as number) === key ? (s[at] as number) : NONE;
+    for (let i = 0; i < sn; i++) if (this.keyOf(s[i] as number) === key) return s[i] as number;
+    return NONE;
   }
 
   /** The current value at a key, or `NONE`. */
@@ -211,7 +209,7 @@ export class Segment {
   }
 
   keyOf(element: number): number {
-    return this.isFunction ? this.heap.elem(element, 0) : element;
+    return this.isFunction === true ? this.heap.elem(element, 0) : element;
   }
 
   // ---- writing ----------------------------------------------------------------------------------------------------------
@@ -387,33 +385,37 @@ export class Segment {
     return true;
   }
 
-  private differences(rows: Int32Array, from: number, n: number): number {
-    if (this.inCurrent.numbers.size === 0) return 0;
-    // Building an index for this would cost more than it saves.
-    if (!this.isIndexed) return -1;
-    // A key that is absent from an empty segment may not be comparable with the keys of the next one.
-    if (this.sn === 0 && n > 0) return -1;
+  /** Updates `byKey` for the elements in which a row differs from the current state. Both are in the same order. @returns the new `differed` */
+  private reindex(rows: Int32Array, from: number, n: number): number {
     const { s, sn } = this;
-    let bits = 0;
+    // A key that is absent from an empty segment may not be comparable with the keys of the next one.
+    let bits = sn === 0 && n > 0 ? -1 : 0;
     let i = 0;
     for (let at = from; at < from + n; at++) {
       const element = rows[at] as number;
       if (i < sn && s[i] === element) i++;
-      else if (this.element(this.keyOf(element)) !== element) bits |= keyBit(this.keyOf(element));
-      else while (s[i++] !== element) bits |= keyBit(this.keyOf(s[i - 1] as number));
+      else if (this.element(this.keyOf(element)) !== element) bits |= this.enter(element);
+      else while (s[i++] !== element) bits |= this.forget(s[i - 1] as number);
     }
-    for (; i < sn; i++) bits |= keyBit(this.keyOf(s[i] as number));
+    for (; i < sn; i++) bits |= this.forget(s[i] as number);
     return bits;
   }
 
-  private index(): void {
-    this.isIndexed = true;
-    for (let i = 0; i < this.sn; i++) {
-      const key = this.keyOf(this.s[i] as number);
-      if ((key & 1) !== 0) continue;
-      if (key >> 1 >= this.positions.length) this.positions = withRoom(this.positions, key >> 1);
-      this.positions[key >> 1] = i;
+  /** @returns the bit of the element's key */
+  private enter(element: number): number {
+    const key = this.keyOf(element);
+    if ((key & 1) === 0) {
+      if (key >> 1 >= this.byKey.length) this.byKey = withRoom(this.byKey, key >> 1);
+      this.byKey[key >> 1] = element - NONE;
     }
+    return keyBit(key);
+  }
+
+  /** The opposite of `enter`, unless the key already has its new element. */
+  private forget(element: number): number {
+    const key = this.keyOf(element);
+    if ((key & 1) === 0 && this.byKey[key >> 1] === element - NONE) this.byKey[key >> 1] = 0;
+    return keyBit(key);
   }
 
   /** Where an absent key belongs among ordered elements. */

@@ -147,11 +147,12 @@ export class StepCache {
     const keys = buffers.keysDiffered === 0 ? 1 : buffers.keysDiffered;
     this.state = -1;
     for (let i = 0; i < ignored.length; i++) if (objectAt(ignored, i).loops > 0) objectAt(ignored, i).read(buffers.es);
-    for (let first = 0; first < leaves.length; first += 32) {
+    const n = instances.length;
+    for (let first = 0; first < n; first += 32) {
       // This loop has no branch on the state, because the processor could not predict it.
       let stale = 0;
       let busy = 0;
-      for (let i = first, end = Math.min(first + 32, leaves.length); i < end; i++) {
+      for (let i = first, end = Math.min(first + 32, n); i < end; i++) {
         const x = ((slotsRead[i] as number) & slots) | ((keysRead[i] as number) & keys) | isNew;
         const bit = idleBits[i] as number;
         stale |= ((x | (~x + 1)) >>> 31) << i;
@@ -199,34 +200,36 @@ export class StepCache {
       instance.credits = [];
       this.state = -1;
     }
-    return this.find(instance, 0, instance.root, instance.isSplit ? 1 : 0, 0);
+    return this.find(instance, this.creditOf(instance, 0), instance.root, instance.isSplit ? 1 : 0, 0);
   }
 
   /** The leaf of an instance, or of its part at the end of `path`. */
-  private find(instance: Instance, site: number, root: number, key: number, level: number): number {
-    const { trees } = this;
-    const credit = instance.credits[site] ?? this.newCredit(instance, site);
-    const isPaused = credit.isPaused();
-    const found = isPaused ? UNCACHED : trees.find(root, key);
-    if (found >= DISABLED) {
-      credit.earn(found === DISABLED ? GUARD_GAIN : STEP_GAIN);
-      return found;
-    }
-    const leaf = found === MISS ? this.record(instance, root, key, level) : found;
-    if (found === MISS) credit.spend(this.loops * LOOP_COST);
-    // A part that reads nothing is recorded only once.
-    if (!isPaused && (trees.depth > 0 || leaf === UNCACHED)) credit.spend(found === MISS ? MISS_COST : EDGE_COST * (1 + trees.depth));
-    if (leaf === UNCACHED) {
-      instance.isToSplit = !instance.isSplit;
-      this.keysRead[instance.number] = -1;
-    }
-    return leaf;
+  private find(instance: Instance, credit: Credit, root: number, key: number, level: number): number {
+    if (credit.isPaused()) return this.uncached(instance);
+    const found = this.trees.find(root, key);
+    if (found < DISABLED) return this.charge(instance, credit, found, found === MISS ? this.record(instance, root, key, level) : found);
+    credit.earn(found === DISABLED ? GUARD_GAIN : STEP_GAIN);
+    return found;
   }
 
-  private newCredit(instance: Instance, site: number): Credit {
-    const credit = new Credit(Heap.thresholdsOf(this.heap).cacheMisses);
-    instance.credits[site] = credit;
-    return credit;
+  /** Pays for a lookup that found no steps to replay. @returns `leaf` */
+  private charge(instance: Instance, credit: Credit, found: number, leaf: number): number {
+    const { depth } = this.trees;
+    if (found === MISS) credit.spend(this.loops * LOOP_COST);
+    // A part that reads nothing is recorded only once.
+    if (depth > 0 || leaf === UNCACHED) credit.spend(found === MISS ? MISS_COST : EDGE_COST * (1 + depth));
+    return leaf === UNCACHED ? this.uncached(instance) : leaf;
+  }
+
+  private uncached(instance: Instance): number {
+    instance.isToSplit = !instance.isSplit;
+    this.keysRead[instance.number] = -1;
+    return UNCACHED;
+  }
+
+  private creditOf({ credits }: Instance, site: number): Credit {
+    credits[site] ??= new Credit(Heap.thresholdsOf(this.heap).cacheMisses);
+    return credits[site];
   }
 
   /** @param site where the leaf's own part starts, or 0 */
@@ -236,33 +239,48 @@ export class StepCache {
     for (let at = leaf; code[at] !== END; ) {
       const length = code[at] as number;
       if (length !== PART) buffers.offer(code, at);
-      else if (code[at + SEGMENT] === ALTERNATIVE) this.replayPart(instance, site, at, -1, level);
+      else if (code[at + SEGMENT] === ALTERNATIVE) this.replayAlternative(instance, site, at, level);
       else this.replayLoop(instance, site, at, level);
       at += length === PART ? PART_WORDS : length;
     }
   }
 
-  private replayLoop(instance: Instance, outer: number, at: number, level: number): void {
-    const ignored = objectAt(this.ignored, this.code[at + SEGMENT] as number);
-    const bit = this.code[at + BIT] as number;
-    for (let i = ignored.first(bit, this.buffers.es); i >= 0; i = ignored.next(bit, i + 1))
-      if (this.replayPart(instance, outer, at, i, level) === DISABLED && this.trees.depth === 0) ignored.ignore(bit, i);
-  }
-
-  /** @param outer the site of the part around it @param position of its message, or -1 @returns the part's leaf */
-  private replayPart(instance: Instance, outer: number, at: number, position: number, level: number): number {
+  private replayAlternative(instance: Instance, outer: number, at: number, level: number): void {
     const { code, path } = this;
     const site = code[at + SITE] as number;
-    const key = position < 0 ? 0 : (objectAt(this.buffers.segments, code[at + SEGMENT] as number).s[position] as number);
     path[2 * level] = code[at + NUMBER] as number;
-    path[2 * level + 1] = Math.max(0, position);
-    const leaf = this.find(instance, site, code[at + ROOT] as number, key, level + 1);
-    if (leaf === UNCACHED) {
-      // If that happens to many parts, it is faster to run the part around them once.
-      instance.credits[outer]?.spend(RESTART_COST);
-      this.runPart(instance, level + 1, false);
-    } else if (leaf !== DISABLED) this.replay(instance, site, leaf, level + 1);
-    return leaf;
+    path[2 * level + 1] = 0;
+    const leaf = this.find(instance, this.creditOf(instance, site), code[at + ROOT] as number, 0, level + 1);
+    if (leaf !== DISABLED) this.replayPart(instance, outer, site, leaf, level + 1);
+  }
+
+  private replayLoop(instance: Instance, outer: number, at: number, level: number): void {
+    const { code, path } = this;
+    const ignored = objectAt(this.ignored, code[at + SEGMENT] as number);
+    const bit = code[at + BIT] as number;
+    const site = code[at + SITE] as number;
+    const root = code[at + ROOT] as number;
+    const credit = this.creditOf(instance, site);
+    const { s, sn } = ignored.segment;
+    path[2 * level] = code[at + NUMBER] as number;
+    ignored.read(this.buffers.es);
+    for (let first = 0; first < sn; first += 32) {
+      for (let rest = ignored.wanted(bit, first); rest !== 0; rest &= (rest - 1) | 0) {
+        const i = first + 31 - Math.clz32(rest & (~rest + 1));
+        path[2 * level + 1] = i;
+        const leaf = this.find(instance, credit, root, s[i] as number, level + 1);
+        if (leaf !== DISABLED) this.replayPart(instance, outer, site, leaf, level + 1);
+        else if (this.trees.depth === 0) ignored.ignore(bit, i);
+      }
+    }
+  }
+
+  /** @param outer the site of the part around it */
+  private replayPart(instance: Instance, outer: number, site: number, leaf: number, level: number): void {
+    if (leaf !== UNCACHED) return this.replay(instance, site, leaf, level);
+    // If that happens to many parts, it is faster to run the part around them once.
+    instance.credits[outer]?.spend(RESTART_COST);
+    this.runPart(instance, level, false);
   }
 
   /** Runs the part that this many levels of `path` lead to. */

@@ -5,11 +5,11 @@ import { checkModel, loadModel } from '../../../../conformance/checker/published
 function verdictOf(formula: string, action = 'FALSE'): string {
   const text = String.raw`---- MODULE M ----
 EXTENDS Integers, FiniteSets, Bags, TLC
-VARIABLES sent, numbers, words, nested
+VARIABLES sent, numbers, words, nested, point
 Note(n) == [from |-> n]
 Done == Cardinality(sent) = 8
-Init == sent = {} /\ numbers = [i \in 1 .. 2 |-> 0] /\ words = [i \in 1 .. 2 |-> "0"] /\ nested = <<numbers, numbers>>
-Next == UNCHANGED <<numbers, words, nested>> /\ ((Done /\ ${action}) \/ \E n \in 1 .. 8 : sent' = sent \cup {Note(n)})
+Init == sent = {} /\ numbers = [i \in 1 .. 2 |-> 0] /\ words = [i \in 1 .. 2 |-> "0"] /\ nested = <<numbers, numbers>> /\ point = [x |-> 0, y |-> 1]
+Next == UNCHANGED <<numbers, words, nested, point>> /\ ((Done /\ ${action}) \/ \E n \in 1 .. 8 : sent' = sent \cup {Note(n)})
 Inv == Done => ${formula}
 ====`;
   const model = loadModel({ path: 'M.tla', text }, { path: 'M.cfg', text: 'INIT Init NEXT Next INVARIANT Inv' }, () => undefined);
@@ -21,6 +21,10 @@ it.each([
   ['\\A i \\in 1 .. 2 : {Note(9)} \\subseteq sent', 'safety'],
   ['Note(9) \\notin sent', 'ok'],
   ['Note("1") \\notin sent', 'error'],
+  ['point \\in [y : {1}, x : {0}]', 'ok'],
+  ['point \\in [x : Nat, y : {0}]', 'safety'],
+  ['point \\in [x : Nat, z : Nat]', 'safety'],
+  ['point \\in [x : Nat]', 'safety'],
   ['UNION {1} = 1', 'error'],
   ['DOMAIN nested[3] = {1, 2}', 'error'],
   ['\\A i \\in DOMAIN nested[3] : TRUE', 'error'],
@@ -50,4 +54,16 @@ Next == (\E k \in {{}, {1}} : Look(k)) \/ \E k \in {"a", "b"} : f' = [f EXCEPT !
 ====`;
   const model = loadModel({ path: 'M.tla', text }, { path: 'M.cfg', text: 'INIT Init NEXT Next' }, () => undefined);
   expect(checkModel(model)).toMatchObject({ verdict: 'ok', distinct: 1600 });
+});
+
+it('cached steps reach every one of 70 messages, also when more loops are recorded than can skip messages', () => {
+  const text = String.raw`---- MODULE M ----
+EXTENDS Integers
+VARIABLES sent, turn
+Init == sent = {[n |-> n] : n \in 1 .. 70} /\ turn = 0
+Take(t) == turn = t /\ \E m \in sent : m.n = 1 + (t % 70) /\ turn' = t + 1 /\ sent' = (sent \ {m}) \cup {[n |-> 1 + ((t + 69) % 70)]}
+Next == \E t \in 0 .. 699 : Take(t)
+====`;
+  const model = loadModel({ path: 'M.tla', text }, { path: 'M.cfg', text: 'INIT Init NEXT Next CHECK_DEADLOCK FALSE' }, () => undefined);
+  expect(checkModel(model, { audit: 'off' })).toMatchObject({ verdict: 'ok', distinct: 701, generated: 701 });
 });
