@@ -42,7 +42,8 @@ export {
   widened,
 } from './compile/runtime/layout.ts';
 // The parts of a search and of a random walk.
-export { type Explored, reachedNextLevel, Search, type SearchOptions } from './explore/bfs.ts';
+export { BehaviourGraph, type GraphPiece } from './explore/behaviour-graph.ts';
+export { ENDED, type Explored, reachedNextLevel, Search, type SearchOptions } from './explore/bfs.ts';
 export {
   type CheckOptions,
   checkInParts,
@@ -57,9 +58,10 @@ export type { Entry } from './explore/entries.ts';
 export { Expander, type Known, limitReached, type Stop, type Tally, type Waiting } from './explore/expand.ts';
 export { type Reason, reasonsOf } from './explore/explain.ts';
 export { type FalsePart, falsePartOf, wholePartOf } from './explore/false-part.ts';
+export { GraphAssembly } from './explore/graph-assembly.ts';
 export { branchesOf, isViolatedByCycles } from './explore/liveness.ts';
 export { type InParts, whole } from './explore/parts.ts';
-export { LostPath, type Reached, traceOf } from './explore/paths.ts';
+export { behaviourOf, LostPath, type Reached, traceOf } from './explore/paths.ts';
 export {
   type ActionLabel,
   type CheckResult,
@@ -92,6 +94,7 @@ export {
   withProgram,
 } from './explore/stepper.ts';
 export { Canonical, permutationsOf, symmetricLayout } from './explore/symmetry.ts';
+export { joiningView } from './explore/temporal-search.ts';
 export { vacuityWarnings } from './explore/vacuity.ts';
 export { Frontier, Visited } from './explore/visited.ts';
 export { type End, isLast, type Run, Transcript, Walker, type WalkOptions } from './explore/walker.ts';

@@ -2,7 +2,7 @@
 export { amended, refusalError } from './apalache/engine.ts';
 export { declaredTypes } from './apalache/types.ts';
 export { configsIn, movedConfig, specFolderOf } from './config-files.ts';
-export { checkInParallel, type ParallelOptions, whyAlone, whyInOrder } from './embedded/check.ts';
+export { checkInParallel, type ParallelOptions, whyAlone, whyInMemory, whyInOrder } from './embedded/check.ts';
 export { allowEffects } from './embedded/effects.ts';
 export { embeddedEngine, stoppedAnswer } from './embedded/engine.ts';
 export {

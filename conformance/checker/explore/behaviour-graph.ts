@@ -22,6 +22,13 @@ export function cutsStepsToKnown(model: Model): boolean {
 /** A set of edges of the graph, with one bit for each edge. Bits beyond the last edge have no meaning. */
 export type EdgeSet = Int32Array;
 
+/** Some states with their edges, in the format of `BehaviourGraph`. A state's number is the target of its first edge. */
+export interface GraphPiece {
+  readonly first: Int32Array;
+  readonly to: Int32Array;
+  readonly bits: Int32Array;
+}
+
 /** The state graph. Edges are stored in the order in which states are expanded, starting with state 0. */
 export class BehaviourGraph {
   /** Where the edges of each state begin; those of state n end where those of n + 1 begin. */
@@ -54,6 +61,8 @@ export class BehaviourGraph {
   private readonly open: Test[];
   private openCount = 0;
   private isStateTested = false;
+  /** The number of the state whose steps are being recorded, or -1 between states. */
+  private current = -1;
 
   constructor({ tests, testOf, isExact }: Atoms) {
     this.tests = tests;
@@ -75,11 +84,10 @@ export class BehaviourGraph {
     this.open = [...this.ofSteps];
   }
 
-  /** Starts recording the steps of the program's current state. */
-  begin(): void {
-    const n = this.states;
-    this.states += 1;
-    if (n + 2 > this.first.length) this.first = doubled(this.first);
+  /** Starts recording the steps of the program's current state. Its number `n` is the next one, unless the graph is `cut` into pieces. */
+  begin(n: number): void {
+    this.current = n;
+    this.addState();
     this.add(n);
     this.heldCount = 0;
     this.isStateTested = this.isExact && this.tryStateTests();
@@ -90,6 +98,46 @@ export class BehaviourGraph {
       if (test !== undefined && (!this.isStateTested || this.admits(test))) open[count++] = test;
     }
     this.openCount = count;
+  }
+
+  private addState(): void {
+    this.states += 1;
+    if (this.states >= this.first.length) this.first = doubled(this.first);
+  }
+
+  /** Empties the graph. @returns its states, if any, except for one whose expansion was abandoned */
+  cut(): GraphPiece | undefined {
+    const states = this.current < 0 ? this.states : this.states - 1;
+    const words = ((this.edges + 31) >> 5) * this.tests.length;
+    const piece = { first: this.first.slice(0, states + 1), to: this.to.slice(0, this.first[states]), bits: this.bits.slice(0, words) };
+    this.bits.fill(0, 0, words);
+    this.heldAt.fill(0);
+    this.states = 0;
+    this.edges = 0;
+    this.current = -1;
+    return states === 0 ? undefined : piece;
+  }
+
+  /** Copies the state at position `i` of a piece. Its edges must already use this graph's numbers. */
+  append(piece: GraphPiece, i: number): void {
+    const begin = piece.first[i] ?? 0;
+    const end = piece.first[i + 1] ?? 0;
+    const shift = this.edges - begin;
+    this.addState();
+    for (let edge = begin; edge < end; edge++) this.add(piece.to[edge] ?? 0);
+    const { bits } = this;
+    const tests = this.tests.length;
+    for (let from = begin; from < end; ) {
+      const to = from + shift;
+      // These edges lie within one word on both sides.
+      const count = Math.min(end - from, 32 - (from & 31), 32 - (to & 31));
+      const mask = ~(-2 << (count - 1));
+      for (let k = 0; k < tests; k++) {
+        const word = (to >> 5) * tests + k;
+        bits[word] = (bits[word] ?? 0) | ((((piece.bits[(from >> 5) * tests + k] ?? 0) >> (from & 31)) & mask) << (to & 31));
+      }
+      from += count;
+    }
   }
 
   /** An error is left for `end` to raise again, because an error in one of the state's steps comes first. */
@@ -137,6 +185,7 @@ export class BehaviourGraph {
         bits[word] = (bits[word] ?? 0) | mask;
       }
     }
+    this.current = -1;
     if (this.shown.length === 0) return;
     const others = new Set(this.to.subarray(begin, edges)).size - 1;
     for (const { holds, index } of this.shown) for (let i = 0; i < others; i++) holds(index);
@@ -145,7 +194,7 @@ export class BehaviourGraph {
   /** Records a step to a known state, if that is possible before the program has completed the state. @returns whether it was */
   stepToKnown(target: number, action: number): boolean {
     if (!this.isExact || (this.asksChanges.size > 0 && this.asksChanges.has(action))) return false;
-    if (this.openCount > 0 && target !== this.states - 1 && this.edgeTo(target, this.edges) < 0) return false;
+    if (this.openCount > 0 && target !== this.current && this.edgeTo(target, this.edges) < 0) return false;
     this.step(target, action);
     return true;
   }
@@ -159,7 +208,7 @@ export class BehaviourGraph {
   /** Records the step by an action instance to the program's next state, which has the number `target`. */
   step(target: number, action = -1): void {
     if (!this.isExact) return this.inexactStep(target);
-    const isStutter = target === this.states - 1;
+    const isStutter = target === this.current;
     // Several actions may take the same step.
     let edge = this.edgeTo(target, this.edges);
     if (edge < 0) {
@@ -215,7 +264,7 @@ export class BehaviourGraph {
     if (target >= this.found) this.found = target + 1;
     this.edges = edge + 1;
     this.first[this.states] = edge + 1;
-    if (target === this.states - 1) for (let i = 0; i < this.ofStutter.length; i++) this.mark(this.ofStutter[i] ?? 0, edge);
+    if (target === this.current) for (let i = 0; i < this.ofStutter.length; i++) this.mark(this.ofStutter[i] ?? 0, edge);
     return edge;
   }
 

@@ -71,10 +71,12 @@ export interface Explored {
   /** The coverage of the guards, or undefined if they were not counted. */
   coverage(): readonly ActionCoverage[] | undefined;
   trace(): Trace | undefined;
+  /** Rebuilds the states with these numbers in the recorded graph, and the actions between them. */
+  behaviour(numbers: readonly number[]): Trace['states'];
 }
 
 /** The specification ended the search, which is not a violation. */
-const ENDED: Stop = { verdict: 'ok', message: 'the specification ended the search by TLCSet("exit", TRUE)', at: -1 };
+export const ENDED: Stop = { verdict: 'ok', message: 'the specification ended the search by TLCSet("exit", TRUE)', at: -1 };
 
 /** Below this collision probability, the fingerprints are not scanned. */
 const NEGLIGIBLE = 1e-10;
@@ -92,8 +94,6 @@ export function reachedNextLevel(stop: Stop | undefined, foundOthers: boolean): 
 }
 
 export class Search implements Explored {
-  /** Distinct initial states within the constraints: the states with the first numbers. */
-  roots = 0;
   depth = 0;
   complete = false;
   stop: Stop | undefined;
@@ -140,7 +140,6 @@ export class Search implements Explored {
     this.program.setSink(this.expander);
     const started = performance.now();
     this.stop = this.expander.init();
-    this.roots = this.visited.count;
     if (this.violations.length > 0) this.tell();
     if (this.stop === undefined) {
       options.onInitial?.({ generated: this.initial, distinct: this.visited.count });
@@ -295,7 +294,6 @@ export class Search implements Explored {
     return Math.max(0, this.visited.count - Math.max(0, this.stop === ENDED ? expanding + 1 : expanding));
   }
 
-  /** Rebuilds the states with these numbers, and the actions between them. */
   behaviour(numbers: readonly number[]): Trace['states'] {
     return behaviourOf(this.program, this.visited, this.expander.canonical, numbers);
   }

@@ -62,7 +62,7 @@ export interface CheckOptions {
   readonly cycles?: SearchOptions['cycles'];
   /** If given, a violated temporal property gets the counterexample that TLC would show. The default is a shortest path to a cycle. */
   readonly showAsTlc?: SearchOptions['showAsTlc'];
-  /** Called when the assumptions hold and the search starts. `onInitial` follows once the initial states are known, on one thread only. */
+  /** Called when the assumptions hold and the search starts. `onInitial` follows once the initial states are known, unless threads check only safety. */
   readonly onSearch?: () => void;
   readonly onInitial?: SearchOptions['onInitial'];
 }
@@ -75,7 +75,7 @@ export type Explore = (program: Program, options: SearchOptions) => Explored;
 
 /**
  * Checks a model. Evaluation errors are part of the result, and errors in the specification are thrown.
- * @param explore runs the search unless a temporal property needs the whole graph. The default is breadth-first in this thread.
+ * @param explore runs the search. The default is breadth-first in this thread.
  * @throws TlaError
  */
 export function checkModel(model: Model, options: CheckOptions = {}, explore?: Explore): CheckResult {
@@ -220,10 +220,11 @@ function* searched(
 ): InParts<CheckResult> {
   const audit = auditOf(program, mode, options.onViolation === undefined && options.witness?.violation === undefined);
   const search = { ...options, audit };
+  const run = (all: SearchOptions): InParts<Explored> => breadthFirst(program, all, explore);
   const result =
     program.temporal === undefined
-      ? resultOf(program, explore === undefined ? yield* breadthFirst(program, search) : explore(program, search))
-      : yield* withLiveness(program, program.temporal, search, (found) => resultOf(program, found));
+      ? resultOf(program, yield* run(search))
+      : yield* withLiveness(program, program.temporal, search, run, (found) => resultOf(program, found));
   return { ...result, seconds: seconds(), ...(audit && { audit: audit.summary }) };
 }
 
@@ -233,7 +234,8 @@ function firstLayout(model: Model, permutations: readonly Permutation[], wanted:
   return permutations.length > 0 ? symmetricLayout(model, layout, permutations) : layout;
 }
 
-function* breadthFirst(program: Program, options: SearchOptions): InParts<Search> {
+function* breadthFirst(program: Program, options: SearchOptions, explore: Explore | undefined): InParts<Explored> {
+  if (explore !== undefined) return explore(program, options);
   const search = new Search(program, options);
   yield* search.parts();
   return search;

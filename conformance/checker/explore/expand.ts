@@ -79,7 +79,7 @@ export interface ExpandOptions {
   /** If given, all steps are recorded here. */
   readonly graph?: BehaviourGraph | undefined;
   /** Called after each state of the graph has been expanded. @returns the reason to stop the search, if any */
-  readonly onExpanded?: (() => Stop | undefined) | undefined;
+  readonly onExpanded?: ((n: number) => Stop | undefined) | undefined;
   readonly witness?: Witness | undefined;
   /** If given, it records which parts of the properties were tested. */
   readonly watch?: Watch | undefined;
@@ -299,14 +299,14 @@ export class Expander implements Sink {
     this.successors = 0;
     this.most = this.distinct + this.maxStates;
     try {
-      options.graph?.begin();
+      options.graph?.begin(n);
       program.next();
       options.graph?.end();
       if (this.audit?.wants(level, this.generated) === true) this.audit.current();
     } catch (e) {
       return this.stopFor(e);
     }
-    const violated = options.onExpanded?.();
+    const violated = options.onExpanded?.(n);
     return this.successors === 0 && options.checkDeadlock ? { verdict: 'deadlock', message: 'Deadlock reached', at: n } : violated;
   }
 

@@ -25,10 +25,12 @@ export interface Digraph {
   readonly count: number;
   /** Where the edges of each node begin; those of node n end where those of n + 1 begin. */
   readonly first: Int32Array;
-  /** The target of each edge. The search overwrites it with -1 to remove the edge. */
+  /** The target of each edge. Edges to nodes from `count` on are ignored. */
   readonly to: Int32Array;
-  /** The edge of the state graph that each edge goes over. */
-  readonly over: Int32Array;
+  /** One bit for each edge that a cycle may use. The search clears a bit to remove the edge. */
+  readonly usable: Int32Array;
+  /** In a product, the edge of the state graph that each edge goes over. */
+  readonly over: Int32Array | undefined;
   /** The automaton node of each node, and the sets of automaton nodes that a cycle must visit. */
   readonly places: Int32Array;
   readonly accepting: readonly (readonly boolean[])[];
@@ -95,7 +97,8 @@ class Finder {
     const { index, roots } = this;
     const count = roots === undefined ? this.graph.count : roots.length;
     while (this.next < count) {
-      const node = roots === undefined ? this.next : (roots[this.next] ?? 0);
+      // Most edges lead to later nodes. Starting with the last node keeps the paths short, and reads memory in order.
+      const node = roots === undefined ? count - 1 - this.next : (roots[this.next] ?? 0);
       this.next += 1;
       if (index[node] !== 0) continue;
       this.enter(node);
@@ -120,20 +123,21 @@ class Finder {
   /** Follows the edges of the last node of the path, until one leads to a new node or none is left. */
   private visit(): void {
     const { path, index } = this;
-    const { first, to } = this.graph;
+    const { first, to, usable, count } = this.graph;
     const at = this.depth - 3;
     const node = path[at] ?? 0;
     const end = first[node + 1] ?? 0;
     let low = path[at + 2] ?? 0;
     for (let edge = path[at + 1] ?? 0; edge < end; edge++) {
-      const target = to[edge] ?? -1;
-      const seen = target < 0 ? DONE : (index[target] ?? 0);
+      const target = to[edge] ?? 0;
+      const seen = target < count ? (index[target] ?? 0) : DONE;
+      if (seen >= low || !get(usable, 0, edge)) continue;
       if (seen === 0) {
         path[at + 1] = edge + 1;
         path[at + 2] = low;
         return this.enter(target);
       }
-      if (seen < low) low = seen;
+      low = seen;
     }
     this.depth = at;
     if (low === index[node]) this.close(low - 1);
@@ -148,7 +152,7 @@ class Finder {
     this.finish(base);
     this.top = base;
     // Most components are one state that stutters.
-    if (count > 1 || (count === 1 && get(this.demands.alone, 0, over[inner[0] ?? 0] ?? 0)))
+    if (count > 1 || (count === 1 && isOver(inner[0] ?? 0, over, this.demands.alone)))
       this.judge(stack.subarray(base, top), inner.subarray(0, count));
   }
 
@@ -157,14 +161,14 @@ class Finder {
   /** Lists the edges within the component in `inner`. @returns their number */
   private innerEdges(base: number): number {
     const { stack, index, inner, top } = this;
-    const { first, to } = this.graph;
+    const { first, to, usable, count: nodes } = this.graph;
     let count = 0;
     for (let i = base; i < top; i++) {
       const node = stack[i] ?? 0;
       const end = first[node + 1] ?? 0;
       for (let edge = first[node] ?? 0; edge < end; edge++) {
-        const target = to[edge] ?? -1;
-        if (target >= 0 && index[target] !== DONE) inner[count++] = edge;
+        const target = to[edge] ?? 0;
+        if (target < nodes && index[target] !== DONE && get(usable, 0, edge)) inner[count++] = edge;
       }
     }
     return count;
@@ -190,9 +194,13 @@ class Finder {
   }
 }
 
+function isOver(edge: number, over: Digraph['over'], set: EdgeSet): boolean {
+  return get(set, 0, over === undefined ? edge : (over[edge] ?? 0));
+}
+
 /** Whether one of the edges goes over an edge of the set. */
-export function meets(edges: Int32Array, over: Int32Array, set: EdgeSet): boolean {
-  for (let i = 0; i < edges.length; i++) if (get(set, 0, over[edges[i] ?? 0] ?? 0)) return true;
+export function meets(edges: Int32Array, over: Digraph['over'], set: EdgeSet): boolean {
+  for (let i = 0; i < edges.length; i++) if (isOver(edges[i] ?? 0, over, set)) return true;
   return false;
 }
 
@@ -202,9 +210,9 @@ function visits(nodes: Int32Array, places: Int32Array, set: readonly boolean[]):
 }
 
 /** Removes the edges that go over an edge of the set. */
-function remove(edges: Int32Array, { to, over }: Digraph, set: EdgeSet): void {
+function remove(edges: Int32Array, { usable, over }: Digraph, set: EdgeSet): void {
   for (let i = 0; i < edges.length; i++) {
     const edge = edges[i] ?? 0;
-    if (get(set, 0, over[edge] ?? 0)) to[edge] = -1;
+    if (isOver(edge, over, set)) usable[edge >> 5] = (usable[edge >> 5] ?? 0) & ~(1 << (edge & 31));
   }
 }

@@ -8,7 +8,7 @@ import type { Formula } from '../compile/program/temporal.ts';
 import { plainLayout } from '../compile/runtime/layout.ts';
 import { type Model, withoutProperties } from '../semantics/model.ts';
 import { automatonOf, branchesIn, decidedEarly, isImmediate } from './automaton.ts';
-import { type BehaviourGraph, type EdgeSet, get, joinWords, set } from './behaviour-graph.ts';
+import { type BehaviourGraph, type EdgeSet, joinWords, set } from './behaviour-graph.ts';
 import { type Demands, type Digraph, fairComponents } from './fair-components.ts';
 import type { InParts } from './parts.ts';
 import { type Lasso, Product } from './product.ts';
@@ -90,7 +90,7 @@ export class FairBehaviours {
     const all = subgraph(this.graph, this.graph.where(TRUE));
     const fair = this.graph.where(negation(TRUE));
     yield* fairComponents(all, this.fairness, (_, edges) => {
-      for (let i = 0; i < edges.length; i++) set(fair, 0, all.over[edges[i] ?? 0] ?? 0);
+      for (let i = 0; i < edges.length; i++) set(fair, 0, edges[i] ?? 0);
       return false;
     });
     return fair;
@@ -108,24 +108,9 @@ export class FairBehaviours {
   }
 }
 
-/** The expanded states, with the edges of a set between them. */
-function subgraph(graph: BehaviourGraph, edges: EdgeSet): Digraph {
-  const count = graph.states;
-  const [first, to, over] = [new Int32Array(count + 1), new Int32Array(graph.edges), new Int32Array(graph.edges)];
-  const digraph = { count, first, to, over, places: new Int32Array(0), accepting: [] };
-  for (let state = 0; state < count; state++) copyEdges(graph, state, edges, digraph);
-  return digraph;
-}
-
-function copyEdges(graph: BehaviourGraph, state: number, edges: EdgeSet, { count, first, to, over }: Digraph): void {
-  let n = first[state] ?? 0;
-  for (let edge = graph.first[state] ?? 0; edge < (graph.first[state + 1] ?? 0); edge++) {
-    const target = graph.to[edge] ?? 0;
-    if (target >= count || !get(edges, 0, edge)) continue;
-    to[n] = target;
-    over[n++] = edge;
-  }
-  first[state + 1] = n;
+/** The expanded states, with the edges of a set between them. A search of the result changes the set. */
+function subgraph({ states, first, to }: BehaviourGraph, usable: EdgeSet): Digraph {
+  return { count: states, first, to, usable, over: undefined, places: new Int32Array(0), accepting: [] };
 }
 
 /**

@@ -79,7 +79,8 @@ export class Product {
     this.begin(initial);
     for (let n = this.followPart(0); n < this.count; n = this.followPart(n)) yield;
     const { count, first, to, over, places } = this;
-    return { count, first, to, over, places, accepting: this.automaton.accepting };
+    const usable = new Int32Array((this.edges + 31) >> 5).fill(-1);
+    return { count, first, to, usable, over, places, accepting: this.automaton.accepting };
   }
 
   /** The fair cycle that begins nearest to the start, with the way to it. */

@@ -8,7 +8,7 @@ import type { Model } from '../semantics/model.ts';
 import { Heap } from '../values/heap.ts';
 import { decidedEarly } from './automaton.ts';
 import { BehaviourGraph, GrowingRuns } from './behaviour-graph.ts';
-import { Search, type SearchOptions } from './bfs.ts';
+import type { Explored, SearchOptions } from './bfs.ts';
 import type { Stop } from './expand.ts';
 import { FairBehaviours, isTrueOf, type Lasso, TRUE, violationWithin } from './liveness.ts';
 import { type InParts, whole } from './parts.ts';
@@ -29,7 +29,8 @@ export function* withLiveness(
   program: Program,
   temporal: Temporal,
   options: SearchOptions,
-  resultOf: (search: Search) => CheckResult,
+  explore: (options: SearchOptions) => InParts<Explored>,
+  resultOf: (search: Explored) => CheckResult,
 ): InParts<CheckResult> {
   const graph = new BehaviourGraph(temporal.atoms);
   const judge = new TemporalJudge(
@@ -38,20 +39,23 @@ export function* withLiveness(
     options.cycles === undefined ? Heap.thresholdsOf(program.model.heap).firstCycleCheck : Infinity,
   );
   const isRecorded = !judge.isIdle || options.cycles !== 'never';
-  const search: Search = new Search(
-    program,
-    isRecorded ? { ...options, graph, onExpanded: () => judge.stop(search.roots, search.expanding) } : options,
-  );
-  yield* search.parts();
+  let roots = 0;
+  const onInitial: SearchOptions['onInitial'] = (found) => {
+    roots = found.distinct;
+    options.onInitial?.(found);
+  };
+  const search = yield* explore(isRecorded ? { ...options, graph, onInitial, onExpanded: (n) => judge.stop(roots, n) } : options);
   const result = resultOf(search);
   // A search that was ended early may already contain a cycle that violates a property.
-  const fair = result.verdict === 'ok' && options.cycles !== 'never' ? yield* judge.judge(search.roots) : undefined;
+  const fair = result.verdict === 'ok' && options.cycles !== 'never' ? yield* judge.judge(roots) : undefined;
   const { found } = judge;
   if (found !== undefined) {
     const { name } = found;
     const isPath = !('prefix' in found.behaviour);
     const shown =
-      isPath || result.complete ? counterexampleOfTlc(program, search, { ...options, graph, audit: undefined }, isPath) : undefined;
+      isPath || result.complete
+        ? counterexampleOfTlc(program, { roots, distinct: search.distinct }, { ...options, graph, audit: undefined }, isPath)
+        : undefined;
     const behaviour = shown === undefined ? found.behaviour : isPath ? shown.prefix : shown;
     if (joiningView(program.model) !== undefined && 'prefix' in behaviour) {
       // With merged states, the cycle is real only if it can be repeated.
@@ -112,6 +116,8 @@ class TemporalJudge {
   /** Called after the state `at` has been expanded. @returns the reason to stop, if any */
   stop(roots: number, at: number): Stop | undefined {
     const { graph, watched, temporal } = this;
+    // A state that is expanded again to explain an error is not a new state of the graph.
+    if (at !== graph.states - 1) return undefined;
     const violated = watched.find(({ runs }) => runs.goOn(at < roots));
     const path = violated && violationWithin(graph, roots, temporal.fairness, violated.formula);
     if (violated !== undefined && path !== undefined) this.found = { name: violated.name, behaviour: path };

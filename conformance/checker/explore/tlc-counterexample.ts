@@ -24,7 +24,12 @@ interface Budget {
 }
 
 /** Finds the lasso that TLC would show or, with `isPath`, its finite path. @returns undefined if there is none, or if the search takes too long */
-export function counterexampleOfTlc(program: Program, search: Search, options: SearchOptions, isPath: boolean): Lasso | undefined {
+export function counterexampleOfTlc(
+  program: Program,
+  search: { readonly roots: number; readonly distinct: number },
+  options: SearchOptions,
+  isPath: boolean,
+): Lasso | undefined {
   const { graph, showAsTlc } = options;
   const { temporal, model } = program;
   if (showAsTlc === undefined || graph === undefined || temporal === undefined || search.distinct > MAX_STATES || hasEffects(model))

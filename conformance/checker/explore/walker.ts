@@ -460,7 +460,7 @@ class Walk {
     this.places.forEach((place, n) => {
       loadValues(program, this.path[place]?.values ?? []);
       run.level = place + 1;
-      graph.begin();
+      graph.begin(n);
       this.numbers.forEach((from, i) => {
         const next = this.path[i + 1];
         const target = this.numbers[i + 1];

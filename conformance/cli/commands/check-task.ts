@@ -3,7 +3,7 @@
 import { resolve } from 'node:path';
 import { type AuditMode, countedFor, joinsStates, type Model, usageError, usesChance } from '../../checker/index.ts';
 import type { ByName, Engine, EngineName, Question } from '../../engines/index.ts';
-import { allowEffects, embeddedEngine, type ModelLoader, makeModel, whyAlone, whyInOrder } from '../../engines/index-node.ts';
+import { allowEffects, embeddedEngine, type ModelLoader, makeModel, whyAlone, whyInMemory, whyInOrder } from '../../engines/index-node.ts';
 import { type Parts, refuseMisspelledOverrides, type Subject, subjectOf } from '../../runner/index.ts';
 import { findModel, recordedStates, type SpecFiles, type SpecOptions } from '../../runner/index-node.ts';
 import { DEPTH } from '../../support/index.ts';
@@ -201,9 +201,12 @@ function withoutEffect(model: Model, { workers, memory, checkpoint, simulate, gu
       ...(unknown.length === 0 ? [] : [`--rare names ${unknown.join(', ')}, which module ${model.module.name} does not define`]),
     ];
   }
-  const why = workers > 1 || memory !== undefined || checkpoint !== undefined ? whyAlone(model) : undefined;
-  if (why === undefined) return [];
-  return [`--workers, --memory and --checkpoint have no effect: one thread checks the model in memory, because ${why}`];
+  const usesDisk = memory !== undefined || checkpoint !== undefined;
+  const alone = workers > 1 || usesDisk ? whyAlone(model) : undefined;
+  if (alone !== undefined)
+    return [`--workers, --memory and --checkpoint have no effect: one thread checks the model in memory, because ${alone}`];
+  const why = usesDisk ? whyInMemory(model) : undefined;
+  return why === undefined ? [] : [`--memory and --checkpoint have no effect: all states stay in memory, because ${why}`];
 }
 
 /** Warns that liveness needs a second search, without SYMMETRY or VIEW. */

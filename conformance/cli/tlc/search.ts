@@ -18,7 +18,7 @@ import {
   type Trace,
 } from '../../checker/index.ts';
 import type { ReadModel } from '../../engines/index.ts';
-import { checkInParallel, type ParallelOptions, whyAlone } from '../../engines/index-node.ts';
+import { checkInParallel, type ParallelOptions, whyAlone, whyInMemory } from '../../engines/index-node.ts';
 import { checkWritable, Interrupted, outOfMemory, stackOverflow } from '../../support/index-node.ts';
 import { EXIT, type Host } from '../shared/host.ts';
 import { type Telling, tellFormula, tellVerdict, tellViolation } from './answer.ts';
@@ -211,7 +211,7 @@ function search({ host, read, workers, command, messages, isLate }: Asked, optio
   const saving = savingOf(host.io.cwd, command);
   const flag = command.goesOn ? '-continue' : command.dump && '-dump';
   // `read.model` still has its postconditions, which may read statistics that only a single-threaded search keeps.
-  const why = flag === undefined ? whyAlone(read.model) : `${flag} needs a search by one thread`;
+  const why = flag === undefined ? whyInMemory(read.model) : `${flag} needs a search by one thread`;
   if (why === undefined && (workers > 1 || saving !== undefined)) {
     const parallel = (all: CheckOptions): CheckResult => checkInParallel(model, sources, { ...all, ...saving, workers });
     return untilLate(isLate, options, saving === undefined ? parallel : (all) => saved(saving, messages, all, parallel));
@@ -222,6 +222,9 @@ function search({ host, read, workers, command, messages, isLate }: Asked, optio
     options.onProgress?.(progress);
     model.run.ended ||= isLate();
   };
+  // `untilLate` would skip the search for cycles among the states so far.
+  if (flag === undefined && whyAlone(read.model) === undefined && workers > 1)
+    return checkInParallel(model, sources, { ...options, onProgress, workers });
   return checkModel(model, { ...options, onProgress });
 }
 

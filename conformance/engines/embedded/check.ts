@@ -8,6 +8,7 @@ import {
   type CheckResult,
   checkModel,
   hasEffects,
+  joiningView,
   type Model,
   TlaError,
   usesChance,
@@ -41,8 +42,14 @@ const THREAD = 60 * 2 ** 20;
 
 /** Returns why the model needs a single thread with all states in memory, or `undefined` if it does not. */
 export function whyAlone(model: Model): string | undefined {
-  if (model.liveness.length > 0) return 'temporal properties are checked on the graph of all steps';
+  if (model.liveness.length > 0 && joiningView(model) !== undefined)
+    return 'under a VIEW, temporal properties depend on the order of the search';
   return whyInOrder(model);
+}
+
+/** Returns why the states can go neither to disk nor into a checkpoint, or `undefined` if they can. */
+export function whyInMemory(model: Model): string | undefined {
+  return model.liveness.length > 0 ? 'temporal properties are checked on the graph of all steps' : whyInOrder(model);
 }
 
 /** Returns why states must be generated in a fixed order, or `undefined` if the order does not matter. */
@@ -54,14 +61,16 @@ export function whyInOrder(model: Model): string | undefined {
 }
 
 /**
- * Like `checkModel`, with several threads. It falls back to `checkModel` if `whyAlone` gives a reason.
+ * Like `checkModel`, with several threads. It falls back to `checkModel` if `whyAlone` gives a reason, and ignores `memory` and
+ * `checkpoint` if `whyInMemory` does.
  * @throws TlaError, of class `usage` if the checkpoint belongs to another model
  */
 export function checkInParallel(model: Model, sources: ModelSources, options: ParallelOptions = {}): CheckResult {
-  if (whyAlone(model) !== undefined) return checkModel(model, options);
   const workers = options.workers ?? availableParallelism();
-  const budget = budgetOf(options.memory, workers);
-  const saved = checkpointOf(sources, options);
+  const isInMemory = whyInMemory(model) !== undefined;
+  if (whyAlone(model) !== undefined || (isInMemory && workers === 1)) return checkModel(model, options);
+  const budget = budgetOf(isInMemory ? Infinity : options.memory, workers);
+  const saved = isInMemory ? undefined : checkpointOf(sources, options);
   if (saved?.resume !== undefined) restoreCheckpointValues(saved.folder, saved.resume, model.heap, model.heap.share(budget.values));
   const folder = join(tmpdir(), `lockstep-${randomUUID()}`);
   let search: ParallelSearch | undefined;

@@ -386,6 +386,20 @@ export class WorkQueue implements Waiting {
     locked(control, LOCK, () => this.list(fresh, which));
   }
 
+  /** Runs `work` while the other threads go on, even to later levels. The calling thread must not hold a block, and `work` must not use values. */
+  aside(work: () => void): void {
+    if (this.busy) {
+      this.rest();
+      this.wakeAll();
+    }
+    this.gate.leave();
+    try {
+      work();
+    } finally {
+      this.gate.enter();
+    }
+  }
+
   /** Runs `work` once all threads have returned their blocks, unless the search ends first. The calling thread must not hold a block. */
   whilePaused(work: () => void): void {
     const { control, gate } = this;

@@ -4,9 +4,12 @@
  */
 import {
   type ActionCoverage,
+  behaviourOf,
   type Counted,
+  ENDED,
   type Explored,
   type Gate,
+  GraphAssembly,
   Heap,
   LayoutMismatch,
   limitReached,
@@ -32,6 +35,7 @@ import {
   type SharedSearch,
   STOPPED,
   tallyBytes,
+  temporalText,
   unpackStop,
   type WorkerMessage,
   type WorkerReport,
@@ -81,6 +85,11 @@ export class ParallelSearch implements Explored {
   private helpers: Helper[] = [];
   private started = 0;
   private spoken = 0;
+  private assembly: GraphAssembly | undefined;
+  /** The level that was being searched when the graph was last extended. */
+  private assembledAt = 0;
+  /** A violation of a temporal property in the graph so far. */
+  private violation: Stop | undefined;
 
   constructor(program: Program, options: SearchOptions, setup: Setup) {
     this.program = program;
@@ -97,6 +106,7 @@ export class ParallelSearch implements Explored {
       tallies: new SharedArrayBuffer(tallyBytes(program, workers)),
       witnesses: options.watch?.share(),
       audited: options.audit?.sample.share(),
+      hasGraph: options.graph !== undefined,
     };
     if (setup.resume !== undefined) options.watch?.restore(setup.resume.witnesses);
     if (heap.gate === undefined) throw new Error('internal: the values are not shared');
@@ -115,7 +125,10 @@ export class ParallelSearch implements Explored {
     try {
       this.begin();
       if (this.setup.alone === 0) this.awaitHelpers();
-      this.worker.run(() => this.look());
+      this.worker.run(
+        () => this.look(),
+        (piece) => this.assembly?.receive(piece),
+      );
     } finally {
       this.worker.queue.end();
       this.collect();
@@ -125,9 +138,33 @@ export class ParallelSearch implements Explored {
 
   private begin(): void {
     const { resume, checkpoint, folder } = this.setup;
-    if (resume === undefined || checkpoint === undefined) return this.worker.init();
+    if (resume === undefined || checkpoint === undefined) return this.init();
     restoreCheckpointStates(checkpoint.folder, resume, folder, this.parts());
     this.worker.resume(resume.tally, resume.expanded);
+  }
+
+  private init(): void {
+    const { graph, onInitial } = this.options;
+    this.worker.init();
+    if (graph === undefined || this.worker.stop !== undefined) return;
+    this.assembly = new GraphAssembly(graph, this.distinct);
+    onInitial?.({ generated: this.initial, distinct: this.distinct });
+  }
+
+  /** Extends the graph as far as the threads' pieces allow, and ends the search if it violates a temporal property. */
+  private assemble(): void {
+    const { assembly, worker } = this;
+    const { graph, onExpanded } = this.options;
+    if (assembly === undefined || graph === undefined) return;
+    this.assembledAt = worker.queue.depth;
+    this.hear();
+    worker.queue.aside(() => {
+      while (this.violation === undefined && assembly.advance()) {
+        const stop = onExpanded?.(graph.states - 1);
+        this.violation = stop && { ...stop, at: assembly.original(stop.at) };
+      }
+    });
+    worker.declare(this.violation);
   }
 
   private parts(): SearchParts {
@@ -163,7 +200,9 @@ export class ParallelSearch implements Explored {
   private look(): void {
     const now = performance.now();
     if (this.helpers.length < this.setup.workers - 1 && now - this.started > this.setup.alone) this.callHelpers();
-    if (now - this.spoken < REPORT) return;
+    const isDue = now - this.spoken >= REPORT;
+    if (isDue || this.worker.queue.depth > this.assembledAt) this.assemble();
+    if (!isDue) return;
     this.spoken = now;
     this.hear();
     if (this.setup.checkpoint !== undefined && now - this.saved > this.setup.checkpoint.every) this.save();
@@ -175,6 +214,7 @@ export class ParallelSearch implements Explored {
       this.save();
       throw error;
     }
+    if (this.program.model.run.ended && !this.worker.queue.ended) this.worker.declare(ENDED);
   }
 
   private callHelpers(): void {
@@ -195,6 +235,8 @@ export class ParallelSearch implements Explored {
         isExhaustive: this.isExhaustive,
         coverage,
         audit: options.audit?.mode ?? 'off',
+        hasSymmetry: program.model.symmetry !== undefined,
+        temporal: temporalText(program),
       };
       return startHelper(new URL('./thread.ts', import.meta.url), start);
     });
@@ -221,6 +263,7 @@ export class ParallelSearch implements Explored {
 
   private take(message: WorkerMessage): void {
     if (message.k === 'print') this.setup.onPrint(message.text);
+    else if (message.k === 'piece') this.assembly?.receive(message.piece);
     else if (message.k === 'done') {
       this.reports.push(message.report);
       if (message.report.audit !== undefined) this.options.audit?.add(message.report.audit);
@@ -235,19 +278,27 @@ export class ParallelSearch implements Explored {
     gate.leave();
     awaitLeaving(control);
     gate.enter();
-    this.hear();
-    this.helpers.forEach(dismissHelper);
+    try {
+      this.hear();
+    } finally {
+      this.helpers.splice(0).forEach(dismissHelper);
+    }
   }
 
   private judge(): void {
     if (this.failure !== undefined) throw this.failure;
-    const { worker, reports, control, options } = this;
+    this.assemble();
+    const { worker, reports, control, options, violation } = this;
     const other = reports.find((r) => r.stop !== undefined)?.stop;
     this.stop = worker.stop ?? (other && unpackStop(other));
+    // The graph lags behind the search, so its violation comes first. A deadlock in the same state is reported with it.
+    if (violation !== undefined && violation.at !== this.stop?.at) this.stop = violation;
     if (this.stop === undefined && Atomics.load(control, STOPPED) !== 0)
       throw new Error('internal: a thread stopped the search and did not say why');
     if (this.stop === undefined && this.depth >= options.maxDepth) this.stop = limitReached(options.maxDepth, 'levels');
     this.complete = this.stop === undefined;
+    if (this.complete && options.graph !== undefined && options.graph.states !== this.distinct)
+      throw new Error('internal: the graph lacks states that the threads have found');
   }
 
   get generated(): number {
@@ -299,6 +350,11 @@ export class ParallelSearch implements Explored {
 
   trace(): Trace | undefined {
     return traceOf(this.program, this.worker.states, this.worker.expander.canonical, this.stop);
+  }
+
+  behaviour(numbers: readonly number[]): Trace['states'] {
+    const originals = numbers.map((n) => this.assembly?.original(n) ?? n);
+    return behaviourOf(this.program, this.worker.states, this.worker.expander.canonical, originals);
   }
 
   /** Closes the files. Call it after reading the results. */

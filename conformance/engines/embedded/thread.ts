@@ -7,6 +7,7 @@ import {
   type Gate,
   Heap,
   LayoutMismatch,
+  type Model,
   type Program,
   permutationsOf,
   Watch,
@@ -21,6 +22,7 @@ import {
   READY,
   SearchWorker,
   STOPPED,
+  temporalText,
   type WorkerMessage,
   type WorkerReport,
   type WorkerStart,
@@ -51,8 +53,15 @@ class HelperHeap extends Heap {
 const heap = new HelperHeap(shared.values, start.thresholds);
 try {
   const model = modelAgain(sources, heap);
-  const program = compileProgram(model, start.layout, { coverage: start.coverage, onPrint: (text) => say({ k: 'print', text }) });
-  say(work(program));
+  const temporal = start.temporal !== undefined;
+  const searched = { ...model, symmetry: start.hasSymmetry ? model.symmetry : undefined, liveness: temporal ? model.liveness : [] };
+  const program = compileProgram(searched, start.layout, {
+    temporal,
+    coverage: start.coverage,
+    onPrint: (text) => say({ k: 'print', text }),
+  });
+  if (temporalText(program) !== start.temporal) throw new Error('internal: two threads compiled the temporal formulas differently');
+  say(work(model, program));
 } catch (error) {
   if (error instanceof LayoutMismatch) say({ k: 'mismatch', variable: error.variable });
   else if (!(error instanceof TooLate)) say({ k: 'failed', error: packError(error) });
@@ -78,9 +87,9 @@ function join(gate: Gate): void {
   isInside = true;
 }
 
-function work(program: Program): WorkerMessage {
+function work(model: Model, program: Program): WorkerMessage {
   if (heap.gate === undefined) throw new Error('internal: the values are not shared');
-  const watch = shared.witnesses && new Watch(program.model, shared.witnesses);
+  const watch = shared.witnesses && new Watch(model, shared.witnesses);
   const audit = auditOf(program, start.audit);
   if (audit !== undefined && shared.audited !== undefined) audit.sample.marks = shared.audited;
   const options = { ...start, audit, watch, permutations: permutationsOf(program.model), onProgress: undefined };
@@ -89,7 +98,10 @@ function work(program: Program): WorkerMessage {
   Atomics.add(control, READY, 1);
   Atomics.notify(control, READY);
   try {
-    worker.run(() => {});
+    worker.run(
+      () => {},
+      (piece) => say({ k: 'piece', piece }),
+    );
     return { k: 'done', report: reportOf(program, worker, audit) };
   } catch (error) {
     // The search must stop, because this thread's block is lost.

@@ -4,9 +4,11 @@ import {
   type ActionCoverage,
   type AuditMode,
   type AuditSummary,
+  BehaviourGraph,
   type Counted,
   Expander,
   type Gate,
+  type GraphPiece,
   Heap,
   type Layout,
   limitReached,
@@ -36,6 +38,8 @@ export interface SharedSearch {
   readonly witnesses: Uint8Array | undefined;
   /** The levels and actions that the audit has seen. */
   readonly audited: Int32Array | undefined;
+  /** Whether the threads record their steps, for temporal properties. */
+  readonly hasGraph: boolean;
 }
 
 /** Indexes of shared counters. `STOPPED` holds 1 plus the index of the thread that stopped the search, and the others count helper threads. */
@@ -77,6 +81,8 @@ export class SearchWorker {
   private readonly control: Int32Array;
   private readonly tallies: Float64Array;
   private readonly stride: number;
+  /** The steps that this thread has recorded since its last piece. */
+  private readonly steps: BehaviourGraph | undefined;
   private expanded = 0;
 
   constructor(program: Program, options: SearchOptions, shared: SharedSearch, gate: Gate, index: number) {
@@ -89,7 +95,8 @@ export class SearchWorker {
     this.stride = TALLY + 2 * program.instances.length;
     this.states = new KnownStates(shared.states, gate);
     this.queue = new WorkQueue(shared.queue, gate, options.maxDepth);
-    this.expander = new Expander(program, options, this.states, this.queue);
+    this.steps = shared.hasGraph && program.temporal !== undefined ? new BehaviourGraph(program.temporal.atoms) : undefined;
+    this.expander = new Expander(program, { ...options, graph: this.steps, onExpanded: undefined }, this.states, this.queue);
     program.setSink(this.expander);
   }
 
@@ -100,13 +107,19 @@ export class SearchWorker {
     if (this.stop === undefined) this.queue.begin();
   }
 
-  /** Works until the search is over. @param look called after each block, and while idle */
-  run(look: () => void): void {
+  /**
+   * Works until the search is over.
+   * @param look called after each block, and while idle
+   * @param onPiece receives the recorded steps of each block
+   */
+  run(look: () => void, onPiece: (piece: GraphPiece) => void): void {
     for (;;) {
       const block = this.queue.take(look);
       if (block === undefined) return;
       const before = this.expander.distinct;
       this.expand(block);
+      const piece = this.steps?.cut();
+      if (piece !== undefined) onPiece(piece);
       if (this.expander.distinct > before) this.queue.markFound();
       this.publish();
       if (this.distinct() > this.maxStates) this.declare(limitReached(this.maxStates, 'distinct states'));
@@ -202,11 +215,21 @@ export interface WorkerStart extends Pick<SearchOptions, 'checkDeadlock' | 'maxS
   readonly isExhaustive: boolean;
   readonly coverage: Counted;
   readonly audit: AuditMode;
+  /** Whether this search uses the model's SYMMETRY. */
+  readonly hasSymmetry: boolean;
+  /** The first thread's `temporalText`. */
+  readonly temporal: string | undefined;
+}
+
+/** Describes a program's temporal formulas and their numbered tests, if it has any. Threads must agree on them, or their bits would be confused. */
+export function temporalText({ temporal }: Program): string | undefined {
+  return temporal && JSON.stringify(temporal);
 }
 
 /** A message from a search thread. */
 export type WorkerMessage =
   | { readonly k: 'print'; readonly text: string }
+  | { readonly k: 'piece'; readonly piece: GraphPiece }
   | { readonly k: 'done'; readonly report: WorkerReport }
   | { readonly k: 'mismatch'; readonly variable: number }
   | { readonly k: 'failed'; readonly error: PackedError };

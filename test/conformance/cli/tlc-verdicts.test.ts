@@ -78,6 +78,7 @@ describe('tlc2.TLC.stopAfter', () => {
   it("postconditions and liveness are still checked after TLC's stopAfter time limit ends the search", async () => {
     expect((await tlc('INIT Init NEXT Endless POSTCONDITION Never', soon)).code).toBe(10);
     expect((await tlc('INIT Init NEXT Endless PROPERTY Settles', `${soon} -lncheck final`)).code).toBe(13);
+    expect((await tlc('INIT Init NEXT Endless PROPERTY Settles', `${soon} -lncheck final -workers 2`)).code).toBe(13);
   });
 });
 

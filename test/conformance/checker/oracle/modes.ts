@@ -10,6 +10,7 @@ import { THRESHOLDS, type Thresholds } from '../../../../conformance/checker/val
 import { checkInParallel, type ParallelOptions } from '../../../../conformance/engines/embedded/check.ts';
 import { hasCheckpoint } from '../../../../conformance/engines/embedded/checkpoint.ts';
 import { simulateInParallel } from '../../../../conformance/engines/embedded/simulate.ts';
+import { expectSameInThreads } from '../../engines/embedded/graphs.ts';
 import { Subject } from './compare-specs.ts';
 import { isOverLimit, withLowLimits } from './thresholds.ts';
 
@@ -185,4 +186,15 @@ export const temporal: Mode = (trial) => {
   expect(result.verdict).toBe(plain.verdict);
   if (result.verdict === 'ok') expect(trial.subject.text(result)).toBe(trial.subject.text(plain));
   trial.count(`temporal ${result.verdict}`);
+};
+
+/** Threads must record the same graph as one thread, and the interpreter audits every state and the counterexample. */
+export const temporalInThreads: Mode = ({ subject: { spec }, thresholds, count }) => {
+  const subject = new Subject(spec, spec.temporalConfig);
+  const plain = checkModel(subject.model(), { maxStates: 100, layout: 'plain' });
+  // Timing decides between an error and a violation on the same level, and a thread is too costly for a few states.
+  if (!plain.complete || plain.distinct < 4) return;
+  const { verdict } = expectSameInThreads(() => subject.model(thresholds), subject.sources, { audit: 'all' });
+  expect(verdict).toBe(plain.verdict);
+  count('temporal searches in threads');
 };

@@ -42,6 +42,14 @@ const ROWS: readonly Row[] = [
     hasMessages: true,
     atLeast: { 'layouts with a bag': 2, 'resumed searches': 2, 'steps of behaviours': 20 },
   },
+  { name: 'temporal properties in threads', modes: [modes.temporalInThreads], runs: 10, atLeast: { 'temporal searches in threads': 1 } },
+  {
+    name: 'messages and temporal properties in threads',
+    modes: [modes.temporalInThreads],
+    runs: 3,
+    hasMessages: true,
+    atLeast: { 'temporal searches in threads': 1 },
+  },
 ];
 
 describe('random specifications', () => {
