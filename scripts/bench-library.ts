@@ -1,159 +1,184 @@
 /**
- * `npm run bench-library` compares `replicate` with SET on a local `lockstep cluster`, under the same load. docs/benchmarks.md describes the method, and
- * `--write` updates its table.
+ * `npm run bench-library` compares `replicate` with SET on the store, with the same keys and load. `--write` updates the table in
+ * docs/benchmarks.md. It needs Linux.
  */
+import assert from 'node:assert/strict';
 import { type ChildProcess, fork } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { commitText, machineText } from './bench/process.ts';
 import { median } from './bench/runs.ts';
 import { replaceFigures } from './bench/tables.ts';
-import { type Figures, type Load, run } from './cluster-bench/load.ts';
-import type { Setup } from './cluster-bench/member.ts';
-import { freePorts, lockstep, stopped } from './cluster-bench/systems.ts';
+import { type Load, pairsOf, respClient, run } from './cluster-bench/load.ts';
+import type { Order, Setup } from './cluster-bench/member.ts';
+import { Nodes, SERVERS } from './cluster-bench/nodes.ts';
+import { freePorts, stopped } from './cluster-bench/systems.ts';
+import { RedisClient } from './nemesis/cluster/redis-client.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const PAGE = join(root, 'docs/benchmarks.md');
 const NAMES = ['a', 'b', 'c'];
 /** Multiples of three, so that every node has the same number. */
-const CLIENTS = [3, 51, 201];
-const WARM_UP: Load = { clients: 51, operation: 'put', seconds: 3, warmUpSeconds: 0, keys: 10_000, valueLength: 256 };
+const CLIENTS = [3, 51];
+const LOAD = { operation: 'put', warmUpSeconds: 0.25, valueLength: 100 } as const;
 
 interface Cluster {
+  /** Writes every key of the load. @throws Error unless the cluster then contains them all */
+  fill(load: Load): Promise<void>;
   /** Commands a second. */
   rate(load: Load): Promise<number>;
-  stop(): Promise<void>;
+  /** The peak memory of each process, in bytes. */
+  peaks(): Promise<readonly number[]>;
+  stop(): Promise<unknown>;
 }
 
-interface Contender {
-  readonly name: string;
-  readonly clients: readonly number[];
-  start(scratch: string): Promise<Cluster>;
+async function store(folder: string): Promise<Cluster> {
+  const nodes = new Nodes(folder, 'raft', await freePorts(30));
+  for (const server of SERVERS) nodes.start(server);
+  return {
+    fill: async (load) => {
+      while ((await nodes.get(0, '/ready')) === undefined) await sleep(100);
+      const client = (await RedisClient.open(nodes.respPort(0))) ?? assert.fail('the store does not listen');
+      for (const pairs of pairsOf(load, 1000)) await client.ask('MSET', ...pairs.flat());
+      assert.deepEqual(await client.ask('DBSIZE'), { type: 'integer', value: load.keys });
+      client.close();
+    },
+    rate: async (load) => (await run(load, (n) => respClient(nodes.respPort(n % SERVERS.length)), SERVERS.length)).rate,
+    peaks: async () => SERVERS.map((server) => nodes.memory(server, 'VmHWM')),
+    stop: () => Promise.all(SERVERS.map((server) => nodes.stop(server, 'SIGKILL'))),
+  };
 }
 
-const STORE: Contender = {
-  name: '`lockstep cluster`, `SET`',
-  clients: CLIENTS,
-  start: async (scratch) => {
-    const { connect, ports, stop } = await lockstep(join(root, 'dist/conformance/cli/main.js'), 'raft').start(scratch);
-    return { rate: async (load) => (await run(load, connect, ports.length)).rate, stop };
-  },
-};
-
-/** The next message of a member. @throws Error if the member ends first */
-function answerOf(child: ChildProcess): Promise<Figures> {
+/** Sends an order, if there is one, and waits for the member's next message. @throws Error if the member ends first */
+function ask(child: ChildProcess, order?: Order): Promise<number> {
+  if (order !== undefined) child.send(order);
   return new Promise((resolve, reject) => {
     const ended = (code: number | null): void => reject(new Error(`a member ended with ${code}`));
-    child.once('exit', ended).once('message', (figures: Figures) => {
+    child.once('exit', ended).once('message', (answer: number) => {
       child.off('exit', ended);
-      resolve(figures);
+      resolve(answer);
     });
   });
 }
 
-function library(name: string, state: Setup['state'], clients: readonly number[] = CLIENTS): Contender {
-  const start = async (scratch: string): Promise<Cluster> => {
-    const [folder, first] = [mkdtempSync(join(scratch, 'library-')), await freePorts(NAMES.length)];
-    const members = Object.fromEntries(NAMES.map((member, n) => [member, `127.0.0.1:${first + n}`]));
-    const children = NAMES.map((member) => {
-      const setup: Setup = {
-        state,
-        name: member,
-        members,
-        data: join(folder, member),
-        keys: WARM_UP.keys,
-        valueLength: WARM_UP.valueLength,
-      };
-      return fork(join(root, 'scripts/cluster-bench/member.ts'), [JSON.stringify(setup)]);
-    });
-    await Promise.all(children.map(answerOf));
-    const rate = async (load: Load): Promise<number> => {
-      const share = load.clients / NAMES.length;
-      for (const [n, child] of children.entries()) child.send({ ...load, clients: share, firstClient: n * share });
-      return (await Promise.all(children.map(answerOf))).reduce((sum, figures) => sum + figures.rate, 0);
-    };
-    const stop = async (): Promise<void> => {
-      await Promise.all(children.map(stopped));
-      rmSync(folder, { recursive: true, force: true });
-    };
-    return { rate, stop };
+async function library(folder: string, state: Setup['state']): Promise<Cluster> {
+  const first = await freePorts(NAMES.length);
+  const members = Object.fromEntries(NAMES.map((name, n) => [name, `127.0.0.1:${first + n}`]));
+  const children = NAMES.map((name) => {
+    const setup: Setup = { state, name, members, data: join(folder, name) };
+    return fork(join(root, 'scripts/cluster-bench/member.ts'), [JSON.stringify(setup)]);
+  });
+  await Promise.all(children.map((child) => ask(child)));
+  return {
+    fill: async (load) => assert.equal(await ask(children[0] ?? assert.fail(), { type: 'fill', load }), load.keys),
+    rate: async (load) => {
+      const clients = load.clients / NAMES.length;
+      const rates = children.map((child, n) => ask(child, { type: 'rate', load: { ...load, clients, firstClient: n * clients } }));
+      return (await Promise.all(rates)).reduce((sum, rate) => sum + rate);
+    },
+    peaks: () => Promise.all(children.map((child) => ask(child, { type: 'peak' }))),
+    stop: () => Promise.all(children.map(stopped)),
   };
-  return { name, clients, start };
 }
 
-const CONTENDERS: readonly Contender[] = [
-  STORE,
-  library('library, `Map` with a codec', 'map'),
-  library('library, JSON, a tree with 10 branches at each level', 'tree'),
-  library('library, JSON, 100 objects of 100 keys', 'nested'),
-  // With more clients, one command takes about as long as a round.
-  library('library, JSON, one object of 10,000 keys', 'flat', CLIENTS.slice(0, 1)),
-];
-
-interface Measured {
-  readonly contender: Contender;
-  readonly clients: number;
-  readonly rate: number;
+interface Contender {
+  readonly name: string;
+  start(folder: string): Promise<Cluster>;
 }
 
-/** Each round runs every contender once, on an empty disk. The order changes between rounds. */
-async function measure(rounds: number, seconds: number, scratch: string): Promise<readonly Measured[]> {
-  const all: Measured[] = [];
-  for (let round = 0; round < rounds; round++) {
-    for (const contender of round % 2 === 0 ? CONTENDERS : CONTENDERS.toReversed()) {
-      const cluster = await contender.start(scratch);
-      try {
-        await cluster.rate({ ...WARM_UP, clients: Math.min(WARM_UP.clients, Math.max(...contender.clients)) });
-        for (const clients of contender.clients) {
-          const rate = await cluster.rate({ ...WARM_UP, clients, seconds, warmUpSeconds: 1 });
-          all.push({ contender, clients, rate });
-          console.error(`${round + 1}/${rounds} ${contender.name}, ${clients} clients: ${rate.toFixed(0)}/s`);
-        }
-      } finally {
-        await cluster.stop();
+const STORE: Contender = { name: 'store, `SET`', start: store };
+const SORTED: Contender = { name: 'library, `SortedMap`', start: (folder) => library(folder, 'sorted') };
+const PLAIN: Contender = { name: 'library, one plain object', start: (folder) => library(folder, 'plain') };
+
+interface Plan {
+  readonly keys: number;
+  readonly clients: readonly number[];
+  readonly rounds: number;
+  readonly seconds: number;
+}
+
+interface Row {
+  readonly name: string;
+  readonly keys: number;
+  /** The median rate for each number of clients. */
+  readonly rates: readonly number[];
+  readonly peak: number;
+}
+
+/** Fills a cluster for each contender, and then loads the clusters in turns. The order changes between rounds. */
+async function measure(contenders: readonly Contender[], { keys, clients, rounds, seconds }: Plan): Promise<readonly Row[]> {
+  const scratch = mkdtempSync(join(tmpdir(), 'lockstep-bench-library-'));
+  const warmUp: Load = { ...LOAD, keys, clients: Math.max(...clients), seconds: 3 };
+  const all: { readonly name: string; readonly cluster: Cluster; readonly rates: readonly number[][] }[] = [];
+  try {
+    for (const { name, start } of contenders) {
+      const cluster = await start(mkdtempSync(join(scratch, 'data-')));
+      all.push({ name, cluster, rates: clients.map(() => []) });
+      await cluster.fill(warmUp);
+      await cluster.rate(warmUp);
+    }
+    for (let round = 0; round < rounds; round++) {
+      for (const { name, cluster, rates } of round % 2 === 0 ? all : all.toReversed()) {
+        for (const [n, count] of clients.entries()) rates[n]?.push(await cluster.rate({ ...warmUp, clients: count, seconds }));
+        console.error(
+          `${round + 1}/${rounds} ${name}, ${keys} keys: ${rates.map((one) => one.at(-1)?.toFixed(0)).join(' and ')} per second`,
+        );
       }
     }
+    return await Promise.all(
+      all.map(async ({ name, cluster, rates }) => ({ name, keys, rates: rates.map(median), peak: Math.max(...(await cluster.peaks())) })),
+    );
+  } finally {
+    await Promise.all(all.map(({ cluster }) => cluster.stop()));
+    rmSync(scratch, { recursive: true, force: true });
   }
-  return all;
 }
 
-function table(all: readonly Measured[]): readonly string[] {
-  const rateOf = (contender: Contender, clients: number): number =>
-    median(all.filter((m) => m.contender === contender && m.clients === clients).map(({ rate }) => rate));
-  const cell = (contender: Contender, clients: number): string =>
-    contender.clients.includes(clients)
-      ? `${rateOf(contender, clients).toFixed(0)} (${(rateOf(contender, clients) / rateOf(STORE, clients)).toFixed(2)}x)`
-      : 'not measured';
+/** The ratios refer to the first row. */
+function table(rows: readonly Row[]): readonly string[] {
+  const whole = (x: number): string => Math.round(x).toLocaleString('en-US');
+  const cell = (rate: number | undefined, n: number): string =>
+    rate === undefined
+      ? 'not measured'
+      : `${rate < 10 ? rate.toFixed(1) : whole(rate)} (${(rate / (rows[0]?.rates[n] ?? Number.NaN)).toFixed(2)}x)`;
   return [
-    `| commands per second (ratio to \`SET\`) | ${CLIENTS.map((clients) => `${clients} clients`).join(' | ')} |`,
-    `|---|${'---:|'.repeat(CLIENTS.length)}`,
-    ...CONTENDERS.map((contender) => `| ${contender.name} | ${CLIENTS.map((clients) => cell(contender, clients)).join(' | ')} |`),
+    `| commands per second (ratio to the first row) | keys | ${CLIENTS.map((count) => `${count} clients`).join(' | ')} | peak memory of a process |`,
+    `|---|${'---:|'.repeat(CLIENTS.length + 2)}`,
+    ...rows.map(
+      ({ name, keys, rates, peak }) =>
+        `| ${name} | ${whole(keys)} | ${CLIENTS.map((_, n) => cell(rates[n], n)).join(' | ')} | ${whole(peak / 2 ** 20)} MB |`,
+    ),
   ];
 }
 
 const { values } = parseArgs({
   options: {
+    keys: { type: 'string', default: '100000' },
     rounds: { type: 'string', default: '3' },
-    seconds: { type: 'string', default: '3' },
+    seconds: { type: 'string', default: '2' },
     write: { type: 'boolean', default: false },
   },
 });
-const [rounds, seconds] = [Number(values.rounds), Number(values.seconds)];
-if (![rounds, seconds].every((n) => Number.isInteger(n) && n > 0)) throw new Error('--rounds and --seconds take positive whole numbers');
-const scratch = mkdtempSync(join(tmpdir(), 'lockstep-bench-library-'));
-try {
-  const text = [
-    `- ${machineText()}`,
-    `- lockstep ${commitText()}, Node ${process.version}`,
-    `- Medians of ${rounds} interleaved rounds of ${seconds} s each, after a warm-up of 1 s. Before the first round, each cluster runs for ${WARM_UP.seconds} s.`,
-    '',
-    ...table(await measure(rounds, seconds, scratch)),
-  ].join('\n');
-  console.log(text);
-  if (values.write) writeFileSync(PAGE, replaceFigures(readFileSync(PAGE, 'utf8'), text, 'bench-library'));
-} finally {
-  rmSync(scratch, { recursive: true, force: true });
-}
+const [keys, rounds, seconds] = [Number(values.keys), Number(values.rounds), Number(values.seconds)];
+if (![keys, rounds, seconds].every((n) => Number.isInteger(n) && n > 0))
+  throw new Error('--keys, --rounds and --seconds take positive whole numbers');
+const plan: Plan = { keys, rounds, seconds, clients: CLIENTS };
+const rows = [
+  ...(await measure([STORE, SORTED], plan)),
+  ...(await measure([SORTED], { ...plan, keys: 10 * keys })),
+  // With more clients or shorter rounds, one command would take about as long as a round.
+  ...(await measure([PLAIN], { keys, clients: CLIENTS.slice(0, 1), rounds: 1, seconds: rounds * seconds })),
+];
+const text = [
+  `- ${machineText()}`,
+  `- lockstep ${commitText()}, Node ${process.version}`,
+  `- Each cluster is filled with values of ${LOAD.valueLength} bytes, and warmed up. Rates are medians of ${rounds} rounds of ${seconds} s, interleaved for the first two rows. The last row is one round of ${rounds * seconds} s.`,
+  '',
+  ...table(rows),
+].join('\n');
+console.log(text);
+if (values.write) writeFileSync(PAGE, replaceFigures(readFileSync(PAGE, 'utf8'), text, 'bench-library'));

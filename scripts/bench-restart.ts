@@ -1,4 +1,4 @@
-/** Measures memory, disk space, restarts and catching up with a large data set: `npm run bench-restart`. docs/benchmarks.md gives the method. */
+/** Measures memory, disk space, restarts and catching up with a large data set: `npm run bench-restart`. docs/operating.md gives the method. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

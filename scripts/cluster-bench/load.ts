@@ -37,6 +37,13 @@ export function keyOf(n: number): string {
   return `key:${String(n).padStart(12, '0')}`;
 }
 
+/** All keys of a load with their values, in groups of this size. */
+export function* pairsOf({ keys, valueLength }: Load, size: number): Generator<readonly (readonly [string, string])[]> {
+  const value = 'x'.repeat(valueLength);
+  for (let first = 0; first < keys; first += size)
+    yield Array.from({ length: Math.min(size, keys - first) }, (_, n) => [keyOf(first + n), value]);
+}
+
 function quantile(sorted: Float64Array, q: number): number {
   return sorted[Math.min(sorted.length - 1, Math.floor(q * sorted.length))] ?? Number.NaN;
 }

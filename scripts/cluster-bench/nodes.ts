@@ -69,10 +69,10 @@ export class Nodes {
     return reply !== undefined && reply.type !== 'error';
   }
 
-  /** The resident memory in bytes, or 0 if the server is down. */
-  memory(server: number): number {
+  /** The resident memory in bytes, or 0 if the server is down. `VmHWM` gives its peak. */
+  memory(server: number, field: 'VmRSS' | 'VmHWM' = 'VmRSS'): number {
     const file = `/proc/${this.children.get(server)?.pid}/status`;
-    return existsSync(file) ? 1024 * Number(/VmRSS:\s*(\d+)/.exec(readFileSync(file, 'utf8'))?.[1] ?? 0) : 0;
+    return existsSync(file) ? 1024 * Number(new RegExp(`${field}:\\s*(\\d+)`).exec(readFileSync(file, 'utf8'))?.[1] ?? 0) : 0;
   }
 
   /** The size of the data folder, in bytes. */

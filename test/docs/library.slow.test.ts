@@ -62,7 +62,7 @@ const addOnce = async (terminals: readonly Terminal[], item: string) => (await a
 test('the TypeScript examples pass a strict type check', () => {
   const { files: checked, complaints } = compiled(project.path);
   expect(complaints).toEqual([]);
-  expect(checked).toEqual(expect.arrayContaining(['todo.ts', 'raw-todo.ts', 'stock.test.ts', 'my-list/src/main.ts']));
+  expect(checked).toEqual(expect.arrayContaining(['todo.ts', 'raw-todo.ts', 'upgrade.test.ts', 'my-list/src/main.ts']));
 });
 
 test('the three main code examples in docs/library.md stay within 15, 30 and 100 lines', () => {
@@ -85,11 +85,11 @@ test('the shell commands that docs/library.md says this test file covers match t
 
 test('the example tests in docs/library.md pass, as do the tests of a project created by `lockstep init`', () => {
   const vitest = join(project.path, 'node_modules/vitest/vitest.mjs');
-  const { stdout, stderr } = spawnSync(process.execPath, [vitest, 'run', '--reporter=json', 'stock', 'upgrade', 'my-list'], {
+  const { stdout, stderr } = spawnSync(process.execPath, [vitest, 'run', '--reporter=json', 'upgrade', 'my-list'], {
     cwd: project.path,
     encoding: 'utf8',
   });
-  expect(JSON.parse(stdout), stdout + stderr).toMatchObject({ success: true, numPassedTests: 11 });
+  expect(JSON.parse(stdout), stdout + stderr).toMatchObject({ success: true, numPassedTests: 10 });
 });
 
 test("the README's example prints the documented output and exits", async () => {

@@ -4,7 +4,7 @@ import { read } from '../../core/index.ts';
 export type Batch = readonly [header: Initial | Header, ...commands: readonly unknown[]];
 
 /**
- * The initial state as JSON, with a prefix such as `v2:` from version 2 on. Only the log's first batch uses it. A member sends `null` once it knows that
+ * The text from `initialText`, with a prefix such as `v2:` from version 2 on. Only the log's first batch uses it. A member sends `null` once it knows that
  * the log contains an initial state.
  */
 type Initial = string | null;

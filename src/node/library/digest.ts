@@ -2,6 +2,8 @@ import { crc32 } from 'node:zlib';
 import { asRecord } from '../../core/assert.ts';
 import type { Digest } from '../server/digests/digester.ts';
 import { isPlain, keysOf, MAX_DEPTH } from '../server/json.ts';
+import { isSortedMap, rootOf } from '../server/sorted-map.ts';
+import { childOf, type Tree } from '../server/sorted-tree.ts';
 import type { Steps } from '../server/world/steps.ts';
 
 /** Hashes JSON data to 32 bits, regardless of the order of keys. Members store and exchange these hashes, so the function must not change. */
@@ -18,7 +20,7 @@ const LARGE = 128;
 /** Longer strings are hashed by native code. */
 const SHORT_TEXT = 128;
 
-const SEEDS = { list: 1, object: 2, string: 3, number: 4, boolean: 5, null: 6 } as const;
+const SEEDS = { list: 1, object: 2, string: 3, number: 4, boolean: 5, null: 6, map: 7 } as const;
 
 const NOT_JSON = 'the data is not JSON';
 
@@ -43,11 +45,21 @@ interface Frame {
   hash: number;
 }
 
+/** A node of a `SortedMap` that is being hashed. Its hash is the sum over its entries, so the shape of the tree does not matter. */
+interface TreeFrame {
+  readonly tree: Tree;
+  readonly isRoot: boolean;
+  next: number;
+  hash: number;
+}
+
 class Hasher {
   cost = 0;
   result: number | undefined;
   private readonly source: Source;
-  private readonly frames: Frame[] = [];
+  private readonly frames: (Frame | TreeFrame)[] = [];
+  /** The number of frames below the roots of maps. They do not count as nesting. */
+  private inner = 0;
 
   constructor(data: unknown, source: Source) {
     this.source = source;
@@ -57,15 +69,33 @@ class Hasher {
   step(): void {
     const end = this.cost + STEP;
     for (let frame = this.frames.at(-1); frame !== undefined && this.cost < end; frame = this.frames.at(-1)) {
-      const { source, keys, next, length } = frame;
-      if (next === length) this.leave(frame);
-      else {
-        const part = source[keys?.[next] ?? next];
-        // JSON leaves out a property that is `undefined`.
-        if (part === undefined) frame.next += 1;
-        else this.visit(part);
-      }
+      if ('tree' in frame) this.advanceInTree(frame);
+      else this.advance(frame);
     }
+  }
+
+  private advance(frame: Frame): void {
+    const { source, keys, next, length } = frame;
+    if (next === length) return this.leave(frame);
+    const part = source[keys?.[next] ?? next];
+    // JSON leaves out a property that is `undefined`.
+    if (part === undefined) frame.next += 1;
+    else this.visit(part);
+  }
+
+  private advanceInTree({ tree, isRoot, next, hash }: TreeFrame): void {
+    if (next < tree.items.length) return tree.isLeaf ? this.visit(tree.items[next]) : this.enter(childOf(tree, next), false);
+    if (this.source === 'frozen') tree.hash = hash;
+    this.frames.pop();
+    this.inner -= Number(!isRoot);
+    this.add(isRoot ? mix(SEEDS.map, hash) : hash);
+  }
+
+  private enter(tree: Tree, isRoot: boolean): void {
+    const hash = this.source === 'frozen' ? tree.hash : undefined;
+    this.cost += 1;
+    this.inner += Number(!isRoot);
+    this.frames.push({ tree, isRoot, next: hash === undefined ? 0 : tree.items.length, hash: hash ?? 0 });
   }
 
   private visit(x: unknown): void {
@@ -73,7 +103,9 @@ class Hasher {
     if (typeof x !== 'object' || x === null) return this.add(this.scalar(x));
     const hash = this.source === 'frozen' ? known.get(x) : undefined;
     if (hash !== undefined) return this.add(hash);
-    if (this.frames.length > MAX_DEPTH || !(Array.isArray(x) || isPlain(x))) throw new TypeError(NOT_JSON);
+    if (this.frames.length - this.inner > MAX_DEPTH) throw new TypeError(NOT_JSON);
+    if (isSortedMap(x)) return this.enter(rootOf(x), true);
+    if (!(Array.isArray(x) || isPlain(x))) throw new TypeError(NOT_JSON);
     const [source, keys] = [asRecord(x), Array.isArray(x) ? undefined : keysOf(x)];
     this.frames.push({ source, keys, length: keys?.length ?? Number(source.length), costBefore: this.cost, next: 0, hash: 0 });
   }
@@ -89,11 +121,17 @@ class Hasher {
     const frame = this.frames.at(-1);
     if (frame === undefined) this.result = hash;
     else {
-      const key = frame.keys?.[frame.next];
-      const index = this.source === 'encoded' ? 0 : frame.next;
-      frame.hash = (frame.hash + mix(key === undefined ? index : this.text(key), hash)) | 0;
+      frame.hash = (frame.hash + this.placed(frame, hash)) | 0;
       frame.next += 1;
     }
+  }
+
+  /** Combines the hash of a frame's next item with its key or index. */
+  private placed(frame: Frame | TreeFrame, hash: number): number {
+    if ('tree' in frame && !frame.tree.isLeaf) return hash;
+    const key = ('tree' in frame ? frame.tree : frame).keys?.[frame.next];
+    const index = this.source === 'encoded' ? 0 : frame.next;
+    return mix(key === undefined ? index : this.text(key), hash);
   }
 
   private scalar(x: unknown): number {

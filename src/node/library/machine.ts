@@ -3,6 +3,7 @@ import { type Copied, cloneJson, type Fault, firstDifference, frozenCopy, jsonCo
 import { messageOf } from '../server/world/errors.ts';
 import type { Steps } from '../server/world/steps.ts';
 import { InvalidValueError, RejectedError } from './errors.ts';
+import { Thawed } from './thawed.ts';
 
 /** A user's state machine, and the execution of its commands. */
 
@@ -52,7 +53,7 @@ export interface StateMachine<S, C, R = undefined> extends Evolving<S> {
    * and start the member again.
    */
   readonly apply: Apply<S, C, Next<S, R>>;
-  /** Without a codec, a value must be JSON data. A state without a codec is also frozen, and is checked after every command. */
+  /** Without a codec, a value must be JSON data. A state without a codec may also contain `SortedMap`s, and is checked and frozen after every command. */
   readonly codec?: {
     readonly state?: Codec<S>;
     readonly command?: Codec<C>;
@@ -130,9 +131,9 @@ export function tooLong(path: string, length: number, limit: number = MAX_VALUE)
 
 /** Runs `apply` again on an unfrozen copy, to detect writes that JavaScript silently ignores outside strict mode. @throws TypeError */
 export function checkIgnoredWrites<S, C>(machine: Machine<S, C>, state: S, data: unknown, time: number): void {
-  const copy = asGiven<S>(cloneJson(state));
-  machine.apply(copy, decoded(cloneJson(data), machine.codec?.command), { time });
-  if (JSON.stringify(copy) !== JSON.stringify(state)) throw new TypeError(`apply changes its argument (${FROZEN})`);
+  const thawed = new Thawed();
+  machine.apply(thawed.copyOf(state), decoded(cloneJson(data), machine.codec?.command), { time });
+  if (thawed.isChanged()) throw new TypeError(`apply changes its argument (${FROZEN})`);
 }
 
 const FROZEN = 'the state is frozen: return a changed copy';

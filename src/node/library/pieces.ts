@@ -1,20 +1,24 @@
 import { asRecord } from '../../core/assert.ts';
 import type { Loader } from '../server/application.ts';
 import { freezeJson, isPlain, jsonFault, keysOf, MAX_DEPTH, setField } from '../server/json.ts';
+import { isSortedMap, mapOf } from '../server/sorted-map.ts';
+import { TreeBuilder } from '../server/sorted-tree.ts';
 
 /**
  * Splits JSON data of any shape into pieces, and joins the pieces again. The data becomes a flat sequence of tokens, which can be cut anywhere:
  *
  *     {"a":[1,"long"]}     [1],"a",[0],1,[2],"lo","ng",[],[]
  *
- * A scalar or a key is its own token. The other tokens are the four lists below. Snapshots store this format, so it must not change.
+ * A scalar or a key is its own token. The other tokens are the five lists below. Snapshots store this format, so it must not change.
  */
 
 const LIST = [0] as const;
 const OBJECT = [1] as const;
 /** The next token is a part of a string, and more parts follow. */
 const PART = [2] as const;
-/** Ends the innermost list or object. */
+/** Begins a `SortedMap`. Its keys and values follow as in an object, with the keys in ascending order. */
+const MAP = [3] as const;
+/** Ends the innermost list, object or map. */
 const END = [] as const;
 
 /** The length of a piece as JSON, not counting escapes. */
@@ -30,9 +34,16 @@ interface Cursor {
   next: number;
 }
 
+/** A `SortedMap` that is being split. */
+interface MapCursor {
+  readonly entries: Iterator<readonly [string, unknown], undefined>;
+  /** The entry whose key was written last, until its value is written too. */
+  entry: readonly [string, unknown] | undefined;
+}
+
 class Splitter {
   /** The outermost cursor has one item, the data, and writes no tokens of its own. */
-  private readonly cursors: Cursor[];
+  private readonly cursors: (Cursor | MapCursor)[];
   private tokens: unknown[] = [];
   private room = 0;
   /** The remainder of a string that did not fit into the last piece. */
@@ -52,7 +63,7 @@ class Splitter {
     [this.tokens, this.room, this.rest] = [[], size, undefined];
     if (rest !== undefined) this.text(rest);
     for (let cursor = cursors.at(-1); cursor !== undefined && this.room > 0; cursor = cursors.at(-1)) {
-      if (!this.step(cursor)) return undefined;
+      if (!('entries' in cursor ? this.stepInMap(cursor) : this.step(cursor))) return undefined;
     }
     return this.tokens;
   }
@@ -60,10 +71,7 @@ class Splitter {
   private step(cursor: Cursor): boolean {
     const { source, keys, length } = cursor;
     const n = cursor.next++;
-    if (n === length) {
-      this.cursors.pop();
-      return this.isDone || this.write(END, 3);
-    }
+    if (n === length) return this.end();
     const key = keys?.[n >> 1];
     if (key === undefined) return this.value(source[n]);
     if (n % 2 === 1) return this.value(source[key]);
@@ -71,6 +79,18 @@ class Splitter {
     // JSON leaves out a property that is `undefined`.
     cursor.next += 1;
     return true;
+  }
+
+  private stepInMap(cursor: MapCursor): boolean {
+    const { entry, entries } = cursor;
+    cursor.entry = entry === undefined ? entries.next().value : undefined;
+    if (entry !== undefined) return this.value(entry[1]);
+    return cursor.entry === undefined ? this.end() : this.text(cursor.entry[0]);
+  }
+
+  private end(): boolean {
+    this.cursors.pop();
+    return this.isDone || this.write(END, 3);
   }
 
   private value(x: unknown): boolean {
@@ -81,6 +101,10 @@ class Splitter {
     if (Array.isArray(x)) {
       this.cursors.push({ source: asRecord(x), keys: undefined, length: x.length, next: 0 });
       return this.write(LIST, 4);
+    }
+    if (isSortedMap(x)) {
+      this.cursors.push({ entries: x.entries(), entry: undefined });
+      return this.write(MAP, 4);
     }
     if (!isPlain(x)) return false;
     const keys = keysOf(x);
@@ -116,15 +140,19 @@ export function* split(data: unknown, root: string, size: number = PIECE): Gener
   }
 }
 
-/** A list or object that is being joined. */
+/** A list, object or map that is being joined. */
 interface Open {
-  readonly target: unknown[] | Record<string, unknown>;
+  readonly target: unknown[] | Record<string, unknown> | TreeBuilder;
   /** The keys of an object so far. */
   readonly keys: string[] | undefined;
   /** The key that waits for its value. */
   key: string | undefined;
   /** The depth of the deepest item. */
   deepest: number;
+}
+
+function acceptsKey(target: object, key: string): boolean {
+  return target instanceof TreeBuilder ? target.accepts(key) : !Object.hasOwn(target, key);
 }
 
 /** A list that grows item by item reserves 17 slots at once, so a shorter list is copied to save memory. */
@@ -176,6 +204,7 @@ export class Joiner implements Loader<unknown> {
   private begin(kind: unknown): boolean {
     if (kind === LIST[0]) this.open.push({ target: [], keys: undefined, key: undefined, deepest: 0 });
     else if (kind === OBJECT[0]) this.open.push({ target: {}, keys: [], key: undefined, deepest: 0 });
+    else if (kind === MAP[0]) this.open.push({ target: new TreeBuilder(this.freezes), keys: undefined, key: undefined, deepest: 0 });
     else return false;
     return this.open.length <= MAX_DEPTH;
   }
@@ -184,6 +213,7 @@ export class Joiner implements Loader<unknown> {
     const ended = this.open.pop();
     if (ended === undefined || ended.key !== undefined) return false;
     const { target, keys, deepest } = ended;
+    if (target instanceof TreeBuilder) return this.value(mapOf(target.finish(), target.size), deepest + 1);
     const whole = Array.isArray(target) && target.length < SHORT_LIST ? target.slice() : target;
     if (this.freezes) freezeJson(whole, deepest + 1, keys);
     return this.value(whole, deepest + 1);
@@ -199,10 +229,11 @@ export class Joiner implements Loader<unknown> {
     if (depth > parent.deepest) parent.deepest = depth;
     if (Array.isArray(target)) target.push(x);
     else if (key !== undefined) {
-      setField(target, key, x);
+      if (target instanceof TreeBuilder) target.add(key, x, depth);
+      else setField(target, key, x);
       parent.key = undefined;
     } else {
-      if (typeof x !== 'string' || Object.hasOwn(target, x)) return false;
+      if (typeof x !== 'string' || !acceptsKey(target, x)) return false;
       keys?.push(x);
       parent.key = x;
     }

@@ -6,8 +6,8 @@ import { type Batch, batchOf, decodeInitial, encodeInitial, headerOf, readBatch 
 import { digestOf, mix } from './digest.ts';
 import { InvalidValueError } from './errors.ts';
 import { Lineage } from './lineage.ts';
-import { type Box, checkIgnoredWrites, encoded, executeBatch, type Machine, type Outcome, tooLong } from './machine.ts';
-import { loaded, loaderOf, saved } from './saving.ts';
+import { type Box, checkIgnoredWrites, executeBatch, type Machine, type Outcome, tooLong } from './machine.ts';
+import { initialText, loaded, loaderOf, saved } from './saving.ts';
 
 /** Adapts a user's state machine to the server's `Application` interface. */
 
@@ -31,9 +31,8 @@ export interface Prepared<S, C> {
 
 /** @throws InvalidValueError */
 function initialOf<S, C>({ initial, codec }: Machine<S, C>, version: number): string {
-  const data = encoded(initial, codec?.state, 'initial');
-  const json = data.fault === undefined ? JSON.stringify(data.copy) : '';
-  const fault = data.fault ?? tooLong('initial', json.length, MAX_INITIAL);
+  const json = initialText(initial, codec?.state);
+  const fault = tooLong('initial', json.length, MAX_INITIAL);
   if (fault !== undefined) throw new InvalidValueError(fault);
   return encodeInitial(version, json);
 }

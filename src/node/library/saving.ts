@@ -4,14 +4,31 @@ import { parsed } from '../../replica/records.ts';
 import type { Loader } from '../server/application.ts';
 import { frozenCopy } from '../server/json.ts';
 import { messageOf } from '../server/world/errors.ts';
+import { InvalidValueError } from './errors.ts';
 import type { Lineage } from './lineage.ts';
-import { type Box, type Codec, decoded } from './machine.ts';
+import { type Box, type Codec, decoded, encoded } from './machine.ts';
 import { Joiner, split } from './pieces.ts';
 
 /** Saves a state as pieces, and loads it again. From version 2 of a state machine on, the first piece is `{ version }`. */
 
-/** Parses and decodes a state from JSON. */
+/** Precedes the tokens of an initial state that contains a `SortedMap`. Any other initial state is JSON, which earlier releases can read. */
+const TOKENS = 'tokens:';
+
+/** Writes an initial state for the log. @throws InvalidValueError */
+export function initialText<S>(initial: S, codec: Codec<S> | undefined): string {
+  const data = encoded(initial, codec, 'initial');
+  if (data.fault === undefined) return JSON.stringify(data.copy);
+  const state = codec === undefined ? frozenCopy(initial, 'initial') : data;
+  if (state.fault !== undefined) throw new InvalidValueError(state.fault);
+  return TOKENS + JSON.stringify([...split(state.copy, 'initial')].flat());
+}
+
+/** Parses and decodes a state from JSON, or from the result of `initialText`. */
 export function loaded<S>(text: string, codec: Codec<S> | undefined): Box<S> | undefined {
+  if (text.startsWith(TOKENS)) {
+    const loader = stateLoader(codec);
+    return loader.add(parsed(text.slice(TOKENS.length))) ? loader.finish() : undefined;
+  }
   const data = parsed(text);
   if (data === undefined) return undefined;
   if (codec !== undefined) return { state: decoded(data, codec) };

@@ -190,7 +190,8 @@ class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
     });
     this.compare([leader, ...members]);
     const newest = members.reduce((best, member) => (this.versionOf(member) > this.versionOf(best) ? member : best), leader);
-    const { fault } = encoded(newest.state, this.runs.get(newest.name)?.machine.codec?.state, 'state');
+    const codec = this.runs.get(newest.name)?.machine.codec?.state;
+    const fault = codec && encoded(newest.state, codec, 'state').fault;
     if (fault !== undefined) throw new InvalidValueError(fault);
     return newest.state;
   }

@@ -1,5 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { asRecord } from '../../core/assert.ts';
+import { isSortedMap, mapOf, rootOf, type SortedMap } from './sorted-map.ts';
+import { childOf, type Tree, treeOf } from './sorted-tree.ts';
 import { messageOf } from './world/errors.ts';
 
 /** Checks that a value survives a round trip through JSON, and locates the first part that does not. */
@@ -111,18 +113,20 @@ export function setField(target: Record<string, unknown>, key: string, value: un
   else target[key] = value;
 }
 
-/** `check` walks a value without copying its contents. */
-type Mode = 'check' | 'copy' | 'freeze';
+/** `check` walks a value without copying its contents. Only `clone` and `freeze` accept a `SortedMap`, because only states may contain one. */
+type Mode = 'check' | 'copy' | 'clone' | 'freeze';
 
 /** Copies a value as JSON would: without properties that are `undefined`, and with 0 for -0. */
 class Copier {
   private readonly copies: boolean;
   private readonly freezes: boolean;
+  private readonly acceptsMaps: boolean;
   /** The depth of the value that was copied last. */
   private depth = 0;
 
   constructor(mode: Mode) {
     [this.copies, this.freezes] = [mode !== 'check', mode === 'freeze'];
+    this.acceptsMaps = mode === 'clone' || mode === 'freeze';
   }
 
   copy(x: unknown, level: number): unknown {
@@ -137,8 +141,36 @@ class Copier {
       return x;
     }
     if (Array.isArray(x)) return this.copyList(x, level);
-    if (!isPlain(x)) throw notJson(x);
-    return this.copyObject(asRecord(x), level);
+    return isPlain(x) ? this.copyObject(asRecord(x), level) : this.copyMap(x, level);
+  }
+
+  private copyMap(x: object, level: number): SortedMap<unknown> {
+    if (!this.acceptsMaps || !isSortedMap(x)) throw notJson(x);
+    const root = this.copyTree(rootOf(x), level + 1);
+    this.depth += 1;
+    return root === rootOf(x) ? x : mapOf(root, x.size);
+  }
+
+  /** @param level the level of the tree's values */
+  private copyTree(tree: Tree, level: number): Tree {
+    if (this.freezes && tree.depth !== undefined) {
+      if (level + tree.depth > MAX_DEPTH) throw new NotJson(TOO_DEEP);
+      this.depth = tree.depth;
+      return tree;
+    }
+    const { isLeaf, keys } = tree;
+    const items = tree.items.slice();
+    let [n, deepest] = [0, 0];
+    try {
+      for (; n < items.length; n++) {
+        items[n] = isLeaf ? this.copy(items[n], level) : this.copyTree(childOf(tree, n), level);
+        if (this.depth > deepest) deepest = this.depth;
+      }
+    } catch (error) {
+      throw isLeaf ? caught(error, keys[n] ?? '') : error;
+    }
+    this.depth = deepest;
+    return treeOf(isLeaf, keys, items, this.freezes ? deepest : undefined);
   }
 
   private copyList(x: readonly unknown[], level: number): object {
@@ -201,9 +233,9 @@ export function frozenCopy(x: unknown, root: string): Copied {
   return copied(x, root, 'freeze');
 }
 
-/** Copies data that is known to be JSON or `undefined`. */
+/** Copies data that is known to be JSON, a frozen copy or `undefined`. */
 export function cloneJson(data: unknown): unknown {
-  return typeof data === 'object' ? new Copier('copy').copy(data, 0) : data;
+  return typeof data === 'object' ? new Copier('clone').copy(data, 0) : data;
 }
 
 /** Returns the first part of a value that JSON cannot hold, without copying the value. */

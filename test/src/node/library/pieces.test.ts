@@ -3,13 +3,15 @@ import { describe, expect, it } from 'vitest';
 import type { Codec } from '../../../../src/node/library/machine.ts';
 import { Joiner, split } from '../../../../src/node/library/pieces.ts';
 import { prepare } from '../../../../src/node/library/prepare.ts';
-import { frozenCopy, jsonFault, MAX_DEPTH } from '../../../../src/node/server/json.ts';
+import { cloneJson, frozenCopy, MAX_DEPTH } from '../../../../src/node/server/json.ts';
+import { SortedMap } from '../../../../src/node/server/sorted-map.ts';
 import '../../../seed.ts';
 
 const again = (x: unknown): unknown => JSON.parse(JSON.stringify(x));
 const range = <T>(length: number, f: (n: number) => T): T[] => Array.from({ length }, (_, n) => f(n));
 const nested = (depth: number, inner: unknown = 0): unknown => range(depth, (n) => n).reduce((x, n) => (n % 2 ? [x] : { x }), inner);
-const isFrozen = (x: unknown): boolean => Object.isFrozen(x) && (typeof x !== 'object' || Object.values(x ?? {}).every(isFrozen));
+const isFrozen = (x: unknown): boolean =>
+  Object.isFrozen(x) && (typeof x !== 'object' || (x instanceof SortedMap ? [...x.values()] : Object.values(x ?? {})).every(isFrozen));
 
 function frozen(x: unknown): unknown {
   const result = frozenCopy(x, 'state');
@@ -59,11 +61,11 @@ describe('pieces', () => {
     fc.assert(fc.property(json, size, refuses));
   });
 
-  it('loading a snapshot with random contents either fails cleanly or returns valid, frozen JSON data', () => {
-    const token = fc.constantFrom<unknown>([0], [1], [2], [], [], [], [3], 'a', '__proto__', 1, Infinity, {}, undefined);
+  it('loading a snapshot with random contents either fails cleanly or returns a valid, frozen state', () => {
+    const token = fc.constantFrom<unknown>([0], [1], [2], [], [], [], [3], [4], 'a', '__proto__', 1, Infinity, {}, undefined);
     const isSafe = (tokens: readonly unknown[]): boolean => {
       const data = joined([[[0], ...tokens, []]]);
-      return data === undefined || (jsonFault(data, 'state') === undefined && isFrozen(data));
+      return data === undefined || (frozenCopy(cloneJson(data), 'state').fault === undefined && isFrozen(data));
     };
     fc.assert(fc.property(fc.array(token, { maxLength: 5 }), isSafe), { numRuns: 3000 });
   });

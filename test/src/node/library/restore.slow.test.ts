@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { Ports } from '../../../../conformance/clusters/local/nodes.ts';
 import { NoVote } from '../../../../src/multi-paxos/log.ts';
-import { createTestCluster, PROTOCOLS, type ProtocolName, replicate, restore } from '../../../../src/node/library/index.ts';
+import { createTestCluster, PROTOCOLS, type ProtocolName, replicate, restore, SortedMap } from '../../../../src/node/library/index.ts';
 import { isDigestRecord } from '../../../../src/node/server/digests/track.ts';
 import { openDataFolder } from '../../../../src/node/server/disk/data-folder.ts';
 import { useLoopClock } from '../loop-clock.ts';
@@ -109,4 +109,20 @@ it('the snapshot of a cluster without commands contains its initial state', asyn
     .member('b')
     .exportSnapshot(file);
   expect(await (await kept(restore(file, options('new', 'a')))).read()).toEqual(['first']);
+});
+
+it('restore() brings back a SortedMap from a file and from a folder', async () => {
+  const keyed = {
+    initial: new SortedMap([['z', 0]]),
+    apply: (map: SortedMap<number>, key: string) => ({ state: map.with(key, map.size) }),
+  };
+  const a = await kept(replicate({ ...options('old', 'a'), ...keyed }));
+  await a.submit('__proto__');
+  await a.exportSnapshot(join(scratch, 'file'));
+  for (const [n, source] of ['file', 'old/a'].entries()) {
+    await stopAll();
+    const restored = await kept(restore(join(scratch, source), { ...options(`new${n}`, 'a'), ...keyed }));
+    await restored.submit('b');
+    expect(JSON.stringify(await restored.read())).toBe('{"__proto__":1,"b":2,"z":0}');
+  }
 });
