@@ -20,6 +20,6 @@ export {
 export { resolvePreviews } from './open/previews-node.ts';
 export { type Made, openBrowser, pageFolder, serve } from './open/serve-node.ts';
 export { stepDifference } from './open/step-difference.ts';
-export { LOG, logsDocument, logsIn, protocolLink, protocolNames } from './open/subjects-node.ts';
+export { LOG, logsDocument, logsIn, protocolLink, protocolNames, storyLink, storyNames } from './open/subjects-node.ts';
 export type { Machine, State } from './session/machine.ts';
 export { waysThrough } from './session/search.ts';

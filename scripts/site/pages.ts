@@ -39,8 +39,12 @@ export interface SiteLink {
   readonly apart: boolean;
 }
 
+/** Documents link to the explorer that `lockstep explore` serves. The site has its own copy. */
+const LOCAL_EXPLORER = 'http://localhost:4747/';
+
 /** Rewrites a document's link for the site. Throws if the target does not exist. */
 export function siteLink(root: string, document: string, href: string): SiteLink {
+  if (href.startsWith(LOCAL_EXPLORER)) return { href: href.replace(LOCAL_EXPLORER, '/explorer/index.html'), apart: true };
   if (/^(?:[a-z]+:|#)/.test(href)) return { href, apart: false };
   const [path = '', anchor] = href.split('#');
   const target = posix.join(posix.dirname(document), path).replace(/\/$/, '');

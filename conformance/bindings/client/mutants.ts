@@ -239,12 +239,22 @@ const ofTheApplication: readonly Mutant[] = [
     replace: 'c.machine.execute(m.value, e.op, e.time)',
     model: 'renewal',
   },
+  {
+    id: 'C20',
+    title: 'a retried command runs again',
+    why: 'The state machine does not look for the serial number in the session, so a command that is in the log twice runs twice.',
+    breaks: 'AtMostOnceApplied',
+    file: SESSIONS,
+    in: 'ApplyCommand',
+    find: 'if (c.filters && WasExecuted(sessionOf(m, e.client), e.serial)) return Repeat(m, e);',
+    replace: '',
+  },
 ];
 
 // The log may contain duplicates by design if the state machine filters them.
 const { LogHasNoDuplicates: _, ...always } = invariants;
 
-/** The mutants C1 to C19 of clients. C17 is the control. */
+/** The mutants C1 to C20 of clients. C17 is the control. */
 export const clientMutants: Catalogue = {
   ...boundByModels('client', (code?: typeof import('../../../src/client/index.ts')) => clientBinding(code?.client, code?.actions), {
     properties: (constant) => propertiesOf(clientConfig(constant), { invariants: always, stepProperties }),

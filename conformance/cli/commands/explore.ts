@@ -21,6 +21,8 @@ import {
   resolvePreviews,
   SUBJECT_FILE,
   serve,
+  storyLink,
+  storyNames,
   subjectOf,
 } from '../../explorer/index.ts';
 import { type Parts, titleOf } from '../../runner/index.ts';
@@ -30,6 +32,8 @@ import { EXIT, type Host } from '../shared/host.ts';
 import { libraryOption, nameList, naturalNumber, repeated } from '../shared/options.ts';
 
 interface Flags extends SpecOptions, Parts {
+  readonly story?: string;
+  readonly withoutRule?: true;
   readonly model?: string;
   readonly mutant?: string;
   readonly at?: string;
@@ -50,6 +54,8 @@ export function registerExplore(program: Command, host: Host): void {
       'Serves a local web page that shows the servers, the messages and the enabled steps, with specification and code side by side. The page can also show a specification without code, or the trace logs of a cluster. See docs/explorer.md.',
     )
     .argument('[subject...]', `${protocolNames().join(', ')}, SPEC.tla, or trace logs (default: choose on the page)`)
+    .option('--story <name>', `open a story: ${storyNames().join(', ')}`)
+    .option('--without-rule', "with --story, start with the story's rule removed from the code")
     .option('--model <name>', 'the model to open')
     .option('--mutant <id>', "plant this known bug in the protocol's code, such as R1; lockstep mutate lists the bugs")
     .option('--at <state>', 'start in this state; copy the value from a report', stateOption)
@@ -112,14 +118,17 @@ function refuseOptions(flags: Flags, options: readonly (keyof Flags)[], needed: 
 
 function wantedBy(host: Host, subjects: readonly string[], flags: Flags): Wanted {
   const { cwd } = host.io;
-  const { model, mutant } = flags;
+  const { model, mutant, story, withoutRule = false } = flags;
   const at = queryOf(flags);
   const none: Made = new Map();
   const [subject, ...others] = subjects;
   const isProtocol = bindings.some((binding) => titleOf(binding) === subject);
   if (!isProtocol) refuseOptions(flags, ['model', 'mutant'], 'a protocol');
   if (isProtocol || subject === undefined || subject.endsWith(LOG)) refuseOptions(flags, SPEC_OPTIONS, 'a specification, SPEC.tla');
-  if (subject === undefined) return { link: '', made: none };
+  if (story === undefined && withoutRule) throw usageError('--without-rule needs --story');
+  if (story !== undefined && (subject !== undefined || at !== ''))
+    throw usageError('--story cannot be combined with a subject or with --at');
+  if (subject === undefined) return { link: story === undefined ? '' : storyLink(story, !withoutRule), made: none };
   if (subjects.every((path) => path.endsWith(LOG) || (isFolder(cwd, path) && logsIn(cwd, path).length > 0)))
     return withSubjectFile(() => logsDocument(cwd, subjects));
   if (others.length > 0) throw usageError('Name only one protocol or specification; only trace logs (*.ndjson) can be opened together');

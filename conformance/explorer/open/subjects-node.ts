@@ -6,6 +6,16 @@ import { usageError } from '../../checker/index.ts';
 import { titleOf } from '../../runner/index.ts';
 import { isFolder, readTextFile } from '../../support/index-node.ts';
 import { joinNames } from '../api/link.ts';
+import { formatStoryLink } from '../api/story.ts';
+import { stories } from '../stories/index.ts';
+
+export const storyNames = (): readonly string[] => stories.map(({ id }) => id);
+
+/** The URL fragment for the start of a story. @throws TlaError `usage` for an unknown story */
+export function storyLink(id: string, hasRule: boolean): string {
+  if (!storyNames().includes(id)) throw usageError(`There is no story ${id}; there are: ${storyNames().join(', ')}`);
+  return formatStoryLink({ id, hasRule, at: 0 });
+}
 
 export function protocolNames(): readonly string[] {
   return bindings.filter((b) => b.relation !== 'refines').map(titleOf);

@@ -21,14 +21,8 @@ function write(hash: string, isNewEntry: boolean): boolean {
   return location.hash !== before;
 }
 
-/**
- * Only a change of the path adds an entry to the history. Moving along a path, as in a story, replaces the entry, so Back undoes the user's
- * last choice or leaves the page.
- */
-export function useAddress(link: Link, go: Travel['go']): void {
-  const { subject, story, trail } = link;
-  const hash = formatLink(link);
-  const choices = link.line === undefined ? `${keyOf(trail.path)} ${trail.marks.length}` : '';
+/** Writes the URL's fragment. The history gets a new entry only if `choices` has changed. */
+export function useFragment(hash: string, choices: string): void {
   const written = useRef(choices);
   // A layout effect, so that the URL never lags behind the page.
   useLayoutEffect(() => {
@@ -40,6 +34,16 @@ export function useAddress(link: Link, go: Travel['go']): void {
     update();
     return () => clearTimeout(timer);
   }, [hash, choices]);
+}
+
+/**
+ * Only a change of the path adds an entry to the history. Moving along a path, as in a story, replaces the entry, so Back undoes the user's
+ * last choice or leaves the page.
+ */
+export function useAddress(link: Link, go: Travel['go']): void {
+  const { subject, story, trail } = link;
+  const choices = link.line === undefined ? `${keyOf(trail.path)} ${trail.marks.length}` : '';
+  useFragment(formatLink(link), choices);
   useEffect(() => {
     const follow = (): void => {
       const to = parseLink(location.hash);

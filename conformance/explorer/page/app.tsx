@@ -4,18 +4,20 @@ import type { JSX } from 'preact';
 import { useCallback, useEffect, useRef, useState } from 'preact/hooks';
 import { messageOf } from '../../support/index.ts';
 import { type Link, parseLink } from '../api/link.ts';
-import type { Library } from '../api/types.ts';
+import { parseStoryLink, type StoryLibrary, type StoryPlace } from '../api/story.ts';
 import { PLAYGROUND } from './drafts.ts';
 import { Explorer, type Opened } from './explorer.tsx';
 import { openFiles, openLink } from './open.ts';
 import { reportsAnother } from './reported.ts';
 import { Frame, Start } from './start.tsx';
+import { Story } from './story.tsx';
 import { ThemeContext, useTheme } from './theme.ts';
 import { Typed } from './typed.tsx';
 
 type Screen =
   | { readonly kind: 'start'; readonly problem: string | undefined }
   | { readonly kind: 'opening'; readonly lines?: number }
+  | { readonly kind: 'story'; readonly place: StoryPlace }
   /** Where one types a specification. */
   | { readonly kind: 'typing' }
   /** `visit` tells one opening from the next. */
@@ -50,7 +52,7 @@ function isWithin(link: Link, { subject, story, isCure, reported }: Opened): boo
 }
 
 /** @param first what to show at once, on a page that was rendered in advance */
-export function App({ library, first }: { readonly library: Library; readonly first?: Opened }): JSX.Element {
+export function App({ library, first }: { readonly library: StoryLibrary; readonly first?: Opened }): JSX.Element {
   const theme = useTheme();
   const [screen, setScreen] = useState<Screen>(first === undefined ? { kind: 'opening' } : { kind: 'open', opened: first, visit: 0 });
   const latest = useRef(first);
@@ -75,9 +77,10 @@ export function App({ library, first }: { readonly library: Library; readonly fi
       const known = latest.current;
       if (link !== undefined && known !== undefined && isWithin(link, known)) return;
       latest.current = undefined;
-      if (link?.subject.split('/')[0] === PLAYGROUND) {
+      const place = parseStoryLink(location.hash, library.stories);
+      if (place !== undefined || link?.subject.split('/')[0] === PLAYGROUND) {
         visit.current += 1;
-        return setScreen({ kind: 'typing' });
+        return setScreen(place === undefined ? { kind: 'typing' } : { kind: 'story', place });
       }
       if (link !== undefined) setScreen({ kind: 'opening' });
       void show(async () => (link === undefined ? undefined : openLink(library, link, known)));
@@ -97,9 +100,15 @@ export function App({ library, first }: { readonly library: Library; readonly fi
     void show(async () => opened);
   };
   const over = useDrop(onFiles);
+  const story = library.stories.find(({ id }) => screen.kind === 'story' && id === screen.place.id);
   return (
     <ThemeContext.Provider value={theme}>
       {screen.kind === 'start' && <Start library={library} problem={screen.problem} onFiles={onFiles} />}
+      {screen.kind === 'story' && story !== undefined && (
+        <Frame>
+          <Story key={story.id} library={library} story={story} opened={screen.place} />
+        </Frame>
+      )}
       {screen.kind === 'typing' && (
         <Frame>
           <Typed library={library} onOpen={onTyped} />

@@ -1,9 +1,11 @@
 /** Gives the page a `Library` whose methods run in a worker. */
-import type { About, Checked, Library, Session, SpecSubject, Subject } from '../api/types.ts';
+import type { StoryLibrary, StoryRun } from '../api/story.ts';
+import type { About, Checked, Session, SpecSubject, Subject } from '../api/types.ts';
 
 /** The methods of the worker itself. It appends a progress callback to the arguments of every call. */
 export interface WorkerMethods {
-  start(base: string): Promise<Pick<Library, 'protocols' | 'tours' | 'running'>>;
+  start(base: string): Promise<Pick<StoryLibrary, 'protocols' | 'stories' | 'tours' | 'running'>>;
+  story(id: string, hasRule: boolean): Promise<readonly StoryRun[]>;
   open(subject: Subject, progress: Progress): Promise<{ readonly session: number; readonly about: About }>;
   check(subject: SpecSubject, progress: Progress): Checked;
 }
@@ -70,10 +72,15 @@ async function openSession(ask: Ask, subject: Subject, progress: (lines: number)
 const newWorker = (): Worker => new Worker(new URL('./worker.ts', import.meta.url), { type: 'module' });
 
 /** Starts the worker, and loads the list of protocols and stories. */
-export async function openLibrary(): Promise<Library> {
+export async function openLibrary(): Promise<StoryLibrary> {
   const ask = callsTo(newWorker());
   const known = await ask({ to: 'start', args: [document.baseURI] });
-  return { ...known, open: (subject, progress) => openSession(ask, subject, progress), check };
+  return {
+    ...known,
+    story: (...args) => ask({ to: 'story', args }),
+    open: (subject, progress) => openSession(ask, subject, progress),
+    check,
+  };
 }
 
 /** Milliseconds between two calls of `progress` during a check. */

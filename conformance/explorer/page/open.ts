@@ -17,6 +17,7 @@ export async function openLink(library: Library, link: Link, known: Opened | und
   // `story/ID` begins a story, `/end` is its last state, and `/cure` what saves the protocol.
   const [id, part] = (link.story ?? storyIn(link.subject))?.split('/') ?? [];
   const named = library.tours.find((s) => s.id === id);
+  if (named === undefined && storyIn(link.subject) !== undefined) throw new Error(`There is no story ${storyIn(link.subject)}.`);
   // An old link may name a story that has moved to another model. Its path then opens without the story.
   const hasMoved =
     named !== undefined &&

@@ -60,7 +60,9 @@ export function Running({ library }: { readonly library: Library }): JSX.Element
         </div>
       )}
       <figcaption>
-        <code>{step === undefined ? ' ' : `${step.action}(${step.parameters.join(', ')})`}</code>
+        <code>
+          {view === undefined ? 'Starting three servers…' : step === undefined ? ' ' : `${step.action}(${step.parameters.join(', ')})`}
+        </code>
       </figcaption>
     </figure>
   );

@@ -1,15 +1,18 @@
-/** The start page, which lists the stories, the real bugs and the models. */
+/** The start page, which lists the stories, the guided tours, the real bugs and the models. */
 import type { ComponentChildren, JSX } from 'preact';
 import { useEffect, useId, useRef } from 'preact/hooks';
 import { pageFileOf } from '../api/bug-page.ts';
 import { joinNames } from '../api/link.ts';
+import type { StoryLibrary } from '../api/story.ts';
 import type { Library } from '../api/types.ts';
+import { Token } from './board.tsx';
+import { termClass } from './entries.tsx';
 import { Running } from './running.tsx';
 import { ThemeButton } from './toolbar.tsx';
 import { usualFirst } from './usual.ts';
 
 interface Props {
-  readonly library: Library;
+  readonly library: StoryLibrary;
   readonly problem: string | undefined;
   onFiles(files: readonly File[]): void;
 }
@@ -156,30 +159,38 @@ export function Start({ library, problem, onFiles }: Props): JSX.Element {
     <Frame>
       <section class="hero" aria-labelledby="lead">
         <h2 id="lead">Watch consensus work, and see how it fails</h2>
+        <p>
+          Four stories of a minute each, run on the real code. Each has a switch that removes one rule, so you can see what the rule saves.
+        </p>
+        <ol class="story-list">
+          {library.stories.map(({ id, title, question, protocols }, n) => (
+            <li key={id} class={termClass(n + 1)}>
+              <a href={link('story', id)}>
+                <Token cell={{ text: String(n + 1), term: n + 1 }} />
+                <span class="eyebrow">{protocols.join(' beside ')}</span> <strong>{title}</strong> <span>{question}</span>
+              </a>
+            </li>
+          ))}
+        </ol>
+      </section>
+      <section aria-labelledby="running-title">
+        <h2 id="running-title">A cluster at work</h2>
         <Running library={library} />
         <p>
-          <a class="button primary" href={link('story', 'figure-8')}>
-            Break it
-          </a>
-          <span>
-            With one check missing, a committed entry is lost. Or <a href={`${link('raft', 'replication')}`}>take the steps yourself</a>:
-            every state shows the TLA+ specification and the TypeScript side by side.
-          </span>
+          <a href={link('raft', 'replication')}>Take the steps yourself</a>: every state shows the TLA+ specification beside the TypeScript.
         </p>
       </section>
-      {library.tours.length > 0 && (
-        <section aria-labelledby="stories-title">
-          <h2 id="stories-title">Stories</h2>
-          <ul class="stories">
-            {library.tours.map((story) => (
-              <li key={story.id}>
-                <a href={link('story', story.id)}>{story.title}</a>
-                <p>{story.summary}</p>
-              </li>
-            ))}
-          </ul>
-        </section>
-      )}
+      <section aria-labelledby="tours-title">
+        <h2 id="tours-title">Guided tours, one message at a time</h2>
+        <ul class="stories">
+          {library.tours.map(({ id, title, summary }) => (
+            <li key={id}>
+              <a href={link('story', id)}>{title}</a>
+              <p>{summary}</p>
+            </li>
+          ))}
+        </ul>
+      </section>
       <BugCatalogue library={library} />
       <section aria-labelledby="protocols-title">
         <h2 id="protocols-title">Protocols and their models</h2>

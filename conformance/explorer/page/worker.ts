@@ -1,9 +1,10 @@
-import type { Library, Session } from '../api/types.ts';
+import type { StoryLibrary } from '../api/story.ts';
+import type { Session } from '../api/types.ts';
 import { check, createLibrary, errorText } from '../session/library.ts';
 import type { Answer, Call, WorkerMethods } from './library.ts';
 
 const sessions: Session[] = [];
-let library: Promise<Library> | undefined;
+let library: Promise<StoryLibrary> | undefined;
 
 /** Fetches a gzip file beside the page. The web server may already have unpacked it. */
 async function fetched(base: string, name: string): Promise<Uint8Array> {
@@ -19,18 +20,20 @@ async function texts(base: string, name: string): Promise<ReadonlyMap<string, st
   return new Map(Object.entries(data ?? {}).map(([path, text]) => [path, String(text)]));
 }
 
+const started = (): Promise<StoryLibrary> => library ?? Promise.reject(new Error('The worker was not started'));
+
 const methods: WorkerMethods = {
   async start(base) {
     library = createLibrary({
       specifications: () => texts(base, 'specifications.json.gz'),
       code: () => texts(base, 'code.json.gz'),
     });
-    const { protocols, tours, running } = await library;
-    return { protocols, tours, running };
+    const { protocols, stories, tours, running } = await library;
+    return { protocols, stories, tours, running };
   },
+  story: async (id, hasRule) => (await started()).story(id, hasRule),
   async open(subject, progress) {
-    const session = await (await library)?.open(subject, progress);
-    if (session === undefined) throw new Error('The worker was not started');
+    const session = await (await started()).open(subject, progress);
     return { session: sessions.push(session) - 1, about: session.about };
   },
   check,

@@ -169,7 +169,7 @@ function raftOnDiskServer(s: Get<RaftOnDiskVariable>, i: string): ServerScene {
 }
 
 /** The box that receives clients' requests. It represents the current leader, with the shared log. */
-const CLUSTER = 'the cluster';
+export const CLUSTER = 'the cluster';
 
 const clientScene: SceneTable<ClientVariable> = {
   servers: (s) => [

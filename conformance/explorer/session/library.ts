@@ -14,7 +14,8 @@ import {
 } from '../../checker/index.ts';
 import type { Subject as Mutated } from '../../mutation/index.ts';
 import { definitionPlace, functionPlace, type Host, placeOf, readerOf, sourceOf, type Texts } from '../api/host.ts';
-import type { About, AboutAction, Library, Place, Session, SpecSubject, Subject } from '../api/types.ts';
+import type { StoryLibrary } from '../api/story.ts';
+import type { About, AboutAction, Place, Session, SpecSubject, Subject } from '../api/types.ts';
 import { Variant } from '../code/variant.ts';
 import { pictureOf } from '../scenes/index.ts';
 import { storyModel } from '../stories/models.ts';
@@ -26,14 +27,20 @@ import { type Machine, SpecMachine, type State } from './machine.ts';
 import { CodeMachine } from './machine-code.ts';
 import { OpenSession } from './session.ts';
 import { modelOf, specTexts } from './spec.ts';
+import { aboutStories, runStory } from './story.ts';
 
 export { check, errorText };
 
 /** Loads the built-in protocols and stories. */
-export async function createLibrary(host: Host): Promise<Library> {
+export async function createLibrary(host: Host): Promise<StoryLibrary> {
   const texts = await host.specifications();
   return {
     protocols: listed(texts),
+    stories: aboutStories,
+    story: async (id, hasRule) => {
+      const code = await host.code();
+      return runStory(id, hasRule, code, (subject) => openModel(texts, code, subject));
+    },
     tours,
     running,
     check: async (subject, progress) => check(subject, progress),

@@ -269,20 +269,24 @@ export class OpenSession<T extends State> implements Session {
   private steps({ state, moves }: Known<T>, scene: Scene | undefined): readonly Step[] {
     const { about, model, picture, machine } = this;
     const network = picture?.network === undefined ? -1 : about.variables.indexOf(picture.network);
-    const messages = network < 0 ? [] : handledMessages(machine.program, state, network, moves);
+    let messages: readonly (number | undefined)[] | undefined;
     return moves.map(({ name, parameters, side, difference }, i): Step => {
       const texts = parameters.map((id) => model.heap.toText(id));
       // The first parameter is the process that acts.
       const server = scene?.servers.find((one) => one.name === texts[0])?.name;
-      const message = messages[i];
-      // An action without a process, such as losing messages, receives no message.
-      const arrows = message === undefined || texts.length === 0 ? [] : arrowsOf(treeOf(model.heap, message), scene);
       return {
         action: name,
         parameters: texts,
         side,
         difference,
-        message: (arrows.find((arrow) => arrow.to === server) ?? arrows[0])?.id,
+        // Finding the messages costs more than the rest of a view, and a story seldom needs them.
+        get message(): string | undefined {
+          messages ??= network < 0 ? [] : handledMessages(machine.program, state, network, moves);
+          const message = messages[i];
+          // An action without a process, such as losing messages, receives no message.
+          const arrows = message === undefined || texts.length === 0 ? [] : arrowsOf(treeOf(model.heap, message), scene);
+          return (arrows.find((arrow) => arrow.to === server) ?? arrows[0])?.id;
+        },
         keepsMessage: picture?.keep.includes(name) ?? false,
         server,
       };

@@ -1,6 +1,6 @@
 /**
- * Models that only the explorer uses. Each is a configuration in `spec/` with two commands, so that the picture shows which entry survives.
- * The original has one command or none, because more would only make its check slower.
+ * Models that only the explorer uses. Each is a configuration in `spec/` with wider bounds, such as a second command, so that the picture
+ * shows which entry survives. Those bounds would only make the original's check slower.
  */
 
 interface StoryModel {
@@ -8,6 +8,8 @@ interface StoryModel {
   readonly base: string;
   /** The lines to change, without their indentation. */
   readonly changes: Readonly<Record<string, string>>;
+  /** Replaces the original's properties and constraints. */
+  readonly only?: string;
 }
 
 const TWO_VALUES: StoryModel['changes'] = { 'Value = {v1}': 'Value = {v1, v2}' };
@@ -19,14 +21,36 @@ const MODELS: Readonly<Record<string, StoryModel>> = {
     base: 'StaleRead_bug',
     changes: { ...TWO_VALUES, 'NoOp = TRUE': 'NoOp = FALSE', 'MaxIndex = 0': 'MaxIndex = 2' },
   },
+  'raft/Rivals_story': {
+    base: 'Figure8_bug',
+    changes: { ...TWO_VALUES, 'Committable <- CommittableOfAnyTerm': '' },
+    only: 'INVARIANT CommittedIsDurable',
+  },
+  'paxos/Rivals_story': { base: 'default', changes: { 'Ballot = {1, 2, 3}': 'Ballot = {1, 2, 3, 4}' }, only: 'PROPERTY LearnedStable' },
+  'pull-raft/Five_story': {
+    base: 'report',
+    changes: {
+      'Server = {s1, s2, s3}': 'Server = {s1, s2, s3, s4, s5}',
+      'Voter = {s1, s2, s3}': 'Voter = {s1, s2, s3, s4, s5}',
+      'Electable <- OneThenOther': 'Electable <- AnyVoter',
+      'SyncFrom <- ThirdFromFirst': 'SyncFrom <- FromAnyone',
+      'MaxIndex = 0': 'MaxIndex = 2',
+    },
+    only: 'INVARIANT CommittedIsDurable',
+  },
+  'client/Retry_story': { base: 'small', changes: {}, only: 'INVARIANT AtMostOnceApplied' },
 };
+
+/** The properties and constraints of a configuration, and the comments that describe them. */
+const CHECKS = /^(?:(?:CONSTRAINT|INVARIANT|PROPERT).*\n(?: .*\n)*|\\\*.*\n)/gm;
 
 /** The model in `spec/` that a name refers to, and a function that adapts the text of its configuration. */
 export function storyModel(protocol: string, model: string): { readonly base: string; adapt(config: string): string } {
-  const { base, changes } = MODELS[`${protocol}/${model}`] ?? { base: model, changes: {} };
+  const { base, changes, only }: StoryModel = MODELS[`${protocol}/${model}`] ?? { base: model, changes: {} };
   const change = (config: string, [from, to]: readonly [string, string]): string => {
     if (!config.includes(`    ${from}\n`)) throw new Error(`The model ${model} changes the line "${from}", which ${base} does not have`);
     return config.replace(`    ${from}\n`, to === '' ? '' : `    ${to}\n`);
   };
-  return { base, adapt: (config) => Object.entries(changes).reduce(change, config) };
+  const narrow = (config: string): string => (only === undefined ? config : `${config.replace(CHECKS, '')}${only}\n`);
+  return { base, adapt: (config) => Object.entries(changes).reduce(change, narrow(config)) };
 }

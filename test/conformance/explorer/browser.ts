@@ -1,4 +1,7 @@
 /** The command `lockstep explore` and a real browser, for the tests of the page. Both are started when the first test needs them. */
+import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import type { AxeResults } from 'axe-core';
 import { type Browser, type BrowserContextOptions, chromium, type Page } from 'playwright-core';
 import type { TestContext } from 'vitest';
 import { run } from '../../../conformance/cli/run.ts';
@@ -69,6 +72,22 @@ export class Explorer {
       this.ended.then(() => reject(new Error(said)), reject);
     });
   }
+}
+
+/** The serious accessibility faults and the horizontal overflow of the page, at this width and in this theme. */
+export async function faultsOf(page: Page, width: number, colorScheme: 'light' | 'dark'): Promise<readonly string[]> {
+  if (await page.evaluate('window.axe === undefined'))
+    await page.addScriptTag({ content: readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8') });
+  await page.setViewportSize({ width, height: 800 });
+  await page.emulateMedia({ colorScheme });
+  const { violations, passes }: AxeResults = await page.evaluate("axe.run({ resultTypes: ['violations'] })");
+  const serious = violations.filter(({ impact }) => impact === 'serious' || impact === 'critical');
+  const scrollWidth: number = await page.evaluate('document.documentElement.scrollWidth');
+  return [
+    ...serious.flatMap(({ id, nodes }) => nodes.map(({ html }) => `${id}: ${html}`)),
+    ...(passes.length > 10 ? [] : ['axe checked too little']),
+    ...(scrollWidth === width ? [] : [`the page is ${scrollWidth} wide`]),
+  ].map((fault) => `${width} ${colorScheme}: ${fault}`);
 }
 
 /** Drops files on the page, as the mouse would. */

@@ -48,7 +48,7 @@ it('on a phone screen, the server diagram stays visible after tapping the Walk a
 it('playing a guided tour shows each caption for a time that grows with its number of words', async (ctx) => {
   const page = await explorer.open(ctx, '');
   await page.clock.install();
-  await page.locator('a[href^="#story/"]').first().click();
+  await page.locator('a[href="#story/missing-term"]').click();
   const [caption, count] = [page.locator('.story p[aria-live]'), page.locator('.story .count')];
   await position(page).toMatch(/^0 of/);
   await page.clock.pauseAt(Date.now() + 600_000);

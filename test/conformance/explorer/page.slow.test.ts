@@ -1,14 +1,12 @@
 /** The page of `lockstep explore` in a real browser, as someone would use it. */
-import { readdirSync, readFileSync, statSync } from 'node:fs';
-import { createRequire } from 'node:module';
+import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import type { AxeResults } from 'axe-core';
 import type { Page } from 'playwright-core';
 import { afterAll, describe, expect, it } from 'vitest';
 import { pageFolder } from '../../../conformance/explorer/open/serve-node.ts';
 import { Folder } from '../cli/support.ts';
 import { tracedRun } from '../runner/validate/traced-run.ts';
-import { drop, Explorer } from './browser.ts';
+import { drop, Explorer, faultsOf } from './browser.ts';
 
 const TICK = `---- MODULE Tick ----
 EXTENDS Naturals
@@ -316,7 +314,6 @@ describe('the playground', () => {
 });
 
 describe('the page', () => {
-  const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
   const looks = [1280, 390].flatMap((width) => (['light', 'dark'] as const).map((colorScheme) => ({ width, colorScheme })));
 
   it.for(['', '#check', '#story/stale-read/end', '#raft/replication?path=0.0.0.0'])(
@@ -324,21 +321,16 @@ describe('the page', () => {
     async (hash, ctx) => {
       const page = await explorer.open(ctx, hash);
       await page.locator('.protocols, .listing, .typed').first().waitFor();
-      await page.addScriptTag({ content: axe });
-      const faults: string[] = [];
-      for (const { width, colorScheme } of looks) {
-        await page.setViewportSize({ width, height: 800 });
-        await page.emulateMedia({ colorScheme });
-        const { violations, passes }: AxeResults = await page.evaluate('axe.run()');
-        expect(passes.length).toBeGreaterThan(10);
-        const serious = violations.filter(({ impact }) => impact === 'serious' || impact === 'critical');
-        faults.push(...serious.flatMap(({ id, nodes }) => nodes.map(({ html }) => `${width} ${colorScheme}: ${id}: ${html}`)));
-        const scrollWidth: number = await page.evaluate('document.documentElement.scrollWidth');
-        expect(scrollWidth, `nothing is wider than ${width}`).toBe(width);
-      }
-      expect(faults).toEqual([]);
+      for (const { width, colorScheme } of looks) expect(await faultsOf(page, width, colorScheme)).toEqual([]);
     },
   );
+
+  it('on a phone, the code is below its specification, and no line of either is cut off', async (ctx) => {
+    const page = await explorer.open(ctx, '#paxos/small?path=0.0', { viewport: { width: 390, height: 800 } });
+    const [spec, code] = await Promise.all([0, 1].map((n) => page.locator('.listing').nth(n).boundingBox()));
+    expect([spec?.width, code?.width]).toEqual([390, 390]);
+    expect(await page.locator('.listing > .scroll').evaluateAll((all) => all.map((one) => one.scrollWidth))).toEqual([390, 390]);
+  });
 
   it('the built explorer is smaller than 2.5 MB', () => {
     const built = pageFolder(() => {});

@@ -112,8 +112,8 @@ describe('the catalogue of pull-based Raft', () => {
 });
 
 describe('the catalogue of clients', () => {
-  it('the client mutants have the ids C1 to C19, and C17 is marked as harmless', () => {
-    expect(clientMutants.mutants.map((m) => m.id)).toEqual(Array.from({ length: 19 }, (_, i) => `C${i + 1}`));
+  it('the client mutants have the ids C1 to C20, and C17 is marked as harmless', () => {
+    expect(clientMutants.mutants.map((m) => m.id)).toEqual(Array.from({ length: 20 }, (_, i) => `C${i + 1}`));
     expect(clientMutants.mutants.filter((m) => m.control === true).map((m) => m.id)).toEqual(['C17']);
   });
 });
