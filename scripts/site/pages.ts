@@ -131,6 +131,7 @@ const SECTIONS: Readonly<Record<string, readonly (readonly [path: string, title?
   Start: [['README.md', 'Overview'], ['docs/getting-started.md'], ['docs/glossary.md'], ['docs/cli.md', 'Command reference']],
   'Learn the protocols': [
     ['docs/stories.md'],
+    ['spec/consensus/README.md', 'What the protocols share'],
     ['docs/explorer.md'],
     ['docs/features.md', 'Features'],
     ['spec/paxos/README.md', 'Paxos'],
@@ -139,7 +140,6 @@ const SECTIONS: Readonly<Record<string, readonly (readonly [path: string, title?
     ['spec/pull-raft/README.md', 'Pull-based Raft'],
     ['spec/client/README.md', 'Client sessions'],
     ['spec/storage/README.md', 'Storage'],
-    ['spec/consensus/README.md', 'Abstract specifications'],
     ['docs/raft-and-pull-raft.md', 'Raft and pull-based Raft'],
     ['spec/bridge/README.md', 'Raft is Paxos'],
     ['spec/progress/README.md'],
