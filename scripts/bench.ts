@@ -1,6 +1,6 @@
 /**
  * Times the model checker against TLC, as whole processes. docs/benchmarks.md lists the options and the method, and `--write` writes its tables.
- * With `--adapters`, it measures `conform` with a child process instead.
+ * With `--adapters`, it measures `conform` with a child process instead. With `--conform-beside`, it times `conform` against another clone.
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -8,6 +8,7 @@ import { delimiter, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { adapterFigures } from './bench/adapters.ts';
+import { conformFigures } from './bench/conform.ts';
 import { ENGINES, engineOf, PEER, type Places, tlcVersion } from './bench/engines.ts';
 import { GROUPS, idle, type Task, tasks } from './bench/models.ts';
 import { commitText, machineText } from './bench/process.ts';
@@ -53,6 +54,7 @@ async function main(scratch: string): Promise<void> {
       peer: { type: 'string' },
       json: { type: 'string' },
       adapters: { type: 'boolean', default: false },
+      'conform-beside': { type: 'string' },
       'no-runs': { type: 'boolean', default: false },
       write: { type: 'boolean', default: false },
     },
@@ -62,6 +64,10 @@ async function main(scratch: string): Promise<void> {
   if (values.adapters) {
     const text = await adapterFigures(resolve(values.bin), scratch, rounds, machine(` (${commitText()})`));
     return publish(text, values.write, 'bench -- --adapters');
+  }
+  if (values['conform-beside'] !== undefined) {
+    const plan = { root, clone: resolve(values['conform-beside']), scratch, rounds, only: list(values.models) };
+    return publish(await conformFigures(plan, machine()), values.write, 'bench -- --conform-beside');
   }
   const [examples, vanlightly] = [values.examples, values.vanlightly].map((folder) => folder && resolve(folder));
   if (examples === undefined) console.error('Without --examples, the models of tlaplus/Examples are left out.');

@@ -59,6 +59,7 @@ export { Expander, type Known, limitReached, type Stop, type Tally, type Waiting
 export { type Reason, reasonsOf } from './explore/explain.ts';
 export { type FalsePart, falsePartOf, wholePartOf } from './explore/false-part.ts';
 export { GraphAssembly } from './explore/graph-assembly.ts';
+export { initialLayout } from './explore/initial-layout.ts';
 export { branchesOf, isViolatedByCycles } from './explore/liveness.ts';
 export { type InParts, whole } from './explore/parts.ts';
 export { behaviourOf, LostPath, type Reached, traceOf } from './explore/paths.ts';

@@ -59,6 +59,7 @@ export {
   Sides,
   type SpecState,
   STUTTER,
+  UnfitValue,
 } from './compare/sides.ts';
 export {
   asMap,

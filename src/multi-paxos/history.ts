@@ -1,4 +1,3 @@
-import { match, P } from 'ts-pattern';
 import {
   changedPlaces,
   compare,
@@ -57,33 +56,6 @@ function CommittedBy(s: MultiPaxosState, n: Slot, committed: readonly Entry[]): 
   return result;
 }
 
-/** The actions that leave the history unchanged. */
-const UNRECORDED = P.union(
-  'Phase1a',
-  'Phase1b',
-  'ReceivePromise',
-  'Resend',
-  'ReceiveAccepted',
-  'Heartbeat',
-  'HandleHeartbeat',
-  'HandleHeartbeatReply',
-  'StartReadRound',
-  'AnswerReads',
-  'TakeSnapshot',
-  'SendSnapshot',
-  'InstallSnapshot',
-  'HandOver',
-  'Retire',
-  'LoseQuorum',
-  'RequestReadIndexes',
-  'HandleReadIndexRequest',
-  'HandleReadIndexResponse',
-  'AnswerFollowerReads',
-  'SendRetained',
-  'SendChunk',
-  'ReceiveChunk',
-);
-
 /**
  * The history after replica i took one action from `before` to `after`. Returns `undefined` for a repeated read, because clients use each
  * ID once.
@@ -96,18 +68,24 @@ export function remember(
   after: MultiPaxosState,
 ): MultiPaxosHistory | undefined {
   const voted = (): MultiPaxosHistory => update(h, { cast: withVotes(h.cast, i, before, after) });
-  return match(input)
-    .with({ type: 'Phase2b' }, ({ m: { slot, bal, val } }) =>
+  switch (input.type) {
+    case 'Phase2b': {
+      const { slot, bal, val } = input.m;
       // The replica does not store a vote for a slot in its snapshot, so that vote is taken from the message.
-      slot <= Base(before) ? update(h, { cast: insert(h.cast, { acc: i, slot, bal, val }) }) : voted(),
-    )
-    .with({ type: 'BecomeLeader' }, { type: 'GoOnProposing' }, { type: 'Propose' }, voted)
-    .with({ type: 'Commit' }, () => update(h, { committed: CommittedBy(before, after.commit, h.committed) }))
-    .with({ type: 'ClientRead' }, { type: 'FollowerRead' }, ({ r }) =>
-      h.asked[r] === -1 ? { ...h, asked: except(h.asked, r, h.committed.length) } : undefined,
-    )
-    .with({ type: UNRECORDED }, () => h)
-    .exhaustive();
+      return slot <= Base(before) ? update(h, { cast: insert(h.cast, { acc: i, slot, bal, val }) }) : voted();
+    }
+    case 'BecomeLeader':
+    case 'GoOnProposing':
+    case 'Propose':
+      return voted();
+    case 'Commit':
+      return update(h, { committed: CommittedBy(before, after.commit, h.committed) });
+    case 'ClientRead':
+    case 'FollowerRead':
+      return h.asked[input.r] === -1 ? { ...h, asked: except(h.asked, input.r, h.committed.length) } : undefined;
+    default:
+      return h;
+  }
 }
 
 /** Tracks the history variables of a system whose steps are actions. */

@@ -1,5 +1,5 @@
 import { match } from 'ts-pattern';
-import { none, type Outcome, type Protocol } from '../core/index.ts';
+import { hasType, none, type Outcome, type Protocol, type TypeTest } from '../core/index.ts';
 import { cachedItems } from '../core/list.ts';
 import * as actions from './actions.ts';
 import { ReceiveChunk, SendChunk } from './chunks.ts';
@@ -16,6 +16,8 @@ import { SendRetained } from './retained.ts';
 import { InstallSnapshot, SendSnapshot, TakeSnapshot } from './snapshots.ts';
 import type { MultiPaxosConfig, MultiPaxosDurable, MultiPaxosInput, MultiPaxosMessage, MultiPaxosState, Vote } from './types.ts';
 
+const is: TypeTest<MultiPaxosInput> = hasType;
+
 /** MultiPaxos!Init for one replica, which has seen no ballot and accepted nothing. */
 export function init(): MultiPaxosState {
   return actions.Restart({ maxBal: 0, votes: none(), commit: 0 });
@@ -28,38 +30,38 @@ export function step(
   s: MultiPaxosState,
   input: MultiPaxosInput,
 ): Outcome<MultiPaxosState, MultiPaxosMessage> {
-  // The most frequent inputs come first, because `match` tries its patterns in order.
+  // The most frequent inputs come first, because `match` tries its arms in order.
   return match(input)
-    .with({ type: 'Phase2b' }, ({ m }) => actions.Phase2b(c, i, s, m))
-    .with({ type: 'ReceiveAccepted' }, ({ m }) => actions.ReceiveAccepted(s, m))
-    .with({ type: 'Commit' }, () => actions.Commit(c, s))
-    .with({ type: 'HandleHeartbeat' }, ({ m }) => actions.HandleHeartbeat(c, i, s, m))
-    .with({ type: 'HandleHeartbeatReply' }, ({ m }) => actions.HandleHeartbeatReply(c, s, m))
-    .with({ type: 'Propose' }, ({ v, members }) => actions.Propose(c, i, s, v, members))
-    .with({ type: 'Heartbeat' }, () => actions.Heartbeat(c, i, s))
-    .with({ type: 'Phase1a' }, () => actions.Phase1a(c, i, s))
-    .with({ type: 'Phase1b' }, ({ m }) => actions.Phase1b(c, i, s, m))
-    .with({ type: 'ReceivePromise' }, ({ m }) => actions.ReceivePromise(s, m))
-    .with({ type: 'BecomeLeader' }, () => actions.BecomeLeader(c, i, s))
-    .with({ type: 'Resend' }, () => actions.Resend(c, i, s))
-    .with({ type: 'ClientRead' }, ({ r }) => ClientRead(s, r))
-    .with({ type: 'StartReadRound' }, () => StartReadRound(i, s))
-    .with({ type: 'AnswerReads' }, () => AnswerReads(c, s))
-    .with({ type: 'TakeSnapshot' }, ({ machine }) => TakeSnapshot(c, i, s, machine))
-    .with({ type: 'SendSnapshot' }, ({ m }) => SendSnapshot(c, i, s, m))
-    .with({ type: 'InstallSnapshot' }, ({ m }) => InstallSnapshot(s, m))
-    .with({ type: 'GoOnProposing' }, () => GoOnProposing(c, i, s))
-    .with({ type: 'HandOver' }, ({ j }) => HandOver(c, i, s, j))
-    .with({ type: 'Retire' }, () => Retire(c, i, s))
-    .with({ type: 'LoseQuorum' }, ({ heard }) => actions.LoseQuorum(c, i, s, heard))
-    .with({ type: 'FollowerRead' }, ({ r }) => FollowerRead(c, i, s, r))
-    .with({ type: 'RequestReadIndexes' }, () => RequestReadIndexes(c, i, s))
-    .with({ type: 'HandleReadIndexRequest' }, ({ m }) => HandleReadIndexRequest(s, m))
-    .with({ type: 'HandleReadIndexResponse' }, ({ m }) => HandleReadIndexResponse(s, m))
-    .with({ type: 'AnswerFollowerReads' }, () => AnswerFollowerReads(s))
-    .with({ type: 'SendRetained' }, ({ m }) => SendRetained(c, s, m))
-    .with({ type: 'SendChunk' }, ({ m }) => SendChunk(c, i, s, m))
-    .with({ type: 'ReceiveChunk' }, ({ m }) => ReceiveChunk(i, s, m))
+    .when(is('Phase2b'), ({ m }) => actions.Phase2b(c, i, s, m))
+    .when(is('ReceiveAccepted'), ({ m }) => actions.ReceiveAccepted(s, m))
+    .when(is('Commit'), () => actions.Commit(c, s))
+    .when(is('HandleHeartbeat'), ({ m }) => actions.HandleHeartbeat(c, i, s, m))
+    .when(is('HandleHeartbeatReply'), ({ m }) => actions.HandleHeartbeatReply(c, s, m))
+    .when(is('Propose'), ({ v, members }) => actions.Propose(c, i, s, v, members))
+    .when(is('Heartbeat'), () => actions.Heartbeat(c, i, s))
+    .when(is('Phase1a'), () => actions.Phase1a(c, i, s))
+    .when(is('Phase1b'), ({ m }) => actions.Phase1b(c, i, s, m))
+    .when(is('ReceivePromise'), ({ m }) => actions.ReceivePromise(s, m))
+    .when(is('BecomeLeader'), () => actions.BecomeLeader(c, i, s))
+    .when(is('Resend'), () => actions.Resend(c, i, s))
+    .when(is('ClientRead'), ({ r }) => ClientRead(s, r))
+    .when(is('StartReadRound'), () => StartReadRound(i, s))
+    .when(is('AnswerReads'), () => AnswerReads(c, s))
+    .when(is('TakeSnapshot'), ({ machine }) => TakeSnapshot(c, i, s, machine))
+    .when(is('SendSnapshot'), ({ m }) => SendSnapshot(c, i, s, m))
+    .when(is('InstallSnapshot'), ({ m }) => InstallSnapshot(s, m))
+    .when(is('GoOnProposing'), () => GoOnProposing(c, i, s))
+    .when(is('HandOver'), ({ j }) => HandOver(c, i, s, j))
+    .when(is('Retire'), () => Retire(c, i, s))
+    .when(is('LoseQuorum'), ({ heard }) => actions.LoseQuorum(c, i, s, heard))
+    .when(is('FollowerRead'), ({ r }) => FollowerRead(c, i, s, r))
+    .when(is('RequestReadIndexes'), () => RequestReadIndexes(c, i, s))
+    .when(is('HandleReadIndexRequest'), ({ m }) => HandleReadIndexRequest(s, m))
+    .when(is('HandleReadIndexResponse'), ({ m }) => HandleReadIndexResponse(s, m))
+    .when(is('AnswerFollowerReads'), () => AnswerFollowerReads(s))
+    .when(is('SendRetained'), ({ m }) => SendRetained(c, s, m))
+    .when(is('SendChunk'), ({ m }) => SendChunk(c, i, s, m))
+    .when(is('ReceiveChunk'), ({ m }) => ReceiveChunk(i, s, m))
     .exhaustive();
 }
 

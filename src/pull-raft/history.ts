@@ -1,4 +1,3 @@
-import { match } from 'ts-pattern';
 import {
   compare,
   except,
@@ -66,15 +65,19 @@ function remember(
   before: PullRaftState,
   after: PullRaftState,
 ): PullRaftHistory | undefined {
-  return match(input)
-    .with({ type: 'BecomePrimary' }, () => update(h, { elections: insert(h.elections, { term: before.currentTerm, primary: i }) }))
-    .with({ type: 'WriteFirstEntry' }, { type: 'ClientRequest' }, () => ({
-      ...h,
-      written: h.written.with(before.currentTerm - 1, wholeLog(after, h.committed)),
-    }))
-    .with({ type: 'AdvanceCommitPoint' }, () => update(h, { committed: CommittedBy(before, after.commitPoint.index, h.committed) }))
-    .with({ type: 'ClientRead' }, ({ r }) => (h.asked[r] === -1 ? { ...h, asked: except(h.asked, r, h.committed.length) } : undefined))
-    .otherwise(() => h);
+  switch (input.type) {
+    case 'BecomePrimary':
+      return update(h, { elections: insert(h.elections, { term: before.currentTerm, primary: i }) });
+    case 'WriteFirstEntry':
+    case 'ClientRequest':
+      return { ...h, written: h.written.with(before.currentTerm - 1, wholeLog(after, h.committed)) };
+    case 'AdvanceCommitPoint':
+      return update(h, { committed: CommittedBy(before, after.commitPoint.index, h.committed) });
+    case 'ClientRead':
+      return h.asked[input.r] === -1 ? { ...h, asked: except(h.asked, input.r, h.committed.length) } : undefined;
+    default:
+      return h;
+  }
 }
 
 /** Maintains the history variables for a system with one action per step. */

@@ -1,6 +1,6 @@
 /** Pull-based Raft as a `Protocol`, with one input for each action of its specifications. */
 import { match } from 'ts-pattern';
-import { none, type Protocol } from '../core/index.ts';
+import { hasType, none, type Protocol, type TypeTest } from '../core/index.ts';
 import { cachedItems } from '../core/list.ts';
 import * as actions from './all-actions.ts';
 import { among } from './log.ts';
@@ -8,6 +8,8 @@ import * as members from './members.ts';
 import * as reads from './reads.ts';
 import * as snapshots from './snapshots.ts';
 import type { Entry, PullRaftConfig, PullRaftDurable, PullRaftInput, PullRaftMessage, PullRaftOutcome, PullRaftState } from './types.ts';
+
+const is: TypeTest<PullRaftInput> = hasType;
 
 /** PullRaft!Init, for one member: a secondary in term 0, with an empty log and without a sync source. */
 export function init(c: PullRaftConfig): PullRaftState {
@@ -17,42 +19,42 @@ export function init(c: PullRaftConfig): PullRaftState {
 /** Applies one input to member i. As in the specification, Next checks that the servers named in an input exist. */
 export function step(constants: PullRaftConfig, i: string, s: PullRaftState, input: PullRaftInput): PullRaftOutcome {
   const c = among(constants, s);
-  // The most frequent inputs come first, because `match` tries its patterns in order.
+  // The most frequent inputs come first, because `match` tries its arms in order.
   return match(input)
-    .with({ type: 'HandlePullEntriesRequest' }, ({ m }) => actions.HandlePullEntriesRequest(c, i, s, m))
-    .with({ type: 'HandlePullEntriesResponse' }, ({ m }) => actions.HandlePullEntriesResponse(c, s, m))
-    .with({ type: 'UpdatePosition' }, () => actions.UpdatePosition(c, i, s))
-    .with({ type: 'HandleUpdatePositionRequest' }, ({ m }) => actions.HandleUpdatePositionRequest(c, i, s, m))
-    .with({ type: 'GetMore' }, () => actions.GetMore(c, i, s))
-    .with({ type: 'AdvanceCommitPoint' }, () => actions.AdvanceCommitPoint(c, i, s))
-    .with({ type: 'ClientRequest' }, ({ v }) => actions.ClientRequest(c, s, v))
-    .with({ type: 'Heartbeat' }, ({ j }) => actions.Heartbeat(c, i, s, j))
-    .with({ type: 'HandleHeartbeatRequest' }, ({ m }) => actions.HandleHeartbeatRequest(i, s, m))
-    .with({ type: 'HandleHeartbeatResponse' }, ({ m }) => actions.HandleHeartbeatResponse(s, m))
-    .with({ type: 'Timeout' }, () => actions.Timeout(c, i, s))
-    .with({ type: 'BecomeCandidate' }, () => actions.BecomeCandidate(c, i, s))
-    .with({ type: 'UpdateTerm' }, ({ t }) => actions.UpdateTerm(s, t))
-    .with({ type: 'HandleRequestVoteRequest' }, ({ m }) => actions.HandleRequestVoteRequest(i, s, m))
-    .with({ type: 'HandleRequestVoteResponse' }, ({ m }) => actions.HandleRequestVoteResponse(s, m))
-    .with({ type: 'BecomePrimary' }, () => actions.BecomePrimary(c, s))
-    .with({ type: 'WriteFirstEntry' }, () => actions.WriteFirstEntry(s))
-    .with({ type: 'ChooseSyncSource' }, ({ j }) => actions.ChooseSyncSource(c, i, s, j))
-    .with({ type: 'PullEntries' }, () => actions.PullEntries(i, s))
-    .with({ type: 'Rollback' }, ({ m }) => actions.Rollback(c, s, m))
-    .with({ type: 'LeaveSyncSource' }, ({ m }) => actions.LeaveSyncSource(c, i, s, m))
-    .with({ type: 'ClientRead' }, ({ r }) => reads.ClientRead(s, r))
-    .with({ type: 'StartReadRound' }, () => reads.StartReadRound(i, s, c))
-    .with({ type: 'AnswerReads' }, () => reads.AnswerReads(c, i, s))
-    .with({ type: 'StepDown' }, ({ j }) => actions.StepDown(c, i, s, j))
-    .with({ type: 'HandleStepUpRequest' }, ({ m }) => actions.HandleStepUpRequest(c, i, s, m))
-    .with({ type: 'LoseQuorum' }, ({ heard }) => actions.LoseQuorum(c, i, s, heard))
-    .with({ type: 'TakeSnapshot' }, ({ machine }) => snapshots.TakeSnapshot(c, i, s, machine))
-    .with({ type: 'InitialSync' }, ({ m }) => snapshots.InitialSync(c, s, m))
-    .with({ type: 'BringConfig' }, () => members.BringConfig(c, i, s))
-    .with({ type: 'Reconfigure' }, ({ wanted }) => members.Reconfigure(c, i, s, wanted))
-    .with({ type: 'SendConfig' }, ({ j }) => members.SendConfig(c, i, s, j))
-    .with({ type: 'HandleConfigRequest' }, ({ m }) => members.HandleConfigRequest(i, s, m))
-    .with({ type: 'HandleConfigResponse' }, ({ m }) => members.HandleConfigResponse(s, m))
+    .when(is('HandlePullEntriesRequest'), ({ m }) => actions.HandlePullEntriesRequest(c, i, s, m))
+    .when(is('HandlePullEntriesResponse'), ({ m }) => actions.HandlePullEntriesResponse(c, s, m))
+    .when(is('UpdatePosition'), () => actions.UpdatePosition(c, i, s))
+    .when(is('HandleUpdatePositionRequest'), ({ m }) => actions.HandleUpdatePositionRequest(c, i, s, m))
+    .when(is('GetMore'), () => actions.GetMore(c, i, s))
+    .when(is('AdvanceCommitPoint'), () => actions.AdvanceCommitPoint(c, i, s))
+    .when(is('ClientRequest'), ({ v }) => actions.ClientRequest(c, s, v))
+    .when(is('Heartbeat'), ({ j }) => actions.Heartbeat(c, i, s, j))
+    .when(is('HandleHeartbeatRequest'), ({ m }) => actions.HandleHeartbeatRequest(i, s, m))
+    .when(is('HandleHeartbeatResponse'), ({ m }) => actions.HandleHeartbeatResponse(s, m))
+    .when(is('Timeout'), () => actions.Timeout(c, i, s))
+    .when(is('BecomeCandidate'), () => actions.BecomeCandidate(c, i, s))
+    .when(is('UpdateTerm'), ({ t }) => actions.UpdateTerm(s, t))
+    .when(is('HandleRequestVoteRequest'), ({ m }) => actions.HandleRequestVoteRequest(i, s, m))
+    .when(is('HandleRequestVoteResponse'), ({ m }) => actions.HandleRequestVoteResponse(s, m))
+    .when(is('BecomePrimary'), () => actions.BecomePrimary(c, s))
+    .when(is('WriteFirstEntry'), () => actions.WriteFirstEntry(s))
+    .when(is('ChooseSyncSource'), ({ j }) => actions.ChooseSyncSource(c, i, s, j))
+    .when(is('PullEntries'), () => actions.PullEntries(i, s))
+    .when(is('Rollback'), ({ m }) => actions.Rollback(c, s, m))
+    .when(is('LeaveSyncSource'), ({ m }) => actions.LeaveSyncSource(c, i, s, m))
+    .when(is('ClientRead'), ({ r }) => reads.ClientRead(s, r))
+    .when(is('StartReadRound'), () => reads.StartReadRound(i, s, c))
+    .when(is('AnswerReads'), () => reads.AnswerReads(c, i, s))
+    .when(is('StepDown'), ({ j }) => actions.StepDown(c, i, s, j))
+    .when(is('HandleStepUpRequest'), ({ m }) => actions.HandleStepUpRequest(c, i, s, m))
+    .when(is('LoseQuorum'), ({ heard }) => actions.LoseQuorum(c, i, s, heard))
+    .when(is('TakeSnapshot'), ({ machine }) => snapshots.TakeSnapshot(c, i, s, machine))
+    .when(is('InitialSync'), ({ m }) => snapshots.InitialSync(c, s, m))
+    .when(is('BringConfig'), () => members.BringConfig(c, i, s))
+    .when(is('Reconfigure'), ({ wanted }) => members.Reconfigure(c, i, s, wanted))
+    .when(is('SendConfig'), ({ j }) => members.SendConfig(c, i, s, j))
+    .when(is('HandleConfigRequest'), ({ m }) => members.HandleConfigRequest(i, s, m))
+    .when(is('HandleConfigResponse'), ({ m }) => members.HandleConfigResponse(s, m))
     .exhaustive();
 }
 

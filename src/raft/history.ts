@@ -1,5 +1,4 @@
 /** The history variables of Raft.tla. The properties read them, but no server stores them. */
-import { match } from 'ts-pattern';
 import { compare, except, insert, mapOf, none, type Observer, observerOfActions, observerOfEvents, update } from '../core/index.ts';
 import { Base, EntryAt } from './log.ts';
 import type { RaftExtendedAction, RaftExtendedStepAction, RaftLeaseAction, RaftStepAction } from './next.ts';
@@ -32,13 +31,18 @@ export function CommittedBy(s: RaftState, n: Index, committed: readonly Committe
  * name.
  */
 function remember(h: RaftHistory, i: string, input: RaftInput, before: RaftState, after: RaftState): RaftHistory | undefined {
-  return match(input)
-    .with({ type: 'BecomeLeader' }, () => update(h, { elections: insert(h.elections, { term: before.currentTerm, leader: i }) }))
-    .with({ type: 'AdvanceCommitIndex' }, () => update(h, { committed: CommittedBy(before, after.commitIndex, h.committed) }))
-    .with({ type: 'ClientRead' }, { type: 'LeaseRead' }, { type: 'FollowerRead' }, ({ r }) =>
-      h.asked[r] === -1 ? { ...h, asked: except(h.asked, r, h.committed.length) } : undefined,
-    )
-    .otherwise(() => h);
+  switch (input.type) {
+    case 'BecomeLeader':
+      return update(h, { elections: insert(h.elections, { term: before.currentTerm, leader: i }) });
+    case 'AdvanceCommitIndex':
+      return update(h, { committed: CommittedBy(before, after.commitIndex, h.committed) });
+    case 'ClientRead':
+    case 'LeaseRead':
+    case 'FollowerRead':
+      return h.asked[input.r] === -1 ? { ...h, asked: except(h.asked, input.r, h.committed.length) } : undefined;
+    default:
+      return h;
+  }
 }
 
 /** Tracks the history variables for `raft`. */

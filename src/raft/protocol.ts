@@ -1,6 +1,6 @@
 /** Raft as a `Protocol`: the initial state, the durable state, and the dispatch from inputs to actions. */
 import { match } from 'ts-pattern';
-import { none, type Protocol } from '../core/index.ts';
+import { hasType, none, type Protocol, type TypeTest } from '../core/index.ts';
 import { cachedItems } from '../core/list.ts';
 import * as actions from './all-actions.ts';
 import * as chunks from './chunks.ts';
@@ -10,6 +10,8 @@ import * as timed from './leases.ts';
 import { NoSnapshot } from './log.ts';
 import { AppendRetained } from './retained.ts';
 import type { Entry, RaftConfig, RaftDurable, RaftInput, RaftMessage, RaftOutcome, RaftState } from './types.ts';
+
+const is: TypeTest<RaftInput> = hasType;
 
 /** Raft!Init, for one server: a follower in term 0, with an empty log. */
 export function init(c: RaftConfig): RaftState {
@@ -26,63 +28,63 @@ export function step(c: RaftConfig, i: string, s: RaftState, input: RaftInput): 
 /** With leases, the actions of RaftLease.tla replace some actions of Raft.tla. */
 function dispatch(c: RaftConfig, i: string, s: RaftState, input: RaftInput): RaftOutcome {
   const { leases } = c;
-  // The most frequent inputs come first, because `match` tries its patterns in order.
+  // The most frequent inputs come first, because `match` tries its arms in order.
   return match(input)
-    .with({ type: 'AppendEntries' }, ({ j, n }) => actions.AppendEntries(c, i, s, j, n))
-    .with({ type: 'HandleAppendEntriesRequest' }, ({ m }) =>
+    .when(is('AppendEntries'), ({ j, n }) => actions.AppendEntries(c, i, s, j, n))
+    .when(is('HandleAppendEntriesRequest'), ({ m }) =>
       leases ? timed.TimedHandleAppendEntriesRequest(c, leases, i, s, m) : actions.HandleAppendEntriesRequest(i, s, m),
     )
-    .with({ type: 'HandleAppendEntriesResponse' }, ({ m }) =>
+    .when(is('HandleAppendEntriesResponse'), ({ m }) =>
       leases ? timed.TimedHandleAppendEntriesResponse(c, leases, s, m) : actions.HandleAppendEntriesResponse(s, m, c),
     )
-    .with({ type: 'Apply' }, () => actions.Apply(c, i, s))
-    .with({ type: 'AdvanceCommitIndex' }, () => actions.AdvanceCommitIndex(i, s))
-    .with({ type: 'ClientRequest' }, ({ v }) => actions.ClientRequest(c, s, v))
-    .with({ type: 'Timeout' }, () => (leases ? timed.TimedTimeout(c, i, s) : actions.Timeout(c, i, s)))
-    .with({ type: 'ForgetLeader' }, () => actions.ForgetLeader(c, i, s))
-    .with({ type: 'BecomeCandidate' }, () => actions.BecomeCandidate(i, s))
-    .with({ type: 'UpdateTerm' }, ({ t }) => (leases ? timed.TimedUpdateTerm(c, s, t) : actions.UpdateTerm(c, s, t)))
-    .with({ type: 'HandleRequestPreVoteRequest' }, ({ m }) =>
+    .when(is('Apply'), () => actions.Apply(c, i, s))
+    .when(is('AdvanceCommitIndex'), () => actions.AdvanceCommitIndex(i, s))
+    .when(is('ClientRequest'), ({ v }) => actions.ClientRequest(c, s, v))
+    .when(is('Timeout'), () => (leases ? timed.TimedTimeout(c, i, s) : actions.Timeout(c, i, s)))
+    .when(is('ForgetLeader'), () => actions.ForgetLeader(c, i, s))
+    .when(is('BecomeCandidate'), () => actions.BecomeCandidate(i, s))
+    .when(is('UpdateTerm'), ({ t }) => (leases ? timed.TimedUpdateTerm(c, s, t) : actions.UpdateTerm(c, s, t)))
+    .when(is('HandleRequestPreVoteRequest'), ({ m }) =>
       leases ? timed.TimedHandleRequestPreVoteRequest(i, s, m) : actions.HandleRequestPreVoteRequest(i, s, m),
     )
-    .with({ type: 'HandleRequestPreVoteResponse' }, ({ m }) => actions.HandleRequestPreVoteResponse(s, m))
-    .with({ type: 'HandleRequestVoteRequest' }, ({ m }) =>
+    .when(is('HandleRequestPreVoteResponse'), ({ m }) => actions.HandleRequestPreVoteResponse(s, m))
+    .when(is('HandleRequestVoteRequest'), ({ m }) =>
       leases ? timed.TimedHandleRequestVoteRequest(i, s, m) : actions.HandleRequestVoteRequest(i, s, m),
     )
-    .with({ type: 'HandleRequestVoteResponse' }, ({ m }) => actions.HandleRequestVoteResponse(s, m))
-    .with({ type: 'BecomeLeader' }, () => actions.BecomeLeader(c, i, s))
-    .with({ type: 'ClientRead' }, ({ r }) => actions.ClientRead(s, r))
-    .with({ type: 'StartReadRound' }, () => (leases ? timed.TimedStartReadRound(leases, i, s) : actions.StartReadRound(i, s)))
-    .with({ type: 'AnswerReads' }, () => (leases ? timed.TimedAnswerReads(s) : actions.AnswerReads(s)))
-    .with({ type: 'TakeSnapshot' }, ({ machine }) => actions.TakeSnapshot(c, i, s, machine))
-    .with({ type: 'InstallSnapshot' }, ({ j }) => ((c.chunkSize ?? 0) === 0 ? actions.InstallSnapshot(i, s, j) : undefined))
-    .with({ type: 'HandleInstallSnapshotRequest' }, ({ m }) => actions.HandleInstallSnapshotRequest(i, s, m))
-    .with({ type: 'HandleInstallSnapshotResponse' }, ({ m }) => actions.HandleInstallSnapshotResponse(s, m))
-    .with({ type: 'AddLearner' }, ({ j }) => actions.AddLearner(c, s, j))
-    .with({ type: 'AddServer' }, ({ j }) => actions.AddServer(c, s, j))
-    .with({ type: 'RemoveServer' }, ({ j }) => actions.RemoveServer(c, s, j))
-    .with({ type: 'Retire' }, () => (leases ? timed.TimedRetire(c, i, s) : actions.Retire(c, i, s)))
-    .with({ type: 'TransferLeadership' }, ({ j }) => actions.TransferLeadership(c, i, s, j))
-    .with({ type: 'SendTimeoutNow' }, ({ j }) => (leases ? timed.TimedSendTimeoutNow(i, s, j) : actions.SendTimeoutNow(i, s, j)))
-    .with({ type: 'AbortTransfer' }, () => actions.AbortTransfer(s))
-    .with({ type: 'HandleTimeoutNowRequest' }, ({ m }) =>
+    .when(is('HandleRequestVoteResponse'), ({ m }) => actions.HandleRequestVoteResponse(s, m))
+    .when(is('BecomeLeader'), () => actions.BecomeLeader(c, i, s))
+    .when(is('ClientRead'), ({ r }) => actions.ClientRead(s, r))
+    .when(is('StartReadRound'), () => (leases ? timed.TimedStartReadRound(leases, i, s) : actions.StartReadRound(i, s)))
+    .when(is('AnswerReads'), () => (leases ? timed.TimedAnswerReads(s) : actions.AnswerReads(s)))
+    .when(is('TakeSnapshot'), ({ machine }) => actions.TakeSnapshot(c, i, s, machine))
+    .when(is('InstallSnapshot'), ({ j }) => ((c.chunkSize ?? 0) === 0 ? actions.InstallSnapshot(i, s, j) : undefined))
+    .when(is('HandleInstallSnapshotRequest'), ({ m }) => actions.HandleInstallSnapshotRequest(i, s, m))
+    .when(is('HandleInstallSnapshotResponse'), ({ m }) => actions.HandleInstallSnapshotResponse(s, m))
+    .when(is('AddLearner'), ({ j }) => actions.AddLearner(c, s, j))
+    .when(is('AddServer'), ({ j }) => actions.AddServer(c, s, j))
+    .when(is('RemoveServer'), ({ j }) => actions.RemoveServer(c, s, j))
+    .when(is('Retire'), () => (leases ? timed.TimedRetire(c, i, s) : actions.Retire(c, i, s)))
+    .when(is('TransferLeadership'), ({ j }) => actions.TransferLeadership(c, i, s, j))
+    .when(is('SendTimeoutNow'), ({ j }) => (leases ? timed.TimedSendTimeoutNow(i, s, j) : actions.SendTimeoutNow(i, s, j)))
+    .when(is('AbortTransfer'), () => actions.AbortTransfer(s))
+    .when(is('HandleTimeoutNowRequest'), ({ m }) =>
       leases ? timed.TimedHandleTimeoutNowRequest(c, i, s, m) : actions.HandleTimeoutNowRequest(c, i, s, m),
     )
-    .with({ type: 'ChangeVoters' }, ({ voters }) => actions.ChangeVoters(c, s, voters))
-    .with({ type: 'LeaveJoint' }, () => actions.LeaveJoint(s))
-    .with({ type: 'LoseQuorum' }, ({ heard }) => (leases ? timed.TimedLoseQuorum(c, i, s, heard) : actions.LoseQuorum(c, i, s, heard)))
-    .with({ type: 'LeaseRead' }, ({ r }) => timed.LeaseRead(s, r))
-    .with({ type: 'Elapse' }, ({ d }) => timed.Elapse(s, d))
-    .with({ type: 'FollowerRead' }, ({ r }) => followers.FollowerRead(c, i, s, r))
-    .with({ type: 'RequestReadIndex' }, ({ r }) => followers.RequestReadIndex(i, s, r))
-    .with({ type: 'HandleReadIndexRequest' }, ({ m }) => followers.HandleReadIndexRequest(i, s, m))
-    .with({ type: 'SendReadIndexes' }, () => followers.SendReadIndexes(i, s))
-    .with({ type: 'HandleReadIndexResponse' }, ({ m }) => followers.HandleReadIndexResponse(s, m))
-    .with({ type: 'AnswerFollowerReads' }, () => followers.AnswerFollowerReads(s))
-    .with({ type: 'AppendRetained' }, ({ j, n }) => AppendRetained(c, i, s, j, n))
-    .with({ type: 'SendSnapshotChunk' }, ({ j }) => chunks.SendSnapshotChunk(c, i, s, j))
-    .with({ type: 'HandleSnapshotChunkRequest' }, ({ m }) => chunks.HandleSnapshotChunkRequest(i, s, m))
-    .with({ type: 'HandleSnapshotChunkResponse' }, ({ m }) => chunks.HandleSnapshotChunkResponse(s, m))
+    .when(is('ChangeVoters'), ({ voters }) => actions.ChangeVoters(c, s, voters))
+    .when(is('LeaveJoint'), () => actions.LeaveJoint(s))
+    .when(is('LoseQuorum'), ({ heard }) => (leases ? timed.TimedLoseQuorum(c, i, s, heard) : actions.LoseQuorum(c, i, s, heard)))
+    .when(is('LeaseRead'), ({ r }) => timed.LeaseRead(s, r))
+    .when(is('Elapse'), ({ d }) => timed.Elapse(s, d))
+    .when(is('FollowerRead'), ({ r }) => followers.FollowerRead(c, i, s, r))
+    .when(is('RequestReadIndex'), ({ r }) => followers.RequestReadIndex(i, s, r))
+    .when(is('HandleReadIndexRequest'), ({ m }) => followers.HandleReadIndexRequest(i, s, m))
+    .when(is('SendReadIndexes'), () => followers.SendReadIndexes(i, s))
+    .when(is('HandleReadIndexResponse'), ({ m }) => followers.HandleReadIndexResponse(s, m))
+    .when(is('AnswerFollowerReads'), () => followers.AnswerFollowerReads(s))
+    .when(is('AppendRetained'), ({ j, n }) => AppendRetained(c, i, s, j, n))
+    .when(is('SendSnapshotChunk'), ({ j }) => chunks.SendSnapshotChunk(c, i, s, j))
+    .when(is('HandleSnapshotChunkRequest'), ({ m }) => chunks.HandleSnapshotChunkRequest(i, s, m))
+    .when(is('HandleSnapshotChunkResponse'), ({ m }) => chunks.HandleSnapshotChunkResponse(s, m))
     .exhaustive();
 }
 

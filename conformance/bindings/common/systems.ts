@@ -1,6 +1,6 @@
 /** Code that the bindings of all message-passing protocols share. */
 
-import { at, kept, type Model, mapOf, type Network, type Observed, type System, type Tagged } from '../../../src/core/index.ts';
+import { at, kept, type Model, mapOf, type Network, none, type Observed, type System, type Tagged } from '../../../src/core/index.ts';
 import type { HelperCall, OwedStep, SpecStep, Stranger, Tla, TlaValue } from '../../runner/index.ts';
 
 // These functions select a part of a state. Variables that use the same function are computed together.
@@ -78,7 +78,12 @@ export function renamed<S, A extends Tagged, N extends Tagged & { readonly actio
 
 /** Marks a step that the server must take once. It need not repeat the step, even if the step is still enabled. */
 export function once(step: SpecStep): OwedStep<never> {
-  return { ...step, unless: [step] };
+  return { name: step.name, parameters: step.parameters, unless: [step] };
+}
+
+/** Tests an owed step in another state. The fields are listed, because a spread that adds a field is slow. */
+export function owedIn<S>(state: S, { name, parameters, unless = none() }: OwedStep<S>): OwedStep<S> {
+  return { name, parameters, unless, in: state };
 }
 
 // To explain a divergence, the runner evaluates a protocol's helper functions on the acting process and on the message that it receives.

@@ -12,7 +12,7 @@ import * as code from '../../../src/multi-paxos/index.ts';
 import { observed } from '../../../src/system/index.ts';
 import { asNumber, type Binding, type BoundModel, type OwedStep, type Refinement } from '../../runner/index.ts';
 import { withDeepModels } from '../common/deep.ts';
-import { once, strangersOf } from '../common/systems.ts';
+import { once, owedIn, strangersOf } from '../common/systems.ts';
 import { rememberingModel } from '../system/model.ts';
 import { rememberingObserver } from '../system/remember.ts';
 import type { Module, ToSpecStep } from './binding.ts';
@@ -64,7 +64,7 @@ function owedSteps(c: MultiPaxosModelConfig, specStep: ToSpecStep): NonNullable<
     // The network contains only the message that was received, so that a step counts even if its messages are already in flight.
     const network = a.type === 'Receive' ? [a.m] : none<MultiPaxosMessage>();
     const alone = a.type === 'Receive' || a.type === 'HeartbeatTimeout' ? { ...to, network } : to;
-    const asked = askedFor(c, a, to, from).map((input): Owed => ({ ...once(specStep({ ...input, i: a.i })), in: alone }));
+    const asked = askedFor(c, a, to, from).map((input): Owed => owedIn(alone, once(specStep({ ...input, i: a.i }))));
     return to === from ? asked : [...asked, ...at(followUps, a.i)];
   };
 }

@@ -17,7 +17,7 @@ import type {
 import * as code from '../../../src/multi-paxos/index.ts';
 import { observed } from '../../../src/system/index.ts';
 import type { Binding, BoundModel, OwedStep, Refinement, SpecStep } from '../../runner/index.ts';
-import { once, strangersOf } from '../common/systems.ts';
+import { once, owedIn, strangersOf } from '../common/systems.ts';
 import { rememberingModel } from '../system/model.ts';
 import { perEvent, rememberingObserver } from '../system/remember.ts';
 import {
@@ -91,9 +91,7 @@ function owedSteps(config: MultiPaxosModelConfig, specStep: ToSpecStep): NonNull
     switch (a.type) {
       case 'Receive':
         // The replica has received only this message, so the others are removed from the network.
-        return code.isBetweenReplicas(config, a.m)
-          ? [{ ...once(specStep({ ...code.delivery(a.m), i })), in: { ...to, network: [a.m] } }]
-          : [];
+        return code.isBetweenReplicas(config, a.m) ? [owedIn({ ...to, network: [a.m] }, once(specStep({ ...code.delivery(a.m), i })))] : [];
       case 'ElectionTimeout':
         return [once(specStep({ type: 'Phase1a', i }))];
       case 'HeartbeatTimeout':

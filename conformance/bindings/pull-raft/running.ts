@@ -24,7 +24,7 @@ import {
   type Taken,
 } from '../../../src/pull-raft/index.ts';
 import type { OwedStep } from '../../runner/index.ts';
-import { once } from '../common/systems.ts';
+import { once, owedIn } from '../common/systems.ts';
 import { perEvent } from '../system/remember.ts';
 import type { Code } from './binding.ts';
 import type { StepOf } from './names.ts';
@@ -228,7 +228,7 @@ export function owedSteps(
   const answers = (m: PullRaftMessage, to: Running): readonly Owed[] => {
     // Only this message has been delivered, so the others are hidden.
     const alone = { ...to, network: networkOf(m) };
-    return asks(m).map((step) => ({ ...step, in: alone }));
+    return asks(m).map((step) => owedIn(alone, step));
   };
   const received = (a: Extract<MemberEvent, { readonly type: 'Receive' }>, to: Running, from: Running): readonly Owed[] => {
     const { i, m } = a;

@@ -23,7 +23,7 @@ import {
 import { observed } from '../../../src/system/index.ts';
 import type { Binding, BoundModel, OwedStep, Refinement, SpecStep, Stranger } from '../../runner/index.ts';
 import { withDeepModels } from '../common/deep.ts';
-import { once, strangersOf } from '../common/systems.ts';
+import { once, owedIn, strangersOf } from '../common/systems.ts';
 import { rememberingModel } from '../system/model.ts';
 import { perEvent, rememberingObserver } from '../system/remember.ts';
 import { type RaftCode, raftConfig, raftHelpers, raftStepOf, raftVariables, type StepOf } from './binding.ts';
@@ -161,10 +161,7 @@ function owedSteps(dialect: Dialect, config: RaftModelConfig): NonNullable<Table
     const { term, handled, network } = heard(m);
     // The server has received only this message, so the others must not create obligations.
     const alone = { ...to, network };
-    const owed = [
-      { ...term, in: alone },
-      { ...handled, in: alone },
-    ];
+    const owed = [owedIn(alone, term), owedIn(alone, handled)];
     return isReply && isBehind && !pipelining ? [...owed, ...at(at(replication, i), sender(m))] : owed;
   };
   const requested = kept((a: Exclude<RaftStepAction, Received>) =>

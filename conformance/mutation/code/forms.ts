@@ -1,7 +1,7 @@
 /** Recognizes the forms of ts-pattern, immer, classes and assignments in a syntax tree. */
 import type { BinaryExpression, ClassElement, Compiler, Expression, Node } from './sources-node.ts';
 
-/** One `.with(PATTERN, ..., HANDLER)` of a `match`. */
+/** One `.with(PATTERN, ..., HANDLER)` or `.when(GUARD, HANDLER)` of a `match`. */
 export interface Arm {
   /** Includes the guard function, if the arm has one. */
   readonly patterns: readonly Expression[];
@@ -13,7 +13,7 @@ export function armOf(ts: Compiler, node: Node): Arm | undefined {
   if (!ts.isCallExpression(node) || !ts.isPropertyAccessExpression(node.expression)) return undefined;
   const handler = node.arguments.at(-1);
   // Arrays have a method `with` too.
-  const isArm = node.expression.name.text === 'with' && /^match[(<]/.test(node.getText());
+  const isArm = ['with', 'when'].includes(node.expression.name.text) && /^match[(<]/.test(node.getText());
   return isArm && handler !== undefined ? { patterns: node.arguments.slice(0, -1), handler } : undefined;
 }
 

@@ -12,6 +12,9 @@ import { Recent } from './recent.ts';
 /** The number of cached results per part. */
 const CACHE_SIZE = 1 << 17;
 
+/** The cache of terms has 2^TERM_BITS entries of four words: a variable, a value, and the two halves of its term. */
+const TERM_BITS = 13;
+
 /** Stands for the result of a function that returns nothing. `unreadable` reports such a function. */
 const NO_VALUE = tlaValue(-1);
 
@@ -55,6 +58,7 @@ export class Abstractions<S> implements Parts {
   private readonly places: readonly { readonly group: number; readonly index: number }[];
   /** A reference state. A fingerprint is a sum over the variables, so each part's contribution is measured against this state. */
   private base: { readonly values: readonly number[]; readonly fpA: number; readonly fpB: number } | undefined;
+  private readonly terms: Int32Array = new Int32Array(4 << TERM_BITS).fill(-1);
 
   /** @param table must have exactly one entry for each variable of the specification */
   constructor(program: Program, table: { readonly [name: string]: Abstraction<S> }) {
@@ -91,8 +95,7 @@ export class Abstractions<S> implements Parts {
     const object = group.part?.(state);
     const known = object && group.known.get(object);
     if (known !== undefined) return known;
-    const values = group.read.map((read) => read(state));
-    const value = this.withContribution(group, values);
+    const value = this.converted(group, state);
     if (object !== undefined) group.known.set(object, value);
     return value;
   }
@@ -149,16 +152,34 @@ export class Abstractions<S> implements Parts {
     return sum;
   }
 
-  /** Computes how much the values of one group's variables change the fingerprint of the reference state. */
-  private withContribution(group: Group<S>, values: readonly TlaValue[]): PartValue {
-    const { base } = this;
+  private converted({ read, variables }: Group<S>, state: S): PartValue {
+    const { terms } = this;
+    const values = read.map((f) => f(state));
+    let a = 0;
+    let b = 0;
+    for (let i = 0; i < values.length; i++) {
+      const at = this.term(variables[i] ?? 0, values[i] ?? 0);
+      a = (a + (terms[at + 2] ?? 0)) | 0;
+      b = (b + (terms[at + 3] ?? 0)) | 0;
+    }
+    return { values, a, b };
+  }
+
+  /**
+   * Finds how much one variable's value changes the fingerprint of the reference state. The key is an immutable TLA+ value, so the code
+   * cannot make an entry stale. @returns the entry's position in `terms`
+   */
+  private term(variable: number, value: number): number {
+    const { base, terms } = this;
+    const at = 4 * (Math.imul(Math.imul(variable, 0x2c1b3c6d) + value, 0x9e3779b1) >>> (32 - TERM_BITS));
+    if (terms[at] === variable && terms[at + 1] === value) return at;
     if (base === undefined) throw new Error('internal: there is no state to compare with');
-    const other = [...base.values];
-    group.variables.forEach((variable, i) => {
-      other[variable] = values[i] ?? 0;
-    });
-    const { fpA, fpB } = this.hashed(other);
-    return { values, a: (fpA - base.fpA) | 0, b: (fpB - base.fpB) | 0 };
+    const { fpA, fpB } = this.hashed(base.values.with(variable, value));
+    terms[at] = variable;
+    terms[at + 1] = value;
+    terms[at + 2] = fpA - base.fpA;
+    terms[at + 3] = fpB - base.fpB;
+    return at;
   }
 
   private hashed(values: readonly number[]): { readonly values: readonly number[]; readonly fpA: number; readonly fpB: number } {

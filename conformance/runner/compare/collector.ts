@@ -7,10 +7,16 @@ export function evaluate<T>(program: Program, run: () => T): T {
   return withPlace(run, () => program.position());
 }
 
+export function isSameState(a: SpecState, b: SpecState): boolean {
+  return a.fpA === b.fpA && a.fpB === b.fpB;
+}
+
 /** Passes each generated state to `onState`, with the number of its action instance. */
 export class StateCollector implements Sink {
   action = -1;
   readonly steps = false;
+  /** If the program generates this state, its values need not be built again. */
+  expected: SpecState | undefined;
   private fpA = 0;
   private fpB = 0;
   private readonly program: Program;
@@ -22,6 +28,11 @@ export class StateCollector implements Sink {
   }
 
   offer(fpA: number, fpB: number): boolean {
+    const { expected } = this;
+    if (expected?.fpA === fpA && expected.fpB === fpB) {
+      this.onState({ values: expected.values, fpA, fpB }, this.action);
+      return false;
+    }
     this.fpA = fpA;
     this.fpB = fpB;
     return true;

@@ -7,7 +7,7 @@ import { compare, none, type Tagged } from '../../../src/core/index.ts';
 import { type Sink, usageError } from '../../checker/index.ts';
 import { messageOf } from '../../support/index.ts';
 import type { OwedStep, SpecStep } from './binding.ts';
-import { evaluate, StateCollector } from './collector.ts';
+import { evaluate, isSameState, StateCollector } from './collector.ts';
 import { Recent } from './recent.ts';
 import {
   type CodeSuccessor,
@@ -159,7 +159,7 @@ class RefinementCheck<S, A extends Tagged> implements PairCheck<S, A> {
       this.found ??= [];
       this.found.push(state);
     });
-    this.owedSteps = new OwedSteps(sides, (from, label) => this.after(from, label));
+    this.owedSteps = new OwedSteps(sides, (from, label) => this.after(from, label, from));
   }
 
   compare(pair: Pair<S>): boolean {
@@ -194,29 +194,30 @@ class RefinementCheck<S, A extends Tagged> implements PairCheck<S, A> {
     let reached: readonly SpecState[] = [pair];
     let at = 0;
     for (const { label, text } of c.claim.steps) {
-      const next = this.afterAny(reached, label);
+      const next = this.afterAny(reached, label, c);
       if (next.length === 0) return void this.mismatches.push({ kind: 'no-sequence', successor: c, at, reached });
       if (next.length > MAX_REACHED) throw usageError(`${text} leads to more than ${MAX_REACHED} states in one step of the code`);
       reached = next;
       at += 1;
     }
-    if (reached.some((s) => s.fpA === c.fpA && s.fpB === c.fpB)) {
+    if (reached.some((s) => isSameState(s, c))) {
       c.matched = true;
       this.transitions += 1;
     } else if (c.label === STUTTER) this.mismatches.push({ kind: 'not-a-stutter', successor: c });
     else this.mismatches.push({ kind: 'no-sequence', successor: c, at: c.claim.steps.length, reached });
   }
 
-  private afterAny(states: readonly SpecState[], label: number): readonly SpecState[] {
+  private afterAny(states: readonly SpecState[], label: number, expected: SpecState): readonly SpecState[] {
     const only = states.length === 1 ? states[0] : undefined;
-    return distinct(only === undefined ? states.flatMap((from) => this.after(from, label)) : this.after(only, label));
+    return distinct(only === undefined ? states.flatMap((from) => this.after(from, label, expected)) : this.after(only, label, expected));
   }
 
   /** Returns the states that the specification reaches by the steps with this label. Results are cached. */
-  private after(from: SpecState, label: number): readonly SpecState[] {
+  private after(from: SpecState, label: number, expected: SpecState): readonly SpecState[] {
     const { after } = this.known.of(from);
     let found = after.get(label);
     if (found === undefined) {
+      this.collector.expected = expected;
       found = this.generated(from, label);
       after.set(label, found);
     }
@@ -228,11 +229,15 @@ class RefinementCheck<S, A extends Tagged> implements PairCheck<S, A> {
     const { program } = sides;
     this.found = undefined;
     evaluate(program, () => {
-      if (this.loaded !== from) sides.load(from);
-      this.loaded = from;
+      this.load(from);
       for (const instance of sides.instancesOf(label)) program.step(instance);
     });
     return this.found ?? none();
+  }
+
+  private load(state: SpecState): void {
+    if (this.loaded === undefined || !isSameState(this.loaded, state)) this.sides.load(state);
+    this.loaded = state;
   }
 
   /** Evaluates the constraints on the code's whole step. The specification's intermediate states do not count. */
@@ -242,8 +247,7 @@ class RefinementCheck<S, A extends Tagged> implements PairCheck<S, A> {
     if (sides.constraints.length === 0) return true;
     const facts = this.known.of(c);
     if (facts.satisfiesConstraints === undefined || (facts.satisfiesConstraints && actionConstraints.length > 0)) {
-      if (this.loaded !== pair) sides.load(pair);
-      this.loaded = pair;
+      this.load(pair);
       sides.project(c);
       facts.satisfiesConstraints ??= constraints.every((p) => p.holds());
       return facts.satisfiesConstraints && actionConstraints.every((p) => p.holds());
@@ -301,7 +305,7 @@ class OwedSteps<S, A extends Tagged> {
       }
       impossible.add(label);
     }
-    return after.length === 0 ? after : after.filter((s) => s.fpA !== judged.fpA || s.fpB !== judged.fpB);
+    return after.length === 0 ? after : after.filter((s) => !isSameState(s, judged));
   }
 
   private isWaived({ unless }: OwedStep<S>, taken: readonly StepLabel[]): boolean {

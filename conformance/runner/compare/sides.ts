@@ -139,6 +139,16 @@ export interface StepLabel {
   readonly text: string;
 }
 
+/** A value from the code does not fit the layout. The next attempt must compare that value, which impure code may not produce again. */
+export class UnfitValue extends LayoutMismatch {
+  readonly value: TlaValue | undefined;
+
+  constructor({ variable }: LayoutMismatch, values: readonly TlaValue[]) {
+    super(variable);
+    this.value = values[variable];
+  }
+}
+
 export class Sides<S, A extends Tagged> {
   readonly program: Program;
   readonly code: CodeModel<S, A>;
@@ -279,7 +289,15 @@ export class Sides<S, A extends Tagged> {
 
   /** Builds the pair for a state of the code. May overwrite the program's next state. */
   pair(state: S): Pair<S> {
-    return new Pair(this.abstractions, state, this.abstractions.parts(state), this.hash.of(state));
+    return new Pair(this.abstractions, state, this.partsOf(state), this.hash.of(state));
+  }
+
+  private partsOf(state: S, from?: Pair<S>): readonly PartValue[] {
+    try {
+      return this.abstractions.parts(state, from);
+    } catch (error) {
+      throw error instanceof LayoutMismatch ? new UnfitValue(error, this.abstract(state)) : error;
+    }
   }
 
   /** Writes a pair's variables into the program's next state, where constraints are evaluated. */
@@ -471,7 +489,7 @@ export class Sides<S, A extends Tagged> {
       try {
         state = purity.next(from, action);
         // If the step returned the same object, the parts of the previous state can be reused.
-        if (state !== undefined && state !== from.state) parts = this.abstractions.parts(state, from);
+        if (state !== undefined && state !== from.state) parts = this.partsOf(state, from);
       } catch (error) {
         // The caller starts again with another layout.
         if (error instanceof LayoutMismatch) throw error;

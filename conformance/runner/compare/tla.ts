@@ -109,23 +109,15 @@ function present(x: TlaValue | undefined): TlaValue {
   return x;
 }
 
-/** This many recent arguments are searched linearly, which is faster than a map lookup. */
-const HOT_ENTRIES = 4;
-
 /** Memoizes `f` for recent arguments, by identity. */
 function memoized<K extends object, V>(f: (x: K) => V): (x: K) => V {
   const known = new Recent<V>();
-  const hot: { readonly x: K; readonly v: V }[] = [];
-  let oldest = 0;
   return (x) => {
-    for (const entry of hot) if (entry.x === x) return entry.v;
     let v = known.get(x);
     if (v === undefined) {
       v = f(x);
       known.set(x, v);
     }
-    hot[oldest] = { x, v };
-    oldest = (oldest + 1) % HOT_ENTRIES;
     return v;
   };
 }

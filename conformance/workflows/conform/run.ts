@@ -5,7 +5,9 @@ import {
   auditOf,
   type Counted,
   compileProgram,
+  initialLayout,
   KeptProgram,
+  learnLayout,
   type Model,
   type Program,
   plainLayout,
@@ -47,6 +49,7 @@ import {
   spaceTime,
   stoppedResult,
   titleOf,
+  UnfitValue,
   type Waiting,
   type WalkOptions,
   walksWaiting,
@@ -92,11 +95,7 @@ interface Listener {
   warn(text: string): void;
 }
 
-/**
- * Above this many states, it is faster to split the specification's values into slots. Splitting needs a trial search to learn the layout and
- * a conversion of every state of the code, which small models do not repay. Nor does the relation `refines`, which reads the values
- * back after each step.
- */
+/** Above this many states, a trial search repays its cost, because it learns a better layout than an initial state shows. */
 const MANY_STATES = 30_000;
 
 /** How to run a model. */
@@ -117,6 +116,8 @@ class Run {
   private readonly options: RunOptions;
   private last: LockstepProgress | undefined;
   private program: Program | undefined;
+  /** The code's values that ended earlier attempts, and that have not been compared since. */
+  private readonly uncompared: Set<UnfitValue> = new Set();
 
   constructor(model: Model, task: Search, listener: Listener, options: RunOptions) {
     this.task = task;
@@ -140,12 +141,29 @@ class Run {
       !isShipped,
       auditOf(program, this.options.audit, false),
     );
-    const onPair: OnPair<S, A> = (pair, path, around) => inspection.visit({ pair, path, ...around });
+    const onPair: OnPair<S, A> = (pair, path, around) => {
+      for (const unfit of this.uncompared)
+        if ([pair, ...around.successors].some(({ values }) => values[unfit.variable] === unfit.value)) this.uncompared.delete(unfit);
+      inspection.visit({ pair, path, ...around });
+    };
     const search =
       task.mode === 'simulate'
         ? walksWaiting(program, binding, { walks: task.walks, depth: task.depth, seed: task.seed, rare, ...callbacks }, onPair)
         : lockstepWaiting(program, binding, { ...callbacks, maxStates: task.maxStates }, onPair);
-    return inspection.judged(yield* search);
+    try {
+      return this.unlessUncompared(inspection.judged(yield* search));
+    } catch (error) {
+      if (error instanceof UnfitValue) this.uncompared.add(error);
+      throw error;
+    }
+  }
+
+  private unlessUncompared(result: LockstepResult): LockstepResult {
+    const [unfit] = this.uncompared;
+    if (unfit === undefined || result.verdict !== 'identical') return result;
+    const name = this.model.module.variables[unfit.variable]?.name;
+    const message = `the code is not deterministic: it gave ${name} a value that did not occur when the same steps were repeated`;
+    return { ...result, verdict: 'incomplete', complete: false, message };
   }
 
   repeatProgress(): void {
@@ -173,12 +191,12 @@ export function runModel<S, A extends Tagged, V extends string>(
   const { coverage, states } = options;
   const run = new Run(model, task, listener, options);
   const checked = withoutProperties(model);
-  const kept = (): KeptProgram =>
-    states > MANY_STATES && binding.relation !== 'refines'
-      ? new KeptProgram(checked, { coverage })
-      : KeptProgram.ofValues(checked, { coverage });
+  const layoutFor = states > MANY_STATES && binding.relation !== 'refines' ? learnLayout : initialLayout;
+  // A walk seldom meets the same values twice, so recording the specification's steps costs more than it saves.
+  const cached = task.mode === 'exhaustive';
   try {
-    return run.withCoverage(kept().run((program) => atOnce(run.search(program, binding))));
+    const kept = new KeptProgram(checked, { coverage, cached }, layoutFor(checked));
+    return run.withCoverage(kept.run((program) => atOnce(run.search(program, binding))));
   } catch (error) {
     return run.withCoverage(run.stopped(limitOf(error)));
   }

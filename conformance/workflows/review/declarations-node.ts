@@ -282,8 +282,10 @@ class Reader {
     return { meaning: arms.size === 0 ? rest : this.wordsOf(node), arms: arms.set('', rest) };
   }
 
-  /** Returns the strings in the `type` field of a pattern. `P.union` can have several. */
+  /** Returns the strings in the `type` field of a pattern, or in a guard such as `is('Timeout')`. `P.union` can have several. */
   private typesIn(pattern: Node): readonly string[] {
+    const [, guarded] = /^(?:is|hasType)\(['"](\w+)['"]\)$/.exec(pattern.getText()) ?? [];
+    if (guarded !== undefined) return [guarded];
     const fields = this.ts.isObjectLiteralExpression(pattern) ? pattern.properties : [];
     const text = fields.find(({ name }) => name?.getText() === 'type')?.getText() ?? '';
     return text.includes('P.not') ? [] : [...text.matchAll(/['"](\w+)['"]/g)].map(([, type = '']) => type);

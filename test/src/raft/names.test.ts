@@ -17,7 +17,7 @@ describe('Raft.tla and src/raft', () => {
     expect(next.length).toBeGreaterThan(0);
     expect(exported(code).toSorted()).toEqual([...next, 'StartElection'].toSorted());
     for (const names of files.map(exported)) expect(names).toEqual(names.toSorted((a, b) => position(a) - position(b)));
-    const dispatched = [...read('src/raft/protocol.ts').matchAll(/\.with\(\{ type: '(\w+)'/g)].map(([, name]) => name);
+    const dispatched = [...read('src/raft/protocol.ts').matchAll(/\.when\(is\('(\w+)'/g)].map(([, name]) => name);
     expect(dispatched.toSorted()).toEqual([...next.filter((name) => name !== 'Restart'), 'LeaseRead', 'Elapse', ...added].toSorted());
     expect(Object.keys(actions).sort()).toEqual([...next].sort());
     const figure2 = next.filter((name) => position(name) < read('spec/raft/Raft.tla').indexOf('PART 2'));

@@ -75,6 +75,7 @@ test.each([
   ['one arm', '() => Timeout(s)', '() => undefined', ['Timeout']],
   ['an arm for two types', 'Read(s, r)', 'Read(s, 0)', ['Read', 'Write']],
   ['a new arm', '.exhaustive', ".with({ type: 'Stop' }, () => s).exhaustive", ['Stop']],
+  ['a new arm with a guard', '.exhaustive', ".when(is('Stop'), () => s).exhaustive", ['Stop']],
   ['the code around the arms', 'match(input)', 'match(s)', []],
 ])('`lockstep review` identifies which arms of a pattern match an edit has changed (edited: %s)', (_, before, after, types) => {
   const stepOf = (text: string) => protocolOf(text, 'step').get('code.ts step') ?? expect.unreachable();

@@ -1,0 +1,130 @@
+/** Times whole `conform` processes of this build and of another clone, on the default models that both have. */
+import { execFileSync } from 'node:child_process';
+import { existsSync, writeFileSync } from 'node:fs';
+import { join, relative } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { type AnyBinding, isDefault, titleOf } from '../../conformance/runner/index.ts';
+import { runProcess } from './process.ts';
+import { median } from './runs.ts';
+
+const LIBRARY = 'dist/conformance/index.js';
+
+/** A model in the output of `conform --json`. */
+interface Compared {
+  readonly name: string;
+  readonly verdict: string;
+  readonly states: number;
+  readonly transitions: number;
+}
+
+interface Run {
+  readonly models: readonly Compared[];
+  readonly cpu: number;
+  readonly rss: number;
+}
+
+/** The runs of both builds on the same models. */
+interface Runs {
+  readonly theirs: Run[];
+  readonly ours: Run[];
+}
+
+async function defaultModels(root: string): Promise<readonly string[]> {
+  if (!existsSync(join(root, LIBRARY))) throw new Error(`${root} is not built. Run there: npm ci && npm run build`);
+  const { bindings }: { readonly bindings: readonly AnyBinding[] } = await import(pathToFileURL(join(root, LIBRARY)).href);
+  return bindings.flatMap((binding) => binding.models.filter(isDefault).map(({ name }) => `${titleOf(binding)}/${name}`));
+}
+
+/** A module that exports a build's bindings with only these models, because `--model` takes a single name. */
+function selection(root: string, folder: string, names: readonly string[]): string {
+  return `import { anyBinding, bindings } from ${JSON.stringify(pathToFileURL(join(root, LIBRARY)).href)};
+const names = ${JSON.stringify(names)};
+const moved = (x) => (x.spec === undefined ? x : { ...x, spec: ${JSON.stringify(relative(folder, root))} + '/' + x.spec });
+export default bindings.flatMap((any) => any.open((binding) => {
+  const models = binding.models.filter(({ name }) => names.includes([binding.protocol, binding.part, name].filter(Boolean).join('/')));
+  return models.length === 0 ? [] : [anyBinding({ ...moved(binding), models: models.map(moved) })];
+}));
+`;
+}
+
+async function conform(root: string, folder: string, names: readonly string[]): Promise<Run> {
+  const file = join(folder, 'binding.mjs');
+  writeFileSync(file, selection(root, folder, names));
+  const args = [join(root, 'dist/conformance/cli/main.js'), 'conform', file, '--workers', '1', '--json'];
+  const { stdout, stderr, cost } = await runProcess(process.execPath, args, root);
+  const { models = [] }: { readonly models?: readonly Compared[] } = JSON.parse(stdout || '{}');
+  // The exit code does not decide, because a selection of models need not take every action.
+  const failed = names.filter((name) => models.find((model) => model.name === name)?.verdict !== 'identical');
+  if (failed.length > 0) throw new Error(`These models did not pass in ${root}: ${failed.join(', ')}\n${stderr}`);
+  const { cpu, rss } = cost;
+  if (cpu === undefined || rss === undefined) throw new Error('Processor time and memory can only be measured on Linux');
+  console.error(`${root}: ${cpu.toFixed(1)} s`);
+  return { models, cpu, rss };
+}
+
+function transitionsOf(models: readonly Compared[]): string {
+  return models.reduce((sum, { transitions }) => sum + transitions, 0).toLocaleString('en-US');
+}
+
+/** The models of the first run that have other counts in the second. */
+function differing(run: Run | undefined, other: Run | undefined): readonly Compared[] {
+  const isSame = (a: Compared, b: Compared): boolean => a.name === b.name && a.states === b.states && a.transitions === b.transitions;
+  return run?.models.filter((a) => !other?.models.some((b) => isSame(a, b))) ?? [];
+}
+
+function countsText({ theirs: [theirs], ours: [ours] }: Runs): string {
+  const [before, after] = [differing(theirs, ours), differing(ours, theirs)];
+  if (after.length === 0) return 'Every model has the same counts in both builds.';
+  console.error(`The counts differ in: ${after.map(({ name }) => name).join(', ')}`);
+  return `The counts differ in ${after.length} of these models, which have ${transitionsOf(before)} transitions in the first build and ${transitionsOf(after)} in the second.`;
+}
+
+function row(root: string, runs: readonly Run[], reference: readonly Run[]): string {
+  if (runs.some((run) => differing(run, runs[0]).length > 0)) throw new Error(`The rounds in ${root} gave different counts`);
+  const seconds = (of: readonly Run[]): number => median(of.map(({ cpu }) => cpu));
+  const cells = [
+    execFileSync('git', ['rev-parse', '--short', 'HEAD'], { cwd: root, encoding: 'utf8' }).trim(),
+    transitionsOf(runs[0]?.models ?? []),
+    seconds(runs).toFixed(1),
+    `${(seconds(reference) / seconds(runs)).toFixed(2)}x`,
+    Math.round(median(runs.map(({ rss }) => rss)) / 2 ** 20),
+  ];
+  return `| ${cells.join(' | ')} |`;
+}
+
+interface Plan {
+  readonly root: string;
+  readonly clone: string;
+  /** An empty folder. */
+  readonly scratch: string;
+  readonly rounds: number;
+  /** The models to run, or none for all that both builds have. */
+  readonly only: readonly string[];
+}
+
+/** Runs the benchmark, and returns its conditions and table as Markdown. */
+export async function conformFigures({ root, clone, scratch, rounds, only }: Plan, conditions: readonly string[]): Promise<string> {
+  const [theirs, ours] = [await defaultModels(clone), await defaultModels(root)];
+  const common = ours.filter((name) => theirs.includes(name));
+  const unknown = only.find((name) => !common.includes(name));
+  if (unknown !== undefined) throw new Error(`${unknown} is not a default model of both builds`);
+  const names = only.length > 0 ? only : common;
+  const runs: Runs = { theirs: [], ours: [] };
+  for (let round = 1; round <= rounds; round += 1) {
+    runs.theirs.push(await conform(clone, scratch, names));
+    runs.ours.push(await conform(root, scratch, names));
+  }
+  const notes = [
+    `The builds have ${theirs.length} and ${ours.length} default models. Each build checks the same ${names.length} names, with its own specifications and code.`,
+    countsText(runs),
+    `Figures are medians of ${rounds} interleaved ${rounds === 1 ? 'round' : 'rounds'}, with one worker and the default options.`,
+  ];
+  return [
+    ...[...conditions, ...notes].map((line) => `- ${line}`),
+    '',
+    '| commit | transitions | processor seconds | speed | peak memory (MB) |',
+    '|---|---:|---:|---:|---:|',
+    row(clone, runs.theirs, runs.theirs),
+    row(root, runs.ours, runs.theirs),
+  ].join('\n');
+}
