@@ -25,5 +25,5 @@ export { moveOf, received } from './move.ts';
 export { observerOfActions, observerOfEvents } from './observers.ts';
 export type { Reader } from './read.ts';
 export * as read from './read.ts';
-export { hasType, type TypeTest } from './type-test.ts';
+export { type TypeTest, typeTest } from './type-test.ts';
 export type { Assembly, Model, Move, Network, Observed, Observer, Outcome, Protocol, Step, System, Tagged } from './types.ts';

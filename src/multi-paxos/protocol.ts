@@ -1,5 +1,5 @@
 import { match } from 'ts-pattern';
-import { hasType, none, type Outcome, type Protocol, type TypeTest } from '../core/index.ts';
+import { none, type Outcome, type Protocol, type TypeTest, typeTest } from '../core/index.ts';
 import { cachedItems } from '../core/list.ts';
 import * as actions from './actions.ts';
 import { ReceiveChunk, SendChunk } from './chunks.ts';
@@ -16,7 +16,7 @@ import { SendRetained } from './retained.ts';
 import { InstallSnapshot, SendSnapshot, TakeSnapshot } from './snapshots.ts';
 import type { MultiPaxosConfig, MultiPaxosDurable, MultiPaxosInput, MultiPaxosMessage, MultiPaxosState, Vote } from './types.ts';
 
-const is: TypeTest<MultiPaxosInput> = hasType;
+const is: TypeTest<MultiPaxosInput> = typeTest();
 
 /** MultiPaxos!Init for one replica, which has seen no ballot and accepted nothing. */
 export function init(): MultiPaxosState {

@@ -1,6 +1,6 @@
 /** Pull-based Raft as a `Protocol`, with one input for each action of its specifications. */
 import { match } from 'ts-pattern';
-import { hasType, none, type Protocol, type TypeTest } from '../core/index.ts';
+import { none, type Protocol, type TypeTest, typeTest } from '../core/index.ts';
 import { cachedItems } from '../core/list.ts';
 import * as actions from './all-actions.ts';
 import { among } from './log.ts';
@@ -9,7 +9,7 @@ import * as reads from './reads.ts';
 import * as snapshots from './snapshots.ts';
 import type { Entry, PullRaftConfig, PullRaftDurable, PullRaftInput, PullRaftMessage, PullRaftOutcome, PullRaftState } from './types.ts';
 
-const is: TypeTest<PullRaftInput> = hasType;
+const is: TypeTest<PullRaftInput> = typeTest();
 
 /** PullRaft!Init, for one member: a secondary in term 0, with an empty log and without a sync source. */
 export function init(c: PullRaftConfig): PullRaftState {
@@ -20,9 +20,10 @@ export function init(c: PullRaftConfig): PullRaftState {
 export function step(constants: PullRaftConfig, i: string, s: PullRaftState, input: PullRaftInput): PullRaftOutcome {
   const c = among(constants, s);
   // The most frequent inputs come first, because `match` tries its arms in order.
+  // Three inputs share one member of the union, and only patterns let `exhaustive` tell them apart.
   return match(input)
     .when(is('HandlePullEntriesRequest'), ({ m }) => actions.HandlePullEntriesRequest(c, i, s, m))
-    .when(is('HandlePullEntriesResponse'), ({ m }) => actions.HandlePullEntriesResponse(c, s, m))
+    .with({ type: 'HandlePullEntriesResponse' }, ({ m }) => actions.HandlePullEntriesResponse(c, s, m))
     .when(is('UpdatePosition'), () => actions.UpdatePosition(c, i, s))
     .when(is('HandleUpdatePositionRequest'), ({ m }) => actions.HandleUpdatePositionRequest(c, i, s, m))
     .when(is('GetMore'), () => actions.GetMore(c, i, s))
@@ -40,8 +41,8 @@ export function step(constants: PullRaftConfig, i: string, s: PullRaftState, inp
     .when(is('WriteFirstEntry'), () => actions.WriteFirstEntry(s))
     .when(is('ChooseSyncSource'), ({ j }) => actions.ChooseSyncSource(c, i, s, j))
     .when(is('PullEntries'), () => actions.PullEntries(i, s))
-    .when(is('Rollback'), ({ m }) => actions.Rollback(c, s, m))
-    .when(is('LeaveSyncSource'), ({ m }) => actions.LeaveSyncSource(c, i, s, m))
+    .with({ type: 'Rollback' }, ({ m }) => actions.Rollback(c, s, m))
+    .with({ type: 'LeaveSyncSource' }, ({ m }) => actions.LeaveSyncSource(c, i, s, m))
     .when(is('ClientRead'), ({ r }) => reads.ClientRead(s, r))
     .when(is('StartReadRound'), () => reads.StartReadRound(i, s, c))
     .when(is('AnswerReads'), () => reads.AnswerReads(c, i, s))

@@ -1,6 +1,6 @@
 /** Raft as a `Protocol`: the initial state, the durable state, and the dispatch from inputs to actions. */
 import { match } from 'ts-pattern';
-import { hasType, none, type Protocol, type TypeTest } from '../core/index.ts';
+import { none, type Protocol, type TypeTest, typeTest } from '../core/index.ts';
 import { cachedItems } from '../core/list.ts';
 import * as actions from './all-actions.ts';
 import * as chunks from './chunks.ts';
@@ -11,7 +11,7 @@ import { NoSnapshot } from './log.ts';
 import { AppendRetained } from './retained.ts';
 import type { Entry, RaftConfig, RaftDurable, RaftInput, RaftMessage, RaftOutcome, RaftState } from './types.ts';
 
-const is: TypeTest<RaftInput> = hasType;
+const is: TypeTest<RaftInput> = typeTest();
 
 /** Raft!Init, for one server: a follower in term 0, with an empty log. */
 export function init(c: RaftConfig): RaftState {

@@ -284,7 +284,7 @@ class Reader {
 
   /** Returns the strings in the `type` field of a pattern, or in a guard such as `is('Timeout')`. `P.union` can have several. */
   private typesIn(pattern: Node): readonly string[] {
-    const [, guarded] = /^(?:is|hasType)\(['"](\w+)['"]\)$/.exec(pattern.getText()) ?? [];
+    const [, guarded] = /^is\(['"](\w+)['"]\)$/.exec(pattern.getText()) ?? [];
     if (guarded !== undefined) return [guarded];
     const fields = this.ts.isObjectLiteralExpression(pattern) ? pattern.properties : [];
     const text = fields.find(({ name }) => name?.getText() === 'type')?.getText() ?? '';
