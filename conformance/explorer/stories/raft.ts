@@ -80,7 +80,8 @@ function cellOf(run: Run, { name, log }: ServerScene, n: number): Cell | undefin
   if (entry === undefined) return lost;
   const { text, term, committed } = entry;
   if (lost !== undefined && lost.term !== term) return { text, term, note: `was ${lost.text}`, mark: 'wrong' };
-  return { text, term, note: `term ${term}`, mark: committed ? 'decided' : undefined };
+  const isDecided = committed || run.now.scene?.decided?.entries.some((other) => isSame(entry, other));
+  return { text, term, note: `term ${term}`, mark: isDecided ? 'decided' : undefined };
 }
 
 /** Draws the servers' terms and logs. @param labels the name of each index */

@@ -58,8 +58,8 @@ async function* play(run: Run): AsyncIterable<string> {
   for (const follower of ['s4', 's3']) await run.take(`UpdatePosition(${follower})`, `HandleUpdatePositionRequest(s5, ${follower})`);
   await run.take('AdvanceCommitPoint(s5)');
   yield commitsOf(run).some(({ mark }) => mark === 'decided')
-    ? 'The followers drop the entries of term 1 and copy the log of s5, which commits v1. The write is saved.'
-    : 'The followers drop the entries of term 1 and copy the log of s5, which never had v1. The committed write is lost.';
+    ? 's2 and s3 roll back and copy the log of s5, which commits v1. The write is saved.'
+    : 's2 and s3 roll back and copy the log of s5, which never had v1. The committed write is lost.';
 }
 
 export const staleFollower: Story = {

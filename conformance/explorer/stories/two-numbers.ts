@@ -67,7 +67,7 @@ async function* raft(run: Run): AsyncIterable<string> {
 export const twoNumbers: Story = {
   id: 'two-numbers',
   title: 'Two numbers',
-  question: 'Paxos and Raft each keep two numbers on every server. Why is one not enough?',
+  question: 'Paxos and Raft both keep two numbers. Why is one not enough?',
   rule: 'A new leader respects the last accepted value',
   legend: 'A ballot or term numbers one attempt to lead. Each has a colour, and each message carries its number. ✓ means decided.',
   headings: [
