@@ -64,7 +64,7 @@ export class FairBehaviours {
     const { graph } = this;
     const usable = yield* this.usable(conditions);
     if (usable.every((word) => word === 0)) return false;
-    const rest = [...this.assumed.others, ...others];
+    const rest = [...this.assumed.others, ...others].filter((f) => !isConstant(f, true));
     const demands = this.with(this.fairness, conditions);
     if (rest.length === 0) return yield* fairComponents(subgraph(graph, usable), demands, () => true);
     // Every state is reachable, so <>F holds of a behaviour if F holds of one that starts anywhere.
