@@ -130,7 +130,7 @@ export interface Question {
 /** The statistics that only the embedded engine reports. */
 export type SearchDetails = Pick<
   CheckResult,
-  'queue' | 'initial' | 'memory' | 'collisionProbability' | 'coverage' | 'levels' | 'vacuous' | 'vacuity' | 'audit'
+  'queue' | 'initial' | 'memory' | 'collisionProbability' | 'coverage' | 'levels' | 'vacuous' | 'vacuity' | 'testedParts' | 'audit'
 >;
 
 export interface DotNode {

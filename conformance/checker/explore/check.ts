@@ -14,6 +14,7 @@ import { drawConstants } from '../compile/program/evaluate.ts';
 import { compileProgram, isTrue, type Program } from '../compile/program/program.ts';
 import { type Layout, LayoutMismatch, plainLayout, widened } from '../compile/runtime/layout.ts';
 import { type Model, type Named, withoutProperties } from '../semantics/model.ts';
+import { testedParts } from '../vacuity/tested.ts';
 import { Watch } from '../vacuity/watch.ts';
 import type { Permutation } from '../values/heap.ts';
 import { type Explored, Search, type SearchOptions } from './bfs.ts';
@@ -95,7 +96,7 @@ export function* checkInParts(model: Model, options: CheckOptions = {}, explore?
   const found = yield* (joinsStates(model) ? withAllStates : explored)(model, { ...options, checkDeadlock, watch }, explore, seconds);
   const result = confirmed(model, found, options.audit);
   if (watch === undefined || result.verdict !== 'ok' || result.distinct === 0) return result;
-  return { ...result, vacuity: vacuityWarnings(model, result.complete ? watch : undefined) };
+  return { ...result, vacuity: vacuityWarnings(model, result.complete ? watch : undefined), testedParts: testedParts(watch) };
 }
 
 /** Whether the model has temporal properties and merges states by SYMMETRY or VIEW. A cycle of merged states may not be a real cycle. */

@@ -41,6 +41,9 @@ export interface VacuityWarning {
   readonly property: string;
   readonly message: string;
   readonly loc: Loc;
+  /** For `premise` and `empty-set`: opaque ids of the untested parts, and whether another part of the property was tested. */
+  readonly parts?: readonly string[];
+  readonly isPartial?: boolean;
 }
 
 export interface CheckResult {
@@ -84,6 +87,8 @@ export interface CheckResult {
   readonly vacuous?: readonly string[];
   /** The vacuity warnings, if they were requested and the verdict is `ok`. */
   readonly vacuity?: readonly VacuityWarning[];
+  /** With `vacuity`: the ids of the parts that the search has tested. */
+  readonly testedParts?: readonly string[];
   /** What the reference interpreter evaluated again. It is absent if the audit was off. */
   readonly audit?: AuditSummary;
 }

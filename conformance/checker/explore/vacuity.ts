@@ -8,6 +8,7 @@ import { attempt } from '../compile/runtime/tentative.ts';
 import { forEachChild, type Named, type X } from '../semantics/ir.ts';
 import type { Model } from '../semantics/model.ts';
 import { Logic } from '../vacuity/logic.ts';
+import { isPartlyTested, partId } from '../vacuity/tested.ts';
 import type { Watch } from '../vacuity/watch.ts';
 import type { Witness } from '../vacuity/witnesses.ts';
 import { textAt } from './explain.ts';
@@ -77,6 +78,7 @@ function missingWitnesses(g: Gen, watch: Watch, property: string, loc: Loc): rea
   const isMissing = ({ outer }: Witness, n: number): boolean =>
     ['absent', 'unknown'].includes(watch.status(n)) && outer.every((other) => watch.status(other) === 'found');
   const reported = all.map((witness, n) => ({ witness, n })).filter(({ witness: w }) => w.property === property && isReported(w));
+  const isPartial = isPartlyTested(watch, property);
   const warnings = reported.flatMap(({ witness, n }): readonly VacuityWarning[] => {
     const { kind, part } = witness;
     if (!isMissing(witness, n) || !isSymmetric(g, witness.absent)) return [];
@@ -84,12 +86,18 @@ function missingWitnesses(g: Gen, watch: Watch, property: string, loc: Loc): rea
     const tested = uses.find((other) => watch.status(other.n) !== watch.status(n))?.witness;
     const call = callOf(witness, tested, uses.length);
     const where = call === undefined ? '' : `in the call ${quoted(call)} at ${formatLoc(call.loc)}, `;
-    if (watch.status(n) === 'absent')
-      return [{ kind: kind === 'set' ? 'empty-set' : 'premise', property, message: where + absenceText(witness), loc: part.loc }];
+    if (watch.status(n) === 'absent') {
+      const message = where + absenceText(witness);
+      return [{ kind: kind === 'set' ? 'empty-set' : 'premise', property, message, loc: part.loc, parts: [partId(witness)], isPartial }];
+    }
     const message = `${where}the checkpoint does not record whether ${quoted(part)} was ever ${kind === 'set' ? 'non-empty' : kind === 'subscript' ? 'changed' : 'true'}; search again without --resume`;
     return [{ kind: 'undecided', property, message, loc: part.loc }];
   });
-  const distinct = new Map(warnings.map((warning) => [`${formatLoc(warning.loc)} ${warning.message}`, warning]));
+  const distinct = new Map<string, VacuityWarning>();
+  for (const warning of warnings) {
+    const key = `${formatLoc(warning.loc)} ${warning.message}`;
+    distinct.set(key, { ...warning, ...(warning.parts && { parts: [...(distinct.get(key)?.parts ?? []), ...warning.parts] }) });
+  }
   const message = 'it has too many parts, so only the first ones were examined for vacuity';
   return [...distinct.values(), ...(truncated.has(property) ? [{ kind: 'undecided', property, message, loc } as const] : [])];
 }

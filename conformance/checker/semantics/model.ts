@@ -194,7 +194,7 @@ function bindConstants(module: ResolvedModule, config: Config, heap: Heap, model
     const sym = module.lookup(a.name);
     // As in TLC, a value for an unknown name is ignored with a warning.
     if (sym === undefined || sym.k === 'var') {
-      warnings.push(unknownName(a, module.name));
+      if (sym !== undefined || !declaresModelValue(a, config)) warnings.push(unknownName(a, module.name));
       continue;
     }
     giveValue(sym, cfgValue(a.value, heap, modelValues), a.loc, into);
@@ -243,6 +243,17 @@ function valueOperator(name: string, module: string, loc: Loc): OpSym {
 }
 
 type Assignment = Config['assignments'][number];
+
+/**
+ * Whether a line such as `w1 = w1` only declares a model value. Another line must use that value or a numbered sibling, as in `Writers = {w2}`,
+ * because the name may otherwise be a misspelled definition.
+ */
+function declaresModelValue({ name, value }: Assignment, { assignments }: Config): boolean {
+  const stem = (text: string): string => text.replace(/\d+$/, '#');
+  const isOwnName = (left: string, v: CfgValue): boolean => v.k === 'model' && v.name === left;
+  const uses = (v: CfgValue): boolean => (v.k === 'set' ? v.items.some(uses) : v.k === 'model' && stem(v.name) === stem(name));
+  return isOwnName(name, value) && assignments.some((a) => !isOwnName(a.name, a.value) && [a.value, ...(a.args ?? [])].some(uses));
+}
 
 function unknownName({ name, loc, module = '' }: Assignment, root: string): string {
   const of = module === '' ? root : module;

@@ -40,8 +40,17 @@ export interface Witness {
   readonly calls: readonly X[];
 }
 
+/** A subformula of a property, with the witnesses that it needs in order to be tested. */
+export interface Subformula extends Pick<Witness, 'property' | 'outer'> {
+  /** A `choice` holds if one of its operands does. */
+  readonly kind: 'choice' | 'constant' | 'other';
+  readonly operands: readonly Subformula[];
+}
+
 export interface Witnesses {
   readonly all: readonly Witness[];
+  /** The outermost conjuncts of all properties. */
+  readonly formulas: readonly Subformula[];
   /** The properties that were too large to examine completely. */
   readonly truncated: ReadonlySet<string>;
 }
@@ -61,6 +70,8 @@ interface Frame {
 interface Place extends Pick<Witness, 'property' | 'time' | 'subscript' | 'isTemporal' | 'outer' | 'implied' | 'calls'> {
   readonly scope: Scope;
   readonly frames: readonly Frame[];
+  /** The operands of the enclosing subformula, to which the part is added. */
+  readonly operands: Subformula[];
   /** Whether the part stands under an odd number of negations. */
   readonly isNegated: boolean;
   /** Whether the part may be false although the property holds. */
@@ -85,6 +96,7 @@ const never = ({ loc }: X): X => ({ k: 'bool', value: false, loc });
 
 class Finder implements Witnesses {
   readonly all: Witness[] = [];
+  readonly formulas: Subformula[] = [];
   readonly truncated: Set<string> = new Set();
   private readonly model: Model;
   private readonly analysis: Analysis;
@@ -99,14 +111,17 @@ class Finder implements Witnesses {
   property({ name, x }: Named, time: Time, isTemporal: boolean, subscript?: X): void {
     this.visits = 0;
     this.first = this.all.length;
-    const outside = { subscript, scope: undefined, frames: [], outer: [], implied: [], calls: [] };
+    const outside = { subscript, scope: undefined, frames: [], outer: [], implied: [], calls: [], operands: this.formulas };
     const at: Place = { ...outside, property: name, time, isTemporal, isNegated: false, isAlternative: false, isInBranch: false };
     this.visit(x, subscript === undefined ? at : inside(at, [this.add('subscript', subscript, never(x), at)]));
   }
 
-  private visit(x: X, at: Place): void {
+  private visit(x: X, place: Place): void {
+    const at: Place = { ...place, operands: [] };
     if (++this.visits > MAX_VISITS || this.all.length - this.first > MAX_WITNESSES) return void this.truncated.add(at.property);
-    if (this.analysis.isClosedConstant(x)) return;
+    const kind = this.analysis.isClosedConstant(x) ? 'constant' : isChoice(x, at) ? 'choice' : 'other';
+    place.operands.push({ kind, property: at.property, outer: at.outer, operands: at.operands });
+    if (kind === 'constant') return;
     switch (x.k) {
       case 'prim':
         return this.primitive(x, at);
@@ -139,10 +154,9 @@ class Finder implements Witnesses {
   /** An operand is only evaluated if the earlier ones have not decided the result. */
   private chain(x: XOf<'prim'>, at: Place): void {
     const isAnd = x.op === '/\\';
-    const isChoice = isAnd === at.isNegated;
     // The alternatives of an action are abstract actions, which a refinement need not take.
-    if (isChoice && at.time === 'step') return;
-    let place = isChoice ? { ...at, isAlternative: true } : at;
+    if (isChoice(x, at) && at.time === 'step') return;
+    let place = isChoice(x, at) ? { ...at, isAlternative: true } : at;
     for (const operand of x.args) {
       this.visit(operand, place);
       if (place.isAlternative) place = this.branch(place, isAnd ? operand : not(operand));
@@ -253,6 +267,10 @@ class Finder implements Witnesses {
       this.all.push({ kind, property, part, absent, time, subscript, isTemporal, outer, implied, isGuarded: isGuarded(at), calls }) - 1
     );
   }
+}
+
+function isChoice(x: X, { isNegated }: Place): boolean {
+  return x.k === 'prim' && x.op === (isNegated ? '/\\' : '\\/');
 }
 
 function isGuarded({ frames }: Place): boolean {

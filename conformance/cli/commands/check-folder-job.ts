@@ -22,8 +22,8 @@ import { loadSharedModel } from '../../workflows/index.ts';
 import { answerDocument } from '../print/check.ts';
 import { checkReport } from '../print/check-findings.ts';
 import type { Row } from '../print/check-folder.ts';
-import { vacuityFindings } from '../print/check-vacuity.ts';
 import { EXIT } from '../shared/host.ts';
+import { vacuityOfModel } from './check-folder-vacuity.ts';
 import { type CheckFlags, embeddedTask, type Task } from './check-task.ts';
 
 export interface Job {
@@ -77,7 +77,7 @@ function rowOf(job: Job, { subject, command, warnings: before = [] }: Task, answ
   const found = verdictOf(answer);
   const counts = countsOf(answer);
   const wrong = found && (wrongVerdict(expectation, found) ?? wrongCounts(recorded, counts));
-  const vacuity = vacuityFindings('', answer, subject, false).flatMap((finding) => ('problem' in finding ? [finding.problem] : []));
+  const vacuity = vacuityOfModel(job.model, answer, subject);
   const row: Row = {
     ...{ ...about(job), command, counts, seconds: 0, bounds: subject.bounds, audit: answer.search?.audit },
     ...(found && { found: briefText(found) }),
@@ -85,11 +85,7 @@ function rowOf(job: Job, { subject, command, warnings: before = [] }: Task, answ
     exit: EXIT.ok,
     warnings: [...[...before, ...(answer.warnings ?? [])].map((message) => remark('config', message)), ...vacuity],
   };
-  if (found !== undefined && wrong === undefined) {
-    const [problem] = job.flags.failOnVacuity === true ? vacuity : [];
-    if (problem === undefined) return row;
-    return { ...row, status: 'vacuous', exit: EXIT.incomplete, problem, warnings: row.warnings.filter((one) => one !== problem) };
-  }
+  if (found !== undefined && wrong === undefined) return { ...row, testedParts: answer.search?.testedParts };
   const report = checkReport(answer, subject, { bounded: false, coverageRequired: false, command });
   const cause = problemsOf(report).find(({ isNoted }) => !isNoted)?.problem;
   const failed = { ...row, document: answerDocument(answer, undefined, command), ways: report.exhibits?.().ways ?? [] };

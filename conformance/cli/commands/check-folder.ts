@@ -26,6 +26,7 @@ import { EXIT, type Host } from '../shared/host.ts';
 import type { JsonFlag } from '../shared/options.ts';
 import { keepShare } from '../shared/shards.ts';
 import { about, errorRow, type Job } from './check-folder-job.ts';
+import { judgeVacuity } from './check-folder-vacuity.ts';
 import type { CheckFlags } from './check-task.ts';
 
 /** The options of `check` that apply to each model of a folder. */
@@ -68,7 +69,7 @@ export async function checkAll(host: Host, folder: string, flags: CheckFlags, co
   const threads = given.some(({ long }) => long === '--workers') ? flags.workers : availableParallelism();
   const checked = await runJobs(host, jobs, threads, flags);
   const rows = sorted([...checked, ...shareOf(unusable, flags.shard).map(({ config, error }) => errorRow(config, error))]);
-  const run: FolderRun = { folder, rows, leftOut, foreign, seconds: seconds(), command: shellLine(host.argv) };
+  const run: FolderRun = { folder, rows, leftOut, foreign, failOnVacuity: flags.failOnVacuity === true, seconds: seconds(), command: shellLine(host.argv) };
   if (flags.shard === undefined) return printRun(host, run, flags);
   const all = [...wanted, ...unusable].map(({ config }) => config.replaceAll('\\', '/'));
   keepShare(host, flags.shard, { digest: createHash('sha256').update(JSON.stringify(all)).digest('hex'), run } satisfies Share);
@@ -181,8 +182,9 @@ function sorted(rows: readonly Row[]): readonly Row[] {
   return [...rows].sort((a, b) => (a.config < b.config ? -1 : 1));
 }
 
-function printRun(host: Host, run: FolderRun, { json, quiet }: Pick<CheckFlags, 'json' | 'quiet'>): number {
+function printRun(host: Host, checked: FolderRun, { json, quiet }: Pick<CheckFlags, 'json' | 'quiet'>): number {
   const { io } = host;
+  const run = { ...checked, rows: judgeVacuity(checked.rows, checked.failOnVacuity) };
   const style = { ...pageStyle(io), quiet: quiet === true };
   io.out(json === true ? `${JSON.stringify(folderDocument(run))}\n` : folderText(run, style));
   host.report(folderReport(run));

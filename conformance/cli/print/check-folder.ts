@@ -1,6 +1,6 @@
 /** Prints the results of `lockstep check FOLDER` as text, as JSON and as findings. */
 import { basename, dirname } from 'node:path';
-import type { AuditSummary } from '../../checker/index.ts';
+import type { AuditSummary, VacuityWarning } from '../../checker/index.ts';
 import { auditText, type Mark } from '../../runner/index.ts';
 import {
   type Colors,
@@ -30,7 +30,10 @@ export interface Row {
   readonly exit: number;
   /** The reason why the status is not `passed`. */
   readonly problem?: Problem;
-  readonly warnings: readonly Problem[];
+  readonly warnings: readonly (Problem & { readonly parts?: VacuityWarning['parts'] })[];
+  readonly testedParts?: readonly string[] | undefined;
+  /** The parts of properties that this model leaves untested, each with configurations that test it. */
+  readonly testedElsewhere?: readonly (Pick<Problem, 'message' | 'places'> & { readonly by: readonly string[] })[];
   /** The command that checks only this model. */
   readonly command?: string;
   readonly bounds?: string | undefined;
@@ -46,6 +49,7 @@ export interface FolderRun {
   readonly leftOut: readonly { readonly config: string; readonly mark: Mark }[];
   /** The `.cfg` files of other programs. */
   readonly foreign: readonly string[];
+  readonly failOnVacuity: boolean;
   /** Set if the rows are only one machine's share. A share may be empty, if there are more machines than models. */
   readonly share?: string;
   readonly seconds: number;
@@ -73,12 +77,14 @@ export function folderText(run: FolderRun, { colors, reading, quiet }: FolderSty
   const failed = run.rows.filter((row) => row.problem !== undefined);
   const interrupted = failed.filter((row) => row.problem?.message === INTERRUPTED);
   const failures = failed.filter((row) => !interrupted.includes(row));
+  const partial = run.rows.filter(({ testedElsewhere = [] }) => testedElsewhere.length > 0).length;
   return joinBlocks([
     tableLines(quiet ? failures : run.rows, colors),
     quiet ? [] : warningLines(run.rows, colors),
     ...failures.map((row, i) => failureLines(row, !quiet && i < MAX_DETAILED, colors)),
     [
       ...(run.foreign.length === 0 ? [] : [`Not TLC configurations: ${run.foreign.map(oneLine).join(', ')}`]),
+      ...(quiet || partial === 0 ? [] : [`In ${counted(partial, 'model')}, a property or a part of one is only tested by another model; --json lists them.`]),
       ...(quiet ? [] : [`Repeat: ${run.command}`]),
       paragraph(folderClaim(run), reading),
     ],
@@ -166,7 +172,7 @@ export function folderDocument(run: FolderRun): object {
     ...{ config, spec, status, expected, found, ...counts, seconds: roundSeconds(time) },
     ...{ message: problem?.message, details: problem?.details, places: problem?.places },
     warnings: warnings.map(({ rule, message, places }) => ({ rule, message, places })),
-    ...{ bounds: row.bounds, audit: row.audit, command: row.command, check: row.document },
+    ...{ testedElsewhere: row.testedElsewhere, bounds: row.bounds, audit: row.audit, command: row.command, check: row.document },
   }));
   const verdict = exit === EXIT.ok ? 'ok' : exit === EXIT.divergence ? 'unexpected' : exit === EXIT.incomplete ? 'incomplete' : 'error';
   return { verdict, folder, share, models, leftOut, foreign, seconds: roundSeconds(seconds), message: folderClaim(run), command };

@@ -2,7 +2,7 @@
 import type { VacuityWarning } from '../../checker/index.ts';
 import type { Answer } from '../../engines/index.ts';
 import { inAlgorithm, type Subject, vacuityLine, vacuityOf } from '../../runner/index.ts';
-import { type Colors, type Finding, placeAt, problemFinding } from '../../runner/index-node.ts';
+import { type Colors, type Finding, type Problem, placeAt, problemFinding } from '../../runner/index-node.ts';
 
 /** One line for each warning. */
 export function vacuityText(answer: Answer, subject: Subject, isFailure: boolean, colors: Colors): string {
@@ -18,13 +18,14 @@ export function vacuityDocument(warning: VacuityWarning): object {
 }
 
 export function vacuityFindings(suite: string, answer: Answer, subject: Subject, isFailure: boolean): readonly Finding[] {
-  return vacuityOf(answer, subject).map(({ property, message, loc }) => {
+  return vacuityOf(answer, subject).map((warning) => {
+    const { property, loc } = warning;
     const name = `vacuity of ${property}${loc === undefined ? '' : ` at ${loc.line}:${loc.col}`}`;
-    const places = [loc === undefined ? { file: subject.spec, line: 1 } : placeAt(loc)];
-    return problemFinding({ suite, name, seconds: 0 }, isFailure ? 'failed' : 'noted', {
-      rule: 'vacuity',
-      message: `${property}: ${message}`,
-      places,
-    });
+    return problemFinding({ suite, name, seconds: 0 }, isFailure ? 'failed' : 'noted', vacuityProblem(warning, subject));
   });
+}
+
+export function vacuityProblem({ property, message, loc }: ReturnType<typeof vacuityOf>[number], subject: Subject): Problem {
+  const places = [loc === undefined ? { file: subject.spec, line: 1 } : placeAt(loc)];
+  return { rule: 'vacuity', message: `${property}: ${message}`, places, trace: [], details: '' };
 }

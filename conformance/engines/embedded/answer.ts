@@ -17,7 +17,7 @@ type Untimed = Omit<Answer, 'version' | 'seconds'>;
 export function answerOf(found: CheckResult | SimulateResult, model: Model): Untimed {
   const result = nothingChecked(model, found);
   const { verdict, property, message, error, generated, distinct, depth, complete, actions } = result;
-  const { queue, initial, memory, collisionProbability, coverage, levels, vacuous, vacuity, audit } = result;
+  const { queue, initial, memory, collisionProbability, coverage, levels, vacuous, vacuity, testedParts, audit } = result;
   // The reasons need the real variables, so they are computed before ALIAS is applied.
   const reasons = reasonsOf(model, { ...result, states: (result.trace?.states ?? []).map(({ values }) => values) });
   const trace = result.trace && aliased(model, result.trace);
@@ -44,6 +44,7 @@ export function answerOf(found: CheckResult | SimulateResult, model: Model): Unt
       ...(levels === undefined ? {} : { levels }),
       ...(vacuous === undefined ? {} : { vacuous }),
       ...(vacuity === undefined ? {} : { vacuity }),
+      ...(testedParts === undefined ? {} : { testedParts }),
       ...(audit === undefined ? {} : { audit }),
     },
   };

@@ -151,7 +151,7 @@ export function unevaluated(answer: Answer, subject: Subject): string | undefine
     : undefined;
 }
 
-type Warning = Pick<VacuityWarning, 'property' | 'message'> & { readonly loc: Loc | undefined };
+type Warning = Pick<VacuityWarning, 'property' | 'message' | 'parts' | 'isPartial'> & { readonly loc: Loc | undefined };
 
 const NO_FAIR_BEHAVIOUR = 'no fair behaviour stays within the constraint, so it was never tested';
 

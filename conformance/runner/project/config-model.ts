@@ -43,6 +43,7 @@ export interface ConfigModel {
   readonly isStated: boolean;
   /** The location of the `expect` comment. */
   readonly loc: Loc | undefined;
+  readonly vacuous: Comments['vacuous'];
   readonly mark: Mark | undefined;
   readonly counts: Counts;
 }
@@ -67,6 +68,7 @@ export function configModel(cwd: string, config: Source, recorded: Recorded | un
     expectation: stated ?? HOLDS,
     isStated: stated !== undefined,
     loc: expect?.loc,
+    vacuous: comments.vacuous,
     mark: expect?.mark ?? MARK_OF_SIZE.get(recorded?.size),
     counts: recorded?.counts ?? {},
   };

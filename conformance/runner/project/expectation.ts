@@ -20,18 +20,21 @@ export interface Comments {
   readonly expect?: { readonly expectation: Expectation; readonly mark: Mark | undefined; readonly loc: Loc };
   /** A module's name, or its path from the configuration's folder, without `.tla`. */
   readonly module?: { readonly name: string; readonly loc: Loc };
+  /** The properties that only a bug would put to the test in this model. */
+  readonly vacuous?: readonly { readonly property: string; readonly loc: Loc }[];
 }
 
 const EXPECT = /^expect\s*:\s*(.*)$/i;
+const VACUOUS = /^expect\s+vacuous\s*:\s*(.*?)[.,]?$/i;
 /** Only a single word counts, because a comment such as "Module: the lock service" is prose. */
 const MODULE = /^module\s*:\s*([\w./-]+?)(?:\.tla)?\.?$/i;
 const VERDICTS: readonly string[] = ['holds', 'violates', 'deadlock', 'skip'];
 
 /** @throws TlaError `config` if a comment is misspelled, or contradicts another one */
 export function commentsOf(source: Source): Comments {
-  let { expect, module }: Comments = {};
+  let { expect, module, vacuous }: Comments = {};
   for (const { text, loc } of commentLines(source)) {
-    const [value, name] = [EXPECT.exec(text)?.[1], MODULE.exec(text)?.[1]];
+    const [value, name, properties] = [EXPECT, MODULE, VACUOUS].map((pattern) => pattern.exec(text)?.[1]);
     if (value !== undefined) {
       const found = { ...parseExpect(value, loc), loc };
       if (
@@ -44,14 +47,17 @@ export function commentsOf(source: Source): Comments {
       if (module !== undefined && module.name !== name)
         throw new TlaError('config', `This comment contradicts the module comment in line ${module.loc.line}`, loc);
       module = { name, loc };
+    } else if (properties !== undefined) {
+      if (properties === '') throw new TlaError('config', 'After "expect vacuous:", write the names of properties', loc);
+      vacuous = [...(vacuous ?? []), ...properties.split(/[\s,]+/).map((property) => ({ property, loc }))];
     } else refuseMisspelled(text, loc);
   }
-  return { ...(expect && { expect }), ...(module && { module }) };
+  return { ...(expect && { expect }), ...(module && { module }), ...(vacuous && { vacuous }) };
 }
 
-/** Whether the text of a comment is an `expect:` or `module:` comment, and not prose. */
+/** Whether the text of a comment is an `expect:`, `expect vacuous:` or `module:` comment, and not prose. */
 export function isDirective(text: string): boolean {
-  return EXPECT.test(text.trim()) || MODULE.test(text.trim());
+  return [EXPECT, MODULE, VACUOUS].some((pattern) => pattern.test(text.trim()));
 }
 
 /** The expectation as it is written after `expect:`. */

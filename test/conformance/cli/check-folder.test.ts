@@ -21,6 +21,9 @@ Overflow == x' = Deep(0)
 Small == x < 3
 Tiny == x < 2
 Idle == x > 9 => x = 0
+From(n) == x >= n => x <= N
+Late == From(3)
+Parts == x <= N /\\ From(3) /\\ From(4)
 Spec == Init /\\ [][Next]_x
 Ends == <>(x = N)`,
       config('', 'INVARIANT Small', 2),
@@ -138,6 +141,41 @@ describe('lockstep check FOLDER', () => {
     folder.write({ 'M.cfg': config('', 'INVARIANT Idle') });
     expect(await folder.run(['check', '.'])).toMatchObject({ code: 0, out: matching(/^Warning M.cfg: M.tla:\d+: Idle: .*1 warning\)/ms) });
     expect(await check('--fail-on-vacuity')).toEqual([21, { 'M.cfg': matching(/^vacuous: Idle: /) }]);
+  });
+
+  it('an untested part of a property passes only if another model of the folder tests it, in the same call', async () => {
+    folder.write({ 'M.cfg': config('', 'INVARIANT Parts', 2), 'M_more.cfg': config('', 'INVARIANT Parts', 3) });
+    const vacuous = matching(/^vacuous: Parts: /);
+    expect(await check('--fail-on-vacuity')).toEqual([21, { 'M.cfg': vacuous, 'M_more.cfg': vacuous }]);
+    folder.write({ 'M_more.cfg': config('', 'INVARIANT Parts', 4) });
+    const { code, out } = await folder.run(['check', '.', '--fail-on-vacuity', '--json']);
+    expect([code, JSON.parse(out).models[0]]).toMatchObject([0, { warnings: [], testedElsewhere: [{ by: ['M_more.cfg'] }] }]);
+    expect((await folder.run(['check', 'M.tla', '--fail-on-vacuity'])).code).toBe(21);
+  });
+
+  it('a wholly vacuous property fails although another model tests it, and `lockstep merge` judges the parts of all shards', async () => {
+    folder.write({
+      'M.cfg': config('', 'INVARIANT Parts', 2),
+      'M_late.cfg': config('', 'INVARIANT Late', 2),
+      'M_more.cfg': config('', 'INVARIANT Late Parts', 4),
+    });
+    for (const shard of ['1/3', '2/3', '3/3']) await folder.run(['check', '.', '--fail-on-vacuity', '--shard', shard]);
+    const out = matching(/^VACUOUS M_late.cfg: Late: .*^In 1 model, a property .*; 1 vacuous/ms);
+    expect(await folder.run(['merge'])).toMatchObject({ code: 21, out });
+  });
+
+  it('`expect vacuous` accepts only the named properties, and only if they are vacuous here and tested by another model', async () => {
+    const expecting = (names: string, n: number): string => config('', `INVARIANT ${names}\n\\* expect vacuous: Late`, n);
+    const result = async (text: string): Promise<string | undefined> => {
+      folder.write({ 'M.cfg': text });
+      return (await check('--fail-on-vacuity'))[1]['M.cfg'];
+    };
+    expect(await result(expecting('Late', 2))).toMatch(/^vacuous: Late: .* never tested/);
+    folder.write({ 'M_more.cfg': config('', 'INVARIANT Late') });
+    expect(await result(expecting('Late', 2))).toBe('passed');
+    expect(await result(expecting('Late Idle', 2))).toMatch(/^vacuous: Idle: /);
+    expect(await result(expecting('Late', 3))).toMatch(/^vacuous: Late: the comment expects/);
+    expect(await result(expecting('Small', 2))).toMatch(/^vacuous: Late: the comment expects/);
   });
 
   it('checking a folder gives up on an infinite model with exit code 21 at the time limit, at the memory limit or on Ctrl-C', async () => {

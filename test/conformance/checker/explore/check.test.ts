@@ -403,6 +403,19 @@ describe('modules and the configuration', () => {
     expect(checkModel(m)).toMatchObject({ verdict: 'ok', generated: 61, distinct: 10, depth: 7 });
   });
 
+  it.each([
+    ['w1 = w1 w2 = w2 S = {{w1}}', []],
+    ['S = none none = none', []],
+    ['S = {w1} Nill = Nill', ['Nill']],
+    ['S = {w1} v1 = v1 v2 = v2', ['v1', 'v2']],
+    ['S = {w1} w1 = w2', ['w1']],
+    ['S = {x} x = x', ['x']],
+  ])('a value for an unknown name gets a warning, unless the line only declares a model value: %s', (lines, names) => {
+    const spec = { path: 'M.tla', text: "---- MODULE M ----\nCONSTANT S\nVARIABLE x\nInit == x = S\nNext == x' = x\n====\n" };
+    const { warnings } = loadModel(spec, { path: 'M.cfg', text: `INIT Init NEXT Next CONSTANTS ${lines}` }, () => undefined);
+    expect(warnings).toEqual(names.map((name) => expect.stringContaining(`gives a value to ${name},`)));
+  });
+
   it('a .cfg file can define an operator by listing its results, in lines such as Edge(2, {1}) = 3', () => {
     const body = `EXTENDS Naturals, TLC
 CONSTANT Edge(_, _)

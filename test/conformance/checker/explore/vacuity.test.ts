@@ -146,6 +146,20 @@ describe('vacuity', () => {
     (formula, expected) => expectWarnings('PROPERTY', formula, expected),
   );
 
+  it.each([
+    ['x < 9 /\\ (x = 7 => y = 5)', true],
+    ['\\A n \\in seen : n < 9 /\\ Small(lost)', true],
+    ['x = 0 \\/ (y < 2 /\\ Small(lost))', true],
+    ['x = 7 => y = 5', false],
+    ['N > 1 /\\ Small(lost)', false],
+    ['x = 1 => Small(lost)', false],
+    ['x = 0 \\/ Small(lost)', false],
+    ['~(x = 0 /\\ ~(y = 0 \\/ Small(lost)))', false],
+  ])('a warning tells whether another part of the property was tested: %s', (formula, isPartial) => {
+    const { vacuity } = check(`${BASE}P == ${formula}`, 'SPECIFICATION Spec\nINVARIANT P');
+    expect(vacuity).toMatchObject([{ isPartial }]);
+  });
+
   it('P ~> Q is reported as vacuously true if P holds only in states that the CONSTRAINT excludes', () => {
     const body = `${BASE}I == x = 2 => y < 2\nL == x = 2 ~> y = 5\nSafe == Init /\\ [][Next]_vars`;
     const { vacuity } = check(body, 'SPECIFICATION Safe\nINVARIANT I\nPROPERTY L\nCONSTRAINT Low');
