@@ -1,7 +1,7 @@
 /** Judges the vacuity warnings of a folder. Some model must test each part of each property. */
 import type { Answer } from '../../engines/index.ts';
 import { type Subject, vacuityOf } from '../../runner/index.ts';
-import { type ConfigModel } from '../../runner/index-node.ts';
+import type { ConfigModel } from '../../runner/index-node.ts';
 import type { Row } from '../print/check-folder.ts';
 import { vacuityProblem } from '../print/check-vacuity.ts';
 import { EXIT } from '../shared/host.ts';

@@ -69,7 +69,15 @@ export async function checkAll(host: Host, folder: string, flags: CheckFlags, co
   const threads = given.some(({ long }) => long === '--workers') ? flags.workers : availableParallelism();
   const checked = await runJobs(host, jobs, threads, flags);
   const rows = sorted([...checked, ...shareOf(unusable, flags.shard).map(({ config, error }) => errorRow(config, error))]);
-  const run: FolderRun = { folder, rows, leftOut, foreign, failOnVacuity: flags.failOnVacuity === true, seconds: seconds(), command: shellLine(host.argv) };
+  const run: FolderRun = {
+    folder,
+    rows,
+    leftOut,
+    foreign,
+    failOnVacuity: flags.failOnVacuity === true,
+    seconds: seconds(),
+    command: shellLine(host.argv),
+  };
   if (flags.shard === undefined) return printRun(host, run, flags);
   const all = [...wanted, ...unusable].map(({ config }) => config.replaceAll('\\', '/'));
   keepShare(host, flags.shard, { digest: createHash('sha256').update(JSON.stringify(all)).digest('hex'), run } satisfies Share);

@@ -84,7 +84,9 @@ export function folderText(run: FolderRun, { colors, reading, quiet }: FolderSty
     ...failures.map((row, i) => failureLines(row, !quiet && i < MAX_DETAILED, colors)),
     [
       ...(run.foreign.length === 0 ? [] : [`Not TLC configurations: ${run.foreign.map(oneLine).join(', ')}`]),
-      ...(quiet || partial === 0 ? [] : [`In ${counted(partial, 'model')}, a property or a part of one is only tested by another model; --json lists them.`]),
+      ...(quiet || partial === 0
+        ? []
+        : [`In ${counted(partial, 'model')}, a property or a part of one is only tested by another model; --json lists them.`]),
       ...(quiet ? [] : [`Repeat: ${run.command}`]),
       paragraph(folderClaim(run), reading),
     ],

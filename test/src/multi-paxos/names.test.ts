@@ -37,7 +37,7 @@ describe('MultiPaxos.tla and src/multi-paxos', () => {
   });
 
   it('the code defines the TLA+ specification’s properties in the same order, except the refinement properties', () => {
-    expect(properties('multi-paxos/models/MCMultiPaxos_small')).toEqual([...Object.keys(invariants), ...Object.keys(stepProperties)]);
+    expect(properties('multi-paxos/models/MCMultiPaxos_walks')).toEqual([...Object.keys(invariants), ...Object.keys(stepProperties)]);
   });
 
   it('each action’s comment cites its TLA+ operator and a section of the paper', () => {
