@@ -22,6 +22,8 @@ Small == x < 3
 Tiny == x < 2
 Idle == x > 9 => x = 0
 From(n) == x >= n => x <= N
+Only(n) == N = n => x <= n
+Either == Only(2) /\\ Only(3)
 Late == From(3)
 Parts == x <= N /\\ From(3) /\\ From(4)
 Spec == Init /\\ [][Next]_x
@@ -143,7 +145,7 @@ describe('lockstep check FOLDER', () => {
     expect(await check('--fail-on-vacuity')).toEqual([21, { 'M.cfg': matching(/^vacuous: Idle: /) }]);
   });
 
-  it('an untested part of a property passes only if another model of the folder tests it, in the same call', async () => {
+  it('an untested part of a property passes only if another model of the folder tests it', async () => {
     folder.write({ 'M.cfg': config('', 'INVARIANT Parts', 2), 'M_more.cfg': config('', 'INVARIANT Parts', 3) });
     const vacuous = matching(/^vacuous: Parts: /);
     expect(await check('--fail-on-vacuity')).toEqual([21, { 'M.cfg': vacuous, 'M_more.cfg': vacuous }]);
@@ -151,6 +153,11 @@ describe('lockstep check FOLDER', () => {
     const { code, out } = await folder.run(['check', '.', '--fail-on-vacuity', '--json']);
     expect([code, JSON.parse(out).models[0]]).toMatchObject([0, { warnings: [], testedElsewhere: [{ by: ['M_more.cfg'] }] }]);
     expect((await folder.run(['check', 'M.tla', '--fail-on-vacuity'])).code).toBe(21);
+  });
+
+  it('two models may each test another call of the same helper', async () => {
+    folder.write({ 'M.cfg': config('', 'INVARIANT Either', 2), 'M_more.cfg': config('', 'INVARIANT Either', 3) });
+    expect(await check('--fail-on-vacuity')).toEqual([0, { 'M.cfg': 'passed', 'M_more.cfg': 'passed' }]);
   });
 
   it('a wholly vacuous property fails although another model tests it, and `lockstep merge` judges the parts of all shards', async () => {
