@@ -192,10 +192,8 @@ export function runModel<S, A extends Tagged, V extends string>(
   const run = new Run(model, task, listener, options);
   const checked = withoutProperties(model);
   const layoutFor = states > MANY_STATES && binding.relation !== 'refines' ? learnLayout : initialLayout;
-  // A walk seldom meets the same values twice, so recording the specification's steps costs more than it saves.
-  const cached = task.mode === 'exhaustive';
   try {
-    const kept = new KeptProgram(checked, { coverage, cached }, layoutFor(checked));
+    const kept = new KeptProgram(checked, { coverage }, layoutFor(checked));
     return run.withCoverage(kept.run((program) => atOnce(run.search(program, binding))));
   } catch (error) {
     return run.withCoverage(run.stopped(limitOf(error)));
