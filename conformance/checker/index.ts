@@ -2,6 +2,8 @@
 
 export { type Audit, auditOf } from './audit/audit.ts';
 export { type AuditMode, type AuditSummary, mergeAudits } from './audit/opinion.ts';
+export { type Account, Accounts, isVague, type Objection, type StepName, type Taken } from './causes/accounts.ts';
+export { type Change, overlap, type Part } from './causes/changes.ts';
 export {
   allOf,
   type ErrorClass,

@@ -2,6 +2,7 @@
 export { formatCycle } from './api/cycle.ts';
 export { detailOf, differenceQuery, parseDifference, type StepDifference } from './api/difference.ts';
 export { definitionPlace } from './api/host.ts';
+export { withCommitted } from './open/committed-node.ts';
 export {
   type At,
   atOf,

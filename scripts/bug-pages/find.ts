@@ -7,6 +7,8 @@ import { type BrokenState, pathOf, type ReportedBug, subjectOf, violates } from 
 interface Goal extends Omit<BrokenState, 'path'> {
   /** The steps to take, if the model is too large to search or its shortest path is hard to understand. */
   readonly scenario?: readonly string[];
+  /** How many of its steps follow the first violation, to show the harm. Default: 0. */
+  readonly after?: number;
 }
 
 /** The steps in which s3 elects a leader. */
@@ -67,14 +69,66 @@ const REJECTION_REPEATS: readonly string[] = [
   'HandleAppendEntriesResponse(s2, s3)',
 ];
 
+/** The steps of pull-based Raft in which s3 elects a primary, which then writes its first entry. */
+const takeOver = (primary: string, term: number): readonly string[] => [
+  ...election(primary, term).slice(0, -1),
+  `BecomePrimary(${primary})`,
+  `WriteFirstEntry(${primary})`,
+];
+
+const ask = (i: string, source: string): readonly string[] => [`PullEntries(${i})`, `HandlePullEntriesRequest(${source}, ${i})`];
+
+/** @param term the source's term, if it is new to the member */
+const follow = (i: string, source: string, term?: number): readonly string[] => [
+  `ChooseSyncSource(${i}, ${source})`,
+  ...ask(i, source),
+  ...(term === undefined ? [] : [`UpdateTerm(${i}, ${term})`]),
+  `HandlePullEntriesResponse(${i}, ${source})`,
+];
+
+const commit = (primary: string): readonly string[] => [
+  'UpdatePosition(s3)',
+  `HandleUpdatePositionRequest(${primary}, s3)`,
+  `AdvanceCommitPoint(${primary})`,
+];
+
+/** s4 learns from s1 that index 2 is committed before it has that entry, and then pulls another entry for index 2 from the old primary s2. */
+const STALE_BRANCH: readonly string[] = [
+  ...takeOver('s1', 1),
+  ...follow('s2', 's1', 1),
+  ...takeOver('s2', 2),
+  'UpdateTerm(s1, 2)',
+  ...takeOver('s1', 3),
+  ...follow('s3', 's1'),
+  ...ask('s3', 's1'),
+  'HandlePullEntriesResponse(s3, s1)',
+  ...commit('s1'),
+  ...follow('s4', 's1', 3),
+  ...follow('s4', 's2'),
+];
+
+/** s1 must roll back two entries. It learns the commit point after the first, so the other one counts as committed. */
+const HALF_ROLLED_BACK: readonly string[] = [
+  ...takeOver('s1', 1),
+  'ClientRequest(s1, v1)',
+  'UpdateTerm(s2, 1)',
+  ...takeOver('s2', 2),
+  ...follow('s3', 's2'),
+  ...commit('s2'),
+  'UpdateTerm(s1, 2)',
+  'ChooseSyncSource(s1, s2)',
+  ...ask('s1', 's2'),
+  'Rollback(s1, s2)',
+];
+
 /** The bugs for which the catalogue's model has no clear counterexample, or whose property only the code has. */
 const GOALS: Readonly<Record<string, Goal>> = {
   'raft/R21': { model: 'AckOwnLastIndex_story', property: 'CommittedIsDurable', scenario: WHOLE_LOG_ACKNOWLEDGED },
   'raft/R22': { model: 'three_walks', property: 'CommittedIsDurable', scenario: REJECTION_COUNTS },
   'raft/R25': { model: 'NextIndexAboveMatchIndex_bug', property: 'NextIndexAboveMatchIndex', scenario: REJECTION_REPEATS },
   'pull-raft/P6': { model: 'NoRollbackBehindCommitPoint_bug', property: 'NoRollbackBehindCommitPoint' },
-  'pull-raft/P7': { model: 'CommitPointInLog_bug', property: 'CommitPointInLog' },
-  'pull-raft/P14': { model: 'RollbackLearns_bug', property: 'CommitPointInLog' },
+  'pull-raft/P7': { model: 'StaleBranch_story', property: 'CommitPointIsCommitted', scenario: STALE_BRANCH, after: 4 },
+  'pull-raft/P14': { model: 'RollbackLearns_story', property: 'CommitPointInLog', scenario: HALF_ROLLED_BACK },
 };
 
 function goalOf(library: Library, { key, protocol, mutant }: ReportedBug): Goal {
@@ -97,15 +151,15 @@ async function counterexample(
   return trace === undefined ? undefined : session.load({ path: 'counterexample.itf.json', text: trace }).catch(() => undefined);
 }
 
-/** Takes the named steps. One name can stand for several steps, so it tries each until only the last state violates the property. */
-async function followed(session: Session, path: Path, scenario: readonly string[], property: string): Promise<Path | undefined> {
+/** Takes the named steps. One name can stand for several steps, so it tries each until the property is violated at the end, and not before the last `after` steps. */
+async function followed(session: Session, path: Path, scenario: readonly string[], property: string, after = 0): Promise<Path | undefined> {
   const view = await session.view(path);
   const [next, ...rest] = scenario;
   if (next === undefined) return violates(view, property) ? path : undefined;
-  if (violates(view, property)) return undefined;
+  if (violates(view, property) && scenario.length > after) return undefined;
   for (const [step, { action, parameters, side }] of view.steps.entries()) {
     if (side === 'spec' || `${action}(${parameters.join(', ')})` !== next) continue;
-    const found = await followed(session, { ...path, steps: [...path.steps, step] }, rest, property);
+    const found = await followed(session, { ...path, steps: [...path.steps, step] }, rest, property, after);
     if (found !== undefined) return found;
   }
   return undefined;
@@ -140,7 +194,7 @@ export async function findBrokenState(
           () => counterexample(library, texts, session, bug.protocol, model),
           () => searched(session, property),
         ]
-      : [() => followed(session, { initial: 0, steps: [] }, scenario, property)]),
+      : [() => followed(session, { initial: 0, steps: [] }, scenario, property, goal.after)]),
   ];
   for (const source of sources) {
     const path = await source();

@@ -19,7 +19,8 @@ export const server27123: BugReport = ticket(27123, {
 
 export const server39831: BugReport = ticket(39831, {
   title: "MongoDB moved a member's commit point beyond its log",
-  summary: "A member adopted the commit point of its sync source, even if it had not copied the source's entries up to that point.",
+  summary:
+    "A member adopted the commit point of its sync source, even if it had not copied the source's entries up to that point. In the run shown here, it then pulls a stale entry, which counts as committed.",
 });
 
 export const server27403: BugReport = ticket(27403, {
@@ -31,5 +32,5 @@ export const server54374: BugReport = ticket(54374, {
   title: 'MongoDB advanced the commit point during a rollback',
   summary:
     'A member accepted a newer commit point from a heartbeat while it was rolling back. The ticket reports a race with the storage engine.',
-  difference: "Here the commit point comes from the sync source, and ends up outside the member's log.",
+  difference: 'Here the commit point comes from the sync source, and covers an entry that the member has yet to roll back.',
 });

@@ -132,6 +132,9 @@ export interface Named {
   readonly x: X;
 }
 
+/** The expressions that an INSTANCE substitutes for variables, with the names of those variables. Only explanations need them. */
+export const mappedVariables: WeakMap<X, string> = new WeakMap();
+
 export type XOf<K extends X['k']> = Extract<X, { readonly k: K }>;
 
 /** The body of a definition. Must not be called for a built-in operator without a body. */

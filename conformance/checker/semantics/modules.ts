@@ -2,7 +2,17 @@
 import { formatLoc, type Loc, type Source, TlaError, withinStack, withOthers } from '../common/errors.ts';
 import { LENT, NATIVE_DEFINITIONS, NATIVE_MODULES, STANDARD_SOURCES } from '../modules/index.ts';
 import type { InstanceOf, Module, Unit } from '../syntax/ast.ts';
-import { asDefinition, type ConstSym, type Duplicate, type OpSym, type ParamSym, type ResolvedModule, type VarSym, type X } from './ir.ts';
+import {
+  asDefinition,
+  type ConstSym,
+  type Duplicate,
+  mappedVariables,
+  type OpSym,
+  type ParamSym,
+  type ResolvedModule,
+  type VarSym,
+  type X,
+} from './ir.ts';
 import { checkLevels, checkSubstitutions } from './levels.ts';
 import { namesInOrder } from './names.ts';
 import { type ResolveContext, resolveDefinition, resolveExpr } from './resolve.ts';
@@ -442,6 +452,7 @@ function replacedBy(ctx: Context, entry: Entry, sym: ConstSym | VarSym): Entry {
   if (sym.k !== 'var' || entry.k !== 'subst') return entry;
   const own: VarSym = { ...sym, index: ctx.replaced.length };
   const value = asDefinition(entry.value);
+  mappedVariables.set(value, sym.name);
   ctx.replaced.push({ sym: own, value });
   return { ...entry, value: ctx.own ? { k: 'ref', sym: own, loc: sym.loc } : value };
 }

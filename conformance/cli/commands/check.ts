@@ -44,6 +44,7 @@ import {
 import { reporterOption, reportOption } from '../shared/reporting.ts';
 import { seedOption } from '../shared/seed.ts';
 import { keepShare, shardOption } from '../shared/shards.ts';
+import { withInnerNames } from './check-names.ts';
 import { type CheckFlags, commandLine, embeddedTask, refuseOptions, type Task, TLC_PORT } from './check-task.ts';
 import { refuseTlcOptions } from './tlc-options.ts';
 
@@ -328,7 +329,7 @@ function textOf(
     const warnings = [...before, ...(answer.warnings ?? [])];
     return `${JSON.stringify({ ...answerDocument(answer, subject.steps, command, explorer), expected, ...(warnings.length === 0 ? {} : { warnings }) })}\n`;
   }
-  return answerText(answer, subject, {
+  return answerText(withInnerNames(answer, files), subject, {
     ...pageStyle(io),
     quiet: flags.quiet === true,
     wholeStates: flags.wholeStates,

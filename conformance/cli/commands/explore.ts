@@ -24,6 +24,7 @@ import {
   storyLink,
   storyNames,
   subjectOf,
+  withCommitted,
 } from '../../explorer/index.ts';
 import { type Parts, titleOf } from '../../runner/index.ts';
 import { findModel, hostedExplorer, type SpecOptions } from '../../runner/index-node.ts';
@@ -139,7 +140,11 @@ function wantedBy(host: Host, subjects: readonly string[], flags: Flags): Wanted
   if (link !== undefined) return { link: `${link}${at}`, made: none };
   if (!/\.tla$/.test(subject) && !existsSync(resolve(cwd, `${subject}.tla`)))
     throw usageError(`There is no protocol or specification ${subject}; protocols are: ${protocolNames().join(', ')}`);
-  return withSubjectFile(() => JSON.stringify(subjectOf(findModel(cwd, host.argv, subject, flags))), at);
+  return withSubjectFile(() => {
+    const now = subjectOf(findModel(cwd, host.argv, subject, flags));
+    // A static site must not publish text that the user has removed.
+    return JSON.stringify(flags.out === undefined ? withCommitted(cwd, now) : now);
+  }, at);
 }
 
 export async function run(host: Host, subjects: readonly string[], flags: Flags): Promise<number> {

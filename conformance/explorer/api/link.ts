@@ -122,11 +122,11 @@ function subjectOf(data: unknown): Subject {
     if (typeof value !== 'string') throw new Error(`What is beside this page has no ${name}.`);
     return value;
   };
-  const listed = member(data, 'files');
-  const all: readonly unknown[] = Array.isArray(listed) ? listed : [];
-  const files = all.map((file) => ({ path: text(file, 'path'), text: text(file, 'text') }));
+  const filesIn = (listed: unknown): readonly TextFile[] =>
+    Array.isArray(listed) ? listed.map((file: unknown) => ({ path: text(file, 'path'), text: text(file, 'text') })) : [];
+  const [files, committed] = [filesIn(member(data, 'files')), filesIn(member(data, 'committed'))];
   if (member(data, 'kind') === 'logs') return { kind: 'logs', files };
-  return { kind: 'spec', module: text(data, 'module'), config: text(data, 'config'), files };
+  return { kind: 'spec', module: text(data, 'module'), config: text(data, 'config'), files, ...(committed.length > 0 && { committed }) };
 }
 
 async function through(bytes: Uint8Array<ArrayBuffer>, stream: CompressionStream | DecompressionStream): Promise<Uint8Array<ArrayBuffer>> {

@@ -8,6 +8,11 @@ export function labelOf({ action, parameters }: Call): string {
   return parameters.length === 0 ? action : `${action}(${parameters.join(', ')})`;
 }
 
+/** The step that best shows a difference between the code and the specification. */
+export function differingIn<S extends Pick<Step, 'side' | 'difference'>>(steps: readonly S[]): S | undefined {
+  return steps.find(({ difference }) => difference !== undefined) ?? steps.find(({ side }) => side !== 'both');
+}
+
 /** The first `steps` steps of a path. */
 export function pathTo(path: Path, steps: number): Path {
   return { initial: path.initial, steps: path.steps.slice(0, steps) };

@@ -1,5 +1,6 @@
 /** The interface between the page of `lockstep explore` and its session. It uses only plain data, because the session may run in a worker. */
 import type { BugReport } from '../../mutation/index.ts';
+import type { Cause } from './cause.ts';
 
 /** The thing to explore: a model of one of our protocols with its code or a mutant, a specification alone, or the trace logs of a cluster. */
 export type Subject =
@@ -19,6 +20,8 @@ export interface SpecSubject {
   readonly module: string;
   readonly config: string;
   readonly cycle?: Cycle;
+  /** The versions in git's last commit of the modules that were edited since. */
+  readonly committed?: readonly TextFile[];
 }
 
 /** A counterexample to a liveness property. The last `steps` steps of the path repeat for ever. With 0 steps, its last state stutters. */
@@ -121,6 +124,8 @@ export interface View {
   readonly kept: readonly Property[];
   /** Set if the state or the last step violates a property, or if the code took a step that the specification does not allow. */
   readonly failure?: Failure;
+  /** The cause of the failure. Without a failure, it explains the first of `steps` on which the code and the specification differ. */
+  readonly cause?: Cause | undefined;
 }
 
 /** What went wrong, derived from the violated property and its witnesses in the state. */
@@ -213,6 +218,8 @@ export interface Property {
 export interface Step {
   readonly action: string;
   readonly parameters: readonly string[];
+  /** The innermost action, if `action` is only a name such as Next. */
+  readonly inner?: Pick<Step, 'action' | 'parameters'>;
   /** `both`, unless the two diverge. If there is code, a step that only the specification has is shown but cannot be taken. */
   readonly side: 'both' | 'spec' | 'code';
   /** Describes the difference if both take this step but reach different states. */

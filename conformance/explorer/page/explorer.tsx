@@ -23,6 +23,7 @@ import { Toolbar } from './toolbar.tsx';
 import { isOnTour, TourBanner } from './tour.tsx';
 import { type Beginning, carried, START, type Travel, useTravel } from './trail.ts';
 import { Variables } from './variables.tsx';
+import { Why } from './why.tsx';
 
 /** The open session and the position at which the page starts. */
 export interface Opened extends Beginning {
@@ -218,7 +219,7 @@ export function Explorer({ opened }: { readonly opened: Opened }): JSX.Element {
         )}
         {bug !== undefined && <BugBanner bug={bug} travel={travel} all={all} onAll={setAll} />}
         {story !== undefined && <TourBanner tour={story} isCure={isCure} travel={travel} all={all} onAll={setAll} />}
-        <Headline view={view} isBuiltIn={about.subject.kind === 'model'} />
+        <Headline view={view} cause={story === undefined ? view.cause : undefined} isBuiltIn={about.subject.kind === 'model'} />
         {view.scene !== undefined && (
           <Stage
             view={view}
@@ -231,6 +232,7 @@ export function Explorer({ opened }: { readonly opened: Opened }): JSX.Element {
           />
         )}
         <Player travel={travel} recording={about.recording} playing={playing} onCommand={control.run} />
+        {story === undefined && <Why view={view} onSeek={travel.seek} />}
         <Panels
           session={session}
           travel={travel}

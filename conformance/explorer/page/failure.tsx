@@ -1,5 +1,6 @@
 /** The headline above the servers, which says what went wrong. It needs only a view, so the build can render it too. */
 import type { JSX } from 'preact';
+import type { Cause } from '../api/cause.ts';
 import type { View } from '../api/types.ts';
 import { SourceExcerpt } from './excerpt.tsx';
 import { Icon } from './parts.tsx';
@@ -7,13 +8,15 @@ import { Phrase } from './phrase.tsx';
 
 interface Props {
   readonly view: View;
+  readonly cause?: Cause | undefined;
   /** The picture of a built-in protocol explains the failure, so its source is folded away. */
   readonly isBuiltIn: boolean;
 }
 
-export function Headline({ view: { failure, scene }, isBuiltIn }: Props): JSX.Element | null {
+export function Headline({ view: { failure, scene }, cause, isBuiltIn }: Props): JSX.Element | null {
   if (failure === undefined) return null;
   const { property, diverges, repeats, sentence, detail, excerpt, sides } = failure;
+  const blamed = cause?.wrong ?? cause?.abstract;
   const source = excerpt && <SourceExcerpt excerpt={excerpt} />;
   return (
     <section class="failure" aria-label="What went wrong" data-long={sentence.length > 64}>
@@ -38,8 +41,14 @@ export function Headline({ view: { failure, scene }, isBuiltIn }: Props): JSX.El
           <Phrase text={detail} />
         </p>
       )}
+      {blamed !== undefined && (
+        <div class="cause">
+          <b>{blamed === cause?.wrong ? `Likely cause, in step ${blamed.step}:` : 'Nearest abstract action:'}</b> {blamed.label}{' '}
+          {blamed.summary}.
+        </div>
+      )}
       {diverges !== true && repeats !== true && !`${sentence} ${detail}`.includes(property) && <p class="quiet">{property} is violated</p>}
-      {source !== undefined && isBuiltIn && scene !== undefined ? (
+      {source !== undefined && (blamed !== undefined || (isBuiltIn && scene !== undefined)) ? (
         <details class="quiet">
           <summary>Source</summary>
           {source}

@@ -55,9 +55,9 @@ export function usePlaying({ trail, seek }: Pick<Travel, 'trail' | 'seek'>, chap
   };
 }
 
-type Sign = 'violated' | 'crash' | 'leader' | 'commit';
+type Sign = 'wrong' | 'violated' | 'crash' | 'leader' | 'commit';
 
-const SIGNS: Readonly<Record<Sign, string>> = { violated: '✕', crash: '↯', leader: '★', commit: '✓' };
+const SIGNS: Readonly<Record<Sign, string>> = { wrong: '⚠', violated: '✕', crash: '↯', leader: '★', commit: '✓' };
 
 interface Event {
   readonly sign: Sign;
@@ -69,6 +69,8 @@ interface Mark extends Event {
   /** The steps that the mark covers, in words. */
   readonly steps: string;
 }
+
+const WRONG: Event = { sign: 'wrong', text: 'the first wrong step' };
 
 const isRestart = (action: string): boolean => /restart|crash|powerLoss/i.test(action);
 
@@ -121,7 +123,8 @@ export function Player({ travel: { trail, views, samples, seek }, recording, pla
     () =>
       spans.flatMap(({ from, to }) => {
         const actions = recording?.actions.slice(Math.max(0, from), to) ?? [stepAfter(from)?.action ?? ''];
-        const event = eventBetween(views[from], views[to], actions);
+        const isWrong = to < last && views[last]?.failure !== undefined && views[last].cause?.wrong?.step === to;
+        const event = isWrong ? WRONG : eventBetween(views[from], views[to], actions);
         const isSampled = to - from > 1;
         // Nearly every stretch of a long log contains a commit.
         if (event === undefined || (isSampled && event.sign === 'commit')) return [];
@@ -129,7 +132,7 @@ export function Player({ travel: { trail, views, samples, seek }, recording, pla
       }),
     [spans, views, path, recording],
   );
-  const step = stepAfter(at - 1);
+  const step = stepAfter(at - 1)?.inner ?? stepAfter(at - 1);
   const move = (command: 'first' | 'back' | 'forward' | 'last', label: string, possible: boolean): JSX.Element => (
     <button type="button" aria-label={label} title={label} disabled={!possible} onClick={() => onCommand(command)}>
       <Icon name={command} />

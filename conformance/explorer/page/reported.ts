@@ -1,7 +1,7 @@
 /** Shows the step that a report's link points at as the failure of the link's state, in which all properties may still hold. */
 import { differenceQuery, headlineOf, type StepDifference } from '../api/difference.ts';
 import type { Link } from '../api/link.ts';
-import { type Call, labelOf } from '../api/path.ts';
+import { type Call, differingIn, labelOf } from '../api/path.ts';
 import type { About, View } from '../api/types.ts';
 
 export interface Reported {
@@ -16,7 +16,7 @@ export interface Reported {
 
 /** The first step on which the page's own code and specification differ. */
 function foundIn({ steps, failure }: View): StepDifference | undefined {
-  const step = steps.find(({ difference }) => difference !== undefined) ?? steps.find(({ side }) => side !== 'both');
+  const step = differingIn(steps);
   if (step === undefined || failure !== undefined) return undefined;
   const kind = step.difference !== undefined ? 'disagree' : step.side === 'code' ? 'code-only' : 'spec-only';
   return { kind, step: labelOf(step), detail: step.difference };
@@ -41,6 +41,7 @@ export function reportsAnother({ state, difference }: Link, known: Reported | un
 export function withReported(view: View, reported: Reported | undefined): View {
   if (reported === undefined) return view;
   const { difference, ofLink, call } = reported;
+  const cause = foundIn(view)?.step === difference.step ? view.cause : undefined;
   // The page cannot confirm a link's claim, and the code may have been fixed since.
   const detail =
     ofLink !== undefined ? `From the report${difference.detail === undefined ? '.' : `: ${difference.detail}`}` : difference.detail;
@@ -54,5 +55,5 @@ export function withReported(view: View, reported: Reported | undefined): View {
     variables: [],
     notes: servers.map((server) => ({ server, text: `${call?.action} differs here` })),
   };
-  return { ...view, failure };
+  return { ...view, failure, cause };
 }

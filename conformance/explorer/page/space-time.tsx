@@ -44,8 +44,8 @@ function eventsOf(all: readonly (View | undefined)[], trail: Trail, servers: rea
     const message = before?.scene?.messages.find((m) => m.id === step.message);
     const [from, to] = [laneOf(message?.from), laneOf(step.server ?? message?.to)];
     const start = sent.get(message?.id ?? '');
-    const { action: label } = step;
-    const parameters = step.parameters.join(', ');
+    const named = step.inner ?? step;
+    const [label, parameters] = [named.action, named.parameters.join(', ')];
     return {
       label,
       parameters,

@@ -1,6 +1,7 @@
 /** Lists the steps that the specification or the code can take in the current state. */
 import type { ComponentChildren, JSX } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
+import { labelOf } from '../api/path.ts';
 import type { About, Scene, Step, View } from '../api/types.ts';
 import { Icon, Scroll } from './parts.tsx';
 
@@ -66,7 +67,7 @@ function StepButton({
   useEffect(() => {
     if (chosen) button.current?.scrollIntoView({ block: 'nearest' });
   }, [chosen]);
-  const label = step.parameters.join(', ');
+  const label = step.inner === undefined ? step.parameters.join(', ') : labelOf(step.inner);
   return (
     <li>
       <button

@@ -18,11 +18,13 @@ interface Explored<T extends State> {
   readonly about: About;
   readonly machine: Machine<T>;
   readonly specGuards: SpecGuards;
+  /** The innermost action of a step, if it says more than the label. */
+  inner(from: T, move: Move<T>): Call | undefined;
   at(path: Path): { readonly state: T; readonly before: T | undefined; readonly moves: readonly Move<T>[]; readonly error?: TlaError };
 }
 
 /** The failure with which a path ends, if any. @throws TlaError if a constraint cannot be evaluated */
-export function endingOf<T extends State>({ about, machine, specGuards, at }: Explored<T>, path: Path): Failure | undefined {
+export function endingOf<T extends State>({ about, machine, specGuards, inner, at }: Explored<T>, path: Path): Failure | undefined {
   const { program } = machine;
   const { model } = program;
   const { state, before, moves, error } = at(path);
@@ -38,10 +40,19 @@ export function endingOf<T extends State>({ about, machine, specGuards, at }: Ex
   // The specification may have changed since the link was made.
   const isCycle = first >= 0 && machine.key(after(first).state) === machine.key(state);
   if (!isCycle || !model.liveness.some(({ name }) => name === cycle.property)) return undefined;
-  const callOf = ({ name, parameters }: Move<T>): Call => ({ action: name, parameters: parameters.map((id) => model.heap.toText(id)) });
-  const taken = path.steps.slice(first).flatMap((step, i) => after(first + i).moves[step] ?? []);
+  const callOf = (from: T, move: Move<T>): Call =>
+    inner(from, move) ?? { action: move.name, parameters: move.parameters.map((id) => model.heap.toText(id)) };
+  const taken = path.steps.slice(first).flatMap((step, i) => {
+    const from = after(first + i);
+    return from.moves.slice(step, step + 1).map((move) => callOf(from.state, move));
+  });
   const possible = moves.filter(({ to }) => to !== undefined && machine.key(to) !== machine.key(state));
-  return livenessFailure(model, cycle, taken.map(callOf), possible.map(callOf));
+  return livenessFailure(
+    model,
+    cycle,
+    taken,
+    possible.map((move) => callOf(state, move)),
+  );
 }
 
 function callText({ action, parameters }: Call): string {

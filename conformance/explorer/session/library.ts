@@ -7,6 +7,7 @@ import {
   compileProgram,
   Heap,
   loadModule,
+  orUndefined,
   type Program,
   parseConfig,
   plainLayout,
@@ -16,6 +17,7 @@ import type { Subject as Mutated } from '../../mutation/index.ts';
 import { definitionPlace, functionPlace, type Host, placeOf, readerOf, sourceOf, type Texts } from '../api/host.ts';
 import type { StoryLibrary } from '../api/story.ts';
 import type { About, AboutAction, Place, Session, SpecSubject, Subject } from '../api/types.ts';
+import { type Reference, withoutBug, withoutMistakes } from '../causes/reference.ts';
 import { Variant } from '../code/variant.ts';
 import { pictureOf } from '../scenes/index.ts';
 import { storyModel } from '../stories/models.ts';
@@ -77,7 +79,7 @@ async function openModel(texts: Texts, code: Texts, subject: Extract<Subject, { 
   const alone = (): Session => {
     const machine = new SpecMachine(programOf(module, written));
     const about = aboutOf(subject, machine, protocol.title, purpose);
-    return new OpenSession({ about, machine, files: { config: written, read }, picture, text });
+    return new OpenSession({ about, machine, files: { config: written, read }, picture, text, reference: withoutBug(module, written) });
   };
   // A bug planted in the specification has no matching code, so the specification is shown alone unless a mutant is chosen.
   if (mutant === undefined && !isCorrect && right.replacements.length < written.replacements.length) return alone();
@@ -87,7 +89,14 @@ async function openModel(texts: Texts, code: Texts, subject: Extract<Subject, { 
     const machine = new CodeMachine(program, { binding: mutant === undefined ? original : telling, telling, variant });
     if (!machine.isBound()) return alone();
     const about = { ...aboutOf(subject, machine, protocol.title, purpose), changes: variant.changes() };
-    return new OpenSession({ about, machine, files: { config: right, read }, picture, text });
+    return new OpenSession({
+      about,
+      machine,
+      files: { config: right, read },
+      picture,
+      text,
+      reference: mutant === undefined ? withoutBug(module, right) : undefined,
+    });
   });
 }
 
@@ -99,7 +108,8 @@ function openSpecification(subject: SpecSubject): Session {
   const machine = new SpecMachine(compileProgram(model, plainLayout(model.module)));
   const about = aboutOf(subject, machine, model.module.name, purposeOf(files.config.text));
   const text = async (path: string): Promise<string> => sourceOf(texts, path).text;
-  return new OpenSession({ about, machine, files: { config, read }, picture: undefined, text });
+  const reference = withoutBug(model.module, config) ?? lastCommitOf(subject);
+  return new OpenSession({ about, machine, files: { config, read }, picture: undefined, text, reference });
 }
 
 /** Opens the logs of the servers of a cluster. */
@@ -128,9 +138,13 @@ function openLogs(
   return new LogSession({ subject: named, title: `${title}: logs of ${processes.join(', ')}`, behaviour, picture, code: placeOf, text });
 }
 
-/** Removes planted bugs, which replace definitions. Replacements of constants are bounds, and are kept. */
-function withoutMistakes(module: ResolvedModule, config: Config): Config {
-  return { ...config, replacements: config.replacements.filter(({ name }) => module.lookup(name)?.k !== 'op') };
+/** The model with the committed versions of its edited modules. */
+function lastCommitOf(subject: SpecSubject): Reference | undefined {
+  const { files, committed } = subject;
+  return (
+    committed &&
+    orUndefined(() => ({ name: 'the version in git', model: modelOf(specTexts({ ...subject, files: [...files, ...committed] })).model }))
+  );
 }
 
 /** Compiles with the plain layout, which fits every state, so the program is never recompiled and fingerprints stay stable. */

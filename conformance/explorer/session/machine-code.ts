@@ -124,7 +124,7 @@ export class CodeMachine<S, A extends Tagged> implements Machine<Pair<S>> {
     const label = this.sides.labelOfInstance[m.instance] ?? STUTTER;
     const other = this.check.successors.find((c) => c.label === label && !c.matched);
     const difference = other === undefined ? undefined : this.difference(m.values, other.values);
-    return [{ label, ...this.called(label), side: 'spec', difference, to: undefined }];
+    return [{ label, ...this.called(label), side: 'spec', difference, to: undefined, wanted: m.values }];
   }
 
   /** Describes how the code's state differs from the specification's. */

@@ -38,6 +38,8 @@ export interface Move<T extends State> {
   readonly difference: string | undefined;
   /** The next state. It is undefined if the code does not take this step. */
   readonly to: T | undefined;
+  /** The specification's next state, if only the specification takes this step. */
+  readonly wanted?: readonly number[];
 }
 
 export interface Machine<T extends State> {

@@ -1,7 +1,10 @@
 /** A session over one subject. It answers the page's requests with the steps of a machine. */
 import { type Model, type Predicate, Random, TlaError, withPlace } from '../../checker/index.ts';
-import { violatedIn } from '../api/path.ts';
+import type { Cause } from '../api/cause.ts';
+import { differingIn, violatedIn } from '../api/path.ts';
 import type { About, Failure, Guard, Path, Property, Scene, SearchResult, Session, Step, TextFile, Value, View } from '../api/types.ts';
+import { Causes, type PathStep } from '../causes/causes.ts';
+import type { Reference } from '../causes/reference.ts';
 import { withRule } from '../failures/fallback.ts';
 import type { Moment } from '../failures/moment.ts';
 import { genericScene } from '../scenes/index.ts';
@@ -21,6 +24,8 @@ interface Known<T extends State> {
   readonly before: T | undefined;
   /** The state before with the index of the step that led here. */
   readonly from: { readonly known: Known<T>; readonly step: number } | undefined;
+  /** The step that led here. */
+  readonly last: PathStep | undefined;
   /** A cache for the explanations of later failures. */
   scene?: Scene;
   /** Set if the steps cannot be evaluated. `moves` is then empty. */
@@ -30,6 +35,13 @@ interface Known<T extends State> {
 /** The maximum number of cached states. */
 const REMEMBERED = 2000;
 
+/** Naming a step evaluates it again, so a state with more steps names only the first ones. */
+const MAX_NAMED = 100;
+
+function pathStep({ values }: State, { name, parameters, side, to, wanted }: Move<State>): PathStep {
+  return { before: values, after: to?.values ?? wanted ?? values, name, parameters, isCodeOnly: side === 'code' };
+}
+
 /** The parts of a session. */
 export interface Opened<T extends State> {
   readonly about: About;
@@ -37,6 +49,8 @@ export interface Opened<T extends State> {
   readonly files: ModelFiles;
   /** How to draw its states. Without it, `genericScene` is used. */
   readonly picture: Picture | undefined;
+  /** The model to compare steps with, if the specification itself may be at fault. */
+  readonly reference: Reference | undefined;
   /** Reads a file that a place names. */
   readonly text: (path: string) => Promise<string>;
 }
@@ -53,8 +67,9 @@ export class OpenSession<T extends State> implements Session {
   private first: readonly T[] | undefined;
   /** It is built up front, so that the first step is not slow. */
   private readonly specGuards: SpecGuards;
+  private readonly causes: Causes;
 
-  constructor({ about, machine, files, picture, text }: Opened<T>) {
+  constructor({ about, machine, files, picture, text, reference }: Opened<T>) {
     this.picture = picture;
     this.about = about;
     this.text = text;
@@ -62,6 +77,7 @@ export class OpenSession<T extends State> implements Session {
     this.machine = machine;
     this.model = machine.program.model;
     this.specGuards = new SpecGuards(this.model);
+    this.causes = new Causes(this.model, reference);
   }
 
   async initial(): Promise<readonly View[]> {
@@ -135,7 +151,9 @@ export class OpenSession<T extends State> implements Session {
     let known = this.known.get(key);
     if (known === undefined) {
       const moves = this.orError(() => this.machine.moves(state));
-      known = { state, before: from?.known.state, from, ...(moves instanceof TlaError ? { moves: [], error: moves } : { moves }) };
+      const move = from?.known.moves[from.step];
+      const last = from && move && pathStep(from.known.state, move);
+      known = { state, before: from?.known.state, from, last, ...(moves instanceof TlaError ? { moves: [], error: moves } : { moves }) };
       if (this.known.size >= REMEMBERED) this.known.clear();
       this.known.set(key, known);
     }
@@ -155,7 +173,8 @@ export class OpenSession<T extends State> implements Session {
   /** The deadlock, cycle or evaluation error with which a path through a user's specification ends. */
   private ending(path: Path): Failure | undefined {
     const { about, machine, specGuards } = this;
-    const found = this.orError(() => endingOf({ about, machine, specGuards, at: (one) => this.at(one) }, path));
+    const inner = (from: T, move: Move<T>): Step['inner'] => this.causes.name(pathStep(from, move));
+    const found = this.orError(() => endingOf({ about, machine, specGuards, inner, at: (one) => this.at(one) }, path));
     return found instanceof TlaError ? errorFailure(found, undefined) : found;
   }
 
@@ -169,6 +188,7 @@ export class OpenSession<T extends State> implements Session {
     const failure = error ?? this.failure(known, violatedIn(judged), scene) ?? this.ending(path);
     // A user's liveness property is listed only at the end of its counterexample.
     const ended = failure?.repeats === true && this.about.subject.kind === 'spec' ? [{ name: failure.property, holds: false }] : [];
+    const cause = (): Cause | undefined => this.cause(known, failure);
     return {
       path,
       fingerprint: [state.fpA, state.fpB].map((half) => (half >>> 0).toString(16).padStart(8, '0')).join(''),
@@ -178,7 +198,27 @@ export class OpenSession<T extends State> implements Session {
       properties: judged.properties,
       kept: [...judged.kept, ...ended],
       ...(failure === undefined ? {} : { failure }),
+      // Stories never read the cause, so it is computed on demand.
+      get cause(): Cause | undefined {
+        return cause();
+      },
     };
+  }
+
+  private cause(known: Known<T>, failure: Failure | undefined): Cause | undefined {
+    const { state, moves } = known;
+    const differing = differingIn(moves);
+    // No single step causes a cycle.
+    if (failure === undefined ? differing === undefined : failure.repeats === true) return undefined;
+    const steps: PathStep[] = [];
+    for (let at: Known<T> | undefined = known; at?.last !== undefined; at = at.from?.known) steps.push(at.last);
+    steps.reverse();
+    if (failure !== undefined || differing === undefined) return this.causes.of(steps, failure);
+    const { name, parameters } = differing;
+    const ofCode = moves.find((move) => move.side === 'code' && move.name === name && move.parameters.join() === parameters.join());
+    if (ofCode !== undefined) return ofCode.to && this.causes.of([...steps, pathStep(state, ofCode)], undefined);
+    const texts = parameters.map((id) => this.model.heap.toText(id));
+    return this.causes.ofRefused([...steps, pathStep(state, differing)], this.machine.guards(state, name, texts));
   }
 
   /** Describes a violated property, a last step that only the code takes, or a cycle without progress. */
@@ -270,13 +310,16 @@ export class OpenSession<T extends State> implements Session {
     const { about, model, picture, machine } = this;
     const network = picture?.network === undefined ? -1 : about.variables.indexOf(picture.network);
     let messages: readonly (number | undefined)[] | undefined;
-    return moves.map(({ name, parameters, side, difference }, i): Step => {
+    return moves.map((move, i): Step => {
+      const { name, parameters, side, difference } = move;
+      const inner = about.subject.kind === 'spec' && i < MAX_NAMED ? this.causes.name(pathStep(state, move)) : undefined;
       const texts = parameters.map((id) => model.heap.toText(id));
       // The first parameter is the process that acts.
-      const server = scene?.servers.find((one) => one.name === texts[0])?.name;
+      const server = scene?.servers.find((one) => one.name === (inner?.parameters ?? texts)[0])?.name;
       return {
         action: name,
         parameters: texts,
+        ...(inner && { inner }),
         side,
         difference,
         // Finding the messages costs more than the rest of a view, and a story seldom needs them.

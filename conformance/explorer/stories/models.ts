@@ -15,6 +15,18 @@ interface StoryModel {
 const TWO_VALUES: StoryModel['changes'] = { 'Value = {v1}': 'Value = {v1, v2}' };
 
 const MODELS: Readonly<Record<string, StoryModel>> = {
+  'pull-raft/StaleBranch_story': {
+    base: 'CutCommitPoint_bug',
+    changes: {
+      'SyncFrom <- FirstAndStale': 'SyncFrom <- FromAnyone',
+      LateFourth: '',
+      'MaxPulls = 4': 'MaxPulls = 5',
+      'MaxResponses = 4': 'MaxResponses = 5',
+      'LearnedFrom <- CutToLog': 'INVARIANT CommitPointIsCommitted',
+      'PROPERTY NoRollbackBehindCommitPoint': '',
+    },
+  },
+  'pull-raft/RollbackLearns_story': { base: 'RollbackLearns_bug', changes: { 'MaxIndex = 0': 'MaxIndex = 2' } },
   'raft/AckOwnLastIndex_story': { base: 'AckOwnLastIndex_bug', changes: TWO_VALUES },
   'raft/Figure8_story': { base: 'Figure8_bug', changes: { ...TWO_VALUES, OnlyThirdTermSends: '', 'MaxAppends = 2': 'MaxAppends = 4' } },
   'raft/StaleRead_story': {
@@ -48,8 +60,8 @@ const CHECKS = /^(?:(?:CONSTRAINT|INVARIANT|PROPERT).*\n(?: .*\n)*|\\\*.*\n)/gm;
 export function storyModel(protocol: string, model: string): { readonly base: string; adapt(config: string): string } {
   const { base, changes, only }: StoryModel = MODELS[`${protocol}/${model}`] ?? { base: model, changes: {} };
   const change = (config: string, [from, to]: readonly [string, string]): string => {
-    if (!config.includes(`    ${from}\n`)) throw new Error(`The model ${model} changes the line "${from}", which ${base} does not have`);
-    return config.replace(`    ${from}\n`, to === '' ? '' : `    ${to}\n`);
+    if (!config.includes(`${from}\n`)) throw new Error(`The model ${model} changes the line "${from}", which ${base} does not have`);
+    return config.replace(`${from}\n`, `${to}\n`);
   };
   const narrow = (config: string): string => (only === undefined ? config : `${config.replace(CHECKS, '')}${only}\n`);
   return { base, adapt: (config) => Object.entries(changes).reduce(change, narrow(config)) };

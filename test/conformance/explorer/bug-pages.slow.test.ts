@@ -15,6 +15,7 @@ import { crop, HASHES_FILE, hashOf, PUBLIC, previews, staticTab } from '../../..
 import { pathOf, reportedBugs, storedStates, subjectOf, violates } from '../../../scripts/bug-pages/states.ts';
 import { Folder } from '../cli/support.ts';
 import { realChromium } from '../engines/real.ts';
+import { harmIn } from './harm.ts';
 
 const HOSTED = 'https://example.org/explorer/';
 const PATH = 'some/path/';
@@ -57,15 +58,31 @@ describe('the catalogue', () => {
       expect(new Set(reports.map((report) => report[field])).size, field).toBe(reports.length);
   });
 
-  it.for(reportedBugs)('the trace shown on the page of the bug $key ends in a property violation', async (bug) => {
-    const state = storedStates()[bug.key] ?? expect.unreachable(AGAIN);
-    const session = await library.open(subjectOf(bug, state.model));
-    const path = pathOf(state);
-    const view = await session.view(path);
-    expect(violates(view, state.property), AGAIN).toBe(true);
-    const before = await Promise.all(path.steps.map((_, n) => session.view({ ...path, steps: path.steps.slice(0, n) })));
-    // The mutant must be the cause, so the specification refuses at least one step.
-    expect(path.steps.map((step, n) => before[n]?.steps[step]?.side)).toContain('code');
+  it.for(reportedBugs)(
+    'the trace shown on the page of the bug $key ends in a property violation that does visible harm, and names its first wrong step',
+    async (bug) => {
+      const state = storedStates()[bug.key] ?? expect.unreachable(AGAIN);
+      const session = await library.open(subjectOf(bug, state.model));
+      const path = pathOf(state);
+      const view = await session.view(path);
+      expect(violates(view, state.property), AGAIN).toBe(true);
+      const before = await Promise.all(path.steps.map((_, n) => session.view({ ...path, steps: path.steps.slice(0, n) })));
+      // The mutant must be the cause, so the specification refuses at least one step.
+      const wrong = path.steps.findIndex((step, n) => before[n]?.steps[step]?.side === 'code') + 1;
+      expect(view.cause?.wrong?.step).toBe(wrong);
+      expect(view.cause?.wrong?.faults).not.toEqual([]);
+      expect(before.slice(0, wrong).flatMap((legal) => harmIn(legal) ?? [])).toEqual([]);
+      // A rollback removes the evidence, so the harm may be in the state before it.
+      const harm = [view, ...before.slice(-1)].flatMap((one) => harmIn(one) ?? []);
+      const admitsNoHarm = bug.reports.every(({ difference }) => difference?.includes('loses no data'));
+      expect(harm.length === 0, 'the page shows no harm').toBe(admitsNoHarm);
+    },
+  );
+
+  it('a commit point that is merely ahead of the log violates a property of ours, but is no harm', async () => {
+    const session = await library.open({ kind: 'model', protocol: 'pull-raft', model: 'CommitPointInLog_bug', mutant: 'P7' });
+    const view = await session.view({ initial: 0, steps: '0.0.0.1.2.3.2.2.2.2.2.3.4.6.2.5.7.7.9.10.6.7'.split('.').map(Number) });
+    expect([violates(view, 'CommitPointInLog'), harmIn(view)]).toEqual([true, undefined]);
   });
 });
 
@@ -128,7 +145,7 @@ describe('in a browser', () => {
     expect(broken).toEqual(await built.locator('.failure, .stage').allTextContents());
 
     await tab.addScriptTag({ path: createRequire(import.meta.url).resolve('axe-core/axe.min.js') });
-    const { violations }: AxeResults = await tab.evaluate('axe.run(".bug")');
+    const { violations }: AxeResults = await tab.evaluate('axe.run(".bug, .why")');
     expect(violations).toEqual([]);
     expect(await tab.evaluate('document.documentElement.scrollWidth')).toBe(390);
 
