@@ -7,5 +7,6 @@ import { openBug } from './open.ts';
 
 export async function prerender(library: Library, bug: BugPage): Promise<string> {
   const opened = await openBug(library, bug, bug.link);
-  return renderToString(<Explorer opened={opened} />);
+  // The menus do nothing until the script has started, and their other options would be a fifth of the page.
+  return renderToString(<Explorer opened={opened} />).replace(/(?<=<\/option>)<option(?![^>]* selected)[^>]*>[^<]*<\/option>/g, '');
 }
