@@ -47,6 +47,7 @@ async function main(scratch: string): Promise<void> {
       tlc: { type: 'string', default: process.env.TLA2TOOLS_JAR ?? '' },
       examples: { type: 'string' },
       vanlightly: { type: 'string' },
+      industrial: { type: 'string' },
       engines: { type: 'string', default: ENGINES.join(',') },
       models: { type: 'string', default: '' },
       rounds: { type: 'string', default: '3' },
@@ -72,7 +73,8 @@ async function main(scratch: string): Promise<void> {
   const [examples, vanlightly] = [values.examples, values.vanlightly].map((folder) => folder && resolve(folder));
   if (examples === undefined) console.error('Without --examples, the models of tlaplus/Examples are left out.');
   if (vanlightly === undefined) console.error('Without --vanlightly, the models of Vanlightly/raft-tlaplus are left out.');
-  const all = tasks({ examples, vanlightly }, scratch);
+  if (values.industrial === undefined) console.error('Without --industrial, the industrial models are left out.');
+  const all = tasks({ examples, vanlightly, industrial: values.industrial }, scratch);
   if (values['no-runs']) {
     if (values.json === undefined) throw new Error('--no-runs needs --json');
     return publish(figuresText(all, readMeasured(values.json)), values.write);

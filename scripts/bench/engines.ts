@@ -51,18 +51,19 @@ const MAKERS: Readonly<Record<string, (name: string, places: Places) => Engine>>
   [TWO_WORKERS]: (name, places) => embedded(name, places, ['--workers', '2']),
   [THEIRS]: tlc,
   [PEER]: other,
-  conform,
 };
 
 export const ENGINES: readonly string[] = Object.keys(MAKERS);
 
 /** The engines that run each group of models. */
 const ENGINES_OF: Readonly<Record<Group, readonly string[]>> = {
+  industrial: [OURS, THEIRS, PEER],
   public: [OURS, THEIRS, PEER],
   vanlightly: [OURS, THEIRS, PEER],
   ours: [OURS, THEIRS, PEER],
   workers: [OURS, TWO_WORKERS],
-  conform: ['conform'],
+  temporal: [OURS, TWO_WORKERS],
+  growth: [OURS],
 };
 
 export function enginesOf(group: Group): readonly string[] {
@@ -76,8 +77,9 @@ export function engineOf(name: string, places: Places): Engine {
   return make(name, places);
 }
 
-/** Lockstep and TLC both exit with 12 at a violated invariant. */
-function expectedExit({ violated }: Task): number {
+/** Lockstep and TLC both exit with 12 at a violated invariant. Lockstep exits with 21 at a limit. */
+function expectedExit({ violated, maxStates }: Task): number {
+  if (maxStates !== undefined) return 21;
   return violated === true ? 12 : 0;
 }
 
@@ -89,34 +91,11 @@ function embedded(name: string, { root, bin }: Places, flags: readonly string[])
   return {
     name,
     async run(task) {
-      const ended = await runProcess(process.execPath, [bin, 'check', task.spec, '--config', task.cfg, '--json', ...flags], root);
+      const limit = task.maxStates === undefined ? [] : ['--max-states', String(task.maxStates)];
+      const ended = await runProcess(process.execPath, [bin, 'check', task.spec, '--config', task.cfg, '--json', ...flags, ...limit], root);
       if (ended.exit !== expectedExit(task)) throw failure('lockstep check', task, ended);
       const { generated, distinct, depth }: Counts = JSON.parse(ended.stdout);
       return { cost: ended.cost, counts: { generated, distinct, depth } };
-    },
-  };
-}
-
-/** Compares code with its specification, on one worker. `generated` is the number of compared transitions. */
-function conform(name: string, { root, bin }: Places): Engine {
-  return {
-    name,
-    async run(task) {
-      const { name: model } = task;
-      const [protocol = ''] = model.split('/');
-      const ended = await runProcess(process.execPath, [bin, 'conform', protocol, '--model', model, '--workers', '1', '--json'], root);
-      // Use the model's own verdict, because the exit code also reports actions that this one model never takes.
-      const found: {
-        readonly models?: readonly {
-          readonly verdict: string;
-          readonly states: number;
-          readonly transitions: number;
-          readonly depth: number;
-        }[];
-      } = JSON.parse(ended.stdout || '{}');
-      const [only] = found.models ?? [];
-      if (only?.verdict !== 'identical') throw failure('lockstep conform', task, ended);
-      return { cost: ended.cost, counts: { generated: only.transitions, distinct: only.states, depth: only.depth } };
     },
   };
 }

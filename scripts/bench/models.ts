@@ -1,15 +1,15 @@
 /** The models that are measured. Other people's models are read from clones, because they are not part of this repository. */
-import { readFileSync, writeFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { type Derived, type Edit, INDUSTRIAL, PROGRESS, TEMPORAL, VANLIGHTLY } from './derived-models.ts';
 import { LONG, type PublicModel, SHORT } from './public-models.ts';
 
-export const GROUPS = ['public', 'vanlightly', 'ours', 'workers', 'conform'] as const;
+export const GROUPS = ['industrial', 'public', 'vanlightly', 'ours', 'workers', 'temporal', 'growth'] as const;
 export type Group = (typeof GROUPS)[number];
 
 export interface Task {
   readonly group: Group;
-  /** In the group `conform`, this is the argument of `lockstep conform --model`. */
   readonly name: string;
   /** Absolute paths. */
   readonly spec: string;
@@ -18,6 +18,8 @@ export interface Task {
   readonly length?: 'short' | 'long';
   /** The search ends at a violated invariant. */
   readonly violated?: boolean;
+  /** The search stops at this many states. */
+  readonly maxStates?: number;
 }
 
 /** The folders of the clones. Without a clone, its models are left out. */
@@ -26,6 +28,8 @@ export interface Clones {
   readonly examples: string | undefined;
   /** https://github.com/Vanlightly/raft-tlaplus */
   readonly vanlightly: string | undefined;
+  /** The folder that contains the clones of `INDUSTRIAL`. */
+  readonly industrial?: string | undefined;
 }
 
 const repository = fileURLToPath(new URL('../..', import.meta.url));
@@ -40,17 +44,16 @@ const OWN: readonly Task[] = [
   own('ours', 'Raft', 'raft/MCRaft', 'models/MCRaft_reads'),
   own('ours', 'pull-Raft', 'pull-raft/MCPullRaft', 'models/MCPullRaft_reads'),
   own('workers', 'Paxos large', 'paxos/MCPaxos', 'models/MCPaxos_large'),
-  own('conform', 'paxos/default', 'paxos/MCPaxos', 'MCPaxos'),
-  own('conform', 'raft/reads', 'raft/MCRaft', 'models/MCRaft_reads'),
-  own('conform', 'pull-raft/reads', 'pull-raft/MCPullRaft', 'models/MCPullRaft_reads'),
 ];
 
 /** All models, in the order of their groups. @param scratch the folder for derived configurations */
-export function tasks({ examples, vanlightly }: Clones, scratch: string): readonly Task[] {
+export function tasks({ examples, vanlightly, industrial }: Clones, scratch: string): readonly Task[] {
   const all = [
     ...(examples === undefined ? [] : exampleTasks(join(examples, 'specifications'), scratch)),
-    ...(vanlightly === undefined ? [] : vanlightlyTasks(join(vanlightly, 'specifications'), scratch)),
+    ...(vanlightly === undefined ? [] : VANLIGHTLY.flatMap((model) => derivedTasks(model, join(vanlightly, 'specifications'), scratch))),
+    ...(industrial === undefined ? [] : INDUSTRIAL.flatMap((model) => derivedTasks(model, industrial, scratch))),
     ...OWN,
+    ...derivedTasks(PROGRESS, join(repository, 'spec'), scratch),
   ];
   return GROUPS.flatMap((group) => all.filter((task) => task.group === group));
 }
@@ -66,39 +69,36 @@ function exampleTasks(folder: string, scratch: string): readonly Task[] {
   return [
     ...SHORT.map((model) => task(model, 'short')),
     ...LONG.map((model) => task(model, 'long')),
+    ...TEMPORAL.flatMap((model) => derivedTasks(model, folder, scratch)),
     { group: 'workers', name: 'TwoPhase 9', spec: join(folder, 'transaction_commit/TwoPhase.tla'), cfg },
   ];
 }
 
-type Edit = readonly [pattern: RegExp, replacement: string];
+function edit(path: string, edits: readonly Edit[]): void {
+  for (const [pattern, replacement] of edits) {
+    const text = readFileSync(path, 'utf8');
+    if (!pattern.test(text)) throw new Error(`${basename(path)} has changed: it has no line that matches ${pattern}`);
+    writeFileSync(path, text.replace(pattern, replacement));
+  }
+}
 
-function vanlightlyTasks(folder: string, scratch: string): readonly Task[] {
-  const task = (name: string, module: string, edits: readonly Edit[]): Task => {
-    const source = join(folder, `${module}.cfg`);
-    const edited = edits.reduce(
-      (text, [pattern, replacement]) => {
-        if (!pattern.test(text)) throw new Error(`${source} has changed: it has no line that matches ${pattern}`);
-        return text.replace(pattern, replacement);
-      },
-      readFileSync(source, 'utf8'),
-    );
-    const cfg = join(scratch, `${name.replace(/\W+/g, '_')}.cfg`);
-    // The bounds on elections and restarts end every behaviour in a deadlock.
-    writeFileSync(cfg, `${edited}\nCHECK_DEADLOCK FALSE\n`);
-    return { group: 'vanlightly', name, spec: join(folder, `${module}.tla`), cfg };
-  };
-  const smaller: readonly Edit[] = [
-    [/(?<=MaxElections = )\d+/, '1'],
-    [/(?<=MaxRestarts = )\d+/, '1'],
-    [/^SYMMETRY .*/m, ''],
-  ];
-  const pull = task('Vanlightly PullRaft', 'pull-raft/PullRaft', []);
-  return [
-    task('Vanlightly Raft', 'standard-raft/Raft', [...smaller, [/^VIEW .*/m, '']]),
-    task('Vanlightly Raft with VIEW', 'standard-raft/Raft', smaller),
-    pull,
-    { ...pull, group: 'workers' },
-  ];
+/** The sizes at which the group `growth` stops a search. */
+const SIZES: readonly number[] = [150_000, 1_500_000];
+
+/** Edits a copy of the model's folder. */
+function derivedTasks(
+  { group, name, module, config = basename(module), edits, moduleEdits = [] }: Derived,
+  clone: string,
+  scratch: string,
+): readonly Task[] {
+  const folder = join(scratch, group, name.replace(/\W+/g, '_'));
+  cpSync(dirname(join(clone, module)), folder, { recursive: true });
+  const task = { group, name, spec: join(folder, `${basename(module)}.tla`), cfg: join(folder, `${config}.cfg`) };
+  edit(task.spec, moduleEdits);
+  edit(task.cfg, edits);
+  return group === 'growth'
+    ? SIZES.map((maxStates) => ({ ...task, name: `${name} to ${maxStates.toLocaleString('en')}`, maxStates }))
+    : [task];
 }
 
 /** A model with one state, on which TLC is asked for its version and memory. */

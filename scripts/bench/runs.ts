@@ -102,7 +102,6 @@ export interface Figures {
   readonly cpu: number | undefined;
   /** Bytes at the peak. */
   readonly rss: number | undefined;
-  readonly generated: number | undefined;
   readonly distinct: number | undefined;
   /** The number of runs behind the medians. */
   readonly runs: number;
@@ -129,7 +128,6 @@ export function figuresOf(runs: readonly Run[]): Figures | undefined {
     wall: median(runs.map((r) => r.cost.wall)),
     cpu: medianOf(runs, (r) => r.cost.cpu),
     rss: medianOf(runs, (r) => r.cost.rss),
-    generated: first.counts.generated,
     distinct: first.counts.distinct,
     runs: runs.length,
   };

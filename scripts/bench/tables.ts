@@ -31,9 +31,10 @@ export function figuresText(tasks: readonly Task[], { runs, conditions }: Measur
   const sections = [
     ['Conditions', [...conditions, commits].map((line) => `- ${line}`).join('\n')],
     ['Summary of the public models', summaryTable(tasks, lines)],
-    ['Each model', speedTable(of('public', 'vanlightly', 'ours'))],
+    ['Each model', speedTable(of('industrial', 'public', 'vanlightly', 'ours'))],
     ['Two workers', workersTable(of('workers'))],
-    ['Specification and code', conformTable(of('conform'))],
+    ['Temporal properties', workersTable(of('temporal'))],
+    ['Ten times the states', growthTable(of('growth'))],
   ] as const;
   return sections.flatMap(([title, text]) => (text === '' ? [] : [`### ${title}`, text])).join('\n\n');
 }
@@ -82,9 +83,14 @@ function speedTable(lines: readonly Line[]): string {
     ...engines.map((name) => seconds(line.by.get(name)?.wall)),
     times(ratio(line, THEIRS, OURS)),
     times(ratio(line, THEIRS, OURS, 'cpu')),
+    ...engines.map((name) => megabytes(line.by.get(name)?.rss)),
     rounds([line]),
   ]);
-  return table(1, ['model', 'distinct states', ...engines.map((name) => `${name}, s`), 'ratio', 'CPU ratio', 'rounds'], rows);
+  return table(
+    1,
+    ['model', 'distinct states', ...headings(engines, 's'), 'ratio', 'CPU ratio', ...headings(engines, 'MB'), 'rounds'],
+    rows,
+  );
 }
 
 function workersTable(lines: readonly Line[]): string {
@@ -97,16 +103,26 @@ function workersTable(lines: readonly Line[]): string {
     ...engines.map((name) => megabytes(line.by.get(name)?.rss)),
     rounds([line]),
   ]);
-  const heading = (unit: string): readonly string[] => engines.map((name) => `${name}, ${unit}`);
-  return table(1, ['model', 'distinct states', ...heading('s'), 'ratio', ...heading('MB'), 'rounds'], rows);
+  return table(1, ['model', 'distinct states', ...headings(engines, 's'), 'ratio', ...headings(engines, 'MB'), 'rounds'], rows);
 }
 
-function conformTable(lines: readonly Line[]): string {
+function headings(engines: readonly string[], unit: string): readonly string[] {
+  return engines.map((name) => `${name}, ${unit}`);
+}
+
+function growthTable(lines: readonly Line[]): string {
   const rows = lines.map((line) => {
-    const { generated, wall, cpu } = line.by.get('conform') ?? {};
-    return [line.task.name, whole(generated), seconds(wall), whole(quotient(generated, cpu)), rounds([line])];
+    const { distinct: states, wall, rss } = line.by.get(OURS) ?? {};
+    return [
+      line.task.name,
+      seconds(wall),
+      megabytes(rss),
+      times(quotient(wall, quotient(states, 1e6))),
+      whole(quotient(rss, states)),
+      rounds([line]),
+    ];
   });
-  return table(1, ['model', 'transitions', '`conform`, s', 'transitions per CPU second', 'rounds'], rows);
+  return table(1, ['model and states', 's', 'MB', 'µs per state', 'bytes per state', 'rounds'], rows);
 }
 
 /** How many times as long one engine took as another. */

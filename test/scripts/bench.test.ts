@@ -30,7 +30,7 @@ describe('median', () => {
 
   it('the benchmark takes the median of each measurement separately, and ignores missing values', () => {
     const runs = [run(OURS, 3), run(OURS, 1), run(OURS, 2, { cost: { wall: 2, cpu: undefined, rss: 9e6 } })];
-    expect(figuresOf(runs)).toEqual({ wall: 2, cpu: 4, rss: 3e6, generated: 4000, distinct: 1000, runs: 3 });
+    expect(figuresOf(runs)).toEqual({ wall: 2, cpu: 4, rss: 3e6, distinct: 1000, runs: 3 });
     expect(figuresOf([])).toBeUndefined();
   });
 });
@@ -70,7 +70,7 @@ describe('two runs of a model', () => {
   );
 
   it('the benchmark reports no mismatch for a state count that only one of two runs prints', () => {
-    expect(contradiction(run(OURS, 1), run('conform', 1, { counts: { ...counts, generated: undefined } }))).toBeUndefined();
+    expect(contradiction(run(OURS, 1), run('peer', 1, { counts: { ...counts, generated: undefined } }))).toBeUndefined();
   });
 });
 
@@ -95,7 +95,7 @@ describe('measuring', () => {
 
   it('the benchmark runs the model checkers in turn, and alternates their order between rounds', async () => {
     const calls: string[] = [];
-    const engines = [engine(OURS, calls), engine(THEIRS, calls), engine('conform', calls)];
+    const engines = [engine(OURS, calls), engine(THEIRS, calls), engine(TWO_WORKERS, calls)];
     await measure({ tasks: [task('A'), task('B')], engines, rounds: 2, commit, conditions, path: undefined, report });
     const first = [`${OURS} A`, `${THEIRS} A`, `${OURS} B`, `${THEIRS} B`];
     expect(calls).toEqual([...first, `${THEIRS} A`, `${OURS} A`, `${THEIRS} B`, `${OURS} B`]);
@@ -173,9 +173,14 @@ describe('the tables', () => {
     const big = { group: 'workers', task: 'Big' } as const;
     const runs = [...pair('Ring', 2, 30), run(OURS, 4, { round: 2, commit: 'def' }), run(OURS, 9, big), run(TWO_WORKERS, 5, big)];
     const page = text([task('Ring'), { ...task('Big'), group: 'workers' }], runs);
-    expect(rowOf(page, 'Each model')).toEqual(['Ring', '1,000', '3.00', '30.00', '10.0', '15.0', '1 to 2']);
+    expect(rowOf(page, 'Each model')).toEqual(['Ring', '1,000', '3.00', '30.00', '10.0', '15.0', '3', '0', '1 to 2']);
     expect(rowOf(page, 'Two workers')).toEqual(['Big', '1,000', '9.00', '5.00', '1.80', '9', '5', '1']);
     expect(page).toContain('- a machine\n- Measured at commit abc, def');
+  });
+
+  it('the benchmark divides time and memory by the number of distinct states', () => {
+    const page = text([{ ...task('Ring'), group: 'growth' }], [run(OURS, 2, { group: 'growth' })]);
+    expect(rowOf(page, 'Ten times the states')).toEqual(['Ring', '2.00', '2', '2000.0', '2,000', '1']);
   });
 
   it('the benchmark summary lists short-running and long-running models separately', () => {

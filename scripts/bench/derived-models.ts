@@ -1,0 +1,72 @@
+/** Models that are measured with changed bounds. */
+
+export type Edit = readonly [pattern: RegExp, replacement: string];
+
+export interface Derived {
+  readonly group: 'industrial' | 'vanlightly' | 'workers' | 'temporal' | 'growth';
+  readonly name: string;
+  /** The path without `.tla`. */
+  readonly module: string;
+  /** The configuration beside the module, if it has another name. */
+  readonly config?: string;
+  /** The changes to the configuration. */
+  readonly edits: readonly Edit[];
+  readonly moduleEdits?: readonly Edit[];
+}
+
+const set = (constant: string, value: number): Edit => [new RegExp(`(?<=${constant} += )\\d+`), String(value)];
+const without = (keyword: string): Edit => [new RegExp(`^${keyword}\\s+\\w+`, 'm'), ''];
+/** The bounds of these models end every behaviour in a deadlock. */
+const MAY_END: Edit = [/$/, '\nCHECK_DEADLOCK FALSE\n'];
+
+const RAFT = 'standard-raft/Raft';
+const SMALL_RAFT: readonly Edit[] = [set('MaxElections', 1), set('MaxRestarts', 1), without('SYMMETRY'), MAY_END];
+const PULL_RAFT = { name: 'Vanlightly PullRaft', module: 'pull-raft/PullRaft', edits: [MAY_END] };
+
+/** Below `specifications/` of https://github.com/Vanlightly/raft-tlaplus. */
+export const VANLIGHTLY: readonly Derived[] = [
+  { group: 'vanlightly', name: 'Vanlightly Raft', module: RAFT, edits: [...SMALL_RAFT, without('VIEW')] },
+  { group: 'vanlightly', name: 'Vanlightly Raft with VIEW', module: RAFT, edits: SMALL_RAFT },
+  { group: 'vanlightly', ...PULL_RAFT },
+  { group: 'workers', ...PULL_RAFT },
+  { group: 'growth', name: 'Vanlightly Raft', module: RAFT, edits: [...SMALL_RAFT, without('VIEW'), set('MaxElections', 2)] },
+];
+
+/** Below `specifications/` of https://github.com/tlaplus/Examples. */
+export const TEMPORAL: readonly Derived[] = [
+  { group: 'temporal', name: 'EWD840', module: 'ewd840/EWD840', edits: [set('N', 7)] },
+  { group: 'temporal', name: 'EWD998', module: 'ewd998/EWD998', edits: [set('N', 3)] },
+];
+
+/** Below our `spec/`. */
+export const PROGRESS: Derived = {
+  group: 'temporal',
+  name: 'Raft progress',
+  module: 'progress/MCRaftProgress',
+  config: 'models/MCRaftProgress_conflicts',
+  edits: [set('MinDown', 0)],
+};
+
+/** https://github.com/lemmy/CCF at f1aed3e1 */
+const CCF = 'CCF/tla/consistency';
+/** https://github.com/Vanlightly/table-formats-tlaplus at a827e634 */
+const DELTA_LAKE = 'table-formats-tlaplus/delta-lake/basic_cow/delta_lake';
+/** https://github.com/pingcap/tla-plus at 8ae629dd */
+const PINGCAP = 'tla-plus';
+const PERCOLATOR = { name: 'TiDB Percolator', module: `${PINGCAP}/Percolator/Test1`, edits: [without('SYMMETRY'), MAY_END] };
+
+export const INDUSTRIAL: readonly Derived[] = [
+  { group: 'industrial', name: 'CCF single node', module: `${CCF}/MCSingleNode`, edits: [] },
+  { group: 'industrial', name: 'Delta Lake', module: DELTA_LAKE, edits: [set('OpLimit', 3), MAY_END] },
+  { group: 'industrial', ...PERCOLATOR, moduleEdits: [[/^Key == .*/m, 'Key == {1, 2}']] },
+  { group: 'industrial', name: 'CCF multi-node', module: `${CCF}/MCMultiNode`, edits: [set('HistoryLimit', 5)] },
+  {
+    group: 'industrial',
+    name: 'TiKV RaftMerge',
+    module: `${PINGCAP}/RaftMerge/RaftMerge`,
+    config: 'Test1',
+    edits: [set('MaxClientRequests', 1), MAY_END],
+  },
+  { group: 'growth', name: 'Delta Lake', module: DELTA_LAKE, edits: [MAY_END] },
+  { group: 'growth', ...PERCOLATOR },
+];
