@@ -3,7 +3,19 @@ const CHECKER = 'conformance/checker';
 
 /** In each list, a folder may import only the folders before it. */
 const FOLDERS = ['checker', 'support', 'traces', 'engines', 'runner', 'mutation', 'bindings', 'explorer', 'clusters', 'workflows', 'cli'];
-const CHECKER_PHASES = ['common', 'values', 'syntax', 'modules', 'semantics', 'compile', 'vacuity', 'reference', 'audit', 'causes', 'explore'];
+const CHECKER_PHASES = [
+  'common',
+  'values',
+  'syntax',
+  'modules',
+  'semantics',
+  'compile',
+  'vacuity',
+  'reference',
+  'audit',
+  'causes',
+  'explore',
+];
 const COMPILER_PHASES = ['analysis', 'runtime', 'generator', 'collections', 'natives', 'expressions', 'actions', 'program'];
 
 const forbid = (name, comment, from, to) => ({ name, comment, severity: 'error', from, to });
