@@ -16,7 +16,7 @@ export interface Derived {
 
 const set = (constant: string, value: number): Edit => [new RegExp(`(?<=${constant} += )\\d+`), String(value)];
 const without = (keyword: string): Edit => [new RegExp(`^${keyword}\\s+\\w+`, 'm'), ''];
-/** The bounds of these models end every behaviour in a deadlock. */
+/** A behaviour that reaches a model's bounds may end in a deadlock. */
 const MAY_END: Edit = [/$/, '\nCHECK_DEADLOCK FALSE\n'];
 
 const RAFT = 'standard-raft/Raft';

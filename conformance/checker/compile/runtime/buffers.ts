@@ -62,6 +62,7 @@ class HashedSlots {
   /** Copies the slots from a row. @returns a bit for each slot that differed, modulo 32 */
   copy(row: Int32Array, offset: number): number {
     const { slots } = this;
+    // V8 treats the length of a typed array as a float.
     const n = slots.length | 0;
     let differed = 0;
     for (let first = 0; first < n; first += 32) {

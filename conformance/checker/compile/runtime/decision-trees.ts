@@ -84,7 +84,7 @@ export class DecisionTrees {
     let slotsRead = 0;
     let depth = 0;
     let question = (edges[at + QUESTION] as number) - FIRST_QUESTION;
-    // V8 compiles this loop much better if it calls nothing, so other questions have their own.
+    // Most questions read a slot. The others are left to `findFrom`, because answering them may replace `edges`.
     for (; question >= 0 && question < unlogged; depth++) {
       slotsRead |= 1 << question;
       at = follow(edges, at, words[question] as number);

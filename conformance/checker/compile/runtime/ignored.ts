@@ -41,7 +41,7 @@ export class Ignored {
   wanted(loop: number, first: number): number {
     const { bits, rows } = this;
     const end = Math.min(first + 32, this.segment.sn);
-    if (loop < 0) return (-1 >>> (first - end)) | 0;
+    if (loop < 0) return (-1 >>> (32 - (end - first))) | 0;
     const word = loop >> 5;
     if ((((this.all[word] as number) >> loop) & 1) !== 0) return 0;
     let wanted = 0;

@@ -68,8 +68,9 @@ export class Reads {
     return this.everything + 1 + this.others.length;
   }
 
-  /** The questions below this number are slots that can be read without logging them. V8 tests `=== true` faster than truth. */
+  /** The questions below this number are slots that can be read without logging them. */
   get unlogged(): number {
+    // Without `=== true`, V8 tests the field for every falsy value.
     return this.isOn === true ? 0 : this.everything;
   }
 

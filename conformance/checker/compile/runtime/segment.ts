@@ -42,7 +42,7 @@ export class Segment {
   /** Whether `changes` describes the next state. */
   private isRelative = false;
   private isListed = true;
-  /** The current element of each key that is not an integer, by the key's id. `NONE` is subtracted, so that new room needs no filling. */
+  /** The current element of each key that is not an integer, by the key's id. `NONE` is subtracted, so that 0 means absent. */
   private byKey: Int32Array = new Int32Array(0);
   private boxed: number = NONE;
   /** Recent comparisons: two keys, and their order. */
