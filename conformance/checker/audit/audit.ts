@@ -2,6 +2,8 @@
 import { evaluationError } from '../common/errors.ts';
 import { analysisOf } from '../compile/analysis/analysis.ts';
 import { loadValues, type Predicate, type Program, type Sink } from '../compile/program/program.ts';
+import { Interpreter } from '../reference/interpreter.ts';
+import { MemoizingInterpreter } from '../reference/memoizing.ts';
 import type { State, Step } from '../reference/names.ts';
 import { NoValue } from '../reference/values.ts';
 import type { Named } from '../semantics/model.ts';
@@ -51,7 +53,7 @@ export class Audit {
     this.mode = mode;
     this.hasPassed = hasPassed;
     this.sample = new Sample(program.instances);
-    this.opinion = new Opinion(program.model, mode);
+    this.opinion = new Opinion(program.model, mode, 'lazy', mode === 'all' ? MemoizingInterpreter : Interpreter);
   }
 
   get summary(): AuditSummary {

@@ -31,8 +31,9 @@ export class AuditFailure extends Error {
 
 /** The most work for one question. A unit is about one operator or comparison. */
 const MAX_WORK = { sample: 400_000, all: 20_000_000 };
-/** Converted values are kept for this much work, which bounds their memory. */
-const KEPT_WORK = 2_000_000;
+/** Converted values are dropped once they and their texts take about this many bytes. */
+const KEPT_BYTES = 32_000_000;
+const BYTES_PER_VALUE = 200;
 const STATES = 'some states';
 /** Longer values are cut off in a report. */
 const MAX_TEXT = 400;
@@ -47,16 +48,16 @@ export class Opinion {
   private readonly obstacles: Map<string, string> = new Map();
   private readonly abandoned: Set<X> = new Set();
   private readonly converted: Map<number, Value> = new Map();
-  private clearedAt = 0;
+  private keptBytes = 0;
   private readonly texts: WeakMap<object, string> = new WeakMap();
 
-  constructor(model: Model, mode: 'sample' | 'all', reading: Reading = 'lazy') {
+  constructor(model: Model, mode: 'sample' | 'all', reading: Reading = 'lazy', Kind: typeof Interpreter = Interpreter) {
     const { heap, values, replaced, replacedIn, replacedWithin, module } = model;
     this.heap = heap;
     this.mode = mode;
     this.u = new Universe(reading, (name) => Heap.rankOf(heap, name));
     const given = new Map([...values].map(([sym, id]) => [sym, this.value(id)]));
-    this.interpreter = new Interpreter(this.u, { values: given, replaced, replacedIn, replacedWithin }, module.variables);
+    this.interpreter = new Kind(this.u, { values: given, replaced, replacedIn, replacedWithin }, module.variables);
   }
 
   get unevaluated(): AuditSummary['unevaluated'] {
@@ -89,7 +90,8 @@ export class Opinion {
 
   /** Demands that a formula has the value that the compiled code gave it. @throws AuditFailure */
   expect(formula: Named, compiled: Value, step: Step): void {
-    const found = this.ask(formula, () => this.u.show(this.interpreter.value(formula.x, undefined, step)));
+    const evaluate = typeof compiled === 'boolean' ? 'holds' : 'value';
+    const found = this.ask(formula, () => this.u.show(this.interpreter[evaluate](formula.x, undefined, step)));
     if (found !== undefined && found !== this.text(compiled)) this.disagree(formula, this.text(compiled), found, step);
   }
 
@@ -134,10 +136,11 @@ export class Opinion {
   value(id: number): Value {
     let value = this.converted.get(id);
     if (value !== undefined) return value;
-    if (this.u.work > this.clearedAt + KEPT_WORK) {
+    if (this.keptBytes > KEPT_BYTES) {
       this.converted.clear();
-      this.clearedAt = this.u.work;
+      this.keptBytes = 0;
     }
+    this.keptBytes += BYTES_PER_VALUE;
     value = this.convert(id);
     this.converted.set(id, value);
     return value;
@@ -145,8 +148,12 @@ export class Opinion {
 
   private text(value: Value): string {
     if (typeof value !== 'object') return this.u.show(value);
-    const text = this.texts.get(value) ?? this.u.show(value);
-    this.texts.set(value, text);
+    let text = this.texts.get(value);
+    if (text === undefined) {
+      text = this.u.show(value);
+      this.texts.set(value, text);
+      this.keptBytes += text.length;
+    }
     return text;
   }
 
@@ -155,6 +162,7 @@ export class Opinion {
     const { heap } = this;
     const parts = (length: number, part: (i: number) => number): readonly Value[] => {
       this.u.spend(length);
+      this.keptBytes += 8 * length;
       return Array.from({ length }, (_, i) => this.value(part(i)));
     };
     switch (heap.kind(id)) {

@@ -123,21 +123,20 @@ export class Names {
     const value = this.config.values.get(op);
     if (value !== undefined) return { value };
     if (op.k !== 'op' || op.native !== undefined || op.body === undefined || op.params.length > 0) return { op, env: undefined };
-    return { x: op.body, env: undefined, isConstant: !this.readsVariable(op.body, new Set()) };
+    return { x: op.body, env: undefined, isConstant: !this.partsOf(op.body).some((part) => part.k === 'ref' && part.sym.k === 'var') };
   }
 
-  private readsVariable(x: X, seen: Set<Callee>): boolean {
-    const reads = (sym: Callee | VarSym): boolean => {
-      if (sym.k === 'var') return true;
-      if (seen.has(sym)) return false;
-      seen.add(sym);
-      const op = this.replacement(sym);
-      return op.k === 'op' && op.body !== undefined && this.readsVariable(op.body, seen);
-    };
-    let found = x.k === 'ref' && reads(x.sym);
-    forEachChild(x, (child) => {
-      found ||= this.readsVariable(child, seen);
-    });
-    return found || calledBy(x).some(reads);
+  /** All parts of an expression and of the definitions that it uses. */
+  partsOf(x: X): readonly X[] {
+    const parts = new Set([x]);
+    // A loop over a set also visits the elements that are added meanwhile.
+    for (const part of parts) {
+      forEachChild(part, (child) => parts.add(child));
+      for (const sym of part.k === 'ref' ? [part.sym] : calledBy(part)) {
+        const op = sym.k === 'var' ? sym : this.replacement(sym);
+        if (op.k === 'op' && op.body !== undefined) parts.add(op.body);
+      }
+    }
+    return [...parts];
   }
 }

@@ -94,6 +94,23 @@ describe('the audit of a faulty compiler', () => {
   });
 });
 
+describe('an audit of all states, which remembers the truth of formulas', () => {
+  const twoCounters = { more: 'VARIABLE y\nY == y', init: 'x = 0 /\\ y = 0', next: "x' = x /\\ y' \\in 0 .. 3" };
+
+  it.each([
+    ['a variable behind a definition', { P: 'x = 0 /\\ Y * 2 < 5', config: 'INVARIANT P' }],
+    ['a variable behind an override', { more: 'VARIABLE y\nY == 0\nZ == y', P: 'Y * 2 < 5', config: 'INVARIANT P CONSTANT Y <- Z' }],
+    ['a variable inside a LAMBDA', { P: 'LET At(F(_)) == F(2) IN At(LAMBDA n : y * n) < 5', config: 'INVARIANT P' }],
+    ['the next state', { P: "[][Y' * 2 < 5]_y", config: 'PROPERTY P' }],
+  ])('catches a compiler bug that shows only after a change of %s', (_, parts) => {
+    expect(checkModel(model({ ...twoCounters, ...parts }), { audit: 'all' }).verdict).toBe('safety');
+    breakMultiplication();
+    expect(() => checkModel(model({ ...twoCounters, ...parts }), { audit: 'all' })).toThrow(
+      /compiler: +TRUE\n +interpreter: FALSE.*y'? = 3/s,
+    );
+  });
+});
+
 describe('the audit of a model with 8,191 states', () => {
   const tree = "IF x < 4095 THEN x' \\in {x + x + 1, x + x + 2} ELSE x' = x";
 
