@@ -18,8 +18,8 @@ export interface Specification {
   readonly temporalConfig: string;
 }
 
-/** The elements of the constant P. */
-export const PROCESSES: readonly string[] = ['p1', 'p2', 'p3'];
+/** The elements of the constant P. `p_2` and `p_3` are typed, so they cannot be compared with other kinds of values. */
+export const PROCESSES: readonly string[] = ['p1', 'p_2', 'p_3'];
 
 const VARIABLE_TYPES: readonly [Type, ...Type[]] = [
   INT,
