@@ -96,7 +96,7 @@ export function* checkInParts(model: Model, options: CheckOptions = {}, explore?
   const found = yield* (joinsStates(model) ? withAllStates : explored)(model, { ...options, checkDeadlock, watch }, explore, seconds);
   const result = confirmed(model, found, options.audit);
   if (watch === undefined || result.verdict !== 'ok' || result.distinct === 0) return result;
-  return { ...result, vacuity: vacuityWarnings(model, result.complete ? watch : undefined), testedParts: testedParts(watch) };
+  return { ...result, vacuity: vacuityWarnings(model, result.complete ? watch : undefined), testedParts: testedParts(model, watch) };
 }
 
 /** Whether the model has temporal properties and merges states by SYMMETRY or VIEW. A cycle of merged states may not be a real cycle. */

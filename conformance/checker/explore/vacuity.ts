@@ -8,7 +8,7 @@ import { attempt } from '../compile/runtime/tentative.ts';
 import { forEachChild, type Named, type X } from '../semantics/ir.ts';
 import type { Model } from '../semantics/model.ts';
 import { Logic } from '../vacuity/logic.ts';
-import { isPartlyTested, partId } from '../vacuity/tested.ts';
+import { isPartlyTested, partIdIn } from '../vacuity/tested.ts';
 import type { Watch } from '../vacuity/watch.ts';
 import type { Witness } from '../vacuity/witnesses.ts';
 import { textAt } from './explain.ts';
@@ -79,6 +79,7 @@ function missingWitnesses(g: Gen, watch: Watch, property: string, loc: Loc): rea
     ['absent', 'unknown'].includes(watch.status(n)) && outer.every((other) => watch.status(other) === 'found');
   const reported = all.map((witness, n) => ({ witness, n })).filter(({ witness: w }) => w.property === property && isReported(w));
   const isPartial = isPartlyTested(watch, property);
+  const partId = partIdIn(g.model);
   const warnings = reported.flatMap(({ witness, n }): readonly VacuityWarning[] => {
     const { kind, part } = witness;
     if (!isMissing(witness, n) || !isSymmetric(g, witness.absent)) return [];

@@ -155,6 +155,17 @@ describe('lockstep check FOLDER', () => {
     expect((await folder.run(['check', 'M.tla', '--fail-on-vacuity'])).code).toBe(21);
   });
 
+  it.each(['IsHigh <- IsLow', 'IsHigh = TRUE'])(
+    'a model with %s does not test the original premise for another model',
+    async (override) => {
+      const definitions = 'IsHigh == x > 9\nIsLow == x < 9\nInv == (IsLow => x >= 0) /\\ (IsHigh => x < 20)';
+      const text = 'INIT Init\nNEXT Next\nINVARIANT Inv\n';
+      folder.write(spec('M', `Init == x = 0\nNext == x' = 1 - x\n${definitions}`, text));
+      folder.write({ 'M_other.cfg': `${text}CONSTANT ${override}` });
+      expect(await check('--fail-on-vacuity')).toEqual([21, { 'M.cfg': matching(/^vacuous: Inv: /), 'M_other.cfg': 'passed' }]);
+    },
+  );
+
   it('two models may each test another call of the same helper', async () => {
     folder.write({ 'M.cfg': config('', 'INVARIANT Either', 2), 'M_more.cfg': config('', 'INVARIANT Either', 3) });
     expect(await check('--fail-on-vacuity')).toEqual([0, { 'M.cfg': 'passed', 'M_more.cfg': 'passed' }]);
